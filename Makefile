@@ -9,8 +9,9 @@
 # make lint   formatting and style, as CI checks them
 
 SWIFT ?= swift
-# What is tested is optimised, with assertions on: tests simulate, and the invariants are asserted.
-TEST_FLAGS = -c release --scratch-path .build/tests -Xswiftc -enable-testing -Xswiftc -assert-config -Xswiftc Debug
+# What is tested is optimised, with assertions on: tests simulate, and the invariants are asserted. Debug information
+# would take a quarter of the compiler's time, and nothing reads it there: a failure tells its place without.
+TEST_FLAGS = -c release -debug-info-format none --scratch-path .build/tests -Xswiftc -enable-testing -Xswiftc -assert-config -Xswiftc Debug
 export SWIFT_BACKTRACE = enable=no
 
 PREFIX ?= /usr/local
@@ -29,7 +30,7 @@ test: export SIMRUN_TESTS = 1
 test: export SIMRUN_ONLY = $(ONLY)
 test: dependencies
 	$(SWIFT) build $(TEST_FLAGS) --product simrunPackageTests
-	$(SWIFT) test $(TEST_FLAGS) --skip-build
+	@scripts/run-tests $(SWIFT) test $(TEST_FLAGS) --skip-build
 
 lint:
 	$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests Benchmarks

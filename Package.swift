@@ -158,7 +158,7 @@ let package = Package(
     tests(
       "IngestModelTests", ["IngestModel", "SimEngine", "TextFormats", "MediaFormats"], computesMuch: true),
     tests("PlatformTests", ["Findings", "Platform", "Scenarios", "NetModel", "SimEngine", "TextFormats"]),
-    tests("QuantEvalTests", ["QuantEval", "ReferenceData", "SimEngine", "TextFormats"], computesMuch: true),
+    tests("QuantEvalTests", ["QuantEval", "ReferenceData", "SimEngine", "TextFormats"]),
     tests("ReportingTests", ["Reporting", "TextFormats", "CSQLite"]),
     tests(
       "StudiesTests",

@@ -174,15 +174,17 @@ import Testing
   }
 
   @Test("a signal raises the flag that loops poll")
-  func interruption() {
-    Interruption.install()
-    #expect(!Interruption.requested)
-    // To the process: the thread of a test blocks signals.
-    kill(getpid(), SIGTERM)
-    for _ in 0..<1000 where !Interruption.requested { usleep(1000) }
-    #expect(Interruption.requested)
-    #expect(throws: Interrupted.self) { try Interruption.check() }
-    Interruption.install()
-    #expect(!Interruption.requested)
+  func interruption() async {
+    // In a process of its own: the flag would end whatever other tests simulate at that moment.
+    await #expect(processExitsWith: .exitCode(3)) {
+      Interruption.install()
+      precondition(!Interruption.requested)
+      kill(getpid(), SIGTERM)
+      for _ in 0..<1000 where !Interruption.requested { usleep(1000) }
+      #expect(throws: Interrupted.self) { try Interruption.check() }
+      let wasRequested = Interruption.requested
+      Interruption.install()
+      exit(wasRequested && !Interruption.requested ? 3 : 1)
+    }
   }
 }
