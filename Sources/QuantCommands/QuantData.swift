@@ -45,10 +45,13 @@ enum QuantData {
   }
 
   /// The network of the operand.
-  static func network(_ invocation: Invocation) throws -> Network {
+  /// - Parameter isWritten: Whether something of it is written as ONNX.
+  static func network(_ invocation: Invocation, isWritten: Bool = false) throws -> Network {
     let path = invocation.required("MODEL")
     guard path.hasSuffix(".json") else {
-      return try OnnxReader.network(file: path, settings: settings(invocation))
+      var settings = try settings(invocation)
+      settings.findsFreeExtents = isWritten
+      return try OnnxReader.network(file: path, settings: settings)
     }
     let shape = invocation.list("input-shape").compactMap { Int($0) }
     guard !shape.isEmpty, shape.allSatisfy({ $0 > 0 }) else {
@@ -77,8 +80,8 @@ enum QuantData {
       settings.values[String(text[..<split])] = value
     }
     settings.output = invocation.text("output")
-    if let path = invocation.text("data"), path.hasSuffix(".npy") || path.contains(".npz:") {
-      settings.dataShape = try NumpyArray.read(path).shape
+    if let path = invocation.text("data"), !path.hasSuffix(".csv") {
+      settings.dataShapes = try NumpyArray.shapes(path)
     }
     return settings
   }

@@ -30,7 +30,7 @@ enum QuantEvalVerb {
       .value("weights", "G,...", standard: "per-tensor,per-channel", "Scales of weights: per-tensor, per-channel."),
       .value(
         "activations", "M,...", standard: "minmax",
-        "Ranges of inputs: \(RangeMethod.names.joined(separator: ", "))."),
+        "Ranges of inputs: \(ActivationMethod.names.joined(separator: ", "))."),
       .value("alpha", "A", standard: "0.5", "EasyQuant: lower end of the searched scales."),
       .value("beta", "B", standard: "2", "EasyQuant: upper end of the searched scales."),
       .value("steps", "N", standard: "100", "EasyQuant: points of the grid."),
@@ -57,11 +57,12 @@ enum QuantEvalVerb {
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let configurations = try configurations(invocation)
     try refuseIgnored(invocation)
+    try checkDynamic(configurations, invocation)
     QuantData.endAtOnce()
     if let task = invocation.text("task") {
       return try QuantEffect.run(invocation, task: task, configurations)
     }
-    let network = try QuantData.network(invocation)
+    let network = try QuantData.network(invocation, isWritten: invocation.isGiven("export-qdq"))
     let rows = try QuantData.rows(invocation, for: network)
     var study = try EvaluationStudy(
       network, rows: rows,
@@ -76,10 +77,12 @@ enum QuantEvalVerb {
       steps: Int(try invocation.integer("steps", in: 1...10_000) ?? 100),
       rounds: Int(try invocation.integer("rounds", in: 1...100) ?? 1))
     let warnings = study.warnings(configurations)
-    if !invocation.flag("quiet") { for warning in warnings { complain("warning: \(warning)") } }
     let outcomes = configurations.map { study.outcome($0) }
     let export = try QuantExport(study, outcomes, invocation)
     try OutputFormat.show(QuantTables.grid(study, outcomes, export: export), invocation)
+    if !invocation.flag("quiet") {
+      for warning in warnings + (export?.warnings ?? []) { complain("warning: \(warning)") }
+    }
     if let folder = invocation.text("outputs") { try writeOutputs(study, outcomes, OutputDirectory(folder)) }
     if let folder = invocation.text("out") {
       let model = invocation.required("MODEL").split(separator: "/").last.map(String.init) ?? study.original.name
@@ -105,6 +108,19 @@ enum QuantEvalVerb {
     try QuantData.refuse(
       invocation, ["int4", "layers-only"], unless: invocation.isGiven("export-qdq"), "without --export-qdq")
     try QuantData.refuse(invocation, ["deep-rows"], unless: invocation.isGiven("out"), "without --out")
+  }
+
+  /// Ranges that are found as rows come need runtimes that find them.
+  private static func checkDynamic(_ configurations: [EvaluationConfiguration], _ invocation: Invocation) throws {
+    let dynamic = configurations.filter { $0.method == .dynamic }
+    if invocation.isGiven("task"), !dynamic.isEmpty {
+      throw invocation.error("activations", "'dynamic' cannot be tried inside the simulator")
+    }
+    if invocation.isGiven("export-qdq"), let odd = dynamic.first(where: { ![8, 32].contains($0.inputBits) }) {
+      throw invocation.error(
+        "activations", "runtimes find ranges for inputs of 8 bits only, not of \(odd.inputBits)",
+        suggestion: "--bits \(odd.weightBits):8")
+    }
   }
 
   private static func floatLayers(_ invocation: Invocation, _ network: Network) throws -> Set<String> {
@@ -158,8 +174,8 @@ enum QuantEvalVerb {
         for name in invocation.list("activations") {
           guard let method = ActivationMethod(name: name) else {
             throw invocation.error(
-              "activations", "'\(name)' is unknown", suggestion: NameSuggestion.phrase(for: name, in: RangeMethod.names)
-            )
+              "activations", "'\(name)' is unknown",
+              suggestion: NameSuggestion.phrase(for: name, in: ActivationMethod.names))
           }
           configurations.append(
             EvaluationConfiguration(

@@ -18,6 +18,15 @@ struct QuantExport {
   /// The same of the float network.
   let floatMilliseconds: Double?
 
+  /// What may go wrong where the file runs.
+  var warnings: [String] {
+    guard configuration.weightBits == 8 else { return [] }
+    return [
+      "on x86 processors without VNNI onnxruntime's sums overflow with weights of 8 bits, and a transformer may fail "
+        + "altogether; --bits 7:8 writes a file that runs everywhere"
+    ]
+  }
+
   /// Writes the file; `nil` if none is asked for.
   init?(_ study: EvaluationStudy, _ outcomes: [EvaluationStudy.Outcome], _ invocation: Invocation) throws {
     guard let path = invocation.text("export-qdq"), let best = QuantTables.best(outcomes) else { return nil }

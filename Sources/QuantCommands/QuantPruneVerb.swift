@@ -14,7 +14,7 @@ enum QuantPruneVerb {
       magnitude sets the smallest weights to zero, a row a layer: layer, sparsity, accuracy, zeros. The others rank the \
       filters of every convolution, smallest score first, and set the first int(rate x filters) of each with their biases \
       to zero, a row a filter: layer, sparsity, accuracy, filter. The accuracy is that of the network with all of it \
-      applied; it stays empty without --data and labels.
+      applied; it stays empty without labels. With --data the standard error tells how close the outputs stay.
 
       With --max-drop magnitude searches the largest share whose accuracy stays within that drop instead of taking --rate; \
       --fine-tune trains what is left for some passes, the zeros staying zero. l0 trains a gate on every input of every \
@@ -52,7 +52,7 @@ enum QuantPruneVerb {
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     try refuseIgnored(invocation)
     QuantData.endAtOnce()
-    let network = try QuantData.network(invocation)
+    let network = try QuantData.network(invocation, isWritten: invocation.isGiven("apply"))
     let rows = try PruningRows(invocation, network)
     let rates = try invocation.numbers("rate", in: 0...1)
     guard rates.count == 1 || !invocation.isGiven("apply") else {
@@ -71,6 +71,7 @@ enum QuantPruneVerb {
       complain("simrun: it has no convolution, so no filter goes; --method magnitude prunes weights")
     }
     let tune = try tuning(rows, invocation)
+    let judge = PruningJudge(network, rows.scored)
     var table = Table(["layer", "sparsity", "accuracy", "filter"], text: ["layer"])
     for rate in rates {
       let (removals, pruned): ([FilterPruning.Removal], Network)
@@ -83,7 +84,7 @@ enum QuantPruneVerb {
         removals = FilterPruning.removals(network, criterion, rate: rate, layer: invocation.text("layer"))
         pruned = try tune(FilterPruning.masked(network, removals))
       }
-      let accuracy = accuracy(pruned, rows.scored)
+      let accuracy = judge.accuracy(pruned, "\(rate) of all filters")
       for removal in removals {
         let node = network.nodes[removal.node].name
         let sparsity = Double(removal.filters.count) / Double(network.weight(of: removal.node).shape[0])
@@ -124,7 +125,7 @@ enum QuantPruneVerb {
     let scope = invocation.text("scope").flatMap(MagnitudePruning.Scope.init(rawValue:)) ?? .global
     var table = Table(["layer", "sparsity", "accuracy", "zeros"], text: ["layer"])
     let tune = try tuning(all, invocation)
-    var candidates: [Network] = []
+    var candidates: [(what: String, network: Network)] = []
     if let drop = try invocation.number("max-drop", in: 0...1) {
       guard let rows, !rows.labels.isEmpty else { throw invocation.error("max-drop", "needs --data with labels") }
       let whole = correct(network, rows)
@@ -133,12 +134,15 @@ enum QuantPruneVerb {
       complain(
         "simrun: weights up to \(found.threshold) go, \(found.rate) of all: \(found.correct) of \(rows.count) right, "
           + "\(whole) before")
-      candidates = [found.network]
+      candidates = [("\(found.rate) of all weights", found.network)]
     } else {
-      candidates = try rates.map { try tune(MagnitudePruning.pruned(network, rate: $0, scope: scope)) }
+      candidates = try rates.map {
+        ("\($0) of all weights", try tune(MagnitudePruning.pruned(network, rate: $0, scope: scope)))
+      }
     }
-    for pruned in candidates {
-      let accuracy = accuracy(pruned, rows)
+    let judge = PruningJudge(network, rows)
+    for (what, pruned) in candidates {
+      let accuracy = judge.accuracy(pruned, what)
       for row in MagnitudePruning.zeros(pruned) {
         table.append([
           .text(network.nodes[row.layer].name), .number(Double(row.zeros) / Double(max(1, row.count))), accuracy,
@@ -169,7 +173,7 @@ enum QuantPruneVerb {
     settings.seed = UInt64(try invocation.integer("seed", in: 0...Int64.max) ?? 1)
     let trained = try GateTraining(network, rows: rows.training(invocation), settings: settings)
     var table = Table(["layer", "sparsity", "accuracy", "zeros"], text: ["layer"])
-    let accuracy = accuracy(trained.network, rows.scored)
+    let accuracy = PruningJudge(network, rows.scored).accuracy(trained.network, "what closed gates read")
     let layers = network.quantizableNodes.filter { network.nodes[$0].operation.isDense }
     for (layer, open) in zip(layers, trained.openGates) {
       let gates = network.weight(of: layer).shape[1]
@@ -190,11 +194,29 @@ enum QuantPruneVerb {
   private static func correct(_ network: Network, _ rows: DataRows) -> Int {
     zip(Forward(network).outputs(rows.inputs).rowMaxima, rows.labels).count { $0 == $1 }
   }
+}
 
-  private static func accuracy(_ network: Network, _ rows: DataRows?) -> Table.Cell {
-    guard let rows, !rows.labels.isEmpty else { return .empty }
-    let logits = Forward(network).outputs(rows.inputs)
-    return .number(ModelScore(logits, float: logits, labels: rows.labels).accuracy)
+/// What pruning does to the outputs: without labels that is all there is to judge by.
+private struct PruningJudge {
+  private let rows: DataRows?
+  private let outputs: Tensor?
+
+  /// Runs the whole network; nothing without rows.
+  init(_ network: Network, _ rows: DataRows?) {
+    self.rows = rows
+    outputs = rows.map { Forward(network).outputs($0.inputs) }
+  }
+
+  /// The accuracy of a pruned network, empty without labels; how close its outputs stay is told at once.
+  func accuracy(_ pruned: Network, _ what: String) -> Table.Cell {
+    guard let rows, let outputs else { return .empty }
+    let score = ModelScore(Forward(pruned).outputs(rows.inputs), float: outputs, labels: rows.labels)
+    func short(_ value: Double) -> String { DisplayNumber.significant(value, digits: 3) }
+    complain(
+      "simrun: without \(what) the outputs have a cosine of \(short(score.logits.cosine)) with those of the whole network ("
+        + "\(short(score.logits.signalToNoise_dB)) dB), and \(short(100 * score.agreement)) % of the rows the same "
+        + "largest one")
+    return score.total == 0 ? .empty : .number(score.accuracy)
   }
 }
 

@@ -107,7 +107,7 @@ struct HostileModelTests {
       return
     }
     _ = try report()
-    let methods = RangeMethod.names.map { $0 == "percentile:P" ? "percentile:99" : $0 }
+    let methods = ActivationMethod.names.map { $0 == "percentile:P" ? "percentile:99" : $0 }
     let study = try EvaluationStudy(
       network, rows: DataRows(inputs: rows, labels: [0, 1, 2]), calibrationRows: rows,
       methods: methods.compactMap { ActivationMethod(name: $0) })

@@ -101,4 +101,94 @@ struct IntegerTests {
         "QuantizeLinear", "DequantizeLinear", "Conv", "Gemm", "Add", "MaxPool", "AveragePool", "Flatten",
       ]))
   }
+
+  @Test("levels found for each row are those of the standard's example")
+  func dynamicLevels() {
+    // https://onnx.ai/onnx/operators/onnx__DynamicQuantizeLinear.html
+    var row: [Float] = [0, 2, -3, -2.5, 1.34, 0.5]
+    let quantizer = row.withUnsafeMutableBufferPointer { DynamicRange(bits: 8, rowSize: 6).quantizer(of: $0) }
+    #expect(quantizer.zeroPoint == 153 && abs(quantizer.scale - 0.0196078438) < 1e-9)
+    #expect(row.map { quantizer.level($0) } == [153, 255, 0, 26, 221, 179])
+  }
+
+  @Test("a network with ranges for each row reads back as what it was scored as", arguments: ["mlp", "cnn"])
+  func dynamic(name: String) throws {
+    let bench = try Bench(name)
+    let plan = QuantizationPlan(bench.network, weightBits: 8, granularity: .perChannel, dynamicInputBits: 8)
+    let deployed = DeployedNetwork(dynamically: bench.network, plan: plan)
+    let expected = deployed.outputs(bench.test.inputs)
+    // A row alone has the levels that it has among others.
+    #expect(deployed.outputs(bench.test.inputs.rows(7..<8)).values == expected.rows(7..<8).values)
+    let fixed = SimulatedNetwork(bench.network, plan: bench.plan(8, .perChannel, 8, .minMax)).outputs(bench.test.inputs)
+    func noise(_ found: Tensor) -> Double { SignalComparison(bench.logits, found).signalToNoise_dB }
+    #expect(noise(expected) > noise(fixed) + 3)
+    let read = try OnnxReader.network(bytes: OnnxWriter.bytes(deployed), source: "dynamic")
+    #expect(SignalComparison(expected, Forward(read).outputs(bench.test.inputs)).signalToNoise_dB > 60)
+  }
+
+  @Test("of attention a runtime gets the dense layers in integers, masks and sums stay out of every range")
+  func attention() throws {
+    typealias Step = OnnxText.Step
+    var random = RandomStream(StreamKey(seed: 3, replication: 0, entity: "export", purpose: "attention"))
+    func normal(_ shape: [Int64], _ scale: Float) -> [Float] {
+      (0..<shape.reduce(1, *)).map { _ in Float(random.normal()) * scale }
+    }
+    var model = OnnxText(
+      opset: 17, input: [0, 6],
+      steps: [
+        Step("Cast", ["ids"], "whole", [("to", .integer(7))]), Step("Gather", ["table", "whole"], "words"),
+        Step("MatMul", ["words", "q"], "query"), Step("MatMul", ["words", "k"], "key"),
+        Step("Transpose", ["key"], "turned", [("perm", .integers([0, 2, 1]))]),
+        Step("MatMul", ["query", "turned"], "scores"), Step("Sub", ["one", "x"], "hidden"),
+        Step("Mul", ["hidden", "lowest"], "low"), Step("Unsqueeze", ["low", "middle"], "mask"),
+        Step("Add", ["scores", "mask"], "masked"), Step("Softmax", ["masked"], "shares"),
+        Step("MatMul", ["shares", "words"], "seen"), Step("MatMul", ["seen", "v"], "value"),
+        Step("Add", ["value", "words"], "sum"),
+        Step("LayerNormalization", ["sum", "gain"], "normal"), Step("MatMul", ["normal", "up"], "wide"),
+        Step("Relu", ["wide"], "cut"), Step("MatMul", ["cut", "down"], "narrow"),
+        Step("Add", ["narrow", "normal"], "y"),
+      ])
+    model.otherInputs = [("ids", [0, 6], 7)]
+    model.integers = [("middle", [1])]
+    model.floats = [
+      ("table", [50, 16], normal([50, 16], 1)), ("one", [], [1]), ("lowest", [], [-.greatestFiniteMagnitude]),
+      ("gain", [16], [Float](repeating: 1, count: 16)),
+    ]
+    for (name, shape) in [("q", [16, 16]), ("k", [16, 16]), ("v", [16, 16]), ("up", [16, 32]), ("down", [32, 16])]
+      as [(String, [Int64])]
+    {
+      model.floats.append((name, shape, normal(shape, 0.25)))
+    }
+    let network = try OnnxReader.network(bytes: model.bytes, source: "attention")
+    var rows = Tensor(shape: [40, 12])
+    for row in 0..<40 {
+      for place in 0..<6 {
+        rows.values[row * 12 + place] = place < 3 + row % 4 ? 1 : 0
+        rows.values[row * 12 + 6 + place] = Float((row * 6 + place) * 7 % 50)
+      }
+    }
+    let inputs = Set(network.quantizableNodes.map { network.nodes[$0].inputs[0] })
+    let calibration = try Calibration(network, rows: rows, tensors: inputs)
+    let plan = QuantizationPlan(
+      network, calibration: calibration, weightBits: 8, granularity: .perChannel, inputBits: 8, method: .minMax)
+    let deployed = try DeployedNetwork(network, plan: plan, method: .minMax, rows: rows)
+    // The rectifier between two layers disappears.
+    #expect(Set(deployed.tensors.keys) == ["table", "words", "seen", "normal", "cut"])
+    #expect(deployed.absorbed == ["wide": "cut"])
+    let expected = deployed.outputs(rows)
+    #expect(SignalComparison(Forward(network).outputs(rows), expected).signalToNoise_dB > 30)
+    let written = OnnxWriter.bytes(deployed)
+    let read = try OnnxReader.network(bytes: written, source: "deployed")
+    #expect(SignalComparison(expected, Forward(read).outputs(rows)).signalToNoise_dB > 60)
+    // The table is stored in bytes.
+    let constants = try OnnxModel(written, source: "deployed").graph?.initializers ?? []
+    #expect(constants.first { $0.name == "table/quantized" }?.type == .uint8)
+    #expect(!constants.contains { $0.name == "table" })
+    let dynamic = DeployedNetwork(
+      dynamically: network,
+      plan: QuantizationPlan(network, weightBits: 8, granularity: .perChannel, dynamicInputBits: 8))
+    #expect(dynamic.tensors.keys.sorted() == ["table"])
+    let again = try OnnxReader.network(bytes: OnnxWriter.bytes(dynamic), source: "dynamic")
+    #expect(SignalComparison(dynamic.outputs(rows), Forward(again).outputs(rows)).signalToNoise_dB > 60)
+  }
 }

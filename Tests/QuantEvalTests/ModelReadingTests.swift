@@ -27,7 +27,7 @@ struct ModelReadingTests {
     said.shapes[""] = [nil, 2, 3, 4]
     #expect(try model.output(Tensor(shape: [5, 2, 3, 4]), settings: said).shape == [5, 2, 1, 1])
     var data = ModelSettings()
-    data.dataShape = [9, 2, 3, 4]
+    data.dataShapes = ["": [9, 2, 3, 4]]
     #expect(try model.output(Tensor(shape: [1, 2, 3, 4]), settings: data).shape == [1, 2, 1, 1])
     said.shapes[""] = [nil, 3, 3, 4]
     #expect(throws: InputError.self) { try model.output(Tensor(shape: [1, 3, 3, 4]), settings: said) }
@@ -39,7 +39,7 @@ struct ModelReadingTests {
       opset: 13, input: [0, -1, 2], steps: [Step("MatMul", ["x", "w"], "h"), Step("Relu", ["h"], "y")],
       floats: [("w", [2, 5], (0..<10).map { Float($0) - 4 })])
     var settings = ModelSettings()
-    settings.dataShape = [9, 7, 2]
+    settings.dataShapes = ["": [9, 7, 2]]
     let network = try OnnxReader.network(bytes: model.bytes, source: "model", settings: settings)
     #expect(network.freeExtents.fixed.isEmpty)
     for network in [network, try PruningPlan(network, .l1, rate: 0.5).network] {
@@ -49,7 +49,7 @@ struct ModelReadingTests {
       #expect(graph.inputs.map(\.extents) == [[nil, nil, 2]])
       #expect(graph.outputs.map(\.symbols) == [["N", "M1", nil]])
       let x = Tensor(shape: [2, 3, 2], values: (0..<12).map { Float($0) })
-      settings.dataShape = x.shape
+      settings.dataShapes = ["": x.shape]
       let again = try OnnxReader.network(bytes: written, source: "written", settings: settings)
       #expect(try Forward(again).run(x) == model.output(x, settings: settings))
     }
@@ -70,6 +70,93 @@ struct ModelReadingTests {
     #expect(network.freeExtents.fixed.map(\.value) == [3])
     let graph = try #require(try OnnxModel(OnnxWriter.bytes(network), source: "written").graph)
     #expect(graph.inputs.map(\.extents) == [[nil, 2, 3, nil]])
+  }
+
+  @Test("shapes and tables of positions follow the length of a text in what is written, as far as the table reaches")
+  func followingConstants() throws {
+    var model = OnnxText(
+      opset: 17, input: [0, -1],
+      steps: [
+        Step("Shape", ["x"], "length", [("start", .integer(1))]),
+        Step("Slice", ["table", "zero", "length", "zero"], "positions"), Step("Add", ["x", "positions"], "sum"),
+        Step("Concat", ["rest", "length", "one"], "target", [("axis", .integer(0))]),
+        Step("Reshape", ["sum", "target"], "column"), Step("MatMul", ["column", "w"], "y"),
+      ])
+    model.integers = [("zero", [0]), ("one", [1]), ("rest", [-1])]
+    model.floats = [("table", [8], (0..<8).map { 10 * Float($0) }), ("w", [1, 2], [1, -1])]
+    func settings(_ length: Int) -> ModelSettings {
+      var settings = ModelSettings()
+      settings.dataShapes = ["": [9, length]]
+      return settings
+    }
+    var network = try OnnxReader.network(bytes: model.bytes, source: "model", settings: settings(3))
+    #expect(network.freeExtents.fixed.isEmpty)
+    let written = OnnxWriter.bytes(network)
+    let graph = try #require(try OnnxModel(written, source: "written").graph)
+    #expect((graph.inputs + graph.outputs).map(\.extents) == [[nil, nil], [nil, nil, 2]])
+    for length in [2, 5] {
+      let x = Tensor(shape: [2, length], values: (0..<2 * length).map { Float($0) })
+      let again = try OnnxReader.network(bytes: written, source: "written", settings: settings(length))
+      #expect(try Forward(again).run(x) == model.output(x, settings: settings(length)))
+    }
+    #expect(throws: InputError.self) {
+      try OnnxReader.network(bytes: written, source: "written", settings: settings(7))
+    }
+    // Of a table that was changed nothing is known beyond what was read.
+    network.parameters["positions"]?.values[0] = 5
+    let changed = try #require(try OnnxModel(OnnxWriter.bytes(network), source: "changed").graph)
+    #expect(changed.inputs.map(\.extents) == [[nil, 3]])
+  }
+
+  @Test("free extents of several inputs come from the arrays of their names")
+  func extentsOfSeveral() throws {
+    var model = OnnxText(opset: 13, input: [0, -1], steps: [Step("Add", ["x", "mask"], "y")])
+    model.otherInputs = [("mask", [0, -1], 7)]
+    var settings = ModelSettings()
+    settings.dataShapes = ["x": [9, 5], "mask": [9, 5], "labels": [9]]
+    let network = try OnnxReader.network(bytes: model.bytes, source: "model", settings: settings)
+    #expect(network.inputs.map(\.rowShape) == [[5], [5]])
+    settings.dataShapes["mask"] = nil
+    for (settings, told) in [
+      (settings, ["input 'mask'", "no array of this name", "a .npz with x, mask"]),
+      (ModelSettings(), ["axis 1 ('M1') of 'mask'", "--shape x=Nx128,mask=Nx128"]),
+    ] {
+      let error = #expect(throws: InputError.self) { try model.output(Tensor(shape: [1, 10]), settings: settings) }
+      for part in told { #expect(error?.description.contains(part) == true, "\(String(describing: error))") }
+    }
+  }
+
+  @Test("what a text is filled up with is not scored, but written")
+  func padding() throws {
+    var model = OnnxText(
+      opset: 13, input: [0, 2, 2],
+      steps: [
+        Step("Unsqueeze", ["attention_mask", "last"], "mask"), Step("Mul", ["mask", "zero"], "nothing"),
+        Step("Add", ["x", "nothing"], "y"),
+      ])
+    model.otherInputs = [("attention_mask", [0, 2], 7)]
+    model.integers = [("last", [2]), ("zero", [0])]
+    let network = try OnnxReader.network(bytes: model.bytes, source: "padded")
+    let rows = Tensor(shape: [2, 6], values: [1, 2, 3, 4, 1, 0, 5, 6, 7, 8, 1, 1])
+    #expect(Forward(network).outputs(rows).values == [1, 2, 0, 0, 5, 6, 7, 8])
+    #expect(Forward(network).results(rows)[0].tensor.values == [1, 2, 3, 4, 5, 6, 7, 8])
+  }
+
+  @Test("numbers of words that the model's table does not have are refused")
+  func foreignWords() throws {
+    var model = OnnxText(
+      opset: 13, input: [0, 2], steps: [Step("Gather", ["table", "ids"], "w"), Step("Add", ["w", "x"], "y")])
+    model.otherInputs = [("ids", [0, 2], 7)]
+    model.floats = [("table", [5], [1, 2, 3, 4, 5])]
+    let network = try OnnxReader.network(bytes: model.bytes, source: "words")
+    func rows(_ ids: [Float]) throws -> DataRows {
+      let arrays = [("x", Tensor(shape: [1, 2])), ("ids", Tensor(shape: [1, 2], values: ids))]
+      return try DataRows(
+        arrays.map { ($0.0, try NumpyArray(bytes: NumpyArray.file($0.1), source: $0.0)) }, for: network, source: "data")
+    }
+    #expect(try Forward(network).run(rows([4, 0]).inputs).values == [5, 1])
+    let error = #expect(throws: InputError.self) { try rows([4, 5]) }
+    #expect(error?.description.contains("there is a 5 in it") == true, "\(String(describing: error))")
   }
 
   @Test("several inputs are read from one row, several outputs are all there")

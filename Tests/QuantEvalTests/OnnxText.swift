@@ -13,6 +13,7 @@ struct OnnxText {
   struct Step {
     var type: String
     var inputs: [String]
+    /// The name of the output; of several with spaces between.
     var output: String
     var attributes: [(String, Attribute)]
 
@@ -31,6 +32,8 @@ struct OnnxText {
   var steps: [Step]
   var floats: [(String, [Int64], [Float])] = []
   var integers: [(String, [Int64])] = []
+  /// Whole numbers without an axis.
+  var scalars: [(String, Int64)] = []
 
   /// The bytes of the model; its output is that of the last step.
   var bytes: [UInt8] {
@@ -51,6 +54,13 @@ struct OnnxText {
           tensor.integer(1, Int64(values.count))
           tensor.integer(2, 7)
           for value in values { tensor.integer(7, value) }
+          tensor.text(8, name)
+        }
+      }
+      for (name, value) in scalars {
+        graph.message(5) { tensor in
+          tensor.integer(2, 7)
+          tensor.integer(7, value)
           tensor.text(8, name)
         }
       }
@@ -78,7 +88,7 @@ struct OnnxText {
   private func write(_ step: Step, to graph: inout WireWriter) {
     graph.message(1) { node in
       for input in step.inputs { node.text(1, input) }
-      node.text(2, step.output)
+      for output in step.output.split(separator: " ") { node.text(2, String(output)) }
       node.text(4, step.type)
       for (name, attribute) in step.attributes {
         node.message(5) { field in

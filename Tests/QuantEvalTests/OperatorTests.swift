@@ -143,4 +143,104 @@ struct OperatorTests {
     let other = Forward(try OnnxReader.network(bytes: wide, source: "int8"))
     #expect(read.outputs(rows) == other.outputs(rows))
   }
+
+  @Test("a row of a mask is picked by its own number, as exporters write attention")
+  func ownRows() throws {
+    var model = OnnxText(
+      opset: 18, input: [0, 3],
+      steps: [
+        Step("Shape", ["x"], "size", [("end", .integer(1))]), Step("Squeeze", ["size"], "rows"),
+        Step("Range", ["zero", "rows", "one"], "numbers"), Step("Unsqueeze", ["numbers", "behind"], "column"),
+        Step("Expand", ["column", "pairs"], "own"), Step("Mul", ["own", "none"], "places"),
+        Step("Add", ["places", "last"], "wanted"),
+        Step("Concat", ["own", "wanted"], "points", [("axis", .integer(-1))]),
+        Step("GatherND", ["x", "points"], "y"),
+      ])
+    model.integers = [("behind", [1, 2]), ("pairs", [1, 2, 1]), ("none", [0]), ("last", [2])]
+    model.scalars = [("zero", 0), ("one", 1)]
+    #expect(try model.output(rows: 2) == Tensor(shape: [2, 2], values: [3, 3, 6, 6]))
+    // The older exporter joins all rows first.
+    var joined = model
+    joined.steps.removeLast(2)
+    joined.steps += [
+      Step("Mul", ["own", "width"], "starts"), Step("Add", ["starts", "wanted"], "points"),
+      Step("Reshape", ["x", "line"], "all"), Step("Gather", ["all", "points"], "y"),
+    ]
+    joined.integers += [("width", [3]), ("line", [-1])]
+    #expect(try joined.output(rows: 2) == Tensor(shape: [2, 2, 1], values: [3, 3, 6, 6]))
+    // Places of other rows than their own.
+    model.steps[8] = Step("GatherND", ["x", "others"], "y")
+    model.steps.insert(Step("Concat", ["wanted", "own"], "others", [("axis", .integer(-1))]), at: 8)
+    let error = #expect(throws: InputError.self) { try model.output(rows: 2) }
+    #expect(error?.description.contains("picks from other rows") == true, "\(String(describing: error))")
+  }
+
+  @Test("single elements are picked by constant places")
+  func points() throws {
+    var model = OnnxText(opset: 13, input: [2, 3], steps: [Step("GatherND", ["x", "points"], "y")])
+    model.floats = [("points", [2, 2], [0, 1, 1, -1])]
+    #expect(try model.output(rows: 2) == Tensor(shape: [2], values: [2, 6]))
+    model = OnnxText(
+      opset: 13, input: [2, 3], steps: [Step("GatherElements", ["x", "places"], "y", [("axis", .integer(1))])])
+    model.floats = [("places", [2, 2], [2, 0, -1, 1])]
+    #expect(try model.output(rows: 2) == Tensor(shape: [2, 2], values: [3, 1, 6, 5]))
+  }
+
+  @Test("what is not a number can be replaced, also once the model is written anew")
+  func notANumber() throws {
+    var model = OnnxText(
+      opset: 13, input: [0, 3],
+      steps: [
+        Step("Sub", ["x", "one"], "less"), Step("Div", ["less", "less"], "ones"), Step("IsNaN", ["ones"], "bad"),
+        Step("Where", ["bad", "x", "ones"], "y"),
+      ])
+    model.floats = [("one", [], [2])]
+    let network = try OnnxReader.network(bytes: model.bytes, source: "model")
+    let again = try OnnxReader.network(bytes: OnnxWriter.bytes(network), source: "again")
+    for network in [network, again] {
+      #expect(Forward(network).run(Tensor(shape: [1, 3], values: [1, 2, 3])).values == [1, 2, 1])
+    }
+  }
+
+  @Test("a cubic resize as onnxruntime has it")
+  func cubic() throws {
+    for (coordinates, slope, wanted) in [
+      ("half_pixel", -0.75, [0.90078378, 1.27924561, 1.89659190, 2.5, 3.10340738, 3.72075510, 4.09921455]),
+      ("align_corners", -0.5, [1, 1.4375, 2, 2.5, 3, 3.5625, 4]),
+    ] as [(String, Float, [Float])] {
+      var model = OnnxText(
+        opset: 18, input: [1, 1, 1, 4],
+        steps: [
+          Step(
+            "Resize", ["x", "", "scales"], "y",
+            [
+              ("mode", .text("cubic")), ("coordinate_transformation_mode", .text(coordinates)),
+              ("cubic_coeff_a", .float(slope)),
+            ])
+        ])
+      model.floats = [("scales", [4], [1, 1, 1, 1.75])]
+      let found = try model.output().values
+      #expect(zip(found, wanted).allSatisfy { abs($0 - $1) < 1e-5 }, "\(found)")
+      #expect(found.count == 7)
+    }
+  }
+
+  @Test("a model from onnxruntime's dynamic quantizer gives for each row what it gives for it alone")
+  func dynamicQuantization() throws {
+    var model = OnnxText(
+      opset: 13, input: [0, 2, 2],
+      steps: [
+        Step("DynamicQuantizeLinear", ["x"], "q scale zero"),
+        Step("MatMulInteger", ["q", "weight", "zero", "weight_zero"], "sums"),
+        Step("Cast", ["sums"], "floats", [("to", .integer(1))]), Step("Mul", ["scale", "weight_scale"], "both"),
+        Step("Mul", ["floats", "both"], "y"),
+      ])
+    model.floats = [("weight", [2, 2], [3, 1, 1, 2]), ("weight_zero", [], [1]), ("weight_scale", [2], [0.5, 2])]
+    // 255 and 510 steps of 1 and 2: the second row has twice the scale of the first.
+    let x = Tensor(shape: [2, 2, 2], values: [-55, 200, 7, 0, -110, 400, 7, 0])
+    let y = try model.output(x)
+    #expect(y == Tensor(shape: [2, 2, 2], values: [-55, 400, 7, 0, -110, 800, 8, 0]))
+    #expect(try model.output(x.rows(1..<2)) == y.rows(1..<2))
+    #expect(try model.output(Tensor(shape: [1, 2, 2])).values == [0, 0, 0, 0])
+  }
 }

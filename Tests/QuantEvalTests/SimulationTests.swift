@@ -11,7 +11,21 @@ struct Bench {
   let test: DataRows
   let logits: Tensor
 
+  private static let mlp = Result { try Bench(making: "mlp") }
+  private static let cnn = Result { try Bench(making: "cnn") }
+  private static let imbalanced = Result { try Bench(making: "cnn_imbalanced") }
+
+  /// The bench of a model, made by the first test that asks for it.
   init(_ name: String) throws {
+    switch name {
+    case "mlp": self = try Self.mlp.get()
+    case "cnn": self = try Self.cnn.get()
+    case "cnn_imbalanced": self = try Self.imbalanced.get()
+    default: self = try Bench(making: name)
+    }
+  }
+
+  private init(making name: String) throws {
     network = try ReferenceFiles.model(name)
     calibrationRows = try ReferenceFiles.digits("calib", for: network).inputs
     test = try ReferenceFiles.digits("test", for: network)
@@ -29,6 +43,34 @@ struct Bench {
 
   func score(_ network: Network, _ plan: QuantizationPlan) -> ModelScore {
     ModelScore(SimulatedNetwork(network, plan: plan).outputs(test.inputs), float: logits, labels: test.labels)
+  }
+}
+
+@Suite("Warnings")
+struct WarningTests {
+  @Test("layers with outlier channels are told in one sentence, the worst by name")
+  func outliers() throws {
+    var table = ParameterTable()
+    var nodes: [Node] = []
+    for (index, reach) in [10, 30, 20].enumerated() {
+      let weight = [Float](repeating: 1, count: 12) + [Float](repeating: Float(reach), count: 4)
+      table["w\(index)"] = Tensor(shape: [4, 4], values: weight)
+      nodes.append(
+        Node(
+          name: "layer\(index)", operation: .dense(isGemm: true), inputs: [index == 0 ? "x" : "h\(index - 1)"],
+          output: "h\(index)", parameters: ["w\(index)"]))
+    }
+    let network = try Network(
+      name: "outliers", inputName: "x", inputShape: [4], outputName: "h2", nodes: nodes, parameters: table,
+      source: "test")
+    let rows = Tensor(shape: [100, 4], values: (0..<400).map { Float($0) })
+    let study = try EvaluationStudy(network, rows: DataRows(inputs: rows), calibrationRows: rows)
+    let configuration = EvaluationConfiguration(
+      weightBits: 8, inputBits: 8, granularity: .perTensor, method: .range(.minMax), methodName: "minmax")
+    let warnings = study.warnings([configuration])
+    #expect(warnings.count == 1, "\(warnings)")
+    #expect(warnings.first?.hasPrefix("layer1: output channel 3 reaches 30.0 times") == true, "\(warnings)")
+    #expect(warnings.first?.contains("and in 2 more layers") == true)
   }
 }
 

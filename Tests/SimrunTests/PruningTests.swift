@@ -19,4 +19,19 @@ struct PruningTests {
     #expect(filters["conv1"]?.count == 4 && filters["conv1"] == filters["dw2"], "\(result.output)")
     #expect(filters["pw3"]?.count == 6 && filters["pw3"] == filters["conv4"], "\(result.output)")
   }
+
+  @Test("without labels it is told how close the outputs stay")
+  func closeness() throws {
+    let digits = Tool.path("Tests/Fixtures/quant/digits.csv")
+    func call(_ rates: String) throws -> Tool.Result {
+      try Tool.call(
+        "quant", "prune", Tool.path("Tests/Fixtures/quant/cnn.onnx"), "--data", digits, "--features", "p0:p63",
+        "--scale", "1/16", "--rows", "test", "--rate", rates)
+    }
+    let result = try call("0,0.5")
+    let lines = result.errors.split(separator: "\n")
+    #expect(result.status == 0 && lines.count == 2, "\(result.errors)")
+    #expect(lines.first?.contains("cosine of 1 with") == true && lines.first?.contains("and 100 % of the rows") == true)
+    #expect(lines.last?.contains("without 0.5 of all weights") == true && lines.last?.contains("cosine of 0.") == true)
+  }
 }

@@ -120,24 +120,24 @@ public struct DataRows: Sendable {
         suggestion: isTurned ? "its channels stand last: --layout channels-last" : nil)
     }
     let width = rowShape.reduce(1, *)
-    guard let count = array.shape.first, count > 0, array.values.count == count * width else {
+    let values = array.tensor.values
+    guard let count = array.shape.first, count > 0, values.count == count * width else {
       throw InputError(place, "an array of shape \(array.shape) is no set of rows of the model's input \(rowShape)")
     }
-    if let index = array.values.firstIndex(where: { !Float($0).isFinite }) {
-      throw InputError(place, "element \(index) is \(array.values[index])")
+    if let index = values.firstIndex(where: { !$0.isFinite }) {
+      throw InputError(place, "element \(index) is \(values[index])")
     }
-    self.init(inputs: Tensor(shape: [count] + rowShape, values: array.values.map { Float($0) }))
+    self.init(inputs: Tensor(shape: [count] + rowShape, values: values))
   }
 
   /// Adds the classes from an array.
   /// - Throws: `InputError` if there is not one whole number a row.
   public mutating func setLabels(_ array: NumpyArray, source: String) throws(InputError) {
     let place = InputPlace(source: source)
-    guard array.values.count == count else {
-      throw InputError(place, "\(array.values.count) labels for \(count) rows")
-    }
+    let values = array.values
+    guard values.count == count else { throw InputError(place, "\(values.count) labels for \(count) rows") }
     labels = []
-    for (index, value) in array.values.enumerated() {
+    for (index, value) in values.enumerated() {
       guard let label = Int(exactly: value) else { throw InputError(place, "label \(index) is \(value)") }
       labels.append(label)
     }

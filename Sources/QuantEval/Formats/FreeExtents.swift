@@ -20,10 +20,13 @@ public struct FreeExtents: Sendable {
   var names: [String: [Int: String]] = [:]
   /// Extents that the steps of the network depend on: it holds for their values alone.
   public var fixed: [Bound] = []
+  /// What depends on a free extent and can be computed from it.
+  var following: FollowingConstants?
 }
 
 extension OnnxReader {
-  /// Which extents stay free: those that leave every step and constant as it is when they double.
+  /// Which extents stay free: those that leave every step and constant as it is when they double, and one that some constants
+  /// follow.
   ///
   /// Doubling keeps them multiples of what strides and scales divide them by.
   static func freeExtents(
@@ -46,13 +49,30 @@ extension OnnxReader {
     }
     let (steps, own) = (OnnxWriter.steps(network), shapes(network))
     for group in groups {
-      var doubled = settings
-      doubled.dataShape = nil
-      doubled.shapes = inputs.extents
-      for bound in group { doubled.shapes[bound.input]?[bound.axis] = 2 * bound.value }
-      guard let other = try? read(doubled), OnnxWriter.steps(other) == steps else {
+      func larger(_ extent: Int) -> (network: Network, constants: [OnnxConstant])? {
+        var larger = settings
+        larger.dataShapes = [:]
+        larger.shapes = inputs.extents
+        for bound in group { larger.shapes[bound.input]?[bound.axis] = extent }
+        guard let network = try? read(larger) else { return nil }
+        let other = OnnxWriter.steps(network)
+        return other.nodes == steps.nodes ? (network, other.constants) : nil
+      }
+      let value = group[0].value
+      guard group.allSatisfy({ $0.value == value }), let (other, constants) = larger(2 * value),
+        var following = FollowingConstants(steps.constants, constants, bound: group[0], other: 2 * value),
+        following.isEmpty || free.following == nil
+      else {
         free.fixed += group
         continue
+      }
+      if !following.isEmpty {
+        // Tables of positions mostly end at a power of two.
+        for extent in [512, 1024, 2048, 4096] where extent > 2 * value {
+          guard let longer = larger(extent), following.reach(extent, longer.constants) else { break }
+        }
+        following.otherNames = free.names
+        free.following = following
       }
       for bound in group { free.names[bound.input, default: [:]][bound.axis] = bound.name }
       let others = shapes(other)

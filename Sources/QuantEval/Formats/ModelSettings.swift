@@ -6,8 +6,10 @@ public struct ModelSettings: Sendable {
   public var values: [String: Float] = [:]
   /// The output that is scored; the first by default.
   public var output: String?
-  /// The shape of the data, the rows on axis 0: extents that nothing else fixes are taken from it.
-  public var dataShape: [Int]?
+  /// The shapes of the data by input, the name empty for a single array: extents that nothing else fixes are taken from them.
+  public var dataShapes: [String: [Int]] = [:]
+  /// Whether it is worked out which extents can stay free in what is written of the model: it is read several times for that.
+  public var findsFreeExtents = true
 
   /// Nothing said.
   public init() {}

@@ -2,60 +2,125 @@
 
 public import TextFormats
 
-/// An array read from a `.npy` file or a member of a `.npz` archive; numbers of any stored type become doubles.
+/// An array read from a `.npy` file or a member of a `.npz` archive, with numbers of any stored type.
 public struct NumpyArray: Sendable {
+  private enum Elements {
+    /// Of types whose numbers all are 32-bit floats.
+    case floats([Float])
+    case doubles([Double])
+  }
+
   /// Extent of each axis.
   public let shape: [Int]
-  /// The elements in row-major order.
-  public let values: [Double]
+  private let elements: Elements
+
+  /// The elements in row-major order, as doubles.
+  /// - Complexity: O(elements).
+  public var values: [Double] {
+    switch elements {
+    case .floats(let values): values.map { Double($0) }
+    case .doubles(let values): values
+    }
+  }
 
   /// The elements as 32-bit floats.
-  public var tensor: Tensor { Tensor(shape: shape, values: values.map { Float($0) }) }
+  public var tensor: Tensor {
+    switch elements {
+    case .floats(let values): Tensor(shape: shape, values: values)
+    case .doubles(let values): Tensor(shape: shape, values: values.map { Float($0) })
+    }
+  }
+
+  /// What stands before the elements.
+  private struct Header {
+    var shape: [Int]
+    var type: String
+    var isFortran: Bool
+    /// Where the elements start, in bytes.
+    var start: Int
+
+    init(_ bytes: [UInt8], source: String) throws(InputError) {
+      func error(_ message: String, at offset: Int = 0) -> InputError {
+        InputError(InputPlace(source: source, byteOffset: UInt64(offset)), message)
+      }
+      guard bytes.count >= 10, bytes.prefix(6).elementsEqual([0x93, 0x4E, 0x55, 0x4D, 0x50, 0x59]) else {
+        throw error("it does not start like a .npy file")
+      }
+      let wide = bytes[6] >= 2
+      guard (1...3).contains(bytes[6]), bytes.count >= 12 else { throw error("its version is unknown", at: 6) }
+      let length =
+        wide
+        ? (0..<4).reduce(0) { $0 | Int(bytes[8 + $1]) << (8 * $1) } : Int(bytes[8]) | Int(bytes[9]) << 8
+      start = (wide ? 12 : 10) + length
+      guard start <= bytes.count else { throw error("its header is cut off", at: 8) }
+      let text = String(decoding: bytes[(wide ? 12 : 10)..<start], as: UTF8.self)
+      guard let type = NumpyArray.quoted(after: "'descr':", in: text) else { throw error("its header has no type") }
+      guard let isFortran = NumpyArray.text(after: "'fortran_order':", in: text)?.hasPrefix("True") else {
+        throw error("its header has no order")
+      }
+      guard let shape = NumpyArray.shape(in: text) else { throw error("its header has no shape") }
+      (self.type, self.isFortran, self.shape) = (type, isFortran, shape)
+    }
+  }
 
   /// Decodes a `.npy` file.
   /// - Throws: `InputError` for a wrong magic, an unknown type, a bad header, or a wrong number of bytes.
   public init(bytes: [UInt8], source: String) throws(InputError) {
+    let header = try Header(bytes, source: source)
     func error(_ message: String, at offset: Int = 0) -> InputError {
       InputError(InputPlace(source: source, byteOffset: UInt64(offset)), message)
     }
-    guard bytes.count >= 10, bytes.prefix(6).elementsEqual([0x93, 0x4E, 0x55, 0x4D, 0x50, 0x59]) else {
-      throw error("it does not start like a .npy file")
+    guard let width = Self.bytes(of: header.type) else {
+      throw error("the element type '\(header.type)' is not supported")
     }
-    let wide = bytes[6] >= 2
-    guard (1...3).contains(bytes[6]), bytes.count >= 12 else { throw error("its version is unknown", at: 6) }
-    let length =
-      wide
-      ? (0..<4).reduce(0) { $0 | Int(bytes[8 + $1]) << (8 * $1) } : Int(bytes[8]) | Int(bytes[9]) << 8
-    let start = (wide ? 12 : 10) + length
-    guard start <= bytes.count else { throw error("its header is cut off", at: 8) }
-    let header = String(decoding: bytes[(wide ? 12 : 10)..<start], as: UTF8.self)
-    guard let type = Self.quoted(after: "'descr':", in: header) else { throw error("its header has no type") }
-    guard let isFortran = Self.text(after: "'fortran_order':", in: header)?.hasPrefix("True") else {
-      throw error("its header has no order")
-    }
-    guard let shape = Self.shape(in: header) else { throw error("its header has no shape") }
-    guard let decode = Self.decoder(type) else { throw error("the element type '\(type)' is not supported") }
+    let (shape, start) = (header.shape, header.start)
     var count = 1
     for extent in shape {
       let (product, overflows) = count.multipliedReportingOverflow(by: extent)
       guard !overflows, product <= Shapes.elementLimit else { throw error("the shape \(shape) is too large") }
       count = product
     }
-    guard bytes.count - start == count * decode.bytes else {
-      throw error("\(bytes.count - start) bytes for the shape \(shape) of '\(type)'", at: start)
+    guard bytes.count - start == count * width else {
+      throw error("\(bytes.count - start) bytes for the shape \(shape) of '\(header.type)'", at: start)
     }
-    let stored = (0..<count).map { decode.number(bytes, start + $0 * decode.bytes) }
     self.shape = shape
-    guard isFortran, shape.count > 1 else {
-      values = stored
+    let stored = Self.elements(bytes, from: start, count: count, type: header.type)
+    guard header.isFortran, shape.count > 1 else {
+      elements = stored
       return
     }
     // Column-major order is the row-major order of the reversed axes.
     var moves = [Int](repeating: 1, count: shape.count)
     for axis in 1..<shape.count { moves[axis] = moves[axis - 1] * shape[axis - 1] }
-    var ordered = stored
-    Rearrangement.walk(shape, moves) { index, other in ordered[index] = stored[other] }
-    values = ordered
+    func ordered<Number>(_ stored: [Number]) -> [Number] {
+      var ordered = stored
+      Rearrangement.walk(shape, moves) { index, other in ordered[index] = stored[other] }
+      return ordered
+    }
+    elements =
+      switch stored {
+      case .floats(let values): .floats(ordered(values))
+      case .doubles(let values): .doubles(ordered(values))
+      }
+  }
+
+  /// The shapes of the arrays in `FILE.npy`, `FILE.npz:NAME` or `FILE.npz`, by name; a single one has no name, too.
+  /// - Throws: As for ``read(_:)``.
+  public static func shapes(_ path: String) throws -> [String: [Int]] {
+    guard path.hasSuffix(".npz") else {
+      guard path.contains(".npz:") else { return ["": try Header(InputFile.bytes(path), source: path).shape] }
+      return ["": try read(path).shape]
+    }
+    let archive = try ZipArchive(InputFile.bytes(path), source: path)
+    var shapes: [String: [Int]] = [:]
+    for member in archive.names {
+      let name = member.hasSuffix(".npy") ? String(member.dropLast(4)) : member
+      guard let bytes = try archive.bytes(of: member) else { continue }
+      shapes[name] = try Header(bytes, source: "\(path):\(name)").shape
+    }
+    // determinism: there is one.
+    if shapes.count == 1 { shapes[""] = shapes.values.first }
+    return shapes
   }
 
   /// Reads `FILE.npy` or `FILE.npz:NAME`; the name may be left out where the archive has one member.
@@ -102,23 +167,37 @@ public struct NumpyArray: Sendable {
     return shape
   }
 
-  private static func decoder(_ type: String) -> (bytes: Int, number: ([UInt8], Int) -> Double)? {
-    func word(_ bytes: [UInt8], _ offset: Int, _ count: Int) -> UInt64 {
-      (0..<count).reduce(UInt64(0)) { $0 | UInt64(bytes[offset + $1]) << UInt64(8 * $1) }
-    }
+  /// Bytes of an element; `nil` for a type that is not supported.
+  private static func bytes(of type: String) -> Int? {
     switch type {
-    case "<f4": return (4, { Double(Float(bitPattern: UInt32(truncatingIfNeeded: word($0, $1, 4)))) })
-    case "<f8": return (8, { Double(bitPattern: word($0, $1, 8)) })
-    case "<f2": return (2, { Double(OnnxTensor.half(UInt16(truncatingIfNeeded: word($0, $1, 2)))) })
-    case "|i1": return (1, { Double(Int8(truncatingIfNeeded: word($0, $1, 1))) })
-    case "|u1", "|b1": return (1, { Double(word($0, $1, 1)) })
-    case "<i2": return (2, { Double(Int16(truncatingIfNeeded: word($0, $1, 2))) })
-    case "<u2": return (2, { Double(word($0, $1, 2)) })
-    case "<i4": return (4, { Double(Int32(truncatingIfNeeded: word($0, $1, 4))) })
-    case "<u4": return (4, { Double(word($0, $1, 4)) })
-    case "<i8": return (8, { Double(Int64(bitPattern: word($0, $1, 8))) })
-    case "<u8": return (8, { Double(word($0, $1, 8)) })
-    default: return nil
+    case "|i1", "|u1", "|b1": 1
+    case "<f2", "<i2", "<u2": 2
+    case "<f4", "<i4", "<u4": 4
+    case "<f8", "<i8", "<u8": 8
+    default: nil
+    }
+  }
+
+  private static func elements(_ bytes: [UInt8], from start: Int, count: Int, type: String) -> Elements {
+    bytes.withUnsafeBytes { raw in
+      func stored<Stored: BitwiseCopyable, Number>(_ body: (Stored) -> Number) -> [Number] {
+        (0..<count).map {
+          body(raw.loadUnaligned(fromByteOffset: start + $0 * MemoryLayout<Stored>.size, as: Stored.self))
+        }
+      }
+      return switch type {
+      case "<f4": .floats(stored { (value: Float) in value })
+      case "<f2": .floats(stored { (value: UInt16) in OnnxTensor.half(value) })
+      case "|i1": .floats(stored { (value: Int8) in Float(value) })
+      case "|u1", "|b1": .floats(stored { (value: UInt8) in Float(value) })
+      case "<i2": .floats(stored { (value: Int16) in Float(value) })
+      case "<u2": .floats(stored { (value: UInt16) in Float(value) })
+      case "<i4": .doubles(stored { (value: Int32) in Double(value) })
+      case "<u4": .doubles(stored { (value: UInt32) in Double(value) })
+      case "<i8": .doubles(stored { (value: Int64) in Double(value) })
+      case "<u8": .doubles(stored { (value: UInt64) in Double(value) })
+      default: .doubles(stored { (value: Double) in value })
+      }
     }
   }
 }

@@ -50,11 +50,6 @@ struct OnnxInputs {
       let extents = try Self.extents(value, wanted, place(value.name))
       inputs.append(Declared(value: value, extents: extents))
     }
-    if open.count == 1, let shape = settings.dataShape, shape.count == inputs[0].extents.count {
-      for axis in shape.indices.dropFirst() where inputs[0].extents[axis] == nil {
-        inputs[0].extents[axis] = shape[axis]
-      }
-    }
     let first = inputs[0]
     let symbol = first.extents.first == .some(nil) ? first.value.symbols.first ?? nil : nil
     var missing: [String] = []
@@ -66,15 +61,33 @@ struct OnnxInputs {
       inputs[index].batchAxis =
         free.first { $0 == 0 } ?? free.first { symbol != nil && symbols[$0] == symbol }
         ?? (free.count == 1 && isFirstFree && index > 0 ? free[0] : nil)
+      let data = settings.dataShapes[open[index].name] ?? (open.count == 1 ? settings.dataShapes[""] : nil)
       for axis in free where axis != inputs[index].batchAxis {
+        if let data, data.count == extents.count {
+          inputs[index].extents[axis] = data[axis]
+          continue
+        }
         missing.append("axis \(axis)\(symbols[axis].map { " ('\($0)')" } ?? "") of '\(open[index].name)'")
       }
     }
     guard missing.isEmpty else {
-      let example = first.extents.enumerated().map { $1.map(String.init) ?? ($0 == 0 ? "N" : "224") }
+      if open.count > 1, !settings.dataShapes.isEmpty,
+        let absent = open.first(where: { settings.dataShapes[$0.name] == nil })
+      {
+        throw InputError(
+          place(absent.name), "the data have no array of this name",
+          suggestion: "a .npz with \(open.map(\.name).joined(separator: ", "))")
+      }
+      let examples = inputs.map { input in
+        let extents = input.extents.enumerated().map { axis, extent in
+          extent.map(String.init) ?? (axis == input.batchAxis ? "N" : input.extents.count > 3 ? "224" : "128")
+        }
+        // determinism: extents are in the order of the axes.
+        return (open.count == 1 ? "" : "\(input.value.name)=") + extents.joined(separator: "x")
+      }
       throw InputError(
         place(first.value.name), "extents are free that the data do not fix: \(missing.joined(separator: ", "))",
-        suggestion: "--shape \(open.count == 1 ? "" : "\(first.value.name)=")\(example.joined(separator: "x"))")
+        suggestion: "--shape \(examples.joined(separator: ","))")
     }
     try arrange(inputs, place)
     for input in inputs { note(input) }

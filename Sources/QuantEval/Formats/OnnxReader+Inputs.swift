@@ -110,7 +110,7 @@ extension OnnxReader {
   }
 
   /// The axis of a tensor that grows with the batch.
-  private func batchAxis(_ shapes: [[Int]]) -> Int? {
+  func batchAxis(_ shapes: [[Int]]) -> Int? {
     guard let first = shapes.first, let last = shapes.last, first.count == last.count else { return nil }
     return first.indices.first { first[$0] != last[$0] }
   }

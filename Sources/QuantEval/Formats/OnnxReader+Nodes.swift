@@ -27,6 +27,13 @@ extension OnnxReader {
     if edge.values == nil { aliases[output] = resolved(input) }
   }
 
+  /// Adds a constant that a node needs in one of its parts; its name.
+  mutating func constant(of node: OnnxNode, _ what: String, _ value: Tensor) -> String {
+    let name = "\(node.outputs.first ?? "")/\(what)"
+    edges[name] = OnnxEdge(shapes: [value.shape], values: [value], type: .float)
+    return name
+  }
+
   /// Adds an operator in the middle of a node that needs several; the name of what it computes.
   mutating func appendPart(
     _ node: OnnxNode, _ name: String, _ own: some Operator, inputs: [String]

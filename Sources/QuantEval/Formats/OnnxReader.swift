@@ -55,7 +55,9 @@ public struct OnnxReader {
       return try reader.network(graph)
     }
     var (network, inputs) = try read(settings)
-    network.freeExtents = freeExtents(graph, network, inputs, read: { try read($0).network }, settings: settings)
+    if settings.findsFreeExtents {
+      network.freeExtents = freeExtents(graph, network, inputs, read: { try read($0).network }, settings: settings)
+    }
     network.metadata = model.metadata
     return network
   }

@@ -25,8 +25,10 @@ extension OnnxOperator {
 enum OnnxRegistry {
   private static let forms: [any OnnxForm.Type] = [
     BranchForm.self, ChannelNormalization.self, Concatenation.self, ConstantForm.self, Convolution.self, Dense.self,
-    Expansion.self, Extremum.self, Flattening.self, Gathering.self, GlobalAveragePooling.self, GroupNormalization.self,
-    LayerNormalization.self, MatrixMultiplication.self, Padding.self, Pairwise.self, Pointwise.self, Pooling.self,
+    DynamicQuantizationForm.self, ElementGathering.self, Expansion.self, Extremum.self, Flattening.self, Gathering.self,
+    GlobalAveragePooling.self, GroupNormalization.self,
+    IntegerLayerForm.self, LayerNormalization.self, MatrixMultiplication.self, Padding.self, Pairwise.self,
+    Pointwise.self, Pooling.self,
     Quantizing.self, Recurrence.self, Reduction.self, Reshaping.self, Resizing.self, Selection.self, Slicing.self,
     Softmax.self, Transposition.self, TransposedConvolution.self,
   ]

@@ -38,7 +38,7 @@ public struct OnnxWriter {
   /// The bytes of a model that runtimes run in integers.
   public static func bytes(_ deployed: DeployedNetwork, packsInt4: Bool = false) -> [UInt8] {
     var writer = OnnxWriter(
-      deployed.network, plan: [:], weights: deployed.weights, deployed: deployed, packsInt4: packsInt4)
+      deployed.network, plan: deployed.dynamic, weights: deployed.weights, deployed: deployed, packsInt4: packsInt4)
     return writer.model()
   }
 
@@ -58,19 +58,27 @@ public struct OnnxWriter {
   }
 
   /// The nodes and constants of a float network alone, without the extents of its inputs and outputs.
-  static func steps(_ network: Network) -> [UInt8] {
+  static func steps(_ network: Network) -> (nodes: [UInt8], constants: [OnnxConstant]) {
     var writer = OnnxWriter(network, plan: [:], weights: [:], deployed: nil, packsInt4: false)
     _ = writer.addInputs()
     for index in network.nodes.indices { writer.add(index) }
     var steps = WireWriter()
     for node in writer.nodes { node.write(to: &steps) }
-    for tensor in writer.constants { tensor.write(to: &steps) }
-    return steps.bytes
+    return (steps.bytes, writer.constants)
   }
 
   private mutating func model() -> [UInt8] {
     let inputs = addInputs()
     for index in network.nodes.indices { add(index) }
+    leaveOutDetours(inputs)
+    var freeNames = network.freeExtents.names
+    if let following = network.freeExtents.following {
+      if let (constants, steps) = following.replaced(in: constants) {
+        (self.constants, nodes) = (constants, steps + nodes)
+      } else {
+        freeNames = following.otherNames
+      }
+    }
     var model = WireWriter()
     // The version of the format that came with the opset.
     model.integer(1, opset >= 21 ? 10 : opset >= 19 ? 9 : opset >= 15 ? 8 : 7)
@@ -79,8 +87,8 @@ public struct OnnxWriter {
       for node in nodes { node.write(to: &graph) }
       graph.text(2, network.name.isEmpty ? "network" : network.name)
       for tensor in constants { tensor.write(to: &graph) }
-      for (name, type) in inputs { graph.message(11) { write(value: &$0, name, type) } }
-      for name in network.outputNames { graph.message(12) { write(value: &$0, name, 1) } }
+      for (name, type) in inputs { graph.message(11) { write(value: &$0, name, type, freeNames) } }
+      for name in network.outputNames { graph.message(12) { write(value: &$0, name, 1, freeNames) } }
     }
     model.message(8) { message in
       message.text(1, "")
@@ -97,16 +105,17 @@ public struct OnnxWriter {
   }
 
   /// Declares a tensor; extents that grow with the batch are symbolic, as are those that the network leaves free.
-  private func write(value message: inout WireWriter, _ name: String, _ type: Int64) {
+  private func write(
+    value message: inout WireWriter, _ name: String, _ type: Int64, _ freeNames: [String: [Int: String]]
+  ) {
     let (first, last) = (shapes[0][name] ?? [], shapes[shapes.count - 1][name] ?? [])
-    let free = network.freeExtents
     message.text(1, name)
     message.message(2) { message in
       message.message(1) { tensor in
         tensor.integer(1, type)
         tensor.message(2) { extents in
           for (axis, (extent, other)) in zip(first, last).enumerated() {
-            let symbol = free.names[name]?[axis] ?? (extent == other ? nil : free.batch)
+            let symbol = freeNames[name]?[axis] ?? (extent == other ? nil : network.freeExtents.batch)
             extents.message(1) { dimension in
               guard let symbol else { return dimension.integer(1, Int64(extent)) }
               if !symbol.isEmpty { dimension.text(2, symbol) }
@@ -156,14 +165,19 @@ public struct OnnxWriter {
     if let known = names[name] { return known }
     guard let tensor = network.parameters[name] else { return name }
     guard let quantizer = deployed?.tensors[name] else { return add(OnnxConstant(name, tensor)) }
-    let raw = tensor.values.map { UInt8(quantizer.level($0)) }
-    let stored = add(OnnxConstant("\(name)/quantized", shape: tensor.shape, type: .uint8, raw: raw))
+    let stored = raw(name, tensor, quantizer)
     let result = "\(name)/dequantized"
     nodes.append(
       OnnxWrittenNode(
         type: "DequantizeLinear", name: result, inputs: [stored] + levels(name, quantizer), outputs: [result]))
     names[name] = result
     return result
+  }
+
+  /// The levels of a constant.
+  private mutating func raw(_ name: String, _ tensor: Tensor, _ quantizer: AffineQuantizer) -> String {
+    let raw = tensor.values.map { UInt8(quantizer.level($0)) }
+    return add(OnnxConstant("\(name)/quantized", shape: tensor.shape, type: .uint8, raw: raw))
   }
 
   /// Scale and zero point as constants.
@@ -196,8 +210,20 @@ public struct OnnxWriter {
     let output = deployed?.absorbed[node.output] ?? node.output
     let quantizer = deployed?.tensors[output]
     let target = quantizer == nil ? output : "\(output)/float"
-    if node.operation.own is Dense {
+    if plan[index]?.dynamic != nil, let weight = weights[index] {
+      addDynamic(index, weight, as: target)
+    } else if node.operation.own is Dense {
       addDense(index, as: target)
+    } else if node.operation.own is Gathering, let table = network.parameters[node.inputs[0]],
+      let levels = deployed?.tensors[node.inputs[0]]
+    {
+      // Picked first: else the whole table would become floats for every row.
+      let stored = raw(node.inputs[0], table, levels)
+      add(node, [stored, read(node.inputs[1])], as: "\(target)/levels")
+      nodes.append(
+        OnnxWrittenNode(
+          type: "DequantizeLinear", name: "\(node.name)/dequantize",
+          inputs: ["\(target)/levels"] + self.levels(node.inputs[0], levels), outputs: [target]))
     } else {
       var inputs = node.inputs.map { $0 == network.inputName && !hasPlainInput ? $0 : read($0) }
       if let own = plan[index]?.input { inputs[0] = quantizedInput(node.inputs[0], own) }
@@ -214,10 +240,16 @@ public struct OnnxWriter {
 
   private var hasPlainInput: Bool { !network.nodes.contains { $0.operation.own is InputPart } }
 
-  private mutating func add(_ node: Node, _ inputs: [String], as output: String) {
+  /// A node as its operator says it.
+  func draft(_ node: Node, _ inputs: [String]) -> OnnxDraft {
     let own = (node.inputs + node.parameters).map { shapes[0][$0] ?? network.parameters[$0]?.shape ?? [] }
     var draft = OnnxDraft(node, inputs: inputs, shapes: own, opset: opset, batch: batch)
     (node.operation.own as? any OnnxOperator)?.write(&draft)
+    return draft
+  }
+
+  private mutating func add(_ node: Node, _ inputs: [String], as output: String) {
+    let draft = draft(node, inputs)
     for constant in draft.constants { _ = add(constant) }
     nodes += draft.before
     var result = draft.after.isEmpty ? output : "\(node.name)/plain"

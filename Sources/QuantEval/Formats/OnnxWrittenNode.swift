@@ -9,7 +9,7 @@ enum OnnxWrittenAttribute {
 }
 
 /// A constant in a file.
-struct OnnxConstant {
+struct OnnxConstant: Equatable {
   var name: String
   var shape: [Int]
   var type: OnnxTensor.ElementType

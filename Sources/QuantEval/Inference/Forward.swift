@@ -24,7 +24,7 @@ public struct Forward: Sendable {
     self.lastUse = lastUse
   }
 
-  /// The outputs of rows, in batches.
+  /// The scored output of rows, in batches.
   /// - Parameters:
   ///   - layer: Computes convolutions and dense layers in place of the float arithmetic, given the index of the node and
   ///     its input.
@@ -35,12 +35,29 @@ public struct Forward: Sendable {
     var values: [Float] = []
     var shape: [Int] = []
     forEachBatch(rows) { batch, count in
-      let y = run(batch, layer: layer, round: round)
+      var y = run(batch, layer: layer, round: round)
+      clearPadding(&y, batch)
       shape = y.shape
       values.append(contentsOf: y.values.prefix(count * y.rowCount))
     }
     if shape.isEmpty { shape = [0] } else { shape[0] = rows.shape[0] }
     return Tensor(shape: shape, values: values)
+  }
+
+  /// Makes the outputs of places zero that only fill up a text, where the model is told them by an `attention_mask`: nobody reads
+  /// them, and they would be most of what a comparison sees.
+  private func clearPadding(_ y: inout Tensor, _ batch: Tensor) {
+    guard y.shape.count > 2,
+      let mask = network.nodes.first(where: { $0.output == "attention_mask" })?.operation.as(InputPart.self),
+      mask.batchAxis == 0, mask.rowShape == [y.shape[1]], y.shape[0] == batch.shape[0]
+    else { return }
+    let (width, length) = (y.shape.dropFirst(2).reduce(1, *), y.shape[1])
+    for row in 0..<y.shape[0] {
+      for place in 0..<length where batch.values[row * batch.rowCount + mask.offset + place] == 0 {
+        let start = (row * length + place) * width
+        for index in start..<start + width { y.values[index] = 0 }
+      }
+    }
   }
 
   /// Cuts rows into batches of the size that the model takes; a last batch that the model wants larger is filled up

@@ -24,6 +24,17 @@ extension Network {
   }
 }
 
+extension Network {
+  /// Rows of the smallest constant table that the numbers of an input pick from, if they do.
+  fileprivate func tableLength(_ input: String) -> Int? {
+    nodes.filter { $0.operation.own is Gathering && $0.inputs.count > 1 && $0.inputs[1] == input }
+      .compactMap { node in
+        node.operation.as(Gathering.self).flatMap { $0.axis == 0 ? parameters[node.inputs[0]]?.shape.first : nil }
+      }
+      .min()
+  }
+}
+
 extension Forward {
   /// Every output for rows, in the model's own layout: batches are joined along the axis that the batch has there.
   ///
@@ -86,6 +97,13 @@ extension DataRows {
           place, "it is missing; the model's inputs are \(network.inputs.map(\.name).joined(separator: ", "))")
       }
       var tensor = array.tensor
+      if let count = network.tableLength(input.name),
+        let outside = tensor.values.first(where: { !(-Float(count)..<Float(count)).contains($0) })
+      {
+        throw InputError(
+          place, "there is a \(Int(outside)) in it, and the model's table for it ends at \(count - 1)",
+          suggestion: "prepare the texts with the tokenizer of this model")
+      }
       var isShared = false
       if let axis = input.batchAxis, tensor.shape.count == input.rowShape.count + 1 {
         // The batch to the front.

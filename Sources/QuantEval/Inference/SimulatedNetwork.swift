@@ -7,12 +7,17 @@ public struct LayerQuantization: Sendable {
   public var weight: [AffineQuantizer]?
   /// The quantizer of the input; `nil` leaves it in float.
   public var input: AffineQuantizer?
+  /// The range of an input that has no quantizer because each row gets its own.
+  public var dynamic: DynamicRange?
 
   /// A quantization of a layer.
   public init(weight: [AffineQuantizer]?, input: AffineQuantizer?) {
     self.weight = weight
     self.input = input
   }
+
+  /// An input as its levels have it.
+  func quantized(_ input: Tensor) -> Tensor { self.input?.quantized(input) ?? dynamic?.quantized(input) ?? input }
 }
 
 /// Which layers of a network are quantized and how; the key is the index of the node.
@@ -40,7 +45,7 @@ public struct SimulatedNetwork: Sendable {
 
   /// What a layer computes from its input.
   func layer(_ index: Int, _ input: Tensor) -> Tensor {
-    forward.compute(network.nodes[index], [plan[index]?.input?.quantized(input) ?? input])
+    forward.compute(network.nodes[index], [plan[index]?.quantized(input) ?? input])
   }
 
   /// The outputs of rows.

@@ -200,7 +200,8 @@ extension Softmax: OnnxOperator {
   /// Before opset 13 the axes from the given one on were flattened, and the first was the standard.
   static func read(_ node: OnnxNode, _ reader: inout OnnxReader) throws(InputError) {
     let isOld = reader.opset < 13
-    let own = Softmax(axis: node.integer("axis", isOld ? 1 : -1), isFlattened: isOld)
+    let (axis, rank) = (node.integer("axis", isOld ? 1 : -1), try reader.shape(node, input: 0).count)
+    let own = Softmax(axis: axis, isFlattened: isOld && axis != -1 && axis != rank - 1)
     guard node.type == "LogSoftmax" else { return try reader.append(node, own, inputs: [node.inputs[0]]) }
     let shares = try reader.appendPart(node, "shares", own, inputs: [node.inputs[0]])
     try reader.append(node, Pointwise.logarithm, inputs: [shares])

@@ -161,10 +161,18 @@ struct Gathering: Operator {
 }
 
 extension Gathering: OnnxOperator {
-  static let types = ["Gather"]
+  static let types = ["Gather", "GatherND"]
 
   static func read(_ node: OnnxNode, _ reader: inout OnnxReader) throws(InputError) {
+    if node.type == "GatherND" { return try readPoints(node, &reader) }
     let own = Gathering(axis: node.integer("axis", 0))
+    if own.axis == 0, let versions = reader.values(node.inputs.count > 1 ? node.inputs[1] : ""), versions.count > 1,
+      reader.values(node.inputs[0]) == nil
+    {
+      let shape = try reader.shape(node, input: 0)
+      return try readOwn(
+        node, versions, width: (shape.first ?? 0) / reader.batches[0], Array(shape.dropFirst()), &reader)
+    }
     if let places = try? reader.integers(node, input: 1, "indices"), let x = try? reader.shape(node, input: 0),
       let axis = try? Shapes.axis(own.axis, of: x.count)
     {
@@ -173,6 +181,113 @@ extension Gathering: OnnxOperator {
       }
     }
     try reader.append(node, own, inputs: node.inputs, isWhole: reader.isWhole(node.inputs[0]))
+  }
+
+  /// GatherND: elements by constant places on the first axes, which are joined to one for it.
+  private static func readPoints(_ node: OnnxNode, _ reader: inout OnnxReader) throws(InputError) {
+    guard node.integer("batch_dims", 0) == 0 else { throw reader.error(node, "batch_dims are not supported") }
+    guard node.inputs.count > 1, let points = reader.values(node.inputs[1]) else {
+      throw reader.error(node, "its indices are computed from the data; only constants are supported")
+    }
+    let shapes = try reader.shapes(node, input: 0)
+    guard let depth = points[0].shape.last, (1...max(1, shapes[0].count)).contains(depth) else {
+      throw reader.error(node, "indices of the shape \(points[0].shape) do not fit the shape \(shapes[0])")
+    }
+    var joined: [Tensor] = []
+    for (version, shape) in shapes.enumerated() {
+      let points = points[min(version, points.count - 1)]
+      let places = (0..<points.count / depth).map { point in
+        shape.prefix(depth).indices.reduce(0) { place, axis in
+          let index = Int(points.values[point * depth + axis])
+          return place * shape[axis] + min(max(index < 0 ? index + shape[axis] : index, 0), shape[axis] - 1)
+        }
+      }
+      joined.append(Tensor(shape: points.shape.dropLast(), values: places.map { Float($0) }))
+    }
+    let behind = Array(shapes[0].dropFirst(depth))
+    guard shapes[0][0] == shapes[shapes.count - 1][0] else {
+      return try readOwn(node, joined, width: shapes[0][1..<depth].reduce(1, *), behind, &reader)
+    }
+    guard joined.allSatisfy({ $0 == joined[0] }) else {
+      throw reader.error(node, "its indices depend on the size of the batch")
+    }
+    let flat = try reader.appendPart(
+      node, "joined", Reshaping(target: [-1] + behind, allowsZero: true), inputs: [node.inputs[0]])
+    let places = reader.constant(of: node, "places", joined[0])
+    try reader.append(node, Gathering(axis: 0), inputs: [flat, places], isWhole: reader.isWhole(node.inputs[0]))
+  }
+
+  /// Places in all rows one after the other, where each row names its own alone: a Gather within the row.
+  ///
+  /// Exporters write the mask of attention so, `mask[row, place]`, with the numbers of the rows computed from the batch.
+  /// - Parameter width: Elements of a row that are picked from, each of the shape `behind`.
+  private static func readOwn(
+    _ node: OnnxNode, _ versions: [Tensor], width: Int, _ behind: [Int], _ reader: inout OnnxReader
+  ) throws(InputError) {
+    let first = versions[0].shape.isEmpty ? versions[0] : versions[0].rows(0..<1)
+    let isOwn = zip(versions, reader.batches).allSatisfy { places, batch in
+      places.shape.first == batch && first.values.allSatisfy { (0..<Float(width)).contains($0) }
+        && places.values.indices.allSatisfy { index in
+          let (row, place) = index.quotientAndRemainder(dividingBy: first.count)
+          return places.values[index] == Float(row * width) + first.values[place]
+        }
+    }
+    guard isOwn else { throw reader.error(node, "it picks from other rows", suggestion: "fix the batch with --shape") }
+    let rows = try reader.appendPart(
+      node, "rows", Reshaping(target: [-1, width] + behind, allowsZero: true), inputs: [node.inputs[0]])
+    let places = reader.constant(
+      of: node, "places", Tensor(shape: Array(first.shape.dropFirst()), values: first.values))
+    try reader.append(node, Gathering(axis: 1), inputs: [rows, places], isWhole: reader.isWhole(node.inputs[0]))
+  }
+
+  func write(_ draft: inout OnnxDraft) {
+    draft.insert("Cast", [.integer("to", 7)], input: 1)
+    draft.attributes = [.integer("axis", axis)]
+  }
+}
+
+/// Elements along one axis, each place of the indices having an index of its own.
+struct ElementGathering: Operator {
+  var axis: Int
+
+  var name: String { "GatherElements" }
+  var quantization: QuantizationRule { .sharedRange }
+
+  func shape(of inputs: [[Int]]) throws(ShapeMismatch) -> [Int] {
+    guard inputs.count == 2, inputs[0].count == inputs[1].count else {
+      throw ShapeMismatch("indices of the shape \(inputs.last ?? []) do not fit the shape \(inputs.first ?? [])")
+    }
+    let axis = try Shapes.axis(axis, of: inputs[0].count)
+    guard inputs[0].indices.allSatisfy({ $0 == axis ? inputs[0][$0] > 0 : inputs[1][$0] <= inputs[0][$0] }) else {
+      throw ShapeMismatch("indices of the shape \(inputs[1]) do not fit the shape \(inputs[0])")
+    }
+    return inputs[1]
+  }
+
+  func compute(_ inputs: [Tensor]) -> Tensor {
+    let x = inputs[0]
+    let axis = axis < 0 ? axis + x.shape.count : axis
+    var steps = StridedLoop.steps(x.shape)
+    let (extent, step) = (x.shape[axis], steps[axis])
+    steps[axis] = 0
+    var result = inputs[1]
+    Rearrangement.walk(result.shape, steps) { index, place in
+      let wanted = result.values[index]
+      let element = Int(wanted.isFinite ? wanted : 0)
+      result.values[index] = x.values[place + min(max(element < 0 ? element + extent : element, 0), extent - 1) * step]
+    }
+    return result
+  }
+}
+
+extension ElementGathering: OnnxOperator {
+  static let types = ["GatherElements"]
+
+  static func read(_ node: OnnxNode, _ reader: inout OnnxReader) throws(InputError) {
+    try reader.append(
+      node, ElementGathering(axis: node.integer("axis", 0)), inputs: node.inputs,
+      isWhole: reader.isWhole(node.inputs[0])
+    )
   }
 
   func write(_ draft: inout OnnxDraft) {

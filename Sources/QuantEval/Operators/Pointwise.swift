@@ -39,6 +39,8 @@ enum Pointwise: Operator {
   case not
   /// 1 where x is not 0, else 0.
   case isNonzero
+  /// 1 where x is not a number, else 0.
+  case isNaN
 
   var name: String {
     switch self {
@@ -71,6 +73,7 @@ enum Pointwise: Operator {
     case .truncate: "Cast"
     case .not: "Not"
     case .isNonzero: "Cast"
+    case .isNaN: "IsNaN"
     }
   }
 
@@ -123,6 +126,7 @@ enum Pointwise: Operator {
     case .truncate: return map { $0.rounded(.towardZero) }
     case .not: return map { $0 == 0 ? 1 : 0 }
     case .isNonzero: return map { $0 == 0 ? 0 : 1 }
+    case .isNaN: return ElementwiseKernel.map(x) { $0.isNaN ? 1 : 0 }
     }
   }
 
@@ -163,7 +167,9 @@ extension Pointwise: OnnxOperator {
   }
 
   static let types =
-    plain.map(\.name) + ["Cast", "Clip", "Dropout", "Elu", "Gelu", "HardSigmoid", "Identity", "LeakyRelu", "Selu"]
+    plain.map(\.name) + [
+      "Cast", "Clip", "Dropout", "Elu", "Gelu", "HardSigmoid", "Identity", "IsNaN", "LeakyRelu", "Selu",
+    ]
 
   static func read(_ node: OnnxNode, _ reader: inout OnnxReader) throws(InputError) {
     let own: Pointwise
@@ -176,6 +182,7 @@ extension Pointwise: OnnxOperator {
     case "Clip": own = try clip(node, reader)
     case "Cast": return try readCast(node, &reader)
     case "Identity": return try reader.alias(node)
+    case "IsNaN": return try reader.append(node, Pointwise.isNaN, inputs: [node.inputs.first ?? ""], isWhole: true)
     case "Dropout":
       if let mode = try reader.constant(node, input: 2, "training mode"), mode.values.contains(where: { $0 != 0 }) {
         throw reader.error(node, "the training mode is not supported", suggestion: "export the model for inference")
@@ -231,6 +238,7 @@ extension Pointwise: OnnxOperator {
       if self == .not { draft.insert("Not", []) }
       draft.type = "Cast"
       draft.attributes = [.integer("to", 1)]
+    case .isNaN: draft.follow("Cast", [.integer("to", 1)])
     default: break
     }
   }

@@ -3,7 +3,7 @@ internal import TextFormats
 /// An image brought to another size, each axis on its own.
 struct Resizing: Operator {
   /// How places between pixels are answered.
-  enum Mode: String { case nearest, linear }
+  enum Mode: String { case nearest, linear, cubic }
 
   /// Extents of the output; 0 leaves an axis as it is.
   var extents: [Int]
@@ -14,6 +14,8 @@ struct Resizing: Operator {
   var coordinates: String
   /// How nearest rounds: the names of the specification.
   var rounding: String
+  /// The slope that the cubic has one pixel away, a in Keys, "Cubic convolution interpolation", 1981.
+  var slope: Float = -0.75
 
   static let coordinateNames = ["half_pixel", "pytorch_half_pixel", "align_corners", "asymmetric"]
   static let roundingNames = ["round_prefer_floor", "round_prefer_ceil", "floor", "ceil"]
@@ -32,23 +34,47 @@ struct Resizing: Operator {
     for axis in extents.indices where extents[axis] != 0 {
       let extent = result.shape[axis]
       let places = (0..<extents[axis]).map { place($0, of: extents[axis], in: extent, scale: scales[axis]) }
-      guard mode == .linear else {
+      guard mode != .nearest else {
         result = Rearrangement.pick(result, axis: axis, places.map { min(max(rounded($0), 0), extent - 1) })
         continue
       }
-      let limited = places.map { min(max($0, 0), Float(extent - 1)) }
-      let lower = limited.map { Int($0) }
-      let first = Rearrangement.pick(result, axis: axis, lower)
-      let second = Rearrangement.pick(result, axis: axis, lower.map { min($0 + 1, extent - 1) })
-      let inner = first.shape.dropFirst(axis + 1).reduce(1, *)
-      let shares = zip(limited, lower).map { $0 - Float($1) }
-      result = first
-      for index in result.values.indices {
-        let share = shares[index / inner % extents[axis]]
-        result.values[index] = first.values[index] * (1 - share) + second.values[index] * share
-      }
+      result = mode == .linear ? linear(result, axis, places) : cubic(result, axis, places)
     }
     return result
+  }
+
+  private func linear(_ x: Tensor, _ axis: Int, _ places: [Float]) -> Tensor {
+    let limited = places.map { min(max($0, 0), Float(x.shape[axis] - 1)) }
+    let lower = limited.map { Int($0) }
+    let shares = zip(limited, lower).map { $0 - Float($1) }
+    return weighted(x, axis, [(lower, shares.map { 1 - $0 }), (lower.map { $0 + 1 }, shares)])
+  }
+
+  /// Four neighbours each; the last pixel goes on beyond the border.
+  private func cubic(_ x: Tensor, _ axis: Int, _ places: [Float]) -> Tensor {
+    let lower = places.map { Int($0.rounded(.down)) }
+    func weight(_ distance: Float) -> Float {
+      let d = distance.magnitude
+      if d <= 1 { return ((slope + 2) * d - (slope + 3)) * d * d + 1 }
+      return ((slope * d - 5 * slope) * d + 8 * slope) * d - 4 * slope
+    }
+    return weighted(
+      x, axis,
+      (-1...2).map { step in
+        (lower.map { $0 + step }, zip(places, lower).map { weight($0 - Float($1 + step)) })
+      })
+  }
+
+  /// A sum of pixels of an axis, each with a weight; places beyond the border stand for the last pixel.
+  private func weighted(_ x: Tensor, _ axis: Int, _ terms: [(places: [Int], weights: [Float])]) -> Tensor {
+    var sum: Tensor?
+    for (places, weights) in terms {
+      let picked = Rearrangement.pick(x, axis: axis, places.map { min(max($0, 0), x.shape[axis] - 1) })
+      let shape = [weights.count] + [Int](repeating: 1, count: x.shape.count - axis - 1)
+      let term = ElementwiseKernel.combine(picked, Tensor(shape: shape, values: weights)) { $0 * $1 }
+      sum = sum.map { ElementwiseKernel.combine($0, term) { $0 + $1 } } ?? term
+    }
+    return sum ?? x
   }
 
   private func place(_ index: Int, of output: Int, in input: Int, scale: Float) -> Float {
@@ -77,7 +103,7 @@ extension Resizing: OnnxOperator {
   static func read(_ node: OnnxNode, _ reader: inout OnnxReader) throws(InputError) {
     let name = node.text("mode", "nearest")
     guard let mode = Mode(rawValue: name) else {
-      throw reader.error(node, "the mode '\(name)' is not supported", suggestion: "nearest or linear")
+      throw reader.error(node, "the mode '\(name)' is not supported", suggestion: "nearest, linear or cubic")
     }
     // Before opset 11 pixels were found by dividing their index.
     let isOld = reader.opset < 11
@@ -90,6 +116,9 @@ extension Resizing: OnnxOperator {
     let axes = node.integers("axes")
     guard axes.isEmpty, node.text("keep_aspect_ratio_policy", "stretch") == "stretch" else {
       throw reader.error(node, "axes and policies of the aspect ratio are not supported")
+    }
+    guard node.integer("antialias", 0) == 0, mode != .cubic || node.integer("exclude_outside", 0) == 0 else {
+      throw reader.error(node, "antialias and exclude_outside are not supported")
     }
     var targets: [[Int]] = []
     var scales: [Float] = []
@@ -121,7 +150,9 @@ extension Resizing: OnnxOperator {
       extents[axis] == 0 || targets.allSatisfy { $0[axis] == extents[axis] }
     }
     guard isFixed else { throw reader.error(node, "it resizes the batch") }
-    let own = Resizing(extents: extents, scales: scales, mode: mode, coordinates: coordinates, rounding: rounding)
+    let own = Resizing(
+      extents: extents, scales: scales, mode: mode, coordinates: coordinates, rounding: rounding,
+      slope: node.float("cubic_coeff_a", -0.75))
     try reader.append(node, own, inputs: [node.inputs[0]])
   }
 
@@ -132,5 +163,6 @@ extension Resizing: OnnxOperator {
       .text("mode", mode.rawValue), .text("coordinate_transformation_mode", coordinates),
       .text("nearest_mode", rounding),
     ]
+    if mode == .cubic { draft.attributes.append(.float("cubic_coeff_a", slope)) }
   }
 }

@@ -14,6 +14,8 @@ public struct DeployedNetwork: Sendable {
   public let tensors: [String: AffineQuantizer]
   /// Rectifiers and clips that the range of their output replaces, by the tensor that they read.
   let absorbed: [String: String]
+  /// Layers whose inputs get their levels as they come.
+  let dynamic: QuantizationPlan
   private let forward: Forward
 
   /// Quantizes a network.
@@ -37,9 +39,9 @@ public struct DeployedNetwork: Sendable {
     // What only moves values about has the levels of what it moves.
     for node in network.nodes {
       guard case .sharedRange = node.operation.quantization, !absorbed.keys.contains(node.inputs[0]),
-        tensors[node.output] != nil
+        tensors[node.output] != nil, let levels = tensors[node.inputs[0]]
       else { continue }
-      tensors[node.output] = tensors[node.inputs[0]]
+      tensors[node.output] = levels
     }
     var quantized = network
     var weights: [Int: [AffineQuantizer]] = [:]
@@ -63,32 +65,57 @@ public struct DeployedNetwork: Sendable {
       if let tensor = quantized.parameters[name] { quantized.parameters[name] = quantizer.quantized(tensor) }
     }
     (self.network, self.weights, self.tensors, self.absorbed) = (quantized, weights, tensors, absorbed)
+    dynamic = [:]
     forward = Forward(quantized)
+  }
+
+  /// Quantizes layers whose inputs get their levels as they come, and tables of embeddings; all else stays in float.
+  /// - Parameter plan: Gives the quantizers of weights, and the ranges of inputs.
+  public init(dynamically network: Network, plan: QuantizationPlan) {
+    var quantized = SimulatedNetwork(network, plan: plan).network
+    var tables: [String: AffineQuantizer] = [:]
+    for name in Self.tables(of: network) {
+      guard let table = network.parameters[name] else { continue }
+      let (low, high) = table.extremes
+      let levels = AffineQuantizer.asymmetric(minimum: low, maximum: high, bits: 8, isSigned: false)
+      tables[name] = levels
+      quantized.parameters[name] = levels.quantized(table)
+    }
+    (self.network, weights, tensors) = (quantized, plan.compactMapValues(\.weight), tables)
+    (absorbed, dynamic, forward) = ([:], plan, Forward(quantized))
+  }
+
+  /// Constants that rows are picked from: tables of embeddings are often most of the file.
+  private static func tables(of network: Network) -> [String] {
+    network.nodes.filter { $0.operation.own is Gathering && network.parameters[$0.inputs[0]] != nil }.map {
+      $0.inputs[0]
+    }
   }
 
   /// The tensors that get levels, and the rectifiers that disappear.
   private static func choose(
     _ network: Network, layers: Set<Int>
   ) -> (tensors: Set<String>, absorbed: [String: String]) {
-    var wanted: Set<String> = []
+    let kernels = IntegerKernels(network, layers: layers)
+    var wanted = kernels.inputs.union(tables(of: network))
     var absorbed: [String: String] = [:]
     let constants = Set(network.parameters.names)
     func readers(_ name: String) -> [Int] { network.outputNames.contains(name) ? [] : network.consumers(of: name) }
     for (index, node) in network.nodes.enumerated() {
-      switch node.operation.quantization {
-      case .layer where !layers.contains(index): continue
-      case .layer, .ownRange:
-        wanted.formUnion(node.inputs)
+      if kernels.nodes.contains(index) {
         let next = readers(node.output)
-        if next.count == 1, let limits = network.nodes[next[0]].operation.limits, limits.minimum <= 0 {
+        if next.count == 1, let limits = network.nodes[next[0]].operation.limits, limits.minimum <= 0,
+          kernels.givesLevels(index) || wanted.contains(network.nodes[next[0]].output)
+        {
           absorbed[node.output] = network.nodes[next[0]].output
           wanted.insert(network.nodes[next[0]].output)
-        } else {
+        } else if kernels.givesLevels(index) {
           wanted.insert(node.output)
         }
-      case .sharedRange where absorbed[node.inputs[0]] == nil && wanted.contains(node.inputs[0]):
-        if !constants.contains(node.inputs[0]) { wanted.insert(node.output) }
-      case .sharedRange, .float: continue
+      } else if case .sharedRange = node.operation.quantization, absorbed[node.inputs[0]] == nil,
+        wanted.contains(node.inputs[0]), !constants.contains(node.inputs[0])
+      {
+        wanted.insert(node.output)
       }
     }
     return (wanted, absorbed)
@@ -110,7 +137,11 @@ public struct DeployedNetwork: Sendable {
   }
 
   /// The outputs of rows.
-  public func outputs(_ rows: Tensor) -> Tensor { forward.outputs(rows, round: round) }
+  public func outputs(_ rows: Tensor) -> Tensor { forward.outputs(rows, layer: layer, round: round) }
+
+  private func layer(_ index: Int, _ input: Tensor) -> Tensor {
+    forward.compute(network.nodes[index], [dynamic[index]?.quantized(input) ?? input])
+  }
 
   private func round(_ name: String, _ tensor: Tensor) -> Tensor {
     guard absorbed[name] == nil, let quantizer = tensors[name] else { return tensor }

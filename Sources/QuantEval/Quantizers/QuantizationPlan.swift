@@ -9,17 +9,20 @@ extension QuantizationPlan {
   ) {
     self = [:]
     for index in network.quantizableNodes {
-      let weight =
-        weightBits > 8
-        ? nil
-        : QuantizedWeight.thresholds(network.weight(of: index), granularity).map {
-          AffineQuantizer.symmetric(threshold: $0, bits: weightBits)
-        }
+      let weight = Self.weight(network, index, bits: weightBits, granularity)
       let input =
         inputBits > 8
         ? nil
         : calibration[network.nodes[index].inputs[0]].map { method.choice(for: $0, bits: inputBits).quantizer }
       self[index] = LayerQuantization(weight: weight, input: input)
+    }
+  }
+
+  /// The quantizers of a layer's weight by min-max; `nil` for more than 8 bits.
+  static func weight(_ network: Network, _ index: Int, bits: Int, _ granularity: Granularity) -> [AffineQuantizer]? {
+    guard bits <= 8 else { return nil }
+    return QuantizedWeight.thresholds(network.weight(of: index), granularity).map {
+      .symmetric(threshold: $0, bits: bits)
     }
   }
 }

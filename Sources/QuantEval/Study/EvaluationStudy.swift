@@ -8,11 +8,18 @@ public enum ActivationMethod: Sendable, Hashable {
   case range(RangeMethod)
   /// The search layer by layer, which chooses the weights' scales too.
   case easyQuant
+  /// Each row has a range of its own, found as it comes.
+  case dynamic
+
+  /// Names as the command line has them, without parameters.
+  public static let names = RangeMethod.names + ["easyquant", "dynamic"]
 
   /// The method of a name; `nil` for an unknown one.
   public init?(name: String) {
     if name == "easyquant" {
       self = .easyQuant
+    } else if name == "dynamic" {
+      self = .dynamic
     } else if let method = RangeMethod(name: name) {
       self = .range(method)
     } else {
@@ -149,6 +156,10 @@ public struct EvaluationStudy: Sendable {
       return QuantizationPlan(
         network, calibration: calibration, weightBits: configuration.weightBits,
         granularity: configuration.granularity, inputBits: configuration.inputBits, method: method)
+    case .dynamic:
+      return QuantizationPlan(
+        network, weightBits: configuration.weightBits, granularity: configuration.granularity,
+        dynamicInputBits: configuration.inputBits)
     case .easyQuant:
       return easyQuant.search(
         network, rows: calibrationRows, bits: configuration.weightBits, inputBits: configuration.inputBits,
@@ -161,11 +172,17 @@ public struct EvaluationStudy: Sendable {
   /// 8 bits, for which they have no kernels.
   /// - Throws: `InputError` for a tensor that overflows.
   public func deployed(_ outcome: Outcome) throws -> (network: DeployedNetwork, score: ModelScore)? {
-    let bits = outcome.plan.values.compactMap { $0.input?.levelCount }
-    guard !bits.isEmpty, bits.allSatisfy({ $0 > 128 }) else { return nil }
-    var method = RangeMethod.minMax
-    if case .range(let own) = outcome.configuration.method { method = own }
-    let deployed = try DeployedNetwork(outcome.network, plan: outcome.plan, method: method, rows: calibrationRows)
+    let deployed: DeployedNetwork
+    if outcome.configuration.method == .dynamic {
+      guard outcome.plan.values.contains(where: { $0.dynamic != nil }) else { return nil }
+      deployed = DeployedNetwork(dynamically: outcome.network, plan: outcome.plan)
+    } else {
+      let bits = outcome.plan.values.compactMap { $0.input?.levelCount }
+      guard !bits.isEmpty, bits.allSatisfy({ $0 > 128 }) else { return nil }
+      var method = RangeMethod.minMax
+      if case .range(let own) = outcome.configuration.method { method = own }
+      deployed = try DeployedNetwork(outcome.network, plan: outcome.plan, method: method, rows: calibrationRows)
+    }
     return (deployed, ModelScore(deployed.outputs(rows.inputs), float: logits, labels: rows.labels))
   }
 
@@ -188,6 +205,7 @@ public struct EvaluationStudy: Sendable {
     guard configurations.contains(where: { $0.granularity == .perTensor && $0.weightBits <= 8 }) else {
       return warnings
     }
+    var outliers: [(layer: String, channel: Int, reach: Float)] = []
     for index in network.quantizableNodes {
       let ranges = QuantizedWeight.thresholds(network.weight(of: index), .perChannel)
       let sorted = ranges.filter { $0 > 0 }.sorted()
@@ -197,17 +215,20 @@ public struct EvaluationStudy: Sendable {
       }
       let median = sorted[sorted.count / 2]
       if largest > 8 * median, let channel = ranges.firstIndex(of: largest) {
-        let reach = (10 * largest / median).rounded() / 10
-        add(
-          "\(network.nodes[index].name): output channel \(channel) reaches \(reach) times as far as "
-            + "the median channel; one scale for all leaves the others few levels: use per-channel weights or "
-            + "equalisation")
+        outliers.append((network.nodes[index].name, channel, Float(largest / median)))
       }
       if network.nodes[index].operation.as(Convolution.self)?.group ?? 1 > 1, largest > 4 * sorted[0] {
         add(
           "\(network.nodes[index].name) is depthwise: its channels have ranges of their own, one scale for all of them "
             + "is the usual reason of a collapse; use per-channel weights or equalisation")
       }
+    }
+    if let worst = outliers.max(by: { $0.reach < $1.reach }) {
+      let others = outliers.count > 1 ? " (and in \(outliers.count - 1) more layers one more than 8 times)" : ""
+      add(
+        "\(worst.layer): output channel \(worst.channel) reaches \((10 * worst.reach).rounded() / 10) times as far as the "
+          + "median channel\(others); one scale for all leaves the others few levels: use per-channel weights or "
+          + "equalisation")
     }
     return warnings
   }

@@ -28,7 +28,7 @@ public enum RangeMethod: Sendable, Hashable {
   /// Names as the command line has them, without parameters.
   public static let names = [
     "minmax", "minmax-asym", "ema", "percentile:P", "kl-nvidia", "kl-ncnn", "kl-mxnet", "mse", "histogram", "aciq",
-    "aciq-laplace", "easyquant",
+    "aciq-laplace",
   ]
 
   /// The method of a name; `nil` for an unknown one.

@@ -67,7 +67,7 @@ extension Pointwise: DifferentiableOperator {
     case .negative: return times(x) { _ in -1 }
     case .absolute: return times(x) { $0 < 0 ? -1 : 1 }
     case .softplus: return times(x, ElementwiseKernel.sigmoid)
-    case .floor, .ceiling, .round, .truncate, .sign, .not, .isNonzero: return []
+    case .floor, .ceiling, .round, .truncate, .sign, .not, .isNonzero, .isNaN: return []
     default:
       // The slope of a smooth function, from both sides.
       let step: Float = 1.0 / 256
