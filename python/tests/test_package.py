@@ -27,7 +27,7 @@ def test_the_package_has_the_version_of_its_executable() -> None:
 
 def test_a_run_gives_the_tables_of_its_folder() -> None:
     evening = simrun.run(simrun.example("smoke"), {"cdn.edge.disk": "80GB"}, until="7min", seed=3)
-    assert evening.folder == Path("reports/smoke").absolute()
+    assert evening.folder.parent == Path("reports").absolute() and evening.folder.name.startswith("smoke-")
     assert evening.manifest["seed"] == 3
     assert evening.manifest["scenario"]["cdn"]["edge"]["disk"] == "80GB"
     assert {"summary", "timeseries", "sessions", "cdn"} <= set(evening.names)
@@ -40,6 +40,17 @@ def test_a_run_gives_the_tables_of_its_folder() -> None:
     assert repr(float(row.value)) in (evening.folder / "summary.csv").read_text()
     assert "concurrency_peak" in evening._repr_html_()
     assert evening.page.is_file()
+
+
+def test_a_run_leaves_the_tables_of_others_alone() -> None:
+    scenario = simrun.example("smoke")
+    bola, throughput = (simrun.run(scenario, {"player.abr": rule}, until="6min") for rule in ("bola", "throughput"))
+    assert bola.manifest["scenario"]["player"]["abr"] == "bola"
+    assert not bola.summary.equals(throughput.summary)
+    held = simrun.run(scenario, until="6min", out="same")
+    simrun.run(scenario, until="7min", out="same")
+    with pytest.raises(RuntimeError, match="another run by now"):
+        held.table("summary")
 
 
 def test_the_same_scenario_is_the_same_evening_as_file_and_as_dictionary() -> None:
@@ -88,6 +99,8 @@ def test_mistakes_are_told_in_the_words_of_simrun() -> None:
         scenario.check()
     with pytest.raises(simrun.BadInput, match="polcy.*policy"):
         simrun.run(simrun.example("smoke"), {"cdn.edge.polcy": "lru"})
+    with pytest.raises(TypeError, match="are a list"):
+        simrun.compare(simrun.example("smoke"), {"viewers.memberships": "23"})
     with pytest.raises(simrun.BadInput, match="nosuch.json"):
         simrun.run("nosuch.json")
     with pytest.raises(ValueError, match="there are .*smoke"):

@@ -29,6 +29,14 @@ class Results:
         if not (self.folder / "summary.csv").is_file():
             raise FileNotFoundError(f"{self.folder} holds no results of simrun: there is no summary.csv")
         self._tables: dict[str, pd.DataFrame] = {}
+        self._state = self._written()
+
+    def _written(self) -> int | None:
+        """When the folder's run.json was written; the file comes last, and with every run."""
+        try:
+            return (self.folder / "run.json").stat().st_mtime_ns
+        except FileNotFoundError:
+            return None
 
     @property
     def names(self) -> list[str]:
@@ -38,6 +46,8 @@ class Results:
     def table(self, name: str) -> pd.DataFrame:
         """A table by its name: ``summary``, ``timeseries``, ``sessions``, ``cdn``, ``ingest``, ..."""
         if name not in self._tables:
+            if self._written() != self._state:
+                raise RuntimeError(f"{self.folder} holds another run by now; give each a folder of its own with out=")
             if name not in self.names:
                 raise KeyError(f"there is no table '{name}'; there are {', '.join(self.names)}")
             table = pd.read_csv(self.folder / f"{name}.csv", **_EXACT)

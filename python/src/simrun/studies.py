@@ -6,6 +6,7 @@ import json
 import os
 from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from hashlib import sha256
 from pathlib import Path
 
 from simrun.executable import call
@@ -28,11 +29,12 @@ def run(
     """Simulates a scenario and returns its tables.
 
     ``changes`` replaces values by their path, for example ``{"player.abr": "throughput"}``. The results go to ``out``, by
-    default ``reports/NAME``; replications that stand there are not simulated again. With ``precision`` replications are
-    added until the 95 % intervals are that narrow, relative to the means.
+    default ``reports/NAME``, with a mark of its own behind the name for each set of changes; replications that stand there
+    are not simulated again. With ``precision`` replications are added until the 95 % intervals are that narrow, relative to
+    the means.
     """
     source = _Source(scenario)
-    folder = _folder(out, source.name)
+    folder = _folder(out, source.name, {"changes": dict(changes or {}), "seed": seed, "until": until})
     options = _options(changes=changes, replications=replications, precision=precision, seed=seed, until=until, jobs=jobs)
     source.call("run", "--out", str(folder), *options, progress=Progress.wanted())
     return Results(folder)
@@ -52,7 +54,7 @@ def compare(
 ) -> Comparison:
     """Simulates every combination of the values over the same viewers; ``differences`` has what that changes."""
     source = _Source(scenario)
-    folder = _folder(out, f"{source.name}-compare")
+    folder = _folder(out, f"{source.name}-compare", {"changes": dict(changes or {}), "seed": seed, "until": until})
     options = _options(changes=changes, vary=vary, replications=replications, seed=seed, until=until, jobs=jobs)
     if baseline is not None:
         options += ["--baseline", _text(baseline)]
@@ -117,8 +119,14 @@ class _Source:
         return call([*verb.split(), self.operand, *options], text=self.text, folder=self.folder, progress=progress)
 
 
-def _folder(out: Path | str | None, name: str) -> Path:
-    return Path(out if out is not None else Path("reports") / name).absolute()
+def _folder(out: Path | str | None, name: str, differences: Mapping[str, object] | None = None) -> Path:
+    """The folder that is asked for, or one by the scenario's name and by what differs from it: a run must not replace the
+    tables of another one that somebody still holds."""
+    if out is not None:
+        return Path(out).absolute()
+    told = {key: value for key, value in (differences or {}).items() if value}
+    mark = f"-{sha256(json.dumps(told, sort_keys=True).encode()).hexdigest()[:8]}" if told else ""
+    return (Path("reports") / f"{name}{mark}").absolute()
 
 
 def _options(
@@ -126,6 +134,8 @@ def _options(
 ) -> list[str]:
     options = [option for path, value in (changes or {}).items() for option in ("--set", f"{path}={_text(value)}")]
     for path, choices in (vary or {}).items():
+        if isinstance(choices, str) or not isinstance(choices, Sequence):
+            raise TypeError(f"the values of '{path}' are a list, such as [{choices!r}, ...]")
         options += ["--vary", f"{path}={','.join(_text(choice) for choice in choices)}"]
     for name, value in values.items():
         if value is not None:
