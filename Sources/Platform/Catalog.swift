@@ -10,11 +10,12 @@ struct SegmentSizeCourse {
   fileprivate let audio: UnsafePointer<Double>
   fileprivate let stride: Int
   fileprivate let length: Int
-  fileprivate let scale: Double
+  fileprivate let complexity: Double
+  fileprivate let stretch: Double
   fileprivate var position: Int
 
   /// Bytes of the present segment, as `Catalog.bytes` has them.
-  var bytes: Int64 { Int64((video[position * stride] * scale + audio[position]) / 8 + 0.5) }
+  var bytes: Int64 { Int64((video[position * stride] * complexity + audio[position]) * (stretch / 8) + 0.5) }
 
   /// Goes on to the next segment.
   @inline(__always)
@@ -49,15 +50,15 @@ package final class Catalog: SegmentCatalog {
     var complexity: Double
     /// Media time of one segment.
     var segmentDuration: SimDuration
-    /// Factor on the ladder's segment sizes.
-    var scale: Double
+    /// The same relative to the ladder's segments: the factor on their sizes, sound and pictures alike.
+    var stretch: Double
 
     init(segments: Int32, patternStart: Int32, complexity: Double, segment: SimDuration, ladder: SimDuration) {
       self.segments = segments
       self.patternStart = patternStart
       self.complexity = complexity
       segmentDuration = segment
-      scale = segment == ladder ? complexity : complexity * (segment.seconds / ladder.seconds)
+      stretch = segment == ladder ? 1 : segment.seconds / ladder.seconds
     }
   }
   private let titles: [Title]
@@ -69,17 +70,18 @@ package final class Catalog: SegmentCatalog {
   let titleSampler: AliasTable
 
   /// Sizes at complexity 1 in bits: a row a position of the pattern, a column a representation; then the audio of each
-  /// position; then the same for each live channel, whose segments have a length of their own.
+  /// position.
   ///
   /// Written once, in `init`.
   private nonisolated(unsafe) let sizes: UnsafeMutablePointer<Double>
   /// Positions of the pattern that the sizes of segments repeat.
   let patternLength: Int
+  /// How titles are packaged.
+  let packaging: CMCD.Format
 
-  /// Where the audio that goes with a title stands in `sizes`.
-  @inline(__always)
-  private func audio(ofTitle title: Int) -> Int {
-    patternLength * (representationCount + max(0, title - firstLiveTitle + 1))
+  /// The audio of each position.
+  private var audio: UnsafeMutablePointer<Double> {
+    @inline(__always) get { sizes + patternLength * representationCount }
   }
 
   /// Names of the codecs, the one that every title has first.
@@ -114,16 +116,17 @@ package final class Catalog: SegmentCatalog {
   @inline(__always)
   package func isPremiere(_ title: Int) -> Bool { title >= regularCount }
 
-  /// Builds the titles of a scenario; the same for every replication, so that these differ in their viewers only.
+  /// Builds the titles of a scenario.
   ///
   /// - Parameters:
   ///   - own: premieres that only one region sees.
   ///   - live: live channels; they come last.
+  ///   - replication: 0 where replications differ in their viewers only.
   package init(
     settings: CatalogSettings, premiere: PremiereSettings?, own: [PremiereSettings] = [], live: [LiveStream] = [],
-    media: SegmentPattern, seed: UInt64
+    media: SegmentPattern, seed: UInt64, replication: UInt64 = 0
   ) {
-    var stream = RandomStream(StreamKey(seed: seed, replication: 0, entity: "catalog", purpose: "titles"))
+    var stream = RandomStream(StreamKey(seed: seed, replication: replication, entity: "catalog", purpose: "titles"))
     let regular = settings.titles
     let premieres = (premiere.map { [$0] } ?? []) + own
     regularCount = regular
@@ -173,6 +176,7 @@ package final class Catalog: SegmentCatalog {
     premiereTitle = premiere == nil ? nil : regular
     self.segmentDuration = segmentDuration
     self.titles = titles
+    packaging = media.packaging
     patternLength = media.patternLength
     let scaled = media.videoBytes(scaledTo: settings.rungsBitsPerSecond)
     rungBitsPerSecond = scaled.bitsPerSecond
@@ -183,7 +187,7 @@ package final class Catalog: SegmentCatalog {
     let columns = renditions * codecs.count
     renditionCount = renditions
     representationCount = columns
-    sizes = .allocate(capacity: positions * (columns + 1 + live.count))
+    sizes = .allocate(capacity: positions * (columns + 1))
     for position in 0..<positions {
       for (codec, rate) in codecRates.enumerated() {
         for rendition in 0..<renditions {
@@ -191,12 +195,7 @@ package final class Catalog: SegmentCatalog {
           (sizes + position * columns + codec * renditions + rendition).initialize(to: bytes * 8)
         }
       }
-      let audio = Double(media.audioBytes[position]) * 8
-      (sizes + positions * columns + position).initialize(to: audio)
-      for (channel, stream) in live.enumerated() {
-        (sizes + positions * (columns + 1 + channel) + position).initialize(
-          to: audio * (stream.segmentDuration / segmentDuration))
-      }
+      (sizes + positions * columns + position).initialize(to: Double(media.audioBytes[position]) * 8)
     }
     titlesInCodec = codecs.map { Int(($0.titles * Double(regular)).rounded()) }
     pictures = media.pictures.enumerated().map { rendition, size in
@@ -250,8 +249,7 @@ package final class Catalog: SegmentCatalog {
       segmentDuration: title.segmentDuration, segmentCount: Int(title.segments),
       sizes: SegmentSizes(
         bits: sizes + codec * renditionCount, rows: patternLength, columns: qualities, stride: representationCount,
-        firstRow: Int(title.patternStart), scale: title.scale,
-        common: sizes + audio(ofTitle: number)))
+        firstRow: Int(title.patternStart), scale: title.complexity, common: audio, stretch: title.stretch))
   }
 
   /// Bytes of a segment: video of a representation and the audio that goes with it.
@@ -259,11 +257,10 @@ package final class Catalog: SegmentCatalog {
   func bytes(title number: Int, representation: Int, segment: Int) -> Int64 {
     let title = titles[number]
     let position = (Int(title.patternStart) + segment) % patternLength
-    let columns = representationCount
     // The sum and its rounding are those of `TitleView.bytes`.
-    let bits = sizes[position * columns + representation] * title.scale + sizes[audio(ofTitle: number) + position]
+    let bits = sizes[position * representationCount + representation] * title.complexity + audio[position]
     // Halves go up, as `rounded` has it, without a call.
-    return Int64(bits / 8 + 0.5)
+    return Int64(bits * (title.stretch / 8) + 0.5)
   }
 
   /// The sizes of the segments of a file from one on, one after the other.
@@ -271,8 +268,8 @@ package final class Catalog: SegmentCatalog {
   func sizes(title number: Int, representation: Int, from segment: Int) -> SegmentSizeCourse {
     let title = titles[number]
     return SegmentSizeCourse(
-      video: UnsafePointer(sizes + representation), audio: UnsafePointer(sizes + patternLength * representationCount),
-      stride: representationCount, length: patternLength, scale: title.scale,
+      video: UnsafePointer(sizes + representation), audio: UnsafePointer(audio), stride: representationCount,
+      length: patternLength, complexity: title.complexity, stretch: title.stretch,
       position: (Int(title.patternStart) + segment) % patternLength)
   }
 

@@ -53,7 +53,7 @@ public struct PlatformScale: Sendable, Equatable {
   /// At least one site is kept.
   public init(scenario: Scenario) {
     allSites = scenario.cdn.edge.sites
-    keptSites = max(1, min(allSites, Int((Double(allSites) * scenario.scale.fraction).rounded())))
+    keptSites = scenario.simulatedEdgeSites
     toldSites = scenario.runsAhead && scenario.services != nil ? min(keptSites, Self.mostToldAhead) : keptSites
     let shares = scenario.cdn.edge.relativeShares
     guard !shares.isEmpty else {

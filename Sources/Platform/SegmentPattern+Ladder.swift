@@ -41,6 +41,11 @@ extension SegmentPattern {
       videoBytes: video.map { $0.segments.prefix(whole).map { Int64($0.bytes) } },
       audioBytes: (0..<whole).map { $0 < audio.count ? Int64(audio[$0].bytes) : 0 },
       pictures: video.map { PictureSize(width: $0.width, height: $0.height) })
+    switch ladder.format {
+    case .dash: packaging = .dash
+    case .hls: packaging = .hls
+    case .smooth: packaging = .smooth
+    }
   }
 
   /// Takes the pattern from a title of which only the segment sizes are known, as `simrun play --title` reads it.

@@ -16,6 +16,8 @@ public struct SegmentPattern: Sendable, Equatable {
   public let audioBytes: [Int64]
   /// Pixels of each video rendition, width and height; zeros where they are not known.
   public let pictures: [PictureSize]
+  /// How the manifest packages it, as players that know several tell the CDN.
+  public var packaging = CMCD.Format.dash
   /// Keyframes of the media that ingest cuts its titles like; `nil` where they are drawn.
   public var keyframes: KeyframeSource?
   /// Pictures of a segment, for sessions that are played frame by frame; `nil` where none are.

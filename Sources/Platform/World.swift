@@ -46,7 +46,7 @@ public final class World {
     catalog = Catalog(
       settings: isPlatform ? scenario.catalog : .single, premiere: isPlatform ? scenario.viewers.premiere : nil,
       own: isPlatform ? scenario.ownPremieres : [], live: isPlatform ? scenario.liveTitles : [], media: pattern,
-      seed: identity.seed)
+      seed: identity.seed, replication: scenario.catalog.isRedrawn ? identity.replication : 0)
     let plan = WorldPlan(
       scenario: scenario, scale: scale, catalog: catalog, pattern: pattern, identity: identity)
     regionalCount = plan.directory.regionals.count
@@ -72,7 +72,7 @@ public final class World {
       isPlatform
       ? Passages(
         sites: sites, providers: providers, steering: plan.steering,
-        links: SharedLinks(scenario: scenario, sites: sites.count)) : nil
+        links: SharedLinks(scenario: scenario)) : nil
     ahead =
       isPlatform && scenario.runsAhead
       ? plan.aheadRun(

@@ -35,7 +35,7 @@ final class WorldPlan {
     self.identity = identity
     demand = Demand(scenario: scenario)
     firstByteTimes = FirstByteTimes(scenario: scenario, run: identity)
-    map = RegionalMap(scenario: scenario, scale: scale)
+    map = RegionalMap(scenario: scenario)
     audiences = scenario.kind == .platform ? RegionalAudience.all(scenario, catalog) : []
     history = CacheHistory(scenario: scenario, catalog: catalog, audiences: audiences, identity: identity)
     board = scale.toldSites < scale.keptSites ? StartUpBoard() : nil
@@ -144,9 +144,9 @@ final class WorldPlan {
         TierPosition(
           name: scenario.name(ofRegional: index), address: address,
           upstream: Upstream(directory.shield ?? directory.origin, latency: regional.originLatency),
-          askers: .init(
-            latency: .zero, sites: directory.sites.map { scenario.backhaulLatency(ofSite: $0) }),
-          outages: scenario.outages(of: RegionalCacheFailure.self, at: index), keptShare: map.keptShare(of: index)),
+          askers: askersOfServices,
+          outages: scenario.outages(of: RegionalCacheFailure.self, at: index),
+          keptShare: scenario.keptShare(of: map.sites(of: index))),
         regional, placement, streams: "regional-\(index)", below: edgeBytes, content: content, history: below,
         &missedHere)
     }
@@ -219,6 +219,12 @@ final class WorldPlan {
 
   // MARK: - Components
 
+  /// Who asks what lies a backhaul away from the sites: these, and other parts of the platform.
+  private var askersOfServices: Askers {
+    Askers(
+      latency: scenario.network.backhaulLatency, sites: directory.sites.map { scenario.backhaulLatency(ofSite: $0) })
+  }
+
   /// Partitions beside sites, caches and origin, in their order in the directory.
   func components() throws -> [any PlatformComponent] {
     var components: [any PlatformComponent] = []
@@ -227,19 +233,20 @@ final class WorldPlan {
         IngestCenter(
           IngestCenterState(
             scenario: scenario, settings: ingest, catalog: catalog, keyframes: pattern.keyframes, address: address,
-            directory: directory, run: identity)))
+            directory: directory, askers: askersOfServices, run: identity)))
     }
     if let services = scenario.services, let address = directory.services {
       components.append(
         ServicesPartition(
           ServicesState(
             scenario: scenario, settings: services, scale: scale, address: address, cluster: directory.cluster,
-            run: identity)))
+            askers: askersOfServices, run: identity)))
     }
     if let table = scenario.cluster, let address = directory.cluster {
       components.append(
         PositionCluster(
-          try PositionClusterState(table, scenario: scenario, scale: scale, address: address, run: identity)))
+          try PositionClusterState(
+            table, scenario: scenario, scale: scale, address: address, askers: askersOfServices, run: identity)))
     }
     return components
   }

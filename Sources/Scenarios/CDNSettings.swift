@@ -51,7 +51,8 @@ public struct CDNSettings: SettingsGroup, Equatable {
         guard cdn.shield != nil, cdn.regional == nil else { return [] }
         return [
           places.finding(
-            "shield", "shields the origin from regional caches, of which there are none", suggestion: "add 'regional'")
+            "shield", "shields the origin from regional caches, of which there are none",
+            suggestion: "a single cache between sites and origin is \"regional\": {\"count\": 1}")
         ]
       }
       .check { cdn, places in

@@ -23,6 +23,8 @@ public struct CatalogSettings: SettingsGroup, Equatable {
   public var codecs: [CodecSettings] = []
   /// Coefficient of variation of the titles' complexity, which scales a title's bit rates (lognormal, mean 1).
   public var complexityCV = 0.35
+  /// Whether each replication draws titles of its own.
+  public var isRedrawn = false
 
   /// Mean bit rate of each video rendition, lowest first; empty where the files keep their own.
   public var rungsBitsPerSecond: [Int64] { rungs.map(\.bitsPerSecond) }
@@ -65,6 +67,11 @@ public struct CatalogSettings: SettingsGroup, Equatable {
       )
       .list("codecs", \.codecs, 0...8, "Codecs that titles are encoded with; left out, H.264 alone.")
       .number("complexity_cv", \.complexityCV, 0...3, "Spread of bit rates between titles (lognormal, mean 1).")
+      .flag(
+        "redrawn", \.isRedrawn,
+        "Whether each replication draws titles of its own: intervals then hold for catalogs like this one, and not for this "
+          + "one alone."
+      )
       .check { catalog, places in
         guard catalog.lengths.isEmpty, catalog.titleTable.isEmpty else { return [] }
         return [

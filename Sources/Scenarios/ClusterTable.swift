@@ -110,10 +110,12 @@ public struct ClusterTable: SettingsGroup, Equatable {
           "wait_replicas", "every write would fail: a master has \(replicas) replica\(replicas == 1 ? "" : "s")",
           suggestion: "at most \(replicas), or more 'replicas'"))
     }
-    for (index, happening) in events.enumerated() where happening.action == .failover && replicas == 0 {
+    for (index, happening) in events.enumerated()
+    where replicas == 0 && (happening.action == .failover || happening.handsOver) {
+      let key = happening.handsOver ? "hand_over" : "action"
       findings.append(
         places.finding(
-          "events[\(index)].action", "there is no replica that could take over", suggestion: "\"replicas\": 1"))
+          "events[\(index)].\(key)", "there is no replica that could take over", suggestion: "\"replicas\": 1"))
     }
     return findings
   }
@@ -172,7 +174,7 @@ public struct ClusterHappening: SettingsGroup, Equatable {
     case scaleIn = "scale-in"
     /// Every node is restarted, one each `every`, down for `for`.
     case rollingRestart = "rolling-restart"
-    /// Replicas take over from the nodes.
+    /// Replicas take over from the nodes; one that is named itself does so from its master.
     case failover
 
     /// The keys that it goes by, beside its time.

@@ -4,6 +4,37 @@ import CDNModel
 package import SimEngine
 import TextFormats
 
+extension Scenario {
+  /// How many edge sites are simulated, the first ones: a share of them, at least one.
+  package var simulatedEdgeSites: Int {
+    max(1, min(cdn.edge.sites, Int((Double(cdn.edge.sites) * scale.fraction).rounded())))
+  }
+
+  /// Share of the viewers of some sites who are simulated: the factor on what only these sites use.
+  package func keptShare(of sites: [Int]) -> Double {
+    let shares = cdn.edge.relativeShares
+    func sum(_ sites: [Int]) -> Double { sites.reduce(0) { $0 + (shares.isEmpty ? 1 : shares[$1]) } }
+    let whole = sum(sites)
+    return whole > 0 ? sum(sites.filter { $0 < simulatedEdgeSites }) / whole * scale.viewers : scale.viewers
+  }
+
+  /// Sites, providers and tiers that one run can have: messages name them by 16 bits.
+  package static let mostPartitions = 65_535
+
+  /// What speaks against the number of sites.
+  func contradictionsOfSize(_ object: (String, String, String?) -> Void) {
+    // Beside them there may be a shield, the origin, ingest, services and a cluster.
+    let room = Self.mostPartitions - providerPoints.count - 5
+    let simulated = simulatedEdgeSites + RegionalMap(scenario: self).kept
+    guard kind == .platform, simulated > room else { return }
+    let fraction = (Double(room) / Double(simulated) * scale.fraction * 100).rounded(.down) / 100
+    object(
+      "cdn.edge.sites",
+      "\(simulatedEdgeSites) sites would be simulated, and a run has room for \(room), caches above them "
+        + "included", "a part of the platform, such as scale.fraction=\(max(0.01, fraction))")
+  }
+}
+
 extension EdgeSettings {
   /// What tables call a site that has no other name.
   static func name(ofSite site: Int) -> String { "edge-\(site)" }

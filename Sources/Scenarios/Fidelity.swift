@@ -17,7 +17,10 @@ extension Scenario {
   /// answer is complete goes to the tiers above, what one viewer gets depends on who else has asked by then.
   package var waitsForLive: Bool {
     !live.isEmpty && cdn.edge.live.coalescing == .none
-      || live.contains { $0.tooEarly == .refused && $0.clockError > .zero }
+      || live.enumerated().contains { number, channel in
+        channel.tooEarly == .refused
+          && (channel.clockError > .zero || !failures(of: EncoderFailure.self, at: number).isEmpty)
+      }
   }
 
   /// What viewers cannot run ahead of.

@@ -45,9 +45,9 @@ extension Scenario {
       ?? mine.first { points[$0].contract.regions.isEmpty } ?? mine.first
   }
 
-  /// Whether a GB costs less at the provider that takes the overflow than from an own site.
-  package var isOverflowCheaper: Bool {
-    guard let point = overflowPoint(ofSite: 0).map({ providerPoints[$0] }) else { return false }
+  /// Whether a GB costs less at the provider that takes the overflow of a site than from an own site.
+  package func isOverflowCheaper(ofSite site: Int) -> Bool {
+    guard let point = overflowPoint(ofSite: site).map({ providerPoints[$0] }) else { return false }
     return (point.contract.perGB.first?.price ?? 0) < cdn.prices.egressPerGB
   }
 

@@ -112,6 +112,9 @@ public struct Scenario: SettingsGroup, Equatable {
     func object(_ key: String, _ message: String, suggestion: String? = nil) {
       findings.append(InputDiagnostic(place: places[key], message: message, suggestion: suggestion))
     }
+    if name.hasPrefix(".") || name.contains("/") {
+      object("name", "names the folder of the results in 'reports', so it has no '/' and does not begin with a dot")
+    }
     if places.isOverridden("network.edge_link"), !cdn.edge.listed.isEmpty,
       cdn.edge.listed.allSatisfy({ $0.linkBitsPerSecond != nil })
     {
@@ -146,6 +149,7 @@ public struct Scenario: SettingsGroup, Equatable {
       if !isServed { object("player.mix", "the devices '\(device.name)' have no player") }
     }
     if !player.mix.isEmpty, player.mix.allSatisfy({ $0.share == 0 }) { object("player.mix", "no player has a share") }
+    contradictionsOfSize { object($0, $1, suggestion: $2) }
     contradictionsOfFailures { object($0, $1, suggestion: $2) }
     contradictionsOfLive { object($0, $1, suggestion: $2) }
     contradictionsOfRegions { object($0, $1, suggestion: $2) }
@@ -177,8 +181,8 @@ public struct Scenario: SettingsGroup, Equatable {
       object("cluster.masters", error.description, nil)
       return
     }
-    for (index, operation) in settings.operations.enumerated() {
-      do throws(StoreOperation.Refusal) { try operation.check(settings) } catch {
+    for index in settings.operations.indices {
+      do throws(StoreOperation.Refusal) { try settings.check(operation: index) } catch {
         object("cluster.events[\(index)].\(error.part.key)", error.reason, nil)
       }
     }

@@ -28,11 +28,26 @@ public struct SharedLinkSettings: SettingsGroup, Equatable {
   }
 }
 
+/// A shared link as far as the sites behind it are simulated.
+package struct SimulatedLink: Sendable {
+  package let settings: SharedLinkSettings
+  /// The simulated sites behind it.
+  package let members: [Int]
+  /// Share of the viewers behind it who are simulated.
+  package let keptShare: Double
+  /// What it carries to these, in bit/s.
+  package var capacity: Double { Double(settings.bitsPerSecond) * keptShare }
+}
+
 extension Scenario {
-  /// The sites behind a shared link, by number.
-  package func members(of link: SharedLinkSettings) -> [Int] {
-    (0..<cdn.edge.sites).filter {
-      link.sites.contains(cdn.edge.name(ofSite: $0)) || link.regions.contains(region(ofSite: $0))
+  /// The shared links with simulated sites behind them.
+  package var simulatedLinks: [SimulatedLink] {
+    network.sharedLinks.compactMap { link in
+      let members = (0..<cdn.edge.sites).filter {
+        link.sites.contains(cdn.edge.name(ofSite: $0)) || link.regions.contains(region(ofSite: $0))
+      }
+      let kept = members.filter { $0 < simulatedEdgeSites }
+      return kept.isEmpty ? nil : SimulatedLink(settings: link, members: kept, keptShare: keptShare(of: members))
     }
   }
 

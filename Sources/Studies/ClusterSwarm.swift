@@ -3,6 +3,8 @@ import SimEngine
 /// Draws clusters for the swarm: small ones with short timeouts, and anything that may happen to them.
 struct ClusterSwarm {
   private var stream: RandomStream
+  /// Masters that may still leave: three must stay.
+  private var spareMasters = 0
 
   init(seed: Int) {
     stream = RandomStream(StreamKey(seed: UInt64(seed), replication: 0, entity: "swarm", purpose: "cluster"))
@@ -16,6 +18,7 @@ struct ClusterSwarm {
   mutating func table() -> String {
     let masters = 3 + stream.below(4)
     let replicas = stream.below(3)
+    spareMasters = masters - 3
     var fields = [
       "\"masters\": \(masters)", "\"replicas\": \(replicas)",
       "\"node_timeout\": \"\(pick(["500ms", "1s", "2s"]))\"", "\"rules\": \"\(pick(["7.0", "fixed"]))\"",
@@ -45,12 +48,13 @@ struct ClusterSwarm {
     switch action {
     case "scale-out": fields.append("\"masters\": \(1 + stream.below(2))")
     case "scale-in":
-      guard masters > 3 else { return happening(masters: masters, replicas: replicas) }
+      guard spareMasters > 0 else { return happening(masters: masters, replicas: replicas) }
+      spareMasters -= 1
       fields.append("\"masters\": 1")
     case "rolling-restart":
       fields.append("\"for\": \"1s\"")
       fields.append("\"every\": \"\(pick(["2s", "4s"]))\"")
-      fields.append("\"hand_over\": \(pick(["true", "false"]))")
+      fields.append("\"hand_over\": \(pick([replicas > 0 ? "true" : "false", "false"]))")
     default:
       if action != "failover" { fields.append("\"for\": \"\(lasting)\"") }
       if stream.chance(0.5) {

@@ -2,6 +2,7 @@ import Platform
 public import Reporting
 import Scenarios
 import SimEngine
+import TextFormats
 
 /// `simrun compare`: several configurations of one scenario over the same viewers.
 ///
@@ -47,11 +48,17 @@ public struct CompareStudy {
   /// The configurations of a design.
   ///
   /// - Parameter variations: for each key its values.
-  /// - Throws: `InputError` for a value that a key cannot have.
+  /// - Throws: `InputError` for a value that a key cannot have, and for one that was given to a key that is varied.
   public static func configurations(
     of file: ScenarioFile, varying variations: [ExperimentDesign.Variation], design: ExperimentDesign = .grid
   ) throws -> [Configuration] {
-    try design.combinations(of: variations).map { settings in
+    for (path, _) in variations {
+      guard let place = file.document.place(of: path), place.source != file.document.source else { continue }
+      throw InputError(
+        InputPlace(source: place.source), "it changes nothing, because '\(path)' is varied",
+        suggestion: "leave it out, or list its value with the others")
+    }
+    return try design.combinations(of: variations).map { settings in
       Configuration(
         name: ExperimentDesign.name(settings),
         file: try file.with(
@@ -63,10 +70,19 @@ public struct CompareStudy {
 
   /// Values of a key as a list on the command line gives them; `name=value` after a comma is a further parameter of the
   /// value before it: `lru,s3fifo:small-ratio=0.1,ghost-ratio=0.9` are two.
+  ///
+  /// Lists and objects are whole values.
   public static func values(_ list: String) -> [String] {
     var values: [String] = []
+    var depth = 0
     for piece in list.split(separator: ",", omittingEmptySubsequences: false) {
-      if let last = values.last, last.contains(":"), piece.prefix(while: { $0 != ":" }).contains("=") {
+      let isInside = depth > 0
+      depth += piece.reduce(0) { $0 + ("[{".contains($1) ? 1 : "]}".contains($1) ? -1 : 0) }
+      if let last = values.last,
+        isInside
+          || last.contains(":") && !last.hasSuffix("]") && !last.hasSuffix("}")
+            && piece.prefix(while: { $0 != ":" }).contains("=")
+      {
         values[values.count - 1] = last + "," + piece
       } else {
         values.append(String(piece))
@@ -80,24 +96,32 @@ public struct CompareStudy {
   /// - Parameters:
   ///   - directory: where an earlier comparison may have left finished replications, and where the tables go.
   ///   - finished: told how many runs are done; may be called from several threads.
-  /// - Throws: `Interrupted`, `BrokenInvariants`, `FileError`.
+  /// - Returns: the comparison; after an interruption over the replications that all configurations have finished, from which
+  ///   the same command goes on.
+  /// - Throws: `Interrupted` where there are none, `BrokenInvariants`, `FileError`.
   public func run(
     in directory: OutputDirectory, arguments: [String], version: ToolVersion,
     finished: @escaping @Sendable (Int) -> Void = { _ in }
   ) throws -> ComparisonResults {
     let start = ProcessMeasure.start()
+    try ResultFiles.checkOwner(of: directory)
     let scenario = configurations[baseline].file.scenario
     let inputs = configurations.map(\.file.inputSHA256)
     let earlier = FinishedReplications(
       in: directory, configurations: zip(configurations.map(\.name), inputs).map { ($0, $1) },
       seed: UInt64(scenario.seed))
-    let results = try run(reusing: earlier, finished: finished)
-    let files = ResultFiles(directory: directory, scenario: scenario, seed: UInt64(scenario.seed))
-    let tables = try files.writeTables(results.configurations)
-    try directory.write(results.table(), to: "compare.csv")
-    try files.writeManifest(
-      results.configurations, inputs: inputs, tables: tables, version: version, arguments: arguments,
-      machine: ProcessMeasure(since: start))
+    let results = try finishedRuns(reusing: earlier, finished: finished)
+    // A part of a comparison takes nobody else's whole results away.
+    let isOthers = earlier.isEmpty && directory.contains(ResultFiles.manifestName)
+    if results.replications == 0 || isOthers && results.replications < replications { throw Interrupted() }
+    try ResultFiles.replace(in: directory) { folder in
+      let files = ResultFiles(directory: folder, scenario: scenario, seed: UInt64(scenario.seed))
+      let tables = try files.writeTables(results.configurations)
+      try folder.write(results.table(), to: "compare.csv")
+      try files.writeManifest(
+        results.configurations, inputs: inputs, tables: tables, version: version, arguments: arguments,
+        machine: ProcessMeasure(since: start))
+    }
     return results
   }
 
@@ -106,10 +130,18 @@ public struct CompareStudy {
     reusing earlier: FinishedReplications = FinishedReplications(),
     finished: @escaping @Sendable (Int) -> Void = { _ in }
   ) throws -> ComparisonResults {
+    let results = try finishedRuns(reusing: earlier, finished: finished)
+    if results.replications < replications { throw Interrupted() }
+    return results
+  }
+
+  /// The same, as far as it came before an interruption.
+  private func finishedRuns(
+    reusing earlier: FinishedReplications, finished: @escaping @Sendable (Int) -> Void
+  ) throws -> ComparisonResults {
     let total = configurations.count * replications
     let done = FinishedCounter()
     let configurations = self.configurations
-    let replications = self.replications
     // Replication by replication, so that an early look at the progress says the same of every configuration.
     let outcomes = ReplicationPool.map(count: total, jobs: jobs) { index in
       Result {
@@ -125,12 +157,15 @@ public struct CompareStudy {
         return Replication(results)
       }
     }
-    let runs = try outcomes.map { try $0.get() }
+    var runs: [Replication] = []
+    do {
+      for outcome in outcomes { runs.append(try outcome.get()) }
+    } catch is Interrupted {}
     return ComparisonResults(
       configurations: configurations.indices.map { index in
         ResultFiles.Configuration(
           name: configurations[index].name,
-          replications: (0..<replications).map { runs[$0 * configurations.count + index] })
+          replications: (0..<runs.count / configurations.count).map { runs[$0 * configurations.count + index] })
       }, baseline: baseline)
   }
 }

@@ -7,6 +7,8 @@ package import TextFormats
 public struct ComparisonResults: Sendable {
   let configurations: [ResultFiles.Configuration]
   let baseline: Int
+  /// Replications of each configuration.
+  public var replications: Int { configurations[baseline].replications.count }
   /// One row a metric and configuration.
   public let rows: [Row]
   /// The metrics of the whole platform, and for each configuration and replication their values.

@@ -33,7 +33,7 @@ public struct EndSummary: Sendable {
       $0.entity == "all" && $0.metric == Metrics.viewers.leaving.name
         && $0.component == Metrics.viewers.leaving.component
     }
-    let losses = FailureLosses(timeline.failures, leaving: leaving.map { (endS: $0.timeS ?? 0, perSecond: $0.value) })
+    let losses = FailureLosses(timeline, leaving: leaving.map { (endS: $0.timeS ?? 0, perSecond: $0.value) })
     if !leaving.isEmpty, let text = losses.text(figures, axis: timeline.axis) { lines.append(("failures", text)) }
     if let limit = PlatformLimit(figures).summary { lines.append(("limit", limit)) }
     if let precision = outcome.precision { lines.append(("precision", precision.text)) }

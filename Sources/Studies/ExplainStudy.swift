@@ -19,16 +19,25 @@ public struct ExplainStudy {
 
   /// The lines, from users to hardware.
   public let lines: [Line]
+  /// Whether the run beside it had other viewers than the scenario.
+  public let hasOtherViewers: Bool
 
   /// Explains a scenario, beside the results in a folder if one is given.
   ///
   /// Values of several replications are averaged.
   ///
-  /// - Throws: `FileError` or `InputError` where the folder holds no readable summary.csv.
+  /// - Throws: `InputError` where the scenario has no platform; `FileError` or `InputError` where the folder holds no readable
+  ///   summary.csv.
   public init(_ file: ScenarioFile, against folder: String?) throws {
+    guard file.scenario.kind == .platform else {
+      throw InputError(
+        InputPlace(source: file.path, path: "kind"),
+        "what a platform needs is worked out from its viewers: a cluster alone has none",
+        suggestion: "simrun \(file.path) simulates it")
+    }
     let rows = Explanation(scenario: file.scenario, pattern: file.pattern).rows
     guard let folder else {
-      lines = rows.map { Line(row: $0, simulated: nil) }
+      (lines, hasOtherViewers) = (rows.map { Line(row: $0, simulated: nil) }, false)
       return
     }
     let summary = try Summary(path: folder + "/summary.csv")
@@ -39,7 +48,12 @@ public struct ExplainStudy {
     let toldSites = summary.value("engine", "all", "told_sites") ?? sites
     // Sites differ in their viewers.
     let toldShare = toldSites == Double(scale.toldSites) ? scale.toldShare : keptShare * toldSites / sites
-    let observed = (file.scenario.duration - file.scenario.warmup).seconds
+    let observed =
+      summary.value("cost", "all", "cost_hours").map { $0 * 3_600 }
+      ?? (file.scenario.duration - file.scenario.warmup).seconds
+    let run = try? JSONText(readingFile: "\(folder)/\(ResultFiles.manifestName)").root.value["scenario"]
+    let scenario = try JSONText(parsing: file.resolvedText, source: file.path).root.value
+    hasOtherViewers = run.map { $0["viewers"] != scenario["viewers"] } ?? false
     lines = rows.map { row in
       let simulated = row.source?.simulated(
         keptShare: keptShare, toldShare: toldShare, observedSeconds: observed,

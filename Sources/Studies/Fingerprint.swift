@@ -40,9 +40,11 @@ public struct Fingerprint: Equatable, Sendable {
     identity.tracedEvents = tracing
     let results = try file.run(identity, jobs: jobs) { _ in !Interruption.requested }
     try Interruption.check()
-    let names = try ResultFiles(directory: tables, scenario: file.scenario, seed: identity.seed).writeTables([
-      ResultFiles.Configuration(name: ResultFiles.baseName, replications: [Replication(results)])
-    ])
+    let names = try ResultFiles.replace(in: tables) { folder in
+      try ResultFiles(directory: folder, scenario: file.scenario, seed: identity.seed).writeTables([
+        ResultFiles.Configuration(name: ResultFiles.baseName, replications: [Replication(results)])
+      ])
+    }
     digest = results.digest.hex
     partitions = results.partitionDigests.map { digest in
       Partition(

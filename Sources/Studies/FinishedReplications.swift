@@ -13,6 +13,9 @@ struct FinishedReplications {
   /// Nothing is taken over.
   init() {}
 
+  /// Whether there are none.
+  var isEmpty: Bool { kept.isEmpty }
+
   /// Reads the results in a folder.
   ///
   /// - Parameters:

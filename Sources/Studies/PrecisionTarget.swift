@@ -33,6 +33,9 @@ public struct PrecisionTarget: Sendable {
 
     /// One line for people.
     var text: String {
+      if isReached, relativeHalfWidth == 0 {
+        return "reached after \(count) replications, all of which say the same of \(widest): perhaps it is only rare"
+      }
       let width = relativeHalfWidth.map { "+- \(DisplayNumber.significant($0 * 100, digits: 2)) %" } ?? "no interval"
       return "\(isReached ? "reached" : "NOT reached") after \(count) replications (widest: \(widest), \(width))"
     }

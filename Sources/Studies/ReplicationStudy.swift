@@ -38,8 +38,10 @@ public struct ReplicationStudy: Sendable {
 
   /// What the replications found.
   struct Outcome: Sendable {
-    /// In order; after an interruption those that were finished and at most one more, incomplete.
+    /// In order; after an interruption those that were finished, or else the only one that there is, incomplete.
     var replications: [Replication]
+    /// What an interruption left of the next one.
+    var unfinished: Replication?
     /// How many of them were taken over from an earlier run.
     var reused: Int
     /// Events and processor time by kind of event in the first replication, if that was asked for.
@@ -76,6 +78,11 @@ public struct ReplicationStudy: Sendable {
         let (replication, profile, isReused) = try result.get()
         if replication.number == UInt64(first) { outcome.eventProfile = profile }
         if outcome.replications.isEmpty { try replication.check(precision?.metrics ?? []) }
+        // Half an evening has other means than a whole one, so it is kept apart from those that were finished.
+        if !replication.isComplete, !outcome.replications.isEmpty {
+          outcome.unfinished = replication
+          return outcome
+        }
         outcome.replications.append(replication)
         outcome.reused += isReused ? 1 : 0
         if !replication.isComplete { return outcome }
@@ -113,7 +120,7 @@ public struct ReplicationStudy: Sendable {
 }
 
 /// The progress of replications that run side by side.
-private final class ReplicationProgress: Sendable {
+final class ReplicationProgress: Sendable {
   private struct State {
     var shares: [Double]
     var events: [UInt64]

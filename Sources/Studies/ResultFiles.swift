@@ -4,10 +4,10 @@ import Scenarios
 import SimEngine
 import TextFormats
 
-/// Writes what runs found: tidy CSV files and run.json, each whole or not at all.
+/// Writes what runs found: tidy CSV files and run.json.
 ///
-/// run.json is written last and names every replication with its digest: as long as it is there, it describes the
-/// tables beside it, and a later run may take finished replications over from them (`FinishedReplications`).
+/// run.json names every replication with its digest: as long as it is there, it describes the tables beside it, and a
+/// later run may take finished replications over from them (`FinishedReplications`).
 struct ResultFiles {
   static let manifestName = "run.json"
   /// Name of the configuration of a run that varies nothing.
@@ -22,29 +22,52 @@ struct ResultFiles {
     /// `base`, or the varied values.
     var name: String
     var replications: [Replication]
+    /// What an interruption left of one more; it is in run.json and in no table, for means are over finished ones.
+    var unfinished: Replication?
   }
 
   /// The columns that say which run a row belongs to; every table begins with them.
   static let identityColumns = ["scenario", "configuration", "replication"]
-  /// Tables that other verbs write beside those of a run.
+  /// Files that stand beside the tables of a run and are about these.
   private static let besides = [
-    MeasuredComparison.tableName, MeasuredComparison.seriesName, "baseline.csv", "compare.csv",
+    MeasuredComparison.tableName, MeasuredComparison.seriesName, GapExplanation.tableName, "baseline.csv",
+    "compare.csv", "find.csv", ReportFiles.pageName,
   ]
   static let metricColumns = ["component", "entity", "metric", "unit", "value"]
+
+  /// Puts the results of a run into a folder, and takes out all that is left of an earlier one: only when everything is
+  /// written, so that a full disk leaves the earlier ones as they were.
+  ///
+  /// - Parameter write: writes the files, run.json among them, into the folder that it is given.
+  static func replace<Result>(
+    in output: OutputDirectory, _ write: (OutputDirectory) throws -> Result
+  ) throws -> Result {
+    try checkOwner(of: output)
+    var outdated = ReportFiles.charts(in: output)
+    // Tables that a killed run left have no run.json beside them.
+    if output.contains(manifestName) || output.contains("summary.csv") { outdated += besides }
+    if case .array(let names)? = try? JSONText(readingFile: output.path(of: manifestName)).root.value["tables"] {
+      outdated += names.map(\.plainText).filter { $0.hasSuffix(".csv") && !$0.contains("/") }
+    }
+    return try output.replace(outdated, last: manifestName, write)
+  }
+
+  /// Makes sure that results take nobody else's tables away: those of a run begin with the columns that name it.
+  /// - Throws: `FileError` for a table that no run has written.
+  static func checkOwner(of output: OutputDirectory) throws(FileError) {
+    for name in ["summary.csv", "timeseries.csv"] where output.contains(name) {
+      let head = (try? InputFile.bytes(output.path(of: name)).prefix(200)) ?? []
+      guard String(decoding: head, as: UTF8.self).hasPrefix(identityColumns.joined(separator: ",")) else {
+        throw FileError(
+          .write, path: output.path(of: name), reason: "it is there and was not written by simrun; give another --out")
+      }
+    }
+  }
 
   /// Writes summary.csv, timeseries.csv, cdn.csv, sessions.csv, and a table of its own for each component that has one.
   ///
   /// - Returns: the names of the files.
-  @discardableResult
   func writeTables(_ configurations: [Configuration]) throws -> [String] {
-    // From here on an older manifest would describe tables that are gone; and what this run does not write is not its own.
-    var leftovers = Self.besides
-    if case .array(let names)? = try? JSONText(readingFile: directory.path(of: Self.manifestName)).root.value["tables"]
-    {
-      leftovers += names.map(\.plainText).filter { $0.hasSuffix(".csv") && !$0.contains("/") }
-    }
-    try directory.remove(Self.manifestName)
-    for name in leftovers { try directory.remove(name) }
     try write("summary.csv", ["seed"] + Self.metricColumns, configurations) { replication in
       Self.rows(replication.summary, leading: ["seed"]) { row, _ in row.append(seed) }
     }
@@ -80,10 +103,11 @@ struct ResultFiles {
       scenario: Scenario.settings.resolved(scenario), seed: seed, seedScheme: StreamKey.scheme,
       replications: configurations.map(\.replications.count).max() ?? 0,
       digest: all.count == 1 ? all[0].digest : digest.value, eventCount: all.reduce(0) { $0 + $1.events },
-      status: all.allSatisfy(\.isComplete) ? .complete : .incomplete, machine: machine)
+      status: all.allSatisfy(\.isComplete) && configurations.allSatisfy { $0.unfinished == nil }
+        ? .complete : .incomplete, machine: machine)
     manifest.tables = tables
     manifest.runs = zip(configurations, inputs).flatMap { configuration, input in
-      configuration.replications.map { replication in
+      (configuration.replications + [configuration.unfinished].compactMap(\.self)).map { replication in
         RunManifest.Run(
           configuration: configuration.name, inputSHA256: input, replication: replication.number,
           digest: replication.digest, events: replication.events, reachedNs: replication.reached.nanoseconds,

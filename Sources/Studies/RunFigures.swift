@@ -64,8 +64,13 @@ struct RunFigures {
 
   // MARK: - Words
 
-  /// A text with `{where}` replaced by the part that has the greatest value of a metric.
+  /// A text with `{where}` replaced by the part that has the greatest value of a metric, and `{period}` by the time that costs
+  /// are for.
   func placed(_ text: String, _ metric: Metric) -> String {
+    if text.contains("{period}") {
+      let period = mean(Metrics.cost.hours).map { Self.duration($0 * 3_600) }
+      return text.replacing("{period}", with: period ?? "the observed time")
+    }
     guard text.contains("{where}") else { return text }
     return text.replacing("{where}", with: parts(metric).first?.entity ?? "the \(metric.component)")
   }
@@ -119,7 +124,9 @@ struct RunFigures {
   /// A stretch of time: `40 s`, `5 min`, `2.5 h`.
   static func duration(_ seconds: Double) -> String {
     if seconds < longInMinutes { return "\(DisplayNumber.significant(seconds, digits: 3)) s" }
-    if seconds < longInHours { return "\(DisplayNumber.significant(seconds / 60, digits: 2)) min" }
+    if seconds < longInHours {
+      return "\(DisplayNumber.significant(seconds / 60, digits: seconds < 6_000 ? 2 : 3)) min"
+    }
     return "\(DisplayNumber.significant(seconds / 3_600, digits: 3)) h"
   }
 }

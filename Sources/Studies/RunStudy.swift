@@ -49,23 +49,30 @@ public struct RunStudy {
     let start = ProcessMeasure.start()
     let scenario = study.file.scenario
     let output = try OutputDirectory(directory)
+    try ResultFiles.checkOwner(of: output)
     let input = study.file.inputSHA256
     let finished = FinishedReplications(
       in: output, configurations: [(study.configuration, input)], seed: study.seed)
     let progressLine = SharedProgressLine(title: scenario.name, isQuiet: isQuiet)
     let outcome = try study.run(reusing: finished) { progressLine.update(fraction: $0, events: $1) }
     progressLine.finish()
-    let replications = outcome.replications
-    let files = ResultFiles(directory: output, scenario: scenario, seed: study.seed)
-    let configurations = [ResultFiles.Configuration(name: study.configuration, replications: replications)]
-    let tables = try files.writeTables(configurations)
+    let configurations = [
+      ResultFiles.Configuration(
+        name: study.configuration, replications: outcome.replications, unfinished: outcome.unfinished)
+    ]
     let machine = ProcessMeasure(since: start)
-    let manifest = try files.writeManifest(
-      configurations, inputs: [input], tables: tables, version: version, arguments: arguments, machine: machine)
+    let manifest = try ResultFiles.replace(in: output) { folder in
+      let files = ResultFiles(directory: folder, scenario: scenario, seed: study.seed)
+      let tables = try files.writeTables(configurations)
+      let manifest = try files.writeManifest(
+        configurations, inputs: [input], tables: tables, version: version, arguments: arguments, machine: machine)
+      if writesPage { try RunReport(ResultFolder(folder.path, title: output.path)).write(to: folder) }
+      return manifest
+    }
     if appendsToDatabase {
       try ResultsExport(folder: output, manifest: manifest).append(toDatabase: output.path(of: ResultsExport.fileName))
     }
-    if writesPage { try RunReport(ResultFolder(output.path)).write(to: output) }
+    let replications = outcome.replications
     let isComplete =
       replications.allSatisfy(\.isComplete)
       && (replications.count == study.replications || outcome.precision != nil)

@@ -76,6 +76,41 @@ struct FormatTests {
     #expect(read.leftOut.count == 1 && read.leftOut[0].hasPrefix("120 lines left out, not readable: "))
   }
 
+  @Test("what one format finds in a line is not looked for in lines of another")
+  func changedFormat() throws {
+    let combined = (0..<10).map { Self.line($0, $0) }
+    // A common line ends where the agent of a combined one begins.
+    let common = combined.map { $0.replacing(" \"-\" \"Mozilla/5.0\"", with: "") }
+    let read = try Self.read((combined + common + common).joined(separator: "\n") + "\n")
+    #expect(read.requests.count == 30 && read.leftOut.isEmpty)
+    // Clients are told apart by address and agent.
+    #expect(Set(read.requests.map(\.client)).count == 20)
+    #expect(read.requests[10..<20].map(\.client) == read.requests[20...].map(\.client))
+  }
+
+  @Test(
+    "whole numbers are seconds, milliseconds, microseconds or nanoseconds by their digits",
+    arguments: ["1797015901", "1797015901000", "1797015901000000", "1797015901000000000"])
+  func wholeTimes(time: String) throws {
+    let read = try Self.read("\(time) 10.0.0.1 \"GET /a/b.ts HTTP/1.1\" 200 1000\n")
+    #expect(read.requests.map(\.begin) == [1_797_015_901_000_000])
+  }
+
+  @Test(
+    "a new cache is known by its misses, whatever server writes them", arguments: ["MISS", "cs=MISS", "TCP_MISS/200"])
+  func misses(word: String) throws {
+    let lines = (0..<20).map { "17970159\($0 + 10).100 10.0.0.1 \"GET /a/\($0).m4s HTTP/1.1\" 200 1000 \(word)" }
+    let read = try Self.read(lines.joined(separator: "\n") + "\n").requests
+    #expect(read.count == 20 && read.allSatisfy { $0.cache == .miss })
+  }
+
+  @Test("a log without a line of the format that was given is refused")
+  func otherFormat() throws {
+    let format = try LineFormat(notation: "$msec|$request_uri|$body_bytes_sent")
+    let error = #expect(throws: InputError.self) { try Self.read(Self.line(1, 1) + "\n", format) }
+    #expect(error?.description.contains("none of its 1 lines") == true)
+  }
+
   @Test("a quote inside of a field does not end it, as Apache and nginx write it")
   func quotes() throws {
     let text = #"10.0.0.1 - - [11/Dec/2026:20:05:01 +0100] "GET /a\"b HTTP/1.1" 200 5 "-" "a \x22quoted\x22 \\""# + "\n"

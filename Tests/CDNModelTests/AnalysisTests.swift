@@ -57,6 +57,19 @@ struct AnalysisTests {
     #expect(abs(1 - CheApproximation.staticCeiling(probabilities: popularity, capacity: 10_000) - 0.31996) < 1e-5)
   }
 
+  @Test("with sizes, Che's approximation counts requests and bytes of small and large objects as each class has them")
+  func sizes() {
+    // Small objects have nine tenths of the requests and a tenth of the bytes.
+    let probabilities = (0..<200).map { $0 < 100 ? 0.009 : 0.001 }
+    let sizes = (0..<200).map { $0 < 100 ? 1.0 : 81 }
+    let ratios = CheApproximation.hitRatios(.lru, probabilities: probabilities, sizes: sizes, capacity: 1_000)
+    let often = -DeterministicMath.expm1(-0.009 * ratios.characteristicTime)
+    let seldom = -DeterministicMath.expm1(-0.001 * ratios.characteristicTime)
+    #expect(abs(100 * often + 8_100 * seldom - 1_000) < 1e-6)
+    #expect(abs(ratios.objects - (0.9 * often + 0.1 * seldom)) < 1e-9)
+    #expect(abs(ratios.bytes - (0.1 * often + 0.9 * seldom)) < 1e-9)
+  }
+
   @Test(
     "simulated LRU and FIFO agree with Che's approximation within 0.2 % of the requests after warm-up",
     .enabled(if: Build.isOptimised))

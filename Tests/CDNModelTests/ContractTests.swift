@@ -45,6 +45,20 @@ struct ContractTests {
     #expect(contract.billedRate(samples: evening, days: 30) == month[432])
   }
 
+  @Test("a week of equal days is billed as one of them is", arguments: [1, 7, 30])
+  func week(days: Int) {
+    var contract = DeliveryContract()
+    contract.steps = Self.steps
+    contract.perMbps = 0.5
+    let day = (0..<288).map { Double($0 % 100) }
+    let week = (0..<7).flatMap { _ in day }
+    let (one, seven) = (
+      contract.monthlyBill(gigabytes: 1_000, samples: day, days: days),
+      contract.monthlyBill(gigabytes: 7_000, samples: week, days: days)
+    )
+    #expect(one > 0 && abs(seven / one - 1) < 0.02, "\(one) \(seven)")
+  }
+
   @Test("a month's bill is its volume and its rate")
   func month() {
     var contract = DeliveryContract()

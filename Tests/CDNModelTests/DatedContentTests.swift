@@ -68,9 +68,11 @@ struct DatedContentTests {
       let key = randomKey(&random)
       if !content.touch(key, date: date) {
         #expect(!content.contains(key))
-        let before = used.filter { content.contains($0.key) }
+        // To look through all that was ever used takes longer than everything else here.
+        let isLookedAt = step % 97 == 0
+        let before = isLookedAt ? used.filter { content.contains($0.key) } : [:]
         #expect(content.insert(key, bytes: catalog.bytes(of: key), date: date))
-        if step % 97 == 0 {
+        if isLookedAt {
           let gone = before.filter { !content.contains($0.key) }.map(\.value).max() ?? 0
           let kept = before.filter { content.contains($0.key) }.map(\.value).min() ?? .max
           #expect(gone <= kept, "step \(step)")

@@ -25,6 +25,10 @@ struct DeliveryTests {
     #expect(placed.storedBytes == 300)
     #expect(placed.contains(candidates[1].file) && placed.contains(candidates[3].file))
     #expect(!placed.contains(candidates[4].file))
+    let rest = FillPlan(
+      from: PlacedTitles(), candidates: candidates, capacityBytes: 300,
+      window: FillWindow(startSecond: 7200, lengthSeconds: 1_000, bitsPerSecond: 8))
+    #expect(rest.steps.map(\.arrivalNanoseconds) == [100_000_000_000, 200_000_000_000, 300_000_000_000])
   }
 
   @Test("a window that passes midnight is open on both sides of it")
@@ -53,6 +57,9 @@ struct DeliveryTests {
     #expect(last.expectedBytes(file) == 0 && average.expectedBytes(file) == 50 && oracle.expectedBytes(file) == 40)
     average.observe(days[2])
     #expect(average.expectedBytes(file) == 0.5 * 50 + 0.5 * 40)
+    var slow = AverageForecaster(weight: 0.25)
+    for day in days { slow.observe(day) }
+    #expect(slow.expectedBytes(file) == 0.75 * 0.75 * 100 + 0.25 * 40)
   }
 
   @Test("copies follow popularity as far as the storage goes")
@@ -64,6 +71,12 @@ struct DeliveryTests {
     #expect(ReplicaCounts.proportional(candidates: candidates, servers: 20, storageBytes: 100) == [8, 1, 1])
     #expect(ReplicaCounts.proportional(candidates: candidates, servers: 8, storageBytes: 20) == [1, 1, 0])
     #expect(ReplicaCounts.proportional(candidates: candidates, servers: 1, storageBytes: 100) == [1, 1, 1])
+    // Traffic of about four, two and one parts has as many copies, but no server a second one.
+    let parts = [
+      DeliveryTests.candidate(0, 400, 10), DeliveryTests.candidate(1, 210, 10), DeliveryTests.candidate(2, 90, 10),
+    ]
+    #expect(ReplicaCounts.proportional(candidates: parts, servers: 8, storageBytes: 70) == [4, 2, 1])
+    #expect(ReplicaCounts.proportional(candidates: parts, servers: 2, storageBytes: 100) == [2, 2, 2])
     // Ten bytes are kept for copies, so the last file has no room.
     #expect(
       ReplicaCounts.proportional(candidates: candidates, servers: 8, storageBytes: 30, copyShare: 0.34) == [2, 1, 0])
@@ -124,6 +137,11 @@ struct DeliveryTests {
     }
     var isThere = memory.lookup(key)
     #expect(isThere)
+    // What was dropped has to earn its place again.
+    memory.drop(key)
+    memory.foundOnDisk(key, bytes: 60)
+    isThere = memory.lookup(key)
+    #expect(isThere == (hits == 1))
     // Another object has no room beside it; a restart forgets copies and half-earned promotions.
     for _ in 0..<hits { memory.foundOnDisk(SegmentKey(title: 2, representation: 0, segment: 0), bytes: 60) }
     isThere = memory.lookup(key)

@@ -63,6 +63,12 @@ struct TraceTests {
     #expect(trace.keys[1] == 7)
     #expect(try TraceTests.read("id\n/a\n/b\n/a\n", "t.csv", TraceTests.reader("id=1")).ids == [0, 1, 0])
   }
+  @Test("a first line that names other columns is not passed over")
+  func swapped() throws {
+    let error = #expect(throws: InputError.self) { try TraceTests.read("time,size,id\n0,10,7\n") }
+    #expect(error?.description.contains("--columns time=1,id=3,size=2") == true, "\(String(describing: error))")
+    #expect(try TraceTests.read("time,size,id\n0,10,7\n", "t.csv", TraceTests.reader("time=1,id=3,size=2")).ids == [0])
+  }
 
   static func reader(_ columns: String) throws -> TraceReader {
     var reader = TraceReader()

@@ -133,6 +133,62 @@ struct StoreTests {
     #expect(served.count == 4 && served.allSatisfy { $0 >= 4000 && $0 <= 4200 }, "\(served)")
   }
 
+  @Test("a master that comes back after its slots went on to others has lost nothing by that", arguments: [0, 1])
+  func comesBack(node: Int) throws {
+    var store = try store(
+      [
+        StoreOperation(at: .seconds(30), .scaleOut(masters: 1)),
+        StoreOperation(at: .seconds(45), .kill(.nodes([node]), downFor: .seconds(120))),
+      ], timeoutMs: 5000, masters: 5)
+    var load = Load()
+    load.run(&store, perSecond: 500, until: .seconds(160))
+    let before = store.totals()
+    #expect(before.movedSlots > 2000 && before.elections == 1 && before.writes.lost < 10)
+    load.run(&store, perSecond: 500, until: .seconds(260))
+    let totals = store.totals()
+    #expect(store.events.contains { $0.kind == .restarted })
+    #expect(totals.writes.lost == before.writes.lost)
+    // It may take the slot that was moved last, until the owner's next header: so do real ones.
+    #expect(totals.unavailable - before.unavailable < .seconds(3))
+    #expect(store.cluster.isConverged == true)
+  }
+
+  @Test("a node that is killed twice comes back after the later of the two")
+  func killedTwice() throws {
+    var store = try store([
+      StoreOperation(at: .seconds(20), .kill(.nodes([4]), downFor: .seconds(60))),
+      StoreOperation(at: .seconds(30), .kill(.nodes([4]), downFor: .seconds(5))),
+    ])
+    store.advance(through: .seconds(70))
+    #expect(store.cluster.isRunning(4) == false)
+    store.advance(through: .seconds(81))
+    #expect(store.cluster.isRunning(4) == true)
+  }
+
+  @Test("who has more to do than it can keeps its clients waiting for no longer than they bear")
+  func overload() throws {
+    // Three masters serve 600 commands a second.
+    var store = try store { $0.service = .milliseconds(5) }
+    var load = Load()
+    load.run(&store, perSecond: 300, until: .seconds(60))
+    #expect(store.totals().failedCommands == 0)
+    #expect(store.workedTimes.allSatisfy { $0 < .seconds(35) })
+    load.run(&store, perSecond: 900, until: .seconds(120))
+    let totals = store.totals()
+    #expect(totals.failedCommands > 10_000 && totals.writes.lost == 0)
+    #expect(store.writeLatency.quantile(1) < 4.1)
+    #expect(store.workedTimes.prefix(3).allSatisfy { $0 > .seconds(80) }, "\(store.workedTimes)")
+  }
+
+  @Test("a failover is told to a master, or to the replica that shall take over")
+  func failover() throws {
+    for node in [1, 4] {
+      var store = try store([StoreOperation(at: .seconds(30), .handOver(.nodes([node]), mode: .handshake))])
+      store.advance(through: .seconds(60))
+      #expect(store.cluster.isMaster(4) && !store.cluster.isMaster(1))
+    }
+  }
+
   @Test("a minority that keeps its clients loses what they wrote, and says so")
   func minority() throws {
     var store = try store(

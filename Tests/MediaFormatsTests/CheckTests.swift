@@ -69,6 +69,29 @@ struct CheckTests {
     #expect(gap.findings.contains { $0.check == .start && $0.representation == "5" })
   }
 
+  @Test(
+    "a duration that is off by a tenth and more is an error, by less a warning, and a shorter last segment a note",
+    arguments: [(22, "5", 4, MediaFinding.Severity.note), (22, "3", 4, .error), (14, "4.3", 2, .warning)])
+  func durations(second: Int, declared: String, segment: Int, severity: MediaFinding.Severity) throws {
+    let time = "#EXT-X-PROGRAM-DATE-TIME:2026-11-20T15:51:\(second).000+0000"
+    let check = try check(
+      "media_1.m3u8", replacing: "#EXTINF:4.000000,\n\(time)", with: "#EXTINF:\(declared),\n\(time)")
+    let found = check.findings.filter { $0.check == .duration }
+    #expect(found.map(\.segment) == [segment] && found.map(\.severity) == [severity], "\(found)")
+    // The target of 4 s is held against whole seconds (RFC 8216 section 4.3.3.1).
+    #expect(check.findings.contains { $0.check == .manifest } == (declared == "5"))
+  }
+
+  @Test("segments that are left out are missed, but not where the playlist says that time is not continuous")
+  func discontinuity() throws {
+    let third = "#EXTINF:4.000000,\n#EXT-X-PROGRAM-DATE-TIME:2026-11-20T15:51:14.000+0000\nseg-1-003.m4s\n"
+    let missed = try check("media_1.m3u8", replacing: third, with: "")
+    #expect(missed.findings.filter { $0.check == .start }.map(\.segment) == [2, 3])
+    #expect(missed.findings.filter { $0.check == .gap }.map(\.segment) == [2])
+    let told = try check("media_1.m3u8", replacing: third, with: "#EXT-X-DISCONTINUITY\n")
+    #expect(!told.findings.contains { $0.check == .start || $0.check == .gap }, "\(told.findings)")
+  }
+
   @Test("a byte range that lands inside a box is an error")
   func ranges() throws {
     let source = ReferenceFiles.folder + "dash-ondemand/"

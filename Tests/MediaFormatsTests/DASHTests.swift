@@ -22,12 +22,19 @@ struct DASHTests {
   @Test("times, gaps and repeats of a SegmentTimeline expand exactly")
   func timeline() throws {
     let list = try segments(
-      "<SegmentTemplate timescale=\"3\" media=\"$RepresentationID$-$Time$-$Number%03d$-$Bandwidth$\" startNumber=\"5\">"
+      "<SegmentTemplate timescale=\"3\" media=\"$RepresentationID$-$Time$-$Number%03d$-$Bandwidth%02d$\" startNumber=\"5\">"
         + "<SegmentTimeline><S t=\"3\" d=\"4\" r=\"1\"/><S t=\"20\" d=\"5\" r=\"-1\"/><S t=\"30\" d=\"1\"/></SegmentTimeline>"
         + "</SegmentTemplate>")
-    #expect(list.map(\.resource.url) == ["v-3-005-9", "v-7-006-9", "v-20-007-9", "v-25-008-9", "v-30-009-9"])
+    #expect(list.map(\.resource.url) == ["v-3-005-09", "v-7-006-09", "v-20-007-09", "v-25-008-09", "v-30-009-09"])
     #expect(list.map(\.start.description) == ["1", "7/3", "20/3", "25/3", "10"])
     #expect(list.map(\.duration.description) == ["4/3", "4/3", "5/3", "5/3", "1/3"])
+    let gap = try segments(
+      "<SegmentTemplate media=\"$Time$\"><SegmentTimeline><S t=\"0\" d=\"4\"/><S t=\"6\" d=\"4\"/></SegmentTimeline></SegmentTemplate>"
+    )
+    #expect(gap.map(\.start.seconds) == [0, 6])
+    // And so they are written.
+    let runs = try TimelineRuns(SegmentSequence(gap), origin: .zero).runs
+    #expect(runs.map(\.time) == [0, 6] && runs.map(\.count) == [1, 1])
   }
 
   @Test("the presentation time offset shifts starts and the end of r = -1")
@@ -45,6 +52,10 @@ struct DASHTests {
       "<SegmentTemplate timescale=\"10\" duration=\"60\" media=\"outer$Number$\" startNumber=\"7\"/>",
       representation: "<SegmentTemplate media=\"inner$Number$\"/>")
     #expect(list.map(\.resource.url) == ["inner7", "inner8"])
+    let listed = try segments(
+      "<SegmentList duration=\"3\"><SegmentURL media=\"a\"/><SegmentURL media=\"b\"/></SegmentList>",
+      representation: "<SegmentList duration=\"6\"/>")
+    #expect(listed.map(\.resource.url) == ["a", "b"] && listed.map(\.start.seconds) == [0, 6])
     let named = try presentation(
       "<Period><AdaptationSet codecs=\"a\" width=\"4\" height=\"2\"><SegmentTemplate duration=\"12\" media=\"$Number$\"/>"
         + "<Representation id=\"1\" bandwidth=\"1\"/><Representation id=\"2\" bandwidth=\"2\" codecs=\"b\" width=\"8\"/>"
@@ -76,7 +87,10 @@ struct DASHTests {
     #expect(tracks.map(\.periodStart.description) == ["0", "5", "19/2"])
     #expect(
       tracks.map { $0.representations[0].segments.map(\.start.description) } == [["0", "4"], ["5", "9"], ["19/2"]])
-    #expect(tracks.map { $0.representations[0].segments.last?.duration.description } == ["1", "1/2", "5/2"])
+    #expect(
+      tracks.map { $0.representations[0].segments.map(\.duration.description) } == [
+        ["4", "1"], ["4", "1/2"], ["5/2"],
+      ])
   }
 
   @Test(
@@ -107,7 +121,9 @@ struct DASHTests {
     #expect(DASHDuration.parse("PT0H0M12.5S") == RationalTime(ticks: 25, timescale: 2))
     #expect(DASHDuration.parse("P1DT2H3M4S") == RationalTime(seconds: 93784))
     #expect(DASHDuration.parse("PT0.1S") == RationalTime(ticks: 1, timescale: 10))
-    for text in ["", "P", "PT", "12S", "PT1S1M", "PT1.5M", "P1Y", "PT-1S", "PTS", "PT1S2S", "PT99999999999999999999S"] {
+    for text in [
+      "", "P", "PT", "12S", "PT1S1M", "PT1M1H", "PT1.5M", "P1Y", "PT-1S", "PTS", "PT1S2S", "PT99999999999999999999S",
+    ] {
       #expect(DASHDuration.parse(text) == nil, "\(text)")
     }
   }

@@ -98,7 +98,9 @@ struct AheadTests {
     arguments: [("20:05", "cdn.steering={}"), ("20:05:20", "cdn.steering={}"), ("20:05:20", "cdn.steering=null")])
   func brokenDownloads(at moment: String, steering: String) throws {
     let failure = #"failures=[{"at": "\#(moment)", "what": "edge-site", "duration": "2min"}]"#
-    let (exact, fast) = try both(["viewers.memberships=20000", "network.edge_link=100Gbit/s", failure, steering])
+    let (exact, fast) = try both([
+      "duration=6min", "viewers.memberships=20000", "network.edge_link=100Gbit/s", failure, steering,
+    ])
     let (mine, theirs) = (fast.value("broken_downloads"), exact.value("broken_downloads"))
     #expect(theirs > 50 && abs(mine - theirs) <= max(3, 0.05 * theirs), "\(mine), event by event \(theirs)")
   }

@@ -72,10 +72,9 @@ import TextFormats
   @Test("neither threads nor the queue change the run")
   func deterministic() throws {
     let alone = try run(Self.death, Self.services)
-    #expect(try run(Self.death, Self.services, jobs: 4).digest == alone.digest)
-    let scenario = try TestPlatform.scenario(Self.death, Self.services)
-    let heap = try TestPlatform.run(scenario, identity: RunIdentity(seed: 1, queue: .heap))
-    #expect(heap.digest == alone.digest && heap.summary == alone.summary)
+    let together = try TestPlatform.run(
+      try TestPlatform.scenario(Self.death, Self.services), jobs: 4, identity: RunIdentity(seed: 1, queue: .heap))
+    #expect(together.digest == alone.digest && together.summary == alone.summary)
   }
 
   @Test("a cluster alone runs under its own load, and leaves its own rows only")
@@ -167,6 +166,23 @@ import TextFormats
     let failover = #""events": [{"at": "20:01", "action": "failover"}]"#
     #expect(refusal(#"{"replicas": 0, \#(failover)}"#).contains("(cluster.events[0].action): there is no replica"))
     #expect(refusal("{\(failover)}") == "accepted")
+    let handover = #""events": [{"at": "20:01", "action": "rolling-restart", "for": "5s", "hand_over": true}]"#
+    #expect(refusal(#"{"replicas": 0, \#(handover)}"#).contains("(cluster.events[0].hand_over): there is no replica"))
+    #expect(refusal("{\(handover)}") == "accepted")
+  }
+
+  @Test("a cluster shrinks from what earlier happenings made of it, whatever their order in the file")
+  func shrinkingTwice() throws {
+    func refusal(_ events: String...) -> String {
+      let events = events.map { "{\($0)}" }.joined(separator: ", ")
+      let cluster = #"cluster={"masters": 4, "events": [\#(events)]}"#
+      do { _ = try TestPlatform.scenario(cluster) } catch { return "\(error)" }
+      return "accepted"
+    }
+    let leaves = [#""at": "20:01", "action": "scale-in""#, #""at": "20:03", "action": "scale-in""#]
+    #expect(refusal(leaves[1]) == "accepted")
+    #expect(refusal(leaves[1], leaves[0]).contains("events[0].masters): a store of 3 masters cannot shrink by 1"))
+    #expect(refusal(leaves[1], leaves[0], #""at": "20:02", "action": "scale-out""#) == "accepted")
   }
 
   @Test("all that a happening may have is accepted as the resolved scenario writes it")

@@ -87,6 +87,39 @@ import TextFormats
     #expect(fullest?.source?.entity == "here")
   }
 
+  @Test("titles of a table are as long as their viewers find them on average")
+  func listedTitles() throws {
+    func sessionLength(_ scenario: Scenario) throws -> Double {
+      let rows = Explanation(scenario: scenario, pattern: TestPlatform.pattern).rows
+      return try #require(rows.first { $0.quantity == "session_length" }).value
+    }
+    let drawn = try TestPlatform.scenario("viewers.premiere=null")
+    var listed = drawn
+    // 20 minutes on average, like those that are drawn.
+    listed.catalog.listed = try ListedTitle.table(
+      Array("name,length_s,weight\nshort,600,3\nlong,3000,1\n".utf8), source: "titles.csv")
+    (listed.catalog.titles, listed.catalog.lengths) = (2, [])
+    #expect(try sessionLength(drawn) > 0)
+    #expect(try abs(sessionLength(listed) / sessionLength(drawn) - 1) < 1e-9)
+  }
+
+  @Test("a region's premiere adds its own viewers to the demand, and no more")
+  func regionalPremiere() throws {
+    func requests(_ premiere: String) throws -> Float {
+      let scenario = try TestPlatform.scenario(
+        "viewers.premiere=null", #"cdn.edge.sites=[{"region": "west"}, {"region": "east"}]"#,
+        #"regions=[{"name": "west"}, {"name": "east", "premiere": \#(premiere)}]"#)
+      let catalog = Catalog(
+        settings: scenario.catalog, premiere: nil, own: scenario.ownPremieres, media: TestPlatform.pattern, seed: 1)
+      let pieces = FilePieces(
+        scenario: scenario, catalog: catalog, Placement.viewerShares(viewers: scenario.viewers, catalog: catalog))
+      return try #require(pieces.asked.last).reduce(0, +)
+    }
+    let few = #"{"at": "20:00", "sessions": 10, "rise": "1s", "fall": "1s", "length": "20min"}"#
+    let ratio = try requests(few) / requests("null")
+    #expect(ratio > 1 && ratio < 1.1, "\(ratio)")
+  }
+
   @Test("every row says how it was worked out, and no value is missing")
   func complete() throws {
     let scenario = try TestPlatform.scenario("services={}")

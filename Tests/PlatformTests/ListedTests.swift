@@ -1,3 +1,4 @@
+import PlayerModel
 import SimEngine
 import Testing
 import TextFormats
@@ -26,6 +27,29 @@ struct ListedTests {
       sites: scenario.cdn.edge.listed.map(\.name), titles: scenario.catalog.listed.map(\.name))
     scenario.viewers.sessions = isReplay ? "sessions.csv" : ""
     return scenario
+  }
+
+  @Test("segments of half the length have half the sound, too")
+  func shortSegments() throws {
+    var settings = CatalogSettings()
+    settings.titles = 2
+    // The ladder's five segments of 4 s, ten times.
+    settings.listed = try ListedTitle.table(
+      Array("name,length_s,segment_s,weight\nwhole,200,4,2\nhalf,200,2,1\n".utf8), source: "titles.csv")
+    let catalog = Catalog(settings: settings, premiere: nil, media: TestPlatform.pattern, seed: 1)
+    #expect(catalog.segments(ofTitle: 1) == 2 * catalog.segments(ofTitle: 0))
+    for rendition in 0..<3 {
+      let (whole, half) = (
+        catalog.fileBytes(title: 0, representation: rendition), catalog.fileBytes(title: 1, representation: rendition)
+      )
+      #expect(abs(whole - half) <= 100, "\(whole) \(half)")
+      let view = catalog.view(title: 1, codec: 0, qualities: 3)
+      #expect(
+        (0..<100).allSatisfy {
+          view.bytes(segment: $0, quality: rendition)
+            == catalog.bytes(title: 1, representation: rendition, segment: $0)
+        })
+    }
   }
 
   @Test("everybody comes when and where the table says, and watches what and for as long as it says")
@@ -98,6 +122,19 @@ struct ListedTests {
         site: 0, title: 1, rung: $0, fromS: 0, toS: 120, askedS: 10, diskBytes: 5_000_000_000, isHeld: isHeld)
     }
     #expect(try TestPlatform.run(scenario).value("hit_ratio") == (isHeld ? 1 : 0))
+  }
+
+  @Test("a cache in which nothing was found was new, and has nothing else either", arguments: [true, false])
+  func newCache(isHeld: Bool) throws {
+    var scenario = try Self.scenario("10,north,clip,0,110,\n20,north,film,0,300,\n")
+    // The log tells of the clip alone.
+    scenario.cdn.edge.content = (0..<3).map {
+      ListedContent(
+        site: 0, title: 1, rung: $0, fromS: 0, toS: 120, askedS: 10, diskBytes: 5_000_000_000, isHeld: isHeld)
+    }
+    let hits = try TestPlatform.run(scenario).value("hit_ratio")
+    // The clip is a third of the requests; of the film a cache has the rungs that others chose.
+    #expect(isHeld ? hits > 0.5 : hits == 0, "\(hits)")
   }
 
   @Test("a cache that counts uses, or forgets after some time, begins with what such viewers leave in it")

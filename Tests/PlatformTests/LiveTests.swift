@@ -182,6 +182,20 @@ struct LiveTests {
     #expect(ordinary.value("hurried_share") == 0 && low.value("hurried_share") < 0.01)
   }
 
+  @Test("every channel has figures of its own")
+  func channels() throws {
+    let audience = #""audience": { "viewers": 300, "rise": "20s", "fall": "40s", "drop_out": 0 }"#
+    let mobile = #"{ "name": "mobile", "latency": "3s", \#(audience) }"#
+    let results = try TestPlatform.run(
+      try Self.scenario(
+        #""latency": "6s""#, "warmup=90s", #"live=[\#(mobile), { "name": "main", "latency": "10s", \#(audience) }]"#))
+    #expect(abs(results.value("latency_p50_s", entity: "mobile") - 3) < 0.1)
+    #expect(results.value("latency_p50_s", entity: "main") > 9.5)
+    #expect(results.value("within_target", entity: "mobile") > 0.99)
+    let together = results.value("latency_p95_s")
+    #expect(together > 9.5 && together <= results.value("latency_p95_s", entity: "main"))
+  }
+
   @Test("after a failure of the link low-latency viewers come back to their target; the others stay late")
   func failure() throws {
     let failure = #"failures=[{ "at": "20:02", "what": "edge-link", "remaining": 0.0001, "duration": "20s" }]"#
@@ -191,6 +205,64 @@ struct LiveTests {
     let ordinary = try TestPlatform.run(
       try Self.scenario(#""latency": "6s""#, "warmup=200s", failure, "cdn.edge.sites=1"))
     #expect(ordinary.value("latency_p50_s") > 15, "\(ordinary.value("latency_p50_s"))")
+  }
+
+  @Test(
+    "while the encoder of a channel is down its viewers stall, some leave, and the others go on behind the gap",
+    arguments: [("dash.js@5.1", "3s"), ("dash.js@5.1", "6s"), ("hls.js@1.6", "8s")])
+  func encoder(player: String, latency: String) throws {
+    func run(_ fidelity: Fidelity, _ failure: String) throws -> PlatformResults {
+      try TestPlatform.run(
+        try Self.scenario(
+          #""latency": "\#(latency)""#, "player.abr=\(player)", "viewers.memberships=0", failure,
+          "viewers.patience.stall_mean=60s", "fidelity=\(fidelity.rawValue)"))
+    }
+    let failure = #"failures=[{ "at": "20:02", "what": "encoder", "which": ["final"], "duration": "30s" }]"#
+    let (whole, exact, fast) = (try run(.exact, "failures=[]"), try run(.exact, failure), try run(.fast, failure))
+    #expect(whole.value("left_in_stall") < 5)
+    for results in [exact, fast] {
+      // Stalls of about half a minute, of which two in five viewers see no end.
+      let left = results.value("left_in_stall")
+      #expect((0.25...0.5).contains(left / 300), "\(left)")
+      #expect(results.value("rebuffer_ratio") > 0.05)
+      // Nothing is asked for that was not made.
+      #expect(abs(results.value("origin_requests_per_segment") / whole.value("origin_requests_per_segment") - 1) < 0.2)
+    }
+    #expect(abs(fast.value("left_in_stall") - exact.value("left_in_stall")) <= 3)
+    for (metric, most) in [("edge_bytes", 0.01), ("rebuffer_ratio", 0.02), ("latency_p50_s", 0.02)] {
+      #expect(abs(fast.value(metric) / exact.value(metric) - 1) < most, "\(metric)")
+    }
+  }
+
+  @Test("players that go by the clock ask for what is not made, again and again, where the server tells them so")
+  func inVain() throws {
+    func run(_ player: String, remembers: String = "0s") throws -> PlatformResults {
+      try TestPlatform.run(
+        try Self.scenario(
+          #""latency": "6s", "too_early": "refused""#, "cdn.edge.sites=1", "viewers.memberships=0",
+          "player.abr=\(player)",
+          "cdn.edge.live.not_found_ttl=\(remembers)",
+          #"failures=[{ "at": "20:02", "what": "encoder", "duration": "30s" }]"#))
+    }
+    let clock = try run("fixed:q=0")
+    // Once a second for half a minute, beside a segment every other second in the three minutes for which all are there.
+    #expect((0.23...0.3).contains(clock.value("too_early_share")), "\(clock.value("too_early_share"))")
+    #expect(try run("hls.js@1.6").value("too_early_share").isNaN, "playlists do not list what is not there")
+    let asked = clock.value("origin_requests_per_segment")
+    let remembered = try run("fixed:q=0", remembers: "3s").value("origin_requests_per_segment")
+    #expect(remembered < 1.3 && asked > 3, "\(remembered), \(asked) where the edge forgets it at once")
+  }
+
+  @Test("a break that begins while the encoder is down begins with its return", arguments: ["held", "refused"])
+  func breakInGap(tooEarly: String) throws {
+    let films = #""advertising": { "films": 8, "film": "20s", "breaks": [{ "at": "20:02:10", "length": "1min" }] }"#
+    let results = try TestPlatform.run(
+      try Self.scenario(
+        #""latency": "3s", "clock_error": "200ms", "too_early": "\#(tooEarly)", \#(films)"#, viewers: 100,
+        #"failures=[{ "at": "20:02", "what": "encoder", "duration": "30s" }]"#))
+    // Half a minute without a picture for everybody, films or not.
+    #expect((0.1...0.25).contains(results.value("rebuffer_ratio")), "\(results.value("rebuffer_ratio"))")
+    #expect(results.value("latency_p50_s") > 0)
   }
 
   @Test("a chunk is ready when its last picture is encoded, and a segment with its last chunk")
@@ -404,6 +476,14 @@ struct LiveTests {
     arguments: [
       (#""latency": "1s", "delivery": "segments""#, "latency"), (#""chunk": "700ms", "latency": "3s""#, "chunk"),
       (#""latency": "70s""#, "window"), (#""start": "21:00", "latency": "6s""#, "start"),
+      (
+        #""start": "20:05", "latency": "6s", "advertising": { "breaks": [{ "at": "20:06" }, { "at": "20:03" }] }"#,
+        "(live[0].advertising.breaks[1].at): the channel is not on then"
+      ),
+      (
+        #""latency": "6s", "advertising": { "breaks": [{ "at": "20:03" }, { "at": "20:02" }] }"#,
+        "(live[0].advertising.breaks[1].at): break 0 is not over by then, or begins before this one ends"
+      ),
     ])
   func refused(channel: String, place: String) throws {
     let error = try #require(throws: InputError.self) {

@@ -47,6 +47,20 @@ struct RegionTests {
     #expect(unlike.value("concurrency_peak") > 0 && unlike.value("concurrency_peak_whole").isNaN)
   }
 
+  @Test("a table of demand has the viewers of a region's premiere at its title")
+  func demandTable() throws {
+    let scenario = try TestPlatform.scenario(
+      Self.sites, "viewers.premiere=null",
+      """
+      regions=[{"name": "west"},
+      {"name": "east", "premiere": {"at": "20:02", "sessions": 400, "rise": "30s", "fall": "1min", "length": "10min"}}]
+      """)
+    let table = DemandTable(
+      scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1), hours: 1)
+    // One of two sites sees all 400.
+    #expect((140...260).contains(table.requests[0][50]), "\(table.requests[0][50])")
+  }
+
   @Test("each region has its accesses, its titles and its premiere", arguments: ["exact", "fast"])
   func habits(fidelity: String) throws {
     let run = try TestPlatform.run(

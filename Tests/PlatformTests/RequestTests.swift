@@ -95,6 +95,21 @@ struct RequestTests {
     #expect(first.text.contains(",su,tb="))
   }
 
+  @Test("players tell how the title is packaged for them")
+  func packaging() throws {
+    func formats(_ player: String, _ packaging: CMCD.Format) throws -> Set<String> {
+      var pattern = TestPlatform.pattern
+      pattern.packaging = packaging
+      let scenario = try TestPlatform.scenario("player.cmcd_sample=1", "player.abr=\(player)")
+      let world = try World(scenario: scenario, pattern: pattern, identity: RunIdentity(seed: 1))
+      let requests = try #require(PlatformResults(world.run(jobs: 1)).requests)
+      return Set(requests.compactMap { $0.cmcd.format?.rawValue })
+    }
+    #expect(try formats("hls.js@1.6", .dash) == ["h"])
+    #expect(try formats("dash.js@5.1", .dash) == ["d"])
+    #expect(try formats("bola", .smooth) == ["s"])
+  }
+
   /// A player worked out from the log alone: when segments came, buffer, stalls and start follow.
   private struct SlowPlayer {
     var playhead = SimDuration.zero

@@ -14,7 +14,7 @@ struct SeekTests {
 
   @Test("jumps come as often as the scenario says, and the viewers are the same as without")
   func rate() throws {
-    let still = try TestPlatform.run(try TestPlatform.scenario())
+    let still = try TestPlatform.plainRun.get()
     let jumping = try TestPlatform.run(try TestPlatform.scenario(Self.seeks(60)))
     // Short sessions, waits for media and those who stall make them rarer, never more frequent.
     #expect(jumping.value("seeks_per_hour") > 50 && jumping.value("seeks_per_hour") < 64)

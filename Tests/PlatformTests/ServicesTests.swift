@@ -46,10 +46,9 @@ import TextFormats
   @Test("neither threads nor the queue change the run")
   func deterministic() throws {
     let alone = try summary(Self.quick)
-    #expect(try summary(Self.quick, jobs: 3).digest == alone.digest)
-    let heap = try TestPlatform.run(
-      try TestPlatform.scenario(Self.quick), identity: RunIdentity(seed: 1, queue: .heap))
-    #expect(heap.digest == alone.digest && heap.summary.count == alone.summary.count)
+    let together = try TestPlatform.run(
+      try TestPlatform.scenario(Self.quick), jobs: 3, identity: RunIdentity(seed: 1, queue: .heap))
+    #expect(together.digest == alone.digest && together.summary.count == alone.summary.count)
   }
 
   @Test("services change when sessions start, not who comes and what they want")

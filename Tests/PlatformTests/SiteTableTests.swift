@@ -25,6 +25,14 @@ struct SiteTableTests {
     return try SettingsDecoder.decode(Scenario.self, from: json)
   }
 
+  @Test("more sites than a run has room for are refused, unless a part of them is simulated")
+  func tooMany() throws {
+    let error = try #require(throws: InputError.self) { try TestPlatform.scenario("cdn.edge.sites=70000") }
+    #expect("\(error)".contains("(cdn.edge.sites): 70000 sites would be simulated"), "\(error)")
+    #expect("\(error)".contains("scale.fraction=0.93"), "\(error)")
+    _ = try TestPlatform.scenario("cdn.edge.sites=70000", "scale.fraction=0.93")
+  }
+
   @Test(
     "equal sites in a list or a table are the run of as many by number, byte by byte", arguments: ["exact", "fast"])
   func equalSites(fidelity: String) throws {
@@ -83,6 +91,25 @@ struct SiteTableTests {
     #expect((0..<3).map { twice.edgeBitsPerSecond(ofSite: $0) } == [1_000_000_000, 500_000_000, 250_000_000])
     // A site without a disk of its own has that of all.
     _ = try Self.scenario("name,disk\nnorth,5GB\nsouth,\n", "cdn.edge.disk=1TB")
+  }
+
+  @Test("services answer over the way on which they were asked")
+  func farFromServices() throws {
+    /// How much longer start-ups take at a site that is 100 ms further away.
+    func difference(_ services: String) throws -> Double {
+      let run = try TestPlatform.run(
+        try Self.scenario(
+          "name,latency,disk\nnear,10ms,1TB\nfar,110ms,1TB\n", services, "viewers.premiere=null",
+          "network.edge_link=10Gbit/s", "output.session_sample=1"))
+      let medians = [0, 1].map { site in
+        let all = run.sessions.filter { $0.site == site }.compactMap(\.startupDelay?.seconds).sorted()
+        return all[all.count / 2]
+      }
+      return medians[1] - medians[0]
+    }
+    // Without services only segments come from afar.
+    let (with, without) = (try difference(#"services={"gateway": {"servers": 8}}"#), try difference("services=null"))
+    #expect(abs(with - without - 0.2) < 0.03, "\(with) \(without)")
   }
 
   @Test("the sum over sites is the platform: sessions, bytes and cost")

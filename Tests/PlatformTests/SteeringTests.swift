@@ -69,6 +69,34 @@ struct SteeringTests {
     #expect(plan.courses[1].newcomers.isEmpty && plan.courses[2].newcomers.isEmpty)
   }
 
+  @Test("a provider comes first for the sites of those regions where it is cheaper")
+  func cheaperProvider() throws {
+    let scenario = try TestPlatform.scenario(
+      #"cdn.edge.sites=[{"region": "west"}, {"region": "east"}]"#, #"regions=[{"name": "west"}, {"name": "east"}]"#,
+      "cdn.prices.egress_per_gb=0.05", "cdn.overflow={}",
+      """
+      cdn.providers=[{"name": "second", "contracts": [
+      {"regions": ["west"], "per_gb": [{"price": 0.1}]}, {"regions": ["east"], "per_gb": [{"price": 0.01}]}]}]
+      """)
+    #expect((0..<2).map(scenario.isOverflowCheaper(ofSite:)) == [false, true])
+    var rules = SteeringPlan.Rules()
+    (rules.neighboursAbove, rules.providerAbove) = (0.8, 0.8)
+    rules.providerFirst = [1]
+    let loads = [SiteLoad(rate: 9, capacity: 10), SiteLoad(rate: 9, capacity: 10), SiteLoad(rate: 0, capacity: 10)]
+    let plan = SteeringPlan(loads, rules, try Self.neighbourhood(3), providers: [3, 4, nil])
+    #expect(plan.courses.map { $0.newcomers.map(\.place) } == [[2], [4], []])
+  }
+
+  @Test("from a dead link everybody goes where they would if the site were lost")
+  func deadLink() throws {
+    var rules = SteeringPlan.Rules()
+    rules.neighboursAbove = 0.8
+    rules.askingShare = 0.5
+    let loads = [SiteLoad(rate: 0, capacity: 0), SiteLoad(rate: 1, capacity: 10), SiteLoad(rate: 1, capacity: 10)]
+    let course = SteeringPlan(loads, rules, try Self.neighbourhood(3), providers: [nil, nil, nil]).courses[0]
+    #expect(course.newcomers.map(\.place) == [1, 2] && course.newcomers == course.afterLoss && course.movingShare == 1)
+  }
+
   @Test("with a steering manifest as many move as are too many, whatever part of them asks in an interval")
   func manifest() throws {
     var rules = SteeringPlan.Rules()
@@ -131,6 +159,26 @@ struct SteeringTests {
         Self.overflow + [#"cdn.overflow={"above": 10, "share": 0.3}"#, "fidelity=\(fidelity)", "viewers.earlier=0s"]))
     let share = run.value("provider_sessions") / run.value("sessions")
     #expect(abs(share - 0.3) < 0.05, "\(share)")
+  }
+
+  @Test("the peak of a short run is its mean")
+  func shortRun() throws {
+    let run = try TestPlatform.run(
+      try TestPlatform.scenario(
+        Self.overflow + [#"cdn.overflow={"above": 10, "share": 0.3}"#, "duration=4min", "viewers.earlier=0s"]))
+    #expect(run.value("provider_gbps") > 0)
+    #expect(abs(run.value("provider_peak_gbps") / run.value("provider_gbps") - 1) < 1e-9)
+  }
+
+  @Test("a shared link whose sites are all simulated costs as much as in the whole platform")
+  func linkContract() throws {
+    let contract = #"{"per_gb": [{"price": 0.1}], "commitment": "1000TB", "days": 1}"#
+    let run = try TestPlatform.run(
+      try TestPlatform.scenario(
+        "viewers.premiere=null", "scale.fraction=0.5",
+        #"network.shared_links=[{"name": "ring", "sites": ["edge-0"], "capacity": "1Gbit/s", "contract": \#(contract)}]"#
+      ))
+    #expect(abs(run.value("cost_by_provider", entity: "ring") / 100_000 - 1) < 1e-9)
   }
 
   @Test("when a site is lost its viewers watch on elsewhere, in both engines alike", arguments: ["exact", "fast"])

@@ -46,6 +46,9 @@ enum TestPlatform {
     return try SettingsDecoder.decode(Scenario.self, from: json)
   }
 
+  /// The run of the scenario as it stands, made once.
+  static let plainRun = Result { try run(scenario()) }
+
   /// Runs a scenario.
   static func run(
     _ scenario: Scenario, jobs: Int = 1, identity: RunIdentity = RunIdentity(seed: 1)

@@ -16,6 +16,7 @@ struct WholePlatformTests {
     #"viewers.services={"payment_share": 0.3}"#, "viewers.resume_share=0.8",
     "ingest.uploads=120/h", "ingest.source.rate=1Mbit/s", #"ingest.source.lengths=[{ "mean": "3min", "cv": 0.5 }]"#,
     "ingest.inspection.time_per_media=0.01", "ingest.workers.count=20",
+    #"live=[{ "name": "news", "audience": { "viewers": 60, "rise": "30s", "fall": "30s" } }]"#,
   ]
   private static let cluster = #"cluster={"masters": 3, "node_timeout": "1s", "resume": {"write_interval": "20s"}"#
 
@@ -32,8 +33,8 @@ struct WholePlatformTests {
   func contributes() throws {
     let rows = try Self.sound.get().summary
     let components = [
-      "viewers", "player", "cdn", "network", "regional", "shield", "origin", "object_store", "gateway", "relational",
-      "history", "search", "cluster", "ingest", "engine",
+      "viewers", "player", "live", "cdn", "network", "regional", "shield", "origin", "object_store", "gateway",
+      "relational", "history", "search", "cluster", "ingest", "engine",
     ]
     for component in components {
       #expect(rows.contains { $0.component == component && $0.value > 0 }, "\(component)")

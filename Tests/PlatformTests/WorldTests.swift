@@ -10,7 +10,7 @@ struct WorldTests {
   @Test("the same seed gives the same digest and the same tables for any number of threads and either queue")
   func reproducible() throws {
     let scenario = try TestPlatform.scenario()
-    let alone = try TestPlatform.run(scenario)
+    let alone = try TestPlatform.plainRun.get()
     #expect(alone.events > 20_000)
     for jobs in [2, 3, 8] {
       let together = try TestPlatform.run(scenario, jobs: jobs)
@@ -26,17 +26,28 @@ struct WorldTests {
   @Test("another seed and another replication give other digests")
   func seedsDiffer() throws {
     let scenario = try TestPlatform.scenario()
-    let first = try TestPlatform.run(scenario)
+    let first = try TestPlatform.plainRun.get()
     #expect(try TestPlatform.run(scenario, identity: RunIdentity(seed: 2)).digest != first.digest)
     #expect(try TestPlatform.run(scenario, identity: RunIdentity(seed: 1, replication: 1)).digest != first.digest)
   }
 
+  @Test("replications have the same titles, unless each draws its own")
+  func titles() throws {
+    func lengths(_ replication: UInt64, _ setting: String) throws -> [SimDuration] {
+      let world = try World(
+        scenario: try TestPlatform.scenario("catalog.redrawn=\(setting)"), pattern: TestPlatform.pattern,
+        identity: RunIdentity(seed: 1, replication: replication))
+      return (0..<20).map { world.catalog.length(ofTitle: $0) }
+    }
+    let first = try lengths(0, "false")
+    #expect(try lengths(1, "false") == first && lengths(0, "true") == first)
+    #expect(try lengths(1, "true") != first)
+  }
+
   @Test("the viewers of a replication are the same under every policy and bit-rate rule")
   func commonRandomNumbers() throws {
-    let variants = [
-      [], ["cdn.edge.policy=hot-title-placement"], ["player.abr=throughput"], ["network.origin_link=50Mbit/s"],
-    ]
-    let runs = try variants.map { try TestPlatform.run(try TestPlatform.scenario($0)) }
+    let variants = ["cdn.edge.policy=hot-title-placement", "player.abr=throughput", "network.origin_link=50Mbit/s"]
+    let runs = try [TestPlatform.plainRun.get()] + variants.map { try TestPlatform.run(try TestPlatform.scenario($0)) }
     func viewers(_ run: PlatformResults) -> [String] {
       run.sessions.map {
         "\($0.site) \($0.process) \($0.number) \($0.arrivedAt) \($0.title) \($0.accessClass) \($0.offset)"
@@ -50,7 +61,7 @@ struct WorldTests {
 
   @Test("keeping half of the sites leaves the kept site's viewers as they are")
   func slices() throws {
-    let whole = try TestPlatform.run(try TestPlatform.scenario())
+    let whole = try TestPlatform.plainRun.get()
     let half = try TestPlatform.run(try TestPlatform.scenario("scale.fraction=0.5"))
     #expect(half.scale.keptSites == 1)
     #expect(half.value("sessions") < whole.value("sessions"))
@@ -60,7 +71,7 @@ struct WorldTests {
 
   @Test("summary and time series are two views of the same totals")
   func seriesAddUp() throws {
-    let run = try TestPlatform.run(try TestPlatform.scenario())
+    let run = try TestPlatform.plainRun.get()
     let arrivals = run.timeseries.filter { $0.metric == "arrivals_per_s" && ($0.timeS ?? 0) > 120 }
     #expect(arrivals.count == 8)
     #expect(abs(arrivals.reduce(0) { $0 + $1.value * 60 } - run.value("sessions")) < 1e-6)
@@ -77,7 +88,7 @@ struct WorldTests {
     #expect(starved.value("left_at_startup") + starved.value("left_in_stall") > 0)
     #expect(starved.value("rebuffer_ratio") > 0.01)
     #expect(starved.value("edge_utilisation_peak") > 0.99)
-    let ample = try TestPlatform.run(try TestPlatform.scenario())
+    let ample = try TestPlatform.plainRun.get()
     #expect(ample.value("rebuffer_ratio") < starved.value("rebuffer_ratio"))
   }
 

@@ -54,7 +54,8 @@ struct LiveFollowerTests {
           download(segment, quality)
         }
       }
-      now = end
+      // The last segment may have come later.
+      now = max(now, end)
       balance()
     }
 
@@ -86,7 +87,8 @@ struct LiveFollowerTests {
     mutating func balance() {
       live.follow(&player, to: now, settings: settings, title: title)
       let played = player.buffer.playTime(at: now) + live.gained(player, at: now)
-      let sum = live.latency(of: player, at: now, title: title) + live.joined + played + live.skipped
+      let missing = live.missing(before: player, at: now, title: title)
+      let sum = live.latency(of: player, at: now, title: title) + live.joined + played + live.skipped + missing
       #expect(abs((sum - (now - title.stream.begins)).nanoseconds) < 1000, "at \(now)")
     }
 
@@ -146,6 +148,37 @@ struct LiveFollowerTests {
     let stalled = ordinary.player.buffer.stallTime(at: ordinary.now).seconds
     #expect(stalled > 5)
     #expect(abs(ordinary.latency - before - stalled) < 1e-6)
+  }
+
+  @Test(
+    "while the encoder is down viewers see their buffer to its end, and go on with the first segment after the gap",
+    arguments: [AbrName.dashJs, .hlsJs, .bola], [true, false])
+  func encoderFails(abr: AbrName, chunks: Bool) throws {
+    var stream = Self.stream(chunks: chunks)
+    stream.fail(from: .seconds(30), to: .seconds(60))
+    var viewer = Viewer(abr, stream)
+    viewer.watch(until: .seconds(29))
+    #expect(viewer.player.buffer.stallCount(at: viewer.now) == 0)
+    viewer.watch(until: .seconds(58))
+    // The download of the next segment ends when that is there.
+    let gap = try #require(viewer.requests.last)
+    #expect(stream.pause(before: gap.segment) >= .seconds(30))
+    #expect(
+      gap.sentAt >= (chunks ? stream.firstChunkReady(ofSegment: gap.segment) : stream.ready(segment: gap.segment)))
+    #expect(viewer.player.buffer.stallTime(at: viewer.now) > .seconds(15))
+    #expect(viewer.live.skipped == .zero && viewer.live.jumps == 0)
+    // What was taken while the encoder was down is not missed out by anybody who is late.
+    #expect(viewer.latency < 15, "\(viewer.latency)")
+    viewer.watch(until: .seconds(120))
+    let segments = Set(viewer.requests.map(\.segment))
+    #expect(segments.count == (segments.max() ?? 0) - (segments.min() ?? 0) + 1, "\(segments.sorted())")
+
+    var late = Viewer(abr, stream, from: .back(.seconds(50)))
+    late.watch(until: .seconds(20))
+    let stalls = late.player.buffer.stallCount(at: late.now)
+    late.watch(until: .seconds(115))
+    #expect(late.player.buffer.stallCount(at: late.now) == stalls)
+    #expect(late.latency < 40, "whoever is further back than the gap is long passes it without a stop: \(late.latency)")
   }
 
   @Test("who is more than twelve seconds behind the target jumps to it")

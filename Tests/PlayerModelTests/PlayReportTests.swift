@@ -133,6 +133,32 @@ import TextFormats
     #expect(sources == ["--seek", "--buffer"])
   }
 
+  @Test("a jump from or to a place beyond the end is refused, and so is a target before the stream began")
+  func impossiblePlaces() throws {
+    func refusal(_ change: (inout PlayOptions) -> Void) -> String? {
+      var options = PlayOptions(abr: AbrSpecification(.bola))
+      change(&options)
+      return #expect(throws: InputError.self) {
+        try PlayReport(title: Self.title, network: .periods(drawnTrace(0)), options: options)
+      }?.description
+    }
+    // The title lasts four minutes.
+    for (from, to) in [(40.0, 240.0), (250, 10)] {
+      let message = refusal { $0.seek = .init(whenSeconds: from, toSeconds: to) }
+      #expect(message?.contains("--seek: the title lasts 240 s") == true, "\(message ?? "")")
+    }
+    let short = refusal {
+      $0.movieSeconds = 100
+      $0.seek = .init(whenSeconds: 10, toSeconds: 200)
+    }
+    #expect(short?.contains("the title lasts 100 s") == true, "\(short ?? "")")
+    let late = refusal {
+      $0.live = LiveOptions()
+      $0.live?.targetSeconds = 120
+    }
+    #expect(late?.contains("--target: nobody can be 120.0 s behind") == true, "\(late ?? "")")
+  }
+
   @Test("a fixed quality that the title does not have is refused", arguments: PlayOptions.Profile.allCases)
   func missingQuality(profile: PlayOptions.Profile) throws {
     var options = PlayOptions(abr: try AbrSpecification(parsing: "fixed:q=5"))

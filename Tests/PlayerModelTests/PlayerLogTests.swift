@@ -1,8 +1,9 @@
 // Logs of real players from tables: what is read, and what is refused with a place.
 
-import PlayerModel
 import Testing
 import TextFormats
+
+@testable import PlayerModel
 
 @Suite("Logs of players")
 struct PlayerLogTests {
@@ -51,6 +52,25 @@ struct PlayerLogTests {
     let playback = log.playback(segmentSeconds: 4)
     #expect(playback.startupSeconds == 1)
     #expect(playback.stalls == 1)
+  }
+
+  @Test("how often a player of a low-latency stream stalled is not told by its requests")
+  func stallsBetweenChunks() throws {
+    var log = try log(
+      """
+      number,rung,bytes,request_s,first_byte_s,end_s,buffer_at_request_s,outcome
+      1,0,75000,0,0.1,4,0,played
+      2,0,75000,4,4.1,12,0.1,played
+      3,0,75000,12,12.1,14,0.1,played
+      """)
+    #expect(log.playback(segmentSeconds: 4).stalls == 1)
+    func stream(isLowLatency: Bool) -> PlayerLog.Stream {
+      PlayerLog.Stream(segmentSeconds: 4, partSeconds: 4, isLowLatency: isLowLatency, onAirSeconds: 60)
+    }
+    log.stream = stream(isLowLatency: false)
+    #expect(log.playback(segmentSeconds: 4).stalls == 1)
+    log.stream = stream(isLowLatency: true)
+    #expect(log.playback(segmentSeconds: 4).stalls == nil)
   }
 
   @Test(

@@ -63,6 +63,34 @@ import Testing
     #expect(second.contains("y"))
   }
 
+  @Test("files are replaced together, or none of them is")
+  func replace() throws {
+    let folder = try TemporaryFolder()
+    let directory = try OutputDirectory(folder.path)
+    for name in ["run.json", "old.csv", "both.csv"] { try directory.write("first", to: name) }
+    func replace(_ write: (OutputDirectory) throws -> Void) throws {
+      try directory.replace(["old.csv", "both.csv"], last: "run.json", write)
+    }
+    let full = FileError(.write, path: "\(folder.path)/new.csv", reason: "No space left on device")
+    #expect(throws: full) {
+      try replace { stage in
+        try stage.write("second", to: "both.csv")
+        throw FileError(.write, path: stage.path(of: "new.csv"), reason: "No space left on device")
+      }
+    }
+    #expect(folder.names == [".lock", "both.csv", "old.csv", "run.json"])
+    #expect(try folder.text("both.csv") == "first")
+    try replace { stage in
+      try stage.makeFolder("charts")
+      for name in ["both.csv", "charts/a.svg", "run.json"] { try stage.write("second", to: name) }
+      #expect(try folder.text("both.csv") == "first")
+    }
+    #expect(folder.names == [".lock", "both.csv", "charts", "run.json"])
+    for name in ["both.csv", "charts/a.svg", "run.json"] { #expect(try folder.text(name) == "second") }
+    try directory.remove("charts/a.svg")
+    rmdir("\(folder.path)/charts")
+  }
+
   @Test("folders are made with their parents")
   func parents() throws {
     let folder = try TemporaryFolder()

@@ -14,7 +14,7 @@ struct BadInputTests {
       ("catalog.rungs=[\"1Mbit/s\"]", "catalog.rungs"), ("viewers.premiere.at=03:00", "viewers.premiere.at"),
       ("player.startup_buffer=60s", "player.startup_buffer"), ("player.abr=fixed:q=99", "quality 99"),
       (#"player.mix=[{ "player": "fixed:q=6", "share": 1 }]"#, "0 to 4"),
-      ("scale.fraction=0", "scale.fraction"),
+      ("scale.fraction=0", "scale.fraction"), ("name=../../x", "names the folder of the results"),
     ])
   func wrongValue(assignment: String, expected: String) throws {
     let result = try Tool.call("run", smoke, "--set", assignment)
@@ -106,8 +106,26 @@ struct BadInputTests {
     #expect(try Tool.call("rnu", smoke).status == 2)
     #expect(try Tool.call("--hlep").errors.contains("did you mean '--help'"))
     #expect(try Tool.call(smoke, "--until", "2min").errors.contains("the warm-up lasts 300 s"))
+    #expect(try Tool.call(smoke, "--until", "3h").errors.contains("the scenario is over after 20 min"))
     #expect(try Tool.call("compare", smoke).status == 2)
+    let seeds = try Tool.call("compare", smoke, "--vary", "seed=1,2")
+    #expect(seeds.status == 2 && seeds.errors.contains("--replications"))
     #expect(try Tool.call("run", smoke, "--replications", "0").status == 2)
+  }
+
+  @Test("tables that are nobody's results are not replaced, nor are pictures beside them")
+  func ownFiles() throws {
+    let scratch = try Scratch()
+    let run = [smoke, "--until", "6min", "--quiet", "--out", scratch.path]
+    try FileManager.default.createDirectory(atPath: "\(scratch.path)/charts", withIntermediateDirectories: true)
+    let figure = try scratch.write("<svg/>", to: "charts/figure.svg")
+    // Also the second time, when results and charts of a run lie there.
+    for _ in 0..<2 { #expect(try Tool.call(run + ["--replications", "2"]).status == 0) }
+    #expect(try String(contentsOfFile: figure, encoding: .utf8) == "<svg/>")
+    _ = try scratch.write("my,measurements\n", to: "summary.csv")
+    let refused = try Tool.call(run)
+    #expect(refused.status == 74 && refused.errors.contains("summary.csv"), "\(refused.errors)")
+    #expect(try String(contentsOfFile: "\(scratch.path)/summary.csv", encoding: .utf8) == "my,measurements\n")
   }
 
   @Test("a scenario in which nothing happens is run, compared and drawn all the same")

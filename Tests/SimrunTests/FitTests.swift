@@ -48,6 +48,97 @@ struct FitTests {
     #expect(anew.relative["edge_gbps all", default: 1] < 0.2)
   }
 
+  /// A log of the reference whose answers are those of an LRU cache that was empty when the log began.
+  private func logOfNewCache(_ diskBytes: Int) throws -> String {
+    let text = try Tool.shell("gzip -dc '\(Tool.path("Tests/Reference/logs/ber2.access.log.gz"))'", in: "/").output
+    var lines = text.split(separator: "\n").map { $0.split(separator: " ", omittingEmptySubsequences: false) }
+    // Bodies that were broken off are shorter than what the cache keeps.
+    var sizes: [Substring: Int] = [:]
+    for line in lines { sizes[line[3]] = max(sizes[line[3], default: 0], Int(line[6]) ?? 0) }
+    var (uses, last) = ([Substring](), [Substring: Int]())
+    var (oldest, stored) = (0, 0)
+    for index in lines.indices {
+      let object = lines[index][3]
+      lines[index][8] = last[object] == nil ? "MISS" : "HIT"
+      if last[object] == nil { stored += sizes[object] ?? 0 }
+      last[object] = uses.count
+      uses.append(object)
+      while stored > diskBytes {
+        if last[uses[oldest]] == oldest {
+          stored -= sizes[uses[oldest]] ?? 0
+          last[uses[oldest]] = nil
+        }
+        oldest += 1
+      }
+    }
+    return lines.map { $0.joined(separator: " ") }.joined(separator: "\n") + "\n"
+  }
+
+  @Test("a cache that began empty begins empty, with the disk that its hits tell", arguments: [8, 2000])
+  func newCache(diskGB: Int) throws {
+    let scratch = try Scratch()
+    let log = try scratch.write(try logOfNewCache(diskGB * 1_000_000_000), to: "ber2.log")
+    let fit = try Tool.call("fit", log, "-o", "evening.json", in: scratch.path)
+    #expect(fit.status == 0 && fit.output.contains("--disk ber2="), "\(fit.errors)\(fit.output)")
+    let sites = try String(contentsOfFile: "\(scratch.path)/sites.csv", encoding: .utf8)
+    let disk = sites.split(separator: "\n").last?.split(separator: ",", omittingEmptySubsequences: false).last ?? ""
+    if diskGB == 8 {
+      #expect(disk.hasSuffix("GB") && abs((Double(disk.dropLast(2)) ?? 0) - 8) < 0.4, "\(disk)")
+    } else {
+      #expect(disk.isEmpty, "a disk that never fills is told by no log: \(disk)")
+    }
+    let run = try Tool.call(
+      "run", "evening.json", "--set", "viewers.sessions=sessions.csv", "--against", "measured", "--out", "replay",
+      "--no-html", "--quiet", in: scratch.path)
+    #expect(run.status == 0, "\(run.errors)")
+    let replayed = try Differences("replay", scratch)
+    #expect(replayed.absolute["hit_ratio all", default: 1] < 0.05)
+    #expect(replayed.relative["origin_gbps all", default: 1] < 0.1)
+  }
+
+  @Test("requests for what does not exist make no title longer")
+  func missing() throws {
+    let scratch = try Scratch()
+    let text = try Tool.shell("gzip -dc '\(Tool.path("Tests/Reference/logs/ber2.access.log.gz"))'", in: "/").output
+    let lines = text.split(separator: "\n")
+    let beyond = lines.filter { $0.contains(".m4s") }.prefix(50).map { line in
+      line.replacing(#/-[0-9]+\.m4s/#, with: "-99999.m4s").replacing(#/" 20[06] /#, with: "\" 404 ")
+    }
+    try #require(beyond.contains { $0.contains("-99999.m4s") && $0.contains(" 404 ") }, "\(lines[0])")
+    for (name, log) in [("a", text), ("b", text + beyond.joined(separator: "\n") + "\n")] {
+      _ = try scratch.write(log, to: "\(name).log")
+      let fit = try Tool.call(
+        "fit", "\(name).log", "--disk", "\(name)=60GB", "-o", "\(name)/evening.json", in: scratch.path)
+      #expect(fit.status == 0, "\(fit.errors)")
+    }
+    let titles = try ["a", "b"].map {
+      try String(contentsOfFile: "\(scratch.path)/\($0)/titles.csv", encoding: .utf8)
+    }
+    #expect(titles[0] == titles[1])
+  }
+
+  @Test("who interrupts the trial runs after a comparison need not wait for them")
+  func interrupted() throws {
+    let scratch = try Scratch()
+    let log = Tool.path("Tests/Fixtures/logs/muc1.log.gz")
+    #expect(try Tool.call("fit", log, "-o", "evening.json", in: scratch.path).status == 0)
+    // What an earlier run left would pass for an answer.
+    let table = "\(scratch.path)/run/against_parameters.csv"
+    try FileManager.default.createDirectory(atPath: "\(scratch.path)/run", withIntermediateDirectories: true)
+    try "parameter\n".write(toFile: table, atomically: true, encoding: .utf8)
+    _ = try scratch.write(#"{"tables": []}"#, to: "run/run.json")
+    let run = try Tool.call(
+      ["run", "evening.json", "--against", "measured", "--out", "run", "--no-html", "--jobs", "1"], in: scratch.path,
+      meanwhile: { process in
+        while process.isRunning, !FileManager.default.fileExists(atPath: "\(scratch.path)/run/against_timeseries.csv") {
+          Thread.sleep(forTimeInterval: 0.002)
+        }
+        process.interrupt()
+      })
+    #expect(run.status == 130 && run.errors.contains("the results are whole"), "\(run.errors)")
+    #expect(!FileManager.default.fileExists(atPath: table))
+  }
+
   @Test("what cannot be fitted is told with its place")
   func mistakes() throws {
     let scratch = try Scratch()

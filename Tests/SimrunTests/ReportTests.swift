@@ -30,6 +30,7 @@ struct ReportPageTests {
     #expect(result.status == 0, "\(result.errors)")
     let html = try String(contentsOfFile: "\(scratch.path)/a/report.html", encoding: .utf8)
     #expect(html.utf8.count < 1_000_000)
+    #expect(html.contains("Changed for this run: until 8min."))
     for forbidden in ["<script", "http:", "https:", "<img", "@import", "url("] {
       #expect(!html.contains(forbidden), "\(forbidden)")
     }
@@ -64,10 +65,13 @@ struct ReportPageTests {
     let scratch = try Scratch()
     #expect(try Tool.call(smoke, "--until", "6min", "--quiet", "--out", "\(scratch.path)/a").status == 0)
     let first = try scratch.files("a")["report.html"]
-    try "old".write(toFile: "\(scratch.path)/a/charts/stale.svg", atomically: true, encoding: .utf8)
+    // A chart of an earlier page goes with it, a picture that no page shows is somebody else's.
+    for name in ["stale", "own"] { _ = try scratch.write("old", to: "a/charts/\(name).svg") }
+    _ = try scratch.write(try #require(first) + #"<a href="charts/stale.svg">"#, to: "a/report.html")
     #expect(try Tool.call("report", "\(scratch.path)/a").status == 0)
     #expect(try scratch.files("a")["report.html"] == first)
-    #expect(!FileManager.default.fileExists(atPath: "\(scratch.path)/a/charts/stale.svg"))
+    let charts = try FileManager.default.contentsOfDirectory(atPath: "\(scratch.path)/a/charts")
+    #expect(charts.contains("own.svg") && !charts.contains("stale.svg"))
     #expect(try Tool.call(smoke, "--until", "6min", "--no-html", "--quiet", "--out", "\(scratch.path)/b").status == 0)
     #expect(try scratch.files("b")["report.html"] == nil)
     #expect(try Tool.call("report", "\(scratch.path)/nosuch").status == 66)

@@ -148,12 +148,7 @@ struct RunTests {
         "--set", "player.frame_sample=0",
       ],
       meanwhile: { process in
-        // The folder is locked when the simulation begins; before that a signal could be lost.
-        while process.isRunning, !FileManager.default.fileExists(atPath: "\(scratch.path)/peak/.lock") {
-          Thread.sleep(forTimeInterval: 0.02)
-        }
-        Thread.sleep(forTimeInterval: 0.3)
-        process.interrupt()
+        Tool.interrupt(process, onceLocked: "\(scratch.path)/peak")
       })
     #expect(result.status == 130)
     let files = try scratch.files("peak")

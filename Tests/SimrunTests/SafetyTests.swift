@@ -53,6 +53,69 @@ struct SafetyTests {
     for name in whole.keys.sorted() where name != "run.json" { #expect(whole[name] == again[name], "\(name)") }
   }
 
+  @Test("where there is no room for new results the earlier ones stay, all of them")
+  func full() throws {
+    let scratch = try Scratch()
+    func run(_ replications: Int, blocks: String) throws -> Tool.Result {
+      // A file that grows beyond the limit cannot be written, as on a full disk.
+      try Tool.shell(
+        """
+        trap '' XFSZ; ulimit -f \(blocks)
+        exec '\(Tool.executable.path)' '\(smoke)' --until 6min --jobs 1 --quiet --out a --replications \(replications)
+        """, in: scratch.path)
+    }
+    #expect(try run(1, blocks: "unlimited").status == 0)
+    let earlier = try scratch.files("a")
+    let largest = try scratch.tables("a").values.map(\.utf8.count).max() ?? 0
+    let failed = try run(4, blocks: "\(largest / 512 + 1)")
+    #expect(failed.status == 74 && failed.errors.contains("cannot write a/"), "\(failed.errors)")
+    #expect(try scratch.files("a") == earlier)
+  }
+
+  @Test("an interrupted replication is told apart from the finished ones, and is in no mean")
+  func interrupted() throws {
+    let scratch = try Scratch()
+    let arguments = [smoke, "--until", "6min", "--jobs", "1", "--no-html", "--out", "\(scratch.path)/a"]
+    #expect(try Tool.call(arguments).status == 0)
+    // The first replication is taken over, so that there is a finished one at whatever moment the signal comes.
+    let result = try Tool.call(
+      arguments + ["--replications", "40"],
+      meanwhile: { process in
+        Tool.interrupt(process, onceLocked: "\(scratch.path)/a")
+      })
+    #expect(result.status == 130)
+    let manifest = try #require(
+      try JSONSerialization.jsonObject(with: Data(contentsOf: URL(fileURLWithPath: "\(scratch.path)/a/run.json")))
+        as? [String: Any])
+    let runs = try #require(manifest["runs"] as? [[String: Any]])
+    let complete = runs.map { $0["complete"] as? Bool }
+    try #require(runs.count > 1)
+    #expect(complete == Array(repeating: true, count: runs.count - 1) + [false])
+    #expect(manifest["status"] as? String == "incomplete")
+    let summary = try #require(try scratch.files("a")["summary.csv"]).split(separator: "\n").dropFirst()
+    #expect(Set(summary.map { $0.split(separator: ",")[2] }) == Set((0..<runs.count - 1).map { "\($0)" }))
+  }
+
+  @Test("an interrupted comparison keeps what all configurations have finished, and goes on from there")
+  func interruptedComparison() throws {
+    let scratch = try Scratch()
+    let arguments = [
+      "compare", smoke, "--until", "6min", "--vary", "player.abr=bola,throughput", "--jobs", "1", "--no-html", "--out",
+      "\(scratch.path)/a",
+    ]
+    #expect(try Tool.call(arguments + ["--replications", "2"]).status == 0)
+    // Two are taken over, so that there are finished ones at whatever moment the signal comes.
+    let result = try Tool.call(
+      arguments + ["--replications", "400"],
+      meanwhile: { process in
+        Tool.interrupt(process, onceLocked: "\(scratch.path)/a")
+      })
+    #expect(result.status == 130 && result.errors.contains("the same command goes on from there"), "\(result.errors)")
+    let rows = try #require(try scratch.tables("a")["compare.csv"]).split(separator: "\n").dropFirst()
+    let counts = Set(rows.compactMap { Int($0.split(separator: ",", omittingEmptySubsequences: false)[3]) })
+    #expect(counts.allSatisfy { $0 < 400 } && (counts.max() ?? 0) >= 2, "\(counts)")
+  }
+
   @Test("two runs into one folder do not mix: the second is told who writes there")
   func locked() throws {
     let scratch = try Scratch()

@@ -31,6 +31,16 @@ struct StudyVerbTests {
           + "relative_difference,variance_reduction,p_holm,component\n"))
   }
 
+  @Test("an explanation beside a run of other viewers says so")
+  func otherViewers() throws {
+    let scratch = try Scratch()
+    #expect(try Tool.call(smoke, "--until", "6min", "--quiet", "--no-html", "--out", "\(scratch.path)/a").status == 0)
+    let same = try Tool.call("explain", smoke, "--against", "\(scratch.path)/a")
+    #expect(same.status == 0 && same.errors.isEmpty, "\(same.errors)")
+    let others = ["--set", "viewers.memberships=50000", "--against", "\(scratch.path)/a"]
+    #expect(try Tool.call(["explain", smoke] + others).errors.contains("had other viewers"))
+  }
+
   @Test("parameters of a policy may follow a comma, and a verdict names the policy as it was given")
   func policyParameters() throws {
     let result = try Tool.call(
@@ -38,6 +48,15 @@ struct StudyVerbTests {
       "--replications", "2", "--metric", "origin_bytes")
     #expect(result.status == 0, "\(result.errors)")
     #expect(result.output.contains("  s3fifo:small-ratio=0.2,threshold=1 "), "\(result.output)")
+  }
+
+  @Test("a value for a key that is varied, and a value that is varied twice, are refused")
+  func lostValues() throws {
+    let lost = try Tool.call("compare", smoke, "--vary", "player.abr=bola,throughput", "--set", "player.abr=dynamic")
+    #expect(lost.status == 65)
+    #expect(lost.errors.contains("--set player.abr=dynamic: it changes nothing, because 'player.abr' is varied"))
+    let twice = try Tool.call("compare", smoke, "--vary", "player.abr=bola,bola")
+    #expect(twice.status == 65 && twice.errors.contains("the value 'bola' is there twice"), "\(twice.errors)")
   }
 
   @Test("one replication gives no interval, and the verdict says so")

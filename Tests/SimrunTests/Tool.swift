@@ -23,6 +23,16 @@ enum Tool {
   /// A path inside the repository.
   static func path(_ name: String) -> String { root.appendingPathComponent(name).path }
 
+  /// Interrupts a run a moment after it has begun.
+  static func interrupt(_ process: Process, onceLocked folder: String) {
+    // The folder is locked when the simulation begins; before that a signal could be lost.
+    while process.isRunning, !FileManager.default.fileExists(atPath: "\(folder)/.lock") {
+      Thread.sleep(forTimeInterval: 0.02)
+    }
+    Thread.sleep(forTimeInterval: 0.3)
+    process.interrupt()
+  }
+
   /// Calls `simrun` and waits for it.
   static func call(_ arguments: String..., in folder: String? = nil) throws -> Result {
     try call(arguments, in: folder)

@@ -25,7 +25,7 @@ struct ChoiceTests {
               number: UInt64(number), digest: 0, events: 0, isComplete: true, reached: .zero,
               summary: [
                 row(Metrics.playback.rebufferRatio, 0), row(Metrics.playback.opinion, quality[index][number]),
-                row(Metrics.cost.total, cost[index][number]),
+                row(Metrics.cost.hours, 3.5), row(Metrics.cost.total, cost[index][number]),
               ], timeseries: [], tables: [])
           })
       }, baseline: baseline)
@@ -42,7 +42,7 @@ struct ChoiceTests {
         }))
     let lines = choices.text.split(separator: "\n").map(String.init)
     #expect(lines[0] == "3 configurations by cost, the best first (4 replications over the same viewers)")
-    #expect(lines[1].hasPrefix("   edge.disk  cost [$]"))
+    #expect(lines[1].hasPrefix("   edge.disk  cost of 3.5 h [$]"))
     #expect(lines[2].hasPrefix("1  40GB") && lines[2].contains("11.50*"))
     #expect(lines[3].hasPrefix("2  80GB") && lines[3].contains("*"))
     #expect(lines[4].hasPrefix("3  20GB") && lines[4].contains("87 +- ") && lines[4].hasSuffix("baseline"))
@@ -52,6 +52,23 @@ struct ChoiceTests {
     #expect(choices.text.contains(#/about [0-9]+ replications would tell/#))
     #expect(choices.text.contains("Stalls: the same in all configurations."))
     #expect(lines.count <= 15)
+  }
+
+  @Test("no sentence calls a difference measurable whose interval holds zero")
+  func undecided() {
+    func told(_ dearer: [Double]) -> (text: String, row: ComparisonResults.Row?) {
+      let results = results(
+        ["player.abr=bola", "player.abr=throughput"], cost: [dearer, [100, 200]], quality: [[4, 4], [4, 4]])
+      return (RankedChoices(results).text, results.rows(metrics: [Metrics.cost.total]).last)
+    }
+    // 8 +- 12.7: one side of a t distribution would call it certain.
+    let vague = told([107, 209])
+    #expect(vague.row.map { ($0.pHolm ?? 0) > 0.05 } == true)
+    #expect(vague.text.contains("Cost: no measurable difference between the best and any other"), "\(vague.text)")
+    #expect(vague.text.matches(of: #/[0-9]\*/#).count >= 2)
+    let clear = told([107.9, 208.1])
+    #expect(clear.row.map { ($0.pHolm ?? 1) < 0.05 } == true)
+    #expect(clear.text.contains(#/Cost: best with player.abr=throughput, [0-9.]+ % \+- [0-9.]+ % less than/#))
   }
 
   @Test("clusters are ranked by what they failed to do, but platforms that have one by what viewers see")

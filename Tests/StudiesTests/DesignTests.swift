@@ -33,6 +33,8 @@ import Testing
     #expect(try names(.oneAtATime, variations) == ["a=1 b=x", "a=2 b=x", "a=3 b=x", "a=1 b=y"])
     #expect(try names(.grid, variations).count == 6)
     #expect(throws: InputError.self) { try names(.grid, [("a", ["1..3"])]) }
+    #expect(throws: InputError.self) { try names(.grid, [("a", ["1", "2", "1"])]) }
+    #expect(throws: InputError.self) { try names(.grid, [("a", ["1", "2"]), ("a", ["3"])]) }
   }
 
   @Test("a Latin hypercube has one point in each part of every range")

@@ -74,7 +74,8 @@ struct ReportTests {
   func losses() throws {
     let scratch = try TemporaryFolder()
     let html = try RunReport(failures(scratch)).page().page.html
-    #expect(html.contains("Failures: origin link, 120 s to 180 s: 120 viewers left unserved."))
+    #expect(
+      html.contains("Failures: origin link, 120 s to 180 s: 120 more viewers than usual left unserved meanwhile."))
   }
 
   @Test("the drawing of the platform marks the sites that are lost at that moment, and no others")
@@ -183,6 +184,11 @@ struct ReportTests {
         == "What limits the platform: search took 120 s to answer, with 179 waiting on average; 2 % of the requests to "
         + "history failed; 10 % of the attempts to start a session failed at the gateway; 2.6 % of the viewers gave up "
         + "while they waited for the gateway.")
+    // Most of them had come before the observed time.
+    #expect(
+      try verdict(
+        "viewers,all,left_in_stall,,289", "viewers,all,sessions,,133", "viewers,all,sessions_earlier,,367")
+        == "What limits the platform: 57.8 % of the viewers left in a stall.")
     #expect(try verdict() == nil)
   }
 

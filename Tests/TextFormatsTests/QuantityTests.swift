@@ -61,6 +61,15 @@ import Testing
     }
   }
 
+  @Test("the schema takes the times of day that are read, and no others")
+  func clockPattern() throws {
+    let pattern = try Regex(QuantityKind.clockTime.pattern)
+    for text in ["7:00", "07:00", "0:5", "23:59:59.999999999", "21:00:7", "24:00", "7", "7:60", "7:00:60", "007:00"] {
+      let isRead = (try? Quantity.clockNanoseconds(text)) != nil
+      #expect(isRead == (text.wholeMatch(of: pattern) != nil), "\(text)")
+    }
+  }
+
   @Test("a quantity printed reads as the same value")
   func roundTrip() throws {
     var random = TestRandom(state: 3)

@@ -34,8 +34,6 @@ public struct MediaAddresses: Sendable {
   public private(set) var renditions: [String] = []
   /// Patterns that the addresses follow.
   public let patterns: [AddressPattern]
-  /// Requests by rendition.
-  private var renditionRequests: [Int] = []
 
   /// Reads addresses by patterns: given ones, or learned with `AddressLearner`.
   ///
@@ -111,7 +109,7 @@ public struct MediaAddresses: Sendable {
   private static func kind(_ name: ArraySlice<UInt8>) -> MediaKind {
     let file = name.lastIndex(of: UInt8(ascii: "/")).map { name[($0 + 1)...] } ?? name
     let ending = FileEnding(file)
-    if FileEnding.manifests.contains(ending) || isWord(file, manifest) || isWord(file, smooth) { return .manifest }
+    if FileEnding.manifests.contains(ending) || isWord(file, manifest) { return .manifest }
     if FileEnding.others.contains(ending) { return .other }
     // `init.mp4`, `video-init.mp4`
     for start in file.indices where file[start] | 0x20 == 0x69 && isWord(file[start...].prefix(4), initial) {
@@ -120,7 +118,7 @@ public struct MediaAddresses: Sendable {
     return .video
   }
 
-  private static let (manifest, smooth, initial) = (Array("manifest".utf8), Array(".ism".utf8), Array("init".utf8))
+  private static let (manifest, initial) = (Array("manifest".utf8), Array("init".utf8))
 
   /// Whether some bytes are a word, in large or small letters.
   private static func isWord(_ bytes: ArraySlice<UInt8>, _ word: [UInt8]) -> Bool {
@@ -135,7 +133,10 @@ public struct MediaAddresses: Sendable {
 
   /// Turns what stands for the segment into its position: media times by their step, ranges by their place in the file.
   private mutating func numberSegments(_ numbers: [Int64], _ objects: LoggedObjects) {
-    let tracks = entries.indices.filter { entries[$0].title >= 0 && (numbers[$0] >= 0 || objects.starts[$0] >= 0) }
+    // What nobody was ever sent anything of may not exist: it has no position.
+    let tracks = entries.indices.filter {
+      entries[$0].title >= 0 && (numbers[$0] >= 0 || objects.starts[$0] >= 0) && objects.bytes[$0] > 0
+    }
     let sorted = tracks.sorted { left, right in
       let (one, two) = (entries[left], entries[right])
       if (one.title, one.rendition) != (two.title, two.rendition) {

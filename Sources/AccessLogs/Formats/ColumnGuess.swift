@@ -73,7 +73,8 @@ enum ColumnGuess {
         .cache,
         { some { $0.lowercased().contains("hit") } && some { $0.lowercased().contains("miss") } && open != 0x22 }
       ),
-      (.cache, { most { ["HIT", "MISS", "hit", "miss", "Hit", "Miss"].contains($0) } }),
+      // A new cache has no hits yet: `MISS`, `cs=MISS`, `TCP_MISS/200`.
+      (.cache, { most { $0.wholeMatch(of: /(?i)([a-z]+[=_])*(hit|miss)(\/[0-9]+)?/) != nil } }),
       (.status, { hasAddress && most { $0.utf8.count == 3 && (Int($0).map { (100..<600).contains($0) } ?? false) } }),
       (.bytes, { taken.contains(.status) && most { Int64($0) != nil } }),
       (.seconds, { hasAddress && most { $0.contains(".") && (Double($0).map { $0 >= 0 } ?? false) } }),

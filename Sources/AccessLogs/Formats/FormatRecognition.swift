@@ -31,14 +31,10 @@ enum FormatRecognition {
 
   /// How many lines a format reads.
   static func readable(_ lines: [UnsafeRawBufferPointer], _ format: LineFormat) -> Int {
-    let cutter = LineCutter(format)
-    let slices = LineSlices()
+    var reading = LineReading(format)
     var interpreter = LineInterpreter()
     var request = LoggedRequest()
-    return lines.count { line in
-      cutter.cut(line, into: slices)
-        && interpreter.request(line, slices, stampsEnd: false, into: &request) != .unreadable
-    }
+    return lines.count { reading.request(in: $0, by: &interpreter, into: &request) != .unreadable }
   }
 
   /// The columns after `#Fields:` of a W3C log.

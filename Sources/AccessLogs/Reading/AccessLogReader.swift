@@ -19,7 +19,6 @@ public struct AccessLogReader: ~Copyable {
   public var progress: (@Sendable (Int64, Int64) -> Void)?
   private let isGiven: Bool
   private var interpreter = LineInterpreter()
-  private var others: [LineFormat] = []
 
   /// A reader that recognises the format, or takes the given one.
   public init(format: LineFormat? = nil) {
@@ -50,41 +49,31 @@ public struct AccessLogReader: ~Copyable {
     var filled = try stream.read(into: buffer)
     if filled == 0 { throw InputError(InputPlace(source: path), "the log is empty") }
     try prepare(UnsafeRawBufferPointer(rebasing: buffer[..<filled]), path)
-    guard var current = format else { return }
-    var cutter = LineCutter(current)
-    let slices = LineSlices()
+    guard let format else { return }
+    var reading = LineReading(format, others: isGiven ? [] : LineFormat.known + [format])
     var request = LoggedRequest()
     var waiting = WaitingRequests()
-    var line = 0
+    var (line, found) = (0, 0)
     while filled > 0 {
       var position = 0
       while position < filled, let base = buffer.baseAddress {
-        let found = memchr(base + position, 0x0A, filled - position)
+        let feed = memchr(base + position, 0x0A, filled - position)
         // A line that does not fit into the buffer is no line of a log: it is left out piece by piece.
-        if found == nil && filled < buffer.count && !stream.isAtEnd || found == nil && position > 0 { break }
-        let end = found.map { $0 - base } ?? filled
+        if feed == nil && filled < buffer.count && !stream.isAtEnd || feed == nil && position > 0 { break }
+        let end = feed.map { $0 - base } ?? filled
         let stop = end > position && buffer[end - 1] == 0x0D ? end - 1 : end
         let text = UnsafeRawBufferPointer(rebasing: buffer[position..<stop])
         position = end + 1
         line += 1
         if text.isEmpty { continue }
         leftOut.lines += 1
-        var reason: LeftOutReason? = .unreadable
-        if cutter.cut(text, into: slices) {
-          reason = interpreter.request(text, slices, stampsEnd: current.stampsEnd, into: &request)
-        }
-        if reason == .unreadable, let other = reread(text, slices, &request) {
-          current = other.format
-          cutter = LineCutter(current)
-          reason = other.reason
-          if current.name == "w3c" { slices.clear() }
-        }
-        guard let reason else {
+        guard let reason = reading.request(in: text, by: &interpreter, into: &request) else {
+          found += 1
           waiting.add(.init(request: request, path: interpreter.path, wholeBytes: interpreter.wholeBytes))
           if waiting.isFull { try release(&waiting, body) }
           continue
         }
-        if reason == .unreadable && (text[0] == UInt8(ascii: "#") || line == 1 && current.isCSV) {
+        if reason == .unreadable && (text[0] == UInt8(ascii: "#") || line == 1 && format.isCSV) {
           leftOut.lines -= 1
           continue
         }
@@ -104,7 +93,12 @@ public struct AccessLogReader: ~Copyable {
         filled = rest + more
       }
     }
-    format = current
+    if isGiven, found == 0 {
+      throw InputError(
+        InputPlace(source: path), "none of its \(line) lines has the format that was given",
+        suggestion: "without --format and --log-format that of each log is recognised")
+    }
+    self.format = reading.format
   }
 
   private mutating func release(
@@ -127,37 +121,19 @@ public struct AccessLogReader: ~Copyable {
       }
       format = found
     }
-    others = LineFormat.known + [format].compactMap { $0 }
     guard let format, objects.count == 0 else { return }
     var parts = 0
     var answers = 0
     var probe = LineInterpreter()
     var request = LoggedRequest()
-    let cutter = LineCutter(format)
-    let slices = LineSlices()
+    var reading = LineReading(format)
     for line in start.split(separator: 0x0A, maxSplits: 5000).prefix(5000) {
       let line = UnsafeRawBufferPointer(rebasing: line)
-      guard cutter.cut(line, into: slices),
-        probe.request(line, slices, stampsEnd: false, into: &request) == nil, request.status < 400
-      else { continue }
+      guard reading.request(in: line, by: &probe, into: &request) == nil, request.status < 400 else { continue }
       answers += 1
       parts += request.rangeStart > 0 ? 1 : 0
     }
     interpreter.objects.rangesAreObjects = parts * 3 > answers
-  }
-
-  /// Tries the other known formats on a line that the current one does not read: logs get mixed where a server's
-  /// configuration changed.
-  private mutating func reread(
-    _ line: UnsafeRawBufferPointer, _ slices: borrowing LineSlices, _ request: inout LoggedRequest
-  ) -> (format: LineFormat, reason: LeftOutReason?)? {
-    if isGiven { return nil }
-    if line[0] == UInt8(ascii: "#") { return FormatRecognition.w3c(directive: line).map { ($0, .unreadable) } }
-    for other in others where LineCutter(other).cut(line, into: slices) {
-      let reason = interpreter.request(line, slices, stampsEnd: other.stampsEnd, into: &request)
-      if reason != .unreadable { return (other, reason) }
-    }
-    return nil
   }
 }
 

@@ -1,6 +1,6 @@
 /// Moments as logs write them, in microseconds since 1970.
 ///
-/// Seconds or milliseconds since 1970 (`1797015901.137`), `11/Dec/2026:20:05:01 +0100`, and ISO 8601 with `T` or a blank.
+/// Seconds since 1970 or parts of them (`1797015901.137`), `11/Dec/2026:20:05:01 +0100`, and ISO 8601 with `T` or a blank.
 /// A time without zone counts as UTC.
 struct LogTime {
   /// The last text and its value: many lines share a second.
@@ -51,11 +51,15 @@ struct LogTime {
     return day + clock.value
   }
 
-  /// Seconds, or milliseconds where there are 13 digits, microseconds where 16.
+  /// Seconds, or by their digits before the point milliseconds (13), microseconds (16) or nanoseconds (19).
   private static func number(_ text: UnsafeRawBufferPointer) -> Int64? {
-    guard let value = DecimalText.millionths(text) else { return nil }
     let whole = text.firstIndex(of: UInt8(ascii: ".")) ?? text.count
-    return whole >= 16 ? value / 1_000_000 : whole >= 13 ? value / 1000 : value
+    if whole == 16 || whole == 19 {
+      // The first 16 digits are microseconds in either case.
+      guard text[16...].allSatisfy({ 0x30...0x39 ~= $0 || $0 == UInt8(ascii: ".") }) else { return nil }
+      return DecimalText.whole(UnsafeRawBufferPointer(rebasing: text[..<16]))
+    }
+    return DecimalText.millionths(text).map { whole >= 13 ? $0 / 1000 : $0 }
   }
 
   private static let months = [

@@ -28,7 +28,7 @@ public struct ViewingLog: ~Copyable {
     public var site: Int16
     /// What the cache did.
     public var answer: LoggedAnswer
-    /// Whether a program asked that watches nothing, or the answer was an error.
+    /// Whether somebody may have watched: false for programs that only ask.
     public var isViewer: Bool
   }
 
@@ -53,11 +53,16 @@ public struct ViewingLog: ~Copyable {
   }
 
   private var reader: AccessLogReader
+  /// Names of the formats, in the order of the logs.
+  private var formats: [String] = []
   private var learner = AddressLearner()
   private var requests: [Request] = []
   /// When each client's last request began.
   private var latest: [Int64] = []
+  /// Names of the sites, empty for a log whose site is named when all logs are known.
   private var sites: [String] = []
+  /// Logs whose lines name no site, and their numbers in `sites`.
+  private var unnamed: [(path: String, site: Int)] = []
   private var files: [(name: String, site: String)] = []
   private var leftOut = LeftOutLines()
   /// How each log begins.
@@ -85,7 +90,7 @@ public struct ViewingLog: ~Copyable {
 
   /// Reads a log.
   ///
-  /// - Parameter site: Name of the site that wrote it; nil where the lines name it.
+  /// - Parameter site: Name of the site that wrote it; nil where the lines name it, or else its path.
   /// - Throws: as `AccessLogReader.read`; `InputError` for a log that was read already, perhaps packed.
   public mutating func read(_ path: String, site name: String?) throws {
     let first = requests.count
@@ -117,6 +122,7 @@ public struct ViewingLog: ~Copyable {
           segmentMilliseconds: request.player.segmentMilliseconds,
           site: Int16(clamping: number ?? Int(request.site)), answer: request.cache, isViewer: !request.isProgram))
     }
+    if let format = reader.format?.name, !formats.contains(format) { formats.append(format) }
     self.learner = learner
     self.latest = latest
     self.requests = requests
@@ -149,19 +155,48 @@ public struct ViewingLog: ~Copyable {
   /// Gives the sites that lines name their place among those of all files.
   private mutating func nameSites(from first: Int, _ path: String) {
     let named = reader.sites
-    let file = path.split(separator: "/").last.map { String($0.prefix { $0 != "." }) } ?? path
     var numbers: [Int16: Int16] = [:]
     for index in first..<requests.count {
       let said = requests[index].site
       if numbers[said] == nil {
-        let name = said < 0 ? file : named.text(Int(said))
-        if !sites.contains(name) { sites.append(name) }
-        numbers[said] = Int16(clamping: sites.firstIndex(of: name) ?? 0)
+        let name = said < 0 ? "" : Self.place(ofServer: named.text(Int(said)))
+        if said < 0 { unnamed.append((path, sites.count)) }
+        if said < 0 || !sites.contains(name) { sites.append(name) }
+        numbers[said] = Int16(clamping: said < 0 ? sites.count - 1 : sites.firstIndex(of: name) ?? 0)
       }
       requests[index].site = numbers[said] ?? 0
     }
-    // determinism: there is one.
-    if numbers.count == 1, let number = numbers.values.first { files.append((file, sites[Int(number)])) }
+    if unnamed.last?.path == path { return }
+    let file = path.split(separator: "/").last.map { String($0.prefix { $0 != "." }) } ?? path
+    // determinism: all of them are equal.
+    if let number = numbers.values.first, numbers.values.allSatisfy({ $0 == number }) {
+      files.append((file, sites[Int(number)]))
+    }
+  }
+
+  /// The place of a server that is named with it: Fastly's `cache-fra-eddf8230000-FRA` is one of many in FRA.
+  private static func place(ofServer name: String) -> String {
+    let parts = name.split(separator: "-")
+    guard parts.count >= 3, parts[0] == "cache", let place = parts.last, place.allSatisfy(\.isUppercase) else {
+      return name
+    }
+    return String(place)
+  }
+
+  /// Names the sites that no line names; several logs may be parts of one site's.
+  private mutating func nameUnnamed() {
+    if unnamed.isEmpty { return }
+    for (log, name) in zip(unnamed, SiteNames.names(of: unnamed.map(\.path))) { sites[log.site] = name }
+    var names: [String] = []
+    var numbers: [String: Int16] = [:]
+    for name in sites where numbers[name] == nil {
+      numbers[name] = Int16(clamping: names.count)
+      names.append(name)
+    }
+    let merged = sites.map { numbers[$0] ?? 0 }
+    for index in requests.indices { requests[index].site = merged[Int(requests[index].site)] }
+    sites = names
+    unnamed = []
   }
 
   /// No line for longer than this ends a stretch of a log, in microseconds.
@@ -193,6 +228,7 @@ public struct ViewingLog: ~Copyable {
   /// - Parameter patterns: Patterns of the addresses; empty to learn them.
   public mutating func finish(patterns: [AddressPattern] = []) -> Content {
     let objects = reader.objects
+    nameUnnamed()
     requests.sort { $0.begin < $1.begin }
     leaveOutWrongTimes()
     let wholes = objects.wholes()
@@ -203,7 +239,7 @@ public struct ViewingLog: ~Copyable {
     }
     return Content(
       requests: requests, sites: sites, files: files, objects: objects,
-      addresses: addresses, formatName: reader.format?.name ?? "",
+      addresses: addresses, formatName: formats.joined(separator: "; "),
       lines: reader.leftOut.lines, leftOut: reader.leftOut.texts + leftOut.texts)
   }
 }

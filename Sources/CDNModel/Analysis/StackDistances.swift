@@ -4,7 +4,7 @@
 /// Each object has one live moment; when the moments run out they are numbered anew in order, so the tree stays small.
 ///
 /// - Complexity: O(n log m) for n requests over m objects, 16 bytes an object.
-struct StackDistances: ~Copyable {
+package struct StackDistances: ~Copyable {
   private let ignoresSizes: Bool
   /// Moment of the last use by object number, 0 for none.
   private var moments: [Int32]
@@ -16,7 +16,8 @@ struct StackDistances: ~Copyable {
   private var now = 0
   private var total: Int64 = 0
 
-  init(objects: Int, ignoringSizes: Bool) {
+  /// Nothing asked for yet.
+  package init(objects: Int, ignoringSizes: Bool) {
     ignoresSizes = ignoringSizes
     moments = Array(repeating: 0, count: objects)
     sizes = Array(repeating: 0, count: objects)
@@ -29,7 +30,7 @@ struct StackDistances: ~Copyable {
   ///
   /// - Returns: the smallest LRU capacity at which it is a hit (bytes or objects, the object itself included), or nil
   ///   for the first request of an object.
-  mutating func note(_ id: Int32, bytes: Int64) -> Int64? {
+  package mutating func note(_ id: Int32, bytes: Int64) -> Int64? {
     let object = Int(id)
     let size = ignoresSizes ? 1 : bytes
     if now + 1 == tree.count { renumber() }

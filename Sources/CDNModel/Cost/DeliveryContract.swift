@@ -32,8 +32,10 @@ public struct DeliveryContract: Sendable, Equatable {
   /// Share of the five-minute samples of a month that the billed rate is not below.
   public var percentile = 0.95
 
+  /// Five-minute samples of a day.
+  private static let samplesPerDay = 24 * 12
   /// Five-minute samples of a month of 30 days.
-  public static let samplesPerMonth = 30 * 24 * 12
+  public static let samplesPerMonth = 30 * samplesPerDay
 
   /// Nothing costs anything.
   public init() {}
@@ -53,18 +55,24 @@ public struct DeliveryContract: Sendable, Equatable {
   /// of 0.95.
   ///
   /// - Parameters:
-  ///   - samples: mean rates of five minutes each, in Mbit/s, of one day; the rest of the day has no traffic.
-  ///   - days: days of the month that are like this one; the others have no traffic.
+  ///   - samples: mean rates of five minutes each, in Mbit/s, of one day, the rest of which has no traffic, or of several.
+  ///   - days: days of the month that are like these; the others have no traffic.
   public func billedRate(samples: [Double], days: Int) -> Double {
     let free = Int((Double(Self.samplesPerMonth) * (1 - percentile)).rounded())
-    // Each sample of the day comes so many times in the month.
-    let place = free / max(1, days)
+    let place = Int(Double(free) / Self.repetitions(ofSamples: samples.count, days: max(1, days)))
     let sorted = samples.sorted(by: >)
     return max(committedMbps, place < sorted.count ? sorted[place] : 0)
   }
 
-  /// The bill of a month with so many days like one of which volume and samples are known.
+  /// The bill of a month with so many days like those of which volume and samples are known.
   public func monthlyBill(gigabytes: Double, samples: [Double], days: Int) -> Double {
-    volumePrice(gigabytes: gigabytes * Double(days)) + billedRate(samples: samples, days: days) * perMbps
+    let volume = gigabytes * Self.repetitions(ofSamples: samples.count, days: days)
+    return volumePrice(gigabytes: volume) + billedRate(samples: samples, days: days) * perMbps
+  }
+
+  /// How many times a month sees what some samples tell of: once on each of the days that are like them, and less often
+  /// where they are those of several days.
+  public static func repetitions(ofSamples count: Int, days: Int) -> Double {
+    Double(days) / max(1, Double(count) / Double(samplesPerDay))
   }
 }

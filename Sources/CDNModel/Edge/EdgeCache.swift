@@ -208,7 +208,9 @@ public struct EdgeCache: ~Copyable, Sendable {
     placed.contains(key) || prefixes.contains(key) || (other?.contains(key) ?? reactive.contains(key))
   }
 
-  /// Drops everything, as after a failure that lost the disks; placed titles come back with the next fill.
+  /// Drops everything, as after a failure that lost the disks.
+  ///
+  /// Placed titles come back only where a forecaster fills the cache anew, and prefixes do not.
   public mutating func loseContent() {
     reactive.removeAll()
     other?.removeAll()

@@ -71,7 +71,7 @@ struct TextTraceParser {
       if field == columns.time { time = TextTraceParser.decimal(digits) }
       if field == columns.size { size = TextTraceParser.signed(digits) }
       if field == columns.id && mayBeHeader && line == 1 && TextTraceParser.isHeader(digits) {
-        mayBeHeader = false
+        try checkHeader(text)
         return
       }
       let failed =
@@ -79,7 +79,7 @@ struct TextTraceParser {
         || (field == columns.size && size == nil)
       if failed {
         if mayBeHeader && line == 1 && TextTraceParser.looksLikeName(digits) {
-          mayBeHeader = false
+          try checkHeader(text)
           return
         }
         throw wrong(field, digits, column: start + 1)
@@ -91,6 +91,28 @@ struct TextTraceParser {
       throw error(problem)
     }
   }
+
+  /// The first line names the columns: they must not be others than those that are read.
+  private mutating func checkHeader(_ text: UnsafeRawBufferPointer) throws(InputError) {
+    mayBeHeader = false
+    let names = text.split(separator: delimiter, omittingEmptySubsequences: false).map { field in
+      String(decoding: field, as: UTF8.self).lowercased().filter(\.isLetter)
+    }
+    let kinds = [
+      ("time", columns.time, ["time", "timestamp", "ts"]), ("id", columns.id, Self.objectNames),
+      ("size", columns.size, ["size", "objsize", "objectsize", "bytes", "length"]),
+    ]
+    let found = kinds.map { kind in names.firstIndex { kind.2.contains($0) }.map { $0 + 1 } }
+    for (kind, place) in zip(kinds, found) {
+      guard let wanted = kind.1, let place, place != wanted else { continue }
+      let said = zip(kinds, found).compactMap { kind, place in place.map { "\(kind.0)=\($0)" } }
+      throw error(
+        "column \(place) is called '\(names[place - 1])', but the \(kind.0) is read from column \(wanted)",
+        suggestion: "--columns \(said.joined(separator: ","))")
+    }
+  }
+
+  private static let objectNames = ["id", "objid", "objectid", "object", "obj", "key", "name"]
 
   private func missing(_ field: Int) -> InputError {
     error(
@@ -108,7 +130,7 @@ struct TextTraceParser {
   /// Whether a first line names its columns rather than an object: only where no time or size tells.
   private static func isHeader(_ text: UnsafeRawBufferPointer) -> Bool {
     let name = String(decoding: text.prefix(24), as: UTF8.self).lowercased().filter { $0.isLetter }
-    return ["id", "objid", "objectid", "object", "obj", "key", "name"].contains(name)
+    return objectNames.contains(name)
   }
 
   private static func looksLikeName(_ text: UnsafeRawBufferPointer) -> Bool {

@@ -64,17 +64,6 @@ extension Cluster {
     broadcastPong(from: node)
   }
 
-  /// `CLUSTER ADDSLOTS` with one slot.
-  /// - Throws: `CommandError` if it is busy.
-  public mutating func addSlot(_ slot: Int, at node: Int) throws(CommandError) {
-    try checkRunning(node)
-    try check(slot)
-    guard owner(of: slot, for: node) == nil else { throw CommandError("Slot \(slot) is already busy") }
-    nodes[node].importing.removeAll { $0.slot == slot }
-    setOwner(node, of: slot, for: node)
-    afterEvent(node)
-  }
-
   /// `CLUSTER DELSLOTS` with one slot.
   /// - Throws: `CommandError` if nobody serves it.
   public mutating func deleteSlot(_ slot: Int, at node: Int) throws(CommandError) {
@@ -88,11 +77,6 @@ extension Cluster {
   /// `CONFIG SET cluster-require-full-coverage`; the state is not looked at again before something happens.
   public mutating func setRequiresFullCoverage(_ isRequired: Bool, at node: Int) {
     nodes[node].requiresFullCoverage = isRequired
-  }
-
-  /// `CONFIG SET cluster-allow-reads-when-down`.
-  public mutating func setAllowsReadsWhenDown(_ isAllowed: Bool, at node: Int) {
-    nodes[node].allowsReadsWhenDown = isAllowed
   }
 
   /// `MIGRATE` of some keys.

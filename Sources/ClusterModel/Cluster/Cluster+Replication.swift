@@ -191,8 +191,10 @@ extension Cluster {
     let target = nodes[master].replication
     let own = nodes[node].replication
     let shared = common(of: own.stream, with: target.stream, applied: target.applied)
-    // What this node acknowledged as a master beyond the common part is dropped now.
-    if own.stream >= 0, streams[own.stream].writer == node { settle(own.stream, kept: shared, by: master) }
+    // What this node acknowledged as a master, and nobody took over from it, is dropped now.
+    if own.stream >= 0, streams[own.stream].writer == node {
+      settle(own.stream, kept: max(shared, inherited(from: own.stream)), by: master)
+    }
     if own.stream == target.stream || own.applied <= shared && isAncestor(own.stream, of: target.stream) {
       adopt(master, at: node)
       return
@@ -254,13 +256,18 @@ extension Cluster {
     return 0
   }
 
+  /// How many writes of `stream` a promoted replica began with: it has them, or gave them away together with their slots.
+  private func inherited(from stream: Int) -> Int64 {
+    streams.reduce(0) { $1.parent == stream ? max($0, $1.fork) : $0 }
+  }
+
   private mutating func settle(_ stream: Int, kept: Int64, by successor: Int, because reason: String? = nil) {
-    let from = max(kept, streams[stream].settled)
     let length = streams[stream].length
-    guard length > from else { return }
-    let lost = length - from - streams[stream].untold.count(after: from)
+    guard length > streams[stream].settled else { return }
+    let from = max(kept, streams[stream].settled)
     streams[stream].settled = length
-    streams[stream].kept = kept
+    streams[stream].kept = max(kept, streams[stream].kept)
+    let lost = length - from - streams[stream].untold.count(after: from)
     guard lost > 0 else { return }
     let isDead = nodes[streams[stream].writer].process == .dead
     tellLoss(

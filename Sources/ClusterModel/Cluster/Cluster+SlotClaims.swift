@@ -118,6 +118,7 @@ extension Cluster {
   mutating func takeClaim(_ number: Int, of claimant: Int, epoch: Int64, at node: Int) {
     guard claimant != node else { return }
     let slots = claims[number].slots
+    renewClaims(to: slots, of: claimant, at: node)
     let mine = master(of: node, for: node)
     var newMaster = -1
     var isMigrated = false
@@ -154,6 +155,15 @@ extension Cluster {
     } else {
       for slot in emptied { nodes[node].keyspace.removeAll(in: slot) }
     }
+  }
+
+  /// Who claims again what it had dropped is believed to serve it as before.
+  private mutating func renewClaims(to slots: SlotSet, of claimant: Int, at node: Int) {
+    guard var unclaimed = nodes[node].unclaimed, !unclaimed.isEmpty else { return }
+    for word in slots.words.indices where unclaimed.words[word] != 0 {
+      unclaimed.remove(slots.words[word] & served(by: claimant, word: word, for: node), ofWord: word)
+    }
+    nodes[node].unclaimed = unclaimed
   }
 
   /// The slots of which a set says something else than `node` believes of a peer, in ascending order.

@@ -64,7 +64,15 @@ public struct SlotMover: Sendable {
     case importing
     case migrating
     case keys
-    case assigning
+    /// The destination is told first, then the source, then all others: a header that the destination had sent before must
+    /// not come after that, or the receiver takes it for somebody who has dropped the slot.
+    case telling(SlotHearer)
+  }
+
+  private enum SlotHearer: Sendable {
+    case destination
+    case source
+    case others
   }
 
   /// A MIGRATE shorter than this makes commands wait, but is not worth holding back the bus for.
@@ -112,7 +120,7 @@ public struct SlotMover: Sendable {
       let batch = min(timing.pipeline, keysPerSlot - done)
       // GETKEYSINSLOT tells that nothing is left.
       guard batch > 0 else {
-        stage = .assigning
+        stage = .telling(.destination)
         return timing.command
       }
       try cluster.checkRunning(move.source)
@@ -127,11 +135,17 @@ public struct SlotMover: Sendable {
         for node in blocked { cluster.block(node) }
       }
       return timing.command + duration
-    case .assigning:
-      cluster.slotOnTheMove = nil
+    case .telling(.destination):
       try cluster.setSlot(move.slot, .node(move.destination), at: move.destination)
+      stage = .telling(.source)
+      return timing.command
+    case .telling(.source):
+      cluster.slotOnTheMove = nil
       try cluster.setSlot(move.slot, .node(move.destination), at: move.source)
-      var others = 0
+      stage = .telling(.others)
+      return timing.command
+    case .telling(.others):
+      var others: Int64 = 0
       for node in 0..<cluster.nodeCount where node != move.source && node != move.destination {
         guard cluster.isMaster(node), cluster.isRunning(node) else { continue }
         try cluster.setSlot(move.slot, .node(move.destination), at: node)
@@ -139,7 +153,7 @@ public struct SlotMover: Sendable {
       }
       movedSlots += 1
       stage = .importing
-      return timing.command * Int64(2 + others)
+      return timing.command * others
     }
   }
 }

@@ -26,6 +26,9 @@ public struct SlotSet: Hashable, Sendable {
   /// Takes a slot out; O(1).
   public mutating func remove(_ slot: Int) { words[slot >> 6] &= ~(1 << UInt64(slot & 63)) }
 
+  /// Takes out those of 64 slots whose bits are set; O(1).
+  mutating func remove(_ bits: UInt64, ofWord word: Int) { words[word] &= ~bits }
+
   /// Adds all slots of another set; O(words).
   public mutating func formUnion(_ other: SlotSet) {
     for index in words.indices { words[index] |= other.words[index] }

@@ -5,6 +5,8 @@ import SimEngine
 extension SessionStore {
   mutating func perform(_ item: AgendaItem) {
     disturbedAt = now
+    // What was done to a node twice ends with the later of the two.
+    guard !agenda.holds(item) else { return }
     switch item {
     case .operation(let index): begin(settings.operations[index].action)
     case .restart(let node): cluster.restart(node)
@@ -43,7 +45,8 @@ extension SessionStore {
       let order = members.filter { !cluster.isMaster($0) } + members.filter { cluster.isMaster($0) }
       roll(RollingRestart(nodes: order, downFor: downFor, every: every, handsOver: handsOver))
     case .handOver(let targets, let mode):
-      for node in nodes(targets) { _ = handOver(node, mode) }
+      // A replica is told itself, as CLUSTER FAILOVER is.
+      for node in nodes(targets) where !handOver(node, mode) { _ = takesOver(node, mode) }
     }
   }
 
@@ -87,8 +90,11 @@ extension SessionStore {
   private mutating func handOver(_ master: Int, _ mode: HandoverMode) -> Bool {
     guard cluster.isRunning(master), cluster.isMaster(master) else { return false }
     let heir = (0..<cluster.nodeCount).first { cluster.isRunning($0) && cluster.masterOf($0) == master }
-    guard let heir else { return false }
-    do throws(CommandError) { try cluster.failOver(heir, mode: mode) } catch { return false }
+    return heir.map { takesOver($0, mode) } ?? false
+  }
+
+  private mutating func takesOver(_ replica: Int, _ mode: HandoverMode) -> Bool {
+    do throws(CommandError) { try cluster.failOver(replica, mode: mode) } catch { return false }
     return true
   }
 

@@ -43,7 +43,8 @@ public struct StoreReply: BitwiseCopyable, Sendable {
 ///
 /// The owner says how far time goes; nothing comes out between `nextEventTime`s. Clients keep slot maps of their own
 /// and follow redirections (`SlotMapClient`); each hop takes the way to the node, its queue, its service, and the way
-/// back. A node that stands still keeps commands until it goes on or their clients give up. Operations are in +Operations, reshards in +Reshard, what is measured in +Measures.
+/// back. A node that stands still keeps commands until it goes on or their clients give up; so does one that has more to do
+/// than it can. Operations are in +Operations, reshards in +Reshard, what is measured in +Measures.
 public struct SessionStore: ~Copyable {
   /// What it was built from.
   public let settings: StoreSettings
@@ -53,8 +54,9 @@ public struct SessionStore: ~Copyable {
   var queue = EventQueue<UInt32>()
   private var pending = Slab<PendingCommand>()
   private var replies: [StoreReply] = []
-  /// Until when each node works on what it was sent.
+  /// Until when each node works on what it was sent, and for how long it will have worked by then.
   var busyUntil: [SimTime]
+  private var worked: [SimDuration]
   /// Commands in the sockets of nodes that stand still, in the order in which they came.
   private var held: [[UInt32]]
   private var heldCount = 0
@@ -100,6 +102,7 @@ public struct SessionStore: ~Copyable {
     let room = sized.nodes + sized.spareNodes
     self.cluster = cluster
     busyUntil = [SimTime](repeating: .zero, count: room)
+    worked = [SimDuration](repeating: .zero, count: room)
     held = [[UInt32]](repeating: [], count: room)
     restingWrites = [Int64](repeating: 0, count: room)
     service = settings.service
@@ -196,6 +199,7 @@ public struct SessionStore: ~Copyable {
     case .travelling: break
     case .held(let since): return giveUpWaiting(place, since: since, at: time)
     case .confirming(let write, let since): return lookForConfirmations(place, of: write, since: since, at: time)
+    case .overdue: return goesElsewhere(place, at: time)
     }
     let client = Int(pending[place].instance)
     let node = Int(pending[place].request.target)
@@ -212,6 +216,15 @@ public struct SessionStore: ~Copyable {
     }
     let start = max(time, busyUntil[node])
     busyUntil[node] = start + busyTime
+    worked[node] += busyTime
+    let timeout = clients[client].answerTimeout
+    if start + service - time > timeout {
+      // The node will do it, but nobody hears of that any more.
+      if restsUntil == .zero { _ = cluster.serveUntold(pending[place].request, at: node) }
+      pending[place].stage = .overdue
+      queue.schedule(place, at: time + timeout)
+      return
+    }
     var answeredAt = start + service + settings.clientLatency
     let answer: Redirection
     if restsUntil > .zero {
@@ -259,6 +272,10 @@ public struct SessionStore: ~Copyable {
     let node = Int(pending[place].request.target)
     held[node].removeAll { $0 == place }
     heldCount -= 1
+    goesElsewhere(place, at: time)
+  }
+
+  private mutating func goesElsewhere(_ place: UInt32, at time: SimTime) {
     pending[place].stage = .travelling
     let client = Int(pending[place].instance)
     let step = clients[client].gaveUpWaiting(&pending[place].request, cluster)
@@ -321,6 +338,11 @@ public struct SessionStore: ~Copyable {
     swap(&buffer, &replies)
   }
 
+  /// For how long each node has worked on commands by now.
+  public var workedTimes: [SimDuration] {
+    worked.indices.map { worked[$0] - max(.zero, busyUntil[$0] - now) }
+  }
+
   /// Commands that wait for their replies.
   public var commandsInFlight: Int { pending.count }
 
@@ -367,6 +389,8 @@ private enum CommandStage: BitwiseCopyable {
   case held(since: SimTime)
   /// Done at the master, which waits for its replicas' word.
   case confirming(WriteIdentity, since: SimTime)
+  /// Behind more commands than the node gets through before the client gives up.
+  case overdue
 }
 
 extension HashSlot {

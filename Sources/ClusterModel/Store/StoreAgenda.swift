@@ -3,7 +3,7 @@
 import SimEngine
 
 /// A step of an operation.
-enum AgendaItem {
+enum AgendaItem: Equatable {
   /// An operation of the settings begins.
   case operation(Int)
   case restart(Int)
@@ -17,7 +17,7 @@ enum AgendaItem {
 }
 
 /// A rolling restart on its way.
-struct RollingRestart {
+struct RollingRestart: Equatable {
   var nodes: [Int]
   var next = 0
   var downFor: SimDuration
@@ -37,6 +37,9 @@ struct StoreAgenda {
     let place = items.firstIndex { $0.at > time } ?? items.count
     items.insert((time, item), at: place)
   }
+
+  /// Whether the same is to come once more.
+  func holds(_ item: AgendaItem) -> Bool { items.contains { $0.item == item } }
 
   mutating func removeFirst() -> AgendaItem { items.removeFirst().item }
 }

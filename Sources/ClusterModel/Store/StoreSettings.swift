@@ -40,8 +40,8 @@ public struct StoreSettings: Sendable {
     guard service >= .zero, clientLatency >= .zero, keys >= 0 else {
       throw PlanRefusal("times and numbers of keys cannot be negative")
     }
-    for operation in operations {
-      do throws(StoreOperation.Refusal) { try operation.check(self) } catch { throw PlanRefusal(error.reason) }
+    for index in operations.indices {
+      do throws(StoreOperation.Refusal) { try check(operation: index) } catch { throw PlanRefusal(error.reason) }
     }
   }
 
@@ -52,6 +52,24 @@ public struct StoreSettings: Sendable {
       if case .scaleOut(let masters) = operation.action { sum + masters * (1 + cluster.replicasPerMaster) } else { sum }
     }
     return sized
+  }
+
+  /// Checks that an operation can happen when it is due.
+  ///
+  /// - Parameter index: its place in ``operations``.
+  /// - Throws: `Refusal` with the part that cannot be.
+  public func check(operation index: Int) throws(StoreOperation.Refusal) {
+    let operation = operations[index]
+    // Those before it have let masters join, or leave.
+    var masters = cluster.masters
+    for (other, earlier) in operations.enumerated() where (earlier.at, other) < (operation.at, index) {
+      switch earlier.action {
+      case .scaleOut(let joining): masters += joining
+      case .scaleIn(let leaving): masters -= leaving
+      default: break
+      }
+    }
+    try operation.check(masters: masters, of: sized)
   }
 }
 
@@ -80,7 +98,7 @@ public struct StoreOperation: Sendable, Equatable {
     /// Every node is restarted, replicas first, one after the other; a master hands over to a replica before if
     /// `handsOver`.
     case rollingRestart(downFor: SimDuration, every: SimDuration, handsOver: Bool)
-    /// A replica of each target takes over from it.
+    /// A replica of each target takes over from it; a target that is a replica does so itself.
     case handOver(Targets, mode: HandoverMode)
   }
 
@@ -122,16 +140,14 @@ public struct StoreOperation: Sendable, Equatable {
     }
   }
 
-  /// Checks that it can happen to a store.
-  /// - Throws: `Refusal` with the part that cannot be.
-  public func check(_ settings: StoreSettings) throws(Refusal) {
-    let sized = settings.sized
-    let most = sized.nodes + sized.spareNodes
+  /// Checks that it can happen to a cluster that has so many masters by then, and room for all who will ever join.
+  fileprivate func check(masters: Int, of cluster: ClusterSettings) throws(Refusal) {
+    let most = cluster.nodes + cluster.spareNodes
     func check(_ targets: Targets) throws(Refusal) {
       switch targets {
       case .masters(let count):
-        guard (1...settings.cluster.masters).contains(count) else {
-          throw Refusal(.masters, "\(count) masters are not from 1 to \(settings.cluster.masters)")
+        guard count >= 1, count <= masters else {
+          throw Refusal(.masters, "\(count) masters are not from 1 to \(masters)")
         }
       case .nodes(let nodes):
         for node in nodes where !(0..<most).contains(node) {
@@ -150,17 +166,17 @@ public struct StoreOperation: Sendable, Equatable {
       guard clients >= 0, clients <= 1 else {
         throw Refusal(.clients, "a share of \(clients) clients is not in [0, 1]")
       }
-    case .scaleOut(let masters):
-      guard masters >= 1 else { throw Refusal(.masters, "a store cannot grow by \(masters) masters") }
+    case .scaleOut(let joining):
+      guard joining >= 1 else { throw Refusal(.masters, "a store cannot grow by \(joining) masters") }
       guard most <= ClusterSettings.mostNodes else {
         throw Refusal(
           .masters, "the cluster would grow to \(most) nodes: a simulated one has at most \(ClusterSettings.mostNodes)")
       }
-    case .scaleIn(let masters):
-      guard masters >= 1, settings.cluster.masters - masters >= SlotAllocation.fewestMasters else {
+    case .scaleIn(let leaving):
+      guard leaving >= 1, masters - leaving >= SlotAllocation.fewestMasters else {
         throw Refusal(
           .masters,
-          "a store of \(settings.cluster.masters) masters cannot shrink by \(masters): at least "
+          "a store of \(masters) masters cannot shrink by \(leaving): at least "
             + "\(SlotAllocation.fewestMasters) must stay")
       }
     case .rollingRestart(let downFor, let every, _):

@@ -154,8 +154,8 @@ struct Delivery {
       "renditions that hardly anybody plays miss most, and which these are depends on the player; coalesced fetches"
     let path = "egress x (1 - hit ratio)" + (slice.regionalHit == nil ? "" : " x (1 - regional hit ratio)")
     var rows: [ExplanationRow] = []
-    let map = RegionalMap(scenario: scenario, scale: scale)
-    let share = (0..<map.kept).reduce(0.0) { $0 + map.keptShare(of: $1) } / Double(max(1, map.kept))
+    let map = RegionalMap(scenario: scenario)
+    let share = (0..<map.kept).reduce(0.0) { $0 + scenario.keptShare(of: map.sites(of: $1)) } / Double(max(1, map.kept))
     if let hit = slice.regionalHit {
       rows.append(
         ExplanationRow(

@@ -65,8 +65,7 @@ struct Audience {
     perSecond = (regular + premiere) / (to - from)
     premiereShare = premiere / (regular + premiere)
 
-    let shares = weightedLengths(scenario.catalog.lengths)
-    let lengthS = shares.reduce(0) { $0 + $1.share * $1.seconds }
+    let lengthS = scenario.catalog.meanLengthS
     let watched =
       viewers.completeShare + (1 - viewers.completeShare) * viewers.partial.alpha
       / (viewers.partial.alpha + viewers.partial.beta)
@@ -110,8 +109,14 @@ struct Audience {
   }
 }
 
-/// Means of the mixture of title lengths.
-private func weightedLengths(_ lengths: [TitleLengthSettings]) -> [(share: Double, seconds: Double)] {
-  let total = lengths.reduce(0) { $0 + $1.share }
-  return lengths.map { ($0.share / total, $0.mean.seconds) }
+extension CatalogSettings {
+  /// Mean length of what regular viewers choose: titles of a table by their weight, else the mixture of lengths.
+  fileprivate var meanLengthS: Double {
+    let lengths =
+      listed.isEmpty
+      ? self.lengths.map { (share: $0.share, seconds: $0.mean.seconds) }
+      : listed.map { (share: $0.weight, seconds: $0.lengthS) }
+    let total = lengths.reduce(0) { $0 + $1.share }
+    return lengths.reduce(0) { $0 + $1.share / total * $1.seconds }
+  }
 }

@@ -31,26 +31,34 @@ struct FilePieces {
     let regular = Self.requests(
       of: demand.regular, moments: moments, scenario: scenario, resumes: true,
       lengthS: Self.meanLength(catalog, popularity))
-    let premiere = demand.premiere.map { rate in
-      Self.requests(
-        of: rate, moments: moments, scenario: scenario, resumes: false,
-        lengthS: scenario.viewers.premiere?.length.seconds ?? 1)
+    // As the catalog has them: that of all viewers, then those of single regions, which are as likely as one another here.
+    let premieres = [
+      (demand.premiere, scenario.viewers.premiere.map { [$0] } ?? []), (demand.ownPremiere, scenario.ownPremieres),
+    ].flatMap { rate, premieres in
+      premieres.compactMap { premiere in
+        rate.map { rate in
+          let requests = Self.requests(
+            of: rate, moments: moments, scenario: scenario, resumes: false, lengthS: premiere.length.seconds)
+          return (requests, 1 / Double(premieres.count))
+        }
+      }
     }
     var asked = [[Float]](repeating: [], count: moments.count)
     var firstPieces = [Int](repeating: 0, count: placement.candidates.count)
     for (number, candidate) in placement.candidates.enumerated() {
       let title = candidate.file.title
-      let isPremiere = catalog.isPremiere(title)
       let share = viewerShares.shares(ofTitle: title)[candidate.file.representation]
       firstPieces[number] = bytes.count
       // A premiere is in no cache before it is released.
       guard share > 0 || candidate.expectedBytesServed > 0 else { continue }
-      let weight = share * (isPremiere ? 1 : catalog.popularity[title] / popularity)
+      let (requests, chance) =
+        catalog.isPremiere(title)
+        ? premieres[title - scenario.catalog.titles] : (regular, catalog.popularity[title] / popularity)
       for stretch in 0..<Self.stretches {
         bytes.append(Double(candidate.storedBytes) / Double(Self.stretches))
         segments.append(Double(catalog.segments(ofTitle: title)) / Double(Self.stretches))
         for moment in moments.indices {
-          asked[moment].append(Float(weight * (isPremiere ? premiere ?? regular : regular)[moment][stretch]))
+          asked[moment].append(Float(share * chance * requests[moment][stretch]))
         }
       }
     }

@@ -19,7 +19,7 @@ struct TierCourses {
     edgeHit = edge.byteHitRatio
     originShare = 1 - edge.byteHitRatio
     guard let regional = scenario.cdn.regional?.tier.cache else { return }
-    let map = RegionalMap(scenario: scenario, scale: scale)
+    let map = RegionalMap(scenario: scenario)
     let edgeBytes = Double(scenario.cdn.edge.typicalDiskBytes)
     let from = scenario.warmup.seconds
     // Caches with as many simulated sites as each other run the same course.

@@ -8,6 +8,8 @@ package struct ClusterSpan: Sendable {
   /// Latencies of commands, in seconds.
   var readLatencies = LogLinearHistogram()
   var writeLatencies = LogLinearHistogram()
+  /// The use of the busiest node, in every window.
+  var busiestNode = ResourceUse()
 
   init(_ totals: StoreTotals, nodes: Int) {
     self.totals = totals
@@ -84,13 +86,28 @@ package struct ClusterMetrics: MetricGroup {
     $0.writeLatencies.quantile(0.5) * 1e3
   }
   package let writeLatest = Measure<ClusterSpan>(
-    "cluster_write_p99_ms", "the time to write of the slowest hundredth", unit: "ms", better: .less, .ranked(.writes)
+    "cluster_write_p99_ms", "the time to write of the slowest hundredth", unit: "ms", better: .less, .ranked(.writes),
+    .line(.cluster, "99 % written within {}")
   ) { $0.writeLatencies.quantile(0.99) * 1e3 }
   package let writeMaximum = Measure<ClusterSpan>(
     "cluster_write_max_ms", "the longest time to write", unit: "ms", better: .less
   ) {
     $0.writeLatencies.quantile(1) * 1e3
   }
+
+  package let nodeUse = Measure<ClusterSpan>(
+    "cluster_node_use", "the use of the busiest node of the session cluster", better: .less, in: .series,
+    .chart(.nodeUse)
+  ) { $0.busiestNode.peak }
+  package let nodePeakUse = Measure<ClusterSpan>(
+    "cluster_node_use_peak", "the greatest use of a node of the session cluster", better: .less,
+    .use(of: "the busiest node of the session cluster")
+  ) { $0.busiestNode.peak }
+  package let nodeFullTime = Measure<ClusterSpan>(
+    "cluster_node_full_s", "the time with a node of the session cluster that could do no more", unit: "s",
+    better: .less,
+    .full("the busiest node of the session cluster")
+  ) { $0.busiestNode.fullSeconds }
 
   package let unavailable = Measure<ClusterSpan>(
     "cluster_unavailable_s", "the time without service of some slot", unit: "s", better: .less,

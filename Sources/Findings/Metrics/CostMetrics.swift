@@ -3,6 +3,8 @@ import CDNModel
 /// The bill of the simulated part of the delivery, and the volumes that it was made out for.
 package struct DeliveryBill: Sendable {
   let volume: DeliveryVolume
+  /// The time that it is for.
+  let hours: Double
   let cost: DeliveryCost
   /// What other providers are paid; `nil` where there are none.
   let others: Double?
@@ -12,8 +14,11 @@ package struct DeliveryBill: Sendable {
   /// What everybody is paid.
   var total: Double { cost.total + (transit ?? 0) + (others ?? 0) }
 
-  init(_ volume: DeliveryVolume, prices: DeliveryPrices, others: Double? = nil, transit: Double? = nil) {
+  init(
+    _ volume: DeliveryVolume, hours: Double, prices: DeliveryPrices, others: Double? = nil, transit: Double? = nil
+  ) {
     self.volume = volume
+    self.hours = hours
     self.others = others
     self.transit = transit
     cost = DeliveryCost(volume, prices: prices)
@@ -24,6 +29,7 @@ package struct DeliveryBill: Sendable {
 package struct CostMetrics: MetricGroup {
   package typealias Subject = DeliveryBill
 
+  package let hours = Measure<DeliveryBill>("cost_hours", "the time that costs are for", unit: "h") { $0.hours }
   package let egress = Measure<DeliveryBill>(
     "cost_egress", "the cost of bytes to viewers", unit: "$", better: .less, .chart(.cost)
   ) { $0.cost.egress }
@@ -55,7 +61,7 @@ package struct CostMetrics: MetricGroup {
   ) { $0.others ?? 0 }
   package let total = Measure<DeliveryBill>(
     "cost_total", "the cost of the delivery", unit: "$", better: .less, .comparison, .ranked(.cost),
-    .tile("cost in all")
+    .tile("cost of {period}")
   ) { $0.total }
   package let perViewerHour = Measure<DeliveryBill>(
     "cost_per_viewer_hour", "the cost of a viewer's hour", unit: "$", better: .less, .comparison,

@@ -81,6 +81,11 @@ package struct EdgeMetrics: MetricGroup {
     "fetched_gbps", "the rate at which the edge fetches", unit: "Gbit/s", better: .less,
     in: [.summary, .eachSummary, .eachSeries]
   ) { Double($0.totals.fetchedBytes) * 8e-9 / $0.seconds }
+  package let takenOver = Measure<SiteSpan>(
+    "viewers_taken_over", "viewers whom another site than their own served", in: [.summary, .eachSummary],
+    .line(.steering, "{} viewers went to another site than their own, most of them to {where}"),
+    when: { $0.totals.steeredHere > 0 }
+  ) { Double($0.totals.steeredHere) }
   package let evictions = Measure<SiteSpan>("evictions", "objects evicted at the edge") { Double($0.totals.evictions) }
   package let requestRate = Measure<SiteSpan>(
     "requests_per_s", "the rate of requests to the edge", unit: "1/s", in: .series, .chart(.requests, as: "requests")

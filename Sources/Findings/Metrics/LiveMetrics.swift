@@ -7,6 +7,17 @@ package struct LiveSpan: Sendable {
   let origin: OriginCounters
   /// Since the warm-up, for all sites together.
   var found = LiveFindings()
+
+  init(sites: LiveCounters, origin: OriginCounters, found: LiveFindings = LiveFindings()) {
+    self.sites = sites
+    self.origin = origin
+    self.found = found
+  }
+
+  /// One channel.
+  init(_ channel: LiveChannelFindings) {
+    self.init(sites: channel.totals, origin: OriginCounters(), found: LiveFindings(channels: [channel]))
+  }
 }
 
 /// Viewers of live channels: how far they are behind, and how they keep their place.
@@ -14,12 +25,14 @@ package struct LiveMetrics: MetricGroup {
   package typealias Subject = LiveSpan
 
   package let median = Measure<LiveSpan>(
-    "latency_p50_s", "the median live latency", unit: "s", better: .less, .comparison, .ranked(.latency),
+    "latency_p50_s", "the median live latency", unit: "s", better: .less, in: [.summary, .eachSummary], .comparison,
+    .ranked(.latency),
     .line(.live, "p50 {}"),
     .tile("behind the live pictures, median")
   ) { $0.found.latencies.quantile(0.5) }
   package let late = Measure<LiveSpan>(
-    "latency_p95_s", "the live latency that a twentieth exceeds", unit: "s", better: .less, .comparison,
+    "latency_p95_s", "the live latency that a twentieth exceeds", unit: "s", better: .less,
+    in: [.summary, .eachSummary], .comparison,
     .line(.live, "p95 {}")
   ) { $0.found.latencies.quantile(0.95) }
   /// Who cheers first: nine in ten viewers are within that of one another.
@@ -31,8 +44,9 @@ package struct LiveMetrics: MetricGroup {
     .chart(.latency, as: "mean")
   ) { $0.sites.latencyS2 / $0.sites.atEdgeS }
   package let inPlace = Measure<LiveSpan>(
-    "within_target", "the time no more than a segment behind the target", better: .more, in: [.summary, .series],
-    .comparison, .line(.live, "{} of the time within a segment of the target"), .chart(.livePlaces, as: "in place")
+    "within_target", "the time no more than a segment behind the target", better: .more,
+    in: [.summary, .eachSummary, .series], .comparison, .line(.live, "{} of the time within a segment of the target"),
+    .chart(.livePlaces, as: "in place")
   ) { $0.sites.inPlaceS / $0.sites.atEdgeS }
   package let hurried = Measure<LiveSpan>(
     "hurried_share", "the time played faster to catch up", better: .less, in: [.summary, .series],

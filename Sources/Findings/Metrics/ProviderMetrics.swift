@@ -8,36 +8,14 @@ package struct ProviderSpan: Sendable {
   let seconds: Double
   /// Mean rates of five minutes each, in Mbit/s.
   var samples: [Double] = []
-  /// The bill of a month with such days, for the whole platform; NaN where nobody made it out.
-  var monthlyBill = Double.nan
-  /// The part of it that the observed time of the simulated part has caused.
-  var cost = Double.nan
-  /// The rate that the bill goes by, in Mbit/s.
-  var billedMbps = Double.nan
+  /// `nil` where nobody made it out.
+  var bill: ProviderBill?
+  /// What the observed time of the simulated part has cost.
+  var cost: Double { bill?.cost ?? .nan }
 
   init(_ totals: SiteCounters, seconds: Double) {
     self.totals = totals
     self.seconds = seconds
-  }
-
-  /// With the bill by a contract.
-  ///
-  /// - Parameters:
-  ///   - days: days of the month that are like the observed time.
-  ///   - keptShare: share of the platform that was simulated; steps and commitments hold for the whole.
-  mutating func bill(_ contract: DeliveryContract, days: Int, keptShare: Double) {
-    let whole = samples.map { $0 / keptShare }
-    billedMbps = contract.billedRate(samples: whole, days: days)
-    monthlyBill = contract.monthlyBill(
-      gigabytes: Double(totals.carriedBytes) / 1e9 / keptShare, samples: whole, days: days)
-    cost = monthlyBill / Double(days) * keptShare
-  }
-
-  /// Takes over the bills of the providers that this stands for.
-  mutating func add(_ others: [ProviderSpan]) {
-    monthlyBill = others.reduce(0) { $0 + $1.monthlyBill }
-    cost = others.reduce(0) { $0 + $1.cost }
-    billedMbps = others.reduce(0) { $0 + $1.billedMbps }
   }
 }
 
@@ -65,11 +43,11 @@ package struct ProviderMetrics: MetricGroup {
   ) { Double($0.totals.hitBytes) / Double($0.totals.requestedBytes) }
   package let billedRate = Measure<ProviderSpan>(
     "provider_billed_mbps", "the rate that other providers bill", unit: "Mbit/s", in: [.summary, .eachSummary]
-  ) { $0.billedMbps }
+  ) { $0.bill?.billedMbps ?? .nan }
   package let monthlyBill = Measure<ProviderSpan>(
     "provider_month", "the bill of other providers for a month of such days", unit: "$", in: [.summary, .eachSummary],
     .line(.overflow, "{} for a month of such days"), .tile("a month to other providers")
-  ) { $0.monthlyBill }
+  ) { $0.bill?.month ?? .nan }
 }
 
 /// What the delivery cost at one provider, the platform's own sites among them.

@@ -11,7 +11,7 @@ package enum Showing: Hashable, Sendable {
   /// In a line of the summary at the end of a run: `{}` stands for the value, `{where}` for the site or cache that has
   /// the greatest.
   case line(SummaryLine, String)
-  /// Large at the top of a run's report, with these words; `{where}` as above.
+  /// Large at the top of a run's report, with these words; `{where}` as above, `{period}` for the time that costs are for.
   case tile(String)
   /// In a chart of a run's report; the name in its legend is the metric's own, or the entity's, if none is given.
   case chart(ReportChart, as: String? = nil)
@@ -67,6 +67,7 @@ package enum SummaryLine: String, CaseIterable, Sendable {
   case lostViewers = "lost viewers"
   case edgeHits = "edge hits"
   case edgeLinks = "edge links"
+  case steering
   case forecasts
   case overflow
   case origin
@@ -125,6 +126,7 @@ package enum ReportChart: String, CaseIterable, Sendable {
   case slots, redirections, unavailability
   case lostWrites = "lost-writes"
   case clusterCommands = "cluster-commands"
+  case nodeUse = "node-use"
   case movedSlots = "moved-slots"
   case gossip
   case mapRefreshes = "map-refreshes"

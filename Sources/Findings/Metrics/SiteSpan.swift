@@ -8,6 +8,8 @@ package struct SiteSpan: Sendable {
   var totals: SiteCounters
   /// Length of the stretch.
   let seconds: Double
+  /// Sessions that had begun before.
+  var earlierSessions = 0
   /// The most sessions at once.
   var concurrencyPeak = 0
   /// The same of the whole platform, where what was simulated is like the rest; `nil` where all was, or nobody can tell.

@@ -11,6 +11,9 @@ package struct ViewerMetrics: MetricGroup {
   ) {
     Double($0.totals.starts)
   }
+  package let earlierSessions = Measure<SiteSpan>(
+    "sessions_earlier", "sessions that had begun before the observed time"
+  ) { Double($0.earlierSessions) }
   package let sessionsWatched = Measure<SiteSpan>(
     "sessions_watched", "sessions that ended as the viewer wished", better: .more
   ) {
@@ -187,8 +190,8 @@ package struct ForecastMetrics: MetricGroup {
 
 /// Time that players expected of downloads, and that these took.
 package struct ForecastSpan: Sendable {
-  let forecastNs: Int64
-  let downloadNs: Int64
+  let forecastNs: Int128
+  let downloadNs: Int128
 
   var ratio: Double { Double(forecastNs) / Double(downloadNs) }
 }

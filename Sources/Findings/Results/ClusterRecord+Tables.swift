@@ -18,15 +18,20 @@ extension ClusterRecord {
     var span = ClusterSpan(totals[totals.count - 1] - totals[cut], nodes: nodes)
     span.readLatencies = readLatencies
     span.writeLatencies = writeLatencies
+    for position in totals.indices.dropFirst(cut + 1) {
+      span.busiestNode.add(
+        busiestNode(in: position), seconds: (totals[position] - totals[position - 1]).elapsed.seconds)
+    }
     return Metrics.cluster.rows(of: span, in: .summary)
   }
 
   private var timeseries: [MetricRow] {
     var rows: [MetricRow] = []
     for position in totals.indices.dropFirst() {
-      let span = ClusterSpan(totals[position] - totals[position - 1], nodes: nodes)
+      var span = ClusterSpan(totals[position] - totals[position - 1], nodes: nodes)
       let time = SimTime.zero + totals[position].elapsed
       guard span.seconds > 0 else { continue }
+      span.busiestNode.add(busiestNode(in: position), seconds: span.seconds)
       rows += Metrics.cluster.rows(of: span, in: .series, at: time)
       guard nodes <= Self.mostNodesListed else { continue }
       for (node, slots) in served[position].enumerated() where everServed(node) {
@@ -34,6 +39,15 @@ extension ClusterRecord {
       }
     }
     return rows
+  }
+
+  /// The share of the time up to an observation, since the one before, that the busiest node worked on commands.
+  private func busiestNode(in position: Int) -> Double {
+    let before = worked[position - 1]
+    let longest = worked[position].indices.reduce(SimDuration.zero) { longest, node in
+      max(longest, worked[position][node] - (node < before.count ? before[node] : .zero))
+    }
+    return longest / (totals[position].elapsed - totals[position - 1].elapsed)
   }
 
   /// Whether a node served slots at any moment: replicas that never did are left out.

@@ -10,8 +10,7 @@ extension IngestRecord {
   // MARK: - Summary
 
   private var summary: [MetricRow] {
-    // A run that was stopped during its warm-up has nothing to leave out yet.
-    let cut = snapshots.lastIndex { $0.at <= warmupEnd && $0.at < end }
+    let cut = snapshots.map(\.at).endOfWarmup(warmup)
     let since = cut.map { snapshots[$0].at } ?? .zero
     guard let last = snapshots.last else { return [] }
     let levels = snapshots.filter { $0.at > since }.map(\.levels)

@@ -1,13 +1,41 @@
 import CDNModel
 import Platform
+import Scenarios
 import SimEngine
 
 // What viewers at other providers got is among the figures of all viewers; this is what these providers carried and cost.
 
-/// A provider's contract as it is needed for its bill.
-struct ProviderTerms: Sendable {
-  let contract: DeliveryContract
-  let days: Int
+/// What a contract asks for what was carried in the observed time.
+struct ProviderBill: Sendable {
+  /// The bill of a month with such days, for the whole platform.
+  private(set) var month = 0.0
+  /// The rate that it goes by, in Mbit/s.
+  private(set) var billedMbps = 0.0
+  /// The part of it that the observed time of the simulated part has caused.
+  private(set) var cost = 0.0
+
+  /// Nothing.
+  init() {}
+
+  /// - Parameters:
+  ///   - samples: mean rates of five minutes each, in Mbit/s.
+  ///   - keptShare: share of the traffic that was simulated; steps and commitments hold for the whole.
+  init(_ settings: ContractSettings, carriedBytes: Int64, samples: [Double], keptShare: Double) {
+    let contract = settings.contract
+    let whole = samples.map { $0 / keptShare }
+    billedMbps = contract.billedRate(samples: whole, days: settings.days)
+    month = contract.monthlyBill(
+      gigabytes: Double(carriedBytes) / 1e9 / keptShare, samples: whole, days: settings.days)
+    cost = month / DeliveryContract.repetitions(ofSamples: samples.count, days: settings.days) * keptShare
+  }
+
+  static func + (left: ProviderBill, right: ProviderBill) -> ProviderBill {
+    var sum = left
+    sum.month += right.month
+    sum.billedMbps += right.billedMbps
+    sum.cost += right.cost
+    return sum
+  }
 }
 
 extension PlatformResults {
@@ -16,7 +44,9 @@ extension PlatformResults {
     providers.indices.map { number in
       var span = ProviderSpan(observed.providers[number], seconds: observed.seconds)
       span.samples = samples { $0.providers[number].carriedBytes }
-      span.bill(providerTerms[number].contract, days: providerTerms[number].days, keptShare: scale.keptShare)
+      span.bill = ProviderBill(
+        providerContracts[number], carriedBytes: span.totals.carriedBytes, samples: span.samples,
+        keptShare: scale.keptShare)
       return span
     }
   }
@@ -26,15 +56,17 @@ extension PlatformResults {
     var all = ProviderSpan(observed.providers.reduce(SiteCounters(), +), seconds: observed.seconds)
     let count = spans.first?.samples.count ?? 0
     all.samples = (0..<count).map { place in spans.reduce(0) { $0 + $1.samples[place] } }
-    all.add(spans)
+    all.bill = spans.compactMap(\.bill).reduce(ProviderBill(), +)
     return all
   }
 
   /// Mean rates of five minutes each over the observed time, in Mbit/s; what a window carried is spread evenly over it.
+  ///
+  /// What is left at the end belongs to the last sample, so that no peak is that of a few seconds, or below the mean.
   func samples(_ carriedBytes: (ObservedWindow) -> Int64) -> [Double] {
     let width = 300.0
     let start = observed.from.seconds
-    var bits = [Double](repeating: 0, count: max(1, Int((observed.seconds / width).rounded(.up))))
+    var bits = [Double](repeating: 0, count: max(1, Int(observed.seconds / width)))
     for window in observedWindows {
       let carried = Double(carriedBytes(window)) * 8
       var from = window.from.seconds - start
@@ -46,7 +78,8 @@ extension PlatformResults {
         from = to
       }
     }
-    return bits.map { $0 / width / 1e6 }
+    let last = observed.seconds - Double(bits.count - 1) * width
+    return bits.indices.map { bits[$0] / ($0 == bits.count - 1 ? last : width) / 1e6 }
   }
 
   /// Rows of summary.csv.

@@ -3,27 +3,7 @@ import Platform
 import Scenarios
 import SimEngine
 
-/// A link that simulated sites share, as results need to know it.
-struct SharedLinkTerms: Sendable {
-  let name: String
-  /// Of the simulated part, in bit/s.
-  let capacity: Double
-  let members: [Int]
-  let terms: ProviderTerms?
-}
-
-extension SharedLinkTerms {
-  static func all(_ scenario: Scenario, sites: Int) -> [SharedLinkTerms] {
-    scenario.network.sharedLinks.compactMap { link in
-      let members = scenario.members(of: link)
-      let kept = members.filter { $0 < sites }
-      if kept.isEmpty { return nil }
-      return SharedLinkTerms(
-        name: link.name, capacity: Double(link.bitsPerSecond) * scenario.keptShare(of: members, sites: sites),
-        members: kept, terms: link.contract.map { ProviderTerms(contract: $0.contract, days: $0.days) })
-    }
-  }
-
+extension SimulatedLink {
   /// Bytes that the sites behind the link carried in a window.
   func carriedBytes(in window: ObservedWindow) -> Int64 { members.reduce(0) { $0 + window.sites[$1].carriedBytes } }
 }
@@ -38,7 +18,7 @@ extension PlatformResults {
         let use = Double(link.carriedBytes(in: window)) * 8 / window.seconds / link.capacity
         span.link.add(use, seconds: window.seconds)
       }
-      return Metrics.sharedLinks.rows(of: span, entity: link.name, in: .eachSummary)
+      return Metrics.sharedLinks.rows(of: span, entity: link.settings.name, in: .eachSummary)
     }
   }
 
@@ -48,18 +28,18 @@ extension PlatformResults {
       Metrics.sharedLinks.rows(
         of: SharedLinkSpan(
           carriedBytes: link.carriedBytes(in: window), seconds: window.seconds, capacity: link.capacity),
-        entity: link.name, in: .eachSeries, at: window.to)
+        entity: link.settings.name, in: .eachSeries, at: window.to)
     }
   }
 
   /// What each shared link with a contract has cost in the observed time.
   var transitCosts: [(name: String, cost: Double)] {
     sharedLinks.compactMap { link in
-      guard let terms = link.terms else { return nil }
-      let whole = samples { link.carriedBytes(in: $0) }.map { $0 / scale.keptShare }
-      let gigabytes = Double(link.carriedBytes(in: observed)) / 1e9 / scale.keptShare
-      let month = terms.contract.monthlyBill(gigabytes: gigabytes, samples: whole, days: terms.days)
-      return (link.name, month / Double(terms.days) * scale.keptShare)
+      guard let contract = link.settings.contract else { return nil }
+      let bill = ProviderBill(
+        contract, carriedBytes: link.carriedBytes(in: observed), samples: samples { link.carriedBytes(in: $0) },
+        keptShare: link.keptShare)
+      return (link.settings.name, bill.cost)
     }
   }
 }

@@ -24,6 +24,9 @@ extension PlatformResults {
     rows += Metrics.startupDelays.rows(of: whole, in: .summary)
     rows += Metrics.playback.rows(of: total.playback, in: .summary) + Metrics.player.rows(of: whole, in: .summary)
     rows += liveRows(observed, found: liveFindings, in: .summary)
+    for (name, channel) in zip(channelNames, liveFindings?.channels ?? []) {
+      rows += Metrics.live.rows(of: LiveSpan(channel), entity: name, in: .eachSummary)
+    }
     rows += Metrics.forecasts.rows(of: whole.hitForecast, entity: "hits", in: .eachSummary)
     rows += Metrics.forecasts.rows(of: whole.missForecast, entity: "misses", in: .eachSummary)
     rows += deviceRows + frameRows
@@ -133,6 +136,7 @@ extension PlatformResults {
   /// All viewers over the observed time, wherever they were.
   private var whole: SiteSpan {
     var span = SiteSpan(observed.everyone, seconds: observed.seconds)
+    span.earlierSessions = observed.earlier
     for window in observedWindows {
       // Everybody is counted at the end of a window, as the peaks of the sites need not come together; but never were there
       // fewer at some moment than on average.
@@ -193,7 +197,8 @@ extension PlatformResults {
     volume.storedByteSeconds = Double(disks) * observed.seconds
     volume.deliveredHours = Double(observed.everyone.playNs) / 3.6e12
     return DeliveryBill(
-      volume, prices: prices, others: providers.isEmpty ? nil : together(providerSpans).cost,
+      volume, hours: observed.seconds / 3_600, prices: prices,
+      others: providers.isEmpty ? nil : together(providerSpans).cost,
       transit: transitCosts.isEmpty ? nil : transitCosts.reduce(0) { $0 + $1.cost })
   }
 }

@@ -49,6 +49,7 @@ public struct PlatformResults: Sendable {
   let isLikeTheRest: Bool
   /// What was found out about live viewers; `nil` where nothing was live.
   let liveFindings: LiveFindings?
+  let channelNames: [String]
   /// Whether viewers had to deal with services.
   let hasServices: Bool
   /// Whether the scenario has outages of sites, caches or the origin.
@@ -61,8 +62,8 @@ public struct PlatformResults: Sendable {
   let sites: [SiteResults]
   /// Networks of others that carried viewers, and what they are paid.
   let providers: [SiteResults]
-  let providerTerms: [ProviderTerms]
-  let sharedLinks: [SharedLinkTerms]
+  let providerContracts: [ContractSettings]
+  let sharedLinks: [SimulatedLink]
   /// Tables about sites that are described one by one.
   let siteTables: [ComponentTable]
   let origin: OriginResults
@@ -107,10 +108,8 @@ public struct PlatformResults: Sendable {
     isComplete = reached >= .zero + scenario.duration
     self.sites = sites
     self.providers = providers
-    providerTerms = scenario.providerPoints.map {
-      ProviderTerms(contract: $0.contract.contract, days: $0.contract.days)
-    }
-    sharedLinks = SharedLinkTerms.all(scenario, sites: sites.count)
+    providerContracts = scenario.providerPoints.map(\.contract)
+    sharedLinks = scenario.simulatedLinks
     siteTables = scenario.siteTables(simulated: sites.count)
     let places = sites + providers
     siteNames = places.map(\.name)
@@ -119,19 +118,20 @@ public struct PlatformResults: Sendable {
       scenario.scale.fraction == 1
       || scenario.regions.allSatisfy { $0.timeZone == 0 && $0.diurnal.isEmpty && $0.premiere == nil }
     waitsForLive = scenario.fidelity == .fast && scenario.waitsForLive
+    channelNames = scenario.live.map(\.name)
     liveFindings = live.isEmpty ? nil : live.reduce(into: LiveFindings()) { $0.merge($1) }
     self.origin = origin
-    let warmupEnd = SimTime.zero + scenario.warmup
-    regional = RegionalTier(tier: "regional", caches: run.regionals, warmupEnd: warmupEnd)
-    shield = RegionalTier(tier: "shield", caches: run.shield.map { [$0] } ?? [], warmupEnd: warmupEnd)
+    regional = RegionalTier(tier: "regional", caches: run.regionals, warmup: scenario.warmup)
+    shield = RegionalTier(tier: "shield", caches: run.shield.map { [$0] } ?? [], warmup: scenario.warmup)
     components = [regional, shield].compactMap { $0?.results } + run.components.map(\.results)
     prices = scenario.cdn.prices.prices
-    let map = RegionalMap(scenario: scenario, scale: scale)
+    let map = RegionalMap(scenario: scenario)
     edgeDiskBytes = sites.map {
       Int64(Double(scenario.cdn.edge.cache(ofSite: $0.index).diskBytes) * scenario.scale.viewers)
     }
     regionalDiskBytes = (0..<map.kept).map {
-      Int64(Double(scenario.cdn.regional?.tier.cache.diskBytes ?? 0) * map.keptShare(of: $0))
+      Int64(
+        Double(scenario.cdn.regional?.tier.cache.diskBytes ?? 0) * scenario.keptShare(of: map.sites(of: $0)))
     }
     shieldDiskBytes = Int64(Double(scenario.cdn.shield?.cache.diskBytes ?? 0) * scale.keptShare)
     partitionDigests = run.logs.map(\.digest)
@@ -169,10 +169,8 @@ public struct PlatformResults: Sendable {
           from: index == 0 ? nil : index - 1, to: index, sites: sites, providers: providers, origin: origin))
     }
     self.windows = windows
-    // A run that was stopped during its warm-up has nothing to leave out yet.
-    let cut = moments.lastIndex { $0 <= warmupEnd && $0 < reached }
     observed = ObservedWindow(
-      from: scenario.warmup > .zero ? cut : nil, to: moments.count - 1, sites: sites, providers: providers,
+      from: moments.endOfWarmup(scenario.warmup), to: moments.count - 1, sites: sites, providers: providers,
       origin: origin)
     if observed.everyone.steeredHere > observed.everyone.steeredAway, scenario.warmup == .zero {
       violations.append("more viewers came from other sites than went there")
@@ -210,6 +208,8 @@ struct ObservedWindow: Sendable {
   let origin: OriginCounters
   /// Sessions at all sites at the end of the window.
   let active: Int
+  /// Sessions that had begun before the window.
+  let earlier: Int
   /// The most sessions at once at each site in the window.
   let sitePeaks: [Int]
   let residentBytes: [Int64]
@@ -228,6 +228,10 @@ struct ObservedWindow: Sendable {
     everyone = providers.reduce(total, +)
     self.origin = origin.snapshots[end].totals - (start.map { origin.snapshots[$0].totals } ?? OriginCounters())
     active = (results + others).reduce(0) { $0 + $1.snapshots[end].active }
+    // Before the first window there were those whom the run began with.
+    earlier =
+      Int(everyone.alreadyThere)
+      + (start.map { start in (results + others).reduce(0) { $0 + $1.snapshots[start].active } } ?? 0)
     let first = start.map { $0 + 1 } ?? 0
     sitePeaks = results.map { site in site.snapshots[first...end].reduce(0) { max($0, $1.activePeak) } }
     residentBytes = results.map { $0.snapshots[end].residentBytes }

@@ -7,14 +7,14 @@ struct RegionalTier: Sendable {
   /// `regional` or `shield`: the component, the tier in cdn.csv, and the first word of its metrics.
   let tier: String
   let caches: [RegionalResults]
-  let warmupEnd: SimTime
+  private let warmup: SimDuration
 
   /// `nil` where there are no such caches.
-  init?(tier: String, caches: [RegionalResults], warmupEnd: SimTime) {
+  init?(tier: String, caches: [RegionalResults], warmup: SimDuration) {
     if caches.isEmpty { return nil }
     self.tier = tier
     self.caches = caches
-    self.warmupEnd = warmupEnd
+    self.warmup = warmup
   }
 
   /// Totals between two snapshots of all caches; `nil` stands for the start of the run.
@@ -25,7 +25,7 @@ struct RegionalTier: Sendable {
   private var moments: [SimTime] { caches[0].snapshots.map(\.at) }
 
   /// The last snapshot of the warm-up.
-  private var cut: Int? { warmupEnd > .zero ? moments.dropLast().lastIndex { $0 <= warmupEnd } : nil }
+  private var cut: Int? { moments.endOfWarmup(warmup) }
 
   /// Totals over the observed time.
   var observed: RegionalCounters {

@@ -7,7 +7,7 @@ import SimEngine
 extension ServicesRecord {
   var results: ComponentResults {
     var results = ComponentResults()
-    let cut = warmup > .zero ? snapshots.last { $0.at <= .zero + warmup && $0.at < end } : nil
+    let cut = snapshots.map(\.at).endOfWarmup(warmup).map { snapshots[$0] }
     var windows: [ServiceWindow] = []
     for snapshot in snapshots { windows.append(ServiceWindow(from: windows.last?.end, to: snapshot)) }
     windows.removeAll { $0.seconds <= 0 }

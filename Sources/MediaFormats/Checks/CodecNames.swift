@@ -13,8 +13,21 @@ enum CodecNames {
     return false
   }
 
+  /// The codec that a list of names stands for, whatever its profile: that of the pictures, if there are any; empty for none.
+  static func family(_ codecs: String) -> String {
+    let names = codecs.split(separator: ",").map { $0.trimmed }
+    let name = (names.first { !isSound($0) } ?? names.first ?? "").lowercased().prefix { $0 != "." }
+    return families[String(name)]?.first ?? String(name)
+  }
+
+  /// Whether a name is that of a codec for sound.
+  static func isSound(_ name: String) -> Bool {
+    ["mp4a", "ac-3", "ec-3", "opus", "flac"].contains { name.lowercased().hasPrefix($0) }
+  }
+
   private static let families: [String: [String]] = [
-    "h264": ["avc1", "avc3"], "avc1": ["avc1", "avc3"], "davc": ["avc1", "avc3"], "aacl": ["mp4a"], "aach": ["mp4a"],
+    "h264": ["avc1", "avc3"], "avc1": ["avc1", "avc3"], "avc3": ["avc1", "avc3"], "davc": ["avc1", "avc3"],
+    "aacl": ["mp4a"], "aach": ["mp4a"],
     "hvc1": ["hvc1", "hev1"], "hev1": ["hvc1", "hev1"], "ec-3": ["ec-3"], "mp4a": ["mp4a"],
   ]
 }

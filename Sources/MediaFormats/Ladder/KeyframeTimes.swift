@@ -20,9 +20,10 @@ public struct KeyframeTimes: Sendable, Equatable {
     let isManifest = ManifestFormat(bytes.copy(0..<min(bytes.count, 4_096))) != nil
     var reader = KeyframeReader(source: path)
     if isManifest {
-      let representation = try Self.lowestVideo(of: path)
       var files = SegmentFiles(manifest: path)
-      for segment in representation.segments { try reader.read(try files.media(segment, of: representation)) }
+      for representation in try Self.lowestVideo(of: path) {
+        for segment in representation.segments { try reader.read(try files.media(segment, of: representation)) }
+      }
     } else {
       try reader.read(try MediaFile(path: path))
     }
@@ -35,15 +36,12 @@ public struct KeyframeTimes: Sendable, Equatable {
     duration = reader.duration
   }
 
-  private static func lowestVideo(of path: String) throws -> Representation {
-    let presentation = try Presentation(manifest: path)
-    var lowest: Representation?
-    for track in presentation.tracks where track.kind == .video {
-      for representation in track.representations where representation.bandwidth < lowest?.bandwidth ?? .max {
-        lowest = representation
-      }
+  /// The lowest representation of each period.
+  private static func lowestVideo(of path: String) throws -> [Representation] {
+    let lowest = try Presentation(manifest: path).choices(of: .video).compactMap { choice in
+      choice?.representations.min { $0.bandwidth < $1.bandwidth }
     }
-    guard let lowest else { throw InputError(InputPlace(source: path), "the manifest lists no video") }
+    guard !lowest.isEmpty else { throw InputError(InputPlace(source: path), "the manifest lists no video") }
     return lowest
   }
 }

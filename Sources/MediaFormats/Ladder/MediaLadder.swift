@@ -58,7 +58,9 @@ public struct MediaLadder: Sendable {
     }
   }
 
-  /// All representations in the order of the manifest.
+  /// The format of the manifest.
+  public let format: Presentation.Format
+  /// The representations from which a player chooses, video before audio, in the order of the manifest.
   public let representations: [Representation]
 
   /// Video representations, lowest declared bandwidth first.
@@ -69,38 +71,81 @@ public struct MediaLadder: Sendable {
 
   private func sorted(_ kind: MediaKind) -> [Representation] {
     let matching = representations.filter { $0.kind == kind }
-    // Sorting indices by (bandwidth, position) keeps equal bandwidths in manifest order.
-    let order = matching.indices.map { (matching[$0].bandwidth, $0) }.sorted { $0 < $1 }
-    return order.map { matching[$0.1] }
+    return Self.order(matching).map { matching[$0] }
+  }
+
+  /// Positions from the lowest declared bandwidth to the highest; equal ones stay in the order of the manifest.
+  private static func order(_ list: [Representation]) -> [Int] {
+    list.indices.map { (list[$0].bandwidth, $0) }.sorted { $0 < $1 }.map(\.1)
   }
 
   /// Reads the manifest and the segment files beside it.
   ///
   /// - Throws: `FileError` for files that cannot be read; `InputError` for a manifest or media that cannot be
-  ///   understood, and for a segment without a single sample of its track.
+  ///   understood, for a segment without a single sample of its track, and for periods with unlike numbers of
+  ///   representations.
   public init(manifest path: String) throws {
     let presentation = try Presentation(manifest: path)
-    let folder = LocalResources(manifest: path)
     var files = SegmentFiles(manifest: path)
     var list: [Representation] = []
-    for track in presentation.tracks where track.kind != .subtitles {
-      for representation in track.representations {
-        let measured = try Self.measure(representation, track.kind, &files, folder)
-        // The same representation in a later period continues the earlier one.
-        if let index = list.firstIndex(where: { $0.id == measured.id && $0.kind == measured.kind }) {
-          let offset = list[index].duration
-          list[index].segments += measured.segments.map {
-            Segment(bytes: $0.bytes, duration: $0.duration, start: $0.start.adding(offset) ?? $0.start)
-          }
-        } else {
-          list.append(measured)
-        }
-      }
-    }
+    for kind in [MediaKind.video, .audio] { list += try Self.ladder(kind, of: presentation, &files, path) }
+    // A playlist of one rendition does not say what it holds.
+    if list.isEmpty { list = try Self.ladder(.metadata, of: presentation, &files, path) }
     guard list.contains(where: { !$0.segments.isEmpty }) else {
       throw InputError(InputPlace(source: path), "the manifest lists no segments")
     }
+    format = presentation.format
     representations = list
+  }
+
+  /// One ladder from the first period to the last.
+  ///
+  /// Identifiers mean something within their period only, so the lowest rung goes on in the lowest of the next period, and so
+  /// on upwards. Where periods declare different bandwidths for a rung, it has their mean over the time.
+  private static func ladder(
+    _ kind: MediaKind, of presentation: Presentation, _ files: inout SegmentFiles, _ path: String
+  ) throws -> [Representation] {
+    let choices = presentation.choices(of: kind)
+    let folder = LocalResources(manifest: path)
+    var ladder: [Representation] = []
+    guard let first = choices.lazy.compactMap(\.self).first else {
+      guard kind != .metadata, let hidden = presentation.tracks.first(where: { $0.kind == kind }),
+        let scheme = hidden.unknownProperties.first
+      else { return [] }
+      throw InputError(
+        hidden.place ?? InputPlace(source: path),
+        "players leave out all \(kind.rawValue), because they would have to know the EssentialProperty \(scheme)")
+    }
+    var bits: [Double] = []
+    for (period, choice) in zip(presentation.periods, choices) {
+      let count = choice?.representations.count ?? 0
+      guard let choice, count == first.representations.count else {
+        throw InputError(
+          (choice ?? period.first)?.place ?? InputPlace(source: path),
+          "the Period at \(period.first?.periodStart.seconds ?? 0) s has \(count) \(kind.rawValue) representations to choose "
+            + "from, another one has \(first.representations.count): that is no ladder for the whole title",
+          suggestion: "a manifest without that Period, such as an advertisement, or as many in each")
+      }
+      let measured = try choice.representations.map { try measure($0, kind, &files, folder) }
+      if ladder.isEmpty {
+        ladder = measured
+        bits = measured.map { Double($0.bandwidth) * $0.duration.seconds }
+        continue
+      }
+      for (rung, next) in zip(order(ladder), order(measured)) {
+        let offset = ladder[rung].duration
+        bits[rung] += Double(measured[next].bandwidth) * measured[next].duration.seconds
+        ladder[rung].segments += measured[next].segments.map {
+          Segment(bytes: $0.bytes, duration: $0.duration, start: $0.start.adding(offset) ?? $0.start)
+        }
+      }
+    }
+    if choices.count > 1 {
+      for rung in ladder.indices where ladder[rung].duration > .zero {
+        ladder[rung].bandwidth = Int((bits[rung] / ladder[rung].duration.seconds).rounded())
+      }
+    }
+    return ladder
   }
 
   private static func measure(

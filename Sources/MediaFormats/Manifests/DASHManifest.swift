@@ -48,6 +48,12 @@ struct DASHManifest {
       var track = PresentationTrack(kind: .metadata)
       track.language = set["lang"] ?? ""
       track.periodStart = start
+      track.name = set["id"] ?? ""
+      track.place = set.place
+      track.unknownProperties = Self.unknownProperties(set)
+      track.selectionPriority = try set.unsigned("selectionPriority") ?? 1
+      track.switchesTo = set.all("SupplementalProperty").filter { $0["schemeIdUri"] == Self.switching }
+        .flatMap { ($0["value"] ?? "").split(separator: ",").map { String($0.trimmed) } }
       for node in set.all("Representation") {
         let information = try DASHSegmentInformation(chain: [period, set, node])
         let representation = try DASHRepresentation(
@@ -60,6 +66,17 @@ struct DASHManifest {
       guard !track.representations.isEmpty else { throw set.error("the AdaptationSet has no Representation") }
       presentation.tracks.append(track)
     }
+  }
+
+  /// Lists the sets whose segments fit those of this one (DASH-IF IOP, section 3.8).
+  private static let switching = "urn:mpeg:dash:adaptation-set-switching:2016"
+
+  /// Schemes of the essential properties that change how a set is to be played.
+  ///
+  /// Whoever does not know one ignores its parent (ISO/IEC 23009-1 section 5.8.4.8). Colour spaces are known: they matter
+  /// to a screen and not to a player's choices.
+  private static func unknownProperties(_ set: XMLNode) -> [String] {
+    set.all("EssentialProperty").map { $0["schemeIdUri"] ?? "" }.filter { !$0.hasPrefix("urn:mpeg:mpegB:cicp:") }
   }
 
   private static func duration(_ node: XMLNode, _ attribute: String) throws(InputError) -> RationalTime? {

@@ -23,25 +23,28 @@ enum HLSPresentation {
     return presentation
   }
 
-  /// Variants are one track; every group of renditions is another.
+  /// Variants with pictures are one track, those of sound alone another; so is every rendition.
   ///
   /// Segments come from the child playlists.
   static func master(_ playlist: HLSMasterPlaylist) -> Presentation {
     var presentation = Presentation(format: .hls)
     var main = PresentationTrack(kind: .video)
+    var sound = PresentationTrack(kind: .audio)
     for variant in playlist.variants {
       var representation = Representation(id: variant.uri, bandwidth: variant.bandwidth, codecs: variant.codecs)
       representation.averageBandwidth = variant.averageBandwidth
       (representation.width, representation.height) = (variant.width, variant.height)
       representation.frameRate = variant.frameRate
       representation.playlist = HLSChild(
-        uri: variant.uri, role: variant.audioGroup.isEmpty ? "variant" : "variant audio=\(variant.audioGroup)")
-      main.representations.append(representation)
+        uri: variant.uri, role: variant.audioGroup.isEmpty ? "variant" : "variant audio=\(variant.audioGroup)",
+        soundGroup: variant.audioGroup)
+      if variant.width == nil, isSound(variant.codecs) {
+        sound.representations.append(representation)
+      } else {
+        main.representations.append(representation)
+      }
     }
-    if !playlist.variants.isEmpty, playlist.variants.allSatisfy({ $0.width == nil && isSound($0.codecs) }) {
-      main.kind = .audio
-    }
-    if !main.representations.isEmpty { presentation.tracks.append(main) }
+    presentation.tracks += [main, sound].filter { !$0.representations.isEmpty }
     for rendition in playlist.renditions {
       guard let uri = rendition.uri else { continue }
       let kind: MediaKind
@@ -62,10 +65,7 @@ enum HLSPresentation {
   }
 
   private static func isSound(_ codecs: String) -> Bool {
-    !codecs.isEmpty
-      && codecs.split(separator: ",").allSatisfy { name in
-        ["mp4a", "ac-3", "ec-3", "opus", "Opus", "fLaC"].contains { name.trimmed.hasPrefix($0) }
-      }
+    !codecs.isEmpty && codecs.split(separator: ",").allSatisfy { CodecNames.isSound($0.trimmed) }
   }
 }
 
@@ -75,4 +75,6 @@ public struct HLSChild: Hashable, Sendable {
   public var uri: String
   /// What the master says about it, for people.
   public var role: String
+  /// Group of the sound that belongs to a variant; empty if it is in the same segments.
+  public var soundGroup = ""
 }

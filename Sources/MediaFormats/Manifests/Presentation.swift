@@ -1,3 +1,5 @@
+public import TextFormats
+
 /// A presentation as a manifest describes it: tracks that play together, representations to choose from, and segments
 /// with exact times.
 ///
@@ -30,8 +32,16 @@ public struct Presentation: Sendable {
 public struct PresentationTrack: Sendable {
   /// What the track holds.
   public var kind: MediaKind
-  /// Name in the manifest: a Smooth stream name, or an HLS group.
+  /// Name in the manifest: the id of an AdaptationSet, a Smooth stream name, or an HLS group.
   public var name = ""
+  /// Where the manifest describes it; `nil` where nothing but the whole manifest can be told.
+  public var place: InputPlace?
+  /// Schemes that a player must know to show the track, and that are unknown here (DASH `EssentialProperty`).
+  public var unknownProperties: [String] = []
+  /// Of several tracks of a kind players take one with the highest (DASH).
+  public var selectionPriority: UInt64 = 1
+  /// Names of the tracks to whose representations players may switch from this one (DASH).
+  public var switchesTo: [String] = []
   /// Language tag; empty where none is given.
   public var language = ""
   /// Start of the enclosing period.

@@ -23,10 +23,12 @@ struct XMLNode: Sendable {
   /// The value of an attribute.
   subscript(_ attribute: String) -> String? { attributes.first { $0.name == attribute }?.value }
 
+  /// Where the element begins.
+  var place: InputPlace { InputPlace(source: source, line: Int(line), column: Int(column), path: name) }
+
   /// An error at the element.
   func error(_ message: String, suggestion: String? = nil) -> InputError {
-    InputError(
-      InputPlace(source: source, line: Int(line), column: Int(column), path: name), message, suggestion: suggestion)
+    InputError(place, message, suggestion: suggestion)
   }
 
   /// An unsigned decimal attribute; refuses anything else.
@@ -59,6 +61,8 @@ extension StringProtocol {
   /// The text without leading and trailing XML white space.
   var trimmed: String {
     let isSpace: (Character) -> Bool = { $0 == " " || $0 == "\t" || $0 == "\n" || $0 == "\r" || $0 == "\r\n" }
-    return String(drop(while: isSpace).reversed().drop(while: isSpace).reversed())
+    let begun = drop(while: isSpace)
+    guard let last = begun.lastIndex(where: { !isSpace($0) }) else { return "" }
+    return String(begun[...last])
   }
 }

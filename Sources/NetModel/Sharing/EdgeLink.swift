@@ -40,8 +40,6 @@ public struct EdgeLink: ~Copyable {
   public private(set) var capacity: BitRate
   /// Flows that are neither complete nor cancelled.
   public var activeFlows: Int { flows.activeCount }
-  /// Flows completed so far.
-  public var completedFlows: Int { flows.completedCount }
   /// Sum of the sizes of all completed flows, in bytes.
   public var completedBytes: Int64 { flows.completedBytes }
   /// Whole bytes that cancelled flows had received, in sum.

@@ -13,8 +13,7 @@ struct GroupedFlows {
 
   /// Flows that are neither complete nor cancelled.
   private(set) var activeCount = 0
-  /// Flows completed so far, and the sum of their sizes in bytes.
-  private(set) var completedCount = 0
+  /// Sum of the sizes of all completed flows, in bytes.
   private(set) var completedBytes: Int64 = 0
   /// Whole bytes that cancelled flows had received, in sum.
   private(set) var cancelledBytes: Int64 = 0
@@ -113,7 +112,6 @@ struct GroupedFlows {
     guard let (flow, size) = groups[group].popDue(at: now, in: &slab) else { return nil }
     let bytes = size >> Quanta.shift
     completedBytes += bytes
-    completedCount += 1
     activeCount -= 1
     presentQuanta &-= size
     return (flow, bytes)

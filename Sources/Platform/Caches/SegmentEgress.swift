@@ -2,7 +2,7 @@ import CDNModel
 import NetModel
 import SimEngine
 
-/// Who asks a tier, and how far away they are.
+/// Who asks a tier or a service, and how far away they are.
 struct Askers {
   /// One way to the caches below.
   let latency: SimDuration
@@ -10,7 +10,7 @@ struct Askers {
   let sites: [SimDuration]
 
   /// One way to whoever asked.
-  fileprivate func latency(to asker: PartitionIndex) -> SimDuration {
+  func latency(to asker: PartitionIndex) -> SimDuration {
     let number = Int(asker.rawValue)
     return number < sites.count ? sites[number] : latency
   }

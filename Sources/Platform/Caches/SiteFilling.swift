@@ -49,6 +49,7 @@ extension FillingPlan {
     var yesterday = scenario
     // The same clock a day earlier; no premiere is known yet.
     yesterday.viewers.premiere = nil
+    for region in yesterday.regions.indices { yesterday.regions[region].premiere = nil }
     let table = DemandTable(
       scenario: yesterday, pattern: pattern,
       identity: RunIdentity(seed: identity.seed, replication: identity.replication &+ 1 << 32), hours: 24,

@@ -152,6 +152,7 @@ struct CacheTier: EgressTier, ~Copyable {
     case .refuses:
       while let number = node.nextServed() {
         refuse(number, reply.outcome, at: now, &egress, &outbox)
+        node.finish(waiter: number)
         open.remove(number)
       }
     case .asksAgain, .waits: preconditionFailure("a cache of the middle tiers passes refusals on")
@@ -189,7 +190,8 @@ struct CacheTier: EgressTier, ~Copyable {
     losesContent: Bool, at now: SimTime, _ egress: inout SegmentEgress<Event>, _ outbox: inout Outbox
   ) {
     guard !node.fail(node.allServers, losesContent: losesContent).isEmpty else { return }
-    for segment in egress.breakOff(at: now) {
+    // Who waits for more of a live segment than the chunks on the link is told below.
+    for segment in egress.breakOff(at: now) where segment.outcome == .segment {
       refusals += 1
       egress.reply(.lost, to: SegmentRequest(key: segment.key), from: segment.asker, at: now, &outbox)
     }

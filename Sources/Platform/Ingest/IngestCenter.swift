@@ -30,7 +30,7 @@ struct IngestCenterState: PartitionState, ~Copyable {
   private var queue: EventQueue<IngestCenterEvent>
   private var pipeline: IngestPipeline
   private let directory: PartitionDirectory
-  private let backhaulLatency: SimDuration
+  private let askers: Askers
   /// Number in the catalog of the title that viewers wait for, and its position among the planned ones.
   private let premiere: (title: UInt32, planned: Int)?
   private let observation: ObservationSchedule
@@ -43,7 +43,7 @@ struct IngestCenterState: PartitionState, ~Copyable {
   /// - Parameter address: Number of the partition in the directory.
   init(
     scenario: Scenario, settings: IngestSettings, catalog: Catalog, keyframes: KeyframeSource?, address: PartitionIndex,
-    directory: PartitionDirectory, run: RunIdentity
+    directory: PartitionDirectory, askers: Askers, run: RunIdentity
   ) {
     queue = EventQueue(backing: run.queue)
     pipeline = IngestPipeline(
@@ -55,7 +55,7 @@ struct IngestCenterState: PartitionState, ~Copyable {
       }, seed: run.seed, replication: run.replication)
     self.directory = directory
     outbox = Outbox(of: address)
-    backhaulLatency = scenario.network.backhaulLatency
+    self.askers = askers
     let planned = settings.planned.firstIndex { $0.isPremiere }
     premiere = planned.flatMap { planned in catalog.premiereTitle.map { (UInt32($0), planned) } }
     observation = ObservationSchedule(scenario: scenario)
@@ -104,9 +104,9 @@ struct IngestCenterState: PartitionState, ~Copyable {
     for site in directory.sites { send(.released(title: premiere.title), to: PartitionIndex(site), at: now) }
   }
 
-  /// Sends a message that takes the backhaul latency.
+  /// Sends a message, which takes as long as one from there.
   private mutating func send(_ body: PlatformMessage.Body, to: PartitionIndex, at now: SimTime) {
-    outbox.send(body, to: to, after: backhaulLatency, at: now)
+    outbox.send(body, to: to, after: askers.latency(to: to), at: now)
   }
 
   mutating func receive(_: PlatformMessage) { preconditionFailure("nobody sends anything to ingest") }
@@ -125,7 +125,7 @@ struct IngestCenterState: PartitionState, ~Copyable {
     return .ingest(
       IngestRecord(
         snapshots: snapshots, titles: pipeline.titles, cores: cores, names: names, premiere: premiere?.planned,
-        warmupEnd: .zero + observation.warmup, end: end, violations: record.violations))
+        warmup: observation.warmup, end: end, violations: record.violations))
   }
 }
 
@@ -139,7 +139,7 @@ package struct IngestRecord: Sendable {
   package let names: [String]
   /// Position of the planned title that viewers wait for.
   package let premiere: Int?
-  package let warmupEnd: SimTime
+  package let warmup: SimDuration
   package let end: SimTime
   /// Invariants that broke, in order.
   package let violations: [String]

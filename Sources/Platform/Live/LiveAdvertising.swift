@@ -29,7 +29,7 @@ struct LiveAdvertising: Sendable {
       begins: .zero - length, segmentDuration: segment, chunkDuration: channel.chunkDuration, window: length,
       segmentCount: segmentsPerFilm * filmCount)
     breaks = settings.breaks.map { pause in
-      let first = Int(max(0, (scenario.moment(pause.at) - channel.begins).nanoseconds) / segment.nanoseconds)
+      let first = Int(max(.zero, channel.media(at: scenario.moment(pause.at))).nanoseconds / segment.nanoseconds)
       return first..<first + max(1, Int((pause.length.seconds / segment.seconds).rounded()))
     }
   }

@@ -117,7 +117,7 @@ struct LiveFirstRequests {
     else { return time }
     let others = before.others(than: asker)
     guard others < .distantFuture else { return time }
-    let expected = others + stream.segmentDuration * Int64(back)
+    let expected = others + (stream.ready(segment: key.segment) - stream.ready(segment: key.segment - back))
     // All that was asked for before the border is known.
     return expected < stretch.end ? time : min(time, expected)
   }
@@ -140,7 +140,7 @@ struct LiveFirstRequests {
 
   /// The last segment that has been there for as long as it lasts: some of those who want the newest have asked for it.
   private static func lastTold(of stream: LiveStream, at border: SimTime) -> Int {
-    let passed = border - stream.firstChunkReady(ofSegment: 0)
+    let passed = stream.media(at: border - stream.delay - stream.chunkDuration)
     return passed < .zero ? -1 : Int(passed.nanoseconds / stream.segmentDuration.nanoseconds) - 1
   }
 }

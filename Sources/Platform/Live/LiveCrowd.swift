@@ -8,11 +8,13 @@ import SimEngine
 /// back as new sessions when it ends. Who is left sees the end.
 struct LiveCrowd: Sendable {
   private let stream: LiveStream
+  /// When it is to be over.
+  private let ends: SimTime
   /// The first of the channel's players.
   private let firstPlayer: Int
   private let audience: LiveAudienceSettings
-  /// Media time of the whistle at half-time; `nil` where there is none, or for who comes back after it.
-  private let whistle: SimDuration?
+  /// The whistle at half-time; `nil` where there is none, or for who comes back after it.
+  private let whistle: SimTime?
 
   /// Time within which those leave who leave at half-time.
   private static let leaving = SimDuration.seconds(120)
@@ -31,10 +33,12 @@ struct LiveCrowd: Sendable {
       let wishes = channel.audience
       guard wishes.viewers > 0 else { continue }
       let title = catalog.firstLiveTitle + number
+      let schedule = scenario.schedule(of: channel)
+      let ends = schedule.begins + schedule.start(ofSegment: schedule.segmentCount)
       let firstPlayer = scenario.player.models.count * (number + 1)
       func add(
         _ name: String, viewers: Double, from start: SimTime, rise: SimDuration, fall: SimDuration,
-        whistle: SimDuration?
+        whistle: SimTime?
       ) {
         let entity = "edge-\(site)/viewers/\(name)"
         var planner = SessionPlanner(
@@ -43,7 +47,7 @@ struct LiveCrowd: Sendable {
           key: identity.key(entity: entity, purpose: "sessions"), cmcdKey: identity.key(entity: entity, purpose: "cmcd")
         )
         planner.live = LiveCrowd(
-          stream: stream, firstPlayer: firstPlayer, audience: wishes, whistle: whistle)
+          stream: stream, ends: ends, firstPlayer: firstPlayer, audience: wishes, whistle: whistle)
         let peak = 2 * viewers * share / Double(scenario.cdn.edge.sites) / (rise + fall).seconds
         let rate = PiecewiseLinearRate(knots: [
           .init(timeS: start.seconds, perSecond: 0), .init(timeS: (start + rise).seconds, perSecond: peak),
@@ -59,7 +63,7 @@ struct LiveCrowd: Sendable {
       let whistle = wishes.halfTime.map { scenario.moment($0.at) }
       add(
         "live/\(channel.name)", viewers: Double(wishes.viewers), from: kickOff, rise: wishes.rise, fall: wishes.fall,
-        whistle: whistle.map { $0 - stream.begins })
+        whistle: whistle)
       guard let halfTime = wishes.halfTime, let whistle, halfTime.comeBack > 0 else { continue }
       add(
         "live/\(channel.name)/back", viewers: Double(wishes.viewers) * halfTime.leave * halfTime.comeBack,
@@ -73,15 +77,15 @@ struct LiveCrowd: Sendable {
   func complete(_ plan: inout SessionPlan, key: StreamKey, arrival: UInt64, at now: SimTime) {
     var stream = RandomStream(key.child(arrival).child(1))
     let (leavesAtHalfTime, leavesEarly, moment) = (stream.uniform(), stream.uniform(), stream.uniform())
-    let end = self.stream.start(ofSegment: self.stream.segmentCount)
-    let picture = max(.zero, now - self.stream.begins)
-    plan.watch = end
-    if let whistle, picture < whistle, leavesAtHalfTime < audience.halfTime?.leave ?? 0 {
-      plan.watch = whistle + .seconds(Self.leaving.seconds * moment)
+    // They leave by the clock, whatever they miss.
+    let comes = max(now, self.stream.begins)
+    var leaves = ends
+    if let whistle, comes < whistle, leavesAtHalfTime < audience.halfTime?.leave ?? 0 {
+      leaves = whistle + .seconds(Self.leaving.seconds * moment)
     } else if leavesEarly < audience.dropOut {
-      plan.watch = picture + .seconds((end - picture).seconds * moment)
+      leaves = comes + .seconds((ends - comes).seconds * moment)
     }
-    plan.watch = min(end, max(picture, plan.watch))
+    plan.watch = self.stream.media(at: min(ends, max(comes, leaves)))
     plan.firstSegment = 0
     plan.player += firstPlayer
     plan.samples.remove(.frames)

@@ -29,9 +29,9 @@ final class LiveEdge {
   private var missingManifests: [ForetoldFetch] = []
   /// For how long the edge answers with one, at least as long as it takes to get the next.
   private let manifestLife: SimDuration
-  /// How far viewers are behind the live edge, four times a second, in seconds.
+  /// What the viewers of each channel got.
   @exclusivity(unchecked)
-  private(set) var latencies = LogLinearHistogram()
+  private var channels: [LiveChannelFindings]
   /// From the moment at which the newest media was ready to its being with a player, in seconds.
   @exclusivity(unchecked)
   private(set) var lateness = LogLinearHistogram()
@@ -52,6 +52,11 @@ final class LiveEdge {
     self.upstream = upstream
     self.retryAfter = retryAfter
     shelf = LiveShelf(settings)
+    channels = Self.nothingFound(programme)
+  }
+
+  private static func nothingFound(_ programme: LiveProgramme) -> [LiveChannelFindings] {
+    programme.channels.map { _ in LiveChannelFindings() }
   }
 
   /// Whether a viewer watches a live channel.
@@ -90,9 +95,9 @@ final class LiveEdge {
   /// The newest media of a stream has reached a player so long after it was ready.
   func isLate(by time: SimDuration) { lateness.add(time) }
 
-  /// Counts where a viewer has been since the last time, after `player` has been brought up to `now`.
+  /// Counts where a viewer of a channel has been since the last time, after `player` has been brought up to `now`.
   func count(
-    slot: UInt32, _ player: SegmentPlayer, settings: PlayerModel.PlayerSettings, title: LiveTitle,
+    slot: UInt32, _ player: SegmentPlayer, settings: PlayerModel.PlayerSettings, title: LiveTitle, channel: Int,
     of totals: inout LiveCounters, at now: SimTime
   ) {
     let seat = seats.at(slot)
@@ -109,10 +114,14 @@ final class LiveEdge {
         totals.shiftedLatencyS2 += mean.seconds * seconds
       } else {
         totals.latencyS2 += mean.seconds * seconds
-        if mean <= seat.pointee.follower.target + title.stream.segmentDuration { totals.inPlaceS += seconds }
+        channels[channel].totals.watchedS += seconds
+        if mean <= seat.pointee.follower.target + title.stream.segmentDuration {
+          totals.inPlaceS += seconds
+          channels[channel].totals.inPlaceS += seconds
+        }
         let ticks =
           now.nanoseconds / Self.sampleInterval.nanoseconds - since.nanoseconds / Self.sampleInterval.nanoseconds
-        latencies.add(max(0, mean.seconds), times: UInt64(ticks))
+        channels[channel].latencies.add(max(0, mean.seconds), times: UInt64(ticks))
       }
     }
     let hurried = seat.pointee.follower.hurried(player, at: now)
@@ -121,17 +130,18 @@ final class LiveEdge {
     totals.jumps += Int64(jumps &- before.jumps)
     seat.pointee.counted = LiveSeat.Counted(
       at: max(now, before.at ?? now), latency: latency, hurried: hurried, jumps: jumps)
-    check(seat.pointee.follower, player, latency: latency, stream: title.stream, at: now)
+    check(seat.pointee.follower, player, latency: latency, title: title, at: now)
   }
 
-  /// What must hold for every viewer at every moment: latency, the place where they joined, what they have seen and what they
-  /// have skipped are together the time since the first picture was taken.
+  /// What must hold for every viewer at every moment: latency, the place where they joined, what they have seen, what they have
+  /// skipped and what was never made are together the time since the first picture was taken.
   private func check(
-    _ follower: LiveFollower, _ player: SegmentPlayer, latency: SimDuration, stream: LiveStream, at now: SimTime
+    _ follower: LiveFollower, _ player: SegmentPlayer, latency: SimDuration, title: LiveTitle, at now: SimTime
   ) {
     let played = player.buffer.playTime(at: now) + follower.gained(player, at: now)
-    let sum = latency + follower.joined + played + follower.skipped
-    let difference = now - stream.begins - sum
+    let missing = follower.missing(before: player, at: now, title: title)
+    let sum = latency + follower.joined + played + follower.skipped + missing
+    let difference = now - title.stream.begins - sum
     // Speeds round to a nanosecond.
     guard max(difference, .zero - difference) > .microseconds(100) else { return }
     contradict("a live viewer's latency, playback and jumps are \(difference) short of the clock")
@@ -228,37 +238,53 @@ final class LiveEdge {
     seats.goBack(to: mark.seats)
     (timetable, contradiction) = (mark.timetable, mark.contradiction)
     (manifestLives, missingManifests) = (mark.manifestLives, mark.missingManifests)
-    (latencies, lateness) = (mark.findings.latencies, mark.findings.lateness)
+    (channels, lateness) = (mark.findings.channels, mark.findings.lateness)
   }
 
   /// The warm-up is over: distributions start anew.
   func endWarmup() {
-    latencies = LogLinearHistogram()
+    channels = Self.nothingFound(programme)
     lateness = LogLinearHistogram()
   }
 
   /// What the site found out about its live viewers.
-  var findings: LiveFindings { LiveFindings(latencies: latencies, lateness: lateness) }
+  var findings: LiveFindings { LiveFindings(channels: channels, lateness: lateness) }
 }
 
-/// Distributions of the live viewers of a site, or of all sites together, since the warm-up.
-package struct LiveFindings: Sendable {
+/// What the viewers of one live channel got since the warm-up, those aside who wanted to be further back.
+package struct LiveChannelFindings: Sendable {
   /// How far they were behind the live edge, four times a second, in seconds.
   package var latencies = LogLinearHistogram()
+  /// Time for which they had a picture to look at, and the part of it no more than a segment behind the target; nothing else is
+  /// counted by channel.
+  package var totals = LiveCounters()
+}
+
+/// What the live viewers of a site got, or of all sites together, since the warm-up.
+package struct LiveFindings: Sendable {
+  /// By channel, in the order of the scenario.
+  package var channels: [LiveChannelFindings]
   /// From the moment at which the newest media was ready to its being with a player, in seconds.
   package var lateness = LogLinearHistogram()
 
   /// What was found; nothing, where nobody has looked yet.
-  package init(
-    latencies: LogLinearHistogram = LogLinearHistogram(), lateness: LogLinearHistogram = LogLinearHistogram()
-  ) {
-    self.latencies = latencies
+  package init(channels: [LiveChannelFindings] = [], lateness: LogLinearHistogram = LogLinearHistogram()) {
+    self.channels = channels
     self.lateness = lateness
+  }
+
+  /// How far the viewers of all channels were behind the live edge.
+  package var latencies: LogLinearHistogram {
+    channels.reduce(into: LogLinearHistogram()) { $0.merge($1.latencies) }
   }
 
   /// Adds what another site found.
   package mutating func merge(_ other: LiveFindings) {
-    latencies.merge(other.latencies)
     lateness.merge(other.lateness)
+    guard !channels.isEmpty else { return channels = other.channels }
+    for (channel, found) in other.channels.enumerated() {
+      channels[channel].latencies.merge(found.latencies)
+      channels[channel].totals.add(found.totals)
+    }
   }
 }

@@ -20,7 +20,7 @@ struct LiveProgramme: Sendable {
   let manifestLife: SimDuration
   /// The advertising of each channel; empty where there is none at all.
   private let advertising: [LiveAdvertising?]
-  private let channels: [LiveChannelSettings]
+  let channels: [LiveChannelSettings]
   /// The root of what viewers do in the time-shift window.
   private let rewinds: StreamKey
 
@@ -29,7 +29,7 @@ struct LiveProgramme: Sendable {
     guard catalog.firstLiveTitle < catalog.titleCount else { return nil }
     let titles = scenario.liveTitles
     // One manifest more is that of advertising breaks.
-    streams = titles + titles + [titles[0]] + titles.map(\.inParts)
+    streams = titles + titles + [titles[0]] + titles.map(\.inChunks)
     firstTitle = catalog.firstLiveTitle
     firstManifest = catalog.titleCount
     firstPart = firstTitle + titles.count * 2 + 1
@@ -135,13 +135,6 @@ struct LiveProgramme: Sendable {
 }
 
 extension LiveStream {
-  /// The same stream, its chunks in place of segments.
-  fileprivate var inParts: LiveStream {
-    LiveStream(
-      begins: begins, segmentDuration: chunkDuration, delay: delay, window: window,
-      segmentCount: segmentCount * chunksPerSegment)
-  }
-
   /// Chunks of a segment that are ready at a time.
   func chunksReady(ofSegment segment: Int, at time: SimTime) -> Int {
     let made = readyMedia(at: time) - start(ofSegment: segment)
@@ -163,19 +156,28 @@ extension LiveStream {
 extension Scenario {
   /// When each part of the live channels exists, in their order.
   var liveStreams: [LiveStream] {
-    live.map { channel in
-      // Whoever comes first finds a full time-shift window on a channel that has been on for long.
-      let begins =
-        channel.start.map { moment(SimDuration(nanoseconds: $0)) }
-        ?? SimTime.zero - channel.segment * (channel.window.nanoseconds / channel.segment.nanoseconds + 10)
-      // Nobody gets to the end of a channel that lasts longer than the run.
-      let length =
-        channel.length.map { SimDuration(nanoseconds: $0) } ?? (SimTime.zero + duration - begins) + channel.window * 2
-      return LiveStream(
-        begins: begins, segmentDuration: channel.segment, chunkDuration: channel.piece, delay: channel.delay,
-        window: channel.window,
-        segmentCount: max(1, Int((length.nanoseconds + channel.segment.nanoseconds - 1) / channel.segment.nanoseconds)))
+    live.enumerated().map { number, channel in
+      var stream = schedule(of: channel)
+      for outage in faults(of: EncoderFailure.self, at: number).sorted(by: { $0.start < $1.start }) {
+        stream.fail(from: outage.start, to: outage.end)
+      }
+      return stream
     }
+  }
+
+  /// A channel as it is planned, whatever fails.
+  func schedule(of channel: LiveChannelSettings) -> LiveStream {
+    // Whoever comes first finds a full time-shift window on a channel that has been on for long.
+    let begins =
+      channel.start.map { moment(SimDuration(nanoseconds: $0)) }
+      ?? SimTime.zero - channel.segment * (channel.window.nanoseconds / channel.segment.nanoseconds + 10)
+    // Nobody gets to the end of a channel that lasts longer than the run.
+    let length =
+      channel.length.map { SimDuration(nanoseconds: $0) } ?? (SimTime.zero + duration - begins) + channel.window * 2
+    return LiveStream(
+      begins: begins, segmentDuration: channel.segment, chunkDuration: channel.piece, delay: channel.delay,
+      window: channel.window,
+      segmentCount: max(1, Int((length.nanoseconds + channel.segment.nanoseconds - 1) / channel.segment.nanoseconds)))
   }
 
   /// The advertising of every channel; its films come behind the channels in the catalog.
@@ -204,7 +206,8 @@ extension Scenario {
         if !model.abr.isProduct, player.startupBuffer == nil { settings.startThreshold = .zero }
         if !model.abr.isProduct, player.resumeBuffer == nil { settings.resumeThreshold = .zero }
         return settings.following(
-          stream, target: channel.latency, playlistLife: playlistLife, manifestInterval: channel.manifestUpdate)
+          stream, target: channel.latency, playlistLife: playlistLife, manifestInterval: channel.manifestUpdate,
+          refusesEarly: channel.tooEarly == .refused)
       }
     }
   }

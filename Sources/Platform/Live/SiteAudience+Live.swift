@@ -70,7 +70,8 @@ extension SiteAudience {
       &viewer.pointee.player, to: time, settings: settings.pointee, title: title)
     observer.playback(of: &viewer.pointee, to: time)
     live.count(
-      slot: slot, viewer.pointee.player, settings: settings.pointee, title: title, of: &observer.totals.live, at: time)
+      slot: slot, viewer.pointee.player, settings: settings.pointee, title: title,
+      channel: Int(viewer.pointee.choice.title) - live.programme.firstTitle, of: &observer.totals.live, at: time)
     live.countManifests(
       slot: slot, object: live.programme.object(for: viewer, profile.catalog), settings: settings.pointee,
       title: title,
@@ -97,6 +98,12 @@ extension SiteAudience {
         countLive(slot: slot, to: time, live, settings: settings, title: title)
         // Who has waited for the segment to exist goes by a clock of their own.
         if time > start { sendAt = max(start, sendAt - seat.pointee.clockError) }
+        // Films are there at any time. But behind a gap nobody sees one before its turn.
+        if title.stream.pause(before: segment) > .zero,
+          live.programme.isAdvertising(live.programme.object(for: viewer, profile.catalog))
+        {
+          sendAt = max(sendAt, title.stream.firstChunkReady(ofSegment: segment))
+        }
         let estimator = viewer.pointee.player.estimator
         viewer.pointee.download.forecast = DownloadForecast(
           throughputKbps: estimator.throughputKbps, latencyMs: estimator.latencyMs)
@@ -240,6 +247,10 @@ extension SiteAudience {
     let arrival = viewer.pointee.clock(now + half)
     keepUp(slot: slot, to: arrival)
     observer.playback(of: &viewer.pointee, to: arrival)
+    // Until now the last picture before the gap was on the screen.
+    if chunks == 1, stream.pause(before: segment) > .zero {
+      countLive(slot: slot, to: arrival, live, settings: settings, title: title)
+    }
     let isLast = chunks == stream.chunksPerSegment
     let transfer = SegmentTransfer(
       segment: segment, quality: Int(quality), requestedAt: sentAt,

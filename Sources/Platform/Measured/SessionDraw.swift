@@ -162,7 +162,7 @@ struct SessionDraw {
   /// the start.
   func sessions(ofSite site: Int, until endS: Double, _ stream: inout RandomStream) -> [ListedSession] {
     var drawn: [ListedSession] = []
-    for number in sessions.indices where sessions[number].site == site {
+    for number in sessions.indices where sessions[number].site == site && sessions[number].arrivedS < endS {
       for copy in 0..<stream.poisson(mean: 1) {
         var session =
           copy == 0 ? completed(sessions[number], &stream) : session(like: number, &stream)

@@ -128,16 +128,22 @@ struct SessionHistory {
     lengthS: Double, _ stream: inout RandomStream
   ) {
     var findings: [SegmentKey: Finding] = [:]
-    var uses: [Use] = []
     var window: (diskBytes: Int64, sessions: Double) = (-1, 0)
     for row in content {
       if window.diskBytes != row.diskBytes { window = (row.diskBytes, sessions(thatFill: row.diskBytes)) }
       // What a cache still had after some sessions had been asked for less long ago than its memory reaches.
       let limit = max(0, window.sessions - Double(arrivals.partitioningIndex { $0 >= row.askedS }))
       let finding = Finding(limit: row.isHeld ? max(1, limit) : limit, isHeld: row.isHeld)
+      forEachSegment(of: row) { findings[$0] = finding }
+    }
+    let reach = reach(findings, isFull: window.sessions < Double(count))
+    var uses: [Use] = []
+    for row in content where row.isHeld {
       forEachSegment(of: row) { key in
+        guard var finding = findings[key], finding.isHeld else { return }
+        finding.limit = min(finding.limit, max(1, reach))
         findings[key] = finding
-        if row.isHeld && places[key] == nil { uses.append(Use(age: finding.limit * stream.uniform(), key: key)) }
+        if places[key] == nil { uses.append(Use(age: finding.limit * stream.uniform(), key: key)) }
       }
     }
     for (place, key) in keys.enumerated() {
@@ -149,15 +155,44 @@ struct SessionHistory {
     // What was found missing on a disk that never fills is older than the whole history.
     let kept = uses.prefix { use in
       room -= terms.catalog.bytes(of: use.key)
-      return room >= 0 && use.age < Double(count)
+      return room >= 0 && use.age < reach
     }
     if settings.policy == "lru" && settings.admission == "none" {
       for use in kept.reversed() { servers.admit(use.key, bytes: terms.catalog.bytes(of: use.key), now: 0) }
     } else {
       let secondsEach = lengthS / Double(max(1, arrivals.count))
-      pass(uses, since: 4 * (kept.last?.age ?? 0), through: &servers, secondsEach: secondsEach)
+      pass(uses, since: min(reach, 4 * (kept.last?.age ?? 0)), through: &servers, secondsEach: secondsEach)
     }
     servers.restartCounters()
+  }
+
+  /// Sessions before the run that a cache can remember: all, unless less was found in it than these would have left.
+  ///
+  /// Such a cache was new, or emptied not long ago, and it is so with any disk.
+  /// - Parameter isFull: whether the sessions would have filled its disk; if not, only the findings tell how long it ran.
+  private func reach(_ findings: [SegmentKey: Finding], isFull: Bool) -> Double {
+    var gaps = [Double](repeating: 0, count: count + 1)
+    var (expected, held) = (0.0, 0.0)
+    for (place, key) in keys.enumerated() {
+      guard let finding = findings[key], finding.limit > 1 else { continue }
+      if finding.isHeld { held += 1 }
+      for index in starts[place]..<starts[place + 1] {
+        let gap = gap(index, place)
+        gaps[Int(gap)] += 1
+        expected += min(gap, finding.limit) / Double(count)
+      }
+    }
+    // Some segments more or less are chance, and by how much a full disk forgets sooner or later is known from its size.
+    if expected < 10 || held > (isFull ? 0.5 : 0.95) * expected { return Double(count) }
+    // Of a gap, each session that can be remembered adds the same to the chance that the segment is there.
+    var longer = gaps.dropFirst().reduce(0, +)
+    var left = 0.0
+    for sessions in 0..<count {
+      if left >= held { return Double(sessions) }
+      left += longer / Double(count)
+      longer -= gaps[sessions + 1]
+    }
+    return Double(count)
   }
 
   /// A request for a segment before the run.

@@ -36,14 +36,14 @@ struct OriginTier: EgressTier, ~Copyable {
     /// The store has found the segment and starts to send it.
     case firstByte(SegmentKey, for: PartitionIndex)
     /// The store told the origin to slow down, and the pause is over.
-    case slowedDown(SegmentKey, for: PartitionIndex)
+    case slowedDown(SegmentKey, for: PartitionIndex, askedAt: SimTime)
     /// The next chunk of a live segment is ready, for who has those before it.
     case made(SegmentKey, after: UInt8, for: PartitionIndex)
 
     var mark: EventMark {
       switch self {
       case .firstByte(_, let asker): EventMark(6, "firstByte", target: UInt32(asker.rawValue))
-      case .slowedDown(_, let asker): EventMark(7, "slowedDown", target: UInt32(asker.rawValue))
+      case .slowedDown(_, let asker, _): EventMark(7, "slowedDown", target: UInt32(asker.rawValue))
       case .made(_, _, let asker): EventMark(8, "made", target: UInt32(asker.rawValue))
       }
     }
@@ -74,7 +74,7 @@ struct OriginTier: EgressTier, ~Copyable {
     _ event: Event, at now: SimTime, _ egress: inout SegmentEgress<Event>, _ outbox: inout Outbox
   ) {
     switch event {
-    case .slowedDown(let key, let asker): find(key, for: asker, at: now, &egress)
+    case .slowedDown(let key, let asker, let asked): find(key, for: asker, askedAt: asked, at: now, &egress)
     case .made(let key, let sent, let asker): _ = sendsLive(key, after: Int(sent), to: asker, at: now, &egress)
     case .firstByte(let key, let asker):
       fetchesWaiting -= 1
@@ -103,7 +103,7 @@ struct OriginTier: EgressTier, ~Copyable {
         }
       }
       fetchesWaiting += 1
-      find(request.key, for: asker, at: now, &egress)
+      find(request.key, for: asker, askedAt: now, at: now, &egress)
     }
   }
 
@@ -125,13 +125,14 @@ struct OriginTier: EgressTier, ~Copyable {
 
   /// Looks for a segment; a store over its rate tells the origin to slow down, which asks again a little later.
   private mutating func find(
-    _ key: SegmentKey, for asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress<Event>
+    _ key: SegmentKey, for asker: PartitionIndex, askedAt asked: SimTime, at now: SimTime,
+    _ egress: inout SegmentEgress<Event>
   ) {
     guard let firstByte = service.firstByte(of: key, bytes: bytes(of: key), at: now) else {
-      egress.schedule(.slowedDown(key, for: asker), at: now + OriginService.slowDownPause)
+      egress.schedule(.slowedDown(key, for: asker, askedAt: asked), at: now + OriginService.slowDownPause)
       return
     }
-    egress.firstByteTimes.add(firstByte - now)
+    egress.firstByteTimes.add(firstByte - asked)
     egress.schedule(.firstByte(key, for: asker), at: firstByte)
   }
 

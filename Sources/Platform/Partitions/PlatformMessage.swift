@@ -71,7 +71,7 @@ struct PlatformMessage: BitwiseCopyable {
     case ask(SegmentRequest)
     /// What the next one answers; a segment's last byte arrives with it.
     case answer(SegmentReply)
-    /// A viewer whose site is lost goes on at another one, which frees the memory.
+    /// A viewer whose site is lost or too full goes on at another place, which frees the memory.
     case moved(UnsafeMutablePointer<Traveller>)
     /// A title has entered the catalog; the search learns of it.
     case published

@@ -7,6 +7,8 @@ package struct ClusterRecord: Sendable {
   package private(set) var totals: [StoreTotals]
   /// Slots by node at the same moments.
   package private(set) var served: [[Int]] = [[]]
+  /// For how long each node had worked on commands by then.
+  package private(set) var worked: [[SimDuration]] = [[]]
   /// Position of the totals from which the summary counts.
   package private(set) var cut = 0
   /// Latencies since the warm-up.
@@ -22,9 +24,10 @@ package struct ClusterRecord: Sendable {
 
   var lastMoment: SimTime { .zero + totals[totals.count - 1].elapsed }
 
-  mutating func add(_ moment: StoreTotals, served: [Int]) {
+  mutating func add(_ moment: StoreTotals, served: [Int], worked: [SimDuration]) {
     totals.append(moment)
     self.served.append(served)
+    self.worked.append(worked)
   }
 
   /// The summary counts from here on.

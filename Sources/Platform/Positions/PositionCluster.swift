@@ -57,7 +57,7 @@ struct PositionClusterState: PartitionState, ~Copyable {
   private var store: SessionStore
   private var queue: EventQueue<PositionClusterEvent>
   var outbox: Outbox
-  private let backhaulLatency: SimDuration
+  private let askers: Askers
   private let keys: UInt64
   private let instances: Int
   private let observation: ObservationSchedule
@@ -72,7 +72,10 @@ struct PositionClusterState: PartitionState, ~Copyable {
   private static let nobody = UInt64.max
 
   /// - Throws: `PlanRefusal` where the scenario describes no store.
-  init(_ table: ClusterTable, scenario: Scenario, scale: PlatformScale, address: PartitionIndex, run: RunIdentity)
+  init(
+    _ table: ClusterTable, scenario: Scenario, scale: PlatformScale, address: PartitionIndex, askers: Askers,
+    run: RunIdentity
+  )
     throws(PlanRefusal)
   {
     let settings = table.storeSettings(
@@ -83,7 +86,7 @@ struct PositionClusterState: PartitionState, ~Copyable {
     self.store = store
     outbox = Outbox(of: address)
     queue = EventQueue(backing: run.queue)
-    backhaulLatency = scenario.network.backhaulLatency
+    self.askers = askers
     keys = UInt64(max(1, settings.keys))
     instances = settings.instances
     observation = ObservationSchedule(scenario: scenario)
@@ -145,7 +148,7 @@ struct PositionClusterState: PartitionState, ~Copyable {
       guard reply.token != Self.nobody else { continue }
       let (command, from) = waiting.remove(UInt32(reply.token))
       let body = PositionReply(token: command.token, key: command.key, isWrite: reply.isWrite, isServed: reply.isServed)
-      outbox.send(.positionReply(body), to: from, after: backhaulLatency, at: reply.at)
+      outbox.send(.positionReply(body), to: from, after: askers.latency(to: from), at: reply.at)
     }
   }
 
@@ -170,7 +173,7 @@ struct PositionClusterState: PartitionState, ~Copyable {
     store.advance(through: now)
     takeReplies(at: now)
     let served = (0..<store.cluster.nodeCount).map { store.slots(servedBy: $0) }
-    course.add(store.totals(), served: served)
+    course.add(store.totals(), served: served, worked: store.workedTimes)
     if observation.endsWarmup(now) {
       store.restartLatencies()
       course.endWarmup()

@@ -119,6 +119,8 @@ public struct RequestRecord: Sendable {
   public let at: SimTime
   /// What the player knew when it sent the request.
   public let state: PlayerTelemetry
+  /// How the title is packaged for this player.
+  public let format: CMCD.Format
   /// Where the viewer was then; `nil` for a title on demand.
   public internal(set) var place: Place?
   /// What the edge made of it.
@@ -143,7 +145,7 @@ public struct RequestRecord: Sendable {
     keys.objectType = .muxed
     keys.contentID = "title-\(key.title)"
     keys.sessionID = session.identifier
-    keys.format = .dash
+    keys.format = format
     keys.nextObject = hasNext ? "\(key.segment + 1).m4s" : nil
     if let place { keys.follows(latency: place.latency, rate: place.rate) }
     return keys

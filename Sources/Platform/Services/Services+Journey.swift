@@ -84,7 +84,7 @@ extension ServicesState {
   private mutating func watchDeadline(_ number: UInt32, at now: SimTime) {
     let deadline = requests[number].start.deadline
     guard deadline < .distantFuture else { return }
-    let last = deadline - backhaulLatency - .nanoseconds(1)
+    let last = deadline - askers.latency(to: requests[number].from) - .nanoseconds(1)
     guard last > now else { return }
     requests[number].overdue = steps.scheduleCancellable(.startIsOverdue(request: number), at: last)
   }

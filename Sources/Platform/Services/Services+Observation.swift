@@ -50,7 +50,6 @@ package struct ServicesRecord: Sendable {
   package let snapshots: [ServiceSnapshot]
   package let incidents: [ServiceIncident]
   package let warmup: SimDuration
-  package let end: SimTime
   /// Invariants that broke, in order.
   package let violations: [String]
 }
@@ -102,6 +101,6 @@ extension ServicesState {
     return .services(
       ServicesRecord(
         gateway: gateway, relational: relational, history: history, search: search, snapshots: snapshots,
-        incidents: incidents, warmup: observation.warmup, end: end, violations: record.violations))
+        incidents: incidents, warmup: observation.warmup, violations: record.violations))
   }
 }

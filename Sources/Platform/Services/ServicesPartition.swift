@@ -75,7 +75,7 @@ struct ServicesState: PartitionState, ~Copyable {
 
   /// The cluster that keeps positions, if there is one in front of the history store.
   let cluster: PartitionIndex?
-  let backhaulLatency: SimDuration
+  let askers: Askers
   var outbox: Outbox
   let failures: [any ServiceFailure]
   let observation: ObservationSchedule
@@ -86,7 +86,7 @@ struct ServicesState: PartitionState, ~Copyable {
 
   init(
     scenario: Scenario, settings whole: ServicesSettings, scale: PlatformScale, address: PartitionIndex,
-    cluster: PartitionIndex?, run: RunIdentity
+    cluster: PartitionIndex?, askers: Askers, run: RunIdentity
   ) {
     let settings = whole.scaled(by: scale.toldShare)
     let streams = { (purpose: String) in RandomStream(run.key(entity: "services", purpose: purpose)) }
@@ -99,7 +99,7 @@ struct ServicesState: PartitionState, ~Copyable {
     searchIndex = SearchIndex(settings.search)
     outbox = Outbox(of: address)
     self.cluster = cluster
-    backhaulLatency = scenario.network.backhaulLatency
+    self.askers = askers
     failures = scenario.failures.compactMap { $0.kind as? any ServiceFailure }
     observation = ObservationSchedule(scenario: scenario)
     record = EventRecord("services", named: "services", at: address, run: run)
@@ -200,9 +200,9 @@ struct ServicesState: PartitionState, ~Copyable {
     steps.schedule(.arrives(request: requests.insert(request)), at: message.at)
   }
 
-  /// Sends a message that takes the backhaul latency.
+  /// Sends a message, which takes as long as one from there.
   mutating func send(_ body: PlatformMessage.Body, to: PartitionIndex, at now: SimTime) {
-    outbox.send(body, to: to, after: backhaulLatency, at: now)
+    outbox.send(body, to: to, after: askers.latency(to: to), at: now)
   }
 
   private mutating func note(_ mark: EventMark, at now: SimTime) {

@@ -45,10 +45,10 @@ struct Arrivals {
   }
 
   /// The key under which a viewer's position is kept in a cluster without services.
-  func positionKey(of name: RequestRecord.Session) -> UInt64 {
+  func positionKey(of name: RequestRecord.Session, at site: Int) -> UInt64 {
     let process = Int(name.process)
-    guard process < planners.count else {
-      // Nobody comes to a live channel at another provider's: whoever watches one there has been sent.
+    guard Int(name.home) == site, process < planners.count else {
+      // Who was sent here may have the number of somebody who is at home here.
       let home = StreamKey.mixed(UInt64(name.home))
       let source = StreamKey.mixed(home &+ UInt64(process))
       return StreamKey.mixed(source &+ name.number)

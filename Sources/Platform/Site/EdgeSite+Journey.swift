@@ -32,7 +32,7 @@ extension EdgeSiteState {
     }
     audience.observer.arrived(viewer.pointee)
     audience.planNextLook(slot: ref.slot, at: now)
-    entrance.arrives(ref, positionKey: arrivals.positionKey(of: name), &audience, &outbox, at: now)
+    entrance.arrives(ref, positionKey: arrivals.positionKey(of: name, at: index), &audience, &outbox, at: now)
   }
 
   /// Viewers who came before the run and still watch are there when it starts.
@@ -42,6 +42,7 @@ extension EdgeSiteState {
       let name = arrivals.name(visit.number, of: arrivals.all.count, site: index)
       guard let ref = audience.insertUnderway(visit, named: name, cap: caps[visit.plan.accessClass]) else { continue }
       arrivals.count(draws: visit.plan.draws)
+      arrivals.count(draws: entrance.meet(&audience.at(ref.slot).pointee))
       // Positions are written as if they had been all along.
       keepWatching(slot: ref.slot, from: .zero - entrance.sinceLastWrite(visit.ago))
     }

@@ -9,8 +9,9 @@ import SimEngine
 ///     entrance --> [audience: viewers, players, edge link] --request--> [cache node] --ask--> outbox ~~> tier above
 ///                             ^--------------- serve ---------------------'   ^---- answered <~~---'
 ///
-/// Everything in here happens without looking at any other site; messages leave through the outbox and come in through
-/// `receive`, no sooner than the backhaul latency after they were sent.
+/// Within a window nothing in here depends on another site: what sites know of each other (where viewers are sent, how
+/// start-ups went) changes at its border. Messages leave through the outbox and come in through `receive`, no sooner than
+/// the backhaul latency after they were sent.
 typealias EdgeSite = StatePartition<EdgeSiteState>
 
 /// The site's state: its parts, and who hears of what.
@@ -155,7 +156,7 @@ struct EdgeSiteState: PartitionState, ~Copyable {
       entrance.positionReply(viewer, isWrite: isWrite, isServed: isServed, &audience, at: now)
     case .positionIsDue(let viewer):
       guard audience.viewers.isPresent(viewer) else { return }
-      let key = arrivals.positionKey(of: audience.at(viewer.slot).pointee.name)
+      let key = arrivals.positionKey(of: audience.at(viewer.slot).pointee.name, at: index)
       entrance.writePosition(of: viewer, key: key, &audience, &outbox, at: now)
     case .released: entrance.release(&audience, at: now)
 

@@ -10,6 +10,7 @@ struct RequestLog: Sendable {
   private struct Open {
     var state: PlayerTelemetry?
     var stalls: UInt32 = 0
+    var format: CMCD.Format?
     var place: RequestRecord.Place?
     var row: Int?
   }
@@ -18,10 +19,13 @@ struct RequestLog: Sendable {
   private(set) var records: [RequestRecord] = []
 
   /// A player is about to send a request, at `time`, in place of an earlier one that has not reached the edge.
-  mutating func sends(_ viewer: Viewer, slot: UInt32, _ title: TitleView, at time: SimTime) {
+  ///
+  /// - Parameter format: the only packaging that the player knows, if it is so.
+  mutating func sends(_ viewer: Viewer, slot: UInt32, _ title: TitleView, _ format: CMCD.Format?, at time: SimTime) {
     let time = viewer.clock(time)
     let stalls = UInt32(viewer.player.buffer.stallCount(at: time))
     open[slot, default: Open()].stalls = stalls
+    open[slot, default: Open()].format = format
     open[slot, default: Open()].state = PlayerTelemetry(
       buffer: viewer.player.buffer, estimator: viewer.player.estimator,
       bitrateKbps: title.ladder.bitrateKbps(Int(viewer.download.quality)),
@@ -47,7 +51,7 @@ struct RequestLog: Sendable {
         session: viewer.name, site: UInt32(site), server: server, key: key,
         hasNext: key.segment + 1 < catalog.segments(ofTitle: key.title), bytes: catalog.bytes(of: key),
         duration: catalog.segmentDuration(ofTitle: Int(viewer.choice.title)), roundTrip: viewer.roundTrip, at: now,
-        state: state, outcome: outcome,
+        state: state, format: request.format ?? catalog.packaging, outcome: outcome,
         source: source))
     records[records.count - 1].place = request.place
     if case .cache = outcome { return request.stalls }

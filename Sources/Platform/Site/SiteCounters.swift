@@ -74,23 +74,22 @@ package struct SiteCounters: RunningTotals, CacheNodeTotals {
   package var givenUpWireBytes: Int64 = 0
   /// Of these, bytes of windows that had been sent whole.
   package var givenUpWindowBytes: Int64 = 0
-  /// Time from request to last byte, summed over whole segments, in nanoseconds.
-  package var downloadNs: Int64 = 0
 
-  /// Time that players expected of downloads that the edge had, and that these took, summed, in nanoseconds.
-  package var hitForecastNs: Int64 = 0
+  /// Time that players expected of downloads that the edge had, and that these took, summed, in nanoseconds; wide because
+  /// live viewers download nearly all the time.
+  package var hitForecastNs: Int128 = 0
   /// See `hitForecastNs`.
-  package var hitDownloadNs: Int64 = 0
+  package var hitDownloadNs: Int128 = 0
   /// The same of downloads that the edge had to fetch.
-  package var missForecastNs: Int64 = 0
+  package var missForecastNs: Int128 = 0
   /// See `missForecastNs`.
-  package var missDownloadNs: Int64 = 0
+  package var missDownloadNs: Int128 = 0
 
-  /// Segments asked of the origin.
+  /// Segments asked of the tier above.
   package var fetches: Int64 = 0
-  /// Bytes of the segments that arrived from the origin.
+  /// Bytes of the segments that arrived from there.
   package var fetchedBytes: Int64 = 0
-  /// Segments that arrived from the origin.
+  /// Segments that arrived from there.
   package var fetched: Int64 = 0
   /// Questions to the tier above whether a stored segment has changed, and the answers.
   package var confirmations: Int64 = 0

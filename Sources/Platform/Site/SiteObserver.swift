@@ -177,7 +177,10 @@ struct SiteObserver {
 
   mutating func sends(_ viewer: UnsafeMutablePointer<Viewer>, slot: UInt32, at time: SimTime) {
     guard viewer.pointee.samples.contains(.requests) else { return }
-    requests.sends(viewer.pointee, slot: slot, profile.title(of: viewer.pointee.choice), at: time)
+    let choice = viewer.pointee.choice
+    requests.sends(
+      viewer.pointee, slot: slot, profile.title(of: choice), profile.settings(of: choice).pointee.abr.onlyFormat,
+      at: time)
   }
 
   /// A request that is about to be sent comes from a viewer of a live channel.
@@ -244,7 +247,6 @@ struct SiteObserver {
     let took = now - viewer.pointee.download.sentAt
     totals.segments += 1
     totals.segmentBytes += viewer.pointee.download.bytes
-    totals.downloadNs += took.nanoseconds
     downloadTimes.add(took)
     if case .sought(let began) = transition {
       totals.awaitedSeeks += 1
@@ -267,11 +269,11 @@ struct SiteObserver {
     let forecast = viewer.pointee.download.forecast
     guard let expected = forecast.milliseconds(bytes: viewer.pointee.download.bytes) else { return }
     if viewer.pointee.download.isMiss {
-      totals.missForecastNs += Int64(expected * 1e6)
-      totals.missDownloadNs += took.nanoseconds
+      totals.missForecastNs += Int128(expected * 1e6)
+      totals.missDownloadNs += Int128(took.nanoseconds)
     } else {
-      totals.hitForecastNs += Int64(expected * 1e6)
-      totals.hitDownloadNs += took.nanoseconds
+      totals.hitForecastNs += Int128(expected * 1e6)
+      totals.hitDownloadNs += Int128(took.nanoseconds)
     }
   }
 
@@ -353,13 +355,12 @@ struct SiteObserver {
     totals.segmentBytes += bytes
     totals.releasedWireBytes += wireBytes
     totals.segmentWireBytes += wireBytes
-    totals.downloadNs += hits.tookNs + misses.tookNs
     if !totals.codecBytes.isEmpty { totals.codecBytes[Int(stretch.pointee.codec)] += bytes }
     // What is expected grows with the bytes, so that a sum is expected like one segment.
-    totals.hitForecastNs += forecast.nanoseconds(bytes: hits.bytes, segments: hits.count)
-    totals.hitDownloadNs += hits.tookNs
-    totals.missForecastNs += forecast.nanoseconds(bytes: misses.bytes, segments: misses.count)
-    totals.missDownloadNs += misses.tookNs
+    totals.hitForecastNs += Int128(forecast.nanoseconds(bytes: hits.bytes, segments: hits.count))
+    totals.hitDownloadNs += Int128(hits.tookNs)
+    totals.missForecastNs += Int128(forecast.nanoseconds(bytes: misses.bytes, segments: misses.count))
+    totals.missDownloadNs += Int128(misses.tookNs)
   }
 
   /// Segments of a stretch whose first byte took equally long.

@@ -7,12 +7,7 @@ import SimEngine
 /// Sites run on their own between two weighings, so each has a part of the link for that long: what it asked for, max-min
 /// fair, and an equal part of what is left. The parts never add up to more than the link.
 struct SharedLinks: Sendable {
-  private struct Link: Sendable {
-    let capacity: Double
-    let members: [Int]
-  }
-
-  private let links: [Link]
+  private let links: [SimulatedLink]
   private let count: Int
 
   /// More than what a site carried it may want by the next weighing.
@@ -20,16 +15,9 @@ struct SharedLinks: Sendable {
   /// From this use on a site may have wanted more than it was given.
   private static let full = 0.9
 
-  /// - Parameter sites: how many of them are simulated; a link serves these in proportion.
-  init(scenario: Scenario, sites: Int) {
-    count = sites
-    links = scenario.network.sharedLinks.compactMap { link in
-      let members = scenario.members(of: link)
-      let kept = members.filter { $0 < sites }
-      return kept.isEmpty
-        ? nil
-        : Link(capacity: Double(link.bitsPerSecond) * scenario.keptShare(of: members, sites: sites), members: kept)
-    }
+  init(scenario: Scenario) {
+    count = scenario.simulatedEdgeSites
+    links = scenario.simulatedLinks
   }
 
   var isEmpty: Bool { links.isEmpty }
@@ -74,14 +62,5 @@ struct SharedLinks: Sendable {
       open -= 1
     }
     return parts.map { $0 + max(0, left) / Double(demands.count) }
-  }
-}
-
-extension Scenario {
-  /// Share of the viewers of some sites who are simulated where only the first so many sites are.
-  package func keptShare(of members: [Int], sites: Int) -> Double {
-    let shares = cdn.edge.relativeShares
-    func sum(_ sites: [Int]) -> Double { sites.reduce(0) { $0 + (shares.isEmpty ? 1 : shares[$1]) } }
-    return sum(members.filter { $0 < sites }) / max(1e-12, sum(members)) * scale.viewers
   }
 }

@@ -45,7 +45,7 @@ struct Steering {
     rules.candidates = settings?.candidates ?? 0
     rules.providerAbove = overflow?.above
     rules.followsPlatform = overflow?.of == .platform
-    rules.prefersProvider = timing.prefer == .cost && scenario.isOverflowCheaper
+    if timing.prefer == .cost { rules.providerFirst = Set((0..<sites).filter(scenario.isOverflowCheaper(ofSite:))) }
     if timing.by == .manifest { rules.askingShare = min(1, timing.interval / timing.timeToLive) }
     board = LoadBoard(rules, neighbourhood, providers: providers, interval: timing.interval)
   }

@@ -49,8 +49,8 @@ struct SteeringPlan: Equatable, Sendable {
     var providerAbove: Double?
     /// Whether the use of all sites together decides about that.
     var followsPlatform = false
-    /// Whether a provider comes before the neighbours.
-    var prefersProvider = false
+    /// Sites whose viewers go to a provider before the neighbours.
+    var providerFirst: Set<Int> = []
     /// Share of those who watch who ask for the way again within an interval; 0 where they never do.
     var askingShare = 0.0
   }
@@ -100,12 +100,17 @@ struct SteeringPlan: Equatable, Sendable {
       }
       if load.isLost { return course }
       room = before
-      guard load.capacity > 0 else { return course }
+      guard load.capacity > 0 else {
+        // A dead link serves nobody, so all go where they would if the site were lost.
+        course.newcomers = course.afterLoss
+        course.movingShare = course.newcomers.isEmpty || rules.askingShare == 0 ? 0 : 1
+        return course
+      }
       let providerLimit = rules.providerAbove.map { rules.followsPlatform ? $0 * load.use / max(1e-9, platform) : $0 }
       let toProvider = providers[site] != nil ? max(0, load.use - (providerLimit ?? .infinity)) : 0
       let toNeighbours = max(0, load.use - (rules.neighboursAbove ?? .infinity))
       let provider = toProvider > 0 ? providers[site] : nil
-      if toNeighbours > 0, provider == nil || !rules.prefersProvider {
+      if toNeighbours > 0, provider == nil || !rules.providerFirst.contains(site) {
         course.newcomers = refuges(spread(toNeighbours * load.capacity, of: site).taken, then: provider)
       } else if let provider {
         course.newcomers = [Refuge(place: provider, upTo: 1)]

@@ -37,6 +37,16 @@ package struct Demand: Sendable {
     ownPremiere = region.flatMap { scenario.ownPremiereRate($0) }
     self = scaled(by: share)
   }
+
+  /// The demand of an average site in its parts: that of each region, with a site that lies there.
+  static func parts(_ scenario: Scenario) -> [(site: Int, demand: Demand)] {
+    if scenario.regions.isEmpty { return [(0, Demand(scenario: scenario))] }
+    return scenario.regions.map { region in
+      let site = scenario.cdn.edge.listed.firstIndex { $0.region == region.name } ?? 0
+      let share = scenario.weight(of: region) / Double(scenario.cdn.edge.sites)
+      return (site, Demand(scenario: scenario, ofSite: site, share: share))
+    }
+  }
 }
 
 extension Scenario {

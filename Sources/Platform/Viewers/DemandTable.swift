@@ -1,8 +1,8 @@
 public import Scenarios
 import SimEngine
 
-/// Who would ask for what: sessions by hour and title of one edge site, drawn as a run of the scenario would draw them,
-/// but without playing them.
+/// Who would ask for what: sessions by hour and title of an average edge site, drawn as a run of the scenario would draw
+/// them, but without playing them.
 ///
 /// For forecasters of popularity: their training rows and their tests come from here. Hours wrap at midnight, so a table
 /// may be longer than the scenario's run; the premiere happens once.
@@ -31,9 +31,10 @@ public struct DemandTable: Sendable {
       settings: scenario.catalog, premiere: scenario.viewers.premiere, own: scenario.ownPremieres, media: pattern,
       seed: identity.seed)
     var requests = [[Int32]](repeating: [Int32](repeating: 0, count: catalog.titleCount), count: hours)
-    let processes = Demand(scenario: scenario).processes(
-      site: 0, catalog: catalog, audience: RegionalAudience(scenario.viewers, catalog), sessionSample: 0,
-      identity: identity)
+    let processes = zip(Demand.parts(scenario), RegionalAudience.all(scenario, catalog)).flatMap { part, audience in
+      part.demand.processes(
+        site: part.site, catalog: catalog, audience: audience, sessionSample: 0, identity: identity)
+    }
     for var process in processes {
       while true {
         let number = process.arrivals.count

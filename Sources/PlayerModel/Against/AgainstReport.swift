@@ -111,7 +111,9 @@ public struct AgainstReport: Sendable {
     let realStartup = log.stream == nil ? playback.startupSeconds : nil
     fields += [number(session.qoe.startup?.seconds ?? 0), realStartup.map { number($0) } ?? ""]
     fields += [number(meanKbps(simulated.qualities)), number(meanKbps(real.qualities))]
-    fields += ["\(simulated.switches)", "\(real.switches)", "\(session.qoe.stallCount)", "\(playback.stalls)"]
+    fields += [
+      "\(simulated.switches)", "\(real.switches)", "\(session.qoe.stallCount)", playback.stalls.map { "\($0)" } ?? "",
+    ]
     return fields + ["\(simulated.receivedBytes)", "\(real.receivedBytes)"]
   }
 

@@ -112,9 +112,11 @@ extension PlayerLog {
 
   /// The first picture and the stalls, as far as the buffer tells them: what it lacks has been played.
   ///
-  /// Two stalls between neighbouring requests count as one. `startupSeconds` is `nil` if no request follows the first picture.
+  /// Between two requests there can be one stall, which ends with what the first of them brings. `stalls` is `nil` for a
+  /// low-latency stream: there a player may stall with every chunk, for less time than requests tell, and jumps besides.
+  /// `startupSeconds` is `nil` if no request follows the first picture.
   /// - Parameter segmentSeconds: playing time of a segment.
-  public func playback(segmentSeconds: Double) -> (startupSeconds: Double?, stalls: Int) {
+  public func playback(segmentSeconds: Double) -> (startupSeconds: Double?, stalls: Int?) {
     var bufferedSeconds = 0.0
     var startup: Double?
     var last: (time: Double, playhead: Double)?
@@ -133,7 +135,7 @@ extension PlayerLog {
         bufferedSeconds = max(bufferedSeconds, mediaEnd(of: request, segmentSeconds) - offset)
       }
     }
-    return (startup, stalls)
+    return (startup, stream?.isLowLatency == true ? nil : stalls)
   }
 
   /// Media time at which a request's object ends, in seconds.

@@ -38,6 +38,9 @@ public struct PlayTitle: Sendable {
   /// Number of rows of the size table.
   public var segmentCount: Int { sizesBits.count / bitratesKbps.count }
 
+  /// Playing time in seconds.
+  var lengthSeconds: Double { starts.last?.seconds ?? Double(segmentCount) * segmentMs / 1000 }
+
   /// Pixels of a picture at one of the bitrates; what is usual where the title does not tell.
   func pixels(kbps: Double) -> Double {
     guard let quality = bitratesKbps.firstIndex(of: kbps), pixels.indices.contains(quality), pixels[quality] > 0 else {

@@ -10,6 +10,7 @@
   /// Bits that every quality of a row has on top, unscaled: audio that comes with the video.
   @usableFromInline let common: UnsafePointer<Double>?
   @usableFromInline let scale: Double
+  @usableFromInline let stretch: Double
   @usableFromInline let stride: Int32
   @usableFromInline let firstRow: Int32
   /// Number of rows; later segments repeat the table from its start.
@@ -30,15 +31,17 @@
   ///   - firstRow: the row of the title's first segment.
   ///   - scale: factor on every size of the table.
   ///   - common: bits of each row that come on top, whatever the quality.
+  ///   - stretch: playing time of the title's segments relative to those of the table, a factor on both.
   @inlinable public init(
     bits: UnsafePointer<Double>, rows: Int, columns: Int, stride: Int, firstRow: Int, scale: Double,
-    common: UnsafePointer<Double>?
+    common: UnsafePointer<Double>?, stretch: Double = 1
   ) {
     precondition(rows > 0 && columns > 0, "a size table has rows and columns")
     assert(stride >= columns && (0..<rows).contains(firstRow))
     self.bits = bits
     self.common = common
     self.scale = scale
+    self.stretch = stretch
     self.stride = Int32(truncatingIfNeeded: stride)
     self.firstRow = Int32(truncatingIfNeeded: firstRow)
     self.rows = rows
@@ -51,7 +54,7 @@
     let position = Int(firstRow) + segment
     let row = position < rows ? position : position % rows
     let own = bits[row * Int(stride) + quality] * scale
-    guard let common else { return own }
-    return own + common[row]
+    guard let common else { return own * stretch }
+    return (own + common[row]) * stretch
   }
 }

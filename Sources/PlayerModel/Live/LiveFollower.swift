@@ -18,7 +18,8 @@ public import SimEngine
 ///
 /// It takes 104 bytes.
 /// For every viewer at every moment `latency + joined + played + skipped` is the time since the first picture was taken, where
-/// `played` is the media that was shown: `playTime` of the buffer and what higher speed `gained`.
+/// `played` is the media that was shown: `playTime` of the buffer and what higher speed `gained`. What an encoder that had failed
+/// did not make (`missing`) comes on top.
 public struct LiveFollower: BitwiseCopyable, Sendable {
   /// Where in the stream a viewer begins.
   public enum Entry: Sendable, Equatable {
@@ -70,9 +71,9 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
     let oldest = stream.start(ofSegment: stream.firstInWindow(at: now))
     let place: SimDuration
     switch entry {
-    case .edge: place = Self.edge(at: now - live.joinLead, playlistAt: now, live, stream) - live.target
+    case .edge: place = Self.place(behindEdgeAt: now - live.joinLead, playlistAt: now, live, stream)
     case .beginning: place = oldest
-    case .back(let span): place = now - stream.begins - span
+    case .back(let span): place = stream.media(at: now - span)
     }
     joined = min(max(place, oldest, .zero), stream.start(ofSegment: stream.segmentCount) - stream.chunkDuration)
     // Who chose to be late does not hurry.
@@ -83,16 +84,16 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
     nextPlaylist = now + stream.segmentDuration
   }
 
-  /// The media time from which a player counts its distance to the live edge.
+  /// The media time at the player's target behind the live edge.
   ///
   /// Who reads a playlist counts from the end of what it lists, however old that was when it came.
-  private static func edge(
-    at now: SimTime, playlistAt: SimTime, _ live: LiveSettings, _ stream: LiveStream
+  private static func place(
+    behindEdgeAt now: SimTime, playlistAt: SimTime, _ live: LiveSettings, _ stream: LiveStream
   ) -> SimDuration {
     switch live.discovery {
-    case .clock: now - stream.begins
-    case .playlist: stream.start(ofSegment: stream.wholeSegments(at: live.written(before: playlistAt)))
-    case .blockingPlaylist: stream.readyMedia(at: playlistAt)
+    case .clock: stream.media(at: now - live.target)
+    case .playlist: stream.start(ofSegment: stream.wholeSegments(at: live.written(before: playlistAt))) - live.target
+    case .blockingPlaylist: stream.readyMedia(at: playlistAt) - live.target
     }
   }
 
@@ -108,14 +109,20 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
     chunks = ChunkRates()
     if case .playlist = live.discovery { return nextListed(of: &player, at: now, settings, title) }
     if live.delivery == .parts { takesParts = listsParts(for: player, at: now, title.stream) }
+    let missing = player.segment
     let ready = firstReady(player, live, title.stream)
-    guard ready > now else { return player.nextRequest(at: now, settings: settings, title: title.view) }
+    // Nobody foresees that the encoder fails: the player chooses when the segment should be there, and then waits for it.
+    let due = ready - title.stream.pause(before: missing)
+    guard due > now else {
+      let action = player.nextRequest(at: now, settings: settings, title: title.view)
+      guard ready > now, !live.asksInVain, case .request(missing, let quality, _) = action else { return action }
+      return .request(segment: missing, quality: quality, sendAt: live.look(from: now, finds: ready))
+    }
     guard case .clock(let interval) = live.discovery, interval > .zero else {
-      player.awaits(for: ready - now)
-      return .wait(until: ready)
+      player.awaits(for: due - now)
+      return .wait(until: due)
     }
     // The rules are asked at every look. They may want buffered segments in a better quality, which exist.
-    let missing = player.segment
     let action = player.nextRequest(at: now, settings: settings, title: title.view)
     if case .request(let segment, _, _) = action, segment < missing { return action }
     if case .wait(let until) = action { return .wait(until: until) }
@@ -163,8 +170,12 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
     guard live.written(before: playlistAt) < ready else {
       return .request(segment: segment, quality: quality, sendAt: sendAt)
     }
-    while live.written(before: playlistAt) < ready { reload(live, stream) }
-    return .wait(until: max(now, playlistAt) + player.halfRoundTrip * 2)
+    var later = self
+    while live.written(before: later.playlistAt) < ready { later.reload(live, stream) }
+    let listed = max(now, later.playlistAt) + player.halfRoundTrip * 2
+    if stream.pause(before: segment) > .zero { return .request(segment: segment, quality: quality, sendAt: listed) }
+    self = later
+    return .wait(until: listed)
   }
 
   /// The next playlist is there, in place of the present one.
@@ -294,10 +305,9 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
     let (live, stream) = (settings.liveSettings, title.stream)
     if case .playlist = live.discovery { while nextPlaylist <= now { reload(live, stream) } }
     let isListed = live.discovery == .playlist
+    let place = Self.place(behindEdgeAt: now, playlistAt: isListed ? playlistAt : now, live, stream)
     // The end of the list has grown older since the player got it.
-    let edge =
-      Self.edge(at: now, playlistAt: isListed ? playlistAt : now, live, stream) + (isListed ? now - playlistAt : .zero)
-    return max(player.buffer.playhead(at: now), edge - live.target)
+    return max(player.buffer.playhead(at: now), place + (isListed ? now - playlistAt : .zero))
   }
 
   /// Whether the viewer has chosen to be further behind the live edge than the player would be.
@@ -328,7 +338,14 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
 
   /// How far behind the live edge the picture on the screen is at `now`.
   public func latency(of player: SegmentPlayer, at now: SimTime, title: LiveTitle) -> SimDuration {
-    title.stream.latency(ofPlayhead: player.buffer.playhead(at: now), at: now)
+    now - title.stream.begins - player.buffer.playhead(at: now) - missing(before: player, at: now, title: title)
+  }
+
+  /// Time in which nothing was made before the picture on the screen was taken.
+  public func missing(before player: SegmentPlayer, at now: SimTime, title: LiveTitle) -> SimDuration {
+    let playhead = player.buffer.playhead(at: now)
+    // At a gap the last picture stays on the screen until the next one is there.
+    return title.stream.missing(before: playhead < player.buffer.downloaded ? playhead : playhead - .nanoseconds(1))
   }
 
   /// Media shown up to `now` beyond what normal speed would have shown in the same time.
@@ -359,13 +376,13 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
         nextLook = .distantFuture
         return
       }
-      look(&player, at: nextLook, settings.liveSettings, title.stream)
+      look(&player, at: nextLook, settings.liveSettings, title)
     }
   }
 
   /// Chooses the speed at a moment at which media plays, and when to look again.
   private mutating func look(
-    _ player: inout SegmentPlayer, at time: SimTime, _ live: LiveSettings, _ stream: LiveStream
+    _ player: inout SegmentPlayer, at time: SimTime, _ live: LiveSettings, _ title: LiveTitle
   ) {
     guard live.catchUp != .none else {
       nextLook = .distantFuture
@@ -373,8 +390,8 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
     }
     noteLevel(player, at: time)
     let situation = CatchUp.Situation(
-      behind: behind(player, at: time, live, stream).seconds, target: target.seconds,
-      level: player.buffer.level(at: time).seconds, segment: stream.segmentDuration.seconds, recovers: recovers)
+      behind: behind(player, at: time, live, title).seconds, target: target.seconds,
+      level: player.buffer.level(at: time).seconds, segment: title.stream.segmentDuration.seconds, recovers: recovers)
     let current = player.buffer.playbackSpeed
     let speed = PlaybackSpeed(rate: live.catchUp.rate(situation, current: current.rate))
     if speed != current {
@@ -397,10 +414,9 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
 
   /// Latency less the target, as the player sees it.
   private func behind(
-    _ player: SegmentPlayer, at time: SimTime, _ live: LiveSettings, _ stream: LiveStream
+    _ player: SegmentPlayer, at time: SimTime, _ live: LiveSettings, _ title: LiveTitle
   ) -> SimDuration {
-    let playhead = player.buffer.playhead(at: time)
-    let behind = stream.latency(ofPlayhead: playhead, at: time) - target
+    let (behind, stream) = (latency(of: player, at: time, title: title) - target, title.stream)
     // Who reads playlists does not know how old the newest segment was when it was listed.
     guard case .playlist = live.discovery else { return behind }
     return behind - (playlistAt - stream.ready(segment: stream.wholeSegments(at: playlistAt) - 1))
@@ -418,12 +434,12 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
   ) -> Arrival {
     let live = settings.liveSettings
     if let limit = live.jumpsBeyond, player.buffer.hasStarted,
-      behind(player, at: now, live, title.stream) > limit
+      behind(player, at: now, live, title) > limit
     {
-      jump(&player, to: now - title.stream.begins - target, at: now, title)
+      jump(&player, to: title.stream.media(at: now - target), at: now, title)
       return Arrival(transition: transition, hasJumped: true)
     }
-    if player.buffer.phase(at: now) == .playing { look(&player, at: now, live, title.stream) }
+    if player.buffer.phase(at: now) == .playing { look(&player, at: now, live, title) }
     return Arrival(transition: transition, hasJumped: false)
   }
 

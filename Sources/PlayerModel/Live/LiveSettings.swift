@@ -36,6 +36,9 @@ public struct LiveSettings: Sendable, Equatable {
   public var playlistLife = SimDuration.zero
   /// How often a player that goes by the clock loads the manifest again, which the manifest says (`minimumUpdatePeriod`).
   public var manifestInterval = SimDuration.seconds(60)
+  /// Whether the player asks for a segment when it should be there, whatever has become of the encoder: nothing but the clock
+  /// tells it of segments, and the server answers at once that there is none.
+  public var asksInVain = false
   /// How playback changes its speed to get back to the target.
   public var catchUp = CatchUp.none
   /// A playhead that is further than that behind its target jumps to it; `nil` for never.
@@ -46,6 +49,12 @@ public struct LiveSettings: Sendable, Equatable {
     self.delivery = delivery
     self.target = target
     self.discovery = discovery
+  }
+
+  /// When a player that has looked for something since `now` finds it, which is there from a later time on.
+  func look(from now: SimTime, finds ready: SimTime) -> SimTime {
+    guard case .clock(let interval) = discovery, interval > .zero else { return ready }
+    return now + interval * (((ready - now + interval).nanoseconds - 1) / interval.nanoseconds)
   }
 
   /// When the playlist was written that a player gets at a time.

@@ -3,6 +3,8 @@
 //   picture taken        ready at the origin        on the screen
 //   ----|----------------------|---------------------------|----> time
 //       begins + media time    + delay                     + latency of the viewer, since `begins + media time`
+//
+// Media time counts what was made: where the encoder failed, everything behind the gap is as much later as that lasts.
 
 public import SimEngine
 
@@ -23,6 +25,8 @@ public struct LiveStream: BitwiseCopyable, Sendable, Equatable {
   public var window: SimDuration
   /// Number of segments; `endless` for a channel.
   public var segmentCount: Int
+  /// What was never made.
+  private var gaps = TimelineGaps()
 
   /// Segments of a channel without end: a year of 2 s.
   public static let endless = 1 << 24
@@ -52,11 +56,22 @@ public struct LiveStream: BitwiseCopyable, Sendable, Equatable {
   /// Chunks of a segment.
   public var chunksPerSegment: Int { Int(segmentDuration.nanoseconds / chunkDuration.nanoseconds) }
 
+  /// The same stream, its chunks in place of segments.
+  public var inChunks: LiveStream {
+    var stream = self
+    stream.segmentDuration = chunkDuration
+    stream.segmentCount *= chunksPerSegment
+    stream.gaps = gaps.cut(into: chunksPerSegment)
+    return stream
+  }
+
   /// Media time at which a segment starts.
   public func start(ofSegment segment: Int) -> SimDuration { segmentDuration * Int64(segment) }
 
   /// When everything before a media time is ready, where that is the end of a chunk.
-  public func ready(through media: SimDuration) -> SimTime { begins + media + delay }
+  public func ready(through media: SimDuration) -> SimTime {
+    begins + media + missing(before: media - .nanoseconds(1)) + delay
+  }
 
   /// When a whole segment is ready.
   public func ready(segment: Int) -> SimTime { ready(through: start(ofSegment: segment + 1)) }
@@ -68,13 +83,13 @@ public struct LiveStream: BitwiseCopyable, Sendable, Equatable {
 
   /// Number of segments that are whole at a time, those included that have left the window.
   public func wholeSegments(at time: SimTime) -> Int {
-    let made = time - begins - delay
+    let made = media(at: time - delay)
     return made > .zero ? min(segmentCount, Int(made.nanoseconds / segmentDuration.nanoseconds)) : 0
   }
 
   /// Media time up to which chunks are ready.
   public func readyMedia(at time: SimTime) -> SimDuration {
-    let made = min(time - begins - delay, start(ofSegment: segmentCount))
+    let made = min(media(at: time - delay), start(ofSegment: segmentCount))
     return made > .zero ? chunkDuration * (made.nanoseconds / chunkDuration.nanoseconds) : .zero
   }
 
@@ -82,7 +97,52 @@ public struct LiveStream: BitwiseCopyable, Sendable, Equatable {
   public func firstInWindow(at time: SimTime) -> Int { max(0, wholeSegments(at: time - window)) }
 
   /// How long ago the picture was taken that is on a screen: the latency of its viewer.
-  public func latency(ofPlayhead playhead: SimDuration, at time: SimTime) -> SimDuration { time - begins - playhead }
+  public func latency(ofPlayhead playhead: SimDuration, at time: SimTime) -> SimDuration {
+    time - begins - playhead - missing(before: playhead)
+  }
+
+  // MARK: Gaps
+
+  /// The encoder is down for a while, no earlier than the last time.
+  ///
+  /// What is in it is lost: the segment under production, its first chunks included, and on its return it begins with the next
+  /// segment by the clock.
+  ///
+  /// - Precondition: that has not happened more than `TimelineGaps.most` times.
+  public mutating func fail(from start: SimTime, to end: SimTime) {
+    let segment = segmentDuration.nanoseconds
+    let first = max(0, Int((start - begins - delay).nanoseconds / segment))
+    let next = Int(((end - begins).nanoseconds + segment - 1) / segment)
+    guard first < next else { return }
+    let count = segmentCount + gaps.missing(before: segmentCount - 1)
+    gaps.add(first..<next)
+    // A stream is not over because it has stopped: whoever bears the wait sees it go on.
+    segmentCount = gaps.made(ofFirst: max(count, next + 1))
+  }
+
+  /// Media time of the picture that is taken at a time; where nothing is made, a moment into the next one, so that whoever waits
+  /// for that time sees the encoder return.
+  public func media(at time: SimTime) -> SimDuration {
+    let media = time - begins
+    guard !gaps.isEmpty, media > .zero else { return media }
+    let segment = Int(media.nanoseconds / segmentDuration.nanoseconds)
+    let made = gaps.made(ofFirst: segment)
+    let isMade = gaps.made(ofFirst: segment + 1) > made
+    return start(ofSegment: made) + (isMade ? media - start(ofSegment: segment) : .nanoseconds(1))
+  }
+
+  /// Time in which nothing was made before the picture at a media time.
+  public func missing(before media: SimDuration) -> SimDuration {
+    guard !gaps.isEmpty, media >= .zero else { return .zero }
+    return segmentDuration * Int64(gaps.missing(before: Int(media.nanoseconds / segmentDuration.nanoseconds)))
+  }
+
+  /// How much later than its turn a segment comes, because nothing was made between it and the one before.
+  public func pause(before segment: Int) -> SimDuration {
+    guard !gaps.isEmpty else { return .zero }
+    let before = segment > 0 ? gaps.missing(before: segment - 1) : 0
+    return segmentDuration * Int64(gaps.missing(before: segment) - before)
+  }
 }
 
 /// A live title as a session sees it: when it is made, and what its segments are.

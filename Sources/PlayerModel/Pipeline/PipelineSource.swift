@@ -139,10 +139,11 @@ struct PipelineSource {
       claims = "presentation \(presentation.format.rawValue) 1.0"
       var files = SegmentFiles(manifest: path)
       for kind in [MediaKind.video, .audio] {
-        let own = presentation.tracks.filter { $0.kind == kind }.flatMap(\.representations)
-        let others = presentation.tracks.filter { [.video, .metadata].contains($0.kind) }.flatMap(\.representations)
-        guard let best = (own.isEmpty ? others : own).max(by: { $0.bandwidth < $1.bandwidth }) else { continue }
-        try append(best, kind, isNeeded: !own.isEmpty, from: &files)
+        let best = [kind, .video, .metadata].map { kind in
+          presentation.choices(of: kind).compactMap { $0?.representations.max { $0.bandwidth < $1.bandwidth } }
+        }
+        guard let chosen = best.first(where: { !$0.isEmpty }) else { continue }
+        try append(chosen, kind, isNeeded: !best[0].isEmpty, from: &files)
       }
     } catch let failure as PipelineFailure {
       throw failure
@@ -169,11 +170,12 @@ struct PipelineSource {
     }
   }
 
+  /// Adds a track of one representation a period.
   private mutating func append(
-    _ representation: Representation, _ kind: MediaKind, isNeeded: Bool, from files: inout SegmentFiles
+    _ representations: [Representation], _ kind: MediaKind, isNeeded: Bool, from files: inout SegmentFiles
   ) throws {
     var whole = PipelineTrack(kind: kind, codec: "", units: [], reorderDepth: 0)
-    for segment in representation.segments {
+    for (representation, segment) in representations.flatMap({ item in item.segments.map { (item, $0) } }) {
       let file = try files.media(segment, of: representation)
       guard let track = file.tracks.first(where: { $0.kind == kind && $0.samples.count > 0 }) else {
         if !isNeeded { return }

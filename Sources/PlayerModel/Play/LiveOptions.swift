@@ -57,6 +57,12 @@ public struct LiveOptions: Sendable, Equatable {
       duration.seconds > 0 && duration.seconds <= 86_400, "--duration", "a session lasts up to a day, and not no time")
     let onAir = onAirSeconds ?? Self.standardOnAir
     try check(onAir >= 0 && onAir < 1e9, "--on-air", "\(onAir) s is no time that a stream has been on")
+    if let targetSeconds, targetSeconds > onAir {
+      throw InputError(
+        InputPlace(source: "--target"),
+        "nobody can be \(targetSeconds) s behind a stream that has been on for \(onAir) s",
+        suggestion: "--on-air \(Int(targetSeconds.rounded(.up)) + 60)s")
+    }
     let window = max(60, (joinsBehindSeconds ?? 0).isFinite ? (joinsBehindSeconds ?? 0) + 10 * segment : onAir + 60)
     return LiveStream(
       begins: .zero - .seconds(onAir), segmentDuration: segmentTime, chunkDuration: chunkTime, window: .seconds(window))

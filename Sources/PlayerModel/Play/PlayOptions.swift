@@ -203,6 +203,11 @@ public struct PlayOptions: Sendable, Equatable {
       require(
         isUsable(seek.whenSeconds, from: 0, to: 1e9) && isUsable(seek.toSeconds, from: 0, to: 1e9), "--seek",
         "a jump goes from one time to another")
+      let length = movieSeconds.map { ($0 / segmentSeconds).rounded(.up) * segmentSeconds } ?? title.lengthSeconds
+      require(
+        live != nil || profile == .pensieve || max(seek.whenSeconds, seek.toSeconds) < length, "--seek",
+        "the title lasts \(NumberText.shortest(length)) s: there is no jump from \(NumberText.shortest(seek.whenSeconds)) s to "
+          + "\(NumberText.shortest(seek.toSeconds)) s")
     }
     switch estimator {
     case .ewma(let halfLives):

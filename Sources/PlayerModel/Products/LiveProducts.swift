@@ -14,14 +14,16 @@ extension PlayerSettings {
   ///     with playlists three, with parts three of these.
   ///   - playlistLife: how old a playlist may be that the player gets.
   ///   - manifestInterval: how often the manifest is loaded again by players that go by the clock.
+  ///   - refusesEarly: whether the server says at once that there is no such segment, and does not wait until there is.
   public func following(
     _ stream: LiveStream, target: SimDuration? = nil, playlistLife: SimDuration = .zero,
-    manifestInterval: SimDuration = .seconds(60)
+    manifestInterval: SimDuration = .seconds(60), refusesEarly: Bool = false
   ) -> PlayerSettings {
     var settings = self
     var live = abr == .hlsJs ? Self.byPlaylist(stream, target) : byClock(stream, target)
     live.playlistLife = playlistLife
     live.manifestInterval = manifestInterval
+    live.asksInVain = refusesEarly && abr != .hlsJs
     settings.live = live
     settings.options.live = live.delivery
     return settings

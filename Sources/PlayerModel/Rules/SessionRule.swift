@@ -55,6 +55,14 @@ public enum AbrName: String, CaseIterable, Sendable, BitwiseCopyable {
     }
   }
 
+  /// The only packaging that a product plays; `nil` where it plays what there is.
+  public var onlyFormat: CMCD.Format? {
+    switch self {
+    case .hlsJs, .stagefright: .hls
+    default: nil
+    }
+  }
+
   /// The rule or product of a name.
   ///
   /// A product is named with its version, `dash.js@5.1`; without one the newest is meant.

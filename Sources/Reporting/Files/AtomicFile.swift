@@ -109,7 +109,7 @@ public final class AtomicFile {
   /// Makes a rename survive a power cut.
   ///
   /// A file system that cannot do this for folders is left alone.
-  private static func synchronise(folderOf path: String) {
+  static func synchronise(folderOf path: String) {
     let folder = path.lastIndex(of: "/").map { String(path[...$0]) } ?? "."
     let descriptor = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
     guard descriptor >= 0 else { return }

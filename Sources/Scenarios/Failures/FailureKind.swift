@@ -49,6 +49,8 @@ package struct FailureVictims: Sendable {
   package let count: @Sendable (Scenario) -> Int
   /// What tables call the one with a number; `nil` where they have none but their number.
   package var name: (@Sendable (Scenario, Int) -> String)?
+  /// How many of them are simulated, the first ones; `nil` for all.
+  package var simulated: (@Sendable (Scenario) -> Int)?
 
   /// Whether the one with a number is meant.
   package func isMeant(_ number: Int, by one: NumberOrName, in scenario: Scenario) -> Bool {
@@ -56,6 +58,11 @@ package struct FailureVictims: Sendable {
     case .number(let meant): meant == number
     case .name(let meant): name.map { $0(scenario, number) == meant } ?? false
     }
+  }
+
+  /// Whether anything that is meant is simulated.
+  func isSimulated(_ meant: NumberOrName, in scenario: Scenario) -> Bool {
+    simulated.map { (0..<$0(scenario)).contains { isMeant($0, by: meant, in: scenario) } } ?? true
   }
 
   /// Why something cannot be meant; `nil` where it is there.

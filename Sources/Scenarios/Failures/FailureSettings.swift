@@ -12,8 +12,8 @@ public struct FailureSettings: SettingsVariant, Equatable {
   /// Every kind, in the order of the documentation.
   package static let kinds: [any FailureKind.Type] = [
     EdgeLinkFailure.self, EdgeCacheFailure.self, EdgeServerFailure.self, EdgeSiteFailure.self,
-    RegionalCacheFailure.self, OriginFailure.self, OriginLinkFailure.self, WorkersFailure.self, GatewayFailure.self,
-    RelationalPrimaryFailure.self, StoreNodeFailure.self, SearchShardFailure.self,
+    RegionalCacheFailure.self, OriginFailure.self, OriginLinkFailure.self, EncoderFailure.self, WorkersFailure.self,
+    GatewayFailure.self, RelationalPrimaryFailure.self, StoreNodeFailure.self, SearchShardFailure.self,
   ]
 
   /// The kinds as forms of one value.
@@ -45,6 +45,14 @@ extension Scenario {
   /// How much these failures leave of the thing with a number, over the run.
   package func faults(of kind: (some FailureKind).Type, at number: Int = 0) -> [FaultCourse] {
     failures(of: kind, at: number).map { FaultCourse($0.loss, from: moment($0.span.at), for: $0.span.duration) }
+  }
+
+  /// Failures that hit only what is not simulated, by their places.
+  package var failuresLeftOut: [Int] {
+    failures.indices.filter { index in
+      let kind = failures[index].kind
+      return !kind.which.isEmpty && !kind.which.contains { type(of: kind).victims.isSimulated($0, in: self) }
+    }
   }
 
   /// What speaks against the failures, each with the path of the key that says it.

@@ -24,6 +24,26 @@ extension FailureKind {
   }
 }
 
+extension FailureKind {
+  /// One thing cannot be dead or slow twice at once.
+  fileprivate func overlaps(in scenario: Scenario) -> [FailureContradiction] {
+    let start = scenario.moment(span.at)
+    let other = scenario.failures(of: Self.self).first { other in
+      let begins = scenario.moment(other.span.at)
+      return other != self && begins <= start && start < begins + other.span.duration
+        && (which.isEmpty || other.which.isEmpty || which.contains(where: other.which.contains))
+    }
+    guard let other else { return [] }
+    return [
+      FailureContradiction(
+        key: "at",
+        message: "another failure of the same \(Self.victims.one) lasts until "
+          + "\(Int((scenario.moment(other.span.at) + other.span.duration - start).seconds.rounded(.up))) s later",
+        suggestion: "one failure that lasts as long as both")
+    ]
+  }
+}
+
 /// The API gateway.
 package struct GatewayFailure: FailureKind {
   package static let name = "gateway"
@@ -38,7 +58,9 @@ package struct GatewayFailure: FailureKind {
   )
   .including(\.span).including(\.loss)
 
-  package func contradictions(in scenario: Scenario) -> [FailureContradiction] { rampOfTheDead }
+  package func contradictions(in scenario: Scenario) -> [FailureContradiction] {
+    rampOfTheDead + overlaps(in: scenario)
+  }
 }
 
 /// The primary of the relational store.
@@ -55,7 +77,9 @@ package struct RelationalPrimaryFailure: FailureKind {
   )
   .including(\.span).including(\.loss)
 
-  package func contradictions(in scenario: Scenario) -> [FailureContradiction] { rampOfTheDead }
+  package func contradictions(in scenario: Scenario) -> [FailureContradiction] {
+    rampOfTheDead + overlaps(in: scenario)
+  }
 }
 
 /// Nodes of the history store.
@@ -71,7 +95,9 @@ package struct StoreNodeFailure: FailureKind {
   package static let settings = SettingsTable<StoreNodeFailure>("Nodes of the history store are slow, or die.")
     .including(\.span).which(\.which).including(\.loss)
 
-  package func contradictions(in scenario: Scenario) -> [FailureContradiction] { rampOfTheDead }
+  package func contradictions(in scenario: Scenario) -> [FailureContradiction] {
+    rampOfTheDead + overlaps(in: scenario)
+  }
 }
 
 /// All replicas of shards of the search cluster.
@@ -89,5 +115,7 @@ package struct SearchShardFailure: FailureKind {
   )
   .including(\.span).which(\.which).including(\.loss)
 
-  package func contradictions(in scenario: Scenario) -> [FailureContradiction] { rampOfTheDead }
+  package func contradictions(in scenario: Scenario) -> [FailureContradiction] {
+    rampOfTheDead + overlaps(in: scenario)
+  }
 }

@@ -8,7 +8,8 @@ package import TextFormats
 package struct RegionalCacheFailure: OutageKind {
   package static let name = "regional-cache"
   package static let victims = FailureVictims(
-    one: "regional cache", key: "cdn.regional", count: { $0.regionalCount }, name: { $0.name(ofRegional: $1) })
+    one: "regional cache", key: "cdn.regional", count: { $0.regionalCount }, name: { $0.name(ofRegional: $1) },
+    simulated: { RegionalMap(scenario: $0).kept })
   package static let refusesRequests = true
   package var span = FailureSpan()
   package var which: [NumberOrName] = []
@@ -50,6 +51,39 @@ package struct OriginLinkFailure: FailureKind {
 
   package static let settings = SettingsTable<OriginLinkFailure>("The link by which the origin sends carries less.")
     .including(\.span).including(\.loss)
+}
+
+/// The encoder of a live channel, or what it depends on: the feed before it, the packager behind it.
+package struct EncoderFailure: FailureKind {
+  package static let name = "encoder"
+  package static let victims = FailureVictims(
+    one: "live channel", key: "live", count: { $0.live.count }, name: { $0.live[$1].name })
+  package var span = FailureSpan()
+  package var which: [NumberOrName] = []
+
+  package init() {}
+
+  package static let settings = SettingsTable<EncoderFailure>(
+    "The encoder of a live channel stops, its feed or its packager: nothing new is made, and what is missing never will be."
+  )
+  .including(\.span).which(\.which)
+
+  package func contradictions(in scenario: Scenario) -> [FailureContradiction] {
+    let (start, end) = (scenario.moment(span.at), scenario.moment(span.at) + span.duration)
+    func isOn(_ number: Int) -> Bool {
+      let onAir = scenario.timeOnAir(of: scenario.live[number])
+      return onAir.begins < end && onAir.ends > start
+    }
+    if which.isEmpty, !scenario.live.isEmpty, !scenario.live.indices.contains(where: isOn) {
+      return [FailureContradiction(key: "at", message: "no live channel is on then")]
+    }
+    return which.enumerated().compactMap { place, one in
+      guard let number = scenario.live.indices.first(where: { Self.victims.isMeant($0, by: one, in: scenario) }),
+        !isOn(number)
+      else { return nil }
+      return FailureContradiction(key: "which[\(place)]", message: "'\(scenario.live[number].name)' is not on then")
+    }
+  }
 }
 
 /// Machines that encode.

@@ -1,3 +1,4 @@
+import PlayerModel
 public import SimEngine
 public import TextFormats
 
@@ -285,11 +286,15 @@ extension Scenario {
         object("\(key).name", "two channels are called '\(channel.name)'", nil)
       }
       let end = SimTime.zero + duration
-      let begins = channel.start.map { moment(SimDuration(nanoseconds: $0)) } ?? .zero
-      let ends = channel.length.map { begins + SimDuration(nanoseconds: $0) } ?? .distantFuture
+      let (begins, ends) = timeOnAir(of: channel)
+      let failures = failures(of: EncoderFailure.self, at: number).count
+      if failures > TimelineGaps.most {
+        object(key, "its encoder fails \(failures) times; a run has room for \(TimelineGaps.most)", nil)
+      }
       if begins >= end {
         object("\(key).start", "lies outside the run, which starts at 'start' and lasts 'duration'", nil)
       }
+      contradictions(of: channel.advertising, from: begins, to: min(end, ends)) { object("\(key).\($0)", $1, $2) }
       guard channel.audience.viewers > 0 else { continue }
       let kickOff = channel.audience.at.map { moment(SimDuration(nanoseconds: $0)) } ?? begins
       if kickOff >= min(end, ends) {
@@ -299,6 +304,29 @@ extension Scenario {
       }
       if let halfTime = channel.audience.halfTime, moment(halfTime.at) < kickOff || moment(halfTime.at) >= ends {
         object("\(key).audience.half_time.at", "no viewer is there to leave", nil)
+      }
+    }
+  }
+
+  /// When a channel begins, or the run if it has been on before, and when it is over.
+  func timeOnAir(of channel: LiveChannelSettings) -> (begins: SimTime, ends: SimTime) {
+    let begins = channel.start.map { moment(SimDuration(nanoseconds: $0)) } ?? .zero
+    return (begins, channel.length.map { begins + SimDuration(nanoseconds: $0) } ?? .distantFuture)
+  }
+
+  /// What speaks against the breaks of a channel that can be seen from `begins` to `ends`.
+  private func contradictions(
+    of advertising: LiveAdvertisingSettings?, from begins: SimTime, to ends: SimTime,
+    _ object: (String, String, String?) -> Void
+  ) {
+    let breaks = (advertising?.breaks ?? []).enumerated().map { number, pause in
+      (key: "advertising.breaks[\(number)].at", from: moment(pause.at), to: moment(pause.at) + pause.length)
+    }
+    for (number, pause) in breaks.enumerated() {
+      if pause.from < begins || pause.from >= ends {
+        object(pause.key, "the channel is not on then, or the run is over", nil)
+      } else if let other = breaks.prefix(number).firstIndex(where: { $0.from < pause.to && pause.from < $0.to }) {
+        object(pause.key, "break \(other) is not over by then, or begins before this one ends", nil)
       }
     }
   }

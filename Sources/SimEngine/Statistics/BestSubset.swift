@@ -1,9 +1,10 @@
 /// The alternatives that may be the best, as far as the replications tell.
 ///
 /// An alternative stays in the subset unless it is worse than the best mean by more than t S / sqrt(n), with S the
-/// deviation of the paired differences and t Student's quantile for 1 - alpha / (k - 1) of k alternatives. The true best
-/// is then in the subset with probability 1 - alpha at least, by Bonferroni's inequality, whatever common random numbers
-/// do. Screening after Nelson, Swann, Goldsman and Song, "Simple procedures for selecting the best simulated system when
+/// deviation of the paired differences and t Student's quantile for 1 - alpha / (2 (k - 1)) of k alternatives. The true
+/// best is then in the subset with probability 1 - alpha at least, by Bonferroni's inequality, whatever common random
+/// numbers do. One side would do for that; with two an alternative drops out only if its two-sided interval leaves out
+/// zero, so that no other comparison of the two at the same level can contradict. Screening after Nelson, Swann, Goldsman and Song, "Simple procedures for selecting the best simulated system when
 /// the number of alternatives is large", Operations Research 49 (2001).
 public struct BestSubset: Sendable {
   /// One alternative beside the best.
@@ -58,8 +59,7 @@ struct Deficit {
   ///   with all others.
   init(of values: [Double], against other: [Double], wantsLess: Bool, among count: Int, confidence: Double) {
     precondition(values.count == other.count, "paired comparisons need the same replications on both sides")
-    // The interval has two sides, the decision one: hence twice the level.
-    let level = 1 - 2 * (1 - confidence) / Double(max(1, count - 1))
+    let level = 1 - (1 - confidence) / Double(max(1, count - 1))
     let deficit = Estimate(replications: zip(values, other).map { wantsLess ? $0 - $1 : $1 - $0 }, confidence: level)
     let size = zip(values, other).reduce(0) { max($0, $1.0.magnitude, $1.1.magnitude) }
     estimate = deficit

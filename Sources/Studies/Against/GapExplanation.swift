@@ -40,7 +40,7 @@ public struct GapExplanation: Sendable {
   /// Makes the trial runs of a study whose results lie in a folder; `nil` where they would take too long, or nothing is
   /// listed that could be changed.
   ///
-  /// - Throws: `BrokenInvariants`.
+  /// - Throws: `BrokenInvariants`; `Interrupted`, because an effect of half a run is none.
   public init?(_ study: ReplicationStudy, _ comparison: MeasuredComparison) throws {
     guard !study.file.scenario.viewers.listed.isEmpty, comparison.events <= Self.mostEvents else { return nil }
     let rows = Self.figures.compactMap { figure in
@@ -53,12 +53,19 @@ public struct GapExplanation: Sendable {
       return (parameter, study.file.changed { $0 = changed })
     }
     let files = [study.file] + changes.map(\.1)
+    let line = SharedProgressLine(title: "trial runs", isQuiet: false)
+    defer { line.finish() }
+    let board = ReplicationProgress(total: files.count) { line.update(fraction: $0, events: $1) }
     let runs = ReplicationPool.map(count: files.count, jobs: study.jobs) { index in
       Result { () throws -> Replication? in
+        // Before it, too: filling the caches of a platform takes longer than one who wants to leave waits.
+        try Interruption.check()
         var trial = study
         trial.file = files[index]
         (trial.replications, trial.jobs, trial.precision, trial.profilesEvents) = (1, 1, nil, false)
-        return try trial.run().replications.first
+        let run = try trial.run { board.update(index, share: $0, events: $1) }
+        try Interruption.check()
+        return run.replications.first
       }
     }
     let found = try runs.map { try $0.get() }
@@ -125,6 +132,9 @@ public struct GapExplanation: Sendable {
     for part in parts { text += "  \(part.parameter.place): \(part.parameter.phrase(part.factor))\n" }
     return text
   }
+
+  /// The table's file, beside those of `MeasuredComparison`.
+  public static let tableName = "against_parameters.csv"
 
   /// against_parameters.csv.
   public var table: Table {

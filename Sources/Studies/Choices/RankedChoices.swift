@@ -49,8 +49,10 @@ package struct RankedChoices {
 
   /// How the configurations were compared.
   package var method: String {
-    replications > 1
-      ? "\(replications) replications over the same viewers" : "one replication: no interval, nothing is certain"
+    // A cluster without a platform has no viewers.
+    let common = results.rankedMetrics.allSatisfy { $0.component == "cluster" } ? "load" : "viewers"
+    return replications > 1
+      ? "\(replications) replications over the same \(common)" : "one replication: no interval, nothing is certain"
   }
 
   /// What marks in the table mean; `nil` where nothing is marked.
@@ -58,6 +60,15 @@ package struct RankedChoices {
     guard replications > 1, rankings.contains(where: { $0.subset != nil }) else { return nil }
     return "\(mark): the best, or not measurably worse"
       + " (95 %, corrected for \(count - 1) comparison\(count == 2 ? "" : "s"))"
+  }
+
+  /// What stands above a metric's values: `cost of 4 h`, because money is for a time.
+  private func heading(_ ranking: Ranking) -> String {
+    let metric = ranking.metric
+    guard metric.component == Metrics.cost.total.component, metric.unit == "$", metric != Metrics.cost.perViewerHour,
+      let hours = results.values(of: Metrics.cost.hours).joined().first(where: \.isFinite)
+    else { return ranking.name }
+    return "\(ranking.name) of \(RunFigures.duration(hours * 3_600))"
   }
 
   // MARK: - Table
@@ -71,7 +82,7 @@ package struct RankedChoices {
     }
     for (index, ranking) in rankings.enumerated() {
       let scale = MetricColumn(ranking.metric, ranking.means)
-      columns.append(Table.Column(ranking.name + (scale.unit.isEmpty ? "" : " [\(scale.unit)]")))
+      columns.append(Table.Column(heading(ranking) + (scale.unit.isEmpty ? "" : " [\(scale.unit)]")))
       for (place, configuration) in order.enumerated() {
         let isMarked = replications > 1 && ranking.isContender(configuration)
         fields[place].append(.init(scale.text(ranking.means[configuration]), isMarked: isMarked))
@@ -118,7 +129,14 @@ package struct RankedChoices {
     let name = ranking.name.capitalisedFirst
     guard let best = ranking.subset?.ranked.first?.alternative else { return "\(name): nothing was observed." }
     if ranking.isSame { return "\(name): the same in all configurations." }
-    let contenders = ranking.subset?.contenders ?? []
+    let change = results.rows(metrics: [ranking.metric]).first {
+      $0.configuration == results.configurations[best].name
+    }
+    // Holm's correction tells a little more apart than the ranking does. What it says of the baseline is drawn below, so it
+    // is said here as well.
+    let contenders = (ranking.subset?.contenders ?? []).filter {
+      $0 != results.baseline || $0 == best || change?.isSignificant != true
+    }
     let settles =
       ranking.replicationsToSettle.map { "about \($0) replications would tell" }
       ?? "not even 1000 replications would tell"
@@ -128,7 +146,7 @@ package struct RankedChoices {
     var text = "\(name): best with \(settings.label(best))"
     if best == results.baseline {
       text += ", the baseline"
-    } else if let gain = gain(ranking.metric, best, isMeasurable: !contenders.contains(results.baseline), style) {
+    } else if let change, let gain = gain(change, style) {
       text += ", \(gain)"
     }
     let rivals = contenders.dropFirst()
@@ -140,14 +158,9 @@ package struct RankedChoices {
   }
 
   /// What a configuration changes against the baseline: `12 % +- 2 % less than the baseline`.
-  private func gain(
-    _ metric: Metric, _ configuration: Int, isMeasurable: Bool, _ style: RunFigures.Style
-  ) -> String? {
-    let name = results.configurations[configuration].name
-    guard let row = results.rows(metrics: [metric]).first(where: { $0.configuration == name }),
-      let size = row.size(plusMinus: style.plusMinus)
-    else { return nil }
-    if row.count > 1, !isMeasurable { return "not measurably different from the baseline" }
+  private func gain(_ row: ComparisonResults.Row, _ style: RunFigures.Style) -> String? {
+    guard let size = row.size(plusMinus: style.plusMinus) else { return nil }
+    if row.count > 1, !row.isSignificant { return "not measurably different from the baseline" }
     return "\(size) \((row.comparison?.difference.mean ?? 0) < 0 ? "less" : "more") than the baseline"
   }
 
@@ -186,7 +199,7 @@ package struct RankedChoices {
     func axis(_ ranking: Ranking) -> (ChartAxis, (Int) -> BarChart.Value) {
       let scale = MetricColumn(ranking.metric, ranking.means)
       return (
-        ChartAxis(ranking.name, unit: scale.unit, includesZero: false),
+        ChartAxis(heading(ranking), unit: scale.unit, includesZero: false),
         { configuration in
           let estimate = Estimate(known: ranking.values[configuration])
           return .init(estimate.mean * scale.factor, halfWidth: estimate.halfWidth.map { $0 * scale.factor })

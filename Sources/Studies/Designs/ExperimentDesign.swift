@@ -29,7 +29,18 @@ public enum ExperimentDesign: Sendable, Equatable {
   }
 
   /// The combinations, in the order in which they are run.
+  ///
+  /// - Throws: `InputError` for a key or a value that is there twice, and for ranges where no points are drawn.
   public func combinations(of variations: [Variation]) throws(InputError) -> [[Setting]] {
+    for (index, variation) in variations.enumerated() {
+      if variations[..<index].contains(where: { $0.path == variation.path }) {
+        throw InputError(
+          Self.place(variation), "'\(variation.path)' is varied already", suggestion: "all values in one list")
+      }
+      if let value = variation.values.indices.first(where: { variation.values[..<$0].contains(variation.values[$0]) }) {
+        throw InputError(Self.place(variation), "the value '\(variation.values[value])' is there twice")
+      }
+    }
     if case .latinHypercube(let points, let seed) = self { return try hypercube(variations, points, seed) }
     for variation in variations {
       if try Self.range(of: variation) != nil {

@@ -152,16 +152,18 @@ extension FindStudy {
       )
       return Estimate(known: outcome.replications.map { $0.value(promise.metric) ?? .nan })
     }
-    let files = ResultFiles(directory: directory, scenario: file.scenario, seed: UInt64(file.scenario.seed))
     let tried = answer.trials.compactMap { trial in runs[trial.value].map { (trial.value, $0) } }
     let configurations = tried.map { value, run in
       ResultFiles.Configuration(name: "\(path)=\(value)", replications: run.replications)
     }
-    let tables = try files.writeTables(configurations)
-    try directory.write(table(answer), to: "find.csv")
-    try files.writeManifest(
-      configurations, inputs: tried.map(\.1.input), tables: tables, version: version, arguments: arguments,
-      machine: ProcessMeasure(since: start))
+    try ResultFiles.replace(in: directory) { folder in
+      let files = ResultFiles(directory: folder, scenario: file.scenario, seed: UInt64(file.scenario.seed))
+      let tables = try files.writeTables(configurations)
+      try folder.write(table(answer), to: "find.csv")
+      try files.writeManifest(
+        configurations, inputs: tried.map(\.1.input), tables: tables, version: version, arguments: arguments,
+        machine: ProcessMeasure(since: start))
+    }
     return answer
   }
 

@@ -14,7 +14,7 @@ public struct FitStudy: Sendable {
   public var format: LineFormat?
   /// Patterns of the addresses, empty to learn them.
   public var patterns: [AddressPattern] = []
-  /// Disks by site, in bytes.
+  /// Disks by site, in bytes; those of others are estimated.
   public var disks: [(site: String, bytes: Int64)] = []
   /// The part of the log that is fitted, in hours after its beginning; `nil` for all of it.
   public var hours: ClosedRange<Double>?
@@ -55,6 +55,19 @@ public struct FitStudy: Sendable {
   /// - Returns: what was found, what was assumed and what was left out, line by line.
   /// - Throws: `FileError`; `InputError` for logs that cannot be read or show no viewing.
   public func run(writing path: String, version: ToolVersion, arguments: [String]) throws -> [String] {
+    let slash = path.lastIndex(of: "/")
+    let folder = slash.map { $0 == path.startIndex ? "/" : String(path[..<$0]) } ?? "."
+    let output = try OutputDirectory(folder)
+    let file = slash.map { path[path.index(after: $0)...] } ?? path[...]
+    // Tables have the same names for every scenario; better to hear of it before hours of logs are read than afterwards.
+    for other in output.files(in: ".") where other.hasSuffix(".json") && other != file {
+      let viewers = try? JSONText(readingFile: output.path(of: other)).root.value["viewers"]
+      if ["sessions", "like"].contains(where: { viewers?[$0]?.plainText == "sessions.csv" }) {
+        throw InputError(
+          InputPlace(source: path), "the tables beside it are those of \(other)",
+          suggestion: "a folder of its own, like '-o \(Self.name(of: file))/\(file)'")
+      }
+    }
     var reading = ViewingLog(format: format)
     reading.progress = progress
     for (site, file) in logs { try reading.read(file, site: site) }
@@ -97,23 +110,10 @@ public struct FitStudy: Sendable {
     }
     let measured = MeasuredFigures(
       whole, found.segmentSeconds, all, from: start, hours: run.warmup...run.length)
-    let slash = path.lastIndex(of: "/")
-    let folder = slash.map { $0 == path.startIndex ? "/" : String(path[..<$0]) } ?? "."
-    let output = try OutputDirectory(folder)
-    let file = slash.map { path[path.index(after: $0)...] } ?? path[...]
-    // Tables have the same names for every scenario.
-    for other in output.files(in: ".") where other.hasSuffix(".json") && other != file {
-      let viewers = try? JSONText(readingFile: output.path(of: other)).root.value["viewers"]
-      if ["sessions", "like"].contains(where: { viewers?[$0]?.plainText == "sessions.csv" }) {
-        throw InputError(
-          InputPlace(source: path), "the tables beside it are those of \(other)",
-          suggestion: "a folder of its own, like '-o \(Self.name(of: file))/\(file)'")
-      }
-    }
     let scenario = FittedScenario(
       name: Self.name(of: file), log: log, catalog: catalog,
       sessions: sessions, content: FittedContent(log, catalog, from: start),
-      measured: measured, disks: disks, foretold: foretold, start: start, hours: run)
+      measured: measured, disks: FittedDisks(log, given: disks), foretold: foretold, start: start, hours: run)
     try scenario.writeTables(to: output)
     try measured.write(to: output, name: scenario.name, version: version, arguments: arguments)
     try AtomicFile.write(scenario.json.text(indented: true) + "\n", to: path)

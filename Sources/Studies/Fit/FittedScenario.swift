@@ -13,7 +13,7 @@ struct FittedScenario {
   let sessions: FittedSessions
   let content: FittedContent
   let measured: MeasuredFigures
-  let disks: [(site: String, bytes: Int64)]
+  let disks: FittedDisks
   /// Viewers of the time that is foretold: only their arrivals are known.
   let foretold: [ListedSession]
   /// Begin of the run, in microseconds since 1970.
@@ -22,11 +22,6 @@ struct FittedScenario {
   let hours: (length: Double, warmup: Double)
 
   private func rounded(_ value: Double) -> Double { (value * 1000).rounded() / 1000 }
-
-  private func disk(ofSite site: Int) -> Int64? { disks.first { $0.site == log.sites[site] }?.bytes }
-
-  /// Caches whose disk is known, and whose answers therefore tell what they held.
-  private var hasContent: Bool { measured.tellsHits && log.sites.indices.contains { disk(ofSite: $0) != nil } }
 
   // MARK: - Tables
 
@@ -44,11 +39,11 @@ struct FittedScenario {
     for (site, name) in log.sites.enumerated() {
       sites.append([
         .text(name), .number(rounded(share(ofSite: site))),
-        disk(ofSite: site).map { .text(Quantity.text(baseUnits: $0, .byteSize)) } ?? .empty,
+        disks.known(ofSite: site).map { .text(Quantity.text(baseUnits: $0, .byteSize)) } ?? .empty,
       ])
     }
     try output.write(sites, to: "sites.csv")
-    if hasContent { try writeContent(to: output) }
+    if measured.tellsHits { try writeContent(to: output) }
     let sizes: [JSONValue] = catalog.pattern.map { relative in
       .array(catalog.ladder.map { .integer(Int64((relative * $0.bitsPerSecond * catalog.segmentS).rounded())) })
     }
@@ -96,7 +91,7 @@ struct FittedScenario {
     var table = Table(
       ["site", "title", "rung", "from_s", "to_s", "asked_s", "disk", "held"], text: ["site", "title", "disk"])
     for row in content.rows {
-      guard let disk = disk(ofSite: row.site) else { continue }
+      let disk = disks.known(ofSite: row.site) ?? FittedDisks.assumed
       table.append([
         .text(log.sites[row.site]), .text(catalog.titles[row.title].name), .integer(Int64(row.rung)),
         .number(rounded(row.fromS)), .number(rounded(row.toS)), .number(row.askedS.rounded()),
@@ -112,17 +107,23 @@ struct FittedScenario {
     Double(sessions.all.count { $0.session.site == site }) / Double(sessions.all.count)
   }
 
-  /// Lines of a rung where its name tells them (`720p`), else its number.
+  /// Lines of the rungs: as their names tell (`720p`, `1280x720`), else those that pictures of their rate usually have.
   private var heights: [Int64] {
-    let named = catalog.ladder.map { rung in
-      Int64(rung.name.split { !$0.isNumber }.last.map(String.init) ?? "").flatMap {
-        (100...5000).contains($0) ? $0 : nil
-      }
+    var last: Int64 = 0
+    return catalog.ladder.map { rung in
+      let named = rung.name.matches(of: #/(?:^|[^0-9])([0-9]{3,4})(?:[pP]|$|[^0-9kKmM.])/#).last
+        .flatMap { Int64($0.output.1) }.flatMap { Self.usualHeights.map(\.lines).contains($0) ? $0 : nil }
+      let usual = Self.usualHeights.last { $0.kbps <= rung.bitsPerSecond / 1000 } ?? Self.usualHeights[0]
+      last = max(last, named ?? usual.lines)
+      return last
     }
-    let lines = named.compactMap { $0 }
-    let isRising = lines.count == named.count && zip(lines, lines.dropFirst()).allSatisfy { $0 < $1 }
-    return isRising ? lines : catalog.ladder.indices.map { Int64($0 + 1) }
   }
+
+  /// Lines of pictures, and the rate from which on they are usual (Apple, "HLS Authoring Specification", table of H.264).
+  private static let usualHeights: [(kbps: Double, lines: Int64)] = [
+    (0, 144), (100, 234), (120, 240), (250, 270), (300, 360), (650, 432), (900, 480), (1_200, 504), (1_600, 540),
+    (1_900, 576), (2_500, 720), (5_200, 1080), (9_000, 1440), (13_000, 2160),
+  ]
 
   /// The scenario, with a comment on the source of each value.
   var json: JSONValue {
@@ -142,10 +143,11 @@ struct FittedScenario {
       ]
     }
     var edge: JSONValue = [
-      "//sites": "one a log; disks as given", "sites": "sites.csv", "//prefill": "what such viewers leave is enough",
+      "//sites": "disks as given, or as hits tell them", "sites": "sites.csv",
+      "//prefill": "what such viewers leave is enough",
       "prefill": "empty",
     ]
-    if hasContent {
+    if measured.tellsHits {
       edge["//content"] = "what the first answers of the log tell of the caches"
       edge["content"] = "content.csv"
     }
@@ -227,11 +229,33 @@ struct FittedScenario {
     } else {
       lines.append("hits        the log does not tell them")
     }
-    for (site, name) in log.sites.enumerated() where disk(ofSite: site) == nil {
-      lines.append("assumed     the disk of \(name) holds 2 TB; no log tells it: --disk \(name)=500GB")
-    }
-    lines.append("assumed     latencies, the players' rule, and patience")
+    lines += disksInWords
+    lines.append(
+      "assumed     latencies, the players' rule, and patience; links of the sites and what a byte costs are those of any "
+        + "scenario until you set network.edge_link (or the column link of sites.csv) and prices")
     lines.append("intervals   hold in 95 of 100 cases")
     return lines + log.leftOut.map { "left out    \($0)" }
+  }
+
+  /// What was assumed of disks that nobody gave.
+  private var disksInWords: [String] {
+    let estimated = log.sites.indices.filter { disks.estimated[$0] != nil }
+    let unknown = log.sites.indices.filter { disks.known(ofSite: $0) == nil }
+    var lines: [String] = []
+    if let first = estimated.first {
+      let sizes = estimated.map { site in
+        "\(log.sites[site]) \(Quantity.text(baseUnits: disks.estimated[site] ?? 0, .byteSize))"
+      }
+      lines.append(
+        "assumed     disks as large as hits and misses tell: \(sizes.joined(separator: ", ")); if you know better: "
+          + "--disk \(log.sites[first])=500GB")
+    }
+    if let first = unknown.first {
+      let names = unknown.map { log.sites[$0] }.joined(separator: ", ")
+      lines.append(
+        "assumed     a disk of \(Quantity.text(baseUnits: FittedDisks.assumed, .byteSize)) each at \(names), because the log "
+          + "does not show it full; if you know better: --disk \(log.sites[first])=500GB")
+    }
+    return lines
   }
 }

@@ -14,6 +14,8 @@ struct MeasuredFigures: Sendable {
     var requests = 0.0
     var hits = 0.0
     var bytes = 0.0
+    /// Bytes of answers that the log calls hits or misses.
+    var toldBytes = 0.0
     var hitBytes = 0.0
     var fetchedBytes = 0.0
     /// Seconds of sessions under way.
@@ -27,6 +29,7 @@ struct MeasuredFigures: Sendable {
       left.requests += right.requests
       left.hits += right.hits
       left.bytes += right.bytes
+      left.toldBytes += right.toldBytes
       left.hitBytes += right.hitBytes
       left.fetchedBytes += right.fetchedBytes
       left.sessionSeconds += right.sessionSeconds
@@ -37,6 +40,8 @@ struct MeasuredFigures: Sendable {
   }
 
   static let windowS = 300.0
+  /// Share of the bytes whose answers have to be told for the others to be left out of account.
+  private static let toldShare = 0.95
   private let sites: [String]
   /// By site, then by window.
   private var windows: [[Window]]
@@ -66,6 +71,7 @@ struct MeasuredFigures: Sendable {
       let (bytes, whole) = (Double(request.bytes), Double(log.objects.bytes[Int(request.object)]))
       var window = Window()
       window.bytes = bytes
+      if request.answer != .unknown { window.toldBytes = bytes }
       if request.answer == .hit { window.hitBytes = bytes }
       if request.answer == .miss { window.fetchedBytes = whole }
       if entry.segment >= 0 && (entry.kind == .video || entry.kind == .audio) { window.mediaBits = whole * 8 }
@@ -116,9 +122,12 @@ struct MeasuredFigures: Sendable {
     if time == nil && entity == "all" { rows.insert(row(Metrics.arrivals.sessions, window.arrivals), at: 0) }
     if tellsHits {
       rows.append(row(Metrics.edge.hitRatio, window.hits / window.requests))
-      rows.append(row(Metrics.edge.byteHitRatio, window.hitBytes / window.bytes))
-      rows.append(row(Metrics.edge.fetchedTraffic, window.fetchedBytes * 8e-9 / seconds))
-      if entity == "all" { rows.append(row(Metrics.origin.traffic, window.fetchedBytes * 8e-9 / seconds)) }
+      rows.append(row(Metrics.edge.byteHitRatio, window.hitBytes / window.toldBytes))
+      // Where some sites do not tell hits from misses, nobody knows what all of them fetched.
+      let isKnown = window.bytes == 0 || window.toldBytes > Self.toldShare * window.bytes
+      let fetched = isKnown ? window.fetchedBytes * 8e-9 / seconds : .nan
+      rows.append(row(Metrics.edge.fetchedTraffic, fetched))
+      if entity == "all" { rows.append(row(Metrics.origin.traffic, fetched)) }
     }
     return rows
   }

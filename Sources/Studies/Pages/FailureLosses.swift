@@ -3,7 +3,9 @@
 import Findings
 import Reporting
 
-/// Viewers who left unserved while something failed, beyond those who leave so at any time.
+/// Viewers who left unserved while something failed, beyond those who leave so at other times.
+///
+/// Whether they left because of it, only a run without the failure tells: a crowd may have come just then.
 struct FailureLosses {
   private struct Window {
     let start: Double
@@ -18,12 +20,15 @@ struct FailureLosses {
   }
 
   private let losses: [Loss]
+  private let leftOut: [String]
 
   /// Failures that are named; more are counted.
   private static let mostNamed = 2
 
   /// - Parameter leaving: viewers who leave unserved in a second, window by window, each at its end.
-  init(_ failures: [LineChart.Span], leaving: [(endS: Double, perSecond: Double)]) {
+  init(_ timeline: ScenarioTimeline, leaving: [(endS: Double, perSecond: Double)]) {
+    let failures = timeline.failures
+    leftOut = timeline.failuresLeftOut.map(\.name)
     var start = 0.0
     let windows = leaving.map { window in
       defer { start = window.endS }
@@ -53,15 +58,17 @@ struct FailureLosses {
 
   /// What each failure cost, the worst first; `nil` where nothing fails.
   func text(_ figures: RunFigures, axis: ChartAxis) -> String? {
-    guard !losses.isEmpty else { return nil }
     let costly = losses.filter { $0.viewers > 0 }.sorted { $0.viewers > $1.viewers }
-    guard !costly.isEmpty else { return "no more viewers left unserved than at other times" }
     var parts = costly.prefix(Self.mostNamed).map { loss in
       let range = loss.failure.range
       return "\(loss.failure.name), \(axis.text(range.lowerBound)) to \(axis.text(range.upperBound)): "
-        + "\(figures.whole(loss.viewers)) viewers left unserved"
+        + "\(figures.whole(loss.viewers)) more viewers than usual left unserved meanwhile"
     }
     if costly.count > parts.count { parts.append("\(costly.count - parts.count) more cost fewer viewers") }
-    return parts.joined(separator: "; ")
+    if costly.isEmpty, !losses.isEmpty { parts.append("no more viewers left unserved than at other times") }
+    if !leftOut.isEmpty {
+      parts.append("not simulated, because of 'scale.fraction': \(leftOut.joined(separator: ", "))")
+    }
+    return parts.isEmpty ? nil : parts.joined(separator: "; ")
   }
 }

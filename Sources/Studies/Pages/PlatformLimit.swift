@@ -140,9 +140,10 @@ struct PlatformLimit {
   ]
 
   private var lostInStall: String? {
-    guard let lost = figures.mean(Metrics.viewers.leftInStall), let all = figures.mean(Metrics.arrivals.sessions) else {
+    guard let lost = figures.mean(Metrics.viewers.leftInStall), let new = figures.mean(Metrics.arrivals.sessions) else {
       return nil
     }
+    let all = new + (figures.mean(Metrics.viewers.earlierSessions) ?? 0)
     let jumped = figures.mean(Metrics.viewers.leftAfterJump) ?? 0
     return notable((lost + jumped) / all).map {
       "\($0) of the viewers left in a stall" + (jumped > 0 ? " or waiting after a jump" : "")

@@ -145,6 +145,7 @@ enum ReportSections {
       FigureLayout(.unavailability, "Time without service of some slot", axis: "unserved in the window"),
       FigureLayout(.lostWrites, "Acknowledged writes that were lost", axis: "lost", of: "writes"),
       FigureLayout(.clusterCommands, "Commands", axis: "commands"),
+      FigureLayout(.nodeUse, "Use of the busiest node", axis: "busy share"),
       FigureLayout(.movedSlots, "Slots that changed hands", axis: "moved", of: "slots"),
       FigureLayout(.gossip, "Traffic of the cluster bus", axis: "traffic"),
       FigureLayout(.mapRefreshes, "Slot maps that clients asked for", axis: "refreshes"),
@@ -169,7 +170,7 @@ enum ReportSections {
     ])
 
   private static let cost = SectionLayout(
-    "Cost", "Prices are those of the scenario.", tables: ["cost"],
+    "Cost", "What the observed time costs, the warm-up left out, at the prices of the scenario.", tables: ["cost"],
     [
       FigureLayout(.cost, "Cost by part of the platform", axis: "cost", by: "part of the platform", form: .bars),
       FigureLayout(.providerCost, "Cost by provider", axis: "cost", by: "provider", form: .bars, entities: .parts),

@@ -47,6 +47,8 @@ public struct ResultFolder: Sendable {
 
   /// The folder.
   public let path: String
+  /// The folder as pages call it.
+  let title: String
   /// The runs, in the order of the files.
   public let runs: [Run]
   /// The metrics of summary.csv.
@@ -61,9 +63,11 @@ public struct ResultFolder: Sendable {
 
   /// Reads a folder.
   ///
+  /// - Parameter title: what pages call it, where its files are still to move; else its path.
   /// - Throws: `FileError` when summary.csv is missing, `InputError` for a file that is none of ours.
-  public init(_ path: String) throws {
+  public init(_ path: String, title: String? = nil) throws {
     self.path = path
+    self.title = title ?? path
     var runs = RunList()
     let keyColumns = ["configuration", "replication", "component", "entity", "metric", "unit"]
 
@@ -135,6 +139,7 @@ public struct ResultFolder: Sendable {
       series[place].points += [[ChartPoint]](repeating: [], count: offset - series[place].points.count)
     }
     path = first.path
+    title = first.title
     runs = folders.flatMap(\.runs)
     self.figures = figures
     self.series = series

@@ -20,7 +20,7 @@ public struct RunReport {
     let folders = [folder] + others
     self.folder = others.isEmpty ? folder : ResultFolder(joining: folders)
     timeline = ScenarioTimeline(scenario: folder.manifest?["scenario"])
-    let names = Self.names(folders.map(\.path))
+    let names = Self.names(folders.map(\.title))
     var offset = 0
     var groups: [ReportPlotter.Group] = []
     for (folder, name) in zip(folders, names) {
@@ -259,6 +259,7 @@ public struct RunReport {
   private var subtitle: String {
     var parts: [String] = []
     if let description = scenario?["description"]?.plainText, !description.isEmpty { parts.append(description) }
+    if !changes.isEmpty { parts.append("Changed for this run: \(changes.joined(separator: ", ")).") }
     let figures = RunFigures(folder: folder, runs: group.runs)
     if let sites = figures.mean(Metrics.engine.sites), let share = figures.mean(Metrics.engine.keptShare), share < 1 {
       parts.append(
@@ -278,6 +279,18 @@ public struct RunReport {
       parts.append("INTERRUPTED: the results are partial.")
     }
     return parts.joined(separator: " ")
+  }
+
+  /// What the command line changed of the scenario.
+  private var changes: [String] {
+    guard case .array(let arguments)? = folder.manifest?["argv"] else { return [] }
+    let words = arguments.map(\.plainText)
+    let names = ["--set": "", "--until": "until ", "--seed": "seed "]
+    return words.indices.compactMap { index in
+      let parts = words[index].split(separator: "=", maxSplits: 1).map(String.init)
+      guard let name = parts.first.flatMap({ names[$0] }) else { return nil }
+      return parts.count == 2 ? name + parts[1] : index + 1 < words.count ? name + words[index + 1] : nil
+    }
   }
 
   private var identity: [(name: String, value: String)] {

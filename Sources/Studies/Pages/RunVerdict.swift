@@ -86,7 +86,7 @@ struct RunVerdict {
       let leaving = folder.timeSeries(Metrics.viewers.leaving.component, Metrics.viewers.leaving.name)
     else { return nil }
     return FailureLosses(
-      timeline.failures, leaving: leaving.points[first].filter { $0.y.isFinite }.map { (endS: $0.x, perSecond: $0.y) }
+      timeline, leaving: leaving.points[first].filter { $0.y.isFinite }.map { (endS: $0.x, perSecond: $0.y) }
     ).text(figures, axis: axis).map { "Failures: \($0)." }
   }
 

@@ -2,6 +2,7 @@
 // rather than by name, so that new kinds of events appear without being listed here.
 
 import Reporting
+import Scenarios
 import TextFormats
 
 /// Events of a scenario on the axis of simulated time.
@@ -10,6 +11,8 @@ struct ScenarioTimeline {
   let spans: [LineChart.Span]
   /// Those of them that are failures.
   let failures: [LineChart.Span]
+  /// What else fails in the scenario, but was not simulated: sites that 'scale.fraction' leaves out.
+  let failuresLeftOut: [LineChart.Span]
   /// The axis of simulated time: the time of day where the scenario names one, else time since the start.
   let axis: ChartAxis
 
@@ -39,8 +42,17 @@ struct ScenarioTimeline {
     }
     if let scenario { Self.collect(scenario, name: "", start: start ?? 0, into: &found) }
     self.start = start ?? 0
-    var failed: [LineChart.Span] = []
-    if let failures = scenario?["failures"] { Self.collect(failures, name: "", start: start ?? 0, into: &failed) }
+    var (failed, leftOut): ([LineChart.Span], [LineChart.Span]) = ([], [])
+    if case .array(let failures)? = scenario?["failures"] {
+      let missing = Self.settings(scenario)?.failuresLeftOut ?? []
+      for (index, failure) in failures.enumerated() {
+        if missing.contains(index) {
+          Self.collect(failure, name: "", start: start ?? 0, into: &leftOut)
+        } else {
+          Self.collect(failure, name: "", start: start ?? 0, into: &failed)
+        }
+      }
+    }
     let last = end
     func inOrder(_ spans: [LineChart.Span]) -> [LineChart.Span] {
       spans.filter { $0.range.lowerBound < last }
@@ -49,6 +61,12 @@ struct ScenarioTimeline {
     }
     spans = inOrder(found)
     failures = inOrder(failed)
+    failuresLeftOut = inOrder(leftOut)
+  }
+
+  private static func settings(_ scenario: JSONValue?) -> Scenario? {
+    guard let text = try? JSONText(parsing: scenario?.text() ?? "", source: "scenario") else { return nil }
+    return try? SettingsDecoder.decode(Scenario.self, from: text)
   }
 
   /// When an event of the scenario begins and ends, in seconds since the start; `nil` for what is none.

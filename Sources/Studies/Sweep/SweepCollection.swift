@@ -60,21 +60,23 @@ public struct SweepCollection {
             + "\(first.line) and \(other.manifest[key]?.plainText ?? "?") in line \(other.line)")
       }
     }
-    for table in Self.tables(finished.map(\.manifest)) {
-      try merge(table, finished.map(\.folder), into: directory)
-    }
-    let (results, unpaired) = try compare(directory, baseline: baseline)
-    if let results {
-      try directory.write(results.table(), to: "compare.csv")
-      if writesPage {
-        try CompareReport(
-          results, choices: RankedChoices(results, rankedBy: metric),
-          name: first.manifest["scenario_name"]?.plainText ?? "sweep", scenario: first.manifest["scenario"],
-          folder: ResultFolder(directory.path), metrics: results.firstMetrics
-        ).write(to: directory)
+    return try ResultFiles.replace(in: directory) { folder in
+      for table in Self.tables(finished.map(\.manifest)) {
+        try merge(table, finished.map(\.folder), into: folder)
       }
+      let (results, unpaired) = try compare(folder, baseline: baseline)
+      if let results {
+        try folder.write(results.table(), to: "compare.csv")
+        if writesPage {
+          try CompareReport(
+            results, choices: RankedChoices(results, rankedBy: metric),
+            name: first.manifest["scenario_name"]?.plainText ?? "sweep", scenario: first.manifest["scenario"],
+            folder: ResultFolder(folder.path), metrics: results.firstMetrics
+          ).write(to: folder)
+        }
+      }
+      return Outcome(missing: missing, finished: finished.count, results: results, unpaired: unpaired)
     }
-    return Outcome(missing: missing, finished: finished.count, results: results, unpaired: unpaired)
   }
 
   /// Names of all tables, in the order in which they are first met.

@@ -68,6 +68,23 @@ public struct JSONText: Sendable {
     try Self.set(value, at: steps[...], in: &root, origin: origin)
   }
 
+  /// Where the value at a path comes from; `nil` where there is none.
+  /// - Parameter path: as `set` takes it.
+  public func place(of path: String) -> InputPlace? {
+    guard let steps = try? Self.steps(of: path, place: InputPlace(source: source)) else { return nil }
+    var node = root
+    for step in steps {
+      if case .array(let items) = node.content {
+        guard let index = Int(step), items.indices.contains(index) else { return nil }
+        node = items[index]
+      } else {
+        guard let member = node[step] else { return nil }
+        node = member
+      }
+    }
+    return node.place
+  }
+
   private static func steps(of path: String, place: InputPlace) throws(InputError) -> [String] {
     var steps: [String] = []
     for part in path.split(separator: ".", omittingEmptySubsequences: false) {

@@ -103,7 +103,7 @@ public enum QuantityKind: String, Sendable, CaseIterable {
     switch self {
     case .duration: return "^(\(number) ?(\(units)))+$"
     case .bitRate, .byteSize, .rate: return "^\(number) ?(\(units))$"
-    case .clockTime: return #"^([01][0-9]|2[0-3]):[0-5][0-9](:[0-5][0-9](\.[0-9]{1,9})?)?$"#
+    case .clockTime: return #"^([01]?[0-9]|2[0-3]):[0-5]?[0-9](:[0-5]?[0-9](\.[0-9]{1,9})?)?$"#
     case .fraction: return "^\(number) ?%?$"
     }
   }

@@ -94,6 +94,10 @@ enum CacheVerb {
     options.progress = { _, _, requests in progress.finished(Double(requests) / Double(trace.count)) }
     let rows = CacheStudy.rows(trace: trace, options: options)
     progress.end()
+    let footprint = ignoresSizes ? Int64(trace.objectCount) : trace.footprintBytes
+    if !rows.isEmpty, rows.allSatisfy({ $0.capacity >= footprint }) {
+      complain("simrun: all that was asked for fits into each of these caches, so every miss is a first request")
+    }
     try draw(invocation) { CachePlot.chart(trace: $0, rows: rows, ignoresSizes: ignoresSizes) }
     let measured = CacheStudy.measured(trace: trace, ignoringSizes: ignoresSizes)
     let table = Table(

@@ -97,6 +97,12 @@ enum CompareVerb {
       print("\(file.scenario.name): \(choices.text)", terminator: "")
       print("results: \(output.path)")
     }
+    if results.replications < study.replications {
+      complain(
+        "simrun: interrupted after \(results.replications) of \(study.replications) replications; the same command goes on "
+          + "from there")
+      return nil
+    }
     return results
   }
 
@@ -114,6 +120,11 @@ enum CompareVerb {
 
   private static func study(of file: ScenarioFile, _ invocation: Invocation) throws -> CompareStudy {
     let variations = try variations(invocation)
+    for key in ["seed", "replications"] where variations.contains(where: { $0.path == key }) {
+      throw invocation.error(
+        "vary", "'\(key)' is no configuration of a platform",
+        suggestion: "--replications N has as many evenings for each")
+    }
     let configurations = try CompareStudy.configurations(of: file, varying: variations)
     var baseline = 0
     if let name = invocation.text("baseline") {

@@ -1,5 +1,5 @@
-import Commands
 import Arguments
+import Commands
 import Reporting
 import Studies
 import TextFormats
@@ -25,6 +25,9 @@ enum ExplainVerb {
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let folder = invocation.text("against")
     let study = try ExplainStudy(try ScenarioOptions.file(invocation), against: folder)
+    if let folder, study.hasOtherViewers {
+      complain("simrun: warning: the run in \(folder) had other viewers than this scenario")
+    }
     try OutputFormat.show(study.table(withRun: folder != nil), invocation, option: "print")
     return .success
   }

@@ -15,7 +15,9 @@ enum FitVerb {
       """,
     operands: [
       Operand(
-        "LOG", "Access logs, plain, .gz or .zst; a file is a site unless its lines name theirs.", count: 0...10_000,
+        "LOG",
+        "Access logs, plain, .gz or .zst; lines name their site, else file or folder do.",
+        count: 0...10_000,
         completion: .file)
     ],
     options: [
@@ -24,8 +26,8 @@ enum FitVerb {
       .value("log-format", "'$msec ...'", "The same as the server's configuration has it."),
       .repeated(
         "url", "PATTERN", "What addresses mean: /vod/{title}/{rendition}/seg-{segment}.m4s; learned by default."),
-      .repeated("site", "NAME=LOG", "A log with the name of its site."),
-      .repeated("disk", "NAME=SIZE", "The disk of a site, which no log tells."),
+      .repeated("site", "NAME=LOG", "A log with the name of its site; several may have the same."),
+      .repeated("disk", "NAME=SIZE", "The disk of a site; estimated from hits and misses by default."),
       .value("hours", "A:B", "Only this part of the logs, in hours after their beginning."),
       .value(
         "foretell", "HOUR",

@@ -171,8 +171,13 @@ enum RunVerb {
       try comparison.write(redrawingPage: run.writesPage)
       if !isQuiet {
         print(comparison.table.text(.table) + comparison.explanation, terminator: "")
-        if let gap = try GapExplanation(study, comparison) {
-          try OutputDirectory(run.directory).write(gap.table, to: "against_parameters.csv")
+        let gap: GapExplanation?
+        do { gap = try GapExplanation(study, comparison) } catch is Interrupted {
+          complain("simrun: interrupted; the results are whole, but what would explain the differences is not known")
+          return .interrupted
+        }
+        if let gap {
+          try OutputDirectory(run.directory).write(gap.table, to: GapExplanation.tableName)
           print(gap.text, terminator: "")
         }
       }

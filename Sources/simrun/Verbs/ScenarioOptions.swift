@@ -47,6 +47,11 @@ enum ScenarioOptions {
       let warmup = DisplayNumber.significant(file.scenario.warmup.seconds)
       throw invocation.error("until", "nothing would be observed, the warm-up lasts \(warmup) s")
     }
+    if until > file.scenario.duration.nanoseconds {
+      throw invocation.error(
+        "until", "the scenario is over after \(DisplayNumber.significant(file.scenario.duration.seconds / 60)) min",
+        suggestion: "--set duration=... makes it longer")
+    }
     return shortened
   }
 

@@ -1,0 +1,70 @@
+import AccessLogs
+import CDNModel
+import Scenarios
+
+/// The disk of each site: as given, else as its hits tell it.
+///
+/// A cache that evicts what was asked for longest ago still has an object as long as the others that were asked for since
+/// fit beside it. So requests for what was there before tell the disk: hits come after fewer bytes than it holds, misses after
+/// more. Where all of them are hits, the disk was never full, and no log tells its size.
+struct FittedDisks: Sendable {
+  /// By site, in bytes; `nil` where nobody says it.
+  let given: [Int64?]
+  /// By site, in bytes; `nil` where it is given or the log does not tell it.
+  let estimated: [Int64?]
+
+  /// The disk of a site that nothing tells.
+  static let assumed = CacheSettings().diskBytes
+  /// Misses that a disk must explain beyond the hits that speak against it; fewer are chance.
+  private static let leastMisses = 10
+
+  init(_ log: ViewingLog.Content, given: [(site: String, bytes: Int64)]) {
+    let known = log.sites.map { site in given.first { $0.site == site }?.bytes }
+    self.given = known
+    var requests = [[Int]](repeating: [], count: log.sites.count)
+    for (index, request) in log.requests.enumerated()
+    where request.answer != .unknown && known[Int(request.site)] == nil {
+      requests[Int(request.site)].append(index)
+    }
+    var numbers = [Int32](repeating: -1, count: log.objects.bytes.count)
+    estimated = requests.map { Self.estimate(log, $0, &numbers) }
+  }
+
+  /// The disk of a site, `nil` where nothing tells it.
+  func known(ofSite site: Int) -> Int64? { given[site] ?? estimated[site] }
+
+  /// - Parameter numbers: room for the numbers that objects have at this site, all -1.
+  private static func estimate(_ log: ViewingLog.Content, _ requests: [Int], _ numbers: inout [Int32]) -> Int64? {
+    var objects: [Int] = []
+    for index in requests where numbers[Int(log.requests[index].object)] < 0 {
+      let object = Int(log.requests[index].object)
+      numbers[object] = Int32(objects.count)
+      objects.append(object)
+    }
+    defer { for object in objects { numbers[object] = -1 } }
+    var distances = StackDistances(objects: objects.count, ignoringSizes: false)
+    var again: [(bytes: Int64, isHit: Bool)] = []
+    for index in requests {
+      let request = log.requests[index]
+      let object = Int(request.object)
+      guard let bytes = distances.note(numbers[object], bytes: log.objects.bytes[object]) else { continue }
+      // Playlists are asked for again because they are old, not because they are gone.
+      let kind = log.addresses.entries[object].kind
+      if kind == .video || kind == .audio { again.append((bytes, request.answer == .hit)) }
+    }
+    again.sort { ($0.bytes, $0.isHit ? 0 : 1) < ($1.bytes, $1.isHit ? 0 : 1) }
+    // The size that fewest answers speak against: hits after more bytes, and misses after fewer.
+    var against = again.count(where: \.isHit)
+    var best = (against: against, bytes: again.first?.bytes ?? 0)
+    for (index, request) in again.enumerated() {
+      against += request.isHit ? -1 : 1
+      let next = index + 1 < again.count ? again[index + 1].bytes : request.bytes
+      if against <= best.against { best = (against, request.bytes + (next - request.bytes) / 2) }
+    }
+    if against - best.against < leastMisses { return nil }
+    // Three digits; more would pretend to be known.
+    var unit: Int64 = 1
+    while best.bytes / unit >= 1000 { unit *= 10 }
+    return best.bytes / unit * unit
+  }
+}
