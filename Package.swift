@@ -69,7 +69,7 @@ let package = Package(
 
     // Formats and numerics: know no clock.
     module("MediaFormats", ["TextFormats"]),
-    module("AccessLogs", ["TextFormats"], computesMuch: false),
+    module("AccessLogs", ["TextFormats"]),
     module("QuantEval", ["SimEngine", "TextFormats", "CBLAS", "CIntegerKernels", "CZlib"]),
 
     // Models: never import each other.
