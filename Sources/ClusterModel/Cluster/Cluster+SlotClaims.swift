@@ -30,14 +30,15 @@ extension Cluster {
 
   /// Which slots of a word of 64 a peer serves in the view of `node`.
   ///
-  /// Mostly none or all of them, which is quickly counted.
+  /// Mostly they have one owner, which is seen four at a time.
   private func served(by peer: Int, word: Int, for node: Int) -> UInt64 {
     let row = owners + (node * HashSlot.count + word * 64)
     let peer = Int16(peer)
-    var count: Int16 = 0
-    for slot in 0..<64 { count &+= row[slot] == peer ? 1 : 0 }
-    if count == 0 { return 0 }
-    if count == 64 { return .max }
+    let fours = UnsafeRawPointer(row)
+    let first = UInt64(UInt16(bitPattern: row[0])) &* 0x0001_0001_0001_0001
+    var others: UInt64 = 0
+    for four in 0..<16 { others |= fours.loadUnaligned(fromByteOffset: four &* 8, as: UInt64.self) ^ first }
+    if others == 0 { return row[0] == peer ? .max : 0 }
     var slots: UInt64 = 0
     for slot in 0..<64 where row[slot] == peer { slots |= 1 << UInt64(slot) }
     return slots
