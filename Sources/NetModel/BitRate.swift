@@ -40,11 +40,11 @@ public struct BitRate: Hashable, Comparable, Sendable, BitwiseCopyable {
   public var kbps: Double { bitsPerSecond / 1000 }
 
   /// Time that so many bytes take at this rate, rounded up to the nanosecond; the rate must not be zero.
-  @inlinable
+  @inlinable @inline(__always)
   public func time(for bytes: Int64) -> SimDuration {
     let nanoseconds = Double(bytes) * 8e9 / bitsPerSecond
     let whole = Int64(nanoseconds)
-    return SimDuration(nanoseconds: Double(whole) < nanoseconds ? whole + 1 : whole)
+    return SimDuration(nanoseconds: whole &+ (Double(whole) < nanoseconds ? 1 : 0))
   }
 
   /// Slower first.

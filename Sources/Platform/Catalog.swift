@@ -1,4 +1,5 @@
 import CDNModel
+import CPrefetch
 import MediaFormats
 package import PlayerModel
 package import Scenarios
@@ -15,13 +16,13 @@ struct SegmentSizeCourse {
   fileprivate var position: Int
 
   /// Bytes of the present segment, as `Catalog.bytes` has them.
-  var bytes: Int64 { Int64((video[position * stride] * complexity + audio[position]) * (stretch / 8) + 0.5) }
+  @inline(__always)
+  var bytes: Int64 { Int64((video[position &* stride] * complexity + audio[position]) * (stretch / 8) + 0.5) }
 
   /// Goes on to the next segment.
   @inline(__always)
   mutating func step() {
-    position += 1
-    if position == length { position = 0 }
+    position = position &+ 1 == length ? 0 : position &+ 1
   }
 }
 
@@ -233,6 +234,10 @@ package final class Catalog: SegmentCatalog {
   @inline(__always)
   func segments(ofTitle title: Int) -> Int { Int(titles[title].segments) }
 
+  /// Has what is known of a title fetched into the processor's cache.
+  @inline(__always)
+  func prefetch(title: Int) { titles.withUnsafeBufferPointer { prefetch_line($0.baseAddress?.advanced(by: title)) } }
+
   /// Factor on a title's video bit rates, mean 1.
   package func complexity(ofTitle title: Int) -> Double { titles[title].complexity }
 
@@ -265,12 +270,22 @@ package final class Catalog: SegmentCatalog {
 
   /// The sizes of the segments of a file from one on, one after the other.
   @inline(__always)
-  func sizes(title number: Int, representation: Int, from segment: Int) -> SegmentSizeCourse {
-    let title = titles[number]
+  func sizes(from key: SegmentKey) -> SegmentSizeCourse {
+    let title = titles[key.title]
     return SegmentSizeCourse(
-      video: UnsafePointer(sizes + representation), audio: UnsafePointer(audio), stride: representationCount,
+      video: UnsafePointer(sizes + key.representation), audio: UnsafePointer(audio), stride: representationCount,
       length: patternLength, complexity: title.complexity, stretch: title.stretch,
-      position: (Int(title.patternStart) + segment) % patternLength)
+      position: (Int(title.patternStart) + key.segment) % patternLength)
+  }
+
+  func segments(from key: SegmentKey, atMost most: Int, covering wanted: Int64) -> (count: Int, bytes: Int64) {
+    var (size, count, bytes) = (sizes(from: key), 0, Int64(0))
+    while count < most, bytes < wanted {
+      count += 1
+      bytes += size.bytes
+      size.step()
+    }
+    return (count, bytes)
   }
 
   /// Bytes of the segment that a key names.

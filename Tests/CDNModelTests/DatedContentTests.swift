@@ -11,6 +11,11 @@ struct DatedContentTests {
     let representationCount = 3
     func segments(ofTitle title: Int) -> Int { 1 + title * 37 % 200 }
     func bytes(of key: SegmentKey) -> Int64 { 500 + Int64(key.rawValue * 7_919 % 1_000) }
+    func segments(from key: SegmentKey, atMost most: Int, covering wanted: Int64) -> (count: Int, bytes: Int64) {
+      var (count, sum) = (0, Int64(0))
+      while count < most, sum < wanted { (count, sum) = (count + 1, sum + bytes(of: key.advanced(by: count))) }
+      return (count, sum)
+    }
     func fileBytes(_ file: SegmentKey) -> Int64 {
       (0..<segments(ofTitle: file.title)).reduce(0) {
         $0 + bytes(of: SegmentKey(title: file.title, representation: file.representation, segment: $1))
@@ -48,13 +53,42 @@ struct DatedContentTests {
         SegmentKey(title: key.title, representation: key.representation, segment: number)
       }
       let found = (key.segment..<end).prefix { single.touch(segment($0), date: date) }.count
-      #expect(rows.touch(key.segment..<end, of: rows.file(of: key), date: date) == found)
+      #expect(rows.touch(from: key, atMost: end - key.segment, date: date) == found)
       guard key.segment + found < end else { continue }
       let missing = segment(key.segment + found)
-      for content in [rows, single] { _ = content.insert(missing, bytes: catalog.bytes(of: missing), date: date) }
+      for content in [rows, single] { _ = content.admit(missing, bytes: catalog.bytes(of: missing), date: date) }
     }
     #expect(rows.residentBytes == single.residentBytes && rows.evictions == single.evictions)
     try rows.validate()
+  }
+
+  @Test(
+    "rows are all there or all missing, are taken in whole or one by one, and a trial takes them back",
+    arguments: [1_200, 20_000, 400_000] as [Int64])
+  func insertsRows(capacity: Int64) throws {
+    var random = TestRandom(seed: 3)
+    let content = content(filled: capacity < 400_000 ? [] : [1, 5, 9], capacity: capacity)
+    let trial = ContentTrial()
+    var longest = 0
+    for step in 0..<1_500 {
+      let (key, date) = (randomKey(&random), content.date(of: Int64(step / 10) * Self.minute))
+      let row = content.dates.row(from: key, atMost: catalog.segments(ofTitle: key.title) - key.segment)
+      let keys = (0..<row.count).map(key.advanced)
+      #expect(keys.allSatisfy { content.contains($0) == row.isResident })
+      longest = max(longest, row.count)
+      guard !row.isResident else { continue }
+      let (sizes, before, isKept) = (keys.map(catalog.bytes), content.residentBytes, step % 3 > 0)
+      content.beginTrial(trial)
+      let stored = content.insert(row, bytes: sizes.reduce(0, +), date: date)
+      #expect(stored == sizes.filter { $0 <= capacity }.reduce(0, +))
+      if sizes.reduce(0, +) <= capacity { #expect(keys.allSatisfy(content.contains)) }
+      // No more is evicted than the last segment that it took.
+      #expect(content.residentBytes > min(before + stored - 1, capacity - 1_510))
+      content.endTrial(isKept: isKept)
+      if !isKept { #expect(content.residentBytes == before && !keys.contains(where: content.contains)) }
+      if step % 100 == 0 { try content.validate() }
+    }
+    #expect(longest > 50)
   }
 
   @Test(
@@ -71,7 +105,7 @@ struct DatedContentTests {
         // To look through all that was ever used takes longer than everything else here.
         let isLookedAt = step % 97 == 0
         let before = isLookedAt ? used.filter { content.contains($0.key) } : [:]
-        #expect(content.insert(key, bytes: catalog.bytes(of: key), date: date))
+        #expect(content.admit(key, bytes: catalog.bytes(of: key), date: date))
         if isLookedAt {
           let gone = before.filter { !content.contains($0.key) }.map(\.value).max() ?? 0
           let kept = before.filter { content.contains($0.key) }.map(\.value).min() ?? .max
@@ -95,7 +129,7 @@ struct DatedContentTests {
       let key = randomKey(&random)
       let bytes = catalog.bytes(of: key)
       let date = content.date(of: Int64(step / 200) * Self.minute)
-      if content.touch(key, date: date) { hits.dated += 1 } else { _ = content.insert(key, bytes: bytes, date: date) }
+      if content.touch(key, date: date) { hits.dated += 1 } else { _ = content.admit(key, bytes: bytes, date: date) }
       if list.lookup(key) { hits.list += 1 } else { list.admit(key, bytes: bytes) }
     }
     #expect(hits.list > count / 4 && hits.list < count * 9 / 10, "\(hits)")
@@ -109,7 +143,7 @@ struct DatedContentTests {
     for step in 0..<20_000 {
       let date = content.date(of: Int64(step / 500 + step / 50 % 2) * Self.minute)
       let key = randomKey(&random)
-      if !content.touch(key, date: date) { #expect(content.insert(key, bytes: catalog.bytes(of: key), date: date)) }
+      if !content.touch(key, date: date) { #expect(content.admit(key, bytes: catalog.bytes(of: key), date: date)) }
       if step % 50 == 0 { try content.validate() }
     }
     #expect(content.hastyEvictions > 1_000)
@@ -126,7 +160,7 @@ struct DatedContentTests {
     // Who was touched stays when the others of its file go.
     #expect(content.touch(first, date: 1))
     let new = SegmentKey(title: 20, representation: 0, segment: 0)
-    #expect(!content.knows(new) && content.insert(new, bytes: catalog.bytes(of: new), date: 1))
+    #expect(!content.knows(new) && content.admit(new, bytes: catalog.bytes(of: new), date: 1))
     #expect(content.contains(first) && !content.contains(second) && content.knows(second))
     try content.validate()
   }
@@ -140,7 +174,7 @@ struct DatedContentTests {
       (0..<steps).map { _ in
         let key = randomKey(&random)
         let date = content.date(of: Int64(minute) * Self.minute)
-        return content.touch(key, date: date) || !content.insert(key, bytes: catalog.bytes(of: key), date: date)
+        return content.touch(key, date: date) || !content.admit(key, bytes: catalog.bytes(of: key), date: date)
       }
     }
     for minute in 0..<60 {

@@ -59,7 +59,7 @@ struct AheadTests {
         "viewers.memberships=6000", "cdn.regional={ \"count\": 1, \"disk\": \"25GB\", \"link\": \"90Gbit/s\" }",
         "cdn.shield={ \"link\": \"90Gbit/s\" }",
       ], services,
-      ["player.abr=throughput"],
+      ["player.abr=throughput"], ["cdn.history=6h", "cdn.edge.prefill=empty", "cdn.edge.disk=1TB"],
       [
         "network.edge_link=300Mbit/s",
         #"failures=[{"at": "20:05:20", "what": "edge-link", "remaining": 0.3, "duration": "90s"}]"#,
@@ -133,13 +133,53 @@ struct AheadTests {
     #expect(long.count > 500 && abs(long.reduce(0, +) / Double(long.count)) < 0.003)
   }
 
+  @Test(
+    "where each viewer has titles of their own, every download takes what it does event by event, also on slow lines",
+    arguments: ["empty", "popular"], ["4600kbit/s", "5500kbit/s", "30Mbit/s"])
+  func downloads(prefill: String, access: String) throws {
+    let (exact, fast) = try both([
+      "viewers.memberships=300", "viewers.premiere=null", "catalog.titles=2000", "catalog.popularity.exponent=0",
+      "warmup=0s", "cdn.edge.sites=1", "cdn.edge.disk=400GB", "cdn.edge.prefill=\(prefill)",
+      "network.edge_link=100Gbit/s", "player.abr=bola", "player.buffer=30s",
+      #"viewers.access=[{"share": 1, "rate": "\#(access)"}]"#,
+      #"cdn.regional={"count": 1, "disk": "500GB", "link": "90Gbit/s"}"#,
+    ])
+    for metric in [
+      "requests", "edge_bytes", "regional_requests", "regional_bytes", "origin_bytes", "switches_per_hour",
+    ] {
+      #expect(abs(fast.value(metric) / exact.value(metric) - 1) < 0.01, "\(metric)")
+    }
+    let (mine, theirs) = (fast.sites[0], exact.sites[0])
+    #expect(abs(mine.downloadTimes.mean / theirs.downloadTimes.mean - 1) < 0.003)
+    #expect(abs(mine.firstByteTimes.mean / theirs.firstByteTimes.mean - 1) < 0.01)
+    #expect(fast.events * 5 < exact.events)
+  }
+
+  @Test("rows of fetches come to the origin one by one in the order of time, those of one moment as they were told")
+  func fetchesInOrder() {
+    var stream = RandomStream(StreamKey(seed: 7, replication: 0, entity: "fetches", purpose: "test"))
+    let fetches = (0..<300).map { title in
+      ForetoldFetch(
+        key: SegmentKey(title: title, representation: 1, segment: 5),
+        at: SimTime(nanoseconds: 7_000_000_000_000 + Int64(stream.below(90)) * 1_000_000_000 + Int64(stream.below(3))),
+        count: 1 + stream.below(9), interval: .seconds(4))
+    }
+    let single = fetches.flatMap { fetch in
+      (0..<fetch.count).map { (key: fetch.key.advanced(by: $0), at: fetch.at + .seconds(4 * Double($0))) }
+    }
+    let ordered = ForetoldFetch.inOrder([Array(fetches[..<100]), [], Array(fetches[100...])])
+    #expect(ordered.elementsEqual(single.sorted { $0.at < $1.at }, by: ==))
+    #expect(ForetoldFetch.inOrder([[]]).isEmpty)
+  }
+
   @Test("with links at their limit, minutes are repeated event by event; with ample ones, none is")
   func repeats() throws {
     func repeated(_ link: String) throws -> Double {
-      try TestPlatform.run(
+      let run = try TestPlatform.run(
         try TestPlatform.scenario(
-          Self.ample + ["fidelity=fast", "viewers.memberships=6000", "network.edge_link=\(link)"])
-      ).value("repeated_share")
+          Self.ample + ["fidelity=fast", "viewers.memberships=6000", "network.edge_link=\(link)"]))
+      #expect(abs(run.value("exact_minutes") - run.value("repeated_share") * 10 * Double(run.sites.count)) < 1e-9)
+      return run.value("repeated_share")
     }
     #expect(try repeated("10Gbit/s") == 0)
     #expect(try repeated("250Mbit/s") > 0.5)
@@ -290,6 +330,7 @@ struct AheadTests {
     var load = LinkLoad()
     var stream = RandomStream(StreamKey(seed: 7, replication: 0, entity: "load", purpose: "test"))
     var transfers: [(rate: Int64, from: Int64, to: Int64)] = []
+    var sums = [Int64](repeating: 0, count: 16_000)
     for minute in 0..<4 {
       let start = Int64(minute) * 60_000_000_000
       load.restart(from: SimTime(nanoseconds: start), to: SimTime(nanoseconds: start + 60_000_000_000))
@@ -300,11 +341,17 @@ struct AheadTests {
         load.addWhole(
           transfer.rate, from: SimTime(nanoseconds: transfer.from), to: SimTime(nanoseconds: transfer.to))
       }
+      for _ in 0..<100 {
+        let (from, length) = (start + Int64(stream.uniform() * 19e9), Int64(stream.uniform() * 8e9))
+        transfers += (0..<3).map { (500, from + $0 * 20_000_000_000, from + $0 * 20_000_000_000 + length) }
+        load.addWhole(500, from: SimTime(nanoseconds: from), for: .nanoseconds(length), times: 3, every: .seconds(20))
+      }
       // Every step by itself.
-      let steps = start >> 24...(start + 60_000_000_000) >> 24
-      let peak = steps.map { step in
-        transfers.filter { $0.from >> 24 <= step && step <= $0.to >> 24 }.reduce(0) { $0 + $1.rate }
-      }.max()
+      for transfer in transfers {
+        for step in transfer.from >> 24...transfer.to >> 24 { sums[Int(step)] += transfer.rate }
+      }
+      transfers = []
+      let peak = sums[Int(start >> 24)...Int((start + 60_000_000_000) >> 24)].max()
       #expect(load.peak == Double(peak ?? 0))
     }
   }

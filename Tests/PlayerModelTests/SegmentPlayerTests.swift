@@ -81,15 +81,17 @@ import Testing
     settings.options.fixedQuality = 3
     settings.bufferCapacity = .seconds(30)
     let title = TitleView(ladder: Self.ladder.view(), segmentDuration: .seconds(4), segmentCount: 90)
-    var foretold = 0
-    for kbps in [900.0, 4_000, 6_000, 20_000] {
+    var (foretold, lagged) = (0, 0)
+    for kbps in [900.0, 4_000, 6_000, 9_000, 20_000] {
       var now = SimTime.zero
       var player = SegmentPlayer(at: now, settings: settings, title: title)
+      /// Every seventh segment is long in coming.
+      func wait(_ segment: Int) -> SimDuration { .milliseconds(segment % 7 == 6 && kbps == 9_000 ? 5_500 : 40) }
       /// One segment: when it is requested, in which quality.
       func step(_ player: inout SegmentPlayer, _ now: inout SimTime) -> PlannedRequest? {
         guard let request = player.plannedRequest(at: now, settings: settings, title: title) else { return nil }
         let bytes = title.bytes(segment: player.segment, quality: request.quality)
-        let first = request.sendAt + .milliseconds(40)
+        let first = request.sendAt + wait(player.segment)
         now = first + .seconds(Double(bytes) * 8 / kbps / 1000)
         player.completed(
           SegmentTransfer(
@@ -101,20 +103,23 @@ import Testing
         // What is planned next, without taking it.
         var ahead = player
         guard let next = ahead.plannedRequest(at: now, settings: settings, title: title) else { break }
-        let count = min(12, ahead.repeatedRequests(sentAt: next.sendAt, settings: settings, title: title))
-        if count > 0 {
+        if let (possible, slack) = ahead.repeatedRequests(sentAt: next.sendAt, settings: settings, title: title) {
+          let count = min(12, possible)
           var (oneByOne, time) = (player, now)
           var stretch = SegmentStretch()
           var isInTime = true
-          for index in 0..<count {
+          for index in 0..<count where isInTime {
+            let room = next.sendAt + .seconds(4) * Int64(index)
+            let due = max(room, time)
+            if due > room { lagged += 1 }
             let request = step(&oneByOne, &time)
-            let due = next.sendAt + .seconds(4) * Int64(index)
             #expect(request?.quality == next.quality)
             #expect(request?.sendAt == due)
             let bytes = title.bytes(segment: player.segment + index, quality: next.quality)
             stretch.add(
-              count: 1, bytes: bytes, waitMs: 40, transfers: .seconds(Double(bytes) * 8 / kbps / 1000))
-            isInTime = isInTime && time <= next.sendAt + .seconds(4) * Int64(index + 1)
+              count: 1, bytes: bytes, wait: wait(player.segment + index),
+              transfers: .seconds(Double(bytes) * 8 / kbps / 1000))
+            isInTime = time <= room + .seconds(4) + slack
           }
           if isInTime {
             foretold += count
@@ -133,6 +138,7 @@ import Testing
       }
     }
     #expect(abr == .throughput ? foretold == 0 : foretold > 200, "\(foretold)")
+    if abr == .fixed || abr == .bufferBased { #expect(lagged > 20) }
   }
 
   @Test("a session takes at most 272 bytes of state")

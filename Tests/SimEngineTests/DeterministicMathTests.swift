@@ -37,6 +37,16 @@ private func ulps(_ value: Double, from reference: Float80) -> Double {
     #expect(worst < 1, "\(worst)")
   }
 
+  @Test("halving is exact a whole number of times, and within 1e-14 between")
+  func halved() {
+    for times in [0, 1, 7, 999] { #expect(DeterministicMath.halved(times: Double(times)) == exp2(-Double(times))) }
+    let errors = stride(from: 0.0, to: 30, by: 0.000_37).map {
+      abs(DeterministicMath.halved(times: $0) / exp2(-$0) - 1)
+    }
+    #expect(errors.allSatisfy { $0 < 1e-14 })
+    #expect(DeterministicMath.halved(times: .infinity) == 0)
+  }
+
   @Test("log1p and expm1 stay below two units in the last place")
   func smallArgumentsArePrecise() {
     var stream = RandomStream(StreamKey(seed: 3, replication: 0, entity: "math", purpose: "inputs"))

@@ -7,6 +7,21 @@ import Testing
     return (0..<count).map { _ in stream.lognormal(mu: 0, sigma: 2) }
   }
 
+  @Test("a histogram takes many values at once as it takes them one by one, zeros and new extremes among them")
+  func manyAtOnce() {
+    var stream = RandomStream(StreamKey(seed: 3, replication: 0, entity: "histogram", purpose: "values"))
+    var (together, single) = (LogLinearHistogram(), LogLinearHistogram())
+    for _ in 0..<500 {
+      var values: [LogLinearHistogram.Observations] = []
+      for _ in 0..<12 {
+        values.append((stream.chance(0.02) ? 0 : stream.exponential(mean: 1), stream.below(UInt64(4))))
+      }
+      values.withUnsafeBufferPointer { together.add(contentsOf: $0) }
+      for (value, times) in values { single.add(value, times: times) }
+    }
+    #expect(together == single)
+  }
+
   @Test("a tally of parts, merged, is the tally of the whole")
   func tallyMerges() {
     let values = values(5000)

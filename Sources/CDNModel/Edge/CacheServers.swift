@@ -202,12 +202,10 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
     caches[0].counters.count(outcome, requests: requests, bytes: bytes)
   }
 
-  /// Takes a fetched object that is missing in `dated` into it; whether it is stored now.
-  @discardableResult
-  public mutating func insert(_ key: SegmentKey, bytes: Int64, date: UInt8, into dated: DatedContent) -> Bool {
-    let isStored = dated.insert(key, bytes: bytes, date: date)
-    if isStored { caches[0].written += bytes }
-    return isStored
+  /// Counts requests for segments that are missing in `dated`, of so many bytes together, and takes them in.
+  public mutating func insert(_ row: SegmentRow, bytes: Int64, date: UInt8, into dated: DatedContent) {
+    count(dated.cause(ofMissing: row, bytes: bytes), requests: row.count, bytes: bytes)
+    caches[0].written += dated.insert(row, bytes: bytes, date: date)
   }
 
   // MARK: - Loads and failures

@@ -8,6 +8,8 @@ public protocol SegmentCatalog: AnyObject, Sendable {
   func segments(ofTitle title: Int) -> Int
   /// Bytes of a segment.
   func bytes(of key: SegmentKey) -> Int64
+  /// As few segments from one on as have at least `bytes` together, or else `count` of them.
+  func segments(from key: SegmentKey, atMost count: Int, covering bytes: Int64) -> (count: Int, bytes: Int64)
 }
 
 /// What all `DatedContent` of one tier have in common: where segments lie in their tables, the files that they begin
@@ -24,6 +26,8 @@ public final class ContentLayout: Sendable {
   @usableFromInline nonisolated(unsafe) let firstPages: UnsafeMutablePointer<UInt32>
   /// Place of each file among `files`; -1 where it is not one of them.
   @usableFromInline nonisolated(unsafe) let ranks: UnsafeMutablePointer<Int32>
+  /// The file that every 32nd page belongs to.
+  private let milestones: [UInt32]
   let fileCount: Int
   @usableFromInline let start: Int64
   /// Width of a date in nanoseconds.
@@ -35,7 +39,7 @@ public final class ContentLayout: Sendable {
   var hastyDates: Int { max(1, Int(120_000_000_000 / dateNanoseconds) - 1) }
 
   /// Segments of a page of the tables: a cache line.
-  @usableFromInline static var pageBits: Int { 6 }
+  @inlinable static var pageBits: Int { 6 }
 
   /// - Parameters:
   ///   - files: what caches begin with, the first to be evicted first, with the bytes of each.
@@ -52,14 +56,18 @@ public final class ContentLayout: Sendable {
     ranks = .allocate(capacity: fileCount)
     ranks.initialize(repeating: -1, count: fileCount)
     var page: UInt32 = 0
+    var milestones: [UInt32] = []
     for title in 0..<catalog.titleCount {
       let pages = UInt32((catalog.segments(ofTitle: title) + 63) >> Self.pageBits)
       for representation in 0..<representations {
-        (firstPages + (title * representations + representation)).initialize(to: page)
+        let file = title * representations + representation
+        (firstPages + file).initialize(to: page)
         page += pages
+        while milestones.count * 32 < page { milestones.append(UInt32(file)) }
       }
     }
     (firstPages + fileCount).initialize(to: page)
+    self.milestones = milestones
     start = time.lowerBound
     dateNanoseconds = max(Self.leastDate, Int64(time.count) / 252 + 1)
     for (rank, entry) in files.enumerated() { ranks[file(of: entry.file)] = Int32(rank) }
@@ -76,22 +84,12 @@ public final class ContentLayout: Sendable {
   @inlinable @inline(__always)
   func file(of key: SegmentKey) -> Int { key.title * representations + key.representation }
 
-  /// The file that a page belongs to: the last one that begins at or before it.
-  ///
-  /// - Complexity: O(log files).
-  func file(ofPage page: UInt32) -> Int {
-    var (low, high) = (0, fileCount - 1)
-    while low < high {
-      let middle = (low + high + 1) / 2
-      if firstPages[middle] <= page { low = middle } else { high = middle - 1 }
-    }
-    return low
-  }
-
-  /// The segment with a number within a page of a file.
-  func key(page: UInt32, entry: Int, ofFile file: Int) -> SegmentKey {
-    SegmentKey(
+  /// The segment with which a page begins.
+  func firstSegment(ofPage page: UInt32) -> SegmentKey {
+    var file = Int(milestones[Int(page / 32)])
+    while firstPages[file + 1] <= page { file += 1 }
+    return SegmentKey(
       title: file / representations, representation: file % representations,
-      segment: Int(page - firstPages[file]) << Self.pageBits | entry)
+      segment: Int(page - firstPages[file]) << Self.pageBits)
   }
 }

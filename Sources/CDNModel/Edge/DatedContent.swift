@@ -1,6 +1,5 @@
 // What a cache holds, by the date of its last use: a byte a segment that was ever touched.
 
-internal import CPrefetch
 internal import Glibc
 
 /// A least-recently-used cache that knows roughly when a segment was used last: to ten seconds, or a 252nd of the run.
@@ -9,88 +8,84 @@ internal import Glibc
 /// touched since, in pages of 64, where `LRUCache` takes 30. Of two segments the one whose last use has the earlier date
 /// is evicted first; within a date, and among what was never touched, the order is that of the files.
 ///
-///     file --> blocks --> its part of pages --> place of the page --> entries: a date for each segment
-///
 /// - Complexity: O(1) a request; an eviction by date passes each page once a date.
 public final class DatedContent: ReactiveStore, @unchecked Sendable {
   /// What changes, behind one address.
-  @usableFromInline
   struct Ledger: BitwiseCopyable {
     var residentBytes: Int64
     var evictions: UInt64 = 0
-    /// How far the files that the cache began with have been evicted: place of the file, and its first segment left.
-    @usableFromInline var fileLeft: Int32 = 0
-    @usableFromInline var segmentLeft: Int32 = 0
-    /// Pages in use, the empty first one included, and how much of the index is.
-    var pages = 1
-    var indexed = 1
     /// Where the next segment to be evicted by its date is looked for.
     var oldestDate = 1
     var searchedTo = 0
-    /// The place that was looked at last, and the file that lies there.
-    var knownPlace = 0
-    var knownFile = 0
     /// Segments that have a date.
     var datedCount = 0
     /// Evictions of what was used within two minutes: there an order by dates says little.
     var hastyEvictions: UInt64 = 0
+  }
+
+  /// What a trial does not take back.
+  private struct Room: BitwiseCopyable {
+    /// Pages in use, the empty first one included.
+    var pages = 1
+    /// Words of the index that are free, and the first of them.
+    var freeWords = 0
+    var nextWord = 0
     /// Where changes are noted, while they may have to be taken back; its owner keeps it.
     var trial: Unmanaged<ContentTrial>?
     /// Its list.
-    @usableFromInline var changes: UnsafeMutablePointer<ContentTrial.Changes>?
+    var changes: UnsafeMutablePointer<ContentTrial.Changes>?
   }
 
   @usableFromInline let layout: ContentLayout
   /// Most bytes that may be resident.
   public let capacity: Int64
-  /// Where the pages of each file begin in `pages`; 0 while none of its segments was touched.
-  @usableFromInline let blocks: UnsafeMutablePointer<UInt32>
-  /// Place of each page in `entries`; 0 while none of its segments was touched.
-  @usableFromInline let pages: UnsafeMutablePointer<UInt32>
-  /// Date of each segment's last use; 0 is as it was at the start.
-  @usableFromInline let entries: UnsafeMutablePointer<UInt8>
-  /// The page that lies at each place.
+  /// What is resident.
+  public let dates: SegmentDates
+  /// Size of the one block that these tables lie in: they are read at random, so huge pages pay.
+  private let tableBytes: Int
+  /// The page of the layout that lies at each place, from 1; 0 where a part of the index does.
   private let names: UnsafeMutablePointer<UInt32>
   /// Resident segments by date.
-  @usableFromInline let counts: UnsafeMutablePointer<Int32>
-  @usableFromInline let ledger: UnsafeMutablePointer<Ledger>
+  private let counts: UnsafeMutablePointer<Int32>
+  private let ledger: UnsafeMutablePointer<Ledger>
+  private let room: UnsafeMutablePointer<Room>
 
   /// Where room has to be made, a 65 536th of the capacity more is.
   private static var slackBits: Int64 { 16 }
-
-  /// The date of a segment that was evicted.
-  @usableFromInline static var evicted: UInt8 { 255 }
+  /// Words by which the index grows at least.
+  private static var indexGrowth: Int { 1_024 }
 
   /// A cache filled as its layout says.
   public init(_ layout: ContentLayout, capacity: Int64) {
     precondition(layout.filledBytes <= capacity, "a cache begins with no more than it can hold")
     self.layout = layout
     self.capacity = capacity
-    let pageCount = layout.pageCount + 1
-    /// Zeroed memory whose untouched parts cost nothing; in small pages, because there may be hundreds of caches.
-    func zeroed<Value: BitwiseCopyable>(_ count: Int) -> UnsafeMutablePointer<Value> {
-      guard let block = calloc(count, MemoryLayout<Value>.stride) else {
-        preconditionFailure("out of memory: \(count) entries of a cache")
-      }
-      return block.bindMemory(to: Value.self, capacity: count)
-    }
-    blocks = zeroed(layout.fileCount)
-    pages = zeroed(pageCount)
-    entries = zeroed(pageCount << ContentLayout.pageBits)
-    names = zeroed(pageCount)
+    // The index has a word for each page, and leaves fewer free than the file needs that made it grow.
+    let places = 1 + layout.pageCount + (2 * layout.pageCount + Self.indexGrowth) / 16 + 1
+    let blockBytes = (layout.fileCount * 4 + 63) & ~63
+    tableBytes = blockBytes + places << ContentLayout.pageBits
+    let tables = ZeroedMemory.allocate(byteCount: tableBytes, isFilledInOrder: true)
+    dates = SegmentDates(
+      blocks: tables.bindMemory(to: UInt32.self, capacity: layout.fileCount), pages: tables + blockBytes,
+      front: .allocate(capacity: 1), ranks: layout.ranks, representations: layout.representations)
+    dates.front.initialize(to: SegmentDates.Front())
+    names = .allocate(capacity: places)
+    names.initialize(to: 0)
     counts = .allocate(capacity: 256)
     counts.initialize(repeating: 0, count: 256)
     ledger = .allocate(capacity: 1)
     ledger.initialize(to: Ledger(residentBytes: layout.filledBytes))
+    room = .allocate(capacity: 1)
+    room.initialize(to: Room())
   }
 
   deinit {
-    free(blocks)
-    free(pages)
-    free(entries)
-    free(names)
+    ZeroedMemory.free(dates.blocks, byteCount: tableBytes)
+    dates.front.deallocate()
+    names.deallocate()
     counts.deallocate()
     ledger.deallocate()
+    room.deallocate()
   }
 
   /// The date of a moment of simulated time in nanoseconds.
@@ -101,264 +96,221 @@ public final class DatedContent: ReactiveStore, @unchecked Sendable {
 
   // MARK: - Requests
 
-  /// A file as the tables know it, for many requests in a row.
-  @frozen public struct File: BitwiseCopyable, Sendable {
-    @usableFromInline let number: Int32
-    /// As `blocks` had it, which only ever changes from 0.
-    @usableFromInline let block: UInt32
-
-    @inlinable init(number: Int, block: UInt32) {
-      self.number = Int32(truncatingIfNeeded: number)
-      self.block = block
-    }
-  }
-
-  /// The file that holds a segment.
-  @inlinable @inline(__always)
-  public func file(of key: SegmentKey) -> File {
-    let number = layout.file(of: key)
-    return File(number: number, block: blocks[number])
-  }
-
-  /// Where the date of a segment stands in `entries`; 0 if nothing near it was touched.
-  @inlinable @inline(__always)
-  func entry(of segment: Int, in file: File) -> Int {
-    let block = file.block != 0 ? file.block : blocks[Int(file.number)]
-    guard block != 0 else { return 0 }
-    let place = pages[Int(block) + segment >> ContentLayout.pageBits]
-    return place == 0 ? 0 : Int(place) << ContentLayout.pageBits | segment & 63
-  }
-
   /// Whether a segment is resident; if so it was used at a date.
-  @inlinable @inline(__always)
-  public func touch(_ key: SegmentKey, date: UInt8) -> Bool { touch(key.segment, of: file(of: key), date: date) }
-
-  /// Whether a segment of a file is resident; if so it was used at a date.
-  @inlinable @inline(__always)
-  public func touch(_ segment: Int, of file: File, date: UInt8) -> Bool {
-    let entry = entry(of: segment, in: file)
-    if entry != 0 {
-      let known = entries[entry]
-      if known == Self.evicted { return false }
-      // Viewers are taken one after the other, so a later use may be known already.
-      if known >= date { return true }
-      if known != 0 {
-        counts[Int(known)] &-= 1
-        counts[Int(date)] &+= 1
-        change(entry, to: date)
-        return true
-      }
-    }
-    return touchFilled(segment, of: file, date: date)
+  public func touch(_ key: SegmentKey, date: UInt8) -> Bool {
+    let row = dates.row(from: key)
+    if row.isResident { touch(row, date: date) }
+    return row.isResident
   }
 
-  /// How many of several segments in a row are resident before the first that is not; they were used at a date.
-  public func touch(_ segments: Range<Int>, of file: File, date: UInt8) -> Int {
-    var segment = segments.lowerBound
-    while segment < segments.upperBound {
-      let entry = entry(of: segment, in: file)
-      // Those of one page lie side by side.
-      let end = entry == 0 ? segment : min(segments.upperBound, (segment | 63) + 1)
-      var place = entry
-      while segment < end, entries[place] != 0 {
-        let known = entries[place]
-        if known == Self.evicted { return segment - segments.lowerBound }
-        // Viewers are taken one after the other, so a later use may be known already.
-        if known < date {
-          counts[Int(known)] &-= 1
-          counts[Int(date)] &+= 1
-          change(place, to: date)
-        }
-        segment += 1
-        place += 1
-      }
-      guard segment < end || entry == 0 else { continue }
-      guard touchFilled(segment, of: file, date: date) else { return segment - segments.lowerBound }
-      segment += 1
+  /// How many segments from one on are resident before the first that is not; they were used at a date.
+  public func touch(from key: SegmentKey, atMost most: Int, date: UInt8) -> Int {
+    var count = 0
+    while count < most, case let row = dates.row(from: key.advanced(by: count), atMost: most - count), row.isResident {
+      touch(row, date: date)
+      count += row.count
     }
-    return segments.count
+    return count
   }
 
-  /// A segment that was not touched before is there if it was at the start and its file has not been evicted so far.
-  @usableFromInline
-  func touchFilled(_ segment: Int, of file: File, date: UInt8) -> Bool {
-    guard isFilled(Int(file.number), segment: segment) else { return false }
-    setDate(of: segment, file: Int(file.number), to: date)
-    return true
+  /// Segments that have just been found resident were used at a date.
+  @inlinable @inline(__always)
+  public func touch(_ row: SegmentRow, date: UInt8) {
+    assert(row.isResident)
+    // Viewers are taken one after the other, so a later use may be known already.
+    if row.date < date { setDate(of: row, to: date) }
   }
 
   /// Whether a segment is resident; notes nothing.
-  @inlinable
-  public func contains(_ key: SegmentKey) -> Bool {
-    let file = file(of: key)
-    let date = entries[entry(of: key.segment, in: file)]
-    return date == 0 ? isFilled(Int(file.number), segment: key.segment) : date != Self.evicted
-  }
+  public func contains(_ key: SegmentKey) -> Bool { dates.row(from: key).isResident }
 
   /// Whether a segment was ever resident.
-  public func knows(_ key: SegmentKey) -> Bool {
-    let file = file(of: key)
-    return entries[entry(of: key.segment, in: file)] != 0 || layout.ranks[Int(file.number)] >= 0
-  }
+  public func knows(_ key: SegmentKey) -> Bool { knows(dates.row(from: key)) }
 
-  /// Why a segment is not there that was asked for.
-  public func cause(ofMissing key: SegmentKey, bytes: Int64) -> EdgeOutcome {
+  private func knows(_ row: SegmentRow) -> Bool { row.date != 0 || dates.ranks[dates.file(of: row.first)] >= 0 }
+
+  /// Why segments are not there that were asked for; `bytes` are those of all of them.
+  public func cause(ofMissing row: SegmentRow, bytes: Int64) -> EdgeOutcome {
     if capacity == 0 { return .notPlacedMiss }
-    if bytes > capacity { return .oversizeMiss }
-    return knows(key) ? .capacityMiss : .compulsoryMiss
+    if bytes > capacity, bytes / Int64(row.count) > capacity { return .oversizeMiss }
+    return knows(row) ? .capacityMiss : .compulsoryMiss
   }
-
-  /// Has the entry of a segment fetched into the processor's cache, as far as that goes without waiting for its page.
-  public func prefetch(_ segment: Int, of file: File) {
-    prefetch_line(pages + (Int(file.block) + segment >> ContentLayout.pageBits))
-  }
-
-  /// The second half of `prefetch`, some time later.
-  public func prefetchEntry(_ segment: Int, of file: File) { prefetch_line(entries + entry(of: segment, in: file)) }
 
   /// Takes a fetched segment in, used at a date; whether it is resident afterwards.
   public func admit(_ key: SegmentKey, bytes: Int64, date: UInt8) -> Bool {
-    contains(key) || insert(key, bytes: bytes, date: date)
+    let row = dates.row(from: key)
+    return row.isResident || insert(row, bytes: bytes, date: date) == bytes
   }
 
-  /// Takes in a segment that is not resident; whether it is afterwards.
-  public func insert(_ key: SegmentKey, bytes: Int64, date: UInt8) -> Bool {
-    if bytes > capacity { return false }
+  /// Takes in segments that have just been found missing, of so many bytes together; answers the bytes that were stored.
+  public func insert(_ row: SegmentRow, bytes: Int64, date: UInt8) -> Int64 {
+    assert(!row.isResident)
+    if bytes > capacity { return row.count > 1 && capacity > 0 ? insertEach(of: row, date: date) : 0 }
     if ledger.pointee.residentBytes + bytes > capacity {
       // As managers of caches do, a little more than is needed: the next few find room.
       evict(downTo: max(0, capacity - bytes - capacity >> Self.slackBits), at: date)
     }
-    setDate(of: key.segment, file: layout.file(of: key), to: date)
+    setDate(of: row, to: date)
     ledger.pointee.residentBytes += bytes
-    return true
+    return bytes
+  }
+
+  @inline(never)
+  private func insertEach(of row: SegmentRow, date: UInt8) -> Int64 {
+    (0..<row.count).reduce(0) { stored, offset in
+      let key = row.first.advanced(by: offset)
+      return stored + insert(dates.row(from: key), bytes: layout.catalog.bytes(of: key), date: date)
+    }
   }
 
   // MARK: - Entries
 
-  @inlinable
-  func isFilled(_ file: Int, segment: Int) -> Bool {
-    let rank = layout.ranks[file]
-    let left = ledger.pointee
-    return rank > left.fileLeft || rank == left.fileLeft && rank >= 0 && segment >= Int(left.segmentLeft)
-  }
-
-  private func setDate(of segment: Int, file: Int, to date: UInt8) {
-    if blocks[file] == 0 {
-      blocks[file] = UInt32(ledger.pointee.indexed)
-      ledger.pointee.indexed += Int(layout.firstPages[file + 1] - layout.firstPages[file])
+  @usableFromInline
+  func setDate(of row: SegmentRow, to date: UInt8) {
+    let count = Int32(truncatingIfNeeded: row.count)
+    if row.date == 0 || row.date == SegmentDates.evicted {
+      ledger.pointee.datedCount += row.count
+    } else {
+      counts[Int(row.date)] -= count
     }
-    let page = segment >> ContentLayout.pageBits
-    let indexed = Int(blocks[file]) + page
-    if pages[indexed] == 0 {
-      let place = ledger.pointee.pages
-      ledger.pointee.pages += 1
-      names[place] = layout.firstPages[file] + UInt32(page)
-      pages[indexed] = UInt32(place)
-    }
-    ledger.pointee.datedCount += 1
-    counts[Int(date)] += 1
+    counts[Int(date)] += count
     if Int(date) < ledger.pointee.oldestDate {
       ledger.pointee.oldestDate = Int(date)
       ledger.pointee.searchedTo = 0
     }
-    change(Int(pages[indexed]) << ContentLayout.pageBits | segment & 63, to: date)
+    change(row.count, from: row.entry < 64 ? addPage(for: row.first) : row.entry, were: row.date, to: date)
   }
 
-  @inlinable @inline(__always)
-  func change(_ entry: Int, to date: UInt8) {
-    if let changes = ledger.pointee.changes { changes.pointee.note(entry, entries[entry]) }
-    entries[entry] = date
+  /// Gives a segment and its neighbours a page; answers its entry.
+  @inline(never)
+  private func addPage(for key: SegmentKey) -> Int {
+    let file = dates.file(of: key)
+    if dates.blocks[file] == 0 {
+      let words = Int(layout.firstPages[file + 1] - layout.firstPages[file])
+      if words > room.pointee.freeWords {
+        let pages = (max(words, Self.indexGrowth) + 15) / 16
+        (room.pointee.nextWord, room.pointee.freeWords) = (takePages(pages, named: 0) * 16, pages * 16)
+      }
+      dates.blocks[file] = UInt32(room.pointee.nextWord)
+      room.pointee.nextWord += words
+      room.pointee.freeWords -= words
+    }
+    let place = takePages(1, named: 1 + layout.firstPages[file] + UInt32(key.segment >> ContentLayout.pageBits))
+    dates.pages.storeBytes(of: UInt32(place), toByteOffset: dates.index(of: key), as: UInt32.self)
+    return place << ContentLayout.pageBits | key.segment & 63
+  }
+
+  private func takePages(_ count: Int, named name: UInt32) -> Int {
+    defer { room.pointee.pages += count }
+    let used = dates.pages - UnsafeMutableRawPointer(dates.blocks) + room.pointee.pages << ContentLayout.pageBits
+    ZeroedMemory.grew(dates.blocks, from: used, to: used + count << ContentLayout.pageBits)
+    (names + room.pointee.pages).initialize(repeating: name, count: count)
+    return room.pointee.pages
+  }
+
+  @inline(__always)
+  private func change(_ count: Int, from entry: Int, were earlier: UInt8, to date: UInt8) {
+    room.pointee.changes?.pointee.note(count, from: entry, were: earlier)
+    if count == 1 {
+      dates.pages.storeBytes(of: date, toByteOffset: entry, as: UInt8.self)
+    } else {
+      memset(dates.pages + entry, Int32(date), count)
+    }
+  }
+
+  /// The segment whose date stands at an entry; `nil` where a part of the index does.
+  private func key(at entry: Int) -> SegmentKey? {
+    let name = names[entry >> ContentLayout.pageBits]
+    return name == 0 ? nil : layout.firstSegment(ofPage: name - 1).advanced(by: entry & 63)
+  }
+
+  /// Tells of every resident segment that has a date.
+  private func forEachDated(_ body: (SegmentKey, _ entry: Int, _ date: UInt8) -> Void) {
+    for entry in 0..<room.pointee.pages << ContentLayout.pageBits {
+      let date = dates.pages.load(fromByteOffset: entry, as: UInt8.self)
+      if date != 0, date != SegmentDates.evicted, let key = key(at: entry) { body(key, entry, date) }
+    }
   }
 
   // MARK: - Evictions
 
-  /// Evicts until no more than `room` bytes are resident: first what has not been touched since the start, in the order of
+  /// Evicts until no more than `most` bytes are resident: first what has not been touched since the start, in the order of
   /// the files, then by dates.
-  private func evict(downTo room: Int64, at today: UInt8) {
+  private func evict(downTo most: Int64, at today: UInt8) {
     let catalog = layout.catalog
-    while ledger.pointee.residentBytes > room, Int(ledger.pointee.fileLeft) < layout.files.count {
-      evictUntouched(of: layout.files[Int(ledger.pointee.fileLeft)], downTo: room, catalog)
+    while ledger.pointee.residentBytes > most, Int(dates.front.pointee.file) < layout.files.count {
+      evictUntouched(of: layout.files[Int(dates.front.pointee.file)], downTo: most, catalog)
     }
-    while ledger.pointee.residentBytes > room {
-      evictByDate(catalog)
-      if ledger.pointee.oldestDate + layout.hastyDates >= Int(today) { ledger.pointee.hastyEvictions += 1 }
+    while ledger.pointee.residentBytes > most {
+      let (key, entry, date) = oldest()
+      let row = dates.entries(like: date, from: entry, atMost: SegmentRow.longest)
+      let count = evict(row, from: key, downTo: most, catalog)
+      ledger.pointee.searchedTo = entry + count
+      ledger.pointee.datedCount -= count
+      counts[Int(date)] -= Int32(count)
+      change(count, from: entry, were: date, to: SegmentDates.evicted)
+      if Int(date) + layout.hastyDates >= Int(today) { ledger.pointee.hastyEvictions += UInt64(count) }
     }
   }
 
-  private func evictUntouched(of whole: SegmentKey, downTo room: Int64, _ catalog: any SegmentCatalog) {
-    let file = file(of: whole)
-    let count = catalog.segments(ofTitle: whole.title)
-    var segment = Int(ledger.pointee.segmentLeft)
-    while segment < count, ledger.pointee.residentBytes > room {
-      if entries[entry(of: segment, in: file)] == 0 {
-        let key = SegmentKey(title: whole.title, representation: whole.representation, segment: segment)
-        ledger.pointee.residentBytes -= catalog.bytes(of: key)
-        ledger.pointee.evictions += 1
-      }
-      segment += 1
+  /// Counts as many of some segments in a row as evicted as it takes; answers how many.
+  private func evict(_ count: Int, from key: SegmentKey, downTo most: Int64, _ catalog: any SegmentCatalog) -> Int {
+    let gone = catalog.segments(from: key, atMost: count, covering: ledger.pointee.residentBytes - most)
+    ledger.pointee.residentBytes -= gone.bytes
+    ledger.pointee.evictions += UInt64(gone.count)
+    return gone.count
+  }
+
+  private func evictUntouched(of file: SegmentKey, downTo most: Int64, _ catalog: any SegmentCatalog) {
+    let count = catalog.segments(ofTitle: file.title)
+    var segment = Int(dates.front.pointee.segment)
+    while segment < count, ledger.pointee.residentBytes > most {
+      let key = SegmentKey(title: file.title, representation: file.representation, segment: segment)
+      let row = dates.row(from: key, atMost: count - segment)
+      segment += row.date == 0 ? evict(row.count, from: key, downTo: most, catalog) : row.count
     }
     let isOver = segment == count
-    ledger.pointee.segmentLeft = isOver ? 0 : Int32(segment)
-    if isOver { ledger.pointee.fileLeft += 1 }
+    dates.front.pointee.segment = isOver ? 0 : Int32(segment)
+    if isOver { dates.front.pointee.file += 1 }
   }
 
-  /// Whether one of eight entries has a date: zero bytes of a word are found by a subtraction (Warren, Hacker's Delight,
-  /// section 6-1).
-  private func hasDate(_ date: UInt8, among entry: Int) -> Bool {
-    let ones: UInt64 = 0x0101_0101_0101_0101
-    let word = UnsafeRawPointer(entries + entry).loadUnaligned(as: UInt64.self) ^ ones &* UInt64(date)
-    return (word &- ones) & ~word & ones << 7 != 0
-  }
-
-  private func evictByDate(_ catalog: any SegmentCatalog) {
+  /// The next segment of the oldest date.
+  private func oldest() -> (key: SegmentKey, entry: Int, date: UInt8) {
     precondition(ledger.pointee.datedCount > 0, "an empty cache has room for whatever it can hold")
     while counts[ledger.pointee.oldestDate] == 0 {
       ledger.pointee.oldestDate += 1
       ledger.pointee.searchedTo = 0
     }
     let date = UInt8(ledger.pointee.oldestDate)
-    let end = ledger.pointee.pages << ContentLayout.pageBits
-    // What got this date while it was looked for may lie behind: then once more from the beginning.
+    let end = room.pointee.pages << ContentLayout.pageBits
     var entry = ledger.pointee.searchedTo
-    while entry == end || entries[entry] != date {
-      if entry >= end {
+    while true {
+      guard let found = memchr(dates.pages + entry, Int32(date), end - entry) else {
+        // What got this date while it was looked for lies behind.
+        precondition(entry > 0, "a date that is counted stands in the tables")
         entry = 0
-      } else {
-        entry += entry & 7 == 0 && !hasDate(date, among: entry) ? 8 : 1
+        continue
       }
+      entry = found - dates.pages
+      if let key = key(at: entry) { return (key, entry, date) }
+      entry = (entry | 63) + 1
     }
-    ledger.pointee.searchedTo = entry + 1
-    let place = entry >> ContentLayout.pageBits
-    if place != ledger.pointee.knownPlace {
-      ledger.pointee.knownPlace = place
-      ledger.pointee.knownFile = layout.file(ofPage: names[place])
-    }
-    let key = layout.key(page: names[place], entry: entry & 63, ofFile: ledger.pointee.knownFile)
-    ledger.pointee.residentBytes -= catalog.bytes(of: key)
-    ledger.pointee.evictions += 1
-    ledger.pointee.datedCount -= 1
-    counts[Int(date)] -= 1
-    change(entry, to: Self.evicted)
   }
 
   // MARK: - Trials
 
   /// From now on every change is noted in `trial`, until `endTrial` takes them all back or keeps them.
   public func beginTrial(_ trial: ContentTrial) {
-    trial.begin(ledger.pointee, counts: counts)
-    ledger.pointee.trial = Unmanaged.passUnretained(trial)
-    ledger.pointee.changes = trial.changes
+    trial.begin(ledger.pointee, dates, counts: counts)
+    room.pointee.trial = Unmanaged.passUnretained(trial)
+    room.pointee.changes = trial.changes
   }
 
-  /// Ends what `beginTrial` began.
+  /// Ends what `beginTrial` began; pages that were taken meanwhile stay in any case.
   public func endTrial(isKept: Bool) {
-    guard let trial = ledger.pointee.trial?.takeUnretainedValue() else { return }
-    (ledger.pointee.trial, ledger.pointee.changes) = (nil, nil)
-    guard !isKept else { return }
-    // Pages that were taken stay, empty.
-    let (pages, indexed) = (ledger.pointee.pages, ledger.pointee.indexed)
-    ledger.pointee = trial.takeBack(entries: entries, counts: counts)
-    (ledger.pointee.pages, ledger.pointee.indexed) = (pages, indexed)
+    guard let trial = room.pointee.trial?.takeUnretainedValue() else { return }
+    (room.pointee.trial, room.pointee.changes) = (nil, nil)
+    if !isKept { ledger.pointee = trial.takeBack(dates, counts: counts) }
   }
 
   // MARK: - As a store
@@ -390,11 +342,8 @@ public final class DatedContent: ReactiveStore, @unchecked Sendable {
 
   /// Forgets everything, as after a failure that lost the disks.
   public func removeAll() {
-    ledger.pointee.fileLeft = Int32(layout.files.count)
-    ledger.pointee.segmentLeft = 0
-    for entry in 0..<ledger.pointee.pages << ContentLayout.pageBits where entries[entry] != 0 {
-      change(entry, to: Self.evicted)
-    }
+    dates.front.pointee = SegmentDates.Front(file: Int32(layout.files.count))
+    forEachDated { _, entry, date in change(1, from: entry, were: date, to: SegmentDates.evicted) }
     for date in 0..<256 { counts[date] = 0 }
     ledger.pointee.datedCount = 0
     ledger.pointee.residentBytes = 0
@@ -403,12 +352,11 @@ public final class DatedContent: ReactiveStore, @unchecked Sendable {
   /// Resident segments that were not touched since the start.
   private var untouched: [SegmentKey] {
     var keys: [SegmentKey] = []
-    for file in layout.files.dropFirst(Int(ledger.pointee.fileLeft)) {
+    for file in layout.files.dropFirst(Int(dates.front.pointee.file)) {
       for segment in 0..<layout.catalog.segments(ofTitle: file.title) {
         let key = SegmentKey(title: file.title, representation: file.representation, segment: segment)
-        if entries[entry(of: segment, in: self.file(of: key))] == 0, isFilled(layout.file(of: key), segment: segment) {
-          keys.append(key)
-        }
+        let row = dates.row(from: key)
+        if row.date == 0, row.isResident { keys.append(key) }
       }
     }
     return keys
@@ -421,14 +369,9 @@ public final class DatedContent: ReactiveStore, @unchecked Sendable {
   public func validate() throws(InvariantViolation) {
     var found = [Int32](repeating: 0, count: 256)
     var bytes = untouched.reduce(0) { $0 + layout.catalog.bytes(of: $1) }
-    for entry in 64..<max(64, ledger.pointee.pages << ContentLayout.pageBits) {
-      let date = entries[entry]
-      guard date != 0, date != Self.evicted else { continue }
+    forEachDated { key, _, date in
       found[Int(date)] += 1
-      bytes += layout.catalog.bytes(
-        of: layout.key(
-          page: names[entry >> ContentLayout.pageBits], entry: entry & 63,
-          ofFile: layout.file(ofPage: names[entry >> ContentLayout.pageBits])))
+      bytes += layout.catalog.bytes(of: key)
     }
     for date in 0..<256 where counts[date] != found[date] {
       throw InvariantViolation("\(found[date]) segments have the date \(date), \(counts[date]) are counted")

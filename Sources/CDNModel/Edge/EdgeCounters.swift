@@ -52,17 +52,22 @@ public struct EdgeCounters: Sendable, Equatable {
     init() {}
   }
 
-  @usableFromInline var tallies: [Tally]
+  @usableFromInline var tallies = InlineArray<8, Tally>(repeating: Tally())
 
   /// Nothing counted.
-  public init() { tallies = Array(repeating: Tally(), count: EdgeOutcome.allCases.count) }
+  public init() {}
+
+  /// Whether every outcome was counted as often, with as many bytes.
+  public static func == (left: EdgeCounters, right: EdgeCounters) -> Bool {
+    EdgeOutcome.allCases.allSatisfy { left[$0] == right[$0] }
+  }
 
   /// Requests and bytes of one outcome.
   @inlinable
   public subscript(outcome: EdgeOutcome) -> Tally { tallies[Int(outcome.rawValue)] }
 
   /// Adds one request, or several of so many bytes together.
-  @inlinable
+  @inlinable @inline(__always)
   public mutating func count(_ outcome: EdgeOutcome, requests: Int = 1, bytes: Int64) {
     tallies[Int(outcome.rawValue)].requests += UInt64(requests)
     tallies[Int(outcome.rawValue)].bytes += bytes

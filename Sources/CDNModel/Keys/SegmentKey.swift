@@ -65,6 +65,13 @@ public struct SegmentKey: Hashable, Sendable, BitwiseCopyable, Comparable {
   @inlinable
   public var wholeTitle: SegmentKey { SegmentKey(rawValue: rawValue | 0x3FFF_FFFF) }
 
+  /// The segment that comes so many later in the same file.
+  @inlinable @inline(__always)
+  public func advanced(by count: Int) -> SegmentKey {
+    assert(count >= 0 && segment + count < Self.segmentLimit, "segment out of range")
+    return SegmentKey(rawValue: rawValue &+ UInt64(truncatingIfNeeded: count))
+  }
+
   /// Orders by title, then representation, then segment.
   @inlinable
   public static func < (left: SegmentKey, right: SegmentKey) -> Bool { left.rawValue < right.rawValue }

@@ -9,7 +9,9 @@ enum ZeroedMemory {
   private static let hugePage = 1 << 21
 
   /// A zeroed block of a size; out of memory is a trap.
-  static func allocate(byteCount: Int) -> UnsafeMutableRawPointer {
+  ///
+  /// - Parameter isFilledInOrder: whether its owner tells of its growth; what has not been filled then stays in small pages.
+  static func allocate(byteCount: Int, isFilledInOrder: Bool = false) -> UnsafeMutableRawPointer {
     if byteCount < hugePage {
       guard let block = calloc(1, max(byteCount, 1)) else { preconditionFailure("out of memory: \(byteCount) bytes") }
       return block
@@ -25,8 +27,18 @@ enum ZeroedMemory {
     if head > 0 { munmap(mapped, head) }
     let block = mapped + head
     if head < hugePage { munmap(block + length, hugePage - head) }
-    madvise(block, length, MADV_HUGEPAGE)
+    madvise(block, length, isFilledInOrder ? MADV_NOHUGEPAGE : MADV_HUGEPAGE)
     return block
+  }
+
+  /// A block that is filled in order has grown: what is full becomes huge pages, so that hundreds of such blocks do not end
+  /// in a half-empty one each.
+  static func grew(_ block: UnsafeMutableRawPointer, from before: Int, to byteCount: Int) {
+    let full = byteCount & ~(hugePage - 1)
+    guard full > before else { return }
+    madvise(block, full, MADV_HUGEPAGE)
+    // MADV_COLLAPSE of Linux 6.1 does at once what older kernels do some time.
+    madvise(block, full, 25)
   }
 
   /// Gives a block back; `byteCount` is what it was allocated with.

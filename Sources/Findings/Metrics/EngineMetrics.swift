@@ -17,9 +17,9 @@ package struct RunExtent: Sendable {
 
 /// How far it was right to let viewers run ahead of the clock.
 struct AheadTally: Sendable {
-  /// Stretches of all sites, and those that were repeated event by event.
-  var stretches: Int64 = 0
-  var repeated: Int64 = 0
+  /// Minutes of all sites, and those that were taken event by event.
+  var minutes = 0.0
+  var exactMinutes = 0.0
   /// When all sites first took turns with the tiers above, if they did.
   var turnsFrom: SimTime?
   /// Why the run ended before its time, if it did.
@@ -45,7 +45,10 @@ package struct EngineMetrics: MetricGroup {
     "repeated_share", "the share of the sites' minutes simulated event by event",
     .line(.fidelity, "{} of the sites' minutes event by event"),
     when: { $0.ahead != nil }
-  ) { Double($0.ahead?.repeated ?? 0) / Double(max(1, $0.ahead?.stretches ?? 1)) }
+  ) { $0.ahead.map { $0.minutes > 0 ? $0.exactMinutes / $0.minutes : 0 } ?? 0 }
+  package let exactMinutes = Measure<RunExtent>(
+    "exact_minutes", "the minutes simulated event by event, added up over the sites", when: { $0.ahead != nil }
+  ) { $0.ahead?.exactMinutes ?? 0 }
   package let turnsFrom = Measure<RunExtent>(
     "turns_from_s", "when sites and the tiers above them began to take turns, because a link there was full", unit: "s",
     .line(.fidelity, "all sites event by event while a link above them was full, first {} after the start"),

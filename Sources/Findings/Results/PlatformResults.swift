@@ -91,7 +91,8 @@ public struct PlatformResults: Sendable {
       courses.isEmpty
       ? nil
       : AheadTally(
-        stretches: courses.reduce(0) { $0 + $1.stretches }, repeated: courses.reduce(0) { $0 + $1.repeated },
+        minutes: Double(courses.count) * reached.sinceStart.seconds / 60,
+        exactMinutes: courses.reduce(0) { $0 + $1.repeatedTime.seconds } / 60,
         turnsFrom: run.turnsFrom, obstacle: run.obstacle, toldSites: scale.toldSites,
         hastyShare: Double(sites.reduce(0) { $0 + $1.evictions.hasty })
           / Double(max(1, sites.reduce(0) { $0 + $1.evictions.all })))

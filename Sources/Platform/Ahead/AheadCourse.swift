@@ -1,5 +1,5 @@
 import NetModel
-import SimEngine
+package import SimEngine
 
 /// A viewer on the way from one place to another.
 struct Passage {
@@ -25,9 +25,8 @@ package struct AheadCourse {
   /// Viewers who go elsewhere, and those who come from there.
   var leaving: [Passage] = []
   var coming: [Passage] = []
-  /// Stretches so far, and those that were repeated event by event.
-  package private(set) var stretches: Int64 = 0
-  package private(set) var repeated: Int64 = 0
+  /// How much of the time up to the border was taken event by event.
+  package private(set) var repeatedTime = SimDuration.zero
   /// Stretches that are taken event by event without trying anything else first, and as many as there were after the last
   /// trial that failed.
   private var turnsLeft = 0
@@ -84,8 +83,7 @@ package struct AheadCourse {
   /// Everybody has reached the next border.
   mutating func reached(_ border: SimTime, isAtEase: Bool, isRepeated: Bool) {
     self.isAtEase = isAtEase
-    stretches += 1
-    if isRepeated { repeated += 1 }
+    if isRepeated { repeatedTime += border - self.border }
     self.border = border
     leastCapacity = linkCourse.capacity(at: border)
   }

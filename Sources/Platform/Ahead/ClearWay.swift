@@ -23,8 +23,10 @@ final class ClearWay {
   let date: UInt8
   /// Whether a segment may be taken whole which is under way at the border: the link was far from full, and nothing fails.
   let mayGoOn: Bool
-  /// Room for the sizes that one viewer meets.
-  let sizes: UnsafeMutablePointer<StretchSize>
+  /// Room for the segments of a stretch that are due, and for how long they took to their first and last bytes, in seconds.
+  let due = UnsafeMutablePointer<DueSegment>.allocate(capacity: SegmentRow.longest)
+  let firstByteTimes = UnsafeMutablePointer<LogLinearHistogram.Observations>.allocate(capacity: SegmentRow.longest)
+  let downloadTimes = UnsafeMutablePointer<LogLinearHistogram.Observations>.allocate(capacity: SegmentRow.longest)
 
   init(
     profile: PlayerProfile, content: DatedContent, course: FetchCourse, diskLatency: SimDuration, border: SimTime,
@@ -39,10 +41,40 @@ final class ClearWay {
     self.border = border
     date = content.date(of: border.nanoseconds - 1)
     self.mayGoOn = mayGoOn
-    sizes = .allocate(capacity: catalog.patternLength)
   }
 
-  deinit { sizes.deallocate() }
+  deinit {
+    due.deallocate()
+    firstByteTimes.deallocate()
+    downloadTimes.deallocate()
+  }
+
+  /// Has what a table of the caches says of the next segments of a stretch fetched into the processor's cache.
+  @inline(__always)
+  func prefetch(along stretch: UnsafeMutablePointer<StretchCourse>, in table: SegmentDates.Table) {
+    let next = stretch.pointee.next
+    // A minute or so later it may have come to another page.
+    let later = next.advanced(by: min(15, Int(stretch.pointee.possible) - stretch.pointee.segments.count))
+    content.dates.prefetch(next, in: table)
+    if table == .files { catalog.prefetch(title: next.title) }
+    if table == .dates { content.dates.prefetch(later, in: table) }
+    guard stretch.pointee.wasMissed else { return }
+    course.dates?.prefetch(next, in: table)
+    if table == .dates { course.dates?.prefetch(later, in: table) }
+  }
+
+  /// The same for a viewer's next segment, in every quality: who is in no stretch may choose any.
+  @inline(__always)
+  func prefetch(around viewer: UnsafeMutablePointer<Viewer>, in table: SegmentDates.Table) {
+    let (title, segment) = (Int(viewer.pointee.choice.title), viewer.pointee.player.segment)
+    guard title < catalog.firstLiveTitle, segment < catalog.segments(ofTitle: title) else { return }
+    for rendition in max(0, Int(viewer.pointee.download.quality) - 1)..<catalog.renditionCount {
+      let representation = catalog.representation(rendition: rendition, codec: Int(viewer.pointee.choice.codec))
+      let key = SegmentKey(title: title, representation: representation, segment: segment)
+      content.dates.prefetch(key, in: table)
+      course.dates?.prefetch(key, in: table)
+    }
+  }
 }
 
 extension EdgeSiteState {
@@ -60,22 +92,22 @@ extension EdgeSiteState {
 
   /// Takes the segment that a viewer asks for, if it is sent before anything else happens to the viewer, and before the
   /// rule would look at the download; answers whether it did.
-  mutating func playSegment(slot: UInt32, _ way: ClearWay, _ terms: PlayerTerms) -> Bool {
+  mutating func playSegment(slot: UInt32, _ way: ClearWay, _ settings: PlayerSettings, _ title: TitleView) -> Bool {
     let viewer = audience.at(slot)
     let link = viewer.pointee.agenda.link
     let atEdge = viewer.pointee.agenda.requestAt
     guard atEdge < way.border, !link.isBusy, viewer.pointee.hasOpenWindow else { return false }
-    if viewer.pointee.patience.lookAt < way.border {
+    let key = viewer.pointee.key(way.catalog)
+    let bytes = way.catalog.bytes(of: key)
+    let wireBytes = way.wireSizes.wireBytes(payload: bytes)
+    let transfer = link.capacity.time(for: wireBytes)
+    if viewer.pointee.patience.lookAt < min(way.border, atEdge + transfer + title.segmentDuration) {
       // The buffer has grown since the look was planned: it may not be due so soon any more.
       viewer.pointee.patience.forgetLook()
       audience.planNextLook(slot: slot, at: viewer.pointee.counted.at)
     }
     let limit = min(way.border, min(viewer.pointee.patience.lookAt, viewer.pointee.agenda.disturbedAt))
-    let key = viewer.pointee.key(way.catalog)
-    let bytes = way.catalog.bytes(of: key)
-    let wireBytes = way.wireSizes.wireBytes(payload: bytes)
-    let transfer = link.capacity.time(for: wireBytes)
-    let watchedLevel = terms.settings.watchedLevel
+    let watchedLevel = settings.watchedLevel
     let watchedFrom = viewer.pointee.player.buffer.dryTime.map { $0 - watchedLevel } ?? .zero
     /// Whether nothing happens until the segment is sent, if the edge has it after `wait`.
     func isAlone(after wait: SimDuration) -> Bool {
@@ -87,13 +119,15 @@ extension EdgeSiteState {
     guard isAlone(after: way.diskLatency) else { return false }
     var wait = way.diskLatency
     let isPlaced = node.servers.isPlaced(key)
-    let isHit = isPlaced || way.content.touch(key, date: way.date)
+    let row = way.content.dates.row(from: key)
+    let isHit = isPlaced || row.isResident
     if isHit {
+      if !isPlaced { way.content.touch(row, date: way.date) }
       node.count(isPlaced ? .pinnedHit : .reactiveHit, requests: 1, bytes: bytes)
     } else {
       wait = way.course.time(for: key, bytes: bytes)
       guard isAlone(after: wait) else { return false }
-      node.fetch(key, missingIn: way.content, bytes: bytes, date: way.date, at: atEdge)
+      node.fetch(row, missingIn: way.content, bytes: bytes, date: way.date, at: atEdge)
     }
     if viewer.pointee.download.number == 1 { filling?.count(title: key.title) }
     let sent = atEdge + wait + transfer
@@ -102,7 +136,7 @@ extension EdgeSiteState {
     audience.load.add(link.wholeCapacity, from: atEdge + wait, to: sent)
     audience.observer.served(viewer, bytes: bytes, wireBytes: wireBytes, at: atEdge + wait)
     if case .started(let delay) = audience.segmentArrives(
-      slot: slot, at: sent + viewer.pointee.halfRoundTrip, terms)
+      slot: slot, at: sent + viewer.pointee.halfRoundTrip, settings, title)
     {
       playbackStarts(slot: slot, after: delay)
     }
@@ -115,6 +149,6 @@ extension Viewer {
   /// Whether the connection's window covers the way, so that a whole segment is released at once.
   @inline(__always)
   var hasOpenWindow: Bool {
-    Double(download.connection.window) >= agenda.link.capacity.bitsPerSecond / 8 * roundTrip.seconds
+    Double(download.connection.window) >= agenda.link.capacity.bitsPerSecond * Double(roundTrip.nanoseconds) * 0.125e-9
   }
 }

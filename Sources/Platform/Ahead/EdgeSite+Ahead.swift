@@ -12,64 +12,6 @@ import NetModel
 import PlayerModel
 import SimEngine
 
-/// Room for copies of a site's viewers, one a thread at a time, so that it stays in the processor's cache.
-final class ViewerScratch: @unchecked Sendable {
-  /// As a trial found them, by slot.
-  struct Copies {
-    fileprivate let capacity: Int
-    /// Those who were taken on, and whether that is so.
-    fileprivate let viewers: UnsafeMutablePointer<Viewer>
-    fileprivate let isKept: UnsafeMutablePointer<Bool>
-    /// The stretches of all.
-    fileprivate let stretches: UnsafeMutablePointer<StretchCourse>
-
-    fileprivate init(capacity: Int) {
-      self.capacity = capacity
-      viewers = .allocate(capacity: capacity)
-      isKept = .allocate(capacity: capacity)
-      stretches = .allocate(capacity: capacity)
-    }
-
-    fileprivate func deallocate() {
-      viewers.deallocate()
-      isKept.deallocate()
-      stretches.deallocate()
-    }
-
-    @inline(__always)
-    func keep(_ viewer: UnsafeMutablePointer<Viewer>, slot: UInt32) {
-      (viewers + Int(slot)).update(from: viewer, count: 1)
-      isKept[Int(slot)] = true
-    }
-
-    @inline(__always)
-    func keep(_ stretch: UnsafeMutablePointer<StretchCourse>, slot: UInt32) {
-      (stretches + Int(slot)).update(from: stretch, count: 1)
-    }
-
-    /// Puts a viewer back.
-    fileprivate func restore(slot: UInt32, _ table: inout ViewerTable) {
-      table.stretch(slot).pointee = stretches[Int(slot)]
-      if isKept[Int(slot)] { table.at(slot).pointee = viewers[Int(slot)] }
-    }
-  }
-
-  private(set) var copies = Copies(capacity: 1)
-  /// What caches would have to take back.
-  let content = ContentTrial()
-
-  deinit { copies.deallocate() }
-
-  /// Forgets all copies, and has room for as many.
-  func restart(slots: Int) {
-    if slots > copies.capacity {
-      copies.deallocate()
-      copies = Copies(capacity: slots + slots / 4)
-    }
-    copies.isKept.update(repeating: false, count: copies.capacity)
-  }
-}
-
 extension EdgeSiteState {
   /// Brings everybody who watches to `border`; the site's own clock is there already.
   ///
@@ -91,33 +33,18 @@ extension EdgeSiteState {
     let way = clearWay(to: border)
     if way == nil { audience.endStretches() }
     let viewers = audience.viewers.presentSlots
-    let trial = beginTrial(viewers, scratch)
-    let copies = scratch.copies
+    let trial = beginTrial(scratch)
     // Who is listed in tables runs last, when nothing has to be taken back any more: the link keeps room for them.
     var listed: [UInt32] = []
-    var room = 0.0
-    for (place, slot) in viewers.enumerated() {
-      let stretch = audience.viewers.stretch(slot)
-      copies.keep(stretch, slot: slot)
-      if let way {
-        prefetch(after: place, of: viewers, way)
-        if stretch.pointee.isUnderWay, goOnWithStretch(slot: slot, way, copies) { continue }
-      }
-      let viewer = audience.at(slot)
-      guard viewer.pointee.stage == .watching else { continue }
-      if viewer.pointee.isListed {
-        listed.append(slot)
-        room += viewer.pointee.agenda.link.capacity.bitsPerSecond
-      } else {
-        copies.keep(viewer, slot: slot)
-        audience.endStretch(slot: slot)
-        if let way {
-          playOn(slot: slot, from: start, to: border, way)
-        } else {
-          playOn(slot: slot, from: start, to: border)
-        }
+    if let way {
+      let others = goOnWithStretches(of: viewers, way, scratch)
+      playOn(others, from: start, way, scratch, but: &listed)
+    } else {
+      for slot in viewers where takesOn(slot: slot, scratch, or: &listed) {
+        playOn(slot: slot, from: start, to: border)
       }
     }
+    let room = listed.reduce(0) { $0 + audience.at($1).pointee.agenda.link.capacity.bitsPerSecond }
     let capacity = (ahead?.leastCapacity.bitsPerSecond ?? 0) - room
     let wait = audience.load.longestWait(capacity: capacity)
     let isProved = wait <= LinkLoad.leastNoticed
@@ -145,35 +72,35 @@ extension EdgeSiteState {
     for arrival in takeIn(before: border) { playOn(slot: arrival.slot, from: arrival.at, to: border) }
   }
 
-  /// Has the next viewers fetched who are not in the middle of a stretch, then the parts of the caches' tables that they ask
-  /// for: the page, and its entries.
-  private func prefetch(after place: Int, of viewers: [UInt32], _ way: ClearWay) {
-    if place + 16 < viewers.count { audience.viewers.prefetch(viewers[place + 16]) }
-    if place + 8 < viewers.count, let (key, file) = nextSegment(slot: viewers[place + 8], way) {
-      way.content.prefetch(key.segment, of: file)
-      way.course.prefetch(key, entry: false)
+  /// Whether a viewer is taken on in a trial, with a copy kept: not who does not watch, nor who is put among the `listed`.
+  private mutating func takesOn(slot: UInt32, _ scratch: ViewerScratch, or listed: inout [UInt32]) -> Bool {
+    let viewer = audience.at(slot)
+    guard viewer.pointee.stage == .watching else { return false }
+    if viewer.pointee.isListed {
+      listed.append(slot)
+      return false
     }
-    if place + 4 < viewers.count, let (key, file) = nextSegment(slot: viewers[place + 4], way) {
-      way.content.prefetchEntry(key.segment, of: file)
-      way.course.prefetch(key, entry: true)
-    }
+    scratch.viewers.keep(viewer)
+    audience.endStretch(slot: slot)
+    return true
   }
 
-  /// What somebody who watches a title on demand asks for next.
-  @inline(__always)
-  private func nextSegment(slot: UInt32, _ way: ClearWay) -> (key: SegmentKey, file: DatedContent.File)? {
-    let stretch = audience.viewers.stretch(slot)
-    if stretch.pointee.isUnderWay {
-      let first = stretch.pointee.first
-      return (
-        SegmentKey(title: first.title, representation: first.representation, segment: stretch.pointee.segment),
-        stretch.pointee.file
-      )
+  /// Takes viewers to the border whom no stretch has, and has what the next ones need fetched into the processor's cache.
+  @inline(never)  // Inlined, it would count references to the way for each of them.
+  private mutating func playOn(
+    _ viewers: [UInt32], from start: SimTime, _ way: ClearWay, _ scratch: ViewerScratch,
+    but listed: inout [UInt32]
+  ) {
+    for (place, slot) in viewers.enumerated() {
+      if place + 4 < viewers.count {
+        audience.at(viewers[place + 4]).prefetch()
+        audience.viewers.stretch(viewers[place + 4]).prefetch()
+        way.prefetch(around: audience.at(viewers[place + 3]), in: .files)
+        way.prefetch(around: audience.at(viewers[place + 2]), in: .pages)
+        way.prefetch(around: audience.at(viewers[place + 1]), in: .dates)
+      }
+      if takesOn(slot: slot, scratch, or: &listed) { playOn(slot: slot, from: start, to: way.border, way) }
     }
-    let viewer = audience.at(slot)
-    guard viewer.pointee.stage == .watching, !audience.isLive(slot) else { return nil }
-    let key = viewer.pointee.key(way.catalog)
-    return (key, way.content.file(of: key))
   }
 
   /// Takes one viewer to the border; many segments, or one, at a time where the way is clear.
@@ -182,11 +109,12 @@ extension EdgeSiteState {
     if audience.isLive(slot) { return playOn(slot: slot, from: start, to: border) }
     let ref = begin(slot: slot, from: start)
     let viewer = audience.at(slot)
-    let terms = way.profile.terms(of: viewer.pointee.choice)
+    let settings = way.profile.settings(of: viewer.pointee.choice).pointee
+    let title = way.profile.title(of: viewer.pointee.choice)
     while audience.viewers.isPresent(ref) {
       if viewer.pointee.agenda.isRequestUnderWay, viewer.pointee.goesTo == Viewer.stays {
-        if playStretch(slot: slot, way, terms) { return }
-        if playSegment(slot: slot, way, terms) { continue }
+        if playStretch(slot: slot, way, settings, title) { return }
+        if playSegment(slot: slot, way, settings, title) { continue }
       }
       guard takeStep(of: ref, to: border) else { return }
     }
@@ -228,7 +156,6 @@ extension EdgeSiteState {
 
   /// What a stretch that may have to be repeated begins with.
   private struct Trial {
-    let viewers: [UInt32]
     let table: ViewerTable.Mark
     let observer: SiteObserver.Mark
     let live: LiveEdge.Mark?
@@ -241,10 +168,11 @@ extension EdgeSiteState {
     let droppedBytes: Int64
   }
 
-  private mutating func beginTrial(_ viewers: [UInt32], _ scratch: ViewerScratch) -> Trial {
-    scratch.restart(slots: Int(viewers.last ?? 0) + 1)
+  private mutating func beginTrial(_ scratch: ViewerScratch) -> Trial {
+    scratch.viewers.restart(capacity: audience.viewers.count)
+    scratch.stretches.restart(capacity: audience.viewers.count)
     return Trial(
-      viewers: viewers, table: audience.viewers.mark,
+      table: audience.viewers.mark,
       observer: audience.observer.mark, live: audience.live?.mark, node: node.beginTrial(scratch.content),
       arrivals: arrivals, filling: filling, record: record, messages: outbox.count,
       leaving: ahead?.leaving.count ?? 0, droppedBytes: audience.droppedBytes)
@@ -254,7 +182,8 @@ extension EdgeSiteState {
     node.endTrial(trial.node, isKept: isKept)
     guard !isKept else { return }
     audience.viewers.goBack(to: trial.table)
-    for slot in trial.viewers { scratch.copies.restore(slot: slot, &audience.viewers) }
+    scratch.viewers.putBack()
+    scratch.stretches.putBack()
     audience.observer.goBack(to: trial.observer)
     if let mark = trial.live { audience.live?.goBack(to: mark) }
     audience.droppedBytes = trial.droppedBytes

@@ -7,21 +7,6 @@ import NetModel
 import PlayerModel
 import SimEngine
 
-/// Requests of a stretch that found their segment, or that did not.
-struct StretchTally {
-  private(set) var count = 0
-  private(set) var bytes: Int64 = 0
-  /// From request to last byte, in nanoseconds.
-  private(set) var tookNs: Int64 = 0
-
-  @inline(__always)
-  fileprivate mutating func add(_ run: SegmentRun, waited: SimDuration) {
-    count += run.count
-    bytes += run.bytes
-    tookNs += waited.nanoseconds * Int64(run.count) + run.transfers.nanoseconds
-  }
-}
-
 extension EdgeSiteState {
   /// Takes the segments that a viewer is sure to ask for one after the other, up to the border, the viewer's next jump or
   /// departure, or the first that comes late.
@@ -29,27 +14,21 @@ extension EdgeSiteState {
   /// Answers whether the stretch goes on after the border. Otherwise what follows goes step by step.
   ///
   /// While the link is far from full, the segment that is under way at the border is among them.
-  mutating func playStretch(slot: UInt32, _ way: ClearWay, _ terms: PlayerTerms) -> Bool {
+  mutating func playStretch(slot: UInt32, _ way: ClearWay, _ settings: PlayerSettings, _ title: TitleView) -> Bool {
     let viewer = audience.at(slot)
-    guard viewer.pointee.download.isRepeating || viewer.pointee.download.hasWaited, viewer.pointee.hasOpenWindow else {
-      return false
-    }
-    let title = terms.title
-    let possible =
-      viewer.pointee.download.isRepeating
-      ? title.segmentCount - 1 - viewer.pointee.player.segment
-      : viewer.pointee.player.repeatedRequests(
-        sentAt: viewer.pointee.download.sentAt, settings: terms.settings, title: title)
-    guard possible > 0 else { return false }
+    guard viewer.pointee.download.hasWaited, viewer.pointee.hasOpenWindow,
+      let (possible, slack) = viewer.pointee.player.repeatedRequests(
+        sentAt: viewer.pointee.download.sentAt, settings: settings, title: title)
+    else { return false }
     // The stretch counts playback from here on.
     audience.observer.playback(of: &viewer.pointee, to: viewer.pointee.counted.at)
     let course = audience.viewers.stretch(slot)
-    course.initialize(to: StretchCourse(viewer.pointee, possible: possible, title: title, way))
+    course.initialize(to: StretchCourse(viewer.pointee, possible: possible, slack: slack, title: title, way))
     advance(course, slot: slot, way)
     if course.pointee.segments.count > 0, course.pointee.goesOn(after: way.border),
       viewer.pointee.player.statistics.holdsOnly(quality: Int(viewer.pointee.download.quality))
     {
-      course.pointee.isUnderWay = true
+      audience.viewers.isInStretch[Int(slot)] = true
       audience.observer.playback(of: course, to: way.border)
       writePositions(during: course, slot: slot, before: way.border)
       return true
@@ -58,17 +37,37 @@ extension EdgeSiteState {
     return false
   }
 
+  /// Goes on with the stretches that were under way at the last border; answers the viewers who are not at this one then.
+  @inline(never)  // Inlined, it would count references to the way for each of them.
+  mutating func goOnWithStretches(of viewers: [UInt32], _ way: ClearWay, _ scratch: ViewerScratch) -> [UInt32] {
+    var (steady, others) = ([UInt32](), [UInt32]())
+    steady.reserveCapacity(viewers.count)
+    for slot in viewers {
+      if audience.viewers.isInStretch[Int(slot)] { steady.append(slot) } else { others.append(slot) }
+    }
+    for (place, slot) in steady.enumerated() {
+      if place + 13 < steady.count {
+        audience.viewers.stretch(steady[place + 13]).prefetch()
+        way.prefetch(along: audience.viewers.stretch(steady[place + 9]), in: .files)
+        way.prefetch(along: audience.viewers.stretch(steady[place + 6]), in: .pages)
+        way.prefetch(along: audience.viewers.stretch(steady[place + 3]), in: .dates)
+      }
+      if !goOnWithStretch(slot: slot, way, scratch) { others.append(slot) }
+    }
+    return others
+  }
+
   /// Goes on with a stretch that was under way at the last border; answers whether it is at this one.
   ///
-  /// - Parameter copies: keep a viewer whose position is written.
-  mutating func goOnWithStretch(slot: UInt32, _ way: ClearWay, _ copies: ViewerScratch.Copies) -> Bool {
+  /// - Parameter scratch: keeps the stretch, and a viewer whose position is written.
+  private mutating func goOnWithStretch(slot: UInt32, _ way: ClearWay, _ scratch: ViewerScratch) -> Bool {
     let course = audience.viewers.stretch(slot)
-    guard course.pointee.limit >= way.border else { return false }
+    scratch.stretches.keep(course)
     advance(course, slot: slot, way)
     guard course.pointee.goesOn(after: way.border) else { return false }
     audience.observer.playback(of: course, to: way.border)
     if course.pointee.positionAt < way.border {
-      copies.keep(audience.at(slot), slot: slot)
+      scratch.viewers.keep(audience.at(slot))
       writePositions(during: course, slot: slot, before: way.border)
     }
     return true
@@ -85,80 +84,86 @@ extension EdgeSiteState {
 
   /// Takes the segments of a stretch that come before the border, the viewer's next jump or departure, and in time.
   private mutating func advance(_ course: UnsafeMutablePointer<StretchCourse>, slot: UInt32, _ way: ClearWay) {
-    let (first, file, interval) = (course.pointee.first, course.pointee.file, course.pointee.interval)
-    let (half, rate, disk) = (course.pointee.halfRoundTrip, course.pointee.rate, way.diskLatency)
-    let mayGoOn = way.mayGoOn && interval <= LinkLoad.longest
-    var stretch = course.pointee.segments
-    let (period, inTime) = way.sizes(of: course, mayGoOn: mayGoOn)
-    guard inTime > 0 else { return }
-    var due = inTime
-    let isPlaced = node.servers.isPlaced(first)
-    let forecast = course.pointee.forecast.after(stretch)
-    var (hits, misses, wireBytes) = (StretchTally(), StretchTally(), Int64(0))
-    var (place, sentAt, sent) = (0, course.pointee.sentAt, SimTime.zero)
-    while due > 0 {
-      let segment = first.segment + stretch.count
-      let held = isPlaced ? due : way.content.touch(segment..<segment + due, of: file, date: way.date)
-      var run = SegmentRun()
-      for _ in 0..<held {
-        let size = way.sizes + place
-        let served = sentAt + half + disk
-        sent = served + size.pointee.transfer
-        audience.load.addWhole(rate, from: served, to: sent)
-        size.pointee.hits += 1
-        run.add(size.pointee)
-        sentAt = sentAt + interval
-        place = place + 1 == period ? 0 : place + 1
-      }
-      if held > 0 {
-        stretch.add(
-          count: held, bytes: run.bytes, waitMs: (half + half + disk).milliseconds, transfers: run.transfers)
-        hits.add(run, waited: half + half + disk)
-        wireBytes += run.wireBytes
-      }
-      guard held < due else { break }
-      due -= held + 1
-      // The next one has to be fetched.
-      let (size, atEdge) = (way.sizes[place], sentAt + half)
-      let key = SegmentKey(
-        title: first.title, representation: first.representation, segment: first.segment + stretch.count)
-      let wait = way.course.time(for: key, bytes: size.bytes)
-      let served = atEdge + wait
-      let end = served + size.transfer
-      guard mayGoOn || end < way.border, end + half <= sentAt + interval, end + half < course.pointee.limit else {
-        break
-      }
-      sent = end
-      node.fetch(key, missingIn: way.content, bytes: size.bytes, date: way.date, at: atEdge)
-      audience.load.addWhole(rate, from: served, to: sent)
-      audience.observer.timed(firstByte: half + half + wait, times: 1)
-      audience.observer.timed(download: half + half + wait + size.transfer, times: 1)
-      run = SegmentRun()
-      run.add(size)
-      stretch.add(
-        count: 1, bytes: size.bytes, waitMs: (half + half + wait).milliseconds, transfers: size.transfer)
-      misses.add(run, waited: half + half + wait)
-      wireBytes += size.wireBytes
-      sentAt = sentAt + interval
-      place = place + 1 == period ? 0 : place + 1
+    while case let due = min(SegmentRow.longest, course.pointee.due(before: way.border)), due > 0 {
+      guard advance(course, by: due, slot: slot, way) else { return }
     }
-    guard stretch.count > course.pointee.segments.count else { return }
-    if sent > way.border {
-      // The last one goes on after the border: so much of it is still to come then.
-      let size = way.sizes[place == 0 ? period - 1 : place - 1]
-      audience.unsentBytes += min(
-        size.wireBytes, Int64(Double(size.wireBytes) * ((sent - way.border) / size.transfer)))
+  }
+
+  /// The same for so many segments; answers whether they all came.
+  private mutating func advance(
+    _ course: UnsafeMutablePointer<StretchCourse>, by due: Int, slot: UInt32, _ way: ClearWay
+  ) -> Bool {
+    let isPlaced = node.servers.isPlaced(course.pointee.first)
+    let forecast = course.pointee.forecast.after(course.pointee.segments)
+    let half = course.pointee.halfRoundTrip
+    var (hits, misses, done) = (StretchTally(), StretchTally(), 0)
+    // Titles repeat the ladder's pattern of sizes.
+    let period = min(due, way.catalog.patternLength)
+    if way.isEven(due, of: course, longest: way.list(period, of: course)) {
+      done = isPlaced ? due : way.content.touch(from: course.pointee.next, atMost: due, date: way.date)
     }
-    for place in 0..<period where way.sizes[place].hits > 0 {
-      audience.observer.timed(download: half + half + disk + way.sizes[place].transfer, times: way.sizes[place].hits)
+    if done > 0 {
+      hits = way.sendEvenly(done, period: period, of: course, over: audience.load)
+      audience.observer.timed(downloads: UnsafeBufferPointer(start: way.downloadTimes, count: min(done, period)))
     }
-    course.pointee.segments = stretch
-    course.pointee.sentAt = sentAt
-    course.pointee.arrival = sent + half
-    audience.observer.timed(firstByte: half + half + disk, times: hits.count)
+    if done < due {
+      for place in period..<due { way.due[place] = way.due[place &- period] }
+      done = sendRows(done..<due, of: course, way, isPlaced: isPlaced, hits: &hits, misses: &misses)
+    }
+    guard done > 0 else { return false }
+    // So much of the last one is still to come at the border.
+    let beyond = max(.zero, course.pointee.arrival - half - way.border)
+    audience.unsentBytes += min(
+      way.due[(done - 1) % period].wireBytes, Int64(Double(beyond.nanoseconds) / course.pointee.nanosecondsPerByte))
+    course.pointee.wasMissed = misses.count > 0
+    audience.observer.timed(firstByte: half * 2 + way.diskLatency, times: hits.count)
     node.count(isPlaced ? .pinnedHit : .reactiveHit, requests: hits.count, bytes: hits.bytes)
-    audience.observer.arrived(course, hits: hits, misses: misses, wireBytes: wireBytes, expected: forecast)
+    audience.observer.arrived(course, hits: hits, misses: misses, expected: forecast)
     note(SiteEvent.stretch(slot: slot), at: course.pointee.arrival)
+    return done == due
+  }
+
+  /// Sends due segments that may be missing or late, a row of the cache at a time; answers the place of the first that is left.
+  @inline(never)
+  private mutating func sendRows(
+    _ due: Range<Int>, of course: UnsafeMutablePointer<StretchCourse>, _ way: ClearWay, isPlaced: Bool,
+    hits: inout StretchTally, misses: inout StretchTally
+  ) -> Int {
+    let half = course.pointee.halfRoundTrip
+    var done = due.lowerBound
+    while done < due.upperBound {
+      var row = way.content.dates.row(from: course.pointee.next, atMost: due.upperBound - done)
+      let (isHit, atEdge, wanted) = (isPlaced || row.isResident, course.pointee.atEdge, row.count)
+      if !isHit { way.fetch(row, from: done) }
+      let sent = way.send(done..<done + wanted, of: course, over: audience.load)
+      guard sent.count > 0 else { break }
+      row.count = sent.count
+      if isHit {
+        if !isPlaced { way.content.touch(row, date: way.date) }
+        hits.add(sent)
+      } else {
+        // Requests that lag are told to the tier above as if they were evenly spaced.
+        let last = way.due[done + row.count - 1]
+        let span = course.pointee.arrival - half - last.transfer - last.wait - atEdge
+        node.fetch(
+          row, missingIn: way.content, bytes: sent.bytes, date: way.date, at: atEdge,
+          interval: span / Int64(max(1, row.count - 1)))
+        for place in 0..<row.count {
+          way.firstByteTimes[misses.count + place] = (
+            Double((way.due[done + place].wait + half * 2).nanoseconds) * 1e-9, 1
+          )
+        }
+        misses.add(sent)
+      }
+      done += row.count
+      guard row.count == wanted else { break }
+    }
+    if misses.count > 0 {
+      audience.observer.timed(firstBytes: UnsafeBufferPointer(start: way.firstByteTimes, count: misses.count))
+    }
+    audience.observer.timed(
+      downloads: UnsafeBufferPointer(start: way.downloadTimes + due.lowerBound, count: done - due.lowerBound))
+    return done
   }
 }
 
@@ -173,14 +178,13 @@ extension SiteAudience {
     viewer.pointee.patience.forgetLook()
     planNextLook(slot: slot, at: course.arrival)
     planRequest(slot: slot, from: course.arrival)
-    viewer.pointee.download.isRepeating = course.segments.count < course.possible
   }
 
   /// Ends a stretch that was under way at a border: the viewer is as if every segment of it had been taken alone.
   mutating func endStretch(slot: UInt32) {
     let course = viewers.stretch(slot)
-    guard course.pointee.isUnderWay else { return }
-    course.pointee.isUnderWay = false
+    guard viewers.isInStretch[Int(slot)] else { return }
+    viewers.isInStretch[Int(slot)] = false
     complete(course.pointee, slot: slot)
     let viewer = at(slot)
     let before = viewer.pointee.counted

@@ -2,11 +2,49 @@ import CDNModel
 import NetModel
 import SimEngine
 
-/// A fetch that was worked out, for the tier above to count.
+/// Fetches that were worked out, for the tier above to count: of one segment, or of several in a row.
 struct ForetoldFetch: BitwiseCopyable {
-  let key: SegmentKey
-  /// When it was asked for.
-  let at: SimTime
+  /// The first segment, and when it was asked for.
+  private(set) var key: SegmentKey
+  private(set) var at: SimTime
+  private(set) var count = 1
+  /// From one request to the next.
+  private(set) var interval = SimDuration.zero
+
+  /// When a segment was asked for, by its place among them.
+  @inline(__always)
+  func time(of place: Int) -> SimTime { at + interval * Int64(place) }
+
+  /// Leaves the first segments out.
+  mutating func removeFirst(_ segments: Int) {
+    (key, at, count) = (key.advanced(by: segments), time(of: segments), count - segments)
+  }
+
+  /// Every single segment in the order of time; there is no other order among those of one moment than that of the askers.
+  ///
+  /// - Complexity: O(n), a radix sort from the lowest digit (Knuth, The Art of Computer Programming, volume 3, 5.2.5).
+  static func inOrder(_ fetches: [[ForetoldFetch]]) -> [(key: SegmentKey, at: SimTime)] {
+    var all: [(key: SegmentKey, at: SimTime)] = []
+    var (first, last) = (SimTime.distantFuture, SimTime.zero)
+    for fetch in fetches.joined() {
+      for place in 0..<fetch.count { all.append((fetch.key.advanced(by: place), fetch.time(of: place))) }
+      (first, last) = (min(first, fetch.at), max(last, fetch.time(of: fetch.count - 1)))
+    }
+    var (sorted, shift) = (all, 0)
+    while (last - first).nanoseconds >> shift > 0 {
+      func digit(_ time: SimTime) -> Int { Int((time - first).nanoseconds) &>> shift & 0xFFF }
+      var starts = [Int](repeating: 0, count: 0x1001)
+      for fetch in all { starts[digit(fetch.at) + 1] += 1 }
+      for digit in 1..<starts.count { starts[digit] += starts[digit - 1] }
+      for fetch in all {
+        sorted[starts[digit(fetch.at)]] = fetch
+        starts[digit(fetch.at)] += 1
+      }
+      swap(&all, &sorted)
+      shift += 12
+    }
+    return all
+  }
 }
 
 /// How long a fetch from the tiers above takes while no link on the way is full, by what they held at the last border.
@@ -28,6 +66,8 @@ final class FetchCourse: @unchecked Sendable {
   // The source in parts, so that a question counts no references: every miss of every site asks.
   private let times: FirstByteTimes?
   private let content: DatedContent?
+  /// What the tier above holds, if it is a cache.
+  let dates: SegmentDates?
   private let placed: PlacedTitles
   private let diskLatency: SimDuration
   private let beyond: FetchCourse?
@@ -43,25 +83,31 @@ final class FetchCourse: @unchecked Sendable {
       times = nil
       (self.content, self.placed, self.diskLatency, self.beyond) = (content, placed, diskLatency, beyond)
     }
+    dates = content?.dates
   }
 
   /// From asking for a segment until its last byte is there.
   func time(for key: SegmentKey, bytes: Int64) -> SimDuration {
-    roundTrip + rate.time(for: bytes) + firstByte(of: key, bytes: bytes)
+    time(for: key, bytes: bytes, isHeld: row(from: key, atMost: 1).isHeld)
   }
 
-  /// Has what the tier above knows of a segment fetched into the processor's cache, as `DatedContent` does in two steps.
-  @inline(never)  // Inlined, it would count references.
-  func prefetch(_ key: SegmentKey, entry: Bool) {
-    guard let content else { return }
-    let file = content.file(of: key)
-    if entry { content.prefetchEntry(key.segment, of: file) } else { content.prefetch(key.segment, of: file) }
+  /// Whether the tier above holds a segment, and for how many from that one on the same is true.
+  @inline(__always)
+  func row(from key: SegmentKey, atMost most: Int) -> (isHeld: Bool, count: Int) {
+    guard let dates else { return (false, most) }
+    if placed.contains(key) { return (true, most) }
+    let row = dates.row(from: key, atMost: most)
+    return (row.isResident, row.count)
   }
 
-  private func firstByte(of key: SegmentKey, bytes: Int64) -> SimDuration {
-    if let times { return times.time(of: key) }
-    guard let content, let beyond else { return .zero }
-    return placed.contains(key) || content.contains(key)
-      ? diskLatency : beyond.time(for: key, bytes: bytes)
+  /// The time of a fetch where it is known whether the tier above holds the segment.
+  @inline(__always)
+  func time(for key: SegmentKey, bytes: Int64, isHeld: Bool) -> SimDuration {
+    roundTrip + rate.time(for: bytes) + (isHeld ? diskLatency : firstByte(ofMissing: key, bytes: bytes))
+  }
+
+  @inline(never)
+  private func firstByte(ofMissing key: SegmentKey, bytes: Int64) -> SimDuration {
+    times?.time(of: key) ?? beyond?.time(for: key, bytes: bytes) ?? .zero
   }
 }

@@ -37,10 +37,16 @@ struct ForetoldTransfers {
     underWay.removeAll { $0.ends <= now }
   }
 
+  /// Adds transfers that are over.
+  @inline(__always)
+  mutating func count(segments: Int64, bytes: Int64) {
+    self.segments += segments
+    sentBytes += bytes
+  }
+
   @inline(__always)
   private mutating func count(_ transfer: Transfer) {
-    sentBytes += transfer.bytes
-    if transfer.isSegment { segments += 1 }
+    count(segments: transfer.isSegment ? 1 : 0, bytes: transfer.bytes)
   }
 
   /// Bytes that have left by `now`, those of unfinished transfers among them.

@@ -26,8 +26,9 @@ struct LinkLoad: ~Copyable {
 
   deinit { changes.deallocate() }
 
+  @inline(__always)
   private func step(_ time: SimTime) -> Int {
-    Int(max(start, time).nanoseconds >> Self.stepBits - start.nanoseconds >> Self.stepBits)
+    Int(max(0, time.nanoseconds >> Self.stepBits &- start.nanoseconds >> Self.stepBits))
   }
 
   /// Begins a stretch, with what is known of it from the one before.
@@ -54,8 +55,20 @@ struct LinkLoad: ~Copyable {
   /// A transfer at a rate in bit/s, which may go on after the stretch for less than a minute.
   @inline(__always)
   func addWhole(_ rate: Int64, from begin: SimTime, to finish: SimTime) {
-    changes[step(begin)] += rate
-    changes[step(finish) + 1] -= rate
+    changes[step(begin)] &+= rate
+    changes[step(finish) &+ 1] &-= rate
+  }
+
+  /// Several equal transfers, the first of which begins in the stretch.
+  @inline(__always)
+  func addWhole(_ rate: Int64, from begin: SimTime, for length: SimDuration, times: Int, every interval: SimDuration) {
+    let changes = changes
+    var begin = max(0, begin.nanoseconds &- (start.nanoseconds >> Self.stepBits) << Self.stepBits)
+    for _ in 0..<times {
+      changes[Int(begin >> Self.stepBits)] &+= rate
+      changes[Int((begin &+ length.nanoseconds) >> Self.stepBits) &+ 1] &-= rate
+      begin &+= interval.nanoseconds
+    }
   }
 
   /// The longest that a link of a capacity would keep anything waiting, if what it cannot carry stood in line.

@@ -7,17 +7,18 @@ import SimEngine
 ///
 /// While it goes on nothing else is needed of the viewer: a fifth of the memory, and none of the player's sums.
 struct StretchCourse: BitwiseCopyable {
-  /// Whether it goes on over the border, and the viewer is as it was when it began, but for positions written since.
-  var isUnderWay = false
+  /// Whether anything had to be fetched before the last border: then probably more has to.
+  var wasMissed = false
   let device: UInt8
   let codec: UInt8
   /// The most segments that may be asked for like this.
   let possible: Int32
-  /// The first segment, and where the cache keeps its file.
+  /// The first segment.
   let first: SegmentKey
-  let file: DatedContent.File
   /// From one request to the next: a segment's playing time.
   let interval: SimDuration
+  /// By how much a request may be later than that.
+  let slack: SimDuration
   /// From player to edge.
   let halfRoundTrip: SimDuration
   /// What the connection carries, in bit/s.
@@ -31,8 +32,8 @@ struct StretchCourse: BitwiseCopyable {
   let kbps: Double
   let score: Double
 
-  /// When the next request is sent, and when the last segment arrived.
-  var sentAt: SimTime
+  /// When the buffer has room for the next segment, and when the last one arrived.
+  var roomAt: SimTime
   var arrival: SimTime
   /// When the viewer's position is to be written: it changes nothing else.
   var positionAt: SimTime
@@ -42,14 +43,15 @@ struct StretchCourse: BitwiseCopyable {
   var countedTo: SimTime
 
   /// The stretch that may begin with a viewer's present request.
-  init(_ viewer: Viewer, possible: Int, title: TitleView, _ way: ClearWay) {
+  @inline(__always)  // Else the whole viewer is copied for it.
+  init(_ viewer: Viewer, possible: Int, slack: SimDuration, title: TitleView, _ way: ClearWay) {
     let departure = viewer.player.buffer.time(ofPlayhead: viewer.patience.departsAt) ?? .zero
     self.possible = Int32(min(possible, SegmentStretch.longest))
     device = viewer.choice.device
     codec = viewer.choice.codec
     first = viewer.key(way.catalog)
-    file = way.content.file(of: first)
     interval = title.segmentDuration
+    self.slack = slack
     halfRoundTrip = viewer.halfRoundTrip
     rate = viewer.agenda.link.wholeCapacity
     nanosecondsPerByte = 8e9 / viewer.agenda.link.capacity.bitsPerSecond
@@ -58,16 +60,24 @@ struct StretchCourse: BitwiseCopyable {
     kbps = title.ladder.bitrateKbps(Int(viewer.download.quality))
     score = title.ladder.score(Int(viewer.download.quality))
     positionAt = viewer.agenda.positionAt
-    sentAt = viewer.download.sentAt
-    arrival = sentAt
+    roomAt = viewer.download.sentAt
+    arrival = roomAt
     countedTo = viewer.counted.at
   }
 
-  /// The segment that is asked for next.
-  var segment: Int { first.segment + segments.count }
+  /// The segment that is asked for next, and when that request reaches the edge.
+  var next: SegmentKey { first.advanced(by: segments.count) }
+  var atEdge: SimTime { max(roomAt, arrival) + halfRoundTrip }
+
+  /// The most segments that are asked for before a border.
+  func due(before border: SimTime) -> Int {
+    guard atEdge < border else { return 0 }
+    let fitting = ((border - roomAt - halfRoundTrip).nanoseconds - 1) / interval.nanoseconds + 1
+    return min(Int(possible) - segments.count, Int(fitting))
+  }
 
   /// Whether the next request reaches the edge after a border, and the viewer is still there then.
   func goesOn(after border: SimTime) -> Bool {
-    segments.count < possible && sentAt + halfRoundTrip >= border && limit >= border
+    segments.count < possible && atEdge >= border && limit >= border
   }
 }

@@ -9,8 +9,14 @@ import SimEngine
 /// Visits take turns of ten minutes, in which each asks for its segments in a row, in the best quality that access and
 /// device carry. What a site misses goes on to the tiers above it.
 final class CacheHistory {
+  /// Segments in a row of one file.
+  struct Run: BitwiseCopyable {
+    let first: SegmentKey
+    var count: Int
+  }
+
   /// Segments that a cache had to ask the tier above for, turn by turn.
-  typealias Misses = [[SegmentKey]]
+  typealias Misses = [[Run]]
 
   private static let turn = SimDuration.seconds(600)
   private let scenario: Scenario
@@ -54,15 +60,13 @@ final class CacheHistory {
         ongoing.append(begin(visit.plan))
         coming = visits.next()
       }
-      var missed: [SegmentKey] = []
+      var missed: [Run] = []
       for index in ongoing.indices {
         let segment = catalog.segmentDuration(ofTitle: ongoing[index].title)
         let count = min(Int(max(1, Self.turn.nanoseconds / segment.nanoseconds)), ongoing[index].left)
-        for segment in ongoing[index].segment..<ongoing[index].segment + count {
-          let key = SegmentKey(
-            title: ongoing[index].title, representation: ongoing[index].representation, segment: segment)
-          if !Self.ask(key, of: &servers, catalog, ago: left) { missed.append(key) }
-        }
+        let first = SegmentKey(
+          title: ongoing[index].title, representation: ongoing[index].representation, segment: ongoing[index].segment)
+        ask(Run(first: first, count: count), of: &servers, ago: left, missed: &missed)
         ongoing[index].segment += count
         ongoing[index].left -= count
       }
@@ -78,9 +82,9 @@ final class CacheHistory {
     var misses: Misses = []
     for turn in 0..<(below.first?.count ?? 0) {
       let left = scenario.cdn.history - Self.turn * Int64(turn + 1)
-      var missed: [SegmentKey] = []
+      var missed: [Run] = []
       for asker in below {
-        for key in asker[turn] where !Self.ask(key, of: &servers, catalog, ago: left) { missed.append(key) }
+        for run in asker[turn] { ask(run, of: &servers, ago: left, missed: &missed) }
       }
       misses.append(missed)
     }
@@ -88,12 +92,42 @@ final class CacheHistory {
     return misses
   }
 
-  /// Whether a cache has a segment; it takes it in if it has not.
-  private static func ask(
-    _ key: SegmentKey, of servers: inout CacheServers, _ catalog: Catalog, ago: SimDuration
-  ) -> Bool {
+  /// Asks a cache for segments; it takes in those that it misses.
+  private func ask(_ run: Run, of servers: inout CacheServers, ago: SimDuration, missed: inout [Run]) {
+    let (now, dated) = (min(0, -ago.nanoseconds), servers.dated)
+    if dated != nil, servers.isPlaced(run.first) { return }
+    var done = 0
+    while done < run.count {
+      let key = run.first.advanced(by: done)
+      let (count, isHit) =
+        dated.map { askRow(from: key, atMost: run.count - done, of: $0, now: now) }
+        ?? (1, ask(key, of: &servers, now: now))
+      done += count
+      if isHit { continue }
+      if let last = missed.last, last.first.advanced(by: last.count) == key {
+        missed[missed.count - 1].count += count
+      } else {
+        missed.append(Run(first: key, count: count))
+      }
+    }
+  }
+
+  /// A cache by dates answers for many segments at once.
+  private func askRow(
+    from key: SegmentKey, atMost most: Int, of content: DatedContent, now: Int64
+  ) -> (count: Int, isHit: Bool) {
+    let (row, date) = (content.dates.row(from: key, atMost: most), content.date(of: now))
+    if row.isResident {
+      content.touch(row, date: date)
+    } else {
+      _ = content.insert(row, bytes: catalog.segments(from: key, atMost: row.count, covering: .max).bytes, date: date)
+    }
+    return (row.count, row.isResident)
+  }
+
+  /// Whether any other cache has a segment.
+  private func ask(_ key: SegmentKey, of servers: inout CacheServers, now: Int64) -> Bool {
     let bytes = catalog.bytes(of: key)
-    let now = min(0, -ago.nanoseconds)
     let answer = servers.lookup(key, bytes: bytes, now: now)
     if answer.outcome.isHit {
       if answer.isStale { servers.confirm(key, now: now) }

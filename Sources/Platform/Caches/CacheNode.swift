@@ -150,58 +150,26 @@ struct CacheNode: ~Copyable {
   private mutating func foretell(_ key: SegmentKey, bytes: Int64, at now: SimTime) -> SimDuration? {
     guard let course, !asksAbove, !fetches.isInFlight(key) else { return nil }
     let wait = course.time(for: key, bytes: bytes)
-    note(fetchOf: key, bytes: bytes, at: now)
+    note(ForetoldFetch(key: key, at: now), bytes: bytes)
     if isUp(serverOf: key) { servers.admit(key, bytes: bytes, now: now.nanoseconds) }
     return wait
   }
 
-  private mutating func note(fetchOf key: SegmentKey, bytes: Int64, at now: SimTime) {
-    counters.fetches += 1
-    counters.fetched += 1
+  private mutating func note(_ fetch: ForetoldFetch, bytes: Int64) {
+    counters.fetches += Int64(fetch.count)
+    counters.fetched += Int64(fetch.count)
     counters.fetchedBytes += bytes
-    foretold.append(ForetoldFetch(key: key, at: now))
+    foretold.append(fetch)
   }
 
-  /// Answers what the tier below was foretold; tells each fetch with its size and the time to its first byte.
-  mutating func answer(
-    _ fetches: [ForetoldFetch], from content: DatedContent, by course: FetchCourse,
-    _ body: (ForetoldFetch, _ bytes: Int64, _ firstByte: SimDuration) -> Void
+  /// Fetches segments that are missing in `content`, which is all that the cache has: the first at `now`, the others an
+  /// `interval` apart.
+  mutating func fetch(
+    _ row: SegmentRow, missingIn content: DatedContent, bytes: Int64, date: UInt8, at now: SimTime,
+    interval: SimDuration = .zero
   ) {
-    let (catalog, placed) = (catalog, servers.placed(on: 0))
-    var hits = (placed: (requests: 0, bytes: Int64(0)), reactive: (requests: 0, bytes: Int64(0)))
-    for index in fetches.indices {
-      // Each lies somewhere else in a large table.
-      if index + 8 < fetches.count {
-        let later = fetches[index + 8].key
-        content.prefetch(later.segment, of: content.file(of: later))
-      }
-      if index + 4 < fetches.count {
-        let later = fetches[index + 4].key
-        content.prefetchEntry(later.segment, of: content.file(of: later))
-      }
-      let fetch = fetches[index]
-      let bytes = catalog.bytes(of: fetch.key)
-      let date = content.date(of: fetch.at.nanoseconds)
-      var wait = settings.diskLatency
-      if placed.contains(fetch.key) {
-        hits.placed = (hits.placed.requests + 1, hits.placed.bytes + bytes)
-      } else if content.touch(fetch.key, date: date) {
-        hits.reactive = (hits.reactive.requests + 1, hits.reactive.bytes + bytes)
-      } else {
-        wait = course.time(for: fetch.key, bytes: bytes)
-        self.fetch(fetch.key, missingIn: content, bytes: bytes, date: date, at: fetch.at)
-      }
-      body(fetch, bytes, wait)
-    }
-    count(.pinnedHit, requests: hits.placed.requests, bytes: hits.placed.bytes)
-    count(.reactiveHit, requests: hits.reactive.requests, bytes: hits.reactive.bytes)
-  }
-
-  /// Fetches a segment that is missing in `content`, which is all that the cache has.
-  mutating func fetch(_ key: SegmentKey, missingIn content: DatedContent, bytes: Int64, date: UInt8, at now: SimTime) {
-    servers.count(content.cause(ofMissing: key, bytes: bytes), requests: 1, bytes: bytes)
-    note(fetchOf: key, bytes: bytes, at: now)
-    servers.insert(key, bytes: bytes, date: date, into: content)
+    note(ForetoldFetch(key: row.first, at: now, count: row.count, interval: interval), bytes: bytes)
+    servers.insert(row, bytes: bytes, date: date, into: content)
   }
 
   /// Counts requests that were answered from here.
@@ -226,8 +194,10 @@ struct CacheNode: ~Copyable {
 
   /// Hands over what was fetched since the last time.
   mutating func takeForetold() -> [ForetoldFetch] {
-    defer { foretold = [] }
-    return foretold
+    let taken = foretold
+    foretold = []
+    foretold.reserveCapacity(taken.count + taken.count / 8)
+    return taken
   }
 
   /// What a stretch that may have to be repeated changes, the content aside.

@@ -37,6 +37,7 @@ struct SegmentEgress<Event: PartitionEvent>: ~Copyable {
   private let askers: Askers
   /// The rate that one fetch reaches at most.
   private let fetchRate: BitRate
+  private let wholeFetchRate: Int64
   /// Segments on the link, by flow owner.
   private var sending = Slab<Sending>()
   /// Sizes of all segments that began to leave, and of those whose way was broken off, in bytes.
@@ -65,6 +66,7 @@ struct SegmentEgress<Event: PartitionEvent>: ~Copyable {
   ) {
     self.askers = askers
     self.fetchRate = fetchRate
+    wholeFetchRate = Int64(fetchRate.bitsPerSecond) + 1
     clock = LinkClock(course ?? LinkCourse(.constant(capacity), faults: []), caps: [fetchRate], backing: backing)
   }
 
@@ -100,8 +102,8 @@ struct SegmentEgress<Event: PartitionEvent>: ~Copyable {
     foretoldUntil = end
   }
 
-  /// A segment leaves from a moment on, for which somebody has waited so long; `nil` where most of that was waiting for it
-  /// to be made.
+  /// A segment leaves from a moment on, for which somebody has waited so long; `nil` where that is counted elsewhere, or
+  /// was mostly waiting for it to be made.
   ///
   /// - Parameter isSegment: whether it is one, and not a manifest.
   @inline(__always)
@@ -117,9 +119,23 @@ struct SegmentEgress<Event: PartitionEvent>: ~Copyable {
     if isSegment { add(transfer) }
   }
 
+  /// Several segments of one size leave, from a moment on.
+  @inline(__always)
+  mutating func sendForetold(bytes: Int64, from time: SimTime, times: Int, every interval: SimDuration) {
+    let length = fetchRate.time(for: bytes)
+    var over = times
+    while over > 0, case let begins = time + interval * Int64(over - 1), begins + length > foretoldUntil {
+      sendForetold(bytes: bytes, at: begins)
+      over -= 1
+    }
+    startedBytes += bytes * Int64(over)
+    foretold.count(segments: Int64(over), bytes: bytes * Int64(over))
+    load.addWhole(wholeFetchRate, from: time, for: length, times: over, every: interval)
+  }
+
   @inline(__always)
   private func add(_ transfer: ForetoldTransfers.Transfer) {
-    load.add(Int64(fetchRate.bitsPerSecond) + 1, from: transfer.begins, to: transfer.ends)
+    load.add(wholeFetchRate, from: transfer.begins, to: transfer.ends)
   }
 
   /// Everything has been foretold; looks whether the link had room for it.

@@ -220,11 +220,56 @@ struct CacheTier: EgressTier, ~Copyable {
     guard let content = node.servers.dated, let course = node.course else {
       preconditionFailure("nobody is foretold what this cache does")
     }
+    let dates = content.dates
     for foretold in answerLive(fetches, &egress) {
-      node.answer(foretold, from: content, by: course) { fetch, bytes, wait in
-        egress.sendForetold(bytes: bytes, at: fetch.at + wait, after: wait)
+      for index in foretold.indices {
+        // Each lies somewhere else in a large table.
+        if index + 12 < foretold.count {
+          dates.prefetch(foretold[index + 12].key, in: .files)
+          dates.prefetch(foretold[index + 8].key, in: .pages)
+          catalog.prefetch(title: foretold[index + 8].key.title)
+          dates.prefetch(foretold[index + 4].key, in: .dates)
+        }
+        var fetch = foretold[index]
+        while fetch.count > 0 { fetch.removeFirst(answerRow(of: fetch, from: content, by: course, &egress)) }
       }
     }
+  }
+
+  /// Sends the first segments of a fetch, as many as are all here or all missing; answers how many.
+  @inline(__always)
+  private mutating func answerRow(
+    of fetch: ForetoldFetch, from content: DatedContent, by course: FetchCourse, _ egress: inout SegmentEgress<Event>
+  ) -> Int {
+    let row = content.dates.row(from: fetch.key, atMost: fetch.count)
+    let isPlaced = node.servers.isPlaced(fetch.key)
+    let date = content.date(of: fetch.time(of: row.count - 1).nanoseconds)
+    var (size, total) = (catalog.sizes(from: fetch.key), Int64(0))
+    if isPlaced || row.isResident {
+      let (period, disk) = (min(row.count, catalog.patternLength), node.diskLatency)
+      let (rounds, last) = (row.count - 1).quotientAndRemainder(dividingBy: period)
+      // Those of one size together.
+      for place in 0..<period {
+        let (bytes, times) = (size.bytes, place <= last ? rounds + 1 : rounds)
+        egress.sendForetold(
+          bytes: bytes, from: fetch.time(of: place) + disk, times: times, every: fetch.interval * Int64(period))
+        total += bytes * Int64(times)
+        size.step()
+      }
+      if !isPlaced { content.touch(row, date: date) }
+      node.count(isPlaced ? .pinnedHit : .reactiveHit, requests: row.count, bytes: total)
+      egress.firstByteTimes.add(disk.seconds, times: UInt64(row.count))
+    } else {
+      for place in 0..<row.count {
+        let bytes = size.bytes
+        let wait = course.time(for: fetch.key.advanced(by: place), bytes: bytes)
+        egress.sendForetold(bytes: bytes, at: fetch.time(of: place) + wait, after: wait)
+        total += bytes
+        size.step()
+      }
+      node.fetch(row, missingIn: content, bytes: total, date: date, at: fetch.at, interval: fetch.interval)
+    }
+    return row.count
   }
 
   /// Hands over what was fetched from above since the last time.

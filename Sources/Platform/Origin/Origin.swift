@@ -143,7 +143,7 @@ struct OriginTier: EgressTier, ~Copyable {
   mutating func answer(
     _ fetches: [[ForetoldFetch]], _ egress: inout SegmentEgress<Event>, _ outbox: inout Outbox
   ) {
-    for fetch in Self.inOrder(fetches) {
+    for fetch in ForetoldFetch.inOrder(fetches) {
       let bytes = bytes(of: fetch.key)
       var firstByte = service.firstByte(of: fetch.key, bytes: bytes, at: fetch.at)
       var asked = fetch.at
@@ -161,16 +161,6 @@ struct OriginTier: EgressTier, ~Copyable {
       }
       egress.sendForetold(bytes: bytes, isSegment: isSegment, at: leaves, after: found - fetch.at)
     }
-  }
-
-  /// Fetches in the order of time; there is no other order among those of one moment than that of the askers.
-  private static func inOrder(_ fetches: [[ForetoldFetch]]) -> [ForetoldFetch] {
-    let all = Array(fetches.joined())
-    guard let first = all.map(\.at.nanoseconds).min() else { return [] }
-    // Times and places fit in one number each, of stretches of a minute or so.
-    let placeBits = UInt64(Int.bitWidth - all.count.leadingZeroBitCount)
-    let order = all.indices.map { UInt64(all[$0].at.nanoseconds - first) << placeBits | UInt64($0) }.sorted()
-    return order.map { all[Int($0 & (1 << placeBits - 1))] }
   }
 
   // MARK: - Observation

@@ -6,7 +6,7 @@ import SimEngine
 struct Arrivals {
   private var processes: [ArrivalProcess]
   /// One a process, and last that of the viewers who came before the run.
-  private let planners: [SessionPlanner]
+  private var planners: [SessionPlanner]
   /// Draws of all streams so far, for the digest.
   private(set) var draws: UInt64 = 0
 
@@ -32,8 +32,13 @@ struct Arrivals {
   /// Who has come: the viewer for whom `next` told the time last.
   mutating func plan(of process: Int, at now: SimTime) -> (number: UInt64, plan: SessionPlan) {
     let number = processes[process].count
-    var plan = planners[process].plan(arrival: number)
-    planners[process].live?.complete(&plan, key: planners[process].key, arrival: number, at: now)
+    /// In its place: a copy of the planner would count references to all its tables.
+    func drawn(by planner: inout SessionPlanner) -> SessionPlan {
+      var plan = planner.plan(arrival: number)
+      planner.live?.complete(&plan, key: planner.key, arrival: number, at: now)
+      return plan
+    }
+    let plan = drawn(by: &planners[process])
     draws &+= plan.draws
     return (number, plan)
   }

@@ -29,8 +29,6 @@ struct Download: BitwiseCopyable {
   var isMiss = false
   /// Whether the rule is asked now and then if the download should go on.
   var isWatched = false
-  /// Whether the rule has promised to go on like this to the title's last segment, if the buffer is as full each time.
-  var isRepeating = false
   /// How long answers of the edge to the present request have stood in the queue of its link, in nanoseconds.
   private var queuedNs: UInt32 = 0
   /// Bytes of the segment.
@@ -70,7 +68,6 @@ struct Download: BitwiseCopyable {
     number &+= 1
     phase = .asked
     isWatched = false
-    isRepeating = false
     hasWaited = false
     queuedNs = 0
     return connection.request(at: time, roundTrip: roundTrip, profile: profile)
@@ -244,6 +241,7 @@ struct DownloadForecast: BitwiseCopyable {
   }
 
   /// Expected time of so many segments, one after the other, in nanoseconds; 0 before the first download.
+  @inline(__always)
   func nanoseconds(bytes: Int64, segments: Int) -> Int64 {
     guard kbps > 0 else { return 0 }
     return Int64((Double(latencyMs) * Double(segments) + Double(bytes) * 8 / Double(kbps)) * 1e6)

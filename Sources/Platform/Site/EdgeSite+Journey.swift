@@ -122,7 +122,6 @@ extension EdgeSiteState {
     let (slot, viewer, catalog) = (ref.slot, audience.at(ref.slot), audience.profile.catalog)
     if let live = audience.live, live.holds(viewer.pointee.choice) { return rewinds(ref, at: now, live) }
     let time = viewer.pointee.clock(now)
-    viewer.pointee.download.isRepeating = false
     audience.observer.playback(of: &viewer.pointee, to: time)
     if pausesOrPlaysOn(ref, at: time) { return }
     guard viewer.pointee.player.buffer.phase(at: time) == .playing else {

@@ -108,13 +108,14 @@ struct SiteAudience: ~Copyable {
   /// Plans the next request for when the player is free at `time`: it waits for room in the buffer, asks the rule, and
   /// the request reaches the edge half a round trip later.
   mutating func planRequest(slot: UInt32, from time: SimTime) {
-    planRequest(slot: slot, from: time, profile.terms(of: at(slot).pointee.choice))
+    let choice = at(slot).pointee.choice
+    planRequest(slot: slot, from: time, profile.settings(of: choice).pointee, profile.title(of: choice))
   }
 
-  mutating func planRequest(slot: UInt32, from time: SimTime, _ terms: PlayerTerms) {
+  mutating func planRequest(slot: UInt32, from time: SimTime, _ settings: PlayerSettings, _ title: TitleView) {
     let viewer = at(slot)
     if let live, live.holds(viewer.pointee.choice) { return planLive(slot: slot, from: time, live) }
-    let request = viewer.pointee.player.plannedRequest(at: time, settings: terms.settings, title: terms.title)
+    let request = viewer.pointee.player.plannedRequest(at: time, settings: settings, title: title)
     guard let request else {
       viewer.pointee.download.rest()
       return
@@ -198,25 +199,26 @@ struct SiteAudience: ~Copyable {
     }
     observer.sent(to: viewer, slot: slot, wireBytes: wireBytes, at: now)
     return segmentArrives(
-      slot: slot, at: now + viewer.pointee.halfRoundTrip, profile.terms(of: viewer.pointee.choice))
+      slot: slot, at: now + viewer.pointee.halfRoundTrip, profile.settings(of: viewer.pointee.choice).pointee,
+      profile.title(of: viewer.pointee.choice))
   }
 
   /// A whole segment is with the player, who asks for the next.
   mutating func segmentArrives(
-    slot: UInt32, at arrival: SimTime, _ terms: PlayerTerms
+    slot: UInt32, at arrival: SimTime, _ settings: PlayerSettings, _ title: TitleView
   ) -> PlaybackBuffer.Transition {
     let viewer = at(slot)
     let buffered = viewer.pointee.player.buffer.downloaded
-    observer.playback(of: &viewer.pointee, untilSegmentAt: arrival, terms.title)
+    observer.playback(of: &viewer.pointee, untilSegmentAt: arrival, title)
     let transition = viewer.pointee.player.completed(
       viewer.pointee.download.seen(
         segment: viewer.pointee.player.segment, receivedBytes: viewer.pointee.download.bytes,
         roundTrip: viewer.pointee.roundTrip),
-      at: arrival, settings: terms.settings, title: terms.title)
+      at: arrival, settings: settings, title: title)
     let isReplacement = viewer.pointee.player.buffer.downloaded == buffered
     observer.segmentArrived(at: viewer, slot: slot, transition, isReplacement: isReplacement, arrival)
     if transition != .none { planNextLook(slot: slot, at: arrival) }
-    planRequest(slot: slot, from: arrival, terms)
+    planRequest(slot: slot, from: arrival, settings, title)
     return transition
   }
 

@@ -52,21 +52,28 @@ struct SiteObserver {
 
   /// Counts what a viewer has played, and waited for, up to `time`.
   mutating func playback(of viewer: inout Viewer, to time: SimTime) {
+    // Several steps of one moment each make sure of it.
+    guard time > viewer.counted.at || viewer.playsOn else { return }
     let title = profile.title(of: viewer.choice)
-    // It matters to the session's score when each quality was seen.
-    while let change = viewer.player.nextChange(title), change > viewer.counted.at, change < time {
-      count(&viewer, title, to: change)
-    }
-    if time > viewer.counted.at || viewer.playsOn { count(&viewer, title, to: max(time, viewer.counted.at)) }
+    countChanges(of: &viewer, title, through: time)
+    count(&viewer, title, to: max(time, viewer.counted.at))
   }
 
-  /// The same when a segment comes: more of what was on the screen already is counted with what follows.
+  /// The same when a segment comes: what is on the screen then is counted with what follows.
+  @inline(__always)
   mutating func playback(of viewer: inout Viewer, untilSegmentAt time: SimTime, _ title: TitleView) {
-    guard viewer.player.playsOn(through: time, title: title) else {
-      return playback(of: &viewer, to: time)
-    }
+    guard viewer.player.buffer.phase(at: time) == .playing else { return playback(of: &viewer, to: time) }
+    countChanges(of: &viewer, title, through: time)
     viewer.counted.at = max(time, viewer.counted.at)
     viewer.playsOn = true
+  }
+
+  /// It matters to the session's score when each quality was seen.
+  @inline(__always)
+  private mutating func countChanges(of viewer: inout Viewer, _ title: TitleView, through time: SimTime) {
+    while let change = viewer.player.nextChange(title), change > viewer.counted.at, change <= time {
+      count(&viewer, title, to: change)
+    }
   }
 
   private mutating func count(_ viewer: inout Viewer, _ title: TitleView, to time: SimTime) {
@@ -175,6 +182,7 @@ struct SiteObserver {
 
   // What happens with every segment is told by the viewer's place: a viewer is half a kilobyte.
 
+  @inline(__always)
   mutating func sends(_ viewer: UnsafeMutablePointer<Viewer>, slot: UInt32, at time: SimTime) {
     guard viewer.pointee.samples.contains(.requests) else { return }
     let choice = viewer.pointee.choice
@@ -265,14 +273,15 @@ struct SiteObserver {
 
   /// What the player believed before a request beside how long it took, for hits and misses apart: who learns from hits
   /// expects too much of a miss.
+  @inline(__always)
   private mutating func compareForecast(of viewer: UnsafeMutablePointer<Viewer>, took: SimDuration) {
     let forecast = viewer.pointee.download.forecast
     guard let expected = forecast.milliseconds(bytes: viewer.pointee.download.bytes) else { return }
     if viewer.pointee.download.isMiss {
-      totals.missForecastNs += Int128(expected * 1e6)
+      totals.missForecastNs += Int128(Int64(expected * 1e6))
       totals.missDownloadNs += Int128(took.nanoseconds)
     } else {
-      totals.hitForecastNs += Int128(expected * 1e6)
+      totals.hitForecastNs += Int128(Int64(expected * 1e6))
       totals.hitDownloadNs += Int128(took.nanoseconds)
     }
   }
@@ -346,10 +355,11 @@ struct SiteObserver {
 
   /// Segments of a stretch arrived one after the other.
   mutating func arrived(
-    _ stretch: UnsafeMutablePointer<StretchCourse>, hits: StretchTally, misses: StretchTally, wireBytes: Int64,
+    _ stretch: UnsafeMutablePointer<StretchCourse>, hits: StretchTally, misses: StretchTally,
     expected forecast: DownloadForecast
   ) {
     let (count, bytes) = (Int64(hits.count + misses.count), hits.bytes + misses.bytes)
+    let wireBytes = hits.wireBytes + misses.wireBytes
     totals.requests += count
     totals.segments += count
     totals.segmentBytes += bytes
@@ -369,9 +379,11 @@ struct SiteObserver {
     firstByteTimes.add(firstByte.seconds, times: UInt64(times))
   }
 
-  /// Segments of a stretch that took equally long.
-  @inline(__always)
-  mutating func timed(download: SimDuration, times: Int) {
-    downloadTimes.add(Double(download.nanoseconds) * 1e-9, times: UInt64(times))
+  /// Segments of a stretch took so many seconds to their first bytes, and to their last.
+  mutating func timed(firstBytes: UnsafeBufferPointer<LogLinearHistogram.Observations>) {
+    firstByteTimes.add(contentsOf: firstBytes)
+  }
+  mutating func timed(downloads: UnsafeBufferPointer<LogLinearHistogram.Observations>) {
+    downloadTimes.add(contentsOf: downloads)
   }
 }

@@ -68,7 +68,7 @@ package struct Viewer: BitwiseCopyable {
   var agenda: Agenda
   /// What of the playback has been counted.
   var counted: PlaybackTally
-  /// Whether more of the same was played up to `counted.at`, which counts with what follows.
+  /// Whether something was played up to `counted.at`, which counts with what follows.
   var playsOn = false
   /// What the viewer will think of it.
   var rating = SessionRating()
@@ -204,12 +204,6 @@ struct Patience: BitwiseCopyable {
   }
 }
 
-/// What one viewer's player goes by, looked up once for many requests.
-struct PlayerTerms {
-  let settings: PlayerModel.PlayerSettings
-  let title: TitleView
-}
-
 /// What the players of all sites have in common.
 final class PlayerProfile: Sendable {
   let catalog: Catalog
@@ -259,12 +253,6 @@ final class PlayerProfile: Sendable {
     // Those of live channels come behind the others, in the same order for each.
     player.options.decisionTime = times[choice.playerIndex % times.count]
     return player
-  }
-
-  /// What a viewer's player goes by.
-  @inline(__always)
-  func terms(of choice: Viewer.Choice) -> PlayerTerms {
-    PlayerTerms(settings: settings(of: choice).pointee, title: title(of: choice))
   }
 
   /// The level of the buffer below which a download is watched.

@@ -28,6 +28,8 @@ struct ViewerTable: ~Copyable {
   private var slots: UnsafeMutablePointer<Viewer>
   /// What of them goes on from one border to the next.
   private var stretches: UnsafeMutablePointer<StretchCourse>
+  /// Whether a stretch goes on over the border, by slot: its viewer is as when it began, but for positions written since.
+  var isInStretch: [Bool] = []
   private var generations: UnsafeMutablePointer<UInt32>
   private var capacity: Int
   private var used = 0
@@ -64,13 +66,6 @@ struct ViewerTable: ~Copyable {
     return stretches + Int(slot)
   }
 
-  /// Has a viewer fetched into the processor's cache, unless a stretch is all that is needed of them.
-  func prefetch(_ slot: UInt32) {
-    guard !stretch(slot).pointee.isUnderWay else { return }
-    let viewer = UnsafeRawPointer(at(slot))
-    for offset in stride(from: 0, to: MemoryLayout<Viewer>.size, by: 64) { prefetch_line(viewer + offset) }
-  }
-
   /// Whether the viewer that an event names is still there.
   func isPresent(_ ref: ViewerRef) -> Bool { generations[Int(ref.slot)] == ref.generation }
 
@@ -86,9 +81,10 @@ struct ViewerTable: ~Copyable {
       if used == capacity { grow() }
       slot = UInt32(used)
       used += 1
+      isInStretch.append(false)
     }
     (slots + Int(slot)).initialize(to: viewer)
-    stretches[Int(slot)].isUnderWay = false
+    isInStretch[Int(slot)] = false
     generations[Int(slot)] &+= 1
     count += 1
     return ViewerRef(slot: slot, generation: generations[Int(slot)])
@@ -108,12 +104,17 @@ struct ViewerTable: ~Copyable {
   /// Who was there at a moment, viewers themselves aside.
   struct Mark {
     fileprivate let generations: [UInt32]
+    fileprivate let isInStretch: [Bool]
     fileprivate let free: [UInt32]
     fileprivate let count: Int
   }
 
   /// Who is there now.
-  var mark: Mark { Mark(generations: (0..<used).map { generations[$0] }, free: free, count: count) }
+  var mark: Mark {
+    Mark(
+      generations: Array(UnsafeBufferPointer(start: generations, count: used)), isInStretch: isInStretch, free: free,
+      count: count)
+  }
 
   /// Those are there again who were at a mark.
   ///
@@ -121,6 +122,7 @@ struct ViewerTable: ~Copyable {
   mutating func goBack(to mark: Mark) {
     precondition(mark.generations.count == used, "viewers came after the mark")
     for (slot, generation) in mark.generations.enumerated() { generations[slot] = generation }
+    isInStretch = mark.isInStretch
     free = mark.free
     count = mark.count
   }
@@ -140,5 +142,13 @@ struct ViewerTable: ~Copyable {
     generations.deallocate()
     generations = largerGenerations
     capacity *= 2
+  }
+}
+
+extension UnsafeMutablePointer {
+  /// Has all that it points to fetched into the processor's cache.
+  @inline(__always)
+  func prefetch() {
+    for line in 0...MemoryLayout<Pointee>.size / 64 { prefetch_line(UnsafeRawPointer(self) + line &* 64) }
   }
 }

@@ -14,9 +14,9 @@ struct CorrectedAverage<Value: BinaryFloatingPoint & BitwiseCopyable & Sendable>
   /// Takes in a sample.
   @inline(__always)
   mutating func add(_ sample: Double, halfLives: Double) {
-    let keep = Value(DeterministicMath.exp(-0.6931471805599453 * halfLives))
+    let keep = Value(DeterministicMath.halved(times: halfLives))
     sum = keep * sum + (1 - keep) * Value(sample)
-    rest *= keep
+    rest = max(rest * keep, Value(DualEwma.leastRest))
   }
 
   /// The average; `nil` before the first sample.

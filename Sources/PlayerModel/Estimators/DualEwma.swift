@@ -7,13 +7,14 @@
 public struct DualEwma: BitwiseCopyable, Sendable {
   private var fast = CorrectedAverage<Double>()
   private var slow = CorrectedAverage<Double>()
-  private var latency: Float = 0
-  private var latencyRest: Float = 1
+  private var latencies = LatencyTrail()
   private let fastHalfLifeMs: Float
   private let slowHalfLifeMs: Float
 
   /// Share of the old latency kept by each request: a half life of two requests.
-  private static var latencyKeep: Float { 0.70710677 }
+  @inlinable static var latencyKeep: Float { 0.70710677 }
+  /// A weight that changes no sum any more; smaller ones would end as subnormal numbers, on which processors are slow.
+  @inlinable static var leastRest: Float { 0x1p-60 }
 
   /// Averages with the given half lives in seconds of transfer; dash.js uses 3 and 8.
   /// - Precondition: both are positive.
@@ -27,36 +28,33 @@ public struct DualEwma: BitwiseCopyable, Sendable {
   mutating func record(kbps: Double, transferMs: Double, latencyMs: Double) {
     fast.add(kbps, halfLives: transferMs / Double(fastHalfLifeMs))
     slow.add(kbps, halfLives: transferMs / Double(slowHalfLifeMs))
-    latency = Self.latencyKeep * latency + (1 - Self.latencyKeep) * Float(latencyMs)
-    latencyRest *= Self.latencyKeep
+    latencies.add(milliseconds: Float(latencyMs))
   }
 
   /// Takes in many finished transfers at one rate: `kbps` over `transferMs` in all, and what they did to the latency.
-  mutating func record(kbps: Double, transferMs: Double, latencies: LatencyTrail) {
+  mutating func record(kbps: Double, transferMs: Double, latencies later: LatencyTrail) {
     fast.add(kbps, halfLives: transferMs / Double(fastHalfLifeMs))
     slow.add(kbps, halfLives: transferMs / Double(slowHalfLifeMs))
-    latency = latencies.rest * latency + latencies.latency
-    latencyRest *= latencies.rest
+    latencies.latency = later.rest * latencies.latency + later.latency
+    latencies.rest = max(latencies.rest * later.rest, Self.leastRest)
   }
 
   /// What several requests in a row do to an average of the latency, whatever it was before them.
   public struct LatencyTrail: BitwiseCopyable, Sendable {
-    fileprivate(set) var latency: Float = 0
-    fileprivate(set) var rest: Float = 1
+    @usableFromInline var latency: Float = 0
+    @usableFromInline var rest: Float = 1
 
     /// Of no request.
     public init() {}
 
     /// More requests, each with that time to the first byte in milliseconds.
-    public mutating func add(milliseconds: Double, times: Int) {
-      var (keep, square, left) = (Float(1), DualEwma.latencyKeep, times)
-      while left > 0 {
-        if left & 1 == 1 { keep *= square }
-        square *= square
-        left >>= 1
-      }
-      latency = keep * latency + (1 - keep) * Float(milliseconds)
-      rest *= keep
+    @inlinable @inline(__always)
+    public mutating func add(milliseconds: Float, times: Int = 1) {
+      // Every two halve what was there: that is a number's exponent.
+      let halved = Float(bitPattern: UInt32(truncatingIfNeeded: 127 &- min(60, times >> 1)) << 23)
+      let keep = times & 1 == 1 ? halved * DualEwma.latencyKeep : halved
+      latency = keep * latency + (1 - keep) * milliseconds
+      rest = max(rest * keep, DualEwma.leastRest)
     }
   }
 
@@ -67,5 +65,5 @@ public struct DualEwma: BitwiseCopyable, Sendable {
   }
 
   /// Estimated time to the first byte in milliseconds.
-  var latencyMs: Double { latencyRest < 1 ? Double(latency / (1 - latencyRest)) : 0 }
+  var latencyMs: Double { latencies.rest < 1 ? Double(latencies.latency / (1 - latencies.rest)) : 0 }
 }

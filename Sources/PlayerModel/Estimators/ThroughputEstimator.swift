@@ -73,6 +73,7 @@ public enum ThroughputEstimator: BitwiseCopyable, Sendable {
   }
 
   /// Estimated throughput in kbit/s, `nil` before the first sample.
+  @inline(__always)
   public var throughputKbps: Double? {
     switch self {
     case .dualEwma(let ewma), .wholeRequests(let ewma): ewma.throughputKbps
@@ -83,6 +84,7 @@ public enum ThroughputEstimator: BitwiseCopyable, Sendable {
   }
 
   /// Estimated time to the first byte in milliseconds, 0 before the first sample.
+  @inline(__always)
   public var latencyMs: Double {
     switch self {
     case .dualEwma(let ewma), .wholeRequests(let ewma): ewma.latencyMs

@@ -28,7 +28,7 @@ public final class QualityLadder: Sendable {
   /// `count` bitrates in kbit/s, then their `count` logarithms, then `count` opinion scores.
   ///
   /// Written once, in `init`.
-  private nonisolated(unsafe) let storage: UnsafeMutablePointer<Double>
+  @usableFromInline nonisolated(unsafe) let storage: UnsafeMutablePointer<Double>
 
   /// A ladder from bitrates in kbit/s.
   ///
@@ -77,6 +77,7 @@ public final class QualityLadder: Sendable {
   ///   - qualities: how many of the lowest qualities are offered; all of them if `nil`.
   ///   - segmentDuration: playing time of a full segment of the title, if it is not the ladder's.
   /// - Precondition: `bitrateScale` is positive and finite, `qualities` from 1 to `count`.
+  @inlinable @inline(__always)
   public func view(
     bitrateScale: Double = 1, qualities: Int? = nil, segmentDuration: SimDuration? = nil
   ) -> LadderView {
@@ -99,7 +100,7 @@ public final class QualityLadder: Sendable {
   /// Factor on every bitrate of the ladder.
   public let bitrateScale: Double
 
-  @usableFromInline
+  @inlinable
   init(
     bitrates: UnsafePointer<Double>, logarithms: UnsafePointer<Double>, count: Int, segmentMs: Double,
     bitrateScale: Double

@@ -61,11 +61,13 @@ public struct TitleView: BitwiseCopyable {
   }
 
   /// Media time at which a segment starts.
+  @inline(__always)
   public func start(ofSegment segment: Int) -> SimDuration {
     starts.map { $0[segment] } ?? segmentDuration * Int64(segment)
   }
 
   /// Playing time of a segment.
+  @inline(__always)
   public func duration(ofSegment segment: Int) -> SimDuration {
     if let starts {
       return (segment == segmentCount - 1 ? duration : starts[segment + 1]) - starts[segment]

@@ -44,8 +44,8 @@ public import SimEngine
   @usableFromInline var flags: UInt8
   @usableFromInline var speed = PlaybackSpeed.normal
 
-  @usableFromInline static var hasStartedFlag: UInt8 { 1 }
-  @usableFromInline static var holdsEndFlag: UInt8 { 2 }
+  @inlinable static var hasStartedFlag: UInt8 { 1 }
+  @inlinable static var holdsEndFlag: UInt8 { 2 }
 
   /// An empty buffer at the moment the viewer asked to play.
   ///
@@ -74,15 +74,18 @@ public import SimEngine
   // MARK: Questions
 
   /// Whether a first frame was shown.
+  @inlinable
   public var hasStarted: Bool { flags & Self.hasStartedFlag != 0 }
 
   /// Whether the buffer holds the title up to its last segment.
+  @inlinable
   public var holdsEnd: Bool { flags & Self.holdsEndFlag != 0 }
 
   /// From the play attempt to the first frame; `nil` before it.
   public var startupDelay: SimDuration? { hasStarted ? SimDuration(nanoseconds: startNanoseconds) : nil }
 
   /// When playback runs out of media if nothing more arrives; `nil` unless playing.
+  @inlinable @inline(__always)
   public var dryTime: SimTime? {
     anchoredPhase == .playing ? anchor + speed.time(for: downloaded - playheadAtAnchor) : nil
   }
@@ -95,12 +98,14 @@ public import SimEngine
 
   /// Media time of the frame on screen at `time`.
   /// - Precondition: `time` is not before the last change.
+  @inlinable @inline(__always)
   public func playhead(at time: SimTime) -> SimDuration {
     guard anchoredPhase == .playing else { return playheadAtAnchor }
     return min(downloaded, playheadAtAnchor + speed.media(in: elapsed(to: time)))
   }
 
   /// Media in the buffer at `time`.
+  @inlinable @inline(__always)
   public func level(at time: SimTime) -> SimDuration { downloaded - playhead(at: time) }
 
   /// Whether playback could go on from a media time at once.
@@ -109,6 +114,7 @@ public import SimEngine
   }
 
   /// What the viewer sees at `time`.
+  @inlinable @inline(__always)
   public func phase(at time: SimTime) -> Phase {
     guard let dryTime else { return anchoredPhase }
     if holdsEnd { return time >= dryTime ? .ended : .playing }
@@ -118,6 +124,7 @@ public import SimEngine
   /// Time stalled up to `time`, a running stall included.
   ///
   /// Start-up, jumps and pauses are no stalls.
+  @inline(__always)
   public func stallTime(at time: SimTime) -> SimDuration {
     switch phase(at: time) {
     case .stalled:
@@ -127,17 +134,20 @@ public import SimEngine
   }
 
   /// Stalls begun up to `time`.
+  @inline(__always)
   public func stallCount(at time: SimTime) -> Int {
     Int(closedStallCount) + (anchoredPhase == .playing && phase(at: time) == .stalled ? 1 : 0)
   }
 
   /// Time played up to `time`.
+  @inline(__always)
   public func playTime(at time: SimTime) -> SimDuration {
     guard let dryTime else { return closedPlayTime }
     return closedPlayTime + (min(time, dryTime) - anchor)
   }
 
   /// Since when the viewer has waited for media, in a stall that is booked or after a jump; `advance(to:)` books stalls.
+  @inlinable
   public var waitingSince: SimTime? { anchoredPhase == .stalled || anchoredPhase == .seeking ? anchor : nil }
 
   // MARK: What happens
@@ -159,6 +169,7 @@ public import SimEngine
   /// Afterwards a stall is running, or the title is over if the buffer held its end. Everything else that happens books
   /// this first; calling it more often changes nothing.
   @discardableResult
+  @inline(__always)
   public mutating func advance(to time: SimTime) -> SimTime? {
     guard let dryTime else { return nil }
     switch phase(at: time) {
@@ -220,6 +231,7 @@ public import SimEngine
   }
 
   /// When playback reaches a media time if it goes on; `nil` unless playing.
+  @inlinable @inline(__always)
   public func time(ofPlayhead media: SimDuration) -> SimTime? {
     anchoredPhase == .playing ? anchor + speed.time(for: media - playheadAtAnchor) : nil
   }
@@ -282,7 +294,8 @@ public import SimEngine
 
   // MARK: Bookkeeping
 
-  private func elapsed(to time: SimTime) -> SimDuration {
+  @inlinable @inline(__always)
+  func elapsed(to time: SimTime) -> SimDuration {
     assert(time >= anchor, "the past is booked")
     return time - anchor
   }

@@ -9,9 +9,9 @@ public import SimEngine
 /// are taken to have the nominal duration, except the last. 64 bytes.
 public struct PlaybackStatistics: BitwiseCopyable, Sendable, Equatable {
   /// Eight runs of 16 bits, the next to be played lowest: quality in 5 bits, segments of it that are left in 11.
-  private var runs: UInt128 = 0
+  @usableFromInline var runs: UInt128 = 0
   /// Media time at which the head of the queue ends.
-  private var headEnd: SimDuration = .zero
+  @usableFromInline var headEnd: SimDuration = .zero
   /// Media time up to which the sums are exact.
   private var accounted: SimDuration
   /// Sum of bitrate times playing time, in kbit.
@@ -25,7 +25,7 @@ public struct PlaybackStatistics: BitwiseCopyable, Sendable, Equatable {
   public private(set) var switchMagnitudeKbps: Float = 0
   /// Quality changes between consecutive played segments.
   public private(set) var switches: UInt16 = 0
-  private var runCount: UInt8 = 0
+  @usableFromInline var runCount: UInt8 = 0
   /// Quality of the segment played last, `UInt8.max` before the first.
   private var lastPlayed: UInt8 = .max
 
@@ -66,10 +66,8 @@ public struct PlaybackStatistics: BitwiseCopyable, Sendable, Equatable {
     runCount == 1 && runs & 31 == UInt128(quality) && lastPlayed == UInt8(quality)
   }
 
-  /// Whether what is buffered begins with the quality that was played last.
-  var showsNext: Bool { runCount > 0 && runs & 31 == UInt128(lastPlayed) }
-
   /// Media time at which another quality follows in the buffer; `nil` if none does.
+  @inlinable @inline(__always)
   func nextChange(segmentDuration: SimDuration) -> SimDuration? {
     guard runCount > 1 else { return nil }
     return headEnd + segmentDuration * (Int64(UInt16(truncatingIfNeeded: runs) >> 5) - 1)

@@ -102,6 +102,7 @@ public struct PlayerSettings: Sendable, Equatable {
   }
 
   /// Media that the buffer takes once segments of `quality` come.
+  @inline(__always)
   public func bufferTarget(quality: Int, title: TitleView) -> SimDuration {
     // On a live stream the buffer is short because there is no more. Whoever has fallen behind may fill it.
     let usual = max(title.segmentDuration * 2, bufferCapacity) + (takesAnyRoom ? title.segmentDuration : .zero)

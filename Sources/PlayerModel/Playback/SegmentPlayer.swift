@@ -117,6 +117,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   func hasOpened(_ quality: Int) -> Bool { opened & 1 << UInt32(truncatingIfNeeded: quality) != 0 }
 
   /// When the buffer has room for the next segment; `nil` if it has by now.
+  @inline(__always)
   private mutating func waitForRoom(at now: SimTime, settings: PlayerSettings, title: TitleView) -> SimTime? {
     let capacity = settings.bufferTarget(quality: Int(quality), title: title)
     var excess = buffer.level(at: now) + title.duration(ofSegment: segment) - capacity
@@ -129,6 +130,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
     return now + excess
   }
 
+  @inline(__always)
   private mutating func decide(
     at now: SimTime, settings: PlayerSettings, title: TitleView
   ) -> PlannedRequest {
@@ -146,6 +148,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   }
 
   /// Goes on from the segment on the screen if its quality is below `quality`, so that all behind it is fetched again.
+  @inline(never)
   private mutating func replaceLower(than quality: Int, at now: SimTime, _ title: TitleView) {
     let playhead = buffer.playhead(at: now)
     // The request may be planned for later; what is watched until then is not booked yet.
@@ -155,6 +158,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   }
 
   /// Time that the small files take which the first use of a quality needs; those of the first one are part of the set-up.
+  @inline(__always)
   private mutating func open(_ quality: Int, _ settings: PlayerSettings) -> SimDuration {
     let bit: UInt32 = 1 << UInt32(truncatingIfNeeded: quality)
     defer { opened |= bit }
@@ -312,6 +316,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   }
 
   /// Books a stall and what was watched up to `now`; the figures of `buffer` and `statistics` are exact afterwards.
+  @inline(__always)
   public mutating func settle(at now: SimTime, _ title: TitleView) {
     buffer.advance(to: now)
     statistics.played(
@@ -328,6 +333,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   }
 
   /// When the picture changes its quality next, if nothing interrupts it; `nil` while that is not known.
+  @inlinable @inline(__always)
   public func nextChange(_ title: TitleView) -> SimTime? {
     guard let media = statistics.nextChange(segmentDuration: title.segmentDuration), media > buffer.playheadAtAnchor
     else {
@@ -336,15 +342,10 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
     return buffer.time(ofPlayhead: media)
   }
 
-  /// Whether the picture plays on without a stall or another quality, from the last moment that was booked through `time`.
-  public func playsOn(through time: SimTime, title: TitleView) -> Bool {
-    guard statistics.showsNext, buffer.phase(at: time) == .playing else { return false }
-    return nextChange(title).map { $0 >= time } ?? true
-  }
-
   /// How often a watched download is looked at.
   @inlinable public static var progressInterval: SimDuration { .nanoseconds(500_000_000) }
 
+  @inline(__always)
   private mutating func learn(
     _ transfer: SegmentTransfer, at now: SimTime, over span: ThroughputSpan, insteadKbps: Double? = nil
   ) {

@@ -2,7 +2,7 @@
 
 public import SimEngine
 
-/// Segments of one quality that were requested a segment's playing time apart, and arrived each before the next request.
+/// Segments of one quality that were requested one after the other, each as soon as a full buffer had room for it.
 @frozen public struct SegmentStretch: BitwiseCopyable, Sendable {
   /// The most segments of one.
   public static var longest: Int { PlaybackStatistics.longestRun }
@@ -11,8 +11,8 @@ public import SimEngine
   public var count = 0
   /// Their bytes.
   public var bytes: Int64 = 0
-  private(set) var transfers = SimDuration.zero
-  private(set) var latencies = DualEwma.LatencyTrail()
+  @usableFromInline var transfers = SimDuration.zero
+  @usableFromInline var latencies = DualEwma.LatencyTrail()
 
   /// Of no segment.
   public init() {}
@@ -20,13 +20,14 @@ public import SimEngine
   /// More segments, each of which took as long to its first byte.
   ///
   /// - Parameters:
-  ///   - waitMs: from a request to the first byte, in milliseconds.
+  ///   - wait: from the request to the first byte.
   ///   - transfers: from first to last bytes, summed.
-  public mutating func add(count: Int, bytes: Int64, waitMs: Double, transfers: SimDuration) {
-    self.count += count
-    self.bytes += bytes
-    self.transfers += transfers
-    latencies.add(milliseconds: waitMs, times: count)
+  @inlinable @inline(__always)
+  public mutating func add(count: Int, bytes: Int64, wait: SimDuration, transfers: SimDuration) {
+    self.count &+= count
+    self.bytes &+= bytes
+    self.transfers.nanoseconds &+= transfers.nanoseconds
+    latencies.add(milliseconds: Float(wait.nanoseconds) * 1e-6, times: count)
   }
 
   /// What a player believes of the time to the first byte after these segments, in milliseconds.
@@ -38,27 +39,35 @@ public import SimEngine
 }
 
 extension SegmentPlayer {
-  /// How many segments, the next one first, are sure to be requested in the quality of the present request and a segment's
-  /// playing time apart, as long as each arrives before the next request is due; 0 where nobody can tell.
+  /// How many segments, the next one first, are sure to be requested in the quality of the present request; `nil` where nobody
+  /// can tell.
+  ///
+  /// There is room for one more whenever a segment's playing time has passed. It is requested then, or when the one before has
+  /// arrived, which may be up to `slack` later: a large segment on a slow line is made up for by the small ones after it.
   ///
   /// The buffer must be so full that the present request had to wait for room, and the title's last segment is never among
   /// them.
   ///
   /// - Parameter time: when the present request is sent.
-  public func repeatedRequests(sentAt time: SimTime, settings: PlayerSettings, title: TitleView) -> Int {
+  public func repeatedRequests(sentAt time: SimTime, settings: PlayerSettings, title: TitleView) -> (
+    count: Int, slack: SimDuration
+  )? {
     let last = title.segmentCount - 1
     guard segment < last, case .dualEwma = estimator, settings.throughputOver == .transfer,
       settings.bufferGrowth == .none, !settings.takesAnyRoom, settings.fullBufferInterval == .zero,
       buffer.dryTime != nil, time >= buffer.anchor, !buffer.holdsEnd,
       statistics.receivedBytes >= settings.trustedAfterBytes
-    else { return 0 }
+    else { return nil }
     let capacity = settings.usableCapacity(segmentDuration: title.segmentDuration)
     guard buffer.level(at: time) == capacity - title.segmentDuration,
       capacity - title.segmentDuration * 2 > settings.watchedLevel
-    else { return 0 }
+    else { return nil }
     var context = decisionContext(at: time, settings: settings, title: title)
     context.segment += 1
-    return rule.repeats(context, through: last) ? last - segment : 0
+    guard rule.repeats(context, through: last) else { return nil }
+    context.levelMs = (capacity - title.segmentDuration * 2).milliseconds
+    let mayLag = capacity - title.segmentDuration * 3 > settings.watchedLevel && rule.repeats(context, through: last)
+    return (last - segment, mayLag ? title.segmentDuration : .zero)
   }
 
   /// Takes in a stretch of the segments that ``repeatedRequests(sentAt:settings:title:)`` foretold.

@@ -53,7 +53,7 @@ public struct SessionRating: BitwiseCopyable, Sendable {
   }
 
   private mutating func closeStretch() {
-    stretches[Int(fullStretches)] = UInt16((Double(restScore / stretch) * Self.steps).rounded())
+    stretches[Int(fullStretches)] = UInt16(Double(restScore / stretch) * Self.steps + 0.5)
     fullStretches += 1
     (restSeconds, restScore) = (0, 0)
     guard Int(fullStretches) == Self.mostStretches else { return }
@@ -90,46 +90,40 @@ public struct SessionRating: BitwiseCopyable, Sendable {
     return 1 + (session - 1) * stallIndication(duration, startup: startup)
   }
 
-  /// Stretches of one audiovisual score (O.34), and how many seconds each begins and ends after the start.
-  private func pieces(audio: Double) -> [(score: Double, from: Double, to: Double)] {
-    var pieces: [(score: Double, from: Double, to: Double)] = []
-    pieces.reserveCapacity(Self.mostStretches)
-    var from = 0.0
-    for index in 0..<Int(fullStretches) {
-      let video = Double(stretches[index]) / Self.steps
-      pieces.append((P1203Integration.audiovisual(audio: audio, video: video), from, from + Double(stretch)))
-      from += Double(stretch)
-    }
-    if restSeconds > 0 {
-      let video = Double(restScore / restSeconds)
-      pieces.append((P1203Integration.audiovisual(audio: audio, video: video), from, from + Double(restSeconds)))
-    }
-    return pieces
-  }
-
   /// The temporal integration (O.35) without oscillation and adaptation.
   private func integrated(_ duration: Double, audio: Double) -> Double {
-    let pieces = pieces(audio: audio)
-    var (weighted, weights) = (0.0, 0.0)
-    for piece in pieces {
+    let full = Int(fullStretches)
+    let count = full + (restSeconds > 0 ? 1 : 0)
+    func start(_ piece: Int) -> Double { min(duration, Double(piece) * Double(stretch)) }
+    // Audiovisual scores (O.34) of the stretches, later their deviations from the mean.
+    var values = InlineArray<16, Double>(repeating: 0)
+    for piece in 0..<count {
+      let video = piece < full ? Double(stretches[piece]) / Self.steps : Double(restScore / restSeconds)
+      values[piece] = P1203Integration.audiovisual(audio: audio, video: video)
+    }
+    var (weighted, weights, from) = (0.0, 0.0, 0.0)
+    for piece in 0..<count where piece == count - 1 || values[piece + 1] != values[piece] {
       let weight =
-        P1203Integration.lateWeight(from: piece.from, to: piece.to, of: duration)
-        * P1203Integration.badness(piece.score)
-      weighted += weight * piece.score
+        P1203Integration.lateWeight(from: from, to: start(piece + 1), of: duration)
+        * P1203Integration.badness(values[piece])
+      weighted += weight * values[piece]
       weights += weight
+      from = start(piece + 1)
     }
     let base = weighted / weights
-    // The tenth of the seconds that is worst, seen from the end.
-    let deviations = pieces.map { piece in
-      let age = duration - (piece.from + piece.to) / 2
-      return (value: (piece.score - base) * P1203Integration.biasRecency(age), seconds: piece.to - piece.from)
-    }.sorted { $0.value < $1.value }
-    var passed = 0.0
-    let percentile = deviations.first { deviation in
-      passed += deviation.seconds
-      return passed >= 0.1 * duration
+    for piece in 0..<count {
+      let age = duration - (start(piece) + start(piece + 1)) / 2
+      values[piece] = values[piece] < base ? (values[piece] - base) * P1203Integration.biasRecency(age) : 0
     }
-    return base - max(0, -(percentile?.value ?? 0)) * P1203Integration.biasWeight
+    // The tenth of the seconds that is worst, seen from the end: three stretches at most.
+    var (passed, percentile) = (0.0, 0.0)
+    while passed < 0.1 * duration {
+      var worst = 0
+      for piece in 1..<count where values[piece] < values[worst] { worst = piece }
+      passed += start(worst + 1) - start(worst)
+      (percentile, values[worst]) = (values[worst], .infinity)
+    }
+    return base + percentile * P1203Integration.biasWeight
   }
 
   private func stallIndication(_ duration: Double, startup: Double) -> Double {

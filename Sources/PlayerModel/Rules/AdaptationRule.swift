@@ -21,7 +21,8 @@ public protocol AdaptationRule: BitwiseCopyable, Sendable {
   /// The viewer jumped; `segment` is the next one to request.
   mutating func sought(segment: Int)
   /// Whether the rule is sure to choose the quality that it chose last, at once, for every segment from that of `context`
-  /// through `last`, as long as the buffer is as full each time; whatever the throughput.
+  /// through `last`, as long as the buffer is as full each time; whatever the throughput. What is sure at two levels is
+  /// at all between them.
   func repeats(_ context: DecisionContext, through last: Int) -> Bool
 }
 

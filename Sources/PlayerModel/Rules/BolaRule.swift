@@ -74,6 +74,7 @@ public struct BolaRule: AdaptationRule {
   }
 
   /// Vp for a segment: it follows the part of the title that is played or to come, whichever is shorter.
+  @inline(__always)
   private func control(segment: Int, of count: Int, _ ladder: LadderView) -> Double {
     let nearerEnd = min(segment - Int(seekSegment), count - segment)
     let dynamicMs = max(Double(nearerEnd) / 2, 3) * ladder.segmentMs
@@ -85,7 +86,7 @@ public struct BolaRule: AdaptationRule {
     BolaObjective(gammaP: gammaP, controlMs: controlMs).best(levelMs: levelMs, ladder, utilitiesFrom: 0)
   }
 
-  /// Scores are linear in Vp, which is lowest at one end of the stretch and never above that of a whole buffer: who wins at
+  /// Scores are linear in the level and in Vp, which is lowest at one end of the stretch and never above that of a whole buffer: who wins at
   /// both wins in between, and a quality that does not rise asks for no throughput.
   public func repeats(_ context: DecisionContext, through last: Int) -> Bool {
     let ladder = context.ladder

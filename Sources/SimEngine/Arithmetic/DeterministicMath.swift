@@ -76,8 +76,24 @@ public enum DeterministicMath {
   @inlinable
   public static func exp(_ x: Double) -> Double { exp(x, 0) }
 
+  /// 2^-x for x from 0 up, within 1e-14 of itself: what a half life keeps, sooner than `exp` tells it.
+  @inlinable @inline(__always)
+  public static func halved(times x: Double) -> Double {
+    guard x >= 0, x < 1_000 else { return exp(-0.6931471805599453 * x) }
+    let sum = x + wholeNumbers
+    let r = ((sum - wholeNumbers) - x) * 0.6931471805599453
+    // The series of e^r up to r^11, in pairs of terms that do not wait for one another (Estrin's scheme).
+    let square = r * r
+    let fourth = square * square
+    func four(_ a: Double, _ b: Double, _ c: Double, _ d: Double) -> Double { (a + b * r) + square * (c + d * r) }
+    let low = four(1, 1, 1 / 2, 1 / 6) + fourth * four(1 / 24, 1 / 120, 1 / 720, 1 / 5_040)
+    let high = four(1 / 40_320, 1 / 362_880, 1 / 3_628_800, 1 / 39_916_800)
+    let power = Double(bitPattern: (1_023 &- (sum.bitPattern &- wholeNumbers.bitPattern)) &<< 52)
+    return (low + fourth * fourth * high) * power
+  }
+
   /// e^(high + low) for a low part below an ulp of the high one.
-  @inlinable
+  @inlinable @inline(__always)
   static func exp(_ high: Double, _ low: Double) -> Double {
     guard high < 709.79 else { return high.isNaN ? high : .infinity }
     guard high > -745.2 else { return high.isNaN ? high : 0 }
@@ -86,7 +102,7 @@ public enum DeterministicMath {
   }
 
   /// e^(high + low) = 2^k (1 + growth), the growth being e^r - 1 for the rest r of at most ln 2 / 2.
-  @inlinable
+  @inlinable @inline(__always)
   static func reduce(_ high: Double, _ low: Double) -> (k: Int, growth: Double) {
     // x = k ln 2 + r, |r| <= ln 2 / 2; k ln2High is exact.
     // Beside this sum a Double has no room for fractions, so it is rounded to the nearest whole number, halves to even.
@@ -110,7 +126,7 @@ public enum DeterministicMath {
   }
 
   /// y * 2^k with one rounding, also where the result is subnormal or the power itself is out of range.
-  @inlinable
+  @inlinable @inline(__always)
   static func scale(_ y: Double, by k: Int) -> Double {
     if k >= -1021 && k <= 1023 { return y * Double(bitPattern: UInt64(k + 1023) &<< 52) }
     return k > 0

@@ -36,18 +36,57 @@ public struct LogLinearHistogram: Hashable, Sendable {
   ///
   /// O(1) amortised.
   public mutating func add(_ value: Double, times: UInt64 = 1) {
-    precondition(value >= 0 && value < .infinity, "a histogram takes finite values from zero up, not \(value)")
     guard times > 0 else { return }
+    if !(value >= smallest && value <= largest) { widen(to: value) }
     count += times
     sum += value * Double(times)
+    let index = bucket(of: value) &- firstBucket
+    if index >= 0, index < counts.count, value > 0 { counts[index] &+= times } else { addApart(value, times: times) }
+  }
+
+  /// A value, and how often it was observed.
+  public typealias Observations = (value: Double, times: UInt64)
+
+  /// Takes in many values, faster than one by one.
+  public mutating func add(contentsOf values: UnsafeBufferPointer<Observations>) {
+    let (shift, first) = (UInt64(52 - precisionBits), firstBucket)
+    let (least, most) = (Swift.max(smallest, .leastNonzeroMagnitude), largest)
+    var (done, observed, total) = (0, count, sum)
+    counts.withUnsafeMutableBufferPointer { counts in
+      for (value, times) in values {
+        let index = Int(truncatingIfNeeded: value.bitPattern &>> shift) &- first
+        guard value >= least, value <= most, index >= 0, index < counts.count else { break }
+        counts[index] &+= times
+        observed &+= times
+        total += value * Double(Int64(truncatingIfNeeded: times))
+        done &+= 1
+      }
+    }
+    (count, sum) = (observed, total)
+    for index in done..<values.count { add(values[index].value, times: values[index].times) }
+  }
+
+  @inline(__always)
+  private func bucket(of value: Double) -> Int {
+    Int(truncatingIfNeeded: value.bitPattern &>> UInt64(truncatingIfNeeded: 52 &- precisionBits))
+  }
+
+  @inline(never)
+  private mutating func widen(to value: Double) {
+    precondition(value >= 0 && value < .infinity, "a histogram takes finite values from zero up, not \(value)")
     smallest = Swift.min(smallest, value)
     largest = Swift.max(largest, value)
+  }
+
+  /// Counts a zero, or a value for which there is no bucket yet.
+  @inline(never)
+  private mutating func addApart(_ value: Double, times: UInt64) {
     guard value > 0 else {
       zeroCount += times
       return
     }
-    let bucket = Int(value.bitPattern >> UInt64(52 - precisionBits))
-    if bucket < firstBucket || bucket - firstBucket >= counts.count { makeRoom(from: bucket, through: bucket) }
+    let bucket = bucket(of: value)
+    makeRoom(from: bucket, through: bucket)
     counts[bucket - firstBucket] += times
   }
 
