@@ -174,8 +174,8 @@ public struct ScenarioOverride: Sendable, Equatable {
 }
 
 extension ScenarioFile {
-  /// Memory in GB up to which a run is begun again event by event.
-  private static let mostExactMemory = 12.0
+  /// Sites from which on a run may need much of a machine's memory; to work out how much takes longer than small runs do.
+  private static let manySites = 9
 
   /// Simulates the platform of this scenario.
   ///
@@ -191,9 +191,13 @@ extension ScenarioFile {
   func run(
     _ identity: RunIdentity, jobs: Int, keepsGoing: (RunProgress) -> Bool = { _ in true }
   ) throws -> PlatformResults {
-    func results(of scenario: Scenario, takingTurnsFrom borders: [SimTime] = []) throws -> PlatformResults {
-      let world = try World(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, identity: identity)
-      return try PlatformResults(world.run(takingTurnsFrom: borders, jobs: jobs, keepsGoing: keepsGoing))
+    func results(
+      of scenario: Scenario, takingTurnsFrom borders: [SimTime] = [], because reason: String = ""
+    ) throws -> PlatformResults {
+      try MemoryBudget.machine.lending(try memory(for: scenario, because: reason)) {
+        let world = try World(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, identity: identity)
+        return try PlatformResults(world.run(takingTurnsFrom: borders, jobs: jobs, keepsGoing: keepsGoing))
+      }
     }
     var first = try results(of: scenario)
     var fullFrom: [SimTime] = []
@@ -204,23 +208,33 @@ extension ScenarioFile {
     guard let obstacle = first.obstacle else { return first }
     var exact = scenario
     exact.fidelity = .exact
-    let memory = Explanation(scenario: exact, pattern: pattern).runMemory
-    if memory > Self.mostExactMemory {
-      let minutes = Int(first.reached.sinceStart.seconds / 60)
-      let found =
-        switch obstacle {
-        case .fullLink: "a link above the sites is full"
-        case .restlessCache: "a cache evicts what was used minutes before,"
-        }
-      throw InputError(
-        InputPlace(source: path, path: "scale.fraction"),
-        "\(found) \(minutes) min after the start; from there viewers take turns event by event, "
-          + "which would need about \(Int(memory)) GB for so many sites",
-        suggestion: "a smaller part of the platform, such as scale.fraction=0.02")
-    }
-    var second = try results(of: exact)
+    let found =
+      switch obstacle {
+      case .fullLink: "a link above the sites is full"
+      case .restlessCache: "a cache evicts what was used minutes before,"
+      }
+    var second = try results(
+      of: exact, because: "\(found) \(Int(first.reached.sinceStart.seconds / 60)) min after the start; ")
     second.beganAgain = (obstacle, first.reached)
     return second
+  }
+
+  /// GB that a run takes; 0 where that is little.
+  ///
+  /// - Throws: `InputError` where the machine does not have them: the system would end the run without a word.
+  private func memory(for scenario: Scenario, because reason: String) throws -> Double {
+    let (sites, budget) = (scenario.simulatedEdgeSites, MemoryBudget.machine)
+    guard scenario.kind == .platform, sites >= Self.manySites else { return 0 }
+    let need = Explanation(scenario: scenario, pattern: pattern).runMemory
+    guard need > budget.gigabytes else { return need }
+    func rounded(_ value: Double) -> String { DisplayNumber.significant(value, digits: 2) }
+    throw InputError(
+      InputPlace(source: path, path: "scale.fraction"),
+      reason
+        + "\(sites) sites\(scenario.runsAhead ? "" : ", event by event,") need about \(rounded(need)) GB of memory, "
+        + "and this machine has \(rounded(budget.gigabytes))",
+      suggestion: "a part of the platform: --set scale.fraction="
+        + DisplayNumber.significant(scenario.scale.fraction * budget.gigabytes / need / 4, digits: 1))
   }
 
   /// SHA-256 of all that a run is made from, besides its seed: the resolved scenario and the sizes of the media.

@@ -143,7 +143,7 @@ struct RunTests {
     let result = try Tool.call(
       [
         Tool.path("scenarios/peak.json"), "--out", "\(scratch.path)/peak", "--jobs", "1", "--set",
-        "cdn.edge.prefill=empty",
+        "cdn.edge.prefill=empty", "--set", "scale.fraction=0.02",
         // Whether there are frames depends on how far the run comes.
         "--set", "player.frame_sample=0",
       ],
@@ -159,6 +159,18 @@ struct RunTests {
         "timeseries.csv",
       ])
     #expect(files["run.json"]?.contains("\"incomplete\"") == true)
+  }
+
+  @Test("a run for which the machine has no memory is refused before it begins, with a part that would fit")
+  func tooLarge() throws {
+    let scratch = try Scratch()
+    let result = try Tool.call(
+      Tool.path("scenarios/peak.json"), "--exact", "--set", "cdn.edge.sites=20000", "--set", "cdn.edge.disk=100TB",
+      "--set", "cdn.regional=null", "--set", "catalog.titles=1000",
+      "--out", scratch.path)
+    #expect(
+      result.status == 65 && result.errors.contains("20000 sites, event by event, need about"), "\(result.errors)")
+    #expect(result.errors.contains("--set scale.fraction=0."))
   }
 
   @Test("a dry run prints the whole scenario, which runs to the same digest")

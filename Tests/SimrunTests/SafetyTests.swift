@@ -121,7 +121,7 @@ struct SafetyTests {
     let scratch = try Scratch()
     let folder = "\(scratch.path)/shared"
     let first = try Tool.call(
-      [Tool.path("scenarios/peak.json"), "--out", folder, "--jobs", "1", "--quiet"],
+      [Tool.path("scenarios/peak.json"), "--set", "scale.fraction=0.02", "--out", folder, "--jobs", "1", "--quiet"],
       meanwhile: { process in
         defer { process.interrupt() }
         while process.isRunning, !FileManager.default.fileExists(atPath: "\(folder)/.lock") {

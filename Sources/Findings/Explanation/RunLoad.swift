@@ -27,8 +27,10 @@ struct RunLoad {
   private static let bytesPerSegment = 30.0
   /// The same where a cache keeps dates, of which all that a session touches take about eight lines of 64 bytes.
   private static let bytesPerDatedSession = 512.0
+  /// What a session of `cdn.history` leaves there, where most lines have been touched before, and in the list of misses.
+  private static let bytesPerEarlierSession = 160.0
   /// Events of a session that runs ahead: its first segments, and what each further minute takes.
-  private static let eventsAhead = (session: 60.0, minute: 4.0)
+  private static let eventsAhead = (session: 40.0, minute: 2.0)
 
   init(scenario: Scenario, delivery: Delivery) {
     var whole = scenario
@@ -59,21 +61,26 @@ struct RunLoad {
       events += sessions * (start + end) + sessionSeconds / interval.seconds * (3 + store)
     }
 
-    let disks =
-      Double(scale.keptSites) * Double(scenario.cdn.edge.typicalDiskBytes) + tiers.storedBytesAbove
-    let segmentsStored = disks / delivery.meanSegmentBytes
+    let edgeBytes = min(Double(scenario.cdn.edge.typicalDiskBytes), tiers.catalogBytes)
+    var segmentsStored = (Double(scale.keptSites) * edgeBytes + tiers.storedBytesAbove) / delivery.meanSegmentBytes
+    // Days have fewer viewers than the hours that are worth a run.
+    let history = scenario.cdn.history.seconds / durationS / 2
+    if scenario.cdn.edge.cache.prefill == .empty {
+      segmentsStored = min(
+        segmentsStored, segments * (1 + history) + tiers.storedBytesAbove / delivery.meanSegmentBytes)
+    }
     let sessionBytes = Double(MemoryLayout<Viewer>.stride)
     let watching = audience.concurrency * scale.keptShare * sessionBytes
     if scenario.runsAhead {
-      memory = (sessions * Self.bytesPerDatedSession + watching) / 1e9
+      memory = (sessions * (Self.bytesPerDatedSession + history * Self.bytesPerEarlierSession) + watching) / 1e9
       rows = [
         ExplanationRow(
           "run_events", "", sessions * Self.eventsAhead.session + sessionSeconds / 60 * Self.eventsAhead.minute,
-          "sessions x 60 + minutes watched x 4, warm-up included", source: .init("engine", "events", per: .none),
+          "sessions x 40 + minutes watched x 2, warm-up included", source: .init("engine", "events", per: .none),
           caution: "links at their limit and slow accesses take more"),
         ExplanationRow(
           "run_memory", "GB", memory,
-          "sessions x 512 bytes in the caches + viewers x \(Int(sessionBytes)) bytes, in the slice",
+          "sessions x 512 bytes in the caches (160 for one of cdn.history) + viewers x \(Int(sessionBytes)) bytes",
           caution: "tables of the catalog come on top, 3 MB a site"),
       ]
       return

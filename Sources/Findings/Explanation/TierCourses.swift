@@ -13,9 +13,12 @@ struct TierCourses {
   private(set) var originShare: Double
   /// The most that the caches above the edge may come to store, together.
   private(set) var storedBytesAbove = 0.0
+  /// Size of all files.
+  let catalogBytes: Double
 
   /// - Parameter scale: what is simulated; caches above the edge have their whole disks for the sites that are left.
   init(scenario: Scenario, scale: PlatformScale, pieces: FilePieces, edge: CacheCourse) {
+    catalogBytes = pieces.bytes.reduce(0, +)
     edgeHit = edge.byteHitRatio
     originShare = 1 - edge.byteHitRatio
     guard let regional = scenario.cdn.regional?.tier.cache else { return }
@@ -36,7 +39,6 @@ struct TierCourses {
     var missed = 0.0
     var courses: [(course: CacheCourse, caches: Int)] = []
     let disk = Double(regional.diskBytes)
-    let catalogBytes = pieces.bytes.reduce(0, +)
     for kind in kinds {
       let course = CacheCourse(
         pieces, askers: .init(asked: edge.missed, count: Double(kind.sites), keepSince: edge.since), capacity: disk,

@@ -31,7 +31,7 @@ enum CompareVerb {
     ],
     examples: [
       Example(
-        "simrun compare scenarios/peak.json --vary cdn.edge.policy=lru,hot-title-placement --replications 5",
+        "simrun compare scenarios/peak.json --vary cdn.edge.policy=lru,hot-title-placement --set scale.fraction=0.04",
         "What placement saves."),
       Example(
         "simrun compare scenarios/smoke.json --vary player.abr=bola,throughput --fail-if 'rebuffer_ratio.mean > 0.01'",

@@ -62,18 +62,18 @@ enum DoctorVerb {
 
   private static func machine() -> [Finding] {
     let processors = Int(sysconf(Int32(_SC_NPROCESSORS_ONLN)))
-    let bytes = Double(sysconf(Int32(_SC_PHYS_PAGES))) * Double(sysconf(Int32(_SC_PAGESIZE)))
+    let gigabytes = MemoryBudget.machine.gigabytes
     var findings = [
       Finding(
         name: "machine", status: .ok,
-        detail: "\(processors) processors, \(DisplayNumber.significant(bytes / 1e9, digits: 3)) GB of memory"),
+        detail: "\(processors) processors, \(DisplayNumber.significant(gigabytes, digits: 3)) GB of memory"),
       Finding(
         name: "terminal", status: .ok,
         detail: isatty(STDERR_FILENO) == 1 ? "progress is shown" : "no terminal: no progress is shown"),
     ]
-    if bytes < 1e9 {
+    if gigabytes < 5 {
       findings[0].status = .optional
-      findings[0].advice = "scenarios/peak.json takes 400 MB; use --set scale.fraction=0.004"
+      findings[0].advice = "scenarios/peak.json takes 4 GB; use --set scale.fraction=0.1"
     }
     if access(".", W_OK) != 0 {
       findings.append(

@@ -1,0 +1,13 @@
+import Testing
+
+@testable import Studies
+
+@Suite("Memory that runs share")
+struct MemoryBudgetTests {
+  @Test("one run may take it all, several leave a quarter, and what is given back is there again")
+  func sharing() {
+    let budget = MemoryBudget(gigabytes: 16)
+    #expect(budget.lending(15) { !budget.take(1) })
+    #expect((0..<4).map { _ in budget.take(4) } == [true, true, true, false])
+  }
+}
