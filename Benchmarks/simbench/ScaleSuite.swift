@@ -4,13 +4,14 @@ import Glibc
 import TextFormats
 
 /// Measures time and memory of runs of `scenarios/peak.json`; options are --simrun FILE, --until DURATION and --largest
-/// FRACTION.
+/// FRACTION, where 5 is a platform of five times the size.
 ///
-/// Every run is a process of its own, without a warm-up, so that every segment is counted: the time of one is all of the
+/// Every run is a process of its own that begins at 20:30 with the viewers who are there by then. It has no warm-up,
+/// so that every segment is counted: the time of one is all of the
 /// run's CPU time over all segments that were asked for.
 func runScaleBenchmarks(arguments: [String]) throws {
   var simrun = ".build/release/simrun"
-  var until = "45min"
+  var until = "30min"
   var largest = 1.0
   var rest = arguments[...]
   while let option = rest.popFirst() {
@@ -22,15 +23,16 @@ func runScaleBenchmarks(arguments: [String]) throws {
     default: throw BenchmarkFailure("unknown option \(option): --simrun, --until, --largest")
     }
   }
-  print("peak.json until \(until)")
+  print("peak.json from 20:30 on, for \(until)")
   let headings = [
     ("viewers", 10), ("sites", 6), ("", 10), ("threads", 8), ("wall s", 8), ("CPU s", 8), ("MB", 7),
     ("ns a segment", 13),
     ("repeated", 9),
   ]
   print(headings.map { pad($0.0, $0.1) }.joined(separator: " "))
-  for fraction in [0.008, 0.04, 0.2, 1.0] where fraction <= largest {
-    for (isExact, jobs) in [(false, 2), (false, 1), (true, 2)] where !isExact || fraction < 0.01 {
+  for fraction in [0.008, 0.04, 0.2, 1, 5] where fraction <= largest {
+    for (isExact, jobs) in [(false, 2), (false, 1), (true, 2)]
+    where isExact ? fraction < 0.01 : jobs == 2 || fraction <= 1 {
       let run = try ScaleRun(simrun: simrun, fraction: fraction, until: until, isExact: isExact, jobs: jobs)
       print(
         column(run.figures["viewers.concurrency_peak"] ?? .nan, decimals: 0),
@@ -55,8 +57,12 @@ private struct ScaleRun {
   init(simrun: String, fraction: Double, until: String, isExact: Bool, jobs: Int) throws {
     let folder = "/tmp/simbench-scale-\(getpid())"
     defer { _ = system("rm -rf '\(folder)'") }
+    let changes =
+      ["start=20:30", "warmup=0s", "viewers.earlier=3h", "ingest.planned=[]"]
+      + (fraction <= 1 ? ["scale.fraction=\(fraction)"] : try Self.enlarged(times: Int(fraction)))
     let command =
-      "'\(simrun)' scenarios/peak.json --quiet --set warmup=0s --set scale.fraction=\(fraction) --until \(until) --jobs \(jobs)"
+      "'\(simrun)' scenarios/peak.json --quiet --until \(until) --jobs \(jobs)"
+      + changes.map { " --set '\($0)'" }.joined()
       + " --out '\(folder)'" + (isExact ? " --exact" : "")
     guard system("\(command) > /dev/null") == 0 else { throw BenchmarkFailure("\(command) failed") }
     let machine = try JSONText(readingFile: folder + "/run.json").root.value["machine"]
@@ -76,5 +82,22 @@ private struct ScaleRun {
       if row[columns[1]] == "all" { figures["\(row[columns[0]]).\(row[columns[2]])"] = Double(row[columns[3]]) }
     }
     nanosecondsPerSegment = cpuSeconds * 1e9 / (figures["cdn.requests"] ?? .nan)
+  }
+
+  /// The changes that make the platform so many times as large.
+  private static func enlarged(times: Int) throws -> [String] {
+    let scenario = try JSONText(readingFile: "scenarios/peak.json").root.value
+    let counts = [
+      "viewers.memberships", "viewers.premiere.sessions", "cdn.edge.sites", "cdn.regional.count",
+      "services.gateway.servers", "services.relational.connections", "services.history.nodes",
+      "services.search.replicas",
+    ]
+    return try ["network.origin_link=\(times)Tbit/s"]
+      + counts.map { path in
+        var value: JSONValue? = scenario
+        for key in path.split(separator: ".") { value = value?[String(key)] }
+        guard case .integer(let count) = value else { throw BenchmarkFailure("peak.json has no number at \(path)") }
+        return "\(path)=\(Int(count) * times)"
+      }
   }
 }
