@@ -213,8 +213,7 @@ final class WorldPlan {
     return AheadRun(
       sites: sites + providers, toldSites: sites.indices.filter { scale.asksServices($0) },
       sitesByRegional: regionals.indices.map { regional in sites.indices.filter { map.regional(of: $0) == regional } },
-      middle: middle, origin: origin, components: components, lookahead: scenario.lookahead,
-      observation: ObservationSchedule(scenario: scenario), board: board, passages: passages)
+      middle: middle, origin: origin, components: components, scenario: scenario, board: board, passages: passages)
   }
 
   // MARK: - Components

@@ -30,6 +30,18 @@ import Testing
     #expect(abs(wait(&link, atMs: 2_000) - 91) < 1e-6, "as much comes as goes")
   }
 
+  @Test("another link that is given queue and flows goes on as the first one does")
+  func handedOver() {
+    var (first, second) = (link(), link())
+    let border = SimTime.zero + .milliseconds(60)
+    for owner in 0..<3 { _ = first.startFlow(bytes: 10_000_000, capClass: 0, owner: UInt32(owner), at: .zero) }
+    let queued = first.queuedBytes(at: border)
+    #expect(abs(queued - 75_000) < 1e-3, "60 ms of 10 Mbit/s")
+    second.setQueuedBytes(queued, at: border)
+    for owner in 0..<3 { _ = second.startFlow(bytes: 9_950_000, capClass: 0, owner: UInt32(owner), at: border) }
+    #expect(abs(wait(&second, atMs: 100) - wait(&first, atMs: 100)) < 1e-6)
+  }
+
   @Test("a queue is no longer than what is left to send")
   func littleLeft() {
     var link = link()

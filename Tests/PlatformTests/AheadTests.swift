@@ -226,6 +226,31 @@ struct AheadTests {
     #expect(border < run.reached && run.reached < .seconds(600) && run.value("sessions") > 0)
   }
 
+  @Test("that is so in the first minute, too; but not for what those who were there before ask in its first moment")
+  func crowdedAtOnce() throws {
+    func obstacle(_ link: String) throws -> AheadObstacle? {
+      try TestPlatform.run(
+        try TestPlatform.scenario(
+          "fidelity=fast", "duration=3min", "viewers.premiere=null", "viewers.earlier=1h", "cdn.edge.prefill=empty",
+          "cdn.edge.disk=1TB", #"viewers.access=[{"share": 1, "rate": "2Mbit/s"}]"#, "network.origin_link=\(link)")
+      ).obstacle
+    }
+    #expect(try obstacle("200Mbit/s") == .fullLink(from: .zero))
+    #expect(try obstacle("2Gbit/s") == nil)
+  }
+
+  @Test("a full link's queue, and transfers between two of their windows, go on over borders as if there were none")
+  func manyBorders() throws {
+    let (exact, fast) = try both([
+      "output.interval=1s", "duration=6min", "viewers.memberships=6000", "network.edge_link=250Mbit/s",
+      "viewers.round_trip.mean=150ms", "network.edge_buffer=500ms",
+    ])
+    #expect(fast.value("repeated_share") > 0.8)
+    for metric in ["startup_mean_s", "hours_played", "requests"] {
+      #expect(abs(fast.value(metric) / exact.value(metric) - 1) < 0.01, "\(metric)")
+    }
+  }
+
   @Test(
     "begun again, all sites take turns with the tiers above them while a link there is full, as event by event",
     arguments: [

@@ -448,6 +448,21 @@ struct LiveTests {
     }
   }
 
+  @Test("the first of a crowd, a few at each site, start as soon and stay as near as event by event")
+  func firstOfCrowd() throws {
+    func run(_ fidelity: Fidelity) throws -> PlatformResults {
+      try TestPlatform.run(
+        try Self.scenario(
+          #""latency": "8s""#, viewers: 600, audience: #", "at": "20:01""#, "cdn.edge.sites=8", "duration=150s",
+          "fidelity=\(fidelity.rawValue)", "network.edge_link=100Gbit/s", "network.origin_link=100Gbit/s",
+          #"cdn.regional={ "disk": "1TB", "link": "1Tbit/s", "count": 1, "origin_latency": "100ms" }"#))
+    }
+    let (exact, fast) = (try run(.exact), try run(.fast))
+    for metric in ["startup_mean_s", "latency_mean_s"] {
+      #expect(abs(fast.value(metric) / exact.value(metric) - 1) < 0.005, "\(metric)")
+    }
+  }
+
   @Test(
     "where one request changes what the others get, viewers take turns, and the run says so",
     arguments: [

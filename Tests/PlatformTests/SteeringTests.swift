@@ -207,6 +207,14 @@ struct SteeringTests {
     #expect(run.value("edge_gbps", entity: "edge-2") > run.value("edge_gbps", entity: "edge-0") * 1.3)
   }
 
+  @Test("sites run ahead after those that send viewers to them; a circle is opened in the circle")
+  func layers() {
+    #expect(Passages.layers([[], [], []]) == [[0, 1, 2]])
+    #expect(Passages.layers([[], [0], [1, 0], []]) == [[2, 3], [1], [0]])
+    let circle = Passages.layers([[], [2, 0], [1]])
+    #expect(circle == [[1], [0, 2]] || circle == [[2], [1], [0]])
+  }
+
   @Test("links carry no more than they can, however many viewers full sites send to one another")
   func fullLinks() throws {
     let run = try TestPlatform.run(

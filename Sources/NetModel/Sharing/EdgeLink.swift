@@ -214,6 +214,19 @@ public struct EdgeLink: ~Copyable {
       queue.wait(backlog: drainTime(unsent), others: activeFlows, isNew: isNew, roundTrip: roundTrip))
   }
 
+  /// What stands in the queue at a time, in bytes.
+  public mutating func queuedBytes(at time: SimTime) -> Double {
+    settle()
+    return standing(at: time.nanoseconds) / Double(1 << Quanta.shift)
+  }
+
+  /// So many bytes stand in the queue at a time: the link goes on where another one ended.
+  public mutating func setQueuedBytes(_ bytes: Double, at time: SimTime) {
+    advance(to: time)
+    standing = (bytes * Double(1 << Quanta.shift), now, 0)
+    (areSharesStale, isStale) = (true, true)
+  }
+
   /// What stands in the queue: it grows by what accesses would let through and the link does not carry.
   private func standing(at now: Int64) -> Double {
     let most = Double(queue.length.nanoseconds) * capacityQuanta

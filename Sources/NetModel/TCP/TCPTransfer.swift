@@ -80,6 +80,9 @@ public struct TCPTransfer: Sendable, BitwiseCopyable {
     flow = network.startFlow(bytes: bytes, route: routeIndex, owner: ownerTag, at: time)
   }
 
+  /// Goes on over another network between two windows: there the id of its last flow would name somebody else's.
+  public mutating func forgetFlow() { flow = .none }
+
   /// The round trip time that paces the releases.
   public var roundTrip: SimDuration { SimDuration(nanoseconds: roundTripNanoseconds) }
 

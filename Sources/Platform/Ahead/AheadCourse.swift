@@ -35,6 +35,8 @@ package struct AheadCourse {
   private var isBusy = false
   /// What the link could have carried before that stretch, in bytes.
   private var possibleBefore = 0.0
+  /// What stands in the link's queue at the border.
+  private(set) var queuedBytes = 0.0
 
   /// The longest that a site goes without a trial, in stretches.
   private static let mostTurns = 16
@@ -69,8 +71,9 @@ package struct AheadCourse {
   /// A stretch is taken event by event; `possible` is what the link could have carried before it, in bytes.
   mutating func linkBegins(possible: Double) { possibleBefore = possible }
 
-  /// In that stretch the link has carried so much; `possible` is what it could have by its end.
-  mutating func linkCarried(_ bytes: Int64, possible: Double) {
+  /// In that stretch the link has carried so much; `possible` is what it could have by its end, `queued` what is left in its queue.
+  mutating func linkCarried(_ bytes: Int64, possible: Double, queued: Double) {
+    queuedBytes = queued
     isBusy = Double(bytes) > Self.busyFrom * (possible - possibleBefore)
   }
 
@@ -83,7 +86,7 @@ package struct AheadCourse {
   /// Everybody has reached the next border.
   mutating func reached(_ border: SimTime, isAtEase: Bool, isRepeated: Bool) {
     self.isAtEase = isAtEase
-    if isRepeated { repeatedTime += border - self.border }
+    if isRepeated { repeatedTime += border - self.border } else { queuedBytes = 0 }
     self.border = border
     leastCapacity = linkCourse.capacity(at: border)
   }

@@ -1,3 +1,4 @@
+import Scenarios
 public import SimEngine
 import Synchronization
 
@@ -29,12 +30,13 @@ struct AheadRun {
   private let components: [any PlatformComponent]
   let lookahead: SimDuration
   private let observation: ObservationSchedule
+  private let gathering: GatheringBorders
   private let board: StartUpBoard?
   let passages: Passages?
 
   init(
     sites: [EdgeSite], toldSites: [Int], sitesByRegional: [[Int]], middle: [TierCache], origin: Origin,
-    components: [any PlatformComponent], lookahead: SimDuration, observation: ObservationSchedule, board: StartUpBoard?,
+    components: [any PlatformComponent], scenario: Scenario, board: StartUpBoard?,
     passages: Passages?
   ) {
     self.sites = sites
@@ -43,8 +45,9 @@ struct AheadRun {
     self.middle = middle
     self.origin = origin
     self.components = components
-    self.lookahead = lookahead
-    self.observation = observation
+    lookahead = scenario.lookahead
+    observation = ObservationSchedule(scenario: scenario)
+    gathering = GatheringBorders(scenario: scenario)
     self.board = board
     self.passages = passages
   }
@@ -69,7 +72,7 @@ struct AheadRun {
     while start < end {
       let border = min(
         min(end, passages?.nextPlan ?? end, sites.map { $0.state.faults.nextOutage(after: start) }.min() ?? end),
-        min(observation.next(after: start), start + LinkLoad.longest))
+        min(observation.next(after: start), gathering.next(after: start), start + LinkLoad.longest))
       turns.begin(at: start, isBusy: origin.state.isBusy || middle.contains { $0.state.isBusy })
       if turns.areTaken {
         _ = doorsBelow.run(until: border, exchange: { partitions.exchange(from: below) }, keepsGoing: { _ in true })
@@ -93,10 +96,8 @@ struct AheadRun {
         answerFetches(from: start, to: border, jobs: jobs)
       }
       partitions.exchange(after: border - start)
-      // Who was there before the run asks at its very beginning for what would have been under way.
-      let mayGoOn = start == .zero || obstacle(from: start) == nil
       (last, start) = (start, border)
-      if !mayGoOn || !keepsGoing(border) { break }
+      if obstacle(from: last) != nil || !keepsGoing(border) { break }
     }
     return (start, last)
   }

@@ -212,6 +212,7 @@ extension EdgeSiteState {
       course.linkCourse, caps: audience.profile.accessCaps, buffer: audience.profile.edgeBuffer, backing: course.backing
     )
     clock.followCourse(at: start, next: .linkChange)
+    clock.link.setQueuedBytes(course.queuedBytes, at: start)
     ahead?.linkBegins(possible: clock.possibleBytes(at: start))
     audience.takeTurns(by: clock)
     for slot in audience.viewers.presentSlots where audience.at(slot).pointee.stage == .watching {
@@ -220,6 +221,8 @@ extension EdgeSiteState {
         let rest = viewer.pointee.agenda.link.undelivered(at: start)
         viewer.pointee.agenda.link.finish()
         viewer.pointee.download.move(to: &audience.clock.link, undelivered: rest, at: start)
+      } else {
+        viewer.pointee.download.forgetFlow()
       }
       for plan in viewer.pointee.takePlans(as: audience.viewers.ref(slot)) {
         audience.clock.queue.schedule(plan.event, at: plan.at)
@@ -242,6 +245,8 @@ extension EdgeSiteState {
       }
       reach(border, slot: slot)
     }
-    ahead?.linkCarried(clock.link.carriedBytes(at: border), possible: clock.possibleBytes(at: border))
+    ahead?.linkCarried(
+      clock.link.carriedBytes(at: border), possible: clock.possibleBytes(at: border),
+      queued: clock.link.queuedBytes(at: border))
   }
 }

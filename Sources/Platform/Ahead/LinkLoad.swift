@@ -72,11 +72,14 @@ struct LinkLoad: ~Copyable {
   }
 
   /// The longest that a link of a capacity would keep anything waiting, if what it cannot carry stood in line.
-  func longestWait(capacity: Double) -> SimDuration {
+  ///
+  /// - Parameter time: what is asked before then is left out.
+  func longestWait(capacity: Double, from time: SimTime = .zero) -> SimDuration {
     let seconds = Double(Int64(1) << Self.stepBits) / 1e9
     var (load, waiting, most) = (Int64(0), 0.0, 0.0)
     for index in 0...step(end) {
       load += changes[index]
+      guard index >= step(time) else { continue }
       waiting = max(0, waiting + (Double(load) - capacity) * seconds)
       most = max(most, waiting)
     }

@@ -140,7 +140,9 @@ struct SegmentEgress<Event: PartitionEvent>: ~Copyable {
 
   /// Everything has been foretold; looks whether the link had room for it.
   mutating func endForetold() {
-    isCrowded = load.longestWait(capacity: clock.link.capacity.bitsPerSecond) > LinkLoad.leastNoticedAbove
+    // Who was there before the run asks at its very beginning for what would have been under way.
+    let wait = load.longestWait(capacity: clock.link.capacity.bitsPerSecond, from: .zero + .seconds(1))
+    isCrowded = wait > LinkLoad.leastNoticedAbove
     isBusy = Double(foretold.carriedBytes(by: foretoldUntil) - before.carried) > Self.busyFrom * before.possible
   }
 

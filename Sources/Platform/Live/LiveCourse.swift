@@ -98,7 +98,7 @@ struct FirstRequest: BitwiseCopyable {
 
 /// When others will have asked for a segment.
 ///
-/// Who runs ahead of the clock does not see that. But a crowd goes on as it did: for the newest segment of a quality others
+/// Who runs ahead of the clock does not see that. But a crowd goes on as it did: for a segment of a quality others
 /// will have asked as long after it was ready as for the one a stretch before, or not at all.
 struct LiveFirstRequests {
   private var known: [SegmentKey: FirstRequest] = [:]
@@ -107,10 +107,10 @@ struct LiveFirstRequests {
   /// The time at which a segment was first asked for that `asker` wants at a time.
   func expected(_ key: SegmentKey, of stream: LiveStream, by time: SimTime, asker: UInt32) -> SimTime {
     let length = (stretch.end - stretch.start).nanoseconds / stream.segmentDuration.nanoseconds
-    let last = Self.lastTold(of: stream, at: stretch.end)
-    // Who goes back to an older segment is the first to want it.
-    guard length > 0, key.segment > last else { return time }
-    let back = (key.segment - last + Int(length) - 1) / Int(length) * Int(length)
+    guard length > 0 else { return time }
+    // As many stretches back as it takes to a moment of which all is known.
+    let rounds = max(0, (time - stretch.end).nanoseconds) / (length * stream.segmentDuration.nanoseconds) + 1
+    let back = Int(rounds * length)
     guard back <= key.segment,
       let before = known[
         SegmentKey(title: key.title, representation: key.representation, segment: key.segment - back)]
@@ -131,17 +131,11 @@ struct LiveFirstRequests {
   }
 
   /// All that was asked for before a border has been told.
-  mutating func reach(_ border: SimTime, _ programme: LiveProgramme) {
+  mutating func reach(_ border: SimTime) {
     let oldest = stretch.start
     stretch = (stretch.end, border)
     // determinism: each segment is judged by itself
-    known = known.filter { $0.key.segment >= Self.lastTold(of: programme.stream(ofTitle: $0.key.title), at: oldest) }
-  }
-
-  /// The last segment that has been there for as long as it lasts: some of those who want the newest have asked for it.
-  private static func lastTold(of stream: LiveStream, at border: SimTime) -> Int {
-    let passed = stream.media(at: border - stream.delay - stream.chunkDuration)
-    return passed < .zero ? -1 : Int(passed.nanoseconds / stream.segmentDuration.nanoseconds) - 1
+    known = known.filter { $0.value.at >= oldest }
   }
 }
 
@@ -176,7 +170,7 @@ final class LiveHoldings: @unchecked Sendable {
   }
 
   /// All that was asked for before a border has been told.
-  func reach(_ border: SimTime) { firstRequests.reach(border, course.programme) }
+  func reach(_ border: SimTime) { firstRequests.reach(border) }
 }
 
 extension LiveStream {
@@ -280,6 +274,6 @@ struct LiveTimetable {
       if let entry = entries[key] { firstRequests.note(entry.first, for: key) }
     }
     new.removeAll(keepingCapacity: true)
-    firstRequests.reach(border, course.programme)
+    firstRequests.reach(border)
   }
 }

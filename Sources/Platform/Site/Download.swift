@@ -160,6 +160,9 @@ struct Download: BitwiseCopyable {
     self.transfer = transfer
   }
 
+  /// The same where all that was released has been sent.
+  mutating func forgetFlow() { transfer?.forgetFlow() }
+
   /// Of what was released, bytes on the wire that a link has yet to send; `nil` if nothing is on it.
   func undelivered<Link: FlowCarrier & ~Copyable>(over link: inout Link, at now: SimTime) -> Int64? {
     guard let transfer, let delivered = link.delivered(transfer.flow, at: now) else { return nil }

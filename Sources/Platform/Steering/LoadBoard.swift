@@ -54,9 +54,9 @@ final class LoadBoard: @unchecked Sendable {
     return next == 0 || site >= loads.count ? nil : plans[next - 1].plan.courses[site]
   }
 
-  /// Whether a site has sent anybody away by any plan that held from `time` on.
-  func sendsAway(_ site: Int, since time: SimTime) -> Bool {
+  /// What becomes of a site's viewers by every plan that held from `time` on.
+  func courses(ofSite site: Int, since time: SimTime) -> [SteeringPlan.Course] {
     let first = max(0, plans.partitioningIndex { $0.from > time } - 1)
-    return plans[first...].contains { !$0.plan.courses[site].newcomers.isEmpty }
+    return plans[first...].map { $0.plan.courses[site] }
   }
 }

@@ -43,11 +43,28 @@ final class Passages {
   /// When the next plan is made, for which viewers who run ahead have to be at one time.
   var nextPlan: SimTime { steering.board?.nextUpdate ?? .distantFuture }
 
-  /// Sites in an order in which those who leave one mostly find the other still to run.
+  /// Sites in an order in which those who leave one find the other still to run.
   func groups(from start: SimTime) -> [[EdgeSite]] {
-    let leaving = sites.indices.filter { steering.sendsAway($0, from: start) }
-    let staying = sites.indices.filter { !leaving.contains($0) }
-    return [leaving.map { sites[$0] }, staying.map { sites[$0] }, providers].filter { !$0.isEmpty }
+    Self.layers(sites.indices.map { steering.refuges(of: $0, from: start) }).map { $0.map { sites[$0] } }
+      + (providers.isEmpty ? [] : [providers])
+  }
+
+  /// Sites in layers, each behind those that send viewers to it (Kahn, "Topological sorting of large networks", 1962); where
+  /// they do so in a circle, one of the circle goes first.
+  ///
+  /// - Parameter refuges: by site, where its viewers may go.
+  static func layers(_ refuges: [[Int]]) -> [[Int]] {
+    var (left, layers) = (Array(refuges.indices), [[Int]]())
+    while let first = left.first {
+      var sender = [Int?](repeating: nil, count: refuges.count)
+      for site in left { for refuge in refuges[site] { sender[refuge] = site } }
+      var layer = left.filter { sender[$0] == nil }
+      // As many steps back as there are sites end on a circle.
+      if layer.isEmpty { layer = [left.reduce(first) { site, _ in sender[site] ?? site }] }
+      left.removeAll { sender[$0] == nil || $0 == layer[0] }
+      layers.append(layer)
+    }
+    return layers
   }
 
   /// Hands over those who have left, in the order of the sites.

@@ -120,11 +120,17 @@ struct Steering {
     return course.newcomers.place(draw: draw(viewer, .refuge, UInt64(round))) { !isLost($0, at: now) }
   }
 
-  /// Whether anybody may be sent away from a site between two borders.
-  func sendsAway(_ site: Int, from start: SimTime) -> Bool {
-    if isLost(site, at: start) { return true }
-    if constantShare > 0, providers[site] != nil { return true }
-    return board?.sendsAway(site, since: start - (settings ?? SteeringSettings()).timeToLive) ?? false
+  /// The sites to which viewers of a site may be sent between two borders.
+  func refuges(of site: Int, from start: SimTime) -> [Int] {
+    guard let settings else { return [] }
+    let courses = board?.courses(ofSite: site, since: start - settings.timeToLive) ?? []
+    var places = courses.flatMap(\.newcomers).map(\.place)
+    if isLost(site, at: start) {
+      let planned = courses.last?.afterLoss.map(\.place) ?? []
+      places =
+        planned.isEmpty ? neighbourhood.nearest(to: site, settings.candidates) { !isLost($0, at: start) } : planned
+    }
+    return places.filter { $0 < outages.count && !isLost($0, at: start) }
   }
 
   /// Whether viewers ever go from one site to another, or to a provider.
