@@ -90,8 +90,8 @@ extension EdgeSiteState {
       mayGoOn: ahead?.isAtEase == true && !faults.begin(at: border))
   }
 
-  /// Takes the segment that a viewer asks for, if it is sent before anything else happens to the viewer, and before the
-  /// rule would look at the download; answers whether it did.
+  /// Takes the segment that a viewer asks for, if it is sent before anything else happens to the viewer, and the
+  /// rule lets it run; answers whether it did.
   mutating func playSegment(slot: UInt32, _ way: ClearWay, _ settings: PlayerSettings, _ title: TitleView) -> Bool {
     let viewer = audience.at(slot)
     let link = viewer.pointee.agenda.link
@@ -113,20 +113,19 @@ extension EdgeSiteState {
     func isAlone(after wait: SimDuration) -> Bool {
       let served = atEdge + wait
       let sent = served + transfer
-      return sent < limit
-        && (watchedLevel == .zero || sent <= max(watchedFrom, served + SegmentPlayer.progressInterval))
+      guard sent < limit else { return false }
+      return watchedLevel == .zero || sent <= max(watchedFrom, served + SegmentPlayer.progressInterval)
+        || watchedFrom < served && viewer.pointee.letsRun(bytes: bytes, servedAt: served, way, title)
     }
-    guard isAlone(after: way.diskLatency) else { return false }
-    var wait = way.diskLatency
     let isPlaced = node.servers.isPlaced(key)
     let row = way.content.dates.row(from: key)
     let isHit = isPlaced || row.isResident
+    let wait = isHit ? way.diskLatency : way.course.time(for: key, bytes: bytes)
+    guard isAlone(after: wait) else { return false }
     if isHit {
       if !isPlaced { way.content.touch(row, date: way.date) }
       node.count(isPlaced ? .pinnedHit : .reactiveHit, requests: 1, bytes: bytes)
     } else {
-      wait = way.course.time(for: key, bytes: bytes)
-      guard isAlone(after: wait) else { return false }
       node.fetch(row, missingIn: way.content, bytes: bytes, date: way.date, at: atEdge)
     }
     if viewer.pointee.download.number == 1 { filling?.count(title: key.title) }
@@ -146,6 +145,22 @@ extension EdgeSiteState {
 }
 
 extension Viewer {
+  /// Whether the rule would let a download run to its end that it watches from the first byte, and that has the line alone.
+  @inline(never)
+  fileprivate func letsRun(bytes: Int64, servedAt served: SimTime, _ way: ClearWay, _ title: TitleView) -> Bool {
+    var (download, line) = (download, agenda.link)
+    download.isServed(bytes: bytes, isMiss: false, from: served)
+    let flow = line.startFlow(bytes: way.wireSizes.wireBytes(payload: bytes), route: 0, owner: 0, at: served)
+    var seen = download.seen(segment: player.segment, receivedBytes: 0, roundTrip: roundTrip)
+    var now = seen.firstByteAt
+    while let look = player.nextLook(at: seen, after: now, title: title), look - halfRoundTrip < line.completion {
+      seen.receivedBytes = download.payload(wire: line.delivered(flow, at: look - halfRoundTrip) ?? 0, way.profile.tcp)
+      if player.considerAbandon(seen, at: look, title: title) != nil { return false }
+      now = look
+    }
+    return true
+  }
+
   /// Whether the connection's window covers the way, so that a whole segment is released at once.
   @inline(__always)
   var hasOpenWindow: Bool {

@@ -205,7 +205,8 @@ struct Download: BitwiseCopyable {
       released: transfer.wireBytes - transfer.heldBytes, sent: sent)
   }
 
-  private func payload(wire: Int64, _ profile: TCPProfile) -> Int64 {
+  /// How much of the segment so many bytes on the wire hold.
+  func payload(wire: Int64, _ profile: TCPProfile) -> Int64 {
     min(bytes, wire * profile.segmentBytes / profile.wireSegmentBytes)
   }
 
