@@ -11,48 +11,48 @@ public enum Fidelity: String, CaseIterable, Sendable {
 
 extension Scenario {
   /// Whether viewers run ahead of the clock.
-  package var runsAhead: Bool { fidelity == .fast && kind == .platform && !waitsForLive }
+  package var runsAhead: Bool { fidelity == .fast && kind == .platform && reasonToTakeTurns == nil }
 
-  /// Whether live channels keep viewers from it: where requests that come too early are refused, or each that comes before an
-  /// answer is complete goes to the tiers above, what one viewer gets depends on who else has asked by then.
-  package var waitsForLive: Bool {
-    !live.isEmpty && cdn.edge.live.coalescing == .none
-      || live.enumerated().contains { number, channel in
-        channel.tooEarly == .refused
-          && (channel.clockError > .zero || !failures(of: EncoderFailure.self, at: number).isEmpty)
-      }
+  /// What keeps a platform event by event that was to run ahead, with its key: there, what one viewer gets depends on who
+  /// else has asked by then.
+  package var reasonToTakeTurns: String? {
+    guard fidelity == .fast, kind == .platform else { return nil }
+    return keyThatNeedsOrder.map { "\($0) needs requests in their order" }
   }
 
-  /// What viewers cannot run ahead of.
-  func contradictionsOfFidelity(_ object: (String, String, String?) -> Void) {
-    guard runsAhead else { return }
-    func refuse(_ key: String, _ reason: String) {
-      object(
-        key, "viewers cannot run ahead of the clock: \(reason)",
-        "\"fidelity\": \"exact\", with a smaller scale.fraction")
-    }
-    var caches = [("cdn.edge", cdn.edge.cache)]
-    if let regional = cdn.regional { caches.append(("cdn.regional", regional.tier.cache)) }
-    if let shield = cdn.shield { caches.append(("cdn.shield", shield.cache)) }
-    for (key, cache) in caches {
-      let policy = cache.policy.split(separator: ":").first.map(String.init)
-      if policy != "lru" && policy != "hot-title-placement" || cache.admission != "none" {
-        refuse("\(key).policy", "only an LRU and placed titles are kept in a byte a segment")
-      }
-      if cache.servers > 1 { refuse("\(key).servers", "servers of one cache share its requests as they come") }
-      if cache.memoryBytes > 0 { refuse("\(key).memory", "memory in front of the disk follows every request") }
-      if cache.timeToLive > .zero { refuse("\(key).ttl", "what expires is asked for request by request") }
-      if cache.prefixSegments > 0 { refuse("\(key).prefix_segments", "prefixes are looked up request by request") }
-    }
+  private var keyThatNeedsOrder: String? {
+    if let key = cdn.edge.cache.keyThatNeedsOrder { return "cdn.edge.\(key)" }
+    if let key = cdn.regional?.tier.cache.keyThatNeedsOrder { return "cdn.regional.\(key)" }
+    if let key = cdn.shield?.cache.keyThatNeedsOrder { return "cdn.shield.\(key)" }
     if let site = cdn.edge.listed.firstIndex(where: { ($0.servers ?? 1) > 1 }) {
-      refuse("cdn.edge.sites[\(site)].servers", "servers of one cache share its requests as they come")
+      return "cdn.edge.sites[\(site)].servers"
     }
-    if cdn.edge.prefetch > 0 { refuse("cdn.edge.prefetch", "what is fetched ahead follows every request") }
-    if cdn.edge.forecaster != "demand" { refuse("cdn.edge.forecaster", "placement that learns follows every request") }
-    if cluster != nil, services == nil { refuse("cluster", "viewers ask it themselves where there are no services") }
-    for (index, failure) in failures.enumerated()
-    where type(of: failure.kind).refusesRequests && !(failure.kind is EdgeSiteFailure) {
-      refuse("failures[\(index)].what", "where requests are refused, viewers go other ways")
-    }
+    if cdn.edge.prefetch > 0 { return "cdn.edge.prefetch" }
+    if cdn.edge.forecaster != "demand" { return "cdn.edge.forecaster" }
+    if !viewers.sessions.isEmpty { return "viewers.sessions" }
+    if !viewers.like.isEmpty { return "viewers.like" }
+    // Viewers ask it themselves then.
+    if cluster != nil, services == nil { return "cluster without services" }
+    // Where requests are refused, viewers go other ways.
+    let refusing = failures.firstIndex { type(of: $0.kind).refusesRequests && !($0.kind is EdgeSiteFailure) }
+    if let refusing { return "failures[\(refusing)]" }
+    if !live.isEmpty, cdn.edge.live.coalescing == .none { return "cdn.edge.live.coalescing" }
+    return live.indices.first { channel in
+      live[channel].tooEarly == .refused
+        && (live[channel].clockError > .zero || !failures(of: EncoderFailure.self, at: channel).isEmpty)
+    }.map { "live[\($0)].too_early" }
+  }
+}
+
+extension CacheSettings {
+  /// Dates of last use tell what one LRU holds, and placed titles; nothing else.
+  fileprivate var keyThatNeedsOrder: String? {
+    let name = policy.prefix { $0 != ":" }
+    if name != "lru", name != "hot-title-placement" { return "policy" }
+    if admission != "none" { return "admission" }
+    if servers > 1 { return "servers" }
+    if memoryBytes > 0 { return "memory" }
+    if timeToLive > .zero { return "ttl" }
+    return prefixSegments > 0 ? "prefix_segments" : nil
   }
 }

@@ -158,7 +158,6 @@ public struct Scenario: SettingsGroup, Equatable {
     contradictionsOfIngest { object($0, $1, suggestion: $2) }
     contradictionsOfCluster { object($0, $1, suggestion: $2) }
     contradictionsOfDevices { object($0, $1, suggestion: $2) }
-    contradictionsOfFidelity { object($0, $1, suggestion: $2) }
     return findings
   }
 

@@ -29,6 +29,9 @@ public struct EndSummary: Sendable {
           + (replications.count > 1 ? ", \(replications.count) replications (means +- 95 % half-widths)" : "")
       ))
     lines += Self.figures(figures)
+    if let reason = scenario.reasonToTakeTurns {
+      lines.append((SummaryLine.fidelity.rawValue, "event by event: \(reason)"))
+    }
     let leaving = first.timeseries.filter {
       $0.entity == "all" && $0.metric == Metrics.viewers.leaving.name
         && $0.component == Metrics.viewers.leaving.component

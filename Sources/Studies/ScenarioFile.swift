@@ -199,7 +199,7 @@ extension ScenarioFile {
         return try PlatformResults(world.run(takingTurnsFrom: borders, jobs: jobs, keepsGoing: keepsGoing))
       }
     }
-    var first = try results(of: scenario)
+    var first = try results(of: scenario, because: scenario.reasonToTakeTurns.map { "\($0); " } ?? "")
     var fullFrom: [SimTime] = []
     while case .fullLink(let border)? = first.obstacle, scenario.live.isEmpty, !fullFrom.contains(border) {
       fullFrom.append(border)

@@ -51,11 +51,6 @@ struct ScenarioTables {
       let node = keys.reduce(counted.root as JSONNode?) { $0?[$1] }
       return node?.place ?? InputPlace(source: path, path: keys.joined(separator: "."))
     }
-    if scenario.fidelity == .fast, !scenario.viewers.sessions.isEmpty || !scenario.viewers.like.isEmpty {
-      throw InputError(
-        place("fidelity"), "viewers cannot run ahead of the clock where tables list sessions",
-        suggestion: "\"fidelity\": \"exact\"")
-    }
     let isReplay = !scenario.viewers.sessions.isEmpty
     let table = isReplay ? scenario.viewers.sessions : scenario.viewers.like
     let content = scenario.cdn.edge.contentTable

@@ -344,10 +344,14 @@ struct AheadTests {
     #expect(ample.obstacle == nil && ample.isComplete)
   }
 
-  @Test("what cannot run ahead is refused with its place")
-  func refused() throws {
-    #expect(throws: (any Error).self) { try TestPlatform.scenario("fidelity=fast", "cdn.edge.policy=s3fifo") }
-    #expect(throws: (any Error).self) { try TestPlatform.scenario("fidelity=fast", "cdn.edge.servers=3") }
+  @Test(
+    "what cannot run ahead is simulated event by event, and named",
+    arguments: ["cdn.edge.policy=s3-fifo", "cdn.edge.servers=3", "cdn.edge.ttl=1min", "cdn.edge.prefetch=2"])
+  func keptExact(setting: String) throws {
+    let (exact, fast) = try both([setting, "duration=5min"])
+    #expect(fast.digest == exact.digest && fast.value("kept_exact") == 1 && exact.value("kept_exact").isNaN)
+    let reason = try #require(try TestPlatform.scenario("fidelity=fast", setting).reasonToTakeTurns)
+    #expect(reason.hasPrefix(setting.prefix { $0 != "=" }))
   }
 
   @Test("the load of a link is the most that transfers ask for at once, rounded up to steps of 17 ms, across borders")

@@ -471,7 +471,7 @@ struct LiveTests {
     ])
   func waits(channel: String, setting: String) throws {
     let results = try TestPlatform.run(try Self.scenario(channel, viewers: 60, setting, "fidelity=fast"))
-    #expect(results.value("waits_for_live") == 1)
+    #expect(results.value("kept_exact") == 1)
   }
 
   @Test("a tenth of the viewers on a tenth of the links sees the same")

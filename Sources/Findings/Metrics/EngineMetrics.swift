@@ -11,8 +11,8 @@ package struct RunExtent: Sendable {
   var ahead: AheadTally?
   /// What a run in which they did came upon, so that this one was made instead.
   var beganAgain: (because: AheadObstacle, at: SimTime)?
-  /// Whether viewers of live channels kept a run event by event that was to run ahead of the clock.
-  var waitsForLive = false
+  /// Whether a setting kept a run event by event that was to run ahead of the clock.
+  var isKeptExact = false
 }
 
 /// How far it was right to let viewers run ahead of the clock.
@@ -74,9 +74,8 @@ package struct EngineMetrics: MetricGroup {
     unit: "s", .line(.fidelity, "event by event, because a cache turned over within minutes, seen {} after the start"),
     when: { $0.beganAgain?.because == .restlessCache }
   ) { $0.beganAgain?.at.sinceStart.seconds ?? 0 }
-  package let waitsForLive = Measure<RunExtent>(
-    "waits_for_live", "whether live channels kept the run event by event",
-    .line(.fidelity, "event by event: requests for live segments depend on one another"),
-    when: { $0.waitsForLive }
+  package let keptExact = Measure<RunExtent>(
+    "kept_exact", "whether a setting kept the run event by event",
+    when: { $0.isKeptExact }
   ) { _ in 1 }
 }

@@ -9,7 +9,7 @@ extension PlatformResults {
   public var summary: [MetricRow] {
     let extent = RunExtent(
       events: events, sites: sites.isEmpty ? nil : scale.keptSites, keptShare: scale.keptShare, ahead: ahead,
-      beganAgain: beganAgain, waitsForLive: waitsForLive)
+      beganAgain: beganAgain, isKeptExact: isKeptExact)
     let engine = Metrics.engine.rows(of: extent, in: .summary)
     guard !sites.isEmpty else { return engine + components.flatMap(\.summary) }
     let whole = self.whole

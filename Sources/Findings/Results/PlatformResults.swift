@@ -43,8 +43,8 @@ public struct PlatformResults: Sendable {
   /// Times from segment request to last byte since the warm-up, in seconds.
   public let downloadTimes: LogLinearHistogram
 
-  /// Whether the scenario is to run ahead of the clock, and live channels do not allow that.
-  let waitsForLive: Bool
+  /// Whether the scenario is to run ahead of the clock, and one of its settings does not allow that.
+  let isKeptExact: Bool
   /// Whether the viewers that were left out come when the others do.
   let isLikeTheRest: Bool
   /// What was found out about live viewers; `nil` where nothing was live.
@@ -118,7 +118,7 @@ public struct PlatformResults: Sendable {
     isLikeTheRest =
       scenario.scale.fraction == 1
       || scenario.regions.allSatisfy { $0.timeZone == 0 && $0.diurnal.isEmpty && $0.premiere == nil }
-    waitsForLive = scenario.fidelity == .fast && scenario.waitsForLive
+    isKeptExact = scenario.reasonToTakeTurns != nil
     channelNames = scenario.live.map(\.name)
     liveFindings = live.isEmpty ? nil : live.reduce(into: LiveFindings()) { $0.merge($1) }
     self.origin = origin
