@@ -32,7 +32,8 @@ import Testing
 
   @Test("another link that is given queue and flows goes on as the first one does")
   func handedOver() {
-    var (first, second) = (link(), link())
+    var first = link()
+    var second = link()
     let border = SimTime.zero + .milliseconds(60)
     for owner in 0..<3 { _ = first.startFlow(bytes: 10_000_000, capClass: 0, owner: UInt32(owner), at: .zero) }
     let queued = first.queuedBytes(at: border)

@@ -346,12 +346,24 @@ struct AheadTests {
 
   @Test(
     "what cannot run ahead is simulated event by event, and named",
-    arguments: ["cdn.edge.policy=s3-fifo", "cdn.edge.servers=3", "cdn.edge.ttl=1min", "cdn.edge.prefetch=2"])
+    arguments: ["cdn.edge.policy=s3fifo", "cdn.edge.servers=3", "cdn.edge.ttl=1min", "cdn.edge.prefetch=2"])
   func keptExact(setting: String) throws {
     let (exact, fast) = try both([setting, "duration=5min"])
     #expect(fast.digest == exact.digest && fast.value("kept_exact") == 1 && exact.value("kept_exact").isNaN)
     let reason = try #require(try TestPlatform.scenario("fidelity=fast", setting).reasonToTakeTurns)
     #expect(reason.hasPrefix(setting.prefix { $0 != "=" }))
+  }
+
+  @Test("a link that is asked for a tenth too much is found full, however short the stretches are")
+  func backlog() {
+    var load = LinkLoad()
+    load.addWhole(1_100, from: .zero, to: .seconds(30))
+    var wait = SimDuration.zero
+    for second in 0..<10 {
+      load.restart(from: .seconds(Double(second)), to: .seconds(Double(second + 1)))
+      wait = load.longestWait(capacity: 1_000)
+    }
+    #expect(abs(wait.seconds - 1) < 0.03)
   }
 
   @Test("the load of a link is the most that transfers ask for at once, rounded up to steps of 17 ms, across borders")

@@ -412,7 +412,7 @@ struct LiveTests {
       SegmentKey(title: programme.firstTitle, representation: 0, segment: segment)
     }
     var requests = LiveFirstRequests()
-    requests.reach(.seconds(60), programme)
+    requests.reach(.seconds(60))
     // In the second minute cache 1 asks for every third segment after 0.4 s, cache 2 for every sixth after 0.1 s.
     let first = stream.wholeSegments(at: .seconds(60))
     for segment in first - 1..<first + 30 where segment % 3 == 0 {
@@ -421,7 +421,7 @@ struct LiveTests {
         requests.note(key(segment), by: 2, at: stream.ready(segment: segment) + .milliseconds(100))
       }
     }
-    requests.reach(.seconds(120), programme)
+    requests.reach(.seconds(120))
     for segment in first + 30..<first + 60 {
       let asked = stream.ready(segment: segment) + .milliseconds(700)
       func wait(of asker: UInt32) -> SimDuration {
@@ -446,6 +446,27 @@ struct LiveTests {
       let (one, other) = (exact.value(metric), fast.value(metric))
       #expect(abs(other / one - 1) < most, "\(metric): \(one) in turns, \(other) ahead")
     }
+  }
+
+  @Test("segments that outlast nginx's lock: who asks alone then is one miss, and gets all of it, either way")
+  func longSegments() throws {
+    let channel = """
+      live=[{"name": "final", "segment": "6s", "chunk": "500ms", "latency": "8s",
+        "audience": {"viewers": 400, "rise": "30s", "fall": "1min"}}]
+      """
+    let runs = try Fidelity.allCases.map { fidelity in
+      try TestPlatform.run(
+        try TestPlatform.scenario(
+          channel, "cdn.edge.live.coalescing=locked", "viewers.memberships=10", "viewers.premiere=null",
+          "duration=5min",
+          "player.abr=dynamic", #"viewers.access=[{ "share": 1, "rate": "20Mbit/s" }]"#, "network.edge_link=600Mbit/s",
+          "network.origin_link=100Gbit/s", "fidelity=\(fidelity.rawValue)"))
+    }
+    for run in runs {
+      #expect(run.value("left_in_stall") < 10 && run.value("hit_ratio") < 0.8)
+      #expect(abs(run.value("hit_ratio") + run.value("origin_requests") / run.value("requests") - 1) < 0.03)
+    }
+    #expect(abs(runs[0].value("hours_played") / runs[1].value("hours_played") - 1) < 0.01)
   }
 
   @Test("the first of a crowd, a few at each site, start as soon and stay as near as event by event")

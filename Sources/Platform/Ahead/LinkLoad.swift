@@ -18,6 +18,8 @@ struct LinkLoad: ~Copyable {
   private let changes: UnsafeMutablePointer<Int64>
   private var start = SimTime.zero
   private var end = SimTime.zero
+  /// Bits that stood in line at the end of the stretch that was looked at last.
+  private var backlog = 0.0
 
   init() {
     changes = .allocate(capacity: Self.mostSteps)
@@ -44,7 +46,10 @@ struct LinkLoad: ~Copyable {
   }
 
   /// Forgets everything.
-  mutating func clear() { changes.update(repeating: 0, count: Self.mostSteps) }
+  mutating func clear() {
+    changes.update(repeating: 0, count: Self.mostSteps)
+    backlog = 0
+  }
 
   /// A transfer at a rate in bit/s, up to the end of the stretch; what goes on is to be told again.
   @inline(__always)
@@ -71,18 +76,20 @@ struct LinkLoad: ~Copyable {
     }
   }
 
-  /// The longest that a link of a capacity would keep anything waiting, if what it cannot carry stood in line.
+  /// The longest that a link of a capacity would keep anything waiting, if what it cannot carry stood in line; asked once a
+  /// stretch, because the next one begins with what is left of the line.
   ///
   /// - Parameter time: what is asked before then is left out.
-  func longestWait(capacity: Double, from time: SimTime = .zero) -> SimDuration {
+  mutating func longestWait(capacity: Double, from time: SimTime = .zero) -> SimDuration {
     let seconds = Double(Int64(1) << Self.stepBits) / 1e9
-    var (load, waiting, most) = (Int64(0), 0.0, 0.0)
+    var (load, waiting, most) = (Int64(0), backlog, 0.0)
     for index in 0...step(end) {
       load += changes[index]
       guard index >= step(time) else { continue }
       waiting = max(0, waiting + (Double(load) - capacity) * seconds)
       most = max(most, waiting)
     }
+    backlog = waiting
     return .seconds(min(3_600, most / max(1, capacity)))
   }
 

@@ -34,7 +34,9 @@ extension EdgeSiteState {
       }
     }
     if found == .fetches { audience.observer.totals.live.fetches += 1 }
-    node.countLive(isFetched: found == .fetches, isJoined: found == .joins, bytes: bytes)
+    if !mayOutlastLock(key, slot: slot, live) {
+      node.countLive(isFetched: found == .fetches, isJoined: found == .joins, bytes: bytes)
+    }
     let finding = CacheNode.Finding(
       outcome: found == .fetches ? .compulsoryMiss : .reactiveHit,
       source: found == .here ? .memory : found == .joins ? .coalesced : .fetch)
@@ -82,6 +84,14 @@ extension EdgeSiteState {
     isAsking(waiter) && audience.at(waiter.viewer.slot).pointee.download.phase == .atCache
   }
 
+  /// Whether a request waits at the lock for a segment that is far from made: only later is it known to be a hit or a miss.
+  private func mayOutlastLock(_ key: SegmentKey, slot: UInt32, _ live: LiveEdge) -> Bool {
+    let seat = live.seats.at(slot)
+    guard case .lock = seat.pointee.source, live.timetable == nil else { return false }
+    let ready = live.programme.stream(ofTitle: key.title).ready(segment: key.segment)
+    return ready - seat.pointee.askedAt > LiveShelf.lockTimeout / 2
+  }
+
   /// Who waits for the answer to somebody else has waited for long enough, and becomes a request of its own.
   mutating func lockExpires(_ viewer: ViewerRef, number: UInt32, at now: SimTime) {
     guard let live = audience.live, isWaiting(LiveShelf.Waiter(viewer: viewer, request: number)),
@@ -90,10 +100,13 @@ extension EdgeSiteState {
     let wanted = audience.at(viewer.slot)
     let key = live.object(
       of: wanted, slot: viewer.slot, in: live.programme.object(for: wanted, audience.profile.catalog), audience.profile)
+    // Bytes that were counted when the request came are not counted again.
+    let bytes =
+      mayOutlastLock(key, slot: viewer.slot, live) ? live.programme.bytes(of: key, audience.profile.catalog) : 0
     live.shelf.asksAlone(key, for: waiter(viewer.slot), seat: live.seats.at(viewer.slot), at: now)
     live.upstream.ask(SegmentRequest(key: key), at: now, &outbox)
     audience.observer.totals.live.fetches += 1
-    node.countLive(isFetched: true, isJoined: false, bytes: 0)
+    node.countLive(isFetched: true, isJoined: false, bytes: bytes)
   }
 
   /// A viewer is told that a segment does not exist yet, and asks again a little later.
@@ -130,7 +143,9 @@ extension EdgeSiteState {
     case .unchanged: preconditionFailure("nobody asks whether a live segment has changed")
     }
     if let asker = live.shelf.arrived(key, chunks: chunks, of: count), isAsking(asker) {
-      live.seats.at(asker.viewer.slot).pointee.ownChunks = UInt8(chunks)
+      // A last chunk may be here sooner than the many before it, which left together.
+      let seat = live.seats.at(asker.viewer.slot)
+      seat.pointee.ownChunks = max(seat.pointee.ownChunks, UInt8(chunks))
     }
     while let waiter = live.shelf.nextToServe() {
       guard isWaiting(waiter) else { continue }
@@ -138,6 +153,10 @@ extension EdgeSiteState {
       let seat = live.seats.at(slot)
       var wait = SimDuration.zero
       if case .lock = seat.pointee.source {
+        if mayOutlastLock(key, slot: slot, live) {
+          node.countLive(
+            isFetched: false, isJoined: true, bytes: live.programme.bytes(of: key, audience.profile.catalog))
+        }
         // It looks again and again, not when the answer is complete.
         let waited = (now - seat.pointee.askedAt).nanoseconds % LiveShelf.lockInterval.nanoseconds
         if waited > 0 { wait = LiveShelf.lockInterval - .nanoseconds(waited) }
