@@ -469,6 +469,18 @@ struct LiveTests {
     #expect(abs(runs[0].value("hours_played") / runs[1].value("hours_played") - 1) < 0.01)
   }
 
+  @Test("who leaves in a stall has fallen behind until then, however long the windows of the tables are")
+  func latencyUntilLeaving() throws {
+    let means = try ["5s", "4min"].map { interval in
+      try TestPlatform.run(
+        try Self.scenario(
+          #""latency": "6s""#, viewers: 60, "viewers.patience.stall_mean=30s", "output.interval=\(interval)",
+          #"failures=[{"at": "20:02", "what": "edge-link", "remaining": 0, "duration": "100s"}]"#)
+      ).value("latency_mean_s")
+    }
+    #expect(means[0] > 8 && abs(means[1] / means[0] - 1) < 0.06, "\(means)")
+  }
+
   @Test("the first of a crowd, a few at each site, start as soon and stay as near as event by event")
   func firstOfCrowd() throws {
     func run(_ fidelity: Fidelity) throws -> PlatformResults {

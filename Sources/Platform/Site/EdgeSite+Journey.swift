@@ -158,6 +158,7 @@ extension EdgeSiteState {
     let viewer = audience.at(slot)
     let part = entrance.hasServices ? viewer.pointee.awaitedPart(at: now) : nil
     entrance.conclude(viewer.pointee, isAdmitted: false, at: now)
+    audience.countLive(slot: slot, to: now)
     giveUpRequest(slot: slot, at: now)
     audience.observer.replay(&viewer.pointee, slot: slot, at: now)
     audience.observer.left(viewer.pointee, slot: slot, ending, waitingFor: part)
