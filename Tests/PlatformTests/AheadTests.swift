@@ -155,6 +155,18 @@ struct AheadTests {
     #expect(fast.events * 5 < exact.events)
   }
 
+  @Test("a slow line takes one segment after the other: the link carries window by window what it does event by event")
+  func slowLine() throws {
+    let (exact, fast) = try both([
+      "viewers.memberships=30", "viewers.premiere=null", "cdn.edge.sites=1", "cdn.edge.disk=400GB",
+      "cdn.edge.prefill=popular", "catalog.complexity_cv=0", "output.interval=15s", "player.abr=bola",
+      "player.buffer=60s", #"viewers.access=[{"share": 1, "rate": "4800kbit/s"}]"#,
+    ])
+    let (mine, theirs) = (fast.sites[0].snapshots, exact.sites[0].snapshots)
+    let apart = zip(mine, theirs).map { abs($0.totals.carriedBytes - $1.totals.carriedBytes) }
+    #expect(apart.count == 40 && apart.allSatisfy { $0 < 100 }, "\(apart)")
+  }
+
   @Test("rows of fetches come to the origin one by one in the order of time, those of one moment as they were told")
   func fetchesInOrder() {
     var stream = RandomStream(StreamKey(seed: 7, replication: 0, entity: "fetches", purpose: "test"))
