@@ -12,14 +12,20 @@ import TextFormats
 func runScaleBenchmarks(arguments: [String]) throws {
   var simrun = ".build/release/simrun"
   var until = "30min"
+  let sizes = [0.008, 0.04, 0.2, 1, 5]
   var largest = 1.0
   var rest = arguments[...]
   while let option = rest.popFirst() {
+    if option == "--help" { return print("usage: simbench scale [--simrun FILE] [--until DURATION] [--largest SIZE]") }
     guard let value = rest.popFirst() else { throw BenchmarkFailure("\(option) needs a value") }
     switch option {
     case "--simrun": simrun = value
     case "--until": until = value
-    case "--largest": largest = Double(value) ?? largest
+    case "--largest":
+      guard let size = Double(value), size >= sizes[0] else {
+        throw BenchmarkFailure("--largest \(value): the sizes are \(sizes), where 1 is peak.json")
+      }
+      largest = size
     default: throw BenchmarkFailure("unknown option \(option): --simrun, --until, --largest")
     }
   }
@@ -30,7 +36,7 @@ func runScaleBenchmarks(arguments: [String]) throws {
     ("repeated", 9),
   ]
   print(headings.map { pad($0.0, $0.1) }.joined(separator: " "))
-  for fraction in [0.008, 0.04, 0.2, 1, 5] where fraction <= largest {
+  for fraction in sizes where fraction <= largest {
     for (isExact, jobs) in [(false, 2), (false, 1), (true, 2)]
     where isExact ? fraction < 0.01 : jobs == 2 || fraction <= 1 {
       let run = try ScaleRun(simrun: simrun, fraction: fraction, until: until, isExact: isExact, jobs: jobs)
