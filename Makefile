@@ -1,6 +1,7 @@
 # make run    install what is missing, build, simulate scenarios/peak.json
 # make test   the same set-up, the whole test suite
 # make test ONLY=PlatformTests   some of the tests (ONLY=A,B), and only what they need is built
+# make test ONLY=PlatformTests FILTER=LiveTests   of these, the suites or tests whose names match
 # make install   the executable, its manual page, completions and scenarios under PREFIX (/usr/local)
 # make deb    a Debian package in .build
 # make wheel  the Python package with the executable inside, in .build/python
@@ -30,7 +31,7 @@ test: export SIMRUN_TESTS = 1
 test: export SIMRUN_ONLY = $(ONLY)
 test: dependencies
 	$(SWIFT) build $(TEST_FLAGS) --product simrunPackageTests
-	@scripts/run-tests $(SWIFT) test $(TEST_FLAGS) --skip-build
+	@scripts/run-tests $(SWIFT) test $(TEST_FLAGS) --skip-build $(if $(FILTER),--filter '$(FILTER)')
 
 lint:
 	$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests Benchmarks

@@ -25,10 +25,12 @@ let unoptimised: [SwiftSetting] = [
 /// `make test` says so: modules that compute little are then `unoptimised`.
 let isBuiltForTests = Context.environment["SIMRUN_TESTS"] != nil
 
-func module(_ name: String, _ dependencies: [Target.Dependency] = [], computesMuch: Bool = true) -> Target {
-  .target(
-    name: name, dependencies: dependencies,
-    swiftSettings: settings + (isBuiltForTests && !computesMuch ? unoptimised : []))
+/// No function's body stands in the interface, so that what imports the module is not built again when one changes.
+let opaque: [SwiftSetting] = [.unsafeFlags(["-disable-cmo", "-no-emit-module-separately-wmo"])]
+
+/// - Parameter whenTested: further settings where it `isBuiltForTests`.
+func module(_ name: String, _ dependencies: [Target.Dependency] = [], whenTested: [SwiftSetting] = []) -> Target {
+  .target(name: name, dependencies: dependencies, swiftSettings: settings + (isBuiltForTests ? whenTested : []))
 }
 
 func tests(_ name: String, _ dependencies: [Target.Dependency], computesMuch: Bool = false) -> Target {
@@ -65,7 +67,7 @@ let package = Package(
     // Ground floor: the clock, and the text that people write.
     module("SimEngine", ["CGSL"]),
     module("TextFormats", ["CZlib", "CZstd"]),
-    module("Arguments", ["TextFormats"], computesMuch: false),
+    module("Arguments", ["TextFormats"], whenTested: unoptimised),
 
     // Formats and numerics: know no clock.
     module("MediaFormats", ["TextFormats"]),
@@ -86,7 +88,7 @@ let package = Package(
       [
         "SimEngine", "TextFormats", "NetModel", "CDNModel", "ClusterModel", "PlayerModel", "BackendModel",
         "IngestModel",
-      ], computesMuch: false),
+      ], whenTested: unoptimised),
 
     // The streaming platform assembled from the models.
     module(
@@ -94,7 +96,7 @@ let package = Package(
       [
         "Scenarios", "SimEngine", "TextFormats", "MediaFormats", "NetModel", "CDNModel", "ClusterModel", "PlayerModel",
         "BackendModel", "IngestModel", "CPrefetch",
-      ]),
+      ], whenTested: opaque),
 
     // What a run found, as figures and tables; and what it should find, worked out without one.
     module(
@@ -102,26 +104,26 @@ let package = Package(
       [
         "Platform", "Scenarios", "SimEngine", "TextFormats", "CDNModel", "ClusterModel", "PlayerModel", "BackendModel",
         "IngestModel",
-      ], computesMuch: false),
+      ], whenTested: unoptimised),
 
     // Studies run the platform; Reporting writes what they find.
-    module("Reporting", ["SimEngine", "TextFormats", "CSQLite"], computesMuch: false),
+    module("Reporting", ["SimEngine", "TextFormats", "CSQLite"], whenTested: unoptimised),
     module(
       "Studies",
       [
         "Findings", "Platform", "Scenarios", "CDNModel", "NetModel", "PlayerModel", "AccessLogs", "Reporting",
         "SimEngine", "TextFormats",
       ],
-      computesMuch: false),
+      whenTested: unoptimised),
 
     // What verbs share, and the verbs of QuantEval, apart from those of the simulator: neither builds the other.
-    module("Commands", ["Arguments", "Reporting"], computesMuch: false),
+    module("Commands", ["Arguments", "Reporting"], whenTested: unoptimised),
     module(
       "QuantCommands",
       [
         "Arguments", "Commands", "QuantEval", "Studies", "Reporting", "Findings", "Platform", "Scenarios",
         "CDNModel", "PlayerModel", "SimEngine", "TextFormats",
-      ], computesMuch: false),
+      ], whenTested: unoptimised),
 
     .executableTarget(
       name: "simrun",
