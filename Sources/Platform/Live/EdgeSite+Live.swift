@@ -34,7 +34,7 @@ extension EdgeSiteState {
       }
     }
     if found == .fetches { audience.observer.totals.live.fetches += 1 }
-    if !mayOutlastLock(key, slot: slot, live) {
+    if !isAtLock(slot, live) {
       node.countLive(isFetched: found == .fetches, isJoined: found == .joins, bytes: bytes)
     }
     let finding = CacheNode.Finding(
@@ -47,7 +47,7 @@ extension EdgeSiteState {
       audience.observer.reachesCache(&viewer.pointee, slot: slot, finding, bytes: bytes, at: now)
     }
     audience.sendChunk(slot: slot, at: now)
-    if case .lock = live.seats.at(slot).pointee.source, live.timetable == nil {
+    if isAtLock(slot, live) {
       audience.clock.queue.schedule(
         .lockExpires(audience.viewers.ref(slot), number: viewer.pointee.download.number),
         at: now + LiveShelf.lockTimeout)
@@ -84,29 +84,23 @@ extension EdgeSiteState {
     isAsking(waiter) && audience.at(waiter.viewer.slot).pointee.download.phase == .atCache
   }
 
-  /// Whether a request waits at the lock for a segment that is far from made: only later is it known to be a hit or a miss.
-  private func mayOutlastLock(_ key: SegmentKey, slot: UInt32, _ live: LiveEdge) -> Bool {
-    let seat = live.seats.at(slot)
-    guard case .lock = seat.pointee.source, live.timetable == nil else { return false }
-    let ready = live.programme.stream(ofTitle: key.title).ready(segment: key.segment)
-    return ready - seat.pointee.askedAt > LiveShelf.lockTimeout / 2
+  /// Whether a request waits at the lock: only when that is over is it known to be a hit or a miss, and counted.
+  private func isAtLock(_ slot: UInt32, _ live: LiveEdge) -> Bool {
+    live.seats.at(slot).pointee.source == .lock && live.timetable == nil
   }
 
   /// Who waits for the answer to somebody else has waited for long enough, and becomes a request of its own.
   mutating func lockExpires(_ viewer: ViewerRef, number: UInt32, at now: SimTime) {
     guard let live = audience.live, isWaiting(LiveShelf.Waiter(viewer: viewer, request: number)),
-      case .lock = live.seats.at(viewer.slot).pointee.source
+      isAtLock(viewer.slot, live)
     else { return }
     let wanted = audience.at(viewer.slot)
     let key = live.object(
       of: wanted, slot: viewer.slot, in: live.programme.object(for: wanted, audience.profile.catalog), audience.profile)
-    // Bytes that were counted when the request came are not counted again.
-    let bytes =
-      mayOutlastLock(key, slot: viewer.slot, live) ? live.programme.bytes(of: key, audience.profile.catalog) : 0
     live.shelf.asksAlone(key, for: waiter(viewer.slot), seat: live.seats.at(viewer.slot), at: now)
     live.upstream.ask(SegmentRequest(key: key), at: now, &outbox)
     audience.observer.totals.live.fetches += 1
-    node.countLive(isFetched: true, isJoined: false, bytes: bytes)
+    node.countLive(isFetched: true, isJoined: false, bytes: live.programme.bytes(of: key, audience.profile.catalog))
   }
 
   /// A viewer is told that a segment does not exist yet, and asks again a little later.
@@ -152,11 +146,8 @@ extension EdgeSiteState {
       let slot = waiter.viewer.slot
       let seat = live.seats.at(slot)
       var wait = SimDuration.zero
-      if case .lock = seat.pointee.source {
-        if mayOutlastLock(key, slot: slot, live) {
-          node.countLive(
-            isFetched: false, isJoined: true, bytes: live.programme.bytes(of: key, audience.profile.catalog))
-        }
+      if isAtLock(slot, live) {
+        node.countLive(isFetched: false, isJoined: true, bytes: live.programme.bytes(of: key, audience.profile.catalog))
         // It looks again and again, not when the answer is complete.
         let waited = (now - seat.pointee.askedAt).nanoseconds % LiveShelf.lockInterval.nanoseconds
         if waited > 0 { wait = LiveShelf.lockInterval - .nanoseconds(waited) }

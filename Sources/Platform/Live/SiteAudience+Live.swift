@@ -20,7 +20,10 @@ extension SiteAudience {
   func isLive(_ slot: UInt32) -> Bool { live?.holds(at(slot).pointee.choice) ?? false }
 
   /// Whether a viewer asks for a further part of a segment.
-  func isWithinSegment(_ slot: UInt32) -> Bool { isLive(slot) && live?.seats.at(slot).pointee.goesOn == true }
+  func isWithinSegment(_ slot: UInt32) -> Bool {
+    // Who still waits for the services has no seat.
+    isLive(slot) && at(slot).pointee.stage == .watching && live?.seats.at(slot).pointee.goesOn == true
+  }
 
   /// The seat of a viewer who goes to another site; `nil` for who watches a title on demand.
   func liveSeat(_ slot: UInt32) -> LiveSeat? { isLive(slot) ? live?.seats.at(slot).pointee : nil }
