@@ -12,9 +12,12 @@ public struct SwarmStudy: Sendable {
   public var file: ScenarioFile
   /// What every scenario is of; `nil` leaves it to the seed.
   public var kind: Scenario.Kind?
+  /// How viewers share the clock; for `fast`, platforms are drawn in which they can run ahead of it.
+  public var fidelity: Fidelity
 
   /// A swarm around a scenario.
-  public init(around file: ScenarioFile, kind: Scenario.Kind? = nil) {
+  public init(around file: ScenarioFile, kind: Scenario.Kind? = nil, fidelity: Fidelity = .exact) {
+    self.fidelity = fidelity
     self.file = file
     self.kind = kind
   }
@@ -39,19 +42,18 @@ public struct SwarmStudy: Sendable {
     }
   }
 
+  /// The command that runs the scenario of a seed.
+  public func command(seed: Int) -> String {
+    "simrun run \(file.path) " + overrides(seed: seed).map { "--set '\($0.path)=\($0.value)'" }.joined(separator: " ")
+  }
+
   /// Draws the scenario of a seed and runs it on both event queues.
   public func finding(seed: Int) -> Finding {
-    var overrides = Self.overrides(seed: seed, kind: kind ?? file.scenario.kind)
-    if let kind {
-      let value = kind.rawValue
-      overrides.append(ScenarioOverride(path: "kind", value: value, origin: "--set kind=\(value)"))
-    }
     var identity = RunIdentity(seed: UInt64(seed))
     identity.checksEveryEventKind = true
-    let settings = overrides.map { "--set '\($0.path)=\($0.value)'" }.joined(separator: " ")
-    let command = "simrun run \(file.path) \(settings)"
+    let command = command(seed: seed)
     do {
-      let variant = try file.with(overrides)
+      let variant = try file.with(overrides(seed: seed))
       let results = try variant.run(identity, jobs: 1)
       // The same scenario on the other queue must be the same run.
       let again = try variant.run(RunIdentity(seed: UInt64(seed), queue: .heap), jobs: 2)
@@ -63,13 +65,19 @@ public struct SwarmStudy: Sendable {
     }
   }
 
+  private func overrides(seed: Int) -> [ScenarioOverride] {
+    Self.overrides(seed: seed, kind: kind ?? file.scenario.kind, fidelity: fidelity)
+      + (kind.map { [ScenarioOverride(path: "kind", value: $0.rawValue, origin: "--set kind=\($0.rawValue)")] } ?? [])
+  }
+
   /// The values that a seed draws.
   ///
   /// Ranges reach from starved to idle and include the corners.
-  static func overrides(seed: Int, kind: Scenario.Kind) -> [ScenarioOverride] {
+  static func overrides(seed: Int, kind: Scenario.Kind, fidelity: Fidelity = .exact) -> [ScenarioOverride] {
     var stream = RandomStream(StreamKey(seed: UInt64(seed), replication: 0, entity: "swarm", purpose: "scenario"))
     var overrides: [ScenarioOverride] = []
     func set(_ path: String, _ value: String) {
+      overrides.removeAll { $0.path == path }
       overrides.append(ScenarioOverride(path: path, value: value, origin: "--set \(path)=\(value)"))
     }
     func pick(_ values: [String]) -> String { values[Int(stream.below(UInt64(values.count)))] }
@@ -83,7 +91,7 @@ public struct SwarmStudy: Sendable {
       set("start", "20:00")
       set("cluster", cluster.table())
       if kind == .cluster { return overrides }
-      if stream.below(3 as UInt64) == 0 {
+      if stream.below(3 as UInt64) == 0, fidelity == .exact {
         set("kind", "cluster")
         return overrides
       }
@@ -163,7 +171,50 @@ public struct SwarmStudy: Sendable {
       }
     }
     set("failures", "[\(failures.joined(separator: ", "))]")
+    if fidelity == .fast {
+      letRunAhead(Dictionary(uniqueKeysWithValues: overrides.map { ($0.path, $0.value) }), set, pick)
+    }
+    if stream.below(5) == 0 { setLive(set, pick) }
     return overrides
+  }
+
+  /// Takes out of what was `drawn` what needs requests in their order, and moves the borders.
+  private static func letRunAhead(
+    _ drawn: [String: String], _ set: (String, String) -> Void, _ pick: ([String]) -> String
+  ) {
+    set("fidelity", "fast")
+    set("output.interval", pick(["1s", "7s", "60s"]))
+    set("cdn.edge.policy", pick(["lru", "lru", "hot-title-placement", "hot-title-placement:pinned-share=0.5"]))
+    set("cdn.edge.servers", "1")
+    set("cdn.edge.memory", "0B")
+    set("cdn.edge.ttl", "0s")
+    if drawn["cdn.edge.sites"]?.contains("servers") == true { set("cdn.edge.sites.2.servers", "1") }
+    if drawn["cdn.regional"] != nil { set("cdn.regional.policy", "lru") }
+    if drawn["cdn.shield"] != nil { set("cdn.shield.ttl", "0s") }
+    if drawn["services"] == "null" { set("cluster", "null") }
+    // With all corners open, nearly every platform that has viewers would find an obstacle and be run event by event.
+    guard pick(["corners", "room", "room"]) == "room" else { return }
+    set("network.origin_link", "40Gbit/s")
+    set("network.fetch_rate", "500Mbit/s")
+    set("network.backhaul_latency", pick(["1ms", "15ms"]))
+    set("cdn.origin.service", pick(["0s", "20ms"]))
+    set("cdn.edge.disk", "40GB")
+    for tier in ["cdn.regional", "cdn.shield"] where drawn[tier] != nil {
+      set("\(tier).disk", "100GB")
+      set("\(tier).link", "40Gbit/s")
+    }
+  }
+
+  /// A channel whose crowd gathers within the minutes of a random run.
+  private static func setLive(_ set: (String, String) -> Void, _ pick: ([String]) -> String) {
+    let timing = pick([
+      #""segment":"2s","chunk":"500ms","latency":"4s""#, #""segment":"2s","latency":"8s""#,
+      #""segment":"6s","latency":"20s""#,
+    ])
+    let audience =
+      #"{"viewers":\#(pick(["30", "400"])),"at":"\#(pick(["20:00", "20:00:37"]))","rise":"30s","fall":"1min"}"#
+    set("live", #"[{"name":"channel",\#(timing),"audience":\#(audience)}]"#)
+    set("cdn.edge.live.coalescing", pick(["streamed", "locked"]))
   }
 
   /// Equal sites, or unlike ones in regions of their own, with links that they share and a provider for the overflow.
@@ -205,10 +256,10 @@ public struct SwarmStudy: Sendable {
     {"resume_write_interval": "1s", "timeout": "100ms", "retries": 5, "backoff": "0s", "payment_share": 0.5}
     """
 
-  /// Everything in the services dies once, some of it twice and before it is back.
+  /// Everything in the services dies once, some of it twice in a row.
   private static let deaths = [
     #"{"at": "20:00:05", "what": "relational-primary", "duration": "20s"}"#,
-    #"{"at": "20:00:08", "what": "relational-primary", "duration": "2s"}"#,
+    #"{"at": "20:00:26", "what": "relational-primary", "duration": "2s"}"#,
     #"{"at": "20:00:10", "what": "store-node", "which": [0, 2], "duration": "15s"}"#,
     #"{"at": "20:00:12", "what": "store-node", "which": [1], "duration": "1s"}"#,
     #"{"at": "20:00:15", "what": "gateway", "duration": "1s"}"#,

@@ -5,6 +5,14 @@ import Testing
 struct SwarmTests {
   private static let scenario = Tool.path("scenarios/smoke.json")
 
+  @Test("the platforms that it draws are valid, and keep their invariants", arguments: ["exact", "fast"])
+  func platforms(fidelity: String) throws {
+    let swarm = try Tool.call("swarm", Self.scenario, "--fidelity", fidelity, "--seeds", "7", "--quiet")
+    #expect(swarm.output == "7 scenarios, 0 failed\n")
+    let listed = try Tool.call("swarm", Self.scenario, "--fidelity", fidelity, "--seed", "2", "--list").output
+    #expect(listed.hasPrefix("simrun run ") && listed.contains("fidelity=fast") == (fidelity == "fast"))
+  }
+
   @Test("findings come in the order of their seeds, and one seed alone tells the same")
   func order() throws {
     let arguments = ["swarm", Self.scenario, "--kind", "cluster", "--from", "3", "--seeds", "3"]

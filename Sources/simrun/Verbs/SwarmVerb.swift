@@ -22,24 +22,35 @@ enum SwarmVerb {
       .value("from", "SEED", standard: "1", "The first seed."),
       .value("seed", "SEED", "Try this seed alone, in this process."),
       .choice("kind", ["platform", "cluster"], "What to draw: whole platforms, or clusters alone; both by default."),
+      .choice(
+        "fidelity", Fidelity.allCases.map(\.rawValue),
+        "With fast, platforms are drawn whose viewers can run ahead of the clock; exact by default."),
+      .flag("list", "Print the command of each scenario, and run none."),
       .value("jobs", "N", short: "j", "Processes at once; one a processor by default. Never changes a finding."),
       .flag("quiet", short: "q", "Only failures."),
     ],
     examples: [
       Example("simrun swarm --seeds 50", "Around scenarios/smoke.json."),
       Example("simrun swarm --seeds 200 --kind cluster", "Clusters alone: faults, partitions, reshards, restarts."),
+      Example("simrun swarm --seeds 200 --fidelity fast", "Viewers who run ahead of the clock."),
       Example("simrun swarm --seed 85 --kind cluster", "One seed again."),
     ])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let path = invocation.operand("SCENARIO") ?? "scenarios/smoke.json"
     let kind = invocation.text("kind").flatMap { Scenario.Kind(rawValue: $0) }
-    let swarm = SwarmStudy(around: try ScenarioFile(path: path), kind: kind)
+    let fidelity = invocation.text("fidelity").flatMap { Fidelity(rawValue: $0) } ?? .exact
+    let swarm = SwarmStudy(around: try ScenarioFile(path: path), kind: kind, fidelity: fidelity)
+    func list(_ seeds: Range<Int>) -> ExitStatus {
+      for seed in seeds { print(swarm.command(seed: seed)) }
+      return .success
+    }
     let seeds: ClosedRange<Int64> = 1...1_000_000_000
     if let seed = try invocation.integer("seed", in: seeds) {
       for option in ["seeds", "from", "jobs", "quiet"] where invocation.isGiven(option) {
         throw invocation.error(option, "has no meaning beside --seed")
       }
+      if invocation.flag("list") { return list(Int(seed)..<Int(seed) + 1) }
       let finding = swarm.finding(seed: Int(seed))
       try Interruption.check()
       print(finding.text)
@@ -47,7 +58,10 @@ enum SwarmVerb {
     }
     let first = Int(try invocation.integer("from", in: seeds) ?? 1)
     let count = Int(try invocation.integer("seeds", in: 1...1_000_000) ?? 50)
-    let arguments = ["swarm", path] + (kind.map { ["--kind", $0.rawValue] } ?? [])
+    if invocation.flag("list") { return list(first..<first + count) }
+    let arguments =
+      ["swarm", path] + (fidelity == .fast ? ["--fidelity", "fast"] : [])
+      + (kind.map { ["--kind", $0.rawValue] } ?? [])
     let isQuiet = invocation.flag("quiet")
     let printer = InOrder()
     let failures = ReplicationPool.map(count: count, jobs: try ScenarioOptions.jobs(invocation)) { index in
