@@ -80,15 +80,20 @@ public final class World {
       : nil
   }
 
+  /// A share of misjudged requests that moves hit ratios by a tenth of a point at most.
+  public static let unnoticedShare = 0.001
+
   /// Runs the scenario to its end.
   ///
   /// - Parameters:
   ///   - known: where viewers run ahead of the clock: since when links above the sites were full in an earlier run, as
   ///     `RunRecord.obstacle` told.
+  ///   - tolerance: the share of their requests whose fetch may be misjudged before that is an obstacle.
   ///   - jobs: threads; never changes a result.
   ///   - keepsGoing: told the progress at every window's border; `false` stops the run there.
   public func run(
-    takingTurnsFrom known: [SimTime] = [], jobs: Int, keepsGoing: (RunProgress) -> Bool = { _ in true }
+    takingTurnsFrom known: [SimTime] = [], tolerance: Double = World.unnoticedShare, jobs: Int,
+    keepsGoing: (RunProgress) -> Bool = { _ in true }
   ) -> RunRecord {
     let end = SimTime.zero + scenario.duration
     let partitions: [any PlatformPartition] = sites + providers + middle + [origin] + components
@@ -96,15 +101,10 @@ public final class World {
       keepsGoing(
         RunProgress(time: time, end: end, events: { partitions.reduce(0) { $0 + $1.log.digest.eventCount } }))
     }
-    let (reached, lastBorder) =
-      ahead?.run(until: end, takingTurnsFrom: known, jobs: jobs, keepsGoing: goesOn)
-      ?? (
-        WindowedExecution(partitions: partitions, lookahead: scenario.lookahead, jobs: jobs)
-          .run(until: end, exchange: { partitions.exchange() }) { border in
-            passages?.weigh(at: border)
-            return goesOn(at: border)
-          }, .zero
-      )
+    let ending =
+      ahead?.run(until: end, takingTurnsFrom: known, tolerance: tolerance, jobs: jobs, keepsGoing: goesOn)
+      ?? AheadRun.Ending(reached: takeTurns(partitions, until: end, jobs: jobs, keepsGoing: goesOn))
+    let reached = ending.reached
     return RunRecord(
       scenario: scenario, scale: scale, catalog: catalog, identity: identity, reached: reached,
       sites: sites.map { $0.finish(at: reached) }, providers: providers.map { $0.finish(at: reached) },
@@ -112,7 +112,25 @@ public final class World {
       regionals: middle.prefix(regionalCount).map { $0.finish(at: reached) },
       shield: middle.dropFirst(regionalCount).first?.finish(at: reached),
       components: components.map { $0.finish(at: reached) },
-      obstacle: ahead?.obstacle(from: lastBorder), turnsFrom: known.min(), logs: partitions.map(\.log))
+      obstacle: ending.obstacle, misjudgedShare: ending.misjudgedShare, turnsFrom: known.min(),
+      logs: partitions.map(\.log))
+  }
+
+  /// Runs everything event by event; answers the time reached.
+  private func takeTurns(
+    _ partitions: [any PlatformPartition], until end: SimTime, jobs: Int, keepsGoing: (SimTime) -> Bool
+  ) -> SimTime {
+    let execution = WindowedExecution(partitions: partitions, lookahead: scenario.lookahead, jobs: jobs)
+    var (reached, goesOn) = (SimTime.zero, true)
+    while reached < end, goesOn {
+      // Plans are made on time, wherever windows would end.
+      reached = execution.run(until: min(end, passages?.nextPlan ?? end), exchange: { partitions.exchange() }) {
+        goesOn = keepsGoing($0)
+        return goesOn
+      }
+      passages?.weigh(at: reached)
+    }
+    return reached
   }
 }
 

@@ -205,10 +205,10 @@ final class WorldPlan {
     }
     for (index, site) in sites.enumerated() {
       let parent = regionals.isEmpty ? nil : regionals[map.regional(of: index)]
-      site.state.node.course = course(scenario.backhaulLatency(ofSite: index), parent?.state.tier.source)
+      site.state.node.foresight.course = course(scenario.backhaulLatency(ofSite: index), parent?.state.tier.source)
     }
     for (point, provider) in zip(scenario.providerPoints, providers) {
-      provider.state.node.course = course(point.provider.originLatency, nil)
+      provider.state.node.foresight.course = course(point.provider.originLatency, nil)
     }
     return AheadRun(
       sites: sites + providers, toldSites: sites.indices.filter { scale.asksServices($0) },

@@ -1,4 +1,4 @@
-import SimEngine
+package import SimEngine
 
 /// How viewers share the clock of a run.
 public enum Fidelity: String, CaseIterable, Sendable {
@@ -33,15 +33,34 @@ extension Scenario {
     if !viewers.like.isEmpty { return "viewers.like" }
     // Viewers ask it themselves then.
     if cluster != nil, services == nil { return "cluster without services" }
-    // Where requests are refused, viewers go other ways.
-    let refusing = failures.firstIndex { type(of: $0.kind).refusesRequests && !($0.kind is EdgeSiteFailure) }
-    if let refusing { return "failures[\(refusing)]" }
+    if let failure = failures.firstIndex(where: { needsOrderThroughout($0.kind) }) { return "failures[\(failure)]" }
     if !live.isEmpty, cdn.edge.live.coalescing == .none { return "cdn.edge.live.coalescing" }
     return live.indices.first { channel in
       live[channel].tooEarly == .refused
         && (live[channel].clockError > .zero || !failures(of: EncoderFailure.self, at: channel).isEmpty)
     }.map { "live[\($0)].too_early" }
   }
+
+  /// The times at which fetches go other ways, or are made again, because something has failed.
+  package var detours: [Range<SimTime>] {
+    let leftOut = failuresLeftOut
+    return failures.indices.filter { failures[$0].kind.divertsFetches && !leftOut.contains($0) }.map { number in
+      let (span, ramp) = (failures[number].kind.span, failures[number].kind.loss.ramp)
+      return moment(span.at)..<moment(span.at) + span.duration + ramp
+    }
+  }
+
+  /// Whether taking turns during a failure is not enough: live segments are either asked for or worked out, for the whole run,
+  /// and sites learn only once what is placed above them.
+  private func needsOrderThroughout(_ failure: any FailureKind) -> Bool {
+    guard failure.divertsFetches else { return false }
+    return !live.isEmpty || failure is RegionalCacheFailure && cdn.regional?.tier.cache.policy != "lru"
+  }
+}
+
+extension FailureKind {
+  /// The viewers of a lost site go elsewhere, and fetch there as others do.
+  fileprivate var divertsFetches: Bool { Self.refusesRequests && !(self is EdgeSiteFailure) }
 }
 
 extension CacheSettings {

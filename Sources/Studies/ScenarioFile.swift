@@ -191,18 +191,22 @@ extension ScenarioFile {
   func run(
     _ identity: RunIdentity, jobs: Int, keepsGoing: (RunProgress) -> Bool = { _ in true }
   ) throws -> PlatformResults {
+    // Many sites take hours event by event: there a little more is borne, and told.
+    let tolerance = scenario.simulatedEdgeSites < Self.manySites ? World.unnoticedShare : 0.02
     func results(
       of scenario: Scenario, takingTurnsFrom borders: [SimTime] = [], because reason: String = ""
     ) throws -> PlatformResults {
       try MemoryBudget.machine.lending(try memory(for: scenario, because: reason)) {
         let world = try World(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, identity: identity)
-        return try PlatformResults(world.run(takingTurnsFrom: borders, jobs: jobs, keepsGoing: keepsGoing))
+        return try PlatformResults(
+          world.run(takingTurnsFrom: borders, tolerance: tolerance, jobs: jobs, keepsGoing: keepsGoing))
       }
     }
     var first = try results(of: scenario, because: scenario.reasonToTakeTurns.map { "\($0); " } ?? "")
     var fullFrom: [SimTime] = []
     while case .fullLink(let border)? = first.obstacle, scenario.live.isEmpty, !fullFrom.contains(border) {
       fullFrom.append(border)
+      if gainsNothingAhead(withLinksFullFrom: fullFrom) { break }
       first = try results(of: scenario, takingTurnsFrom: fullFrom)
     }
     guard let obstacle = first.obstacle else { return first }
@@ -212,11 +216,18 @@ extension ScenarioFile {
       switch obstacle {
       case .fullLink: "a link above the sites is full"
       case .restlessCache: "a cache evicts what was used minutes before,"
+      case .waitingFetches: "too many requests wait for the fetches of others"
       }
     var second = try results(
       of: exact, because: "\(found) \(Int(first.reached.sinceStart.seconds / 60)) min after the start; ")
     second.beganAgain = (obstacle, first.reached)
     return second
+  }
+
+  /// Whether most of the run would take turns anyway, on so few sites that their caches need not be compact.
+  private func gainsNothingAhead(withLinksFullFrom borders: [SimTime]) -> Bool {
+    scenario.simulatedEdgeSites < Self.manySites
+      && AheadTurns(from: borders).certainTime(before: .zero + scenario.duration) * 2 > scenario.duration
   }
 
   /// GB that a run takes; 0 where that is little.

@@ -20,26 +20,35 @@ struct AheadTests {
   private static let originFails = #"{"at": "20:04", "what": "origin-link", "remaining": 0.01, "duration": "3min"}"#
   private static let siteFails = #"{"at": "20:05", "what": "edge-site", "which": [1], "duration": "2min"}"#
 
-  private func both(_ overrides: [String]) throws -> (exact: PlatformResults, fast: PlatformResults) {
+  private func both(_ overrides: [String], tolerance: Double = World.unnoticedShare) throws -> (
+    exact: PlatformResults, fast: PlatformResults
+  ) {
     (
       try TestPlatform.run(try TestPlatform.scenario(Self.ample + overrides)),
-      try TestPlatform.run(try TestPlatform.scenario(Self.ample + overrides + ["fidelity=fast"]))
+      try TestPlatform.run(try TestPlatform.scenario(Self.ample + overrides + ["fidelity=fast"]), tolerance: tolerance)
     )
   }
 
   /// The same where a link above the sites is full for a while: the run ahead is begun again until it has come past that.
   private func bothPastFullLinks(_ overrides: [String]) throws -> (exact: PlatformResults, fast: PlatformResults) {
     let scenario = try TestPlatform.scenario(Self.ample + overrides + ["fidelity=fast"])
-    var fast = try TestPlatform.run(scenario)
+    var fast = try TestPlatform.run(scenario, tolerance: 1)
     var borders: [SimTime] = []
     while case .fullLink(let border)? = fast.obstacle, borders.count < 3 {
       borders.append(border)
       fast = try PlatformResults(
         World(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
-          .run(takingTurnsFrom: borders, jobs: 2))
+          .run(takingTurnsFrom: borders, tolerance: 1, jobs: 2))
     }
     #expect(fast.isComplete && !borders.isEmpty)
     return (try TestPlatform.run(try TestPlatform.scenario(Self.ample + overrides)), fast)
+  }
+
+  /// Who was held up together goes on in step; where that makes too many hits, the audit has to have seen it.
+  private func expectHitsRightOrTold(_ exact: PlatformResults, _ fast: PlatformResults) {
+    let apart = abs(fast.value("hit_ratio") - exact.value("hit_ratio"))
+    #expect(
+      apart < 0.01 || fast.value("misjudged_share") > apart / 3, "\(apart), \(fast.value("misjudged_share")) told")
   }
 
   /// Sessions as they came, and what they wanted.
@@ -289,6 +298,7 @@ struct AheadTests {
     agree("requests", within: 0.01)
     // Who was held up together goes on in step: ahead of the clock, waiting for another's fetch is a hit.
     agree("hit_ratio", within: 0, or: 0.02)
+    expectHitsRightOrTold(exact, fast)
     agree("origin_bytes", within: 0.03)
     agree("hours_played", within: 0.01)
     agree("startup_mean_s", within: 0.05)
@@ -297,11 +307,93 @@ struct AheadTests {
     #expect(exact.value("left_in_stall") > 20)
   }
 
+  @Test(
+    "all take turns while a tier or a server refuses, and run ahead before and after",
+    arguments: [#""what": "regional-cache""#, #""what": "origin", "remaining": 0"#, #""what": "edge-server""#])
+  func detours(failure: String) throws {
+    let (exact, fast) = try both(
+      [
+        #"cdn.regional={"count": 1, "disk": "25GB", "link": "90Gbit/s"}"#, "network.edge_link=10Gbit/s",
+        #"failures=[{"at": "20:03:20", "duration": "90s", \#(failure)}]"#,
+      ], tolerance: 1)
+    #expect(fast.isComplete && (0.15..<0.3).contains(fast.value("repeated_share")))
+    for metric in ["requests", "origin_bytes", "regional_requests", "startup_mean_s"] {
+      #expect(abs(fast.value(metric) / exact.value(metric) - 1) < 0.02, "\(metric)")
+    }
+    expectHitsRightOrTold(exact, fast)
+  }
+
+  @Test(
+    "a run stops where viewers would have waited for what they cannot see from ahead",
+    arguments: [
+      (["cdn.origin.service=3s", "catalog.titles=2", "cdn.edge.prefill=empty"], AheadObstacle.waitingFetches),
+      (
+        [#"services={"object_store": {"prefixes": 1, "requests_per_prefix": "1/s", "request_burst": 1}}"#],
+        .waitingFetches
+      ),
+      (
+        [#"failures=[{"at": "20:03:10", "what": "origin-link", "remaining": 0, "duration": "20s"}]"#],
+        .fullLink(from: .seconds(180))
+      ),
+    ])
+  func unseenWaits(overrides: [String], obstacle: AheadObstacle) throws {
+    #expect(
+      try TestPlatform.run(try TestPlatform.scenario(Self.ample + overrides + ["fidelity=fast"])).obstacle == obstacle)
+  }
+
+  @Test(
+    "an audit counts hits and second fetches while a fetch is under way, also after a border, and long waits for more")
+  func audit() {
+    let key = SegmentKey(title: 1, representation: 0, segment: 7)
+    var foresight = Foresight()
+    foresight.isAudited = true
+    func misjudged(until second: Double) -> Int64 {
+      defer { _ = foresight.takeFetches() }
+      return foresight.audit(until: .seconds(second), isForetold: false) { _ in .seconds(1) }.requests
+    }
+    foresight.fetches = [ForetoldFetch(key: key, at: .seconds(10.6)), ForetoldFetch(key: key, at: .seconds(10))]
+    foresight.found(ForetoldFetch(key: key.advanced(by: 1), at: .seconds(10.2)))
+    foresight.found(ForetoldFetch(key: key, at: .seconds(10.2)))
+    #expect(misjudged(until: 10.7) == 3)
+    for second in [8.9, 9.1, 10.9, 11.1] { foresight.found(ForetoldFetch(key: key, at: .seconds(second))) }
+    #expect(misjudged(until: 20) == 2)
+  }
+
+  @Test("in minutes that are repeated, requests wait for the fetches of others")
+  func joinsWhenRepeated() throws {
+    let (exact, fast) = try both(
+      ["duration=6min", "catalog.titles=1", "cdn.edge.disk=1kB", "network.edge_link=50Mbit/s"], tolerance: 1)
+    #expect(exact.value("coalesced") > 100 && fast.value("coalesced") > exact.value("coalesced") / 2)
+  }
+
+  @Test("requests join fetches whose answers are on their way at a border, as event by event")
+  func joinsOverBorders() throws {
+    let (exact, fast) = try both([
+      "duration=3min", "viewers.premiere=null", "output.interval=1s", "catalog.titles=1", "cdn.edge.disk=1kB",
+      "network.backhaul_latency=300ms",
+      #"failures=[{"at": "20:00", "what": "origin", "remaining": 0.99, "duration": "3min"}]"#,
+    ])
+    #expect(fast.isComplete && abs(fast.value("origin_requests") / exact.value("origin_requests") - 1) < 0.002)
+  }
+
+  @Test("a jump that leaves little in the buffer has the download under way watched", arguments: Fidelity.allCases)
+  func watchedAfterJump(fidelity: Fidelity) throws {
+    let run = try TestPlatform.run(
+      try TestPlatform.scenario(
+        Self.ample + [
+          "fidelity=\(fidelity.rawValue)", "player.abr=bola", "player.buffer=30s", "cdn.edge.disk=1TB",
+          #"viewers.seeks={"per_hour": 60, "forward_share": 1, "distance": "20s"}"#,
+          #"viewers.access=[{"share": 1, "rate": "2Mbit/s"}]"#,
+        ]))
+    #expect(run.value("rebuffer_ratio") < 0.0008)
+  }
+
   @Test("a slow origin sends minute by minute what it does event by event, and not when it is asked")
   func slowOrigin() throws {
-    let (exact, fast) = try both([
-      "viewers.memberships=6000", "viewers.premiere=null", "cdn.origin.service=2s", "output.interval=60s",
-    ])
+    let (exact, fast) = try both(
+      [
+        "viewers.memberships=6000", "viewers.premiere=null", "cdn.origin.service=2s", "output.interval=60s",
+      ], tolerance: 1)
     func minutes(_ results: PlatformResults) -> [Double] {
       results.timeseries.filter { $0.metric == "origin_gbps" && $0.entity == "all" }.map(\.value)
     }
@@ -342,6 +434,7 @@ struct AheadTests {
     #expect(taken(from: [5], busy: 9...10) == [5, 6, 9, 10])
     #expect(taken(from: [12, 5], busy: 0...2) == [5, 6, 7, 8, 12, 13, 14, 15])
     #expect(taken(from: [5, 9, 12], busy: 0...2) == Array(5..<20))
+    #expect(AheadTurns(from: [.seconds(10), .seconds(100)]).certainTime(before: .seconds(600)) == .seconds(340))
   }
 
   @Test("so does one whose caches turn over within minutes: dates do not tell then what was used last")

@@ -469,6 +469,24 @@ struct LiveTests {
     #expect(abs(runs[0].value("hours_played") / runs[1].value("hours_played") - 1) < 0.01)
   }
 
+  @Test("behind the lock each request is one hit or one miss, also where a slow origin outlasts it")
+  func slowOriginAtLock() throws {
+    let run = try TestPlatform.run(
+      try Self.scenario(
+        #""latency": "20s""#, viewers: 60, "cdn.edge.live.coalescing=locked", "cdn.origin.service=6s",
+        "cdn.origin.service_cv=0", "viewers.patience.lost_per_second=0", "viewers.patience.stall_mean=1h"))
+    #expect(run.value("hit_ratio") < 0.8)
+    #expect(abs(run.value("hit_ratio") + run.value("origin_requests") / run.value("requests") - 1) < 0.03)
+  }
+
+  @Test("who leaves while the services do not answer has never had a seat")
+  func leavesAtTheDoor() throws {
+    let run = try TestPlatform.run(
+      try Self.scenario(
+        #""latency": "6s""#, viewers: 60, "services={}", "viewers.services.timeout=10ms", "viewers.services.retries=0"))
+    #expect(run.value("left_at_startup") > 30)
+  }
+
   @Test("who leaves in a stall has fallen behind until then, however long the windows of the tables are")
   func latencyUntilLeaving() throws {
     let means = try ["5s", "4min"].map { interval in

@@ -51,9 +51,11 @@ enum TestPlatform {
 
   /// Runs a scenario.
   static func run(
-    _ scenario: Scenario, jobs: Int = 1, identity: RunIdentity = RunIdentity(seed: 1)
+    _ scenario: Scenario, jobs: Int = 1, identity: RunIdentity = RunIdentity(seed: 1),
+    tolerance: Double = World.unnoticedShare
   ) throws -> PlatformResults {
-    try PlatformResults(World(scenario: scenario, pattern: pattern, identity: identity).run(jobs: jobs))
+    try PlatformResults(
+      World(scenario: scenario, pattern: pattern, identity: identity).run(tolerance: tolerance, jobs: jobs))
   }
 }
 

@@ -9,7 +9,7 @@ package struct EdgeMetrics: MetricGroup {
   package let hitRatio = Measure<SiteSpan>(
     "hit_ratio", "the edge hit ratio", better: .more, in: [.summary, .series, .eachSummary], .comparison,
     .line(.edgeHits, "{} of requests"), .chart(.hitRatio, as: "edge, requests")
-  ) { Double($0.totals.hits) / Double($0.totals.requests) }
+  ) { Double($0.totals.hits) / Double($0.totals.hits + $0.totals.misses) }
   package let byteHitRatio = Measure<SiteSpan>(
     "byte_hit_ratio", "the edge byte hit ratio", better: .more, in: [.summary, .series, .eachSummary, .eachSeries],
     .comparison,

@@ -24,6 +24,8 @@ struct AheadTally: Sendable {
   var turnsFrom: SimTime?
   /// Why the run ended before its time, if it did.
   var obstacle: AheadObstacle?
+  /// Share of the requests whose fetch was misjudged.
+  var misjudgedShare = 0.0
   /// Sites whose viewers the services hear of.
   var toldSites = 0
   /// Share of the sites' evictions for which dates of last use are too coarse.
@@ -74,6 +76,18 @@ package struct EngineMetrics: MetricGroup {
     unit: "s", .line(.fidelity, "event by event, because a cache turned over within minutes, seen {} after the start"),
     when: { $0.beganAgain?.because == .restlessCache }
   ) { $0.beganAgain?.at.sinceStart.seconds ?? 0 }
+  package let waitingFetchesFoundAt = Measure<RunExtent>(
+    "waiting_fetches_found_s",
+    "when too many requests were found to wait for the fetches of others, and the run begun again event by event",
+    unit: "s",
+    .line(.fidelity, "event by event, because requests waited for the fetches of others, seen {} after the start"),
+    when: { $0.beganAgain?.because == .waitingFetches }
+  ) { $0.beganAgain?.at.sinceStart.seconds ?? 0 }
+  package let misjudgedShare = Measure<RunExtent>(
+    "misjudged_share", "the share of the requests that would have waited for the fetches of others, event by event",
+    .line(.fidelity, "{} of the requests did not wait for fetches as they should: --exact tells"),
+    when: { ($0.ahead?.misjudgedShare ?? 0) > World.unnoticedShare }
+  ) { $0.ahead?.misjudgedShare ?? 0 }
   package let keptExact = Measure<RunExtent>(
     "kept_exact", "whether a setting kept the run event by event",
     when: { $0.isKeptExact }

@@ -131,7 +131,7 @@ extension PlatformResults {
     diskBytes: Int64
   ) -> CDNRow {
     var row = CDNRow(tier: "edge", entity: entity)
-    row.requests = counters.requests
+    row.requests = counters.hits + counters.misses
     row.requestedBytes = counters.requestedBytes
     row.hits = counters.hits
     row.hitBytes = counters.hitBytes

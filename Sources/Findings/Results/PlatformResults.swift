@@ -86,14 +86,15 @@ public struct PlatformResults: Sendable {
   public init(_ run: RunRecord) throws(BrokenInvariants) {
     let (scenario, scale, catalog, reached) = (run.scenario, run.scale, run.catalog, run.reached)
     let (sites, providers, origin) = (run.sites, run.providers, run.origin)
-    let courses = sites.compactMap(\.course)
+    let repeated = sites.compactMap(\.repeatedTime)
     ahead =
-      courses.isEmpty
+      repeated.isEmpty
       ? nil
       : AheadTally(
-        minutes: Double(courses.count) * reached.sinceStart.seconds / 60,
-        exactMinutes: courses.reduce(0) { $0 + $1.repeatedTime.seconds } / 60,
-        turnsFrom: run.turnsFrom, obstacle: run.obstacle, toldSites: scale.toldSites,
+        minutes: Double(repeated.count) * reached.sinceStart.seconds / 60,
+        exactMinutes: repeated.reduce(0) { $0 + $1.seconds } / 60,
+        turnsFrom: run.turnsFrom, obstacle: run.obstacle, misjudgedShare: run.misjudgedShare,
+        toldSites: scale.toldSites,
         hastyShare: Double(sites.reduce(0) { $0 + $1.evictions.hasty })
           / Double(max(1, sites.reduce(0) { $0 + $1.evictions.all })))
     scenarioName = scenario.name

@@ -1,5 +1,5 @@
 import NetModel
-package import SimEngine
+import SimEngine
 
 /// A viewer on the way from one place to another.
 struct Passage {
@@ -12,7 +12,7 @@ struct Passage {
 }
 
 /// How far the viewers of a site have run ahead, and what their link could carry meanwhile.
-package struct AheadCourse {
+struct AheadCourse {
   /// Where everybody who watches has come to.
   private(set) var border = SimTime.zero
   /// The least that the edge link carries between the border and the moment that the site's clock has reached.
@@ -25,8 +25,10 @@ package struct AheadCourse {
   /// Viewers who go elsewhere, and those who come from there.
   var leaving: [Passage] = []
   var coming: [Passage] = []
+  /// What happens to fetches that were asked for: it waits until viewers take turns, who may still join them.
+  var awaited: [(event: SiteEvent, at: SimTime)] = []
   /// How much of the time up to the border was taken event by event.
-  package private(set) var repeatedTime = SimDuration.zero
+  private(set) var repeatedTime = SimDuration.zero
   /// Stretches that are taken event by event without trying anything else first, and as many as there were after the last
   /// trial that failed.
   private var turnsLeft = 0

@@ -1,3 +1,4 @@
+import CDNModel
 import Scenarios
 public import SimEngine
 import Synchronization
@@ -8,6 +9,8 @@ public enum AheadObstacle: Sendable, Equatable {
   case fullLink(from: SimTime)
   /// A cache evicted what had been used minutes before.
   case restlessCache
+  /// Too many requests would have waited for the fetches of others, or for a store over its rate.
+  case waitingFetches
 }
 
 /// A run in which those who watch run ahead of the clock, from border to border.
@@ -31,6 +34,7 @@ struct AheadRun {
   let lookahead: SimDuration
   private let observation: ObservationSchedule
   private let gathering: GatheringBorders
+  private let detours: [Range<SimTime>]
   private let board: StartUpBoard?
   let passages: Passages?
 
@@ -48,17 +52,24 @@ struct AheadRun {
     lookahead = scenario.lookahead
     observation = ObservationSchedule(scenario: scenario)
     gathering = GatheringBorders(scenario: scenario)
+    detours = scenario.detours
     self.board = board
     self.passages = passages
   }
 
-  /// Runs everything strictly before `end`; answers the time reached: `end`, or the border at which it was stopped, or at
-  /// which a link above the sites was full; and when the last stretch began.
-  ///
-  /// - Parameter known: borders from which on a link above the sites is known to be full.
+  /// How a run has ended.
+  struct Ending {
+    /// The end, or the border at which it was stopped or came upon an obstacle.
+    var reached: SimTime
+    var obstacle: AheadObstacle?
+    /// The share of the requests whose fetch was misjudged.
+    var misjudgedShare = 0.0
+  }
+
+  /// Runs everything strictly before `end`; see `World.run`.
   func run(
-    until end: SimTime, takingTurnsFrom known: [SimTime], jobs: Int, keepsGoing: (SimTime) -> Bool
-  ) -> (reached: SimTime, from: SimTime) {
+    until end: SimTime, takingTurnsFrom known: [SimTime], tolerance: Double, jobs: Int, keepsGoing: (SimTime) -> Bool
+  ) -> Ending {
     let partitions: [any PlatformPartition] = sites + middle + [origin] + components
     let told: [any PlatformPartition] = toldSites.map { sites[$0] } + middle + [origin] + components
     // Few events fall into a window of some milliseconds: threads would wait for one another longer than they work.
@@ -67,13 +78,17 @@ struct AheadRun {
     let below: [any PlatformPartition] = toldSites.map { sites[$0] } + components
     let doorsBelow = WindowedExecution(partitions: below, lookahead: lookahead, jobs: 1)
     let scratch = Mutex<[ViewerScratch]>([])
-    var turns = AheadTurns(from: known)
-    var (start, last) = (SimTime.zero, SimTime.zero)
-    while start < end {
+    var turns = AheadTurns(from: known, detours: detours)
+    var audit = FetchAudit(tolerance: tolerance)
+    var ending = Ending(reached: .zero)
+    while case let start = ending.reached, start < end {
       let border = min(
         min(end, passages?.nextPlan ?? end, sites.map { $0.state.faults.nextOutage(after: start) }.min() ?? end),
-        min(observation.next(after: start), gathering.next(after: start), start + LinkLoad.longest))
+        min(observation.next(after: start), gathering.next(after: start), start + LinkLoad.longest),
+        turns.next(after: start))
       turns.begin(at: start, isBusy: origin.state.isBusy || middle.contains { $0.state.isBusy })
+      audit.begin(viewers: sites.reduce(0) { $0 + $1.state.audience.viewers.count })
+      chooseAudited { !turns.areTaken && audit.looks(at: $0) }
       if turns.areTaken {
         _ = doorsBelow.run(until: border, exchange: { partitions.exchange(from: below) }, keepsGoing: { _ in true })
       } else {
@@ -93,38 +108,54 @@ struct AheadRun {
           passages?.handOver()
         }
         passages?.settle(at: border)
-        answerFetches(from: start, to: border, jobs: jobs)
+        answerFetches(from: start, to: border, jobs: jobs, &audit)
       }
       partitions.exchange(after: border - start)
-      (last, start) = (start, border)
-      if obstacle(from: last) != nil || !keepsGoing(border) { break }
+      audit.reached(
+        requests: sites.reduce(0) { $0 + Int64($1.state.node.servers.counters.requests) },
+        progress: border.sinceStart.seconds / end.sinceStart.seconds)
+      ending = Ending(reached: border, obstacle: obstacle(from: start, audit), misjudgedShare: audit.share)
+      if ending.obstacle != nil || !keepsGoing(border) { break }
     }
-    return (start, last)
+    return ending
+  }
+
+  /// Has caches keep their requests in the next stretch, by their numbers.
+  private func chooseAudited(_ isChosen: (Int) -> Bool) {
+    for (number, site) in sites.enumerated() { site.state.node.foresight.isAudited = isChosen(number) }
+    for (number, cache) in middle.enumerated() { cache.state.tier.node.foresight.isAudited = isChosen(number) }
   }
 
   /// Why viewers cannot run ahead any more after a stretch that began at `border`, if so.
-  func obstacle(from border: SimTime) -> AheadObstacle? {
+  private func obstacle(from border: SimTime, _ audit: FetchAudit) -> AheadObstacle? {
     if origin.state.isCrowded || middle.contains(where: { $0.state.isCrowded }) { return .fullLink(from: border) }
     return sites.contains { $0.state.node.isRestless } || middle.contains { $0.state.tier.node.isRestless }
-      ? .restlessCache : nil
+      ? .restlessCache : audit.hasFailed ? .waitingFetches : nil
   }
 
   /// What the sites fetched is counted, and fetched in turn, by the tiers above them.
-  private func answerFetches(from start: SimTime, to border: SimTime, jobs: Int) {
+  private func answerFetches(from start: SimTime, to border: SimTime, jobs: Int, _ audit: inout FetchAudit) {
+    for site in sites { audit.add(site.state.node.audit(until: border, isForetold: false)) }
+    func fetches(of cache: TierCache) -> [ForetoldFetch] {
+      audit.add(cache.state.tier.node.audit(until: border, isForetold: true))
+      return cache.state.tier.node.foresight.takeFetches()
+    }
     let regionals = middle.prefix(sitesByRegional.count)
     Array(regionals.indices).each(until: border, jobs: jobs) { index in
       middle[index].state.answer(
-        sitesByRegional[index].map { sites[$0].state.node.takeForetold() }, from: start, to: border)
+        sitesByRegional[index].map { sites[$0].state.node.foresight.takeFetches() }, from: start, to: border)
     }
     // Providers ask the origin.
-    let others = sites.dropFirst(sitesByRegional.reduce(0) { $0 + $1.count }).map { $0.state.node.takeForetold() }
-    var fetches = regionals.map { $0.state.tier.takeForetold() }
-    if let shield = middle.dropFirst(sitesByRegional.count).first {
-      shield.state.answer(fetches, from: start, to: border)
-      fetches = [shield.state.tier.takeForetold()]
+    let others = sites.dropFirst(sitesByRegional.reduce(0) { $0 + $1.count }).map {
+      $0.state.node.foresight.takeFetches()
     }
-    fetches += others
-    origin.state.answer(fetches, from: start, to: border)
+    var missed = regionals.map(fetches)
+    if let shield = middle.dropFirst(sitesByRegional.count).first {
+      shield.state.answer(missed, from: start, to: border)
+      missed = [fetches(of: shield)]
+    }
+    origin.state.answer(missed + others, from: start, to: border)
+    audit.add(origin.state.tier.misjudged, isWhole: true)
     for cache in middle { cache.state.tier.liveHoldings?.reach(border) }
   }
 }

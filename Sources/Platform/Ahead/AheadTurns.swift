@@ -5,34 +5,65 @@
 //     '--> beginTurns --> sites <~~ ask, answer ~~> regional caches <~~> shield <~~> origin, in windows --> endTurns
 //
 // That a link was full is known only afterwards, when the sites have gone on already. A run that comes upon one is therefore
-// begun again, and knows then from which border on to do this.
+// begun again, and knows then from which border on to do this. When a tier fails is known beforehand.
 
-import SimEngine
+package import SimEngine
 
 /// Which stretches all sites and tiers take together, event by event.
-struct AheadTurns {
-  /// Borders from which on links turned out to be full in earlier runs of the same scenario, in order.
-  private let known: [SimTime]
+package struct AheadTurns {
+  /// The first border from which on a link turned out to be full in earlier runs of the same scenario.
+  private let firstFull: SimTime
+  /// The times around such borders and around failures.
+  private let planned: [Range<SimTime>]
   /// Whether the present stretch is one of them.
   private(set) var areTaken = false
-  /// The earliest border at which they may end.
-  private var until = SimTime.zero
+
   /// How often a run is begun again; then it takes turns from the first full link to the end.
   private static let mostBeginnings = 3
+  /// Before a link is full, for the fetches that are under way then.
+  private static let lead = SimDuration.seconds(30)
+  /// Before a failure, for the fetches that it breaks off, and after it, until nobody avoids what has come back.
+  private static let margin = Upstream.bypassTime + .seconds(1)
 
-  init(from known: [SimTime]) { self.known = known.sorted() }
+  /// The more often a run had to begin again, the longer it stays careful.
+  ///
+  /// - Parameters:
+  ///   - known: borders from which on links were full.
+  ///   - detours: when fetches go other ways because of failures.
+  package init(from known: [SimTime], detours: [Range<SimTime>] = []) {
+    firstFull = known.min() ?? .distantFuture
+    let full = known.map { border in
+      let end = known.count < Self.mostBeginnings ? border + .seconds(60) * Int64(1 << known.count) : .distantFuture
+      return border - Self.lead..<end
+    }
+    planned = full + detours.map { $0.lowerBound - Self.margin..<$0.upperBound + Self.margin }
+  }
+
+  /// For how long turns are taken in any case, in a run that ends at a time.
+  package func certainTime(before end: SimTime) -> SimDuration {
+    var (time, sum) = (SimTime.zero, SimDuration.zero)
+    while time < end {
+      let next = min(end, next(after: time))
+      if arePlanned(at: time) { sum += next - time }
+      time = next
+    }
+    return sum
+  }
+
+  private func arePlanned(at time: SimTime) -> Bool { planned.contains { $0.contains(time) } }
+
+  /// The next moment after `time` at which turns are planned to begin or to end.
+  func next(after time: SimTime) -> SimTime {
+    planned.flatMap { [$0.lowerBound, $0.upperBound] }.filter { $0 > time }.min() ?? .distantFuture
+  }
 
   /// A stretch begins.
   ///
-  /// After the first link that was known to be full, a busy one is reason enough: no run has to begin again for it. The more
-  /// often one had to, the longer it stays careful.
+  /// After the first link that was known to be full, a busy one is reason enough: no run has to begin again for it.
   ///
   /// - Parameter isBusy: whether a link above the sites has little room left.
   mutating func begin(at start: SimTime, isBusy: Bool) {
-    if known.contains(start) {
-      until = known.count < Self.mostBeginnings ? start + .seconds(60) * Int64(1 << known.count) : .distantFuture
-    }
-    areTaken = start < until || isBusy && known.contains { $0 < start }
+    areTaken = arePlanned(at: start) || isBusy && (areTaken || firstFull < start)
   }
 }
 
@@ -45,15 +76,15 @@ extension EdgeSiteState {
     audience.load.restart(from: start, to: border)
     audience.load.clear()
     audience.unsentBytes = 0
-    node.asksAbove = true
+    node.foresight.asksAbove = true
     beginTurns(at: start)
   }
 
-  /// Ends what `beginTurnsWithTiers` began: from now on fetches are worked out, and who waits for one that was asked for
-  /// is told by the site's own clock.
+  /// Ends what `beginTurnsWithTiers` began: from now on fetches are worked out, and the site takes turns alone until those
+  /// that were asked for have come.
   mutating func endTurnsWithTiers(at border: SimTime) {
     endTurns(at: border)
-    node.asksAbove = false
+    node.foresight.asksAbove = false
     ahead?.reached(border, isAtEase: false, isRepeated: true)
   }
 }

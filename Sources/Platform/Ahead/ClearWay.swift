@@ -81,7 +81,7 @@ extension EdgeSiteState {
   /// The way as it is until the border; `nil` where requests need to be looked at one by one.
   func clearWay(to border: SimTime) -> ClearWay? {
     let profile = audience.profile
-    guard profile.tcp.restartAfterIdle == nil, node.workingShare >= 1, !isLost, let course = node.course,
+    guard profile.tcp.restartAfterIdle == nil, node.workingShare >= 1, !isLost, let course = node.foresight.course,
       let content = node.servers.dated
     else { return nil }
     return ClearWay(
@@ -124,6 +124,7 @@ extension EdgeSiteState {
     guard isAlone(after: wait) else { return false }
     if isHit {
       if !isPlaced { way.content.touch(row, date: way.date) }
+      node.foresight.found(ForetoldFetch(key: key, at: atEdge))
       node.count(isPlaced ? .pinnedHit : .reactiveHit, requests: 1, bytes: bytes)
     } else {
       node.fetch(row, missingIn: way.content, bytes: bytes, date: way.date, at: atEdge)

@@ -47,7 +47,7 @@ extension EdgeSiteState {
     let room = listed.reduce(0) { $0 + audience.at($1).pointee.agenda.link.capacity.bitsPerSecond }
     let capacity = (ahead?.leastCapacity.bitsPerSecond ?? 0) - room
     let wait = audience.load.longestWait(capacity: capacity)
-    let isProved = wait <= LinkLoad.leastNoticed
+    let isProved = wait <= LinkLoad.leastNoticed(in: border - start)
     endTrial(trial, scratch, isKept: isProved)
     if audience.live != nil { ahead?.tried(isProved: isProved) }
     if isProved {
@@ -200,7 +200,9 @@ extension EdgeSiteState {
   /// Lets everybody who watches share the link from `start` to `border`.
   private mutating func repeatByEvent(from start: SimTime, to border: SimTime) {
     beginTurns(at: start)
+    node.foresight.inOrderUntil = border
     run(before: border)
+    node.foresight.inOrderUntil = .zero
     endTurns(at: border)
   }
 
@@ -214,6 +216,8 @@ extension EdgeSiteState {
     clock.followCourse(at: start, next: .linkChange)
     clock.link.setQueuedBytes(course.queuedBytes, at: start)
     ahead?.linkBegins(possible: clock.possibleBytes(at: start))
+    for (event, time) in course.awaited { clock.queue.schedule(event, at: time) }
+    ahead?.awaited = []
     audience.takeTurns(by: clock)
     for slot in audience.viewers.presentSlots where audience.at(slot).pointee.stage == .watching {
       let viewer = audience.at(slot)
@@ -230,11 +234,19 @@ extension EdgeSiteState {
     }
   }
 
-  /// Everybody has taken turns up to `border`, and goes on alone; what is on its way here comes by the site's own clock.
+  /// Plans something that another place has a part in.
+  mutating func expect(_ event: SiteEvent, at time: SimTime) {
+    switch (event, audience.runsAhead) {
+    case (.answered, true), (.askAgain, true): ahead?.awaited.append((event, time))
+    default: audience.clock.queue.schedule(event, at: time)
+    }
+  }
+
+  /// Everybody has taken turns up to `border`, and goes on alone.
   mutating func endTurns(at border: SimTime) {
     var clock = audience.runAheadAgain()
     while let event = clock.queue.popNext(before: .distantFuture) {
-      if event.comesFromElsewhere { audience.clock.queue.schedule(event, at: clock.queue.now) }
+      if event.comesFromElsewhere { expect(event, at: clock.queue.now) }
       guard let ref = event.watcher, audience.viewers.isPresent(ref) else { continue }
       audience.at(ref.slot).pointee.takeBack(event, at: clock.queue.now)
     }

@@ -103,6 +103,9 @@ extension EdgeSiteState {
       done = isPlaced ? due : way.content.touch(from: course.pointee.next, atMost: due, date: way.date)
     }
     if done > 0 {
+      node.foresight.found(
+        ForetoldFetch(
+          key: course.pointee.next, at: course.pointee.atEdge, count: done, interval: course.pointee.interval))
       hits = way.sendEvenly(done, period: period, of: course, over: audience.load)
       audience.observer.timed(downloads: UnsafeBufferPointer(start: way.downloadTimes, count: min(done, period)))
     }
@@ -140,6 +143,8 @@ extension EdgeSiteState {
       row.count = sent.count
       if isHit {
         if !isPlaced { way.content.touch(row, date: way.date) }
+        node.foresight.found(
+          ForetoldFetch(key: row.first, at: atEdge, count: row.count, interval: course.pointee.interval))
         hits.add(sent)
       } else {
         // Requests that lag are told to the tier above as if they were evenly spaced.

@@ -93,8 +93,9 @@ struct LinkLoad: ~Copyable {
     return .seconds(min(3_600, most / max(1, capacity)))
   }
 
-  /// Nobody notices a shorter wait on the way from an edge, where every segment may meet one.
-  static let leastNoticed = SimDuration.milliseconds(50)
+  /// Nobody notices a shorter wait on the way from an edge, where every segment may meet one: 50 ms once a minute, and less
+  /// in a shorter stretch, of which there are more.
+  static func leastNoticed(in stretch: SimDuration) -> SimDuration { stretch / 1_200 }
   /// Nor a shorter one on the way to it, where a moment's fetches do.
   static let leastNoticedAbove = SimDuration.milliseconds(500)
 

@@ -9,6 +9,8 @@ import SimEngine
 ///
 /// Its owner has the clock and the link: it asks on behalf of numbered waiters, hands in what the tier above answers, and
 /// serves whom it is told to. Requests for one segment in flight share one fetch (delayed hits).
+///
+/// It is long because fetches can be asked for or worked out, and both ways change the same private counts.
 struct CacheNode: ~Copyable {
   /// What a request found.
   struct Finding: BitwiseCopyable {
@@ -20,6 +22,8 @@ struct CacheNode: ~Copyable {
     var source: RequestRecord.Source
     /// When the first byte is there; `nil` if the waiter has to wait for the tier above.
     var readyAfter: SimDuration?
+    /// When the owner is to hand in the segment as the answer of that tier, where this has been worked out.
+    var answerAfter: SimDuration?
 
     /// Whether the tier above has to answer first.
     var isFetched: Bool { source == .fetch || source == .coalesced || source == .confirmation }
@@ -55,12 +59,8 @@ struct CacheNode: ~Copyable {
   private var concerned: [Waiter] = []
   private var handedOut = 0
   private let writtenBeforeStart: Int64
-  /// How long fetches take, where that is worked out and not asked.
-  var course: FetchCourse?
-  /// Whether the tier above is asked all the same, because links are full on the way.
-  var asksAbove = false
-  /// What was fetched so, for the tier above to count.
-  private var foretold: [ForetoldFetch] = []
+  /// Fetches that are worked out and not asked for.
+  var foresight = Foresight()
 
   /// A waiter as the table of fetches knows it.
   private struct Waiter: BitwiseCopyable {
@@ -98,8 +98,7 @@ struct CacheNode: ~Copyable {
     guard isUp(serverOf: key) else {
       servers.countHealthMiss(bytes: bytes)
       var finding = Finding(outcome: .healthMiss, source: .fetch)
-      finding.readyAfter = foretell(key, bytes: bytes, at: now)
-      if finding.readyAfter == nil {
+      if !foretell(key, bytes: bytes, for: waiter, at: now, &finding) {
         finding.source = join(SegmentRequest(key: key), waiter: waiter, at: now, &outbox)
       }
       return finding
@@ -109,12 +108,10 @@ struct CacheNode: ~Copyable {
     if servers.count > 1 { assign(answer.server, to: waiter.number) }
     var finding = Finding(outcome: answer.outcome, server: answer.server, source: .none)
     if answer.outcome.isHit, !answer.isStale {
+      foresight.found(ForetoldFetch(key: key, at: now))
       finding.source = answer.isInMemory ? .memory : .disk
       finding.readyAfter = answer.isInMemory || request.isConditional ? .zero : settings.diskLatency
-    } else if let wait = foretell(key, bytes: bytes, at: now) {
-      finding.source = .fetch
-      finding.readyAfter = wait
-    } else {
+    } else if !foretell(key, bytes: bytes, for: waiter, at: now, &finding) {
       finding.source = join(
         SegmentRequest(key: key, isConditional: answer.isStale), waiter: waiter, at: now, &outbox)
     }
@@ -138,7 +135,7 @@ struct CacheNode: ~Copyable {
   /// a hundredth of the requests may find something else then than it should be.
   var isRestless: Bool {
     let hasty = servers.dated?.hastyEvictions ?? 0
-    return hasty > 1_000 && hasty * 100 > servers.counters.requests
+    return hasty > 5 && hasty * 100 > servers.counters.requests
   }
 
   /// Time to the first byte of a segment that is read from disk.
@@ -146,20 +143,31 @@ struct CacheNode: ~Copyable {
 
   // MARK: - Running ahead
 
-  /// Works out how long a fetch takes, and has it done; `nil` where the tier above has to be asked.
-  private mutating func foretell(_ key: SegmentKey, bytes: Int64, at now: SimTime) -> SimDuration? {
-    guard let course, !asksAbove, !fetches.isInFlight(key) else { return nil }
+  /// Works out how long a fetch takes, and has it done; `false` where the tier above has to be asked, or has been.
+  private mutating func foretell(
+    _ key: SegmentKey, bytes: Int64, for waiter: Waiter, at now: SimTime, _ finding: inout Finding
+  ) -> Bool {
+    guard let course = foresight.course, !foresight.asksAbove, !fetches.isInFlight(key) else { return false }
     let wait = course.time(for: key, bytes: bytes)
-    note(ForetoldFetch(key: key, at: now), bytes: bytes)
-    if isUp(serverOf: key) { servers.admit(key, bytes: bytes, now: now.nanoseconds) }
-    return wait
+    finding.source = .fetch
+    if now + wait < foresight.inOrderUntil {
+      _ = fetches.join(key, waiter: waiter.raw)
+      counters.fetches += 1
+      foresight.fetches.append(ForetoldFetch(key: key, at: now))
+      finding.answerAfter = wait
+    } else {
+      note(ForetoldFetch(key: key, at: now), bytes: bytes)
+      if isUp(serverOf: key) { servers.admit(key, bytes: bytes, now: now.nanoseconds) }
+      finding.readyAfter = wait
+    }
+    return true
   }
 
   private mutating func note(_ fetch: ForetoldFetch, bytes: Int64) {
     counters.fetches += Int64(fetch.count)
     counters.fetched += Int64(fetch.count)
     counters.fetchedBytes += bytes
-    foretold.append(fetch)
+    foresight.fetches.append(fetch)
   }
 
   /// Fetches segments that are missing in `content`, which is all that the cache has: the first at `now`, the others an
@@ -189,15 +197,15 @@ struct CacheNode: ~Copyable {
 
   /// A live segment was asked for above, where that is worked out; the request is there at a time.
   mutating func foretell(live key: SegmentKey, at time: SimTime) {
-    foretold.append(ForetoldFetch(key: key, at: time))
+    foresight.fetches.append(ForetoldFetch(key: key, at: time))
   }
 
-  /// Hands over what was fetched since the last time.
-  mutating func takeForetold() -> [ForetoldFetch] {
-    let taken = foretold
-    foretold = []
-    foretold.reserveCapacity(taken.count + taken.count / 8)
-    return taken
+  /// What was misjudged in a stretch that ends at `border`, before the tier above hears of it; see `Foresight.audit`.
+  mutating func audit(until border: SimTime, isForetold: Bool) -> Misjudgement {
+    guard foresight.isAudited, let course = foresight.course else { return Misjudgement() }
+    return foresight.audit(until: border, isForetold: isForetold) { [catalog] key in
+      key.title < catalog.firstLiveTitle ? course.time(for: key, bytes: catalog.bytes(of: key)) : nil
+    }
   }
 
   /// What a stretch that may have to be repeated changes, the content aside.
@@ -205,7 +213,7 @@ struct CacheNode: ~Copyable {
     fileprivate let counters: CacheNodeCounters
     fileprivate let outcomes: EdgeCounters
     fileprivate let writtenBytes: Int64
-    fileprivate let foretold: Int
+    fileprivate let foresight: (fetches: Int, hits: Int)
   }
 
   /// From now on every change is noted, until `endTrial` takes them back or keeps them.
@@ -213,7 +221,7 @@ struct CacheNode: ~Copyable {
     servers.dated?.beginTrial(trial)
     return Mark(
       counters: counters, outcomes: servers.counters, writtenBytes: servers.reactiveWrittenBytes,
-      foretold: foretold.count)
+      foresight: foresight.mark)
   }
 
   /// Ends what `beginTrial` began.
@@ -222,7 +230,7 @@ struct CacheNode: ~Copyable {
     guard !isKept else { return }
     counters = mark.counters
     servers.restore(mark.outcomes, reactiveWrittenBytes: mark.writtenBytes)
-    foretold.removeLast(foretold.count - mark.foretold)
+    foresight.mark = mark.foresight
   }
 
   /// Fetches what will be asked for next and is not here, for nobody in particular.

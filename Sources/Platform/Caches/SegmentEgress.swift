@@ -36,19 +36,20 @@ struct SegmentEgress<Event: PartitionEvent>: ~Copyable {
   var firstByteTimes = LogLinearHistogram()
   private let askers: Askers
   /// The rate that one fetch reaches at most.
-  private let fetchRate: BitRate
+  let fetchRate: BitRate
   private let wholeFetchRate: Int64
   /// Segments on the link, by flow owner.
   private var sending = Slab<Sending>()
-  /// Sizes of all segments that began to leave, and of those whose way was broken off, in bytes.
+  /// Sizes of all segments that began to leave, but for those whose way was broken off, in bytes.
   private var startedBytes: Int64 = 0
-  private var brokenBytes: Int64 = 0
   /// Segments whose last byte has left over the link, and their bytes.
   private var delivered = (segments: Int64(0), bytes: Int64(0))
   /// What the tiers below were foretold, up to when, and what it asks of the link between two borders.
   private var foretold = ForetoldTransfers()
   private var foretoldUntil = SimTime.zero
   private var load = LinkLoad()
+  /// The least that the link could carry since the last border, in bit/s, its present capacity aside.
+  private var leastCapacity = Double.infinity
   /// Whether they had to wait for one another so long that their viewers would have felt it.
   private(set) var isCrowded = false
   /// Whether the link had little room left in the last stretch.
@@ -68,6 +69,12 @@ struct SegmentEgress<Event: PartitionEvent>: ~Copyable {
     self.fetchRate = fetchRate
     wholeFetchRate = Int64(fetchRate.bitsPerSecond) + 1
     clock = LinkClock(course ?? LinkCourse(.constant(capacity), faults: []), caps: [fetchRate], backing: backing)
+  }
+
+  /// The link's capacity changes.
+  mutating func followCourse(at now: SimTime) {
+    if now > foretoldUntil { leastCapacity = min(leastCapacity, clock.link.capacity.bitsPerSecond) }
+    clock.followCourse(at: now, next: .linkChange)
   }
 
   /// Plans something that happens at this tier.
@@ -141,7 +148,9 @@ struct SegmentEgress<Event: PartitionEvent>: ~Copyable {
   /// Everything has been foretold; looks whether the link had room for it.
   mutating func endForetold() {
     // Who was there before the run asks at its very beginning for what would have been under way.
-    let wait = load.longestWait(capacity: clock.link.capacity.bitsPerSecond, from: .zero + .seconds(1))
+    let wait = load.longestWait(
+      capacity: min(leastCapacity, clock.link.capacity.bitsPerSecond), from: .zero + .seconds(1))
+    leastCapacity = .infinity
     isCrowded = wait > LinkLoad.leastNoticedAbove
     isBusy = Double(foretold.carriedBytes(by: foretoldUntil) - before.carried) > Self.busyFrom * before.possible
   }
@@ -159,6 +168,7 @@ struct SegmentEgress<Event: PartitionEvent>: ~Copyable {
 
   /// That is over.
   mutating func endTurns(at border: SimTime) {
+    (foretoldUntil, leastCapacity) = (border, .infinity)
     isBusy =
       Double(clock.link.carriedBytes(at: border) - before.carried)
       > Self.busyFrom * (clock.link.possibleBytes(at: border) - before.possible)
@@ -189,7 +199,7 @@ struct SegmentEgress<Event: PartitionEvent>: ~Copyable {
   mutating func breakOff(at now: SimTime) -> [Sending] {
     sending.occupied.compactMap { owner in
       guard clock.link.cancel(sending[owner].flow, at: now) != nil else { return nil }
-      brokenBytes += sending[owner].bytes
+      startedBytes -= sending[owner].bytes
       return sending.remove(owner)
     }
   }
@@ -205,7 +215,7 @@ struct SegmentEgress<Event: PartitionEvent>: ~Copyable {
       return "\(delivered.bytes) bytes were sent on, not what the link delivered"
     }
     let sentBytes = delivered.bytes + foretold.sentBytes
-    guard startedBytes != sentBytes + brokenBytes + inFlight else { return nil }
+    guard startedBytes != sentBytes + inFlight else { return nil }
     return "\(startedBytes) bytes were sent, \(sentBytes) arrived, \(inFlight) are in flight"
   }
 }

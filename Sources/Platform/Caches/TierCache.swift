@@ -203,13 +203,13 @@ struct CacheTier: EgressTier, ~Copyable {
   // MARK: - Running ahead
 
   /// How fetches from above fare, for those who ask from below to work out theirs.
-  mutating func foresee(by course: FetchCourse) { node.course = course }
+  mutating func foresee(by course: FetchCourse) { node.foresight.course = course }
 
-  mutating func setAsksAbove(_ asks: Bool) { node.asksAbove = asks }
+  mutating func setAsksAbove(_ asks: Bool) { node.foresight.asksAbove = asks }
 
   /// What a cache below needs to know of this one; `nil` where it cannot be foretold.
   var source: FetchCourse.Source? {
-    guard let content = node.servers.dated, let course = node.course else { return nil }
+    guard let content = node.servers.dated, let course = node.foresight.course else { return nil }
     return .cache(content, placed: node.servers.placed(on: 0), diskLatency: node.diskLatency, beyond: course)
   }
 
@@ -217,7 +217,7 @@ struct CacheTier: EgressTier, ~Copyable {
   mutating func answer(
     _ fetches: [[ForetoldFetch]], _ egress: inout SegmentEgress<Event>, _ outbox: inout Outbox
   ) {
-    guard let content = node.servers.dated, let course = node.course else {
+    guard let content = node.servers.dated, let course = node.foresight.course else {
       preconditionFailure("nobody is foretold what this cache does")
     }
     let dates = content.dates
@@ -257,6 +257,7 @@ struct CacheTier: EgressTier, ~Copyable {
         size.step()
       }
       if !isPlaced { content.touch(row, date: date) }
+      node.foresight.found(ForetoldFetch(key: fetch.key, at: fetch.at, count: row.count, interval: fetch.interval))
       node.count(isPlaced ? .pinnedHit : .reactiveHit, requests: row.count, bytes: total)
       egress.firstByteTimes.add(disk.seconds, times: UInt64(row.count))
     } else {
@@ -271,9 +272,6 @@ struct CacheTier: EgressTier, ~Copyable {
     }
     return row.count
   }
-
-  /// Hands over what was fetched from above since the last time.
-  mutating func takeForetold() -> [ForetoldFetch] { node.takeForetold() }
 
   // MARK: - Observation
 

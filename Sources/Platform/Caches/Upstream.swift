@@ -12,7 +12,7 @@ struct Upstream {
   private(set) var bypasses: Int64 = 0
 
   /// How long a cache does not ask a parent that was lost.
-  private static let bypassTime = SimDuration.seconds(5)
+  static let bypassTime = SimDuration.seconds(5)
 
   init(
     _ parent: PartitionIndex, latency: SimDuration, beyond: (address: PartitionIndex, latency: SimDuration)? = nil

@@ -57,6 +57,8 @@ struct OriginTier: EgressTier, ~Copyable {
   private var liveSegments: Set<SegmentKey> = []
   /// Requests whose first byte has not been sent.
   private var fetchesWaiting = 0
+  /// What the tiers below did not foresee in the last stretch: a store over its rate, live segments slower than they play.
+  private(set) var misjudged = Misjudgement()
   private var totals = OriginCounters()
 
   init(_ service: consuming OriginService, catalog: Catalog) {
@@ -143,6 +145,7 @@ struct OriginTier: EgressTier, ~Copyable {
   mutating func answer(
     _ fetches: [[ForetoldFetch]], _ egress: inout SegmentEgress<Event>, _ outbox: inout Outbox
   ) {
+    misjudged = Misjudgement()
     for fetch in ForetoldFetch.inOrder(fetches) {
       let bytes = bytes(of: fetch.key)
       var firstByte = service.firstByte(of: fetch.key, bytes: bytes, at: fetch.at)
@@ -151,13 +154,19 @@ struct OriginTier: EgressTier, ~Copyable {
         asked = asked + OriginService.slowDownPause
         firstByte = service.firstByte(of: fetch.key, bytes: bytes, at: asked)
       }
+      if asked > fetch.at { misjudged.add(requests: 1, wait: asked - fetch.at) }
       let found = firstByte ?? asked
       var leaves = found
       var isSegment = true
       if let live, live.holds(fetch.key) {
         countLive(fetch.key, live)
         isSegment = !live.isManifest(fetch.key)
-        if isSegment { leaves = max(found, live.stream(ofTitle: fetch.key.title).ready(segment: fetch.key.segment)) }
+        if isSegment {
+          let (stream, transfer) = (live.stream(ofTitle: fetch.key.title), egress.fetchRate.time(for: bytes))
+          leaves = max(found, stream.ready(segment: fetch.key.segment))
+          // Its viewers fall behind, and do not ask for the next segments when they are expected to.
+          if transfer > stream.segmentDuration { misjudged.add(requests: 1, wait: transfer - stream.segmentDuration) }
+        }
       }
       egress.sendForetold(bytes: bytes, isSegment: isSegment, at: leaves, after: found - fetch.at)
     }

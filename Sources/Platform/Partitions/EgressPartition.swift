@@ -56,7 +56,7 @@ struct EgressPartition<Tier: EgressTier & ~Copyable>: PartitionState, ~Copyable 
     switch event {
     case .asked(let request, let asker): tier.asked(request, by: asker, at: now, &egress, &outbox)
     case .own(let event): tier.handle(event, at: now, &egress, &outbox)
-    case .linkChange: egress.clock.followCourse(at: now, next: .linkChange)
+    case .linkChange: egress.followCourse(at: now)
     case .snapshot:
       egress.clock.queue.schedule(.snapshot, at: observation.next(after: now))
       takeSnapshot(at: now)

@@ -21,8 +21,8 @@ package struct SiteResults: Sendable {
   package let violations: [String]
   /// Fetches that the site still waits for.
   package let fetchesInFlight: Int
-  /// How its viewers ran ahead, if they did.
-  package let course: AheadCourse?
+  /// Where its viewers ran ahead: for how long they took turns all the same.
+  package let repeatedTime: SimDuration?
   /// Evictions, and those of them for which dates of last use are too coarse.
   package let evictions: (all: UInt64, hasty: UInt64)
   /// What it found out about live viewers; `nil` where nothing was live.

@@ -18,6 +18,8 @@ public struct RunRecord: Sendable {
   package let components: [ComponentRecord]
   /// What kept viewers from running ahead of the clock any further.
   package let obstacle: AheadObstacle?
+  /// The share of the requests whose fetch was misjudged because they did.
+  package let misjudgedShare: Double
   /// Since when links above the sites were known to be full, so that all took turns.
   package let turnsFrom: SimTime?
   /// Every event of every partition, sites first.

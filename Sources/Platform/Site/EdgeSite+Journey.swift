@@ -81,13 +81,16 @@ extension EdgeSiteState {
     viewer.pointee.download.isMiss = finding.isFetched
     audience.observer.reachesCache(&viewer.pointee, slot: slot, finding, bytes: bytes, at: now)
     if let wait = finding.readyAfter { audience.answer(slot: slot, after: wait, at: now) }
+    if let wait = finding.answerAfter {
+      expect(.answered(SegmentReply(request: SegmentRequest(key: key), outcome: .segment)), at: now + wait)
+    }
   }
 
   /// The tier above answers the cache.
   mutating func answered(_ reply: SegmentReply, at now: SimTime) {
     if let live = audience.live, live.programme.holds(reply.request.key) { return answeredLive(reply, at: now, live) }
     switch node.answered(reply, at: now, &outbox) {
-    case .serves: while let slot = node.nextServed() { audience.isAnswered(slot: slot, at: now) }
+    case .serves: while let slot = node.nextServed() { audience.answer(slot: slot, at: now) }
     case .asksAgain(let wait): audience.clock.queue.schedule(.askAgain(reply.request), at: now + wait)
     case .waits: break
     case .refuses: preconditionFailure("an edge site asks until it is answered")
@@ -142,6 +145,7 @@ extension EdgeSiteState {
     if viewer.pointee.player.buffer.holds(target, at: time) {
       _ = viewer.pointee.player.seek(to: target, at: time, title: audience.profile.title(of: viewer.pointee.choice))
       audience.replanRequest(slot: slot, at: time)
+      audience.watchIfLow(slot: slot, at: now)
     } else {
       giveUpRequest(slot: slot, at: now)
       _ = viewer.pointee.player.seek(to: target, at: time, title: audience.profile.title(of: viewer.pointee.choice))

@@ -78,7 +78,7 @@ extension EdgeSiteState {
     viewer.pointee.roundTrip =
       viewer.pointee.roundTrip - steering.extraRoundTrip(from: home, to: index)
       + steering.extraRoundTrip(from: home, to: place)
-    if ahead == nil || node.asksAbove {
+    if ahead == nil || node.foresight.asksAbove {
       let moving = UnsafeMutablePointer<Traveller>.allocate(capacity: 1)
       moving.initialize(to: Traveller(viewer: viewer.pointee, seat: audience.liveSeat(slot)))
       outbox.send(.moved(moving), to: PartitionIndex(place), after: delay, at: now)

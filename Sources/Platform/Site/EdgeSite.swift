@@ -199,7 +199,7 @@ struct EdgeSiteState: PartitionState, ~Copyable {
       event = .positionReply(ViewerRef(token: reply.token), isWrite: reply.isWrite, isServed: reply.isServed)
     default: preconditionFailure("nobody sends this to an edge site")
     }
-    audience.clock.queue.schedule(event, at: message.at)
+    expect(event, at: message.at)
   }
 
   // MARK: - Faults and placement
@@ -262,12 +262,13 @@ struct EdgeSiteState: PartitionState, ~Copyable {
     audience.observe(at: end)
     if audience.observer.snapshots.last?.at != end { takeSnapshot(at: end) }
     let observer = audience.endObservation(at: end)
+    if audience.runsAhead { audience.checkPlayers(&record, at: end) }
     return SiteResults(
       index: index, name: name, snapshots: observer.snapshots, startupDelays: observer.startupDelays,
       downloadTimes: observer.downloadTimes, firstByteTimes: observer.firstByteTimes, records: observer.sessions,
       replays: observer.replays, requests: observer.requests.records,
       violations: record.violations + observer.replays.contradictions.map { "site \(index): \($0)" },
-      fetchesInFlight: node.fetchesInFlight, course: ahead,
+      fetchesInFlight: node.fetchesInFlight, repeatedTime: ahead?.repeatedTime,
       evictions: (UInt64(node.servers.evictions), node.servers.dated?.hastyEvictions ?? 0),
       live: audience.live?.findings)
   }

@@ -20,12 +20,6 @@ extension SiteAudience {
     plan(.firstByte(viewers.ref(slot), number: number), slot: slot, at: now + wait + queued)
   }
 
-  /// The tier above has sent what a viewer waits for; who runs ahead of the clock may have something else to do before.
-  mutating func isAnswered(slot: UInt32, at now: SimTime) {
-    guard runsAhead else { return answer(slot: slot, at: now) }
-    plan(.firstByte(viewers.ref(slot), number: at(slot).pointee.download.number), slot: slot, at: now)
-  }
-
   /// Puts the first request of a viewer off by what the answers before it, which set the connection up and brought the
   /// manifest, have stood in the queue; answers whether they did.
   mutating func putsOff(firstRequestOf slot: UInt32, at now: SimTime) -> Bool {

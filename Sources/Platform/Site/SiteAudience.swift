@@ -309,14 +309,19 @@ struct SiteAudience: ~Copyable {
     keepUp(slot: slot, to: time)
     observer.playback(of: &viewer.pointee, to: time)
     if let ending = planNextLook(slot: slot, at: time) { return ending }
-    let download = viewer.pointee.download
+    watchIfLow(slot: slot, at: now)
+    return nil
+  }
+
+  /// Has the rule watch a download from now on which began with more in the buffer than there is.
+  mutating func watchIfLow(slot: UInt32, at now: SimTime) {
+    let viewer = at(slot)
     let watchedLevel = profile.watchedLevel(viewer.pointee.choice)
-    if download.phase == .onLink, !download.isWatched, watchedLevel > .zero,
-      viewer.pointee.player.buffer.level(at: time) <= watchedLevel
+    if viewer.pointee.download.phase == .onLink, !viewer.pointee.download.isWatched, watchedLevel > .zero,
+      viewer.pointee.player.buffer.level(at: viewer.pointee.clock(now)) <= watchedLevel
     {
       watch(slot: slot, received: sentBytes(slot: slot, at: now), from: now)
     }
-    return nil
   }
 
   /// Plans the next look at a viewer whose playback has been counted up to `time`; answers how the visit ends if it does
@@ -388,8 +393,12 @@ struct SiteAudience: ~Copyable {
       totals.arrivals + totals.alreadyThere + totals.steeredHere - totals.steeredAway
         == totals.completions + totals.lostAtStartup + totals.lostInStall + totals.lostAfterJump
         + Int64(viewers.count), "every session ends or is active", at: now)
-    // Who runs ahead has a link alone, and is looked at on reaching a border.
-    if runsAhead { return }
+    if !runsAhead { checkPlayers(&record, at: now) }
+  }
+
+  /// What takes a look at every viewer: of those who run ahead, only at the end of the run.
+  func checkPlayers(_ record: inout EventRecord, at now: SimTime) {
+    let totals = observer.totals
     var (wire, windows, flows) = (Int64(0), Int64(0), 0)
     for slot in viewers.presentSlots {
       let viewer = at(slot).pointee
@@ -399,14 +408,16 @@ struct SiteAudience: ~Copyable {
       guard let transfer = viewer.download.transfer else { continue }
       wire += transfer.wireBytes - transfer.heldBytes
       windows += viewer.download.sentWindowBytes
-      flows += clock.link.isActive(transfer.flow) ? 1 : 0
+      flows += !runsAhead && clock.link.isActive(transfer.flow) ? 1 : 0
     }
     record.expect(
       totals.releasedWireBytes == totals.segmentWireBytes + totals.givenUpWireBytes + wire,
       "bytes released are bytes received, given up, or in flight", at: now)
+    record.expect(clock.link.activeFlows == flows, "each flow on the link belongs to one player", at: now)
+    // A link that is shared for some stretches only has not carried what came in the others.
+    guard !runsAhead, siteClock == nil else { return }
     record.expect(
       clock.link.completedBytes == totals.segmentWireBytes + totals.givenUpWindowBytes + windows,
       "players have what the link delivered", at: now)
-    record.expect(clock.link.activeFlows == flows, "each flow on the link belongs to one player", at: now)
   }
 }

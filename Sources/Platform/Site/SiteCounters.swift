@@ -218,6 +218,8 @@ package struct DeviceCounters: RunningTotals {
 extension SiteCounters {
   /// Requests that the cache answered itself.
   package var hits: Int64 { sum(outcomeRequests, hits: true) }
+  /// Those that it did not; a request that waits at a lock is neither yet.
+  package var misses: Int64 { sum(outcomeRequests, hits: false) }
   /// Bytes of the requests that the cache answered itself.
   package var hitBytes: Int64 { sum(outcomeBytes, hits: true) }
   /// Bytes asked of the cache.

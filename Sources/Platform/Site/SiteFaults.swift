@@ -34,9 +34,9 @@ struct SiteFaults {
   /// Whether servers fail at a moment.
   func begin(at time: SimTime) -> Bool { outages.contains { $0.start == time } }
 
-  /// The next moment after `time` at which servers fail or come back.
+  /// The next moment after `time` at which servers fail or come back, with names or without.
   func nextOutage(after time: SimTime) -> SimTime {
-    outages.reduce(.distantFuture) { next, outage in
+    outages.reduce(nextChange(after: time) ?? .distantFuture) { next, outage in
       [outage.start, outage.end].reduce(next) { $1 > time ? min($0, $1) : $0 }
     }
   }

@@ -38,10 +38,10 @@ final class Passages {
     }
   }
 
-  // MARK: - Running ahead
-
-  /// When the next plan is made, for which viewers who run ahead have to be at one time.
+  /// When the next plan is made, for which all sites have to be at one time.
   var nextPlan: SimTime { steering.board?.nextUpdate ?? .distantFuture }
+
+  // MARK: - Running ahead
 
   /// Sites in an order in which those who leave one find the other still to run.
   func groups(from start: SimTime) -> [[EdgeSite]] {
