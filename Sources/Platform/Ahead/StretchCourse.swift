@@ -5,7 +5,8 @@ import SimEngine
 
 /// A stretch of segments that a viewer with a full buffer asks for one after the other, as far as it has come.
 ///
-/// While it goes on nothing else is needed of the viewer: a fifth of the memory, and none of the player's sums.
+/// While it goes on nothing else is needed of the viewer: a fifth of the memory, and none of the player's sums. So it has a copy
+/// of all that it needs, more properties than elsewhere.
 struct StretchCourse: BitwiseCopyable {
   /// Whether anything had to be fetched before the last border: then probably more has to.
   var wasMissed = false

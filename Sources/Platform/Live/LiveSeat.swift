@@ -4,7 +4,8 @@ package import SimEngine
 /// What a viewer of a live channel has beside what every viewer has: the place behind the live edge, and how far the
 /// segment under way has come.
 ///
-/// Seats lie apart from the viewers, so that an evening without live carries none.
+/// Seats lie apart from the viewers, so that an evening without live carries none. All that goes with a viewer to another
+/// site is in here, which makes more properties than elsewhere.
 struct LiveSeat: BitwiseCopyable {
   /// Where the edge has the segment from.
   enum Source: BitwiseCopyable {
