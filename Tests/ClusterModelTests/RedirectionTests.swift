@@ -84,13 +84,15 @@ struct TransactionTests {
 
   /// What a node replies once half of the keys have moved.
   private func replies(node: String, prefix: String, command: String) throws -> [String] {
-    let path = "/tmp/simrun-script-\(HashSlot(key: node + prefix + command).index).csv"
+    // Cases run side by side, and so may other copies of the suite.
+    var template = Array("/tmp/simrun-script-XXXXXX.csv".utf8CString)
+    let file = try #require(fdopen(mkstemps(&template, 4), "w"))
+    let path = String(decoding: template.dropLast().map(UInt8.init), as: UTF8.self)
     func quoted(_ text: String) -> String {
       let parts = text.split(separator: "\"", omittingEmptySubsequences: false)
       return "\"" + parts.joined(separator: "\"\"") + "\""
     }
     let text = "step,node,prefix_commands,command\n3,\(node),\(quoted(prefix)),\(quoted(command))\n"
-    let file = try #require(fopen(path, "w"))
     fputs(text, file)
     fclose(file)
     defer { remove(path) }
