@@ -1,7 +1,8 @@
 # make run    install what is missing, build, simulate scenarios/peak.json
 # make test   the same set-up, the whole test suite
 # make test ONLY=PlatformTests   some of the tests (ONLY=A,B), and only what they need is built
-# make test ONLY=PlatformTests FILTER=LiveTests   of these, the suites or tests whose names match
+# make test ONLY=PlatformTests FILTER=LiveTests   of these, the suites or tests whose names match; from the second
+#   time on a changed line of Platform is built in seconds
 # make install   the executable, its manual page, completions and scenarios under PREFIX (/usr/local)
 # make deb    a Debian package in .build
 # make wheel  the Python package with the executable inside, in .build/python
@@ -29,6 +30,7 @@ build: dependencies
 # The product of all tests needs everything but the benchmarks.
 test: export SIMRUN_TESTS = 1
 test: export SIMRUN_ONLY = $(ONLY)
+test: export SIMRUN_FILTER = $(FILTER)
 test: dependencies
 	$(SWIFT) build $(TEST_FLAGS) --product simrunPackageTests
 	@scripts/run-tests $(SWIFT) test $(TEST_FLAGS) --skip-build $(if $(FILTER),--filter '$(FILTER)')

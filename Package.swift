@@ -28,6 +28,13 @@ let isBuiltForTests = Context.environment["SIMRUN_TESTS"] != nil
 /// No function's body stands in the interface, so that what imports the module is not built again when one changes.
 let opaque: [SwiftSetting] = [.unsafeFlags(["-disable-cmo", "-no-emit-module-separately-wmo"])]
 
+/// Where `make test FILTER=…` chooses some suites, a changed line costs its file, and not the module.
+///
+/// What is built so runs less than half as fast, which does not pay for all tests.
+let fileByFile: [SwiftSetting]? =
+  Context.environment["SIMRUN_FILTER", default: ""].isEmpty
+  ? nil : [.unsafeFlags(["-disable-cmo", "-no-whole-module-optimization", "-incremental", "-num-threads", "0"])]
+
 /// - Parameter whenTested: further settings where it `isBuiltForTests`.
 func module(_ name: String, _ dependencies: [Target.Dependency] = [], whenTested: [SwiftSetting] = []) -> Target {
   .target(name: name, dependencies: dependencies, swiftSettings: settings + (isBuiltForTests ? whenTested : []))
@@ -96,7 +103,7 @@ let package = Package(
       [
         "Scenarios", "SimEngine", "TextFormats", "MediaFormats", "NetModel", "CDNModel", "ClusterModel", "PlayerModel",
         "BackendModel", "IngestModel", "CPrefetch",
-      ], whenTested: opaque),
+      ], whenTested: fileByFile ?? opaque),
 
     // What a run found, as figures and tables; and what it should find, worked out without one.
     module(
