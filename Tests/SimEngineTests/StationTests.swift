@@ -39,6 +39,25 @@ private final class StationRun {
 }
 
 @Suite struct StationTests {
+  @Test("an eighth of a pool waits as little as the whole where that has room, and works off no more than its share")
+  func partOfAPool() {
+    func run(load: Double, servers: Int, spare: Int = 0) -> (meanWait: Double, perSecond: Double) {
+      var stream = RandomStream(StreamKey(seed: 1, replication: 0, entity: "pool", purpose: "jobs"))
+      var now = 0.0
+      let jobs = (0..<20_000).map { _ in
+        now += stream.exponential(mean: 1 / (load * Double(servers)))
+        return (at: now, work: stream.exponential(mean: 1), priority: UInt8(0))
+      }
+      let run = StationRun(.init(servers: servers, spareServers: spare), jobs)
+      return (run.observers.waits.mean, Double(jobs.count) / (run.times.last ?? 1))
+    }
+    // Erlang C, half used: 1/3 of a service with two servers, 0.001 with sixteen.
+    #expect(abs(run(load: 0.5, servers: 2).meanWait * 3 - 1) < 0.15)
+    #expect(run(load: 0.5, servers: 16).meanWait < 0.003)
+    #expect(run(load: 0.5, servers: 2, spare: 14).meanWait < 0.003)
+    #expect(abs(run(load: 1.5, servers: 2, spare: 14).perSecond / 2 - 1) < 0.03)
+  }
+
   @Test("one server serves in order of arrival, and waiting is counted")
   func firstComeFirstServed() {
     let run = StationRun(.init(), [(0, 2, 0), (1, 2, 0), (1.5, 1, 0)])

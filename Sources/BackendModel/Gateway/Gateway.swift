@@ -81,7 +81,8 @@ public struct Gateway: Sendable {
     self.settings = settings
     pool = QueueingStation(
       .init(
-        servers: settings.servers, queueLimit: settings.queueLimit, priorities: 2, patience: settings.queueTimeout,
+        servers: settings.servers, spareServers: settings.spareServers, queueLimit: settings.queueLimit, priorities: 2,
+        patience: settings.queueTimeout,
         isInterruptible: true))
     limiter = settings.rateLimit > 0 ? TokenBucket(perSecond: settings.rateLimit, burst: settings.rateBurst) : nil
     service = ServiceSampler(settings.service, streams("gateway service"))

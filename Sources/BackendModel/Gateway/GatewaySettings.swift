@@ -5,6 +5,8 @@ public import TextFormats
 public struct GatewaySettings: SettingsGroup, Hashable {
   /// Servers that each handle one call at a time.
   public var servers = 32
+  /// Servers that the whole has beside those of a part; see `scaled(by:)`.
+  var spareServers = 0
   /// Work of a server for one call.
   public var service = ServiceTime(mean: .milliseconds(2))
   /// Calls that may wait for a server.
@@ -39,6 +41,7 @@ public struct GatewaySettings: SettingsGroup, Hashable {
   public func scaled(by share: Double) -> GatewaySettings {
     var scaled = self
     scaled.servers = ScaledCount.of(servers, share: share)
+    scaled.spareServers = max(0, servers - scaled.servers)
     scaled.queueLimit = queueLimit == 0 ? 0 : ScaledCount.of(queueLimit, share: share)
     scaled.rateLimit = rateLimit * share
     scaled.rateBurst = max(1, rateBurst * share)

@@ -43,6 +43,8 @@ public struct HistorySettings: SettingsGroup, Hashable {
   public var nodes = 12
   /// Requests that a node works on at once.
   public var threads = 8
+  /// Threads that the whole has beside those of a part; see `scaled(by:)`.
+  var spareThreads = 0
   /// Requests that may wait at a node.
   public var queueLimit = 2_000
   /// Copies of each row.
@@ -126,6 +128,7 @@ public struct HistorySettings: SettingsGroup, Hashable {
     scaled.nodes = min(nodes, ScaledCount.of(nodes, share: share, minimum: replication))
     let kept = Double(nodes) * share / Double(scaled.nodes)
     scaled.threads = ScaledCount.of(threads, share: kept)
+    scaled.spareThreads = max(0, threads - scaled.threads)
     scaled.queueLimit = queueLimit == 0 ? 0 : ScaledCount.of(queueLimit, share: kept)
     scaled.hintReplayPerSecond = hintReplayPerSecond * kept
     return scaled

@@ -91,7 +91,9 @@ public struct HistoryStore: Sendable {
     self.settings = settings
     ring = ReplicaRing(nodes: settings.nodes, replication: settings.replication)
     let station = QueueingStation(
-      .init(servers: settings.threads, queueLimit: settings.queueLimit, isInterruptible: true))
+      .init(
+        servers: settings.threads, spareServers: settings.spareThreads, queueLimit: settings.queueLimit,
+        isInterruptible: true))
     nodes = Array(repeating: Node(station: station), count: settings.nodes)
     growth = HistoryGrowth(settings.growth, members: members, streams("history rows"))
     readTime = ServiceSampler(settings.read, streams("history read"))

@@ -13,6 +13,8 @@ public struct RelationalSettings: SettingsGroup, Hashable {
 
   /// Connections that the primary, and each read replica, executes at once.
   public var connections = 16
+  /// Connections that the whole has beside those of a part; see `scaled(by:)`.
+  var spareConnections = 0
   /// Transactions that may wait for a connection.
   public var queueLimit = 1_000
   /// Read replicas; without any the primary answers reads.
@@ -85,6 +87,7 @@ public struct RelationalSettings: SettingsGroup, Hashable {
   public func scaled(by share: Double) -> RelationalSettings {
     var scaled = self
     scaled.connections = ScaledCount.of(connections, share: share)
+    scaled.spareConnections = max(0, connections - scaled.connections)
     if readReplicas > 0 {
       scaled.readReplicas = ScaledCount.of(readReplicas, share: min(1, share * Double(connections)))
     }

@@ -70,7 +70,9 @@ public struct RelationalStore: Sendable {
     self.settings = settings
     hasStandby = settings.hasStandby
     let station = QueueingStation(
-      .init(servers: settings.connections, queueLimit: settings.queueLimit, isInterruptible: true))
+      .init(
+        servers: settings.connections, spareServers: settings.spareConnections, queueLimit: settings.queueLimit,
+        isInterruptible: true))
     primary = station
     replicas = Array(repeating: station, count: settings.readReplicas)
     log = CommitLog(

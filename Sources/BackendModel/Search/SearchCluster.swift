@@ -54,7 +54,9 @@ public struct SearchCluster: Sendable {
   public init(_ settings: SearchSettings, streams: (_ purpose: String) -> RandomStream) {
     self.settings = settings
     let station = QueueingStation(
-      .init(servers: settings.threads, queueLimit: settings.queueLimit, isInterruptible: true))
+      .init(
+        servers: settings.threads, spareServers: settings.spareThreads, queueLimit: settings.queueLimit,
+        isInterruptible: true))
     replicas = Array(repeating: Replica(station: station), count: settings.shards * settings.replicas)
     turns = Array(repeating: 0, count: settings.shards)
     service = ServiceSampler(settings.service, streams("search service"))

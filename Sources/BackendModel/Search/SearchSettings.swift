@@ -9,6 +9,8 @@ public struct SearchSettings: SettingsGroup, Hashable {
   public var replicas = 2
   /// Queries that a replica works on at once.
   public var threads = 8
+  /// Threads that the whole has beside those of a part; see `scaled(by:)`.
+  var spareThreads = 0
   /// Queries that may wait at a replica.
   public var queueLimit = 1_000
   /// Work of one shard for one query.
@@ -65,6 +67,7 @@ public struct SearchSettings: SettingsGroup, Hashable {
     scaled.replicas = min(replicas, ScaledCount.of(replicas, share: share, minimum: 2))
     let kept = Double(replicas) * share / Double(scaled.replicas)
     scaled.threads = ScaledCount.of(threads, share: kept)
+    scaled.spareThreads = max(0, threads - scaled.threads)
     scaled.queueLimit = queueLimit == 0 ? 0 : ScaledCount.of(queueLimit, share: kept)
     return scaled
   }

@@ -20,7 +20,7 @@ extension QueueingStation {
     }
     while let place = takeFirst() { departures.append(putOut(place, at: now, &queue)) }
     // The server with the smallest number is taken first, as at the start.
-    idleServers = (0..<configuration.servers).reversed().map(Int32.init)
+    idleServers = serving.indices.reversed().map(Int32.init)
     noteQueue(at: now, preempted: false)
     return departures
   }

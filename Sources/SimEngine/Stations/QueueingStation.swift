@@ -11,12 +11,19 @@
 ///     gateway.submit(job, &queue) { .gateway($0) }
 ///     case .gateway(let timer): let departure = gateway.handle(timer, &queue) { .gateway($0) }
 ///
+/// A station may see a sample of the jobs of a larger pool. With its share of the servers alone it would be overloaded when the
+/// pool is, but queue long before: two servers that are half used keep a third of their jobs waiting, sixteen one in a hundred.
+/// So jobs that find nobody waiting may also have what the others leave of the `spareServers`; the others are taken to use as
+/// much of these as the last jobs would of the station's own. A queue is served by its own servers only, as the others have one, too.
+///
 /// - Complexity: O(1) for each job, O(priorities) to find the next one, O(servers) to find whom to preempt.
 public struct QueueingStation: Sendable {
   /// How a station works.
   public struct Configuration: Hashable, Sendable {
     /// Servers, each serving one job at a time.
     public var servers: Int
+    /// Further servers of the pool of which the station is a part.
+    public var spareServers: Int
     /// Places in the queue, or `nil` for no limit.
     ///
     /// Preempted jobs keep their right to a place.
@@ -34,13 +41,15 @@ public struct QueueingStation: Sendable {
 
     /// A configuration; at least one server and one priority.
     public init(
-      servers: Int = 1, queueLimit: Int? = nil, priorities: Int = 1, isPreemptive: Bool = false,
+      servers: Int = 1, spareServers: Int = 0, queueLimit: Int? = nil, priorities: Int = 1, isPreemptive: Bool = false,
       patience: SimDuration? = nil, patienceCoversService: Bool = false, isInterruptible: Bool = false
     ) {
-      precondition(servers > 0 && servers <= Int(Int32.max), "a station has at least one server")
+      precondition(servers > 0 && servers + spareServers <= Int(Int32.max), "a station has at least one server")
+      precondition(spareServers >= 0, "a pool has no fewer servers than a part of it")
       precondition(priorities > 0 && priorities <= 256, "a station has 1 to 256 priorities")
       precondition((queueLimit ?? 0) >= 0, "a queue limit is not negative")
       self.servers = servers
+      self.spareServers = spareServers
       self.queueLimit = queueLimit
       self.priorities = priorities
       self.isPreemptive = isPreemptive
@@ -86,22 +95,25 @@ public struct QueueingStation: Sendable {
   /// The place that each server serves, or -1.
   @usableFromInline var serving: [Int32]
   @usableFromInline var idleServers: [Int32]
+  /// The work of the last jobs and the time in which they came, in nanoseconds, where there are spare servers.
+  @usableFromInline var recent: (work: Double, time: Double, last: SimTime)
 
   /// An empty station at `time`.
   public init(_ configuration: Configuration, at time: SimTime = .zero) {
     self.configuration = configuration
     observers = StationObservers(at: time)
     lines = Array(repeating: (-1, -1), count: configuration.priorities)
-    serving = Array(repeating: -1, count: configuration.servers)
+    serving = Array(repeating: -1, count: configuration.servers + configuration.spareServers)
     // The server with the smallest number is taken first.
-    idleServers = (0..<configuration.servers).reversed().map(Int32.init)
+    idleServers = serving.indices.reversed().map(Int32.init)
+    recent = (0, 0, time)
   }
 
   /// Jobs that wait.
   public var waitingCount: Int { queueLength }
 
   /// Jobs that are being served.
-  public var servingCount: Int { configuration.servers - idleServers.count }
+  @inlinable public var servingCount: Int { serving.count - idleServers.count }
 
   /// Forgets what was counted, at the end of the warm-up.
   ///
@@ -116,7 +128,7 @@ public struct QueueingStation: Sendable {
   ) -> StationAdmission {
     let now = queue.now
     noteArrival()
-    if let server = idleServers.popLast() {
+    if configuration.spareServers == 0 || hasRoom(for: job, at: now), let server = idleServers.popLast() {
       let place = enter(job, at: now)
       startPatience(place, &queue, event)
       begin(place, on: server, &queue, event)
@@ -141,6 +153,20 @@ public struct QueueingStation: Sendable {
     append(place)
     noteEntry(at: now, waits: true)
     return .queued
+  }
+
+  /// Whether a job finds a server at once in a pool that others use, too.
+  @usableFromInline
+  mutating func hasRoom(for job: StationJob, at now: SimTime) -> Bool {
+    // About 64 jobs count: enough to tell the load within a fifth, few enough to follow a failure within seconds.
+    let keep = 63.0 / 64
+    recent = (
+      keep * recent.work + Double(job.work.nanoseconds), keep * recent.time + Double((now - recent.last).nanoseconds),
+      now
+    )
+    let used = min(1, recent.work / max(1, recent.time * Double(configuration.servers)))
+    return queueLength == 0
+      && servingCount < configuration.servers + Int((1 - used) * Double(configuration.spareServers))
   }
 
   /// Handles a timer of this station; returns the job that leaves.
@@ -178,7 +204,7 @@ public struct QueueingStation: Sendable {
     noteDeparture(departure, at: now)
     if entry.server >= 0 {
       serving[Int(entry.server)] = -1
-      if let next = takeFirst() {
+      if servingCount <= configuration.servers, let next = takeFirst() {
         places[Int(next)].waited += now - places[Int(next)].since
         begin(next, on: entry.server, &queue, event)
       } else {
