@@ -7,7 +7,7 @@ import TextFormats
 /// FRACTION, where 5 is a platform of five times the size.
 ///
 /// Every run is a process of its own that begins at 20:30 with the viewers who are there by then. It has no warm-up,
-/// so that every segment is counted: the time of one is all of the
+/// so that every segment is counted, and no history, which costs the same from 25 sites on: the time of a segment is all of the
 /// run's CPU time over all segments that were asked for.
 func runScaleBenchmarks(arguments: [String]) throws {
   var simrun = ".build/release/simrun"
@@ -64,7 +64,7 @@ private struct ScaleRun {
     let folder = "/tmp/simbench-scale-\(getpid())"
     defer { _ = system("rm -rf '\(folder)'") }
     let changes =
-      ["start=20:30", "warmup=0s", "viewers.earlier=3h", "ingest.planned=[]"]
+      ["start=20:30", "warmup=0s", "cdn.history=0s", "cdn.edge.prefill=popular", "ingest.planned=[]"]
       + (fraction <= 1 ? ["scale.fraction=\(fraction)"] : try Self.enlarged(times: Int(fraction)))
     let command =
       "'\(simrun)' scenarios/peak.json --quiet --until \(until) --jobs \(jobs)"

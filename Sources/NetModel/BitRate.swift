@@ -43,7 +43,7 @@ public struct BitRate: Hashable, Comparable, Sendable, BitwiseCopyable {
   @inlinable @inline(__always)
   public func time(for bytes: Int64) -> SimDuration {
     let nanoseconds = Double(bytes) * 8e9 / bitsPerSecond
-    let whole = Int64(nanoseconds)
+    let whole = Int64(nearest: nanoseconds)
     return SimDuration(nanoseconds: whole &+ (Double(whole) < nanoseconds ? 1 : 0))
   }
 

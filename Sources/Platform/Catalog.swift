@@ -17,7 +17,7 @@ struct SegmentSizeCourse {
 
   /// Bytes of the present segment, as `Catalog.bytes` has them.
   @inline(__always)
-  var bytes: Int64 { Int64((video[position &* stride] * complexity + audio[position]) * (stretch / 8) + 0.5) }
+  var bytes: Int64 { Int64(nearest: (video[position &* stride] * complexity + audio[position]) * (stretch / 8)) }
 
   /// Goes on to the next segment.
   @inline(__always)
@@ -264,8 +264,7 @@ package final class Catalog: SegmentCatalog {
     let position = (Int(title.patternStart) + segment) % patternLength
     // The sum and its rounding are those of `TitleView.bytes`.
     let bits = sizes[position * representationCount + representation] * title.complexity + audio[position]
-    // Halves go up, as `rounded` has it, without a call.
-    return Int64(bits * (title.stretch / 8) + 0.5)
+    return Int64(nearest: bits * (title.stretch / 8))
   }
 
   /// The sizes of the segments of a file from one on, one after the other.
@@ -284,6 +283,10 @@ package final class Catalog: SegmentCatalog {
       count += 1
       bytes += size.bytes
       size.step()
+      guard count == patternLength, bytes < wanted else { continue }
+      // Every further round through the pattern has as many bytes.
+      let rounds = min(most / count, Int((wanted - 1) / max(1, bytes)))
+      (count, bytes) = (count * rounds, bytes * Int64(rounds))
     }
     return (count, bytes)
   }

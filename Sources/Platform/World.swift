@@ -27,6 +27,7 @@ public final class World {
   /// Partitions beside sites, caches and origin, in their order in the directory.
   private let components: [any PlatformComponent]
   private let identity: RunIdentity
+  private let history: CacheHistory?
   /// How the run goes where viewers run ahead of the clock; `nil` where everything takes turns.
   private let ahead: AheadRun?
   /// How viewers come from one site to another; `nil` where nobody does.
@@ -49,16 +50,16 @@ public final class World {
       seed: identity.seed, replication: scenario.catalog.isRedrawn ? identity.replication : 0)
     let plan = WorldPlan(
       scenario: scenario, scale: scale, catalog: catalog, pattern: pattern, identity: identity)
+    history = plan.history
     regionalCount = plan.directory.regionals.count
     if isPlatform {
       let filling = try FillingPlan(
         scenario: scenario, catalog: catalog, demand: plan.demand, pattern: pattern, identity: identity)
       let placement =
         filling?.placement ?? Placement(scenario: scenario, catalog: catalog, demand: plan.demand)
-      let edge = try plan.sites(placement, filling: filling, edgeTrace: edgeTrace)
-      sites = edge.sites
+      sites = try plan.sites(placement, filling: filling, edgeTrace: edgeTrace)
       providers = try plan.providers(placement)
-      middle = try plan.middleTiers(placement, missed: edge.missed)
+      middle = try plan.middleTiers(placement)
     } else {
       (sites, providers, middle) = ([], [], [])
     }
@@ -90,17 +91,22 @@ public final class World {
   ///     `RunRecord.obstacle` told.
   ///   - tolerance: the share of their requests whose fetch may be misjudged before that is an obstacle.
   ///   - jobs: threads; never changes a result.
-  ///   - keepsGoing: told the progress at every window's border; `false` stops the run there.
+  ///   - keepsGoing: told the progress now and then, at borders of windows; `false` stops the run there.
   public func run(
     takingTurnsFrom known: [SimTime] = [], tolerance: Double = World.unnoticedShare, jobs: Int,
     keepsGoing: (RunProgress) -> Bool = { _ in true }
   ) -> RunRecord {
-    let end = SimTime.zero + scenario.duration
+    var end = SimTime.zero + scenario.duration
     let partitions: [any PlatformPartition] = sites + providers + middle + [origin] + components
     func goesOn(at time: SimTime) -> Bool {
       keepsGoing(
         RunProgress(time: time, end: end, events: { partitions.reduce(0) { $0 + $1.log.digest.eventCount } }))
     }
+    // Caches that have seen a part of their history only are not observed.
+    if history?.pass(through: sites, middle, jobs: jobs, keepsGoing: { goesOn(at: .zero) }) == false {
+      end = .zero + .nanoseconds(1)
+    }
+    (sites + providers).each(jobs: jobs) { $0.state.open() }
     let ending =
       ahead?.run(until: end, takingTurnsFrom: known, tolerance: tolerance, jobs: jobs, keepsGoing: goesOn)
       ?? AheadRun.Ending(reached: takeTurns(partitions, until: end, jobs: jobs, keepsGoing: goesOn))

@@ -19,7 +19,8 @@ final class WorldPlan {
   let map: RegionalMap
   /// How long the origin takes to the first byte.
   let firstByteTimes: FirstByteTimes
-  private let history: CacheHistory?
+  /// What the caches have seen before the run, if anything.
+  let history: CacheHistory?
   /// The viewers of each region.
   private let audiences: [RegionalAudience]
   /// Where start-ups are copied from, if services hear of some sites only.
@@ -50,14 +51,10 @@ final class WorldPlan {
 
   // MARK: - Sites
 
-  /// The edge sites, and what their caches missed in the `history` before the run.
-  func sites(
-    _ placement: Placement, filling: FillingPlan?, edgeTrace: CapacityTrace?
-  ) throws -> (sites: [EdgeSite], missed: [CacheHistory.Misses]) {
+  func sites(_ placement: Placement, filling: FillingPlan?, edgeTrace: CapacityTrace?) throws -> [EdgeSite] {
     let profile = PlayerProfile(scenario: scenario, catalog: catalog)
     let edge = scenario.cdn.edge
     let listed = ListedDemand(scenario: scenario, catalog: catalog, identity: identity)
-    var missed: [CacheHistory.Misses] = []
     let players = PlayerMix(scenario.player.mix, devices: profile.devices.map(\.name))
     let shares = edge.relativeShares
     // What is worth keeping differs with the viewers of a region; sites with equal disks in it begin with the same.
@@ -71,7 +68,7 @@ final class WorldPlan {
           audience: audiences[region])
       }
     var layouts = placements.map { _ in [Int64: ContentLayout]() }
-    let sites = try directory.sites.map { index in
+    return try directory.sites.map { index in
       let cache = edge.cache(ofSite: index)
       let region = scenario.regionNumber(ofSite: index)
       let share = shares.isEmpty ? 1 : shares[index]
@@ -86,7 +83,6 @@ final class WorldPlan {
         cache, content: layouts[region][cache.diskBytes],
         seed: identity.key(entity: "edge-\(index)", purpose: "cache").bits)
       listed?.fill(&servers, site: index)
-      if let history { missed.append(history.pass(site: index, share: share, through: &servers)) }
       let earlier =
         scenario.viewers.earlier > .zero
         ? EarlierViewers(
@@ -111,7 +107,6 @@ final class WorldPlan {
           linkCourse: LinkCourse(scenario: scenario, site: index, trace: edgeTrace, run: identity),
           replays: FrameReplays(scenario: scenario, pattern: pattern.frames), run: identity))
     }
-    return (sites, missed)
   }
 
   /// Simulated time that caches see, with that before the run.
@@ -129,26 +124,21 @@ final class WorldPlan {
   // MARK: - Tiers above the edge
 
   /// Regional caches, then the shield.
-  ///
-  /// - Parameter missed: what the sites' caches missed before the run, a site each; empty without a history.
-  func middleTiers(_ placement: Placement, missed: [CacheHistory.Misses]) throws -> [TierCache] {
+  func middleTiers(_ placement: Placement) throws -> [TierCache] {
     let edgeBytes = scenario.cdn.edge.typicalDiskBytes
     let regional = scenario.cdn.regional?.tier ?? MidTierSettings()
     let content =
       scenario.runsAhead && !directory.regionals.isEmpty
       ? try placement.contentLayout(regional.cache, below: edgeBytes, during: observedTime) : nil
-    var missedHere: [CacheHistory.Misses] = []
     var caches = try directory.regionals.enumerated().map { index, address in
-      let below = missed.indices.filter { map.regional(of: $0) == index }.map { missed[$0] }
-      return try tierCache(
+      try tierCache(
         TierPosition(
           name: scenario.name(ofRegional: index), address: address,
           upstream: Upstream(directory.shield ?? directory.origin, latency: regional.originLatency),
           askers: askersOfServices,
           outages: scenario.outages(of: RegionalCacheFailure.self, at: index),
           keptShare: scenario.keptShare(of: map.sites(of: index))),
-        regional, placement, streams: "regional-\(index)", below: edgeBytes, content: content, history: below,
-        &missedHere)
+        regional, placement, streams: "regional-\(index)", below: edgeBytes, content: content)
     }
     if let shield = scenario.cdn.shield, let address = directory.shield {
       caches.append(
@@ -161,8 +151,7 @@ final class WorldPlan {
           shield, placement, streams: "shield", below: edgeBytes + regional.cache.diskBytes,
           content: scenario.runsAhead
             ? try placement.contentLayout(
-              shield.cache, below: edgeBytes + regional.cache.diskBytes, during: observedTime) : nil,
-          history: missedHere, &missedHere))
+              shield.cache, below: edgeBytes + regional.cache.diskBytes, during: observedTime) : nil))
     }
     return caches
   }
@@ -170,15 +159,12 @@ final class WorldPlan {
   /// - Parameters:
   ///   - streams: names its random streams.
   ///   - below: bytes of the best files that the tiers below hold already.
-  ///   - asked: what those who ask it missed before the run.
-  ///   - missed: gets what it missed in turn.
   private func tierCache(
     _ position: TierPosition, _ settings: MidTierSettings, _ placement: Placement, streams: String, below: Int64,
-    content: ContentLayout?, history asked: [CacheHistory.Misses], _ missed: inout [CacheHistory.Misses]
+    content: ContentLayout?
   ) throws -> TierCache {
-    var servers = try placement.makeServers(
+    let servers = try placement.makeServers(
       settings.cache, below: below, content: content, seed: identity.key(entity: streams, purpose: "cache").bits)
-    if let history { missed.append(history.pass(asked, through: &servers)) }
     return TierCache(
       EgressPartition(position, scenario: scenario, settings: settings, catalog: catalog, cache: servers, run: identity)
     )

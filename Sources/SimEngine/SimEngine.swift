@@ -3,7 +3,7 @@
 //   Time/        SimTime, SimDuration: whole nanoseconds
 //   Queue/       EventQueue: the clock and the pending events
 //   Random/      StreamKey -> RandomStream: named streams of random numbers, and the variates drawn from them
-//   Arithmetic/  DeterministicMath: log, exp and pow with the same bits on every machine
+//   Arithmetic/  DeterministicMath: log, exp and pow with the same bits on every machine; exact rounding and division
 //   Observers/   what a model counts and measures while it runs
 //   Digest/      RunDigest: 64 bits that prove two runs equal
 //   Statistics/  what a study concludes: warm-up, intervals, comparisons, selection

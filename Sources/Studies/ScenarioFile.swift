@@ -197,9 +197,10 @@ extension ScenarioFile {
       of scenario: Scenario, takingTurnsFrom borders: [SimTime] = [], because reason: String = ""
     ) throws -> PlatformResults {
       try MemoryBudget.machine.lending(try memory(for: scenario, because: reason)) {
-        let world = try World(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, identity: identity)
-        return try PlatformResults(
-          world.run(takingTurnsFrom: borders, tolerance: tolerance, jobs: jobs, keepsGoing: keepsGoing))
+        // The world is gone before the results take their room.
+        let record = try World(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, identity: identity)
+          .run(takingTurnsFrom: borders, tolerance: tolerance, jobs: jobs, keepsGoing: keepsGoing)
+        return try PlatformResults(record)
       }
     }
     var first = try results(of: scenario, because: scenario.reasonToTakeTurns.map { "\($0); " } ?? "")
@@ -217,6 +218,7 @@ extension ScenarioFile {
       case .fullLink: "a link above the sites is full"
       case .restlessCache: "a cache evicts what was used minutes before,"
       case .waitingFetches: "too many requests wait for the fetches of others"
+      case .failingServices: "the services fail many requests"
       }
     var second = try results(
       of: exact, because: "\(found) \(Int(first.reached.sinceStart.seconds / 60)) min after the start; ")

@@ -175,6 +175,8 @@ public struct SwarmStudy: Sendable {
       letRunAhead(Dictionary(uniqueKeysWithValues: overrides.map { ($0.path, $0.value) }), set, pick)
     }
     if stream.below(5) == 0 { setLive(set, pick) }
+    if stream.below(4) == 0 { set("viewers.earlier", pick(["1s", "3min"])) }
+    if stream.below(4) == 0 { set("cdn.history", pick(["1s", "25min"])) }
     return overrides
   }
 

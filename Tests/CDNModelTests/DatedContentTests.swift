@@ -118,6 +118,56 @@ struct DatedContentTests {
     try content.validate()
   }
 
+  /// Visits that go through files from their beginning; answers all that they asked for.
+  @discardableResult
+  private func visit(_ contents: [DatedContent], minutes: Range<Int>, _ random: inout TestRandom) -> Set<SegmentKey> {
+    var asked: Set<SegmentKey> = []
+    for minute in minutes {
+      let first = SegmentKey(title: random.below(catalog.titleCount), representation: random.below(3), segment: 0)
+      for key in (0...random.below(catalog.segments(ofTitle: first.title))).map(first.advanced) {
+        asked.insert(key)
+        for content in contents where !content.lookup(key, bytes: 0, now: Int64(minute) * Self.minute) {
+          _ = content.admit(key, bytes: catalog.bytes(of: key), now: Int64(minute) * Self.minute)
+        }
+      }
+    }
+    return asked
+  }
+
+  private var allKeys: [SegmentKey] {
+    (0..<catalog.titleCount * 3).flatMap { file in
+      (0..<catalog.segments(ofTitle: file / 3)).map {
+        SegmentKey(title: file / 3, representation: file % 3, segment: $0)
+      }
+    }
+  }
+
+  @Test("what has been evicted takes no pages, and is known all the same")
+  func releasesPages() throws {
+    var random = TestRandom(seed: 2)
+    let (small, large) = (content(filled: [], capacity: 300_000), content(filled: [], capacity: 1 << 40))
+    let asked = visit([small, large], minutes: 0..<200, &random)
+    #expect(allKeys.allSatisfy { small.knows($0) == asked.contains($0) })
+    let fixed = content(filled: [], capacity: 1).tableBytes + 4_096
+    #expect((small.tableBytes - fixed) * 5 < large.tableBytes - fixed, "\(small.tableBytes) \(large.tableBytes)")
+    try small.validate()
+  }
+
+  @Test("a copy holds and evicts what its original does, and goes its own way")
+  func copies() throws {
+    var random = TestRandom(seed: 4)
+    let layout = content(filled: [1, 5], capacity: 900_000).layout
+    let (original, copy) = (DatedContent(layout, capacity: 900_000), DatedContent(layout, capacity: 900_000))
+    visit([original], minutes: 0..<100, &random)
+    copy.copy(original)
+    visit([original, copy], minutes: 100..<150, &random)
+    let held = allKeys.map(original.contains)
+    #expect(allKeys.map(copy.contains) == held && copy.evictions == original.evictions)
+    visit([copy], minutes: 150..<200, &random)
+    #expect(allKeys.map(original.contains) == held && allKeys.map(copy.contains) != held)
+    try copy.validate()
+  }
+
   @Test("it hits as often as an LRU list")
   func likeAList() {
     var random = TestRandom(seed: 11)
@@ -184,7 +234,10 @@ struct DatedContentTests {
       let tried = play(700, at: minute, &copy)
       content.endTrial(isKept: false)
       #expect(content.residentBytes == before && content.evictions == evictions)
+      // Outside a trial pages are freed sooner, and their places tell the order within a date.
+      content.beginTrial(trial)
       #expect(play(700, at: minute, &random) == tried)
+      content.endTrial(isKept: true)
     }
     try content.validate()
   }

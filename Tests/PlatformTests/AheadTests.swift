@@ -324,7 +324,7 @@ struct AheadTests {
   }
 
   @Test(
-    "a run stops where viewers would have waited for what they cannot see from ahead",
+    "a run stops where viewers would have waited for what they cannot see from ahead, be it in its last minute",
     arguments: [
       (["cdn.origin.service=3s", "catalog.titles=2", "cdn.edge.prefill=empty"], AheadObstacle.waitingFetches),
       (
@@ -335,6 +335,15 @@ struct AheadTests {
         [#"failures=[{"at": "20:03:10", "what": "origin-link", "remaining": 0, "duration": "20s"}]"#],
         .fullLink(from: .seconds(180))
       ),
+      (
+        [#"failures=[{"at": "20:09:10", "what": "origin-link", "remaining": 0, "duration": "20s"}]"#],
+        .fullLink(from: .seconds(540))
+      ),
+      (
+        ["services={}", #"failures=[{"at": "20:03", "what": "gateway", "remaining": 0.0001, "duration": "1min"}]"#],
+        .failingServices
+      ),
+      (["services={}", #"viewers.services={"timeout": "60ms"}"#], .failingServices),
     ])
   func unseenWaits(overrides: [String], obstacle: AheadObstacle) throws {
     #expect(
@@ -348,7 +357,7 @@ struct AheadTests {
     var foresight = Foresight()
     foresight.isAudited = true
     func misjudged(until second: Double) -> Int64 {
-      defer { _ = foresight.takeFetches() }
+      defer { foresight.fetches = [] }
       return foresight.audit(until: .seconds(second), isForetold: false) { _ in .seconds(1) }.requests
     }
     foresight.fetches = [ForetoldFetch(key: key, at: .seconds(10.6)), ForetoldFetch(key: key, at: .seconds(10))]
@@ -462,7 +471,7 @@ struct AheadTests {
   @Test("a link that is asked for a tenth too much is found full, however short the stretches are")
   func backlog() {
     var load = LinkLoad()
-    load.addWhole(1_100, from: .zero, to: .seconds(30))
+    load.steps.add(1_100, from: 0, to: 30_000_000_000)
     var wait = SimDuration.zero
     for second in 0..<10 {
       load.restart(from: .seconds(Double(second)), to: .seconds(Double(second + 1)))
@@ -484,13 +493,7 @@ struct AheadTests {
         let from = start + Int64(stream.uniform() * 59e9)
         let transfer = (rate: Int64(1 + stream.below(1_000)), from: from, to: from + Int64(stream.uniform() * 8e9))
         transfers.append(transfer)
-        load.addWhole(
-          transfer.rate, from: SimTime(nanoseconds: transfer.from), to: SimTime(nanoseconds: transfer.to))
-      }
-      for _ in 0..<100 {
-        let (from, length) = (start + Int64(stream.uniform() * 19e9), Int64(stream.uniform() * 8e9))
-        transfers += (0..<3).map { (500, from + $0 * 20_000_000_000, from + $0 * 20_000_000_000 + length) }
-        load.addWhole(500, from: SimTime(nanoseconds: from), for: .nanoseconds(length), times: 3, every: .seconds(20))
+        load.steps.add(transfer.rate, from: transfer.from, to: transfer.to)
       }
       // Every step by itself.
       for transfer in transfers {

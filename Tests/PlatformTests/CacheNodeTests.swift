@@ -48,7 +48,7 @@ struct CacheNodeTests {
     var outbox = Outbox(of: PartitionIndex(0))
     let request = SegmentRequest(key: key)
     #expect(node.ask(request, waiter: 4, at: .zero, &outbox).source == .fetch)
-    #expect(node.ask(request, waiter: 5, at: .zero, &outbox).source == .coalesced)
+    #expect(node.ask(request, waiter: 5, at: .zero, &outbox).source == .coalesced && node.counters.coalesced == 1)
     #expect(node.ask(request, waiter: 6, at: .zero, &outbox).readyAfter == nil)
     node.leave(key, waiter: 5)
     let messages = sent(&outbox)

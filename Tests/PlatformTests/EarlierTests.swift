@@ -1,3 +1,4 @@
+import CDNModel
 import Scenarios
 import SimEngine
 import Testing
@@ -64,5 +65,73 @@ struct EarlierTests {
     }
     #expect(try ratio(warm) > ratio(cold) + 0.2)
     #expect(try run(base + ["cdn.history=12h"], jobs: 2).digest == warm.digest)
+  }
+
+  private static let sixSites = [
+    "cdn.edge.sites=6", "cdn.edge.disk=35GB", "cdn.edge.prefill=empty", "cdn.history=3h", "duration=2min",
+    "viewers.earlier=1h", "viewers.memberships=2000",
+    #"cdn.regional={ "count": 2, "disk": "60GB", "link": "50Gbit/s", "prefill": "empty" }"#,
+  ]
+
+  @Test("no cache has seen the same visits twice: only equal sites that have none in common share a history")
+  func twins() throws {
+    func twins(_ overrides: String...) throws -> [Int] {
+      CacheHistory.twins(of: try TestPlatform.scenario(Self.steady + Self.sixSites + overrides), sites: 6)
+    }
+    #expect(try twins() == [0, 1, 2, 0, 1, 2])
+    #expect(try twins("cdn.regional=null") == [0, 1, 2, 3, 4, 5])
+    #expect(try twins("cdn.shield={}") == [0, 1, 2, 3, 4, 5])
+    let unlike = #"cdn.edge={"sites": [{}, {}, {"disk": "1GB"}, {"disk": "1GB"}, {}, {"disk": "2GB"}]}"#
+    #expect(try twins(unlike) == [0, 1, 2, 2, 0, 5])
+  }
+
+  @Test("caches that are copied hit as those do that have seen the visits themselves")
+  func copies() throws {
+    let (exact, fast) = (try run(Self.sixSites), try run(Self.sixSites + ["fidelity=fast"], jobs: 2))
+    #expect(fast.obstacle == nil && exact.value("hit_ratio") > 0.3)
+    for (mine, theirs) in zip(fast.cdn, exact.cdn) where theirs.requests > 0 {
+      let apart = Double(mine.hits) / Double(mine.requests) - Double(theirs.hits) / Double(theirs.requests)
+      #expect(abs(apart) < 0.02, "\(mine.tier) \(mine.entity): \(apart)")
+    }
+  }
+
+  @Test("a run that is stopped during its history has observed nothing", arguments: ["exact", "fast"])
+  func stopped(fidelity: String) throws {
+    let scenario = try TestPlatform.scenario(Self.steady + Self.sixSites + ["cdn.history=30d", "fidelity=\(fidelity)"])
+    let record = try World(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
+      .run(jobs: 1) { _ in false }
+    let results = try PlatformResults(record)
+    #expect(!results.isComplete && results.reached < .seconds(0.001))
+  }
+
+  @Test("the envelope knows what a history does to the hit ratio")
+  func explained() throws {
+    let base = [
+      "cdn.edge.sites=1", "viewers.memberships=1500", "duration=4min", "viewers.earlier=2h", "cdn.edge.disk=22GB",
+      "cdn.edge.prefill=empty", "fidelity=fast", "catalog.complexity_cv=0",
+    ]
+    func expected(_ overrides: [String]) throws -> Double {
+      let scenario = try TestPlatform.scenario(Self.steady + base + overrides)
+      let rows = Explanation(scenario: scenario, pattern: TestPlatform.pattern).rows
+      return try #require(rows.first { $0.quantity == "hit_ratio" }).value
+    }
+    let (warm, found) = (try expected(["cdn.history=1d"]), try run(base + ["cdn.history=1d"]).value("byte_hit_ratio"))
+    #expect(abs(warm / found - 1) < 0.1, "\(warm) \(found)")
+    let cold = try expected([])
+    #expect(cold < warm - 0.1)
+  }
+
+  @Test("the bytes of many segments are added up by rounds through the pattern as they are one by one")
+  func rounds() throws {
+    let catalog = Catalog(
+      settings: try TestPlatform.scenario().catalog, premiere: nil, media: TestPlatform.pattern, seed: 1)
+    let first = SegmentKey(title: 3, representation: 1, segment: 2)
+    let sums = (0..<23).reduce(into: [Int64(0)]) { $0.append($0[$1] + catalog.bytes(of: first.advanced(by: $1))) }
+    for most in sums.indices {
+      for wanted in sums.flatMap({ [$0, $0 + 1] }) {
+        let count = min(most, sums.firstIndex { $0 >= wanted } ?? most)
+        #expect(catalog.segments(from: first, atMost: most, covering: wanted) == (count, sums[count]))
+      }
+    }
   }
 }

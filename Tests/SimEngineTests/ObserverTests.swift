@@ -7,19 +7,43 @@ import Testing
     return (0..<count).map { _ in stream.lognormal(mu: 0, sigma: 2) }
   }
 
-  @Test("a histogram takes many values at once as it takes them one by one, zeros and new extremes among them")
-  func manyAtOnce() {
+  @Test("spans are counted as a histogram counts their seconds, from none to centuries, and a mark takes them back")
+  func spans() {
     var stream = RandomStream(StreamKey(seed: 3, replication: 0, entity: "histogram", purpose: "values"))
-    var (together, single) = (LogLinearHistogram(), LogLinearHistogram())
-    for _ in 0..<500 {
-      var values: [LogLinearHistogram.Observations] = []
-      for _ in 0..<12 {
-        values.append((stream.chance(0.02) ? 0 : stream.exponential(mean: 1), stream.below(UInt64(4))))
+    let spans = SpanHistogram()
+    var plain = LogLinearHistogram()
+    for round in 0..<60 {
+      let (mark, before) = (spans.mark, plain)
+      for _ in 0..<50 {
+        let span = SimDuration.nanoseconds(Int64(stream.below(UInt64.max >> 1) >> stream.below(UInt64(64))))
+        let times = 1 + stream.below(3)
+        spans.counts.add(span, times: times)
+        plain.add(span.seconds, times: UInt64(times))
       }
-      values.withUnsafeBufferPointer { together.add(contentsOf: $0) }
-      for (value, times) in values { single.add(value, times: times) }
+      if round % 3 == 0 {
+        spans.goBack(to: mark)
+        plain = before
+      }
     }
-    #expect(together == single)
+    let found = spans.seconds
+    #expect(found.count == plain.count && found.zeroCount == plain.zeroCount && found.zeroCount > 0)
+    #expect(found.minimum == plain.minimum && found.maximum == plain.maximum && abs(found.sum / plain.sum - 1) < 1e-12)
+    #expect((0...200).allSatisfy { found.quantile(Double($0) / 200) == plain.quantile(Double($0) / 200) })
+    spans.reset()
+    #expect(spans.seconds == LogLinearHistogram())
+  }
+
+  @Test("nearest whole numbers and quotients of spans are those of the standard library, at their limits too")
+  func wholeNumbers() {
+    var stream = RandomStream(StreamKey(seed: 4, replication: 0, entity: "numbers", purpose: "values"))
+    for _ in 0..<20_000 {
+      let whole = Int64(stream.below(UInt64.max >> 2) >> stream.below(UInt64(62)))
+      let value = Double(whole) / (stream.chance(0.5) ? 4 : -4)
+      #expect(Int64(nearest: value) == Int64(value.rounded(.toNearestOrEven)))
+      let divisor = 1 + Int64(stream.below(UInt64.max >> 2) >> stream.below(UInt64(62)))
+      let dividend = max(0, whole / divisor * divisor - Int64(stream.below(2)))
+      #expect(SimDuration.nanoseconds(dividend).quotient(dividingBy: .nanoseconds(divisor)) == dividend / divisor)
+    }
   }
 
   @Test("a tally of parts, merged, is the tally of the whole")

@@ -24,7 +24,9 @@ struct ExampleTests {
     let here = try scratch.files("example")
     for (name, text) in here where name.hasSuffix(".csv") {
       let kept = try String(contentsOfFile: "\(Self.folder)/\(name)", encoding: .utf8)
-      #expect(text == kept, "\(name)")
+      // Not compared in the expectation, which would print both tables.
+      let isSame = text == kept
+      #expect(isSame, "\(name)")
     }
     let kept = try String(contentsOfFile: "\(Self.folder)/run.json", encoding: .utf8)
     for name in ["digest", "event_count", "scenario_sha256"] {

@@ -143,7 +143,7 @@ struct RunTests {
     let result = try Tool.call(
       [
         Tool.path("scenarios/peak.json"), "--out", "\(scratch.path)/peak", "--jobs", "1", "--set",
-        "cdn.edge.prefill=empty", "--set", "scale.fraction=0.02",
+        "cdn.history=0s", "--set", "scale.fraction=0.02",
         // Whether there are frames depends on how far the run comes.
         "--set", "player.frame_sample=0",
       ],

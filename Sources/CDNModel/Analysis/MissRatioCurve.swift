@@ -1,3 +1,5 @@
+internal import SimEngine
+
 /// A point of a miss-ratio curve.
 public struct MissRatioPoint: Sendable, Equatable {
   /// Cache size in bytes, or objects where sizes are ignored.
@@ -113,7 +115,7 @@ public enum MissRatioCurve {
     let changes = trace.changesSizes
     let outside = sizes.indices.filter { changes || sizes[$0] < largest }
     guard !outside.isEmpty, let lru = PolicyRegistry.standard.entry(named: "lru") else { return }
-    let simulated = inParallel(count: outside.count, jobs: jobs) { index in
+    let simulated = ReplicationPool.map(count: outside.count, jobs: jobs) { index in
       let setup = PolicySetup(
         capacity: sizes[outside[index]], objects: trace.objectCount,
         arguments: PolicyArguments(defaultsOf: lru.description))

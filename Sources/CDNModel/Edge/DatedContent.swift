@@ -1,6 +1,7 @@
 // What a cache holds, by the date of its last use: a byte a segment that was ever touched.
 
 internal import Glibc
+public import SimEngine
 
 /// A least-recently-used cache that knows roughly when a segment was used last: to ten seconds, or a 252nd of the run.
 ///
@@ -23,14 +24,9 @@ public final class DatedContent: ReactiveStore, @unchecked Sendable {
     var hastyEvictions: UInt64 = 0
   }
 
-  /// What a trial does not take back.
-  private struct Room: BitwiseCopyable {
-    /// Pages in use, the empty first one included.
-    var pages = 1
-    /// Words of the index that are free, and the first of them.
-    var freeWords = 0
-    var nextWord = 0
-    /// Where changes are noted, while they may have to be taken back; its owner keeps it.
+  /// Where changes are noted, while they may have to be taken back.
+  private struct Notes: BitwiseCopyable {
+    /// Its owner keeps it.
     var trial: Unmanaged<ContentTrial>?
     /// Its list.
     var changes: UnsafeMutablePointer<ContentTrial.Changes>?
@@ -41,57 +37,54 @@ public final class DatedContent: ReactiveStore, @unchecked Sendable {
   public let capacity: Int64
   /// What is resident.
   public let dates: SegmentDates
-  /// Size of the one block that these tables lie in: they are read at random, so huge pages pay.
-  private let tableBytes: Int
-  /// The page of the layout that lies at each place, from 1; 0 where a part of the index does.
-  private let names: UnsafeMutablePointer<UInt32>
+  private let pages: DatePages
   /// Resident segments by date.
   private let counts: UnsafeMutablePointer<Int32>
   private let ledger: UnsafeMutablePointer<Ledger>
-  private let room: UnsafeMutablePointer<Room>
+  private let notes: UnsafeMutablePointer<Notes>
 
   /// Where room has to be made, a 65 536th of the capacity more is.
   private static var slackBits: Int64 { 16 }
-  /// Words by which the index grows at least.
-  private static var indexGrowth: Int { 1_024 }
 
   /// A cache filled as its layout says.
   public init(_ layout: ContentLayout, capacity: Int64) {
     precondition(layout.filledBytes <= capacity, "a cache begins with no more than it can hold")
     self.layout = layout
     self.capacity = capacity
-    // The index has a word for each page, and leaves fewer free than the file needs that made it grow.
-    let places = 1 + layout.pageCount + (2 * layout.pageCount + Self.indexGrowth) / 16 + 1
-    let blockBytes = (layout.fileCount * 4 + 63) & ~63
-    tableBytes = blockBytes + places << ContentLayout.pageBits
-    let tables = ZeroedMemory.allocate(byteCount: tableBytes, isFilledInOrder: true)
-    dates = SegmentDates(
-      blocks: tables.bindMemory(to: UInt32.self, capacity: layout.fileCount), pages: tables + blockBytes,
-      front: .allocate(capacity: 1), ranks: layout.ranks, representations: layout.representations)
-    dates.front.initialize(to: SegmentDates.Front())
-    names = .allocate(capacity: places)
-    names.initialize(to: 0)
+    pages = DatePages(layout)
+    dates = pages.dates
     counts = .allocate(capacity: 256)
     counts.initialize(repeating: 0, count: 256)
     ledger = .allocate(capacity: 1)
     ledger.initialize(to: Ledger(residentBytes: layout.filledBytes))
-    room = .allocate(capacity: 1)
-    room.initialize(to: Room())
+    notes = .allocate(capacity: 1)
+    notes.initialize(to: Notes())
   }
 
   deinit {
-    ZeroedMemory.free(dates.blocks, byteCount: tableBytes)
-    dates.front.deallocate()
-    names.deallocate()
     counts.deallocate()
     ledger.deallocate()
-    room.deallocate()
+    notes.deallocate()
   }
+
+  /// Holds from now on what another cache does, with the same dates.
+  ///
+  /// - Precondition: both have the same layout and capacity, and nothing has been asked of this one.
+  public func copy(_ other: DatedContent) {
+    precondition(capacity == other.capacity, "a copy has the capacity of its original")
+    pages.copy(other.pages)
+    counts.update(from: other.counts, count: 256)
+    ledger.pointee = other.ledger.pointee
+  }
+
+  /// Bytes of memory that its tables take.
+  public var tableBytes: Int { pages.usedBytes }
 
   /// The date of a moment of simulated time in nanoseconds.
   @inlinable
   public func date(of now: Int64) -> UInt8 {
-    UInt8(truncatingIfNeeded: 1 + min(252, max(0, now - layout.start) / layout.dateNanoseconds))
+    let since = SimDuration(nanoseconds: max(0, now - layout.start))
+    return UInt8(truncatingIfNeeded: 1 + min(252, since.quotient(dividingBy: .nanoseconds(layout.dateNanoseconds))))
   }
 
   // MARK: - Requests
@@ -146,12 +139,13 @@ public final class DatedContent: ReactiveStore, @unchecked Sendable {
   public func insert(_ row: SegmentRow, bytes: Int64, date: UInt8) -> Int64 {
     assert(!row.isResident)
     if bytes > capacity { return row.count > 1 && capacity > 0 ? insertEach(of: row, date: date) : 0 }
-    if ledger.pointee.residentBytes + bytes > capacity {
-      // As managers of caches do, a little more than is needed: the next few find room.
-      evict(downTo: max(0, capacity - bytes - capacity >> Self.slackBits), at: date)
-    }
+    let isFull = ledger.pointee.residentBytes + bytes > capacity
+    // As managers of caches do, a little more than is needed: the next few find room.
+    if isFull { evict(downTo: max(0, capacity - bytes - capacity >> Self.slackBits), at: date) }
     setDate(of: row, to: date)
     ledger.pointee.residentBytes += bytes
+    // What a trial changes has to stay in its place.
+    if isFull, notes.pointee.changes == nil { pages.release() }
     return bytes
   }
 
@@ -178,39 +172,13 @@ public final class DatedContent: ReactiveStore, @unchecked Sendable {
       ledger.pointee.oldestDate = Int(date)
       ledger.pointee.searchedTo = 0
     }
-    change(row.count, from: row.entry < 64 ? addPage(for: row.first) : row.entry, were: row.date, to: date)
-  }
-
-  /// Gives a segment and its neighbours a page; answers its entry.
-  @inline(never)
-  private func addPage(for key: SegmentKey) -> Int {
-    let file = dates.file(of: key)
-    if dates.blocks[file] == 0 {
-      let words = Int(layout.firstPages[file + 1] - layout.firstPages[file])
-      if words > room.pointee.freeWords {
-        let pages = (max(words, Self.indexGrowth) + 15) / 16
-        (room.pointee.nextWord, room.pointee.freeWords) = (takePages(pages, named: 0) * 16, pages * 16)
-      }
-      dates.blocks[file] = UInt32(room.pointee.nextWord)
-      room.pointee.nextWord += words
-      room.pointee.freeWords -= words
-    }
-    let place = takePages(1, named: 1 + layout.firstPages[file] + UInt32(key.segment >> ContentLayout.pageBits))
-    dates.pages.storeBytes(of: UInt32(place), toByteOffset: dates.index(of: key), as: UInt32.self)
-    return place << ContentLayout.pageBits | key.segment & 63
-  }
-
-  private func takePages(_ count: Int, named name: UInt32) -> Int {
-    defer { room.pointee.pages += count }
-    let used = dates.pages - UnsafeMutableRawPointer(dates.blocks) + room.pointee.pages << ContentLayout.pageBits
-    ZeroedMemory.grew(dates.blocks, from: used, to: used + count << ContentLayout.pageBits)
-    (names + room.pointee.pages).initialize(repeating: name, count: count)
-    return room.pointee.pages
+    let entry = row.entry < DatePages.firstOwnEntry ? pages.addPage(for: row.first) : row.entry
+    change(row.count, from: entry, were: row.date, to: date)
   }
 
   @inline(__always)
   private func change(_ count: Int, from entry: Int, were earlier: UInt8, to date: UInt8) {
-    room.pointee.changes?.pointee.note(count, from: entry, were: earlier)
+    notes.pointee.changes?.pointee.note(count, from: entry, were: earlier)
     if count == 1 {
       dates.pages.storeBytes(of: date, toByteOffset: entry, as: UInt8.self)
     } else {
@@ -218,17 +186,11 @@ public final class DatedContent: ReactiveStore, @unchecked Sendable {
     }
   }
 
-  /// The segment whose date stands at an entry; `nil` where a part of the index does.
-  private func key(at entry: Int) -> SegmentKey? {
-    let name = names[entry >> ContentLayout.pageBits]
-    return name == 0 ? nil : layout.firstSegment(ofPage: name - 1).advanced(by: entry & 63)
-  }
-
   /// Tells of every resident segment that has a date.
   private func forEachDated(_ body: (SegmentKey, _ entry: Int, _ date: UInt8) -> Void) {
-    for entry in 0..<room.pointee.pages << ContentLayout.pageBits {
+    for entry in pages.entries {
       let date = dates.pages.load(fromByteOffset: entry, as: UInt8.self)
-      if date != 0, date != SegmentDates.evicted, let key = key(at: entry) { body(key, entry, date) }
+      if date != 0, date != SegmentDates.evicted, let key = pages.key(at: entry) { body(key, entry, date) }
     }
   }
 
@@ -249,6 +211,7 @@ public final class DatedContent: ReactiveStore, @unchecked Sendable {
       ledger.pointee.datedCount -= count
       counts[Int(date)] -= Int32(count)
       change(count, from: entry, were: date, to: SegmentDates.evicted)
+      pages.thin(around: key)
       if Int(date) + layout.hastyDates >= Int(today) { ledger.pointee.hastyEvictions += UInt64(count) }
     }
   }
@@ -282,7 +245,7 @@ public final class DatedContent: ReactiveStore, @unchecked Sendable {
       ledger.pointee.searchedTo = 0
     }
     let date = UInt8(ledger.pointee.oldestDate)
-    let end = room.pointee.pages << ContentLayout.pageBits
+    let end = pages.entries.upperBound
     var entry = ledger.pointee.searchedTo
     while true {
       guard let found = memchr(dates.pages + entry, Int32(date), end - entry) else {
@@ -292,7 +255,7 @@ public final class DatedContent: ReactiveStore, @unchecked Sendable {
         continue
       }
       entry = found - dates.pages
-      if let key = key(at: entry) { return (key, entry, date) }
+      if let key = pages.key(at: entry) { return (key, entry, date) }
       entry = (entry | 63) + 1
     }
   }
@@ -302,15 +265,14 @@ public final class DatedContent: ReactiveStore, @unchecked Sendable {
   /// From now on every change is noted in `trial`, until `endTrial` takes them all back or keeps them.
   public func beginTrial(_ trial: ContentTrial) {
     trial.begin(ledger.pointee, dates, counts: counts)
-    room.pointee.trial = Unmanaged.passUnretained(trial)
-    room.pointee.changes = trial.changes
+    notes.pointee = Notes(trial: .passUnretained(trial), changes: trial.changes)
   }
 
   /// Ends what `beginTrial` began; pages that were taken meanwhile stay in any case.
   public func endTrial(isKept: Bool) {
-    guard let trial = room.pointee.trial?.takeUnretainedValue() else { return }
-    (room.pointee.trial, room.pointee.changes) = (nil, nil)
-    if !isKept { ledger.pointee = trial.takeBack(dates, counts: counts) }
+    guard let trial = notes.pointee.trial?.takeUnretainedValue() else { return }
+    notes.pointee = Notes()
+    if isKept { pages.release() } else { ledger.pointee = trial.takeBack(dates, counts: counts) }
   }
 
   // MARK: - As a store

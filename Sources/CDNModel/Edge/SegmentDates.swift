@@ -16,7 +16,7 @@ public import CPrefetch
   public let first: SegmentKey
   /// How many there are; any smaller number above 0 makes a row, too.
   public var count: Int
-  /// Where the first date stands; in the empty first page if nothing near it was touched.
+  /// Where the first date stands; in a shared page if nothing near it has a date.
   @usableFromInline let entry: Int
   /// Of their last use; 0 if they are as at the start.
   @usableFromInline let date: UInt8
@@ -45,7 +45,7 @@ public import CPrefetch
 
   /// Where the index of each file begins in `pages`, in words; 0 while none of its segments was touched.
   @usableFromInline let blocks: UnsafeMutablePointer<UInt32>
-  /// Pages of dates and of the index, in the order in which they were needed; the first stays empty.
+  /// Pages of dates and of the index, as `DatePages` lays them out.
   @usableFromInline let pages: UnsafeMutableRawPointer
   @usableFromInline let front: UnsafeMutablePointer<Front>
   /// As the layout has them.

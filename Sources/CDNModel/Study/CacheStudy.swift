@@ -1,4 +1,5 @@
 internal import Glibc
+internal import SimEngine
 
 /// What `simrun cache` runs over one trace.
 public struct CacheStudyOptions: Sendable {
@@ -103,7 +104,7 @@ public enum CacheStudy {
     let sizes = options.capacities.map { $0.resolved(footprint: prepared.footprint) }
     let runs = choices.flatMap { choice in sizes.map { (choice, $0) } }
     let ledger = ProgressLedger(runs: runs.count, report: options.progress)
-    var rows = inParallel(count: runs.count, jobs: options.jobs) { index in
+    var rows = ReplicationPool.map(count: runs.count, jobs: options.jobs) { index in
       row(prepared, runs[index].0, runs[index].1, options, ledger)
     }
     if options.comparesWithBelady && belady != nil {

@@ -10,7 +10,7 @@ import SimEngine
 ///
 /// The first line is the characteristic time of Che, Tung and Wang (Hierarchical web caching systems, JSAC 2002) for
 /// demand that changes; the second one is its beginning. An edge site's disk turns over in hours, so that an evening is
-/// mostly beginning.
+/// mostly beginning unless a history goes before it.
 struct CacheCourse {
   /// Requests for a piece by each moment that one cache passes on.
   private(set) var missed: [[Float]]
@@ -50,7 +50,7 @@ struct CacheCourse {
       since.append(begins)
       let window = whole.between(begins, middle)
       var isHeld = [Bool]()
-      if begins == 0 { isHeld = Self.untouched(window, askers.count, pieces, capacity, start) }
+      if begins == moments[0] { isHeld = Self.untouched(window, askers.count, pieces, capacity, start) }
       // What an asker has got it asks for again only when it has lost it.
       let own = askers.keepSince.map { whole.between(begins, max(begins, $0[step])) }
       let overlap = max(0, moments[step + 1] - max(moments[step], observedFrom)) / (moments[step + 1] - moments[step])
@@ -85,9 +85,8 @@ struct CacheCourse {
       }
       return sum
     }
-    if content(since: 0) <= capacity { return 0 }
-    var fits = now
-    var overflows = 0.0
+    var (fits, overflows) = (now, pieces.moments[0])
+    if content(since: overflows) <= capacity { return overflows }
     for _ in 0..<12 {
       let middle = (fits + overflows) / 2
       if content(since: middle) <= capacity { fits = middle } else { overflows = middle }
@@ -142,8 +141,8 @@ private struct Window {
   func between(_ from: Double, _ to: Double) -> Part { Part(from: place(from), to: place(to)) }
 
   private func place(_ time: Double) -> (lower: [Float], upper: [Float], weight: Float) {
-    let width = moments[1] - moments[0]
-    let step = min(moments.count - 2, max(0, Int(time / width)))
+    let step = moments.dropLast().lastIndex { $0 <= time } ?? 0
+    let width = moments[step + 1] - moments[step]
     return (asked[step], asked[step + 1], Float((time - moments[step]) / width))
   }
 }

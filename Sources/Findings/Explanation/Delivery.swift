@@ -79,7 +79,7 @@ struct Delivery {
         "egress / (80 % of one site's link); \(scenario.cdn.edge.sites) sites are there"),
       ExplanationRow(
         "hit_ratio", "", slice.edgeHit,
-        "LRU from the prefilled files on: asked for since the characteristic time, or filled and not yet replaced",
+        "LRU from the prefilled files on, through cdn.history: asked for since the characteristic time, or filled and not yet replaced",
         source: .init("cdn", "byte_hit_ratio", per: .none),
         caution: "other policies than LRU; players ask for other renditions than the best; failures of caches"),
       ExplanationRow(

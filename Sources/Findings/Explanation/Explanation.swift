@@ -77,19 +77,13 @@ struct Audience {
     leavesEarly = 1 - viewers.completeShare
 
     // Who came before the run may still be there.
-    let earlier = viewers.earlier.seconds
-    let before = earlier > 0 ? Demand(scenario: scenario.before(viewers.earlier)).regular : nil
-    func regulars(until time: Double) -> Double {
-      time >= 0
-        ? arrivals(demand.regular, until: time)
-        : arrivals(before, until: earlier + time) - arrivals(before, until: earlier)
-    }
+    let regulars = RegularArrivals(scenario: scenario, since: viewers.earlier)
     // Those who are there at t came within the last E[S]; averaged over the observed time by the midpoint rule.
     let steps = 400
     var total = 0.0
     for step in 0..<steps {
       let time = from + (to - from) * (Double(step) + 0.5) / Double(steps)
-      total += regulars(until: time) - regulars(until: time - regularS)
+      total += (regulars.expected(until: time) - regulars.expected(until: time - regularS)) * sites
       total += premieres(until: time) - premieres(until: time - premiereS)
     }
     let inside = total / Double(steps)
@@ -106,6 +100,27 @@ struct Audience {
         source: .init("viewers", "concurrency_mean", per: .share),
         caution: "sessions differ in length: after the start and after a peak they leave later than their mean"),
     ]
+  }
+}
+
+/// The regular viewers of one site, those who came before the run among them.
+struct RegularArrivals {
+  private let during: PiecewiseLinearRate
+  private let before: PiecewiseLinearRate?
+  private let earlierS: Double
+
+  /// - Parameter earlier: how long before the run the first ones came.
+  init(scenario: Scenario, since earlier: SimDuration) {
+    during = Demand(scenario: scenario).regular
+    before = earlier > .zero ? Demand(scenario: scenario.before(earlier)).regular : nil
+    earlierS = earlier.seconds
+  }
+
+  /// How many are expected from the start of the run to a time in seconds; negative before the start.
+  func expected(until time: Double) -> Double {
+    guard time < 0 else { return during.expectedArrivals(until: time) }
+    guard let before else { return 0 }
+    return before.expectedArrivals(until: max(0, earlierS + time)) - before.expectedArrivals(until: earlierS)
   }
 }
 

@@ -9,7 +9,7 @@ struct FilePieces {
   /// Stretches of a file.
   static let stretches = 6
 
-  /// Moments, from the start of the run to its end [s].
+  /// Moments, from the beginning of `cdn.history` to the end of the run, which starts at 0 [s].
   let moments: [Double]
   /// Size of a piece [bytes], file by file, stretches ascending.
   private(set) var bytes: [Double] = []
@@ -25,11 +25,14 @@ struct FilePieces {
     let demand = Demand(scenario: scenario)
     let placement = Placement(scenario: scenario, catalog: catalog, demand: demand)
     let steps = 16
-    let moments = (0...steps).map { scenario.duration.seconds * Double($0) / Double(steps) }
+    // The further back, the less it matters when something was asked for.
+    let history = scenario.cdn.history > .zero ? (0..<8).map { -scenario.cdn.history.seconds / Double(1 << $0) } : []
+    let moments = history + (0...steps).map { scenario.duration.seconds * Double($0) / Double(steps) }
     self.moments = moments
     let popularity = catalog.popularity.reduce(0, +)
+    let regulars = RegularArrivals(scenario: scenario, since: max(scenario.cdn.history, scenario.viewers.earlier))
     let regular = Self.requests(
-      of: demand.regular, moments: moments, scenario: scenario, resumes: true,
+      of: regulars.expected, moments: moments, scenario: scenario, resumes: true,
       lengthS: Self.meanLength(catalog, popularity))
     // As the catalog has them: that of all viewers, then those of single regions, which are as likely as one another here.
     let premieres = [
@@ -38,7 +41,8 @@ struct FilePieces {
       premieres.compactMap { premiere in
         rate.map { rate in
           let requests = Self.requests(
-            of: rate, moments: moments, scenario: scenario, resumes: false, lengthS: premiere.length.seconds)
+            of: { rate.expectedArrivals(until: max(0, $0)) }, moments: moments, scenario: scenario, resumes: false,
+            lengthS: premiere.length.seconds)
           return (requests, 1 / Double(premieres.count))
         }
       }
@@ -71,7 +75,7 @@ struct FilePieces {
   /// Expected requests for each stretch by each moment, of titles of a mean length: a stretch is asked for when the
   /// session has come so far.
   private static func requests(
-    of rate: PiecewiseLinearRate, moments: [Double], scenario: Scenario, resumes: Bool, lengthS: Double
+    of arrivals: (_ until: Double) -> Double, moments: [Double], scenario: Scenario, resumes: Bool, lengthS: Double
   ) -> [[Double]] {
     let profile = DownloadProfile(scenario: scenario, resumes: resumes, lengthS: lengthS)
     let positions = (0..<stretches).map { (Double($0) + 0.5) / Double(stretches) }
@@ -80,7 +84,7 @@ struct FilePieces {
     return moments.map { moment in
       zip(positions, chances).map { position, chance in
         let delayS = max(0, position - startsAt * position) * lengthS
-        return chance * rate.expectedArrivals(until: max(0, moment - delayS))
+        return chance * arrivals(moment - delayS)
       }
     }
   }

@@ -27,8 +27,8 @@ struct RunLoad {
   private static let bytesPerSegment = 30.0
   /// The same where a cache keeps dates, of which all that a session touches take about eight lines of 64 bytes.
   private static let bytesPerDatedSession = 512.0
-  /// What a session of `cdn.history` leaves there, where most lines have been touched before, and in the list of misses.
-  private static let bytesPerEarlierSession = 160.0
+  /// After a `cdn.history`: a date for each stored segment, with its part of the index, and what sessions touch besides.
+  private static let afterHistory = (segment: 1.75, session: 200.0)
   /// Events of a session that runs ahead: its first segments, and what each further minute takes.
   private static let eventsAhead = (session: 40.0, minute: 2.0)
 
@@ -72,7 +72,11 @@ struct RunLoad {
     let sessionBytes = Double(MemoryLayout<Viewer>.stride)
     let watching = audience.concurrency * scale.keptShare * sessionBytes
     if scenario.runsAhead {
-      memory = (sessions * (Self.bytesPerDatedSession + history * Self.bytesPerEarlierSession) + watching) / 1e9
+      let caches =
+        history < 1
+        ? sessions * Self.bytesPerDatedSession
+        : segmentsStored * Self.afterHistory.segment + sessions * Self.afterHistory.session
+      memory = (caches + watching) / 1e9
       rows = [
         ExplanationRow(
           "run_events", "", sessions * Self.eventsAhead.session + sessionSeconds / 60 * Self.eventsAhead.minute,
@@ -80,7 +84,8 @@ struct RunLoad {
           caution: "links at their limit and slow accesses take more"),
         ExplanationRow(
           "run_memory", "GB", memory,
-          "sessions x 512 bytes in the caches (160 for one of cdn.history) + viewers x \(Int(sessionBytes)) bytes",
+          (history < 1 ? "sessions x 512" : "segments stored x 1.75 + sessions x 200")
+            + " bytes in the caches + viewers x \(Int(sessionBytes)) bytes",
           caution: "tables of the catalog come on top, 3 MB a site"),
       ]
       return

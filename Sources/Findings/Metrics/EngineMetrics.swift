@@ -83,6 +83,12 @@ package struct EngineMetrics: MetricGroup {
     .line(.fidelity, "event by event, because requests waited for the fetches of others, seen {} after the start"),
     when: { $0.beganAgain?.because == .waitingFetches }
   ) { $0.beganAgain?.at.sinceStart.seconds ?? 0 }
+  package let failingServicesFoundAt = Measure<RunExtent>(
+    "failing_services_found_s",
+    "when the services were found to fail too many requests, and the run begun again event by event", unit: "s",
+    .line(.fidelity, "event by event, because the services failed many requests, seen {} after the start"),
+    when: { $0.beganAgain?.because == .failingServices }
+  ) { $0.beganAgain?.at.sinceStart.seconds ?? 0 }
   package let misjudgedShare = Measure<RunExtent>(
     "misjudged_share", "the share of the requests that would have waited for the fetches of others, event by event",
     .line(.fidelity, "{} of the requests did not wait for fetches as they should: --exact tells"),

@@ -180,8 +180,8 @@ public struct PlatformResults: Sendable {
     if !violations.isEmpty { throw BrokenInvariants(claims: violations) }
   }
 
-  /// Why the run ended before its time, if viewers could not run ahead any further.
-  public var obstacle: AheadObstacle? { isComplete ? nil : ahead?.obstacle }
+  /// What viewers who ran ahead came upon; the run ended with that stretch, which may have been its last anyway.
+  public var obstacle: AheadObstacle? { ahead?.obstacle }
 }
 
 /// A run that contradicts itself: an error in the simulator, never in the scenario.

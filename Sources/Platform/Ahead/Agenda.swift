@@ -84,14 +84,8 @@ struct Agenda: BitwiseCopyable {
       jumpAt = .distantFuture
       return .event(.jump(ref), at: first)
     }
-    return nextPosition(ref, before: limit)
-  }
-
-  /// Takes out the next write of the viewer's position if it is due before `limit`.
-  mutating func nextPosition(_ ref: ViewerRef, before limit: SimTime) -> LinkClock<SiteEvent>.Step? {
-    guard positionAt < limit else { return nil }
-    defer { positionAt = .distantFuture }
-    return .event(.positionIsDue(ref), at: positionAt)
+    positionAt = .distantFuture
+    return .event(.positionIsDue(ref), at: first)
   }
 }
 

@@ -11,6 +11,8 @@ public enum AheadObstacle: Sendable, Equatable {
   case restlessCache
   /// Too many requests would have waited for the fetches of others, or for a store over its rate.
   case waitingFetches
+  /// Services that hear of everybody have failed so many requests that it matters when players write to them.
+  case failingServices
 }
 
 /// A run in which those who watch run ahead of the clock, from border to border.
@@ -99,7 +101,7 @@ struct AheadRun {
         takeTurns(from: start, to: border, jobs: jobs, partitions)
       } else {
         for group in passages?.groups(from: start) ?? [sites] {
-          group.each(until: border, jobs: jobs) { site in
+          group.each(jobs: jobs) { site in
             site.run(before: border)
             let mine = scratch.withLock { $0.popLast() } ?? ViewerScratch()
             site.state.runAhead(to: border, mine)
@@ -111,10 +113,13 @@ struct AheadRun {
         answerFetches(from: start, to: border, jobs: jobs, &audit)
       }
       partitions.exchange(after: border - start)
+      let progress = border.sinceStart.seconds / end.sinceStart.seconds
       audit.reached(
         requests: sites.reduce(0) { $0 + Int64($1.state.node.servers.counters.requests) },
-        progress: border.sinceStart.seconds / end.sinceStart.seconds)
-      ending = Ending(reached: border, obstacle: obstacle(from: start, audit), misjudgedShare: audit.share)
+        progress: progress)
+      ending = Ending(
+        reached: border, obstacle: obstacle(from: start, audit) ?? obstacleOfServices(tolerance, progress: progress),
+        misjudgedShare: audit.share)
       if ending.obstacle != nil || !keepsGoing(border) { break }
     }
     return ending
@@ -133,21 +138,44 @@ struct AheadRun {
       ? .restlessCache : audit.hasFailed ? .waitingFetches : nil
   }
 
+  /// Whether the services fail so often that it matters that players' writes come a border late.
+  ///
+  /// Healthy services do not mind; to those in trouble it is the load that decides who is served, and where they hear of all
+  /// sites the platform is small enough to be simulated event by event.
+  private func obstacleOfServices(_ tolerance: Double, progress: Double) -> AheadObstacle? {
+    guard board == nil, let counters = components.lazy.compactMap({ $0 as? ServicesPartition }).first?.state.counters
+    else { return nil }
+    // A request that fails changes little but its own start: ten times as many are borne as misjudged fetches.
+    func areMany(_ failed: Int64, of all: Int64) -> Bool {
+      Double(failed) > max(FetchAudit.harmless, 10 * tolerance * Double(all) / progress)
+    }
+    let failed = counters.failed.reduce(counters.positionsMissed, +)
+    // Of an answer that comes too late only the viewer knows.
+    let viewers = sites.map { $0.state.audience.observer.totals }
+    let unanswered = viewers.reduce(0) { $0 + $1.serviceRetries + $1.lostToServices }
+    return areMany(failed, of: counters.served.reduce(failed, +))
+      || areMany(unanswered, of: viewers.reduce(0) { $0 + $1.arrivals }) ? .failingServices : nil
+  }
+
   /// What the sites fetched is counted, and fetched in turn, by the tiers above them.
   private func answerFetches(from start: SimTime, to border: SimTime, jobs: Int, _ audit: inout FetchAudit) {
+    defer {
+      for site in sites { site.state.node.foresight.fetches.removeAll(keepingCapacity: true) }
+      for cache in middle { cache.state.tier.node.foresight.fetches.removeAll(keepingCapacity: true) }
+    }
     for site in sites { audit.add(site.state.node.audit(until: border, isForetold: false)) }
     func fetches(of cache: TierCache) -> [ForetoldFetch] {
       audit.add(cache.state.tier.node.audit(until: border, isForetold: true))
-      return cache.state.tier.node.foresight.takeFetches()
+      return cache.state.tier.node.foresight.fetches
     }
     let regionals = middle.prefix(sitesByRegional.count)
-    Array(regionals.indices).each(until: border, jobs: jobs) { index in
+    Array(regionals.indices).each(jobs: jobs) { index in
       middle[index].state.answer(
-        sitesByRegional[index].map { sites[$0].state.node.foresight.takeFetches() }, from: start, to: border)
+        sitesByRegional[index].map { sites[$0].state.node.foresight.fetches }, from: start, to: border)
     }
     // Providers ask the origin.
     let others = sites.dropFirst(sitesByRegional.reduce(0) { $0 + $1.count }).map {
-      $0.state.node.foresight.takeFetches()
+      $0.state.node.foresight.fetches
     }
     var missed = regionals.map(fetches)
     if let shield = middle.dropFirst(sitesByRegional.count).first {
@@ -157,27 +185,5 @@ struct AheadRun {
     origin.state.answer(missed + others, from: start, to: border)
     audit.add(origin.state.tier.misjudged, isWhole: true)
     for cache in middle { cache.state.tier.liveHoldings?.reach(border) }
-  }
-}
-
-/// A piece of work between two borders that nothing else is concerned with.
-private final class Task: Partition {
-  private(set) var nextEventTime = SimTime.zero
-  private let body: () -> Void
-
-  init(_ body: @escaping () -> Void) { self.body = body }
-
-  func run(before limit: SimTime) {
-    body()
-    nextEventTime = limit
-  }
-}
-
-extension Array {
-  /// Does something with every element on so many threads; which thread does what leaves no trace.
-  func each(until border: SimTime, jobs: Int, _ body: @escaping (Element) -> Void) {
-    let tasks = map { element in Task { body(element) } }
-    _ = WindowedExecution(partitions: tasks, lookahead: border - .zero, jobs: jobs)
-      .run(until: border, exchange: {}, keepsGoing: { _ in true })
   }
 }

@@ -95,7 +95,7 @@ extension AheadRun {
   /// What players write to services and cluster arrives a border later, as in other stretches.
   func takeTurns(from start: SimTime, to border: SimTime, jobs: Int, _ partitions: [any PlatformPartition]) {
     let together: [any PlatformPartition] = sites + middle + [origin]
-    sites.each(until: border, jobs: jobs) { site in
+    sites.each(jobs: jobs) { site in
       site.run(before: border)
       site.state.beginTurnsWithTiers(from: start, to: border)
     }
@@ -105,7 +105,7 @@ extension AheadRun {
       until: border,
       exchange: { partitions.exchange(from: together, after: border - start, sparing: together.count) },
       keepsGoing: { _ in true })
-    sites.each(until: border, jobs: jobs) { $0.state.endTurnsWithTiers(at: border) }
+    sites.each(jobs: jobs) { $0.state.endTurnsWithTiers(at: border) }
     for tier in middle { tier.state.endTurns(at: border) }
     origin.state.endTurns(at: border)
     passages?.handOver()

@@ -23,14 +23,15 @@ final class ClearWay {
   let date: UInt8
   /// Whether a segment may be taken whole which is under way at the border: the link was far from full, and nothing fails.
   let mayGoOn: Bool
-  /// Room for the segments of a stretch that are due, and for how long they took to their first and last bytes, in seconds.
+  /// Room for the segments of a stretch that are due.
   let due = UnsafeMutablePointer<DueSegment>.allocate(capacity: SegmentRow.longest)
-  let firstByteTimes = UnsafeMutablePointer<LogLinearHistogram.Observations>.allocate(capacity: SegmentRow.longest)
-  let downloadTimes = UnsafeMutablePointer<LogLinearHistogram.Observations>.allocate(capacity: SegmentRow.longest)
+  /// Where the observer counts how long they took to their first and last bytes.
+  let firstByteTimes: SpanHistogram.Counts
+  let downloadTimes: SpanHistogram.Counts
 
   init(
     profile: PlayerProfile, content: DatedContent, course: FetchCourse, diskLatency: SimDuration, border: SimTime,
-    mayGoOn: Bool
+    mayGoOn: Bool, observer: borrowing SiteObserver
   ) {
     self.profile = profile
     catalog = profile.catalog
@@ -41,13 +42,11 @@ final class ClearWay {
     self.border = border
     date = content.date(of: border.nanoseconds - 1)
     self.mayGoOn = mayGoOn
+    firstByteTimes = observer.firstByteTimes.counts
+    downloadTimes = observer.downloadTimes.counts
   }
 
-  deinit {
-    due.deallocate()
-    firstByteTimes.deallocate()
-    downloadTimes.deallocate()
-  }
+  deinit { due.deallocate() }
 
   /// Has what a table of the caches says of the next segments of a stretch fetched into the processor's cache.
   @inline(__always)
@@ -87,7 +86,7 @@ extension EdgeSiteState {
     return ClearWay(
       profile: profile, content: content, course: course, diskLatency: node.diskLatency, border: border,
       // What is under way when the site fails breaks off.
-      mayGoOn: ahead?.isAtEase == true && !faults.begin(at: border))
+      mayGoOn: ahead?.isAtEase == true && !faults.begin(at: border), observer: audience.observer)
   }
 
   /// Takes the segment that a viewer asks for, if it is sent before anything else happens to the viewer, and the

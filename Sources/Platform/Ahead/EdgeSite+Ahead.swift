@@ -95,12 +95,18 @@ extension EdgeSiteState {
       if place + 4 < viewers.count {
         audience.at(viewers[place + 4]).prefetch()
         audience.viewers.stretch(viewers[place + 4]).prefetch()
-        way.prefetch(around: audience.at(viewers[place + 3]), in: .files)
-        way.prefetch(around: audience.at(viewers[place + 2]), in: .pages)
-        way.prefetch(around: audience.at(viewers[place + 1]), in: .dates)
+        prefetch(around: viewers[place + 3], in: .files, way)
+        prefetch(around: viewers[place + 2], in: .pages, way)
+        prefetch(around: viewers[place + 1], in: .dates, way)
       }
       if takesOn(slot: slot, scratch, or: &listed) { playOn(slot: slot, from: start, to: way.border, way) }
     }
+  }
+
+  @inline(__always)
+  private func prefetch(around slot: UInt32, in table: SegmentDates.Table, _ way: ClearWay) {
+    // The player of a stretch does not know how far that has come.
+    if !audience.viewers.isInStretch[Int(slot)] { way.prefetch(around: audience.at(slot), in: table) }
   }
 
   /// Takes one viewer to the border; many segments, or one, at a time where the way is clear.
@@ -113,7 +119,7 @@ extension EdgeSiteState {
     let title = way.profile.title(of: viewer.pointee.choice)
     while audience.viewers.isPresent(ref) {
       if viewer.pointee.agenda.isRequestUnderWay, viewer.pointee.goesTo == Viewer.stays {
-        if playStretch(slot: slot, way, settings, title) { return }
+        if viewer.pointee.download.hasWaited, playStretch(slot: slot, way, settings, title) { return }
         if playSegment(slot: slot, way, settings, title) { continue }
       }
       guard takeStep(of: ref, to: border) else { return }

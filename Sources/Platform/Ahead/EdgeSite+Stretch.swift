@@ -14,9 +14,11 @@ extension EdgeSiteState {
   /// Answers whether the stretch goes on after the border. Otherwise what follows goes step by step.
   ///
   /// While the link is far from full, the segment that is under way at the border is among them.
+  ///
+  /// - Precondition: the present request has waited for room in the buffer.
   mutating func playStretch(slot: UInt32, _ way: ClearWay, _ settings: PlayerSettings, _ title: TitleView) -> Bool {
     let viewer = audience.at(slot)
-    guard viewer.pointee.download.hasWaited, viewer.pointee.hasOpenWindow,
+    guard viewer.pointee.hasOpenWindow,
       let (possible, slack) = viewer.pointee.player.repeatedRequests(
         sentAt: viewer.pointee.download.sentAt, settings: settings, title: title)
     else { return false }
@@ -29,8 +31,7 @@ extension EdgeSiteState {
       viewer.pointee.player.statistics.holdsOnly(quality: Int(viewer.pointee.download.quality))
     {
       audience.viewers.isInStretch[Int(slot)] = true
-      audience.observer.playback(of: course, to: way.border)
-      writePositions(during: course, slot: slot, before: way.border)
+      reach(way.border, along: course, slot: slot)
       return true
     }
     audience.complete(course.pointee, slot: slot)
@@ -59,30 +60,27 @@ extension EdgeSiteState {
 
   /// Goes on with a stretch that was under way at the last border; answers whether it is at this one.
   ///
-  /// - Parameter scratch: keeps the stretch, and a viewer whose position is written.
+  /// - Parameter scratch: keeps the stretch.
   private mutating func goOnWithStretch(slot: UInt32, _ way: ClearWay, _ scratch: ViewerScratch) -> Bool {
     let course = audience.viewers.stretch(slot)
     scratch.stretches.keep(course)
     advance(course, slot: slot, way)
     guard course.pointee.goesOn(after: way.border) else { return false }
-    audience.observer.playback(of: course, to: way.border)
-    if course.pointee.positionAt < way.border {
-      scratch.viewers.keep(audience.at(slot))
-      writePositions(during: course, slot: slot, before: way.border)
-    }
+    reach(way.border, along: course, slot: slot)
     return true
   }
 
-  /// Writes the positions that are due while a stretch goes on.
-  private mutating func writePositions(
-    during course: UnsafeMutablePointer<StretchCourse>, slot: UInt32, before border: SimTime
-  ) {
-    let (viewer, ref) = (audience.at(slot), audience.viewers.ref(slot))
-    while let step = viewer.pointee.agenda.nextPosition(ref, before: border) { take(step) }
-    course.pointee.positionAt = viewer.pointee.agenda.positionAt
+  /// Counts what is seen until a border over which a stretch goes on, and writes the positions that are due.
+  private mutating func reach(_ border: SimTime, along course: UnsafeMutablePointer<StretchCourse>, slot: UInt32) {
+    audience.observer.playback(of: course, to: border)
+    while case let now = course.pointee.positionAt, now < border {
+      course.pointee.positionAt = entrance.savePosition(of: course.pointee.member, &audience, &outbox, at: now)
+      note(SiteEvent.positionIsDue(audience.viewers.ref(slot)).mark, at: now)
+    }
   }
 
   /// Takes the segments of a stretch that come before the border, the viewer's next jump or departure, and in time.
+  @inline(__always)
   private mutating func advance(_ course: UnsafeMutablePointer<StretchCourse>, slot: UInt32, _ way: ClearWay) {
     while case let due = min(SegmentRow.longest, course.pointee.due(before: way.border)), due > 0 {
       guard advance(course, by: due, slot: slot, way) else { return }
@@ -95,80 +93,72 @@ extension EdgeSiteState {
   ) -> Bool {
     let isPlaced = node.servers.isPlaced(course.pointee.first)
     let forecast = course.pointee.forecast.after(course.pointee.segments)
-    let half = course.pointee.halfRoundTrip
-    var (hits, misses, done) = (StretchTally(), StretchTally(), 0)
-    // Titles repeat the ladder's pattern of sizes.
-    let period = min(due, way.catalog.patternLength)
-    if way.isEven(due, of: course, longest: way.list(period, of: course)) {
-      done = isPlaced ? due : way.content.touch(from: course.pointee.next, atMost: due, date: way.date)
-    }
-    if done > 0 {
+    var (pattern, hits, misses) = (way.list(due, of: course), StretchTally(), StretchTally())
+    var goesOn = true
+    while goesOn, case let left = due &- hits.count &- misses.count, left > 0 {
+      guard way.isEven(left, of: course, within: way.diskLatency + pattern.longest),
+        case let found = isPlaced ? left : way.content.touch(from: course.pointee.next, atMost: left, date: way.date),
+        found > 0
+      else {
+        goesOn = sendRow(atMost: left, &pattern, of: course, way, isPlaced: isPlaced, hits: &hits, misses: &misses)
+        continue
+      }
       node.foresight.found(
         ForetoldFetch(
-          key: course.pointee.next, at: course.pointee.atEdge, count: done, interval: course.pointee.interval))
-      hits = way.sendEvenly(done, period: period, of: course, over: audience.load)
-      audience.observer.timed(downloads: UnsafeBufferPointer(start: way.downloadTimes, count: min(done, period)))
+          key: course.pointee.next, at: course.pointee.atEdge, count: found, interval: course.pointee.interval))
+      hits.add(way.sendEvenly(found, isFetched: false, &pattern, of: course, over: audience.load.steps))
     }
-    if done < due {
-      for place in period..<due { way.due[place] = way.due[place &- period] }
-      done = sendRows(done..<due, of: course, way, isPlaced: isPlaced, hits: &hits, misses: &misses)
-    }
-    guard done > 0 else { return false }
+    guard hits.count > 0 || misses.count > 0 else { return false }
     // So much of the last one is still to come at the border.
-    let beyond = max(.zero, course.pointee.arrival - half - way.border)
-    audience.unsentBytes += min(
-      way.due[(done - 1) % period].wireBytes, Int64(Double(beyond.nanoseconds) / course.pointee.nanosecondsPerByte))
+    let beyond = course.pointee.arrival - course.pointee.halfRoundTrip - way.border
+    if beyond > .zero {
+      audience.unsentBytes += min(
+        pattern.lastWireBytes, Int64(Double(beyond.nanoseconds) / course.pointee.nanosecondsPerByte))
+    }
     course.pointee.wasMissed = misses.count > 0
-    audience.observer.timed(firstByte: half * 2 + way.diskLatency, times: hits.count)
-    node.count(isPlaced ? .pinnedHit : .reactiveHit, requests: hits.count, bytes: hits.bytes)
-    audience.observer.arrived(course, hits: hits, misses: misses, expected: forecast)
+    if hits.count > 0 {
+      way.firstByteTimes.add(course.pointee.halfRoundTrip * 2 + way.diskLatency, times: hits.count)
+      node.count(isPlaced ? .pinnedHit : .reactiveHit, requests: hits.count, bytes: hits.bytes)
+      audience.observer.arrived(hits, along: course, areMisses: false, expected: forecast)
+    }
+    if misses.count > 0 { audience.observer.arrived(misses, along: course, areMisses: true, expected: forecast) }
     note(SiteEvent.stretch(slot: slot), at: course.pointee.arrival)
-    return done == due
+    return goesOn
   }
 
-  /// Sends due segments that may be missing or late, a row of the cache at a time; answers the place of the first that is left.
+  /// Sends the next segments, as many as are in one place, where they may be missing or late; answers whether they all came.
   @inline(never)
-  private mutating func sendRows(
-    _ due: Range<Int>, of course: UnsafeMutablePointer<StretchCourse>, _ way: ClearWay, isPlaced: Bool,
-    hits: inout StretchTally, misses: inout StretchTally
-  ) -> Int {
-    let half = course.pointee.halfRoundTrip
-    var done = due.lowerBound
-    while done < due.upperBound {
-      var row = way.content.dates.row(from: course.pointee.next, atMost: due.upperBound - done)
-      let (isHit, atEdge, wanted) = (isPlaced || row.isResident, course.pointee.atEdge, row.count)
-      if !isHit { way.fetch(row, from: done) }
-      let sent = way.send(done..<done + wanted, of: course, over: audience.load)
-      guard sent.count > 0 else { break }
-      row.count = sent.count
-      if isHit {
-        if !isPlaced { way.content.touch(row, date: way.date) }
-        node.foresight.found(
-          ForetoldFetch(key: row.first, at: atEdge, count: row.count, interval: course.pointee.interval))
-        hits.add(sent)
-      } else {
-        // Requests that lag are told to the tier above as if they were evenly spaced.
-        let last = way.due[done + row.count - 1]
-        let span = course.pointee.arrival - half - last.transfer - last.wait - atEdge
-        node.fetch(
-          row, missingIn: way.content, bytes: sent.bytes, date: way.date, at: atEdge,
-          interval: span / Int64(max(1, row.count - 1)))
-        for place in 0..<row.count {
-          way.firstByteTimes[misses.count + place] = (
-            Double((way.due[done + place].wait + half * 2).nanoseconds) * 1e-9, 1
-          )
-        }
-        misses.add(sent)
-      }
-      done += row.count
-      guard row.count == wanted else { break }
+  private mutating func sendRow(
+    atMost most: Int, _ pattern: inout DuePattern, of course: UnsafeMutablePointer<StretchCourse>, _ way: ClearWay,
+    isPlaced: Bool, hits: inout StretchTally, misses: inout StretchTally
+  ) -> Bool {
+    var row = way.content.dates.row(from: course.pointee.next, atMost: most)
+    let (atEdge, load) = (course.pointee.atEdge, audience.load.steps)
+    var (source, wanted, isEven) = (RowSource.edge, row.count, false)
+    if !isPlaced, !row.isResident {
+      let above = way.course.row(from: row.first, atMost: row.count)
+      (source, wanted) = (above.isHeld ? .tierAbove : .beyond, above.count)
+      isEven = above.isHeld && way.isEven(wanted, of: course, within: way.fetch(&pattern) + pattern.longest)
     }
-    if misses.count > 0 {
-      audience.observer.timed(firstBytes: UnsafeBufferPointer(start: way.firstByteTimes, count: misses.count))
+    let sent =
+      isEven
+      ? way.sendEvenly(wanted, isFetched: true, &pattern, of: course, over: load)
+      : way.send(wanted, from: source, &pattern, of: course, over: load)
+    guard sent.count > 0 else { return false }
+    row.count = sent.count
+    if source == .edge {
+      if !isPlaced { way.content.touch(row, date: way.date) }
+      node.foresight.found(
+        ForetoldFetch(key: row.first, at: atEdge, count: row.count, interval: course.pointee.interval))
+      hits.add(sent)
+    } else {
+      // Requests that lag are told to the tier above as if they were evenly spaced.
+      node.fetch(
+        row, missingIn: way.content, bytes: sent.bytes, date: way.date, at: atEdge,
+        interval: isEven ? course.pointee.interval : (pattern.lastAsked - atEdge) / Int64(max(1, row.count - 1)))
+      misses.add(sent)
     }
-    audience.observer.timed(
-      downloads: UnsafeBufferPointer(start: way.downloadTimes + due.lowerBound, count: done - due.lowerBound))
-    return done
+    return sent.count == wanted
   }
 }
 
@@ -192,6 +182,7 @@ extension SiteAudience {
     viewers.isInStretch[Int(slot)] = false
     complete(course.pointee, slot: slot)
     let viewer = at(slot)
+    viewer.pointee.agenda.plan(.positionIsDue(viewers.ref(slot)), at: course.pointee.positionAt)
     let before = viewer.pointee.counted
     guard course.pointee.countedTo > before.at else { return }
     let now = viewer.pointee.player.tally(at: course.pointee.countedTo, title: profile.title(of: viewer.pointee.choice))

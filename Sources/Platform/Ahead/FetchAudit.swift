@@ -16,7 +16,7 @@ struct FetchAudit {
   /// About so many viewers' requests are looked at.
   private static let viewers = 8_000
   /// So many may be misjudged in the smallest run.
-  private static let harmless = 5.0
+  static let harmless = 5.0
 
   init(tolerance: Double) { self.tolerance = tolerance }
 

@@ -88,7 +88,7 @@ final class FetchCourse: @unchecked Sendable {
 
   /// From asking for a segment until its last byte is there.
   func time(for key: SegmentKey, bytes: Int64) -> SimDuration {
-    time(for: key, bytes: bytes, isHeld: row(from: key, atMost: 1).isHeld)
+    row(from: key, atMost: 1).isHeld ? time(ofHeld: bytes) : time(ofMissing: key, bytes: bytes)
   }
 
   /// Whether the tier above holds a segment, and for how many from that one on the same is true.
@@ -96,18 +96,21 @@ final class FetchCourse: @unchecked Sendable {
   func row(from key: SegmentKey, atMost most: Int) -> (isHeld: Bool, count: Int) {
     guard let dates else { return (false, most) }
     if placed.contains(key) { return (true, most) }
-    let row = dates.row(from: key, atMost: most)
-    return (row.isResident, row.count)
+    let first = dates.row(from: key, atMost: most)
+    var count = first.count
+    while count < most, case let next = dates.row(from: key.advanced(by: count), atMost: most - count),
+      next.isResident == first.isResident
+    { count += next.count }
+    return (first.isResident, count)
   }
 
-  /// The time of a fetch where it is known whether the tier above holds the segment.
+  /// The time of a fetch of so many bytes that the tier above holds.
   @inline(__always)
-  func time(for key: SegmentKey, bytes: Int64, isHeld: Bool) -> SimDuration {
-    roundTrip + rate.time(for: bytes) + (isHeld ? diskLatency : firstByte(ofMissing: key, bytes: bytes))
-  }
+  func time(ofHeld bytes: Int64) -> SimDuration { roundTrip + rate.time(for: bytes) + diskLatency }
 
+  /// The time of a fetch of what it does not hold.
   @inline(never)
-  private func firstByte(ofMissing key: SegmentKey, bytes: Int64) -> SimDuration {
-    times?.time(of: key) ?? beyond?.time(for: key, bytes: bytes) ?? .zero
+  func time(ofMissing key: SegmentKey, bytes: Int64) -> SimDuration {
+    roundTrip + rate.time(for: bytes) + (times?.time(of: key) ?? beyond?.time(for: key, bytes: bytes) ?? .zero)
   }
 }

@@ -17,20 +17,20 @@ struct Foresight {
   /// What was fetched, for the tier above to count; and in such a stretch, what was found.
   var fetches: [ForetoldFetch] = []
   private var hits: [ForetoldFetch] = []
-  /// The times of fetches that had not arrived at the last border.
-  private var underWay: [SegmentKey: Range<SimTime>] = [:]
+  /// The fetches that had not arrived at the last border.
+  private var underWay: [Fetch] = []
+
+  /// The last fetch of a segment, and its times.
+  private struct Fetch: KeyedRecord {
+    var keyWord: UInt64
+    var chain: Int32 = -1
+    let begins: SimTime
+    let ends: SimTime
+  }
 
   /// Requests have found their segments.
   @inline(__always)
   mutating func found(_ requests: @autoclosure () -> ForetoldFetch) { if isAudited { hits.append(requests()) } }
-
-  /// Hands over what was fetched since the last time.
-  mutating func takeFetches() -> [ForetoldFetch] {
-    let taken = fetches
-    fetches = []
-    fetches.reserveCapacity(taken.count + taken.count / 8)
-    return taken
-  }
 
   /// How much has been noted, for a stretch that may have to be repeated.
   var mark: (fetches: Int, hits: Int) {
@@ -47,17 +47,15 @@ struct Foresight {
   ///   - isForetold: whether caches below have worked out their waits by what this one held at the last border.
   ///   - wait: how long the fetch of a segment takes; `nil` for live ones, whose requests do wait for one another.
   mutating func audit(until border: SimTime, isForetold: Bool, wait: (SegmentKey) -> SimDuration?) -> Misjudgement {
-    defer {
-      hits = []
-      underWay = underWay.filter { $0.value.upperBound > border }  // determinism: a dictionary again
-    }
+    var last = KeyedSlab<Fetch>(minimumCapacity: underWay.count + fetches.reduce(0) { $0 + $1.count })
+    for fetch in underWay { _ = last.insert(fetch) }
     var found = Misjudgement()
     /// Whether a request would have waited for a fetch.
     func joins(_ key: SegmentKey, at time: SimTime, isHit: Bool) -> Bool {
-      guard let fetch = underWay[key] else { return false }
+      guard case let slot = last.find(key), slot >= 0 else { return false }
       // Viewers are not taken in the order of time: where this one asked a little earlier, the other would have waited.
-      let length = fetch.upperBound - fetch.lowerBound
-      let rest = length - max(time - fetch.lowerBound, fetch.lowerBound - time)
+      let length = last[slot].ends - last[slot].begins
+      let rest = length - max(time - last[slot].begins, last[slot].begins - time)
       let isJoined = rest > .zero
       if isJoined {
         found.add(requests: isHit && isForetold ? 0 : 1, wait: rest)
@@ -67,11 +65,16 @@ struct Foresight {
       return isJoined
     }
     for (key, time) in ForetoldFetch.inOrder([fetches]) where !joins(key, at: time, isHit: false) {
-      underWay[key] = wait(key).map { time..<time + $0 }
+      guard let wait = wait(key) else { continue }
+      if case let slot = last.find(key), slot >= 0 { last.remove(at: slot) }
+      _ = last.insert(Fetch(keyWord: key.rawValue, begins: time, ends: time + wait))
     }
     for row in hits {
       for place in 0..<row.count { _ = joins(row.key.advanced(by: place), at: row.time(of: place), isHit: true) }
     }
+    hits = []
+    underWay = []
+    for slot in 0..<Int32(last.slotLimit) where last[slot].ends > border { underWay.append(last[slot]) }
     return found
   }
 }

@@ -8,11 +8,11 @@ import SimEngine
 /// does is the most that any transfer can be late.
 struct LinkLoad: ~Copyable {
   /// Width of a step: 2^24 ns.
-  private static let stepBits: Int64 = 24
+  private static var stepBits: Int64 { 24 }
   /// Steps of a stretch, and of the time after it for which transfers may be known already.
   private static let mostSteps = 7_200
   /// The longest stretch, and the longest time after it.
-  static let longest = SimDuration.seconds(60)
+  static var longest: SimDuration { .nanoseconds(60_000_000_000) }
 
   /// By how much the load changes from one step to the next, in bit/s; steps are counted from that of `start`.
   private let changes: UnsafeMutablePointer<Int64>
@@ -54,27 +54,24 @@ struct LinkLoad: ~Copyable {
   /// A transfer at a rate in bit/s, up to the end of the stretch; what goes on is to be told again.
   @inline(__always)
   func add(_ rate: Int64, from begin: SimTime, to finish: SimTime) {
-    if begin < end { addWhole(rate, from: begin, to: min(finish, end)) }
+    if begin < end { steps.add(rate, from: begin.nanoseconds, to: min(finish, end).nanoseconds) }
   }
 
-  /// A transfer at a rate in bit/s, which may go on after the stretch for less than a minute.
-  @inline(__always)
-  func addWhole(_ rate: Int64, from begin: SimTime, to finish: SimTime) {
-    changes[step(begin)] &+= rate
-    changes[step(finish) &+ 1] &-= rate
-  }
+  /// Where transfers are added that may go on after the stretch, for less than a minute; borrowed until the next one.
+  struct Steps {
+    fileprivate let changes: UnsafeMutablePointer<Int64>
+    /// The number of the first step, counted from the start of the run.
+    fileprivate let first: Int64
 
-  /// Several equal transfers, the first of which begins in the stretch.
-  @inline(__always)
-  func addWhole(_ rate: Int64, from begin: SimTime, for length: SimDuration, times: Int, every interval: SimDuration) {
-    let changes = changes
-    var begin = max(0, begin.nanoseconds &- (start.nanoseconds >> Self.stepBits) << Self.stepBits)
-    for _ in 0..<times {
-      changes[Int(begin >> Self.stepBits)] &+= rate
-      changes[Int((begin &+ length.nanoseconds) >> Self.stepBits) &+ 1] &-= rate
-      begin &+= interval.nanoseconds
+    /// A transfer at a rate in bit/s, between two times in nanoseconds.
+    @inline(__always)
+    func add(_ rate: Int64, from begin: Int64, to finish: Int64) {
+      changes[Int(max(first, begin >> stepBits) &- first)] &+= rate
+      changes[Int(max(first, finish >> stepBits) &- first) &+ 1] &-= rate
     }
   }
+
+  var steps: Steps { Steps(changes: changes, first: start.nanoseconds >> Self.stepBits) }
 
   /// The longest that a link of a capacity would keep anything waiting, if what it cannot carry stood in line; asked once a
   /// stretch, because the next one begins with what is left of the line.

@@ -14,6 +14,8 @@ struct StretchCourse: BitwiseCopyable {
   let codec: UInt8
   /// The most segments that may be asked for like this.
   let possible: Int32
+  /// Whose position is written.
+  let member: UInt32
   /// The first segment.
   let first: SegmentKey
   /// From one request to the next: a segment's playing time.
@@ -50,6 +52,7 @@ struct StretchCourse: BitwiseCopyable {
     self.possible = Int32(min(possible, SegmentStretch.longest))
     device = viewer.choice.device
     codec = viewer.choice.codec
+    member = viewer.startUp.member
     first = viewer.key(way.catalog)
     interval = title.segmentDuration
     self.slack = slack
@@ -73,8 +76,8 @@ struct StretchCourse: BitwiseCopyable {
   /// The most segments that are asked for before a border.
   func due(before border: SimTime) -> Int {
     guard atEdge < border else { return 0 }
-    let fitting = ((border - roomAt - halfRoundTrip).nanoseconds - 1) / interval.nanoseconds + 1
-    return min(Int(possible) - segments.count, Int(fitting))
+    let fitting = (border - roomAt - halfRoundTrip - .nanoseconds(1)).quotient(dividingBy: interval) + 1
+    return min(Int(possible) - segments.count, fitting)
   }
 
   /// Whether the next request reaches the edge after a border, and the viewer is still there then.

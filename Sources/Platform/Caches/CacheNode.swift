@@ -58,7 +58,7 @@ struct CacheNode: ~Copyable {
   /// Whom the last answer concerns, and how many of them have been handed out.
   private var concerned: [Waiter] = []
   private var handedOut = 0
-  private let writtenBeforeStart: Int64
+  private var writtenBeforeStart: Int64
   /// Fetches that are worked out and not asked for.
   var foresight = Foresight()
 
@@ -398,6 +398,12 @@ struct CacheNode: ~Copyable {
   mutating func place<Result>(_ body: (inout CacheServers) -> Result) -> Result { body(&servers) }
 
   // MARK: - Observation
+
+  /// Counts from now on: what the servers have seen so far was before the run.
+  mutating func restartCounters() {
+    servers.restartCounters()
+    writtenBeforeStart = servers.reactiveWrittenBytes
+  }
 
   /// Brings the counters up to date.
   mutating func settleCounters() {

@@ -32,8 +32,8 @@ struct SegmentEgress<Event: PartitionEvent>: ~Copyable {
 
   /// The tier's events share the link's clock.
   var clock: LinkClock<EgressEvent<Event>>
-  /// From the arrival of a request to the first byte of the answer since the warm-up, in seconds.
-  var firstByteTimes = LogLinearHistogram()
+  /// From the arrival of a request to the first byte of the answer since the warm-up.
+  let firstByteTimes = SpanHistogram()
   private let askers: Askers
   /// The rate that one fetch reaches at most.
   let fetchRate: BitRate
@@ -117,7 +117,7 @@ struct SegmentEgress<Event: PartitionEvent>: ~Copyable {
   mutating func sendForetold(
     bytes: Int64, isSegment: Bool = true, at time: SimTime, after wait: SimDuration? = nil
   ) {
-    if let wait { firstByteTimes.add(wait) }
+    if let wait { firstByteTimes.counts.add(wait) }
     startedBytes += bytes
     let transfer = ForetoldTransfers.Transfer(
       bytes: bytes, isSegment: isSegment, begins: time, ends: time + fetchRate.time(for: bytes))
@@ -130,14 +130,19 @@ struct SegmentEgress<Event: PartitionEvent>: ~Copyable {
   @inline(__always)
   mutating func sendForetold(bytes: Int64, from time: SimTime, times: Int, every interval: SimDuration) {
     let length = fetchRate.time(for: bytes)
-    var over = times
-    while over > 0, case let begins = time + interval * Int64(over - 1), begins + length > foretoldUntil {
-      sendForetold(bytes: bytes, at: begins)
-      over -= 1
+    var (begins, over) = (time.nanoseconds, 0)
+    while over < times, begins &+ length.nanoseconds <= foretoldUntil.nanoseconds {
+      load.steps.add(wholeFetchRate, from: begins, to: begins &+ length.nanoseconds)
+      (begins, over) = (begins &+ interval.nanoseconds, over &+ 1)
     }
     startedBytes += bytes * Int64(over)
     foretold.count(segments: Int64(over), bytes: bytes * Int64(over))
-    load.addWhole(wholeFetchRate, from: time, for: length, times: over, every: interval)
+    if over < times { sendLate(bytes: bytes, from: SimTime(nanoseconds: begins), times: times - over, every: interval) }
+  }
+
+  @inline(never)
+  private mutating func sendLate(bytes: Int64, from time: SimTime, times: Int, every interval: SimDuration) {
+    for place in 0..<times { sendForetold(bytes: bytes, at: time + interval * Int64(place)) }
   }
 
   @inline(__always)

@@ -166,7 +166,7 @@ struct CacheTier: EgressTier, ~Copyable {
     node.finish(waiter: number)
     let answered = open.remove(number)
     if answered.isRefused { return }
-    egress.firstByteTimes.add(now - answered.arrivedAt)
+    egress.firstByteTimes.counts.add(now - answered.arrivedAt)
     if answered.request.isConditional {
       egress.reply(.unchanged, to: answered.request, from: answered.asker, at: now, &outbox)
     } else {
@@ -247,7 +247,7 @@ struct CacheTier: EgressTier, ~Copyable {
     var (size, total) = (catalog.sizes(from: fetch.key), Int64(0))
     if isPlaced || row.isResident {
       let (period, disk) = (min(row.count, catalog.patternLength), node.diskLatency)
-      let (rounds, last) = (row.count - 1).quotientAndRemainder(dividingBy: period)
+      let (rounds, last) = row.count == period ? (0, period) : (row.count - 1).quotientAndRemainder(dividingBy: period)
       // Those of one size together.
       for place in 0..<period {
         let (bytes, times) = (size.bytes, place <= last ? rounds + 1 : rounds)
@@ -259,7 +259,7 @@ struct CacheTier: EgressTier, ~Copyable {
       if !isPlaced { content.touch(row, date: date) }
       node.foresight.found(ForetoldFetch(key: fetch.key, at: fetch.at, count: row.count, interval: fetch.interval))
       node.count(isPlaced ? .pinnedHit : .reactiveHit, requests: row.count, bytes: total)
-      egress.firstByteTimes.add(disk.seconds, times: UInt64(row.count))
+      egress.firstByteTimes.counts.add(disk, times: row.count)
     } else {
       for place in 0..<row.count {
         let bytes = size.bytes
@@ -292,6 +292,7 @@ struct CacheTier: EgressTier, ~Copyable {
   func results(
     _ snapshots: [RegionalSnapshot], _ egress: borrowing SegmentEgress<Event>, violations: [String]
   ) -> RegionalResults {
-    RegionalResults(name: name, snapshots: snapshots, firstByteTimes: egress.firstByteTimes, violations: violations)
+    RegionalResults(
+      name: name, snapshots: snapshots, firstByteTimes: egress.firstByteTimes.seconds, violations: violations)
   }
 }

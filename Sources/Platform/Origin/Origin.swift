@@ -121,8 +121,7 @@ struct OriginTier: EgressTier, ~Copyable {
   }
 
   private func bytes(of key: SegmentKey) -> Int64 {
-    if let live, live.holds(key) { return live.bytes(of: key, catalog) }
-    return catalog.bytes(of: key)
+    key.title < catalog.firstLiveTitle ? catalog.bytes(of: key) : live?.bytes(of: key, catalog) ?? 0
   }
 
   /// Looks for a segment; a store over its rate tells the origin to slow down, which asks again a little later.
@@ -134,7 +133,7 @@ struct OriginTier: EgressTier, ~Copyable {
       egress.schedule(.slowedDown(key, for: asker, askedAt: asked), at: now + OriginService.slowDownPause)
       return
     }
-    egress.firstByteTimes.add(firstByte - asked)
+    egress.firstByteTimes.counts.add(firstByte - asked)
     egress.schedule(.firstByte(key, for: asker), at: firstByte)
   }
 
@@ -188,7 +187,7 @@ struct OriginTier: EgressTier, ~Copyable {
     _ snapshots: [OriginSnapshot], _ egress: borrowing SegmentEgress<Event>, violations: [String]
   ) -> OriginResults {
     OriginResults(
-      snapshots: snapshots, violations: violations, firstByteTimes: egress.firstByteTimes,
+      snapshots: snapshots, violations: violations, firstByteTimes: egress.firstByteTimes.seconds,
       objectStore: service.objectStore, fetchesAtOrigin: fetchesWaiting + egress.count)
   }
 }

@@ -61,7 +61,7 @@ struct EgressPartition<Tier: EgressTier & ~Copyable>: PartitionState, ~Copyable 
       egress.clock.queue.schedule(.snapshot, at: observation.next(after: now))
       takeSnapshot(at: now)
       if observation.endsWarmup(now) {
-        egress.firstByteTimes = LogLinearHistogram()
+        egress.firstByteTimes.reset()
         tier.endWarmup()
       }
     }

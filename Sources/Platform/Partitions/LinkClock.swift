@@ -5,6 +5,8 @@ import SimEngine
 ///
 /// The link is not in the queue: it tells its next completion, and whichever comes first is next. At one instant
 /// completions come before events, so that the link's rates never lag behind an event.
+///
+/// What is asked at every event is compiled for each kind here: built file by file, no caller could have that done.
 struct LinkClock<Event: BitwiseCopyable>: ~Copyable {
   /// What happens next.
   enum Step {
@@ -61,11 +63,17 @@ struct LinkClock<Event: BitwiseCopyable>: ~Copyable {
   func possibleBytes(at now: SimTime) -> Double { link.possibleBytes(at: now) + withheldBytes(at: now) }
 
   /// When something happens next, `.distantFuture` if nothing does.
+  @_specialize(where Event == SiteEvent)
+  @_specialize(where Event == EgressEvent<CacheTier.Event>)
+  @_specialize(where Event == EgressEvent<OriginTier.Event>)
   mutating func nextTime() -> SimTime {
     min(queue.nextTime() ?? .distantFuture, link.nextCompletion ?? .distantFuture)
   }
 
   /// Takes what happens next before `limit`; `nil` if nothing does.
+  @_specialize(where Event == SiteEvent)
+  @_specialize(where Event == EgressEvent<CacheTier.Event>)
+  @_specialize(where Event == EgressEvent<OriginTier.Event>)
   @inline(__always)
   mutating func next(before limit: SimTime) -> Step? {
     while true {

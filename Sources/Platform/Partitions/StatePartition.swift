@@ -21,9 +21,9 @@ protocol PartitionState: ~Copyable {
 /// A partition of a run around its state.
 ///
 /// The class gives the state an address; that it is one struct gives every handler one exclusive access for a whole
-/// window instead of one a property.
+/// window instead of one a property. No partition calls another, so that access is not looked at while the run goes.
 final class StatePartition<State: PartitionState & ~Copyable>: PlatformPartition {
-  var state: State
+  @exclusivity(unchecked) var state: State
 
   init(_ state: consuming State) { self.state = state }
 

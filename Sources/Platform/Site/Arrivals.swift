@@ -7,6 +7,8 @@ struct Arrivals {
   private var processes: [ArrivalProcess]
   /// One a process, and last that of the viewers who came before the run.
   private var planners: [SessionPlanner]
+  /// Those who came before the run, until they have been let in.
+  private var earlier: [EarlierViewers]
   /// Draws of all streams so far, for the digest.
   private(set) var draws: UInt64 = 0
 
@@ -16,8 +18,12 @@ struct Arrivals {
     replication = UInt16(truncatingIfNeeded: run.replication)
     processes = demand.map(\.arrivals)
     draws = processes.reduce(0) { $0 &+ $1.draws }
-    planners = demand.map(\.planner) + (earlier.map { [$0.planner] } ?? [])
+    self.earlier = earlier.map { [$0] } ?? []
+    planners = demand.map(\.planner) + self.earlier.map(\.planner)
   }
+
+  /// Hands over who came before the run, once.
+  mutating func takeEarlier() -> EarlierViewers? { earlier.popLast() }
 
   /// Numbers of the processes.
   var all: Range<Int> { processes.indices }

@@ -36,8 +36,8 @@ extension EdgeSiteState {
   }
 
   /// Viewers who came before the run and still watch are there when it starts.
-  mutating func letIn(_ earlier: EarlierViewers, caps: [BitRate]) {
-    var earlier = earlier
+  mutating func letIn(_ earlier: consuming EarlierViewers) {
+    let caps = audience.profile.accessCaps
     while let visit = earlier.next() {
       let name = arrivals.name(visit.number, of: arrivals.all.count, site: index)
       guard let ref = audience.insertUnderway(visit, named: name, cap: caps[visit.plan.accessClass]) else { continue }

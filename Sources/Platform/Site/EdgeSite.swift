@@ -79,7 +79,11 @@ struct EdgeSiteState: PartitionState, ~Copyable {
       audience.clock.queue.schedule(.siteReturns, at: outage.end)
     }
     if let filling { audience.clock.queue.schedule(.fill, at: .zero + filling.plan.interval) }
-    if let earlier { letIn(earlier, caps: profile.accessCaps) }
+  }
+
+  /// The run begins: who came before it is there, and others come from now on.
+  mutating func open() {
+    if let earlier = arrivals.takeEarlier() { letIn(earlier) }
     for process in arrivals.all { scheduleArrival(process: process) }
     audience.clock.queue.schedule(.snapshot, at: observation.next(after: .zero))
   }
@@ -265,7 +269,8 @@ struct EdgeSiteState: PartitionState, ~Copyable {
     if audience.runsAhead { audience.checkPlayers(&record, at: end) }
     return SiteResults(
       index: index, name: name, snapshots: observer.snapshots, startupDelays: observer.startupDelays,
-      downloadTimes: observer.downloadTimes, firstByteTimes: observer.firstByteTimes, records: observer.sessions,
+      downloadTimes: observer.downloadTimes.seconds, firstByteTimes: observer.firstByteTimes.seconds,
+      records: observer.sessions,
       replays: observer.replays, requests: observer.requests.records,
       violations: record.violations + observer.replays.contradictions.map { "site \(index): \($0)" },
       fetchesInFlight: node.fetchesInFlight, repeatedTime: ahead?.repeatedTime,

@@ -56,7 +56,7 @@ struct Entrance {
   /// Start-up delays beyond this one count as delayed, where there are services to blame.
   var delayedAfter: SimDuration? { desk?.delayedAfter }
   /// Draws of the site's own stream so far.
-  var draws: UInt64 { desk?.draws ?? 0 }
+  private(set) var draws: UInt64 = 0
 
   // MARK: - Arriving
 
@@ -216,6 +216,7 @@ struct Entrance {
 
   /// The player tries again after a delay, or the viewer gives up.
   private mutating func attemptFailed(_ ref: ViewerRef, _ audience: inout SiteAudience, at now: SimTime) -> ViewerRef? {
+    defer { draws = desk?.draws ?? 0 }
     guard let delay = desk?.attemptFailed(&audience.at(ref.slot).pointee.startUp) else {
       audience.observer.totals.lostToServices += 1
       return ref
@@ -253,15 +254,23 @@ struct Entrance {
   func writePosition(
     of ref: ViewerRef, key: UInt64, _ audience: inout SiteAudience, _ outbox: inout Outbox, at now: SimTime
   ) {
-    if let services {
-      let member = audience.at(ref.slot).pointee.startUp.member
-      if asksServices { outbox.send(.savePosition(member: member), to: services, after: latency, at: now) }
-      audience.observer.totals.positionsSent += 1
-    } else if let positions {
+    var next = now + writeInterval
+    if let positions {
       let command = PositionCommand(token: ref.token, key: key, isWrite: true)
       outbox.send(.position(command), to: positions, after: latency, at: now)
+    } else {
+      next = savePosition(of: audience.at(ref.slot).pointee.startUp.member, &audience, &outbox, at: now)
     }
-    keepPosition(of: ref, &audience, from: now)
+    audience.plan(.positionIsDue(ref), slot: ref.slot, at: next)
+  }
+
+  /// Sends a member's position to the services; answers when the next one is due.
+  func savePosition(of member: UInt32, _ audience: inout SiteAudience, _ outbox: inout Outbox, at now: SimTime)
+    -> SimTime
+  {
+    if asksServices, let services { outbox.send(.savePosition(member: member), to: services, after: latency, at: now) }
+    audience.observer.totals.positionsSent += 1
+    return now + writeInterval
   }
 
   /// Who has watched something leaves a row in the history.

@@ -10,9 +10,9 @@ struct SiteObserver {
   private let profile: PlayerProfile
   var totals: SiteCounters
   private(set) var startupDelays = LogLinearHistogram()
-  private(set) var downloadTimes = LogLinearHistogram()
+  let downloadTimes = SpanHistogram()
   /// From request to first byte, as players see it.
-  private(set) var firstByteTimes = LogLinearHistogram()
+  let firstByteTimes = SpanHistogram()
   private(set) var snapshots: [SiteSnapshot] = []
   private(set) var sessions: [SessionRecord] = []
   private(set) var replays: FrameReplays
@@ -221,7 +221,7 @@ struct SiteObserver {
 
   /// The edge begins to send a segment.
   mutating func firstByte(to viewer: UnsafeMutablePointer<Viewer>, slot: UInt32, at now: SimTime) {
-    firstByteTimes.add(now + viewer.pointee.halfRoundTrip - viewer.pointee.download.sentAt)
+    firstByteTimes.counts.add(now + viewer.pointee.halfRoundTrip - viewer.pointee.download.sentAt)
     if viewer.pointee.samples.contains(.requests) { requests.begins(slot: slot, at: now) }
   }
 
@@ -255,7 +255,7 @@ struct SiteObserver {
     let took = now - viewer.pointee.download.sentAt
     totals.segments += 1
     totals.segmentBytes += viewer.pointee.download.bytes
-    downloadTimes.add(took)
+    downloadTimes.counts.add(took)
     if case .sought(let began) = transition {
       totals.awaitedSeeks += 1
       totals.seekNs += (now - began).nanoseconds
@@ -277,12 +277,18 @@ struct SiteObserver {
   private mutating func compareForecast(of viewer: UnsafeMutablePointer<Viewer>, took: SimDuration) {
     let forecast = viewer.pointee.download.forecast
     guard let expected = forecast.milliseconds(bytes: viewer.pointee.download.bytes) else { return }
-    if viewer.pointee.download.isMiss {
-      totals.missForecastNs += Int128(Int64(expected * 1e6))
-      totals.missDownloadNs += Int128(took.nanoseconds)
+    compare(
+      expectedNs: Int64(nearest: expected * 1e6), tookNs: took.nanoseconds, isMiss: viewer.pointee.download.isMiss)
+  }
+
+  @inline(__always)
+  private mutating func compare(expectedNs: Int64, tookNs: Int64, isMiss: Bool) {
+    if isMiss {
+      totals.missForecastNs += Int128(expectedNs)
+      totals.missDownloadNs += Int128(tookNs)
     } else {
-      totals.hitForecastNs += Int128(Int64(expected * 1e6))
-      totals.hitDownloadNs += Int128(took.nanoseconds)
+      totals.hitForecastNs += Int128(expectedNs)
+      totals.hitDownloadNs += Int128(tookNs)
     }
   }
 
@@ -291,8 +297,8 @@ struct SiteObserver {
   /// The warm-up is over: distributions start anew; totals go on, because every window is a difference of two.
   mutating func endWarmup() {
     startupDelays = LogLinearHistogram()
-    downloadTimes = LogLinearHistogram()
-    firstByteTimes = LogLinearHistogram()
+    downloadTimes.reset()
+    firstByteTimes.reset()
   }
 
   /// A window of the time series ends.
@@ -308,7 +314,9 @@ struct SiteObserver {
   /// What a stretch that may have to be repeated changes, sampled requests and frames aside.
   struct Mark {
     fileprivate let totals: SiteCounters
-    fileprivate let histograms: [LogLinearHistogram]
+    fileprivate let startupDelays: LogLinearHistogram
+    fileprivate let downloadTimes: SpanHistogram.Mark
+    fileprivate let firstByteTimes: SpanHistogram.Mark
     fileprivate let sessions: Int
     fileprivate let countedAt: SimTime
   }
@@ -316,14 +324,17 @@ struct SiteObserver {
   /// What is known by now.
   var mark: Mark {
     Mark(
-      totals: totals, histograms: [startupDelays, downloadTimes, firstByteTimes], sessions: sessions.count,
+      totals: totals, startupDelays: startupDelays, downloadTimes: downloadTimes.mark,
+      firstByteTimes: firstByteTimes.mark, sessions: sessions.count,
       countedAt: countedAt)
   }
 
   /// Forgets what was seen since a mark.
   mutating func goBack(to mark: Mark) {
     totals = mark.totals
-    (startupDelays, downloadTimes, firstByteTimes) = (mark.histograms[0], mark.histograms[1], mark.histograms[2])
+    startupDelays = mark.startupDelays
+    downloadTimes.goBack(to: mark.downloadTimes)
+    firstByteTimes.goBack(to: mark.firstByteTimes)
     sessions.removeLast(sessions.count - mark.sessions)
     countedAt = mark.countedAt
   }
@@ -336,7 +347,7 @@ struct SiteObserver {
     if !totals.codecBytes.isEmpty { totals.codecBytes[Int(viewer.pointee.choice.codec)] += bytes }
     totals.releasedWireBytes += wireBytes
     totals.segmentWireBytes += wireBytes
-    timed(firstByte: time + viewer.pointee.halfRoundTrip - viewer.pointee.download.sentAt, times: 1)
+    firstByteTimes.counts.add(time + viewer.pointee.halfRoundTrip - viewer.pointee.download.sentAt)
   }
 
   /// Counts what is played up to `time` while a stretch of one quality goes on.
@@ -353,37 +364,21 @@ struct SiteObserver {
     }
   }
 
-  /// Segments of a stretch arrived one after the other.
+  /// Segments of a stretch have arrived that the edge had, or had to fetch.
+  @inline(__always)
   mutating func arrived(
-    _ stretch: UnsafeMutablePointer<StretchCourse>, hits: StretchTally, misses: StretchTally,
+    _ segments: StretchTally, along stretch: UnsafeMutablePointer<StretchCourse>, areMisses: Bool,
     expected forecast: DownloadForecast
   ) {
-    let (count, bytes) = (Int64(hits.count + misses.count), hits.bytes + misses.bytes)
-    let wireBytes = hits.wireBytes + misses.wireBytes
-    totals.requests += count
-    totals.segments += count
-    totals.segmentBytes += bytes
-    totals.releasedWireBytes += wireBytes
-    totals.segmentWireBytes += wireBytes
-    if !totals.codecBytes.isEmpty { totals.codecBytes[Int(stretch.pointee.codec)] += bytes }
+    totals.requests += Int64(segments.count)
+    totals.segments += Int64(segments.count)
+    totals.segmentBytes += segments.bytes
+    totals.releasedWireBytes += segments.wireBytes
+    totals.segmentWireBytes += segments.wireBytes
+    if !totals.codecBytes.isEmpty { totals.codecBytes[Int(stretch.pointee.codec)] += segments.bytes }
     // What is expected grows with the bytes, so that a sum is expected like one segment.
-    totals.hitForecastNs += Int128(forecast.nanoseconds(bytes: hits.bytes, segments: hits.count))
-    totals.hitDownloadNs += Int128(hits.tookNs)
-    totals.missForecastNs += Int128(forecast.nanoseconds(bytes: misses.bytes, segments: misses.count))
-    totals.missDownloadNs += Int128(misses.tookNs)
-  }
-
-  /// Segments of a stretch whose first byte took equally long.
-  @inline(__always)
-  mutating func timed(firstByte: SimDuration, times: Int) {
-    firstByteTimes.add(firstByte.seconds, times: UInt64(times))
-  }
-
-  /// Segments of a stretch took so many seconds to their first bytes, and to their last.
-  mutating func timed(firstBytes: UnsafeBufferPointer<LogLinearHistogram.Observations>) {
-    firstByteTimes.add(contentsOf: firstBytes)
-  }
-  mutating func timed(downloads: UnsafeBufferPointer<LogLinearHistogram.Observations>) {
-    downloadTimes.add(contentsOf: downloads)
+    compare(
+      expectedNs: forecast.nanoseconds(bytes: segments.bytes, segments: segments.count), tookNs: segments.tookNs,
+      isMiss: areMisses)
   }
 }

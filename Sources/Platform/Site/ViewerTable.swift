@@ -28,7 +28,7 @@ struct ViewerTable: ~Copyable {
   private var slots: UnsafeMutablePointer<Viewer>
   /// What of them goes on from one border to the next.
   private var stretches: UnsafeMutablePointer<StretchCourse>
-  /// Whether a stretch goes on over the border, by slot: its viewer is as when it began, but for positions written since.
+  /// Whether a stretch goes on over the border, by slot: its viewer is as when it began.
   var isInStretch: [Bool] = []
   private var generations: UnsafeMutablePointer<UInt32>
   private var capacity: Int

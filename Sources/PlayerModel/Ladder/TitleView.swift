@@ -80,7 +80,7 @@ public struct TitleView: BitwiseCopyable {
     let bits =
       sizes?.bits(segment: segment, quality: quality)
       ?? ladder.bitrateKbps(quality) * duration(ofSegment: segment).milliseconds
-    return max(1, Int64(bits / 8 + 0.5))
+    return max(1, Int64(nearest: bits / 8))
   }
 
   /// The segment that holds a media time.

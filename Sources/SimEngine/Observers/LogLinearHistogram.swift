@@ -29,6 +29,16 @@ public struct LogLinearHistogram: Hashable, Sendable {
     self.precisionBits = precisionBits
   }
 
+  /// What has been counted elsewhere, at the default precision, in buckets from a number on.
+  init(zeros: UInt64, counts: UnsafeBufferPointer<UInt64>, from first: Int, sum: Double, between: ClosedRange<Double>) {
+    self.init()
+    (zeroCount, count) = (zeros, counts.reduce(zeros, +))
+    (self.sum, smallest, largest) = (sum, between.lowerBound, between.upperBound)
+    guard !counts.isEmpty else { return }
+    makeRoom(from: first, through: first + counts.count - 1)
+    for (index, amount) in counts.enumerated() { self.counts[first - firstBucket + index] = amount }
+  }
+
   /// The largest relative error of a quantile.
   public var relativeError: Double { 1 / Double(2 << precisionBits) }
 
@@ -42,28 +52,6 @@ public struct LogLinearHistogram: Hashable, Sendable {
     sum += value * Double(times)
     let index = bucket(of: value) &- firstBucket
     if index >= 0, index < counts.count, value > 0 { counts[index] &+= times } else { addApart(value, times: times) }
-  }
-
-  /// A value, and how often it was observed.
-  public typealias Observations = (value: Double, times: UInt64)
-
-  /// Takes in many values, faster than one by one.
-  public mutating func add(contentsOf values: UnsafeBufferPointer<Observations>) {
-    let (shift, first) = (UInt64(52 - precisionBits), firstBucket)
-    let (least, most) = (Swift.max(smallest, .leastNonzeroMagnitude), largest)
-    var (done, observed, total) = (0, count, sum)
-    counts.withUnsafeMutableBufferPointer { counts in
-      for (value, times) in values {
-        let index = Int(truncatingIfNeeded: value.bitPattern &>> shift) &- first
-        guard value >= least, value <= most, index >= 0, index < counts.count else { break }
-        counts[index] &+= times
-        observed &+= times
-        total += value * Double(Int64(truncatingIfNeeded: times))
-        done &+= 1
-      }
-    }
-    (count, sum) = (observed, total)
-    for index in done..<values.count { add(values[index].value, times: values[index].times) }
   }
 
   @inline(__always)

@@ -33,6 +33,18 @@ public enum ReplicationPool {
   public static var processors: Int { max(1, Int(sysconf(Int32(_SC_NPROCESSORS_ONLN)))) }
 }
 
+extension Array {
+  /// Does something with every element on up to `jobs` threads; which thread does what leaves no trace.
+  ///
+  /// - Precondition: what `body` changes for one element it does not touch for another.
+  public func each(jobs: Int, _ body: (Element) -> Void) {
+    withoutActuallyEscaping(body) { body in
+      nonisolated(unsafe) let (elements, body) = (self, body)
+      _ = ReplicationPool.map(count: count, jobs: jobs) { body(elements[$0]) }
+    }
+  }
+}
+
 /// What a thread runs.
 private class Worker: @unchecked Sendable {
   func run() { preconditionFailure("a worker has its own work") }
