@@ -91,6 +91,16 @@ struct ReportPageTests {
     #expect(chart.contains(">small</text>") && chart.contains(">large</text>"))
   }
 
+  @Test("the moment of a peak is that of its figure, also where the warm-up had a higher one")
+  func peakAfterWarmup() throws {
+    let scratch = try Scratch()
+    let cold = ["viewers.earlier=1h", "viewers.premiere=null", "cdn.edge.prefill=empty", "catalog.titles=1"]
+    _ = try Tool.call([smoke, "--out", "\(scratch.path)/a"] + cold.flatMap { ["--set", $0] })
+    let html = try #require(try scratch.files("a")["report.html"])
+    let moment = try #require(html.firstMatch(of: #/the origin sent at most [^,]*, at (\d\d:\d\d)/#)).1
+    #expect(moment > "20:05")
+  }
+
   @Test("a link that was full for minutes is named, though the mean over the sites was far from full")
   func fullLink() throws {
     let scratch = try Scratch()

@@ -90,12 +90,12 @@ struct RunVerdict {
     ).text(figures, axis: axis).map { "Failures: \($0)." }
   }
 
-  /// When a series was highest in the first run.
+  /// When a series was highest in the first run; after the warm-up, as the figure that it is told with.
   private func peakMoment(_ metric: Metric) -> String? {
     guard let first = runs.first, let points = folder.timeSeries(metric.component, metric.name)?.points[first] else {
       return nil
     }
-    let highest = points.filter { $0.y.isFinite }.max { $0.y < $1.y }
+    let highest = points.filter { $0.x > timeline.warmup && $0.y.isFinite }.max { $0.y < $1.y }
     return highest.map { axis.text($0.x) }
   }
 

@@ -15,6 +15,8 @@ struct ScenarioTimeline {
   let failuresLeftOut: [LineChart.Span]
   /// The axis of simulated time: the time of day where the scenario names one, else time since the start.
   let axis: ChartAxis
+  /// When the warm-up ends, in seconds since the start.
+  let warmup: Double
 
   private let start: Double
 
@@ -37,9 +39,8 @@ struct ScenarioTimeline {
       ? ChartAxis("time of day", unit: "hh:mm", scale: .clock(startSeconds: start ?? 0))
       : ChartAxis("simulated time", unit: "h, min, s", scale: .elapsed)
     var found: [LineChart.Span] = []
-    if let warmup = scenario?["warmup"].flatMap(Self.duration), warmup > 0 {
-      found.append(LineChart.Span("warm-up, not counted", 0...warmup))
-    }
+    warmup = scenario?["warmup"].flatMap(Self.duration) ?? 0
+    if warmup > 0 { found.append(LineChart.Span("warm-up, not counted", 0...warmup)) }
     if let scenario { Self.collect(scenario, name: "", start: start ?? 0, into: &found) }
     self.start = start ?? 0
     var (failed, leftOut): ([LineChart.Span], [LineChart.Span]) = ([], [])
