@@ -89,11 +89,13 @@ public final class World {
   /// - Parameters:
   ///   - known: where viewers run ahead of the clock: since when links above the sites were full in an earlier run, as
   ///     `RunRecord.obstacle` told.
+  ///   - mostTurns: for how long turns may be taken then before the first of these links is an obstacle again.
   ///   - tolerance: the share of their requests whose fetch may be misjudged before that is an obstacle.
   ///   - jobs: threads; never changes a result.
   ///   - keepsGoing: told the progress now and then, at borders of windows; `false` stops the run there.
   public func run(
-    takingTurnsFrom known: [SimTime] = [], tolerance: Double = World.unnoticedShare, jobs: Int,
+    takingTurnsFrom known: [SimTime] = [], atMost mostTurns: SimDuration? = nil,
+    tolerance: Double = World.unnoticedShare, jobs: Int,
     keepsGoing: (RunProgress) -> Bool = { _ in true }
   ) -> RunRecord {
     var end = SimTime.zero + scenario.duration
@@ -108,7 +110,8 @@ public final class World {
     }
     (sites + providers).each(jobs: jobs) { $0.state.open() }
     let ending =
-      ahead?.run(until: end, takingTurnsFrom: known, tolerance: tolerance, jobs: jobs, keepsGoing: goesOn)
+      ahead?.run(
+        until: end, takingTurnsFrom: known, atMost: mostTurns, tolerance: tolerance, jobs: jobs, keepsGoing: goesOn)
       ?? AheadRun.Ending(reached: takeTurns(partitions, until: end, jobs: jobs, keepsGoing: goesOn))
     let reached = ending.reached
     return RunRecord(

@@ -199,7 +199,7 @@ extension ScenarioFile {
       try MemoryBudget.machine.lending(try memory(for: scenario, because: reason)) {
         // The world is gone before the results take their room.
         let record = try World(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, identity: identity)
-          .run(takingTurnsFrom: borders, tolerance: tolerance, jobs: jobs, keepsGoing: keepsGoing)
+          .run(takingTurnsFrom: borders, atMost: mostTurns, tolerance: tolerance, jobs: jobs, keepsGoing: keepsGoing)
         return try PlatformResults(record)
       }
     }
@@ -207,7 +207,7 @@ extension ScenarioFile {
     var fullFrom: [SimTime] = []
     while case .fullLink(let border)? = first.obstacle, scenario.live.isEmpty, !fullFrom.contains(border) {
       fullFrom.append(border)
-      if gainsNothingAhead(withLinksFullFrom: fullFrom) { break }
+      if let mostTurns, AheadTurns(from: fullFrom).certainTime(before: .zero + scenario.duration) > mostTurns { break }
       first = try results(of: scenario, takingTurnsFrom: fullFrom)
     }
     guard let obstacle = first.obstacle else { return first }
@@ -226,11 +226,11 @@ extension ScenarioFile {
     return second
   }
 
-  /// Whether most of the run would take turns anyway, on so few sites that their caches need not be compact.
-  private func gainsNothingAhead(withLinksFullFrom borders: [SimTime]) -> Bool {
-    scenario.simulatedEdgeSites < Self.manySites
-      && AheadTurns(from: borders).certainTime(before: .zero + scenario.duration) * 2 > scenario.duration
-  }
+  /// The longest time in turns that is worth running ahead for, on so few sites that their caches need not be compact.
+  ///
+  /// Beyond it nothing is gained, and something lost: behind a full link a viewer who just misses a segment falls behind for good,
+  /// so that dates of last use, in place of their order, cost up to 0.6 % of the egress.
+  private var mostTurns: SimDuration? { scenario.simulatedEdgeSites < Self.manySites ? scenario.duration / 2 : nil }
 
   /// GB that a run takes; 0 where that is little.
   ///

@@ -435,7 +435,7 @@ struct AheadTests {
     func taken(from known: [Int64], busy: ClosedRange<Int64>) -> [Int64] {
       var turns = AheadTurns(from: known.map { SimTime.zero + .seconds(60) * $0 })
       return (Int64(0)..<20).filter { minute in
-        turns.begin(at: .zero + .seconds(60) * minute, isBusy: busy.contains(minute))
+        turns.begin(at: .seconds(60 * minute), to: .seconds(60 * minute + 60), isBusy: busy.contains(minute))
         return turns.areTaken
       }
     }

@@ -7,7 +7,7 @@ public import SimEngine
 ///
 /// Sites that begin with the same files share what they begin with, and each keeps a byte for every segment that was
 /// touched since, in pages of 64, where `LRUCache` takes 30. Of two segments the one whose last use has the earlier date
-/// is evicted first; within a date, and among what was never touched, the order is that of the files.
+/// is evicted first; within a date no file is favoured, and among what was never touched the order is that of the files.
 ///
 /// - Complexity: O(1) a request; an eviction by date passes each page once a date.
 public final class DatedContent: ReactiveStore, @unchecked Sendable {
@@ -15,13 +15,17 @@ public final class DatedContent: ReactiveStore, @unchecked Sendable {
   struct Ledger: BitwiseCopyable {
     var residentBytes: Int64
     var evictions: UInt64 = 0
-    /// Where the next segment to be evicted by its date is looked for.
-    var oldestDate = 1
+    /// Where the next segment to be evicted by its date is looked for: in which part of the tables, and from which entry on.
+    private(set) var oldestDate = 1
+    var part: UInt8 = 0
     var searchedTo = 0
     /// Segments that have a date.
     var datedCount = 0
     /// Evictions of what was used within two minutes: there an order by dates says little.
     var hastyEvictions: UInt64 = 0
+
+    /// The segments of another date are the next to go.
+    mutating func search(date: Int) { (oldestDate, part, searchedTo) = (date, UInt8(date) &* 37, 0) }
   }
 
   /// Where changes are noted, while they may have to be taken back.
@@ -168,10 +172,7 @@ public final class DatedContent: ReactiveStore, @unchecked Sendable {
       counts[Int(row.date)] -= count
     }
     counts[Int(date)] += count
-    if Int(date) < ledger.pointee.oldestDate {
-      ledger.pointee.oldestDate = Int(date)
-      ledger.pointee.searchedTo = 0
-    }
+    if Int(date) < ledger.pointee.oldestDate { ledger.pointee.search(date: Int(date)) }
     let entry = row.entry < DatePages.firstOwnEntry ? pages.addPage(for: row.first) : row.entry
     change(row.count, from: entry, were: row.date, to: date)
   }
@@ -238,26 +239,30 @@ public final class DatedContent: ReactiveStore, @unchecked Sendable {
   }
 
   /// The next segment of the oldest date.
+  ///
+  /// Popular files were asked for first, and lie together at the front of the tables. Taken from the front they would be the
+  /// first of every date to go, which costs up to 0.4 points of hits where a disk turns over in minutes. So the tables are
+  /// searched in 256 parts, each a golden section further than the last, and from another one at each date.
   private func oldest() -> (key: SegmentKey, entry: Int, date: UInt8) {
     precondition(ledger.pointee.datedCount > 0, "an empty cache has room for whatever it can hold")
-    while counts[ledger.pointee.oldestDate] == 0 {
-      ledger.pointee.oldestDate += 1
-      ledger.pointee.searchedTo = 0
-    }
+    while counts[ledger.pointee.oldestDate] == 0 { ledger.pointee.search(date: ledger.pointee.oldestDate + 1) }
     let date = UInt8(ledger.pointee.oldestDate)
     let end = pages.entries.upperBound
-    var entry = ledger.pointee.searchedTo
-    while true {
-      guard let found = memchr(dates.pages + entry, Int32(date), end - entry) else {
-        // What got this date while it was looked for lies behind.
-        precondition(entry > 0, "a date that is counted stands in the tables")
-        entry = 0
-        continue
+    let partBits = max(ContentLayout.pageBits, Int.bitWidth - end.leadingZeroBitCount - 8)
+    // What got this date while it was looked for may lie behind: the search comes round to it.
+    for _ in 0...256 {
+      let first = Int(ledger.pointee.part) << partBits
+      let limit = min(end, first + 1 << partBits)
+      var entry = max(first, ledger.pointee.searchedTo)
+      while entry < limit, let found = memchr(dates.pages + entry, Int32(date), limit - entry) {
+        entry = found - dates.pages
+        if let key = pages.key(at: entry) { return (key, entry, date) }
+        entry = (entry | 63) + 1
       }
-      entry = found - dates.pages
-      if let key = pages.key(at: entry) { return (key, entry, date) }
-      entry = (entry | 63) + 1
+      ledger.pointee.part &+= 157
+      ledger.pointee.searchedTo = 0
     }
+    preconditionFailure("a date that is counted stands in the tables")
   }
 
   // MARK: - Trials

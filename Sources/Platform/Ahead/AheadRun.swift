@@ -70,7 +70,8 @@ struct AheadRun {
 
   /// Runs everything strictly before `end`; see `World.run`.
   func run(
-    until end: SimTime, takingTurnsFrom known: [SimTime], tolerance: Double, jobs: Int, keepsGoing: (SimTime) -> Bool
+    until end: SimTime, takingTurnsFrom known: [SimTime], atMost mostTurns: SimDuration?, tolerance: Double, jobs: Int,
+    keepsGoing: (SimTime) -> Bool
   ) -> Ending {
     let partitions: [any PlatformPartition] = sites + middle + [origin] + components
     let told: [any PlatformPartition] = toldSites.map { sites[$0] } + middle + [origin] + components
@@ -88,7 +89,7 @@ struct AheadRun {
         min(end, passages?.nextPlan ?? end, sites.map { $0.state.faults.nextOutage(after: start) }.min() ?? end),
         min(observation.next(after: start), gathering.next(after: start), start + LinkLoad.longest),
         turns.next(after: start))
-      turns.begin(at: start, isBusy: origin.state.isBusy || middle.contains { $0.state.isBusy })
+      turns.begin(at: start, to: border, isBusy: origin.state.isBusy || middle.contains { $0.state.isBusy })
       audit.begin(viewers: sites.reduce(0) { $0 + $1.state.audience.viewers.count })
       chooseAudited { !turns.areTaken && audit.looks(at: $0) }
       if turns.areTaken {
@@ -118,7 +119,9 @@ struct AheadRun {
         requests: sites.reduce(0) { $0 + Int64($1.state.node.servers.counters.requests) },
         progress: progress)
       ending = Ending(
-        reached: border, obstacle: obstacle(from: start, audit) ?? obstacleOfServices(tolerance, progress: progress),
+        reached: border,
+        obstacle: obstacle(from: start, audit) ?? turns.obstacle(beyond: mostTurns)
+          ?? obstacleOfServices(tolerance, progress: progress),
         misjudgedShare: audit.share)
       if ending.obstacle != nil || !keepsGoing(border) { break }
     }

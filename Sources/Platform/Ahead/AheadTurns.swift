@@ -17,6 +17,8 @@ package struct AheadTurns {
   private let planned: [Range<SimTime>]
   /// Whether the present stretch is one of them.
   private(set) var areTaken = false
+  /// For how long they have been taken, the present stretch included.
+  private var taken = SimDuration.zero
 
   /// How often a run is begun again; then it takes turns from the first full link to the end.
   private static let mostBeginnings = 3
@@ -62,8 +64,15 @@ package struct AheadTurns {
   /// After the first link that was known to be full, a busy one is reason enough: no run has to begin again for it.
   ///
   /// - Parameter isBusy: whether a link above the sites has little room left.
-  mutating func begin(at start: SimTime, isBusy: Bool) {
+  mutating func begin(at start: SimTime, to border: SimTime, isBusy: Bool) {
     areTaken = arePlanned(at: start) || isBusy && (areTaken || firstFull < start)
+    if areTaken { taken += border - start }
+  }
+
+  /// The full link, if there was one and turns have been taken for longer than `most`.
+  func obstacle(beyond most: SimDuration?) -> AheadObstacle? {
+    guard let most, taken > most, firstFull < .distantFuture else { return nil }
+    return .fullLink(from: firstFull)
   }
 }
 

@@ -19,8 +19,8 @@ final class ClearWay {
   let wireSizes: WireSizes
   /// Up to when viewers run.
   let border: SimTime
-  /// The date that the cache gives to what is used before the border.
-  let date: UInt8
+  /// The date that the cache gives to all that is used up to the border; `nil` where its dates are shorter than that.
+  private let onlyDate: UInt8?
   /// Whether a segment may be taken whole which is under way at the border: the link was far from full, and nothing fails.
   let mayGoOn: Bool
   /// Room for the segments of a stretch that are due.
@@ -30,8 +30,8 @@ final class ClearWay {
   let downloadTimes: SpanHistogram.Counts
 
   init(
-    profile: PlayerProfile, content: DatedContent, course: FetchCourse, diskLatency: SimDuration, border: SimTime,
-    mayGoOn: Bool, observer: borrowing SiteObserver
+    profile: PlayerProfile, content: DatedContent, course: FetchCourse, diskLatency: SimDuration,
+    stretch: Range<SimTime>, mayGoOn: Bool, observer: borrowing SiteObserver
   ) {
     self.profile = profile
     catalog = profile.catalog
@@ -39,14 +39,21 @@ final class ClearWay {
     self.course = course
     self.diskLatency = diskLatency
     wireSizes = profile.tcp.wireSizes
-    self.border = border
-    date = content.date(of: border.nanoseconds - 1)
+    border = stretch.upperBound
+    let date = content.date(of: stretch.lowerBound.nanoseconds)
+    onlyDate = date == content.date(of: border.nanoseconds - 1) ? date : nil
     self.mayGoOn = mayGoOn
     firstByteTimes = observer.firstByteTimes.counts
     downloadTimes = observer.downloadTimes.counts
   }
 
   deinit { due.deallocate() }
+
+  /// The date that the cache gives to what is used at a time.
+  @inline(__always)
+  func date(at time: @autoclosure () -> SimTime) -> UInt8 {
+    onlyDate ?? content.date(of: min(time().nanoseconds, border.nanoseconds - 1))
+  }
 
   /// Has what a table of the caches says of the next segments of a stretch fetched into the processor's cache.
   @inline(__always)
@@ -77,14 +84,14 @@ final class ClearWay {
 }
 
 extension EdgeSiteState {
-  /// The way as it is until the border; `nil` where requests need to be looked at one by one.
-  func clearWay(to border: SimTime) -> ClearWay? {
+  /// The way as it is from one border to the next; `nil` where requests need to be looked at one by one.
+  func clearWay(from start: SimTime, to border: SimTime) -> ClearWay? {
     let profile = audience.profile
     guard profile.tcp.restartAfterIdle == nil, node.workingShare >= 1, !isLost, let course = node.foresight.course,
       let content = node.servers.dated
     else { return nil }
     return ClearWay(
-      profile: profile, content: content, course: course, diskLatency: node.diskLatency, border: border,
+      profile: profile, content: content, course: course, diskLatency: node.diskLatency, stretch: start..<border,
       // What is under way when the site fails breaks off.
       mayGoOn: ahead?.isAtEase == true && !faults.begin(at: border), observer: audience.observer)
   }
@@ -122,11 +129,11 @@ extension EdgeSiteState {
     let wait = isHit ? way.diskLatency : way.course.time(for: key, bytes: bytes)
     guard isAlone(after: wait) else { return false }
     if isHit {
-      if !isPlaced { way.content.touch(row, date: way.date) }
+      if !isPlaced { way.content.touch(row, date: way.date(at: atEdge)) }
       node.foresight.found(ForetoldFetch(key: key, at: atEdge))
       node.count(isPlaced ? .pinnedHit : .reactiveHit, requests: 1, bytes: bytes)
     } else {
-      node.fetch(row, missingIn: way.content, bytes: bytes, date: way.date, at: atEdge)
+      node.fetch(row, missingIn: way.content, bytes: bytes, date: way.date(at: atEdge), at: atEdge)
     }
     if viewer.pointee.download.number == 1 { filling?.count(title: key.title) }
     let sent = atEdge + wait + transfer

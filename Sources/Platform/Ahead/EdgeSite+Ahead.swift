@@ -30,7 +30,7 @@ extension EdgeSiteState {
       ahead?.reached(border, isAtEase: false, isRepeated: true)
       return
     }
-    let way = clearWay(to: border)
+    let way = clearWay(from: start, to: border)
     if way == nil { audience.endStretches() }
     let viewers = audience.viewers.presentSlots
     let trial = beginTrial(scratch)

@@ -97,7 +97,8 @@ extension EdgeSiteState {
     var goesOn = true
     while goesOn, case let left = due &- hits.count &- misses.count, left > 0 {
       guard way.isEven(left, of: course, within: way.diskLatency + pattern.longest),
-        case let found = isPlaced ? left : way.content.touch(from: course.pointee.next, atMost: left, date: way.date),
+        case let date = way.date(at: course.pointee.atEdge + course.pointee.interval * Int64(left / 2)),
+        case let found = isPlaced ? left : way.content.touch(from: course.pointee.next, atMost: left, date: date),
         found > 0
       else {
         goesOn = sendRow(atMost: left, &pattern, of: course, way, isPlaced: isPlaced, hits: &hits, misses: &misses)
@@ -146,15 +147,16 @@ extension EdgeSiteState {
       : way.send(wanted, from: source, &pattern, of: course, over: load)
     guard sent.count > 0 else { return false }
     row.count = sent.count
+    let date = way.date(at: atEdge + course.pointee.interval * Int64(row.count / 2))
     if source == .edge {
-      if !isPlaced { way.content.touch(row, date: way.date) }
+      if !isPlaced { way.content.touch(row, date: date) }
       node.foresight.found(
         ForetoldFetch(key: row.first, at: atEdge, count: row.count, interval: course.pointee.interval))
       hits.add(sent)
     } else {
       // Requests that lag are told to the tier above as if they were evenly spaced.
       node.fetch(
-        row, missingIn: way.content, bytes: sent.bytes, date: way.date, at: atEdge,
+        row, missingIn: way.content, bytes: sent.bytes, date: date, at: atEdge,
         interval: isEven ? course.pointee.interval : (pattern.lastAsked - atEdge) / Int64(max(1, row.count - 1)))
       misses.add(sent)
     }

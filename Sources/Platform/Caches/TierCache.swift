@@ -243,7 +243,7 @@ struct CacheTier: EgressTier, ~Copyable {
   ) -> Int {
     let row = content.dates.row(from: fetch.key, atMost: fetch.count)
     let isPlaced = node.servers.isPlaced(fetch.key)
-    let date = content.date(of: fetch.time(of: row.count - 1).nanoseconds)
+    let date = content.date(of: fetch.time(of: row.count / 2).nanoseconds)
     var (size, total) = (catalog.sizes(from: fetch.key), Int64(0))
     if isPlaced || row.isResident {
       let (period, disk) = (min(row.count, catalog.patternLength), node.diskLatency)
