@@ -186,6 +186,21 @@ struct DatedContentTests {
     #expect(abs(hits.dated - hits.list) < count / 200, "\(hits)")
   }
 
+  @Test("within a date, what was first ever to be asked for is no sooner evicted than the rest")
+  func favoursNoFile() {
+    let keys = allKeys
+    let bytes = keys.reduce(0) { $0 + catalog.bytes(of: $1) }
+    let content = content(filled: [], capacity: bytes / 2)
+    // The early ones nearly fill it; half of them have to go for the late ones.
+    let (early, late) = (keys.prefix(keys.count / 2 - 100), keys.suffix(keys.count / 4))
+    for key in early { _ = content.admit(key, bytes: catalog.bytes(of: key), date: 2) }
+    for key in late { _ = content.admit(key, bytes: catalog.bytes(of: key), date: 3) }
+    for half in [early.prefix(early.count / 2), early.suffix(early.count / 2)] {
+      let kept = Double(half.count(where: content.contains)) / Double(half.count)
+      #expect(abs(kept - 0.5) < 0.15, "\(kept)")
+    }
+  }
+
   @Test("viewers who are taken one after the other bring earlier dates again, also when the disk turns over meanwhile")
   func earlierDates() throws {
     var random = TestRandom(seed: 5)

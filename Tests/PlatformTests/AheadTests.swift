@@ -435,7 +435,8 @@ struct AheadTests {
     func taken(from known: [Int64], busy: ClosedRange<Int64>) -> [Int64] {
       var turns = AheadTurns(from: known.map { SimTime.zero + .seconds(60) * $0 })
       return (Int64(0)..<20).filter { minute in
-        turns.begin(at: .seconds(60 * minute), to: .seconds(60 * minute + 60), isBusy: busy.contains(minute))
+        turns.begin(
+          at: .zero + .seconds(60) * minute, to: .zero + .seconds(60) * (minute + 1), isBusy: busy.contains(minute))
         return turns.areTaken
       }
     }
@@ -446,7 +447,21 @@ struct AheadTests {
     #expect(AheadTurns(from: [.seconds(10), .seconds(100)]).certainTime(before: .seconds(600)) == .seconds(340))
   }
 
-  @Test("so does one whose caches turn over within minutes: dates do not tell then what was used last")
+  @Test("a link that keeps everybody in turns for too long is an obstacle again; a failure that was planned is none")
+  func longTurns() {
+    func obstacles(_ turns: AheadTurns) -> [AheadObstacle?] {
+      var turns = turns
+      return (Int64(0)..<6).map { minute in
+        turns.begin(at: .zero + .seconds(60) * minute, to: .zero + .seconds(60) * (minute + 1), isBusy: true)
+        return turns.obstacle(beyond: .seconds(180))
+      }
+    }
+    let full = AheadObstacle.fullLink(from: .seconds(60))
+    #expect(obstacles(AheadTurns(from: [.seconds(60)])) == [nil, nil, nil, nil, full, full])
+    #expect(obstacles(AheadTurns(from: [], detours: [.zero ..< .seconds(600)])).allSatisfy { $0 == nil })
+  }
+
+  @Test("caches that turn over within minutes are an obstacle: dates do not tell then what was used last")
   func restless() throws {
     func run(_ disk: String) throws -> PlatformResults {
       try TestPlatform.run(

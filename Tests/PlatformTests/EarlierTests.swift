@@ -53,6 +53,17 @@ struct EarlierTests {
     #expect(abs(warm.first - warm.last) < 0.05, "\(warm)")
   }
 
+  @Test(
+    "a history leaves the qualities of starts and swings too, on lines that carry the best, nearly do, or are far from it",
+    arguments: ["20Mbit/s", "6500kbit/s", "2500kbit/s"])
+  func qualities(rate: String) throws {
+    let line = [#"viewers.access=[{ "share": 1, "rate": "\#(rate)" }]"#, "viewers.memberships=1000"]
+    let roomy = ["catalog.titles=2", "cdn.edge.sites=1", "cdn.edge.disk=1TB", "cdn.edge.prefill=empty"]
+    let results = try run(line + roomy + ["cdn.history=3d", "viewers.earlier=1h", "duration=5min"])
+    #expect(results.value("switches_per_hour") > 1)
+    #expect(results.value("hit_ratio") > 0.999, "\(results.value("hit_ratio"))")
+  }
+
   @Test("tiers above the edge get their share of the history, and threads change nothing")
   func tiers() throws {
     let regional = #"cdn.regional={ "count": 1, "disk": "40GB", "link": "10Gbit/s", "prefill": "empty" }"#

@@ -1,13 +1,11 @@
 import CDNModel
-import PlayerModel
 import Scenarios
 import SimEngine
 
-/// What days of watching leave in the caches: the visits of the time before the run pass through them, without players
-/// and links.
+/// What days of watching leave in the caches: the visits of the time before the run pass through them, without links.
 ///
-/// Visits take turns of ten minutes, in which each asks for its segments in a row, in the best quality that access and
-/// device carry. What a site misses goes on to the tiers above it.
+/// Visits take turns of ten minutes, in which each asks for its segments in a row, in one of the qualities that its player
+/// would (`QualitySampler`). What a site misses goes on to the tiers above it.
 ///
 /// Equal sites that have no cache in common have had the same visits: no cache sees any twice. So a platform of equal sites
 /// costs as much as those of one regional cache do; caches that keep dates are copied.
@@ -45,6 +43,7 @@ final class CacheHistory {
     /// A cache that is asked the same, and whose content it takes over in the end.
     let original: Passage?
     var visits: EarlierViewers?
+    var qualities: QualitySampler?
     var coming: EarlierViewers.Visit?
     var ongoing: [Ongoing] = []
     /// What it had to ask the tier above for, in each of the last turns.
@@ -136,9 +135,12 @@ final class CacheHistory {
       let cache = Passage(copying: twin < edge.count ? edge[twin] : nil) { $0(&site.state.node) }
       edge.append(cache)
       guard cache.original == nil else { continue }
+      let profile = site.state.audience.profile
+      cache.qualities = QualitySampler(profile)
       cache.visits = EarlierViewers(
         scenario: scenario, catalog: catalog, audience: audiences[scenario.regionNumber(ofSite: twin)], site: twin,
-        share: shares.isEmpty ? 1 : shares[twin], length: scenario.cdn.history, players: nil, identity: identity)
+        share: shares.isEmpty ? 1 : shares[twin], length: scenario.cdn.history,
+        players: PlayerMix(scenario.player.mix, devices: devices.map(\.name)), identity: identity)
       cache.coming = cache.visits?.next()
     }
     let askers = (0..<map.kept).map { regional in sites.indices.filter { map.regional(of: $0) == regional } }
@@ -185,12 +187,13 @@ final class CacheHistory {
 
   /// What the viewers of a site ask for in the turn that ends so long before the run.
   private func visits(of site: Passage, until left: SimDuration) -> [Run] {
-    var (ongoing, coming, visits) = (site.ongoing, site.coming, site.visits.take())
+    guard var visits = site.visits.take(), var qualities = site.qualities.take() else { return [] }
+    var (ongoing, coming) = (site.ongoing, site.coming)
     while let visit = coming, visit.ago > left {
-      ongoing.append(begin(visit.plan))
-      coming = visits?.next()
+      ongoing.append(begin(visit, &qualities))
+      coming = visits.next()
     }
-    (site.coming, site.visits) = (coming, visits)
+    (site.coming, site.visits, site.qualities) = (coming, visits, qualities)
     site.ongoing = ongoing.filter { $0.rest.count > $0.perTurn }.map {
       Ongoing(
         rest: Run(first: $0.rest.first.advanced(by: $0.perTurn), count: $0.rest.count - $0.perTurn), perTurn: $0.perTurn
@@ -243,19 +246,16 @@ final class CacheHistory {
     }
   }
 
-  private func begin(_ plan: SessionPlan) -> Ongoing {
-    let device = devices[plan.device]
-    let codec = device.codec(title: plan.title, catalog: catalog)
-    let ladder = catalog.view(title: plan.title, codec: codec, qualities: device.qualities).ladder
-    let accessKbps = Double(scenario.viewers.access[plan.accessClass].bitsPerSecond) / 1_000
+  private func begin(_ visit: EarlierViewers.Visit, _ qualities: inout QualitySampler) -> Ongoing {
+    let plan = visit.plan
     let segmentNs = catalog.segmentDuration(ofTitle: plan.title).nanoseconds
-    let segments = Int((plan.watch.nanoseconds + segmentNs - 1) / segmentNs)
-    let first = SegmentKey(
-      title: plan.title,
-      representation: catalog.representation(
-        rendition: ladder.highestQuality(atMostKbps: accessKbps * 0.8), codec: codec), segment: plan.firstSegment)
+    let wanted = Int((plan.watch.nanoseconds + segmentNs - 1) / segmentNs)
+    let segments = min(wanted, catalog.segments(ofTitle: plan.title) - plan.firstSegment)
+    let representation = catalog.representation(
+      rendition: qualities.quality(of: visit, segments: segments),
+      codec: devices[plan.device].codec(title: plan.title, catalog: catalog))
+    let first = SegmentKey(title: plan.title, representation: representation, segment: plan.firstSegment)
     return Ongoing(
-      rest: Run(first: first, count: min(segments, catalog.segments(ofTitle: plan.title) - plan.firstSegment)),
-      perTurn: Int(max(1, Self.turn.nanoseconds / segmentNs)))
+      rest: Run(first: first, count: segments), perTurn: Int(max(1, Self.turn.nanoseconds / segmentNs)))
   }
 }

@@ -27,21 +27,7 @@ extension SiteAudience {
     var viewer = Viewer(plan, named: name, at: came, profile: profile)
     viewer.stage = .watching
     let title = profile.title(of: viewer.choice)
-    var time = came
-    var next: (quality: Int, sendAt: SimTime)?
-    while let request = viewer.player.plannedRequest(at: time, settings: settings, title: title) {
-      let bytes = title.bytes(segment: viewer.player.segment, quality: request.quality)
-      let firstByte = request.sendAt + viewer.roundTrip
-      time = firstByte + .seconds(Double(profile.tcp.wireBytes(payload: bytes)) * 8 / cap.bitsPerSecond)
-      guard time < .zero else {
-        next = (request.quality, max(.zero, request.sendAt))
-        break
-      }
-      viewer.player.completed(
-        SegmentTransfer(
-          segment: viewer.player.segment, quality: request.quality, requestedAt: request.sendAt, firstByteAt: firstByte,
-          receivedBytes: bytes), at: time, settings: settings, title: title)
-    }
+    let next = viewer.playAlone(profile) { _, arrival in arrival < .zero }
     viewer.counted = viewer.player.tally(at: .zero, title: title)
     if case .leaves = viewer.patience.verdict(
       on: viewer.player.buffer, watchedLevel: settings.watchedLevel, at: .zero)
@@ -51,8 +37,34 @@ extension SiteAudience {
     viewer.download.warmUp(roundTrip: viewer.roundTrip, cap: cap, profile: profile.tcp)
     let ref = insert(viewer, at: .zero)
     observer.totals.alreadyThere += 1
-    if let next { send(quality: next.quality, slot: ref.slot, at: next.sendAt) }
+    if let next { send(quality: next.quality, slot: ref.slot, at: max(.zero, next.sendAt)) }
     planNextLook(slot: ref.slot, at: .zero)
     return ref
+  }
+}
+
+extension Viewer {
+  /// Drives the player from the viewer's arrival on, over a free link and by a cache that has everything.
+  ///
+  /// - Parameter takes: told the quality of each segment and when it would arrive; `false` stops before it.
+  /// - Returns: the request that was not taken; `nil` at the end of the title.
+  @discardableResult
+  mutating func playAlone(
+    _ profile: PlayerProfile, while takes: (_ quality: Int, _ arrival: SimTime) -> Bool
+  ) -> (quality: Int, sendAt: SimTime)? {
+    let (settings, title) = (profile.players[choice.playerIndex], profile.title(of: choice))
+    let rate = profile.accessCaps[Int(choice.accessClass)].bitsPerSecond
+    var time = arrivedAt
+    while let request = player.plannedRequest(at: time, settings: settings, title: title) {
+      let bytes = title.bytes(segment: player.segment, quality: request.quality)
+      let firstByte = request.sendAt + roundTrip
+      time = firstByte + .seconds(Double(profile.tcp.wireBytes(payload: bytes)) * 8 / rate)
+      guard takes(request.quality, time) else { return (request.quality, request.sendAt) }
+      player.completed(
+        SegmentTransfer(
+          segment: player.segment, quality: request.quality, requestedAt: request.sendAt, firstByteAt: firstByte,
+          receivedBytes: bytes), at: time, settings: settings, title: title)
+    }
+    return nil
   }
 }
