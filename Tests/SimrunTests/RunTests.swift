@@ -35,19 +35,26 @@ struct RunTests {
     #expect(a == b)
   }
 
-  @Test("a run that runs ahead into a full link above the sites goes on event by event to its end, and says since when")
-  func takesTurns() throws {
+  @Test(
+    "a run that runs ahead into a full link above the sites takes turns while it is full, or throughout if that is most of it",
+    arguments: [
+      (minutes: 1, says: "event by event while a link above them was full, first "),
+      (minutes: 8, says: "event by event, because a link above the sites was full "),
+    ])
+  func takesTurns(minutes: Int, says: String) throws {
     let scratch = try Scratch()
+    let failure =
+      #"failures=[{"at": "20:03", "what": "origin-link", "remaining": 0.005, "duration": "\#(minutes)min"}]"#
     func run(_ name: String, _ fidelity: String) throws -> (sessions: Substring?, output: String) {
       let result = try Tool.call(
-        smoke, "--set", "fidelity=\(fidelity)", "--set", "network.origin_link=100Mbit/s", "--until", "12min", "--out",
-        "\(scratch.path)/\(name)", "--no-html")
+        smoke, "--set", "fidelity=\(fidelity)", "--set", "network.origin_link=20Gbit/s", "--set", failure, "--until",
+        "12min", "--out", "\(scratch.path)/\(name)", "--no-html")
       #expect(result.status == 0, "\(result.errors)")
       return (result.output.firstMatch(of: #/viewers +([0-9]+ sessions)/#)?.1, result.output)
     }
     let (fast, exact) = (try run("a", "fast"), try run("b", "exact"))
     #expect(fast.sessions != nil && fast.sessions == exact.sessions)
-    #expect(fast.output.contains("event by event while a link above them was full, first "), "\(fast.output)")
+    #expect(fast.output.contains(says), "\(fast.output)")
     #expect(!fast.output.contains("INCOMPLETE") && !exact.output.contains("event by event"))
   }
 
