@@ -217,7 +217,8 @@ extension SegmentPlayer {
   /// Highest bitrate that the player could choose, in kbit/s.
   public let topBitrateKbps: Double
   /// Measured throughput in kbit/s; `nil` before the first download.
-  public var throughputKbps: Double? { measuredKbps.isNaN ? nil : measuredKbps }
+  public var throughputKbps: Double? { measuredKbps < 0 ? nil : measuredKbps }
+  /// Negative for none: an optional would take eight bytes more, and with NaN no value would equal itself.
   private let measuredKbps: Double
   /// Whether no media is playing at that moment.
   public let isStartup: Bool
@@ -232,7 +233,7 @@ extension SegmentPlayer {
     level = buffer.level(at: time)
     self.bitrateKbps = bitrateKbps
     self.topBitrateKbps = topBitrateKbps
-    measuredKbps = estimator.throughputKbps ?? .nan
+    measuredKbps = estimator.throughputKbps ?? -1
     isStartup = buffer.phase(at: time) != .playing
     self.hasStarved = hasStarved
   }
