@@ -63,6 +63,8 @@ enum ColumnGuess {
     let hasAddress = taken.contains(.requestLine) || taken.contains(.url)
     func most(_ test: (String) -> Bool) -> Bool { texts.count(where: test) * 10 >= texts.count * 7 }
     func some(_ test: (String) -> Bool) -> Bool { texts.contains(where: test) }
+    // Made once: where it stands in the test, it is compiled for every text.
+    let outcome = /(?i)([a-z]+[=_])*(hit|miss)(\/[0-9]+)?/
     for (field, fits) in [
       (LogField.requestLine, { most { $0.contains(" HTTP/") } }),
       (.time, { most(isTime) }),
@@ -74,7 +76,7 @@ enum ColumnGuess {
         { some { $0.lowercased().contains("hit") } && some { $0.lowercased().contains("miss") } && open != 0x22 }
       ),
       // A new cache has no hits yet: `MISS`, `cs=MISS`, `TCP_MISS/200`.
-      (.cache, { most { $0.wholeMatch(of: /(?i)([a-z]+[=_])*(hit|miss)(\/[0-9]+)?/) != nil } }),
+      (.cache, { most { $0.wholeMatch(of: outcome) != nil } }),
       (.status, { hasAddress && most { $0.utf8.count == 3 && (Int($0).map { (100..<600).contains($0) } ?? false) } }),
       (.bytes, { taken.contains(.status) && most { Int64($0) != nil } }),
       (.seconds, { hasAddress && most { $0.contains(".") && (Double($0).map { $0 >= 0 } ?? false) } }),

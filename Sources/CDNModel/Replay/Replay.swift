@@ -60,12 +60,7 @@ func replay<Policy: EvictionPolicy & ~Copyable>(
 ) throws(PolicyFailure) -> ReplayCounts {
   let trace = input.trace
   let admission = try input.makeAdmission?()
-  if Policy.seesFuture && trace.nextRequests.count != trace.ids.count {
-    throw PolicyFailure("\(Policy.description.name) needs the next request of each object")
-  }
-  if Policy.readsTime && trace.times.count != trace.ids.count {
-    throw PolicyFailure("\(Policy.description.name) needs the times of the requests: give --rate N for N a second")
-  }
+  try Policy.description.check(trace, seesFuture: Policy.seesFuture, readsTime: Policy.readsTime)
   var counts = ReplayCounts()
   var start = 0
   while start < trace.count {
@@ -74,15 +69,36 @@ func replay<Policy: EvictionPolicy & ~Copyable>(
     if start < trace.warmUpCount { end = min(end, trace.warmUpCount) }
     replay(trace, start..<end, input.ignoresSizes, through: &policy, admission, input.missRecorder, &counts)
     if input.validationInterval != nil {
-      do { try policy.validate() } catch {
-        throw PolicyFailure("\(Policy.description.name) after request \(end - 1): \(error)")
-      }
+      do { try policy.validate() } catch { throw Policy.description.failure(error, after: end - 1) }
     }
     if end == trace.warmUpCount { counts = ReplayCounts() }
     if end % 1_000_000 == 0 { input.progress?(end) }
     start = end
   }
   return counts
+}
+
+// What builds a text stands apart from the generic code, which is compiled once for every policy.
+extension PolicyDescription {
+  @inline(never)
+  fileprivate func check(_ trace: RequestTrace, seesFuture: Bool, readsTime: Bool) throws(PolicyFailure) {
+    if seesFuture && trace.nextRequests.count != trace.ids.count {
+      throw PolicyFailure("\(name) needs the next request of each object")
+    }
+    if readsTime && trace.times.count != trace.ids.count {
+      throw PolicyFailure("\(name) needs the times of the requests: give --rate N for N a second")
+    }
+  }
+
+  @inline(never)
+  fileprivate func failure(_ broken: InvariantViolation, after request: Int) -> PolicyFailure {
+    PolicyFailure("\(name) after request \(request): \(broken)")
+  }
+
+  @inline(never)
+  fileprivate func overflow(holding bytes: Int64, of capacity: Int64, at request: Int) -> String {
+    "\(name) holds \(bytes) of \(capacity) at request \(request)"
+  }
 }
 
 /// How many requests ahead a policy's record is fetched, its neighbours half as many.
@@ -125,7 +141,7 @@ private func replay<Policy: EvictionPolicy & ~Copyable>(
             }
             assert(
               policy.residentBytes >= 0 && policy.residentBytes <= policy.capacity,
-              "\(Policy.description.name) holds \(policy.residentBytes) of \(policy.capacity) at request \(index)")
+              Policy.description.overflow(holding: policy.residentBytes, of: policy.capacity, at: index))
           }
         }
       }

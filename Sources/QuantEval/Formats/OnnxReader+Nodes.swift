@@ -1,4 +1,6 @@
 // What operators add to a network: nodes, or constants computed on the way.
+//
+// Operators come as `any`: generic, all of this would be compiled once for each of them.
 
 internal import TextFormats
 
@@ -36,7 +38,7 @@ extension OnnxReader {
 
   /// Adds an operator in the middle of a node that needs several; the name of what it computes.
   mutating func appendPart(
-    _ node: OnnxNode, _ name: String, _ own: some Operator, inputs: [String]
+    _ node: OnnxNode, _ name: String, _ own: any Operator, inputs: [String]
   ) throws(InputError) -> String {
     var part = node
     part.name = "\(node.name.isEmpty ? node.outputs.first ?? "" : node.name)/\(name)"
@@ -51,7 +53,7 @@ extension OnnxReader {
   ///   - output: Which output.
   ///   - isWhole: Whether it gives whole numbers; by default as its first input.
   mutating func append(
-    _ node: OnnxNode, _ own: some Operator, inputs: [String], parameters: [(String, Tensor)] = [], output: Int = 0,
+    _ node: OnnxNode, _ own: any Operator, inputs: [String], parameters: [(String, Tensor)] = [], output: Int = 0,
     isWhole: Bool? = nil, type: OnnxTensor.ElementType? = nil
   ) throws(InputError) {
     guard node.outputs.count > output, !node.outputs[output].isEmpty else { throw error(node, "it has no output") }
@@ -89,13 +91,13 @@ extension OnnxReader {
   }
 
   /// The shape that an operator gives.
-  func shape(_ node: OnnxNode, operator own: some Operator, for inputs: [[Int]]) throws(InputError) -> [Int] {
+  func shape(_ node: OnnxNode, operator own: any Operator, for inputs: [[Int]]) throws(InputError) -> [Int] {
     do throws(ShapeMismatch) { return try own.shape(of: inputs) } catch { throw self.error(node, error.message) }
   }
 
   /// Computes an operator whose inputs are all constants.
   mutating func fold(
-    _ node: OnnxNode, _ own: some Operator, _ operands: [OnnxEdge], type: OnnxTensor.ElementType, output: Int
+    _ node: OnnxNode, _ own: any Operator, _ operands: [OnnxEdge], type: OnnxTensor.ElementType, output: Int
   ) throws(InputError) {
     let constants = operands.compactMap(\.values)
     var results: [Tensor] = []

@@ -17,7 +17,7 @@ enum DynamicQuantizationForm: OnnxForm {
     func number(_ value: Float) -> String {
       reader.constant(of: node, "\(value)", Tensor(shape: [], values: [value]))
     }
-    func part(_ name: String, _ own: some Operator, _ inputs: [String]) throws(InputError) -> String {
+    func part(_ name: String, _ own: any Operator, _ inputs: [String]) throws(InputError) -> String {
       try reader.appendPart(node, name, own, inputs: inputs)
     }
     func end(_ kind: Reduction.Kind, _ own: Pairwise) throws(InputError) -> String {
