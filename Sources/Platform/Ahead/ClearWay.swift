@@ -99,7 +99,7 @@ extension EdgeSiteState {
   /// Takes the segment that a viewer asks for, if it is sent before anything else happens to the viewer, and the
   /// rule lets it run; answers whether it did.
   mutating func playSegment(slot: UInt32, _ way: ClearWay, _ settings: PlayerSettings, _ title: TitleView) -> Bool {
-    let viewer = audience.at(slot)
+    let viewer = audience.viewers.at(slot)
     let link = viewer.pointee.agenda.link
     let atEdge = viewer.pointee.agenda.requestAt
     guard atEdge < way.border, !link.isBusy, viewer.pointee.hasOpenWindow else { return false }

@@ -44,7 +44,7 @@ extension EdgeSiteState {
         playOn(slot: slot, from: start, to: border)
       }
     }
-    let room = listed.reduce(0) { $0 + audience.at($1).pointee.agenda.link.capacity.bitsPerSecond }
+    let room = listed.reduce(0) { $0 + audience.viewers.at($1).pointee.agenda.link.capacity.bitsPerSecond }
     let capacity = (ahead?.leastCapacity.bitsPerSecond ?? 0) - room
     let wait = audience.load.longestWait(capacity: capacity)
     let isProved = wait <= LinkLoad.leastNoticed(in: border - start)
@@ -74,7 +74,7 @@ extension EdgeSiteState {
 
   /// Whether a viewer is taken on in a trial, with a copy kept: not who does not watch, nor who is put among the `listed`.
   private mutating func takesOn(slot: UInt32, _ scratch: ViewerScratch, or listed: inout [UInt32]) -> Bool {
-    let viewer = audience.at(slot)
+    let viewer = audience.viewers.at(slot)
     guard viewer.pointee.stage == .watching else { return false }
     if viewer.pointee.isListed {
       listed.append(slot)
@@ -93,7 +93,7 @@ extension EdgeSiteState {
   ) {
     for (place, slot) in viewers.enumerated() {
       if place + 4 < viewers.count {
-        audience.at(viewers[place + 4]).prefetch()
+        audience.viewers.at(viewers[place + 4]).prefetch()
         audience.viewers.stretch(viewers[place + 4]).prefetch()
         prefetch(around: viewers[place + 3], in: .files, way)
         prefetch(around: viewers[place + 2], in: .pages, way)
@@ -106,7 +106,7 @@ extension EdgeSiteState {
   @inline(__always)
   private func prefetch(around slot: UInt32, in table: SegmentDates.Table, _ way: ClearWay) {
     // The player of a stretch does not know how far that has come.
-    if !audience.viewers.isInStretch[Int(slot)] { way.prefetch(around: audience.at(slot), in: table) }
+    if !audience.viewers.isInStretch[Int(slot)] { way.prefetch(around: audience.viewers.at(slot), in: table) }
   }
 
   /// Takes one viewer to the border; many segments, or one, at a time where the way is clear.
@@ -114,7 +114,7 @@ extension EdgeSiteState {
     // Live segments lie beside the cache, and come when they have been made.
     if audience.isLive(slot) { return playOn(slot: slot, from: start, to: border) }
     let ref = begin(slot: slot, from: start)
-    let viewer = audience.at(slot)
+    let viewer = audience.viewers.at(slot)
     let settings = way.profile.settings(of: viewer.pointee.choice).pointee
     let title = way.profile.title(of: viewer.pointee.choice)
     while audience.viewers.isPresent(ref) {
@@ -134,7 +134,7 @@ extension EdgeSiteState {
 
   /// What a viewer's line is busy with goes on over the link of the site.
   private func begin(slot: UInt32, from start: SimTime) -> ViewerRef {
-    let link = audience.at(slot).pointee.agenda.link
+    let link = audience.viewers.at(slot).pointee.agenda.link
     if link.isBusy { audience.load.add(link.wholeCapacity, from: start, to: link.completion) }
     return audience.viewers.ref(slot)
   }
@@ -142,7 +142,7 @@ extension EdgeSiteState {
   /// What happens next to a viewer before the border; answers whether anything did.
   @inline(__always)
   private mutating func takeStep(of ref: ViewerRef, to border: SimTime) -> Bool {
-    guard let step = audience.at(ref.slot).pointee.nextStep(as: ref, before: border) else {
+    guard let step = audience.viewers.at(ref.slot).pointee.nextStep(as: ref, before: border) else {
       reach(border, slot: ref.slot)
       return false
     }
@@ -152,7 +152,7 @@ extension EdgeSiteState {
 
   /// Counts what a viewer has seen by the border, and what is on its way there.
   private mutating func reach(_ border: SimTime, slot: UInt32) {
-    let viewer = audience.at(slot)
+    let viewer = audience.viewers.at(slot)
     audience.countLive(slot: slot, to: border)
     audience.observer.playback(of: &viewer.pointee, to: border)
     audience.unsentBytes += viewer.pointee.agenda.link.undelivered(at: border)
@@ -225,8 +225,8 @@ extension EdgeSiteState {
     for (event, time) in course.awaited { clock.queue.schedule(event, at: time) }
     ahead?.awaited = []
     audience.takeTurns(by: clock)
-    for slot in audience.viewers.presentSlots where audience.at(slot).pointee.stage == .watching {
-      let viewer = audience.at(slot)
+    for slot in audience.viewers.presentSlots where audience.viewers.at(slot).pointee.stage == .watching {
+      let viewer = audience.viewers.at(slot)
       if viewer.pointee.agenda.link.isBusy {
         let rest = viewer.pointee.agenda.link.undelivered(at: start)
         viewer.pointee.agenda.link.finish()
@@ -254,10 +254,10 @@ extension EdgeSiteState {
     while let event = clock.queue.popNext(before: .distantFuture) {
       if event.comesFromElsewhere { expect(event, at: clock.queue.now) }
       guard let ref = event.watcher, audience.viewers.isPresent(ref) else { continue }
-      audience.at(ref.slot).pointee.takeBack(event, at: clock.queue.now)
+      audience.viewers.at(ref.slot).pointee.takeBack(event, at: clock.queue.now)
     }
-    for slot in audience.viewers.presentSlots where audience.at(slot).pointee.stage == .watching {
-      let viewer = audience.at(slot)
+    for slot in audience.viewers.presentSlots where audience.viewers.at(slot).pointee.stage == .watching {
+      let viewer = audience.viewers.at(slot)
       if let rest = viewer.pointee.download.undelivered(over: &clock.link, at: border) {
         viewer.pointee.download.move(to: &viewer.pointee.agenda.link, undelivered: rest, at: border)
       }

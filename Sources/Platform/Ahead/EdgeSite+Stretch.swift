@@ -17,7 +17,7 @@ extension EdgeSiteState {
   ///
   /// - Precondition: the present request has waited for room in the buffer.
   mutating func playStretch(slot: UInt32, _ way: ClearWay, _ settings: PlayerSettings, _ title: TitleView) -> Bool {
-    let viewer = audience.at(slot)
+    let viewer = audience.viewers.at(slot)
     guard viewer.pointee.hasOpenWindow,
       let (possible, slack) = viewer.pointee.player.repeatedRequests(
         sentAt: viewer.pointee.download.sentAt, settings: settings, title: title)
@@ -168,7 +168,7 @@ extension SiteAudience {
   /// A stretch is over: the player learns what arrived, and asks for the next segment.
   fileprivate mutating func complete(_ course: StretchCourse, slot: UInt32) {
     guard course.segments.count > 0 else { return }
-    let viewer = at(slot)
+    let viewer = viewers.at(slot)
     let title = profile.title(of: viewer.pointee.choice)
     viewer.pointee.player.completed(course.segments, quality: Int(viewer.pointee.download.quality), title: title)
     viewer.pointee.download.repeated(course.segments.count)
@@ -183,7 +183,7 @@ extension SiteAudience {
     guard viewers.isInStretch[Int(slot)] else { return }
     viewers.isInStretch[Int(slot)] = false
     complete(course.pointee, slot: slot)
-    let viewer = at(slot)
+    let viewer = viewers.at(slot)
     viewer.pointee.agenda.plan(.positionIsDue(viewers.ref(slot)), at: course.pointee.positionAt)
     let before = viewer.pointee.counted
     guard course.pointee.countedTo > before.at else { return }

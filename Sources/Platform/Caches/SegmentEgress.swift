@@ -19,7 +19,7 @@ struct Askers {
 /// The egress link of a tier above the edge, with the segments that are on it.
 ///
 ///     send --> [egress link, max-min fair, capped per fetch] --> sent --> message to the asker
-struct SegmentEgress<Event: PartitionEvent>: ~Copyable {
+struct SegmentEgress: ~Copyable {
   /// A segment on its way to the partition that asked for it.
   struct Sending: BitwiseCopyable {
     var key: SegmentKey
@@ -31,7 +31,7 @@ struct SegmentEgress<Event: PartitionEvent>: ~Copyable {
   }
 
   /// The tier's events share the link's clock.
-  var clock: LinkClock<EgressEvent<Event>>
+  var clock: LinkClock<EgressEvent>
   /// From the arrival of a request to the first byte of the answer since the warm-up.
   let firstByteTimes = SpanHistogram()
   private let askers: Askers
@@ -78,7 +78,7 @@ struct SegmentEgress<Event: PartitionEvent>: ~Copyable {
   }
 
   /// Plans something that happens at this tier.
-  mutating func schedule(_ event: Event, at time: SimTime) { clock.queue.schedule(.own(event), at: time) }
+  mutating func schedule(_ event: EgressEvent, at time: SimTime) { clock.queue.schedule(event, at: time) }
 
   /// Begins to send a segment, or chunks of it.
   mutating func send(
@@ -237,7 +237,7 @@ protocol EgressTotals {
 
 extension EgressTotals {
   /// Takes over what a link has counted by now.
-  mutating func takeOver<Event>(_ egress: inout SegmentEgress<Event>, at now: SimTime) {
+  mutating func takeOver(_ egress: inout SegmentEgress, at now: SimTime) {
     (sent, sentBytes) = egress.sent(by: now)
     carriedBytes = egress.carriedBytes(at: now)
     possibleBytes = egress.clock.link.possibleBytes(at: now)

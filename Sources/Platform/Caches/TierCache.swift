@@ -32,7 +32,7 @@ extension EgressPartition where Tier == CacheTier {
     _ position: TierPosition, scenario: Scenario, settings: MidTierSettings, catalog: Catalog,
     cache: consuming CacheServers, run: RunIdentity
   ) {
-    var egress = SegmentEgress<CacheTier.Event>(
+    var egress = SegmentEgress(
       capacity: BitRate(bitsPerSecond: Double(settings.linkBitsPerSecond) * position.keptShare),
       fetchRate: BitRate(bitsPerSecond: Double(scenario.network.fetchBitsPerSecond)), askers: position.askers,
       backing: run.queue)
@@ -52,27 +52,6 @@ extension EgressPartition where Tier == CacheTier {
 
 /// What a cache of the middle tiers does behind its egress link.
 struct CacheTier: EgressTier, ~Copyable {
-  /// What happens there, beside requests.
-  enum Event: PartitionEvent {
-    /// The tier above answers.
-    case answered(SegmentReply)
-    /// The first byte of a segment has been read from disk, for a request.
-    case read(UInt32)
-    /// The cache is lost, or back again.
-    case fails(losesContent: Bool)
-    case returns
-
-    var mark: EventMark {
-      switch self {
-      case .answered(let reply):
-        EventMark(6, "answered", target: UInt32(truncatingIfNeeded: reply.request.key.rawValue))
-      case .read(let request): EventMark(7, "read", target: request)
-      case .fails: EventMark(8, "fails")
-      case .returns: EventMark(9, "returns")
-      }
-    }
-  }
-
   /// A request of the tier below, from its arrival to its answer.
   private struct Open: BitwiseCopyable {
     var request: SegmentRequest
@@ -101,28 +80,22 @@ struct CacheTier: EgressTier, ~Copyable {
     self.node = node
   }
 
-  static func event(for message: PlatformMessage.Body) -> Event {
-    guard case .answer(let reply) = message else {
-      preconditionFailure("a cache of the middle tiers knows segments only")
-    }
-    return .answered(reply)
-  }
-
   // MARK: - Requests
 
   mutating func handle(
-    _ event: Event, at now: SimTime, _ egress: inout SegmentEgress<Event>, _ outbox: inout Outbox
+    _ event: EgressEvent, at now: SimTime, _ egress: inout SegmentEgress, _ outbox: inout Outbox
   ) {
     switch event {
     case .answered(let reply): answered(reply, at: now, &egress, &outbox)
     case .read(let number): serve(number, at: now, &egress, &outbox)
     case .fails(let losesContent): fails(losesContent: losesContent, at: now, &egress, &outbox)
     case .returns: node.restore(node.allServers)
+    default: preconditionFailure("this does not happen at a cache")
     }
   }
 
   mutating func asked(
-    _ request: SegmentRequest, by asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress<Event>,
+    _ request: SegmentRequest, by asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress,
     _ outbox: inout Outbox
   ) {
     if live?.programme.holds(request.key) == true {
@@ -144,7 +117,7 @@ struct CacheTier: EgressTier, ~Copyable {
   }
 
   private mutating func answered(
-    _ reply: SegmentReply, at now: SimTime, _ egress: inout SegmentEgress<Event>, _ outbox: inout Outbox
+    _ reply: SegmentReply, at now: SimTime, _ egress: inout SegmentEgress, _ outbox: inout Outbox
   ) {
     if live?.programme.holds(reply.request.key) == true { return answeredLive(reply, at: now, &egress, &outbox) }
     switch node.answered(reply, at: now, &outbox) {
@@ -161,7 +134,7 @@ struct CacheTier: EgressTier, ~Copyable {
 
   /// Answers a request: with the segment, or with the word that it has not changed.
   private mutating func serve(
-    _ number: UInt32, at now: SimTime, _ egress: inout SegmentEgress<Event>, _ outbox: inout Outbox
+    _ number: UInt32, at now: SimTime, _ egress: inout SegmentEgress, _ outbox: inout Outbox
   ) {
     node.finish(waiter: number)
     let answered = open.remove(number)
@@ -176,7 +149,7 @@ struct CacheTier: EgressTier, ~Copyable {
   }
 
   private mutating func refuse(
-    _ number: UInt32, _ outcome: SegmentReply.Outcome, at now: SimTime, _ egress: inout SegmentEgress<Event>,
+    _ number: UInt32, _ outcome: SegmentReply.Outcome, at now: SimTime, _ egress: inout SegmentEgress,
     _ outbox: inout Outbox
   ) {
     if open[number].isRefused { return }
@@ -187,7 +160,7 @@ struct CacheTier: EgressTier, ~Copyable {
 
   /// The cache is lost with everything that it was about to send; whoever waited is told, and asks elsewhere.
   private mutating func fails(
-    losesContent: Bool, at now: SimTime, _ egress: inout SegmentEgress<Event>, _ outbox: inout Outbox
+    losesContent: Bool, at now: SimTime, _ egress: inout SegmentEgress, _ outbox: inout Outbox
   ) {
     guard !node.fail(node.allServers, losesContent: losesContent).isEmpty else { return }
     // Who waits for more of a live segment than the chunks on the link is told below.
@@ -215,7 +188,7 @@ struct CacheTier: EgressTier, ~Copyable {
 
   /// Fetches from above what the tier below was foretold and is not here.
   mutating func answer(
-    _ fetches: [[ForetoldFetch]], _ egress: inout SegmentEgress<Event>, _ outbox: inout Outbox
+    _ fetches: [[ForetoldFetch]], _ egress: inout SegmentEgress, _ outbox: inout Outbox
   ) {
     guard let content = node.servers.dated, let course = node.foresight.course else {
       preconditionFailure("nobody is foretold what this cache does")
@@ -239,7 +212,7 @@ struct CacheTier: EgressTier, ~Copyable {
   /// Sends the first segments of a fetch, as many as are all here or all missing; answers how many.
   @inline(__always)
   private mutating func answerRow(
-    of fetch: ForetoldFetch, from content: DatedContent, by course: FetchCourse, _ egress: inout SegmentEgress<Event>
+    of fetch: ForetoldFetch, from content: DatedContent, by course: FetchCourse, _ egress: inout SegmentEgress
   ) -> Int {
     let row = content.dates.row(from: fetch.key, atMost: fetch.count)
     let isPlaced = node.servers.isPlaced(fetch.key)
@@ -279,7 +252,7 @@ struct CacheTier: EgressTier, ~Copyable {
   var contradiction: String? { node.contradiction }
   mutating func endWarmup() {}
 
-  mutating func snapshot(at now: SimTime, _ egress: inout SegmentEgress<Event>) -> RegionalSnapshot {
+  mutating func snapshot(at now: SimTime, _ egress: inout SegmentEgress) -> RegionalSnapshot {
     node.settleCounters()
     var totals = RegionalCounters()
     totals.takeOver(node)
@@ -290,7 +263,7 @@ struct CacheTier: EgressTier, ~Copyable {
   }
 
   func results(
-    _ snapshots: [RegionalSnapshot], _ egress: borrowing SegmentEgress<Event>, violations: [String]
+    _ snapshots: [RegionalSnapshot], _ egress: borrowing SegmentEgress, violations: [String]
   ) -> RegionalResults {
     RegionalResults(
       name: name, snapshots: snapshots, firstByteTimes: egress.firstByteTimes.seconds, violations: violations)

@@ -10,7 +10,7 @@ extension EdgeSiteState {
   /// A request for a live segment has reached the edge.
   mutating func liveRequestReachesEdge(slot: UInt32, at now: SimTime, _ live: LiveEdge) {
     askForManifests(at: now, live)
-    let viewer = audience.at(slot)
+    let viewer = audience.viewers.at(slot)
     let isFurtherPart = live.seats.at(slot).pointee.goesOn
     if !isFurtherPart { live.seats.at(slot).pointee.chunks = 0 }
     let key = live.object(
@@ -66,7 +66,7 @@ extension EdgeSiteState {
   }
 
   private func waiter(_ slot: UInt32) -> LiveShelf.Waiter {
-    LiveShelf.Waiter(viewer: audience.viewers.ref(slot), request: audience.at(slot).pointee.download.number)
+    LiveShelf.Waiter(viewer: audience.viewers.ref(slot), request: audience.viewers.at(slot).pointee.download.number)
   }
 
   private func keptSegments(of stream: LiveStream) -> Int {
@@ -76,12 +76,12 @@ extension EdgeSiteState {
   /// Whether a request is the one that its viewer has now.
   private func isAsking(_ waiter: LiveShelf.Waiter) -> Bool {
     audience.viewers.isPresent(waiter.viewer)
-      && audience.at(waiter.viewer.slot).pointee.download.number == waiter.request
+      && audience.viewers.at(waiter.viewer.slot).pointee.download.number == waiter.request
   }
 
   /// Whether its viewer also waits at the edge for it.
   private func isWaiting(_ waiter: LiveShelf.Waiter) -> Bool {
-    isAsking(waiter) && audience.at(waiter.viewer.slot).pointee.download.phase == .atCache
+    isAsking(waiter) && audience.viewers.at(waiter.viewer.slot).pointee.download.phase == .atCache
   }
 
   /// Whether a request waits at the lock: only when that is over is it known to be a hit or a miss, and counted.
@@ -94,7 +94,7 @@ extension EdgeSiteState {
     guard let live = audience.live, isWaiting(LiveShelf.Waiter(viewer: viewer, request: number)),
       isAtLock(viewer.slot, live)
     else { return }
-    let wanted = audience.at(viewer.slot)
+    let wanted = audience.viewers.at(viewer.slot)
     let key = live.object(
       of: wanted, slot: viewer.slot, in: live.programme.object(for: wanted, audience.profile.catalog), audience.profile)
     live.shelf.asksAlone(key, for: waiter(viewer.slot), seat: live.seats.at(viewer.slot), at: now)
@@ -106,7 +106,7 @@ extension EdgeSiteState {
   /// A viewer is told that a segment does not exist yet, and asks again a little later.
   private mutating func refuseEarly(slot: UInt32, at now: SimTime, _ live: LiveEdge) {
     audience.observer.totals.live.refusals += 1
-    let viewer = audience.at(slot)
+    let viewer = audience.viewers.at(slot)
     let isLowLatency = live.programme.stream(ofTitle: Int(viewer.pointee.choice.title)).isLowLatency
     let wait = isLowLatency ? Self.askAgainAfter / 10 : Self.askAgainAfter
     audience.planLive(slot: slot, from: now + viewer.pointee.halfRoundTrip + wait, live)

@@ -28,8 +28,8 @@ struct LiveRelay {
   }
 
   /// A request of the tier below; answers whether it has to be fetched, and whether it joins a fetch.
-  mutating func asked<Event>(
-    _ key: SegmentKey, by asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress<Event>,
+  mutating func asked(
+    _ key: SegmentKey, by asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress,
     _ outbox: inout Outbox
   ) -> (isFetched: Bool, isJoined: Bool) {
     let stream = programme.stream(ofTitle: key.title)
@@ -46,8 +46,8 @@ struct LiveRelay {
   }
 
   /// A request of the tier below for a manifest: it does not wait for the one that this cache may have to ask for.
-  mutating func askedManifest<Event>(
-    _ key: SegmentKey, by asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress<Event>,
+  mutating func askedManifest(
+    _ key: SegmentKey, by asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress,
     _ outbox: inout Outbox
   ) {
     if manifests.asked(for: key, programme) { upstream.ask(SegmentRequest(key: key), at: now, &outbox) }
@@ -62,8 +62,8 @@ struct LiveRelay {
   }
 
   /// The tier above has sent so many chunks; they go on to all who wait.
-  mutating func arrived<Event>(
-    _ key: SegmentKey, chunks: Int, at now: SimTime, _ egress: inout SegmentEgress<Event>
+  mutating func arrived(
+    _ key: SegmentKey, chunks: Int, at now: SimTime, _ egress: inout SegmentEgress
   ) {
     guard let entry = entries[key], chunks > entry.chunks else { return }
     let stream = programme.stream(ofTitle: key.title)
@@ -72,10 +72,10 @@ struct LiveRelay {
     for asker in entry.askers { send(key, after: entry.chunks, upTo: chunks, to: asker, stream, at: now, &egress) }
   }
 
-  private func send<Event>(
+  private func send(
     _ key: SegmentKey, after first: Int, upTo last: Int, to asker: PartitionIndex, _ stream: LiveStream,
     at now: SimTime,
-    _ egress: inout SegmentEgress<Event>
+    _ egress: inout SegmentEgress
   ) {
     egress.send(
       key, bytes: stream.bytes(ofChunks: first, upTo: last, segment: programme.bytes(of: key, catalog)),
@@ -96,7 +96,7 @@ struct LiveRelay {
 extension CacheTier {
   /// A request of the tier below for a live segment.
   mutating func askedLive(
-    _ key: SegmentKey, by asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress<Event>,
+    _ key: SegmentKey, by asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress,
     _ outbox: inout Outbox
   ) {
     guard node.isUp else {
@@ -116,7 +116,7 @@ extension CacheTier {
   /// Sends the live segments that the tier below was foretold, and has those fetched that are not here; answers the other
   /// requests.
   mutating func answerLive(
-    _ fetches: [[ForetoldFetch]], _ egress: inout SegmentEgress<Event>
+    _ fetches: [[ForetoldFetch]], _ egress: inout SegmentEgress
   ) -> [[ForetoldFetch]] {
     guard let liveHoldings else { return fetches }
     let programme = liveHoldings.course.programme
@@ -143,7 +143,7 @@ extension CacheTier {
 
   /// The tier above answers about a live segment.
   mutating func answeredLive(
-    _ reply: SegmentReply, at now: SimTime, _ egress: inout SegmentEgress<Event>, _ outbox: inout Outbox
+    _ reply: SegmentReply, at now: SimTime, _ egress: inout SegmentEgress, _ outbox: inout Outbox
   ) {
     let key = reply.request.key
     if live?.programme.isManifest(key) == true { return }
@@ -162,7 +162,7 @@ extension CacheTier {
   }
 
   /// The cache is lost: whoever waited for a live segment is told, and asks elsewhere.
-  mutating func failLive(at now: SimTime, _ egress: inout SegmentEgress<Event>, _ outbox: inout Outbox) {
+  mutating func failLive(at now: SimTime, _ egress: inout SegmentEgress, _ outbox: inout Outbox) {
     for (key, asker) in live?.fail() ?? [] {
       refusals += 1
       egress.reply(.lost, to: SegmentRequest(key: key), from: asker, at: now, &outbox)
@@ -182,7 +182,7 @@ extension OriginTier {
   /// - Parameter sent: chunks that the asker has.
   /// - Returns: `false` for a title on demand.
   func sendsLive(
-    _ key: SegmentKey, after sent: Int, to asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress<Event>
+    _ key: SegmentKey, after sent: Int, to asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress
   ) -> Bool {
     guard let live, live.holds(key) else { return false }
     if live.isManifest(key) {

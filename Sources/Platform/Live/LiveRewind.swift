@@ -32,7 +32,7 @@ struct LiveRewind {
 extension EdgeSiteState {
   /// Plans when a live viewer goes back in the stream next, or returns to the live edge.
   mutating func planRewind(slot: UInt32, from time: SimTime, _ live: LiveEdge) {
-    let (viewer, seat) = (audience.at(slot), live.seats.at(slot))
+    let (viewer, seat) = (audience.viewers.at(slot), live.seats.at(slot))
     let wait: SimDuration
     if let place = seat.pointee.returnsAt {
       wait = max(.milliseconds(1), place - viewer.pointee.player.buffer.playhead(at: time))
@@ -47,7 +47,7 @@ extension EdgeSiteState {
   /// A live viewer goes back in the stream, or returns to the live edge; who waits for media just now does so later.
   mutating func rewinds(_ ref: ViewerRef, at now: SimTime, _ live: LiveEdge) {
     let slot = ref.slot
-    let (viewer, seat) = (audience.at(slot), live.seats.at(slot))
+    let (viewer, seat) = (audience.viewers.at(slot), live.seats.at(slot))
     let time = viewer.pointee.clock(now)
     audience.countLive(slot: slot, to: time)
     let playhead = viewer.pointee.player.buffer.playhead(at: time)
@@ -70,7 +70,7 @@ extension EdgeSiteState {
 
   /// The picture goes on at a media time that can still be had, or at the live edge for `nil`.
   private mutating func jumps(slot: UInt32, to place: SimDuration?, at now: SimTime, _ live: LiveEdge) {
-    let viewer = audience.at(slot)
+    let viewer = audience.viewers.at(slot)
     let time = viewer.pointee.clock(now)
     let landing = audience.landing(slot: slot, on: place, at: time, live)
     let isBuffered = viewer.pointee.player.buffer.holds(landing, at: time)

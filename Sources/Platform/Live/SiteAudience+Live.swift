@@ -17,12 +17,12 @@ import SimEngine
 extension SiteAudience {
   /// Whether a viewer watches a live channel.
   @inline(__always)
-  func isLive(_ slot: UInt32) -> Bool { live?.holds(at(slot).pointee.choice) ?? false }
+  func isLive(_ slot: UInt32) -> Bool { live?.holds(viewers.at(slot).pointee.choice) ?? false }
 
   /// Whether a viewer asks for a further part of a segment.
   func isWithinSegment(_ slot: UInt32) -> Bool {
     // Who still waits for the services has no seat.
-    isLive(slot) && at(slot).pointee.stage == .watching && live?.seats.at(slot).pointee.goesOn == true
+    isLive(slot) && viewers.at(slot).pointee.stage == .watching && live?.seats.at(slot).pointee.goesOn == true
   }
 
   /// The seat of a viewer who goes to another site; `nil` for who watches a title on demand.
@@ -32,8 +32,8 @@ extension SiteAudience {
 
   /// The manifest is there: the player takes its place behind the live edge.
   mutating func joinLive(slot: UInt32, at time: SimTime) {
-    guard let live, live.holds(at(slot).pointee.choice) else { return }
-    let viewer = at(slot)
+    guard let live, live.holds(viewers.at(slot).pointee.choice) else { return }
+    let viewer = viewers.at(slot)
     let title = live.title(of: viewer.pointee.choice, profile)
     let follower = LiveFollower(
       joining: &viewer.pointee.player, from: live.programme.entry(of: viewer.pointee), at: time,
@@ -46,8 +46,10 @@ extension SiteAudience {
   /// player.
   @inline(__always)
   mutating func keepUp(slot: UInt32, to time: SimTime) {
-    guard let live, live.holds(at(slot).pointee.choice), at(slot).pointee.stage == .watching else { return }
-    let (viewer, seat) = (at(slot), live.seats.at(slot))
+    guard let live, live.holds(viewers.at(slot).pointee.choice), viewers.at(slot).pointee.stage == .watching else {
+      return
+    }
+    let (viewer, seat) = (viewers.at(slot), live.seats.at(slot))
     let time = viewer.pointee.clock(time)
     guard seat.pointee.follower.changesSpeed(by: time) else { return }
     seat.pointee.follower.follow(
@@ -57,10 +59,12 @@ extension SiteAudience {
 
   /// Counts what a live viewer has played and where they were, up to a time.
   mutating func countLive(slot: UInt32, to time: SimTime) {
-    guard let live, live.holds(at(slot).pointee.choice), at(slot).pointee.stage == .watching else { return }
-    let choice = at(slot).pointee.choice
+    guard let live, live.holds(viewers.at(slot).pointee.choice), viewers.at(slot).pointee.stage == .watching else {
+      return
+    }
+    let choice = viewers.at(slot).pointee.choice
     countLive(
-      slot: slot, to: at(slot).pointee.clock(time), live, settings: profile.settings(of: choice),
+      slot: slot, to: viewers.at(slot).pointee.clock(time), live, settings: profile.settings(of: choice),
       title: live.title(of: choice, profile))
   }
 
@@ -68,7 +72,7 @@ extension SiteAudience {
     slot: UInt32, to time: SimTime, _ live: LiveEdge, settings: UnsafePointer<PlayerModel.PlayerSettings>,
     title: LiveTitle
   ) {
-    let viewer = at(slot)
+    let viewer = viewers.at(slot)
     live.seats.at(slot).pointee.follower.follow(
       &viewer.pointee.player, to: time, settings: settings.pointee, title: title)
     observer.playback(of: &viewer.pointee, to: time)
@@ -83,7 +87,7 @@ extension SiteAudience {
 
   /// Plans the next request of a live viewer whose player is free at `start`: it leaves as soon as the segment can be had.
   mutating func planLive(slot: UInt32, from start: SimTime, _ live: LiveEdge) {
-    let (viewer, seat) = (at(slot), live.seats.at(slot))
+    let (viewer, seat) = (viewers.at(slot), live.seats.at(slot))
     let (settings, title) = (
       profile.settings(of: viewer.pointee.choice), live.title(of: viewer.pointee.choice, profile)
     )
@@ -126,7 +130,7 @@ extension SiteAudience {
 
   /// Where the picture of a live viewer goes on who wants to see a media time, or to be at the live edge for `nil`.
   mutating func landing(slot: UInt32, on place: SimDuration?, at time: SimTime, _ live: LiveEdge) -> SimDuration {
-    let (viewer, seat) = (at(slot), live.seats.at(slot))
+    let (viewer, seat) = (viewers.at(slot), live.seats.at(slot))
     let title = live.title(of: viewer.pointee.choice, profile)
     guard let place else {
       return seat.pointee.follower.placeAtEdge(
@@ -140,7 +144,7 @@ extension SiteAudience {
 
   /// A live viewer jumps to a media time in the window, or to the live edge for `nil`, and stays as late as that is.
   mutating func seekLive(slot: UInt32, to place: SimDuration?, at time: SimTime, _ live: LiveEdge) {
-    let (viewer, seat) = (at(slot), live.seats.at(slot))
+    let (viewer, seat) = (viewers.at(slot), live.seats.at(slot))
     let (settings, title) = (
       profile.settings(of: viewer.pointee.choice), live.title(of: viewer.pointee.choice, profile)
     )
@@ -160,7 +164,7 @@ extension SiteAudience {
   /// - Parameter wait: time until the edge begins.
   mutating func sendChunk(slot: UInt32, after wait: SimDuration = .zero, at now: SimTime) {
     guard let live else { return }
-    let (viewer, seat) = (at(slot), live.seats.at(slot))
+    let (viewer, seat) = (viewers.at(slot), live.seats.at(slot))
     let stream = live.programme.stream(ofTitle: Int(viewer.pointee.choice.title))
     let key = live.programme.object(for: viewer, profile.catalog)
     let next = Int(seat.pointee.chunks)
@@ -197,7 +201,7 @@ extension SiteAudience {
   /// The edge has sent a chunk, and there are more: they follow, or the player asks for the next part as soon as it has this one
   /// and hears of that.
   private mutating func goOn(slot: UInt32, in segment: SegmentKey, at now: SimTime, _ live: LiveEdge) {
-    let (viewer, seat) = (at(slot), live.seats.at(slot))
+    let (viewer, seat) = (viewers.at(slot), live.seats.at(slot))
     guard live.object(of: viewer, slot: slot, in: segment, profile).title != segment.title else {
       return sendChunk(slot: slot, at: now)
     }
@@ -212,7 +216,7 @@ extension SiteAudience {
 
   /// The first byte of a chunk leaves.
   mutating func serveLive(slot: UInt32, at now: SimTime, _ live: LiveEdge) {
-    let (viewer, seat) = (at(slot), live.seats.at(slot))
+    let (viewer, seat) = (viewers.at(slot), live.seats.at(slot))
     viewer.pointee.download.serve(
       route: viewer.pointee.choice.accessClass, owner: slot, roundTrip: viewer.pointee.roundTrip, profile: profile.tcp,
       besides: seat.pointee.manifests.bytes, at: now)
@@ -233,7 +237,7 @@ extension SiteAudience {
   mutating func chunkSent(slot: UInt32, wireBytes: Int64, at now: SimTime, _ live: LiveEdge)
     -> PlaybackBuffer.Transition
   {
-    let (viewer, seat) = (at(slot), live.seats.at(slot))
+    let (viewer, seat) = (viewers.at(slot), live.seats.at(slot))
     let choice = viewer.pointee.choice
     let (bytes, quality, sentAt) = (
       viewer.pointee.download.bytes, viewer.pointee.download.quality, viewer.pointee.download.sentAt

@@ -6,7 +6,7 @@ extension EdgeSiteState {
   ///
   /// The player goes on filling its buffer meanwhile.
   mutating func pausesOrPlaysOn(_ ref: ViewerRef, at time: SimTime) -> Bool {
-    let viewer = audience.at(ref.slot)
+    let viewer = audience.viewers.at(ref.slot)
     let buffer = viewer.pointee.player.buffer
     switch buffer.phase(at: time) {
     case .paused: viewer.pointee.player.resume(at: time)

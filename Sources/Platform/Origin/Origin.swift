@@ -17,7 +17,7 @@ extension EgressPartition where Tier == OriginTier {
     run: RunIdentity
   ) {
     let capacity = BitRate(bitsPerSecond: Double(scenario.network.originBitsPerSecond) * scale.keptShare)
-    let egress = SegmentEgress<OriginTier.Event>(
+    let egress = SegmentEgress(
       capacity: capacity, course: LinkCourse(.constant(capacity), faults: scenario.faults(of: OriginLinkFailure.self)),
       fetchRate: BitRate(bitsPerSecond: Double(scenario.network.fetchBitsPerSecond)),
       askers: Askers(
@@ -31,24 +31,6 @@ extension EgressPartition where Tier == OriginTier {
 
 /// What the origin does behind its egress link.
 struct OriginTier: EgressTier, ~Copyable {
-  /// What happens there, beside requests.
-  enum Event: PartitionEvent {
-    /// The store has found the segment and starts to send it.
-    case firstByte(SegmentKey, for: PartitionIndex)
-    /// The store told the origin to slow down, and the pause is over.
-    case slowedDown(SegmentKey, for: PartitionIndex, askedAt: SimTime)
-    /// The next chunk of a live segment is ready, for who has those before it.
-    case made(SegmentKey, after: UInt8, for: PartitionIndex)
-
-    var mark: EventMark {
-      switch self {
-      case .firstByte(_, let asker): EventMark(6, "firstByte", target: UInt32(asker.rawValue))
-      case .slowedDown(_, let asker, _): EventMark(7, "slowedDown", target: UInt32(asker.rawValue))
-      case .made(_, _, let asker): EventMark(8, "made", target: UInt32(asker.rawValue))
-      }
-    }
-  }
-
   private var service: OriginService
   let catalog: Catalog
   /// What is live; `nil` where nothing is.
@@ -66,14 +48,10 @@ struct OriginTier: EgressTier, ~Copyable {
     self.catalog = catalog
   }
 
-  static func event(for message: PlatformMessage.Body) -> Event {
-    preconditionFailure("the origin knows segments only")
-  }
-
   // MARK: - Requests
 
   mutating func handle(
-    _ event: Event, at now: SimTime, _ egress: inout SegmentEgress<Event>, _ outbox: inout Outbox
+    _ event: EgressEvent, at now: SimTime, _ egress: inout SegmentEgress, _ outbox: inout Outbox
   ) {
     switch event {
     case .slowedDown(let key, let asker, let asked): find(key, for: asker, askedAt: asked, at: now, &egress)
@@ -82,11 +60,12 @@ struct OriginTier: EgressTier, ~Copyable {
       fetchesWaiting -= 1
       if sendsLive(key, after: 0, to: asker, at: now, &egress) { return }
       egress.send(key, bytes: catalog.bytes(of: key), to: asker, at: now)
+    default: preconditionFailure("this does not happen at the origin")
     }
   }
 
   mutating func asked(
-    _ request: SegmentRequest, by asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress<Event>,
+    _ request: SegmentRequest, by asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress,
     _ outbox: inout Outbox
   ) {
     if service.fails(at: now) {
@@ -127,7 +106,7 @@ struct OriginTier: EgressTier, ~Copyable {
   /// Looks for a segment; a store over its rate tells the origin to slow down, which asks again a little later.
   private mutating func find(
     _ key: SegmentKey, for asker: PartitionIndex, askedAt asked: SimTime, at now: SimTime,
-    _ egress: inout SegmentEgress<Event>
+    _ egress: inout SegmentEgress
   ) {
     guard let firstByte = service.firstByte(of: key, bytes: bytes(of: key), at: now) else {
       egress.schedule(.slowedDown(key, for: asker, askedAt: asked), at: now + OriginService.slowDownPause)
@@ -142,7 +121,7 @@ struct OriginTier: EgressTier, ~Copyable {
 
   /// Sends what the tiers below were foretold, in the order of time, which the store's limits follow.
   mutating func answer(
-    _ fetches: [[ForetoldFetch]], _ egress: inout SegmentEgress<Event>, _ outbox: inout Outbox
+    _ fetches: [[ForetoldFetch]], _ egress: inout SegmentEgress, _ outbox: inout Outbox
   ) {
     misjudged = Misjudgement()
     for fetch in ForetoldFetch.inOrder(fetches) {
@@ -177,14 +156,14 @@ struct OriginTier: EgressTier, ~Copyable {
   var contradiction: String? { service.contradiction }
   mutating func endWarmup() { service.endWarmup() }
 
-  mutating func snapshot(at now: SimTime, _ egress: inout SegmentEgress<Event>) -> OriginSnapshot {
+  mutating func snapshot(at now: SimTime, _ egress: inout SegmentEgress) -> OriginSnapshot {
     service.catchUp(to: now)
     totals.takeOver(&egress, at: now)
     return OriginSnapshot(at: now, totals: totals)
   }
 
   func results(
-    _ snapshots: [OriginSnapshot], _ egress: borrowing SegmentEgress<Event>, violations: [String]
+    _ snapshots: [OriginSnapshot], _ egress: borrowing SegmentEgress, violations: [String]
   ) -> OriginResults {
     OriginResults(
       snapshots: snapshots, violations: violations, firstByteTimes: egress.firstByteTimes.seconds,

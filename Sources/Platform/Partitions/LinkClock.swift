@@ -6,7 +6,8 @@ import SimEngine
 /// The link is not in the queue: it tells its next completion, and whichever comes first is next. At one instant
 /// completions come before events, so that the link's rates never lag behind an event.
 ///
-/// What is asked at every event is compiled for each kind here: built file by file, no caller could have that done.
+/// What is asked at every event is compiled for each kind here, and exported: built file by file, no caller could have that
+/// done.
 struct LinkClock<Event: BitwiseCopyable>: ~Copyable {
   /// What happens next.
   enum Step {
@@ -63,17 +64,15 @@ struct LinkClock<Event: BitwiseCopyable>: ~Copyable {
   func possibleBytes(at now: SimTime) -> Double { link.possibleBytes(at: now) + withheldBytes(at: now) }
 
   /// When something happens next, `.distantFuture` if nothing does.
-  @_specialize(where Event == SiteEvent)
-  @_specialize(where Event == EgressEvent<CacheTier.Event>)
-  @_specialize(where Event == EgressEvent<OriginTier.Event>)
+  @_specialize(exported:true,where Event == SiteEvent)
+  @_specialize(exported:true,where Event == EgressEvent)
   mutating func nextTime() -> SimTime {
     min(queue.nextTime() ?? .distantFuture, link.nextCompletion ?? .distantFuture)
   }
 
   /// Takes what happens next before `limit`; `nil` if nothing does.
-  @_specialize(where Event == SiteEvent)
-  @_specialize(where Event == EgressEvent<CacheTier.Event>)
-  @_specialize(where Event == EgressEvent<OriginTier.Event>)
+  @_specialize(exported:true,where Event == SiteEvent)
+  @_specialize(exported:true,where Event == EgressEvent)
   @inline(__always)
   mutating func next(before limit: SimTime) -> Step? {
     while true {

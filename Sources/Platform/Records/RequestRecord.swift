@@ -5,7 +5,7 @@ public import SimEngine
 /// One line of cmcd.csv: a request as the log of an edge site has it, with what the player told.
 ///
 /// Plain numbers, because a run may have millions; texts are made when the table is written.
-public struct RequestRecord: Sendable {
+public struct RequestRecord: Sendable, Equatable {
   /// What the edge made of a request.
   public enum Outcome: BitwiseCopyable, Sendable, Equatable {
     /// The cache's answer: a hit, or a miss and why.

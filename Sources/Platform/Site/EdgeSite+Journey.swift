@@ -25,7 +25,7 @@ extension EdgeSiteState {
     scheduleArrival(process: process)
     let name = arrivals.name(number, of: process, site: index)
     let ref = audience.insert(Viewer(plan, named: name, at: now, profile: audience.profile), at: now)
-    let viewer = audience.at(ref.slot)
+    let viewer = audience.viewers.at(ref.slot)
     arrivals.count(draws: entrance.meet(&viewer.pointee))
     if steering.sendsNewcomers, let place = steering.destination(ofNewcomer: viewer.pointee, at: index, now) {
       viewer.pointee.goesTo = UInt16(place)
@@ -42,7 +42,7 @@ extension EdgeSiteState {
       let name = arrivals.name(visit.number, of: arrivals.all.count, site: index)
       guard let ref = audience.insertUnderway(visit, named: name, cap: caps[visit.plan.accessClass]) else { continue }
       arrivals.count(draws: visit.plan.draws)
-      arrivals.count(draws: entrance.meet(&audience.at(ref.slot).pointee))
+      arrivals.count(draws: entrance.meet(&audience.viewers.at(ref.slot).pointee))
       // Positions are written as if they had been all along.
       keepWatching(slot: ref.slot, from: .zero - entrance.sinceLastWrite(visit.ago))
     }
@@ -50,7 +50,7 @@ extension EdgeSiteState {
 
   /// The first frame is shown.
   mutating func playbackStarts(slot: UInt32, after delay: SimDuration) {
-    let viewer = audience.at(slot).pointee
+    let viewer = audience.viewers.at(slot).pointee
     audience.observer.started(viewer, after: delay, delayedAfter: entrance.delayedAfter)
     keepWatching(slot: slot, from: viewer.arrivedAt + delay)
   }
@@ -64,7 +64,7 @@ extension EdgeSiteState {
   // MARK: - Requests
 
   mutating func requestReachesEdge(slot: UInt32, at now: SimTime) {
-    let viewer = audience.at(slot)
+    let viewer = audience.viewers.at(slot)
     guard !isLost else {
       turnAway(slot: slot, at: now)
       return
@@ -100,7 +100,7 @@ extension EdgeSiteState {
   /// Gives up the request that a viewer has at the edge, if there is one; answers whether there was.
   @discardableResult
   mutating func giveUpRequest(slot: UInt32, at now: SimTime) -> Bool {
-    let key = audience.at(slot).pointee.key(audience.profile.catalog)
+    let key = audience.viewers.at(slot).pointee.key(audience.profile.catalog)
     switch audience.giveUp(slot: slot, at: now) {
     case .idle, .asked: return false
     case .atCache: node.leave(key, waiter: slot)
@@ -112,17 +112,17 @@ extension EdgeSiteState {
   // MARK: - Jumps
 
   mutating func planJump(slot: UInt32, from time: SimTime) {
-    if let live = audience.live, live.holds(audience.at(slot).pointee.choice) {
+    if let live = audience.live, live.holds(audience.viewers.at(slot).pointee.choice) {
       return planRewind(slot: slot, from: time, live)
     }
-    guard let (wait, draws) = jumps?.wait(of: audience.at(slot).pointee, at: time) else { return }
+    guard let (wait, draws) = jumps?.wait(of: audience.viewers.at(slot).pointee, at: time) else { return }
     arrivals.count(draws: draws)
     audience.plan(.jump(audience.viewers.ref(slot)), slot: slot, at: time + wait)
   }
 
   /// The viewer jumps; who is waiting for media just now does so later.
   mutating func viewerJumps(_ ref: ViewerRef, at now: SimTime) {
-    let (slot, viewer, catalog) = (ref.slot, audience.at(ref.slot), audience.profile.catalog)
+    let (slot, viewer, catalog) = (ref.slot, audience.viewers.at(ref.slot), audience.profile.catalog)
     if let live = audience.live, live.holds(viewer.pointee.choice) { return rewinds(ref, at: now, live) }
     let time = viewer.pointee.clock(now)
     audience.observer.playback(of: &viewer.pointee, to: time)
@@ -159,7 +159,7 @@ extension EdgeSiteState {
   // MARK: - Leaving
 
   mutating func leave(slot: UInt32, _ ending: SessionRecord.Ending, at now: SimTime) {
-    let viewer = audience.at(slot)
+    let viewer = audience.viewers.at(slot)
     let part = entrance.hasServices ? viewer.pointee.awaitedPart(at: now) : nil
     entrance.conclude(viewer.pointee, isAdmitted: false, at: now)
     audience.countLive(slot: slot, to: now)

@@ -19,7 +19,7 @@ extension EdgeSiteState {
     audience.endStretches()
     for slot in audience.viewers.presentSlots {
       guard node.servers.count == 1 || node.server(of: slot).map({ failed.contains($0) }) == true else { continue }
-      if audience.at(slot).pointee.download.phase == .onLink {
+      if audience.viewers.at(slot).pointee.download.phase == .onLink {
         reconnect(slot: slot, at: now)
       } else {
         node.finish(waiter: slot)
@@ -40,12 +40,12 @@ extension EdgeSiteState {
   private mutating func reconnect(slot: UInt32, at now: SimTime) {
     guard giveUpRequest(slot: slot, at: now) else { return }
     audience.observer.totals.brokenDownloads += 1
-    audience.reconnect(slot: slot, at: now + audience.at(slot).pointee.halfRoundTrip)
+    audience.reconnect(slot: slot, at: now + audience.viewers.at(slot).pointee.halfRoundTrip)
   }
 
   /// A request finds nobody at the site.
   mutating func turnAway(slot: UInt32, at now: SimTime) {
-    let viewer = audience.at(slot)
+    let viewer = audience.viewers.at(slot)
     guard let place = steering.nextBest(for: viewer.pointee, from: index, at: now), let settings = steering.settings
     else {
       audience.observer.turnedAway(&viewer.pointee, slot: slot, .unanswered, at: now)
@@ -57,8 +57,8 @@ extension EdgeSiteState {
 
   /// A request of a viewer who is to go elsewhere; answers whether they do.
   mutating func sendsOn(slot: UInt32, at now: SimTime) -> Bool {
-    let place = Int(audience.at(slot).pointee.goesTo)
-    audience.at(slot).pointee.goesTo = Viewer.stays
+    let place = Int(audience.viewers.at(slot).pointee.goesTo)
+    audience.viewers.at(slot).pointee.goesTo = Viewer.stays
     if steering.isLost(place, at: now) { return false }
     move(slot: slot, to: place, after: entrance.latency, at: now)
     return true
@@ -66,7 +66,7 @@ extension EdgeSiteState {
 
   /// The viewer leaves the site, and asks for the segment at another place after a while.
   private mutating func move(slot: UInt32, to place: Int, after delay: SimDuration, at now: SimTime) {
-    let viewer = audience.at(slot)
+    let viewer = audience.viewers.at(slot)
     audience.keepUp(slot: slot, to: now)
     audience.observer.playback(of: &viewer.pointee, to: now)
     // What is played again frame by frame ends here.
@@ -106,7 +106,7 @@ extension EdgeSiteState {
     if let seat { audience.live?.seats.take(ref.slot, seat) }
     audience.keepUp(slot: ref.slot, to: now)
     let time = viewer.clock(now)
-    audience.observer.playback(of: &audience.at(ref.slot).pointee, to: time)
+    audience.observer.playback(of: &audience.viewers.at(ref.slot).pointee, to: time)
     audience.planNextLook(slot: ref.slot, at: time)
     if viewer.player.buffer.hasStarted { keepWatching(slot: ref.slot, from: time) }
     audience.reconnect(slot: ref.slot, at: now)
@@ -116,10 +116,10 @@ extension EdgeSiteState {
   /// A plan for the next interval is made: of those who watch here, some are to go elsewhere with their next request.
   mutating func follow(_ course: SteeringPlan.Course, at now: SimTime) {
     guard course.movingShare > 0 else { return }
-    for slot in audience.viewers.presentSlots where audience.at(slot).pointee.stage == .watching {
-      if let place = steering.destination(ofWatching: audience.at(slot).pointee, course, at: now) {
+    for slot in audience.viewers.presentSlots where audience.viewers.at(slot).pointee.stage == .watching {
+      if let place = steering.destination(ofWatching: audience.viewers.at(slot).pointee, course, at: now) {
         audience.endStretch(slot: slot)
-        audience.at(slot).pointee.goesTo = UInt16(place)
+        audience.viewers.at(slot).pointee.goesTo = UInt16(place)
       }
     }
   }

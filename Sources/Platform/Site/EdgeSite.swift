@@ -128,7 +128,9 @@ struct EdgeSiteState: PartitionState, ~Copyable {
       guard isCurrent(viewer, request: number, .onLink) else { return }
       if audience.checkProgress(slot: viewer.slot, at: now) { node.finish(waiter: viewer.slot) }
     case .look(let viewer, let number):
-      guard audience.viewers.isPresent(viewer), audience.at(viewer.slot).pointee.patience.isDue(number) else { return }
+      guard audience.viewers.isPresent(viewer), audience.viewers.at(viewer.slot).pointee.patience.isDue(number) else {
+        return
+      }
       if let ending = audience.look(slot: viewer.slot, at: now) { leave(slot: viewer.slot, ending, at: now) }
     case .chunkComes(let viewer, let number):
       if isCurrent(viewer, request: number, .atCache) { audience.sendChunk(slot: viewer.slot, at: now) }
@@ -160,7 +162,7 @@ struct EdgeSiteState: PartitionState, ~Copyable {
       entrance.positionReply(viewer, isWrite: isWrite, isServed: isServed, &audience, at: now)
     case .positionIsDue(let viewer):
       guard audience.viewers.isPresent(viewer) else { return }
-      let key = arrivals.positionKey(of: audience.at(viewer.slot).pointee.name, at: index)
+      let key = arrivals.positionKey(of: audience.viewers.at(viewer.slot).pointee.name, at: index)
       entrance.writePosition(of: viewer, key: key, &audience, &outbox, at: now)
     case .released: entrance.release(&audience, at: now)
 
@@ -185,7 +187,7 @@ struct EdgeSiteState: PartitionState, ~Copyable {
   /// Whether an event is about the request that a viewer has now, and that is where it should be.
   private func isCurrent(_ viewer: ViewerRef, request number: UInt32, _ phase: Download.Phase = .asked) -> Bool {
     guard audience.viewers.isPresent(viewer) else { return false }
-    let download = audience.at(viewer.slot).pointee.download
+    let download = audience.viewers.at(viewer.slot).pointee.download
     return download.number == number && download.phase == phase
   }
 
@@ -256,6 +258,7 @@ struct EdgeSiteState: PartitionState, ~Copyable {
     checkInvariants(at: now)
   }
 
+  @inline(never)
   private mutating func checkInvariants(at now: SimTime) {
     audience.check(&record, at: now)
     record.expectNone(node.contradiction, at: now)

@@ -81,7 +81,7 @@ struct Entrance {
 
   /// The start-up goes like that of somebody who came to another site at about the same time.
   private mutating func startLikeOthers(_ ref: ViewerRef, _ audience: inout SiteAudience, at now: SimTime) {
-    let viewer = audience.at(ref.slot)
+    let viewer = audience.viewers.at(ref.slot)
     var stream = RandomStream(copies.child(UInt64(viewer.pointee.name.process)).child(viewer.pointee.name.number))
     guard let course = board?.course(at: now, resumes: viewer.pointee.firstSegment > 0, &stream) else {
       mayWatch(ref, &audience, at: now)
@@ -119,9 +119,9 @@ struct Entrance {
 
   /// The viewer may watch as soon as the title is there.
   private mutating func mayWatch(_ viewer: ViewerRef, _ audience: inout SiteAudience, at time: SimTime) {
-    conclude(audience.at(viewer.slot).pointee, isAdmitted: true, at: time)
-    audience.at(viewer.slot).pointee.stage = .admitted
-    if awaited?.holds(viewer, for: Int(audience.at(viewer.slot).pointee.choice.title)) == true {
+    conclude(audience.viewers.at(viewer.slot).pointee, isAdmitted: true, at: time)
+    audience.viewers.at(viewer.slot).pointee.stage = .admitted
+    if awaited?.holds(viewer, for: Int(audience.viewers.at(viewer.slot).pointee.choice.title)) == true {
       audience.observer.totals.arrivedEarly += 1
     } else {
       audience.begin(slot: viewer.slot, at: time)
@@ -131,7 +131,7 @@ struct Entrance {
   /// The title that viewers wait for is there.
   mutating func release(_ audience: inout SiteAudience, at now: SimTime) {
     for ref in awaited?.release() ?? [] where audience.viewers.isPresent(ref) {
-      let viewer = audience.at(ref.slot).pointee
+      let viewer = audience.viewers.at(ref.slot).pointee
       audience.begin(slot: ref.slot, at: max(now, viewer.arrivedAt + viewer.startUp.answered))
     }
   }
@@ -146,7 +146,7 @@ struct Entrance {
     _ ref: ViewerRef, _ audience: inout SiteAudience, _ outbox: inout Outbox, at now: SimTime
   ) {
     guard let desk, let services else { return }
-    let viewer = audience.at(ref.slot)
+    let viewer = audience.viewers.at(ref.slot)
     let timeout = now + desk.use.timeout
     let request = viewer.pointee.startUp.ask(
       as: ref, resumes: viewer.pointee.firstSegment > 0, deadline: min(timeout, viewer.pointee.patience.startupEnds))
@@ -165,8 +165,10 @@ struct Entrance {
   private func isWaiting(
     _ ref: ViewerRef, attempt: UInt8, isBackingOff: Bool = false, _ audience: borrowing SiteAudience
   ) -> Bool {
-    guard audience.viewers.isPresent(ref), audience.at(ref.slot).pointee.stage == .arriving else { return false }
-    let startUp = audience.at(ref.slot).pointee.startUp
+    guard audience.viewers.isPresent(ref), audience.viewers.at(ref.slot).pointee.stage == .arriving else {
+      return false
+    }
+    let startUp = audience.viewers.at(ref.slot).pointee.startUp
     return startUp.attempt == attempt && startUp.isBackingOff == isBackingOff
   }
 
@@ -183,7 +185,7 @@ struct Entrance {
       audience.observer.totals.lateServiceAnswers += 1
       return nil
     }
-    let viewer = audience.at(ref.slot)
+    let viewer = audience.viewers.at(ref.slot)
     guard isServed else {
       viewer.pointee.startUp.failed(at: reply.failedAt, times: reply.times)
       return attemptFailed(ref, &audience, at: now)
@@ -202,7 +204,7 @@ struct Entrance {
   mutating func isOverdue(number: UInt32, _ audience: inout SiteAudience, at now: SimTime) {
     let reply = replies.remove(number)
     guard isWaiting(reply.session, attempt: reply.attempt, audience) else { return }
-    let viewer = audience.at(reply.session.slot)
+    let viewer = audience.viewers.at(reply.session.slot)
     viewer.pointee.startUp.isOverdue(reply, isCutShort: viewer.pointee.patience.startupEnds <= now + .nanoseconds(1))
   }
 
@@ -217,12 +219,12 @@ struct Entrance {
   /// The player tries again after a delay, or the viewer gives up.
   private mutating func attemptFailed(_ ref: ViewerRef, _ audience: inout SiteAudience, at now: SimTime) -> ViewerRef? {
     defer { draws = desk?.draws ?? 0 }
-    guard let delay = desk?.attemptFailed(&audience.at(ref.slot).pointee.startUp) else {
+    guard let delay = desk?.attemptFailed(&audience.viewers.at(ref.slot).pointee.startUp) else {
       audience.observer.totals.lostToServices += 1
       return ref
     }
     audience.observer.totals.serviceRetries += 1
-    let attempt = audience.at(ref.slot).pointee.startUp.attempt
+    let attempt = audience.viewers.at(ref.slot).pointee.startUp.attempt
     audience.clock.queue.schedule(.retryStart(ref, attempt: attempt), at: now + delay)
     return nil
   }
@@ -234,8 +236,10 @@ struct Entrance {
     _ ref: ViewerRef, isWrite: Bool, isServed: Bool, _ audience: inout SiteAudience, at now: SimTime
   ) {
     audience.observer.positionReply(isWrite: isWrite, isServed: isServed)
-    guard !isWrite, audience.viewers.isPresent(ref), audience.at(ref.slot).pointee.stage == .arriving else { return }
-    audience.observer.totals.offsetReadNs += (now - audience.at(ref.slot).pointee.arrivedAt).nanoseconds
+    guard !isWrite, audience.viewers.isPresent(ref), audience.viewers.at(ref.slot).pointee.stage == .arriving else {
+      return
+    }
+    audience.observer.totals.offsetReadNs += (now - audience.viewers.at(ref.slot).pointee.arrivedAt).nanoseconds
     mayWatch(ref, &audience, at: now)
   }
 
@@ -259,7 +263,7 @@ struct Entrance {
       let command = PositionCommand(token: ref.token, key: key, isWrite: true)
       outbox.send(.position(command), to: positions, after: latency, at: now)
     } else {
-      next = savePosition(of: audience.at(ref.slot).pointee.startUp.member, &audience, &outbox, at: now)
+      next = savePosition(of: audience.viewers.at(ref.slot).pointee.startUp.member, &audience, &outbox, at: now)
     }
     audience.plan(.positionIsDue(ref), slot: ref.slot, at: next)
   }

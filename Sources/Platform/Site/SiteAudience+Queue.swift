@@ -14,16 +14,16 @@ extension SiteAudience {
   /// then.
   mutating func answer(slot: UInt32, after wait: SimDuration = .zero, at now: SimTime) {
     let queued = queueing(slot: slot, at: now)
-    at(slot).pointee.download.queue(for: queued)
+    viewers.at(slot).pointee.download.queue(for: queued)
     guard wait + queued > .zero else { return serve(slot: slot, at: now) }
-    let number = at(slot).pointee.download.number
+    let number = viewers.at(slot).pointee.download.number
     plan(.firstByte(viewers.ref(slot), number: number), slot: slot, at: now + wait + queued)
   }
 
   /// Puts the first request of a viewer off by what the answers before it, which set the connection up and brought the
   /// manifest, have stood in the queue; answers whether they did.
   mutating func putsOff(firstRequestOf slot: UInt32, at now: SimTime) -> Bool {
-    let viewer = at(slot)
+    let viewer = viewers.at(slot)
     let download = viewer.pointee.download
     guard download.number == 1, !download.isPutOff, !viewer.pointee.player.buffer.hasStarted, !isWithinSegment(slot)
     else { return false }
@@ -38,7 +38,7 @@ extension SiteAudience {
 
   private mutating func queueing(slot: UInt32, at now: SimTime) -> SimDuration {
     guard !runsAhead else { return .zero }
-    let (download, roundTrip) = (at(slot).pointee.download, at(slot).pointee.roundTrip)
+    let (download, roundTrip) = (viewers.at(slot).pointee.download, viewers.at(slot).pointee.roundTrip)
     return clock.link.wait(
       isNew: download.followsPause(at: now, roundTrip: roundTrip), roundTrip: roundTrip, at: now)
   }

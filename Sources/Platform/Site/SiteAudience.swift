@@ -42,13 +42,10 @@ struct SiteAudience: ~Copyable {
     self.runsAhead = runsAhead
   }
 
-  @inline(__always)
-  func at(_ slot: UInt32) -> UnsafeMutablePointer<Viewer> { viewers.at(slot) }
-
   /// Plans an event of a viewer: who runs ahead keeps it, all others have it in the site's queue.
   mutating func plan(_ event: SiteEvent, slot: UInt32, at time: SimTime) {
-    if runsAhead, at(slot).pointee.stage == .watching {
-      at(slot).pointee.agenda.plan(event, at: time)
+    if runsAhead, viewers.at(slot).pointee.stage == .watching {
+      viewers.at(slot).pointee.agenda.plan(event, at: time)
     } else {
       clock.queue.schedule(event, at: time)
     }
@@ -87,7 +84,7 @@ struct SiteAudience: ~Copyable {
 
   /// Page, connection, TLS and manifest, then the first request.
   mutating func begin(slot: UInt32, at now: SimTime) {
-    let viewer = at(slot)
+    let viewer = viewers.at(slot)
     viewer.pointee.stage = .watching
     if runsAhead {
       // What was planned in the site's queue is planned anew.
@@ -108,12 +105,12 @@ struct SiteAudience: ~Copyable {
   /// Plans the next request for when the player is free at `time`: it waits for room in the buffer, asks the rule, and
   /// the request reaches the edge half a round trip later.
   mutating func planRequest(slot: UInt32, from time: SimTime) {
-    let choice = at(slot).pointee.choice
+    let choice = viewers.at(slot).pointee.choice
     planRequest(slot: slot, from: time, profile.settings(of: choice).pointee, profile.title(of: choice))
   }
 
   mutating func planRequest(slot: UInt32, from time: SimTime, _ settings: PlayerSettings, _ title: TitleView) {
-    let viewer = at(slot)
+    let viewer = viewers.at(slot)
     if let live, live.holds(viewer.pointee.choice) { return planLive(slot: slot, from: time, live) }
     let request = viewer.pointee.player.plannedRequest(at: time, settings: settings, title: title)
     guard let request else {
@@ -128,20 +125,20 @@ struct SiteAudience: ~Copyable {
 
   /// A jump within the buffer makes room in it: a request that waits for that is sent sooner.
   mutating func replanRequest(slot: UInt32, at time: SimTime) {
-    let download = at(slot).pointee.download
+    let download = viewers.at(slot).pointee.download
     if download.phase == .asked, download.sentAt > time { planRequest(slot: slot, from: time) }
   }
 
   /// Asks for the segment again over a new connection.
   mutating func reconnect(slot: UInt32, at time: SimTime) {
-    at(slot).pointee.download.breakOff()
-    if let live, live.holds(at(slot).pointee.choice) { return planLive(slot: slot, from: time, live) }
-    send(quality: Int(at(slot).pointee.download.quality), slot: slot, at: time)
+    viewers.at(slot).pointee.download.breakOff()
+    if let live, live.holds(viewers.at(slot).pointee.choice) { return planLive(slot: slot, from: time, live) }
+    send(quality: Int(viewers.at(slot).pointee.download.quality), slot: slot, at: time)
   }
 
   /// Sends a request, in place of any earlier one.
   mutating func send(quality: Int, slot: UInt32, at time: SimTime) {
-    let viewer = at(slot)
+    let viewer = viewers.at(slot)
     viewer.pointee.download.quality = Int8(quality)
     observer.sends(viewer, slot: slot, at: time)
     let atEdge = viewer.pointee.download.ask(at: time, roundTrip: viewer.pointee.roundTrip, profile: profile.tcp)
@@ -152,7 +149,7 @@ struct SiteAudience: ~Copyable {
 
   /// The edge has the segment that a viewer asked for.
   mutating func serve(slot: UInt32, at now: SimTime) {
-    let viewer = at(slot)
+    let viewer = viewers.at(slot)
     if let live, live.holds(viewer.pointee.choice) { return serveLive(slot: slot, at: now, live) }
     viewer.pointee.download.serve(
       route: viewer.pointee.choice.accessClass, owner: slot, roundTrip: viewer.pointee.roundTrip, profile: profile.tcp,
@@ -171,7 +168,7 @@ struct SiteAudience: ~Copyable {
 
   /// Gives the link what the window of a transfer allows.
   mutating func release(slot: UInt32, at now: SimTime) {
-    let viewer = at(slot)
+    let viewer = viewers.at(slot)
     let (wireBytes, next) =
       runsAhead ? releaseAhead(viewer, at: now) : viewer.pointee.download.release(on: &clock.link, at: now)
     observer.totals.releasedWireBytes += wireBytes
@@ -192,7 +189,7 @@ struct SiteAudience: ~Copyable {
   /// The link has sent all that it was given of a transfer; answers what that means to the player if it was the whole
   /// segment.
   mutating func windowSent(slot: UInt32, at now: SimTime) -> PlaybackBuffer.Transition? {
-    let viewer = at(slot)
+    let viewer = viewers.at(slot)
     guard let wireBytes = viewer.pointee.download.windowSent(at: now) else { return nil }
     if let live, live.holds(viewer.pointee.choice) {
       return chunkSent(slot: slot, wireBytes: wireBytes, at: now, live)
@@ -207,7 +204,7 @@ struct SiteAudience: ~Copyable {
   mutating func segmentArrives(
     slot: UInt32, at arrival: SimTime, _ settings: PlayerSettings, _ title: TitleView
   ) -> PlaybackBuffer.Transition {
-    let viewer = at(slot)
+    let viewer = viewers.at(slot)
     let buffered = viewer.pointee.player.buffer.downloaded
     observer.playback(of: &viewer.pointee, untilSegmentAt: arrival, title)
     let transition = viewer.pointee.player.completed(
@@ -226,7 +223,7 @@ struct SiteAudience: ~Copyable {
 
   /// Plans the next look at a download of which so many bytes have been sent, unless the rule lets it run in any case.
   mutating func watch(slot: UInt32, received: Int64, from now: SimTime) {
-    let viewer = at(slot)
+    let viewer = viewers.at(slot)
     viewer.pointee.download.isWatched = true
     let half = viewer.pointee.halfRoundTrip
     let seen = viewer.pointee.download.seen(
@@ -239,7 +236,7 @@ struct SiteAudience: ~Copyable {
 
   /// Payload that the edge has sent of a viewer's segment, on whichever link that is.
   private mutating func sentBytes(slot: UInt32, at now: SimTime) -> Int64 {
-    let viewer = at(slot)
+    let viewer = viewers.at(slot)
     return runsAhead
       ? viewer.pointee.download.sentBytes(over: &viewer.pointee.agenda.link, profile: profile.tcp, at: now)
       : viewer.pointee.download.sentBytes(over: &clock.link, profile: profile.tcp, at: now)
@@ -248,7 +245,7 @@ struct SiteAudience: ~Copyable {
   /// The rule looks at a slow download and may give it up for a lower quality, which is requested at once; answers
   /// whether it did.
   mutating func checkProgress(slot: UInt32, at now: SimTime) -> Bool {
-    let viewer = at(slot)
+    let viewer = viewers.at(slot)
     let title = profile.title(of: viewer.pointee.choice)
     let received = sentBytes(slot: slot, at: now)
     let seen = viewer.pointee.download.seen(
@@ -271,7 +268,7 @@ struct SiteAudience: ~Copyable {
 
   /// Breaks a transfer off, on whichever link it is.
   private mutating func breakOff(slot: UInt32, at now: SimTime) -> Download.Rest {
-    let viewer = at(slot)
+    let viewer = viewers.at(slot)
     let rest =
       runsAhead
       ? viewer.pointee.download.giveUp(on: &viewer.pointee.agenda.link, profile: profile.tcp, at: now)
@@ -282,7 +279,7 @@ struct SiteAudience: ~Copyable {
 
   /// Gives up the request that is at the edge; answers where it was.
   mutating func giveUp(slot: UInt32, at now: SimTime) -> Download.Phase {
-    let viewer = at(slot)
+    let viewer = viewers.at(slot)
     let phase = viewer.pointee.download.phase
     if let live, live.holds(viewer.pointee.choice), phase == .atCache || phase == .onLink || isWithinSegment(slot) {
       // Chunks of it that have come are of no use either.
@@ -304,7 +301,7 @@ struct SiteAudience: ~Copyable {
   /// Looks whether a viewer has seen enough, or has waited for longer than they bear; answers how the visit ends, if it
   /// does.
   mutating func look(slot: UInt32, at now: SimTime) -> SessionRecord.Ending? {
-    let viewer = at(slot)
+    let viewer = viewers.at(slot)
     let time = viewer.pointee.clock(now)
     keepUp(slot: slot, to: time)
     observer.playback(of: &viewer.pointee, to: time)
@@ -315,7 +312,7 @@ struct SiteAudience: ~Copyable {
 
   /// Has the rule watch a download from now on which began with more in the buffer than there is.
   mutating func watchIfLow(slot: UInt32, at now: SimTime) {
-    let viewer = at(slot)
+    let viewer = viewers.at(slot)
     let watchedLevel = profile.watchedLevel(viewer.pointee.choice)
     if viewer.pointee.download.phase == .onLink, !viewer.pointee.download.isWatched, watchedLevel > .zero,
       viewer.pointee.player.buffer.level(at: viewer.pointee.clock(now)) <= watchedLevel
@@ -328,7 +325,7 @@ struct SiteAudience: ~Copyable {
   /// at once.
   @discardableResult
   mutating func planNextLook(slot: UInt32, at time: SimTime) -> SessionRecord.Ending? {
-    let viewer = at(slot)
+    let viewer = viewers.at(slot)
     let verdict = viewer.pointee.patience.verdict(
       on: viewer.pointee.player.buffer, watchedLevel: profile.watchedLevel(viewer.pointee.choice), at: time)
     switch verdict {
@@ -341,7 +338,7 @@ struct SiteAudience: ~Copyable {
   }
 
   private mutating func planLook(slot: UInt32, at time: SimTime) {
-    guard let number = at(slot).pointee.patience.plan(lookAt: time) else { return }
+    guard let number = viewers.at(slot).pointee.patience.plan(lookAt: time) else { return }
     plan(.look(viewers.ref(slot), number: number), slot: slot, at: time)
   }
 
@@ -355,7 +352,7 @@ struct SiteAudience: ~Copyable {
       live.observed()
     }
     // Who runs ahead was counted on reaching the border, which this moment is.
-    if !runsAhead { for slot in viewers.presentSlots { observer.playback(of: &at(slot).pointee, to: now) } }
+    if !runsAhead { for slot in viewers.presentSlots { observer.playback(of: &viewers.at(slot).pointee, to: now) } }
     let possible = clock.possibleBytes(at: now)
     var carried = carriedBytes(at: now)
     if runsAhead {
@@ -378,8 +375,8 @@ struct SiteAudience: ~Copyable {
   mutating func endObservation(at end: SimTime) -> SiteObserver {
     endStretches()
     for slot in viewers.presentSlots {
-      observer.replay(&at(slot).pointee, slot: slot, at: end)
-      observer.remains(at(slot).pointee)
+      observer.replay(&viewers.at(slot).pointee, slot: slot, at: end)
+      observer.remains(viewers.at(slot).pointee)
     }
     observer.endObservation()
     return observer
@@ -401,7 +398,7 @@ struct SiteAudience: ~Copyable {
     let totals = observer.totals
     var (wire, windows, flows) = (Int64(0), Int64(0), 0)
     for slot in viewers.presentSlots {
-      let viewer = at(slot).pointee
+      let viewer = viewers.at(slot).pointee
       let buffer = viewer.player.buffer
       record.expect(
         buffer.playhead(at: viewer.clock(now)) <= buffer.downloaded, "a playhead left its buffer", at: now)
