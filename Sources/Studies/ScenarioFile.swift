@@ -194,13 +194,14 @@ extension ScenarioFile {
     // Many sites take hours event by event: there a little more is borne, and told.
     let tolerance = scenario.simulatedEdgeSites < Self.manySites ? World.unnoticedShare : 0.02
     func results(
-      of scenario: Scenario, takingTurnsFrom borders: [SimTime] = [], because reason: String = ""
+      of scenario: Scenario, takingTurnsFrom borders: [SimTime] = [], because reason: String = "",
+      beganAgain: (because: AheadObstacle, at: SimTime)? = nil
     ) throws -> PlatformResults {
       try MemoryBudget.machine.lending(try memory(for: scenario, because: reason)) {
         // The world is gone before the results take their room.
         let record = try World(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, identity: identity)
           .run(takingTurnsFrom: borders, atMost: mostTurns, tolerance: tolerance, jobs: jobs, keepsGoing: keepsGoing)
-        return try PlatformResults(record)
+        return try PlatformResults(record, beganAgain: beganAgain)
       }
     }
     var first = try results(of: scenario, because: scenario.reasonToTakeTurns.map { "\($0); " } ?? "")
@@ -220,10 +221,9 @@ extension ScenarioFile {
       case .waitingFetches: "too many requests wait for the fetches of others"
       case .failingServices: "the services fail many requests"
       }
-    var second = try results(
-      of: exact, because: "\(found) \(Int(first.reached.sinceStart.seconds / 60)) min after the start; ")
-    second.beganAgain = (obstacle, first.reached)
-    return second
+    return try results(
+      of: exact, because: "\(found) \(Int(first.reached.sinceStart.seconds / 60)) min after the start; ",
+      beganAgain: (obstacle, first.reached))
   }
 
   /// The longest time in turns that is worth running ahead for, on so few sites that their caches need not be compact.

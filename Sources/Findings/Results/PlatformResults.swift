@@ -6,8 +6,9 @@ public import SimEngine
 /// What one run found: totals of sites and origin over the observed time, their time series, and a sample of sessions.
 ///
 /// Everything is merged in the order of the partitions, so it does not depend on the threads that ran them. Tables, pages and
-/// studies read from here, a property each, and nothing else.
-public struct PlatformResults: Sendable {
+/// studies read from here, a property each, and nothing else. Nothing in it changes; it is a class because its
+/// counters are kilobytes, which every function that handles a struct would have code to copy.
+public final class PlatformResults: Sendable {
   /// Name of the scenario.
   public let scenarioName: String
   /// The slice of the platform that was simulated.
@@ -19,7 +20,7 @@ public struct PlatformResults: Sendable {
   /// Whether the run reached the scenario's end.
   public let isComplete: Bool
   /// What an earlier run of the scenario came upon, and when, so that this one began again, event by event.
-  public var beganAgain: (because: AheadObstacle, at: SimTime)?
+  public let beganAgain: (because: AheadObstacle, at: SimTime)?
   /// Events handled by all partitions.
   public let events: UInt64
   /// Digest of every event of every partition.
@@ -82,8 +83,10 @@ public struct PlatformResults: Sendable {
 
   /// The results of a run.
   ///
+  /// - Parameter beganAgain: what ended an earlier run of the scenario, and when.
   /// - Throws: `BrokenInvariants` if the run contradicts itself.
-  public init(_ run: RunRecord) throws(BrokenInvariants) {
+  public init(_ run: RunRecord, beganAgain: (because: AheadObstacle, at: SimTime)? = nil) throws(BrokenInvariants) {
+    self.beganAgain = beganAgain
     let (scenario, scale, catalog, reached) = (run.scenario, run.scale, run.catalog, run.reached)
     let (sites, providers, origin) = (run.sites, run.providers, run.origin)
     let repeated = sites.compactMap(\.repeatedTime)
