@@ -24,8 +24,8 @@ struct AheadTests {
     exact: PlatformResults, fast: PlatformResults
   ) {
     (
-      try TestPlatform.run(try TestPlatform.scenario(Self.ample + overrides)),
-      try TestPlatform.run(try TestPlatform.scenario(Self.ample + overrides + ["fidelity=fast"]), tolerance: tolerance)
+      try TestPlatform.run(Self.ample + overrides),
+      try TestPlatform.run(Self.ample + overrides + ["fidelity=fast"], tolerance: tolerance)
     )
   }
 
@@ -41,7 +41,7 @@ struct AheadTests {
           .run(takingTurnsFrom: borders, tolerance: 1, jobs: 2))
     }
     #expect(fast.isComplete && !borders.isEmpty)
-    return (try TestPlatform.run(try TestPlatform.scenario(Self.ample + overrides)), fast)
+    return (try TestPlatform.run(Self.ample + overrides), fast)
   }
 
   /// Who was held up together goes on in step; where that makes too many hits, the audit has to have seen it.
@@ -71,11 +71,11 @@ struct AheadTests {
       ["player.abr=throughput"], ["cdn.history=6h", "cdn.edge.prefill=empty", "cdn.edge.disk=1TB"],
       [
         "network.edge_link=300Mbit/s",
-        #"failures=[{"at": "20:05:20", "what": "edge-link", "remaining": 0.3, "duration": "90s"}]"#,
+        #"failures=[{"at": "20:04:20", "what": "edge-link", "remaining": 0.3, "duration": "90s"}]"#,
       ],
     ])
   func agrees(overrides: [String]) throws {
-    let (exact, fast) = try both(overrides)
+    let (exact, fast) = try both(["duration=7min"] + overrides)
     #expect(wishes(fast) == wishes(exact))
     #expect(fast.value("sessions") == exact.value("sessions"))
     /// Whether a figure is off by at most a share of itself, or by so much.
@@ -197,8 +197,7 @@ struct AheadTests {
   func repeats() throws {
     func repeated(_ link: String) throws -> Double {
       let run = try TestPlatform.run(
-        try TestPlatform.scenario(
-          Self.ample + ["fidelity=fast", "viewers.memberships=6000", "network.edge_link=\(link)"]))
+        Self.ample + ["fidelity=fast", "viewers.memberships=6000", "network.edge_link=\(link)"])
       #expect(abs(run.value("exact_minutes") - run.value("repeated_share") * 10 * Double(run.sites.count)) < 1e-9)
       return run.value("repeated_share")
     }
@@ -210,7 +209,7 @@ struct AheadTests {
   func reproducible() throws {
     let scenario = try TestPlatform.scenario(
       Self.services + Self.ample + [
-        "fidelity=fast", "cdn.edge.sites=12", "network.edge_link=100Mbit/s", "player.cmcd_sample=0.1",
+        "fidelity=fast", "duration=6min", "cdn.edge.sites=12", "network.edge_link=100Mbit/s", "player.cmcd_sample=0.1",
         "cdn.regional={ \"count\": 3, \"disk\": \"25GB\", \"link\": \"90Gbit/s\" }",
       ])
     let alone = try TestPlatform.run(scenario)
@@ -218,7 +217,7 @@ struct AheadTests {
       let together = try TestPlatform.run(scenario, jobs: jobs)
       #expect(together.digest == alone.digest)
       #expect(together.summary == alone.summary && together.timeseries == alone.timeseries)
-      #expect(together.requests?.map { "\($0)" } == alone.requests?.map { "\($0)" })
+      #expect(together.requests == alone.requests)
     }
     let heap = try TestPlatform.run(scenario, identity: RunIdentity(seed: 1, queue: .heap))
     #expect(heap.digest == alone.digest)
@@ -227,7 +226,9 @@ struct AheadTests {
   @Test("where services hear of some sites only, viewers of the others start as late")
   func untoldSites() throws {
     let many =
-      Self.services + ["cdn.edge.sites=24", "viewers.memberships=30000", "viewers.patience.startup_grace=200ms"]
+      Self.services + [
+        "duration=5min", "cdn.edge.sites=24", "viewers.memberships=30000", "viewers.patience.startup_grace=200ms",
+      ]
     let (exact, fast) = try both(many)
     #expect(PlatformScale(scenario: try TestPlatform.scenario(many + ["fidelity=fast"])).toldSites == 8)
     for metric in ["startup_mean_s", "startup_p95_s", "sessions_started"] {
@@ -238,8 +239,7 @@ struct AheadTests {
 
   @Test("a run stops where a link above the sites is too full to run ahead, and says so")
   func crowded() throws {
-    let run = try TestPlatform.run(
-      try TestPlatform.scenario("fidelity=fast", "viewers.memberships=6000", "network.origin_link=50Mbit/s"))
+    let run = try TestPlatform.run(["fidelity=fast", "viewers.memberships=6000", "network.origin_link=50Mbit/s"])
     guard case .fullLink(let border)? = run.obstacle else {
       Issue.record("\(String(describing: run.obstacle))")
       return
@@ -250,10 +250,10 @@ struct AheadTests {
   @Test("that is so in the first minute, too; but not for what those who were there before ask in its first moment")
   func crowdedAtOnce() throws {
     func obstacle(_ link: String) throws -> AheadObstacle? {
-      try TestPlatform.run(
-        try TestPlatform.scenario(
-          "fidelity=fast", "duration=3min", "viewers.premiere=null", "viewers.earlier=1h", "cdn.edge.prefill=empty",
-          "cdn.edge.disk=1TB", #"viewers.access=[{"share": 1, "rate": "2Mbit/s"}]"#, "network.origin_link=\(link)")
+      try TestPlatform.run([
+        "fidelity=fast", "duration=3min", "viewers.premiere=null", "viewers.earlier=1h", "cdn.edge.prefill=empty",
+        "cdn.edge.disk=1TB", #"viewers.access=[{"share": 1, "rate": "2Mbit/s"}]"#, "network.origin_link=\(link)",
+      ]
       ).obstacle
     }
     #expect(try obstacle("200Mbit/s") == .fullLink(from: .zero))
@@ -347,7 +347,7 @@ struct AheadTests {
     ])
   func unseenWaits(overrides: [String], obstacle: AheadObstacle) throws {
     #expect(
-      try TestPlatform.run(try TestPlatform.scenario(Self.ample + overrides + ["fidelity=fast"])).obstacle == obstacle)
+      try TestPlatform.run(Self.ample + overrides + ["fidelity=fast"]).obstacle == obstacle)
   }
 
   @Test(
@@ -388,12 +388,11 @@ struct AheadTests {
   @Test("a jump that leaves little in the buffer has the download under way watched", arguments: Fidelity.allCases)
   func watchedAfterJump(fidelity: Fidelity) throws {
     let run = try TestPlatform.run(
-      try TestPlatform.scenario(
-        Self.ample + [
-          "fidelity=\(fidelity.rawValue)", "player.abr=bola", "player.buffer=30s", "cdn.edge.disk=1TB",
-          #"viewers.seeks={"per_hour": 60, "forward_share": 1, "distance": "20s"}"#,
-          #"viewers.access=[{"share": 1, "rate": "2Mbit/s"}]"#,
-        ]))
+      Self.ample + [
+        "fidelity=\(fidelity.rawValue)", "player.abr=bola", "player.buffer=30s", "cdn.edge.disk=1TB",
+        #"viewers.seeks={"per_hour": 60, "forward_share": 1, "distance": "20s"}"#,
+        #"viewers.access=[{"share": 1, "rate": "2Mbit/s"}]"#,
+      ])
     #expect(run.value("rebuffer_ratio") < 0.0008)
   }
 
@@ -464,9 +463,9 @@ struct AheadTests {
   @Test("caches that turn over within minutes are an obstacle: dates do not tell then what was used last")
   func restless() throws {
     func run(_ disk: String) throws -> PlatformResults {
-      try TestPlatform.run(
-        try TestPlatform.scenario(
-          "fidelity=fast", "viewers.memberships=6000", "network.origin_link=100Gbit/s", "cdn.edge.disk=\(disk)"))
+      try TestPlatform.run([
+        "fidelity=fast", "viewers.memberships=6000", "network.origin_link=100Gbit/s", "cdn.edge.disk=\(disk)",
+      ])
     }
     let (small, ample) = (try run("2GB"), try run("20GB"))
     #expect(small.obstacle == .restlessCache && !small.isComplete)

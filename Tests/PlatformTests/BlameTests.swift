@@ -17,17 +17,17 @@ struct BlameTests {
   /// Everybody asks for everything, gives up after a second, and comes back once.
   private static let viewers = [
     #"viewers.services={"search_share": 1, "timeout": "1s", "retries": 1, "backoff": "2s"}"#,
-    "viewers.resume_share=1", "viewers.premiere=null", "viewers.memberships=6000", "warmup=0s",
+    "viewers.resume_share=1", "viewers.premiere=null", "viewers.memberships=6000", "duration=6min", "warmup=0s",
   ]
 
   /// The run without failures, made once.
   private static let sound = Result {
-    try TestPlatform.run(try TestPlatform.scenario(viewers + [patientServices]))
+    try TestPlatform.run(viewers + [patientServices])
   }
 
   private func run(_ overrides: [String], failing part: String, remaining: Double = 0.001) throws -> PlatformResults {
     let failure = #"failures=[{"at": "20:02", "what": "\#(part)", "remaining": \#(remaining), "duration": "3min"}]"#
-    return try TestPlatform.run(try TestPlatform.scenario(Self.viewers + overrides + [failure]))
+    return try TestPlatform.run(Self.viewers + overrides + [failure])
   }
 
   private func value(_ results: PlatformResults, _ metric: String, _ part: StartupPart) -> Double {

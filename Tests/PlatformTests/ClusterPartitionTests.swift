@@ -13,17 +13,13 @@ import TextFormats
   private static let death = untilDeath + #", "events": [{"at": "20:05", "action": "kill", "for": "60s"}]}"#
   private static let services = #"services={"gateway": {"servers": 8}}"#
 
-  private func run(_ overrides: String..., jobs: Int = 1) throws -> PlatformResults {
-    try TestPlatform.run(try TestPlatform.scenario(overrides), jobs: jobs)
-  }
-
   private func events(_ results: PlatformResults) -> [[ComponentTable.Field]] {
     results.componentTables.first { $0.name == "cluster_events" }?.rows ?? []
   }
 
   @Test("every session reads its offset at the start and writes it while it plays", arguments: [false, true])
   func offsets(hasServices: Bool) throws {
-    let results = try run([Self.calm] + (hasServices ? [Self.services] : []))
+    let results = try TestPlatform.run([Self.calm] + (hasServices ? [Self.services] : []))
     let reads = results.value("cluster_commands") - results.value("cluster_writes")
     #expect(abs(reads / results.value("sessions") - 1) < 0.1)
     // Little: sessions at once over the interval; those that have not begun to play have nothing to write.
@@ -34,16 +30,12 @@ import TextFormats
     #expect(events(results).isEmpty)
   }
 
-  private func run(_ overrides: [String]) throws -> PlatformResults {
-    try TestPlatform.run(try TestPlatform.scenario(overrides))
-  }
-
   @Test("viewers who come while a master is dead start later", arguments: [false, true])
   func death(hasServices: Bool) throws {
-    let services = hasServices ? [Self.services] : []
+    let rest = ["duration=7min"] + (hasServices ? [Self.services] : [])
     // The same cluster and the same viewers, with the death and without.
-    let calm = try run([Self.untilDeath + "}"] + services)
-    let death = try run([Self.death] + services)
+    let calm = try TestPlatform.run([Self.untilDeath + "}"] + rest)
+    let death = try TestPlatform.run([Self.death] + rest)
     #expect(death.value("cluster_unavailable_s") > 2 && death.value("cluster_unavailable_s") < 6)
     let delays = startupDelays(death, from: 300, to: 303)
     let usual = startupDelays(calm, from: 300, to: 303)
@@ -71,18 +63,19 @@ import TextFormats
 
   @Test("neither threads nor the queue change the run")
   func deterministic() throws {
-    let alone = try run(Self.death, Self.services)
-    let together = try TestPlatform.run(
-      try TestPlatform.scenario(Self.death, Self.services), jobs: 4, identity: RunIdentity(seed: 1, queue: .heap))
+    let settings = [Self.death, Self.services, "duration=7min"]
+    let alone = try TestPlatform.run(settings)
+    let together = try TestPlatform.run(settings, jobs: 4, identity: RunIdentity(seed: 1, queue: .heap))
     #expect(together.digest == alone.digest && together.summary == alone.summary)
   }
 
   @Test("a cluster alone runs under its own load, and leaves its own rows only")
   func alone() throws {
-    let results = try run(
+    let results = try TestPlatform.run([
       "kind=cluster",
       #"cluster={"masters": 3, "load": {"commands": "50/s"}, "events": "#
-        + #"[{"at": "20:03", "action": "scale-out", "masters": 1}]}"#)
+        + #"[{"at": "20:03", "action": "scale-out", "masters": 1}]}"#,
+    ])
     #expect(abs(results.value("cluster_commands") / (50 * 480) - 1) < 0.05)
     #expect(abs(results.value("cluster_write_share") - 0.9) < 0.01)
     #expect(results.value("cluster_moved_slots") == 4096 && results.value("cluster_nodes") == 8)

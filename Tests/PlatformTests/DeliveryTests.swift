@@ -86,7 +86,7 @@ struct FaultCourseTests {
 @Suite("Links and tiers of the platform")
 struct DeliveryTests {
   private func run(_ overrides: [String]) throws -> PlatformResults {
-    try TestPlatform.run(try TestPlatform.scenario(overrides))
+    try TestPlatform.run(["duration=7min"] + overrides)
   }
 
   @Test("a smaller initial window delays the first frame and changes no viewer")
@@ -153,7 +153,9 @@ struct DeliveryTests {
 
   @Test("the bill is bytes times prices")
   func cost() throws {
-    let results = try run([#"cdn.prices={ "egress_per_gb": 0.5, "midgress_per_gb": 0, "storage_per_gb_month": 0 }"#])
+    let results = try TestPlatform.run([
+      #"cdn.prices={ "egress_per_gb": 0.5, "midgress_per_gb": 0, "storage_per_gb_month": 0 }"#
+    ])
     let egress = results.value("edge_bytes") / 1e9 * 0.5
     #expect(abs(results.value("cost_egress") / egress - 1) < 1e-12)
     let sum = egress + results.value("cost_disk_writes")

@@ -18,7 +18,7 @@ struct DeviceTests {
 
   @Test("a device plays the best codec that it shares with the title, and no rendition above its screen")
   func choice() throws {
-    let run = try TestPlatform.run(try TestPlatform.scenario(Self.devices))
+    let run = try TestPlatform.run(Self.devices)
     let viewed = run.sessions.filter { $0.played > .zero }
     #expect(Set(viewed.map(\.device)) == ["old-phone", "tv"])
     for session in viewed {
@@ -34,7 +34,7 @@ struct DeviceTests {
 
   @Test("rows by device and codec add up to those of the platform")
   func rows() throws {
-    let run = try TestPlatform.run(try TestPlatform.scenario(Self.devices))
+    let run = try TestPlatform.run(Self.devices)
     let phone = run.value("sessions", entity: "device-old-phone")
     let tv = run.value("sessions", entity: "device-tv")
     #expect(phone + tv == run.value("sessions"))
@@ -48,7 +48,7 @@ struct DeviceTests {
   @Test("devices leave arrivals, titles and wishes as they are")
   func commonRandomNumbers() throws {
     func viewers(_ overrides: [String]) throws -> [String] {
-      try TestPlatform.run(try TestPlatform.scenario(overrides)).sessions.map {
+      try TestPlatform.run(overrides).sessions.map {
         "\($0.site) \($0.process) \($0.number) \($0.arrivedAt) \($0.title) \($0.accessClass) \($0.offset)"
       }.sorted()
     }
@@ -60,8 +60,8 @@ struct DeviceTests {
     let both = #"viewers.devices=[{ "name": "tv", "share": 1, "codecs": ["h265", "h264"] }]"#
     let codecs = #"catalog.codecs=[{ "name": "h264" }, { "name": "h265", "rate": 0.5 }]"#
     let fixed = ["player.abr=fixed:q=1", "viewers.access=[{ \"share\": 1, \"rate\": \"50Mbit/s\" }]"]
-    let plain = try TestPlatform.run(try TestPlatform.scenario(fixed))
-    let cheap = try TestPlatform.run(try TestPlatform.scenario(fixed + [codecs, both]))
+    let plain = try TestPlatform.run(fixed)
+    let cheap = try TestPlatform.run(fixed + [codecs, both])
     // Audio is a fifth of what such a segment has, and stays.
     let ratio = Double(cheap.cdn[0].requestedBytes) / Double(plain.cdn[0].requestedBytes)
     #expect(ratio > 0.5 && ratio < 0.65, "\(ratio)")
@@ -82,7 +82,7 @@ struct DeviceTests {
     let codecs = #"catalog.codecs=[{ "name": "h264" }, { "name": "h265", "rate": 0.5 }]"#
     func run(_ liked: String) throws -> PlatformResults {
       let device = #"viewers.devices=[{ "name": "tv", "share": 1, "codecs": \#(liked) }]"#
-      return try TestPlatform.run(try TestPlatform.scenario(policy + [codecs, device]))
+      return try TestPlatform.run(policy + [codecs, device])
     }
     let large = try run(#"["h264"]"#)
     let small = try run(#"["h265", "h264"]"#)
@@ -101,9 +101,8 @@ struct DeviceTests {
       "player.abr=fixed:q=0", "network.edge_link=20Gbit/s", "network.origin_link=20Gbit/s",
       #"viewers.access=[{ "share": 1, "rate": "200Mbit/s" }]"#,
     ]
-    let plain = try TestPlatform.run(try TestPlatform.scenario(distant))
-    let corrected = try TestPlatform.run(
-      try TestPlatform.scenario(distant + ["player.throughput_over=request"]))
+    let plain = try TestPlatform.run(distant)
+    let corrected = try TestPlatform.run(distant + ["player.throughput_over=request"])
     let before = plain.value("download_forecast_ratio", entity: "misses")
     let after = corrected.value("download_forecast_ratio", entity: "misses")
     #expect(before < 0.8, "\(before)")

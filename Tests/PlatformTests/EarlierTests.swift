@@ -18,7 +18,7 @@ struct EarlierTests {
   ]
 
   private func run(_ overrides: [String], jobs: Int = 1) throws -> PlatformResults {
-    try TestPlatform.run(try TestPlatform.scenario(Self.steady + overrides), jobs: jobs)
+    try TestPlatform.run(Self.steady + overrides, jobs: jobs)
   }
 
   private func series(_ results: PlatformResults, _ metric: String) -> [Double] {
@@ -27,9 +27,9 @@ struct EarlierTests {
 
   @Test("where demand is steady the viewers of the first minute are as many as those of the last")
   func concurrency() throws {
-    let first = try run([])
+    let first = try run(["viewers.memberships=1500"])
     let empty = series(first, "concurrency")
-    let evening = try run(["viewers.earlier=3h"])
+    let evening = try run(["viewers.memberships=1500", "viewers.earlier=3h"])
     let active = series(evening, "concurrency")
     let late = active.suffix(5).reduce(0, +) / 5
     #expect(empty[0] < 0.3 * late)
@@ -42,7 +42,7 @@ struct EarlierTests {
 
   @Test("a history leaves in the caches what they would hold by then: the first minute hits as the last ones do")
   func history() throws {
-    let small = ["cdn.edge.disk=20GB", "cdn.edge.prefill=empty", "viewers.earlier=3h"]
+    let small = ["viewers.memberships=1200", "cdn.edge.disk=20GB", "cdn.edge.prefill=empty", "viewers.earlier=3h"]
     func hits(_ overrides: [String]) throws -> (first: Double, last: Double) {
       let ratios = series(try run(small + overrides), "hit_ratio")
       return (ratios[0], ratios.suffix(5).reduce(0, +) / 5)
@@ -59,7 +59,7 @@ struct EarlierTests {
   func qualities(rate: String) throws {
     let line = [#"viewers.access=[{ "share": 1, "rate": "\#(rate)" }]"#, "viewers.memberships=1000"]
     let roomy = ["catalog.titles=2", "cdn.edge.sites=1", "cdn.edge.disk=1TB", "cdn.edge.prefill=empty"]
-    let results = try run(line + roomy + ["cdn.history=3d", "viewers.earlier=1h", "duration=5min"])
+    let results = try run(line + roomy + ["cdn.history=1d", "viewers.earlier=1h", "duration=5min"])
     #expect(results.value("switches_per_hour") > 1)
     #expect(results.value("hit_ratio") > 0.999, "\(results.value("hit_ratio"))")
   }
@@ -69,13 +69,13 @@ struct EarlierTests {
     let regional = #"cdn.regional={ "count": 1, "disk": "40GB", "link": "10Gbit/s", "prefill": "empty" }"#
     let base = [regional, "cdn.edge.disk=1GB", "cdn.edge.prefill=empty", "viewers.earlier=1h", "duration=2min"]
     let cold = try run(base)
-    let warm = try run(base + ["cdn.history=12h"])
+    let warm = try run(base + ["cdn.history=4h"])
     func ratio(_ results: PlatformResults) throws -> Double {
       let row = try #require(results.cdn.first { $0.tier == "regional" && $0.entity == "all" })
       return Double(row.hits) / Double(row.requests)
     }
     #expect(try ratio(warm) > ratio(cold) + 0.2)
-    #expect(try run(base + ["cdn.history=12h"], jobs: 2).digest == warm.digest)
+    #expect(try run(base + ["cdn.history=4h"], jobs: 2).digest == warm.digest)
   }
 
   private static let sixSites = [

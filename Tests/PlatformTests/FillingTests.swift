@@ -19,9 +19,9 @@ struct FillingTests {
   private func run(_ overrides: [String], jobs: Int = 1) throws -> PlatformResults {
     let placed = [
       "cdn.edge.policy=hot-title-placement", "cdn.edge.disk=8GB", "catalog.titles=200", "cdn.edge.refill=2min",
-      "viewers.memberships=4000", "warmup=0s",
+      "viewers.memberships=1500", "warmup=0s",
     ]
-    return try TestPlatform.run(try TestPlatform.scenario(placed + overrides), jobs: jobs)
+    return try TestPlatform.run(placed + overrides, jobs: jobs)
   }
 
   @Test("a site is filled anew by what was asked for, at its rate, and every fill is paid")

@@ -21,7 +21,7 @@ struct FrameTests {
   ]
 
   private static func run(_ overrides: [String], share: Double = 0.1) throws -> PlatformResults {
-    let scenario = try TestPlatform.scenario(devices + overrides + ["player.frame_sample=\(share)"])
+    let scenario = try TestPlatform.scenario(devices + ["duration=7min"] + overrides + ["player.frame_sample=\(share)"])
     var pattern = TestPlatform.pattern
     pattern.frames = try FramePattern(manifest: manifest, segmentDuration: pattern.segmentDuration)
     return try PlatformResults(World(scenario: scenario, pattern: pattern, identity: RunIdentity(seed: 1)).run(jobs: 1))

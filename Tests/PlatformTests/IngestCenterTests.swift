@@ -18,8 +18,7 @@ struct IngestCenterTests {
   private func run(
     _ overrides: [String], jobs: Int = 1, queue: QueueBacking = .radix
   ) throws -> PlatformResults {
-    try TestPlatform.run(
-      try TestPlatform.scenario(Self.ingest + overrides), jobs: jobs, identity: RunIdentity(seed: 1, queue: queue))
+    try TestPlatform.run(Self.ingest + overrides, jobs: jobs, identity: RunIdentity(seed: 1, queue: queue))
   }
 
   private func table(_ results: PlatformResults) throws -> ComponentTable {

@@ -15,15 +15,25 @@ struct LiveTests {
 
   /// A platform on which nearly everybody watches a channel.
   private static func scenario(
-    _ channel: String, viewers: Int = 300, audience: String = "", _ overrides: String...
+    _ channel: String, viewers: Int = 100, audience: String = "", _ overrides: String...
   ) throws -> Scenario {
+    try TestPlatform.scenario(settings(channel, viewers, audience) + overrides)
+  }
+
+  /// A run of that platform.
+  private static func run(
+    _ channel: String, viewers: Int = 100, audience: String = "", _ overrides: String...
+  ) throws -> PlatformResults {
+    try TestPlatform.run(settings(channel, viewers, audience) + overrides)
+  }
+
+  private static func settings(_ channel: String, _ viewers: Int, _ audience: String) -> [String] {
     let crowd = #""audience": { "viewers": \#(viewers), "rise": "20s", "fall": "40s", "drop_out": 0\#(audience) }"#
-    return try TestPlatform.scenario(
-      [
-        "live=[{ \(stream), \(channel), \(crowd) }]", "viewers.memberships=10", "viewers.premiere=null", "warmup=0s",
-        "duration=4min", "player.abr=dash.js@5.1", #"viewers.access=[{ "share": 1, "rate": "20Mbit/s" }]"#,
-        "viewers.patience.stall_mean=1h",
-      ] + overrides)
+    return [
+      "live=[{ \(stream), \(channel), \(crowd) }]", "viewers.memberships=10", "viewers.premiere=null", "warmup=0s",
+      "duration=4min", "player.abr=dash.js@5.1", #"viewers.access=[{ "share": 1, "rate": "20Mbit/s" }]"#,
+      "viewers.patience.stall_mean=1h",
+    ]
   }
 
   /// Viewers at once, on average over the minute that ends then.
@@ -36,12 +46,11 @@ struct LiveTests {
 
   /// Eight viewers of one rendition behind one edge, 40 ms and 50 Mbit/s from the origin, as the reference has them.
   private static func besideReference(_ coalescing: LiveCoalescing, _ channel: String) throws -> PlatformResults {
-    try TestPlatform.run(
-      try scenario(
-        channel, viewers: 8, "cdn.edge.sites=1", "cdn.edge.live.coalescing=\(coalescing.rawValue)",
-        "network.backhaul_latency=20ms", "network.fetch_rate=50Mbit/s", "network.origin_link=50Mbit/s",
-        "cdn.origin.service=1ms", "cdn.origin.service_cv=0", "player.abr=fixed:q=0", "warmup=90s",
-        "viewers.memberships=0", #"viewers.round_trip={ "mean": "1ms", "cv": 0 }"#))
+    try Self.run(
+      channel, viewers: 8, "cdn.edge.sites=1", "cdn.edge.live.coalescing=\(coalescing.rawValue)",
+      "network.backhaul_latency=20ms", "network.fetch_rate=50Mbit/s", "network.origin_link=50Mbit/s",
+      "cdn.origin.service=1ms", "cdn.origin.service_cv=0", "player.abr=fixed:q=0", "warmup=90s",
+      "viewers.memberships=0", #"viewers.round_trip={ "mean": "1ms", "cv": 0 }"#)
   }
 
   @Test(
@@ -70,12 +79,12 @@ struct LiveTests {
     arguments: Fidelity.allCases)
   func parts(fidelity: Fidelity) throws {
     func run(_ parts: String, audience: String = "") throws -> (requests: Double, bytes: Double) {
-      let results = try TestPlatform.run(
-        try Self.scenario(
-          #""latency": "3s", "window": "2min", "parts": "\#(parts)""#, audience: audience, "player.abr=hls.js@1.6",
-          "cdn.edge.sites=1", "warmup=2min", "viewers.memberships=0", "fidelity=\(fidelity.rawValue)",
-          // One quality that anybody could play.
-          #"catalog.rungs=["900kbit/s", "400Mbit/s", "500Mbit/s"]"#))
+      let results = try Self.run(
+        #""latency": "3s", "window": "2min", "parts": "\#(parts)""#, viewers: 50, audience: audience,
+        "player.abr=hls.js@1.6",
+        "cdn.edge.sites=1", "warmup=2min", "viewers.memberships=0", "fidelity=\(fidelity.rawValue)",
+        // One quality that anybody could play.
+        #"catalog.rungs=["900kbit/s", "400Mbit/s", "500Mbit/s"]"#)
       return (results.value("origin_requests_per_segment"), results.value("origin_bytes"))
     }
     let (ranges, objects) = (try run("ranges"), try run("objects"))
@@ -101,11 +110,10 @@ struct LiveTests {
 
   @Test("a regional cache asks for a manifest once in its life, for all of its sites", arguments: Fidelity.allCases)
   func regionalManifests(fidelity: Fidelity) throws {
-    let results = try TestPlatform.run(
-      try Self.scenario(
-        #""latency": "8s", "manifest_update": "4s""#, "warmup=90s", "cdn.edge.sites=2", "player.abr=dash.js@5.1",
-        "cdn.edge.live.playlist_ttl=1s", #"cdn.regional={ "disk": "1TB", "link": "10Gbit/s", "count": 1 }"#,
-        "fidelity=\(fidelity.rawValue)"))
+    let results = try Self.run(
+      #""latency": "8s", "manifest_update": "4s""#, "warmup=90s", "cdn.edge.sites=2", "player.abr=dash.js@5.1",
+      "cdn.edge.live.playlist_ttl=1s", #"cdn.regional={ "disk": "1TB", "link": "10Gbit/s", "count": 1 }"#,
+      "fidelity=\(fidelity.rawValue)")
     let (fetches, requests) = (results.value("manifest_fetches"), results.value("manifest_origin_requests"))
     #expect(fetches > 200 && (0.95...1.1).contains(requests / (fetches / 2)), "\(requests) of \(fetches)")
   }
@@ -113,9 +121,8 @@ struct LiveTests {
   @Test("a playlist that the edge keeps for a second comes up to a second late to some")
   func keptPlaylists() throws {
     let hls = "player.abr=hls.js@1.6"
-    let fresh = try TestPlatform.run(try Self.scenario(#""latency": "8s""#, hls, "warmup=90s"))
-    let kept = try TestPlatform.run(
-      try Self.scenario(#""latency": "8s""#, hls, "warmup=90s", "cdn.edge.live.playlist_ttl=1s"))
+    let fresh = try Self.run(#""latency": "8s""#, hls, "warmup=90s")
+    let kept = try Self.run(#""latency": "8s""#, hls, "warmup=90s", "cdn.edge.live.playlist_ttl=1s")
     let later = kept.value("newest_late_p50_s") - fresh.value("newest_late_p50_s")
     #expect((0.2...1.5).contains(later), "\(later)")
   }
@@ -126,16 +133,15 @@ struct LiveTests {
   func playlists(player: String, latency: String, seconds: Double) throws {
     // One quality that anybody could play: a change would load another playlist.
     func run(_ setting: String) throws -> PlatformResults {
-      try TestPlatform.run(
-        try Self.scenario(
-          #""latency": "\#(latency)", \#(setting)"#, "player.abr=\(player)", "cdn.edge.sites=1", "warmup=90s",
-          "viewers.memberships=0", "cdn.edge.live.playlist_ttl=1s",
-          #"catalog.rungs=["900kbit/s", "400Mbit/s", "500Mbit/s"]"#))
+      try Self.run(
+        #""latency": "\#(latency)", \#(setting)"#, "player.abr=\(player)", "cdn.edge.sites=1", "warmup=90s",
+        "viewers.memberships=0", "cdn.edge.live.playlist_ttl=1s",
+        #"catalog.rungs=["900kbit/s", "400Mbit/s", "500Mbit/s"]"#)
     }
     let results = try run(#""manifest_bytes": "1500B""#)
     let (requests, fetches) = (results.value("manifest_requests"), results.value("manifest_fetches"))
-    // 300 viewers for 150 s; a playlist is loaded sooner again where nothing was new or the quality changes.
-    #expect((0.95...1.25).contains(requests / (300 * 150 / seconds)), "\(requests)")
+    // 100 viewers for 150 s; a playlist is loaded sooner again where nothing was new or the quality changes.
+    #expect((0.95...1.25).contains(requests / (100 * 150 / seconds)), "\(requests)")
     // One a second at most.
     #expect(fetches > 0 && fetches <= 151, "\(fetches)")
     // They cost what they weigh, with the headers of their packets.
@@ -148,10 +154,9 @@ struct LiveTests {
   @Test("one viewer who asks too early makes everybody late, for as long as the edge remembers the answer")
   func tooEarly() throws {
     func late(_ override: String) throws -> PlatformResults {
-      try TestPlatform.run(
-        try Self.scenario(
-          #""latency": "8s", "clock_error": "300ms", "too_early": "refused""#, "cdn.edge.sites=1", "warmup=90s",
-          override))
+      try Self.run(
+        #""latency": "8s", "clock_error": "300ms", "too_early": "refused""#, "cdn.edge.sites=1", "warmup=90s",
+        override)
     }
     let forgets = try late("cdn.edge.live.not_found_ttl=0s")
     let remembers = try late("cdn.edge.live.not_found_ttl=3s")
@@ -163,9 +168,8 @@ struct LiveTests {
   @Test("in an advertising break everybody asks for other objects, and each film is fetched once")
   func advertising() throws {
     let films = #""advertising": { "films": 8, "film": "20s", "breaks": [{ "at": "20:02", "length": "1min" }] }"#
-    let results = try TestPlatform.run(
-      try Self.scenario(#""latency": "6s", \#(films)"#, "player.abr=fixed:q=0", "cdn.edge.sites=1"))
-    // Eight films of ten segments, and nobody of 300 viewers misses one.
+    let results = try Self.run(#""latency": "6s", \#(films)"#, "player.abr=fixed:q=0", "cdn.edge.sites=1")
+    // Eight films of ten segments, and nobody of 100 viewers misses one.
     #expect(results.value("advertising_requests") == 80, "\(results.value("advertising_requests"))")
     #expect(results.value("origin_requests_per_segment") == 1)
   }
@@ -174,21 +178,20 @@ struct LiveTests {
 
   @Test("players of a low-latency channel are at their target, and all others a little behind it")
   func places() throws {
-    let low = try TestPlatform.run(try Self.scenario(#""latency": "3s""#, "warmup=90s"))
+    let low = try Self.run(#""latency": "3s""#, "warmup=90s")
     #expect(abs(low.value("latency_p50_s") - 3) < 0.1, "\(low.value("latency_p50_s"))")
     #expect(low.value("within_target") > 0.99)
-    let ordinary = try TestPlatform.run(try Self.scenario(#""latency": "6s""#, "warmup=90s"))
+    let ordinary = try Self.run(#""latency": "6s""#, "warmup=90s")
     #expect((6...8).contains(ordinary.value("latency_p50_s")), "\(ordinary.value("latency_p50_s"))")
     #expect(ordinary.value("hurried_share") == 0 && low.value("hurried_share") < 0.01)
   }
 
   @Test("every channel has figures of its own")
   func channels() throws {
-    let audience = #""audience": { "viewers": 300, "rise": "20s", "fall": "40s", "drop_out": 0 }"#
+    let audience = #""audience": { "viewers": 100, "rise": "20s", "fall": "40s", "drop_out": 0 }"#
     let mobile = #"{ "name": "mobile", "latency": "3s", \#(audience) }"#
-    let results = try TestPlatform.run(
-      try Self.scenario(
-        #""latency": "6s""#, "warmup=90s", #"live=[\#(mobile), { "name": "main", "latency": "10s", \#(audience) }]"#))
+    let results = try Self.run(
+      #""latency": "6s""#, "warmup=90s", #"live=[\#(mobile), { "name": "main", "latency": "10s", \#(audience) }]"#)
     #expect(abs(results.value("latency_p50_s", entity: "mobile") - 3) < 0.1)
     #expect(results.value("latency_p50_s", entity: "main") > 9.5)
     #expect(results.value("within_target", entity: "mobile") > 0.99)
@@ -199,11 +202,9 @@ struct LiveTests {
   @Test("after a failure of the link low-latency viewers come back to their target; the others stay late")
   func failure() throws {
     let failure = #"failures=[{ "at": "20:02", "what": "edge-link", "remaining": 0.0001, "duration": "20s" }]"#
-    let low = try TestPlatform.run(
-      try Self.scenario(#""latency": "3s""#, "warmup=200s", failure, "cdn.edge.sites=1"))
+    let low = try Self.run(#""latency": "3s""#, "warmup=200s", failure, "cdn.edge.sites=1")
     #expect(low.value("latency_p50_s") < 3.5, "\(low.value("latency_p50_s"))")
-    let ordinary = try TestPlatform.run(
-      try Self.scenario(#""latency": "6s""#, "warmup=200s", failure, "cdn.edge.sites=1"))
+    let ordinary = try Self.run(#""latency": "6s""#, "warmup=200s", failure, "cdn.edge.sites=1")
     #expect(ordinary.value("latency_p50_s") > 15, "\(ordinary.value("latency_p50_s"))")
   }
 
@@ -212,10 +213,9 @@ struct LiveTests {
     arguments: [("dash.js@5.1", "3s"), ("dash.js@5.1", "6s"), ("hls.js@1.6", "8s")])
   func encoder(player: String, latency: String) throws {
     func run(_ fidelity: Fidelity, _ failure: String) throws -> PlatformResults {
-      try TestPlatform.run(
-        try Self.scenario(
-          #""latency": "\#(latency)""#, "player.abr=\(player)", "viewers.memberships=0", failure,
-          "viewers.patience.stall_mean=60s", "fidelity=\(fidelity.rawValue)"))
+      try Self.run(
+        #""latency": "\#(latency)""#, viewers: 300, "player.abr=\(player)", "viewers.memberships=0", failure,
+        "viewers.patience.stall_mean=60s", "fidelity=\(fidelity.rawValue)")
     }
     let failure = #"failures=[{ "at": "20:02", "what": "encoder", "which": ["final"], "duration": "30s" }]"#
     let (whole, exact, fast) = (try run(.exact, "failures=[]"), try run(.exact, failure), try run(.fast, failure))
@@ -237,12 +237,11 @@ struct LiveTests {
   @Test("players that go by the clock ask for what is not made, again and again, where the server tells them so")
   func inVain() throws {
     func run(_ player: String, remembers: String = "0s") throws -> PlatformResults {
-      try TestPlatform.run(
-        try Self.scenario(
-          #""latency": "6s", "too_early": "refused""#, "cdn.edge.sites=1", "viewers.memberships=0",
-          "player.abr=\(player)",
-          "cdn.edge.live.not_found_ttl=\(remembers)",
-          #"failures=[{ "at": "20:02", "what": "encoder", "duration": "30s" }]"#))
+      try Self.run(
+        #""latency": "6s", "too_early": "refused""#, "cdn.edge.sites=1", "viewers.memberships=0",
+        "player.abr=\(player)",
+        "cdn.edge.live.not_found_ttl=\(remembers)",
+        #"failures=[{ "at": "20:02", "what": "encoder", "duration": "30s" }]"#)
     }
     let clock = try run("fixed:q=0")
     // Once a second for half a minute, beside a segment every other second in the three minutes for which all are there.
@@ -256,10 +255,9 @@ struct LiveTests {
   @Test("a break that begins while the encoder is down begins with its return", arguments: ["held", "refused"])
   func breakInGap(tooEarly: String) throws {
     let films = #""advertising": { "films": 8, "film": "20s", "breaks": [{ "at": "20:02:10", "length": "1min" }] }"#
-    let results = try TestPlatform.run(
-      try Self.scenario(
-        #""latency": "3s", "clock_error": "200ms", "too_early": "\#(tooEarly)", \#(films)"#, viewers: 100,
-        #"failures=[{ "at": "20:02", "what": "encoder", "duration": "30s" }]"#))
+    let results = try Self.run(
+      #""latency": "3s", "clock_error": "200ms", "too_early": "\#(tooEarly)", \#(films)"#,
+      #"failures=[{ "at": "20:02", "what": "encoder", "duration": "30s" }]"#)
     // Half a minute without a picture for everybody, films or not.
     #expect((0.1...0.25).contains(results.value("rebuffer_ratio")), "\(results.value("rebuffer_ratio"))")
     #expect(results.value("latency_p50_s") > 0)
@@ -297,8 +295,9 @@ struct LiveTests {
   @Test("half of them leave at half-time, and most of these come back")
   func halfTime() throws {
     let halfTime = #", "half_time": { "at": "20:03", "length": "4min", "leave": 0.5, "come_back": 0.8 }"#
-    let results = try TestPlatform.run(
-      try Self.scenario(#""latency": "6s""#, viewers: 1_000, audience: halfTime, "duration=10min"))
+    let results = try Self.run(
+      #""latency": "6s""#, viewers: 1_000, audience: halfTime, "duration=10min", "live[0].segment=4s",
+      "live[0].latency=12s")
     let (before, during, after) = (
       Self.watching(results, minute: 3), Self.watching(results, minute: 6), Self.watching(results, minute: 10)
     )
@@ -307,12 +306,11 @@ struct LiveTests {
 
   @Test("viewers of a lost site keep their place at another one")
   func lostSite() throws {
-    let results = try TestPlatform.run(
-      try Self.scenario(
-        #""latency": "3s""#, "cdn.edge.sites=3", #"cdn.steering={ "detection": "1s" }"#,
-        #"failures=[{ "at": "20:02", "what": "edge-site", "which": [0], "duration": "1min" }]"#))
+    let results = try Self.run(
+      #""latency": "3s""#, "cdn.edge.sites=3", #"cdn.steering={ "detection": "1s" }"#,
+      #"failures=[{ "at": "20:02", "what": "edge-site", "which": [0], "duration": "1min" }]"#)
     #expect(results.value("left_in_stall") == 0 && results.value("latency_p95_s") < 8)
-    #expect(results.sites[0].snapshots.last?.totals.steeredAway ?? 0 > 50)
+    #expect(results.sites[0].snapshots.last?.totals.steeredAway ?? 0 > 15)
   }
 
   // MARK: - Time shift
@@ -320,8 +318,7 @@ struct LiveTests {
   @Test("who begins at the beginning stays as far back, and is told apart from those at the live edge")
   func timeShift() throws {
     func run(_ share: String) throws -> PlatformResults {
-      try TestPlatform.run(
-        try Self.scenario(#""window": "10min", "latency": "6s""#, audience: #", "from_beginning": \#(share)"#))
+      try Self.run(#""window": "10min", "latency": "6s""#, audience: #", "from_beginning": \#(share)"#)
     }
     let (all, half) = (try run("1"), try run("0.5"))
     #expect(all.value("time_shift_mean_s") > 500, "\(all.value("time_shift_mean_s"))")
@@ -334,10 +331,10 @@ struct LiveTests {
     arguments: Fidelity.allCases)
   func rewinds(fidelity: Fidelity) throws {
     let rewinds = #", "rewinds": { "per_hour": 30, "distance": "40s", "to_beginning": 0, "come_back": 1 }"#
-    let results = try TestPlatform.run(
-      try Self.scenario(
-        #""latency": "3s", "window": "10min""#, viewers: 600, audience: rewinds, "duration=14min", "warmup=4min",
-        "fidelity=\(fidelity.rawValue)"))
+    let results = try Self.run(
+      #""latency": "3s", "window": "10min""#, viewers: 400, audience: rewinds, "live[0].chunk=1s", "duration=14min",
+      "warmup=4min",
+      "fidelity=\(fidelity.rawValue)")
     // Two minutes at the live edge by turns with 40 s further back; who is back twice as long has twice the time to be met.
     let share = results.value("time_shifted_share")
     #expect(abs(share / 0.25 - 1) < 0.1, "\(share)")
@@ -348,10 +345,9 @@ struct LiveTests {
   @Test("segments from before the first viewer came are not with the edge", arguments: Fidelity.allCases)
   func olderSegments(fidelity: Fidelity) throws {
     func fetches(_ audience: String) throws -> Double {
-      let results = try TestPlatform.run(
-        try Self.scenario(
-          #""latency": "6s", "window": "5min""#, audience: audience, "player.abr=fixed:q=0", "cdn.edge.sites=1",
-          "viewers.memberships=0", "fidelity=\(fidelity.rawValue)"))
+      let results = try Self.run(
+        #""latency": "6s", "window": "5min""#, audience: audience, "player.abr=fixed:q=0", "cdn.edge.sites=1",
+        "viewers.memberships=0", "fidelity=\(fidelity.rawValue)")
       return Double(results.observed.total.live.fetches)
     }
     let still = try fetches("")
@@ -373,17 +369,16 @@ struct LiveTests {
     "viewers who run ahead of the clock get the same from the same edge",
     arguments: [
       (#""latency": "6s""#, "player.abr=dash.js@5.1", "100Gbit/s", false),
-      (#""latency": "6s""#, "player.abr=dash.js@5.1", "1500Mbit/s", true),
+      (#""latency": "6s""#, "player.abr=dash.js@5.1", "750Mbit/s", true),
       (#""latency": "3s""#, "player.abr=dash.js@5.1", "100Gbit/s", false),
       (#""latency": "3s""#, "cdn.edge.live.coalescing=locked", "100Gbit/s", false),
       (#""latency": "8s""#, "player.abr=hls.js@1.6", "100Gbit/s", false),
     ])
   func ahead(channel: String, setting: String, link: String, takesTurns: Bool) throws {
     func run(_ fidelity: Fidelity) throws -> PlatformResults {
-      try TestPlatform.run(
-        try Self.scenario(
-          channel, viewers: 600, setting, "network.edge_link=\(link)", "fidelity=\(fidelity.rawValue)",
-          "network.origin_link=1Tbit/s", #"cdn.regional={ "disk": "1TB", "link": "1Tbit/s", "count": 1 }"#))
+      try Self.run(
+        channel, viewers: 300, setting, "network.edge_link=\(link)", "fidelity=\(fidelity.rawValue)",
+        "network.origin_link=1Tbit/s", #"cdn.regional={ "disk": "1TB", "link": "1Tbit/s", "count": 1 }"#)
     }
     // On a full link one segment a moment later changes all that comes after it.
     let chance = takesTurns ? 10.0 : 1
@@ -436,10 +431,9 @@ struct LiveTests {
   @Test("a regional cache that serves one site gets live segments no sooner because viewers run ahead of the clock")
   func onlySite() throws {
     func run(_ fidelity: Fidelity) throws -> PlatformResults {
-      try TestPlatform.run(
-        try Self.scenario(
-          #""latency": "6s""#, viewers: 1_200, "network.edge_link=1500Mbit/s", "fidelity=\(fidelity.rawValue)",
-          #"cdn.regional={ "disk": "1TB", "link": "1Tbit/s", "count": 2, "origin_latency": "100ms" }"#))
+      try Self.run(
+        #""latency": "6s""#, viewers: 1_200, "network.edge_link=1500Mbit/s", "fidelity=\(fidelity.rawValue)",
+        #"cdn.regional={ "disk": "1TB", "link": "1Tbit/s", "count": 2, "origin_latency": "100ms" }"#)
     }
     let (exact, fast) = (try run(.exact), try run(.fast))
     for (metric, most) in [("coalesced", 0.05), ("newest_late_p50_s", 0.03)] {
@@ -455,12 +449,12 @@ struct LiveTests {
         "audience": {"viewers": 400, "rise": "30s", "fall": "1min"}}]
       """
     let runs = try Fidelity.allCases.map { fidelity in
-      try TestPlatform.run(
-        try TestPlatform.scenario(
-          channel, "cdn.edge.live.coalescing=locked", "viewers.memberships=10", "viewers.premiere=null",
-          "duration=5min",
-          "player.abr=dynamic", #"viewers.access=[{ "share": 1, "rate": "20Mbit/s" }]"#, "network.edge_link=600Mbit/s",
-          "network.origin_link=100Gbit/s", "fidelity=\(fidelity.rawValue)"))
+      try TestPlatform.run([
+        channel, "cdn.edge.live.coalescing=locked", "viewers.memberships=10", "viewers.premiere=null",
+        "duration=5min",
+        "player.abr=dynamic", #"viewers.access=[{ "share": 1, "rate": "20Mbit/s" }]"#, "network.edge_link=600Mbit/s",
+        "network.origin_link=100Gbit/s", "fidelity=\(fidelity.rawValue)",
+      ])
     }
     for run in runs {
       #expect(run.value("left_in_stall") < 10 && run.value("hit_ratio") < 0.8)
@@ -471,29 +465,26 @@ struct LiveTests {
 
   @Test("behind the lock each request is one hit or one miss, also where a slow origin outlasts it")
   func slowOriginAtLock() throws {
-    let run = try TestPlatform.run(
-      try Self.scenario(
-        #""latency": "20s""#, viewers: 60, "cdn.edge.live.coalescing=locked", "cdn.origin.service=6s",
-        "cdn.origin.service_cv=0", "viewers.patience.lost_per_second=0", "viewers.patience.stall_mean=1h"))
+    let run = try Self.run(
+      #""latency": "20s""#, viewers: 60, "cdn.edge.live.coalescing=locked", "cdn.origin.service=6s",
+      "cdn.origin.service_cv=0", "viewers.patience.lost_per_second=0", "viewers.patience.stall_mean=1h")
     #expect(run.value("hit_ratio") < 0.8)
     #expect(abs(run.value("hit_ratio") + run.value("origin_requests") / run.value("requests") - 1) < 0.03)
   }
 
   @Test("who leaves while the services do not answer has never had a seat")
   func leavesAtTheDoor() throws {
-    let run = try TestPlatform.run(
-      try Self.scenario(
-        #""latency": "6s""#, viewers: 60, "services={}", "viewers.services.timeout=10ms", "viewers.services.retries=0"))
+    let run = try Self.run(
+      #""latency": "6s""#, viewers: 60, "services={}", "viewers.services.timeout=10ms", "viewers.services.retries=0")
     #expect(run.value("left_at_startup") > 30)
   }
 
   @Test("who leaves in a stall has fallen behind until then, however long the windows of the tables are")
   func latencyUntilLeaving() throws {
     let means = try ["5s", "4min"].map { interval in
-      try TestPlatform.run(
-        try Self.scenario(
-          #""latency": "6s""#, viewers: 60, "viewers.patience.stall_mean=30s", "output.interval=\(interval)",
-          #"failures=[{"at": "20:02", "what": "edge-link", "remaining": 0, "duration": "100s"}]"#)
+      try Self.run(
+        #""latency": "6s""#, viewers: 60, "viewers.patience.stall_mean=30s", "output.interval=\(interval)",
+        #"failures=[{"at": "20:02", "what": "edge-link", "remaining": 0, "duration": "100s"}]"#
       ).value("latency_mean_s")
     }
     #expect(means[0] > 8 && abs(means[1] / means[0] - 1) < 0.06, "\(means)")
@@ -502,11 +493,10 @@ struct LiveTests {
   @Test("the first of a crowd, a few at each site, start as soon and stay as near as event by event")
   func firstOfCrowd() throws {
     func run(_ fidelity: Fidelity) throws -> PlatformResults {
-      try TestPlatform.run(
-        try Self.scenario(
-          #""latency": "8s""#, viewers: 600, audience: #", "at": "20:01""#, "cdn.edge.sites=8", "duration=150s",
-          "fidelity=\(fidelity.rawValue)", "network.edge_link=100Gbit/s", "network.origin_link=100Gbit/s",
-          #"cdn.regional={ "disk": "1TB", "link": "1Tbit/s", "count": 1, "origin_latency": "100ms" }"#))
+      try Self.run(
+        #""latency": "8s""#, viewers: 600, audience: #", "at": "20:01""#, "cdn.edge.sites=8", "duration=150s",
+        "fidelity=\(fidelity.rawValue)", "network.edge_link=100Gbit/s", "network.origin_link=100Gbit/s",
+        #"cdn.regional={ "disk": "1TB", "link": "1Tbit/s", "count": 1, "origin_latency": "100ms" }"#)
     }
     let (exact, fast) = (try run(.exact), try run(.fast))
     for metric in ["startup_mean_s", "latency_mean_s"] {
@@ -521,15 +511,15 @@ struct LiveTests {
       (#""latency": "8s""#, "cdn.edge.live.coalescing=none"),
     ])
   func waits(channel: String, setting: String) throws {
-    let results = try TestPlatform.run(try Self.scenario(channel, viewers: 60, setting, "fidelity=fast"))
+    let results = try Self.run(channel, viewers: 60, setting, "fidelity=fast")
     #expect(results.value("kept_exact") == 1)
   }
 
   @Test("a tenth of the viewers on a tenth of the links sees the same")
   func thinned() throws {
     let edge = "network.edge_link=700Mbit/s"
-    let whole = try TestPlatform.run(try Self.scenario(#""latency": "6s""#, viewers: 2_000, edge))
-    let thin = try TestPlatform.run(try Self.scenario(#""latency": "6s""#, viewers: 2_000, edge, "scale.viewers=0.2"))
+    let whole = try Self.run(#""latency": "6s""#, viewers: 2_000, edge)
+    let thin = try Self.run(#""latency": "6s""#, viewers: 2_000, edge, "scale.viewers=0.2")
     #expect(abs(thin.value("sessions") / whole.value("sessions") - 0.2) < 0.03)
     for metric in ["mean_bitrate_kbps", "latency_p50_s", "edge_utilisation"] {
       let (one, other) = (whole.value(metric), thin.value(metric))

@@ -41,7 +41,7 @@ struct MetricTests {
   func fullLink() throws {
     let failure =
       #"failures=[{ "at": "20:04", "what": "edge-link", "which": [1], "remaining": 0.1, "duration": "3min" }]"#
-    let results = try TestPlatform.run(try TestPlatform.scenario(failure, "output.interval=20s"))
+    let results = try TestPlatform.run([failure, "output.interval=20s"])
     #expect(results.value("edge_full_s", entity: "edge-1") >= 120)
     #expect(results.value("edge_full_s", entity: "edge-0") == 0)
     #expect(results.value("edge_full_s") == results.value("edge_full_s", entity: "edge-1"))

@@ -9,7 +9,7 @@ import TextFormats
 @Suite("Misses by cause")
 struct MissCauseTests {
   private func misses(_ overrides: [String]) throws -> [String: Int64] {
-    let results = try TestPlatform.run(try TestPlatform.scenario(["warmup=0s"] + overrides))
+    let results = try TestPlatform.run(["warmup=0s"] + overrides)
     let edge = try #require(results.cdn.first { $0.tier == "edge" && $0.entity == "all" })
     #expect(edge.missesByCause.reduce(0, +) == edge.requests - edge.hits)
     return Dictionary(uniqueKeysWithValues: zip(CDNRow.missCauses, edge.missesByCause))

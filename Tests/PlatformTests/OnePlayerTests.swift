@@ -104,10 +104,10 @@ struct OnePlayerTests {
 
   @Test("viewers who resume climb as fast as those who start at the beginning")
   func resumed() throws {
-    let results = try TestPlatform.run(
-      try TestPlatform.scenario(
-        "viewers.resume_share=0.5", "player.abr=bola", "player.cmcd_sample=1", "warmup=0s",
-        #"viewers.access=[{ "share": 1, "rate": "20Mbit/s" }]"#))
+    let results = try TestPlatform.run([
+      "viewers.resume_share=0.5", "player.abr=bola", "player.cmcd_sample=1", "warmup=0s",
+      #"viewers.access=[{ "share": 1, "rate": "20Mbit/s" }]"#,
+    ])
     let requests = try #require(results.requests)
     var early: [Bool: [Double]] = [:]
     for mine in Dictionary(grouping: requests, by: \.session.identifier).values where mine.count >= 6 {
@@ -120,9 +120,9 @@ struct OnePlayerTests {
 
   @Test("with a buffer of four minutes the mean bit rate is still that of the sessions", arguments: ["bba-2", "bola"])
   func longBuffer(abr: String) throws {
-    let results = try TestPlatform.run(
-      try TestPlatform.scenario(
-        "player.abr=\(abr)", "player.buffer=240s", "warmup=0s", "output.session_sample=1"))
+    let results = try TestPlatform.run([
+      "player.abr=\(abr)", "player.buffer=240s", "warmup=0s", "output.session_sample=1",
+    ])
     let played = results.sessions.reduce(0) { $0 + $1.played.seconds }
     let kbit = results.sessions.reduce(0) { $0 + ($1.meanBitrateKbps ?? 0) * $1.played.seconds }
     #expect(abs(results.value("mean_bitrate_kbps") / (kbit / played) - 1) < 1e-6)
@@ -132,8 +132,9 @@ struct OnePlayerTests {
   @Test("a download that begins with a full buffer is watched as soon as the buffer falls, and given up")
   func watched() throws {
     let failure = #"failures=[{ "at": "20:05", "what": "edge-link", "remaining": 0.002, "duration": "3min" }]"#
-    let results = try TestPlatform.run(
-      try TestPlatform.scenario(failure, "player.cmcd_sample=1", "warmup=0s", "viewers.patience.stall_mean=5min"))
+    let results = try TestPlatform.run([
+      failure, "player.cmcd_sample=1", "warmup=0s", "viewers.patience.stall_mean=5min",
+    ])
     let fullBuffers = try #require(results.requests).filter {
       $0.state.level > .seconds(12) && $0.ending == .givenUp && $0.key.representation > 0
     }

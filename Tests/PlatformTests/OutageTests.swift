@@ -10,7 +10,7 @@ import TextFormats
 struct OutageTests {
   private func run(_ overrides: [String], jobs: Int = 1, seed: UInt64 = 1) throws -> PlatformResults {
     try TestPlatform.run(
-      try TestPlatform.scenario(["warmup=0s", "cdn.edge.sites=4", "viewers.memberships=3000"] + overrides), jobs: jobs,
+      ["duration=7min", "warmup=0s", "cdn.edge.sites=4", "viewers.memberships=3000"] + overrides, jobs: jobs,
       identity: RunIdentity(seed: seed))
   }
 
@@ -63,7 +63,7 @@ struct OutageTests {
     let keeping =
       #"failures=[{ "at": "20:03", "what": "edge-site", "which": [1], "duration": "3min", "keeps_content": true }]"#
     func fetched(_ failure: String, seed: UInt64) throws -> Double {
-      let results = try run([failure, "cdn.steering={}"], seed: seed)
+      let results = try run([failure, "duration=10min", "cdn.steering={}"], seed: seed)
       return Double(try #require(results.cdn.first { $0.entity == "edge-1" }).fetchedBytes)
     }
     // 1.07 to 1.17 in the seeds 1 to 6; a site that kept what it stored fetches exactly what it would have.

@@ -14,12 +14,11 @@ struct PlayerMixTests {
   @Test("every viewer has a player of their device, in proportion to its share")
   func byDevice() throws {
     let run = try TestPlatform.run(
-      try TestPlatform.scenario(
-        Self.fast + [
-          #"viewers.devices=[{ "name": "phone", "share": 1 }, { "name": "tv", "share": 2 }]"#,
-          #"player.mix=[{ "player": "fixed:q=0", "share": 1, "devices": ["phone"] }, "#
-            + #"{ "player": "fixed:q=1", "share": 3, "devices": ["tv"] }, { "player": "fixed:q=2", "share": 1 }]"#,
-        ]))
+      Self.fast + [
+        #"viewers.devices=[{ "name": "phone", "share": 1 }, { "name": "tv", "share": 2 }]"#,
+        #"player.mix=[{ "player": "fixed:q=0", "share": 1, "devices": ["phone"] }, "#
+          + #"{ "player": "fixed:q=1", "share": 3, "devices": ["tv"] }, { "player": "fixed:q=2", "share": 1 }]"#,
+      ])
     let viewed = run.sessions.filter { $0.played > .zero }
     let rates = Set(viewed.compactMap { $0.meanBitrateKbps.map { Int($0.rounded()) } }).sorted()
     #expect(rates.count == 3, "\(rates)")
@@ -37,7 +36,7 @@ struct PlayerMixTests {
     arguments: ["dash.js@5.1", "hls.js@1.6", "shaka@5.2", "media3"])
   func products(name: String) throws {
     // Broken invariants fail the run.
-    let run = try TestPlatform.run(try TestPlatform.scenario(["player.abr=\(name)", "output.session_sample=1"]))
+    let run = try TestPlatform.run(["player.abr=\(name)", "output.session_sample=1"])
     #expect(run.value("hours_played") > 0)
     #expect(run.sessions.contains { ($0.meanBitrateKbps ?? 0) > 0 })
   }
@@ -45,7 +44,7 @@ struct PlayerMixTests {
   @Test("a mix leaves arrivals, titles and wishes as they are")
   func commonRandomNumbers() throws {
     func viewers(_ overrides: [String]) throws -> [String] {
-      try TestPlatform.run(try TestPlatform.scenario(overrides)).sessions.map {
+      try TestPlatform.run(overrides).sessions.map {
         "\($0.site) \($0.process) \($0.number) \($0.arrivedAt) \($0.title) \($0.accessClass) \($0.offset)"
       }.sorted()
     }

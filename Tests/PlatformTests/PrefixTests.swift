@@ -9,8 +9,10 @@ import TextFormats
 @Suite("Prefixes and segments fetched ahead")
 struct PrefixTests {
   private func run(_ overrides: [String], jobs: Int = 1) throws -> PlatformResults {
-    let cold = ["cdn.edge.disk=4GB", "cdn.edge.prefill=empty", "warmup=0s", "cdn.origin.service=300ms"]
-    return try TestPlatform.run(try TestPlatform.scenario(cold + overrides), jobs: jobs)
+    let cold = [
+      "duration=7min", "cdn.edge.disk=4GB", "cdn.edge.prefill=empty", "warmup=0s", "cdn.origin.service=300ms",
+    ]
+    return try TestPlatform.run(cold + overrides, jobs: jobs)
   }
 
   private func edge(_ results: PlatformResults) throws -> CDNRow {

@@ -20,7 +20,7 @@ struct QualityTests {
   func measured() throws {
     func run(_ quality: Double) throws -> PlatformResults {
       let rungs = #"catalog.rungs=["500kbit/s", "1500kbit/s", { "rate": "4Mbit/s", "quality": \#(quality) }]"#
-      return try TestPlatform.run(try TestPlatform.scenario(fixed + [rungs]))
+      return try TestPlatform.run(fixed + [rungs])
     }
     let (good, poor) = (try run(93), try run(45))
     let (high, low): (Double, Double) = (good.value("picture_quality"), poor.value("picture_quality"))
@@ -35,8 +35,7 @@ struct QualityTests {
 
   @Test("the mean opinion score is that of the sessions, those that still go on among them")
   func sessions() throws {
-    let results = try TestPlatform.run(
-      try TestPlatform.scenario("warmup=0s", "output.session_sample=1", "network.edge_link=150Mbit/s"))
+    let results = try TestPlatform.run(["warmup=0s", "output.session_sample=1", "network.edge_link=150Mbit/s"])
     let scores = results.sessions.compactMap(\.opinion)
     #expect(scores.count > 300 && scores.allSatisfy { (1...5).contains($0) })
     let difference: Double = results.value("mos") - mean(scores)

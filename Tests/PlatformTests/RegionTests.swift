@@ -37,9 +37,9 @@ struct RegionTests {
   @Test("some sites tell how many watch on the whole platform, unless the others live by another clock")
   func wholePeak() throws {
     func run(_ regions: String) throws -> PlatformResults {
-      try TestPlatform.run(
-        try TestPlatform.scenario(
-          Self.sites, regions, "viewers.premiere=null", "scale.fraction=0.5", "duration=3min", "warmup=0s"))
+      try TestPlatform.run([
+        Self.sites, regions, "viewers.premiere=null", "scale.fraction=0.5", "duration=3min", "warmup=0s",
+      ])
     }
     let alike = try run(#"regions=[{"name": "west"}, {"name": "east"}]"#)
     #expect(alike.value("concurrency_peak_whole") == 2 * alike.value("concurrency_peak"))
@@ -63,14 +63,14 @@ struct RegionTests {
 
   @Test("each region has its accesses, its titles and its premiere", arguments: ["exact", "fast"])
   func habits(fidelity: String) throws {
-    let run = try TestPlatform.run(
-      try TestPlatform.scenario(
-        Self.sites, "fidelity=\(fidelity)",
-        """
-        regions=[{"name": "west", "access": [1, 0], "own_titles": 0.3},
-        {"name": "east", "access": [0, 1], "own_titles": 0.3,
-        "premiere": {"at": "20:02", "sessions": 100, "rise": "30s", "fall": "1min", "length": "10min"}}]
-        """))
+    let run = try TestPlatform.run([
+      Self.sites, "fidelity=\(fidelity)",
+      """
+      regions=[{"name": "west", "access": [1, 0], "own_titles": 0.3},
+      {"name": "east", "access": [0, 1], "own_titles": 0.3,
+      "premiere": {"at": "20:02", "sessions": 100, "rise": "30s", "fall": "1min", "length": "10min"}}]
+      """,
+    ])
     let (west, east) = (run.sessions.filter { $0.site == 0 }, run.sessions.filter { $0.site == 1 })
     #expect(west.allSatisfy { $0.accessClass == 0 } && east.allSatisfy { $0.accessClass == 1 })
     // Title 50 is the premiere of all, 51 that of the east.

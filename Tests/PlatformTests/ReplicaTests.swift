@@ -11,9 +11,9 @@ struct ReplicaTests {
   private func run(_ overrides: [String], jobs: Int = 1) throws -> PlatformResults {
     let placed = [
       "cdn.edge.policy=hot-title-placement", "cdn.edge.disk=16GB", "cdn.edge.servers=8", "cdn.edge.sites=1",
-      "viewers.memberships=6000", "warmup=0s",
+      "viewers.memberships=6000", "duration=7min", "warmup=0s",
     ]
-    return try TestPlatform.run(try TestPlatform.scenario(placed + overrides), jobs: jobs)
+    return try TestPlatform.run(placed + overrides, jobs: jobs)
   }
 
   private func edge(_ results: PlatformResults) throws -> CDNRow {

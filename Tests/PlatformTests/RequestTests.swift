@@ -19,8 +19,7 @@ struct RequestTests {
   private static let jumping = #"viewers.seeks={ "per_hour": 60, "forward_share": 0.7, "distance": "90s" }"#
 
   private static func run(_ overrides: [String], share: Double = 1, jobs: Int = 1) throws -> PlatformResults {
-    try TestPlatform.run(
-      try TestPlatform.scenario(overrides + (share > 0 ? ["player.cmcd_sample=\(share)"] : [])), jobs: jobs)
+    try TestPlatform.run(["duration=7min"] + overrides + (share > 0 ? ["player.cmcd_sample=\(share)"] : []), jobs: jobs)
   }
 
   /// The requests of each session in the order in which it sent them.
@@ -100,7 +99,8 @@ struct RequestTests {
     func formats(_ player: String, _ packaging: CMCD.Format) throws -> Set<String> {
       var pattern = TestPlatform.pattern
       pattern.packaging = packaging
-      let scenario = try TestPlatform.scenario("player.cmcd_sample=1", "player.abr=\(player)")
+      let scenario = try TestPlatform.scenario(
+        "duration=3min", "viewers.premiere=null", "player.cmcd_sample=1", "player.abr=\(player)")
       let world = try World(scenario: scenario, pattern: pattern, identity: RunIdentity(seed: 1))
       let requests = try #require(PlatformResults(world.run(jobs: 1)).requests)
       return Set(requests.compactMap { $0.cmcd.format?.rawValue })
@@ -220,13 +220,13 @@ struct RequestTests {
     let share = Double(chosen.count) / Double(try Self.sessions(all).count)
     #expect(share > 0.15 && share < 0.25)
     let rows = try #require(all.requests).filter { chosen.contains($0.session.identifier) }
-    #expect(rows.map { "\($0)" } == part.requests?.map { "\($0)" })
+    #expect(rows == part.requests)
   }
 
   @Test("the table is the same for any number of threads")
   func jobs() throws {
-    func table(jobs: Int) throws -> [String] {
-      try #require(try Self.run([Self.lostSite, "cdn.steering={}"], share: 0.1, jobs: jobs).requests).map { "\($0)" }
+    func table(jobs: Int) throws -> [RequestRecord] {
+      try #require(try Self.run([Self.lostSite, "cdn.steering={}"], share: 0.1, jobs: jobs).requests)
     }
     let (one, two) = (try table(jobs: 1), try table(jobs: 2))
     #expect(one.count > 1000 && one == two)

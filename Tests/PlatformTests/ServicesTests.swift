@@ -11,7 +11,7 @@ import TextFormats
   private static let quick = #"services={"gateway": {"servers": 8}}"#
 
   private func summary(_ overrides: String..., jobs: Int = 1) throws -> PlatformResults {
-    try TestPlatform.run(try TestPlatform.scenario(overrides), jobs: jobs)
+    try TestPlatform.run(overrides, jobs: jobs)
   }
 
   private func value(_ results: PlatformResults, _ component: String, _ metric: String, _ entity: String = "all")
@@ -46,8 +46,7 @@ import TextFormats
   @Test("neither threads nor the queue change the run")
   func deterministic() throws {
     let alone = try summary(Self.quick)
-    let together = try TestPlatform.run(
-      try TestPlatform.scenario(Self.quick), jobs: 3, identity: RunIdentity(seed: 1, queue: .heap))
+    let together = try TestPlatform.run([Self.quick], jobs: 3, identity: RunIdentity(seed: 1, queue: .heap))
     #expect(together.digest == alone.digest && together.summary.count == alone.summary.count)
   }
 

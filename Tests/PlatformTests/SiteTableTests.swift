@@ -36,12 +36,11 @@ struct SiteTableTests {
   @Test(
     "equal sites in a list or a table are the run of as many by number, byte by byte", arguments: ["exact", "fast"])
   func equalSites(fidelity: String) throws {
-    let number = try TestPlatform.run(
-      try TestPlatform.scenario("cdn.edge.sites=3", "fidelity=\(fidelity)", "cdn.regional={\"count\": 2}"))
-    let list = try TestPlatform.run(
-      try TestPlatform.scenario(
-        #"cdn.edge.sites=[{"share": 0.2}, {"share": 0.2, "disk": "5GB"}, {"share": 0.2, "link": "1Gbit/s"}]"#,
-        "fidelity=\(fidelity)", "cdn.regional={\"count\": 2}"))
+    let number = try TestPlatform.run(["cdn.edge.sites=3", "fidelity=\(fidelity)", "cdn.regional={\"count\": 2}"])
+    let list = try TestPlatform.run([
+      #"cdn.edge.sites=[{"share": 0.2}, {"share": 0.2, "disk": "5GB"}, {"share": 0.2, "link": "1Gbit/s"}]"#,
+      "fidelity=\(fidelity)", "cdn.regional={\"count\": 2}",
+    ])
     let table = try TestPlatform.run(
       try Self.scenario("name\nedge-0\nedge-1\nedge-2\n", "fidelity=\(fidelity)", "cdn.regional={\"count\": 2}"))
     for other in [list, table] {

@@ -123,7 +123,7 @@ struct SteeringTests {
   // MARK: - Runs
 
   private static let overflow = [
-    "viewers.premiere=null", "duration=40min", "warmup=0s", "cdn.edge.sites=2", "viewers.earlier=1h",
+    "viewers.premiere=null", "duration=30min", "warmup=0s", "cdn.edge.sites=2", "viewers.earlier=1h",
     "network.origin_link=50Gbit/s", "cdn.edge.disk=20GB",
     #"cdn.providers=[{"name": "second", "hit_ratio": 0.9, "contracts": [{"per_gb": [{"price": 0.1}], "days": 1}]}]"#,
   ]
@@ -131,15 +131,14 @@ struct SteeringTests {
   @Test("links stay at the threshold, and the provider has what goes beyond", arguments: ["exact", "fast"])
   func threshold(fidelity: String) throws {
     let base = Self.overflow + ["fidelity=\(fidelity)", "network.edge_link=100Gbit/s"]
-    let free = try TestPlatform.run(try TestPlatform.scenario(base))
+    let free = try TestPlatform.run(base)
     let gbps = free.value("edge_gbps") / 2
     // Links for what the sites carry: 60 % of that is the threshold.
     let tight = try TestPlatform.run(
-      try TestPlatform.scenario(
-        base + [
-          "network.edge_link=\(Int(gbps * 1e6))kbit/s", #"cdn.overflow={"above": 0.6}"#,
-          #"cdn.steering={"by": "manifest", "ttl": "60s", "interval": "60s"}"#,
-        ]))
+      base + [
+        "network.edge_link=\(Int(gbps * 1e6))kbit/s", #"cdn.overflow={"above": 0.6}"#,
+        #"cdn.steering={"by": "manifest", "ttl": "60s", "interval": "60s"}"#,
+      ])
     let last = tight.timeseries.filter { $0.metric == "edge_utilisation" && $0.entity == "all" }.suffix(10)
     let use = last.reduce(0) { $0 + $1.value } / Double(last.count)
     #expect(abs(use - 0.6) < 0.06, "\(use)")
@@ -155,8 +154,7 @@ struct SteeringTests {
   @Test("a share of the viewers goes to the provider at all times", arguments: ["exact", "fast"])
   func constantShare(fidelity: String) throws {
     let run = try TestPlatform.run(
-      try TestPlatform.scenario(
-        Self.overflow + [#"cdn.overflow={"above": 10, "share": 0.3}"#, "fidelity=\(fidelity)", "viewers.earlier=0s"]))
+      Self.overflow + [#"cdn.overflow={"above": 10, "share": 0.3}"#, "fidelity=\(fidelity)", "viewers.earlier=0s"])
     let share = run.value("provider_sessions") / run.value("sessions")
     #expect(abs(share - 0.3) < 0.05, "\(share)")
   }
@@ -164,8 +162,7 @@ struct SteeringTests {
   @Test("the peak of a short run is its mean")
   func shortRun() throws {
     let run = try TestPlatform.run(
-      try TestPlatform.scenario(
-        Self.overflow + [#"cdn.overflow={"above": 10, "share": 0.3}"#, "duration=4min", "viewers.earlier=0s"]))
+      Self.overflow + [#"cdn.overflow={"above": 10, "share": 0.3}"#, "duration=4min", "viewers.earlier=0s"])
     #expect(run.value("provider_gbps") > 0)
     #expect(abs(run.value("provider_peak_gbps") / run.value("provider_gbps") - 1) < 1e-9)
   }
@@ -173,23 +170,21 @@ struct SteeringTests {
   @Test("a shared link whose sites are all simulated costs as much as in the whole platform")
   func linkContract() throws {
     let contract = #"{"per_gb": [{"price": 0.1}], "commitment": "1000TB", "days": 1}"#
-    let run = try TestPlatform.run(
-      try TestPlatform.scenario(
-        "viewers.premiere=null", "scale.fraction=0.5",
-        #"network.shared_links=[{"name": "ring", "sites": ["edge-0"], "capacity": "1Gbit/s", "contract": \#(contract)}]"#
-      ))
+    let run = try TestPlatform.run([
+      "viewers.premiere=null", "scale.fraction=0.5",
+      #"network.shared_links=[{"name": "ring", "sites": ["edge-0"], "capacity": "1Gbit/s", "contract": \#(contract)}]"#,
+    ])
     #expect(abs(run.value("cost_by_provider", entity: "ring") / 100_000 - 1) < 1e-9)
   }
 
   @Test("when a site is lost its viewers watch on elsewhere, in both engines alike", arguments: ["exact", "fast"])
   func lostSite(fidelity: String) throws {
     let run = try TestPlatform.run(
-      try TestPlatform.scenario(
-        Self.overflow + [
-          "cdn.edge.sites=3", "fidelity=\(fidelity)", #"cdn.overflow={"above": 0.9}"#,
-          #"cdn.steering={"above": 0.8, "detection": "2s"}"#, "network.edge_link=1Gbit/s",
-          #"failures=[{"at": "20:15", "what": "edge-site", "which": [1], "duration": "10min"}]"#,
-        ]))
+      Self.overflow + [
+        "cdn.edge.sites=3", "fidelity=\(fidelity)", #"cdn.overflow={"above": 0.9}"#,
+        #"cdn.steering={"above": 0.8, "detection": "2s"}"#, "network.edge_link=1Gbit/s",
+        #"failures=[{"at": "20:15", "what": "edge-site", "which": [1], "duration": "10min"}]"#,
+      ])
     #expect(run.value("steered_sessions") > 30)
     #expect(run.value("left_in_stall") < run.value("steered_sessions") / 10)
     let lost = run.timeseries.filter { $0.metric == "edge_gbps" && $0.entity == "edge-1" }
@@ -199,8 +194,7 @@ struct SteeringTests {
   @Test("sites behind a shared link carry together no more than it does", arguments: ["exact", "fast"])
   func sharedLink(fidelity: String) throws {
     let shared = #"network.shared_links=[{"name": "ring", "sites": ["edge-0", "edge-1"], "capacity": "150Mbit/s"}]"#
-    let run = try TestPlatform.run(
-      try TestPlatform.scenario("viewers.premiere=null", "cdn.edge.sites=3", shared, "fidelity=\(fidelity)"))
+    let run = try TestPlatform.run(["viewers.premiere=null", "cdn.edge.sites=3", shared, "fidelity=\(fidelity)"])
     let use = run.timeseries.filter { $0.metric == "shared_utilisation" }.map(\.value)
     #expect(!use.isEmpty && use.allSatisfy { $0 < 1.02 }, "\(use)")
     #expect(run.value("shared_full_s", entity: "ring") >= 120)
@@ -218,11 +212,10 @@ struct SteeringTests {
   @Test("links carry no more than they can, however many viewers full sites send to one another")
   func fullLinks() throws {
     let run = try TestPlatform.run(
-      try TestPlatform.scenario(
-        Self.overflow + [
-          "cdn.edge.sites=8", "fidelity=fast", #"cdn.overflow={"above": 0.9}"#, "network.edge_link=30Mbit/s",
-          #"cdn.steering={"above": 0.6, "detection": "2s"}"#,
-        ]))
+      Self.overflow + [
+        "cdn.edge.sites=8", "fidelity=fast", #"cdn.overflow={"above": 0.9}"#, "network.edge_link=30Mbit/s",
+        #"cdn.steering={"above": 0.6, "detection": "2s"}"#,
+      ])
     let use = run.timeseries.filter { $0.metric == "edge_utilisation" }.map(\.value)
     #expect(run.value("steered_sessions") > 1_000)
     #expect(!use.isEmpty && use.allSatisfy { $0 < 1.0001 }, "\(use.max() ?? 0)")

@@ -6,6 +6,9 @@ import TextFormats
 @testable import Platform
 
 /// A small platform for tests: two sites, a short catalog, ten minutes.
+///
+/// A run costs the segments that are watched, and viewers add up as it goes: seven minutes cost half of ten. Tests ask for no
+/// more minutes and viewers than their claims need.
 enum TestPlatform {
   /// Sizes like those of the ladder in scenarios/media, without reading files.
   static let pattern = SegmentPattern(
@@ -47,7 +50,15 @@ enum TestPlatform {
   }
 
   /// The run of the scenario as it stands, made once.
-  static let plainRun = Result { try run(scenario()) }
+  static let plainRun = Result { try run([]) }
+
+  /// Runs the scenario with overrides.
+  static func run(
+    _ overrides: [String], jobs: Int = 1, identity: RunIdentity = RunIdentity(seed: 1),
+    tolerance: Double = World.unnoticedShare
+  ) throws -> PlatformResults {
+    try run(scenario(overrides), jobs: jobs, identity: identity, tolerance: tolerance)
+  }
 
   /// Runs a scenario.
   static func run(

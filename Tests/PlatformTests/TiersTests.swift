@@ -9,7 +9,7 @@ import TextFormats
 @Suite("Servers, memory, times to live and the shield")
 struct TiersTests {
   private func run(_ overrides: [String], jobs: Int = 1, seed: UInt64 = 1) throws -> PlatformResults {
-    try TestPlatform.run(try TestPlatform.scenario(overrides), jobs: jobs, identity: RunIdentity(seed: seed))
+    try TestPlatform.run(["duration=7min"] + overrides, jobs: jobs, identity: RunIdentity(seed: seed))
   }
 
   private func row(_ results: PlatformResults, _ tier: String, _ entity: String = "all") throws -> CDNRow {
@@ -51,7 +51,8 @@ struct TiersTests {
   @Test("a bound on the load of a server spreads the requests more evenly than hashing alone")
   func boundedLoads() throws {
     func imbalance(_ overrides: [String], seed: UInt64) throws -> Double {
-      try #require(try row(try run(["cdn.edge.servers=4"] + overrides, seed: seed), "edge").serverImbalance)
+      try #require(
+        try row(try run(["cdn.edge.servers=4", "duration=10min"] + overrides, seed: seed), "edge").serverImbalance)
     }
     // Over the seeds 1 to 6 the busiest server had 1.50 to 1.86 times the mean with the bound, 1.77 to 2.51 without.
     let seeds = UInt64(1)...3
@@ -85,7 +86,7 @@ struct TiersTests {
   @Test("without any server a site passes everything through")
   func noServers() throws {
     let results = try run([
-      #"failures=[{ "at": "20:00", "what": "edge-server", "duration": "10min" }]"#, "warmup=0s",
+      #"failures=[{ "at": "20:00", "what": "edge-server", "duration": "7min" }]"#, "warmup=0s",
     ])
     let edge = try row(results, "edge")
     #expect(edge.hits == 0)
@@ -164,7 +165,7 @@ struct TiersTests {
   @Test("a regional cache places the files for which the sites below have no room")
   func placementAbove() throws {
     let placement = #""disk": "1GB", "policy": "hot-title-placement""#
-    let results = try run([
+    let results = try TestPlatform.run([
       "cdn.edge={ \(placement) }", "cdn.regional={ \(placement), \"count\": 1, \"link\": \"1Gbit/s\" }",
     ])
     // The same files would hardly ever be asked for: 1 request in 900 hit, where twice the disk at the sites saves 1 in 25.

@@ -9,20 +9,22 @@ import TextFormats
 @Suite("The whole platform, with every component on")
 struct WholePlatformTests {
   private static let everything = [
-    "output.session_sample=1", "output.interval=20s", "warmup=0s", "cdn.edge.disk=2GB", "cdn.edge.servers=2",
+    "viewers.memberships=500", "viewers.premiere.sessions=50", "output.session_sample=1",
+    "output.interval=20s",
+    "warmup=0s", "cdn.edge.disk=2GB", "cdn.edge.servers=2",
     "cdn.regional={ \"count\": 1, \"disk\": \"3GB\", \"link\": \"1Gbit/s\", \"origin_latency\": \"20ms\" }",
     #"cdn.shield={ "disk": "4GB", "link": "1Gbit/s" }"#, "cdn.steering={}",
     #"services={"gateway": {"servers": 8}, "relational": {"cache_hit": 0.5}, "object_store": {}}"#,
     #"viewers.services={"payment_share": 0.3}"#, "viewers.resume_share=0.8",
     "ingest.uploads=120/h", "ingest.source.rate=1Mbit/s", #"ingest.source.lengths=[{ "mean": "3min", "cv": 0.5 }]"#,
     "ingest.inspection.time_per_media=0.01", "ingest.workers.count=20",
-    #"live=[{ "name": "news", "audience": { "viewers": 60, "rise": "30s", "fall": "30s" } }]"#,
+    #"live=[{ "name": "news", "audience": { "viewers": 15, "rise": "30s", "fall": "30s" } }]"#,
   ]
   private static let cluster = #"cluster={"masters": 3, "node_timeout": "1s", "resume": {"write_interval": "20s"}"#
 
   private func run(cluster: String = "}", history: Bool = false, _ overrides: String...) throws -> PlatformResults {
     let positions = history ? [] : [Self.cluster + cluster]
-    return try TestPlatform.run(try TestPlatform.scenario(Self.everything + positions + overrides))
+    return try TestPlatform.run(Self.everything + positions + overrides)
   }
 
   /// The run without failures, made once.

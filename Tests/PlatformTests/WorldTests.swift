@@ -47,7 +47,7 @@ struct WorldTests {
   @Test("the viewers of a replication are the same under every policy and bit-rate rule")
   func commonRandomNumbers() throws {
     let variants = ["cdn.edge.policy=hot-title-placement", "player.abr=throughput", "network.origin_link=50Mbit/s"]
-    let runs = try [TestPlatform.plainRun.get()] + variants.map { try TestPlatform.run(try TestPlatform.scenario($0)) }
+    let runs = try [TestPlatform.plainRun.get()] + variants.map { try TestPlatform.run([$0]) }
     func viewers(_ run: PlatformResults) -> [String] {
       run.sessions.map {
         "\($0.site) \($0.process) \($0.number) \($0.arrivedAt) \($0.title) \($0.accessClass) \($0.offset)"
@@ -62,7 +62,7 @@ struct WorldTests {
   @Test("keeping half of the sites leaves the kept site's viewers as they are")
   func slices() throws {
     let whole = try TestPlatform.plainRun.get()
-    let half = try TestPlatform.run(try TestPlatform.scenario("scale.fraction=0.5"))
+    let half = try TestPlatform.run(["scale.fraction=0.5"])
     #expect(half.scale.keptSites == 1)
     #expect(half.value("sessions") < whole.value("sessions"))
     let kept = whole.sessions.filter { $0.site == 0 }.map(\.arrivedAt).sorted()
@@ -84,7 +84,7 @@ struct WorldTests {
 
   @Test("a network far too small stalls players and loses viewers, and the invariants still hold")
   func starvation() throws {
-    let starved = try TestPlatform.run(try TestPlatform.scenario("network.edge_link=40Mbit/s"))
+    let starved = try TestPlatform.run(["network.edge_link=40Mbit/s"])
     #expect(starved.value("left_at_startup") + starved.value("left_in_stall") > 0)
     #expect(starved.value("rebuffer_ratio") > 0.01)
     #expect(starved.value("edge_utilisation_peak") > 0.99)
@@ -96,8 +96,7 @@ struct WorldTests {
   func placementHelps() throws {
     var before = Double.infinity
     for disk in ["1GB", "5GB", "20GB"] {
-      let run = try TestPlatform.run(
-        try TestPlatform.scenario("cdn.edge.policy=hot-title-placement", "cdn.edge.disk=\(disk)"))
+      let run = try TestPlatform.run(["cdn.edge.policy=hot-title-placement", "cdn.edge.disk=\(disk)"])
       #expect(run.value("origin_bytes") < before)
       before = run.value("origin_bytes")
     }

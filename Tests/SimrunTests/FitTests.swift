@@ -51,11 +51,12 @@ struct FitTests {
   /// A log of the reference whose answers are those of an LRU cache that was empty when the log began.
   private func logOfNewCache(_ diskBytes: Int) throws -> String {
     let text = try Tool.shell("gzip -dc '\(Tool.path("Tests/Reference/logs/ber2.access.log.gz"))'", in: "/").output
-    var lines = text.split(separator: "\n").map { $0.split(separator: " ", omittingEmptySubsequences: false) }
+    // Foundation's splitting comes optimised; that of the standard library would be built like the tests.
+    var lines = text.components(separatedBy: "\n").dropLast().map { $0.components(separatedBy: " ") }
     // Bodies that were broken off are shorter than what the cache keeps.
-    var sizes: [Substring: Int] = [:]
+    var sizes: [String: Int] = [:]
     for line in lines { sizes[line[3]] = max(sizes[line[3], default: 0], Int(line[6]) ?? 0) }
-    var (uses, last) = ([Substring](), [Substring: Int]())
+    var (uses, last) = ([String](), [String: Int]())
     var (oldest, stored) = (0, 0)
     for index in lines.indices {
       let object = lines[index][3]
