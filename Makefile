@@ -1,8 +1,8 @@
 # make run    install what is missing, build, simulate scenarios/peak.json
 # make test   the same set-up, the whole test suite
-# make test ONLY=PlatformTests   some of the tests (ONLY=A,B), and only what they need is built
-# make test ONLY=PlatformTests FILTER=LiveTests   of these, the suites or tests whose names match; from the second
+# make test ONLY=PlatformTests   some of the tests (ONLY=A,B), and only what they need is built; from the second
 #   time on a changed line of Platform is built in seconds
+# make test ONLY=PlatformTests FILTER=LiveTests   of these, the suites or tests whose names match
 # make install   the executable, its manual page, completions and scenarios under PREFIX (/usr/local)
 # make deb    a Debian package in .build
 # make wheel  the Python package with the executable inside, in .build/python
@@ -14,6 +14,7 @@ SWIFT ?= swift
 # What is tested is optimised, with assertions on: tests simulate, and the invariants are asserted. Debug information
 # would take a quarter of the compiler's time, and nothing reads it there: a failure tells its place without.
 TEST_FLAGS = -c release -debug-info-format none --scratch-path .build/tests -Xswiftc -enable-testing -Xswiftc -assert-config -Xswiftc Debug
+TEST_JOBS = $(shell expr $$(nproc) + 4)
 export SWIFT_BACKTRACE = enable=no
 
 PREFIX ?= /usr/local
@@ -27,12 +28,14 @@ run: build
 build: dependencies
 	$(SWIFT) build -c release --product simrun
 
-# The product of all tests needs everything but the benchmarks.
+# The product of all tests needs everything but the benchmarks. SwiftPM knows no critical path, and would leave Platform to
+# the end, alone on one core: so what it needs comes first, and more modules are under way than there are cores.
 test: export SIMRUN_TESTS = 1
 test: export SIMRUN_ONLY = $(ONLY)
 test: export SIMRUN_FILTER = $(FILTER)
 test: dependencies
-	$(SWIFT) build $(TEST_FLAGS) --product simrunPackageTests
+	$(if $(ONLY),,$(SWIFT) build $(TEST_FLAGS) --jobs $(TEST_JOBS) --target Scenarios)
+	$(SWIFT) build $(TEST_FLAGS) $(if $(ONLY),,--jobs $(TEST_JOBS)) --product simrunPackageTests
 	@scripts/run-tests $(SWIFT) test $(TEST_FLAGS) --skip-build $(if $(FILTER),--filter '$(FILTER)')
 
 lint:

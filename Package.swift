@@ -28,11 +28,11 @@ let isBuiltForTests = Context.environment["SIMRUN_TESTS"] != nil
 /// No function's body stands in the interface, so that what imports the module is not built again when one changes.
 let opaque: [SwiftSetting] = [.unsafeFlags(["-disable-cmo", "-no-emit-module-separately-wmo"])]
 
-/// Where `make test FILTER=…` chooses some suites, a changed line costs its file, and not the module.
+/// Where `make test ONLY=…` or `FILTER=…` chooses some tests, a changed line costs its file, and not the module.
 ///
-/// What is built so runs less than half as fast, which does not pay for all tests.
+/// What is built so runs slower, which does not pay for all tests.
 let fileByFile: [SwiftSetting]? =
-  Context.environment["SIMRUN_FILTER", default: ""].isEmpty
+  ["SIMRUN_ONLY", "SIMRUN_FILTER"].allSatisfy { Context.environment[$0, default: ""].isEmpty }
   ? nil : [.unsafeFlags(["-disable-cmo", "-no-whole-module-optimization", "-incremental", "-num-threads", "0"])]
 
 /// - Parameter whenTested: further settings where it `isBuiltForTests`.
@@ -162,7 +162,7 @@ let package = Package(
     tests("NetModelTests", ["NetModel", "ReferenceData", "SimEngine", "TextFormats"], computesMuch: true),
     tests("CDNModelTests", ["CDNModel", "ReferenceData", "SimEngine", "TextFormats"], computesMuch: true),
     tests("ClusterModelTests", ["ClusterModel", "ReferenceData", "SimEngine", "TextFormats"]),
-    tests("BackendModelTests", ["BackendModel", "ReferenceData", "SimEngine", "TextFormats"]),
+    tests("BackendModelTests", ["BackendModel", "ReferenceData", "SimEngine", "TextFormats"], computesMuch: true),
     tests("PlayerModelTests", ["PlayerModel", "ReferenceData", "SimEngine", "TextFormats", "MediaFormats"]),
     tests(
       "IngestModelTests", ["IngestModel", "SimEngine", "TextFormats", "MediaFormats"], computesMuch: true),
