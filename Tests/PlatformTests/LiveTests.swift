@@ -296,8 +296,7 @@ struct LiveTests {
   func halfTime() throws {
     let halfTime = #", "half_time": { "at": "20:03", "length": "4min", "leave": 0.5, "come_back": 0.8 }"#
     let results = try Self.run(
-      #""latency": "6s""#, viewers: 1_000, audience: halfTime, "duration=10min", "live[0].segment=4s",
-      "live[0].latency=12s")
+      #""latency": "12s""#, viewers: 1_000, audience: halfTime, "duration=10min", "live[0].segment=4s")
     let (before, during, after) = (
       Self.watching(results, minute: 3), Self.watching(results, minute: 6), Self.watching(results, minute: 10)
     )

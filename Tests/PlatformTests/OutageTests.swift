@@ -27,7 +27,7 @@ struct OutageTests {
       results.value("left_at_startup") + results.value("left_in_stall")
     }
     #expect(stranded.value("steered_sessions") == 0 && stranded.value("unanswered_requests") > 0)
-    // Over the seeds 1 to 6: 151 to 169 sessions steered; 1674 to 1979 requests unanswered without steering and, because
+    // Seeds 1 to 6, ten minutes: 151 to 169 sessions steered; 1674 to 1979 requests unanswered without steering and, because
     // who asks just before the site is back is not sent away any more, 0 to 3 with it; 132 to 153 viewers more lost
     // without, 11 to 30 with it.
     #expect(steered.value("steered_sessions") > 120)
@@ -82,7 +82,7 @@ struct OutageTests {
     #expect(lost.value("bypassed_fetches") > 5_000)
     #expect(lost.value("regional_refusals") > 50 && lost.value("regional_refusals") < 500)
     #expect(lost.value("origin_bytes") > sound.value("origin_bytes"))
-    // Over the seeds 1 to 6: 6516 to 8032 fetches pass it, and not one viewer more leaves in a stall.
+    // Seeds 1 to 6, ten minutes: 6516 to 8032 fetches pass it, and not one viewer more leaves in a stall.
     #expect(lost.value("left_in_stall") == sound.value("left_in_stall"))
     let edge = try #require(lost.cdn.first { $0.tier == "edge" && $0.entity == "all" })
     #expect(edge.refused > 0 && edge.refused < edge.fetches)
