@@ -14,7 +14,6 @@ SWIFT ?= swift
 # What is tested is optimised, with assertions on: tests simulate, and the invariants are asserted. Debug information
 # would take a quarter of the compiler's time, and nothing reads it there: a failure tells its place without.
 TEST_FLAGS = -c release -debug-info-format none --scratch-path .build/tests -Xswiftc -enable-testing -Xswiftc -assert-config -Xswiftc Debug
-TEST_JOBS = $(shell expr $$(nproc) + 4)
 export SWIFT_BACKTRACE = enable=no
 
 PREFIX ?= /usr/local
@@ -28,14 +27,12 @@ run: build
 build: dependencies
 	$(SWIFT) build -c release --product simrun
 
-# The product of all tests needs everything but the benchmarks. SwiftPM knows no critical path, and would leave Platform to
-# the end, alone on one core: so what it needs comes first, and more modules are under way than there are cores.
+# The product of all tests needs everything but the benchmarks.
 test: export SIMRUN_TESTS = 1
 test: export SIMRUN_ONLY = $(ONLY)
 test: export SIMRUN_FILTER = $(FILTER)
 test: dependencies
-	$(if $(ONLY),,$(SWIFT) build $(TEST_FLAGS) --jobs $(TEST_JOBS) --target Scenarios)
-	$(SWIFT) build $(TEST_FLAGS) $(if $(ONLY),,--jobs $(TEST_JOBS)) --product simrunPackageTests
+	$(SWIFT) build $(TEST_FLAGS) --product simrunPackageTests
 	@scripts/run-tests $(SWIFT) test $(TEST_FLAGS) --skip-build $(if $(FILTER),--filter '$(FILTER)')
 
 lint:
