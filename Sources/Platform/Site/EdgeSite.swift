@@ -258,6 +258,7 @@ struct EdgeSiteState: PartitionState, ~Copyable {
     checkInvariants(at: now)
   }
 
+  // Seldom due: kept out of the loop over events, which would carry its copies of audience and node.
   @inline(never)
   private mutating func checkInvariants(at now: SimTime) {
     audience.check(&record, at: now)
