@@ -1,5 +1,6 @@
-# make run    install what is missing, build, simulate scenarios/peak.json
-# make test   the same set-up, the whole test suite
+# make run    install what is missing, build, simulate one region of scenarios/peak.json
+# make test   the same set-up, then the tests of every module
+# make test-slow   the long statistical and fidelity studies: test functions whose names begin with `slowTier`
 # make test ONLY=PlatformTests   some of the tests (ONLY=A,B), and only what they need is built; from the second
 #   time on a changed line of Platform is built in seconds
 # make test ONLY=PlatformTests FILTER=LiveTests   of these, the suites or tests whose names match
@@ -8,41 +9,64 @@
 # make wheel  the Python package with the executable inside, in .build/python
 # make image  a container image as a file for `docker load` and `podman load`, in .build
 # make example   reports/example, after a change of the model or of scenarios/peak.json
-# make lint   formatting and style, as CI checks them
+# make lint   swift-format, ruff, mypy and shellcheck, as CI runs them
+# make api-check   fail if a public declaration of a release was removed or changed
 
 SWIFT ?= swift
 # What is tested is optimised, with assertions on: tests simulate, and the invariants are asserted. Debug information
 # would take a quarter of the compiler's time, and nothing reads it there: a failure tells its place without.
 TEST_FLAGS = -c release -debug-info-format none --scratch-path .build/tests -Xswiftc -enable-testing -Xswiftc -assert-config -Xswiftc Debug
+# For a debugger or a profiler with line numbers: make build DEBUG_INFO=dwarf
+DEBUG_INFO ?= none
+BUILD_FLAGS = -c release -debug-info-format $(DEBUG_INFO)
+SLOW_TESTS = slowTier
 export SWIFT_BACKTRACE = enable=no
+# Package.swift then compiles the modules without hot loops unoptimised.
+export SIMRUN_MAKE = 1
 
 PREFIX ?= /usr/local
 SHARE = $(DESTDIR)$(PREFIX)/share
 
-.PHONY: run build test lint format bench clean dependencies static install deb wheel image example
+.PHONY: run build test test-slow test-build api-check lint format bench clean dependencies static install deb wheel image example
 
 run: build
-	.build/release/simrun scenarios/peak.json
+	.build/release/simrun scenarios/peak.json --set scale.fraction=0.1
+	@echo
+	@echo "That was one region of ten. Its report is reports/peak/report.html, with the CSV files beside it."
+	@echo "The whole platform:      .build/release/simrun scenarios/peak.json"
+	@echo "Compare cache policies:  .build/release/simrun compare scenarios/peak.json --set scale.fraction=0.1 \\"
+	@echo "                           --replications 1 --vary cdn.edge.policy=lru,hot-title-placement"
 
 build: dependencies
-	$(SWIFT) build -c release --product simrun
+	$(SWIFT) build $(BUILD_FLAGS) --product simrun
+
+test test-slow test-build: export SIMRUN_TESTS = 1
+test test-slow test-build: export SIMRUN_ONLY = $(ONLY)
+test test-slow test-build: export SIMRUN_FILTER = $(FILTER)
 
 # The product of all tests needs everything but the benchmarks.
-test: export SIMRUN_TESTS = 1
-test: export SIMRUN_ONLY = $(ONLY)
-test: export SIMRUN_FILTER = $(FILTER)
-test: dependencies
+test-build: dependencies
 	$(SWIFT) build $(TEST_FLAGS) --product simrunPackageTests
-	@scripts/run-tests $(SWIFT) test $(TEST_FLAGS) --skip-build $(if $(FILTER),--filter '$(FILTER)')
+
+# A filter selects from both tiers.
+test: test-build
+	@scripts/run-tests $(SWIFT) test $(TEST_FLAGS) --skip-build $(if $(FILTER),--filter '$(FILTER)',--skip '$(SLOW_TESTS)')
+
+test-slow: test-build
+	@scripts/run-tests $(SWIFT) test $(TEST_FLAGS) --skip-build --filter '$(SLOW_TESTS)'
+
+api-check: build
+	scripts/api-check
 
 lint:
 	$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests Benchmarks
+	scripts/lint-scripts
 
 format:
 	$(SWIFT) format format --in-place --recursive --parallel Package.swift Sources Tests Benchmarks
 
 bench: dependencies
-	$(SWIFT) build -c release --product simbench
+	$(SWIFT) build $(BUILD_FLAGS) --product simbench
 	.build/release/simbench engine
 
 static: build

@@ -3,8 +3,8 @@ import PackageDescription
 
 /// Settings of every Swift target.
 ///
-/// Libraries carry no unsafe flags, so that other packages can depend on them; their hot generic types are `@inlinable`
-/// instead.
+/// SwiftPM refuses unsafe flags in a dependency, so libraries get them only where the Makefile asks for them through the
+/// environment. Hot generic types are `@inlinable` instead.
 let settings: [SwiftSetting] = [
   .enableUpcomingFeature("ExistentialAny"),
   .enableUpcomingFeature("MemberImportVisibility"),
@@ -22,8 +22,11 @@ let unoptimised: [SwiftSetting] = [
   .unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"], .when(configuration: .release))
 ]
 
-/// `make test` says so: modules that compute little are then `unoptimised`.
+/// Set by `make test`.
 let isBuiltForTests = Context.environment["SIMRUN_TESTS"] != nil
+
+/// Settings of modules without hot loops: `unoptimised` when the Makefile builds them, optimised in a client's package.
+let cold = isBuiltForTests || Context.environment["SIMRUN_MAKE"] != nil ? unoptimised : []
 
 /// No function's body stands in the interface, so that what imports the module is not built again when one changes.
 let opaque: [SwiftSetting] = [.unsafeFlags(["-disable-cmo", "-no-emit-module-separately-wmo"])]
@@ -38,6 +41,11 @@ let fileByFile: [SwiftSetting]? =
 /// - Parameter whenTested: further settings where it `isBuiltForTests`.
 func module(_ name: String, _ dependencies: [Target.Dependency] = [], whenTested: [SwiftSetting] = []) -> Target {
   .target(name: name, dependencies: dependencies, swiftSettings: settings + (isBuiltForTests ? whenTested : []))
+}
+
+/// A module without hot loops. Code that runs once for every request, log line or table row does not belong in one.
+func coldModule(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
+  .target(name: name, dependencies: dependencies, swiftSettings: settings + cold)
 }
 
 func tests(_ name: String, _ dependencies: [Target.Dependency], computesMuch: Bool = false) -> Target {
@@ -74,10 +82,10 @@ let package = Package(
     // Ground floor: the clock, and the text that people write.
     module("SimEngine", ["CGSL"]),
     module("TextFormats", ["CZlib", "CZstd"]),
-    module("Arguments", ["TextFormats"], whenTested: unoptimised),
+    coldModule("Arguments", ["TextFormats"]),
 
     // Formats and numerics: know no clock.
-    module("MediaFormats", ["TextFormats"]),
+    module("MediaFormats", ["TextFormats"], whenTested: unoptimised),
     module("AccessLogs", ["TextFormats"]),
     module("QuantEval", ["SimEngine", "TextFormats", "CBLAS", "CIntegerKernels", "CZlib"]),
 
@@ -90,12 +98,12 @@ let package = Package(
     module("IngestModel", ["SimEngine", "TextFormats", "MediaFormats"]),
 
     // What a scenario file says.
-    module(
+    coldModule(
       "Scenarios",
       [
         "SimEngine", "TextFormats", "NetModel", "CDNModel", "ClusterModel", "PlayerModel", "BackendModel",
         "IngestModel",
-      ], whenTested: unoptimised),
+      ]),
 
     // The streaming platform assembled from the models.
     module(
@@ -106,39 +114,47 @@ let package = Package(
       ], whenTested: fileByFile ?? opaque),
 
     // What a run found, as figures and tables; and what it should find, worked out without one.
-    module(
+    coldModule(
       "Findings",
       [
         "Platform", "Scenarios", "SimEngine", "TextFormats", "CDNModel", "ClusterModel", "PlayerModel", "BackendModel",
         "IngestModel",
-      ], whenTested: unoptimised),
+      ]),
 
     // Studies run the platform; Reporting writes what they find.
     module("Reporting", ["SimEngine", "TextFormats", "CSQLite"], whenTested: unoptimised),
-    module(
+    coldModule(
       "Studies",
       [
         "Findings", "Platform", "Scenarios", "CDNModel", "NetModel", "PlayerModel", "AccessLogs", "Reporting",
         "SimEngine", "TextFormats",
-      ],
-      whenTested: unoptimised),
+      ]),
 
-    // What verbs share, and the verbs of QuantEval, apart from those of the simulator: neither builds the other.
-    module("Commands", ["Arguments", "Reporting"], whenTested: unoptimised),
+    // Turns access logs into a scenario.
     module(
+      "Fitting",
+      [
+        "Studies", "Findings", "Platform", "Scenarios", "CDNModel", "AccessLogs", "Reporting", "SimEngine",
+        "TextFormats",
+      ], whenTested: unoptimised),
+
+    // What commands share, and the commands of QuantEval.
+    coldModule("Commands", ["Arguments", "Reporting"]),
+    coldModule(
       "QuantCommands",
       [
         "Arguments", "Commands", "QuantEval", "Studies", "Reporting", "Findings", "Platform", "Scenarios",
         "CDNModel", "PlayerModel", "SimEngine", "TextFormats",
-      ], whenTested: unoptimised),
+      ]),
 
     .executableTarget(
       name: "simrun",
       dependencies: [
-        "Arguments", "Commands", "QuantCommands", "Studies", "Reporting", "Findings", "Platform", "Scenarios",
+        "Arguments", "Commands", "QuantCommands", "Fitting", "Studies", "Reporting", "Findings", "Platform",
+        "Scenarios",
         "NetModel", "CDNModel", "ClusterModel", "PlayerModel", "MediaFormats", "AccessLogs", "TextFormats", "SimEngine",
       ],
-      swiftSettings: executableSettings + (isBuiltForTests ? unoptimised : [])),
+      swiftSettings: executableSettings + cold),
     .executableTarget(
       name: "simbench",
       dependencies: [
@@ -172,7 +188,8 @@ let package = Package(
     tests(
       "StudiesTests",
       [
-        "Studies", "Findings", "Platform", "Scenarios", "CDNModel", "PlayerModel", "Reporting", "ReferenceData",
+        "Fitting", "Studies", "Findings", "Platform", "Scenarios", "CDNModel", "PlayerModel", "Reporting",
+        "ReferenceData",
         "SimEngine", "TextFormats",
       ]),
     tests("SimrunTests", ["simrun", "Studies", "TextFormats", "CSQLite"]),

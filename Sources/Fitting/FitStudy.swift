@@ -1,6 +1,7 @@
 public import AccessLogs
-import Scenarios
 import Reporting
+import Scenarios
+public import Studies
 import TextFormats
 
 /// Learns a scenario from access logs.

@@ -3,6 +3,7 @@ import Findings
 import Reporting
 import Scenarios
 import SimEngine
+import Studies
 import TextFormats
 
 /// What logs say themselves, under the names that a run has for it: by site and for all, in sum and by five minutes.

@@ -3,7 +3,7 @@
 
 import Findings
 import Scenarios
-import Reporting
+public import Reporting
 public import SimEngine
 public import TextFormats
 

@@ -1,14 +1,14 @@
-import Findings
+package import Findings
 import Reporting
 import Scenarios
 import SimEngine
-import TextFormats
+package import TextFormats
 
 /// Writes what runs found: tidy CSV files and run.json.
 ///
 /// run.json names every replication with its digest: as long as it is there, it describes the tables beside it, and a
 /// later run may take finished replications over from them (`FinishedReplications`).
-struct ResultFiles {
+package struct ResultFiles {
   static let manifestName = "run.json"
   /// Name of the configuration of a run that varies nothing.
   static let baseName = "base"
@@ -27,13 +27,13 @@ struct ResultFiles {
   }
 
   /// The columns that say which run a row belongs to; every table begins with them.
-  static let identityColumns = ["scenario", "configuration", "replication"]
+  package static let identityColumns = ["scenario", "configuration", "replication"]
   /// Files that stand beside the tables of a run and are about these.
   private static let besides = [
     MeasuredComparison.tableName, MeasuredComparison.seriesName, GapExplanation.tableName, "baseline.csv",
     "compare.csv", "find.csv", ReportFiles.pageName,
   ]
-  static let metricColumns = ["component", "entity", "metric", "unit", "value"]
+  package static let metricColumns = ["component", "entity", "metric", "unit", "value"]
 
   /// Puts the results of a run into a folder, and takes out all that is left of an earlier one: only when everything is
   /// written, so that a full disk leaves the earlier ones as they were.
@@ -137,7 +137,7 @@ struct ResultFiles {
   /// Metrics as the tables have them.
   ///
   /// - Parameter begin: fills the leading columns of a row.
-  static func rows(
+  package static func rows(
     _ metrics: [MetricRow], leading: [String], _ begin: (inout Table, MetricRow) -> Void
   ) -> Table {
     var rows = Table(leading + metricColumns)

@@ -59,7 +59,7 @@ struct PolicyTests {
   }
 
   @Test("every invariant holds after every request, for every policy at every size", arguments: [1, 2, 3])
-  func invariants(seed: Int) throws {
+  func slowTierInvariants(seed: Int) throws {
     let long = PolicyTests.trace(
       seed: UInt64(seed), requests: Build.isOptimised ? 3000 : 400, objects: Build.isOptimised ? 150 : 60)
     // Its table has 65 536 buckets, and every check looks into each of them.

@@ -277,7 +277,7 @@ struct FaultTests {
   }
 
   @Test("under random faults no slot has two masters in an epoch; once they stop, all converge", arguments: 0..<60)
-  func randomFaults(seed: Int) throws {
+  func slowTierRandomFaults(seed: Int) throws {
     var random = RandomStream(StreamKey(seed: UInt64(seed), replication: 0, entity: "test", purpose: "faults"))
     let masters = 3 + random.below(3)
     let replicas = 1 + random.below(2)
@@ -350,7 +350,7 @@ struct RestTests {
   }
 
   @Test("a failover after a leap is as one after waiting")
-  func failover() throws {
+  func slowTierFailover() throws {
     var medians: [Double] = []
     for leaps in [true, false] {
       var stages: [Double] = []

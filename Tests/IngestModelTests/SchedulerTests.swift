@@ -6,7 +6,7 @@ import Testing
 @Suite("The scheduler")
 struct SchedulerTests {
   @Test("it publishes every title at the nanosecond at which a scheduler that sorts one long list does")
-  func oracle() {
+  func slowTierOracle() {
     var published = 0
     for seed in 0..<24 { published += compareWithOracle(seed: seed) }
     #expect(published > 24)

@@ -74,7 +74,7 @@ struct AheadTests {
         #"failures=[{"at": "20:04:20", "what": "edge-link", "remaining": 0.3, "duration": "90s"}]"#,
       ],
     ])
-  func agrees(overrides: [String]) throws {
+  func slowTierAgrees(overrides: [String]) throws {
     let (exact, fast) = try both(["duration=7min"] + overrides)
     #expect(wishes(fast) == wishes(exact))
     #expect(fast.value("sessions") == exact.value("sessions"))
@@ -285,7 +285,7 @@ struct AheadTests {
         "failures=[\(originFails), \(siteFails)]",
       ],
     ])
-  func takesTurns(overrides: [String]) throws {
+  func slowTierTakesTurns(overrides: [String]) throws {
     // For three of ten minutes the origin sends a tenth of what it is asked for.
     let (exact, fast) = try bothPastFullLinks(
       ["viewers.memberships=6000", "network.origin_link=2Gbit/s", "failures=[\(Self.originFails)]"] + overrides)

@@ -17,7 +17,7 @@ import TextFormats
   ]
 
   @Test("in a steady platform without failures the envelope and the simulation agree within 10 %")
-  func steady() throws {
+  func slowTierSteady() throws {
     let scenario = try TestPlatform.scenario(Self.steady)
     let results = try TestPlatform.run(scenario, jobs: 2)
     let rows = Explanation(scenario: scenario, pattern: TestPlatform.pattern).rows

@@ -373,7 +373,7 @@ struct LiveTests {
       (#""latency": "3s""#, "cdn.edge.live.coalescing=locked", "100Gbit/s", false),
       (#""latency": "8s""#, "player.abr=hls.js@1.6", "100Gbit/s", false),
     ])
-  func ahead(channel: String, setting: String, link: String, takesTurns: Bool) throws {
+  func slowTierAhead(channel: String, setting: String, link: String, takesTurns: Bool) throws {
     func run(_ fidelity: Fidelity) throws -> PlatformResults {
       try Self.run(
         channel, viewers: 300, setting, "network.edge_link=\(link)", "fidelity=\(fidelity.rawValue)",

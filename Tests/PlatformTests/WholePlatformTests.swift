@@ -64,7 +64,7 @@ struct WholePlatformTests {
   @Test(
     "a failure changes nothing before it begins, never who comes and what they want, and something after it",
     arguments: FailureSettings.kinds.map { $0.name })
-  func commonRandomNumbers(kind: String) throws {
+  func slowTierCommonRandomNumbers(kind: String) throws {
     // A gateway that only restarts loses but the calls of that moment, of which there may be none.
     let remaining = kind == "gateway" ? ", \"remaining\": 0.01" : ""
     let sound = try kind == "store-node" ? Self.soundWithHistory.get() : Self.sound.get()

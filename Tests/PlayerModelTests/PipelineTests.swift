@@ -102,7 +102,7 @@ struct PipelineTests {
   }
 
   @Test("no damaged file crashes, hangs or loses a frame")
-  func mutants() throws {
+  func slowTierMutants() throws {
     let text = try JSONText(readingFile: Self.media + "malformed/expect.json")
     guard case .array(let items) = text.root.content else {
       Issue.record("the list of damaged files is no array")

@@ -34,7 +34,7 @@ struct HostileModelTests {
   }
 
   @Test("models with changed bytes either still read and run or say what is wrong, and where", arguments: 0..<12)
-  func mutated(seed: Int) throws {
+  func slowTierMutated(seed: Int) throws {
     let names = ["mlp.onnx", "cnn.onnx", "cnn_bn.onnx", "cnn_imbalanced.onnx"]
     let whole = try bytes(names[seed % 4])
     var random = RandomStream(StreamKey(seed: UInt64(seed), replication: 0, entity: "mutation", purpose: "test"))

@@ -109,7 +109,7 @@ struct SimulationTests {
   }
 
   @Test("every configuration of the grid gives the reference's accuracy and noise", arguments: ThresholdTests.models)
-  func grid(model: String) throws {
+  func slowTierGrid(model: String) throws {
     let bench = try Bench(model)
     let expected = try ReferenceFiles.expected("\(model)_quant.json")
     // Ranges of inputs, which take longest, are the same for any weights.
@@ -227,7 +227,7 @@ struct SimulationTests {
   }
 
   @Test("EasyQuant's search ends at the reference's scales", arguments: ThresholdTests.models)
-  func easyQuant(model: String) throws {
+  func slowTierEasyQuant(model: String) throws {
     let bench = try Bench(model)
     let expected = try ReferenceFiles.expected("\(model)_quant.json")
     var indices = (same: 0, total: 0)

@@ -77,7 +77,7 @@ struct ThresholdTests {
   }
 
   @Test("ONNX Runtime's calibrators give the same ranges for one batch and for 200", arguments: models)
-  func runtime(model: String) throws {
+  func slowTierRuntime(model: String) throws {
     let network = try ReferenceFiles.model(model)
     let report = try CalibrationReport.json(
       network, rows: try ReferenceFiles.digits("calib", for: network).inputs)
@@ -101,7 +101,7 @@ struct ThresholdTests {
   }
 
   @Test("PyTorch's observers give the same scales, zero points and ranges", arguments: models)
-  func observers(model: String) throws {
+  func slowTierObservers(model: String) throws {
     let network = try ReferenceFiles.model(model)
     let report = try CalibrationReport.json(
       network, rows: try ReferenceFiles.digits("calib", for: network).inputs)

@@ -105,7 +105,7 @@ struct TrainingTests {
   @Test(
     "training with quantization wins back what quantization lost, and repeats bit for bit",
     arguments: [("mlp", 3, Granularity.perTensor, 10, 434), ("cnn", 3, .perChannel, 5, 419)])
-  func quantizationAware(model: String, bits: Int, granularity: Granularity, epochs: Int, least: Int) throws {
+  func slowTierQuantizationAware(model: String, bits: Int, granularity: Granularity, epochs: Int, least: Int) throws {
     let network = try ReferenceFiles.model(model)
     let train = try ReferenceFiles.digits("train", for: network)
     let calibration = try ReferenceFiles.digits("calib", for: network).inputs

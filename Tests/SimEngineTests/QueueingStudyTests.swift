@@ -14,7 +14,7 @@ import Testing
   #endif
 
   @Test("every row of the table of closed forms lies where the intervals say")
-  func agreesWithClosedForms() throws {
+  func slowTierAgreesWithClosedForms() throws {
     var compared = 0
     var covered = 0
     for row in try Reference.table("net/queueing.csv") {
@@ -54,7 +54,7 @@ import Testing
   }
 
   @Test("95 % intervals of M/M/1, M/D/1 and M/M/4 cover the truth about 95 times in 100")
-  func coverage() throws {
+  func slowTierCoverage() throws {
     #if DEBUG
       let seeds = 40
     #else

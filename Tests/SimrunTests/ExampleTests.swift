@@ -16,7 +16,7 @@ struct ExampleTests {
   }
 
   @Test("a rerun has its digest and every byte of its tables; `make example` remakes it after a change of the model")
-  func rerun() throws {
+  func slowTierRerun() throws {
     let scratch = try Scratch()
     let made = try Tool.shell(
       "scripts/remake-example '\(Tool.executable.path)' '\(scratch.path)/example'", in: Tool.root.path)

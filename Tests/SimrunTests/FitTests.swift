@@ -19,7 +19,7 @@ struct FitTests {
   }
 
   @Test("six hours of an edge, replayed and drawn anew, have its hits, its traffic and its viewers")
-  func edge() throws {
+  func slowTierEdge() throws {
     let scratch = try Scratch()
     let log = Tool.path("Tests/Reference/logs/ber2.access.log.gz")
     let fit = try Tool.call("fit", log, "--disk", "ber2=60GB", "-o", "evening.json", in: scratch.path)
@@ -76,7 +76,7 @@ struct FitTests {
   }
 
   @Test("a cache that began empty begins empty, with the disk that its hits tell", arguments: [8, 2000])
-  func newCache(diskGB: Int) throws {
+  func slowTierNewCache(diskGB: Int) throws {
     let scratch = try Scratch()
     let log = try scratch.write(try logOfNewCache(diskGB * 1_000_000_000), to: "ber2.log")
     let fit = try Tool.call("fit", log, "-o", "evening.json", in: scratch.path)

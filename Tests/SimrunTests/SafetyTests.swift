@@ -25,7 +25,7 @@ struct SafetyTests {
   }
 
   @Test("kill -9 at any moment leaves whole files only, and a rerun completes to the same bytes")
-  func killed() throws {
+  func slowTierKilled() throws {
     let scratch = try Scratch()
     let arguments = [smoke, "--until", "8min", "--replications", "2", "--jobs", "1", "--quiet"]
     let start = Date()

@@ -6,7 +6,7 @@ struct SwarmTests {
   private static let scenario = Tool.path("scenarios/smoke.json")
 
   @Test("the platforms that it draws are valid, and keep their invariants", arguments: ["exact", "fast"])
-  func platforms(fidelity: String) throws {
+  func slowTierPlatforms(fidelity: String) throws {
     let swarm = try Tool.call("swarm", Self.scenario, "--fidelity", fidelity, "--seeds", "7", "--quiet")
     #expect(swarm.output == "7 scenarios, 0 failed\n")
     let listed = try Tool.call("swarm", Self.scenario, "--fidelity", fidelity, "--seed", "2", "--list").output

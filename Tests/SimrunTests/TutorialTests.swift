@@ -4,7 +4,7 @@ import Testing
 @Suite("The tutorial")
 struct TutorialTests {
   @Test("every command of docs/tutorial.md does what it should, in order")
-  func commands() throws {
+  func slowTierCommands() throws {
     let scratch = try Scratch()
     try FileManager.default.copyItem(atPath: Tool.path("scenarios"), toPath: "\(scratch.path)/scenarios")
     let page = try String(contentsOfFile: Tool.path("docs/tutorial.md"), encoding: .utf8)

@@ -11,7 +11,7 @@ import TextFormats
 @Suite("Cluster swarm")
 struct ClusterSwarmTests {
   @Test("whatever happens to a cluster, its invariants hold", arguments: 1...60)
-  func invariants(seed: Int) throws {
+  func slowTierInvariants(seed: Int) throws {
     var swarm = ClusterSwarm(seed: seed)
     let text = """
       {
@@ -33,7 +33,7 @@ struct ClusterSwarmTests {
   }
 
   @Test("seeds that once broke something stay whole", arguments: [85, 162])
-  func mended(seed: Int) throws {
+  func slowTierMended(seed: Int) throws {
     let smoke = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
       .deletingLastPathComponent().appendingPathComponent("scenarios/smoke.json")
     let finding = SwarmStudy(around: try ScenarioFile(path: smoke.path), kind: .cluster).finding(seed: seed)

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Studies
+@testable import Fitting
 
 @Suite("Kinds of titles")
 struct KindTests {

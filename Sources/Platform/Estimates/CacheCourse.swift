@@ -11,20 +11,20 @@ import SimEngine
 /// The first line is the characteristic time of Che, Tung and Wang (Hierarchical web caching systems, JSAC 2002) for
 /// demand that changes; the second one is its beginning. An edge site's disk turns over in hours, so that an evening is
 /// mostly beginning unless a history goes before it.
-struct CacheCourse {
+package struct CacheCourse {
   /// Requests for a piece by each moment that one cache passes on.
-  private(set) var missed: [[Float]]
+  package private(set) var missed: [[Float]]
   /// Bytes asked for, and those of them that the cache has, between the moments `from` and the end.
-  private(set) var askedBytes = 0.0
-  private(set) var hitBytes = 0.0
+  package private(set) var askedBytes = 0.0
+  package private(set) var hitBytes = 0.0
   /// Since when everything that was asked for is there, at the middle of each step [s].
-  private(set) var since: [Double] = []
+  package private(set) var since: [Double] = []
 
   /// Share of the bytes that the cache has.
-  var byteHitRatio: Double { askedBytes > 0 ? hitBytes / askedBytes : 1 }
+  package var byteHitRatio: Double { askedBytes > 0 ? hitBytes / askedBytes : 1 }
 
   /// What asks a cache.
-  struct Askers {
+  package struct Askers {
     /// Requests of one asker by each moment.
     let asked: [[Float]]
     /// How many there are.
@@ -32,6 +32,10 @@ struct CacheCourse {
     /// Since when each asker has everything that it was given, at the middle of each step; `nil` for viewers, who keep
     /// nothing.
     let keepSince: [Double]?
+
+    package init(asked: [[Float]], count: Double, keepSince: [Double]?) {
+      (self.asked, self.count, self.keepSince) = (asked, count, keepSince)
+    }
   }
 
   /// The course of a cache of `capacity` bytes.
@@ -39,7 +43,7 @@ struct CacheCourse {
   /// - Parameters:
   ///   - start: first pieces of the files that it holds at the start, best first.
   ///   - observedFrom: when the observed time begins [s].
-  init(_ pieces: FilePieces, askers: Askers, capacity: Double, start: [Int], observedFrom: Double) {
+  package init(_ pieces: FilePieces, askers: Askers, capacity: Double, start: [Int], observedFrom: Double) {
     let moments = pieces.moments
     let count = pieces.bytes.count
     missed = [[Float]](repeating: [Float](repeating: 0, count: count), count: moments.count)

@@ -1,4 +1,4 @@
-import Scenarios
+package import Scenarios
 import SimEngine
 
 /// How likely a session is to download each part of its title.
@@ -6,7 +6,7 @@ import SimEngine
 /// A session begins at the start, or anywhere if it resumes; it watches all that is left, or a beta distributed share of
 /// it, and the player is a buffer ahead. So the first minutes of a title are asked for several times as often as its
 /// last.
-struct DownloadProfile {
+package struct DownloadProfile {
   private let completes: Double
   private let resumes: Double
   /// Buffer over the length of a title.
@@ -16,7 +16,7 @@ struct DownloadProfile {
   /// - Parameters:
   ///   - resumes: whether sessions may begin in the middle of the title.
   ///   - lengthS: mean length of the titles [s].
-  init(scenario: Scenario, resumes: Bool, lengthS: Double) {
+  package init(scenario: Scenario, resumes: Bool, lengthS: Double) {
     let viewers = scenario.viewers
     completes = viewers.completeShare
     self.resumes = resumes ? viewers.resumeShare : 0
@@ -25,7 +25,7 @@ struct DownloadProfile {
   }
 
   /// Probability that a session downloads the position, a share of the title's length.
-  func chance(at position: Double) -> Double {
+  package func chance(at position: Double) -> Double {
     let fromStart = chance(at: position, startingAt: 0)
     guard resumes > 0 else { return fromStart }
     // Those who resume start anywhere with equal chance; who starts behind the position does not need it.

@@ -1,27 +1,26 @@
 import CDNModel
-import Platform
-import Scenarios
+package import Scenarios
 import SimEngine
 
 /// The catalog in pieces, as caches see it: every file cut into equal stretches, each with its size, how often the
 /// viewers of one site will have asked for it by each moment of a grid, and its place in what caches are filled with.
-struct FilePieces {
+package struct FilePieces {
   /// Stretches of a file.
-  static let stretches = 6
+  package static let stretches = 6
 
   /// Moments, from the beginning of `cdn.history` to the end of the run, which starts at 0 [s].
-  let moments: [Double]
+  package let moments: [Double]
   /// Size of a piece [bytes], file by file, stretches ascending.
-  private(set) var bytes: [Double] = []
+  package private(set) var bytes: [Double] = []
   /// Segments of a piece.
   private var segments: [Double] = []
   /// Requests of one site's viewers up to each moment, on average: pieces of the first moment, then of the next.
-  let asked: [[Float]]
+  package let asked: [[Float]]
   /// First piece of each file that a cache may hold at the start, best first.
-  private(set) var prefill: [Int] = []
+  package private(set) var prefill: [Int] = []
 
   /// - Parameter viewerShares: shares of a title's viewers by file.
-  init(scenario: Scenario, catalog: Catalog, _ viewerShares: RepresentationShares) {
+  package init(scenario: Scenario, catalog: Catalog, _ viewerShares: RepresentationShares) {
     let demand = Demand(scenario: scenario)
     let placement = Placement(scenario: scenario, catalog: catalog, demand: demand)
     let steps = 16
@@ -97,14 +96,14 @@ struct FilePieces {
   }
 
   /// Mean size of the segments of some files, by their first pieces; of all files if there are none.
-  func meanSegmentBytes(of files: [Int]) -> Double {
+  package func meanSegmentBytes(of files: [Int]) -> Double {
     let chosen = files.isEmpty ? Array(bytes.indices) : files
     let size = chosen.reduce(0) { $0 + bytes[$1] }
     return size / max(1, chosen.reduce(0) { $0 + segments[$1] })
   }
 
   /// Files for a cache of so many bytes to start with, best first, after the bytes that lie below it already.
-  func filling(_ capacity: Double, skipping below: Double) -> [Int] {
+  package func filling(_ capacity: Double, skipping below: Double) -> [Int] {
     var elsewhere = below
     var room = capacity
     return prefill.filter { first in

@@ -1,13 +1,13 @@
-import Findings
-
 /// The rows of summary.csv of several runs: one figure a metric and entity, with a value a run.
-struct FigureTable: Sendable {
+package struct FigureTable: Sendable {
   /// The figures, in the order in which they were first met.
-  private(set) var figures: [ResultFolder.Figure] = []
+  package private(set) var figures: [ResultFolder.Figure] = []
   private var places: [ResultFolder.Key: Int] = [:]
 
+  package init() {}
+
   /// Adds the value of a run.
-  mutating func add(_ value: Double, of key: ResultFolder.Key, unit: String, run: Int) {
+  package mutating func add(_ value: Double, of key: ResultFolder.Key, unit: String, run: Int) {
     let place = places[key] ?? figures.count
     if place == figures.count {
       places[key] = place
@@ -18,16 +18,11 @@ struct FigureTable: Sendable {
   }
 
   /// Gives every figure a value for each of so many runs, NaN where it has none.
-  mutating func fill(runs: Int) {
+  package mutating func fill(runs: Int) {
     for place in figures.indices { figures[place].extend(to: runs) }
   }
 
-  subscript(key: ResultFolder.Key) -> ResultFolder.Figure? { places[key].map { figures[$0] } }
-
-  /// The entities that have a metric.
-  func entities(_ metric: Metric) -> [String] {
-    figures.lazy.map(\.key).filter { $0.metric == metric.name && $0.component == metric.component }.map(\.entity)
-  }
+  package subscript(key: ResultFolder.Key) -> ResultFolder.Figure? { places[key].map { figures[$0] } }
 }
 
 extension ResultFolder.Figure {

@@ -2,7 +2,6 @@
 // can be made again at any time.
 
 import Glibc
-public import Reporting
 public import TextFormats
 
 /// The tables of a results folder: run.json, summary.csv and timeseries.csv.
@@ -15,6 +14,10 @@ public struct ResultFolder: Sendable {
     public var entity: String
     /// Name of the metric.
     public var metric: String
+
+    package init(component: String, entity: String, metric: String) {
+      (self.component, self.entity, self.metric) = (component, entity, metric)
+    }
   }
 
   /// One run: a replication of a configuration.
@@ -48,11 +51,11 @@ public struct ResultFolder: Sendable {
   /// The folder.
   public let path: String
   /// The folder as pages call it.
-  let title: String
+  package let title: String
   /// The runs, in the order of the files.
   public let runs: [Run]
   /// The metrics of summary.csv.
-  let figures: FigureTable
+  package let figures: FigureTable
   /// The metrics of summary.csv, in the order of the file.
   public var summary: [Figure] { figures.figures }
   /// The metrics of timeseries.csv, in the order of the file; empty where there is no such file.
@@ -111,7 +114,7 @@ public struct ResultFolder: Sendable {
   /// The runs of several folders together, so that they can be drawn over each other; everything else is the first's.
   ///
   /// - Precondition: there is a folder.
-  init(joining folders: [ResultFolder]) {
+  package init(joining folders: [ResultFolder]) {
     let first = folders[0]
     var figures = FigureTable()
     var series: [Series] = []

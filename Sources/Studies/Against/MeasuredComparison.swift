@@ -1,5 +1,5 @@
 import Findings
-import Reporting
+public import Reporting
 public import SimEngine
 public import TextFormats
 

@@ -2,6 +2,7 @@
 // (`Showing.chart`); a figure appears where the run has rows for it.
 
 import Findings
+import Reporting
 
 /// A metric in a figure, and its name in the legend.
 struct ChartedMetric: Sendable {

@@ -326,7 +326,7 @@ public struct RunReport {
 
 extension JSONValue {
   /// A scalar as plain text; empty for what has parts.
-  var plainText: String {
+  package var plainText: String {
     switch self {
     case .text(let text): text
     case .integer(let integer): "\(integer)"

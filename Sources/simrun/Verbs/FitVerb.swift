@@ -1,6 +1,7 @@
 import AccessLogs
 import Arguments
 import Commands
+import Fitting
 import Studies
 import TextFormats
 
