@@ -43,7 +43,9 @@ func module(_ name: String, _ dependencies: [Target.Dependency] = [], whenTested
   .target(name: name, dependencies: dependencies, swiftSettings: settings + (isBuiltForTests ? whenTested : []))
 }
 
-/// A module without hot loops. Code that runs once for every request, log line or table row does not belong in one.
+/// A module without hot loops.
+///
+/// Code that runs once for every request, log line or table row does not belong in one.
 func coldModule(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
   .target(name: name, dependencies: dependencies, swiftSettings: settings + cold)
 }
