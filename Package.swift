@@ -109,7 +109,7 @@ let package = Package(
 
     // The streaming platform assembled from the models.
     module(
-      "Platform",
+      "PlatformCore",
       [
         "Scenarios", "SimEngine", "TextFormats", "MediaFormats", "NetModel", "CDNModel", "ClusterModel", "PlayerModel",
         "BackendModel", "IngestModel", "CPrefetch",
@@ -119,9 +119,13 @@ let package = Package(
     coldModule(
       "Findings",
       [
-        "Platform", "Scenarios", "SimEngine", "TextFormats", "CDNModel", "ClusterModel", "PlayerModel", "BackendModel",
+        "PlatformCore", "Scenarios", "SimEngine", "TextFormats", "CDNModel", "ClusterModel", "PlayerModel",
+        "BackendModel",
         "IngestModel",
       ]),
+
+    // What library users import.
+    coldModule("Platform", ["PlatformCore", "Scenarios", "Findings"]),
 
     // Studies run the platform; Reporting writes what they find.
     module("Reporting", ["SimEngine", "TextFormats", "CSQLite"], whenTested: unoptimised),
@@ -184,7 +188,8 @@ let package = Package(
     tests("PlayerModelTests", ["PlayerModel", "ReferenceData", "SimEngine", "TextFormats", "MediaFormats"]),
     tests(
       "IngestModelTests", ["IngestModel", "SimEngine", "TextFormats", "MediaFormats"], computesMuch: true),
-    tests("PlatformTests", ["Findings", "Platform", "Scenarios", "NetModel", "SimEngine", "TextFormats"]),
+    tests(
+      "PlatformTests", ["Findings", "Platform", "PlatformCore", "Scenarios", "NetModel", "SimEngine", "TextFormats"]),
     tests("QuantEvalTests", ["QuantEval", "ReferenceData", "SimEngine", "TextFormats"]),
     tests("ReportingTests", ["Reporting", "TextFormats", "CSQLite"]),
     tests(

@@ -1,2 +1,4 @@
-// Platform: the streaming platform assembled. A scenario becomes a world of edge sites and what they share: caches above
-// them, the origin, services, the cluster that keeps positions, ingest.
+// Platform: the module that library users import. It offers scenarios, the simulation and its results together.
+@_exported public import Findings
+@_exported public import PlatformCore
+@_exported public import Scenarios

@@ -19,6 +19,9 @@ public struct CDNSettings: SettingsGroup, Equatable {
   public var origin = OriginSettings()
   /// Time before the run whose viewers have left their titles in the caches, on top of what these are filled with.
   public var history = SimDuration.zero
+  /// In fast mode, caches see one in so many segments; `nil` for the highest rate that the smallest disk allows.
+  package var sampleRate: Int? { chosenSampleRate > 0 ? chosenSampleRate : nil }
+  package var chosenSampleRate = 0
   /// What moving and keeping bytes costs.
   public var prices = PriceSettings()
 
@@ -45,6 +48,11 @@ public struct CDNSettings: SettingsGroup, Equatable {
         "history", \.history.nanoseconds, 0...2_592_000_000_000_000,
         "Time before the run whose viewers have left their titles in the caches: a disk that has turned over tells policies "
           + "apart from the first minute; a day of a site takes seconds. 0s: what 'prefill' says alone."
+      )
+      .integer(
+        "sample_rate", \.chosenSampleRate, 0...1_000,
+        "In fast mode, caches see one in so many segments, with as small a part of their disks. Use a prime; 1 gives exact "
+          + "caches. 0: 61, or the largest prime that leaves the smallest disk 15,000 samples."
       )
       .group("prices", \.prices, "What moving and keeping bytes costs, in dollars.")
       .check { cdn, places in

@@ -145,15 +145,23 @@ public struct CacheSettings: SettingsGroup, Equatable {
     return []
   }
 
-  /// The cache of one server: empty, or an LRU by dates that holds what `content` says.
-  ///
-  /// - Throws: `PolicyFailure` where policy or admission is unknown, or cannot work with the disk.
-  package func makeCache(content: ContentLayout? = nil, seed: UInt64) throws(PolicyFailure) -> EdgeCache {
+  /// The empty cache of one server.
+  package func makeCache(for load: CacheLoad = CacheLoad(), seed: UInt64) throws(PolicyFailure) -> EdgeCache {
     try EdgeCache(
       EdgePolicy(policy, admission: admission), capacityBytes: diskBytes / Int64(servers),
-      prefixShare: prefixSegments > 0 ? prefixShare : 0, tracksMissCauses: true,
-      content: content, seed: seed)
+      prefixShare: prefixSegments > 0 ? prefixShare : 0, load: load, seed: seed)
   }
+
+  /// The bytes of one server that are neither set apart for prefixes nor, in `pinned`, for placed files.
+  package var serverBytes: (reactive: Int64, pinned: Int64) {
+    let whole = diskBytes / Int64(servers)
+    let rest = whole - (prefixSegments > 0 ? Int64(Double(whole) * prefixShare) : 0)
+    let pinned = (try? EdgePolicy(policy, admission: admission))?.pinnedBytes(of: rest) ?? 0
+    return (rest - pinned, pinned)
+  }
+
+  /// The bytes of all servers that the eviction policy manages.
+  package var reactiveBytes: Int64 { serverBytes.reactive * Int64(servers) }
 
   /// What it is made of.
   package var equipment: CacheEquipment {

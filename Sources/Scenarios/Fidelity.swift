@@ -10,35 +10,23 @@ public enum Fidelity: String, CaseIterable, Sendable {
 }
 
 extension Scenario {
-  /// Whether viewers run ahead of the clock.
-  package var runsAhead: Bool { fidelity == .fast && kind == .platform && reasonToTakeTurns == nil }
+  /// Whether the scenario runs in fast mode.
+  package var runsFast: Bool { fidelity == .fast && kind == .platform && settingThatNeedsExactMode == nil }
 
-  /// What keeps a platform event by event that was to run ahead, with its key: there, what one viewer gets depends on who
-  /// else has asked by then.
-  package var reasonToTakeTurns: String? {
+  /// The setting that keeps a platform in exact mode although it asks for fast mode.
+  package var settingThatNeedsExactMode: String? {
     guard fidelity == .fast, kind == .platform else { return nil }
-    return keyThatNeedsOrder.map { "\($0) needs requests in their order" }
-  }
-
-  private var keyThatNeedsOrder: String? {
-    if let key = cdn.edge.cache.keyThatNeedsOrder { return "cdn.edge.\(key)" }
-    if let key = cdn.regional?.tier.cache.keyThatNeedsOrder { return "cdn.regional.\(key)" }
-    if let key = cdn.shield?.cache.keyThatNeedsOrder { return "cdn.shield.\(key)" }
-    if let site = cdn.edge.listed.firstIndex(where: { ($0.servers ?? 1) > 1 }) {
-      return "cdn.edge.sites[\(site)].servers"
-    }
-    if cdn.edge.prefetch > 0 { return "cdn.edge.prefetch" }
-    if cdn.edge.forecaster != "demand" { return "cdn.edge.forecaster" }
-    if !viewers.sessions.isEmpty { return "viewers.sessions" }
-    if !viewers.like.isEmpty { return "viewers.like" }
     // Viewers ask it themselves then.
     if cluster != nil, services == nil { return "cluster without services" }
-    if let failure = failures.firstIndex(where: { needsOrderThroughout($0.kind) }) { return "failures[\(failure)]" }
-    if !live.isEmpty, cdn.edge.live.coalescing == .none { return "cdn.edge.live.coalescing" }
+    // Live segments are either fetched exactly or predicted, for the whole run.
+    if !live.isEmpty, let failure = failures.firstIndex(where: \.kind.divertsFetches) {
+      return "failures[\(failure)] together with live channels"
+    }
+    if !live.isEmpty, cdn.edge.live.coalescing == .none { return "cdn.edge.live.coalescing=none" }
     return live.indices.first { channel in
       live[channel].tooEarly == .refused
         && (live[channel].clockError > .zero || !failures(of: EncoderFailure.self, at: channel).isEmpty)
-    }.map { "live[\($0)].too_early" }
+    }.map { "live[\($0)].too_early=refused" }
   }
 
   /// The times at which fetches go other ways, or are made again, because something has failed.
@@ -50,28 +38,9 @@ extension Scenario {
     }
   }
 
-  /// Whether taking turns during a failure is not enough: live segments are either asked for or worked out, for the whole run,
-  /// and sites learn only once what is placed above them.
-  private func needsOrderThroughout(_ failure: any FailureKind) -> Bool {
-    guard failure.divertsFetches else { return false }
-    return !live.isEmpty || failure is RegionalCacheFailure && cdn.regional?.tier.cache.policy != "lru"
-  }
 }
 
 extension FailureKind {
   /// The viewers of a lost site go elsewhere, and fetch there as others do.
   fileprivate var divertsFetches: Bool { Self.refusesRequests && !(self is EdgeSiteFailure) }
-}
-
-extension CacheSettings {
-  /// Dates of last use tell what one LRU holds, and placed titles; nothing else.
-  fileprivate var keyThatNeedsOrder: String? {
-    let name = policy.prefix { $0 != ":" }
-    if name != "lru", name != "hot-title-placement" { return "policy" }
-    if admission != "none" { return "admission" }
-    if servers > 1 { return "servers" }
-    if memoryBytes > 0 { return "memory" }
-    if timeToLive > .zero { return "ttl" }
-    return prefixSegments > 0 ? "prefix_segments" : nil
-  }
 }

@@ -82,8 +82,8 @@ public struct Scenario: SettingsGroup, Equatable {
       .group("scale", \.scale, "How much of the platform is simulated.")
       .choice(
         "fidelity", \.fidelity,
-        "exact: every viewer event by event; fast: viewers run ahead of the clock for as long as they cannot disturb one "
-          + "another, so that a platform of a million fits into minutes."
+        "exact: every request is an event. fast: viewers are simulated one by one for a minute at a time while no shared "
+          + "link is full, and caches are sampled, so that a platform of a million viewers takes minutes."
       )
       .group("catalog", \.catalog, "Titles and their media.")
       .group("viewers", \.viewers, "Who watches, when and for how long.")

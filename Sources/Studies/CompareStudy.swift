@@ -1,3 +1,4 @@
+import CDNModel
 import Platform
 public import Reporting
 import Scenarios
@@ -31,6 +32,8 @@ public struct CompareStudy {
   public var replications: Int
   /// Threads; never changes a result.
   public var jobs: Int
+  /// Whether only the baseline is simulated, and the others replay its requests.
+  package var usesShadows = false
 
   /// A comparison.
   ///
@@ -58,13 +61,39 @@ public struct CompareStudy {
         InputPlace(source: place.source), "it changes nothing, because '\(path)' is varied",
         suggestion: "leave it out, or list its value with the others")
     }
-    return try design.combinations(of: variations).map { settings in
+    let configurations = try design.combinations(of: variations).map { settings in
       Configuration(
         name: ExperimentDesign.name(settings),
         file: try file.with(
           settings.map { path, value in
             ScenarioOverride(path: path, value: value, origin: "--vary \(path)=\(value)")
           }))
+    }
+    // One sampling rate for all, so that they meet the same sample.
+    let automatic = configurations.map { $0.file.scenario.runsFast && $0.file.scenario.cdn.sampleRate == nil }
+    let rates = zip(configurations, automatic).filter(\.1).map(\.0.file.sampleRate)
+    guard let rate = rates.min(), rates.contains(where: { $0 != rate }) else { return configurations }
+    let common = ScenarioOverride(path: "cdn.sample_rate", value: "\(rate)", origin: "the comparison's sampling rate")
+    return try zip(configurations, automatic).map { configuration, isAutomatic in
+      Configuration(
+        name: configuration.name, file: isAutomatic ? try configuration.file.with([common]) : configuration.file)
+    }
+  }
+
+  /// Checks every configuration before any runs.
+  ///
+  /// - Throws: `InputError` for one that needs more memory than the machine has, or whose caches cannot be built.
+  package func check() throws {
+    for configuration in configurations {
+      let cdn = configuration.file.scenario.cdn
+      let load = CacheLoad(sampleRate: configuration.file.sampleRate, objectCount: 0)
+      do {
+        let caches: [CacheSettings?] = [cdn.edge.cache, cdn.regional?.tier.cache, cdn.shield?.cache]
+        for cache in caches { _ = try cache?.makeCache(for: load, seed: 0) }
+        _ = try configuration.file.memory()
+      } catch {
+        throw InputError(InputPlace(source: "configuration \(configuration.name)"), "\(error)")
+      }
     }
   }
 
@@ -91,22 +120,29 @@ public struct CompareStudy {
     return values
   }
 
-  /// Runs what is not finished yet, several runs at a time, each on one thread, and writes the tables of all.
+  /// Runs what is not finished yet, several runs at a time, and writes the tables of all.
   ///
   /// - Parameters:
   ///   - directory: where an earlier comparison may have left finished replications, and where the tables go.
-  ///   - finished: told how many runs are done; may be called from several threads.
+  ///   - finished: told how many runs are done, parts of runs included; may be called from several threads.
   /// - Returns: the comparison; after an interruption over the replications that all configurations have finished, from which
   ///   the same command goes on.
   /// - Throws: `Interrupted` where there are none, `BrokenInvariants`, `FileError`.
   public func run(
     in directory: OutputDirectory, arguments: [String], version: ToolVersion,
-    finished: @escaping @Sendable (Int) -> Void = { _ in }
+    finished: @escaping @Sendable (Double) -> Void = { _ in }
   ) throws -> ComparisonResults {
     let start = ProcessMeasure.start()
     try ResultFiles.checkOwner(of: directory)
     let scenario = configurations[baseline].file.scenario
-    let inputs = configurations.map(\.file.inputSHA256)
+    // Results with shadows are reused only by a comparison with shadows of the same baseline.
+    let shadowOf = usesShadows ? configurations[baseline].file.inputSHA256 : nil
+    let inputs = configurations.map { configuration in
+      guard let shadowOf else { return configuration.file.inputSHA256 }
+      var hash = SHA256()
+      hash.update("\(configuration.file.inputSHA256) shadow of \(shadowOf)".utf8)
+      return hash.hexadecimal()
+    }
     let earlier = FinishedReplications(
       in: directory, configurations: zip(configurations.map(\.name), inputs).map { ($0, $1) },
       seed: UInt64(scenario.seed))
@@ -128,7 +164,7 @@ public struct CompareStudy {
   /// Runs all replications of all configurations that are not finished yet.
   func run(
     reusing earlier: FinishedReplications = FinishedReplications(),
-    finished: @escaping @Sendable (Int) -> Void = { _ in }
+    finished: @escaping @Sendable (Double) -> Void = { _ in }
   ) throws -> ComparisonResults {
     let results = try finishedRuns(reusing: earlier, finished: finished)
     if results.replications < replications { throw Interrupted() }
@@ -137,29 +173,40 @@ public struct CompareStudy {
 
   /// The same, as far as it came before an interruption.
   private func finishedRuns(
-    reusing earlier: FinishedReplications, finished: @escaping @Sendable (Int) -> Void
+    reusing earlier: FinishedReplications, finished: @escaping @Sendable (Double) -> Void
   ) throws -> ComparisonResults {
-    let total = configurations.count * replications
-    let done = FinishedCounter()
-    let configurations = self.configurations
+    let (configurations, baseline, usesShadows) = (configurations, baseline, usesShadows)
+    // With shadows, all configurations of a replication are one task.
+    let width = usesShadows ? configurations.count : 1
+    let total = configurations.count * replications / width
+    let jobsEach = max(1, jobs / total)
+    let progress = TaskProgress(tasks: total) { finished($0 * Double(width)) }
     // Replication by replication, so that an early look at the progress says the same of every configuration.
-    let outcomes = ReplicationPool.map(count: total, jobs: jobs) { index in
-      Result {
+    let outcomes = ReplicationPool.map(count: total, jobs: jobs) { task in
+      Result { () -> [Replication] in
         try Interruption.check()
-        let configuration = configurations[index % configurations.count]
-        let number = index / configurations.count
-        defer { finished(done.increment()) }
-        if let replication = earlier[configuration.name, number] { return replication }
-        let file = configuration.file
+        defer { progress.update(task, 1) }
+        let (number, first) = (task * width).quotientAndRemainder(dividingBy: configurations.count)
+        let known = configurations[first..<first + width].compactMap { earlier[$0.name, number] }
+        if known.count == width { return known }
+        if usesShadows {
+          return try ShadowComparison.replications(
+            of: configurations.map(\.file), baseline: baseline, number: number, jobs: jobsEach
+          ) { progress.update(task, $0) }
+        }
+        let file = configurations[first].file
         let identity = RunIdentity(seed: UInt64(file.scenario.seed), replication: UInt64(number))
-        let results = try file.run(identity, jobs: 1) { _ in !Interruption.requested }
+        let results = try file.run(identity, jobs: jobsEach) { run in
+          progress.update(task, run.time.sinceStart / run.end.sinceStart)
+          return !Interruption.requested
+        }
         try Interruption.check()
-        return Replication(results)
+        return [Replication(results)]
       }
     }
     var runs: [Replication] = []
     do {
-      for outcome in outcomes { runs.append(try outcome.get()) }
+      for outcome in outcomes { runs += try outcome.get() }
     } catch is Interrupted {}
     return ComparisonResults(
       configurations: configurations.indices.map { index in

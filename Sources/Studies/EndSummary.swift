@@ -29,8 +29,8 @@ public struct EndSummary: Sendable {
           + (replications.count > 1 ? ", \(replications.count) replications (means +- 95 % half-widths)" : "")
       ))
     lines += Self.figures(figures)
-    if let reason = scenario.reasonToTakeTurns {
-      lines.append((SummaryLine.fidelity.rawValue, "event by event: \(reason)"))
+    if let setting = scenario.settingThatNeedsExactMode {
+      lines.append((SummaryLine.fidelity.rawValue, "exact: fast mode does not support \(setting)"))
     }
     let leaving = first.timeseries.filter {
       $0.entity == "all" && $0.metric == Metrics.viewers.leaving.name

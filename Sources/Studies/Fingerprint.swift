@@ -33,11 +33,13 @@ public struct Fingerprint: Equatable, Sendable {
   ///
   /// - Throws: `Interrupted`, `BrokenInvariants`, `FileError`.
   public init(
-    running file: ScenarioFile, jobs: Int, queue: QueueBacking, tracing: TracedEvents?, tables: OutputDirectory
+    running file: ScenarioFile, jobs: Int, queue: QueueBacking, tracing: TracedEvents?, checksRollback: Bool = false,
+    tables: OutputDirectory
   ) throws {
     var identity = RunIdentity(seed: UInt64(file.scenario.seed), queue: queue)
     identity.checkpointExponent = Self.checkpointExponent
     identity.tracedEvents = tracing
+    identity.checksRollback = checksRollback
     let results = try file.run(identity, jobs: jobs) { _ in !Interruption.requested }
     try Interruption.check()
     let names = try ResultFiles.replace(in: tables) { folder in

@@ -3,7 +3,7 @@ import TextFormats
 /// A column of a table beside what a record puts there, so that names and values cannot part.
 struct RecordColumn<Record> {
   /// Names, mostly one.
-  fileprivate let names: [String]
+  let names: [String]
   fileprivate let append: (Record, inout Table) -> Void
 
   /// A column of texts.

@@ -108,10 +108,13 @@ package struct ResultFiles {
     manifest.tables = tables
     manifest.runs = zip(configurations, inputs).flatMap { configuration, input in
       (configuration.replications + [configuration.unfinished].compactMap(\.self)).map { replication in
-        RunManifest.Run(
+        var run = RunManifest.Run(
           configuration: configuration.name, inputSHA256: input, replication: replication.number,
           digest: replication.digest, events: replication.events, reachedNs: replication.reached.nanoseconds,
           isComplete: replication.isComplete)
+        run.sampleRate = replication.value(Metrics.engine.sampleRate).map { Int($0) }
+        run.samplingError = replication.value(Metrics.engine.samplingError) ?? 0
+        return run
       }
     }
     try directory.write(manifest.text, to: Self.manifestName)

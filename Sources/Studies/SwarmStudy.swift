@@ -55,9 +55,11 @@ public struct SwarmStudy: Sendable {
     do {
       let variant = try file.with(overrides(seed: seed))
       let results = try variant.run(identity, jobs: 1)
-      // The same scenario on the other queue must be the same run.
-      let again = try variant.run(RunIdentity(seed: UInt64(seed), queue: .heap), jobs: 2)
-      let failure = again.digest == results.digest ? nil : "the heap queue gives another digest"
+      // The same scenario on the other queue, with every window rolled back once, must be the same run.
+      var other = RunIdentity(seed: UInt64(seed), queue: .heap)
+      other.checksRollback = true
+      let again = try variant.run(other, jobs: 2)
+      let failure = again.digest == results.digest ? nil : "the heap queue or the rollback check gives another digest"
       return Finding(
         seed: seed, command: command, failure: failure, events: results.events, digest: results.digest.hex)
     } catch {
@@ -180,19 +182,12 @@ public struct SwarmStudy: Sendable {
     return overrides
   }
 
-  /// Takes out of what was `drawn` what needs requests in their order, and moves the borders.
+  /// Takes out of what was `drawn` what needs exact mode, and moves the window boundaries.
   private static func letRunAhead(
     _ drawn: [String: String], _ set: (String, String) -> Void, _ pick: ([String]) -> String
   ) {
     set("fidelity", "fast")
     set("output.interval", pick(["1s", "7s", "60s"]))
-    set("cdn.edge.policy", pick(["lru", "lru", "hot-title-placement", "hot-title-placement:pinned-share=0.5"]))
-    set("cdn.edge.servers", "1")
-    set("cdn.edge.memory", "0B")
-    set("cdn.edge.ttl", "0s")
-    if drawn["cdn.edge.sites"]?.contains("servers") == true { set("cdn.edge.sites.2.servers", "1") }
-    if drawn["cdn.regional"] != nil { set("cdn.regional.policy", "lru") }
-    if drawn["cdn.shield"] != nil { set("cdn.shield.ttl", "0s") }
     if drawn["services"] == "null" { set("cluster", "null") }
     // With all corners open, nearly every platform that has viewers would find an obstacle and be run event by event.
     guard pick(["corners", "room", "room"]) == "room" else { return }

@@ -34,6 +34,7 @@ public struct VerifyStudy {
       Way("three threads", options: ["--jobs", "3"]),
       Way("fused multiply-add masked", options: ["--jobs", "2"], environment: withoutFusedArithmetic),
       Way("heap queue", options: ["--jobs", "2", "--queue", "heap"]),
+      Way("every window rolled back once", options: ["--jobs", "2", "--check-rollback"]),
     ]
   }
 

@@ -17,7 +17,8 @@ enum Simrun {
     summary: "A deterministic simulator of a video-streaming platform: what viewers see, what it costs, what breaks.",
     version: version.number,
     verbs: [
-      RunVerb.verb, CompareVerb.verb, ReportVerb.verb, SweepVerbs.verb, VerifyVerb.verb, SwarmVerb.verb,
+      RunVerb.verb, CompareVerb.verb, ExportVerb.verb, ReportVerb.verb, SweepVerbs.verb, VerifyVerb.verb,
+      SwarmVerb.verb,
       FingerprintVerb.verb, ValidateVerb.verb, ExplainVerb.verb, MetricsVerb.verb,
       SchemaVerb.verb, QueueingVerb.verb, NetworkVerbs.verb, MediaVerbs.verb, CacheVerb.verb, FitVerb.verb,
       PlayVerb.verb, QoEVerb.verb, PipelineVerb.verb,
@@ -38,6 +39,7 @@ enum Simrun {
       VerbAction(path: ["run"], run: RunVerb.run), VerbAction(path: ["compare"], run: CompareVerb.run),
       VerbAction(path: ["report"], run: ReportVerb.run), VerbAction(path: ["sweep", "plan"], run: SweepVerbs.plan),
       VerbAction(path: ["sweep", "collect"], run: SweepVerbs.collect),
+      VerbAction(path: ["export"], run: ExportVerb.run),
       VerbAction(path: ["verify"], run: VerifyVerb.run), VerbAction(path: ["swarm"], run: SwarmVerb.run),
       VerbAction(path: ["fingerprint"], run: FingerprintVerb.run),
       VerbAction(path: ["validate"], run: ValidateVerb.run), VerbAction(path: ["explain"], run: ExplainVerb.run),

@@ -6,6 +6,7 @@ import Testing
 @Suite("Dated content")
 struct DatedContentTests {
   /// Titles of 1 to 200 segments in three representations, each segment with a size of its own.
+  @available(*, deprecated)
   private final class Segments: SegmentCatalog {
     let titleCount = 40
     let representationCount = 3
@@ -24,8 +25,10 @@ struct DatedContentTests {
   }
 
   private static let minute: Int64 = 60_000_000_000
-  private let catalog = Segments()
+  @available(*, deprecated)
+  private var catalog: Segments { Segments() }
 
+  @available(*, deprecated)
   private func content(filled titles: [Int], capacity: Int64) -> DatedContent {
     let files = titles.map { SegmentKey.wholeFile(title: $0, representation: 1) }
     let layout = ContentLayout(
@@ -33,6 +36,7 @@ struct DatedContentTests {
     return DatedContent(layout, capacity: capacity)
   }
 
+  @available(*, deprecated)
   private func randomKey(_ random: inout TestRandom) -> SegmentKey {
     let title = random.skewed(catalog.titleCount)
     return SegmentKey(
@@ -40,6 +44,7 @@ struct DatedContentTests {
   }
 
   @Test("segments in a row are found like one after the other", arguments: 1...6)
+  @available(*, deprecated)
   func rows(seed: UInt64) throws {
     var random = TestRandom(seed: seed)
     let (rows, single) = (
@@ -65,6 +70,7 @@ struct DatedContentTests {
   @Test(
     "rows are all there or all missing, are taken in whole or one by one, and a trial takes them back",
     arguments: [1_200, 20_000, 400_000] as [Int64])
+  @available(*, deprecated)
   func insertsRows(capacity: Int64) throws {
     var random = TestRandom(seed: 3)
     let content = content(filled: capacity < 400_000 ? [] : [1, 5, 9], capacity: capacity)
@@ -93,6 +99,7 @@ struct DatedContentTests {
 
   @Test(
     "it evicts nothing that was used at a later date than something it keeps, and its accounts agree", arguments: 1...6)
+  @available(*, deprecated)
   func evictsOldest(seed: UInt64) throws {
     var random = TestRandom(seed: seed)
     let content = content(filled: [1, 5, 9], capacity: 400_000)
@@ -120,6 +127,7 @@ struct DatedContentTests {
 
   /// Visits that go through files from their beginning; answers all that they asked for.
   @discardableResult
+  @available(*, deprecated)
   private func visit(_ contents: [DatedContent], minutes: Range<Int>, _ random: inout TestRandom) -> Set<SegmentKey> {
     var asked: Set<SegmentKey> = []
     for minute in minutes {
@@ -134,6 +142,7 @@ struct DatedContentTests {
     return asked
   }
 
+  @available(*, deprecated)
   private var allKeys: [SegmentKey] {
     (0..<catalog.titleCount * 3).flatMap { file in
       (0..<catalog.segments(ofTitle: file / 3)).map {
@@ -143,6 +152,7 @@ struct DatedContentTests {
   }
 
   @Test("what has been evicted takes no pages, and is known all the same")
+  @available(*, deprecated)
   func releasesPages() throws {
     var random = TestRandom(seed: 2)
     let (small, large) = (content(filled: [], capacity: 300_000), content(filled: [], capacity: 1 << 40))
@@ -154,6 +164,7 @@ struct DatedContentTests {
   }
 
   @Test("a copy holds and evicts what its original does, and goes its own way")
+  @available(*, deprecated)
   func copies() throws {
     var random = TestRandom(seed: 4)
     let layout = content(filled: [1, 5], capacity: 900_000).layout
@@ -169,6 +180,7 @@ struct DatedContentTests {
   }
 
   @Test("it hits as often as an LRU list")
+  @available(*, deprecated)
   func likeAList() {
     var random = TestRandom(seed: 11)
     let content = content(filled: [], capacity: 500_000)
@@ -187,6 +199,7 @@ struct DatedContentTests {
   }
 
   @Test("within a date, what was first ever to be asked for is no sooner evicted than the rest")
+  @available(*, deprecated)
   func favoursNoFile() {
     let keys = allKeys
     let bytes = keys.reduce(0) { $0 + catalog.bytes(of: $1) }
@@ -202,6 +215,7 @@ struct DatedContentTests {
   }
 
   @Test("viewers who are taken one after the other bring earlier dates again, also when the disk turns over meanwhile")
+  @available(*, deprecated)
   func earlierDates() throws {
     var random = TestRandom(seed: 5)
     let content = content(filled: [], capacity: 20_000)
@@ -215,6 +229,7 @@ struct DatedContentTests {
   }
 
   @Test("what it begins with is there until it is evicted, the first file first, and is known afterwards")
+  @available(*, deprecated)
   func filled() throws {
     let bytes = [1, 5, 9].reduce(0) { $0 + catalog.fileBytes(.wholeFile(title: $1, representation: 1)) }
     let content = content(filled: [5, 1, 9], capacity: bytes)
@@ -231,6 +246,7 @@ struct DatedContentTests {
   }
 
   @Test("a trial that is taken back leaves no trace", arguments: 1...4)
+  @available(*, deprecated)
   func trials(seed: UInt64) throws {
     var random = TestRandom(seed: seed)
     let content = content(filled: [2, 3, 30], capacity: 300_000)

@@ -5,13 +5,15 @@ import SimEngine
 import Testing
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 
 /// Viewers who run ahead of the clock, beside the same viewers event by event.
 @Suite("Running ahead")
 struct AheadTests {
   /// Links above the sites that are never full, and disks that do not turn over within minutes: what running ahead needs.
-  private static let ample = ["network.origin_link=100Gbit/s", "cdn.edge.disk=20GB"]
+  private static let ample = [
+    "cdn.sample_rate=1", "network.origin_link=100Gbit/s", "cdn.edge.disk=20GB",
+  ]
   private static let services = [
     #"services={"gateway": {"servers": 8}, "relational": {"cache_hit": 0.5}, "object_store": {}}"#,
     "viewers.memberships=5000",
@@ -20,7 +22,7 @@ struct AheadTests {
   private static let originFails = #"{"at": "20:04", "what": "origin-link", "remaining": 0.01, "duration": "3min"}"#
   private static let siteFails = #"{"at": "20:05", "what": "edge-site", "which": [1], "duration": "2min"}"#
 
-  private func both(_ overrides: [String], tolerance: Double = World.unnoticedShare) throws -> (
+  private func both(_ overrides: [String], tolerance: Double = RunOptions(jobs: 1).tolerance) throws -> (
     exact: PlatformResults, fast: PlatformResults
   ) {
     (
@@ -32,15 +34,9 @@ struct AheadTests {
   /// The same where a link above the sites is full for a while: the run ahead is begun again until it has come past that.
   private func bothPastFullLinks(_ overrides: [String]) throws -> (exact: PlatformResults, fast: PlatformResults) {
     let scenario = try TestPlatform.scenario(Self.ample + overrides + ["fidelity=fast"])
-    var fast = try TestPlatform.run(scenario, tolerance: 1)
-    var borders: [SimTime] = []
-    while case .fullLink(let border)? = fast.obstacle, borders.count < 3 {
-      borders.append(border)
-      fast = try PlatformResults(
-        World(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
-          .run(takingTurnsFrom: borders, tolerance: 1, jobs: 2))
-    }
-    #expect(fast.isComplete && !borders.isEmpty)
+    let world = try World(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
+    let fast = try PlatformResults(world.run(atMost: scenario.duration, tolerance: 1, jobs: 2))
+    #expect(fast.isComplete && fast.value("turns_from_s") >= 0 && fast.beganAgain == nil)
     return (try TestPlatform.run(Self.ample + overrides), fast)
   }
 
@@ -176,23 +172,6 @@ struct AheadTests {
     #expect(apart.count == 40 && apart.allSatisfy { $0 < 100 }, "\(apart)")
   }
 
-  @Test("rows of fetches come to the origin one by one in the order of time, those of one moment as they were told")
-  func fetchesInOrder() {
-    var stream = RandomStream(StreamKey(seed: 7, replication: 0, entity: "fetches", purpose: "test"))
-    let fetches = (0..<300).map { title in
-      ForetoldFetch(
-        key: SegmentKey(title: title, representation: 1, segment: 5),
-        at: SimTime(nanoseconds: 7_000_000_000_000 + Int64(stream.below(90)) * 1_000_000_000 + Int64(stream.below(3))),
-        count: 1 + stream.below(9), interval: .seconds(4))
-    }
-    let single = fetches.flatMap { fetch in
-      (0..<fetch.count).map { (key: fetch.key.advanced(by: $0), at: fetch.at + .seconds(4 * Double($0))) }
-    }
-    let ordered = ForetoldFetch.inOrder([Array(fetches[..<100]), [], Array(fetches[100...])])
-    #expect(ordered.elementsEqual(single.sorted { $0.at < $1.at }, by: ==))
-    #expect(ForetoldFetch.inOrder([[]]).isEmpty)
-  }
-
   @Test("with links at their limit, minutes are repeated event by event; with ample ones, none is")
   func repeats() throws {
     func repeated(_ link: String) throws -> Double {
@@ -311,16 +290,23 @@ struct AheadTests {
     "all take turns while a tier or a server refuses, and run ahead before and after",
     arguments: [#""what": "regional-cache""#, #""what": "origin", "remaining": 0"#, #""what": "edge-server""#])
   func detours(failure: String) throws {
-    let (exact, fast) = try both(
-      [
-        #"cdn.regional={"count": 1, "disk": "25GB", "link": "90Gbit/s"}"#, "network.edge_link=10Gbit/s",
-        #"failures=[{"at": "20:03:20", "duration": "90s", \#(failure)}]"#,
-      ], tolerance: 1)
-    #expect(fast.isComplete && (0.15..<0.3).contains(fast.value("repeated_share")))
-    for metric in ["requests", "origin_bytes", "regional_requests", "startup_mean_s"] {
-      #expect(abs(fast.value(metric) / exact.value(metric) - 1) < 0.02, "\(metric)")
+    let overrides = [
+      #"cdn.regional={"count": 1, "disk": "25GB", "link": "90Gbit/s"}"#, "network.edge_link=10Gbit/s",
+      #"failures=[{"at": "20:03:20", "duration": "90s", \#(failure)}]"#,
+    ]
+    // After an outage viewers go on in step, and a millisecond decides who shares a fetch: two seeds are added up.
+    let pairs = try (UInt64(1)...2).map { seed in
+      try ["exact", "fast"].map {
+        try TestPlatform.run(
+          Self.ample + overrides + ["fidelity=\($0)"], identity: RunIdentity(seed: seed), tolerance: 1)
+      }
     }
-    expectHitsRightOrTold(exact, fast)
+    #expect(pairs.allSatisfy { $0[1].isComplete && (0.15..<0.3).contains($0[1].value("repeated_share")) })
+    for metric in ["requests", "origin_bytes", "regional_requests", "startup_mean_s"] {
+      let sums = [0, 1].map { mode in pairs.reduce(0) { $0 + $1[mode].value(metric) } }
+      #expect(abs(sums[1] / sums[0] - 1) < 0.02, "\(metric)")
+    }
+    expectHitsRightOrTold(pairs[0][0], pairs[0][1])
   }
 
   @Test(
@@ -348,24 +334,6 @@ struct AheadTests {
   func unseenWaits(overrides: [String], obstacle: AheadObstacle) throws {
     #expect(
       try TestPlatform.run(Self.ample + overrides + ["fidelity=fast"]).obstacle == obstacle)
-  }
-
-  @Test(
-    "an audit counts hits and second fetches while a fetch is under way, also after a border, and long waits for more")
-  func audit() {
-    let key = SegmentKey(title: 1, representation: 0, segment: 7)
-    var foresight = Foresight()
-    foresight.isAudited = true
-    func misjudged(until second: Double) -> Int64 {
-      defer { foresight.fetches = [] }
-      return foresight.audit(until: .seconds(second), isForetold: false) { _ in .seconds(1) }.requests
-    }
-    foresight.fetches = [ForetoldFetch(key: key, at: .seconds(10.6)), ForetoldFetch(key: key, at: .seconds(10))]
-    foresight.found(ForetoldFetch(key: key.advanced(by: 1), at: .seconds(10.2)))
-    foresight.found(ForetoldFetch(key: key, at: .seconds(10.2)))
-    #expect(misjudged(until: 10.7) == 3)
-    for second in [8.9, 9.1, 10.9, 11.1] { foresight.found(ForetoldFetch(key: key, at: .seconds(second))) }
-    #expect(misjudged(until: 20) == 2)
   }
 
   @Test("in minutes that are repeated, requests wait for the fetches of others")
@@ -432,32 +400,18 @@ struct AheadTests {
   func turns() {
     /// Minutes in which turns are taken, with a busy link in some.
     func taken(from known: [Int64], busy: ClosedRange<Int64>) -> [Int64] {
-      var turns = AheadTurns(from: known.map { SimTime.zero + .seconds(60) * $0 })
+      let periods = ExactPeriods(fullLinks: known.map { SimTime.zero + .seconds(60) * $0 })
+      var mode = WindowMode.predicted
       return (Int64(0)..<20).filter { minute in
-        turns.begin(
-          at: .zero + .seconds(60) * minute, to: .zero + .seconds(60) * (minute + 1), isBusy: busy.contains(minute))
-        return turns.areTaken
+        mode = periods.mode(at: .zero + .seconds(60) * minute, after: mode, isBusy: busy.contains(minute))
+        return mode == .exact
       }
     }
     #expect(taken(from: [], busy: 0...19).isEmpty)
     #expect(taken(from: [5], busy: 9...10) == [5, 6, 9, 10])
     #expect(taken(from: [12, 5], busy: 0...2) == [5, 6, 7, 8, 12, 13, 14, 15])
     #expect(taken(from: [5, 9, 12], busy: 0...2) == Array(5..<20))
-    #expect(AheadTurns(from: [.seconds(10), .seconds(100)]).certainTime(before: .seconds(600)) == .seconds(340))
-  }
-
-  @Test("a link that keeps everybody in turns for too long is an obstacle again; a failure that was planned is none")
-  func longTurns() {
-    func obstacles(_ turns: AheadTurns) -> [AheadObstacle?] {
-      var turns = turns
-      return (Int64(0)..<6).map { minute in
-        turns.begin(at: .zero + .seconds(60) * minute, to: .zero + .seconds(60) * (minute + 1), isBusy: true)
-        return turns.obstacle(beyond: .seconds(180))
-      }
-    }
-    let full = AheadObstacle.fullLink(from: .seconds(60))
-    #expect(obstacles(AheadTurns(from: [.seconds(60)])) == [nil, nil, nil, nil, full, full])
-    #expect(obstacles(AheadTurns(from: [], detours: [.zero ..< .seconds(600)])).allSatisfy { $0 == nil })
+    #expect(ExactPeriods(fullLinks: [.seconds(10), .seconds(100)]).plannedTime(before: .seconds(600)) == .seconds(340))
   }
 
   @Test("caches that turn over within minutes are an obstacle: dates do not tell then what was used last")
@@ -472,50 +426,4 @@ struct AheadTests {
     #expect(ample.obstacle == nil && ample.isComplete)
   }
 
-  @Test(
-    "what cannot run ahead is simulated event by event, and named",
-    arguments: ["cdn.edge.policy=s3fifo", "cdn.edge.servers=3", "cdn.edge.ttl=1min", "cdn.edge.prefetch=2"])
-  func keptExact(setting: String) throws {
-    let (exact, fast) = try both([setting, "duration=5min"])
-    #expect(fast.digest == exact.digest && fast.value("kept_exact") == 1 && exact.value("kept_exact").isNaN)
-    let reason = try #require(try TestPlatform.scenario("fidelity=fast", setting).reasonToTakeTurns)
-    #expect(reason.hasPrefix(setting.prefix { $0 != "=" }))
-  }
-
-  @Test("a link that is asked for a tenth too much is found full, however short the stretches are")
-  func backlog() {
-    var load = LinkLoad()
-    load.steps.add(1_100, from: 0, to: 30_000_000_000)
-    var wait = SimDuration.zero
-    for second in 0..<10 {
-      load.restart(from: .seconds(Double(second)), to: .seconds(Double(second + 1)))
-      wait = load.longestWait(capacity: 1_000)
-    }
-    #expect(abs(wait.seconds - 1) < 0.03)
-  }
-
-  @Test("the load of a link is the most that transfers ask for at once, rounded up to steps of 17 ms, across borders")
-  func load() {
-    var load = LinkLoad()
-    var stream = RandomStream(StreamKey(seed: 7, replication: 0, entity: "load", purpose: "test"))
-    var transfers: [(rate: Int64, from: Int64, to: Int64)] = []
-    var sums = [Int64](repeating: 0, count: 16_000)
-    for minute in 0..<4 {
-      let start = Int64(minute) * 60_000_000_000
-      load.restart(from: SimTime(nanoseconds: start), to: SimTime(nanoseconds: start + 60_000_000_000))
-      for _ in 0..<300 {
-        let from = start + Int64(stream.uniform() * 59e9)
-        let transfer = (rate: Int64(1 + stream.below(1_000)), from: from, to: from + Int64(stream.uniform() * 8e9))
-        transfers.append(transfer)
-        load.steps.add(transfer.rate, from: transfer.from, to: transfer.to)
-      }
-      // Every step by itself.
-      for transfer in transfers {
-        for step in transfer.from >> 24...transfer.to >> 24 { sums[Int(step)] += transfer.rate }
-      }
-      transfers = []
-      let peak = sums[Int(start >> 24)...Int((start + 60_000_000_000) >> 24)].max()
-      #expect(load.peak == Double(peak ?? 0))
-    }
-  }
 }

@@ -1,7 +1,7 @@
 import SimEngine
 import Testing
 
-@testable import Platform
+@testable import PlatformCore
 
 @Suite("Arrivals")
 struct ArrivalProcessTests {

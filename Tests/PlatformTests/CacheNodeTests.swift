@@ -1,9 +1,10 @@
 import CDNModel
+import NetModel
 import Scenarios
 import SimEngine
 import Testing
 
-@testable import Platform
+@testable import PlatformCore
 
 /// The cache of every tier, driven without a platform around it.
 @Suite("Cache node")
@@ -22,11 +23,14 @@ struct CacheNodeTests {
     let cache = try CacheServers(equipment, seed: 1) { _ throws(PolicyFailure) in
       try EdgeCache(EdgePolicy("lru"), capacityBytes: 1_000_000_000, tracksMissCauses: true, seed: 1)
     }
+    var settings = CacheSettings(diskBytes: 1_000_000_000)
+    settings.diskLatency = .milliseconds(3)
+    let times = FirstByteTimes(mean: .zero, cv: 0, RunIdentity(seed: 1).key(entity: "origin", purpose: "test"))
+    let path = FetchPath(latency: .zero, rate: .unlimited, origin: times, headerTime: .zero)
+    defer { withExtendedLifetime(times) {} }
     return CacheNode(
-      cache, catalog: catalog,
-      settings: CacheNodeSettings(
-        diskBytes: 1_000_000_000, diskLatency: .milliseconds(3), retryAfter: retryAfter,
-        prefetch: SegmentPrefetch(depth: prefetch)),
+      Cache(cache, settings: settings, catalog: catalog, sample: .everything, parent: nil, path: path),
+      settings: CacheNodeSettings(retryAfter: retryAfter, prefetch: SegmentPrefetch(depth: prefetch)),
       upstream: Upstream(Self.above, latency: .milliseconds(10), beyond: (Self.beyond, .milliseconds(30))))
   }
 
@@ -36,7 +40,7 @@ struct CacheNodeTests {
     return messages
   }
 
-  private func served(_ node: inout CacheNode) -> [UInt32] {
+  private func served(_ node: CacheNode) -> [UInt32] {
     var waiters: [UInt32] = []
     while let waiter = node.nextServed() { waiters.append(waiter) }
     return waiters
@@ -44,7 +48,7 @@ struct CacheNodeTests {
 
   @Test("requests for a segment in flight share one fetch, and later ones are read from disk")
   func coalescing() throws {
-    var node = try node()
+    let node = try node()
     var outbox = Outbox(of: PartitionIndex(0))
     let request = SegmentRequest(key: key)
     #expect(node.ask(request, waiter: 4, at: .zero, &outbox).source == .fetch)
@@ -57,7 +61,7 @@ struct CacheNodeTests {
       Issue.record("an answer serves")
       return
     }
-    #expect(served(&node) == [4, 6])
+    #expect(served(node) == [4, 6])
     let hit = node.ask(request, waiter: 7, at: .zero, &outbox)
     #expect(hit.outcome?.isHit == true && hit.source == .disk && hit.readyAfter == .milliseconds(3))
     #expect(node.contradiction == nil && sent(&outbox).isEmpty)
@@ -65,38 +69,38 @@ struct CacheNodeTests {
 
   @Test("a question about a segment that is not here is passed on, and answered to who asked it")
   func questions() throws {
-    var node = try node(retryAfter: nil)
+    let node = try node(retryAfter: nil)
     var outbox = Outbox(of: PartitionIndex(0))
     let question = SegmentRequest(key: key, isConditional: true)
     #expect(node.ask(question, waiter: 1, at: .zero, &outbox).source == .confirmation)
     // Who needs the bytes joins the question, and has to wait for a fetch after it.
     #expect(node.ask(SegmentRequest(key: key), waiter: 2, at: .zero, &outbox).source == .coalesced)
     _ = node.answered(SegmentReply(request: question, outcome: .unchanged), at: .zero, &outbox)
-    #expect(served(&node) == [1])
+    #expect(served(node) == [1])
     #expect(sent(&outbox).count == 2)
     _ = node.answered(SegmentReply(request: SegmentRequest(key: key), outcome: .segment), at: .zero, &outbox)
-    #expect(served(&node) == [2] && node.contradiction == nil)
+    #expect(served(node) == [2] && node.contradiction == nil)
   }
 
   @Test("a stored segment past its time is confirmed, and served from disk afterwards")
   func expiry() throws {
-    var node = try node(timeToLive: .seconds(10))
+    let node = try node(timeToLive: .seconds(10))
     var outbox = Outbox(of: PartitionIndex(0))
     let request = SegmentRequest(key: key)
     _ = node.ask(request, waiter: 1, at: .zero, &outbox)
     _ = node.answered(SegmentReply(request: request, outcome: .segment), at: .zero, &outbox)
-    #expect(served(&node) == [1])
+    #expect(served(node) == [1])
     #expect(node.ask(request, waiter: 1, at: .seconds(9), &outbox).readyAfter != nil)
     #expect(node.ask(request, waiter: 1, at: .seconds(11), &outbox).source == .confirmation)
     let question = SegmentRequest(key: key, isConditional: true)
     _ = node.answered(SegmentReply(request: question, outcome: .unchanged), at: .seconds(12), &outbox)
-    #expect(served(&node) == [1])
+    #expect(served(node) == [1])
     #expect(node.ask(request, waiter: 1, at: .seconds(21), &outbox).readyAfter != nil)
   }
 
   @Test("past a lost parent the tier above is asked; what the origin failed to give is asked for again, or given up")
   func refusals() throws {
-    var node = try node()
+    let node = try node()
     var outbox = Outbox(of: PartitionIndex(0))
     let request = SegmentRequest(key: key)
     _ = node.ask(request, waiter: 1, at: .zero, &outbox)
@@ -118,18 +122,18 @@ struct CacheNodeTests {
     node.askAgain(request, at: .seconds(2), &outbox)
     #expect(sent(&outbox).isEmpty && node.counters.fetchesGivenUp == 1 && node.contradiction == nil)
     // A cache between tiers tells those who wait instead.
-    var middle = try self.node(retryAfter: nil)
+    let middle = try self.node(retryAfter: nil)
     _ = middle.ask(request, waiter: 3, at: .zero, &outbox)
     guard case .refuses = middle.answered(SegmentReply(request: request, outcome: .failed), at: .zero, &outbox) else {
       Issue.record("a middle tier refuses")
       return
     }
-    #expect(served(&middle) == [3] && middle.contradiction == nil)
+    #expect(served(middle) == [3] && middle.contradiction == nil)
   }
 
   @Test("what lies ahead of a request is fetched for nobody, and counted as used once it is asked for")
   func prefetch() throws {
-    var node = try node(prefetch: 2)
+    let node = try node(prefetch: 2)
     var outbox = Outbox(of: PartitionIndex(0))
     _ = node.ask(
       SegmentRequest(key: SegmentKey(title: 0, representation: 0, segment: 0)), waiter: 1, at: .zero, &outbox)
@@ -142,8 +146,7 @@ struct CacheNodeTests {
     if ahead > 0 {
       let next = SegmentKey(title: 0, representation: 0, segment: 1)
       #expect(node.ask(SegmentRequest(key: next), waiter: 1, at: .zero, &outbox).outcome?.isHit == true)
-      node.settleCounters()
-      #expect(node.counters.prefetchUsedBytes == catalog.bytes(of: next))
+      #expect(node.observe().counted[.prefetchUsedBytes] == catalog.bytes(of: next))
     }
   }
 }

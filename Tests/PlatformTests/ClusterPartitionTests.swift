@@ -4,7 +4,7 @@ import Testing
 import TextFormats
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 
 @Suite struct ClusterPartitionTests {
   private static let calm = #"cluster={"masters": 3, "node_timeout": "1s", "resume": {"write_interval": "20s"}}"#

@@ -5,7 +5,7 @@ import Testing
 import TextFormats
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 
 @Suite("Courses of failures")
 struct FaultCourseTests {

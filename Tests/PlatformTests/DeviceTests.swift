@@ -4,7 +4,7 @@ import Testing
 import TextFormats
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 
 /// Devices choose codec and resolution; nothing else about the viewers changes.
 @Suite("Device classes and codecs")

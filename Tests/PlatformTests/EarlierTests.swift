@@ -4,7 +4,7 @@ import SimEngine
 import Testing
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 
 /// An evening begins as evenings do: with viewers in the middle of their titles, and caches that days of watching have
 /// filled.
@@ -93,10 +93,10 @@ struct EarlierTests {
     #expect(try twins("cdn.regional=null") == [0, 1, 2, 3, 4, 5])
     #expect(try twins("cdn.shield={}") == [0, 1, 2, 3, 4, 5])
     let unlike = #"cdn.edge={"sites": [{}, {}, {"disk": "1GB"}, {"disk": "1GB"}, {}, {"disk": "2GB"}]}"#
-    #expect(try twins(unlike) == [0, 1, 2, 2, 0, 5])
+    #expect(try twins(unlike) == [0, 1, 2, 0, 1, 2], "disks do not change who comes")
   }
 
-  @Test("caches that are copied hit as those do that have seen the visits themselves")
+  @Test("caches that share a history hit in fast mode as they do in exact mode")
   func copies() throws {
     let (exact, fast) = (try run(Self.sixSites), try run(Self.sixSites + ["fidelity=fast"], jobs: 2))
     #expect(fast.obstacle == nil && exact.value("hit_ratio") > 0.3)
@@ -130,19 +130,5 @@ struct EarlierTests {
     #expect(abs(warm / found - 1) < 0.1, "\(warm) \(found)")
     let cold = try expected([])
     #expect(cold < warm - 0.1)
-  }
-
-  @Test("the bytes of many segments are added up by rounds through the pattern as they are one by one")
-  func rounds() throws {
-    let catalog = Catalog(
-      settings: try TestPlatform.scenario().catalog, premiere: nil, media: TestPlatform.pattern, seed: 1)
-    let first = SegmentKey(title: 3, representation: 1, segment: 2)
-    let sums = (0..<23).reduce(into: [Int64(0)]) { $0.append($0[$1] + catalog.bytes(of: first.advanced(by: $1))) }
-    for most in sums.indices {
-      for wanted in sums.flatMap({ [$0, $0 + 1] }) {
-        let count = min(most, sums.firstIndex { $0 >= wanted } ?? most)
-        #expect(catalog.segments(from: first, atMost: most, covering: wanted) == (count, sums[count]))
-      }
-    }
   }
 }

@@ -4,7 +4,7 @@ import Testing
 import TextFormats
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 
 @Suite struct ExplanationTests {
   /// The same all day, without a premiere or failures, and long after its start.

@@ -1,7 +1,7 @@
 import Testing
 import TextFormats
 
-@testable import Platform
+@testable import PlatformCore
 @testable import Scenarios
 
 @Suite("Failures in scenarios")

@@ -5,7 +5,7 @@ import Testing
 import TextFormats
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 
 /// Expects for every title what it was asked for last, as the last window does.
 private struct EchoForecaster: PopularityForecaster {

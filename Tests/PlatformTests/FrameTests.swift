@@ -5,7 +5,7 @@ import SimEngine
 import Testing
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 
 /// A sample of the sessions is played again frame by frame.
 @Suite("Sessions at frame level")

@@ -5,7 +5,7 @@ import Testing
 import TextFormats
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 
 /// Takes the highest quality that would arrive in half of a segment's time.
 private final class HalfModel: BitrateModel {

@@ -4,7 +4,7 @@ import Testing
 import TextFormats
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 @testable import Scenarios
 
 /// Sites, titles and sessions that tables list in place of drawn ones.

@@ -6,7 +6,7 @@ import Testing
 import TextFormats
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 
 /// Live channels on the platform: what exists when, who is how far behind, and what the origin is asked for.
 @Suite("Live on the platform")

@@ -3,7 +3,7 @@ import Testing
 import TextFormats
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 
 @Suite("Metrics")
 struct MetricTests {

@@ -5,7 +5,7 @@ import SimEngine
 import Testing
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 @testable import PlayerModel
 
 /// The platform's viewers and `simrun play` run one player.

@@ -2,7 +2,7 @@ import PlayerModel
 import SimEngine
 import Testing
 
-@testable import Platform
+@testable import PlatformCore
 
 @Suite("Patience of viewers")
 struct PatienceTests {

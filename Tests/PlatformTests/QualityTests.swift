@@ -5,7 +5,7 @@ import SimEngine
 import Testing
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 
 @Suite("What viewers think of it")
 struct QualityTests {

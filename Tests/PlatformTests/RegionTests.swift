@@ -4,7 +4,7 @@ import Testing
 import TextFormats
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 
 /// Regions whose viewers live by their own clocks and watch in their own way.
 @Suite("Regions")

@@ -4,7 +4,7 @@ import Testing
 import TextFormats
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 
 @Suite("Copies of hot files on several servers")
 struct ReplicaTests {

@@ -5,7 +5,7 @@ import SimEngine
 import Testing
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 
 /// Requests with what the player told (CTA-5004), as cmcd.csv lists them.
 @Suite("Requests and their CMCD keys")
@@ -236,7 +236,7 @@ struct RequestTests {
   func memory() {
     #expect(MemoryLayout<SegmentPlayer>.stride <= 272, "\(MemoryLayout<SegmentPlayer>.stride)")
     #expect(MemoryLayout<PlayerTelemetry>.stride == 40)
-    #expect(MemoryLayout<Viewer>.stride <= 816, "\(MemoryLayout<Viewer>.stride)")
+    #expect(MemoryLayout<Viewer>.stride <= 864, "\(MemoryLayout<Viewer>.stride)")
   }
 
   @Test("the identifier is a UUID that tells site, process, replication and number")

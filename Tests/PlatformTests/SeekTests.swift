@@ -3,7 +3,7 @@ import SimEngine
 import Testing
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 
 /// Viewers jump within their title.
 @Suite("Jumps of viewers")

@@ -4,7 +4,7 @@ import Testing
 import TextFormats
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 
 /// Edge sites that are described one by one, in a list or a table.
 @Suite("Unlike sites")

@@ -4,7 +4,7 @@ import Testing
 import TextFormats
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 
 /// Who goes where when sites are lost or too full, against what can be worked out by hand.
 @Suite("Steering by distance, load and cost")

@@ -3,7 +3,7 @@ import SimEngine
 import TextFormats
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 
 /// A small platform for tests: two sites, a short catalog, ten minutes.
 ///
@@ -55,7 +55,7 @@ enum TestPlatform {
   /// Runs the scenario with overrides.
   static func run(
     _ overrides: [String], jobs: Int = 1, identity: RunIdentity = RunIdentity(seed: 1),
-    tolerance: Double = World.unnoticedShare
+    tolerance: Double = RunOptions(jobs: 1).tolerance
   ) throws -> PlatformResults {
     try run(scenario(overrides), jobs: jobs, identity: identity, tolerance: tolerance)
   }
@@ -63,10 +63,12 @@ enum TestPlatform {
   /// Runs a scenario.
   static func run(
     _ scenario: Scenario, jobs: Int = 1, identity: RunIdentity = RunIdentity(seed: 1),
-    tolerance: Double = World.unnoticedShare
+    tolerance: Double = RunOptions(jobs: 1).tolerance
   ) throws -> PlatformResults {
-    try PlatformResults(
-      World(scenario: scenario, pattern: pattern, identity: identity).run(tolerance: tolerance, jobs: jobs))
+    // A run in fast mode ends at an obstacle, so that no test of it runs in exact mode unnoticed.
+    var options = RunOptions(jobs: jobs)
+    (options.tolerance, options.restarts) = (tolerance, false)
+    return try PlatformResults(World(scenario: scenario, pattern: pattern, identity: identity).run(options))
   }
 }
 

@@ -3,7 +3,7 @@ import Testing
 import TextFormats
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 @testable import Scenarios
 
 @Suite("The whole platform, with every component on")

@@ -3,7 +3,7 @@ import SimEngine
 import Testing
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 
 @Suite("The platform as a whole")
 struct WorldTests {

@@ -75,6 +75,7 @@ import Testing
   @Test(
     "a stretch that is foretold is what is requested one by one, and leaves the session as that does",
     arguments: [AbrName.bola, .bufferBased, .fixed, .throughput])
+  @available(*, deprecated)
   func stretches(abr: AbrName) {
     var settings = PlayerSettings()
     settings.abr = abr

@@ -38,8 +38,8 @@ struct RunTests {
   @Test(
     "a run that runs ahead into a full link above the sites takes turns while it is full, or throughout if that is most of it",
     arguments: [
-      (minutes: 1, says: "event by event while a link above them was full, first "),
-      (minutes: 8, says: "event by event, because a link above the sites was full "),
+      (minutes: 1, says: "ran exactly while an upstream link was full, first "),
+      (minutes: 8, says: "exact, because an upstream link was full "),
     ])
   func takesTurns(minutes: Int, says: String) throws {
     let scratch = try Scratch()
@@ -176,7 +176,7 @@ struct RunTests {
       "--set", "cdn.regional=null", "--set", "catalog.titles=1000",
       "--out", scratch.path)
     #expect(
-      result.status == 65 && result.errors.contains("20000 sites, event by event, need about"), "\(result.errors)")
+      result.status == 65 && result.errors.contains("20000 sites in exact mode need about"), "\(result.errors)")
     #expect(result.errors.contains("--set scale.fraction=0."))
   }
 

@@ -7,7 +7,7 @@ import Testing
 import TextFormats
 
 @testable import Findings
-@testable import Platform
+@testable import PlatformCore
 
 /// `catalog.manifest` names a title of which only the segment sizes are known.
 @Suite("A catalog from segment sizes")

@@ -6,7 +6,7 @@ internal import SimEngine
 /// LRU cache behind such a filter: with a characteristic time T an object of rate r and size s is resident with
 /// probability a(e^{rT} - 1) / (1 + a(e^{rT} - 1)), a = exp(-s/c), and T is where the expected resident bytes fill the
 /// capacity (sections 4 and 5 of the paper). The c of the highest modelled hit ratio on a geometric grid is taken.
-final class AdaptSizeAdmission: AdmissionRule {
+final class AdaptSizeAdmission: PredictableAdmission {
   static let description = PolicyDescription(
     "adaptsize", "admits with probability exp(-size / c), c tuned by a Markov model of the cache",
     source: "Berger, Sitaraman, Harchol-Balter: AdaptSize: Orchestrating the hot object memory cache, NSDI 2017",
@@ -56,7 +56,15 @@ final class AdaptSizeAdmission: AdmissionRule {
   }
 
   func admits(_ request: CacheRequest) -> Bool {
-    stream.uniform() < (scale.isFinite ? DeterministicMath.exp(-Double(request.bytes) / scale) : 1)
+    stream.uniform() < probability(request)
+  }
+
+  func wouldAdmit(_ request: CacheRequest, earlierMisses: Int) -> Bool {
+    draw(for: request, earlierMisses: earlierMisses) < probability(request)
+  }
+
+  private func probability(_ request: CacheRequest) -> Double {
+    scale.isFinite ? DeterministicMath.exp(-Double(request.bytes) / scale) : 1
   }
 
   private func tune() {

@@ -1,7 +1,7 @@
 internal import SimEngine
 
 /// Admits an object from its second miss on: three quarters of the objects of a CDN are asked for once.
-final class SecondHitAdmission: AdmissionRule {
+final class SecondHitAdmission: PredictableAdmission {
   static let description = PolicyDescription(
     "second-hit", "refuses the first miss of every object; remembers all names exactly",
     source: "Maggs, Sitaraman: Algorithmic nuggets in content delivery, CCR 2015 (there with a Bloom filter)")
@@ -11,11 +11,17 @@ final class SecondHitAdmission: AdmissionRule {
   init(_ setup: AdmissionSetup) throws(PolicyFailure) {}
 
   func admits(_ request: CacheRequest) -> Bool { seen.insert(request) }
+
+  func wouldAdmit(_ request: CacheRequest, earlierMisses: Int) -> Bool { earlierMisses > 0 || seen.contains(request) }
 }
 
 /// The names that were ever refused; dense numbers serve as names in a replay, keys in the platform.
 struct SeenKeys: ~Copyable {
   private var runs = SeenSegments()
+
+  func contains(_ request: CacheRequest) -> Bool {
+    runs.state(of: SegmentKey(rawValue: request.key & (1 << 58 - 1))) != .unknown
+  }
 
   /// Notes the object; returns whether it was known before.
   mutating func insert(_ request: CacheRequest) -> Bool {
@@ -28,7 +34,7 @@ struct SeenKeys: ~Copyable {
 }
 
 /// Admits objects up to a size.
-final class SizeAdmission: AdmissionRule {
+final class SizeAdmission: PredictableAdmission {
   static let description = PolicyDescription(
     "size", "refuses objects larger than a threshold", source: "configured in most CDN caches",
     parameters: [PolicyParameter("max", .bytes, default: "1MiB", "largest admitted size")])
@@ -38,10 +44,12 @@ final class SizeAdmission: AdmissionRule {
   init(_ setup: AdmissionSetup) throws(PolicyFailure) { largest = setup.arguments.bytes("max") }
 
   func admits(_ request: CacheRequest) -> Bool { request.bytes <= largest }
+
+  func wouldAdmit(_ request: CacheRequest, earlierMisses: Int) -> Bool { admits(request) }
 }
 
 /// Admits each miss with a fixed probability.
-final class ProbabilisticAdmission: AdmissionRule {
+final class ProbabilisticAdmission: PredictableAdmission {
   static let description = PolicyDescription(
     "probabilistic", "admits each miss with probability p", source: "flash caches, to write less",
     parameters: [PolicyParameter("p", .number(0...1), default: "0.5", "probability of admission")])
@@ -55,6 +63,10 @@ final class ProbabilisticAdmission: AdmissionRule {
   }
 
   func admits(_ request: CacheRequest) -> Bool { stream.chance(probability) }
+
+  func wouldAdmit(_ request: CacheRequest, earlierMisses: Int) -> Bool {
+    draw(for: request, earlierMisses: earlierMisses) < probability
+  }
 }
 
 extension AdmissionSetup {

@@ -16,6 +16,13 @@ public struct CacheAnswer: Sendable, BitwiseCopyable {
 
   @inlinable
   init(_ outcome: EdgeOutcome) { self.outcome = outcome }
+
+  /// The answer to a request whose server is down.
+  package static var unserved: CacheAnswer {
+    var answer = CacheAnswer(.healthMiss)
+    answer.server = noServer
+    return answer
+  }
 }
 
 /// The cache servers of one site: consistent hashing with bounded loads in front of an `EdgeCache` a server, memory
@@ -45,7 +52,7 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
   /// Requests and bytes that were served from memory.
   public private(set) var memoryHits = EdgeCounters.Tally()
   /// Requests that no server could take.
-  private var unserved = EdgeCounters()
+  var unserved = EdgeCounters()
   /// Objects that had been evicted when the counters were restarted.
   private var earlierEvictions: Int64 = 0
 
@@ -107,10 +114,8 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
   @usableFromInline
   mutating func find(_ key: SegmentKey, bytes: Int64, now: Int64) -> CacheAnswer {
     guard let found = takers(of: key) else {
-      var answer = CacheAnswer(.healthMiss)
-      answer.server = CacheAnswer.noServer
       unserved.count(.healthMiss, bytes: bytes)
-      return answer
+      return .unserved
     }
     let (holder, server) = found
     var outcome = caches[server].find(key, bytes: bytes, now: now)
@@ -132,6 +137,31 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
     answer.isStale = outcome == .reactiveHit && !isFresh(key, now: now)
     return answer
   }
+
+  /// What a request for `key` would find if it fared as `standIn` does, which is a key of the same file; changes nothing.
+  ///
+  /// Placed files and prefixes are looked up by `key` itself.
+  package func peek(_ key: SegmentKey, standIn: SegmentKey, findsCause: Bool, now: Int64) -> CacheAnswer {
+    if isPlain { return CacheAnswer(caches[0].peek(key, standIn: standIn, findsCause: findsCause)) }
+    guard let (holder, server) = takers(of: standIn) else { return .unserved }
+    var answer = CacheAnswer(caches[server].peek(key, standIn: standIn, findsCause: findsCause))
+    if !answer.outcome.isHit, holder != server, caches[holder].contains(standIn) { answer.outcome = .healthMiss }
+    answer.server = UInt8(server)
+    answer.isInMemory = answer.outcome.isHit && memories?[server].contains(standIn) == true
+    answer.isStale = answer.outcome == .reactiveHit && !isFresh(standIn, now: now)
+    return answer
+  }
+
+  /// Whether a missed object would be stored, after so many misses that the cache has not seen yet; changes nothing.
+  package func wouldStore(_ key: SegmentKey, bytes: Int64, earlierMisses: Int) -> Bool {
+    holder(of: key).map { caches[$0].wouldStore(key, bytes: bytes, earlierMisses: earlierMisses) } ?? false
+  }
+
+  /// Prepares for coming requests; changes nothing.
+  package func prefetch(_ keys: ComingKeys) { if count == 1 { caches[0].prefetch(keys) } }
+
+  /// The length of the prefixes that are kept, in segments.
+  package var prefixSegments: Int { caches[0].prefixes.segments }
 
   /// The server that holds an object, and the one that takes a request for it; nil if all are down.
   private func takers(of key: SegmentKey) -> (holder: Int, taker: Int)? {
@@ -183,30 +213,12 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
     (0..<count).contains { ring.isUp($0) && caches[$0].contains(key) }
   }
 
-  private func holder(of key: SegmentKey) -> Int? {
+  /// The server that an object belongs to; `nil` if all are down.
+  package func holder(of key: SegmentKey) -> Int? {
     count == 1 ? (ring.upCount == 1 ? 0 : nil) : ring.server(for: name(of: key))
   }
 
   private func name(of key: SegmentKey) -> SegmentKey { equipment.spread.key(for: key) ?? key }
-
-  /// What the only server holds by dates, where a request has nothing else to do with it: one server, up, without memory
-  /// and without times to live.
-  public var dated: DatedContent? { isPlain ? caches[0].dated : nil }
-
-  /// Whether a file is placed on the only server.
-  @inlinable @inline(__always)
-  public func isPlaced(_ file: SegmentKey) -> Bool { caches[0].placed.contains(file) }
-
-  /// Counts requests that were answered from what `dated` holds, or from a placed file.
-  public mutating func count(_ outcome: EdgeOutcome, requests: Int, bytes: Int64) {
-    caches[0].counters.count(outcome, requests: requests, bytes: bytes)
-  }
-
-  /// Counts requests for segments that are missing in `dated`, of so many bytes together, and takes them in.
-  public mutating func insert(_ row: SegmentRow, bytes: Int64, date: UInt8, into dated: DatedContent) {
-    count(dated.cause(ofMissing: row, bytes: bytes), requests: row.count, bytes: bytes)
-    caches[0].written += dated.insert(row, bytes: bytes, date: date)
-  }
 
   // MARK: - Loads and failures
 
@@ -307,17 +319,7 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
     unserved = EdgeCounters()
     memoryHits = EdgeCounters.Tally()
     earlierEvictions += evictions
-    dated?.restartCounters()
-  }
 
-  /// What was counted and written goes back to what it was, unserved requests included.
-  ///
-  /// - Precondition: there is one server.
-  public mutating func restore(_ counters: EdgeCounters, reactiveWrittenBytes: Int64) {
-    precondition(count == 1, "counters of several servers are not kept apart")
-    caches[0].counters = counters
-    caches[0].written = reactiveWrittenBytes
-    unserved = EdgeCounters()
   }
 
   /// Bytes in memory.

@@ -37,6 +37,13 @@ public enum EdgePolicy: Sendable {
       PolicyParameter("pinned-share", .number(0.001...1), default: "1", "share of the capacity for placed files")
     ])
 
+  /// The bytes of a capacity that are set apart for placed files.
+  package func pinnedBytes(of capacity: Int64) -> Int64 {
+    guard case .hotTitlePlacement(let share) = self else { return 0 }
+    precondition(share > 0 && share <= 1, "the pinned share lies in (0, 1]")
+    return Int64(Double(capacity) * share)
+  }
+
   /// The name in tables and scenarios.
   public var name: String {
     switch self {
@@ -67,8 +74,6 @@ public struct EdgeCache: ~Copyable, Sendable {
   @usableFromInline let storesOnMiss: Bool
   /// The reactive share where it is not the built-in LRU.
   @usableFromInline let other: (any ReactiveStore)?
-  /// The same where it is an LRU by dates, which remembers itself what it was offered.
-  public let dated: DatedContent?
   @usableFromInline let admission: EdgeAdmission?
   /// The placed titles; the owner fills and changes them.
   public var placed: PlacedTitles
@@ -83,56 +88,63 @@ public struct EdgeCache: ~Copyable, Sendable {
   /// Bytes that prefixes may take.
   public let prefixCapacityBytes: Int64
   @usableFromInline var written: Int64 = 0
+  /// The reactive share sees one in so many segments, with as small a part of its capacity.
+  @usableFromInline let sampleRate: Int64
+  @usableFromInline let prefetching: (any PrefetchingStore)?
 
   /// An empty cache.
   ///
   /// Without `tracksMissCauses` every miss of an object that could be stored counts as a capacity miss, which saves
   /// the memory of what was ever offered (about half a byte a segment). `prefixShare` of the capacity, in 0...1, is
-  /// set apart for prefixes; the policy has the rest. With `content` an LRU share keeps dates in place of its order, and
-  /// begins filled.
+  /// set apart for prefixes; the policy has the rest, and sizes its tables for objects of a megabyte.
   ///
   /// - Throws: `PolicyFailure` if a policy of the registry cannot work with this capacity.
   public init(
     _ policy: EdgePolicy, capacityBytes wholeBytes: Int64, prefixShare: Double = 0, tracksMissCauses: Bool = true,
-    content: ContentLayout? = nil, seed: UInt64 = 0
+    seed: UInt64 = 0
+  ) throws(PolicyFailure) {
+    try self.init(
+      policy, capacityBytes: wholeBytes, prefixShare: prefixShare, tracksMissCauses: tracksMissCauses,
+      load: CacheLoad(), seed: seed)
+  }
+
+  /// The same for a known load.
+  ///
+  /// - Parameter makeLRU: makes a reactive share of a capacity, in place of the built-in LRU.
+  package init(
+    _ policy: EdgePolicy, capacityBytes wholeBytes: Int64, prefixShare: Double, tracksMissCauses: Bool = true,
+    load: CacheLoad, seed: UInt64, makeLRU: (Int64) -> (any ReactiveStore)? = { _ in nil }
   ) throws(PolicyFailure) {
     precondition(wholeBytes >= 0, "a capacity is not negative")
     precondition(prefixShare >= 0 && prefixShare <= 1, "the share of prefixes lies in 0...1")
-    prefixCapacityBytes = prefixShare > 0 ? Int64(Double(wholeBytes) * prefixShare) : 0
-    let capacityBytes = wholeBytes - prefixCapacityBytes
-    var pinnedBytes: Int64 = 0
+    let prefixBytes = prefixShare > 0 ? Int64(Double(wholeBytes) * prefixShare) : 0
+    let pinnedBytes = policy.pinnedBytes(of: wholeBytes - prefixBytes)
+    let reactiveBytes = (wholeBytes - prefixBytes - pinnedBytes) / Int64(load.sampleRate)
     var store: (any ReactiveStore)?
     var rule: EdgeAdmission?
-    switch policy {
-    case .lru:
-      break
-    case .hotTitlePlacement(let pinnedShare):
-      precondition(pinnedShare > 0 && pinnedShare <= 1, "the pinned share lies in (0, 1]")
-      pinnedBytes = Int64(Double(capacityBytes) * pinnedShare)
-    case .replacement(let choice, let admission):
+    if case .replacement(let choice, let admission) = policy {
+      let objects = load.objects(in: reactiveBytes)
       store = try choice.entry.makeStore(
-        PolicySetup(capacity: capacityBytes, objects: 1024, arguments: choice.arguments, seed: seed))
+        PolicySetup(capacity: reactiveBytes, objects: objects, arguments: choice.arguments, seed: seed))
       if let entry = admission.entry {
-        let setup = AdmissionSetup(capacity: capacityBytes, arguments: admission.arguments, seed: seed)
+        let setup = AdmissionSetup(capacity: reactiveBytes, arguments: admission.arguments, seed: seed)
         rule = EdgeAdmission(try entry.make(setup))
       }
+    } else {
+      store = makeLRU(reactiveBytes)
     }
-    var byDate: DatedContent?
-    if let content, store == nil {
-      let made = DatedContent(content, capacity: capacityBytes - pinnedBytes)
-      byDate = made
-      store = made
-    }
-    dated = byDate
     self.policy = policy
-    self.tracksMissCauses = tracksMissCauses && byDate == nil
+    self.tracksMissCauses = tracksMissCauses
+    sampleRate = Int64(load.sampleRate)
+    prefixCapacityBytes = prefixBytes
     pinnedCapacityBytes = pinnedBytes
-    storesOnMiss = capacityBytes > pinnedBytes
+    storesOnMiss = wholeBytes - prefixBytes > pinnedBytes
     other = store
+    prefetching = store as? any PrefetchingStore
     admission = rule
     placed = PlacedTitles()
     seen = SeenSegments()
-    reactive = LRUCache(capacityBytes: store == nil ? capacityBytes - pinnedBytes : 0)
+    reactive = LRUCache(capacityBytes: store == nil ? reactiveBytes : 0)
   }
 
   /// Bytes that the reactive share may take.
@@ -153,28 +165,36 @@ public struct EdgeCache: ~Copyable, Sendable {
   mutating func find(_ key: SegmentKey, bytes: Int64, now: Int64) -> EdgeOutcome {
     if placed.contains(key) || prefixes.contains(key) { return .pinnedHit }
     if !storesOnMiss { return .notPlacedMiss }
-    let hit: Bool
-    if let dated {
-      hit = dated.touch(key, date: dated.date(of: now))
-    } else if let other {
-      hit = other.lookup(key, bytes: bytes, now: now)
-    } else {
-      hit = reactive.lookup(key)
-    }
+    let key = dense(key)
+    let hit = other?.lookup(key, bytes: bytes, now: now) ?? reactive.lookup(key)
     if let admission { admission.observe(key, bytes: bytes, hit: hit) }
-    if hit { return .reactiveHit }
-    let before: SeenSegments.Before
-    if let dated {
-      before = dated.knows(key) ? .seen : .unknown
-    } else {
-      before = tracksMissCauses ? seen.state(of: key) : .seen
-    }
+    return hit ? .reactiveHit : cause(ofMissing: key, bytes: bytes)
+  }
+
+  @inlinable @inline(__always)
+  func cause(ofMissing key: SegmentKey, bytes: Int64) -> EdgeOutcome {
     if bytes > reactiveCapacityBytes { return .oversizeMiss }
-    switch before {
+    switch tracksMissCauses ? seen.state(of: key) : .seen {
     case .unknown: return .compulsoryMiss
     case .seen: return .capacityMiss
     case .refused: return .refusedMiss
     }
+  }
+
+  /// What a request for `key` would find if the reactive share held it just when it holds `standIn`; changes nothing.
+  ///
+  /// - Parameter findsCause: without it, every miss of the reactive share is a capacity miss, which saves a lookup.
+  func peek(_ key: SegmentKey, standIn: SegmentKey, findsCause: Bool) -> EdgeOutcome {
+    if placed.contains(key) || prefixes.contains(key) { return .pinnedHit }
+    if !storesOnMiss { return .notPlacedMiss }
+    return holds(dense(standIn))
+      ? .reactiveHit : findsCause ? cause(ofMissing: dense(standIn), bytes: 1) : .capacityMiss
+  }
+
+  /// Whether a missed object would be stored, after so many misses that the cache has not seen yet; changes nothing.
+  func wouldStore(_ key: SegmentKey, bytes: Int64, earlierMisses: Int) -> Bool {
+    storesOnMiss && bytes <= reactiveCapacityBytes
+      && admission?.wouldAdmit(dense(key), bytes: bytes, earlierMisses: earlierMisses) ?? true
   }
 
   /// Counts a request that the site could not serve because of a failure, whatever it stores.
@@ -189,6 +209,7 @@ public struct EdgeCache: ~Copyable, Sendable {
   @discardableResult
   public mutating func admit(_ key: SegmentKey, bytes: Int64, now: Int64 = 0) -> Bool {
     if !storesOnMiss || placed.contains(key) || prefixes.contains(key) { return false }
+    let key = dense(key)
     let stored: Bool
     if let other {
       if other.contains(key) { return true }
@@ -205,7 +226,27 @@ public struct EdgeCache: ~Copyable, Sendable {
   /// Whether a request would be a hit; counts nothing and touches nothing.
   @inlinable
   public func contains(_ key: SegmentKey) -> Bool {
-    placed.contains(key) || prefixes.contains(key) || (other?.contains(key) ?? reactive.contains(key))
+    placed.contains(key) || prefixes.contains(key) || holds(dense(key))
+  }
+
+  @inlinable @inline(__always)
+  func holds(_ key: SegmentKey) -> Bool { other?.contains(key) ?? reactive.contains(key) }
+
+  /// The name of a sampled segment in the tables: the samples of a file are numbered in a row, after the file's own key.
+  ///
+  /// The tables are compact and local for neighbouring keys.
+  @inlinable @inline(__always)
+  func dense(_ key: SegmentKey) -> SegmentKey {
+    guard sampleRate > 1 else { return key }
+    let number = key.isWhole ? 0 : UInt32(truncatingIfNeeded: key.segment) / UInt32(truncatingIfNeeded: sampleRate) &+ 1
+    return SegmentKey(rawValue: key.rawValue & ~0xFF_FFFF | UInt64(number))
+  }
+
+  @inline(__always)
+  func prefetch(_ keys: ComingKeys) {
+    let (far, near, next) = (dense(keys.far), dense(keys.near), dense(keys.next))
+    seen.prefetch(later: near, sooner: next)
+    prefetching?.prefetch(far: far, near: near, next: next) ?? reactive.prefetch(far: far, near: near, next: next)
   }
 
   /// Drops everything, as after a failure that lost the disks.
@@ -221,7 +262,7 @@ public struct EdgeCache: ~Copyable, Sendable {
   /// Bytes stored: placed, prefixes and reactive.
   @inlinable
   public var residentBytes: Int64 {
-    placed.storedBytes + prefixes.storedBytes + (other?.residentBytes ?? reactive.residentBytes)
+    placed.storedBytes + prefixes.storedBytes + (other?.residentBytes ?? reactive.residentBytes) * sampleRate
   }
 
   /// Objects evicted from the reactive share so far.
@@ -252,7 +293,9 @@ final class EdgeAdmission: @unchecked Sendable {
   private let rule: any AdmissionRule
   private var clock: Int64 = 0
 
-  init(_ rule: any AdmissionRule) { self.rule = rule }
+  private let predictable: (any PredictableAdmission)?
+
+  init(_ rule: any AdmissionRule) { (self.rule, predictable) = (rule, rule as? any PredictableAdmission) }
 
   @usableFromInline
   func observe(_ key: SegmentKey, bytes: Int64, hit: Bool) {
@@ -263,5 +306,10 @@ final class EdgeAdmission: @unchecked Sendable {
   @usableFromInline
   func admits(_ key: SegmentKey, bytes: Int64) -> Bool {
     rule.admits(CacheRequest(id: 0, bytes: bytes, index: clock, key: key.rawValue))
+  }
+
+  func wouldAdmit(_ key: SegmentKey, bytes: Int64, earlierMisses: Int) -> Bool {
+    let request = CacheRequest(id: 0, bytes: bytes, index: clock, key: key.rawValue)
+    return predictable?.wouldAdmit(request, earlierMisses: earlierMisses) ?? true
   }
 }

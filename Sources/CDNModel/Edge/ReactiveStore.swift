@@ -36,11 +36,11 @@ private struct NumberRecord: KeyedRecord {
 /// object.
 ///
 /// Sendable by being owned by one site at a time.
-final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, @unchecked Sendable {
-  private var policy: Policy
-  private var numbers = KeyedSlab<NumberRecord>()
-  private var clock: Int64 = 0
-  private var admitted: UInt64 = 0
+final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, PrefetchingStore, @unchecked Sendable {
+  @exclusivity(unchecked) private var policy: Policy
+  @exclusivity(unchecked) private var numbers = KeyedSlab<NumberRecord>()
+  @exclusivity(unchecked) private var clock: Int64 = 0
+  @exclusivity(unchecked) private var admitted: UInt64 = 0
   private var evictedBefore: UInt64 = 0
   /// Numbers in use at which the next sweep for forgotten objects is due.
   private var sweepAt = 1024
@@ -78,6 +78,12 @@ final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, @unc
     let stored = policy.admit(request(number, key, bytes, now))
     if stored { admitted += 1 }
     return stored
+  }
+
+  func prefetch(far: SegmentKey, near: SegmentKey, next: SegmentKey) {
+    numbers.prefetch(later: far, sooner: near)
+    let number = numbers.find(next)
+    if number >= 0 { policy.prefetch(number) }
   }
 
   /// Takes back the numbers of forgotten objects; if few were found, lets the table grow by half.

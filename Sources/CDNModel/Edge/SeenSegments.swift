@@ -52,6 +52,11 @@ struct SeenSegments: ~Copyable, Sendable {
     return runs[slot].refused & bit == 0 ? .seen : .refused
   }
 
+  @inline(__always)
+  func prefetch(later: SegmentKey, sooner: SegmentKey) {
+    runs.prefetch(later: Self.run(of: later), sooner: Self.run(of: sooner))
+  }
+
   /// Notes that the object was offered, and whether it was refused.
   @usableFromInline
   mutating func note(_ key: SegmentKey, refused: Bool) {

@@ -1,3 +1,5 @@
+internal import CPrefetch
+
 // The index under every table keyed by `SegmentKey`: a slab of records in one allocation, and hash chains threaded
 // through the records as 32-bit slot numbers. Nothing is allocated per record, freed slots are used again first, and
 // the layout depends only on the sequence of operations.
@@ -88,6 +90,17 @@ public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
     }
     return -1
   }
+
+  /// Starts to load what a coming `find` of two keys will read: the bucket of the later, the record of the sooner.
+  @inline(__always)
+  func prefetch(later: SegmentKey, sooner: SegmentKey) {
+    prefetch_line(buckets + bucket(of: later.rawValue))
+    prefetch(slot: buckets[bucket(of: sooner.rawValue)])
+  }
+
+  /// Starts to load a record; the slot may be -1.
+  @inline(__always)
+  func prefetch(slot: Int32) { prefetch_line(records + Int(slot)) }
 
   /// The record in an occupied slot.
   @inlinable

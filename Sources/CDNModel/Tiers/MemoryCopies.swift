@@ -19,6 +19,8 @@ public struct MemoryCopies: ~Copyable, Sendable {
   /// Whether the object is in memory; marks it as used.
   public mutating func lookup(_ key: SegmentKey) -> Bool { copies.lookup(key) }
 
+  func contains(_ key: SegmentKey) -> Bool { copies.contains(key) }
+
   /// Notes that an object was read from disk, and copies it if it is due.
   public mutating func foundOnDisk(_ key: SegmentKey, bytes: Int64) {
     if promotionHits == 1 || candidates.remove(key) {

@@ -1,5 +1,5 @@
 import CDNModel
-import Platform
+import PlatformCore
 import Scenarios
 import SimEngine
 
@@ -13,6 +13,8 @@ struct Delivery {
   let tiers: TierCourses
   /// Mean size of a segment of the files that an edge site would best store.
   let meanSegmentBytes: Double
+  /// Caches see one in so many segments.
+  let sampleRate: Int
   private let bufferS: Double
   private let segmentS: Double
 
@@ -48,6 +50,7 @@ struct Delivery {
     let egress = downloading * (video + audio)
     let scale = PlatformScale(scenario: scenario)
     let pieces = FilePieces(scenario: scenario, catalog: catalog, viewerShares)
+    sampleRate = SegmentSample.rate(scenario: scenario, catalog: catalog)
     let edgeBytes = Double(scenario.cdn.edge.typicalDiskBytes)
     let edge = CacheCourse(
       pieces, askers: .init(asked: pieces.asked, count: 1, keepSince: nil), capacity: edgeBytes,

@@ -1,5 +1,5 @@
 import CDNModel
-public import Platform
+public import PlatformCore
 public import Scenarios
 import SimEngine
 

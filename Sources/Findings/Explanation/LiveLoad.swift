@@ -1,4 +1,4 @@
-import Platform
+import PlatformCore
 import Scenarios
 import SimEngine
 

@@ -1,6 +1,6 @@
 import BackendModel
 import CDNModel
-import Platform
+import PlatformCore
 import Scenarios
 import SimEngine
 
@@ -25,10 +25,8 @@ struct RunLoad {
 
   /// Bytes of memory for a stored segment: its record in the cache's slab and its place in the index.
   private static let bytesPerSegment = 30.0
-  /// The same where a cache keeps dates, of which all that a session touches take about eight lines of 64 bytes.
-  private static let bytesPerDatedSession = 512.0
-  /// After a `cdn.history`: a date for each stored segment, with its part of the index, and what sessions touch besides.
-  private static let afterHistory = (segment: 1.75, session: 200.0)
+  /// What a site takes in fast mode besides its cache and its viewers: snapshots, histograms and the logs of a window.
+  private static let bytesPerFastSite = 3e6
   /// Events of a session that runs ahead: its first segments, and what each further minute takes.
   private static let eventsAhead = (session: 40.0, minute: 2.0)
 
@@ -71,11 +69,9 @@ struct RunLoad {
     }
     let sessionBytes = Double(MemoryLayout<Viewer>.stride)
     let watching = audience.concurrency * scale.keptShare * sessionBytes
-    if scenario.runsAhead {
-      let caches =
-        history < 1
-        ? sessions * Self.bytesPerDatedSession
-        : segmentsStored * Self.afterHistory.segment + sessions * Self.afterHistory.session
+    if scenario.runsFast {
+      let rate = Double(delivery.sampleRate)
+      let caches = segmentsStored / rate * ShadowReplay.bytesPerSample + Double(scale.keptSites) * Self.bytesPerFastSite
       memory = (caches + watching) / 1e9
       rows = [
         ExplanationRow(
@@ -84,9 +80,8 @@ struct RunLoad {
           caution: "links at their limit and slow accesses take more"),
         ExplanationRow(
           "run_memory", "GB", memory,
-          (history < 1 ? "sessions x 512" : "segments stored x 1.75 + sessions x 200")
-            + " bytes in the caches + viewers x \(Int(sessionBytes)) bytes",
-          caution: "tables of the catalog come on top, 3 MB a site"),
+          "segments stored / \(Int(rate)) x \(Int(ShadowReplay.bytesPerSample)) bytes + viewers x \(Int(sessionBytes)) bytes"
+            + " + sites x 3 MB", caution: "full disks are assumed"),
       ]
       return
     }

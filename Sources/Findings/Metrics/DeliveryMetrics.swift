@@ -1,4 +1,4 @@
-import Platform
+import PlatformCore
 import SimEngine
 
 /// What the caches of the edge answered, and what they had to fetch.

@@ -1,4 +1,5 @@
-import Platform
+import PlatformCore
+import Scenarios
 import SimEngine
 
 /// What was simulated.
@@ -13,23 +14,33 @@ package struct RunExtent: Sendable {
   var beganAgain: (because: AheadObstacle, at: SimTime)?
   /// Whether a setting kept a run event by event that was to run ahead of the clock.
   var isKeptExact = false
+  /// Whether the results are those of a shadow replay.
+  var isShadow = false
 }
 
-/// How far it was right to let viewers run ahead of the clock.
+/// How a run in fast mode went.
 struct AheadTally: Sendable {
-  /// Minutes of all sites, and those that were taken event by event.
-  var minutes = 0.0
-  var exactMinutes = 0.0
-  /// When all sites first took turns with the tiers above, if they did.
-  var turnsFrom: SimTime?
+  let run: FastModeRecord
+  /// Minutes of all sites, and those that ran exactly.
+  let minutes: Double
+  let exactMinutes: Double
   /// Why the run ended before its time, if it did.
-  var obstacle: AheadObstacle?
-  /// Share of the requests whose fetch was misjudged.
-  var misjudgedShare = 0.0
-  /// Sites whose viewers the services hear of.
-  var toldSites = 0
-  /// Share of the sites' evictions for which dates of last use are too coarse.
-  var hastyShare = 0.0
+  let obstacle: AheadObstacle?
+  /// Sites whose viewers the services see.
+  let sampledSites: Int
+  /// Whether a cache has several servers, between which exact mode balances the requests in flight.
+  let ignoresLoadFactor: Bool
+
+  /// `nil` in exact mode.
+  init?(_ record: RunRecord) {
+    guard let fastMode = record.fastMode else { return nil }
+    let cdn = record.scenario.cdn
+    (run, obstacle, sampledSites) = (fastMode, record.obstacle, record.scale.toldSites)
+    minutes = Double(record.sites.count) * record.reached.sinceStart.seconds / 60
+    exactMinutes = record.sites.compactMap(\.repeatedTime).reduce(0) { $0 + $1.seconds } / 60
+    let caches = record.sites.map { cdn.edge.cache(ofSite: $0.index) } + [cdn.regional?.tier.cache, cdn.shield?.cache]
+    ignoresLoadFactor = caches.contains { $0?.servers ?? 1 > 1 }
+  }
 }
 
 /// The run itself.
@@ -44,58 +55,80 @@ package struct EngineMetrics: MetricGroup {
     $0.keptShare
   }
   package let repeatedShare = Measure<RunExtent>(
-    "repeated_share", "the share of the sites' minutes simulated event by event",
-    .line(.fidelity, "{} of the sites' minutes event by event"),
+    "repeated_share", "the share of site-minutes that ran exactly",
+    .line(.fidelity, "fast; {} of site-minutes ran exactly"),
     when: { $0.ahead != nil }
   ) { $0.ahead.map { $0.minutes > 0 ? $0.exactMinutes / $0.minutes : 0 } ?? 0 }
   package let exactMinutes = Measure<RunExtent>(
-    "exact_minutes", "the minutes simulated event by event, added up over the sites", when: { $0.ahead != nil }
+    "exact_minutes", "the site-minutes that ran exactly", when: { $0.ahead != nil }
   ) { $0.ahead?.exactMinutes ?? 0 }
   package let turnsFrom = Measure<RunExtent>(
-    "turns_from_s", "when sites and the tiers above them began to take turns, because a link there was full", unit: "s",
-    .line(.fidelity, "all sites event by event while a link above them was full, first {} after the start"),
-    when: { $0.ahead?.turnsFrom != nil }
-  ) { $0.ahead?.turnsFrom?.sinceStart.seconds ?? 0 }
+    "turns_from_s", "when an upstream link was first full, so that all sites and tiers ran exactly", unit: "s",
+    .line(.fidelity, "all sites ran exactly while an upstream link was full, first {} after the start"),
+    when: { $0.ahead?.run.exactFrom != nil }
+  ) { $0.ahead?.run.exactFrom?.sinceStart.seconds ?? 0 }
   package let toldSites = Measure<RunExtent>(
-    "told_sites", "the sites that services are simulated for", .line(.fidelity, "services for {} sites"),
+    "told_sites", "the sites at which the back end is sampled", .line(.fidelity, "back end sampled at {} sites"),
     when: { $0.ahead != nil }
-  ) { Double($0.ahead?.toldSites ?? 0) }
+  ) { Double($0.ahead?.sampledSites ?? 0) }
   package let hastyEvictions = Measure<RunExtent>(
-    "hasty_evictions", "the share of evictions within two minutes of the last use",
-    .line(.fidelity, "{} of the evictions too soon for dates of last use: --exact tells"),
-    when: { ($0.ahead?.hastyShare ?? 0) > 0.01 }
-  ) { $0.ahead?.hastyShare ?? 0 }
+    "hasty_evictions", "the share of the requests predicted as hits whose segment was evicted within the window",
+    .line(.fidelity, "{} of the requests were mispredicted as hits (check with --exact)"),
+    when: { ($0.ahead?.run.evictedShare ?? 0) > Self.noticedShare }
+  ) { $0.ahead?.run.evictedShare ?? 0 }
   package let fullLinkFoundAt = Measure<RunExtent>(
-    "full_link_found_s", "when a link above the sites was found full, and the run begun again event by event",
-    unit: "s", .line(.fidelity, "event by event, because a link above the sites was full {} after the start"),
+    "full_link_found_s", "when an upstream link was found full, and the run restarted in exact mode", unit: "s",
+    .line(.fidelity, "exact, because an upstream link was full {} after the start"),
     when: { if case .fullLink? = $0.beganAgain?.because { true } else { false } }
   ) { $0.beganAgain?.at.sinceStart.seconds ?? 0 }
   package let restlessCacheFoundAt = Measure<RunExtent>(
-    "restless_cache_found_s",
-    "when a cache was found that evicts what was used minutes before, and the run begun again event by event",
-    unit: "s", .line(.fidelity, "event by event, because a cache turned over within minutes, seen {} after the start"),
+    "restless_cache_found_s", "when a cache was found to turn over within minutes, and the run restarted in exact mode",
+    unit: "s", .line(.fidelity, "exact, because a cache turned over within minutes, found {} after the start"),
     when: { $0.beganAgain?.because == .restlessCache }
   ) { $0.beganAgain?.at.sinceStart.seconds ?? 0 }
   package let waitingFetchesFoundAt = Measure<RunExtent>(
-    "waiting_fetches_found_s",
-    "when too many requests were found to wait for the fetches of others, and the run begun again event by event",
-    unit: "s",
-    .line(.fidelity, "event by event, because requests waited for the fetches of others, seen {} after the start"),
+    "waiting_fetches_found_s", "when too many waits for fetches were mispredicted, and the run restarted in exact mode",
+    unit: "s", .line(.fidelity, "exact, because many requests waited for others' fetches, found {} after the start"),
     when: { $0.beganAgain?.because == .waitingFetches }
   ) { $0.beganAgain?.at.sinceStart.seconds ?? 0 }
   package let failingServicesFoundAt = Measure<RunExtent>(
-    "failing_services_found_s",
-    "when the services were found to fail too many requests, and the run begun again event by event", unit: "s",
-    .line(.fidelity, "event by event, because the services failed many requests, seen {} after the start"),
+    "failing_services_found_s", "when the services failed too many requests, and the run restarted in exact mode",
+    unit: "s", .line(.fidelity, "exact, because the services failed many requests, found {} after the start"),
     when: { $0.beganAgain?.because == .failingServices }
   ) { $0.beganAgain?.at.sinceStart.seconds ?? 0 }
   package let misjudgedShare = Measure<RunExtent>(
-    "misjudged_share", "the share of the requests that would have waited for the fetches of others, event by event",
-    .line(.fidelity, "{} of the requests did not wait for fetches as they should: --exact tells"),
-    when: { ($0.ahead?.misjudgedShare ?? 0) > World.unnoticedShare }
-  ) { $0.ahead?.misjudgedShare ?? 0 }
+    "misjudged_share", "the share of the requests whose wait for a fetch was mispredicted",
+    .line(.fidelity, "the waits of {} of the requests were mispredicted (check with --exact)"),
+    when: { ($0.ahead?.run.waitingShare ?? 0) > World.unnoticedShare }
+  ) { $0.ahead?.run.waitingShare ?? 0 }
   package let keptExact = Measure<RunExtent>(
-    "kept_exact", "whether a setting kept the run event by event",
-    when: { $0.isKeptExact }
+    "kept_exact", "whether a setting kept the run in exact mode", when: { $0.isKeptExact }
   ) { _ in 1 }
+  package let sampleRate = Measure<RunExtent>(
+    "sample_rate", "the sampling rate: caches see one in so many segments",
+    .line(.sampling, "caches see 1 in {} segments"), when: { $0.ahead != nil }
+  ) { Double($0.ahead?.run.sampling.rate ?? 1) }
+  package let samplingError = Measure<RunExtent>(
+    "sampling_error_share",
+    "the 95 % half-width of the edge byte hit ratio that is due to sampling, as a share of the bytes",
+    .line(.sampling, "error of the edge byte hit ratio within {} of the bytes"),
+    when: { ($0.ahead?.run.sampling.rate ?? 1) > 1 }
+  ) { $0.ahead?.run.sampling.byteHitRatioError ?? 0 }
+  package let loadFactorIgnored = Measure<RunExtent>(
+    "load_factor_ignored", "whether fast mode ignored the load_factor of a cache with several servers",
+    .line(.sampling, "load_factor is ignored in fast mode"), when: { $0.ahead?.ignoresLoadFactor == true }
+  ) { _ in 1 }
+  package let unscalablePolicy = Measure<RunExtent>(
+    "unscalable_policy", "the tiers whose cache policy does not scale at this sampling rate",
+    .line(.warning, Self.unscalableWarning), when: { $0.ahead?.run.sampling.unscalableTiers.isEmpty == false }
+  ) { Double($0.ahead?.run.sampling.unscalableTiers.count ?? 0) }
+  package let shadow = Measure<RunExtent>(
+    "shadow", "whether the results replay the requests of another configuration", when: { $0.isShadow }
+  ) { _ in 1 }
+
+  /// The share of mispredicted hits from which on the summary mentions them.
+  private static let noticedShare = 0.01
+  package static let unscalableWarning =
+    "the cache policy does not scale at this sampling rate, so its hit ratio may be some points off; check it on a few "
+    + "sites with --set cdn.sample_rate=1 and a small scale.fraction"
 }

@@ -1,4 +1,4 @@
-package import Platform
+package import PlatformCore
 import PlayerModel
 import SimEngine
 

@@ -1,4 +1,4 @@
-import Platform
+import PlatformCore
 import SimEngine
 
 /// What live viewers got in a stretch of time, and what the origin had to do for them.

@@ -1,5 +1,5 @@
 import CDNModel
-import Platform
+import PlatformCore
 
 /// What another provider carried in a stretch of time, and what it is paid for that.
 package struct ProviderSpan: Sendable {

@@ -1,4 +1,4 @@
-import Platform
+import PlatformCore
 
 /// Totals of something that stands behind one link.
 protocol LinkTotals {

@@ -1,5 +1,5 @@
 package import BackendModel
-package import Platform
+package import PlatformCore
 package import SimEngine
 
 /// What one of the services did in a stretch of time.

@@ -76,6 +76,8 @@ package enum SummaryLine: String, CaseIterable, Sendable {
   case redirections
   case gossip
   case fidelity
+  case sampling
+  case warning
 }
 
 /// The charts of a run's report, by the names of their files.

@@ -1,4 +1,4 @@
-import Platform
+import PlatformCore
 import SimEngine
 
 /// What one edge site did in a stretch of time, or all of them together: what the metrics of viewers, players and

@@ -1,4 +1,4 @@
-import Platform
+import PlatformCore
 
 /// What the services cost the viewers; for scenarios with services.
 package struct ServiceUseMetrics: MetricGroup {

@@ -1,5 +1,5 @@
 import ClusterModel
-import Platform
+import PlatformCore
 import SimEngine
 
 // What the cluster did, as rows of the tables.

@@ -1,4 +1,4 @@
-import Platform
+import PlatformCore
 
 /// What a partition beside the sites and the origin found, as rows ready for the tables.
 struct ComponentResults: Sendable {

@@ -1,5 +1,5 @@
 import IngestModel
-import Platform
+import PlatformCore
 import SimEngine
 
 // What ingest did, as rows of the tables.

@@ -1,5 +1,5 @@
 import CDNModel
-import Platform
+import PlatformCore
 public import SimEngine
 
 /// One line of cdn.csv: a tier, or one cache of it, over the observed time; a property a column.

@@ -1,4 +1,4 @@
-import Platform
+import PlatformCore
 import PlayerModel
 import SimEngine
 

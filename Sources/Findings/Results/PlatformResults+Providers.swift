@@ -1,5 +1,5 @@
 import CDNModel
-import Platform
+import PlatformCore
 import Scenarios
 import SimEngine
 

@@ -1,5 +1,5 @@
 import CDNModel
-import Platform
+import PlatformCore
 import SimEngine
 
 // The rows of summary.csv and timeseries.csv: what Metrics declares, for the whole platform and for its parts.
@@ -9,7 +9,7 @@ extension PlatformResults {
   public var summary: [MetricRow] {
     let extent = RunExtent(
       events: events, sites: sites.isEmpty ? nil : scale.keptSites, keptShare: scale.keptShare, ahead: ahead,
-      beganAgain: beganAgain, isKeptExact: isKeptExact)
+      beganAgain: beganAgain, isKeptExact: isKeptExact, isShadow: isShadow)
     let engine = Metrics.engine.rows(of: extent, in: .summary)
     guard !sites.isEmpty else { return engine + components.flatMap(\.summary) }
     let whole = self.whole

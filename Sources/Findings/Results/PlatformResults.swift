@@ -1,5 +1,5 @@
 import CDNModel
-public import Platform
+public import PlatformCore
 import Scenarios
 public import SimEngine
 
@@ -46,6 +46,8 @@ public final class PlatformResults: Sendable {
 
   /// Whether the scenario is to run ahead of the clock, and one of its settings does not allow that.
   let isKeptExact: Bool
+  /// Whether only the caches are those of this scenario.
+  let isShadow: Bool
   /// Whether the viewers that were left out come when the others do.
   let isLikeTheRest: Bool
   /// What was found out about live viewers; `nil` where nothing was live.
@@ -86,20 +88,11 @@ public final class PlatformResults: Sendable {
   /// - Parameter beganAgain: what ended an earlier run of the scenario, and when.
   /// - Throws: `BrokenInvariants` if the run contradicts itself.
   public init(_ run: RunRecord, beganAgain: (because: AheadObstacle, at: SimTime)? = nil) throws(BrokenInvariants) {
-    self.beganAgain = beganAgain
+    self.beganAgain = beganAgain ?? run.restart
+    isShadow = run.isShadow
     let (scenario, scale, catalog, reached) = (run.scenario, run.scale, run.catalog, run.reached)
     let (sites, providers, origin) = (run.sites, run.providers, run.origin)
-    let repeated = sites.compactMap(\.repeatedTime)
-    ahead =
-      repeated.isEmpty
-      ? nil
-      : AheadTally(
-        minutes: Double(repeated.count) * reached.sinceStart.seconds / 60,
-        exactMinutes: repeated.reduce(0) { $0 + $1.seconds } / 60,
-        turnsFrom: run.turnsFrom, obstacle: run.obstacle, misjudgedShare: run.misjudgedShare,
-        toldSites: scale.toldSites,
-        hastyShare: Double(sites.reduce(0) { $0 + $1.evictions.hasty })
-          / Double(max(1, sites.reduce(0) { $0 + $1.evictions.all })))
+    ahead = AheadTally(run)
     scenarioName = scenario.name
     hasOutages =
       scenario.failures.contains { type(of: $0.kind).refusesRequests } || scenario.cdn.steering?.above != nil
@@ -122,7 +115,7 @@ public final class PlatformResults: Sendable {
     isLikeTheRest =
       scenario.scale.fraction == 1
       || scenario.regions.allSatisfy { $0.timeZone == 0 && $0.diurnal.isEmpty && $0.premiere == nil }
-    isKeptExact = scenario.reasonToTakeTurns != nil
+    isKeptExact = scenario.settingThatNeedsExactMode != nil
     channelNames = scenario.live.map(\.name)
     liveFindings = live.isEmpty ? nil : live.reduce(into: LiveFindings()) { $0.merge($1) }
     self.origin = origin

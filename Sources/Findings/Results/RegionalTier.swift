@@ -1,5 +1,5 @@
 import CDNModel
-import Platform
+import PlatformCore
 import SimEngine
 
 /// The caches of one middle tier together, as rows of the tables.

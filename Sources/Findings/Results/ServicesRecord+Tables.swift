@@ -1,5 +1,5 @@
 import BackendModel
-import Platform
+import PlatformCore
 import SimEngine
 
 // What the services did, as rows of the tables.

@@ -29,6 +29,7 @@ public struct TCPConnection: Hashable, Sendable, BitwiseCopyable {
   /// A closed connection is opened first: handshake one round trip, request half a round trip. One that has been idle
   /// for long is restarted if the profile says so. Handshake and request also take the time to put them on the
   /// slowest link, `rate`; they do not wait for other traffic.
+  @inline(__always)
   public mutating func request(
     at time: SimTime, roundTrip: SimDuration, over rate: BitRate = .unlimited, profile: TCPProfile
   ) -> SimTime {

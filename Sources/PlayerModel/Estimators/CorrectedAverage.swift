@@ -14,7 +14,19 @@ struct CorrectedAverage<Value: BinaryFloatingPoint & BitwiseCopyable & Sendable>
   /// Takes in a sample.
   @inline(__always)
   mutating func add(_ sample: Double, halfLives: Double) {
-    let keep = Value(DeterministicMath.halved(times: halfLives))
+    add(sample, keeping: Value(DeterministicMath.halved(times: halfLives)))
+  }
+
+  /// Takes a sample into a fast and a slow average.
+  @inline(__always)
+  static func add(_ sample: Double, to fast: inout Self, and slow: inout Self, halfLives: SIMD2<Double>) {
+    let keep = DeterministicMath.halved(times: halfLives)
+    fast.add(sample, keeping: Value(keep[0]))
+    slow.add(sample, keeping: Value(keep[1]))
+  }
+
+  @inline(__always)
+  private mutating func add(_ sample: Double, keeping keep: Value) {
     sum = keep * sum + (1 - keep) * Value(sample)
     rest = max(rest * keep, Value(DualEwma.leastRest))
   }

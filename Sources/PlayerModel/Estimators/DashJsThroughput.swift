@@ -32,8 +32,8 @@ public struct DashJsThroughput: BitwiseCopyable, Sendable {
   }
 
   private mutating func add(kbps: Double, transferMs: Double) {
-    fast.add(kbps, halfLives: transferMs / 1000 / DashJs.halfLives.fastSeconds)
-    slow.add(kbps, halfLives: transferMs / 1000 / DashJs.halfLives.slowSeconds)
+    let halfLives = transferMs / 1000 / SIMD2(DashJs.halfLives.fastSeconds, DashJs.halfLives.slowSeconds)
+    CorrectedAverage.add(kbps, to: &fast, and: &slow, halfLives: halfLives)
   }
 
   /// The first timing of an address, which is the given one where the address is new.

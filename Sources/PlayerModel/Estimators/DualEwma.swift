@@ -25,16 +25,17 @@ public struct DualEwma: BitwiseCopyable, Sendable {
   }
 
   /// Takes in a finished transfer of `kbps` that lasted `transferMs`.
+  @inline(__always)
   mutating func record(kbps: Double, transferMs: Double, latencyMs: Double) {
-    fast.add(kbps, halfLives: transferMs / Double(fastHalfLifeMs))
-    slow.add(kbps, halfLives: transferMs / Double(slowHalfLifeMs))
+    let halfLives = transferMs / SIMD2(Double(fastHalfLifeMs), Double(slowHalfLifeMs))
+    CorrectedAverage.add(kbps, to: &fast, and: &slow, halfLives: halfLives)
     latencies.add(milliseconds: Float(latencyMs))
   }
 
   /// Takes in many finished transfers at one rate: `kbps` over `transferMs` in all, and what they did to the latency.
   mutating func record(kbps: Double, transferMs: Double, latencies later: LatencyTrail) {
-    fast.add(kbps, halfLives: transferMs / Double(fastHalfLifeMs))
-    slow.add(kbps, halfLives: transferMs / Double(slowHalfLifeMs))
+    let halfLives = transferMs / SIMD2(Double(fastHalfLifeMs), Double(slowHalfLifeMs))
+    CorrectedAverage.add(kbps, to: &fast, and: &slow, halfLives: halfLives)
     latencies.latency = later.rest * latencies.latency + later.latency
     latencies.rest = max(latencies.rest * later.rest, Self.leastRest)
   }

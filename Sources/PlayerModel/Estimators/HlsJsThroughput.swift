@@ -38,8 +38,8 @@ public struct HlsJsThroughput: BitwiseCopyable, Sendable {
     let lastingMs = sample.waitMs - min(sample.waitMs, latencyMs) + sample.transferMs + parsingMs
     let countedMs = max(lastingMs, HlsJs.leastTransferMs)
     let kbps = Double(sample.bytes) * 8 / countedMs
-    fast.add(kbps, halfLives: countedMs / 1000 / HlsJs.halfLives.fastSeconds)
-    slow.add(kbps, halfLives: countedMs / 1000 / HlsJs.halfLives.slowSeconds)
+    let halfLives = countedMs / 1000 / SIMD2(HlsJs.halfLives.fastSeconds, HlsJs.halfLives.slowSeconds)
+    CorrectedAverage.add(kbps, to: &fast, and: &slow, halfLives: halfLives)
   }
 
   /// Long waits weigh little: `sqrt(2) exp(-s^2 / 2)` for a wait of s seconds.

@@ -49,10 +49,11 @@
   }
 
   /// Size of a segment in bits.
-  @inlinable public func bits(segment: Int, quality: Int) -> Double {
+  @inlinable @inline(__always)
+  public func bits(segment: Int, quality: Int) -> Double {
     assert(segment >= 0 && quality >= 0 && quality < columns)
     let position = Int(firstRow) + segment
-    let row = position < rows ? position : position % rows
+    let row = position < rows ? position : Int(UInt32(position) % UInt32(truncatingIfNeeded: rows))
     let own = bits[row * Int(stride) + quality] * scale
     guard let common else { return own * stretch }
     return (own + common[row]) * stretch

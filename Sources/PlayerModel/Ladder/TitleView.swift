@@ -76,6 +76,7 @@ public struct TitleView: BitwiseCopyable {
   }
 
   /// Size of a segment in bytes, at least 1: from the table, else bitrate times its playing time.
+  @inlinable @inline(__always)
   public func bytes(segment: Int, quality: Int) -> Int64 {
     let bits =
       sizes?.bits(segment: segment, quality: quality)

@@ -78,7 +78,7 @@ public enum PensieveProfile {
         case .bufferBased: return play(BufferBasedRule(), view, sizes, samples)
         case .fixed: return play(FixedRule(quality: ruleOptions.fixedQuality), view, sizes, samples)
         default:
-          let rule = SessionRule(name, bufferMs: capacityMs, ladder: view, options: ruleOptions)
+          let rule = RuleState(SessionRule(name, bufferMs: capacityMs, ladder: view, options: ruleOptions))
           return play(rule, view, sizes, samples)
         }
       }

@@ -190,6 +190,7 @@ public import SimEngine
   /// The last segment starts or resumes playback whatever the thresholds say.
   /// - Precondition: the title is not over.
   @discardableResult
+  @inline(__always)
   public mutating func segmentArrived(
     duration: SimDuration, at time: SimTime, isLast: Bool = false
   ) -> Transition {

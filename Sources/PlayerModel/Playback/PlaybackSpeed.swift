@@ -20,7 +20,7 @@ public import SimEngine
   }
 
   /// The rate, where 1 is normal.
-  public var rate: Double { Double(tenThousandths) / 10_000 }
+  public var rate: Double { tenThousandths == 10_000 ? 1 : Double(tenThousandths) / 10_000 }
 
   /// Media that plays in a span of time, rounded down.
   @inlinable @inline(__always)

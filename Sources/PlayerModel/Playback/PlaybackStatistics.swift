@@ -43,18 +43,31 @@ public struct PlaybackStatistics: BitwiseCopyable, Sendable, Equatable {
   /// Segments were put into the buffer; the first ends at media time `end`.
   ///
   /// - Precondition: `quality` is below 32, and segments come in order.
+  @inline(__always)
   public mutating func buffered(
     quality: Int, count: Int = 1, end: SimDuration, segmentDuration: SimDuration, ladder: LadderView
   ) {
     precondition(quality < Self.largestLadder, "a session counts at most 32 qualities")
-    if runCount > 0 {
-      let last = UInt128(16 * (runCount - 1))
-      let run = UInt16(truncatingIfNeeded: runs >> last)
-      if run & 31 == UInt16(quality), Int(run >> 5) + count <= Self.longestRun {
-        runs += UInt128(count << 5) << last
-        return
-      }
+    if canExtend(quality: quality, by: count) {
+      runs &+= UInt128(truncatingIfNeeded: count &<< 5) &<< lastRunShift
+    } else {
+      beginRun(quality: quality, count: count, end: end, segmentDuration: segmentDuration, ladder: ladder)
     }
+  }
+
+  @inline(__always) private var lastRunShift: UInt128 { UInt128(truncatingIfNeeded: 16 &* (runCount &- 1)) }
+
+  /// Whether segments of a quality would only make the last run longer.
+  @inline(__always)
+  func canExtend(quality: Int, by count: Int = 1) -> Bool {
+    let run = Int(UInt16(truncatingIfNeeded: runs &>> lastRunShift))
+    return runCount > 0 && run & 31 == quality && run >> 5 &+ count <= Self.longestRun
+  }
+
+  @inline(never)
+  private mutating func beginRun(
+    quality: Int, count: Int, end: SimDuration, segmentDuration: SimDuration, ladder: LadderView
+  ) {
     while Int(runCount) == Self.mostRuns { played(to: headEnd, segmentDuration: segmentDuration, ladder: ladder) }
     if runCount == 0 { headEnd = end }
     runs |= UInt128(quality | count << 5) << UInt128(16 * runCount)

@@ -39,10 +39,15 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   /// What was watched.
   public internal(set) var statistics: PlaybackStatistics
   /// What the session believes about its network.
-  public internal(set) var estimator: ThroughputEstimator
+  public internal(set) var estimator: ThroughputEstimator {
+    get { estimate.estimator }
+    set { estimate = EstimatorState(newValue) }
+  }
+  /// The same in the form that the per-segment path works on.
+  package private(set) var estimate: EstimatorState
   /// The bitrate rule.
-  var rule: SessionRule
-  var nextSegment: Int32
+  var rule: RuleState
+  @usableFromInline var nextSegment: Int32
   /// Qualities that have been requested before, a bit each.
   private var opened: UInt32 = 0
   /// The quality requested last; -1 before the first request.
@@ -70,9 +75,9 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
       at: time, offset: border, startThreshold: min(settings.startThreshold, highestMark),
       resumeThreshold: min(settings.resumeThreshold, highestMark))
     statistics = PlaybackStatistics(offset: border)
-    estimator = settings.estimator.makeEstimator()
-    rule = SessionRule(
-      settings.abr, bufferMs: capacity.milliseconds, ladder: title.ladder, options: settings.options)
+    estimate = EstimatorState(settings.estimator.makeEstimator())
+    rule = RuleState(
+      SessionRule(settings.abr, bufferMs: capacity.milliseconds, ladder: title.ladder, options: settings.options))
     nextSegment = Int32(first)
     if first > 0 { rule.sought(segment: first) }
   }
@@ -97,6 +102,11 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   public mutating func plannedRequest(
     at now: SimTime, settings: PlayerSettings, title: TitleView
   ) -> PlannedRequest? {
+    planRequest(at: now, settings: settings, title: title)
+  }
+
+  @inline(always)
+  private mutating func planRequest(at now: SimTime, settings: PlayerSettings, title: TitleView) -> PlannedRequest? {
     guard segment < title.segmentCount, buffer.phase(at: now) != .ended else { return nil }
     let time = waitForRoom(at: now, settings: settings, title: title) ?? now
     return decide(at: time, settings: settings, title: title)
@@ -117,7 +127,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   func hasOpened(_ quality: Int) -> Bool { opened & 1 << UInt32(truncatingIfNeeded: quality) != 0 }
 
   /// When the buffer has room for the next segment; `nil` if it has by now.
-  @inline(__always)
+  @inline(always)
   private mutating func waitForRoom(at now: SimTime, settings: PlayerSettings, title: TitleView) -> SimTime? {
     let capacity = settings.bufferTarget(quality: Int(quality), title: title)
     var excess = buffer.level(at: now) + title.duration(ofSegment: segment) - capacity
@@ -130,11 +140,11 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
     return now + excess
   }
 
-  @inline(__always)
+  @inline(always)
   private mutating func decide(
     at now: SimTime, settings: PlayerSettings, title: TitleView
   ) -> PlannedRequest {
-    let (throughputKbps, latencyMs) = (estimator.throughputKbps, estimator.latencyMs)
+    let (throughputKbps, latencyMs) = (estimate.throughputKbps, estimate.latencyMs)
     let context = decisionContext(
       at: now, believing: throughputKbps, latencyMs: latencyMs, settings: settings, title: title)
     var decision = rule.choose(context)
@@ -158,23 +168,23 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   }
 
   /// Time that the small files take which the first use of a quality needs; those of the first one are part of the set-up.
-  @inline(__always)
+  @inline(always)
   private mutating func open(_ quality: Int, _ settings: PlayerSettings) -> SimDuration {
     let bit: UInt32 = 1 << UInt32(truncatingIfNeeded: quality)
     defer { opened |= bit }
     self.quality = Int8(truncatingIfNeeded: quality)
     guard settings.openingRequests > 0, opened != 0, opened & bit == 0 else { return .zero }
-    return .seconds(Double(settings.openingRequests) * estimator.latencyMs / 1000)
+    return .seconds(Double(settings.openingRequests) * estimate.latencyMs / 1000)
   }
 
   /// What a rule is told when it chooses the next segment's quality at `now`.
   @inline(__always)  // Else the whole session is copied for it.
   public func decisionContext(at now: SimTime, settings: PlayerSettings, title: TitleView) -> DecisionContext {
     decisionContext(
-      at: now, believing: estimator.throughputKbps, latencyMs: estimator.latencyMs, settings: settings, title: title)
+      at: now, believing: estimate.throughputKbps, latencyMs: estimate.latencyMs, settings: settings, title: title)
   }
 
-  @inline(__always)
+  @inline(always)
   private func decisionContext(
     at now: SimTime, believing throughputKbps: Double?, latencyMs: Double, settings: PlayerSettings, title: TitleView
   ) -> DecisionContext {
@@ -186,7 +196,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   }
 
   /// The segment that is requested, or will be next.
-  public var segment: Int { Int(nextSegment) }
+  @inlinable public var segment: Int { Int(nextSegment) }
 
   /// The lower quality to ask for instead of a running download, or `nil` to let it run.
   public func considerAbandon(_ transfer: SegmentTransfer, at now: SimTime, title: TitleView) -> Int? {
@@ -201,7 +211,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
         quality: transfer.quality, sizeBits: Double(bytes) * 8, receivedBits: Double(transfer.receivedBytes) * 8,
         elapsedMs: (now - transfer.requestedAt).milliseconds,
         firstByteMs: (transfer.firstByteAt - transfer.requestedAt).milliseconds,
-        levelMs: buffer.level(at: now).milliseconds, latencyMs: estimator.latencyMs, ladder: ladder))
+        levelMs: buffer.level(at: now).milliseconds, latencyMs: estimate.latencyMs, ladder: ladder))
   }
 
   /// When a running download is looked at next, `nil` if never: every `progressInterval` from `now` on, but not as long as
@@ -243,9 +253,29 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
     _ transfer: SegmentTransfer, at now: SimTime, settings: PlayerSettings, title: TitleView
   ) -> PlaybackBuffer.Transition {
     settle(at: now, title)
+    return takeSegment(transfer, at: now, settings: settings, title: title)
+  }
+
+  /// The per-segment path: `completed`, then `plannedRequest`, in one call.
+  ///
+  /// Afterwards `statistics` may lag until the next `settle`, because a segment in the quality of the one before only
+  /// extends a run.
+  @inline(never)
+  package mutating func advance(
+    _ transfer: SegmentTransfer, at now: SimTime, settings: UnsafePointer<PlayerSettings>, title: TitleView
+  ) -> (transition: PlaybackBuffer.Transition, next: PlannedRequest?) {
+    let transition = takeSegment(transfer, at: now, settings: settings.pointee, title: title)
+    return (transition, planRequest(at: now, settings: settings.pointee, title: title))
+  }
+
+  @inline(always)
+  private mutating func takeSegment(
+    _ transfer: SegmentTransfer, at now: SimTime, settings: PlayerSettings, title: TitleView
+  ) -> PlaybackBuffer.Transition {
     learn(transfer, at: now, over: settings.throughputOver)
     let end = title.start(ofSegment: transfer.segment) + title.duration(ofSegment: transfer.segment)
     let growth = end - buffer.downloaded
+    if growth <= .zero || hasPart || !statistics.canExtend(quality: transfer.quality) { settleRarely(at: now, title) }
     var transition = PlaybackBuffer.Transition.none
     if growth > .zero {
       transition = buffer.segmentArrived(
@@ -323,6 +353,9 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
       to: buffer.playhead(at: now), segmentDuration: title.segmentDuration, ladder: title.ladder)
   }
 
+  @inline(never)
+  private mutating func settleRarely(at now: SimTime, _ title: TitleView) { settle(at: now, title) }
+
   /// Brings the session up to `now`; answers what the viewer has seen so far.
   public mutating func tally(at now: SimTime, title: TitleView) -> PlaybackTally {
     settle(at: now, title)
@@ -345,20 +378,21 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   /// How often a watched download is looked at.
   @inlinable public static var progressInterval: SimDuration { .nanoseconds(500_000_000) }
 
-  @inline(__always)
+  @inline(always)
   private mutating func learn(
     _ transfer: SegmentTransfer, at now: SimTime, over span: ThroughputSpan, insteadKbps: Double? = nil
   ) {
     statistics.received(bytes: transfer.receivedBytes)
     guard !transfer.isExcludedFromEstimate else { return }
     let counted = span == .request ? transfer.serverTime : .zero
-    estimator.record(
+    estimate.record(
       TransferSample(
         segment: transfer.segment, quality: transfer.quality, bytes: transfer.receivedBytes,
         waitMs: (transfer.firstByteAt - transfer.requestedAt - counted).milliseconds,
         transferMs: (now - transfer.firstByteAt - transfer.idleTime + counted).milliseconds, insteadKbps: insteadKbps))
   }
 
+  @inline(always)
   private func outcome(
     _ transfer: SegmentTransfer, _ ending: DownloadOutcome.Ending, isReplacement: Bool = false, at now: SimTime,
     _ title: TitleView

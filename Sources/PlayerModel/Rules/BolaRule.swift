@@ -48,10 +48,26 @@ public struct BolaRule: AdaptationRule {
 
   /// The next quality by the equations above.
   public mutating func choose(_ context: DecisionContext) -> Decision {
+    decide(context, best: maximise(context))
+  }
+
+  /// The quality with the highest score, before the cap on increases.
+  fileprivate mutating func maximise(_ context: DecisionContext) -> Int {
+    if !basic { controlMs = control(segment: context.segment, of: context.segmentCount, context.ladder) }
+    return best(controlMs: controlMs, levelMs: context.levelMs, context.ladder)
+  }
+
+  /// The distance in segments to the nearer end of the session, as far as the control parameter depends on it.
+  @inline(always)
+  fileprivate func horizon(_ context: DecisionContext) -> Int32 {
+    let nearerEnd = min(context.segment - Int(seekSegment), context.segmentCount - context.segment)
+    return Double(nearerEnd) * context.ladder.segmentMs >= 2 * bufferMs ? .max : Int32(clamping: nearerEnd)
+  }
+
+  @inline(always)
+  fileprivate mutating func decide(_ context: DecisionContext, best: Int) -> Decision {
     let ladder = context.ladder
-    if !basic { controlMs = control(segment: context.segment, of: context.segmentCount, ladder) }
-    var quality = best(controlMs: controlMs, levelMs: context.levelMs, ladder)
-    var delayMs = 0.0
+    var (quality, delayMs) = (best, 0.0)
     let last = Int(lastQuality)
     if quality > last {
       let sustainable = ladder.sustainableQuality(
@@ -118,4 +134,32 @@ public struct BolaRule: AdaptationRule {
 
   /// Takes in a jump of the viewer.
   public mutating func sought(segment: Int) { seekSegment = Int32(clamping: segment) }
+}
+
+/// BOLA with the result of its last maximisation: a player with a full buffer makes the same one again and again.
+struct MemoizedBola: AdaptationRule {
+  private(set) var rule: BolaRule
+  /// The inputs of the last maximisation; the ladder by a fingerprint.
+  private var levelMs = Double.nan
+  private var horizon: Int32 = 0
+  private var ladder: UInt32 = 0
+  private var best: Int16 = 0
+
+  init(_ rule: BolaRule) { self.rule = rule }
+
+  @inline(always)
+  mutating func choose(_ context: DecisionContext) -> Decision {
+    let horizon = rule.horizon(context)
+    let address = Int(bitPattern: context.ladder.bitrates) &+ context.ladder.count
+    let ladder = UInt32(
+      truncatingIfNeeded: address ^ Int(truncatingIfNeeded: context.ladder.segmentMs.bitPattern >> 32))
+    if context.levelMs != levelMs || horizon != self.horizon || ladder != self.ladder {
+      (levelMs, self.horizon, self.ladder, best) = (context.levelMs, horizon, ladder, Int16(rule.maximise(context)))
+    }
+    return rule.decide(context, best: Int(best))
+  }
+
+  func considerAbandon(_ progress: DownloadProgress) -> Int? { rule.considerAbandon(progress) }
+  mutating func downloaded(_ outcome: DownloadOutcome) { rule.downloaded(outcome) }
+  mutating func sought(segment: Int) { rule.sought(segment: segment) }
 }

@@ -79,7 +79,7 @@ public struct DashJsRule: AdaptationRule {
 
   /// The SwitchHistoryRule: nothing until eight decisions hold a step down.
   private var historyCap: Int? {
-    guard decisions == DashJs.historyLength else { return nil }
+    guard decisions == DashJs.historyLength, before != after else { return nil }
     var highest: UInt8 = 0
     var hasFallen = false
     var fellFromHighest = false

@@ -109,7 +109,7 @@ public struct RuleOptions: Sendable, Equatable {
 
 /// One rule of the closed set, stored inline: no existential, no allocation.
 ///
-/// At most 60 bytes.
+/// 67 bytes.
 public enum SessionRule: AdaptationRule {
   /// BOLA.
   case bola(BolaRule)
@@ -174,49 +174,14 @@ public enum SessionRule: AdaptationRule {
     }
   }
 
-  /// The next quality by the equations above.
-  public mutating func choose(_ context: DecisionContext) -> Decision {
-    switch self {
-    case .bola(var rule):
-      defer { self = .bola(rule) }
-      return rule.choose(context)
-    case .bolaE(var rule):
-      defer { self = .bolaE(rule) }
-      return rule.choose(context)
-    case .throughput(var rule):
-      defer { self = .throughput(rule) }
-      return rule.choose(context)
-    case .dynamic(var rule):
-      defer { self = .dynamic(rule) }
-      return rule.choose(context)
-    case .dynamicDash(var rule):
-      defer { self = .dynamicDash(rule) }
-      return rule.choose(context)
-    case .bufferBased(var rule): return rule.choose(context)
-    case .robustMpc(var rule): return rule.choose(context)
-    case .fixed(var rule): return rule.choose(context)
-    case .dashJs(var rule):
-      defer { self = .dashJs(rule) }
-      return rule.choose(context)
-    case .hlsJs(let rule): return rule.choose(context)
-    case .shaka(var rule):
-      defer { self = .shaka(rule) }
-      return rule.choose(context)
-    case .headroom(var rule):
-      defer { self = .headroom(rule) }
-      return rule.choose(context)
-    case .bba2(var rule):
-      defer { self = .bba2(rule) }
-      return rule.choose(context)
-    case .lolPlus(var rule):
-      defer { self = .lolPlus(rule) }
-      return rule.choose(context)
-    case .l2a(var rule):
-      defer { self = .l2a(rule) }
-      return rule.choose(context)
-    case .learned(let rule): return rule.choose(context)
-    }
+  private mutating func update<Result>(_ body: (inout RuleState) -> Result) -> Result {
+    var state = RuleState(self)
+    defer { self = state.sessionRule }
+    return body(&state)
   }
+
+  /// The quality of the next request.
+  public mutating func choose(_ context: DecisionContext) -> Decision { update { $0.choose(context) } }
 
   /// Whether the rule is sure to repeat its last choice; see ``AdaptationRule``.
   public func repeats(_ context: DecisionContext, through last: Int) -> Bool {
@@ -228,150 +193,20 @@ public enum SessionRule: AdaptationRule {
     }
   }
 
-  /// The abandonment test described above.
-  public func considerAbandon(_ progress: DownloadProgress) -> Int? {
-    switch self {
-    case .bola(let rule): rule.considerAbandon(progress)
-    case .bolaE(let rule): rule.considerAbandon(progress)
-    case .throughput(let rule): rule.considerAbandon(progress)
-    case .dynamic(let rule): rule.considerAbandon(progress)
-    case .dynamicDash(let rule): rule.considerAbandon(progress)
-    case .dashJs(let rule): rule.considerAbandon(progress)
-    case .hlsJs(let rule): rule.considerAbandon(progress)
-    case .shaka(let rule): rule.considerAbandon(progress)
-    case .headroom(let rule): rule.considerAbandon(progress)
-    case .bufferBased, .robustMpc, .fixed, .bba2, .lolPlus, .l2a, .learned: nil
-    }
-  }
-
-  /// For how long after its first byte a running download is not given up, whatever becomes of it, in milliseconds: until then
-  /// nobody has to ask `considerAbandon`.
-  func letsRun(quality: Int, sizeBits: Double, receivedBits: Double, _ ladder: LadderView) -> Double {
-    switch self {
-    case .dashJs(let rule): rule.letsRun(quality: quality, sizeBits: sizeBits, receivedBits: receivedBits, ladder)
-    case .bufferBased, .robustMpc, .fixed, .bba2, .lolPlus, .l2a, .learned: .infinity
-    default: 0
-    }
-  }
-
-  /// The same for a download that has just begun.
-  func letsBegin(quality: Int) -> Double {
-    switch self {
-    case .dashJs(let rule): rule.mayAbandon(quality: quality) ? DashJs.abandonGraceMs : .infinity
-    case .bufferBased, .robustMpc, .fixed, .bba2, .lolPlus, .l2a, .learned: .infinity
-    default: 0
-    }
-  }
-
-  /// Whether `downloaded` of a segment that arrived whole changes anything; a session asks, to save the telling.
-  var learnsFromSegments: Bool {
-    switch self {
-    case .bola, .throughput, .bufferBased, .fixed: false
-    default: true
-    }
-  }
+  /// The lower quality that would replace a running download, or `nil` to let it run.
+  public func considerAbandon(_ progress: DownloadProgress) -> Int? { RuleState(self).considerAbandon(progress) }
 
   /// Takes in how a request ended.
-  public mutating func downloaded(_ outcome: DownloadOutcome) {
-    switch self {
-    case .bola(var rule):
-      rule.downloaded(outcome)
-      self = .bola(rule)
-    case .bolaE(var rule):
-      rule.downloaded(outcome)
-      self = .bolaE(rule)
-    case .dynamic(var rule):
-      rule.downloaded(outcome)
-      self = .dynamic(rule)
-    case .dynamicDash(var rule):
-      rule.downloaded(outcome)
-      self = .dynamicDash(rule)
-    case .robustMpc(var rule):
-      rule.downloaded(outcome)
-      self = .robustMpc(rule)
-    case .dashJs(var rule):
-      rule.downloaded(outcome)
-      self = .dashJs(rule)
-    case .hlsJs(var rule):
-      rule.downloaded(outcome)
-      self = .hlsJs(rule)
-    case .shaka(var rule):
-      rule.downloaded(outcome)
-      self = .shaka(rule)
-    case .headroom(var rule):
-      rule.downloaded(outcome)
-      self = .headroom(rule)
-    case .bba2(var rule):
-      rule.downloaded(outcome)
-      self = .bba2(rule)
-    case .lolPlus(var rule):
-      rule.downloaded(outcome)
-      self = .lolPlus(rule)
-    case .l2a(var rule):
-      rule.downloaded(outcome)
-      self = .l2a(rule)
-    case .learned(var rule):
-      rule.downloaded(outcome)
-      self = .learned(rule)
-    case .throughput, .bufferBased, .fixed: break
-    }
-  }
+  public mutating func downloaded(_ outcome: DownloadOutcome) { update { $0.downloaded(outcome) } }
 
   /// Takes in time idled on a full buffer.
-  public mutating func waited(milliseconds: Double) {
-    switch self {
-    case .bolaE(var rule):
-      rule.waited(milliseconds: milliseconds)
-      self = .bolaE(rule)
-    case .dynamicDash(var rule):
-      rule.waited(milliseconds: milliseconds)
-      self = .dynamicDash(rule)
-    case .dashJs(var rule):
-      rule.waited(milliseconds: milliseconds)
-      self = .dashJs(rule)
-    case .shaka(var rule):
-      rule.waited(milliseconds: milliseconds)
-      self = .shaka(rule)
-    case .bola, .throughput, .dynamic, .bufferBased, .robustMpc, .fixed, .hlsJs, .headroom, .bba2, .lolPlus, .l2a,
-      .learned:
-      break
-    }
-  }
+  public mutating func waited(milliseconds: Double) { update { $0.waited(milliseconds: milliseconds) } }
 
   /// Takes in time without a next segment.
-  public mutating func awaited(milliseconds: Double) {
-    guard case .dashJs(var rule) = self else { return waited(milliseconds: milliseconds) }
-    rule.awaited(milliseconds: milliseconds)
-    self = .dashJs(rule)
-  }
+  public mutating func awaited(milliseconds: Double) { update { $0.awaited(milliseconds: milliseconds) } }
 
-  /// Takes in a jump of the viewer.
-  public mutating func sought(segment: Int) {
-    switch self {
-    case .bola(var rule):
-      rule.sought(segment: segment)
-      self = .bola(rule)
-    case .bolaE(var rule):
-      rule.sought(segment: segment)
-      self = .bolaE(rule)
-    case .dynamic(var rule):
-      rule.sought(segment: segment)
-      self = .dynamic(rule)
-    case .dynamicDash(var rule):
-      rule.sought(segment: segment)
-      self = .dynamicDash(rule)
-    case .dashJs(var rule):
-      rule.sought(segment: segment)
-      self = .dashJs(rule)
-    case .bba2(var rule):
-      rule.sought(segment: segment)
-      self = .bba2(rule)
-    case .l2a(var rule):
-      rule.sought(segment: segment)
-      self = .l2a(rule)
-    case .throughput, .bufferBased, .robustMpc, .fixed, .hlsJs, .shaka, .headroom, .lolPlus, .learned: break
-    }
-  }
+  /// Takes in a seek of the viewer.
+  public mutating func sought(segment: Int) { update { $0.sought(segment: segment) } }
 }
 
 extension BolaRule {

@@ -79,6 +79,9 @@ public struct RunManifest: Sendable {
     public var reachedNs: Int64
     /// Whether it reached the scenario's end.
     public var isComplete: Bool
+    /// In fast mode: the sampling rate of the caches, and the error of the edge's byte hit ratio that is due to it.
+    package var sampleRate: Int?
+    package var samplingError = 0.0
 
     /// A replication.
     public init(
@@ -100,6 +103,8 @@ public struct RunManifest: Sendable {
         "replication": .integer(Int64(clamping: replication)), "digest": .text(RunManifest.text(digest: digest)),
         "event_count": .integer(Int64(clamping: events)), "reached_ns": .integer(reachedNs),
         "complete": .flag(isComplete),
+        "sampling": sampleRate.map { ["rate": .integer(Int64($0)), "byte_hit_ratio_error": .number(samplingError)] }
+          ?? .null,
       ]
     }
 

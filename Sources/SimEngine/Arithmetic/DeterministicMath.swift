@@ -80,16 +80,35 @@ public enum DeterministicMath {
   @inlinable @inline(__always)
   public static func halved(times x: Double) -> Double {
     guard x >= 0, x < 1_000 else { return exp(-0.6931471805599453 * x) }
+    return halvedInRange(SIMD2(repeating: x))[0]
+  }
+
+  /// The same of two numbers, in the time of one.
+  @inlinable @inline(__always)
+  package static func halved(times x: SIMD2<Double>) -> SIMD2<Double> {
+    x[0] >= 0 && x[0] < 1_000 && x[1] >= 0 && x[1] < 1_000
+      ? halvedInRange(x) : SIMD2(halvedAnywhere(x[0]), halvedAnywhere(x[1]))
+  }
+
+  @usableFromInline @inline(never)
+  static func halvedAnywhere(_ x: Double) -> Double { halved(times: x) }
+
+  @inlinable @inline(__always)
+  static func halvedInRange(_ x: SIMD2<Double>) -> SIMD2<Double> {
     let sum = x + wholeNumbers
     let r = ((sum - wholeNumbers) - x) * 0.6931471805599453
     // The series of e^r up to r^11, in pairs of terms that do not wait for one another (Estrin's scheme).
     let square = r * r
     let fourth = square * square
-    func four(_ a: Double, _ b: Double, _ c: Double, _ d: Double) -> Double { (a + b * r) + square * (c + d * r) }
+    @inline(__always)
+    func four(_ a: Double, _ b: Double, _ c: Double, _ d: Double) -> SIMD2<Double> {
+      let (first, second) = (a + b * r, c + d * r)
+      return first + square * second
+    }
     let low = four(1, 1, 1 / 2, 1 / 6) + fourth * four(1 / 24, 1 / 120, 1 / 720, 1 / 5_040)
     let high = four(1 / 40_320, 1 / 362_880, 1 / 3_628_800, 1 / 39_916_800)
-    let power = Double(bitPattern: (1_023 &- (sum.bitPattern &- wholeNumbers.bitPattern)) &<< 52)
-    return (low + fourth * fourth * high) * power
+    let exponent = 1_023 &- (unsafeBitCast(sum, to: SIMD2<UInt64>.self) &- wholeNumbers.bitPattern)
+    return (low + fourth * fourth * high) * unsafeBitCast(exponent &<< 52, to: SIMD2<Double>.self)
   }
 
   /// e^(high + low) for a low part below an ulp of the high one.

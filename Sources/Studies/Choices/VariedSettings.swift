@@ -4,6 +4,8 @@ struct VariedSettings: Sendable {
   let keys: [String]
   /// For each configuration the value of each key; empty where it has none.
   let values: [[String]]
+  /// The keys in full.
+  let paths: [String]
 
   /// Reads the names of configurations, `cdn.edge.disk=20GB cdn.edge.policy=lru`.
   ///
@@ -16,6 +18,7 @@ struct VariedSettings: Sendable {
       settings.first { $0.path == path }?.value ?? ""
     }
     let varied = paths.filter { path in Set(settings.map { value($0, path) }).count > 1 }
+    self.paths = varied
     if !varied.isEmpty { paths = varied }
     keys = paths.map { Self.short($0, among: paths) }
     values = settings.map { settings in paths.map { value(settings, $0) } }

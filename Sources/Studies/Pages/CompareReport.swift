@@ -62,7 +62,10 @@ public struct CompareReport {
     } else {
       answer.append(sentences)
     }
+    answer += results.notes.map { .remark($0) }
     var sections = [ReportPage.Section("", answer)]
+    let bySize = DiskSizeCharts(results).charts.map { figure($0.chart, $0.name, data: "compare.csv") }
+    if !bySize.isEmpty { sections.append(.init("By disk size", bySize)) }
 
     let forests = forests.map { figure($0.chart, $0.name, data: "compare.csv") }
     if !forests.isEmpty {

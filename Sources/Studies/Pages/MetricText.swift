@@ -15,7 +15,7 @@ struct MetricText {
   /// Words at the end of a metric's name that only repeat its unit.
   private static let unitWords = ["s", "ms", "us", "h", "kbps", "gbps", "per_s", "per_hour", "per_minute"]
   /// Words that make a plain number a share of a whole.
-  private static let shareWords = ["ratio", "share", "utilisation", "utilization", "fraction", "availability"]
+  private static let shareWords = ["hasty", "ratio", "share", "utilisation", "utilization", "fraction", "availability"]
 
   /// The metric with a name and unit of summary.csv or timeseries.csv.
   init(_ metric: String, unit: String) {

@@ -22,6 +22,10 @@ enum CompareVerb {
       .value("replications", "N", standard: "10", "Replications of each configuration."),
       .value(
         "baseline", "V", "The configuration that the others are compared with, by its value; the first by default."),
+      .flag(
+        "shadow",
+        "Simulate the viewers of the baseline only, and replay their requests for the other configurations. Far faster; "
+          + "only for cache settings, and without viewer metrics."),
       rankOption, .repeated("metric", "M", "Show only this metric; a few that matter most by default."),
       .repeated("fail-if", "EXPR", "Exit with status 3 if a configuration meets METRIC.FIELD < > <= >= NUMBER."),
       .value("out", "DIR", short: "o", completion: .folder, "Folder of the results; reports/NAME-compare by default."),
@@ -30,6 +34,9 @@ enum CompareVerb {
       .flag("quiet", short: "q", "No progress and no verdict."),
     ],
     examples: [
+      Example(
+        "simrun compare scenarios/peak.json --shadow --replications 1 --vary cdn.edge.policy=lru,sieve,s3fifo,arc",
+        "Four cache policies on the whole platform."),
       Example(
         "simrun compare scenarios/peak.json --vary cdn.edge.policy=lru,hot-title-placement --set scale.fraction=0.04",
         "What placement saves."),
@@ -61,6 +68,7 @@ enum CompareVerb {
     _ study: CompareStudy, of file: ScenarioFile, into directory: String, format: TableFormat? = nil,
     _ invocation: Invocation
   ) throws -> ComparisonResults? {
+    try study.check()
     let output = try OutputDirectory(directory)
     let isQuiet = invocation.flag("quiet")
     let total = study.configurations.count * study.replications
@@ -69,7 +77,7 @@ enum CompareVerb {
     do {
       results = try study.run(
         in: output, arguments: Array(CommandLine.arguments.dropFirst()), version: Simrun.version
-      ) { progress.finished(Double($0)) }
+      ) { progress.finished($0) }
     } catch is Interrupted {
       progress.end()
       complain("simrun: interrupted; nothing was written")
@@ -95,7 +103,11 @@ enum CompareVerb {
       print(results.table(metrics: metrics).text(format), terminator: "")
     } else if !isQuiet {
       print("\(file.scenario.name): \(choices.text)", terminator: "")
+      for note in results.notes { print(note) }
       print("results: \(output.path)")
+    }
+    if format != nil || isQuiet {
+      for note in results.notes where note.hasPrefix("Warning") { complain("simrun: \(note)") }
     }
     if results.replications < study.replications {
       complain(
@@ -125,7 +137,17 @@ enum CompareVerb {
         "vary", "'\(key)' is no configuration of a platform",
         suggestion: "--replications N has as many evenings for each")
     }
+    let usesShadows = invocation.flag("shadow")
+    let refused = variations.first { $0.values.count > 1 && !ShadowComparison.canVary($0.path) }
+    if usesShadows, let refused {
+      throw invocation.error(
+        "shadow", "'\(refused.path)' is no setting of a cache's content, so it needs a simulation of its own",
+        suggestion: "leave --shadow out, or vary only keys such as cdn.edge.policy and cdn.edge.disk")
+    }
     let configurations = try CompareStudy.configurations(of: file, varying: variations)
+    if !usesShadows, refused == nil, file.scenario.runsFast, !invocation.flag("quiet") {
+      complain("simrun: only cache settings are varied: --shadow gives hit ratios, origin traffic and cost much sooner")
+    }
     var baseline = 0
     if let name = invocation.text("baseline") {
       let matches = configurations.indices.filter { index in
@@ -139,9 +161,11 @@ enum CompareVerb {
       }
       baseline = match
     }
-    return CompareStudy(
+    var study = CompareStudy(
       configurations: configurations, baseline: baseline, replications: try ScenarioOptions.replications(invocation),
       jobs: try ScenarioOptions.jobs(invocation))
+    study.usesShadows = usesShadows
+    return study
   }
 
   /// The metrics of `--metric`; `nil` where none is given.

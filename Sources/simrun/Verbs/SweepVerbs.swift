@@ -62,9 +62,13 @@ enum SweepVerbs {
     let experiment = try experiment(invocation, seed: UInt64(file.scenario.seed))
     let variations = try CompareVerb.variations(invocation, allowsRanges: experiment.drawsPoints)
     // Every configuration is checked now: a job array is the wrong place to learn of a misspelt key.
-    _ = try CompareStudy.configurations(of: file, varying: variations, design: experiment)
+    let configurations = try CompareStudy.configurations(of: file, varying: variations, design: experiment)
+    // The configurations of a sweep share a sampling rate, as those of a comparison do.
+    let isRateGiven = file.scenario.cdn.sampleRate != nil || variations.contains { $0.path == "cdn.sample_rate" }
+    let rate = isRateGiven ? nil : configurations.lazy.compactMap(\.file.scenario.cdn.sampleRate).first
     let design = SweepDesign(
-      folder: invocation.required(option: "out"), scenario: ScenarioOptions.arguments(invocation),
+      folder: invocation.required(option: "out"),
+      scenario: ScenarioOptions.arguments(invocation) + (rate.map { ["--set", "cdn.sample_rate=\($0)"] } ?? []),
       combinations: try experiment.combinations(of: variations),
       replications: try ScenarioOptions.replications(invocation),
       jobs: try ScenarioOptions.jobs(invocation))

@@ -10,8 +10,8 @@ enum VerifyVerb {
   static let verb = Verb(
     "verify", "Prove that the results depend on nothing but scenario and seed.",
     discussion: """
-      Runs the scenario in fresh processes: twice alike, on several threads, with fused multiply-add masked, and with \
-      the other event queue. All digests and all bytes of all tables must be equal; else the first event that differs \
+      Runs the scenario in fresh processes: twice alike, on several threads, with fused multiply-add masked, with \
+      the other event queue, and with every window of fast mode rolled back once. All digests and all bytes of all tables must be equal; else the first event that differs \
       is told from both sides, and the exit status is 1.
       """,
     operands: [Operand("SCENARIO", "A scenario file.", completion: .file)], options: options,
@@ -52,6 +52,7 @@ enum FingerprintVerb {
       .choice(
         "queue", QueueBacking.allCases.map(\.rawValue), standard: QueueBacking.radix.rawValue,
         "Backing of the event queues."),
+      .flag("check-rollback", "Roll every window of fast mode back once and repeat it; no result may change."),
       .value("trace", "PARTITION:FROM:TO", "Events to print in full, numbered from 0 within their partition."),
     ],
     examples: [Example("simrun fingerprint scenarios/smoke.json --trace 0:0:20", "The first twenty events of site 0.")])
@@ -69,6 +70,7 @@ enum FingerprintVerb {
     let fingerprint = try Fingerprint(
       running: file, jobs: try ScenarioOptions.jobs(invocation),
       queue: invocation.text("queue").flatMap(QueueBacking.init(rawValue:)) ?? .radix, tracing: tracing,
+      checksRollback: invocation.flag("check-rollback"),
       tables: try OutputDirectory(invocation.text("out") ?? "reports/fingerprint"))
     print(fingerprint.json.text(indented: true))
     return .success

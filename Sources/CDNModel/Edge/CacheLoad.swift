@@ -1,0 +1,18 @@
+/// What a cache will be asked for, as far as its set-up depends on that.
+package struct CacheLoad: Sendable {
+  /// The cache sees one in so many segments, and so its eviction policy and its memory get as small a part of their bytes.
+  package var sampleRate: Int
+  /// The mean size of an object in bytes.
+  package var objectBytes: Double
+  /// The number of objects that exist.
+  package var objectCount: Int
+
+  package init(sampleRate: Int = 1, objectBytes: Double = 1e6, objectCount: Int = 1 << 24) {
+    (self.sampleRate, self.objectBytes, self.objectCount) = (sampleRate, objectBytes, objectCount)
+  }
+
+  /// The objects that a policy sizes its tables and sketches for.
+  func objects(in capacity: Int64) -> Int {
+    max(1_024, Int(min(Double(capacity) / objectBytes, Double(objectCount / sampleRate))))
+  }
+}

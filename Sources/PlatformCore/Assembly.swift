@@ -1,0 +1,112 @@
+import NetModel
+import Scenarios
+import SimEngine
+
+/// The partitions of one attempt to run a scenario.
+final class Assembly {
+  let scenario: Scenario
+  let scale: PlatformScale
+  let identity: RunIdentity
+  let sites: [EdgeSite]
+  /// Networks of others that carry viewers: sites without viewers of their own.
+  let providers: [EdgeSite]
+  /// Regional caches, then the shield.
+  let middle: [TierCache]
+  let origin: Origin
+  /// Partitions beside sites, caches and origin, in their order in the directory.
+  let components: [any PlatformComponent]
+  /// All of these, by their addresses.
+  let partitions: [any PlatformPartition]
+  let caches: CacheHierarchy
+  /// Where start-ups are copied from, if the services see some sites only.
+  let board: StartUpBoard?
+  /// How viewers move between sites; `nil` where nobody does.
+  let passages: Passages?
+  /// The request log, if it is kept for shadow replays.
+  private(set) var recording: RecordedLog?
+  private let catalog: Catalog
+  private let history: CacheHistory?
+
+  init(
+    _ scenario: Scenario, catalog: Catalog, pattern: SegmentPattern, edgeTrace: CapacityTrace?, identity: RunIdentity
+  ) throws {
+    (self.scenario, self.catalog, self.identity) = (scenario, catalog, identity)
+    scale = PlatformScale(scenario: scenario)
+    let plan = WorldPlan(scenario: scenario, scale: scale, catalog: catalog, pattern: pattern, identity: identity)
+    (history, board) = (plan.history, plan.board)
+    if scenario.kind == .platform {
+      let cachePlan = try plan.cachePlan()
+      caches = try cachePlan.hierarchy(sites: Array(0..<scale.keptSites), includesProviders: true)
+      sites = plan.sites(caches, cachePlan, edgeTrace: edgeTrace)
+      providers = plan.providers(caches)
+      middle = plan.middleTiers(caches)
+      passages = Passages(
+        sites: sites, providers: providers, steering: plan.steering, links: SharedLinks(scenario: scenario))
+    } else {
+      caches = CacheHierarchy(sites: [], edges: [], regionalNumbers: [], middle: [])
+      (sites, providers, middle, passages) = ([], [], [], nil)
+    }
+    origin = Origin(
+      EgressPartition(
+        scenario: scenario, catalog: catalog, times: plan.firstByteTimes, caches: scenario.runsFast ? caches : nil,
+        scale: scale, directory: plan.directory, run: identity))
+    plan.goLive(sites: sites, providers: providers, middle: middle, origin: origin)
+    components = try plan.components()
+    partitions = sites + providers + middle + [origin] + components
+  }
+
+  /// Runs to the end, to an obstacle, or until `keepsGoing` says no.
+  func run(_ options: RunOptions, keepsGoing: (RunProgress) -> Bool) -> RunRecord {
+    var end = SimTime.zero + scenario.duration
+    func goesOn(at time: SimTime) -> Bool {
+      keepsGoing(
+        RunProgress(time: time, end: end, events: { self.partitions.reduce(0) { $0 + $1.log.digest.eventCount } }))
+    }
+    if options.recordsLog {
+      recording = RecordedLog()
+      for site in sites + providers { site.state.shadowLog = [] }
+    }
+    for site in options.exportedSites {
+      sites[site].state.audience.observer.export = RequestExport(history, site: site, catalog: catalog)
+    }
+    // Caches that have seen only a part of their history are not observed.
+    if history?.pass(through: [caches], jobs: options.jobs, keepsGoing: { goesOn(at: .zero) }) == false {
+      end = .zero + .nanoseconds(1)
+    }
+    (sites + providers).each(jobs: options.jobs) { $0.state.open() }
+    let scheduler = scenario.runsFast ? WindowScheduler(self, options: options) : nil
+    let (reached, obstacle) =
+      scheduler?.run(until: end, keepsGoing: goesOn) ?? (runExactly(until: end, jobs: options.jobs, goesOn), nil)
+    if scheduler == nil { recording?.append((sites + providers).map { $0.state.shadowLog ?? [] }) }
+    let regionals = caches.regionalNumbers.count
+    var record = RunRecord(
+      scenario: scenario, scale: scale, catalog: catalog, identity: identity, reached: reached,
+      sites: sites.map { $0.finish(at: reached) }, providers: providers.map { $0.finish(at: reached) },
+      origin: origin.finish(at: reached), regionals: middle.prefix(regionals).map { $0.finish(at: reached) },
+      shield: middle.dropFirst(regionals).first?.finish(at: reached),
+      components: components.map { $0.finish(at: reached) }, obstacle: obstacle, logs: partitions.map(\.log),
+      recording: recording, exports: sites.compactMap { $0.state.audience.observer.export })
+    if let audit = scheduler?.audit {
+      record.fastMode = FastModeRecord(
+        sampling: SamplingRecord(caches, scenario: scenario), exactFrom: options.fullLinks.min(),
+        waitingShare: audit.waitingShare, evictedShare: audit.evictedShare)
+    }
+    record.settleCaches(usesPredictions: !options.recordsLog)
+    return record
+  }
+
+  /// Runs all partitions in windows as wide as the least latency between them; returns the time reached.
+  private func runExactly(until end: SimTime, jobs: Int, _ keepsGoing: (SimTime) -> Bool) -> SimTime {
+    let execution = WindowedExecution(partitions: partitions, lookahead: scenario.lookahead, jobs: jobs)
+    var (reached, goesOn) = (SimTime.zero, true)
+    while reached < end, goesOn {
+      // Plans are made on time, wherever windows would end.
+      reached = execution.run(until: min(end, passages?.nextPlan ?? end), exchange: { partitions.exchange() }) {
+        goesOn = keepsGoing($0)
+        return goesOn
+      }
+      passages?.weigh(at: reached)
+    }
+    return reached
+  }
+}

@@ -1,0 +1,173 @@
+import CDNModel
+import Scenarios
+import SimEngine
+
+/// The content of one cache of any tier, and what it has counted.
+///
+/// Requests reach it in time order through `lookup` and `store`: one by one from a `CacheNode` in exact mode, and from a
+/// request log (`consume`) in fast mode, in the history and in shadow replays. Viewers in fast mode only `peek`.
+///
+/// Sendable because one thread at a time writes to it, and none while others read.
+final class Cache: @unchecked Sendable {
+  @exclusivity(unchecked) var servers: CacheServers
+  let catalog: Catalog
+  let sample: SegmentSample
+  let diskBytes: Int64
+  /// Time to the first byte of a segment that is read from disk.
+  let diskLatency: SimDuration
+  /// The next cache on the way to the origin.
+  let parent: Cache?
+  let path: FetchPath
+  private let originTimes: FirstByteTimes
+  /// Whether requests go on to the parent while all servers are down. At the edge they are misses instead.
+  let isBypassable: Bool
+
+  /// Counts of the sample, not scaled.
+  @exclusivity(unchecked) var tally = CacheTally()
+  @exclusivity(unchecked) var prefetched = PrefetchLedger()
+  /// Fetches of the log that have not arrived yet.
+  @exclusivity(unchecked) var pending = PendingFetches()
+  /// Detects a sample that is too small for the policy; `nil` for policies that scale.
+  @exclusivity(unchecked) var turnover: AdmissionTurnover?
+  /// Changes whenever a failure makes earlier answers obsolete.
+  @exclusivity(unchecked) private(set) var version: UInt8 = 0
+  /// Share of the servers that works, where some failed without names: segments are spread over them by a hash.
+  @exclusivity(unchecked) var workingShare = 1.0 {
+    didSet { if (workingShare < 1) != (oldValue < 1) { version &+= 1 } }
+  }
+
+  /// Outages that each server is in.
+  private var outages: [Int]
+  private var writtenBeforeStart: Int64 = 0
+  /// Objects offered to the policy after a fetch, and the probes among them.
+  @exclusivity(unchecked) private var offered = (all: 0, probes: 0)
+
+  init(
+    _ servers: consuming CacheServers, settings: CacheSettings, catalog: Catalog, sample: SegmentSample, parent: Cache?,
+    path: FetchPath, isBypassable: Bool = false
+  ) {
+    outages = [Int](repeating: 0, count: servers.count)
+    self.servers = servers
+    (diskBytes, diskLatency) = (settings.diskBytes, settings.diskLatency)
+    (self.catalog, self.sample, self.parent, self.path) = (catalog, sample, parent, path)
+    (self.isBypassable, originTimes) = (isBypassable, path.origin)
+    if sample.rate > 1, SamplingRisk(policy: settings.policy) == .onSmallDisks { turnover = AdmissionTurnover() }
+    restartCounters()
+  }
+
+  // MARK: - Requests
+
+  /// The size of a segment or a probe.
+  @inline(__always)
+  func bytes(of key: SegmentKey) -> Int64 { key.isWhole ? 1 : catalog.bytes(of: key) }
+
+  /// Looks a request up, counts it, and marks the object as used.
+  @inline(__always)
+  func lookup(_ key: SegmentKey, bytes: Int64, at now: SimTime) -> CacheAnswer {
+    let answer = isUp(serverOf: key) ? servers.lookup(key, bytes: bytes, now: now.nanoseconds) : .unserved
+    guard !key.isWhole else { return answer }
+    tally.count(answer.outcome, bytes: bytes)
+    if answer.isInMemory {
+      tally[.memoryHits] += 1
+      tally[.memoryHitBytes] += bytes
+    }
+    return answer
+  }
+
+  /// Offers a fetched object to a server, by default the one that it belongs to.
+  @inline(__always)
+  func store(_ key: SegmentKey, bytes: Int64, on server: Int? = nil, at now: SimTime) {
+    guard isUp(serverOf: key) else { return }
+    let isStored = servers.admit(key, bytes: bytes, to: server, now: now.nanoseconds)
+    offered.all &+= 1
+    if key.isWhole {
+      offered.probes &+= 1
+    } else if isStored, let earlier = turnover?.replaceOldest(with: key) {
+      turnover?.count(isGone: !servers.isStored(earlier))
+    }
+  }
+
+  /// What a request for `key` would find if it fared as `standIn` does; changes nothing.
+  ///
+  /// Placed files and prefixes are looked up by the key itself.
+  func peek(_ key: SegmentKey, standIn: SegmentKey, findsCause: Bool = false, at now: SimTime) -> CacheAnswer {
+    servers.peek(key, standIn: standIn, findsCause: findsCause, now: now.nanoseconds)
+  }
+
+  /// What the caches above would answer.
+  func upstreamAnswers(_ key: SegmentKey, standIn: SegmentKey, at now: SimTime) -> UpstreamAnswers {
+    guard let parent else { return UpstreamAnswers() }
+    let source = CacheSource(parent.peek(key, standIn: standIn, at: now))
+    return UpstreamAnswers(
+      first: source, then: source.isLocal ? UpstreamAnswers() : parent.upstreamAnswers(key, standIn: standIn, at: now))
+  }
+
+  /// Whether an object would be stored after a miss that follows so many others which the cache has not seen yet.
+  func wouldStore(_ key: SegmentKey, earlierMisses: Int) -> Bool {
+    isUp(serverOf: key) && servers.wouldStore(key, bytes: bytes(of: key), earlierMisses: earlierMisses)
+  }
+
+  // MARK: - Failures
+
+  /// Whether any server works.
+  var isUp: Bool { servers.upCount > 0 }
+
+  @inline(__always)
+  func isUp(serverOf key: SegmentKey) -> Bool {
+    workingShare >= 1 || Double(StreamKey.mixed(key.rawValue) >> 11) * 0x1p-53 < workingShare
+  }
+
+  /// The numbers of all servers.
+  var allServers: [Int] { Array(outages.indices) }
+
+  /// Takes servers down; returns those that worked until now.
+  @discardableResult
+  func fail(_ failing: [Int], losesContent: Bool) -> [Int] {
+    version &+= 1
+    for server in failing { outages[server] += 1 }
+    let failed = failing.filter { outages[$0] == 1 }
+    for server in failed { servers.setUp(false, server: server, losesContent: losesContent) }
+    return failed
+  }
+
+  /// Ends an outage of some servers.
+  func restore(_ returning: [Int]) {
+    version &+= 1
+    for server in returning {
+      outages[server] -= 1
+      if outages[server] == 0 { servers.setUp(true, server: server, losesContent: false) }
+    }
+  }
+
+  // MARK: - Observation
+
+  /// Counts from now on: what the cache has seen so far was before the run.
+  func restartCounters() {
+    servers.restartCounters()
+    writtenBeforeStart = servers.reactiveWrittenBytes
+    tally = CacheTally()
+    offered = (0, 0)
+  }
+
+  /// The counts so far, scaled from the sample to the whole cache.
+  ///
+  /// - Parameter isInFlight: whether a segment is being fetched, besides the fetches of the log.
+  func observe(isInFlight: (SegmentKey) -> Bool = { _ in false }) -> CacheObservation {
+    prefetched.settle { servers.isStored($0) || pending.arrival(of: $0) != nil || isInFlight($0) }
+    var sampled = tally
+    // The policy does not say which objects it evicts: probes are taken to leave in the proportion in which they come.
+    let probeShare = Double(offered.probes) / Double(max(1, offered.all))
+    tally[.evictions] = max(tally[.evictions], servers.evictions - Int64(Double(servers.evictions) * probeShare))
+    sampled[.evictions] = tally[.evictions]
+    sampled[.writtenBytes] = servers.reactiveWrittenBytes - writtenBeforeStart
+    sampled[.prefetchedBytes] = prefetched.fetchedBytes
+    sampled[.prefetchUsedBytes] = prefetched.usedBytes
+    sampled[.prefetchWastedBytes] = prefetched.wastedBytes
+    var observation = CacheObservation(residentBytes: servers.residentBytes)
+    observation.counted.add(sampled, times: Int64(sample.rate))
+    if servers.count > 1 {
+      observation.serverBytes = allServers.map { servers.requestedBytes(of: $0) * Int64(sample.rate) }
+    }
+    return observation
+  }
+}

@@ -1,0 +1,63 @@
+import CDNModel
+import SimEngine
+
+/// The caches of a platform, or of some of its sites, tier by tier.
+///
+///     request logs --> edge caches --misses--> regional caches --> shield --> origin
+final class CacheHierarchy: @unchecked Sendable {
+  /// Numbers of the sites that `edges` begins with; the caches of providers follow.
+  let sites: [Int]
+  let edges: [Cache]
+  /// Regional caches by their numbers, then the shield.
+  let middle: [Cache]
+  let regionalNumbers: [Int]
+  /// The sampled fetches that reached the origin, not scaled.
+  private var originTally = CacheTally()
+
+  init(sites: [Int], edges: [Cache], regionalNumbers: [Int], middle: [Cache]) {
+    (self.sites, self.edges, self.regionalNumbers, self.middle) = (sites, edges, regionalNumbers, middle)
+  }
+
+  /// Has every tier consume its log.
+  ///
+  /// - Parameters:
+  ///   - logs: one for each of the first edge caches, in time order.
+  ///   - end: as for `Cache.consume`.
+  ///   - upstreamLogs: what the middle tiers have logged of exact fetches; `nil` in a replay, where they log nothing.
+  func commit(_ logs: [[LoggedRequest]], upstreamLogs: [[LoggedRequest]]? = nil, until end: SimTime?, jobs: Int) {
+    func consume(_ logs: [[LoggedRequest]], by caches: [Cache]) -> [(to: Cache?, log: [LoggedRequest])] {
+      let misses = ReplicationPool.map(count: logs.count, jobs: jobs) { index in
+        var log = logs[index]
+        log.sortByTime()
+        return caches[index].consume(log, until: end, passesAllOn: upstreamLogs == nil)
+      }
+      return zip(caches, misses).map { ($0.parent, $1) }
+    }
+    var sent = consume(logs, by: edges) + zip(middle, upstreamLogs ?? []).map { ($0, $1) }
+    for tier in [middle.prefix(regionalNumbers.count), middle.dropFirst(regionalNumbers.count)] where !tier.isEmpty {
+      let logs = tier.map { cache in sent.filter { $0.to === cache }.flatMap(\.log) }
+      sent = sent.filter { sender in !tier.contains { $0 === sender.to } }
+      sent += consume(logs, by: Array(tier))
+    }
+    guard end != nil, let catalog = edges.first?.catalog else { return }
+    for (_, log) in sent {
+      for entry in log where !entry.key.isWhole {
+        if entry.kind == .revalidation {
+          originTally[.revalidated] += 1
+        } else {
+          originTally.count(.reactiveHit, bytes: catalog.bytes(of: entry.key))
+        }
+      }
+    }
+  }
+
+  /// Counts a sampled segment that the origin sends in an exact window.
+  func countAtOrigin(bytes: Int64) { originTally.count(.reactiveHit, bytes: bytes) }
+
+  /// The on-demand requests to the origin so far, scaled from the sample to all. The origin counts them as hits.
+  func observeOrigin() -> CacheObservation {
+    var observation = CacheObservation()
+    observation.counted.add(originTally, times: Int64(edges.first?.sample.rate ?? 1))
+    return observation
+  }
+}

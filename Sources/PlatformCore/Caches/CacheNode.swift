@@ -1,0 +1,270 @@
+import CDNModel
+import SimEngine
+
+/// A cache and the way to fill it: the same for an edge site, a regional cache and a shield.
+///
+///     ask --> lookup -- fresh --------------------------------------> ready at once, or when the disk has read it
+///                |----- missing --> fetch, or join one ------.
+///                '----- expired --> question, or join one ----+-- answered --> nextServed, nextServed, ...
+///
+/// Its owner has the clock and the link: it asks on behalf of numbered waiters, hands in what the tier above answers, and
+/// serves whom it is told to. Requests for one segment in flight share one fetch (delayed hits).
+///
+/// In fast mode the answers are predicted elsewhere, and the node only makes the fetches of exact windows (`join`).
+final class CacheNode {
+  /// What a request found.
+  struct Finding: BitwiseCopyable {
+    /// The servers' answer; `nil` for a question about a segment that is not here, which is passed on.
+    var outcome: EdgeOutcome?
+    /// The server that works on it, `CacheAnswer.noServer` where none does.
+    var server = CacheAnswer.noServer
+    /// Where the bytes come from.
+    var source: RequestRecord.Source
+    /// When the first byte is there; `nil` if the waiter has to wait for the tier above.
+    var readyAfter: SimDuration?
+
+    /// Whether the tier above has to answer first.
+    var isFetched: Bool { source == .fetch || source == .coalesced || source == .confirmation }
+  }
+
+  /// What an answer of the tier above leads to.
+  enum Consequence {
+    /// `nextServed` names those who can be served now.
+    case serves
+    /// `nextServed` names those who have to be refused in turn.
+    case refuses
+    /// The request is to be made again after a while, with `askAgain`.
+    case asksAgain(after: SimDuration)
+    /// Nothing: the request goes another way.
+    case waits
+  }
+
+  let cache: Cache
+  @exclusivity(unchecked) private(set) var counters = CacheNodeCounters()
+  private let catalog: Catalog
+  private let settings: CacheNodeSettings
+  @exclusivity(unchecked) private(set) var upstream: Upstream
+  @exclusivity(unchecked) private var fetches = FetchTable()
+  /// The server that works for each waiter, where there are several.
+  @exclusivity(unchecked) private var assigned: [UInt8] = []
+  /// Whom the last answer concerns, and how many of them have been handed out.
+  @exclusivity(unchecked) private var concerned: [Waiter] = []
+  @exclusivity(unchecked) private var handedOut = 0
+
+  /// A waiter as the table of fetches knows it.
+  private struct Waiter: BitwiseCopyable {
+    let raw: UInt32
+    var number: UInt32 { raw >> 1 }
+    /// Whether it has the segment and only asked whether that is still good.
+    var isConditional: Bool { raw & 1 != 0 }
+
+    init(raw: UInt32) { self.raw = raw }
+    init(_ number: UInt32, isConditional: Bool) { raw = number << 1 | (isConditional ? 1 : 0) }
+  }
+
+  init(_ cache: Cache, settings: CacheNodeSettings, upstream: Upstream) {
+    (self.cache, catalog, self.settings, self.upstream) = (cache, cache.catalog, settings, upstream)
+  }
+
+  // MARK: - Requests
+
+  /// Looks a segment up for a waiter, and asks the tier above for what is missing.
+  func ask(_ request: SegmentRequest, waiter: UInt32, at now: SimTime, _ outbox: inout Outbox) -> Finding {
+    let key = request.key
+    // Whoever asks a question has the bytes: a cache without a copy passes it on rather than fetching.
+    if request.isConditional, !cache.servers.contains(key) {
+      return Finding(source: join(request, waiter: waiter, hasCopy: true, at: now, &outbox))
+    }
+    let answer = cache.lookup(key, bytes: catalog.bytes(of: key), at: now)
+    if settings.prefetch.depth > 0, cache.isUp(serverOf: key) {
+      cache.prefetched.ask(key, isThere: answer.outcome.isHit || fetches.isInFlight(key))
+      for target in prefetchTargets(after: key)
+      where !cache.servers.isStored(target) && prefetch(SegmentRequest(key: target), at: now, &outbox) {
+        cache.prefetched.fetch(target, bytes: catalog.bytes(of: target))
+      }
+    }
+    if cache.servers.count > 1 { assign(answer.server, to: waiter) }
+    var finding = Finding(outcome: answer.outcome, server: answer.server, source: .none)
+    if answer.outcome.isHit, !answer.isStale {
+      finding.source = answer.isInMemory ? .memory : .disk
+      finding.readyAfter = answer.isInMemory || request.isConditional ? .zero : cache.diskLatency
+    } else {
+      finding.source = join(
+        SegmentRequest(key: key, isConditional: answer.isStale), waiter: waiter, hasCopy: request.isConditional,
+        at: now,
+        &outbox)
+    }
+    return finding
+  }
+
+  /// Asks the tier above, unless a question or a fetch for the segment is under way.
+  ///
+  /// - Parameter hasCopy: whether the waiter itself only wants to know that its copy is current.
+  func join(
+    _ request: SegmentRequest, waiter: UInt32, hasCopy: Bool = false, at now: SimTime, _ outbox: inout Outbox
+  ) -> RequestRecord.Source {
+    guard case .started = fetches.join(request.key, waiter: Waiter(waiter, isConditional: hasCopy).raw) else {
+      counters.coalesced += 1
+      return .coalesced
+    }
+    if request.isConditional { counters.confirmations += 1 } else { counters.fetches += 1 }
+    upstream.ask(request, at: now, &outbox)
+    return request.isConditional ? .confirmation : .fetch
+  }
+
+  func prefetchTargets(after key: SegmentKey) -> [SegmentKey] {
+    settings.prefetch.targets(after: key, segments: catalog.segments(ofTitle: key.title))
+  }
+
+  /// Fetches a segment for nobody in particular; returns `false` if it is in flight already.
+  @discardableResult
+  func prefetch(_ request: SegmentRequest, at now: SimTime, _ outbox: inout Outbox) -> Bool {
+    guard fetches.start(request.key) else { return false }
+    counters.fetches += 1
+    upstream.ask(request, at: now, &outbox)
+    return true
+  }
+
+  func isInFlight(_ key: SegmentKey) -> Bool { fetches.count > 0 && fetches.isInFlight(key) }
+
+  // MARK: - Answers
+
+  /// Takes what the tier above answers.
+  func answered(_ reply: SegmentReply, at now: SimTime, _ outbox: inout Outbox) -> Consequence {
+    switch reply.outcome {
+    case .segment:
+      counters.fetched += 1
+      counters.fetchedBytes += catalog.bytes(of: reply.request.key)
+      takeConcerned(by: reply)
+      if !settings.isFedByLog { store(reply.request.key, at: now) }
+      return .serves
+    case .unchanged:
+      counters.confirmed += 1
+      takeConcerned(by: reply)
+      if !settings.isFedByLog { confirm(reply.request.key, at: now, &outbox) }
+      return .serves
+    case .chunks, .missing: preconditionFailure("only live segments are made while they are asked for")
+    case .lost, .failed:
+      counters.refused += 1
+      guard let retryAfter = settings.retryAfter else {
+        counters.refusalsPassedOn += 1
+        takeConcerned(by: reply)
+        return .refuses
+      }
+      if reply.outcome == .failed { return .asksAgain(after: retryAfter) }
+      upstream.parentIsLost(at: now)
+      upstream.ask(reply.request, at: now, &outbox)
+      return .waits
+    }
+  }
+
+  /// The next of those whom the last answer concerns.
+  func nextServed() -> UInt32? {
+    guard handedOut < concerned.count else { return nil }
+    handedOut += 1
+    return concerned[handedOut - 1].number
+  }
+
+  private func takeConcerned(by reply: SegmentReply) {
+    concerned.removeAll(keepingCapacity: true)
+    handedOut = 0
+    guard var waiters = fetches.complete(reply.request.key) else {
+      counters.unaskedAnswers += 1
+      return
+    }
+    while let waiter = fetches.next(&waiters) { concerned.append(Waiter(raw: waiter)) }
+  }
+
+  /// Each server that took a request for a segment stores it; one that nobody waits for lies where it belongs.
+  private func store(_ key: SegmentKey, at now: SimTime) {
+    let bytes = catalog.bytes(of: key)
+    guard cache.servers.count > 1, !concerned.isEmpty else { return cache.store(key, bytes: bytes, at: now) }
+    for waiter in concerned { cache.store(key, bytes: bytes, on: server(of: waiter.number), at: now) }
+  }
+
+  /// What has not changed is served from here; if it was evicted meanwhile, those who need the bytes fetch it.
+  private func confirm(_ key: SegmentKey, at now: SimTime, _ outbox: inout Outbox) {
+    guard !cache.servers.isStored(key) else {
+      cache.servers.confirm(key, now: now.nanoseconds)
+      return
+    }
+    var served = 0
+    for index in concerned.indices {
+      let waiter = concerned[index]
+      guard !waiter.isConditional else {
+        concerned[served] = waiter
+        served += 1
+        continue
+      }
+      _ = join(SegmentRequest(key: key), waiter: waiter.number, at: now, &outbox)
+    }
+    concerned.removeLast(concerned.count - served)
+  }
+
+  /// Asks again for what the tier above failed to give; returns `false` if nobody waits for it any more.
+  @discardableResult
+  func askAgain(_ request: SegmentRequest, at now: SimTime, _ outbox: inout Outbox) -> Bool {
+    guard fetches.waiters(of: request.key) > 0 else {
+      _ = fetches.complete(request.key)
+      counters.fetchesGivenUp += 1
+      return false
+    }
+    upstream.ask(request, at: now, &outbox)
+    return true
+  }
+
+  // MARK: - Waiters
+
+  /// A waiter does not wait for a segment any longer.
+  func leave(_ key: SegmentKey, waiter: UInt32) {
+    _ = fetches.leave(key, waiter: Waiter(waiter, isConditional: false).raw)
+    finish(waiter: waiter)
+  }
+
+  /// Nothing more is asked of the server that worked for a waiter.
+  func finish(waiter: UInt32) {
+    guard let server = server(of: waiter) else { return }
+    cache.servers.end(on: server)
+    assigned[Int(waiter)] = CacheAnswer.noServer
+  }
+
+  /// The server that works for a waiter, where there are several.
+  func server(of waiter: UInt32) -> Int? {
+    guard Int(waiter) < assigned.count, assigned[Int(waiter)] != CacheAnswer.noServer else { return nil }
+    return Int(assigned[Int(waiter)])
+  }
+
+  private func assign(_ server: UInt8, to waiter: UInt32) {
+    finish(waiter: waiter)
+    guard server != CacheAnswer.noServer else { return }
+    while assigned.count <= Int(waiter) { assigned.append(CacheAnswer.noServer) }
+    assigned[Int(waiter)] = server
+    cache.servers.begin(on: Int(server))
+  }
+
+  // MARK: - Observation
+
+  /// What the cache has counted by now; in exact mode with the fetches of this node.
+  func observe() -> CacheObservation {
+    var observation = cache.observe { fetches.isInFlight($0) }
+    guard !settings.isFedByLog else { return observation }
+    (observation.counted[.fetches], observation.counted[.fetched]) = (counters.fetches, counters.fetched)
+    (observation.counted[.fetchedBytes], observation.counted[.coalesced]) = (counters.fetchedBytes, counters.coalesced)
+    observation.counted[.revalidations] = counters.confirmations
+    observation.counted[.revalidated] = counters.confirmed
+    return observation
+  }
+
+  /// Fetches and questions in flight.
+  var fetchesInFlight: Int { fetches.count }
+
+  /// What does not hold of the cache, if anything.
+  var contradiction: String? {
+    if cache.servers.residentBytes > cache.diskBytes { return "the cache holds more than its disk" }
+    if counters.unaskedAnswers > 0 { return "\(counters.unaskedAnswers) answers came that nobody had asked for" }
+    let asked = counters.fetches + counters.confirmations
+    let over = counters.fetched + counters.confirmed + counters.fetchesGivenUp + counters.refusalsPassedOn
+    return asked == over + Int64(fetches.count)
+      ? nil : "\(asked) fetches began, \(over) ended, \(fetches.count) are in flight"
+  }
+}

@@ -1,0 +1,42 @@
+import CDNModel
+import Scenarios
+import SimEngine
+
+/// How a cache of any tier fetches.
+struct CacheNodeSettings {
+  /// How long it waits before it asks again for what the origin failed to give; `nil`: it passes refusals on.
+  var retryAfter: SimDuration?
+  /// What it prefetches.
+  var prefetch = SegmentPrefetch(depth: 0)
+  /// Whether the cache consumes a request log (fast mode), so that the node neither looks up nor stores.
+  var isFedByLog = false
+}
+
+extension CacheNodeSettings {
+  /// The settings of an edge site.
+  init(_ scenario: Scenario, prefetch: Int) {
+    self.init(
+      retryAfter: scenario.cdn.origin.retryAfter, prefetch: SegmentPrefetch(depth: prefetch),
+      isFedByLog: scenario.runsFast)
+  }
+}
+
+/// Everything that a cache of any tier counts about the way to fill it, as running totals since the start of the run.
+struct CacheNodeCounters {
+  /// Segments asked of the tier above, and those that arrived, with their bytes.
+  var fetches: Int64 = 0
+  var fetched: Int64 = 0
+  var fetchedBytes: Int64 = 0
+  /// Questions whether a stored segment has changed, and the answers that it has not.
+  var confirmations: Int64 = 0
+  var confirmed: Int64 = 0
+  /// Requests that joined a fetch or a question in flight.
+  var coalesced: Int64 = 0
+  /// Requests that the tier above refused, and those of them whose waiters were refused in turn.
+  var refused: Int64 = 0
+  var refusalsPassedOn: Int64 = 0
+  /// Fetches that were not tried again because nobody waited any more.
+  var fetchesGivenUp: Int64 = 0
+  /// Answers to nothing that was asked: always zero.
+  var unaskedAnswers: Int64 = 0
+}

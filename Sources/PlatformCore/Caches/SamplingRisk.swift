@@ -1,0 +1,40 @@
+import CDNModel
+
+/// How far the hit ratio of an eviction policy depends on the sampling rate.
+package enum SamplingRisk: Sendable {
+  case none
+  /// The policy can shrink its room for new objects to a few of them, and a few do not scale with the disk.
+  case onSmallDisks
+  /// The policy counts requests or draws candidates by constants that do not scale.
+  case always
+
+  /// - Parameter policy: a name with its parameters, as in a scenario.
+  package init(policy: String) {
+    switch policy.prefix(while: { $0 != ":" }) {
+    case "sieve", "lfu": self = .onSmallDisks
+    case "lhd": self = .always
+    default: self = .none
+    }
+  }
+}
+
+/// Counts the admitted objects that are evicted again within the next 64 admissions.
+///
+/// Above one in a hundred, new objects live in a part of the cache too small to be sampled.
+struct AdmissionTurnover {
+  private var recent = [SegmentKey?](repeating: nil, count: 64)
+  private var admissions = 0
+  private var gone = 0
+
+  /// Notes an admission and returns the one 64 before it.
+  mutating func replaceOldest(with key: SegmentKey) -> SegmentKey? {
+    let index = admissions % recent.count
+    admissions += 1
+    defer { recent[index] = key }
+    return recent[index]
+  }
+
+  mutating func count(isGone: Bool) { if isGone { gone += 1 } }
+
+  var isTooFast: Bool { gone * 100 > admissions }
+}

@@ -1,0 +1,161 @@
+// Placement that learns: an edge site counts who asks for what, foretells the next hours from it, and is filled anew.
+//
+//   sessions by title -> forecaster, title by title -> files by expected bytes per byte -> FillPlan -> fillStep, ...
+//
+// Without a forecaster the site keeps what was placed at the start (Caches/Placement.swift).
+
+import CDNModel
+import Scenarios
+import SimEngine
+
+/// How the edge sites of a run are filled: what they all have in common.
+struct FillingPlan {
+  let placement: Placement
+  /// Forecaster that has seen the day before the run.
+  let forecaster: any PopularityForecaster
+  /// The rendition in which demand is counted, and its files' sizes by title.
+  let rendition: Int
+  let fileBytes: [Int64]
+  let interval: SimDuration
+  let bitsPerSecond: Int64
+  /// Time that a core is busy with the forecasts of all titles.
+  let forecastTime: SimDuration
+
+  /// The title's file in that rendition: what forecasters know it by.
+  func file(_ title: Int) -> SegmentKey { .wholeFile(title: title, representation: rendition) }
+
+  /// Sessions that a forecaster expects in the next interval, by title.
+  func expectedSessions(_ forecaster: any PopularityForecaster) -> [Double] {
+    fileBytes.indices.map { forecaster.expectedBytes(file($0)) / Double(max(1, fileBytes[$0])) }
+  }
+
+  func demand(_ sessions: [Double]) -> [FileDemand] {
+    sessions.indices.compactMap { title in
+      sessions[title] > 0
+        ? FileDemand(file: file(title), bytes: sessions[title] * Double(fileBytes[title])) : nil
+    }
+  }
+}
+
+extension FillingPlan {
+  /// `nil` where a scenario's placement knows the demand, or places nothing.
+  ///
+  /// What forecasters know when the run starts is the day before it, drawn as the run draws its own viewers.
+  init?(
+    scenario: Scenario, catalog: Catalog, demand: Demand, pattern: SegmentPattern, identity: RunIdentity
+  ) throws(PolicyFailure) {
+    let edge = scenario.cdn.edge
+    guard let choice = try edge.forecasterChoice else { return nil }
+    var yesterday = scenario
+    // The same clock a day earlier; no premiere is known yet.
+    yesterday.viewers.premiere = nil
+    for region in yesterday.regions.indices { yesterday.regions[region].premiere = nil }
+    let table = DemandTable(
+      scenario: yesterday, pattern: pattern,
+      identity: RunIdentity(seed: identity.seed, replication: identity.replication &+ 1 << 32), hours: 24,
+      sessionLimit: 300_000)
+    let missing = catalog.titleCount - table.fileBytes.count
+    rendition = table.rendition
+    fileBytes =
+      table.fileBytes
+      + (0..<missing).map { catalog.fileBytes(title: table.fileBytes.count + $0, representation: table.rendition) }
+    interval = edge.refillInterval
+    bitsPerSecond = edge.fillBitsPerSecond
+    forecastTime = edge.forecastTime * Int64(fileBytes.count)
+    var forecaster = choice.make(fileBytes: fileBytes)
+    for hour in table.requests {
+      forecaster.observe(
+        hour.enumerated().compactMap { title, count in
+          count == 0
+            ? nil
+            : FileDemand(
+              file: .wholeFile(title: title, representation: table.rendition),
+              bytes: Double(count) * Double(table.fileBytes[title]))
+        })
+    }
+    self.forecaster = forecaster
+    let sizes = fileBytes
+    let counted = table.rendition
+    placement = Placement(scenario: scenario, catalog: catalog, demand: demand).foretold { title in
+      forecaster.expectedBytes(.wholeFile(title: title, representation: counted)) / Double(max(1, sizes[title]))
+    }
+  }
+}
+
+/// The filling of one site.
+struct SiteFilling {
+  let plan: FillingPlan
+  private var forecaster: any PopularityForecaster
+  /// Sessions that asked for each title since the last forecast.
+  private var sessions: [Double]
+  /// Sessions that are expected in the next interval, by title.
+  private var expected: [Double] = []
+  /// Titles that were foretold, and the time that took a core, the present forecast aside.
+  private(set) var forecasts: Int64 = 0
+  private var busyBefore = SimDuration.zero
+  private var begunAt = SimTime.zero
+  /// Steps of the plan that is being carried out, with their servers.
+  private(set) var steps: [(server: Int, step: FillStep)] = []
+  /// Number of that plan.
+  private(set) var number: UInt32 = 0
+
+  init(_ plan: FillingPlan) {
+    self.plan = plan
+    forecaster = plan.forecaster
+    sessions = [Double](repeating: 0, count: plan.fileBytes.count)
+  }
+
+  /// A session has begun to watch a title.
+  mutating func count(title: Int) { sessions[title] += 1 }
+
+  /// An interval is over: begins to foretell the next one, which is known after the plan's `forecastTime`.
+  mutating func foretell(at now: SimTime) {
+    busyBefore = busyTime(by: now)
+    begunAt = now
+    forecasts += Int64(sessions.count)
+    forecaster.observe(plan.demand(sessions))
+    for title in sessions.indices { sessions[title] = 0 }
+    expected = plan.expectedSessions(forecaster)
+  }
+
+  /// Time that a core has spent on forecasts.
+  func busyTime(by now: SimTime) -> SimDuration {
+    forecasts == 0 ? .zero : busyBefore + min(plan.forecastTime, now - begunAt)
+  }
+
+  /// The forecast is there: plans which files come and which go.
+  ///
+  /// Answers how many bytes the forecast wants beyond what the rate allows.
+  mutating func replan(_ servers: borrowing CacheServers) -> Int64 {
+    let expected = expected
+    let candidates = plan.placement.candidates { expected[$0] }
+    // Servers that share the rate are filled at once, each with its part of it.
+    let window = FillWindow(
+      startSecond: 0, lengthSeconds: max(1, min(86_400, Int(plan.interval.seconds))),
+      bitsPerSecond: max(1, plan.bitsPerSecond / Int64(servers.count)))
+    steps.removeAll(keepingCapacity: true)
+    number &+= 1
+    let copies = servers.copies(of: candidates)
+    var missedBytes: Int64 = 0
+    for server in 0..<servers.count where servers.isUp(server) {
+      let fill = FillPlan(
+        from: servers.placed(on: server), candidates: servers.share(of: server).placeable(candidates, copies: copies),
+        capacityBytes: servers.pinnedCapacityBytes(of: server), window: window)
+      missedBytes += fill.missedBytes
+      for step in fill.steps { steps.append((server, step)) }
+    }
+    return missedBytes
+  }
+
+  /// A file of a plan has arrived whole; answers the bytes that are placed anew.
+  func carryOut(_ number: UInt32, of plan: UInt32, on cache: Cache) -> Int64 {
+    guard self.number == plan else { return 0 }
+    let (server, step) = steps[Int(number)]
+    guard cache.servers.isUp(server) else { return 0 }
+    for file in step.withdrawals {
+      cache.servers.withdraw(
+        file, bytes: cache.catalog.fileBytes(title: file.title, representation: file.representation), from: server)
+    }
+    return cache.servers.place(step.file, bytes: step.bytes, on: server) ? step.bytes : 0
+  }
+}

@@ -1,0 +1,39 @@
+import SimEngine
+
+/// The way from a cache to the tier above, and past it while that is lost.
+struct Upstream {
+  private let parent: PartitionIndex
+  /// One way to it.
+  private let latency: SimDuration
+  /// What stands above the parent, and one way to that; `nil` where nothing does that could be asked.
+  private let beyond: (address: PartitionIndex, latency: SimDuration)?
+  private var parentIsLostUntil = SimTime.zero
+  /// Requests that went past the parent.
+  private(set) var bypasses: Int64 = 0
+
+  /// How long a cache does not ask a parent that was lost.
+  static let bypassTime = SimDuration.seconds(5)
+
+  init(
+    _ parent: PartitionIndex, latency: SimDuration, beyond: (address: PartitionIndex, latency: SimDuration)? = nil
+  ) {
+    self.parent = parent
+    self.latency = latency
+    self.beyond = beyond
+  }
+
+  /// Asks the parent, or the tier above it while the parent is lost.
+  mutating func ask(_ request: SegmentRequest, at now: SimTime, _ outbox: inout Outbox) {
+    guard let beyond, now < parentIsLostUntil else {
+      outbox.send(.ask(request), to: parent, after: latency, at: now)
+      return
+    }
+    bypasses += 1
+    var request = request
+    request.upstream = request.upstream.rest
+    outbox.send(.ask(request), to: beyond.address, after: beyond.latency, at: now)
+  }
+
+  /// The parent has said that it is lost, or was found to be.
+  mutating func parentIsLost(at now: SimTime) { parentIsLostUntil = now + Self.bypassTime }
+}

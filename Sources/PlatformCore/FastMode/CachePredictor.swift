@@ -1,0 +1,319 @@
+import CDNModel
+import SimEngine
+
+/// The answer that a viewer has read from the sampled caches, and keeps until the next sample of the file.
+struct HeldAnswer: BitwiseCopyable {
+  /// It holds for the segment `next` of this representation, and for the following ones before `end`.
+  fileprivate var representation = UInt8.max
+  fileprivate var version: UInt8 = 0
+  fileprivate var next: Int32 = 0
+  fileprivate var end: Int32 = 0
+  fileprivate var answer = CachePredictor.Answer()
+  /// With prefetching: the last segment requested, whether the cache keeps what it prefetches, and when the next segment
+  /// arrives.
+  fileprivate var lastRequested: Int32 = -2
+  fileprivate var keepsPrefetched = false
+  fileprivate var nextReadyAt = SimTime.zero
+
+  init() {}
+
+  @inline(always)
+  fileprivate func covers(_ key: SegmentKey, version: UInt8) -> Bool {
+    key.segment == next && next < end && key.representation == representation && self.version == version
+  }
+}
+
+/// A fetch that a cache is predicted to make, for the links of the tiers above.
+struct PredictedFetch: BitwiseCopyable {
+  let key: SegmentKey
+  let at: SimTime
+  /// 0 for live segments and manifests, whose sizes the live programme knows.
+  var bytes: Int32 = 0
+  var upstream = UpstreamAnswers()
+}
+
+/// Answers the requests of a site's viewers in fast mode without changing any cache, and logs the sampled ones.
+///
+/// Answers come from the caches as they were at the start of the window, and from the samples that were requested in it.
+/// At a sampled segment a viewer reads the cache, and holds that answer until the next sample. A viewer who enters a file
+/// reads the next sample, because the one behind may be the viewer's own trail, or the probe at the start of the file.
+struct CachePredictor {
+  struct Answer: BitwiseCopyable {
+    var outcome = EdgeOutcome.compulsoryMiss
+    var source = CacheSource.fetch
+    /// Whether the request joins a fetch in flight.
+    var isCoalesced = false
+    /// Whether it was logged as an `awaitedDemand`.
+    var isAwaited = false
+    var server: UInt8 = 0
+    var upstream = UpstreamAnswers()
+
+    fileprivate mutating func becomeHit() { (outcome, source, isCoalesced) = (.reactiveHit, .disk, false) }
+
+    /// The source as cmcd.csv lists it.
+    var recordedSource: RequestRecord.Source {
+      switch source {
+      case .memory: .memory
+      case .disk: .disk
+      case .fetch, .revalidation: isCoalesced ? .coalesced : source == .fetch ? .fetch : .confirmation
+      }
+    }
+  }
+
+  /// The last fetch of a key in this window.
+  private struct Fetch {
+    var begins: SimTime
+    var ends: SimTime
+    var misses: Int
+    var isStored: Bool
+  }
+
+  private unowned(unsafe) let cache: Cache
+  private let path: FetchPath
+  private let diskLatency: SimDuration
+  private let prefetchDepth: Int
+  private let firstPremiere: Int
+  /// The sum of the versions of the caches on the path.
+  private var version: UInt8 = 0
+  /// Whether only a share of the servers works.
+  private var isDegraded = false
+  /// Whether that is not so, and nothing is prefetched.
+  private var isPlain = false
+  /// Whether the tiers above run exactly: then the caller sends the fetches, and reports when they end.
+  private var fetchesAreExact = false
+  /// Never iterated.
+  private var fetched: [SegmentKey: Fetch] = [:]
+
+  /// Whether answers say why they are misses, for the viewer whose turn it is: cmcd.csv lists that.
+  var findsCauses = false
+  /// The sampled requests of this window, and its fetches.
+  var log: [LoggedRequest] = []
+  var fetches: [PredictedFetch] = []
+  /// Prefetches for the caller to send, while fetches are exact.
+  var exactPrefetches: [SegmentRequest] = []
+  /// All requests since the start of the run, as predicted.
+  private(set) var tally = CacheTally()
+  /// Predictions for sampled segments, to be compared with what the cache counts.
+  private(set) var sampled = (upstreamRequests: Int64(0), coalesced: Int64(0), fetchTime: 0.0)
+
+  /// - Parameter cache: must outlive the predictor.
+  init(_ cache: Cache, prefetchDepth: Int) {
+    (self.cache, path, diskLatency, self.prefetchDepth) = (cache, cache.path, cache.diskLatency, prefetchDepth)
+    firstPremiere = cache.catalog.regularCount
+  }
+
+  /// Begins a window, after the caches have consumed the last one.
+  mutating func beginWindow(fetchesAreExact: Bool) {
+    self.fetchesAreExact = fetchesAreExact
+    fetched = [:]
+
+    version = sequence(first: cache, next: \.parent).reduce(0) { $0 &+ $1.version }
+    isDegraded = cache.workingShare < 1
+    isPlain = !isDegraded && prefetchDepth == 0
+  }
+
+  mutating func endExactFetches() { fetchesAreExact = false }
+
+  // MARK: - Requests
+
+  /// Returns the answer to a request, and the time until the cache can send the first byte.
+  @inline(always)
+  mutating func request(
+    _ key: SegmentKey, bytes: Int64, _ held: inout HeldAnswer, at now: SimTime
+  ) -> (answer: Answer, wait: SimDuration) {
+    // Nearly every request finds a held answer that is a plain hit or a plain fetch.
+    guard held.covers(key, version: version), isPlain, key.title < firstPremiere, !held.answer.isCoalesced,
+      held.answer.source != .revalidation
+    else { return requestInFull(key, bytes: bytes, &held, at: now) }
+    held.next &+= 1
+    return account(held.answer, key, bytes: bytes, at: now)
+  }
+
+  @inline(never)
+  private mutating func requestInFull(
+    _ key: SegmentKey, bytes: Int64, _ held: inout HeldAnswer, at now: SimTime
+  ) -> (answer: Answer, wait: SimDuration) {
+    var (answer, rest) =
+      prefetchDepth > 0 ? requestAndPrefetch(key, &held, at: now) : follow(key, &held, as: .demand, at: now)
+    if isDegraded, !cache.isUp(serverOf: key) {
+      (answer.outcome, answer.source, answer.isCoalesced) = (.healthMiss, .fetch, false)
+    }
+    guard answer.isCoalesced else { return account(answer, key, bytes: bytes, at: now) }
+    tally.count(answer.outcome, bytes: bytes)
+    // A viewer who has waited for another's fetch follows that viewer closely.
+    return (answer, rest ?? path.time(answer.source, key, bytes: bytes, answer.upstream) / 2)
+  }
+
+  @inline(always)
+  private mutating func account(
+    _ answer: Answer, _ key: SegmentKey, bytes: Int64, at now: SimTime
+  ) -> (answer: Answer, wait: SimDuration) {
+    tally.count(answer.outcome, bytes: bytes)
+    if answer.source.isLocal { return (answer, answer.source == .disk ? diskLatency : .zero) }
+    let time = path.time(answer.source, key, bytes: bytes, answer.upstream)
+    if answer.source == .fetch, !fetchesAreExact { addFetch(key, bytes: bytes, answer.upstream, at: now) }
+    return (answer, time)
+  }
+
+  @inline(always)
+  private mutating func addFetch(_ key: SegmentKey, bytes: Int64, _ upstream: UpstreamAnswers, at now: SimTime) {
+    tally.countFetch(bytes: bytes)
+    fetches.append(PredictedFetch(key: key, at: now, bytes: Int32(clamping: bytes), upstream: upstream))
+  }
+
+  /// An exact fetch has ended: with the segment, with the word that the copy is current, or in vain (`nil`).
+  mutating func fetchEnded(_ key: SegmentKey, _ outcome: SegmentReply.Outcome?, at now: SimTime) {
+    if outcome == .segment { tally.countFetch(bytes: cache.bytes(of: key)) }
+    guard cache.sample.contains(key) else { return }
+    log.append(LoggedRequest(key, outcome == nil ? .cancellation : .arrival, at: now))
+    if outcome == .segment { remember(key, isRevalidation: false, from: now, to: now) }
+  }
+
+  /// The answer for a segment, held or read; with the remaining time of the fetch that it joins, where that is known.
+  @inline(always)
+  private mutating func follow(
+    _ key: SegmentKey, _ held: inout HeldAnswer, as kind: LoggedRequest.Kind, at now: SimTime
+  ) -> (Answer, SimDuration?) {
+    defer { held.next = Int32(key.segment + 1) }
+    guard held.covers(key, version: version) else { return read(key, &held, as: kind, at: now) }
+    guard held.answer.source == .fetch, key.title >= firstPremiere else { return (held.answer, nil) }
+    return sharePremiere(key, held.answer, at: now)
+  }
+
+  /// Reads the caches for a segment, and holds the answer.
+  @inline(never)
+  private mutating func read(
+    _ key: SegmentKey, _ held: inout HeldAnswer, as kind: LoggedRequest.Kind, at now: SimTime
+  ) -> (Answer, SimDuration?) {
+    let sample = cache.sample
+    var (standIn, end) = (key, sample.next(from: key))
+    if end == key.segment {
+      end += sample.rate
+    } else if sample.isProbed(key) {
+      (standIn, end) = (key.file, min(end, SegmentSample.probedSegments))
+    } else if end < cache.catalog.segments(ofTitle: key.title) {
+      standIn = key.at(end)
+    } else {
+      standIn = end < sample.rate ? key.file : key.at(end - sample.rate)
+    }
+    let isRequested = standIn == key || standIn.isWhole && key.segment < SegmentSample.probedSegments
+    let (answer, rest) = look(key, standIn: standIn, as: isRequested ? kind : nil, at: now)
+    if answer.outcome == .pinnedHit, key.segment < cache.servers.prefixSegments {
+      end = min(end, cache.servers.prefixSegments)
+    }
+    (held.representation, held.version) = (UInt8(key.representation), version)
+    (held.end, held.answer) = (Int32(end), answer)
+    held.answer.isAwaited = false
+    guard !isRequested, answer.source == .fetch, key.title >= firstPremiere else { return (answer, rest) }
+    return sharePremiere(key, answer, at: now)
+  }
+
+  /// What a request for `key` finds if it fares as `standIn` does.
+  ///
+  /// - Parameter kind: how `standIn` itself is requested; `nil` if it is only looked at.
+  private mutating func look(
+    _ key: SegmentKey, standIn: SegmentKey, as kind: LoggedRequest.Kind?, at now: SimTime
+  ) -> (Answer, SimDuration?) {
+    let found = cache.peek(key, standIn: standIn, findsCause: findsCauses, at: now)
+    var answer = Answer(outcome: found.outcome, source: CacheSource(found), server: found.server)
+    if kind == .prefetch, answer.source == .revalidation { answer.becomeHit() }
+    let rest = answer.source.isLocal ? nil : share(standIn, &answer, at: now)
+    if !answer.source.isLocal || isDegraded { answer.upstream = cache.upstreamAnswers(key, standIn: standIn, at: now) }
+    guard let kind else { return (answer, rest) }
+    let isAwaited = fetchesAreExact && answer.source == .fetch && !answer.isCoalesced && !standIn.isWhole
+    answer.isAwaited = isAwaited && kind == .demand
+    if kind == .demand || standIn.isWhole {
+      log.append(LoggedRequest(standIn, isAwaited ? .awaitedDemand : .demand, at: now))
+    }
+    guard !answer.source.isLocal, !isAwaited else { return (answer, rest) }
+    if !answer.isCoalesced {
+      let time = path.time(answer.source, key, bytes: cache.bytes(of: key), answer.upstream)
+      remember(standIn, isRevalidation: answer.source == .revalidation, from: now, to: now + time)
+      if !standIn.isWhole { sampled.fetchTime += time.seconds }
+    }
+    if !standIn.isWhole {
+      if !answer.isCoalesced { sampled.upstreamRequests += 1 } else if kind == .demand { sampled.coalesced += 1 }
+    }
+    return (answer, rest)
+  }
+
+  /// Turns a miss into a hit or a coalesced request if the key has been fetched since the cache consumed its last log.
+  ///
+  /// - Returns: the remaining time of the fetch that the request joins.
+  private func share(_ key: SegmentKey, _ answer: inout Answer, at now: SimTime) -> SimDuration? {
+    var rest: SimDuration
+    let isStored: Bool
+    if let fetch = fetched[key] {
+      // Viewers are not taken in time order: if this one asks a little earlier, the other would have waited instead.
+      rest = fetch.ends - fetch.begins - max(now - fetch.begins, fetch.begins - now)
+      isStored = fetch.isStored
+    } else if !cache.pending.isEmpty, let arrival = cache.pending.arrival(of: key), arrival < .distantFuture {
+      rest = arrival - now
+      isStored = answer.source == .revalidation || cache.wouldStore(key, earlierMisses: 0)
+    } else {
+      return nil
+    }
+    answer.isCoalesced = rest > .zero
+    if !answer.isCoalesced, isStored { answer.becomeHit() }
+    return answer.isCoalesced ? rest : nil
+  }
+
+  private mutating func remember(_ key: SegmentKey, isRevalidation: Bool, from begins: SimTime, to ends: SimTime) {
+    let misses = fetched[key]?.misses ?? 0
+    let isStored = isRevalidation || cache.wouldStore(key, earlierMisses: misses)
+    fetched[key] = Fetch(begins: begins, ends: ends, misses: misses + 1, isStored: isStored)
+  }
+
+  /// The whole crowd of a premiere is ahead of the last sample that was fetched, so its misses are tracked one by one.
+  @inline(never)
+  private mutating func sharePremiere(_ key: SegmentKey, _ held: Answer, at now: SimTime) -> (Answer, SimDuration?) {
+    var answer = held
+    let rest = share(key, &answer, at: now)
+    if !answer.source.isLocal, !answer.isCoalesced {
+      let time = path.time(.fetch, key, bytes: cache.bytes(of: key), answer.upstream)
+      remember(key, isRevalidation: false, from: now, to: now + time)
+    }
+    return (answer, rest)
+  }
+
+  // MARK: - Prefetching
+
+  /// With prefetching, the held answer follows the furthest prefetch, and the viewer finds what was prefetched before.
+  @inline(never)
+  private mutating func requestAndPrefetch(
+    _ key: SegmentKey, _ held: inout HeldAnswer, at now: SimTime
+  ) -> (Answer, SimDuration?) {
+    let continues =
+      key.representation == held.representation && held.version == version && key.segment == held.lastRequested + 1
+    var (answer, rest) = (held.answer, SimDuration?.none)
+    if !continues {
+      (answer, rest) = follow(key, &held, as: .demand, at: now)
+    } else if cache.sample.contains(key) {
+      (answer, rest) = look(key, standIn: key, as: .demand, at: now)
+    } else if now < held.nextReadyAt {
+      (answer.source, answer.isCoalesced, rest) = (.fetch, true, held.nextReadyAt - now)
+    } else if held.keepsPrefetched, !answer.source.isLocal {
+      answer.becomeHit()
+    }
+    held.lastRequested = Int32(key.segment)
+    let count = min(prefetchDepth, cache.catalog.segments(ofTitle: key.title) - 1 - key.segment)
+    guard count > 0 else { return (answer, rest) }
+    cache.sample.forEach(from: key.advanced(by: 1), count: count, entersFile: false) { target, _ in
+      log.append(LoggedRequest(target, .prefetch, at: now))
+    }
+    for distance in stride(from: continues ? prefetchDepth : 1, through: count, by: 1) {
+      let target = key.advanced(by: distance)
+      let (found, _) = follow(target, &held, as: .prefetch, at: now)
+      guard found.source == .fetch, !found.isCoalesced else { continue }
+      held.keepsPrefetched = cache.wouldStore(target, earlierMisses: 0)
+      guard !fetchesAreExact else {
+        exactPrefetches.append(SegmentRequest(key: target, upstream: found.upstream))
+        continue
+      }
+      let bytes = cache.bytes(of: target)
+      addFetch(target, bytes: bytes, found.upstream, at: now)
+      if distance == 1 { held.nextReadyAt = now + path.time(.fetch, target, bytes: bytes, found.upstream) }
+    }
+    return (answer, rest)
+  }
+}

@@ -1,0 +1,274 @@
+import CDNModel
+import NetModel
+import PlayerModel
+import Scenarios
+import SimEngine
+
+/// The live segments of a cache between edge sites and origin: each is fetched once, and passed on chunk by chunk while it
+/// comes, to everybody who has asked.
+struct LiveRelay {
+  /// One segment.
+  private struct Entry {
+    /// Chunks that are here.
+    var chunks = 0
+    /// Who gets the others as they come; an asker may be there more than once.
+    var askers: [PartitionIndex] = []
+  }
+
+  let programme: LiveProgramme
+  private let catalog: Catalog
+  private var upstream: Upstream
+  private var entries: [SegmentKey: Entry] = [:]
+  private var manifests = LiveManifests()
+
+  init(_ programme: LiveProgramme, catalog: Catalog, upstream: Upstream) {
+    self.programme = programme
+    self.catalog = catalog
+    self.upstream = upstream
+  }
+
+  /// A request of the tier below; answers whether it has to be fetched, and whether it joins a fetch.
+  mutating func asked(
+    _ key: SegmentKey, by asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress,
+    _ outbox: inout Outbox
+  ) -> (isFetched: Bool, isJoined: Bool) {
+    let stream = programme.stream(ofTitle: key.title)
+    guard let entry = entries[key] else {
+      entries[key] = Entry(askers: [asker])
+      forget(before: key, stream)
+      upstream.ask(SegmentRequest(key: key), at: now, &outbox)
+      return (true, false)
+    }
+    let isWhole = entry.chunks == stream.chunksPerSegment
+    if !isWhole { entries[key]?.askers.append(asker) }
+    if entry.chunks > 0 { send(key, after: 0, upTo: entry.chunks, to: asker, stream, at: now, &egress) }
+    return (false, !isWhole)
+  }
+
+  /// A request of the tier below for a manifest: it does not wait for the one that this cache may have to ask for.
+  mutating func askedManifest(
+    _ key: SegmentKey, by asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress,
+    _ outbox: inout Outbox
+  ) {
+    if manifests.asked(for: key, programme) { upstream.ask(SegmentRequest(key: key), at: now, &outbox) }
+    egress.send(key, bytes: programme.bytes(ofManifest: key), outcome: .chunks(1), to: asker, at: now)
+  }
+
+  /// Drops the segment that has left the time-shift window.
+  private mutating func forget(before key: SegmentKey, _ stream: LiveStream) {
+    let old = key.segment - Int(stream.window.nanoseconds / stream.segmentDuration.nanoseconds) - 16
+    guard old >= 0 else { return }
+    entries[SegmentKey(title: key.title, representation: key.representation, segment: old)] = nil
+  }
+
+  /// The tier above has sent so many chunks; they go on to all who wait.
+  mutating func arrived(
+    _ key: SegmentKey, chunks: Int, at now: SimTime, _ egress: inout SegmentEgress
+  ) {
+    guard let entry = entries[key], chunks > entry.chunks else { return }
+    let stream = programme.stream(ofTitle: key.title)
+    entries[key]?.chunks = chunks
+    if chunks == stream.chunksPerSegment { entries[key]?.askers = [] }
+    for asker in entry.askers { send(key, after: entry.chunks, upTo: chunks, to: asker, stream, at: now, &egress) }
+  }
+
+  private func send(
+    _ key: SegmentKey, after first: Int, upTo last: Int, to asker: PartitionIndex, _ stream: LiveStream,
+    at now: SimTime,
+    _ egress: inout SegmentEgress
+  ) {
+    egress.send(
+      key, bytes: stream.bytes(ofChunks: first, upTo: last, segment: programme.bytes(of: key, catalog)),
+      outcome: last == stream.chunksPerSegment ? .segment : .chunks(UInt8(last)), to: asker, at: now)
+  }
+
+  /// The tier above has refused a request; answers who has to be refused in turn.
+  mutating func refused(_ key: SegmentKey) -> [PartitionIndex] { entries.removeValue(forKey: key)?.askers ?? [] }
+
+  /// The cache is lost, and with it its memory; answers what it was asked for and had not sent, in order.
+  mutating func fail() -> [(key: SegmentKey, asker: PartitionIndex)] {
+    let open = entries.filter { !$0.value.askers.isEmpty }.sorted { $0.key < $1.key }
+    entries = [:]
+    return open.flatMap { entry in entry.value.askers.map { (entry.key, $0) } }
+  }
+}
+
+extension CacheTier {
+  /// A request of the tier below for a live segment.
+  mutating func askedLive(
+    _ key: SegmentKey, by asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress,
+    _ outbox: inout Outbox
+  ) {
+    guard node.cache.isUp else {
+      refusals += 1
+      egress.reply(.lost, to: SegmentRequest(key: key), from: asker, at: now, &outbox)
+      return
+    }
+    if live?.programme.isManifest(key) == true {
+      live?.askedManifest(key, by: asker, at: now, &egress, &outbox)
+      return
+    }
+    guard let found = live?.asked(key, by: asker, at: now, &egress, &outbox) else { return }
+    let bytes = live?.programme.bytes(of: key, catalog) ?? 0
+    liveTally.countLive(isFetched: found.isFetched, isJoined: found.isJoined, bytes: bytes)
+  }
+
+  /// Sends the live segments that the tier below was foretold, and has those fetched that are not here; answers the other
+  /// requests.
+  mutating func answerLive(
+    _ fetches: [[PredictedFetch]], _ egress: inout SegmentEgress
+  ) -> [[PredictedFetch]] {
+    guard let liveHoldings else { return fetches }
+    let programme = liveHoldings.course.programme
+    // Who asked first, in whichever order the sites ran.
+    let inOrder = fetches.enumerated().flatMap { asker, mine in
+      mine.filter { programme.holds($0.key) }.map { (asker: asker, fetch: $0) }
+    }.enumerated().sorted { ($0.element.fetch.at, $0.offset) < ($1.element.fetch.at, $1.offset) }.map(\.element)
+    for (asker, fetch) in inOrder {
+      if programme.isManifest(fetch.key) {
+        if liveHoldings.manifests.asked(for: fetch.key, programme) {
+          predictor?.fetches.append(PredictedFetch(key: fetch.key, at: liveHoldings.course.reaches(sentAt: fetch.at)))
+        }
+        egress.sendPredicted(bytes: programme.bytes(ofManifest: fetch.key), isSegment: false, at: fetch.at)
+        continue
+      }
+      let bytes = programme.bytes(of: fetch.key, catalog)
+      let found = liveHoldings.asked(for: fetch.key, at: fetch.at, by: asker)
+      liveTally.countLive(
+        isFetched: found.isFetched, isJoined: !found.isFetched && found.whole > fetch.at, bytes: bytes)
+      if found.isFetched {
+        predictor?.fetches.append(PredictedFetch(key: fetch.key, at: liveHoldings.course.reaches(sentAt: fetch.at)))
+      }
+      egress.sendPredicted(bytes: bytes, at: max(fetch.at, found.whole))
+    }
+    return fetches.map { $0.filter { !programme.holds($0.key) } }
+  }
+
+  /// The tier above answers about a live segment.
+  mutating func answeredLive(
+    _ reply: SegmentReply, at now: SimTime, _ egress: inout SegmentEgress, _ outbox: inout Outbox
+  ) {
+    let key = reply.request.key
+    if live?.programme.isManifest(key) == true { return }
+    switch reply.outcome {
+    case .segment:
+      let count = live?.programme.stream(ofTitle: key.title).chunksPerSegment ?? 0
+      live?.arrived(key, chunks: count, at: now, &egress)
+    case .chunks(let chunks): live?.arrived(key, chunks: Int(chunks), at: now, &egress)
+    case .lost, .failed, .missing:
+      for asker in live?.refused(key) ?? [] {
+        if reply.outcome != .missing { refusals += 1 }
+        egress.reply(reply.outcome, to: reply.request, from: asker, at: now, &outbox)
+      }
+    case .unchanged: preconditionFailure("nobody asks whether a live segment has changed")
+    }
+  }
+
+  /// The cache is lost: whoever waited for a live segment is told, and asks elsewhere.
+  mutating func failLive(at now: SimTime, _ egress: inout SegmentEgress, _ outbox: inout Outbox) {
+    for (key, asker) in live?.fail() ?? [] {
+      refusals += 1
+      egress.reply(.lost, to: SegmentRequest(key: key), from: asker, at: now, &outbox)
+    }
+  }
+}
+
+extension OriginTier {
+  /// Whether nothing of a live segment is ready, and the origin says so instead of waiting.
+  func refusesEarly(_ key: SegmentKey, at now: SimTime) -> Bool {
+    guard let live, live.refusesEarly(key) else { return false }
+    return live.stream(ofTitle: key.title).chunksReady(ofSegment: key.segment, at: now) == 0
+  }
+
+  /// Sends what of a live segment is ready and has not been sent, and plans the rest; nobody gets it sooner.
+  ///
+  /// - Parameter sent: chunks that the asker has.
+  /// - Returns: `false` for a title on demand.
+  func sendsLive(
+    _ key: SegmentKey, after sent: Int, to asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress
+  ) -> Bool {
+    guard let live, live.holds(key) else { return false }
+    if live.isManifest(key) {
+      egress.send(key, bytes: live.bytes(ofManifest: key), outcome: .chunks(1), to: asker, at: now)
+      return true
+    }
+    let stream = live.stream(ofTitle: key.title)
+    let (ready, count) = (stream.chunksReady(ofSegment: key.segment, at: now), stream.chunksPerSegment)
+    if ready > sent {
+      egress.send(
+        key, bytes: stream.bytes(ofChunks: sent, upTo: ready, segment: live.bytes(of: key, catalog)),
+        outcome: ready == count ? .segment : .chunks(UInt8(ready)), to: asker, at: now)
+    }
+    if ready < count {
+      egress.schedule(
+        .made(key, after: UInt8(max(sent, ready)), for: asker),
+        at: stream.ready(chunks: max(sent, ready) + 1, ofSegment: key.segment))
+    }
+    return true
+  }
+}
+
+extension WorldPlan {
+  /// Gives every part of the platform what live channels need; nothing where there are none.
+  func goLive(sites: [EdgeSite], providers: [EdgeSite], middle: [TierCache], origin: Origin) {
+    defer { if scenario.runsFast { foreseeLive(sites: sites, providers: providers, middle: middle) } }
+    guard let programme = LiveProgramme(scenario: scenario, catalog: catalog, identity: identity) else { return }
+    let (retryAfter, service) = (scenario.cdn.origin.retryAfter, scenario.cdn.origin.service)
+    let regional = scenario.cdn.regional?.tier.originLatency ?? .zero
+    for (index, site) in sites.enumerated() {
+      site.state.audience.live = LiveEdge(
+        programme, settings: scenario.cdn.edge.live, upstream: upstream(ofSite: index), retryAfter: retryAfter,
+        fetchTime: scenario.backhaulLatency(ofSite: index) * 2 + service)
+    }
+    for (point, provider) in zip(scenario.providerPoints, providers) {
+      provider.state.audience.live = LiveEdge(
+        programme, settings: LiveEdgeSettings(),
+        upstream: Upstream(directory.origin, latency: point.provider.originLatency), retryAfter: retryAfter,
+        fetchTime: point.provider.originLatency * 2 + service)
+    }
+    for (index, cache) in middle.enumerated() {
+      let isRegional = index < directory.regionals.count
+      cache.state.tier.live = LiveRelay(
+        programme, catalog: catalog,
+        upstream: isRegional
+          ? Upstream(directory.shield ?? directory.origin, latency: regional)
+          : Upstream(directory.origin, latency: scenario.cdn.shield?.originLatency ?? .zero))
+    }
+    origin.state.tier.live = programme
+  }
+
+  /// Works out for every cache when it has live segments, so that nobody has to ask and wait.
+  private func foreseeLive(sites: [EdgeSite], providers: [EdgeSite], middle: [TierCache]) {
+    guard let programme = LiveProgramme(scenario: scenario, catalog: catalog, identity: identity) else { return }
+    let fromOrigin = LiveCourse.Source.origin(firstByteTimes)
+    func course(_ latency: SimDuration, _ holdings: LiveHoldings?, asker: Int = 0) -> LiveCourse {
+      LiveCourse(
+        programme, catalog: catalog, latency: latency,
+        rate: BitRate(bitsPerSecond: Double(scenario.network.fetchBitsPerSecond)),
+        source: holdings.map { .cache($0) } ?? fromOrigin, asker: asker)
+    }
+    var shield: LiveHoldings?
+    if let settings = scenario.cdn.shield {
+      shield = LiveHoldings(course(settings.originLatency, nil))
+      middle.last?.state.tier.liveHoldings = shield
+    }
+    let regionals = directory.regionals.indices.map { number in
+      let holdings = LiveHoldings(
+        course(scenario.cdn.regional?.tier.originLatency ?? .zero, shield, asker: number))
+      middle[number].state.tier.liveHoldings = holdings
+      return holdings
+    }
+    for (index, site) in sites.enumerated() {
+      let regional = regionals.isEmpty ? nil : map.regional(of: index)
+      site.state.audience.live?.timetable = LiveTimetable(
+        course(
+          scenario.backhaulLatency(ofSite: index), regional.map { regionals[$0] },
+          asker: (0..<index).count { map.regional(of: $0) == regional }),
+        coalescing: scenario.cdn.edge.live.coalescing)
+    }
+    for (point, provider) in zip(scenario.providerPoints, providers) {
+      provider.state.audience.live?.timetable = LiveTimetable(
+        course(point.provider.originLatency, nil), coalescing: LiveEdgeSettings().coalescing)
+    }
+  }
+}

@@ -1,0 +1,94 @@
+import CDNModel
+import Scenarios
+import SimEngine
+
+extension RunRecord {
+  /// Writes the observations of all caches into the totals of their snapshots.
+  ///
+  /// May be called again after the observations have been replaced by those of a shadow replay.
+  ///
+  /// - Parameter usesPredictions: whether predictions shape the curves of sampled caches; see `CacheCurves`.
+  mutating func settleCaches(usesPredictions: Bool) {
+    let endOfWarmup = origin.snapshots.map(\.at).endOfWarmup(scenario.warmup)
+    let curves = CacheCurves(
+      usesPredictions: usesPredictions && (fastMode?.sampling.rate ?? 1) > 1, endOfWarmup: endOfWarmup)
+    for index in sites.indices { sites[index].settle(curves) }
+    for index in providers.indices { providers[index].settle(curves) }
+    for index in regionals.indices { regionals[index].settle(curves) }
+    shield?.settle(curves)
+    origin.settle(curves)
+
+    var (edge, requestedBytes) = (CacheTally(), Int64(0))
+    for site in sites {
+      for case (let index?, let sign) in [(site.snapshots.indices.last, Int64(1)), (endOfWarmup, -1)] {
+        edge.add(site.observations[index].counted, times: sign)
+        requestedBytes += sign * site.snapshots[index].totals.requestedBytes
+      }
+    }
+    fastMode?.sampling.estimateError(from: edge, requestedBytes: requestedBytes)
+  }
+}
+
+extension SiteResults {
+  fileprivate mutating func settle(_ curves: CacheCurves) {
+    for (index, var tally) in curves.totals(observations, seesEveryRequest: true).enumerated() {
+      let observation = observations[index]
+      tally.add(observation.live)
+      snapshots[index].totals.set(from: tally)
+      snapshots[index].totals.diskWrittenBytes += snapshots[index].totals.fillBytes
+      snapshots[index].totals.prefetchedBytes = tally[.prefetchedBytes]
+      snapshots[index].totals.prefetchUsedBytes = tally[.prefetchUsedBytes]
+      snapshots[index].totals.prefetchWastedBytes = tally[.prefetchWastedBytes]
+      snapshots[index].totals.serverBytes = observation.serverBytes.isEmpty ? [0] : observation.serverBytes
+      snapshots[index].residentBytes = observation.residentBytes
+    }
+  }
+}
+
+extension RegionalResults {
+  fileprivate mutating func settle(_ curves: CacheCurves) {
+    let tallies = curves.totals(observations, seesEveryRequest: false)
+    for (index, var tally) in tallies.enumerated() {
+      tally.add(observations[index].live)
+      snapshots[index].totals.set(from: tally)
+      snapshots[index].residentBytes = observations[index].residentBytes
+    }
+    for (index, link) in EgressObservation.corrected(links, to: tallies, observations).enumerated() {
+      snapshots[index].totals.set(from: link)
+    }
+  }
+}
+
+extension OriginResults {
+  fileprivate mutating func settle(_ curves: CacheCurves) {
+    let tallies = curves.totals(observations, seesEveryRequest: false)
+    for (index, link) in EgressObservation.corrected(links, to: tallies, observations).enumerated() {
+      snapshots[index].totals.set(from: link)
+      if observations[index].isEstimated { snapshots[index].totals.confirmed = tallies[index][.revalidated] }
+    }
+  }
+}
+
+extension EgressObservation {
+  /// Replaces the predicted on-demand segments in what a link has sent by the counted ones.
+  ///
+  /// No window carries less than nothing. One that would exceed the link's capacity leaves the excess to the next.
+  fileprivate static func corrected(
+    _ links: [EgressObservation], to tallies: [CacheTally], _ observations: [CacheObservation]
+  ) -> [EgressObservation] {
+    guard observations.contains(where: \.isEstimated) else { return links }
+    var last = EgressObservation()
+    return links.indices.map { index in
+      let (link, tally, sent) = (links[index], tallies[index], observations[index].sent)
+      // A conditional request that finds a copy is counted as a request, but sends no segment.
+      let (segments, bytes) = (tally.requests - tally[.unsent], tally.requestedBytes - tally[.unsentBytes])
+      var next = link
+      next.sent = max(last.sent, link.sent + segments - sent.segments)
+      next.sentBytes = max(last.sentBytes, link.sentBytes + bytes - sent.bytes)
+      let most = last.carriedBytes + Int64(min(link.possibleBytes - last.possibleBytes, 4e18))
+      next.carriedBytes = max(last.carriedBytes, min(most, link.carriedBytes + bytes - sent.bytes))
+      last = next
+      return next
+    }
+  }
+}

@@ -1,0 +1,85 @@
+public import Scenarios
+public import SimEngine
+
+/// What makes one run of a scenario that run: the root of its random streams, and the queue that orders its events.
+public struct RunIdentity: Sendable {
+  /// Root of every random stream.
+  public var seed: UInt64
+  /// Number of the replication, from 0.
+  public var replication: UInt64
+  /// Backing of every event queue; it never changes a result.
+  public var queue: QueueBacking
+  /// Every partition keeps its digest after each 2^k events, so that two runs can be compared event by event.
+  public var checkpointExponent: Int?
+  /// Whether partitions count events and processor time by kind of event.
+  public var profilesEvents = false
+  /// Whether partitions check their invariants after events of every kind, not only when they are observed.
+  public var checksEveryEventKind = false
+  /// Whether fast mode rolls every predicted window back once and repeats it; that never changes a result.
+  package var checksRollback = false
+  /// Events that one partition keeps in full.
+  public var tracedEvents: TracedEvents?
+
+  /// The identity of a run.
+  public init(seed: UInt64, replication: UInt64 = 0, queue: QueueBacking = .radix) {
+    self.seed = seed
+    self.replication = replication
+    self.queue = queue
+  }
+
+  /// Key of the stream that serves one purpose of one entity.
+  func key(entity: String, purpose: String) -> StreamKey {
+    StreamKey(seed: seed, replication: replication, entity: entity, purpose: purpose)
+  }
+}
+
+/// The slice of the platform that is simulated: edge sites, with all their viewers or with a share of them and of their
+/// link, shared links and servers in proportion, and disks whole, because what a cache hits depends on its room for the titles and not on how often it is asked.
+public struct PlatformScale: Sendable, Equatable {
+  /// Edge sites that are simulated.
+  public let keptSites: Int
+  /// Edge sites of the whole platform.
+  public let allSites: Int
+
+  /// Simulated sites whose viewers the services hear of: all, or so many where viewers run ahead of the clock; those of
+  /// the others wait for the services as these do.
+  public let toldSites: Int
+
+  /// Share of the platform's viewers who are simulated: the factor on the rates of every shared tier.
+  public let keptShare: Double
+  /// Share of the viewers for whom services and cluster are simulated, with servers in proportion.
+  public let toldShare: Double
+
+  private static let mostToldAhead = 8
+
+  /// At least one site is kept.
+  public init(scenario: Scenario) {
+    allSites = scenario.cdn.edge.sites
+    keptSites = scenario.simulatedEdgeSites
+    toldSites = scenario.runsFast && scenario.services != nil ? min(keptSites, Self.mostToldAhead) : keptSites
+    let shares = scenario.cdn.edge.relativeShares
+    guard !shares.isEmpty else {
+      keptShare = Double(keptSites) / Double(allSites) * scenario.scale.viewers
+      toldShare = Double(toldSites) / Double(allSites) * scenario.scale.viewers
+      return
+    }
+    let (kept, told) = (keptSites, toldSites)
+    keptShare = shares.prefix(kept).reduce(0, +) / Double(allSites) * scenario.scale.viewers
+    toldShare =
+      shares.indices.prefix(kept).reduce(0) { $0 + (Self.asksServices($1, told, of: kept) ? shares[$1] : 0) }
+      / Double(allSites) * scenario.scale.viewers
+  }
+
+  /// Whether the services hear of a site's viewers; these sites are spread evenly over the simulated ones, and behind
+  /// them come providers, which only send on what others began.
+  func asksServices(_ site: Int) -> Bool {
+    site < keptSites ? Self.asksServices(site, toldSites, of: keptSites) : toldSites == keptSites
+  }
+
+  private static func asksServices(_ site: Int, _ told: Int, of kept: Int) -> Bool {
+    ((site + 1) * told - 1) / kept * kept / told == site
+  }
+
+  /// Place of a site among those, or of the last one before it.
+  func place(ofTold site: Int) -> Int { ((site + 1) * toldSites - 1) / keptSites }
+}

@@ -1,0 +1,202 @@
+// The way of a viewer through a site, besides watching:
+//
+//   viewerArrives -> entrance: services, or the cluster -> audience: players ask, and are served
+//                                                              |
+//   requestReachesEdge -> cache node: ready at once, from disk, or once `answered` -> audience.answer
+//        '-- the site is lost: the next best site, or ask again in a while
+//
+//   viewerJumps, leave
+
+import CDNModel
+import NetModel
+import PlayerModel
+import SimEngine
+
+extension EdgeSiteState {
+  // MARK: - Arrival
+
+  mutating func scheduleArrival(process: Int) {
+    guard let at = arrivals.next(of: process) else { return }
+    audience.clock.queue.schedule(.arrival(process: UInt8(process)), at: at)
+  }
+
+  mutating func viewerArrives(process: Int, at now: SimTime) {
+    let (number, plan) = arrivals.plan(of: process, at: now)
+    scheduleArrival(process: process)
+    let name = arrivals.name(number, of: process, site: index)
+    let ref = audience.insert(Viewer(plan, named: name, at: now, profile: audience.profile), at: now)
+    let viewer = audience.viewers.at(ref.slot)
+    arrivals.count(draws: entrance.meet(&viewer.pointee))
+    if steering.sendsNewcomers, let place = steering.destination(ofNewcomer: viewer.pointee, at: index, now) {
+      viewer.pointee.goesTo = UInt16(place)
+    }
+    audience.observer.arrived(viewer.pointee)
+    audience.planNextLook(slot: ref.slot, at: now)
+    entrance.arrives(ref, positionKey: arrivals.positionKey(of: name, at: index), &audience, &outbox, at: now)
+  }
+
+  /// Viewers who came before the run and still watch are there when it starts.
+  mutating func letIn(_ earlier: consuming EarlierViewers) {
+    let caps = audience.profile.accessCaps
+    while let visit = earlier.next() {
+      let name = arrivals.name(visit.number, of: arrivals.all.count, site: index)
+      guard let ref = audience.insertUnderway(visit, named: name, cap: caps[visit.plan.accessClass]) else { continue }
+      arrivals.count(draws: visit.plan.draws)
+      arrivals.count(draws: entrance.meet(&audience.viewers.at(ref.slot).pointee))
+      // Positions are written as if they had been all along.
+      keepWatching(slot: ref.slot, from: .zero - entrance.sinceLastWrite(visit.ago))
+    }
+  }
+
+  /// The first frame is shown.
+  mutating func playbackStarts(slot: UInt32, after delay: SimDuration) {
+    let viewer = audience.viewers.at(slot).pointee
+    audience.observer.started(viewer, after: delay, delayedAfter: entrance.delayedAfter)
+    keepWatching(slot: slot, from: viewer.arrivedAt + delay)
+  }
+
+  /// Plans what viewers do while they watch.
+  mutating func keepWatching(slot: UInt32, from time: SimTime) {
+    entrance.keepPosition(of: audience.viewers.ref(slot), &audience, from: time)
+    planJump(slot: slot, from: max(.zero, time))
+  }
+
+  // MARK: - Requests
+
+  mutating func requestReachesEdge(slot: UInt32, at now: SimTime) {
+    let viewer = audience.viewers.at(slot)
+    guard !isLost else {
+      turnAway(slot: slot, at: now)
+      return
+    }
+    if viewer.pointee.goesTo != Viewer.stays, !audience.isWithinSegment(slot), sendsOn(slot: slot, at: now) { return }
+    if let live = audience.live, live.holds(viewer.pointee.choice) {
+      return liveRequestReachesEdge(slot: slot, at: now, live)
+    }
+    let key = viewer.pointee.key(audience.profile.catalog)
+    let bytes = audience.profile.catalog.bytes(of: key)
+    viewer.pointee.download.reachesEdge(bytes: bytes)
+    if viewer.pointee.download.number == 1 { filling?.count(title: key.title) }
+    if shadowLog != nil { logForShadows(key, isFirst: viewer.pointee.download.number == 1, at: now) }
+    let finding =
+      askPredicted(key, bytes: bytes, slot: slot, at: now)
+      ?? node.ask(SegmentRequest(key: key), waiter: slot, at: now, &outbox)
+    viewer.pointee.download.isMiss = finding.isFetched
+    audience.observer.reachesCache(&viewer.pointee, slot: slot, finding, bytes: bytes, at: now)
+    if let wait = finding.readyAfter { audience.answer(slot: slot, after: wait, at: now) }
+  }
+
+  private mutating func logForShadows(_ key: SegmentKey, isFirst: Bool, at now: SimTime) {
+    let start = isFirst ? [LoggedRequest(key, .sessionStart, at: now)] : []
+    predictor?.log += start
+    guard predictor == nil else { return }
+    let targets = node.prefetchTargets(after: key).map { LoggedRequest($0, .prefetch, at: now) }
+    shadowLog? += start + [LoggedRequest(key, at: now)] + targets
+  }
+
+  /// What a request finds in fast mode; `nil` in exact mode.
+  private mutating func askPredicted(
+    _ key: SegmentKey, bytes: Int64, slot: UInt32, at now: SimTime
+  ) -> CacheNode.Finding? {
+    let viewer = audience.viewers.at(slot)
+    predictor?.findsCauses = viewer.pointee.isListed
+    defer { predictor?.findsCauses = false }
+    guard let (answer, wait) = predictor?.request(key, bytes: bytes, &viewer.pointee.held, at: now) else { return nil }
+    var finding = CacheNode.Finding(
+      outcome: answer.outcome, server: answer.server, source: answer.recordedSource, readyAfter: wait)
+    if audience.mode == .exactPlatform && !answer.source.isLocal && !answer.isCoalesced || node.isInFlight(key) {
+      let request = SegmentRequest(
+        key: key, isConditional: answer.source == .revalidation, upstream: answer.upstream,
+        isAwaited: answer.isAwaited)
+      (finding.source, finding.readyAfter) = (node.join(request, waiter: slot, at: now, &outbox), nil)
+    }
+    while let prefetch = predictor?.exactPrefetches.popLast() { node.prefetch(prefetch, at: now, &outbox) }
+    return finding
+  }
+
+  /// The tier above answers the cache.
+  mutating func answered(_ reply: SegmentReply, at now: SimTime) {
+    if let live = audience.live, live.programme.holds(reply.request.key) { return answeredLive(reply, at: now, live) }
+    switch node.answered(reply, at: now, &outbox) {
+    case .serves:
+      predictor?.fetchEnded(reply.request.key, reply.outcome, at: now)
+      while let slot = node.nextServed() { audience.answer(slot: slot, at: now) }
+    case .asksAgain(let wait): audience.clock.queue.schedule(.askAgain(reply.request), at: now + wait)
+    case .waits: break
+    case .refuses: preconditionFailure("an edge site asks until it is answered")
+    }
+  }
+
+  /// Gives up the request that a viewer has at the edge, if there is one; answers whether there was.
+  @discardableResult
+  mutating func giveUpRequest(slot: UInt32, at now: SimTime) -> Bool {
+    let key = audience.viewers.at(slot).pointee.key(audience.profile.catalog)
+    switch audience.giveUp(slot: slot, at: now) {
+    case .idle, .asked: return false
+    case .atCache: node.leave(key, waiter: slot)
+    case .onLink: node.finish(waiter: slot)
+    }
+    return true
+  }
+
+  // MARK: - Jumps
+
+  mutating func planJump(slot: UInt32, from time: SimTime) {
+    if let live = audience.live, live.holds(audience.viewers.at(slot).pointee.choice) {
+      return planRewind(slot: slot, from: time, live)
+    }
+    guard let (wait, draws) = jumps?.wait(of: audience.viewers.at(slot).pointee, at: time) else { return }
+    arrivals.count(draws: draws)
+    audience.plan(.jump(audience.viewers.ref(slot)), slot: slot, at: time + wait)
+  }
+
+  /// The viewer jumps; who is waiting for media just now does so later.
+  mutating func viewerJumps(_ ref: ViewerRef, at now: SimTime) {
+    let (slot, viewer, catalog) = (ref.slot, audience.viewers.at(ref.slot), audience.profile.catalog)
+    if let live = audience.live, live.holds(viewer.pointee.choice) { return rewinds(ref, at: now, live) }
+    let time = viewer.pointee.clock(now)
+    audience.observer.playback(of: &viewer.pointee, to: time)
+    if pausesOrPlaysOn(ref, at: time) { return }
+    guard viewer.pointee.player.buffer.phase(at: time) == .playing else {
+      audience.plan(.jump(ref), slot: slot, at: time + .seconds(1))
+      return
+    }
+    let from = viewer.pointee.player.buffer.playhead(at: time)
+    let title = Int(viewer.pointee.choice.title)
+    let end = catalog.length(ofTitle: title)
+    guard
+      let (target, draws) = jumps?.target(
+        of: viewer.pointee, from: from, last: end - catalog.segmentDuration(ofTitle: title))
+    else { return }
+    arrivals.count(draws: draws)
+    audience.observer.replay(&viewer.pointee, slot: slot, at: time)
+    audience.observer.totals.seeks += 1
+    viewer.pointee.jumps &+= 1
+    if viewer.pointee.player.buffer.holds(target, at: time) {
+      _ = viewer.pointee.player.seek(to: target, at: time, title: audience.profile.title(of: viewer.pointee.choice))
+      audience.replanRequest(slot: slot, at: time)
+      audience.watchIfLow(slot: slot, at: now)
+    } else {
+      giveUpRequest(slot: slot, at: now)
+      _ = viewer.pointee.player.seek(to: target, at: time, title: audience.profile.title(of: viewer.pointee.choice))
+      audience.planRequest(slot: slot, from: time)
+    }
+    viewer.pointee.patience.jumped(from: from, to: viewer.pointee.player.buffer.playhead(at: time), end: end)
+    audience.planNextLook(slot: slot, at: time)
+    planJump(slot: slot, from: time)
+  }
+
+  // MARK: - Leaving
+
+  mutating func leave(slot: UInt32, _ ending: SessionRecord.Ending, at now: SimTime) {
+    let viewer = audience.viewers.at(slot)
+    let part = entrance.hasServices ? viewer.pointee.awaitedPart(at: now) : nil
+    entrance.conclude(viewer.pointee, isAdmitted: false, at: now)
+    audience.countLive(slot: slot, to: now)
+    giveUpRequest(slot: slot, at: now)
+    audience.observer.replay(&viewer.pointee, slot: slot, at: now)
+    audience.observer.left(viewer.pointee, slot: slot, ending, waitingFor: part)
+    entrance.left(viewer.pointee, &outbox, at: now)
+    audience.remove(slot: slot, at: now)
+  }
+}

@@ -1,0 +1,299 @@
+import CDNModel
+import NetModel
+import PlayerModel
+import Scenarios
+import SimEngine
+
+/// One edge site: its viewers with the link that they share, the cache behind it, and the way in.
+///
+///     entrance --> [audience: viewers, players, edge link] --request--> [cache node] --ask--> outbox ~~> tier above
+///                             ^--------------- serve ---------------------'   ^---- answered <~~---'
+///
+/// Within a window nothing in here depends on another site: what sites know of each other (where viewers are sent, how
+/// start-ups went) changes at its border. Messages leave through the outbox and come in through `receive`, no sooner than
+/// the backhaul latency after they were sent.
+typealias EdgeSite = StatePartition<EdgeSiteState>
+
+/// The site's state: its parts, and who hears of what.
+///
+/// Each part is a value of its own that can be driven without a site; this one dispatches. What happens to a viewer
+/// besides watching is told in EdgeSite+Journey.swift; outages, pauses and running ahead have files of their own too, which
+/// together is more than elsewhere.
+struct EdgeSiteState: PartitionState {
+  let index: Int
+  /// What tables call it.
+  private let name: String
+  var audience: SiteAudience
+  let node: CacheNode
+  /// Answers requests in fast mode.
+  var predictor: CachePredictor?
+  /// `nil` unless requests are recorded for shadow replays. In exact mode it is their log; in fast mode it stays empty,
+  /// and the predictor's log gets the starts of sessions too.
+  var shadowLog: [LoggedRequest]?
+  /// Requests for live segments.
+  var liveTally = CacheTally()
+  /// The cache at each snapshot.
+  private var observations: [CacheObservation] = []
+  var arrivals: Arrivals
+  /// The way in: services, cluster, and a title that is not there yet.
+  var entrance: Entrance
+  /// How viewers jump; `nil` where nobody does.
+  let jumps: JumpHabits?
+  let steering: Steering
+  /// Whether the whole site is lost.
+  var isLost = false
+  let faults: SiteFaults
+  /// `nil` in exact mode.
+  var windows: SiteWindows?
+  /// How the site's placement follows its viewers, if it does.
+  var filling: SiteFilling?
+  private let observation: ObservationSchedule
+  var outbox: Outbox
+  var record: EventRecord
+
+  init(
+    index: Int, name: String, scenario: Scenario, profile: PlayerProfile, node: CacheNode,
+    demand: [SiteDemand],
+    earlier: EarlierViewers?,
+    entrance: Entrance, steering: Steering, filling: SiteFilling?, linkCourse: LinkCourse, replays: FrameReplays,
+    run: RunIdentity
+  ) {
+    self.index = index
+    self.name = name
+    self.node = node
+    self.entrance = entrance
+    self.steering = steering
+    self.filling = filling
+    arrivals = Arrivals(demand, earlier: earlier, run: run)
+    jumps = JumpHabits(scenario: scenario, site: index, listed: demand.first?.planner.listed, run: run)
+    faults = SiteFaults(scenario: scenario, site: index)
+    audience = SiteAudience(
+      profile: profile,
+      clock: LinkClock(linkCourse, caps: profile.accessCaps, buffer: profile.edgeBuffer, backing: run.queue),
+      observer: SiteObserver(
+        site: index, profile: profile, servers: scenario.cdn.edge.cache(ofSite: index).servers, replays: replays,
+        runsAhead: scenario.runsFast), mode: scenario.runsFast ? .predicted : .exact)
+    if scenario.runsFast {
+      windows = SiteWindows(linkCourse, backing: run.queue)
+      predictor = CachePredictor(node.cache, prefetchDepth: scenario.cdn.edge.prefetch)
+    }
+    observation = ObservationSchedule(scenario: scenario)
+    outbox = Outbox(of: PartitionIndex(index))
+    record = EventRecord("edge", named: "site \(index)", at: outbox.address, run: run)
+    audience.clock.followCourse(at: .zero, next: .linkChange)
+    followFaults(at: .zero)
+    for (number, outage) in faults.outages.enumerated() {
+      audience.clock.queue.schedule(.serversFail(outage: UInt16(number)), at: outage.start)
+      audience.clock.queue.schedule(.serversReturn(outage: UInt16(number)), at: outage.end)
+    }
+    for outage in index < steering.outages.count ? steering.outages[index] : [] {
+      audience.clock.queue.schedule(.siteFails, at: outage.start)
+      audience.clock.queue.schedule(.siteReturns, at: outage.end)
+    }
+    if let filling { audience.clock.queue.schedule(.fill, at: .zero + filling.plan.interval) }
+  }
+
+  /// The run begins: who came before it is there, and others come from now on.
+  mutating func open() {
+    if let earlier = arrivals.takeEarlier() { letIn(earlier) }
+    for process in arrivals.all { scheduleArrival(process: process) }
+    audience.clock.queue.schedule(.snapshot, at: observation.next(after: .zero))
+  }
+
+  // MARK: - Time
+
+  mutating func nextEventTime() -> SimTime { audience.clock.nextTime() }
+
+  mutating func run(before limit: SimTime) {
+    record.windowBegins()
+    while let step = audience.clock.next(before: limit) { take(step) }
+  }
+
+  /// What happens, whoever's turn it is: the site's clock tells it, or the agenda of a viewer who runs ahead.
+  @inline(__always)
+  mutating func take(_ step: LinkClock<SiteEvent>.Step) {
+    switch step {
+    case .completed(let slot, let now):
+      if let transition = audience.windowSent(slot: slot, at: now) {
+        node.finish(waiter: slot)
+        if case .started(let delay) = transition { playbackStarts(slot: slot, after: delay) }
+      }
+      note(SiteEvent.sent(slot: slot), at: now)
+    case .event(let event, let now):
+      handle(event, at: now)
+      note(event.mark, at: now)
+    }
+  }
+
+  private mutating func handle(_ event: SiteEvent, at now: SimTime) {
+    switch event {
+    case .arrival(let process): viewerArrives(process: Int(process), at: now)
+    case .moved(let viewer): viewerComesOver(viewer, at: now)
+    case .request(let viewer, let number):
+      guard isCurrent(viewer, request: number), !audience.putsOff(firstRequestOf: viewer.slot, at: now) else { return }
+      requestReachesEdge(slot: viewer.slot, at: now)
+    case .firstByte(let viewer, let number):
+      if isCurrent(viewer, request: number, .atCache) { audience.serve(slot: viewer.slot, at: now) }
+    case .windowOpens(let viewer, let number):
+      if isCurrent(viewer, request: number, .onLink) { audience.release(slot: viewer.slot, at: now) }
+    case .progress(let viewer, let number):
+      guard isCurrent(viewer, request: number, .onLink) else { return }
+      if audience.checkProgress(slot: viewer.slot, at: now) { node.finish(waiter: viewer.slot) }
+    case .look(let viewer, let number):
+      guard audience.viewers.isPresent(viewer), audience.viewers.at(viewer.slot).pointee.patience.isDue(number) else {
+        return
+      }
+      if let ending = audience.look(slot: viewer.slot, at: now) { leave(slot: viewer.slot, ending, at: now) }
+    case .chunkComes(let viewer, let number):
+      if isCurrent(viewer, request: number, .atCache) { audience.sendChunk(slot: viewer.slot, at: now) }
+    case .lockExpires(let viewer, let number): lockExpires(viewer, number: number, at: now)
+    case .jump(let viewer): if audience.viewers.isPresent(viewer) { viewerJumps(viewer, at: now) }
+
+    case .answered(let reply): answered(reply, at: now)
+    case .askAgain(let request):
+      guard audience.live?.asksAgain(request, at: now, &outbox) != true else { return }
+      if !node.askAgain(request, at: now, &outbox) { predictor?.fetchEnded(request.key, nil, at: now) }
+    case .fill: foretell(at: now)
+    case .foretold: planFill(at: now)
+    case .fillStep(let number, let plan):
+      audience.observer.totals.fillBytes += filling?.carryOut(number, of: plan, on: node.cache) ?? 0
+
+    case .servicesAnswer(let reply):
+      if let viewer = entrance.answered(number: reply, &audience, at: now) {
+        leave(slot: viewer.slot, .leftAtStartup, at: now)
+      }
+    case .startIsOverdue(let reply): entrance.isOverdue(number: reply, &audience, at: now)
+    case .servicesTimeOut(let viewer, let attempt):
+      if let viewer = entrance.timedOut(viewer, attempt: attempt, &audience, at: now) {
+        leave(slot: viewer.slot, .leftAtStartup, at: now)
+      }
+    case .retryStart(let viewer, let attempt):
+      entrance.retry(viewer, attempt: attempt, &audience, &outbox, at: now)
+    case .positionReply(let viewer, let isWrite, let isServed):
+      entrance.positionReply(viewer, isWrite: isWrite, isServed: isServed, &audience, at: now)
+    case .positionIsDue(let viewer):
+      guard audience.viewers.isPresent(viewer) else { return }
+      let key = arrivals.positionKey(of: audience.viewers.at(viewer.slot).pointee.name, at: index)
+      entrance.writePosition(of: viewer, key: key, &audience, &outbox, at: now)
+    case .released: entrance.release(&audience, at: now)
+
+    case .linkChange:
+      audience.clock.followCourse(at: now, next: .linkChange)
+      windows?.capacityChanged(to: audience.clock.link.capacity)
+    case .serversChange: followFaults(at: now)
+    case .serversFail(let outage): serversFail(faults.outages[Int(outage)], at: now)
+    case .serversReturn(let outage): node.cache.restore(faults.outages[Int(outage)].servers)
+    case .siteFails: siteFails(at: now)
+    case .siteReturns: isLost = steering.isLost(index, at: now)
+    case .snapshot:
+      audience.clock.queue.schedule(.snapshot, at: observation.next(after: now))
+      takeSnapshot(at: now)
+      if observation.endsWarmup(now) {
+        audience.observer.endWarmup()
+        audience.live?.endWarmup()
+      }
+    }
+  }
+
+  /// Whether an event is about the request that a viewer has now, and that is where it should be.
+  private func isCurrent(_ viewer: ViewerRef, request number: UInt32, _ phase: Download.Phase = .asked) -> Bool {
+    guard audience.viewers.isPresent(viewer) else { return false }
+    let download = audience.viewers.at(viewer.slot).pointee.download
+    return download.number == number && download.phase == phase
+  }
+
+  // MARK: - Messages
+
+  mutating func receive(_ message: PlatformMessage) {
+    let event: SiteEvent
+    switch message.body {
+    case .answer(let reply): event = .answered(reply)
+    case .moved(let viewer): event = .moved(viewer)
+    case .released: event = .released
+    case .sessionStarted(let reply): event = .servicesAnswer(reply: entrance.keep(reply))
+    case .startOverdue(let reply): event = .startIsOverdue(reply: entrance.keep(reply))
+    case .positionReply(let reply):
+      event = .positionReply(ViewerRef(token: reply.token), isWrite: reply.isWrite, isServed: reply.isServed)
+    default: preconditionFailure("nobody sends this to an edge site")
+    }
+    expect(event, at: message.at)
+  }
+
+  // MARK: - Faults and placement
+
+  private mutating func followFaults(at now: SimTime) {
+    node.cache.workingShare = faults.workingShare(at: now)
+    if let change = faults.nextChange(after: now) { audience.clock.queue.schedule(.serversChange, at: change) }
+  }
+
+  private mutating func foretell(at now: SimTime) {
+    guard let plan = filling?.plan else { return }
+    filling?.foretell(at: now)
+    if plan.forecastTime > .zero {
+      audience.clock.queue.schedule(.foretold, at: now + plan.forecastTime)
+    } else {
+      planFill(at: now)
+    }
+    // A core that is still busy then foretells when it is done.
+    audience.clock.queue.schedule(.fill, at: now + max(plan.interval, plan.forecastTime))
+  }
+
+  private mutating func planFill(at now: SimTime) {
+    guard var filling else { return }
+    self.filling = nil
+    audience.observer.totals.fillMissedBytes += filling.replan(node.cache.servers)
+    for (number, step) in filling.steps.enumerated() {
+      audience.clock.queue.schedule(
+        .fillStep(UInt32(number), plan: filling.number),
+        at: now + SimDuration(nanoseconds: step.step.arrivalNanoseconds))
+    }
+    self.filling = filling
+  }
+
+  // MARK: - Observation
+
+  mutating func note(_ mark: EventMark, at now: SimTime) {
+    if record.note(mark, draws: arrivals.draws &+ entrance.draws, at: now) { checkInvariants(at: now) }
+  }
+
+  private mutating func takeSnapshot(at now: SimTime) {
+    audience.observe(at: now)
+    var observation = node.observe()
+    (observation.predicted, observation.live) = (predictor?.tally, liveTally)
+    observations.append(observation)
+    audience.observer.totals.refused = node.counters.refused
+    audience.observer.totals.bypasses = node.upstream.bypasses
+    audience.observer.totals.fetchesGivenUp = node.counters.fetchesGivenUp
+    if let filling {
+      audience.observer.totals.forecasts = filling.forecasts
+      audience.observer.totals.forecastNs = filling.busyTime(by: now).nanoseconds
+    }
+    audience.observer.snapshot(
+      viewers: audience.viewers.count, at: now)
+    checkInvariants(at: now)
+  }
+
+  // Seldom due: kept out of the loop over events, which would carry its copies of audience and node.
+  @inline(never)
+  private mutating func checkInvariants(at now: SimTime) {
+    audience.check(&record, at: now)
+    record.expectNone(node.contradiction, at: now)
+  }
+
+  /// Ends the observation: brings every viewer and total up to the end of the run.
+  mutating func finish(at end: SimTime) -> SiteResults {
+    audience.observe(at: end)
+    if audience.observer.snapshots.last?.at != end { takeSnapshot(at: end) }
+    let observer = audience.endObservation(at: end)
+    if audience.isPredicting { audience.checkPlayers(&record, at: end) }
+    return SiteResults(
+      index: index, name: name, snapshots: observer.snapshots, observations: observations,
+      startupDelays: observer.startupDelays,
+      downloadTimes: observer.downloadTimes.seconds, firstByteTimes: observer.firstByteTimes.seconds,
+      records: observer.sessions,
+      replays: observer.replays, requests: observer.requests.records,
+      violations: record.violations + observer.replays.contradictions.map { "site \(index): \($0)" },
+      fetchesInFlight: node.fetchesInFlight, repeatedTime: windows?.exactTime,
+      live: audience.live?.findings)
+  }
+}

@@ -1,0 +1,264 @@
+import CDNModel
+package import SimEngine
+
+/// Everything that one edge site counts, as running totals since the start of the run.
+///
+/// Totals only grow, so any window is a difference of two snapshots: the time series, the warm-up cut and the summary
+/// all come from the same numbers and cannot disagree. A new counter is a new stored property and nothing else, so there
+/// are as many as there are things to count.
+package struct SiteCounters: RunningTotals, CacheNodeTotals {
+  package static let counters = CounterLayout(SiteCounters())
+
+  /// Sessions that arrived.
+  package var arrivals: Int64 = 0
+  /// Sessions that had begun before the run and went on into it.
+  package var alreadyThere: Int64 = 0
+  /// Sessions whose first frame was shown.
+  package var starts: Int64 = 0
+  /// Sessions that ended because the viewer had seen enough.
+  package var completions: Int64 = 0
+  /// Sessions that came for a title before it was released.
+  package var arrivedEarly: Int64 = 0
+  /// Viewers who gave up before the first frame.
+  package var lostAtStartup: Int64 = 0
+  /// Viewers who gave up during a stall.
+  package var lostInStall: Int64 = 0
+  /// Viewers who gave up waiting after a jump.
+  package var lostAfterJump: Int64 = 0
+
+  /// Stalls that began.
+  package var stalls: Int64 = 0
+  /// Time that started sessions spent stalled, in nanoseconds.
+  package var stallNs: Int64 = 0
+  /// Media time that was played, in nanoseconds: a million viewers watch 2^63 of them in two and a half hours.
+  package var playNs: Int128 = 0
+  /// Changes of quality between successive played segments.
+  package var switches: Int64 = 0
+  /// Nominal video bit rate of what was played, integrated over its media time, in kbit.
+  package var playedKbit: Double = 0
+  /// Opinion score of the picture that was played, integrated over its media time, in seconds.
+  package var playedScore: Double = 0
+  /// Sessions that were rated when they ended, or the run did, and their opinion scores, summed.
+  package var ratedSessions: Int64 = 0
+  /// See `ratedSessions`.
+  package var scores: Double = 0
+  /// Start-up delays of the sessions that started, summed, in nanoseconds.
+  package var startupNs: Int64 = 0
+
+  /// Jumps of viewers within their title.
+  package var seeks: Int64 = 0
+  /// Jumps out of the buffer after which playback went on.
+  package var awaitedSeeks: Int64 = 0
+  /// Time from these jumps until playback went on, summed, in nanoseconds.
+  package var seekNs: Int64 = 0
+  /// Playback by device class, where there are several.
+  package var devices: [DeviceCounters]
+  /// Bytes asked of the cache by codec of the video, where there are several.
+  package var codecBytes: [Int64]
+
+  /// Segment requests that reached the edge.
+  package var requests: Int64 = 0
+  /// Segments that arrived whole at players.
+  package var segments: Int64 = 0
+  /// Bytes of the segments that arrived whole.
+  package var segmentBytes: Int64 = 0
+  /// Downloads that were given up, by the rule or because the viewer left.
+  package var abandonedDownloads: Int64 = 0
+  /// Bytes that had arrived of them.
+  package var abandonedBytes: Int64 = 0
+  /// Bytes on the wire that windows have released to the edge link.
+  package var releasedWireBytes: Int64 = 0
+  /// Bytes on the wire of the segments that arrived whole.
+  package var segmentWireBytes: Int64 = 0
+  /// Bytes on the wire that had been released for downloads when they were given up.
+  package var givenUpWireBytes: Int64 = 0
+  /// Of these, bytes of windows that had been sent whole.
+  package var givenUpWindowBytes: Int64 = 0
+
+  /// Time that players expected of downloads that the edge had, and that these took, summed, in nanoseconds; wide because
+  /// live viewers download nearly all the time.
+  package var hitForecastNs: Int128 = 0
+  /// See `hitForecastNs`.
+  package var hitDownloadNs: Int128 = 0
+  /// The same of downloads that the edge had to fetch.
+  package var missForecastNs: Int128 = 0
+  /// See `missForecastNs`.
+  package var missDownloadNs: Int128 = 0
+
+  /// Segments asked of the tier above.
+  package var fetches: Int64 = 0
+  /// Bytes of the segments that arrived from there.
+  package var fetchedBytes: Int64 = 0
+  /// Segments that arrived from there.
+  package var fetched: Int64 = 0
+  /// Questions to the tier above whether a stored segment has changed, and the answers.
+  package var confirmations: Int64 = 0
+  /// See `confirmations`.
+  package var confirmed: Int64 = 0
+  /// Requests that joined a fetch in flight.
+  package var coalesced: Int64 = 0
+
+  /// Resume offsets that were asked for and answered, and how long that took, summed, in nanoseconds.
+  package var offsetReads: Int64 = 0
+  /// See `offsetReads`.
+  package var offsetReadNs: Int64 = 0
+  /// Reads that the cluster did not serve: these viewers start where their history says.
+  package var failedOffsetReads: Int64 = 0
+  /// Offsets that were written and answered.
+  package var offsetWrites: Int64 = 0
+  /// Writes that the cluster did not serve.
+  package var failedOffsetWrites: Int64 = 0
+  /// Attempts to reach the services after a failed one.
+  package var serviceRetries: Int64 = 0
+  /// Viewers who left because the services failed them in every attempt.
+  package var lostToServices: Int64 = 0
+  /// Answers of the services that came when nobody waited for them any more.
+  package var lateServiceAnswers: Int64 = 0
+  /// Positions sent to the services.
+  package var positionsSent: Int64 = 0
+  /// Time that each part of the start-up took, summed over the sessions that started, in nanoseconds.
+  package var startupPartNs = [Int64](repeating: 0, count: StartupPart.allCases.count)
+  /// Sessions that started late, by the part that took longest.
+  package var delayedBy = [Int64](repeating: 0, count: StartupPart.allCases.count)
+  /// Viewers who gave up before the first frame, by the part that they waited for.
+  package var lostIn = [Int64](repeating: 0, count: StartupPart.allCases.count)
+
+  /// Sessions at the site, integrated over time, in session-nanoseconds.
+  package var sessionNs: Double = 0
+  /// Bytes that the edge link has carried.
+  package var carriedBytes: Int64 = 0
+  /// Bytes that it could have carried, with its capacity as it was from moment to moment.
+  package var possibleBytes = 0.0
+  /// Bytes written to the disk since the start.
+  package var diskWrittenBytes: Int64 = 0
+  /// Objects evicted from the cache.
+  package var evictions: Int64 = 0
+  /// Requests to the cache by outcome, in the order of `EdgeOutcome.allCases`.
+  package var outcomeRequests = [Int64](repeating: 0, count: EdgeOutcome.allCases.count)
+  /// Bytes asked of the cache by outcome.
+  package var outcomeBytes = [Int64](repeating: 0, count: EdgeOutcome.allCases.count)
+
+  /// Requests that were served from memory, and their bytes.
+  package var memoryHits: Int64 = 0
+  /// See `memoryHits`.
+  package var memoryHitBytes: Int64 = 0
+  /// Sessions that went to another site because this one was lost, and sessions that came from a lost one.
+  package var steeredAway: Int64 = 0
+  /// See `steeredAway`.
+  package var steeredHere: Int64 = 0
+  /// Requests to a lost site that had nowhere else to go.
+  package var unanswered: Int64 = 0
+  /// Times that the whole site was lost.
+  package var siteFailures: Int64 = 0
+  /// Requests that the tier above refused.
+  package var refused: Int64 = 0
+  /// Requests that went past a lost regional cache.
+  package var bypasses: Int64 = 0
+  /// Fetches that were not tried again because nobody waited any more.
+  package var fetchesGivenUp: Int64 = 0
+  /// Bytes of files that were placed during the run.
+  package var fillBytes: Int64 = 0
+  /// Bytes of files that a forecast wanted and the rate did not allow.
+  package var fillMissedBytes: Int64 = 0
+  /// Titles that were foretold for the site's placement.
+  package var forecasts: Int64 = 0
+  /// Time that this took a core, in nanoseconds.
+  package var forecastNs: Int64 = 0
+  /// Bytes of segments that were fetched ahead of any request, of those asked for in time, and of those dropped unused.
+  package var prefetchedBytes: Int64 = 0
+  /// See `prefetchedBytes`.
+  package var prefetchUsedBytes: Int64 = 0
+  /// See `prefetchedBytes`.
+  package var prefetchWastedBytes: Int64 = 0
+  /// Named servers that failed.
+  package var serverFailures: Int64 = 0
+  /// Downloads that broke off because their server failed.
+  package var brokenDownloads: Int64 = 0
+  /// Bytes asked of each server of the site.
+  package var serverBytes: [Int64]
+  /// What live viewers have on top.
+  package var live = LiveCounters()
+
+  /// All zero, for so many device classes, codecs and cache servers.
+  package init(devices: Int = 0, codecs: Int = 0, servers: Int = 0) {
+    serverBytes = [Int64](repeating: 0, count: servers)
+    self.devices = [DeviceCounters](repeating: DeviceCounters(), count: devices)
+    codecBytes = [Int64](repeating: 0, count: codecs)
+  }
+}
+
+/// What the viewers with one class of devices have watched, as running totals.
+package struct DeviceCounters: RunningTotals {
+  package static let counters = CounterLayout(DeviceCounters())
+
+  /// Sessions that arrived.
+  package var arrivals: Int64 = 0
+  /// Media time that was played, in nanoseconds; wide for the reason above.
+  package var playNs: Int128 = 0
+  /// Time that started sessions spent stalled, in nanoseconds.
+  package var stallNs: Int64 = 0
+  /// Nominal video bit rate of what was played, integrated over its media time, in kbit.
+  package var playedKbit: Double = 0
+  /// Opinion score of the picture that was played, integrated over its media time, in seconds.
+  package var playedScore: Double = 0
+  /// Sessions that were rated, and their opinion scores, summed.
+  package var ratedSessions: Int64 = 0
+  /// See `ratedSessions`.
+  package var scores: Double = 0
+
+  /// Playback went on.
+  mutating func played(ns: Int64, stalledNs: Int64, kbit: Double, score: Double) {
+    playNs += Int128(ns)
+    stallNs += stalledNs
+    playedKbit += kbit
+    playedScore += score
+  }
+}
+
+extension SiteCounters {
+  /// Requests that the cache answered itself.
+  package var hits: Int64 { sum(outcomeRequests, hits: true) }
+  /// Those that it did not; a request that waits at a lock is neither yet.
+  package var misses: Int64 { sum(outcomeRequests, hits: false) }
+  /// Bytes of the requests that the cache answered itself.
+  package var hitBytes: Int64 { sum(outcomeBytes, hits: true) }
+  /// Bytes asked of the cache.
+  package var requestedBytes: Int64 { outcomeBytes.reduce(0, +) }
+
+  private func sum(_ counts: [Int64], hits: Bool) -> Int64 {
+    var total: Int64 = 0
+    for outcome in EdgeOutcome.allCases where outcome.isHit == hits { total += counts[Int(outcome.rawValue)] }
+    return total
+  }
+
+  /// Bytes of the busiest server over the mean of the site's servers; 1 with one server, or without requests.
+  package var serverImbalance: Double {
+    let sum = serverBytes.reduce(0, +)
+    guard serverBytes.count > 1, sum > 0, let largest = serverBytes.max() else { return 1 }
+    return Double(largest) * Double(serverBytes.count) / Double(sum)
+  }
+
+}
+
+/// A site's totals at one moment.
+package struct SiteSnapshot: Sendable {
+  /// The moment.
+  package var at: SimTime
+  /// Totals since the start of the run.
+  package var totals: SiteCounters
+  /// Sessions at the site at this moment.
+  package var active: Int
+  /// The most sessions at once since the snapshot before.
+  package var activePeak: Int
+  /// Bytes resident in the cache.
+  package var residentBytes: Int64
+}
+
+extension SiteCounters {
+  /// Playback on all devices.
+  package var playback: DeviceCounters {
+    DeviceCounters(
+      arrivals: arrivals, playNs: playNs, stallNs: stallNs, playedKbit: playedKbit, playedScore: playedScore,
+      ratedSessions: ratedSessions, scores: scores)
+  }
+}

@@ -1,0 +1,165 @@
+import BackendModel
+import CDNModel
+import NetModel
+import PlayerModel
+import Scenarios
+import SimEngine
+
+/// How the partitions of a run are built from a scenario, each with the addresses of the others.
+///
+/// A class, as all that keeps a whole scenario and is made once: there is no code to copy it.
+final class WorldPlan {
+  let scenario: Scenario
+  let scale: PlatformScale
+  let catalog: Catalog
+  let pattern: SegmentPattern
+  let identity: RunIdentity
+  let directory: PartitionDirectory
+  let demand: Demand
+  let map: RegionalMap
+  let profile: PlayerProfile
+  /// How long the origin takes to the first byte.
+  let firstByteTimes: FirstByteTimes
+  /// What the caches have seen before the run, if anything.
+  let history: CacheHistory?
+  /// The viewers of each region.
+  private let audiences: [RegionalAudience]
+  /// Where start-ups are copied from, if services hear of some sites only.
+  let board: StartUpBoard?
+  /// Where viewers go whose site is lost or too full.
+  let steering: Steering
+
+  init(scenario: Scenario, scale: PlatformScale, catalog: Catalog, pattern: SegmentPattern, identity: RunIdentity) {
+    self.scenario = scenario
+    self.scale = scale
+    self.catalog = catalog
+    self.pattern = pattern
+    self.identity = identity
+    demand = Demand(scenario: scenario)
+    firstByteTimes = FirstByteTimes(scenario: scenario, run: identity)
+    map = RegionalMap(scenario: scenario)
+    audiences = scenario.kind == .platform ? RegionalAudience.all(scenario, catalog) : []
+    profile = PlayerProfile(scenario: scenario, catalog: catalog)
+    history = CacheHistory(scenario: scenario, profile: profile, audiences: audiences, identity: identity)
+    board = scale.toldSites < scale.keptSites ? StartUpBoard() : nil
+    let isPlatform = scenario.kind == .platform
+    steering = Steering(scenario: scenario, sites: isPlatform ? scale.keptSites : 0)
+    directory = PartitionDirectory(
+      sites: isPlatform ? scale.keptSites : 0, providers: isPlatform ? scenario.providerPoints.count : 0,
+      regionals: isPlatform ? map.kept : 0,
+      hasShield: isPlatform && scenario.cdn.shield != nil, hasIngest: isPlatform && scenario.ingest != nil,
+      hasServices: isPlatform && scenario.services != nil, hasCluster: scenario.cluster != nil)
+  }
+
+  func cachePlan() throws(PolicyFailure) -> CachePlan {
+    try CachePlan(
+      scenario: scenario, catalog: catalog, pattern: pattern, audiences: audiences, firstByteTimes: firstByteTimes,
+      identity: identity)
+  }
+
+  // MARK: - Sites
+
+  func sites(_ caches: CacheHierarchy, _ plan: CachePlan, edgeTrace: CapacityTrace?) -> [EdgeSite] {
+    let (edge, listed) = (scenario.cdn.edge, plan.listed)
+    let players = PlayerMix(scenario.player.mix, devices: profile.devices.map(\.name))
+    let shares = edge.relativeShares
+    return directory.sites.map { index in
+      let region = scenario.regionNumber(ofSite: index)
+      let share = shares.isEmpty ? 1 : shares[index]
+      let kept = share * scenario.scale.viewers
+      let earlier =
+        scenario.viewers.earlier > .zero
+        ? EarlierViewers(
+          scenario: scenario, catalog: catalog, audience: audiences[region], site: index, share: kept,
+          length: scenario.viewers.earlier, players: players, identity: identity) : nil
+      let drawn = Demand(scenario: scenario, ofSite: index, share: kept).processes(
+        site: index, catalog: catalog, audience: audiences[region], sessionSample: scenario.output.sessionSample,
+        frameSample: scenario.player.frameSample, cmcdSample: scenario.player.cmcdSample, players: players,
+        identity: identity)
+      let live = LiveCrowd.processes(
+        of: scenario, site: index, share: kept, catalog: catalog, audience: audiences[region], players: players,
+        identity: identity)
+      return EdgeSite(
+        EdgeSiteState(
+          index: index, name: edge.name(ofSite: index), scenario: scenario, profile: profile,
+          node: CacheNode(
+            caches.edges[index], settings: CacheNodeSettings(scenario, prefetch: edge.prefetch),
+            upstream: upstream(ofSite: index)),
+          demand: (listed?.replacing(drawn, site: index) ?? drawn) + live, earlier: earlier,
+          entrance: Entrance(
+            scenario: scenario, catalog: catalog, scale: scale, directory: directory, site: index, board: board,
+            run: identity),
+          steering: steering, filling: plan.filling.map { SiteFilling($0) },
+          linkCourse: LinkCourse(scenario: scenario, site: index, trace: edgeTrace, run: identity),
+          replays: FrameReplays(scenario: scenario, pattern: pattern.frames), run: identity))
+    }
+  }
+
+  /// Where a site fetches what it does not have: its regional cache, or past that while it is lost; or the origin.
+  func upstream(ofSite site: Int) -> Upstream {
+    let backhaul = scenario.backhaulLatency(ofSite: site)
+    guard !directory.regionals.isEmpty else { return Upstream(directory.origin, latency: backhaul) }
+    return Upstream(
+      directory.regionals[map.regional(of: site)], latency: backhaul,
+      beyond: (directory.shield ?? directory.origin, scenario.latencyPastRegional(ofSite: site)))
+  }
+
+  // MARK: - Tiers above the edge
+
+  /// Regional caches, then the shield.
+  func middleTiers(_ caches: CacheHierarchy) -> [TierCache] {
+    let regional = scenario.cdn.regional?.tier ?? MidTierSettings()
+    var tiers = directory.regionals.enumerated().map { index, address in
+      let position = TierPosition(
+        name: scenario.name(ofRegional: index), address: address,
+        upstream: Upstream(directory.shield ?? directory.origin, latency: regional.originLatency),
+        askers: askersOfServices, outages: scenario.outages(of: RegionalCacheFailure.self, at: index),
+        keptShare: scenario.keptShare(of: map.sites(of: index)))
+      return (position, regional)
+    }
+    if let shield = scenario.cdn.shield, let address = directory.shield {
+      let position = TierPosition(
+        name: "shield", address: address, upstream: Upstream(directory.origin, latency: shield.originLatency),
+        askers: .init(latency: regional.originLatency, sites: scenario.latenciesToOrigin(directory)), outages: [],
+        keptShare: scale.keptShare)
+      tiers.append((position, shield))
+    }
+    return zip(tiers, caches.middle).map { tier, cache in
+      TierCache(EgressPartition(tier.0, scenario: scenario, settings: tier.1, cache: cache, run: identity))
+    }
+  }
+
+  // MARK: - Components
+
+  /// Who asks what lies a backhaul away from the sites: these, and other parts of the platform.
+  private var askersOfServices: Askers {
+    Askers(
+      latency: scenario.network.backhaulLatency, sites: directory.sites.map { scenario.backhaulLatency(ofSite: $0) })
+  }
+
+  /// Partitions beside sites, caches and origin, in their order in the directory.
+  func components() throws -> [any PlatformComponent] {
+    var components: [any PlatformComponent] = []
+    if let ingest = scenario.ingest, let address = directory.ingest {
+      components.append(
+        IngestCenter(
+          IngestCenterState(
+            scenario: scenario, settings: ingest, catalog: catalog, keyframes: pattern.keyframes, address: address,
+            directory: directory, askers: askersOfServices, run: identity)))
+    }
+    if let services = scenario.services, let address = directory.services {
+      components.append(
+        ServicesPartition(
+          ServicesState(
+            scenario: scenario, settings: services, scale: scale, address: address, cluster: directory.cluster,
+            askers: askersOfServices, run: identity)))
+    }
+    if let table = scenario.cluster, let address = directory.cluster {
+      components.append(
+        PositionCluster(
+          try PositionClusterState(
+            table, scenario: scenario, scale: scale, address: address, askers: askersOfServices, run: identity)))
+    }
+    return components
+  }
+}

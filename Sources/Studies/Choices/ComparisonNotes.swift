@@ -1,0 +1,37 @@
+import Platform
+
+extension ComparisonResults {
+  /// Whether some configurations are shadow replays.
+  package var hasShadows: Bool { contains(Metrics.engine.shadow) }
+
+  /// What a reader of the comparison has to know about how it was simulated, a sentence or two each.
+  package var notes: [String] {
+    func names(where metric: Metric) -> [String] {
+      zip(configurations, values(of: metric)).filter { $1.contains { $0 > 0 } }.map(\.0.name)
+    }
+    var notes: [String] = []
+    if hasShadows {
+      notes.append(
+        "Viewers were simulated for \(configurations[baseline].name) only. The other configurations replay its requests, "
+          + "so their effect on viewers is not known.")
+      if wasLinkFull {
+        notes.append(
+          "Warning: a link was full, so the requests depend on the caches and the replays may be off. Compare without "
+            + "--shadow.")
+      }
+    }
+    let unscalable = names(where: Metrics.engine.unscalablePolicy)
+    if !unscalable.isEmpty {
+      notes.append("Warning for \(unscalable.joined(separator: " and ")): \(EngineMetrics.unscalableWarning).")
+    }
+    if !names(where: Metrics.engine.loadFactorIgnored).isEmpty { notes.append("Fast mode ignores load_factor.") }
+    return notes
+  }
+
+  private var wasLinkFull: Bool {
+    configurations[baseline].replications.lazy.flatMap(\.summary).contains { row in
+      row.metric.hasSuffix("_full_s") && row.metric != "forecast_full_s" && row.value > 0
+        || row.component == "engine" && ["turns_from_s", "full_link_found_s"].contains(row.metric)
+    }
+  }
+}

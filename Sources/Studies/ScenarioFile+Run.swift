@@ -1,0 +1,72 @@
+import Platform
+import Reporting
+import SimEngine
+import TextFormats
+
+extension ScenarioFile {
+  /// Simulates the platform of this scenario.
+  ///
+  /// - Parameters:
+  ///   - jobs: threads; never changes a result.
+  ///   - keepsGoing: told the progress at every window boundary; `false` stops the run there.
+  /// - Throws: `BrokenInvariants` if the run contradicts itself, `InputError` if it needs more memory than there is.
+  func run(
+    _ identity: RunIdentity, jobs: Int, keepsGoing: (RunProgress) -> Bool = { _ in true }
+  ) throws -> PlatformResults {
+    try MemoryBudget.machine.lending(try memory()) {
+      try PlatformResults(record(identity, RunOptions(jobs: jobs), keepsGoing: keepsGoing))
+    }
+  }
+
+  /// The record of a run. The world is gone when it returns, before the results take their room.
+  func record(_ identity: RunIdentity, _ options: RunOptions, keepsGoing: (RunProgress) -> Bool) throws -> RunRecord {
+    var (options, exact) = (options, scenario)
+    exact.fidelity = .exact
+    options.permitsExactRun = { [exact] in (try? memory(for: exact)) != nil }
+    let record = try World(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, identity: identity)
+      .run(options, keepsGoing: keepsGoing)
+    guard let obstacle = record.obstacle else { return record }
+    let found =
+      switch obstacle {
+      case .fullLink: "an upstream link is full"
+      case .restlessCache: "a cache turns over within minutes"
+      case .waitingFetches: "many requests wait for the fetches of others"
+      case .failingServices: "the services fail many requests"
+      }
+    let reason = "\(found) \(Int(record.reached.sinceStart.seconds / 60)) min after the start, which needs exact mode; "
+    _ = try memory(for: exact, because: reason)
+    throw InputError(InputPlace(source: path, path: "fidelity"), reason + "the platform cannot be built for it")
+  }
+
+  /// GB that a run takes; 0 where that is little.
+  ///
+  /// - Throws: `InputError` where the machine does not have them: the system would end the run without a word.
+  func memory() throws -> Double {
+    try memory(
+      for: scenario, because: scenario.settingThatNeedsExactMode.map { "fast mode does not support \($0); " } ?? "")
+  }
+
+  private func memory(for scenario: Scenario, because reason: String = "") throws -> Double {
+    let (sites, budget) = (scenario.simulatedEdgeSites, MemoryBudget.machine)
+    // The estimate takes longer than a small run does.
+    guard scenario.kind == .platform, sites >= RunOptions.manySites else { return 0 }
+    let need = Explanation(scenario: scenario, pattern: pattern).runMemory
+    guard need > budget.gigabytes else { return need }
+    func rounded(_ value: Double) -> String { DisplayNumber.significant(value, digits: 2) }
+    throw InputError(
+      InputPlace(source: path, path: "scale.fraction"),
+      reason
+        + "\(sites) sites\(scenario.runsFast ? "" : " in exact mode") need about \(rounded(need)) GB of memory, "
+        + "and this machine has \(rounded(budget.gigabytes))",
+      suggestion: "a part of the platform: --set scale.fraction="
+        + DisplayNumber.significant(scenario.scale.fraction * budget.gigabytes / need / 4, digits: 1))
+  }
+
+  /// The sampling rate of the caches in a run of this scenario by itself.
+  var sampleRate: Int {
+    guard scenario.runsFast else { return 1 }
+    let identity = RunIdentity(seed: UInt64(scenario.seed))
+    return SegmentSample.rate(
+      scenario: scenario, catalog: Catalog(scenario: scenario, pattern: pattern, identity: identity))
+  }
+}

@@ -1,0 +1,85 @@
+import Platform
+import Reporting
+import SimEngine
+import TextFormats
+
+/// `simrun compare --shadow`: simulates the viewers of the baseline, and replays their requests for the others.
+package enum ShadowComparison {
+  /// Keys of a cache that change what it stores, but not what viewers request.
+  private static let cacheKeys: Set<Substring> = [
+    "disk", "policy", "admission", "prefill", "servers", "load_factor", "spread", "memory", "promotion_hits",
+    "replica_share", "ttl", "prefix_segments", "prefix_share", "forecaster", "inference", "refill", "disk_factor",
+    "fill_rate",
+  ]
+
+  /// Whether a shadow replay can vary a key.
+  package static func canVary(_ path: String) -> Bool {
+    let parts = path.split(separator: ".")
+    guard parts.count >= 3, parts[0] == "cdn", let last = parts.last else { return false }
+    if parts[1] == "prices" { return true }
+    let isOfCache = parts.count == 3 || parts.count == 5 && parts[2] == "sites"
+    return ["edge", "regional", "shield"].contains(parts[1]) && isOfCache && cacheKeys.contains(last)
+  }
+
+  /// One replication of every configuration.
+  ///
+  /// - Parameter progress: told the share of the work that is done.
+  static func replications(
+    of files: [ScenarioFile], baseline: Int, number: Int, jobs: Int, progress: (Double) -> Void
+  ) throws -> [Replication] {
+    let (file, others) = (files[baseline], files.indices.filter { $0 != baseline })
+    // A replay takes about a sixth of the time of a run.
+    let runShare = 6 / (6 + Double(others.count))
+    return try MemoryBudget.machine.lending(try memory(of: files, baseline: baseline)) {
+      var options = RunOptions(jobs: jobs)
+      options.recordsLog = true
+      let identity = RunIdentity(seed: UInt64(file.scenario.seed), replication: UInt64(number))
+      let record = try file.record(identity, options) { run in
+        progress(runShare * (run.time.sinceStart / run.end.sinceStart))
+        return !Interruption.requested
+      }
+      try Interruption.check()
+      var replications: [Replication] = []
+      let replay = try ShadowReplay(record, pattern: file.pattern, scenarios: others.map { files[$0].scenario })
+      let isComplete = try replay.run(jobs: jobs) { done in
+        progress(runShare + (1 - runShare) * done)
+        return !Interruption.requested
+      } take: { shadow in
+        replications.append(Replication(shadow: try PlatformResults(shadow)))
+      }
+      guard isComplete else { throw Interrupted() }
+      replications.insert(Replication(try PlatformResults(record)), at: baseline)
+      return replications
+    }
+  }
+
+  /// GB that a replication takes: the run or the largest shadow, and the recorded log, which is about a third of a run.
+  static func memory(of files: [ScenarioFile], baseline: Int) throws -> Double {
+    let needs = try files.map { try $0.memory() }
+    return (needs.max() ?? 0) + needs[baseline] / 3
+  }
+}
+
+extension Replication {
+  /// The metrics of a shadow replay that follow from its caches. Those of viewers would be the baseline's, and are left out.
+  fileprivate init(shadow results: PlatformResults) {
+    func followsFromCaches(_ row: MetricRow) -> Bool {
+      switch row.component {
+      case "cost": true
+      case "cdn", "regional", "shield", "origin":
+        !["first_byte", "provider_", "utilisation", "full_s", "refusals", "failures"].contains(
+          where: row.metric.contains)
+          && !["broken_downloads", "viewers_taken_over", "steered_sessions", "unanswered_requests", "bypassed_fetches"]
+            .contains(row.metric)
+      case "engine":
+        ["sample_rate", "sampling_error_share", "unscalable_policy", "shadow", "kept_share"].contains(row.metric)
+      default: false
+      }
+    }
+    self.init(results)
+    (summary, timeseries) = (summary.filter(followsFromCaches), timeseries.filter(followsFromCaches))
+    let cdn = Self.rows(results.cdn, leavingEmpty: ["refused", "broken_downloads", "steered_", "first_byte_"])
+    tables = tables.map { NamedTable(name: $0.name, rows: $0.name == "cdn" ? cdn : Table($0.rows.columns)) }
+    events = 0
+  }
+}

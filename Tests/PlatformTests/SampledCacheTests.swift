@@ -1,0 +1,123 @@
+import CDNModel
+import Scenarios
+import SimEngine
+import Testing
+
+@testable import Findings
+@testable import PlatformCore
+
+@Suite("Sampled caches")
+struct SampledCacheTests {
+  private func plan(_ overrides: [String], seed: UInt64 = 1) throws -> WorldPlan {
+    let (scenario, identity) = (try TestPlatform.scenario(["fidelity=fast"] + overrides), RunIdentity(seed: seed))
+    return WorldPlan(
+      scenario: scenario, scale: PlatformScale(scenario: scenario),
+      catalog: Catalog(scenario: scenario, pattern: TestPlatform.pattern, identity: identity),
+      pattern: TestPlatform.pattern, identity: identity)
+  }
+
+  @Test("the rate is 61, or the largest prime that leaves the smallest disk 15,000 samples, or the one that is set")
+  func rate() throws {
+    func rate(_ overrides: String...) throws -> Int {
+      try plan(["catalog.titles=5000"] + overrides).cachePlan().sample.rate
+    }
+    let segment = try plan([]).catalog.meanSegmentBytes
+    func disk(samples: Double) -> String { "\(Int(samples * segment))B" }
+    let empty = "cdn.edge.prefill=empty"
+    #expect(try rate(empty, "cdn.edge.disk=8TB") == 61)
+    #expect(try rate(empty, "cdn.edge.disk=\(disk(samples: 15_000 * 22.5))") == 19)
+    #expect(try rate(empty, "cdn.edge.disk=\(disk(samples: 29_000))") == 1)
+    #expect(
+      try rate(empty, "cdn.edge.disk=8TB", #"cdn.regional={"count": 1, "disk": "\#(disk(samples: 80_000))"}"#) == 5)
+    #expect(try rate("cdn.edge.disk=8TB", "catalog.titles=10") == 1, "a disk holds no more than the catalog")
+    #expect(try rate("cdn.sample_rate=7") == 7)
+    #expect(try rate("cdn.sample_rate=7", "fidelity=exact") == 1)
+  }
+
+  @Test("every file has one sample in each run of `rate` segments, and the probe stands for the start before it")
+  func sample() throws {
+    let sample = try plan(["cdn.sample_rate=7"]).cachePlan().sample
+    var offsets: Set<Int> = []
+    for title in 0..<50 {
+      let first = SegmentKey(title: title, representation: 1, segment: 0)
+      let sampled = (0..<70).filter { sample.contains(first.at($0)) }
+      #expect(sampled == Array(stride(from: sampled[0], to: 70, by: 7)) && sampled[0] < 7)
+      var listed: [SegmentKey] = []
+      sample.forEach(from: first, count: 70, entersFile: true) { key, _ in listed.append(key) }
+      #expect(listed == (sampled[0] > 0 ? [first.file] : []) + sampled.map(first.at))
+      offsets.insert(sampled[0])
+    }
+    #expect(offsets.count == 7)
+  }
+
+  @Test("a log is consumed as exact mode would: a request during a fetch is coalesced, one after it hits")
+  func coalescing() throws {
+    let world = try plan(["cdn.edge.prefill=empty", "cdn.origin.service=1s", "cdn.origin.service_cv=0"])
+    let cache = try world.cachePlan().hierarchy(sites: [0], includesProviders: false).edges[0]
+    let key = SegmentKey(title: 0, representation: 0, segment: 5)
+    #expect(cache.consume([0, 0.5].map { LoggedRequest(key, at: .seconds($0)) }, until: .seconds(0.6)).count == 1)
+    #expect(cache.consume([0.9, 2].map { LoggedRequest(key, at: .seconds($0)) }, until: .seconds(3)).isEmpty)
+    #expect(cache.tally[.coalesced] == 2 && cache.tally[.fetched] == 1)
+    #expect(cache.tally.values[CacheTally.requests(.reactiveHit)] == 1)
+  }
+
+  @Test("a log is sorted by time, and entries of one moment keep their order")
+  func order() {
+    var stream = RandomStream(StreamKey(seed: 7, replication: 0, entity: "log", purpose: "test"))
+    var log = (0..<5_000).map {
+      LoggedRequest(SegmentKey(rawValue: UInt64($0)), at: .zero + .milliseconds(Int64(stream.below(900)) * 67 - 30_000))
+    }
+    let expected = log.sorted { ($0.at, $0.key) < ($1.at, $1.key) }.map(\.key)
+    log.sortByTime()
+    #expect(log.map(\.key) == expected)
+  }
+
+  @Test("a total is spread in proportion to weights, within limits, and nothing is lost to rounding")
+  func spread() {
+    #expect(CacheCurves.spread(100, like: [1, 1, 2], atMost: nil) == [25, 25, 50])
+    #expect(CacheCurves.spread(10, like: [1, 1, 1], atMost: nil).reduce(0, +) == 10)
+    #expect(CacheCurves.spread(100, like: [1, 1, 2], atMost: [90, 90, 20]) == [40, 40, 20])
+    #expect(CacheCurves.spread(30, like: [1, 0, 0], atMost: [10, 10, 30]) == [10, 5, 15])
+    #expect(CacheCurves.spread(99, like: [1, 1], atMost: [3, 4]) == [3, 4])
+  }
+
+  /// The byte hit ratio of one site over the second half of a history.
+  private func replay(_ policy: String, disk: String, rate: Int) throws -> (hitRatio: Double, warns: Bool) {
+    let world = try plan([
+      "catalog.titles=1500", "viewers.memberships=3000", "cdn.history=8h", "cdn.edge.prefill=empty",
+      "cdn.edge.policy=\(policy)", "cdn.edge.disk=\(disk)", "cdn.sample_rate=\(rate)",
+    ])
+    let caches = try world.cachePlan().hierarchy(sites: [0], includesProviders: false)
+    let (cache, history) = (caches.edges[0], try #require(world.history))
+    let (source, everything) = (history.source(ofSite: 0), history.source(ofSite: 0))
+    _ = cache.consume(source.log(until: .zero - .seconds(4 * 3_600), cache.sample), until: nil)
+    _ = everything.log(until: .zero - .seconds(4 * 3_600), .everything)
+    cache.restartCounters()
+    _ = cache.consume(source.log(until: .zero, cache.sample), until: nil)
+    let requested = everything.log(until: .zero, .everything).reduce(0) { $0 + world.catalog.bytes(of: $1.key) }
+    return (
+      1 - Double(cache.observe().counted[.fetchedBytes]) / Double(requested),
+      !SamplingRecord(caches, scenario: world.scenario).unscalableTiers.isEmpty
+    )
+  }
+
+  private static let onlinePolicies = PolicyRegistry.standard.entries.filter { !$0.seesFuture && !$0.needsCensus }
+    .map(\.description.name)
+
+  @Test("every registered policy has the hit ratio of its exact cache, or the run warns", arguments: onlinePolicies)
+  func slowTierScales(policy: String) throws {
+    let exact = try replay(policy, disk: "200GB", rate: 1)
+    let sampled = try replay(policy, disk: "200GB", rate: 11)
+    #expect(!exact.warns && (0.2...0.9).contains(exact.hitRatio))
+    #expect(abs(sampled.hitRatio - exact.hitRatio) < 0.003 || sampled.warns, "\(sampled) against \(exact)")
+    #expect(sampled.warns == (policy == "lhd") || SamplingRisk(policy: policy) != .none)
+  }
+
+  @Test("LHD always warns, LFU on a disk with few samples, LRU never")
+  func warnings() throws {
+    #expect(try replay("lhd", disk: "200GB", rate: 61).warns)
+    #expect(try replay("lfu", disk: "20GB", rate: 61).warns)
+    #expect(try !replay("lfu", disk: "20TB", rate: 61).warns)
+    #expect(try !replay("lru", disk: "20GB", rate: 61).warns)
+  }
+}
