@@ -73,6 +73,7 @@ let package = Package(
     .systemLibrary(name: "CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
     .systemLibrary(name: "CZstd", pkgConfig: "libzstd", providers: [.apt(["libzstd-dev"])]),
     .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
+    .systemLibrary(name: "CExpat", pkgConfig: "expat", providers: [.apt(["libexpat1-dev"])]),
     .systemLibrary(name: "CPrefetch"),
     .systemLibrary(name: "CBLAS", pkgConfig: "openblas", providers: [.apt(["libopenblas-dev"])]),
 
@@ -85,7 +86,7 @@ let package = Package(
     coldModule("Arguments", ["TextFormats"]),
 
     // Formats and numerics: know no clock.
-    module("MediaFormats", ["TextFormats"], whenTested: unoptimised),
+    module("MediaFormats", ["TextFormats", "CExpat"], whenTested: unoptimised),
     module("AccessLogs", ["TextFormats"]),
     module("QuantEval", ["SimEngine", "TextFormats", "CBLAS", "CIntegerKernels", "CZlib"]),
 

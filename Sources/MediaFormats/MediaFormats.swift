@@ -5,7 +5,7 @@
 //   Samples/    tracks, sample tables as columns, fragments, segment indexes, edit lists: MediaFile is the way in
 //   Codecs/     codec names and decoder configurations
 //   Manifests/  DASH, HLS and Smooth Streaming into one Presentation with exact times
-//   Ladder/     MediaLadder: real segment sizes and durations, what the players of the simulator consume
+//   Ladder/     MediaLadder: segment sizes and durations, measured or estimated, which the players of the simulator consume
 //   Checks/     descriptions, tables, and the cross-check of manifests with media
 //   Writing/    boxes, initialisation segments, fragments, indexes, manifests, byte-exact rewriting
 //

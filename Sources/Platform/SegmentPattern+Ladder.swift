@@ -4,43 +4,46 @@ import SimEngine
 public import TextFormats
 
 extension SegmentPattern {
-  /// Takes the pattern from a real ladder: the sizes of its whole video segments and of the audio beside them.
+  /// Takes the pattern from a ladder: the sizes of its whole video segments and of the audio beside them.
   ///
-  /// A shorter last segment is left out, since titles repeat the pattern. Audio is taken position by position from the
-  /// lowest audio representation; it is sent together with the video segment of the same position.
+  /// A shorter last segment is left out, since titles repeat the pattern. Segments of uneven length are cut anew to their
+  /// median length, which keeps the bit rate over time. Each video segment is sent together with the audio of the same
+  /// time, from the lowest audio representation.
   ///
-  /// - Parameter source: the manifest's name, for errors.
-  /// - Throws: `InputError` if there is no video, or renditions do not cut at the same times.
-  public init(ladder: MediaLadder, source: String) throws(InputError) {
+  /// - Parameters:
+  ///   - source: the manifest's name, for errors.
+  ///   - keepsOrder: whether renditions stay in the order of their declared bandwidths, because other rates will be given
+  ///     to them. Otherwise they are ordered by size, and of two equal ones the larger picture gets one more byte.
+  /// - Throws: `InputError` if there is no video.
+  public init(ladder: MediaLadder, source: String, keepsOrder: Bool = false) throws(InputError) {
     let place = InputPlace(source: source)
     let video = ladder.video
     guard let lowest = video.first, let first = lowest.segments.first else {
       throw InputError(place, "the manifest has no video segments")
     }
-    guard let segmentNs = first.duration.nanoseconds, segmentNs > 0 else {
-      throw InputError(place, "the first video segment of representation \(lowest.id) has no usable duration")
+    var (duration, count) = (first.duration, lowest.segments.prefix { $0.duration == first.duration }.count)
+    if count < lowest.segments.count - 1 {
+      duration = lowest.segments.map(\.duration).sorted()[lowest.segments.count / 2]
+      count = Int(min(lowest.duration.seconds / duration.seconds + 0.01, Double(SegmentSequence.limit)))
     }
-    let whole = lowest.segments.prefix { $0.duration == first.duration }.count
-    guard whole >= lowest.segments.count - 1 else {
+    guard let segmentNs = duration.nanoseconds, segmentNs > 0, duration.seconds <= 10_000 else {
       throw InputError(
-        place,
-        "segment \(whole + 1) of representation \(lowest.id) lasts \(lowest.segments[whole].duration) s, the first "
-          + "\(first.duration) s: a catalog needs segments of one length, but for the last")
+        place, "the segments of representation \(lowest.id) last \(duration.seconds) s, which is no usable duration")
     }
-    for representation in video {
-      let matching = representation.segments.prefix { $0.duration == first.duration }.count
-      guard matching >= whole else {
-        throw InputError(
-          place, "representation \(representation.id) cuts at other times than representation \(lowest.id)",
-          suggestion: "players change quality at segment borders, so all video must share them")
+    let times = (0...count).map { Double($0) * duration.seconds }
+    var sizes = video.map { $0.bytes(between: times).map { Int64(max(1, $0)) } }
+    var order = Array(video.indices)
+    if !keepsOrder {
+      let totals = sizes.map { $0.reduce(0, +) }
+      order.sort { (totals[$0], $0) < (totals[$1], $1) }
+      for (lower, higher) in zip(order, order.dropFirst()) {
+        sizes[higher][0] += max(0, sizes[lower].reduce(0, +) + 1 - totals[higher])
       }
     }
-    let audio = ladder.audio.first?.segments ?? []
     self.init(
-      segmentDuration: SimDuration(nanoseconds: segmentNs),
-      videoBytes: video.map { $0.segments.prefix(whole).map { Int64($0.bytes) } },
-      audioBytes: (0..<whole).map { $0 < audio.count ? Int64(audio[$0].bytes) : 0 },
-      pictures: video.map { PictureSize(width: $0.width, height: $0.height) })
+      segmentDuration: SimDuration(nanoseconds: segmentNs), videoBytes: order.map { sizes[$0] },
+      audioBytes: ladder.audio.first?.bytes(between: times).map { Int64($0) } ?? Array(repeating: 0, count: count),
+      pictures: order.map { PictureSize(width: video[$0].width, height: video[$0].height) })
     switch ladder.format {
     case .dash: packaging = .dash
     case .hls: packaging = .hls

@@ -19,6 +19,8 @@ public struct ScenarioFile: Sendable {
   public let pattern: SegmentPattern
   /// The capacity trace that edge links follow, if it names one.
   public let edgeTrace: CapacityTrace?
+  /// What a user should know about how its manifest and its trace were read, one line each.
+  package let notes: [String]
   /// SHA-256 of the tables that it names; `nil` where it names none.
   private let tableFingerprint: String?
   /// The text with overrides, from which configurations of a comparison are made.
@@ -69,18 +71,23 @@ public struct ScenarioFile: Sendable {
     self.path = path
     self.document = document
     self.scenario = scenario
-    pattern = try scenario.kind == .platform ? Self.pattern(of: scenario, document, path: path) : .none
+    var notes: [String] = []
+    pattern = try scenario.kind == .platform ? Self.pattern(of: scenario, document, path: path, notes: &notes) : .none
+    self.notes = notes
   }
 
   /// Measures the ladder that a scenario names.
-  private static func pattern(of scenario: Scenario, _ document: JSONText, path: String) throws -> SegmentPattern {
+  private static func pattern(of scenario: Scenario, _ document: JSONText, path: String, notes: inout [String]) throws
+    -> SegmentPattern
+  {
     let manifest = Self.path(of: scenario.catalog.manifest, beside: path)
     let place = document.root["catalog"]?["manifest"]?.place ?? InputPlace(source: path, path: "catalog.manifest")
     var pattern = try reading(askedForBy: place) {
-      if Presentation.isManifest(head: try InputFile.bytes(manifest)) {
-        return try SegmentPattern(ladder: try MediaLadder(manifest: manifest), source: manifest)
-      }
-      return try SegmentPattern(title: try PlayTitle(path: manifest))
+      let text = try InputFile.bytes(manifest)
+      guard Presentation.isManifest(head: text) else { return try SegmentPattern(title: try PlayTitle(path: manifest)) }
+      let ladder = try MediaLadder(text: text, manifest: manifest)
+      notes += ((ladder.isMeasured ? [] : [ladder.sizeNote]) + ladder.notes).map { "\(manifest): \($0)" }
+      return try SegmentPattern(ladder: ladder, source: manifest, keepsOrder: !scenario.catalog.rungs.isEmpty)
     }
     if let media = scenario.ingest?.chunks.media, !media.isEmpty {
       let place = document.root["ingest"]?["chunks"]?["media"]?.place ?? InputPlace(source: path)

@@ -52,17 +52,13 @@ struct LadderChoiceTests {
     #expect(ladder.video.map(\.bandwidth) == [125, 300])
   }
 
-  @Test("a period with fewer rungs is refused with its place")
+  @Test("in a period with fewer rungs every rung has the segments of the best one that is not above it")
   func advertisement() throws {
-    do {
-      _ = try dash(
-        set("", rung("0", file: 0, bandwidth: 100), rung("1", file: 1, bandwidth: 200)),
-        set("", rung("0", file: 0, bandwidth: 100)))
-      Issue.record("accepted")
-    } catch let error as InputError {
-      #expect(error.diagnostics.first?.place.line == 5, "\(error)")
-      #expect("\(error)".contains("Period at 8.0 s has 1 video"), "\(error)")
-    }
+    let ladder = try dash(
+      set("", rung("0", file: 0, bandwidth: 100), rung("1", file: 1, bandwidth: 200)),
+      set("", rung("0", file: 0, bandwidth: 100)))
+    #expect(ladder.video.map(\.bandwidth) == [100, 200])
+    #expect(ladder.video.map { $0.segments.suffix(2).map(\.bytes) } == [[37710, 40334], [37710, 40334]])
   }
 
   @Test("pictures for trick play are no rung, and a set that needs something unknown is not all there is")

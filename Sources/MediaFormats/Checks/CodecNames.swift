@@ -15,14 +15,25 @@ enum CodecNames {
 
   /// The codec that a list of names stands for, whatever its profile: that of the pictures, if there are any; empty for none.
   static func family(_ codecs: String) -> String {
-    let names = codecs.split(separator: ",").map { $0.trimmed }
+    let names = codecs.split(separator: ",").map { $0.trimmed }.filter { !isText($0) }
     let name = (names.first { !isSound($0) } ?? names.first ?? "").lowercased().prefix { $0 != "." }
     return families[String(name)]?.first ?? String(name)
   }
 
   /// Whether a name is that of a codec for sound.
   static func isSound(_ name: String) -> Bool {
-    ["mp4a", "ac-3", "ec-3", "opus", "flac"].contains { name.lowercased().hasPrefix($0) }
+    let prefixes = [
+      "mp4a", "ac-3", "ec-3", "ac-4", "opus", "flac", "alac", "mp3", "vorbis", "dts", "mha", "mhm", "iamf",
+    ]
+    return prefixes.contains { name.lowercased().hasPrefix($0) }
+  }
+
+  /// Whether a name is that of a subtitle format.
+  static func isText(_ name: String) -> Bool { name.hasPrefix("stpp") || name.hasPrefix("wvtt") }
+
+  /// The audio codec in a list of names, whatever its profile; empty for none.
+  static func soundFamily(_ codecs: String) -> String {
+    family(codecs.split(separator: ",").map { $0.trimmed }.first(where: isSound) ?? "")
   }
 
   private static let families: [String: [String]] = [

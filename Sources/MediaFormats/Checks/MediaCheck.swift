@@ -57,6 +57,10 @@ public struct MediaCheck {
     var measured: [MeasuredSegment] = []
     var initializations: [ResourceRange: MediaFile?] = [:]
     for (index, segment) in representation.segments.enumerated() {
+      if let bytes = try? folder.map(segment.resource.url), bytes.isOpaque(segment, of: representation) {
+        checkOpaque(segment, index, representation, in: bytes)
+        continue
+      }
       var initialization: MediaFile?
       if representation.smooth != nil {
         initialization = smoothInitialization(representation, segment, isFirst: index == 0)
@@ -157,6 +161,21 @@ public struct MediaCheck {
   }
 
   // MARK: Segments
+
+  /// Of a segment that is not MP4, only the presence of its bytes and of its initialisation segment is checked.
+  private mutating func checkOpaque(
+    _ segment: Segment, _ index: Int, _ representation: Representation, in bytes: MediaBytes
+  ) {
+    var resource = segment.resource
+    do {
+      _ = try folder.extent(of: resource, in: bytes)
+      guard index == 0, let header = segment.initialization ?? representation.initialization else { return }
+      resource = header
+      _ = try folder.extent(of: header, in: folder.map(header.url))
+    } catch {
+      reportUnreadable(error, representation, index, folder.display(resource))
+    }
+  }
 
   private mutating func measure(
     _ segment: Segment, _ index: Int, _ representation: Representation, _ track: PresentationTrack,

@@ -5,20 +5,24 @@ extension MediaCheck {
   mutating func checkPlaylists(_ presentation: Presentation, manifest path: String) {
     switch presentation.format {
     case .hls:
-      var paths = presentation.tracks.flatMap { track in
+      let children = presentation.tracks.flatMap { track in
         track.kind == .subtitles ? [] : track.representations.compactMap { $0.playlist?.uri }
-      }.compactMap { try? folder.path($0) }
-      if paths.isEmpty { paths = [path] }
-      for path in paths { checkTargetDuration(path) }
+      }
+      if children.isEmpty { checkTargetDuration(path, HLSVariables()) }
+      for uri in children {
+        guard let path = try? folder.path(uri) else { continue }
+        checkTargetDuration(path, HLSVariables(importing: presentation.variables, uri: uri))
+      }
     case .smooth: checkChunkCounts(presentation, path)
     case .dash: break
     }
   }
 
   /// No segment, rounded to whole seconds, may last longer than the target (RFC 8216 section 4.3.3.1).
-  private mutating func checkTargetDuration(_ path: String) {
-    guard let bytes = try? MediaBytes(path: path),
-      let playlist = try? HLSMediaPlaylist(text: bytes.copy(0..<bytes.count), source: path)
+  private mutating func checkTargetDuration(_ path: String, _ variables: HLSVariables) {
+    var variables = variables
+    guard let lines = try? HLSLine.lines(Presentation.text(ofManifest: path), source: path, variables: &variables),
+      let playlist = try? HLSMediaPlaylist(lines: lines, source: path)
     else { return }
     for (index, segment) in playlist.segments.enumerated()
     where HLSWriter.rounded(segment.duration) > playlist.targetDuration {

@@ -1,4 +1,4 @@
-/// The segments of a manifest, one row a segment; a master playlist gives a row a variant or rendition.
+/// The segments of a manifest, one row a segment; a representation without listed segments has one row.
 public enum SegmentRows {
   /// Column names; `start` and `duration` are exact fractions of seconds.
   public static let columns = [
@@ -8,11 +8,24 @@ public enum SegmentRows {
   /// All rows of a manifest on disk, segment indexes read from the files beside it.
   ///
   /// - Throws: `FileError` or `InputError`.
-  public static func rows(manifest path: String) throws -> [[String]] {
-    let text = try MediaBytes(path: path)
-    var presentation = try Presentation(text: text.copy(0..<text.count), source: path)
-    try presentation.loadIndexes(LocalResources(manifest: path))
-    return rows(presentation)
+  public static func rows(manifest path: String) throws -> [[String]] { try listing(manifest: path).rows }
+
+  /// The rows, and one line for each reason why something is not listed.
+  package static func listing(manifest path: String) throws -> (rows: [[String]], notes: [String]) {
+    var presentation = try Presentation(text: Presentation.text(ofManifest: path), source: path)
+    var loader = SegmentLoader(presentation, manifest: path)
+    var omissions = presentation.omissions
+    for track in presentation.tracks.indices {
+      for row in presentation.tracks[track].representations.indices {
+        var representation = presentation.tracks[track].representations[row]
+        guard representation.playlist == nil else { continue }
+        try loader.loadIfPresent(&representation)
+        presentation.tracks[track].representations[row] = representation
+        guard representation.segments.isEmpty else { continue }
+        omissions.add("the segments of \(representation.id)", because: representation.unlisted ?? "none is listed")
+      }
+    }
+    return (rows(presentation), omissions.lines)
   }
 
   /// All rows of a presentation; child playlists and segment indexes that were not loaded are not expanded.
@@ -24,8 +37,12 @@ public enum SegmentRows {
           representation.id, "\(representation.bandwidth)", representation.codecs,
           representation.width.map { "\($0)" } ?? "", representation.height.map { "\($0)" } ?? "",
         ]
-        if let child = representation.playlist, representation.segments.isEmpty {
-          rows.append(head + [child.role, "", "", "", "", ""])
+        if representation.segments.isEmpty {
+          let resource = representation.index?.url ?? ""
+          rows.append(
+            head + [
+              representation.playlist?.role ?? representation.initialization?.url ?? "", "", resource, "", "", "",
+            ])
         }
         for (index, segment) in representation.segments.enumerated() {
           rows.append(

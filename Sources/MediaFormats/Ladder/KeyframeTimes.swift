@@ -17,7 +17,7 @@ public struct KeyframeTimes: Sendable, Equatable {
   public init(path: String) throws {
     let bytes = try MediaBytes(path: path)
     // Manifests say what they are at once; media would be copied for nothing.
-    let isManifest = ManifestFormat(bytes.copy(0..<min(bytes.count, 4_096))) != nil
+    let isManifest = Presentation.isManifest(head: bytes.copy(0..<min(bytes.count, 4_096)))
     var reader = KeyframeReader(source: path)
     if isManifest {
       var files = SegmentFiles(manifest: path)

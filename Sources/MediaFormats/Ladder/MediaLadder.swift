@@ -1,15 +1,28 @@
 import TextFormats
 
-/// A bitrate ladder as it lies on disk: for every representation the real size and the real duration of every
-/// segment, measured from the fragments, whatever the manifest declares.
+/// The bitrate ladder that one player chooses from: for every representation the size and the duration of every segment.
 ///
-/// A player that trusts the declared bandwidth under-buffers on variable bit rate; one that reads this table does not.
+/// Both are measured from the segments that are on disk, whatever the manifest declares. A player that trusts the declared
+/// bandwidth under-buffers on variable bit rate; one that reads this table does not. Segments that are not on disk have
+/// their declared duration, and the size of their byte range or else that of the declared bandwidth.
 public struct MediaLadder: Sendable {
-  /// One segment as measured.
+  /// Most bytes of one segment.
+  static let largestSegment = 1 << 40
+
+  /// Where the size of a segment comes from.
+  package enum SizeSource: String, Sendable, CaseIterable {
+    case file
+    case byteRange = "byte-range"
+    case bandwidth
+  }
+
+  /// One segment.
   public struct Segment: Hashable, Sendable {
-    /// Bytes on the wire: the file, or the byte range.
+    /// Bytes on the wire.
     public var bytes: Int
-    /// Sum of the sample durations of the representation's track.
+    /// Where that number comes from.
+    package var source = SizeSource.file
+    /// Playing time: the sum of the sample durations where they can be read, less what lies outside its period.
     public var duration: RationalTime
     /// Sum of the durations before it.
     public var start: RationalTime
@@ -44,7 +57,7 @@ public struct MediaLadder: Sendable {
     /// Sum of the measured durations.
     public var duration: RationalTime {
       guard let last = segments.last else { return .zero }
-      return last.start.adding(last.duration) ?? last.start
+      return last.start.plus(last.duration)
     }
 
     /// Sum of the segment sizes.
@@ -62,6 +75,13 @@ public struct MediaLadder: Sendable {
   public let format: Presentation.Format
   /// The representations from which a player chooses, video before audio, in the order of the manifest.
   public let representations: [Representation]
+  /// What was left out and why, and what had to be assumed; one line each.
+  package let notes: [String]
+  /// Where the sizes come from, as one line.
+  package let sizeNote: String
+
+  /// Whether every size is that of a file.
+  package var isMeasured: Bool { representations.allSatisfy { $0.segments.allSatisfy { $0.source == .file } } }
 
   /// Video representations, lowest declared bandwidth first.
   public var video: [Representation] { sorted(.video) }
@@ -74,125 +94,40 @@ public struct MediaLadder: Sendable {
     return Self.order(matching).map { matching[$0] }
   }
 
-  /// Positions from the lowest declared bandwidth to the highest; equal ones stay in the order of the manifest.
-  private static func order(_ list: [Representation]) -> [Int] {
-    list.indices.map { (list[$0].bandwidth, $0) }.sorted { $0 < $1 }.map(\.1)
+  /// Positions from the lowest declared bandwidth to the highest; of equal ones the smaller picture comes first.
+  static func order(_ list: [Representation]) -> [Int] {
+    list.indices.map { (list[$0].bandwidth, list[$0].width * list[$0].height, $0) }.sorted { $0 < $1 }.map(\.2)
   }
 
-  /// Reads the manifest and the segment files beside it.
+  /// Reads a manifest, and those of its playlists, indexes and segments that are on disk.
   ///
   /// - Throws: `FileError` for files that cannot be read; `InputError` for a manifest or media that cannot be
-  ///   understood, for a segment without a single sample of its track, and for periods with unlike numbers of
-  ///   representations.
-  public init(manifest path: String) throws {
-    let presentation = try Presentation(manifest: path)
-    var files = SegmentFiles(manifest: path)
-    var list: [Representation] = []
-    for kind in [MediaKind.video, .audio] { list += try Self.ladder(kind, of: presentation, &files, path) }
-    // A playlist of one rendition does not say what it holds.
-    if list.isEmpty { list = try Self.ladder(.metadata, of: presentation, &files, path) }
-    guard list.contains(where: { !$0.segments.isEmpty }) else {
-      throw InputError(InputPlace(source: path), "the manifest lists no segments")
-    }
+  ///   understood, for a segment without a single sample of its track, and for a manifest with nothing to play.
+  public init(manifest path: String) throws { try self.init(text: Presentation.text(ofManifest: path), manifest: path) }
+
+  /// The same for a manifest that has been read already.
+  package init(text: [UInt8], manifest path: String) throws {
+    let presentation = try Presentation(text: text, source: path)
+    var builder = LadderBuilder(presentation, manifest: path)
+    let periods = try builder.periods()
+    var starts = [RationalTime.zero]
+    for period in periods { starts.append(starts[starts.count - 1].plus((period.video + period.audio)[0].duration)) }
+    var notes = builder.omissions.lines + builder.assumptions
     format = presentation.format
-    representations = list
+    representations =
+      try Self.joined(periods.map(\.video), starts: starts, source: path, notes: &notes)
+      + Self.joined(periods.map(\.audio), starts: starts, source: path, notes: &notes)
+    self.notes = notes
+    sizeNote = Self.sizeNote(representations, firstMissing: builder.firstMissing)
   }
 
-  /// One ladder from the first period to the last.
-  ///
-  /// Identifiers mean something within their period only, so the lowest rung goes on in the lowest of the next period, and so
-  /// on upwards. Where periods declare different bandwidths for a rung, it has their mean over the time.
-  private static func ladder(
-    _ kind: MediaKind, of presentation: Presentation, _ files: inout SegmentFiles, _ path: String
-  ) throws -> [Representation] {
-    let choices = presentation.choices(of: kind)
-    let folder = LocalResources(manifest: path)
-    var ladder: [Representation] = []
-    guard let first = choices.lazy.compactMap(\.self).first else {
-      guard kind != .metadata, let hidden = presentation.tracks.first(where: { $0.kind == kind }),
-        let scheme = hidden.unknownProperties.first
-      else { return [] }
-      throw InputError(
-        hidden.place ?? InputPlace(source: path),
-        "players leave out all \(kind.rawValue), because they would have to know the EssentialProperty \(scheme)")
+  private static func sizeNote(_ representations: [Representation], firstMissing: String?) -> String {
+    let phrases = ["from the files", "from byte ranges", "estimated as bandwidth times duration"]
+    let counts = SizeSource.allCases.map { source in
+      representations.reduce(0) { $0 + $1.segments.count { $0.source == source } }
     }
-    var bits: [Double] = []
-    for (period, choice) in zip(presentation.periods, choices) {
-      let count = choice?.representations.count ?? 0
-      guard let choice, count == first.representations.count else {
-        throw InputError(
-          (choice ?? period.first)?.place ?? InputPlace(source: path),
-          "the Period at \(period.first?.periodStart.seconds ?? 0) s has \(count) \(kind.rawValue) representations to choose "
-            + "from, another one has \(first.representations.count): that is no ladder for the whole title",
-          suggestion: "a manifest without that Period, such as an advertisement, or as many in each")
-      }
-      let measured = try choice.representations.map { try measure($0, kind, &files, folder) }
-      if ladder.isEmpty {
-        ladder = measured
-        bits = measured.map { Double($0.bandwidth) * $0.duration.seconds }
-        continue
-      }
-      for (rung, next) in zip(order(ladder), order(measured)) {
-        let offset = ladder[rung].duration
-        bits[rung] += Double(measured[next].bandwidth) * measured[next].duration.seconds
-        ladder[rung].segments += measured[next].segments.map {
-          Segment(bytes: $0.bytes, duration: $0.duration, start: $0.start.adding(offset) ?? $0.start)
-        }
-      }
-    }
-    if choices.count > 1 {
-      for rung in ladder.indices where ladder[rung].duration > .zero {
-        ladder[rung].bandwidth = Int((bits[rung] / ladder[rung].duration.seconds).rounded())
-      }
-    }
-    return ladder
-  }
-
-  private static func measure(
-    _ declared: MediaFormats.Representation, _ kind: MediaKind, _ files: inout SegmentFiles, _ folder: LocalResources
-  ) throws -> Representation {
-    var result = Representation(
-      id: declared.id, codecs: declared.codecs, bandwidth: declared.bandwidth, width: declared.width ?? 0,
-      height: declared.height ?? 0, kind: kind, initializationBytes: 0, segments: [])
-    var start = RationalTime.zero
-    for segment in declared.segments {
-      if result.initializationBytes == 0, let resource = segment.initialization ?? declared.initialization,
-        let size = try? folder.size(of: resource)
-      {
-        result.initializationBytes = size
-      }
-      let media = try files.media(segment, of: declared)
-      guard let track = Self.track(of: media, kind), let duration = track.duration else {
-        throw InputError(
-          InputPlace(source: try folder.path(segment.resource.url)),
-          "representation \(declared.id): the segment has no \(kind.rawValue) sample with a known duration")
-      }
-      if kind == .metadata { result.kind = track.kind }
-      if result.codecs.isEmpty { result.codecs = track.codec }
-      result.segments.append(
-        Segment(bytes: try folder.size(of: segment.resource), duration: duration, start: start))
-      guard let next = start.adding(duration) else {
-        throw InputError(InputPlace(source: declared.id), "the durations add up beyond 64 bits")
-      }
-      start = next
-    }
-    return result
-  }
-}
-
-extension MediaLadder {
-  /// The track that a representation is about; a playlist that does not say what it holds means pictures before sound.
-  private static func track(of media: MediaFile, _ kind: MediaKind) -> MediaTrack? {
-    let present = media.tracks.filter { $0.samples.count > 0 }
-    if kind != .metadata { return present.first { $0.kind == kind } }
-    return present.first { $0.kind == .video } ?? present.first { $0.kind == .audio } ?? present.first
-  }
-}
-
-extension LocalResources {
-  /// Bytes of a resource, or of the part of it that is meant.
-  func size(of resource: ResourceRange) throws -> Int {
-    if let range = resource.range { return range.count }
-    return try map(resource.url).count
+    let parts = zip(counts, phrases).filter { $0.0 > 0 }.map { "\($0) \($1)" }
+    let example = firstMissing.map { " (not on disk: \(Omissions.list([$0])))" } ?? ""
+    return "segment sizes: " + parts.joined(separator: ", ") + example
   }
 }

@@ -1,5 +1,5 @@
-/// Durations of XML Schema, `PnDTnHnMn.nS` (XML Schema part 2, section 3.2.6), without years and months, whose
-/// length is not fixed.
+/// Durations of XML Schema, `PnYnMnDTnHnMn.nS` (XML Schema part 2, section 3.2.6). Years and months must be zero,
+/// because their length is not fixed.
 enum DASHDuration {
   /// The exact duration, or `nil` if the text is not one.
   static func parse(_ text: String) -> RationalTime? {
@@ -7,7 +7,7 @@ enum DASHDuration {
     guard rest.popFirst() == "P", !rest.isEmpty else { return nil }
     var total = RationalTime.zero
     var inTime = false
-    var units: [Character: Int64] = ["D": 86_400]
+    var units: [Character: Int64] = ["Y": 0, "M": 0, "D": 86_400]
     var seen = false
     while !rest.isEmpty {
       if rest.first == "T", !inTime {
@@ -21,6 +21,7 @@ enum DASHDuration {
       rest = rest.dropFirst(number.count)
       guard let unit = rest.popFirst(), let seconds = units.removeValue(forKey: unit),
         let value = RationalTime(decimal: number), unit == "S" || value.timescale == 1,
+        seconds > 0 || value == .zero,
         case let (ticks, overflow) = value.ticks.multipliedReportingOverflow(by: seconds), !overflow,
         let sum = total.adding(RationalTime(ticks: ticks, timescale: value.timescale))
       else { return nil }

@@ -6,9 +6,13 @@ struct DASHRepresentation {
   let set: XMLNode
   let information: DASHSegmentInformation
   let base: String
-  let periodStart: RationalTime
-  let periodDuration: RationalTime?
-  let isLive: Bool
+  let window: PeriodWindow
+  /// How much is listed of a live timeline without an end; `nil` in a static manifest.
+  let liveWindow: RationalTime?
+
+  private var periodStart: RationalTime { window.start }
+  private var periodDuration: RationalTime? { window.duration }
+  private var isLive: Bool { liveWindow != nil }
 
   func read() throws(InputError) -> Representation {
     guard let id = node["id"] else { throw node.error("@id is missing") }
@@ -17,11 +21,19 @@ struct DASHRepresentation {
     result.width = try pixels("width")
     result.height = try pixels("height")
     result.frameRate = inherited("frameRate") ?? ""
+    result.mimeType = inherited("mimeType") ?? ""
+    result.place = node.place
     switch information.kind {
     case .template: try readTemplate(&result)
     case .list: try readList(&result)
     case .base: try readBase(&result)
     }
+    if information.kind != .base, let last = try information.unsigned("endNumber") {
+      let first = try information.unsigned("startNumber") ?? 1
+      let count = last < first ? 0 : Int(min(last - first, UInt64(SegmentSequence.limit))) + 1
+      result.segments = result.segments.keeping(0..<min(count, result.segments.count))
+    }
+    result.clip(to: window, lastMayBeShort: information.kind == .list)
     return result
   }
 
@@ -66,7 +78,11 @@ struct DASHRepresentation {
     if let element = information.child("SegmentTimeline") {
       builder = try timeline(element, timescale)
     } else {
-      (builder, lastDuration) = try numbered(place, timescale)
+      (builder, lastDuration) = try numbered(place, timescale, startNumber: startNumber)
+      if isLive, builder.count == 0, let ticks = try information.ticks("duration") {
+        result.unlisted = "the segment numbers of this live manifest depend on the time of day"
+        result.nominalDuration = RationalTime(ticks: ticks, timescale: timescale)
+      }
     }
     result.segments = SegmentSequence(
       SegmentSequence.Timeline(
@@ -82,6 +98,11 @@ struct DASHRepresentation {
     let ticks = (scaled + Int128(periodDuration.timescale) - 1) / Int128(periodDuration.timescale) + Int128(offset)
     guard let end = Int64(exactly: ticks) else { throw node.error("the Period ends beyond 63 bits of ticks") }
     return end
+  }
+
+  /// Media tick up to which an open repeat is listed; `nil` in a static manifest.
+  private func liveEnd(after time: Int64, _ timescale: Int64) -> Int64? {
+    liveWindow.map { Int64(clamping: Int128(time) + Int128($0.seconds * Double(timescale))) }
   }
 
   private func timeline(_ element: XMLNode, _ timescale: Int64) throws(InputError) -> TimelineBuilder {
@@ -103,7 +124,7 @@ struct DASHRepresentation {
       if repeats < 0 {
         // Up to the next S that says when it starts, or the end of the Period (section 5.3.9.6.2).
         let next = index + 1 < entries.count ? try entries[index + 1].ticks("t") : try periodEnd(timescale)
-        guard let next else {
+        guard let next = next ?? liveEnd(after: time, timescale) else {
           throw entry.error("@r = \(repeats), but neither the next @t nor the Period's end is known")
         }
         let (span, overflow) = next.subtractingReportingOverflow(time)
@@ -126,7 +147,7 @@ struct DASHRepresentation {
       switch error {
       case .emptySegment: throw entry.error("a segment without duration")
       case .tooMany:
-        throw entry.error("\(repeats) repeats make more than \(SegmentSequence.limit) segments")
+        throw entry.error("\(repeats) repeats make more than \(SegmentSequence.limit) segments, which is the limit")
       case .overflow: throw entry.error("the segments end beyond 63 bits of ticks")
       }
     }
@@ -136,7 +157,7 @@ struct DASHRepresentation {
   ///
   /// - Returns: the segments, and the length of the last one if it is not a whole number of ticks.
   private func numbered(
-    _ place: XMLNode, _ timescale: Int64
+    _ place: XMLNode, _ timescale: Int64, startNumber: UInt64
   ) throws(InputError) -> (TimelineBuilder, RationalTime?) {
     var builder = TimelineBuilder()
     guard let duration = try information.ticks("duration") else {
@@ -144,9 +165,16 @@ struct DASHRepresentation {
     }
     guard duration > 0 else { throw place.error("@duration = 0 makes segments without duration") }
     let offset = try information.ticks("presentationTimeOffset") ?? 0
-    guard let end = try periodEnd(timescale), let periodDuration else {
-      if isLive { return (builder, nil) }
-      throw place.error("@duration numbering needs the length of the Period")
+    let end = try periodEnd(timescale)
+    if let last = try information.unsigned("endNumber"), last >= startNumber,
+      end.map({ last - startNumber < UInt64(($0 - offset) / duration) }) ?? true
+    {
+      try append(&builder, offset, duration, Int(clamping: last - startNumber), place)
+      return (builder, nil)
+    }
+    if isLive, end.map({ ($0 - offset) / duration >= SegmentSequence.limit }) ?? true { return (builder, nil) }
+    guard let end, let periodDuration else {
+      throw place.error("@duration numbering needs the length of the Period or @endNumber")
     }
     let length = end - offset
     let whole = Int(clamping: length / duration)
@@ -186,16 +214,20 @@ struct DASHRepresentation {
     var times: [(Int64, Int64)] = []
     if let element = information.child("SegmentTimeline") {
       for run in try timeline(element, timescale).runs {
-        for index in 0..<run.count { times.append((run.time + Int64(index) * run.duration, run.duration)) }
+        for index in 0..<min(run.count, urls.count - times.count) {
+          times.append((run.time + Int64(index) * run.duration, run.duration))
+        }
       }
       guard times.count >= urls.count else {
         throw element.error("the SegmentTimeline times \(times.count) of \(urls.count) segments")
       }
     } else if let duration = try information.ticks("duration") {
       guard duration > 0 else { throw place.error("@duration = 0 makes segments without duration") }
+      let offset = try information.ticks("presentationTimeOffset") ?? 0
       for index in urls.indices {
-        let (time, overflow) = Int64(index).multipliedReportingOverflow(by: duration)
-        guard !overflow else { throw place.error("the segments end beyond 63 bits of ticks") }
+        guard let time = Int64(exactly: Int128(index) * Int128(duration) + Int128(offset)) else {
+          throw place.error("the segments end beyond 63 bits of ticks")
+        }
         times.append((time, duration))
       }
     } else {
@@ -232,9 +264,11 @@ struct DASHRepresentation {
     guard !base.isEmpty else { throw node.error("no BaseURL and no segment information") }
     if let place = information.node, let range = try Self.byteRange(place, "indexRange") {
       result.index = ResourceRange(url: base, range: range)
+      result.origin = try origin(information.timescale())
       return
     }
     guard let duration = periodDuration else { throw node.error("the length of the Period is unknown") }
+    result.isWholeFile = true
     result.segments = SegmentSequence([
       Segment(resource: ResourceRange(url: base), start: periodStart, duration: duration)
     ])

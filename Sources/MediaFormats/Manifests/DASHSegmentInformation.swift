@@ -10,21 +10,18 @@ struct DASHSegmentInformation {
     case base = "SegmentBase"
   }
 
-  let kind: Kind
-  /// Elements of that kind, innermost first.
-  private let elements: [XMLNode]
+  private(set) var kind = Kind.base
+  /// Elements of every kind, innermost first.
+  private var inherited: [XMLNode] = []
+  /// Those of `kind`.
+  private var elements: [XMLNode] = []
 
-  /// - Parameter chain: Period, AdaptationSet and Representation, outermost first.
-  init(chain: [XMLNode]) throws(InputError) {
-    for node in chain.reversed() {
-      for kind in [Kind.template, .list, .base] where node.first(kind.rawValue) != nil {
-        self.kind = kind
-        elements = chain.reversed().compactMap { $0.first(kind.rawValue) }
-        return
-      }
-    }
-    kind = .base
-    elements = []
+  /// The information inside a Period, an AdaptationSet or a Representation.
+  func inside(_ node: XMLNode) -> DASHSegmentInformation {
+    let own = [Kind.template, .list, .base].compactMap { node.first($0.rawValue) }
+    guard let name = own.first?.name, let kind = Kind(rawValue: name) else { return self }
+    let all = own + inherited
+    return DASHSegmentInformation(kind: kind, inherited: all, elements: all.filter { $0.name == name })
   }
 
   /// The innermost element, for error places.

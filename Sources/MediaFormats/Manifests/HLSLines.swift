@@ -13,35 +13,35 @@ struct HLSLine {
     InputError(place, message, suggestion: suggestion)
   }
 
-  /// Splits a playlist into lines; comments and blank lines are dropped, unknown tags kept.
-  static func lines(_ bytes: [UInt8], source: String) throws(InputError) -> [HLSLine] {
-    guard let text = String(validating: bytes, as: UTF8.self) else {
-      throw InputError(InputPlace(source: source), "the playlist is not UTF-8 text")
-    }
+  /// Splits a playlist into lines and replaces its variables; comments and blank lines are dropped, unknown tags kept.
+  static func lines(_ bytes: [UInt8], source: String, variables: inout HLSVariables) throws(InputError) -> [HLSLine] {
+    // RFC 8216 forbids a byte order mark, but editors add one and players accept it.
+    guard
+      let text = String(validating: bytes.dropFirst(bytes.starts(with: XMLEncoding.utf8Mark) ? 3 : 0), as: UTF8.self)
+    else { throw InputError(InputPlace(source: source), "the playlist is not UTF-8 text") }
     var result: [HLSLine] = []
-    var number = 0
-    for raw in text.unicodeScalars.split(separator: "\n", omittingEmptySubsequences: false) {
-      number += 1
-      var line = Substring(raw)
-      if line.unicodeScalars.last == "\r" { line.unicodeScalars.removeLast() }
-      if number == 1 {
-        guard line.hasPrefix("#EXTM3U"), line.dropFirst(7).allSatisfy({ $0 == " " || $0 == "\t" }) else {
-          throw InputError(InputPlace(source: source, line: 1, column: 1), "the first line is not #EXTM3U")
-        }
-        continue
-      }
-      let place = InputPlace(source: source, line: number, column: 1)
-      if line.hasPrefix("#EXT") {
-        let colon = line.firstIndex(of: ":")
-        result.append(
-          HLSLine(
-            content: .tag(
-              name: line[..<(colon ?? line.endIndex)].dropFirst(),
-              value: colon.map { line[line.index(after: $0)...] } ?? ""), place: place))
-      } else if !line.hasPrefix("#"), line.contains(where: { $0 != " " && $0 != "\t" }) {
-        result.append(HLSLine(content: .uri(Substring(line.trimmed)), place: place))
+    var hasHeader = false
+    let missingHeader = InputError(InputPlace(source: source, line: 1, column: 1), "the first line is not #EXTM3U")
+    for (index, raw) in text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).enumerated() {
+      let line = Substring(Substring(raw).trimmed)
+      let place = InputPlace(source: source, line: index + 1, column: 1)
+      if line.isEmpty { continue }
+      if !hasHeader {
+        guard line == "#EXTM3U" else { throw missingHeader }
+        hasHeader = true
+      } else if line.hasPrefix("#EXT") {
+        let name = line.dropFirst().prefix { $0 != ":" }
+        var value = line[name.endIndex...].dropFirst()
+        // The title of a segment is free text.
+        if name != "EXTINF" { value = try variables.substituted(value, at: place) }
+        let tag = HLSLine(content: .tag(name: name, value: value), place: place)
+        if name == "EXT-X-DEFINE" { try variables.define(HLSAttributes(value, tag), tag) }
+        result.append(tag)
+      } else if !line.hasPrefix("#") {
+        result.append(HLSLine(content: .uri(try variables.substituted(line, at: place)), place: place))
       }
     }
+    guard hasHeader else { throw missingHeader }
     return result
   }
 }

@@ -20,6 +20,8 @@ public struct HLSMasterPlaylist: Sendable {
     public var frameRate = ""
     /// Group of the sound, empty if it is muxed in.
     public var audioGroup = ""
+    /// `SDR`, `HLG` or `PQ`.
+    var videoRange = "SDR"
 
     /// A variant.
     public init(uri: String, bandwidth: Int) {
@@ -42,6 +44,10 @@ public struct HLSMasterPlaylist: Sendable {
     public var language = ""
     /// True if players choose it unless told otherwise.
     public var isDefault = false
+    /// True if players may choose it without being asked to.
+    var isAutoselected = false
+    /// Number of audio channels, where it is given.
+    var channels: Int?
 
     /// A rendition.
     public init(type: String, group: String, name: String) {
@@ -57,6 +63,10 @@ public struct HLSMasterPlaylist: Sendable {
   public var variants: [Variant] = []
   /// Renditions in the order of the playlist.
   public var renditions: [Rendition] = []
+  /// Places of the variants that were read, in the same order.
+  private(set) var places: [InputPlace] = []
+  /// Playlists that are not for regular playback, and what they are for.
+  private(set) var auxiliary: [(uri: String, purpose: String)] = []
 
   /// An empty playlist.
   public init() {}
@@ -73,13 +83,21 @@ public struct HLSMasterPlaylist: Sendable {
   ///
   /// - Throws: `InputError` with the line.
   public init(text bytes: [UInt8], source: String) throws(InputError) {
+    var variables = HLSVariables()
+    try self.init(lines: HLSLine.lines(bytes, source: source, variables: &variables))
+  }
+
+  init(lines: [HLSLine]) throws(InputError) {
     var pending: (variant: Variant, line: HLSLine)?
-    for line in try HLSLine.lines(bytes, source: source) {
+    for line in lines {
       switch line.content {
       case .uri(let uri):
-        guard var (variant, _) = pending else { throw line.error("the URI has no EXT-X-STREAM-INF before it") }
+        guard case (var variant, let tag)? = pending else {
+          throw line.error("the URI has no EXT-X-STREAM-INF before it")
+        }
         variant.uri = String(uri)
         variants.append(variant)
+        places.append(tag.place)
         pending = nil
       case .tag(let name, let value):
         if let (_, line) = pending, name == "EXT-X-STREAM-INF" {
@@ -91,6 +109,9 @@ public struct HLSMasterPlaylist: Sendable {
           version = number
         case "EXT-X-STREAM-INF": pending = (try Self.variant(HLSAttributes(value, line), line), line)
         case "EXT-X-MEDIA": renditions.append(try Self.rendition(HLSAttributes(value, line), line))
+        case "EXT-X-I-FRAME-STREAM-INF", "EXT-X-IMAGE-STREAM-INF":
+          let uri = (try? HLSAttributes(value, line))?["URI"] ?? String(name)
+          auxiliary.append((uri, name == "EXT-X-IMAGE-STREAM-INF" ? "thumbnails" : "trick play"))
         case "EXTINF": throw line.error("EXTINF belongs to a media playlist, not to a master playlist")
         default: break
         }
@@ -109,6 +130,7 @@ public struct HLSMasterPlaylist: Sendable {
     if let size = try attributes.resolution("RESOLUTION") { (variant.width, variant.height) = size }
     variant.frameRate = attributes["FRAME-RATE"] ?? ""
     variant.audioGroup = attributes["AUDIO"] ?? ""
+    variant.videoRange = attributes["VIDEO-RANGE"] ?? variant.videoRange
     return variant
   }
 
@@ -124,6 +146,8 @@ public struct HLSMasterPlaylist: Sendable {
     rendition.uri = attributes["URI"]
     rendition.language = attributes["LANGUAGE"] ?? ""
     rendition.isDefault = attributes["DEFAULT"] == "YES"
+    rendition.isAutoselected = attributes["AUTOSELECT"] == "YES"
+    rendition.channels = attributes["CHANNELS"].flatMap { Int($0.prefix { $0 != "/" }) }
     return rendition
   }
 }

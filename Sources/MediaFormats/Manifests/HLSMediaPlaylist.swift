@@ -21,6 +21,9 @@ public struct HLSMediaPlaylist: Sendable {
   /// Places of the segments' URI lines, in the same order; empty for playlists that were made.
   public private(set) var places: [InputPlace] = []
 
+  /// True if the playlist still grows.
+  var isLive: Bool { !isEnded && playlistType != "VOD" }
+
   /// An empty playlist.
   public init() {}
 
@@ -28,8 +31,13 @@ public struct HLSMediaPlaylist: Sendable {
   ///
   /// - Throws: `InputError` with the line.
   public init(text bytes: [UInt8], source: String) throws(InputError) {
+    var variables = HLSVariables()
+    try self.init(lines: HLSLine.lines(bytes, source: source, variables: &variables), source: source)
+  }
+
+  init(lines: [HLSLine], source: String) throws(InputError) {
     var reader = Reader()
-    for line in try HLSLine.lines(bytes, source: source) { try reader.read(line) }
+    for line in lines { try reader.read(line) }
     self = try reader.finish(source)
   }
 
@@ -41,6 +49,8 @@ public struct HLSMediaPlaylist: Sendable {
     var range: (length: UInt64, offset: UInt64?)?
     var map: ResourceRange?
     var isDiscontinuity = false
+    var isEncrypted = false
+    var bitrate: Int?
     var start = RationalTime.zero
     /// Resource and end of the last byte range, for ranges that give only a length.
     var previous: (url: String, end: UInt64)?
@@ -64,6 +74,8 @@ public struct HLSMediaPlaylist: Sendable {
       case "EXT-X-INDEPENDENT-SEGMENTS": playlist.hasIndependentSegments = true
       case "EXT-X-ENDLIST": playlist.isEnded = true
       case "EXT-X-DISCONTINUITY": isDiscontinuity = true
+      case "EXT-X-KEY": isEncrypted = value.contains("METHOD=AES-")
+      case "EXT-X-BITRATE": bitrate = UInt32(value.trimmed).flatMap { $0 > 0 ? Int($0) * 1000 : nil }
       case "EXTINF":
         let number = value.prefix { $0 != "," }.trimmed
         guard let parsed = RationalTime(decimal: number) else {
@@ -89,7 +101,7 @@ public struct HLSMediaPlaylist: Sendable {
     private mutating func readSegment(_ uri: String, _ line: HLSLine) throws(InputError) {
       guard let duration else { throw line.error("the URI has no EXTINF before it") }
       guard playlist.segments.count < SegmentSequence.limit else {
-        throw line.error("more than \(SegmentSequence.limit) segments")
+        throw line.error("more than \(SegmentSequence.limit) segments, which is the limit")
       }
       var part: Range<UInt64>?
       if let range {
@@ -112,6 +124,8 @@ public struct HLSMediaPlaylist: Sendable {
       var segment = Segment(resource: ResourceRange(url: uri, range: part), start: start, duration: duration)
       segment.initialization = map
       segment.isDiscontinuity = isDiscontinuity
+      segment.isEncrypted = isEncrypted
+      segment.bitrate = bitrate
       playlist.segments.append(segment)
       playlist.places.append(line.place)
       guard let next = start.adding(duration) else { throw line.error("the durations add up beyond 64 bits") }

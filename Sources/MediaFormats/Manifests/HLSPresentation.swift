@@ -3,21 +3,28 @@ import TextFormats
 /// Playlists as a `Presentation`.
 enum HLSPresentation {
   static func parse(_ bytes: [UInt8], source: String) throws(InputError) -> Presentation {
-    guard HLSMasterPlaylist.isMaster(try HLSLine.lines(bytes, source: source)) else {
-      return media(try HLSMediaPlaylist(text: bytes, source: source), source: source)
+    var variables = HLSVariables()
+    let lines = try HLSLine.lines(bytes, source: source, variables: &variables)
+    var presentation =
+      HLSMasterPlaylist.isMaster(lines)
+      ? try master(HLSMasterPlaylist(lines: lines), source: source)
+      : media(try HLSMediaPlaylist(lines: lines, source: source), source: source)
+    presentation.variables = variables.values
+    for name in variables.unresolved {
+      presentation.omissions.add("the value of {$\(name)}", because: "QUERYPARAM takes it from the playlist's address")
     }
-    return master(try HLSMasterPlaylist(text: bytes, source: source))
+    return presentation
   }
 
   /// One track with one representation, named after the playlist file.
   static func media(_ playlist: HLSMediaPlaylist, source: String) -> Presentation {
     var presentation = Presentation(format: .hls)
-    presentation.isLive = !playlist.isEnded && playlist.playlistType != "VOD"
+    presentation.isLive = playlist.isLive
     presentation.duration = playlist.segments.last.flatMap { $0.start.adding($0.duration) }
     var track = PresentationTrack(kind: .metadata)
     var representation = Representation(id: source.split(separator: "/").last.map(String.init) ?? source, bandwidth: 0)
-    representation.initialization = playlist.segments.first?.initialization
-    representation.segments = SegmentSequence(playlist.segments)
+    representation.place = playlist.places.first
+    representation.take(playlist.segments, of: playlist)
     track.representations = [representation]
     presentation.tracks = [track]
     return presentation
@@ -26,11 +33,18 @@ enum HLSPresentation {
   /// Variants with pictures are one track, those of sound alone another; so is every rendition.
   ///
   /// Segments come from the child playlists.
-  static func master(_ playlist: HLSMasterPlaylist) -> Presentation {
+  static func master(_ playlist: HLSMasterPlaylist, source: String) throws(InputError) -> Presentation {
     var presentation = Presentation(format: .hls)
+    for (uri, reason) in playlist.auxiliary { presentation.omissions.add(uri, because: reason) }
+    guard !playlist.variants.isEmpty || playlist.renditions.contains(where: { $0.uri != nil }) else {
+      throw InputError(
+        InputPlace(source: source, line: 1, column: 1),
+        "the master playlist has no EXT-X-STREAM-INF" + presentation.omissions.explanation)
+    }
+    let choice = HLSChoice(playlist)
     var main = PresentationTrack(kind: .video)
     var sound = PresentationTrack(kind: .audio)
-    for variant in playlist.variants {
+    for (index, variant) in playlist.variants.enumerated() {
       var representation = Representation(id: variant.uri, bandwidth: variant.bandwidth, codecs: variant.codecs)
       representation.averageBandwidth = variant.averageBandwidth
       (representation.width, representation.height) = (variant.width, variant.height)
@@ -38,14 +52,16 @@ enum HLSPresentation {
       representation.playlist = HLSChild(
         uri: variant.uri, role: variant.audioGroup.isEmpty ? "variant" : "variant audio=\(variant.audioGroup)",
         soundGroup: variant.audioGroup)
-      if variant.width == nil, isSound(variant.codecs) {
+      representation.place = playlist.places[index]
+      representation.exclusion = choice.exclusions[index]
+      if variant.isAudioOnly {
         sound.representations.append(representation)
       } else {
         main.representations.append(representation)
       }
     }
     presentation.tracks += [main, sound].filter { !$0.representations.isEmpty }
-    for rendition in playlist.renditions {
+    for (index, rendition) in playlist.renditions.enumerated() {
       guard let uri = rendition.uri else { continue }
       let kind: MediaKind
       switch rendition.type {
@@ -55,6 +71,7 @@ enum HLSPresentation {
       }
       var representation = Representation(id: uri, bandwidth: 0)
       representation.playlist = HLSChild(uri: uri, role: "media \(rendition.type) \(rendition.group) \(rendition.name)")
+      representation.exclusion = choice.exclusion(ofRendition: index)
       var track = PresentationTrack(kind: kind)
       track.name = rendition.group
       track.language = rendition.language
@@ -63,9 +80,16 @@ enum HLSPresentation {
     }
     return presentation
   }
+}
 
-  private static func isSound(_ codecs: String) -> Bool {
-    !codecs.isEmpty && codecs.split(separator: ",").allSatisfy { CodecNames.isSound($0.trimmed) }
+extension Representation {
+  /// Takes the segments of a media playlist.
+  mutating func take(_ listed: [Segment], of playlist: HLSMediaPlaylist) {
+    segments = SegmentSequence(listed)
+    initialization = listed.first?.initialization
+    guard listed.isEmpty, playlist.isLive else { return }
+    unlisted = "the live playlist has no segments yet"
+    if playlist.targetDuration > 0 { nominalDuration = RationalTime(seconds: Int64(playlist.targetDuration)) }
   }
 }
 

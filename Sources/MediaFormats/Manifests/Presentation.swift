@@ -23,6 +23,20 @@ public struct Presentation: Sendable {
   public var duration: RationalTime?
   /// Tracks in the order of the manifest; a DASH period starts new ones.
   public var tracks: [PresentationTrack] = []
+  /// Parts of the manifest that did not become tracks.
+  var omissions = Omissions()
+  /// HLS: the variables that media playlists may import.
+  var variables: [String: String] = [:]
+  /// How far back a live presentation can be played, where the manifest says so.
+  var timeShiftDepth: RationalTime?
+  /// Duration of the longest segment, where the manifest says so.
+  var longestSegment: RationalTime?
+
+  /// Length of a title of which the manifest gives none.
+  static let assumedLength = RationalTime(seconds: 600)
+
+  /// How much of a live stream without a list of segments stands for all of it.
+  var liveWindow: RationalTime { min(timeShiftDepth ?? Self.assumedLength, Self.assumedLength) }
 
   /// An empty presentation.
   public init(format: Format) { self.format = format }
@@ -50,6 +64,14 @@ public struct PresentationTrack: Sendable {
   public var declaredSegmentCount: Int?
   /// The choices, in the order of the manifest.
   public var representations: [Representation] = []
+  /// What the track is for (DASH).
+  var role = Role.none
+
+  enum Role: Equatable {
+    case main
+    case none
+    case other(String)
+  }
 
   /// A track without representations.
   public init(kind: MediaKind) { self.kind = kind }
@@ -95,6 +117,24 @@ public struct Representation: Sendable {
   public var index: ResourceRange?
   /// Segments in order of time.
   public var segments: SegmentSequence
+  /// Where the manifest describes it.
+  var place: InputPlace?
+  /// Why players do not use it for regular playback; `nil` if they may.
+  var exclusion: String?
+  /// Why `segments` is empty although the representation has segments.
+  var unlisted: String?
+  /// Duration of each of the segments that are not listed, where the manifest gives one.
+  var nominalDuration: RationalTime?
+  /// DASH: the period that cuts the segments.
+  var window: PeriodWindow?
+  /// DASH: presentation time of media time 0 in `index`.
+  var origin = RationalTime.zero
+  /// DASH: whether the only segment stands for a whole file, which players fetch in parts.
+  var isWholeFile = false
+  /// DASH: the declared media type; empty where there is none.
+  var mimeType = ""
+  /// DASH: whether the segments are thumbnail images.
+  var isImage = false
 
   /// A representation without segments.
   public init(id: String, bandwidth: Int, codecs: String = "") {
@@ -117,6 +157,10 @@ public struct Segment: Hashable, Sendable {
   public var initialization: ResourceRange?
   /// True if timestamps or encoding may jump here (HLS).
   public var isDiscontinuity = false
+  /// HLS: whether it is encrypted as a whole, container included.
+  var isEncrypted = false
+  /// HLS: approximate bits a second (EXT-X-BITRATE).
+  var bitrate: Int?
 
   /// A segment.
   public init(resource: ResourceRange, start: RationalTime, duration: RationalTime) {

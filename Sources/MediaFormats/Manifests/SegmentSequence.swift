@@ -85,6 +85,22 @@ public struct SegmentSequence: RandomAccessCollection, Sendable {
     }
   }
 
+  /// The segments at some positions, with their numbers and times unchanged.
+  func keeping(_ positions: Range<Int>) -> SegmentSequence {
+    guard positions.count < count else { return self }
+    guard var timeline else { return SegmentSequence(positions.map { self[$0] }) }
+    if positions.upperBound < count { timeline.lastDuration = nil }
+    timeline.startNumber &+= UInt64(positions.lowerBound)
+    timeline.runs = timeline.runs.compactMap { run in
+      let kept = (run.firstIndex..<run.firstIndex + run.count).clamped(to: positions)
+      guard !kept.isEmpty else { return nil }
+      return Run(
+        time: run.time + Int64(kept.lowerBound - run.firstIndex) * run.duration, duration: run.duration,
+        count: kept.count, firstIndex: kept.lowerBound - positions.lowerBound)
+    }
+    return SegmentSequence(timeline)
+  }
+
   /// The runs that the segments come from; `nil` if they are listed.
   var timeline: Timeline? {
     if case .timeline(let timeline) = storage { return timeline }

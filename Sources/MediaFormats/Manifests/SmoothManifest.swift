@@ -8,11 +8,7 @@ struct SmoothManifest {
   /// Length in `timescale` ticks; 0 means unknown.
   private var duration: Int64 = 0
 
-  static func parse(_ bytes: [UInt8], source: String) throws(InputError) -> Presentation {
-    let root = try XMLParser.parse(bytes, source: source)
-    guard root.name == "SmoothStreamingMedia" else {
-      throw root.error("the root element is \(root.name), not SmoothStreamingMedia")
-    }
+  static func parse(_ root: XMLNode) throws(InputError) -> Presentation {
     var manifest = SmoothManifest()
     try manifest.read(root)
     return manifest.presentation
@@ -25,7 +21,12 @@ struct SmoothManifest {
     if duration > 0 { presentation.duration = RationalTime(ticks: duration, timescale: timescale) }
     let streams = root.all("StreamIndex")
     guard !streams.isEmpty else { throw root.error("there is no StreamIndex") }
-    for stream in streams { presentation.tracks.append(try readStream(stream)) }
+    var budget = SegmentBudget()
+    for stream in streams {
+      let track = try readStream(stream)
+      for level in track.representations { try budget.spend(level.segments.count, at: stream.place) }
+      presentation.tracks.append(track)
+    }
   }
 
   private func readStream(_ stream: XMLNode) throws(InputError) -> PresentationTrack {
@@ -38,6 +39,7 @@ struct SmoothManifest {
     default: throw stream.error("@Type = \"\(type.prefix(40))\"", suggestion: "video, audio or text")
     }
     track.name = stream["Name"] ?? type
+    track.place = stream.place
     track.language = stream["Language"] ?? ""
     track.declaredSegmentCount = try stream.unsigned("Chunks").map { Int(clamping: $0) }
     guard let template = stream["Url"] else { throw stream.error("@Url is missing") }
@@ -75,6 +77,7 @@ struct SmoothManifest {
     representation.width = try small(level, level["MaxWidth"] == nil ? "Width" : "MaxWidth")
     representation.height = try small(level, level["MaxHeight"] == nil ? "Height" : "MaxHeight")
     representation.smooth = quality
+    representation.place = level.place
     return representation
   }
 

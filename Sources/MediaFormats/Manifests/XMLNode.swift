@@ -34,7 +34,9 @@ struct XMLNode: Sendable {
   /// An unsigned decimal attribute; refuses anything else.
   func unsigned(_ attribute: String) throws(InputError) -> UInt64? {
     guard let text = self[attribute] else { return nil }
-    guard let value = UInt64(text.trimmed) else {
+    // Some packagers write whole numbers as 2000000.0.
+    let parts = text.trimmed.split(separator: ".", maxSplits: 1, omittingEmptySubsequences: false)
+    guard let value = UInt64(parts[0]), parts.dropFirst().joined().allSatisfy({ $0 == "0" }) else {
       throw error("@\(attribute) = \"\(text.prefix(40))\" is not an unsigned 64-bit number")
     }
     return value

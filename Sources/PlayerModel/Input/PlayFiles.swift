@@ -15,7 +15,7 @@ extension PlayTitle {
   public init(path: String, segmentMs: Double = assumedSegmentMs) throws {
     let bytes = try InputFile.bytes(path)
     if Presentation.isManifest(head: bytes) {
-      try self.init(manifest: path)
+      try self.init(ladder: MediaLadder(text: bytes, manifest: path), source: path)
     } else if bytes.first(where: { $0 != 0x20 && $0 != 0x0A && $0 != 0x0D && $0 != 0x09 }) == UInt8(ascii: "{") {
       try self.init(sabreMovie: bytes, source: path)
     } else {
@@ -23,28 +23,19 @@ extension PlayTitle {
     }
   }
 
-  /// Reads the video ladder of a manifest with the real sizes and durations of the segments beside it.
-  ///
-  /// Representations with the same bandwidth count once; all must be cut into the same number of segments.
-  init(manifest path: String) throws {
-    let ladder = try MediaLadder(manifest: path)
-    var representations: [MediaLadder.Representation] = []
-    for var candidate in ladder.video.isEmpty ? ladder.audio : ladder.video where !candidate.segments.isEmpty {
-      // A playlist of one rendition does not say: what its segments have counts.
-      if candidate.bandwidth == 0 { candidate.bandwidth = candidate.measuredBandwidth }
-      if candidate.bandwidth > 0, candidate.bandwidth > representations.last?.bandwidth ?? 0 {
-        representations.append(candidate)
-      }
-    }
+  /// Takes the video of a ladder, cut like its lowest rung; of a ladder without video the audio.
+  private init(ladder: MediaLadder, source path: String) throws {
     let place = InputPlace(source: path)
-    guard let lowest = representations.first else {
-      throw InputError(place, "no representation has segments and a bandwidth")
+    let isVideo = !ladder.video.isEmpty
+    var representations = isVideo ? ladder.video : ladder.audio
+    // A playlist of one rendition does not say: what its segments have counts.
+    for index in representations.indices where representations[index].bandwidth == 0 {
+      representations[index].bandwidth = representations[index].measuredBandwidth
     }
-    for representation in representations where representation.segments.count != lowest.segments.count {
-      throw InputError(
-        place,
-        "representation \(representation.id) has \(representation.segments.count) segments, \(lowest.id) has "
-          + "\(lowest.segments.count): a player cannot switch between them")
+    guard let lowest = representations.first else { throw InputError(place, "the manifest has nothing to play") }
+    // Bitrates must ascend strictly: of two equal ones the smaller picture counts as one bit a second less.
+    for index in representations.indices.dropLast().reversed() {
+      representations[index].bandwidth = min(representations[index].bandwidth, representations[index + 1].bandwidth - 1)
     }
     let bitrates = representations.map { Double($0.bandwidth) / 1000 }
     let durations = lowest.segments.map { Double($0.duration.ticks) * 1000 / Double($0.duration.timescale) }
@@ -53,11 +44,14 @@ extension PlayTitle {
     guard let longest = durations.max(), durations.allSatisfy({ $0 >= 1 }), longest <= 1e7,
       starts.count == borders.count
     else {
-      throw InputError(place, "a segment lasts between a millisecond and three hours")
+      throw InputError(
+        place, "representation \(lowest.id) has a segment that does not last between a millisecond and three hours")
     }
+    let boundaries = lowest.boundaries
+    let columns = representations.map { $0.bytes(between: boundaries) }
     var sizes: [Double] = []
     for index in lowest.segments.indices {
-      for representation in representations { sizes.append(Double(max(1, representation.segments[index].bytes)) * 8) }
+      for column in columns { sizes.append(Double(max(1, column[index])) * 8) }
     }
     if let finding =
       (Self.ladderFindings(bitrates, at: place)
@@ -69,8 +63,14 @@ extension PlayTitle {
       source: path, segmentMs: longest, bitratesKbps: bitrates, sizesBits: sizes,
       starts: durations.allSatisfy { $0 == longest } ? [] : starts)
     // The sound of the best representation, as players take it; a title of sound alone has none beside it.
-    if !ladder.video.isEmpty, let audio = ladder.audio.last(where: { !$0.segments.isEmpty }) {
-      audioKbps = Double(audio.measuredBandwidth) / 1000
+    if isVideo, let audio = ladder.audio.last {
+      // Audio that stops early is spread over the whole title.
+      let share = audio.duration.seconds / lowest.duration.seconds
+      audioKbps = Double(audio.measuredBandwidth) / 1000 * (share < 0.95 ? share : 1)
+    }
+    notes = [ladder.sizeNote] + ladder.notes
+    if let other = representations.first(where: { !$0.isCut(at: boundaries) }) {
+      notes.append("\(other.id) is cut at other times than \(lowest.id), whose segments are used for all rungs")
     }
     pixels = representations.map { Double($0.width) * Double($0.height) }
   }

@@ -18,6 +18,8 @@ public struct PlayTitle: Sendable {
   public var audioKbps = 0.0
   /// Pixels of a picture of each quality; empty where nothing is known of them.
   public var pixels: [Double] = []
+  /// What a user should know about how the file was read, one line each.
+  package var notes: [String] = []
 
   /// A title; units as in the properties.
   /// - Precondition: the bitrates form a ladder, and the table has full rows, at least one.

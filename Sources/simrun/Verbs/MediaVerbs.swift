@@ -47,7 +47,12 @@ enum MediaVerbs {
         examples: [Example("simrun media init pres.ism/Manifest --quality 0 -o init.mp4", "For a Smooth presentation.")]
       ),
       Verb(
-        "ladder", "Print the real sizes of all segments, measured from the files.", operands: [manifest],
+        "ladder", "Print the size and duration of every segment that a player can choose.",
+        discussion: """
+          The manifest alone is enough. A size comes from the segment's file where it exists, else from its byte range, \
+          else from bandwidth times duration; the column size_source says which. What is left out (trick play, other \
+          languages, subtitles) or assumed is reported on the standard error.
+          """, operands: [manifest],
         options: [OutputFormat.option],
         examples: [Example("simrun media ladder scenarios/media/manifest.mpd", "What a player really downloads.")]),
     ])
@@ -69,7 +74,8 @@ enum MediaVerbs {
   }
 
   @Sendable static func segments(_ invocation: Invocation) throws -> ExitStatus {
-    let rows = try SegmentRows.rows(manifest: invocation.required("MANIFEST"))
+    let (rows, notes) = try SegmentRows.listing(manifest: invocation.required("MANIFEST"))
+    report(notes, about: invocation.required("MANIFEST"))
     let names = ["rep", "codecs", "init", "url", "range", "start", "duration"]
     try OutputFormat.show(Table(SegmentRows.columns, texts: rows, named: names), invocation)
     return .success
@@ -101,8 +107,15 @@ enum MediaVerbs {
   }
 
   @Sendable static func ladder(_ invocation: Invocation) throws -> ExitStatus {
-    let rows = try LadderRows.rows(manifest: invocation.required("MANIFEST"))
-    try OutputFormat.show(Table(LadderRows.columns, texts: rows, named: ["representation"]), invocation)
+    let ladder = try MediaLadder(manifest: invocation.required("MANIFEST"))
+    report([ladder.sizeNote] + ladder.notes, about: invocation.required("MANIFEST"))
+    let table = Table(LadderRows.columns, texts: LadderRows.rows(ladder), named: ["representation", "size_source"])
+    try OutputFormat.show(table, invocation)
     return .success
+  }
+
+  /// Prints notes about how a file was read.
+  static func report(_ notes: [String], about path: String) {
+    for note in notes { complain("simrun: \(path): \(note)") }
   }
 }

@@ -1,0 +1,155 @@
+import TextFormats
+
+/// Builds the ladder of a presentation period by period, and keeps what a user should know about it.
+struct LadderBuilder {
+  /// The rungs of one period.
+  struct Period {
+    var video: [MediaLadder.Representation] = []
+    var audio: [MediaLadder.Representation] = []
+  }
+
+  private let presentation: Presentation
+  private let source: String
+  private var loader: SegmentLoader
+  private var reader: RungReader
+  private var budget = SegmentBudget()
+  private(set) var omissions: Omissions
+  /// What had to be assumed, each once.
+  private(set) var assumptions: [String] = []
+  var firstMissing: String? { reader.firstMissing }
+
+  init(_ presentation: Presentation, manifest path: String) {
+    self.presentation = presentation
+    source = path
+    loader = SegmentLoader(presentation, manifest: path)
+    reader = RungReader(manifest: path)
+    omissions = presentation.omissions
+  }
+
+  /// The periods that have something to play; where any has video, only those with video.
+  mutating func periods() throws -> [Period] {
+    let all = presentation.periods
+    let periods = try all.map { try period($0, isOnly: all.count == 1) }
+    let declaresVideo = presentation.tracks.contains { $0.kind == .video }
+    let needsVideo = declaresVideo || periods.contains { !$0.video.isEmpty }
+    var kept: [Period] = []
+    for (period, tracks) in zip(periods, all) {
+      if (needsVideo ? period.video : period.audio).isEmpty {
+        if all.count > 1 {
+          omissions.add("the Period at \(tracks[0].periodStart.seconds) s", because: "nothing to show")
+        }
+      } else {
+        kept.append(period)
+      }
+    }
+    guard kept.isEmpty else { return kept }
+    let track = presentation.tracks.first { $0.kind == .video } ?? presentation.tracks.first
+    throw InputError(
+      track?.place ?? track?.representations.first?.place ?? InputPlace(source: source),
+      "the manifest has no \(declaresVideo ? "video" : "video or audio") to play" + omissions.explanation)
+  }
+
+  private mutating func period(_ tracks: [PresentationTrack], isOnly: Bool) throws -> Period {
+    var choice = PlayerChoice(tracks, format: presentation.format)
+    var (main, kind) = (choice.track(of: .video)?.representations ?? [], MediaKind.video)
+    var audio = choice.track(of: .audio)?.representations ?? []
+    if tracks.contains(where: { $0.kind == .video || $0.kind == .audio }) {
+      choice.leaveOut(.metadata)
+    } else {
+      // A playlist of one rendition does not say what it holds.
+      (main, kind) = (choice.track(of: .metadata)?.representations ?? [], .metadata)
+    }
+    choice.leaveOut(.subtitles)
+    for (id, reason) in choice.leftOut { omissions.add(id, because: reason) }
+    for index in main.indices { try load(&main[index], isOnlyPeriod: isOnly) }
+    for index in audio.indices { try load(&audio[index], isOnlyPeriod: isOnly) }
+
+    var period = Period()
+    period.audio = try rungs(audio, kind: .audio, beside: main, audioRate: 0)
+    // The BANDWIDTH of an HLS variant includes its audio rendition.
+    let audioRate = presentation.format == .hls ? period.audio.first?.measuredBandwidth ?? 0 : 0
+    let rungs = try rungs(main, kind: kind, beside: audio, audioRate: audioRate)
+    period.video = rungs.filter { $0.kind == .video }
+    period.audio += rungs.filter { $0.kind == .audio }
+    return period
+  }
+
+  private mutating func load(_ representation: inout Representation, isOnlyPeriod: Bool) throws {
+    try loader.loadIfPresent(&representation)
+    if representation.isWholeFile, let url = representation.segments.first?.resource.url,
+      try LocalResources(manifest: source).mapIfPresent(url) == nil
+    {
+      representation.segments = SegmentSequence([])
+      representation.unlisted = "the file with its segment index is not on disk"
+    }
+    if presentation.isLive, isOnlyPeriod, representation.segments.isEmpty, representation.unlisted == nil {
+      representation.unlisted = "the live manifest has no segments yet"
+    }
+  }
+
+  private mutating func rungs(
+    _ list: [Representation], kind: MediaKind, beside others: [Representation], audioRate: Int
+  ) throws -> [MediaLadder.Representation] {
+    var rungs: [MediaLadder.Representation] = []
+    for declared in list {
+      let isSized = declared.bandwidth > 0 || declared.unlisted == nil
+      let durations = isSized ? try assumedDurations(of: declared, like: list, beside: others) : []
+      try budget.spend(declared.segments.count + durations.count, at: place(of: declared))
+      let rung = isSized ? try reader.rung(declared, kind: kind, assuming: durations, audioRate: audioRate) : nil
+      if let rung, !rung.segments.isEmpty {
+        rungs.append(rung)
+      } else if rung != nil {
+        omissions.add(declared.id, because: "no segments")
+      } else {
+        let isIncluded = presentation.format == .hls && kind == .audio && !others.isEmpty
+        omissions.add(
+          declared.id,
+          because: "sizes unknown, with no segment on disk, no byte ranges and no bandwidth"
+            + (isIncluded ? "; the BANDWIDTH of the variants includes this audio" : "")
+            + (kind == .metadata && presentation.format == .hls ? "; the master playlist has the BANDWIDTH" : ""))
+      }
+    }
+    return rungs
+  }
+
+  /// The segments of a representation that does not list them: those of another rung, else equal ones.
+  private mutating func assumedDurations(
+    of declared: Representation, like siblings: [Representation], beside others: [Representation]
+  ) throws(InputError) -> [RationalTime] {
+    guard let reason = declared.unlisted else { return [] }
+    if declared.nominalDuration == nil, let sibling = siblings.first(where: { !$0.segments.isEmpty }) {
+      assume("\(reason), so the segment durations of \(sibling.id) are used")
+      return sibling.segments.map { sibling.window?.shown(start: $0.start, duration: $0.duration) ?? $0.duration }
+        .filter { $0.seconds >= 0.001 }
+    }
+    let standard = RationalTime(seconds: presentation.format == .hls ? 6 : 4)
+    let step =
+      declared.nominalDuration ?? presentation.longestSegment.map { min($0, RationalTime(seconds: 10)) } ?? standard
+    var known = declared.window?.duration
+    if known == nil, let listed = others.first(where: { !$0.segments.isEmpty })?.segments {
+      known = listed.reduce(RationalTime.zero) { $0.plus($1.duration) }
+    }
+    let length =
+      presentation.isLive
+      ? min(known ?? presentation.liveWindow, presentation.liveWindow) : known ?? Presentation.assumedLength
+    let count = length.seconds / step.seconds
+    guard count <= Double(SegmentSequence.limit), step.seconds >= 0.001 else {
+      throw InputError(
+        place(of: declared),
+        "segments of \(step.seconds) s are shorter than 1 ms, or more than the limit of \(SegmentSequence.limit)")
+    }
+    let whole = Int(count + 1e-9)
+    var durations = [RationalTime](repeating: step, count: known == nil ? max(1, whole) : whole)
+    let rest = durations.reduce(length) { $0.minus($1) }
+    if known != nil, rest.seconds >= 0.001 { durations.append(rest) }
+    let title = known == nil ? " and a length of \(DecimalText.seconds(durations.reduce(.zero) { $0.plus($1) })) s" : ""
+    assume("\(reason), so segments of \(DecimalText.seconds(step)) s\(title) are assumed")
+    return durations
+  }
+
+  private func place(of declared: Representation) -> InputPlace { declared.place ?? InputPlace(source: source) }
+
+  private mutating func assume(_ text: String) {
+    if assumptions.count < 8, !assumptions.contains(text) { assumptions.append(text) }
+  }
+}
