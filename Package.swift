@@ -79,6 +79,8 @@ let package = Package(
 
     // Loops over bytes for which processors have instructions that Swift does not reach; plain C, no flags.
     .target(name: "CIntegerKernels"),
+    // For executables only: keeps OpenBLAS from starting threads.
+    .target(name: "CBLASStartup"),
 
     // Ground floor: the clock, and the text that people write.
     module("SimEngine", ["CGSL"]),
@@ -154,13 +156,14 @@ let package = Package(
         "Arguments", "Commands", "QuantCommands", "Fitting", "Studies", "Reporting", "Findings", "Platform",
         "Scenarios",
         "NetModel", "CDNModel", "ClusterModel", "PlayerModel", "MediaFormats", "AccessLogs", "TextFormats", "SimEngine",
+        "CBLASStartup",
       ],
       swiftSettings: executableSettings + cold),
     .executableTarget(
       name: "simbench",
       dependencies: [
         "SimEngine", "NetModel", "CDNModel", "ClusterModel", "PlayerModel", "MediaFormats", "AccessLogs", "QuantEval",
-        "Reporting", "ReferenceData", "TextFormats",
+        "Reporting", "ReferenceData", "TextFormats", "CBLASStartup",
       ],
       path: "Benchmarks/simbench",
       swiftSettings: executableSettings),
