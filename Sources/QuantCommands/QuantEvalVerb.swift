@@ -10,7 +10,7 @@ enum QuantEvalVerb {
     "eval", "Score quantized configurations of a model beside its float self.",
     discussion: """
       A row a configuration, the float model first. Weights and inputs of convolutions and dense layers are quantized; \
-      the rest stays in float. --export writes the best configuration as a file that runs in integers: sums, pooled and \
+      the rest stays in float. --export-qdq writes the best configuration as a file that runs in integers: sums, pooled and \
       joined tensors and the output are quantized too, as runtimes want it; its own row stands last ("exported"), with its \
       size and, where python3 has onnxruntime, milliseconds a row. Divergence rules (kl-...) leave tensors with few distinct values on min-max and say so; \
       kl-...:unguarded applies them as the tools do.

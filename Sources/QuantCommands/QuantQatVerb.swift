@@ -43,6 +43,7 @@ enum QuantQatVerb {
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let network = try QuantData.network(invocation, isWritten: true)
+    if let warning = network.floatLayerWarning { complain("warning: \(warning)") }
     QuantData.endAtOnce()
     let (train, test) = try rows(invocation, network)
     let calibration = try QuantData.calibrationRows(invocation, for: network, standard: train)

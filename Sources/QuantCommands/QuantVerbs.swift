@@ -48,6 +48,7 @@ enum QuantCalibrateVerb {
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let network = try QuantData.network(invocation)
+    if let warning = network.floatLayerWarning { complain("warning: \(warning)") }
     let rows = try QuantData.rows(invocation, for: network)
     print(try CalibrationReport.json(network, rows: rows.inputs).text(indented: true))
     return .success

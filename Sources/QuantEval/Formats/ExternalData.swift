@@ -46,7 +46,13 @@ struct ExternalData {
       throw InputError(place, "it has \(length ?? 0) bytes in '\(location)', its shape needs \(count)")
     }
     let folder = source.lastIndex(of: "/").map { source[...$0] } ?? ""
-    let descriptor = open(folder + location, O_RDONLY | O_CLOEXEC)
+    let file = Self.resolved(folder + location)
+    if let file, !Self.belongs(file, toModel: source, in: String(folder)) {
+      throw InputError(
+        place, "its data are in '\(location)', a link that leads out of the model's folder",
+        suggestion: "copy the file into the folder")
+    }
+    let descriptor = file.map { open($0, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK) } ?? -1
     guard descriptor >= 0 else {
       throw InputError(
         place, "its data should be in '\(folder)\(location)': \(String(cString: strerror(errno)))",
@@ -54,9 +60,13 @@ struct ExternalData {
     }
     defer { close(descriptor) }
     var status = stat()
-    guard fstat(descriptor, &status) == 0, Int(status.st_size) - count >= offset else {
+    guard fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG else {
+      throw InputError(place, "its data should be in '\(location)', which is not a regular file")
+    }
+    guard Int(status.st_size) - count >= offset else {
       throw InputError(
-        place, "its data are bytes \(offset) to \(offset + count) of '\(location)', which has only \(status.st_size)",
+        place,
+        "its data are bytes \(offset) to \(Int128(offset) + Int128(count)) of '\(location)', which has only \(status.st_size)",
         suggestion: "the file is cut off")
     }
     var done = 0
@@ -70,5 +80,21 @@ struct ExternalData {
     }
     guard done == count else { throw InputError(place, "'\(location)' cannot be read") }
     return bytes
+  }
+
+  /// Whether a resolved path lies below the model's folder, or right beside the file that the model is a link to.
+  ///
+  /// The second is the layout of a Hugging Face cache, where the model and its data are both links into `blobs`.
+  private static func belongs(_ file: String, toModel source: String, in folder: String) -> Bool {
+    let parts = file.split(separator: "/")
+    if let root = resolved(folder + "."), parts.starts(with: root.split(separator: "/")) { return true }
+    return resolved(source)?.split(separator: "/").dropLast() == parts.dropLast()
+  }
+
+  /// A path without links; `nil` with `errno` set if there is no such file.
+  private static func resolved(_ path: String) -> String? {
+    guard let result = realpath(path, nil) else { return nil }
+    defer { free(result) }
+    return String(cString: result)
   }
 }

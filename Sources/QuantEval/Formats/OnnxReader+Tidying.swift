@@ -16,7 +16,7 @@ extension OnnxReader {
           let tensor = parameters[weight], bias.count == tensor.shape[0]
         else { continue }
         // The channels are the last axis of a dense layer and axis 1 of a convolution.
-        let trailing = nodes[layer].operation.isConvolution ? tensor.shape.count - 2 : 0
+        let trailing = nodes[layer].operation.isDense ? 0 : tensor.shape.count - 2
         guard bias.shape.count > trailing, bias.shape.count <= trailing + (trailing == 0 ? 4 : 2),
           bias.shape[bias.shape.count - 1 - trailing] == bias.count
         else { continue }

@@ -45,6 +45,20 @@ extension OnnxWriter {
     nodes.append(OnnxWrittenNode(type: "Add", name: node.name, inputs: sum, outputs: [output]))
   }
 
+  /// A tensor rounded to the levels of its own range, in floats: ONNX has no transposed convolution of integers.
+  mutating func dynamicallyRounded(_ tensor: String) -> String {
+    let (levels, scale, zero) = dynamicLevels(of: tensor)
+    let result = "\(tensor)/rounded"
+    guard quantizedInputs.updateValue(result, forKey: result) == nil else { return result }
+    func step(_ type: String, _ output: String, _ inputs: [String], _ attributes: [OnnxWrittenAttribute] = []) -> String
+    {
+      nodes.append(OnnxWrittenNode(type: type, name: output, inputs: inputs, outputs: [output], attributes: attributes))
+      return output
+    }
+    let floats = [levels, zero].map { step("Cast", "\($0)/float", [$0], [.integer("to", 1)]) }
+    return step("Mul", result, [step("Sub", "\(result)/steps", floats), scale])
+  }
+
   /// Levels of a tensor with their scale and zero point, found once for all who read it.
   private mutating func dynamicLevels(of tensor: String) -> (levels: String, scale: String, zero: String) {
     let results = ["dynamic", "dynamic_scale", "dynamic_zero_point"].map { "\(tensor)/\($0)" }

@@ -75,11 +75,22 @@ extension OnnxWriter {
   mutating func weight(_ index: Int, transposed: Bool) -> String {
     let name = network.nodes[index].weight ?? ""
     var tensor = network.weight(of: index)
-    guard let quantizers = weights[index] else {
-      return add(OnnxConstant(name, transposed ? Rearrangement.transpose(tensor, [1, 0]) : tensor))
+    let spreading = network.nodes[index].operation.as(TransposedConvolution.self)
+    func inFileLayout(_ weight: Tensor) -> Tensor {
+      spreading?.exchanged(weight) ?? (transposed ? Rearrangement.transpose(weight, [1, 0]) : weight)
     }
+    guard let quantizers = weights[index] else { return add(OnnxConstant(name, inFileLayout(tensor))) }
     tensor.values = QuantizedWeight(tensor, quantizers: quantizers).integers.map { Float($0) }
-    if transposed { tensor = Rearrangement.transpose(tensor, [1, 0]) }
+    tensor = inFileLayout(tensor)
+    // In a grouped transposed convolution no axis counts the output channels, so the groups are put side by side.
+    let (shape, groups) = (tensor.shape, quantizers.count > 1 ? spreading?.group ?? 1 : 1)
+    let split = [shape[0] / groups, groups, tensor.rowCount]
+    if groups > 1 {
+      let grouped = Tensor(shape: [groups, split[0], split[2]], values: tensor.values)
+      tensor = Tensor(
+        shape: [split[0], quantizers.count] + shape.dropFirst(2),
+        values: Rearrangement.transpose(grouped, [1, 0, 2]).values)
+    }
     let values = tensor.values.map { Int8($0) }
     let extents = quantizers.count == 1 ? [] : [quantizers.count]
     let scale = add(OnnxConstant("\(name)/scale", Tensor(shape: extents, values: quantizers.map(\.scale))))
@@ -96,7 +107,21 @@ extension OnnxWriter {
     nodes.append(
       OnnxWrittenNode(
         type: "DequantizeLinear", name: "\(name)/dequantize", inputs: inputs, outputs: ["\(name)/dequantized"],
-        attributes: quantizers.count == 1 ? [] : [.integer("axis", transposed ? 1 : 0)]))
-    return "\(name)/dequantized"
+        attributes: quantizers.count == 1 ? [] : [.integer("axis", transposed || spreading != nil ? 1 : 0)]))
+    guard groups > 1 else { return "\(name)/dequantized" }
+    let steps: [(type: String, inputs: [String], attributes: [OnnxWrittenAttribute])] = [
+      ("Reshape", [add(OnnxConstant("\(name)/split", integers: split))], []),
+      ("Transpose", [], [.integers("perm", [1, 0, 2])]),
+      ("Reshape", [add(OnnxConstant("\(name)/shape", integers: shape))], []),
+    ]
+    var result = "\(name)/dequantized"
+    for (place, step) in steps.enumerated() {
+      let next = "\(name)/regrouped\(place)"
+      nodes.append(
+        OnnxWrittenNode(
+          type: step.type, name: next, inputs: [result] + step.inputs, outputs: [next], attributes: step.attributes))
+      result = next
+    }
+    return result
   }
 }

@@ -30,8 +30,14 @@ public struct OnnxWriter {
   public static func bytes(
     _ network: Network, plan: QuantizationPlan = [:], packsInt4: Bool = false
   ) -> [UInt8] {
-    var writer = OnnxWriter(
-      network, plan: plan, weights: plan.compactMapValues(\.weight), deployed: nil, packsInt4: packsInt4)
+    var weights = plan.compactMapValues(\.weight)
+    // Runtimes turn a float bias into 32-bit integers of the accumulator's scale when they load the file.
+    for index in network.quantizableNodes {
+      guard let quantizers = weights[index], let input = plan[index]?.input else { continue }
+      weights[index] = DeployedNetwork.fitted(
+        quantizers, network.weight(of: index), bias: network.bias(of: index), input: input)
+    }
+    var writer = OnnxWriter(network, plan: plan, weights: weights, deployed: nil, packsInt4: packsInt4)
     return writer.model()
   }
 
@@ -210,7 +216,7 @@ public struct OnnxWriter {
     let output = deployed?.absorbed[node.output] ?? node.output
     let quantizer = deployed?.tensors[output]
     let target = quantizer == nil ? output : "\(output)/float"
-    if plan[index]?.dynamic != nil, let weight = weights[index] {
+    if plan[index]?.dynamic != nil, let weight = weights[index], !(node.operation.own is TransposedConvolution) {
       addDynamic(index, weight, as: target)
     } else if node.operation.own is Dense {
       addDense(index, as: target)
@@ -227,6 +233,7 @@ public struct OnnxWriter {
     } else {
       var inputs = node.inputs.map { $0 == network.inputName && !hasPlainInput ? $0 : read($0) }
       if let own = plan[index]?.input { inputs[0] = quantizedInput(node.inputs[0], own) }
+      if plan[index]?.dynamic != nil, weights[index] != nil { inputs[0] = dynamicallyRounded(node.inputs[0]) }
       if node.weight != nil {
         inputs.append(weight(index, transposed: false))
         if let bias = bias(index) { inputs.append(bias) }

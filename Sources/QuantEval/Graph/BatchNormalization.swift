@@ -29,6 +29,7 @@ extension Network {
   public func foldingBatchNormalization() -> Network {
     var network = self
     var removed: Set<Int> = []
+    let shapes = (try? NetworkCheck.shapes(of: self, batch: fixedBatch ?? 1, source: name)) ?? [:]
     for (index, node) in nodes.enumerated() {
       guard let epsilon = node.operation.as(ChannelNormalization.self)?.epsilon,
         let source = producer(of: node.inputs[0]),
@@ -37,7 +38,8 @@ extension Network {
         let weight = parameters[weightName],
         node.parameters.count == 4
       else { continue }
-      if !nodes[source].operation.isConvolution, weight.shape[0] != parameters[node.parameters[0]]?.count { continue }
+      // Batch normalisation works along axis 1, a dense layer along the last one.
+      if nodes[source].operation.isDense, shapes[node.inputs[0]]?.count != 2 { continue }
       let statistics = node.parameters.compactMap { parameters[$0] }
       let factors = BatchNormalization.factors(statistics, epsilon: epsilon)
       var folded = weight

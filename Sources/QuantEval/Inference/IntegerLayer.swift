@@ -39,15 +39,16 @@ public struct IntegerLayer: Sendable {
       let level = (Double(floats[channel]) / scale).rounded(.toNearestOrEven)
       return Int32(min(max(level, Double(Int32.min)), Double(Int32.max)))
     }
-    let groups = operation.as(Convolution.self)?.group ?? 1
+    let groups = operation.convolution?.group ?? 1
     let panels = WeightPanels(
-      quantized.integers, PanelOrder(shape, groups: groups, isConvolution: operation.isConvolution),
+      quantized.integers, PanelOrder(shape, groups: groups, isConvolution: !operation.isDense),
       isNarrow: weight.allSatisfy { $0.minimum >= -8 && $0.maximum <= 7 })
     product = IntegerProduct(quantized.integers, panels: panels, bias: bias, input: input)
   }
 
   /// The accumulators for an input.
   public func accumulators(_ x: Tensor) -> (values: [Int32], shape: [Int]) {
+    let x = operation.convolved(x)
     let shape = outputShape(x)
     var values = [Int32](repeating: 0, count: shape.reduce(1, *))
     values.withUnsafeMutableBufferPointer { values in
@@ -65,10 +66,11 @@ public struct IntegerLayer: Sendable {
 
   /// The real output for an input.
   public func output(_ x: Tensor) -> Tensor {
+    let x = operation.convolved(x)
     let shape = outputShape(x)
     let count = shape.reduce(1, *)
     let path = product.path.code
-    let isConvolution = operation.isConvolution
+    let isConvolution = !operation.isDense
     let values = [Float](unsafeUninitializedCapacity: count) { values, filled in
       compute(x) { block in
         let (addend, scale) = (product.addends[block.channel], scales[block.channel])
@@ -88,12 +90,12 @@ public struct IntegerLayer: Sendable {
   /// The element of the output that a sum belongs to.
   @inline(__always)
   private func place(_ block: IntegerProduct.Block, _ line: Int, _ index: Int) -> Int {
-    operation.isConvolution
+    !operation.isDense
       ? block.first + line * block.width + index : (block.first + index) * self.shape[0] + block.channel
   }
 
   private func outputShape(_ x: Tensor) -> [Int] {
-    guard let own = operation.as(Convolution.self) else { return x.shape.dropLast() + [shape[0]] }
+    guard let own = operation.convolution else { return x.shape.dropLast() + [shape[0]] }
     return ConvolutionKernel(window: own.window, group: own.group, input: x.shape, outputChannels: shape[0])
       .outputShape(rank: x.shape.count)
   }
@@ -102,7 +104,7 @@ public struct IntegerLayer: Sendable {
   private func compute(_ x: Tensor, _ receive: (IntegerProduct.Block) -> Void) {
     x.values.withUnsafeBufferPointer { values in
       guard let values = values.baseAddress else { return }
-      if let own = operation.as(Convolution.self) {
+      if let own = operation.convolution {
         product.convolve(
           values,
           ConvolutionKernel(window: own.window, group: own.group, input: x.shape, outputChannels: shape[0]), receive)

@@ -71,7 +71,8 @@ public struct PruningPlan: Sendable {
       guard node.operation.isQuantizable else { continue }
       let weight = network.weight(of: index)
       let isDepthwise = Self.isDepthwise(network, index)
-      for (channel, root) in roots.enumerated() {
+      // Axis 1 of a sequence is protected, and is not what a dense layer multiplies.
+      for (channel, root) in roots.enumerated() where groups.isFree(root) {
         seen.insert(root)
         let slices =
           isDepthwise ? [] : CrossLayerEqualization.inputSlices(network, index, channel: channel)

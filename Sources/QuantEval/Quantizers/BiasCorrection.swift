@@ -16,7 +16,8 @@ public enum BiasCorrection {
       let simulated = SimulatedNetwork(corrected, plan: plan)
       let found = Forward(simulated.network).tensor(ofNode: index, rows, layer: simulated.layer)
       let channels = network.weight(of: index).shape[0]
-      let delta = channelMeans(expected, channels: channels, minus: found)
+      let delta = channelMeans(
+        expected, channels: channels, isDense: network.nodes[index].operation.isDense, minus: found)
       corrected.setBias(zip(corrected.bias(of: index), delta).map { $0 + $1 }, of: index)
       deltas.append((index, delta))
     }
@@ -24,9 +25,8 @@ public enum BiasCorrection {
   }
 
   /// Mean difference of each channel; the channels are axis 1, of a dense layer over more axes the last.
-  private static func channelMeans(_ expected: Tensor, channels: Int, minus found: Tensor) -> [Float] {
-    let isImage = expected.shape.count > 2 && expected.shape[1] == channels
-    let inner = isImage ? expected.shape.dropFirst(2).reduce(1, *) : 1
+  private static func channelMeans(_ expected: Tensor, channels: Int, isDense: Bool, minus found: Tensor) -> [Float] {
+    let inner = isDense ? 1 : expected.shape.dropFirst(2).reduce(1, *)
     var sums = [Double](repeating: 0, count: channels)
     for index in 0..<expected.count {
       sums[index / inner % channels] += Double(expected.values[index]) - Double(found.values[index])

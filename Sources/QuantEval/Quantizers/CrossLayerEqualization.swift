@@ -64,13 +64,16 @@ public enum CrossLayerEqualization {
     }
   }
 
+  /// Whether the channels that one layer writes are those that the other reads: a convolution has them on axis 1, a dense
+  /// layer on the last axis.
   private static func matches(_ network: Network, _ first: Int, _ second: Int) -> Bool {
-    inputChannels(network, second) == network.weight(of: first).shape[0]
+    network.nodes[first].operation.isDense == network.nodes[second].operation.isDense
+      && inputChannels(network, second) == network.weight(of: first).shape[0]
   }
 
   private static func inputChannels(_ network: Network, _ index: Int) -> Int {
     let shape = network.weight(of: index).shape
-    return shape[1] * (network.nodes[index].operation.as(Convolution.self)?.group ?? 1)
+    return shape[1] * (network.nodes[index].operation.convolution?.group ?? 1)
   }
 
   /// Moves one factor a channel from the first layer to the second.
@@ -108,7 +111,7 @@ public enum CrossLayerEqualization {
     let taps = shape.dropFirst(2).reduce(1, *)
     var outputs = 0..<shape[0]
     var position = channel
-    if let group = network.nodes[index].operation.as(Convolution.self)?.group {
+    if let group = network.nodes[index].operation.convolution?.group {
       let outputsPerGroup = shape[0] / group
       let own = channel / shape[1]
       outputs = own * outputsPerGroup..<(own + 1) * outputsPerGroup

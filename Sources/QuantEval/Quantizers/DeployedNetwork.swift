@@ -123,7 +123,7 @@ public struct DeployedNetwork: Sendable {
 
   /// Quantizers whose steps are large enough for the bias to fit into 32 bits, and small enough to keep it where all weights
   /// of a channel are zero.
-  private static func fitted(
+  static func fitted(
     _ quantizers: [AffineQuantizer], _ weight: Tensor, bias: [Float], input: AffineQuantizer
   ) -> [AffineQuantizer] {
     let isWhole = quantizers.count == 1

@@ -67,7 +67,7 @@ public struct EasyQuant: Sendable {
         floatInput = float.tensor(ofNode: producer, rows)
       }
       let largest = Double(floatInput.absoluteMaximum)
-      let isChannelwise = node.operation.isConvolution && granularity == .perChannel
+      let isChannelwise = !node.operation.isDense && granularity == .perChannel
       var search = LayerSearch(
         settings: self, float: float, node: node, weight: network.weight(of: index), input: input,
         target: float.tensor(ofNode: index, rows), weightBits: bits, inputBits: inputBits ?? bits,
@@ -200,7 +200,8 @@ private struct LayerSearch {
   /// The best candidate of each output channel by the mean cosine of that channel: all candidates of a channel are the
   /// rows of one matrix, so that a patch is unfolded once for all.
   private func channelIndices(_ input: Tensor, _ first: [Double]) -> [Int] {
-    guard let own = node.operation.as(Convolution.self) else { return [] }
+    guard let own = node.operation.convolution else { return [] }
+    let input = node.operation.convolved(input)
     let kernel = ConvolutionKernel(
       window: own.window, group: own.group, input: input.shape, outputChannels: weight.shape[0])
     let (depth, count) = (kernel.depth, settings.steps + 1)

@@ -189,9 +189,10 @@ public struct EvaluationStudy: Sendable {
   /// The float model's own score.
   public var floatScore: ModelScore { ModelScore(logits, float: logits, labels: rows.labels) }
 
-  /// What to be careful of: few-valued and all-zero inputs, depthwise layers with one scale, outlier channels.
+  /// What to be careful of: layers that stay in float, few-valued and all-zero inputs, depthwise layers with one scale,
+  /// outlier channels.
   public func warnings(_ configurations: [EvaluationConfiguration]) -> [String] {
-    var warnings: [String] = []
+    var warnings = network.floatLayerWarning.map { [$0] } ?? []
     func add(_ text: String) { if !warnings.contains(text) { warnings.append(text) } }
     for configuration in configurations {
       guard case .range(let method) = configuration.method, configuration.inputBits <= 8 else { continue }
@@ -217,7 +218,7 @@ public struct EvaluationStudy: Sendable {
       if largest > 8 * median, let channel = ranges.firstIndex(of: largest) {
         outliers.append((network.nodes[index].name, channel, Float(largest / median)))
       }
-      if network.nodes[index].operation.as(Convolution.self)?.group ?? 1 > 1, largest > 4 * sorted[0] {
+      if network.nodes[index].operation.convolution?.group ?? 1 > 1, largest > 4 * sorted[0] {
         add(
           "\(network.nodes[index].name) is depthwise: its channels have ranges of their own, one scale for all of them "
             + "is the usual reason of a collapse; use per-channel weights or equalisation")

@@ -109,14 +109,18 @@ struct GradientTape {
   private func layerGradient(_ index: Int, _ node: Node, _ gradient: Tensor, into result: inout Gradients) -> Tensor {
     guard let layer = layers[index], let weightName = node.weight else { return gradient }
     var weights = [Float](repeating: 0, count: layer.weight.count)
-    var inputs = Tensor(shape: layer.input.shape)
+    let input = node.operation.convolved(layer.input)
+    var inputs = Tensor(shape: input.shape)
     let channels = layer.weight.shape[0]
     var inner = 1
-    if let convolution = node.operation.as(Convolution.self) {
+    if let convolution = node.operation.convolution {
       let kernel = ConvolutionKernel(
-        window: convolution.window, group: convolution.group, input: layer.input.shape, outputChannels: channels)
+        window: convolution.window, group: convolution.group, input: input.shape, outputChannels: channels)
       inner = kernel.positions
-      kernel.backward(gradient, input: layer.input, weight: layer.weight.values, weights: &weights, inputs: &inputs)
+      kernel.backward(gradient, input: input, weight: layer.weight.values, weights: &weights, inputs: &inputs)
+      if let own = node.operation.as(TransposedConvolution.self) {
+        inputs = own.gathered(inputs, shape: layer.input.shape)
+      }
     } else {
       DenseKernel.backward(gradient, input: layer.input, weight: layer.weight, weights: &weights, inputs: &inputs)
     }
