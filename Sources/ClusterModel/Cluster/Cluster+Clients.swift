@@ -49,7 +49,7 @@ extension Cluster {
     guard let first = keys.first else { return nil }
     var request = KeyedRequest(
       slots: keys.map { HashSlot(key: $0).index },
-      presentKeys: keys.count { nodes[node].keyspace.value($0) != nil },
+      presentKeys: keys.count { value($0, node) != nil },
       isWrite: commands.contains(where: \.isWrite), isAsking: connection.isAsking, isReadOnly: connection.isReadOnly)
     request.hasDistinctKeys = keys.contains { $0 != first }
     request.isTransaction = command == .execute
@@ -89,6 +89,7 @@ extension Cluster {
       write(key, value, at: node)
       return .status("OK")
     case .setMany(let pairs):
+      if let pair = pairs.first, !pair.options.isEmpty { return set(pair, at: node) }
       for pair in pairs { write(pair.key, pair.value, at: node) }
       return .status("OK")
     case .delete(let keys):
@@ -100,7 +101,7 @@ extension Cluster {
       return .integer(deleted)
     case .append(let key, let tail):
       let whole = (value(key, node) ?? "") + tail
-      write(key, whole, at: node)
+      write(key, whole, expiresAtMs: entry(key, node)?.expiresAtMs, at: node)
       return .integer(whole.utf8.count)
     case .increment(let key, let step):
       guard let number = Int(value(key, node) ?? "0") else {
@@ -108,7 +109,7 @@ extension Cluster {
       }
       let (sum, overflows) = number.addingReportingOverflow(step)
       if overflows { return .error("ERR increment or decrement would overflow") }
-      write(key, "\(sum)", at: node)
+      write(key, "\(sum)", expiresAtMs: entry(key, node)?.expiresAtMs, at: node)
       return .integer(sum)
     case .evaluate(let script):
       guard !script.call.isEmpty else { return .integer(script.number) }
@@ -125,10 +126,25 @@ extension Cluster {
     }
   }
 
-  private func value(_ key: String, _ node: Int) -> String? { nodes[node].keyspace.value(key) }
+  /// SET with options.
+  private mutating func set(_ pair: Command.KeyValue, at node: Int) -> Reply {
+    let options: SetOptions
+    do { options = try SetOptions(pair.options, nowMs: nowMs) } catch { return .error(error.description) }
+    let old = entry(pair.key, node)
+    let isWritten = options.mustExist.map { $0 == (old != nil) } ?? true
+    if isWritten {
+      write(pair.key, pair.value, expiresAtMs: options.keepsExpiry ? old?.expiresAtMs : options.expiresAtMs, at: node)
+    }
+    return options.returnsOld ? .value(old?.value) : isWritten ? .status("OK") : .value(nil)
+  }
 
-  private mutating func write(_ key: String, _ value: String?, at node: Int) {
+  private func entry(_ key: String, _ node: Int) -> Keyspace.Entry? { nodes[node].keyspace.entry(key, atMs: nowMs) }
+
+  private func value(_ key: String, _ node: Int) -> String? { entry(key, node)?.value }
+
+  private mutating func write(_ key: String, _ value: String?, expiresAtMs: Int64? = nil, at node: Int) {
     acknowledge(at: node)
-    nodes[node].keyspace.write(key, value, number: nodes[node].replication.applied)
+    let entry = value.map { Keyspace.Entry(value: $0, expiresAtMs: expiresAtMs) }
+    nodes[node].keyspace.write(key, entry, number: nodes[node].replication.applied)
   }
 }

@@ -87,14 +87,14 @@ extension Cluster {
     try checkRunning(source)
     try checkRunning(destination)
     for key in keys {
-      guard let value = nodes[source].keyspace.value(key) else { continue }
-      transfer(key, value, at: destination)
+      guard nodes[source].keyspace.stores(key) else { continue }
+      if let entry = nodes[source].keyspace.entry(key, atMs: nowMs) { transfer(key, entry, at: destination) }
       transfer(key, nil, at: source)
     }
   }
 
   /// A write of the stream that no client waits for.
-  private mutating func transfer(_ key: String, _ value: String?, at node: Int) {
+  private mutating func transfer(_ key: String, _ value: Keyspace.Entry?, at node: Int) {
     makeUntoldWrite(at: node)
     nodes[node].keyspace.write(key, value, number: nodes[node].replication.applied)
   }

@@ -10,7 +10,7 @@ public enum Command: Sendable, Equatable {
   case set(String, String)
   /// MGET key...
   case getMany([String])
-  /// MSET key value...
+  /// MSET key value..., and SET with options, which has one pair.
   case setMany([KeyValue])
   /// EXISTS key... or TOUCH key...
   case exists([String])
@@ -45,6 +45,8 @@ public enum Command: Sendable, Equatable {
     public var key: String
     /// Its value.
     public var value: String
+    /// The words after the value of a SET.
+    var options: [String] = []
   }
 
   /// Names of all commands, in capitals.
@@ -72,7 +74,8 @@ public enum Command: Sendable, Equatable {
     switch name {
     case "ASKING", "READONLY", "READWRITE", "MULTI", "EXEC", "DISCARD", "PING": try require(arguments.isEmpty)
     case "GET", "STRLEN", "TYPE", "INCR", "DECR": try require(arguments.count == 1)
-    case "SET", "APPEND", "INCRBY", "DECRBY": try require(arguments.count == 2)
+    case "SET": try require(arguments.count >= 2)
+    case "APPEND", "INCRBY", "DECRBY": try require(arguments.count == 2)
     case "MSET": try require(!arguments.isEmpty && arguments.count % 2 == 0)
     case "EVAL", "EVAL_RO": try require(arguments.count >= 2)
     default: if Self.names.contains(name) { try require(!arguments.isEmpty) }
@@ -86,7 +89,8 @@ public enum Command: Sendable, Equatable {
     case "EXEC": self = .execute
     case "DISCARD": self = .discard
     case "GET": self = .get(arguments[0])
-    case "SET": self = .set(arguments[0], arguments[1])
+    case "SET" where arguments.count == 2: self = .set(arguments[0], arguments[1])
+    case "SET": self = .setMany([KeyValue(key: arguments[0], value: arguments[1], options: Array(arguments[2...]))])
     case "MGET": self = .getMany(arguments)
     case "MSET":
       self = .setMany(
@@ -96,7 +100,11 @@ public enum Command: Sendable, Equatable {
     case "INCR": self = .increment(arguments[0], by: 1)
     case "DECR": self = .increment(arguments[0], by: -1)
     case "INCRBY": self = .increment(arguments[0], by: try number(arguments[1]))
-    case "DECRBY": self = .increment(arguments[0], by: -(try number(arguments[1])))
+    case "DECRBY":
+      guard case let step = try number(arguments[1]), step != .min else {
+        throw CommandError("decrement would overflow")
+      }
+      self = .increment(arguments[0], by: -step)
     case "APPEND": self = .append(arguments[0], arguments[1])
     case "STRLEN": self = .length(arguments[0])
     case "TYPE": self = .type(arguments[0])

@@ -2,15 +2,26 @@
 
 /// Keys and values of a node.
 struct Keyspace {
-  private(set) var values: [String: String] = [:]
+  /// A value, and the time after which it is gone.
+  struct Entry {
+    var value: String
+    var expiresAtMs: Int64?
+  }
+
+  private var values: [String: Entry] = [:]
   /// Keys of each slot; empty until there are any.
   private var slotCounts: [Int32] = []
   /// Latest changes in order: the number of the write, the key, and its value or `nil` if it was deleted.
-  private var journal: [(write: Int64, key: String, value: String?)] = []
+  private var journal: [(write: Int64, key: String, value: Entry?)] = []
 
   var count: Int { values.count }
 
-  func value(_ key: String) -> String? { values[key] }
+  /// The entry of a key unless it has expired. An expired key is still counted and listed until it is written or moved.
+  func entry(_ key: String, atMs now: Int64) -> Entry? {
+    values[key].flatMap { $0.expiresAtMs ?? now >= now ? $0 : nil }
+  }
+
+  func stores(_ key: String) -> Bool { values[key] != nil }
 
   func hasKeys(in slot: Int) -> Bool { !slotCounts.isEmpty && slotCounts[slot] > 0 }
 
@@ -23,7 +34,7 @@ struct Keyspace {
   }
 
   /// Sets or deletes a key outside the stream.
-  mutating func set(_ key: String, _ value: String?) {
+  mutating func set(_ key: String, _ value: Entry?) {
     if slotCounts.isEmpty { slotCounts = [Int32](repeating: 0, count: HashSlot.count) }
     let slot = HashSlot(key: key).index
     let old = values[key]
@@ -32,7 +43,7 @@ struct Keyspace {
   }
 
   /// Sets or deletes a key as a numbered write of the stream.
-  mutating func write(_ key: String, _ value: String?, number: Int64) {
+  mutating func write(_ key: String, _ value: Entry?, number: Int64) {
     set(key, value)
     journal.append((number, key, value))
   }

@@ -116,8 +116,12 @@ struct ScriptStage: ~Copyable {
     var commands: [[String]] = []
     for part in step.prefix.split(whereSeparator: { "/;|".contains($0) }) {
       commands.append([])
-      for word in Command.words(of: tagged(String(part))) {
-        if Command.names.contains(word), commands.last?.isEmpty == false { commands.append([]) }
+      let words = Command.words(of: tagged(String(part)))
+      for (index, word) in words.enumerated() {
+        // GET without a key is the option of SET.
+        let next = words.dropFirst(index + 1).first
+        let isOption = word == "GET" && next.map { (SetOptions.names + Command.names).contains($0) } ?? true
+        if Command.names.contains(word), !isOption, commands.last?.isEmpty == false { commands.append([]) }
         commands[commands.count - 1].append(word)
       }
     }
@@ -159,7 +163,9 @@ struct ScriptStage: ~Copyable {
   /// A command that recordings describe instead of giving it.
   private func described(_ step: ScriptStep, at node: Int) -> Command? {
     let words = step.command.split(whereSeparator: { $0 == " " || $0 == "," }).map(String.init)
-    guard words.count > 1 else { return nil }
+    guard words.count > 1, !words.dropFirst(3).contains(where: { SetOptions.names.contains($0.uppercased()) }) else {
+      return nil
+    }
     switch words[0] {
     case "SET" where words.count > 3 && words[1] == "new" && words[2] == "key":
       return .set("{\(tag)}\(words[3])", "v")

@@ -46,7 +46,8 @@ enum ClusterRunVerbs {
       4 (all keys have), 5 (dst is told that it serves the slot), 6 (so are the others). Steps only go forward.
       node: \(RedirectionScript.nodes.joined(separator: ", ")).
       prefix_commands: sent before on the same connection, like ASKING; may be empty.
-      command: as in redis-cli, one of \(Command.names.joined(separator: ", ")).
+      command: as in redis-cli, one of \(Command.names.joined(separator: ", ")). SET takes NX, XX, GET, EX, PX, EXAT, \
+      PXAT and KEEPTTL; a row takes 100 ms of simulated time and a stage 2 s, counted from 2025-01-01T00:00:00Z.
 
       With the columns \(CoverageScript.columns.joined(separator: ",")) it asks a cluster whose masters die instead, \
       for example yes,no,1 of 3 masters dead,HOST0,own GET (or other-live, dead; SET; no-key PING).
