@@ -104,8 +104,9 @@ public enum CacheStudy {
     let sizes = options.capacities.map { $0.resolved(footprint: prepared.footprint) }
     let runs = choices.flatMap { choice in sizes.map { (choice, $0) } }
     let ledger = ProgressLedger(runs: runs.count, report: options.progress)
+    let objections = prepared.trace.sampleObjections(capacities: sizes, ignoringSizes: options.ignoresSizes)
     var rows = ReplicationPool.map(count: runs.count, jobs: options.jobs) { index in
-      row(prepared, runs[index].0, runs[index].1, options, ledger)
+      row(prepared, runs[index].0, runs[index].1, options, ledger, objection: objections[index % sizes.count])
     }
     if options.comparesWithBelady && belady != nil {
       let reference = Array(rows.suffix(sizes.count))
@@ -147,13 +148,18 @@ public enum CacheStudy {
 
   private static func row(
     _ prepared: PreparedTrace, _ choice: PolicyChoice, _ capacity: Int64, _ options: CacheStudyOptions,
-    _ ledger: ProgressLedger
+    _ ledger: ProgressLedger, objection: String?
   ) -> CacheStudyRow {
     let trace = prepared.trace
     var row = CacheStudyRow(
       trace: trace.name, policy: choice.entry.description.name, parameters: choice.arguments.label,
       admission: options.admission.label, capacity: capacity, ignoresSizes: options.ignoresSizes,
       counts: ReplayCounts(), status: "ok")
+    defer { ledger.finishRun() }
+    if let objection {
+      row.status = "failed: \(objection)"
+      return row
+    }
     let scaled = trace.sampleRate < 1 ? Int64(Double(capacity) * trace.sampleRate) : capacity
     var setup = PolicySetup(
       capacity: scaled, objects: trace.objectCount, arguments: choice.arguments,
@@ -176,7 +182,6 @@ public enum CacheStudy {
     } catch {
       row.status = "failed: \(error)"
     }
-    ledger.finishRun()
     return row
   }
 

@@ -54,7 +54,7 @@ public struct CacheTierRow: Sendable {
   public var caches: Int
   /// Counts of all caches of the tier, as of one run; the capacity is that of one cache.
   public var run: CacheStudyRow
-  /// Share of all requests of the trace that this tier answered.
+  /// Share of the trace's requests after the warm-up that this tier answered.
   public var servedShare: Double
 
   /// Names of the columns.
@@ -98,7 +98,7 @@ public enum TierStudy {
         nanoseconds += (row.cpuNanosecondsPerRequest ?? 0) * Double(part.count)
         missed += recorded.missRecorder?.indices.map { part[Int($0)] } ?? []
       }
-      let served = Double(arriving.count - missed.count) / Double(max(trace.count, 1))
+      let served = Double(whole.counts.requests - whole.counts.misses) / Double(max(trace.count - trace.warmUpCount, 1))
       if whole.status == "ok" { whole.cpuNanosecondsPerRequest = nanoseconds / Double(max(arriving.count, 1)) }
       rows.append(CacheTierRow(tier: number + 1, caches: tier.caches, run: whole, servedShare: served))
       if whole.status != "ok" {

@@ -70,13 +70,7 @@ enum CacheVerb {
       capacities = try plottedShares.map { text in try CacheCapacity(text) }
     }
     if invocation.flag("mrc") {
-      let footprint = ignoresSizes ? Int64(trace.objectCount) : trace.footprintBytes
-      let points = MissRatioCurve.lru(
-        trace: trace,
-        capacities: capacities.isEmpty
-          ? MissRatioCurve.defaultCapacities(footprint: footprint)
-          : capacities.map { $0.resolved(footprint: footprint) },
-        ignoringSizes: ignoresSizes, jobs: jobs)
+      let points = try curve(of: trace, at: capacities, jobs: jobs, invocation)
       try draw(invocation) { CachePlot.chart(trace: $0, curve: points, ignoresSizes: ignoresSizes) }
       try OutputFormat.show(Table(MissRatioPoint.header, texts: points.map(\.fields)), invocation, option: "print")
       return .success
@@ -95,7 +89,10 @@ enum CacheVerb {
     let rows = CacheStudy.rows(trace: trace, options: options)
     progress.end()
     let footprint = ignoresSizes ? Int64(trace.objectCount) : trace.footprintBytes
-    if !rows.isEmpty, rows.allSatisfy({ $0.capacity >= footprint }) {
+    let firstRequests = trace.firstRequestCount
+    if !rows.isEmpty, options.sampleRate ?? 1 == 1,
+      rows.allSatisfy({ $0.status == "ok" && $0.capacity >= footprint && $0.counts.misses == firstRequests })
+    {
       complain("simrun: all that was asked for fits into each of these caches, so every miss is a first request")
     }
     try draw(invocation) { CachePlot.chart(trace: $0, rows: rows, ignoresSizes: ignoresSizes) }
@@ -106,6 +103,25 @@ enum CacheVerb {
       named: ["trace"])
     try OutputFormat.show(table, invocation, option: "print")
     return .success
+  }
+
+  /// The points of `--mrc`, without those for which a sample is too small.
+  private static func curve(
+    of whole: RequestTrace, at capacities: [CacheCapacity], jobs: Int, _ invocation: Invocation
+  ) throws -> [MissRatioPoint] {
+    let ignoresSizes = invocation.flag("ignore-object-size")
+    let footprint = ignoresSizes ? Int64(whole.objectCount) : whole.footprintBytes
+    let sizes =
+      capacities.isEmpty
+      ? MissRatioCurve.defaultCapacities(footprint: footprint) : capacities.map { $0.resolved(footprint: footprint) }
+    let trace = whole.sampled(rate: try invocation.measure("sample", .fraction, in: 1e-6...1) ?? 1)
+    let objections = trace.sampleObjections(capacities: sizes, ignoringSizes: ignoresSizes)
+    let kept = zip(sizes, objections).filter { $0.1 == nil }.map(\.0)
+    if let objection = objections.compactMap(\.self).last {
+      guard !kept.isEmpty else { throw invocation.error("sample", objection, suggestion: "a larger rate") }
+      complain("simrun: \(sizes.count - kept.count) sizes were left out, because \(objection)")
+    }
+    return MissRatioCurve.lru(trace: trace, capacities: kept, ignoringSizes: ignoresSizes, jobs: jobs)
   }
 
   /// Refuses options that would do nothing beside `--mrc` or `--tiers`.
@@ -183,8 +199,7 @@ enum CacheVerb {
         throw invocation.error("warmup", "nothing would be counted, the trace lasts \(length) s")
       }
     }
-    guard invocation.flag("mrc"), let rate = try invocation.number("sample", in: 1e-6...1) else { return trace }
-    return trace.sampled(rate: rate)
+    return trace
   }
 
   private static func policies(_ invocation: Invocation) throws -> [PolicyChoice] {
