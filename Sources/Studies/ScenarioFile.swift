@@ -86,7 +86,8 @@ public struct ScenarioFile: Sendable {
       let text = try InputFile.bytes(manifest)
       guard Presentation.isManifest(head: text) else { return try SegmentPattern(title: try PlayTitle(path: manifest)) }
       let ladder = try MediaLadder(text: text, manifest: manifest)
-      notes += ((ladder.isMeasured ? [] : [ladder.sizeNote]) + ladder.notes).map { "\(manifest): \($0)" }
+      let own = [ladder.isMeasured ? nil : ladder.sizeNote, P1203Session.codecNote(for: ladder)].compactMap(\.self)
+      notes += (own + ladder.notes).map { "\(manifest): \($0)" }
       return try SegmentPattern(ladder: ladder, source: manifest, keepsOrder: !scenario.catalog.rungs.isEmpty)
     }
     if let media = scenario.ingest?.chunks.media, !media.isEmpty {

@@ -68,7 +68,7 @@ extension PlayTitle {
       let share = audio.duration.seconds / lowest.duration.seconds
       audioKbps = Double(audio.measuredBandwidth) / 1000 * (share < 0.95 ? share : 1)
     }
-    notes = [ladder.sizeNote] + ladder.notes
+    notes = [ladder.sizeNote] + ladder.notes + [P1203Session.codecNote(for: ladder)].compactMap(\.self)
     if let other = representations.first(where: { !$0.isCut(at: boundaries) }) {
       notes.append("\(other.id) is cut at other times than \(lowest.id), whose segments are used for all rungs")
     }

@@ -43,6 +43,14 @@ public struct PlayTitle: Sendable {
   /// Playing time in seconds.
   var lengthSeconds: Double { starts.last?.seconds ?? Double(segmentCount) * segmentMs / 1000 }
 
+  /// Number of segments up to the one that reaches a playing time in seconds; the table repeats.
+  func segmentCount(reaching seconds: Double) -> Int {
+    guard let total = starts.last?.seconds else { return max(1, Int((seconds * 1000 / segmentMs).rounded(.up))) }
+    let rounds = (seconds / total).rounded(.down)
+    let rest = seconds - rounds * total - 1e-9
+    return max(1, Int(rounds) * segmentCount + starts.prefix { $0.seconds < rest }.count)
+  }
+
   /// Pixels of a picture at one of the bitrates; what is usual where the title does not tell.
   func pixels(kbps: Double) -> Double {
     guard let quality = bitratesKbps.firstIndex(of: kbps), pixels.indices.contains(quality), pixels[quality] > 0 else {
@@ -60,13 +68,12 @@ public struct PlayTitle: Sendable {
   /// Where the first `count` segments start; a longer title repeats.
   ///
   /// Every start is computed from its own tick, so that nothing drifts.
-  func starts(count: Int) -> [SimDuration] {
-    (0..<count).map { index in
-      guard let total = starts.last else {
-        return .nanoseconds(Int64((Double(index) * segmentMs * 1e6).rounded()))
-      }
-      return total * Int64(index / segmentCount) + starts[index % segmentCount]
-    }
+  func starts(count: Int) -> [SimDuration] { (0..<count).map(start(ofSegment:)) }
+
+  /// Where a segment of the repeated title starts.
+  func start(ofSegment index: Int) -> SimDuration {
+    guard let total = starts.last else { return .nanoseconds(Int64((Double(index) * segmentMs * 1e6).rounded())) }
+    return total * Int64(index / segmentCount) + starts[index % segmentCount]
   }
 
   /// Lends the title to `body` as a session sees it.

@@ -194,16 +194,18 @@ public struct PlayOptions: Sendable, Equatable {
     }
     require(isUsable(gammaP, from: 1.001, to: 1e6), "--gamma-p", "\(gammaP) is not above 1")
     require(isUsable(networkMultiplier, from: 1e-6, to: 1e6), "--network-multiplier", "it must be positive")
+    var length = title.lengthSeconds
     if let movieSeconds {
+      let count = isUsable(movieSeconds, from: 1e-3, to: 1e9) ? title.segmentCount(reaching: movieSeconds) : .max
       require(
-        isUsable(movieSeconds, from: 1e-3, to: segmentSeconds * Double(PlayTitle.mostSegments)), "--movie-length",
-        "\(movieSeconds) s is no length of a title")
+        count <= PlayTitle.mostSegments, "--movie-length",
+        "\(movieSeconds) s is no length of a title, which has 1 to \(PlayTitle.mostSegments) segments")
+      length = count <= PlayTitle.mostSegments ? title.start(ofSegment: count).seconds : .infinity
     }
     if let seek {
       require(
         isUsable(seek.whenSeconds, from: 0, to: 1e9) && isUsable(seek.toSeconds, from: 0, to: 1e9), "--seek",
         "a jump goes from one time to another")
-      let length = movieSeconds.map { ($0 / segmentSeconds).rounded(.up) * segmentSeconds } ?? title.lengthSeconds
       require(
         live != nil || profile == .pensieve || max(seek.whenSeconds, seek.toSeconds) < length, "--seek",
         "the title lasts \(NumberText.shortest(length)) s: there is no jump from \(NumberText.shortest(seek.whenSeconds)) s to "

@@ -12,7 +12,12 @@ public struct PlayReport: Sendable {
   /// Names of the columns of `segments`.
   public let segmentColumns: [String]
   /// A row a request, or a chunk in the Pensieve profile.
-  public let segments: [[String]]
+  ///
+  /// - Complexity: O(requests) on every access: the rows are formatted only when they are asked for.
+  public var segments: [[String]] { formatSegments() }
+  private let formatSegments: @Sendable () -> [[String]]
+  /// Options and inputs that the profile did not follow, one line each.
+  package private(set) var notes: [String] = []
   /// What the viewer saw; `nil` in the profiles of other simulators.
   public let quality: SessionQoE?
 
@@ -29,8 +34,18 @@ public struct PlayReport: Sendable {
       columns = SabreResult.columns
       row = result.fields
       segmentColumns = SabreRequest.columns
-      segments = log.map(\.fields)
+      formatSegments = { log.map(\.fields) }
       quality = nil
+      let count = options.movieSeconds.map { ($0 * 1000 / title.segmentMs).rounded(.up) } ?? Double(title.segmentCount)
+      if let seek = options.seek, count < 2 || seek.whenSeconds * 1000 > (count - 1) * title.segmentMs {
+        notes.append(
+          "--seek had no effect: the sabre profile seeks only before a request, and the last one comes earlier")
+      }
+      if !title.starts.isEmpty {
+        notes.append(
+          "the sabre profile plays every segment for \(NumberText.shortest(title.segmentMs / 1000)) s, the longest duration"
+        )
+      }
     case .pensieve:
       let (result, log) = PensieveProfile.play(
         title: title, samples: network.samples.scaled(by: options.networkMultiplier), rule: options.abr.name,
@@ -38,15 +53,17 @@ public struct PlayReport: Sendable {
       columns = PensieveResult.columns
       row = result.fields
       segmentColumns = PensieveChunk.columns
-      segments = log.map(\.fields)
+      formatSegments = { log.map(\.fields) }
       quality = nil
     case .platform:
       let session = try PlayedSession(playing: title, over: network.trace, options)
       columns = PlayedSession.columns + (session.live == nil ? [] : LivePlaces.columns)
       row = session.fields + (session.live?.fields ?? [])
       segmentColumns = TraceRequest.columns + (session.live == nil ? [] : LivePlaces.requestColumns)
-      segments = session.requests.enumerated().map { index, request in
-        request.fields + (session.live?.requestFields(index) ?? [])
+      formatSegments = {
+        session.requests.enumerated().map { index, request in
+          request.fields + (session.live?.requestFields(index) ?? [])
+        }
       }
       quality = session.qoe
     }

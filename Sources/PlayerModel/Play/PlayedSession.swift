@@ -11,6 +11,8 @@ struct PlayedSession {
   let qoe: SessionQoE
   /// Every request.
   let requests: [TraceRequest]
+  /// Number of the requests before a seek that emptied the buffer; later ones replace none of them.
+  let requestsBeforeSeek: Int
   /// Bytes that were received, kept or not.
   let receivedBytes: Int64
   /// When the last frame was over.
@@ -23,11 +25,13 @@ struct PlayedSession {
   /// Plays a title.
   init(title: PlayTitle, trace: NetworkTrace, options: PlayOptions) {
     let settings = options.playerSettings
-    let segments = options.movieSeconds.map { max(1, Int(($0 * 1000 / title.segmentMs).rounded(.up))) }
+    let segments = options.movieSeconds.map(title.segmentCount(reaching:))
     let network = options.network(trace)
     abr = options.abr.name
     live = nil
-    (qoe, requests, receivedBytes, end, opinion) = title.withView(segments: segments, audioKbps: options.audioKbps) {
+    (qoe, requests, requestsBeforeSeek, receivedBytes, end, opinion) = title.withView(
+      segments: segments, audioKbps: options.audioKbps
+    ) {
       view in
       var session = TraceSession(
         network: network, settings: settings, title: view, abandons: options.abandons, seek: options.seek)
@@ -35,6 +39,7 @@ struct PlayedSession {
       let (player, end) = session.run()
       return (
         SessionQoE(folding: session.log, lowestKbps: title.bitratesKbps[0]), session.requests,
+        session.requestsBeforeSeek ?? 0,
         player.statistics.receivedBytes, end,
         P1203Session(
           session.log, pixels: { title.pixels(kbps: $0) }, audioKbps: options.audioKbps ?? title.audioKbps
@@ -50,24 +55,34 @@ struct PlayedSession {
     self.abr = abr
     self.qoe = qoe
     self.requests = requests
+    requestsBeforeSeek = 0
     self.receivedBytes = receivedBytes
     self.end = end
     self.live = live
     opinion = nil
   }
 
+  /// What became of each request.
+  var outcomes: [PlayerLog.Outcome] {
+    var outcomes = [PlayerLog.Outcome](repeating: .abandoned, count: requests.count)
+    for part in [0..<requestsBeforeSeek, requestsBeforeSeek..<requests.count] {
+      var fetchedLater = Set<Int>(minimumCapacity: part.count)
+      for index in part.reversed() where requests[index].abandonTo == nil {
+        outcomes[index] = fetchedLater.insert(requests[index].segment).inserted ? .played : .replaced
+      }
+    }
+    return outcomes
+  }
+
   /// The session as a log of its requests.
   var log: PlayerLog {
-    var latest: [Int: Int] = [:]
-    for (index, request) in requests.enumerated() where request.abandonTo == nil { latest[request.segment] = index }
-    return PlayerLog(
+    PlayerLog(
       source: abr.rawValue,
-      requests: requests.enumerated().map { index, request in
+      requests: zip(requests, outcomes).map { request, outcome in
         PlayerLog.Request(
           segment: request.segment, quality: request.quality, bytes: request.receivedBytes,
           sentSeconds: request.sentAt.seconds, firstByteSeconds: request.firstByteAt.seconds,
-          endSeconds: request.endedAt.seconds, levelSeconds: request.level.seconds,
-          outcome: request.abandonTo != nil ? .abandoned : latest[request.segment] == index ? .played : .replaced)
+          endSeconds: request.endedAt.seconds, levelSeconds: request.level.seconds, outcome: outcome)
       })
   }
 }
@@ -106,11 +121,12 @@ extension PlayedSession {
   ]
 
   var fields: [String] {
-    let log = log
-    let qualities = log.summary.qualities
+    let outcomes = outcomes
+    // A player that fetches segments again goes on in order from there, so the requests that stay are in playing order.
+    let qualities = requests.indices.filter { outcomes[$0] == .played }.map { requests[$0].quality }
     let startup = qoe.startup?.seconds ?? 0
     let loss = EngagementLoss().totalLoss(startupSeconds: startup, rebufferRatio: qoe.rebufferRatio)
-    func count(_ outcome: PlayerLog.Outcome) -> String { "\(log.requests.count { $0.outcome == outcome })" }
+    func count(_ outcome: PlayerLog.Outcome) -> String { "\(outcomes.count { $0 == outcome })" }
     let number = NumberText.shortest
     return [
       abr.rawValue, "\(qualities.count)", "\(requests.count)", count(.abandoned), count(.replaced), number(startup),

@@ -31,6 +31,8 @@ struct TraceSession<Network: NetworkSource> {
   var hasStarved = false
 
   var requests: [TraceRequest] = []
+  /// Number of the requests before a seek that emptied the buffer; `nil` if there was none.
+  private(set) var requestsBeforeSeek: Int?
   var log = [SessionRecord(.playRequested, at: .zero)]
   /// Bitrates of the buffered segments that have not begun to play, and where they begin.
   private var upcoming: [(start: SimDuration, kbps: Double)] = []
@@ -60,7 +62,12 @@ struct TraceSession<Network: NetworkSource> {
     session: while true {
       seekIfDue()
       switch player.nextRequest(at: now, settings: settings, title: title) {
-      case .nothing: break session
+      case .nothing:
+        // Every segment is there, but the viewer may still have to reach the place of the seek.
+        guard let seek = seekPending, let due = player.buffer.time(ofPlayhead: .seconds(seek.whenSeconds)), due > now,
+          .seconds(seek.whenSeconds) < title.duration
+        else { break session }
+        pass(until: due)
       case .wait(let until): pass(until: until)
       case .request(let segment, let quality, let sendAt):
         if sendAt > now { pass(until: sendAt) }
@@ -118,6 +125,7 @@ struct TraceSession<Network: NetworkSource> {
       playing = playing.map { _ in (now, playhead) }
       return
     }
+    requestsBeforeSeek = requests.count
     if player.buffer.hasStarted { log.append(SessionRecord(.seekBegan, at: now)) }
     moved()
   }

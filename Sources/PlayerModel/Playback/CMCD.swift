@@ -2,7 +2,7 @@
 
 public import SimEngine
 
-/// The CMCD keys of one request, version 1.
+/// The CMCD keys of one request: version 1, or version 2 where there is a latency, for which version 1 has no key.
 ///
 /// Throughputs are rounded to 100 kbit/s, buffer lengths and deadlines to 100 ms, as the specification asks; keys are sorted,
 /// joined by commas; true flags stand bare and false ones are left out; strings are quoted.
@@ -66,7 +66,7 @@ public struct CMCD: Sendable, Equatable {
   public var sessionID: String?
   /// Whether the title is live (`st`); `nil` to say nothing.
   public var isLive: Bool?
-  /// How far the picture on the screen is behind the live edge, in milliseconds (`ltc`, CTA-5004-A).
+  /// How far the picture on the screen is behind the live edge, in milliseconds (`ltc`, version 2).
   public var latencyMs: Double?
 
   /// Nothing to tell.
@@ -123,24 +123,35 @@ public struct CMCD: Sendable, Equatable {
     func add(_ key: String, _ value: String?, _ field: Field) {
       if let value { body(key, value, field) }
     }
-    add("bl", bufferMs.map { Self.hundreds($0) }, .request)
-    add("br", bitrateKbps.map { Self.whole($0) }, .object)
+    // Version 2 has a list, one item a media type, where version 1 has one value.
+    let isVersion2 = latencyMs != nil
+    func list(_ item: String) -> String { isVersion2 ? "(\(item))" : item }
+    add("bl", bufferMs.map { list(Self.hundreds($0)) }, .request)
+    add("br", bitrateKbps.map { list(Self.whole($0)) }, .object)
     if hasStarved { body("bs", nil, .status) }
     add("cid", contentID.map { Self.quoted(String($0.prefix(64))) }, .session)
     add("d", durationMs.map { Self.whole($0) }, .object)
     add("dl", deadlineMs.map { Self.hundreds($0) }, .request)
     add("ltc", latencyMs.map { Self.whole($0) }, .request)
-    add("mtp", throughputKbps.map { Self.hundreds($0) }, .request)
-    add("nor", nextObject.map { Self.quoted(Self.percentEncoded($0)) }, .request)
-    add("nrr", nextRange.map { Self.quoted($0) }, .request)
+    add("mtp", throughputKbps.map { list(Self.hundreds($0)) }, .request)
+    if isVersion2 {
+      let range = nextRange.map { ";r=" + Self.quoted($0) } ?? ""
+      add("nor", nextObject.map { list(Self.quoted($0) + range) }, .request)
+    } else {
+      add("nor", nextObject.map { Self.quoted(Self.percentEncoded($0)) }, .request)
+      add("nrr", nextRange.map { Self.quoted($0) }, .request)
+    }
     add("ot", objectType?.rawValue, .object)
-    add("pr", playbackRate == 1 ? nil : "\(playbackRate)", .session)
+    // A decimal has at most three places (RFC 8941 section 3.3.2).
+    let rate = (playbackRate * 1000).rounded() / 1000
+    add("pr", rate == 1 ? nil : "\(rate)", isVersion2 ? .status : .session)
     add("rtp", requestedKbps.map { Self.hundreds($0) }, .status)
     add("sf", format?.rawValue, .session)
     add("sid", sessionID.map { Self.quoted($0) }, .session)
     add("st", isLive.map { $0 ? "l" : "v" }, .session)
     if isStartup { body("su", nil, .request) }
-    add("tb", topBitrateKbps.map { Self.whole($0) }, .object)
+    add("tb", topBitrateKbps.map { list(Self.whole($0)) }, .object)
+    if isVersion2 { body("v", "2", .session) }
   }
 
   private static func whole(_ value: Double) -> String { String(Int64(min(max(value, 0), 1e15).rounded())) }

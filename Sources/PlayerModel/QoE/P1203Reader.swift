@@ -1,5 +1,6 @@
 // P.1203 input reports from JSON: I11, I13, I23 and IGen, as the public software reads them.
 
+package import MediaFormats
 public import TextFormats
 
 extension P1203Session {
@@ -71,6 +72,30 @@ extension P1203Session {
     self.init(
       audio: audio, video: video, stalls: stalls, displayPixels: display,
       isHandheld: device == "mobile" || device == "handheld")
+  }
+}
+
+extension P1203Session {
+  /// Whether P.1203.1 rates a video codec, given by name or as in a manifest; it knows H.264 only.
+  static func rates(videoCodec name: String) -> Bool {
+    ["h264", "h.264", "avc", "davc"].contains { name.lowercased().hasPrefix($0) }
+  }
+
+  /// Refuses a report with a video codec that is not rated; one without a codec is taken for H.264.
+  static func checkVideoCodecs(of report: JSONNode) throws(InputError) {
+    var ignored: [InputDiagnostic] = []
+    for codec in report["I13"]?.items("segments", &ignored).compactMap({ $0["codec"] }) ?? []
+    where !rates(videoCodec: codec.label ?? "") {
+      throw InputError(
+        codec.place, "'\(codec.label ?? codec.kindPhrase)' is no rated video codec: P.1203 rates H.264 only",
+        suggestion: "h264, or --model yin")
+    }
+  }
+
+  /// A note for a ladder whose video is scored as if it were H.264; `nil` if it is H.264 or does not say.
+  package static func codecNote(for ladder: MediaLadder) -> String? {
+    guard let codec = ladder.videoCodec, !rates(videoCodec: codec) else { return nil }
+    return "the video is \(codec), but mos and picture_quality rate it as H.264, the only codec of P.1203"
   }
 }
 

@@ -58,6 +58,7 @@ public struct QoEReport: Sendable {
       let session = try P1203Session(report: item.report)
       switch options.model {
       case .p1203:
+        try P1203Session.checkVideoCodecs(of: item.report)
         guard let result = session.scored(fast: options.fast, amendment: options.amendment) else {
           throw InputError(item.report.place, "less than a second was seen")
         }

@@ -92,6 +92,7 @@ enum PlayVerb {
         try PlayTitle(path: path, segmentMs: ($0.chunkSeconds ?? LiveOptions.standardChunk) * 1000)
       }
       ?? PlayTitle(path: path)
+    MediaVerbs.report(title.notes, about: path)
     if let path = invocation.text("against") {
       let log = try PlayerLog(path: path, title: title)
       let network = try invocation.text("network").map { try RecordedNetwork(path: $0) }
@@ -101,6 +102,7 @@ enum PlayVerb {
     } else {
       let report = try PlayReport(
         title: title, network: try RecordedNetwork(path: try needed("network")), options: options)
+      for note in report.notes { complain("simrun: \(note)") }
       try write(Table(report.segmentColumns, texts: report.segments), invocation)
       try OutputFormat.show(Table(report.columns, texts: [report.row], named: ["qualities"]), invocation)
     }
@@ -108,8 +110,8 @@ enum PlayVerb {
   }
 
   /// Writes the log of requests, if one is asked for.
-  private static func write(_ segments: Table, _ invocation: Invocation) throws {
-    if let path = invocation.text("segments") { try AtomicFile.write(segments, to: path) }
+  private static func write(_ segments: @autoclosure () -> Table, _ invocation: Invocation) throws {
+    if let path = invocation.text("segments") { try AtomicFile.write(segments(), to: path) }
   }
 
   private static func options(_ invocation: Invocation) throws -> PlayOptions {

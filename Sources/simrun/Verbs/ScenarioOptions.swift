@@ -42,6 +42,7 @@ enum ScenarioOptions {
       overrides.append(ScenarioOverride(path: "fidelity", value: "exact", origin: "--exact"))
     }
     let file = try ScenarioFile(path: invocation.required("SCENARIO"), overrides: overrides)
+    for note in file.notes { complain("simrun: \(note)") }
     guard let until = try invocation.quantity("until", .duration, in: 1...Int64.max) else { return file }
     guard let shortened = file.ending(after: SimDuration(nanoseconds: until)) else {
       let warmup = DisplayNumber.significant(file.scenario.warmup.seconds)
