@@ -72,6 +72,8 @@ let package = Package(
     .systemLibrary(name: "CGSL", pkgConfig: "gsl", providers: [.apt(["libgsl-dev"])]),
     .systemLibrary(name: "CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
     .systemLibrary(name: "CZstd", pkgConfig: "libzstd", providers: [.apt(["libzstd-dev"])]),
+    .systemLibrary(name: "CBzip2", providers: [.apt(["libbz2-dev"])]),
+    .systemLibrary(name: "CLzma", pkgConfig: "liblzma", providers: [.apt(["liblzma-dev"])]),
     .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
     .systemLibrary(name: "CPrefetch"),
     .systemLibrary(name: "CBLAS", pkgConfig: "openblas", providers: [.apt(["libopenblas-dev"])]),
@@ -81,7 +83,7 @@ let package = Package(
 
     // Ground floor: the clock, and the text that people write.
     module("SimEngine", ["CGSL"]),
-    module("TextFormats", ["CZlib", "CZstd"]),
+    module("TextFormats", ["CZlib", "CZstd", "CBzip2", "CLzma"]),
     coldModule("Arguments", ["TextFormats"]),
 
     // Formats and numerics: know no clock.
@@ -139,7 +141,7 @@ let package = Package(
       ], whenTested: unoptimised),
 
     // What commands share, and the commands of QuantEval.
-    coldModule("Commands", ["Arguments", "Reporting"]),
+    coldModule("Commands", ["Arguments", "Reporting", "TextFormats"]),
     coldModule(
       "QuantCommands",
       [

@@ -53,8 +53,8 @@ struct QueueingTable {
 
   static func read() throws -> [Row] {
     // Columns in the order of the file, for the label.
-    var reader = try CSVReader(file: Reference.path("net/queueing.csv"))
-    let header = try reader.next()?.texts ?? []
+    let reader = try TableReader(TextInput(path: Reference.path("net/queueing.csv")), columns: [])
+    let header = reader.header.names
     var rows: [Row] = []
     while let line = try reader.next() {
       if let row = row(Array(zip(header, line.texts))) { rows.append(row) }

@@ -82,8 +82,9 @@ private struct ScaleRun {
     wallSeconds = figure("wall_s")
     cpuSeconds = figure("cpu_s")
     megabytes = figure("peak_memory_bytes") / 1e6
-    var reader = try CSVReader(file: folder + "/summary.csv")
-    let columns = try reader.header(["component", "entity", "metric", "value"])
+    let names = ["component", "entity", "metric", "value"]
+    let reader = try TableReader(TextInput(path: folder + "/summary.csv"), columns: names)
+    let columns = try reader.header.find(names, others: .ignore).required
     while let row = try reader.next() {
       if row[columns[1]] == "all" { figures["\(row[columns[0]]).\(row[columns[2]])"] = Double(row[columns[3]]) }
     }

@@ -1,2 +1,3 @@
 // The part of libzstd that simrun calls.
 #include <zstd.h>
+#include <zstd_errors.h>

@@ -2,6 +2,8 @@
 
 public import Arguments
 import Glibc
+import Synchronization
+import TextFormats
 
 /// A verb with what it does.
 public struct VerbAction: Sendable {
@@ -21,6 +23,20 @@ public struct VerbAction: Sendable {
 public func complain(_ text: String) {
   // What was printed before comes before it, also where both go to one file.
   fflush(nil)
-  let line = Array((text + "\n").utf8)
+  let line = Array((text.safeForTerminal + "\n").utf8)
   _ = write(STDERR_FILENO, line, line.count)
+}
+
+/// Prints a line like Swift's `print`, which it hides in every command, with control characters made visible.
+package func print(_ text: String, terminator: String = "\n") {
+  Swift.print(text.safeForTerminal, terminator: terminator)
+}
+
+/// Runs `body` and shows each warning of a reader once, however often its file is read.
+package func showingInputWarnings<Result>(_ body: () throws -> Result) rethrows -> Result {
+  let shown = Mutex<Set<InputDiagnostic>>([])
+  return try InputWarnings.handling(
+    with: { warning in
+      if shown.withLock({ $0.insert(warning).inserted }) { complain("simrun: warning: \(warning)") }
+    }, body)
 }

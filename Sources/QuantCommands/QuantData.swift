@@ -80,7 +80,7 @@ enum QuantData {
       settings.values[String(text[..<split])] = value
     }
     settings.output = invocation.text("output")
-    if let path = invocation.text("data"), !path.hasSuffix(".csv") {
+    if let path = invocation.text("data"), !isTable(path, invocation) {
       settings.dataShapes = try NumpyArray.shapes(path)
     }
     return settings
@@ -132,10 +132,17 @@ enum QuantData {
     return try read(path, invocation, network, split: split).inputs
   }
 
+  /// Whether data is a table: by its name, or, for a pipe and other names, by the option that only tables have.
+  private static func isTable(_ path: String, _ invocation: Invocation) -> Bool {
+    let name = path.lowercased()
+    if name.hasSuffix(".npy") || name.hasSuffix(".npz") || name.contains(".npz:") { return false }
+    return name.hasSuffix(".csv") || name.hasSuffix(".tsv") || invocation.isGiven("features")
+  }
+
   private static func read(
     _ path: String, _ invocation: Invocation, _ network: Network, split: String?
   ) throws -> DataRows {
-    guard path.hasSuffix(".csv") else {
+    guard isTable(path, invocation) else {
       if path.hasSuffix(".npz"), network.inputs.count > 1 {
         return try DataRows(NumpyArray.members(path), for: network, source: path)
       }

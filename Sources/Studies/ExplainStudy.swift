@@ -89,11 +89,12 @@ private struct Summary {
   private var values: [String: (sum: Double, count: Int)] = [:]
 
   init(path: String) throws {
-    var reader = try CSVReader(file: path)
-    let columns = try reader.header(["component", "entity", "metric", "value"])
+    let names = ["component", "entity", "metric", "value"]
+    let reader = try TableReader(TextInput(path: path), columns: names)
+    let columns = try reader.header.find(names, others: .ignore).required
     while let row = try reader.next() {
       // Where nothing was observed the field is empty.
-      guard let value = Double(row[columns[3]]) else { continue }
+      guard let value = Double(try row.quantity(columns[3])) else { continue }
       let key = Self.key(row[columns[0]], row[columns[1]], row[columns[2]])
       values[key, default: (0, 0)].sum += value
       values[key, default: (0, 0)].count += 1

@@ -48,12 +48,12 @@ struct FinishedReplications {
 
   /// Gives each row of a table to the replication that it belongs to.
   private mutating func read(_ file: String, in directory: OutputDirectory) throws {
-    var reader = try CSVReader(file: directory.path(of: file))
     let identity = ResultFiles.identityColumns
-    guard let header = try reader.next(), Array(header.texts.prefix(identity.count)) == identity else {
+    let reader = try TableReader(TextInput(path: directory.path(of: file)), columns: identity)
+    guard reader.header.names.starts(with: identity) else {
       throw InputError(InputPlace(source: file, line: 1), "this is no table of results")
     }
-    let columns = Array(header.texts.dropFirst(identity.count))
+    let columns = Array(reader.header.names.dropFirst(identity.count))
     let name = String(file.prefix { $0 != "." })
     while let row = try reader.next() {
       let configuration = row[1]

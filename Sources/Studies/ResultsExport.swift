@@ -36,14 +36,10 @@ struct ResultsExport {
   }
 
   private func copy(_ file: String, to table: RunRows.TableName, _ rows: RunRows) throws {
-    var reader = try CSVReader(file: folder.path(of: file))
-    guard let columns = try reader.next()?.texts else { return }
+    let reader = try TableReader(TextInput(path: folder.path(of: file)), columns: ResultFiles.identityColumns)
+    let columns = reader.header.names
     let insert = try rows.inserter(into: table, columns: columns)
     while let row = try reader.next() {
-      guard row.count == columns.count else {
-        throw InputError(
-          InputPlace(source: reader.source, line: row.line), "the row has \(row.count) fields, not \(columns.count)")
-      }
       try insert(columns.indices.map { Self.textColumns.contains(columns[$0]) ? .text(row[$0]) : Self.cell(row[$0]) })
     }
   }

@@ -29,7 +29,7 @@ public struct ScenarioFile: Sendable {
   /// - Parameter overrides: values to replace, each with the words that asked for it, for messages.
   /// - Throws: `FileError` where a file is missing, `InputError` with every finding about the scenario or its media.
   public init(path: String, overrides: [ScenarioOverride] = []) throws {
-    var document = try JSONText(readingFile: path)
+    var document = try JSONText(readingFile: path, limit: InputLimits.scenarioBytes)
     for override in overrides { try document.set(path: override.path, to: override.value, origin: override.origin) }
     try self.init(path: path, document: document)
   }

@@ -81,7 +81,7 @@ enum Simrun {
         guard let action = actions.first(where: { $0.path == invocation.verb }) else {
           preconditionFailure("the verb \(invocation.verb) has no action")
         }
-        let status = try action.run(invocation)
+        let status = try showingInputWarnings { try action.run(invocation) }
         try flushOutput()
         return status
       }

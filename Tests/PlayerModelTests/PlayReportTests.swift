@@ -85,8 +85,7 @@ import TextFormats
     "the columns are those of the reference", .enabled(if: Reference.has("abr"), "\(Reference.absence)"))
   func referenceColumns() throws {
     func header(_ path: String) throws -> [String] {
-      var reader = CSVReader(bytes: try Reference.bytes(path), source: path)
-      return try reader.next()?.texts ?? []
+      try TableReader(TextInput(path: Reference.path(path)), columns: []).header.names
     }
     func columns(_ profile: PlayOptions.Profile) throws -> PlayReport {
       var options = PlayOptions(abr: AbrSpecification(.bufferBased))

@@ -48,8 +48,8 @@ public enum Reference {
 
   /// The rows of a table, each by the names of its columns.
   public static func table(_ name: String) throws -> [[String: String]] {
-    var reader = CSVReader(bytes: try bytes(name), source: name)
-    guard let header = try reader.next()?.texts else { return [] }
+    let reader = try TableReader(TextInput(path: path(name)), columns: [])
+    let header = reader.header.names
     var rows: [[String: String]] = []
     while let row = try reader.next() { rows.append(Dictionary(uniqueKeysWithValues: zip(header, row.texts))) }
     return rows
@@ -57,8 +57,8 @@ public enum Reference {
 
   /// The rows of a table with only the columns named, in their order.
   public static func rows(_ name: String, _ columns: [String]) throws -> [[String]] {
-    var reader = CSVReader(bytes: try bytes(name), source: name)
-    let indices = try reader.header(columns)
+    let reader = try TableReader(TextInput(path: path(name)), columns: columns)
+    let indices = try reader.header.find(columns, others: .ignore).required
     var rows: [[String]] = []
     while let row = try reader.next() { rows.append(indices.map { row[$0] }) }
     return rows

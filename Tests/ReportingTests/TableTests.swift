@@ -126,8 +126,8 @@ import Testing
     try writer.end()
     #expect(folder.names.allSatisfy { $0 != "t.csv" })
     try file.commit()
-    var reader = try CSVReader(file: "\(folder.path)/t.csv")
-    let columns = try reader.header(["c", "run", "b"])
+    let reader = try TableReader(TextInput(path: "\(folder.path)/t.csv"), columns: ["run"])
+    let columns = try reader.header.find(["c", "run", "b"]).required
     var count = 0
     while let row = try reader.next() {
       #expect(try row.integer(columns[1]) == Int64(count / 5_000))

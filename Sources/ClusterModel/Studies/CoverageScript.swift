@@ -37,8 +37,8 @@ public struct CoverageScript: Sendable {
   /// Reads a script.
   /// - Throws: `InputError` for a missing column, `FileError` for a file that cannot be read.
   public init(file path: String) throws {
-    var reader = try CSVReader(file: path)
-    let columns = try reader.header(Self.columns)
+    let reader = try TableReader(TextInput(path: path), columns: Self.columns)
+    let columns = try reader.header.find(Self.columns, others: .ignore).required
     while let row = try reader.next() {
       steps.append(Step(fields: columns.map { row[$0] }, place: row.place(columns[columns.count - 1])))
     }
@@ -46,8 +46,7 @@ public struct CoverageScript: Sendable {
 
   /// Whether a file has the columns of such a script.
   public static func isOne(file path: String) -> Bool {
-    guard var reader = try? CSVReader(file: path) else { return false }
-    return (try? reader.header(columns)) != nil
+    (try? TableReader(TextInput(path: path), columns: columns).header.find(columns, others: .ignore)) != nil
   }
 
   /// The answer to every command, in order.

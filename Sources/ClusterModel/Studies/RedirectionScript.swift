@@ -37,8 +37,9 @@ public struct RedirectionScript: Sendable {
   /// Reads a script: CSV with the columns `step,node,prefix_commands,command`; others are ignored.
   /// - Throws: `InputError` for a missing column, `FileError` for a file that cannot be read.
   public init(file path: String) throws {
-    var reader = try CSVReader(file: path)
-    let columns = try reader.header(["step", "node", "prefix_commands", "command"])
+    let names = ["step", "node", "prefix_commands", "command"]
+    let reader = try TableReader(TextInput(path: path), columns: names)
+    let columns = try reader.header.find(names, others: .ignore).required
     steps = []
     while let row = try reader.next() {
       steps.append(

@@ -16,17 +16,19 @@ extension PlayerLog {
   /// Numbers count from the first segment of the stream, 0. What was not found is left out.
   /// - Throws: `FileError`, or `InputError` with the place.
   public init(path: String, title: PlayTitle) throws {
-    try self.init(csv: try InputFile.bytes(path), source: path, title: title)
+    try self.init(try TextInput(path: path), title: title)
   }
 
   /// Reads one run from the bytes of a table; see `init(path:title:)`.
   /// - Throws: `InputError` with the place.
   public init(csv bytes: [UInt8], source: String, title: PlayTitle) throws {
-    var reader = CSVReader(bytes: bytes, source: source)
-    guard let header = try reader.next() else {
-      throw InputError(InputPlace(source: source, line: 1), "the log is empty")
-    }
-    let columns = try LogColumns(header)
+    try self.init(TextInput(bytes: bytes, source: source), title: title)
+  }
+
+  private init(_ input: TextInput, title: PlayTitle) throws {
+    let source = input.source
+    let reader = try TableReader(input, columns: ["bytes", "request_s", "end_s"])
+    let columns = try LogColumns(reader.header)
     var run: [String]?
     var requests: [Request] = []
     var objects: [LiveObject] = []
@@ -98,9 +100,8 @@ private struct LogColumns {
   /// Where the columns of a live log are.
   let live: (seconds: Int, part: Int?, made: Int)?
 
-  init(_ header: CSVRow) throws(InputError) {
-    let names = header.texts
-    func position(_ name: String) -> Int? { names.firstIndex(of: name) }
+  init(_ header: TableHeader) throws(InputError) {
+    func position(_ name: String) -> Int? { header.column(name) }
     func needed(_ name: String, or other: Int? = nil) throws(InputError) -> Int {
       guard let position = position(name) ?? other else {
         throw InputError(
@@ -159,7 +160,7 @@ private struct LogColumns {
     }
     var outcome = PlayerLog.Outcome.played
     if let column = self.outcome {
-      guard let known = PlayerLog.Outcome(rawValue: row[column]) else {
+      guard let known = PlayerLog.Outcome(rawValue: row[column].lowercased()) else {
         throw InputError(
           row.place(column), "'\(row[column])' is no outcome of a request",
           suggestion: "one of \(PlayerLog.Outcome.allCases.map(\.rawValue).joined(separator: ", "))")

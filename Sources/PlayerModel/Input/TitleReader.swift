@@ -48,11 +48,10 @@ extension PlayTitle {
   /// - Parameter segmentMs: playing time of a segment in milliseconds, which the table does not tell.
   /// - Throws: `InputError` with the place of the first finding.
   public init(chunkBytes bytes: [UInt8], source: String, segmentMs: Double) throws {
-    var reader = CSVReader(bytes: bytes, source: source)
-    guard let header = try reader.next() else {
-      throw InputError(InputPlace(source: source, line: 1), "the table of chunk sizes is empty")
-    }
-    let names = header.texts
+    let reader = try TableReader(
+      TextInput(bytes: bytes, source: source), TableLayout.Hints { $0.hasSuffix("kbps") || $0.hasSuffix("bytes") })
+    let header = reader.header
+    let names = header.names.map { $0.lowercased() }
     let firstColumn = names.first.map { Self.bitrate(named: $0) == nil } == true ? 1 : 0
     var bitrates: [Double] = []
     let isNumbered =
@@ -71,9 +70,6 @@ extension PlayTitle {
     let columns = names.count - firstColumn
     var sizes: [Double] = []
     while let row = try reader.next() {
-      guard row.count == names.count else {
-        throw InputError(row.place(row.count - 1), "the row has \(row.count) fields, the header \(names.count)")
-      }
       for column in firstColumn..<names.count {
         let bytes = try row.integer(column)
         guard bytes > 0, bytes < 1 << 40 else {

@@ -52,14 +52,12 @@ public struct DataRows: Sendable {
   /// Reads rows from CSV.
   /// - Throws: `FileError`, or `InputError` for a missing column, a field that is no number, or no row of the split.
   public init(csv path: String, _ columns: Columns, rowShape: [Int]) throws {
-    var reader = try CSVReader(file: path)
-    guard let header = try reader.next()?.texts else {
-      throw InputError(InputPlace(source: path, line: 1), "the text is empty where a header row is wanted")
-    }
+    let reader = try TableReader(TextInput(path: path), columns: [columns.features.first, columns.features.last])
+    let header = reader.header.names
     func column(_ name: String) throws(InputError) -> Int {
-      if let index = header.firstIndex(of: name) { return index }
+      if let index = reader.header.column(name) { return index }
       throw InputError(
-        InputPlace(source: path, line: 1), "the column '\(name)' is missing",
+        reader.header.place, "the column '\(name)' is missing",
         suggestion: NameSuggestion.phrase(for: name, in: header))
     }
     let (first, last) = (try column(columns.features.first), try column(columns.features.last))
@@ -69,7 +67,7 @@ public struct DataRows: Sendable {
     let width = rowShape.reduce(1, *)
     guard last >= first, last - first + 1 == width else {
       throw InputError(
-        InputPlace(source: path, line: 1),
+        reader.header.place,
         "the columns \(columns.features.first) to \(columns.features.last) are \(last - first + 1), the model's input "
           + "\(rowShape) has \(width)")
     }
@@ -77,7 +75,7 @@ public struct DataRows: Sendable {
     var labels: [Int] = []
     var count = 0
     while let row = try reader.next() {
-      if let split, row[split] != columns.split { continue }
+      if let split, row[split].lowercased() != columns.split?.lowercased() { continue }
       for index in first...last {
         let value = try row.double(index)
         let scaled = Float(value * columns.scale)

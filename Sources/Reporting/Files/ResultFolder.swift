@@ -175,18 +175,12 @@ public struct ResultFolder: Sendable {
   /// Any table of the folder as text, its header first; `nil` where there is no such file.
   public func table(_ name: String) throws -> (columns: [String], rows: [[String]])? {
     guard Self.exists("\(path)/\(name)") else { return nil }
-    var reader = try CSVReader(file: "\(path)/\(name)")
-    guard let header = try reader.next()?.texts else { return nil }
+    let input = try TextInput(path: "\(path)/\(name)")
+    if try input.sample().text.isEmpty { return nil }
+    let reader = try TableReader(input, columns: ["scenario", "configuration", "replication", "metric"])
     var rows: [[String]] = []
-    while let row = try reader.next() {
-      guard row.count == header.count else {
-        throw InputError(
-          InputPlace(source: "\(path)/\(name)", line: row.line),
-          "the row has \(row.count) fields, the header \(header.count)")
-      }
-      rows.append(row.texts)
-    }
-    return (header, rows)
+    while let row = try reader.next() { rows.append(row.texts) }
+    return (reader.header.names, rows)
   }
 
   /// Whether the folder has a file.
@@ -197,12 +191,13 @@ public struct ResultFolder: Sendable {
   private static func read(
     _ path: String, _ names: [String], row: (CSVRow, [Int]) throws -> Void
   ) throws {
-    var reader = try CSVReader(file: path)
-    let columns = try reader.header(names)
+    let reader = try TableReader(TextInput(path: path), columns: names)
+    let columns = try reader.header.find(names, others: .ignore).required
     let widest = columns.max() ?? 0
     while let next = try reader.next() {
-      guard next.count > widest else {
-        throw InputError(InputPlace(source: path, line: next.line), "the row has only \(next.count) fields")
+      // simrun writes every cell, so a short row is a file that was cut off.
+      guard next.writtenCount > widest else {
+        throw InputError(InputPlace(source: path, line: next.line), "the row has only \(next.writtenCount) fields")
       }
       try row(next, columns)
     }

@@ -28,8 +28,9 @@ public struct ListedContent: Sendable, Equatable {
   public static func table(
     _ bytes: [UInt8], source: String, sites: [String], titles: [String]
   ) throws -> [ListedContent] {
-    var reader = CSVReader(bytes: bytes, source: source)
-    let columns = try reader.header(["site", "title", "rung", "from_s", "to_s", "asked_s", "disk", "held"])
+    let names = ["site", "title", "rung", "from_s", "to_s", "asked_s", "disk", "held"]
+    let reader = try TableReader(TextInput(bytes: bytes, source: source), columns: names)
+    let columns = try reader.header.find(names).required
     let siteNumbers = Dictionary(uniqueKeysWithValues: zip(sites, sites.indices))
     let titleNumbers = Dictionary(uniqueKeysWithValues: zip(titles, titles.indices))
     var rows: [ListedContent] = []
@@ -41,7 +42,8 @@ public struct ListedContent: Sendable, Equatable {
         throw ListedSession.unknown("title", row, columns[1], among: titles)
       }
       let disk: Int64
-      do throws(QuantityError) { disk = try Quantity.bytes(row[columns[6]]) } catch {
+      let size = try row.quantity(columns[6])
+      do throws(QuantityError) { disk = try Quantity.bytes(size) } catch {
         throw InputError([error.diagnostic(at: row.place(columns[6]))])
       }
       let from = try row.double(columns[3], in: 0...1e6)

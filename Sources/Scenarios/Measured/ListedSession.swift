@@ -52,10 +52,10 @@ public struct ListedSession: Sendable, Equatable {
   public static func table(
     _ bytes: [UInt8], source: String, sites: [String], titles: [String]
   ) throws -> [ListedSession] {
-    var reader = CSVReader(bytes: bytes, source: source)
-    let (columns, more) = try reader.header(
-      ["arrived_s", "site", "title", "from_s", "watch_s"],
-      optional: ["access_mbps", "top_rung", "first_rung", "actions"])
+    let required = ["arrived_s", "site", "title", "from_s", "watch_s"]
+    let reader = try TableReader(TextInput(bytes: bytes, source: source), columns: required)
+    let (columns, more) = try reader.header.find(
+      required, optional: ["access_mbps", "top_rung", "first_rung", "actions"])
     let siteNumbers = Dictionary(uniqueKeysWithValues: zip(sites, sites.indices))
     let titleNumbers = Dictionary(uniqueKeysWithValues: zip(titles, titles.indices))
     var sessions: [ListedSession] = []
@@ -83,7 +83,7 @@ public struct ListedSession: Sendable, Equatable {
 
   static func unknown(_ kind: String, _ row: CSVRow, _ column: Int, among names: [String]) -> InputError {
     InputError(
-      row.place(column), "the table of \(kind)s has no '\(row[column])'",
+      row.place(column), "the table of \(kind)s has no '\(row[column].shortened(to: 200))'",
       suggestion: NameSuggestion.phrase(for: row[column], in: names))
   }
 

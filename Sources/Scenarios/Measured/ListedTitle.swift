@@ -13,14 +13,15 @@ public struct ListedTitle: Sendable, Equatable {
   /// Its bit rates relative to the ladder's.
   public var rate = 1.0
 
-  /// Reads `name,length_s,weight` and, where they are there, `segment_s` and `rate`; other columns are for people.
+  /// Reads `name,length_s,weight` and, where they are there, `segment_s` and `rate`; `kind` is for people.
   ///
   /// The titles come out as a catalog wants them: the most popular first.
   ///
   /// - Throws: `InputError` with line and column.
   public static func table(_ bytes: [UInt8], source: String) throws -> [ListedTitle] {
-    var reader = CSVReader(bytes: bytes, source: source)
-    let (columns, more) = try reader.header(["name", "length_s", "weight"], optional: ["segment_s", "rate"])
+    let required = ["name", "length_s", "weight"]
+    let reader = try TableReader(TextInput(bytes: bytes, source: source), columns: required)
+    let (columns, more) = try reader.header.find(required, optional: ["segment_s", "rate", "kind"])
     var titles: [ListedTitle] = []
     var names: Set<String> = []
     while let row = try reader.next() {

@@ -7,14 +7,31 @@ public struct CSVRow: Sendable {
   /// 1-based line on which the row starts.
   public let line: Int
   /// The fields one after the other, without quotes.
-  var bytes: [UInt8] = []
+  private var bytes: [UInt8] = []
   /// Where in `bytes` each field ends.
-  var ends: [Int] = []
+  private var ends: [Int] = []
+  private var padding = 0
+  private let marks: DecimalMarks
 
-  init(source: String, line: Int) {
+  init(source: String, line: Int, marks: DecimalMarks = DecimalMarks()) {
     self.source = source
     self.line = line
+    self.marks = marks
   }
+
+  mutating func append(_ cell: UnsafeRawBufferPointer) {
+    bytes.append(contentsOf: cell)
+    ends.append(bytes.count)
+  }
+
+  /// Adds empty fields up to the width of the header.
+  mutating func pad(to width: Int) {
+    padding = max(0, width - count)
+    ends += repeatElement(bytes.count, count: padding)
+  }
+
+  /// Number of fields that the file has in this row.
+  package var writtenCount: Int { count - padding }
 
   /// Number of fields.
   public var count: Int { ends.count }
@@ -34,7 +51,8 @@ public struct CSVRow: Sendable {
   /// - Throws: `InputError` for a field that is missing, no number, or not finite.
   public func double(_ index: Int) throws(InputError) -> Double {
     let text = try field(index)
-    guard let number = Double(text), number.isFinite else { throw error(index, text, "a number") }
+    if marks.isPlain, let number = Double(text), number.isFinite { return number }
+    guard let number = Double(try quantity(index)), number.isFinite else { throw error(index, text, "a number") }
     return number
   }
 
@@ -52,8 +70,20 @@ public struct CSVRow: Sendable {
   /// - Throws: `InputError` for a field that is missing, no whole number, or beyond 64 bits.
   public func integer(_ index: Int) throws(InputError) -> Int64 {
     let text = try field(index)
-    guard let number = ExactDecimal(text.utf8)?.exactInteger else { throw error(index, text, "a whole number") }
+    if let number = Int64(text) { return number }
+    guard case .plain(let plain) = marks.read(text, column: index, isWhole: true),
+      let number = ExactDecimal(plain.utf8)?.exactInteger
+    else { throw error(index, text, "a whole number") }
     return number
+  }
+
+  /// A field that holds a number, perhaps with a unit, spelled with a decimal point and no thousands separators.
+  /// - Throws: `InputError` where the table does not show what its point or comma means.
+  package func quantity(_ index: Int) throws(InputError) -> String {
+    guard case .plain(let text) = marks.read(self[index], column: index) else {
+      throw DecimalMarks.ambiguity(self[index], at: place(index))
+    }
+    return text
   }
 
   /// Where a field stands.

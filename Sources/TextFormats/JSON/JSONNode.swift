@@ -139,12 +139,12 @@ extension UInt8 {
 extension String {
   /// The text itself, or its first `limit` characters and an ellipsis, with control characters made visible: messages
   /// stay one line however hostile the input.
-  func shortened(to limit: Int) -> String {
+  package func shortened(to limit: Int) -> String {
     var text = ""
     var count = 0
     for scalar in unicodeScalars {
       if count == limit { return text + "..." }
-      if scalar.value < 0x20 || scalar.value == 0x7F {
+      if scalar.isTerminalControl {
         text += "\\u{\(String(scalar.value, radix: 16))}"
       } else {
         text.unicodeScalars.append(scalar)

@@ -6,7 +6,11 @@ extension JSONParser {
   /// The bare word that starts here: letters, digits and the signs of numbers and units.
   mutating func scanWord() -> String {
     let start = offset
-    while offset < bytes.count, bytes[offset].isWordByte || bytes[offset] == UInt8(ascii: "/") { offset += 1 }
+    while offset < bytes.count, bytes[offset].isWordByte || bytes[offset] == UInt8(ascii: "/") {
+      // A comment may follow a number without a blank.
+      if offset > start, bytes[offset...].starts(with: "//".utf8) || bytes[offset...].starts(with: "/*".utf8) { break }
+      offset += 1
+    }
     return String(decoding: bytes[start..<offset], as: UTF8.self)
   }
 
@@ -171,7 +175,8 @@ extension JSONParser {
 
   /// Length of the well-formed UTF-8 sequence of two to four bytes that starts at an index (Unicode 15, table 3-7);
   /// `nil` if there is none.
-  static func sequenceLength(_ bytes: [UInt8], at index: Int) -> Int? {
+  static func sequenceLength<Bytes: RandomAccessCollection<UInt8>>(_ bytes: Bytes, at index: Int) -> Int?
+  where Bytes.Index == Int {
     let lead = bytes[index]
     let length: Int
     var second: ClosedRange<UInt8> = 0x80...0xBF

@@ -7,6 +7,8 @@
 struct JSONParser {
   let bytes: [UInt8]
   let source: String
+  /// Whether `//` and `/* */` comments and trailing commas are accepted, as in files that people write.
+  let isLenient: Bool
   /// Index of the next byte.
   var offset = 0
   /// 1-based line of `offset`.
@@ -26,8 +28,9 @@ struct JSONParser {
   /// Errors listed before the parser gives up.
   static let errorLimit = 100
 
-  init(bytes: [UInt8], source: String) {
+  init(bytes: [UInt8], source: String, isLenient: Bool = false) {
     self.bytes = bytes
+    self.isLenient = isLenient
     self.source = source
   }
 
@@ -102,12 +105,12 @@ struct JSONParser {
     }
   }
 
-  /// Skips white space, and comments after reporting them.
+  /// Skips white space and comments, which it reports unless it is lenient.
   mutating func skipSpace() throws(Halt) {
     while offset < bytes.count {
       switch bytes[offset] {
-      case UInt8(ascii: " "), UInt8(ascii: "\t"), UInt8(ascii: "\r"): offset += 1
-      case UInt8(ascii: "\n"): startLine()
+      case UInt8(ascii: " "), UInt8(ascii: "\t"): offset += 1
+      case UInt8(ascii: "\n"), UInt8(ascii: "\r"): startLine()
       case UInt8(ascii: "#"): try skipLineComment()
       case UInt8(ascii: "/"):
         let next = offset + 1 < bytes.count ? bytes[offset + 1] : 0
@@ -123,31 +126,36 @@ struct JSONParser {
     }
   }
 
+  private var isAtLineEnd: Bool { bytes[offset] == UInt8(ascii: "\n") || bytes[offset] == UInt8(ascii: "\r") }
+
   private mutating func startLine() {
-    offset += 1
+    offset += bytes[offset...].starts(with: [0x0D, 0x0A]) ? 2 : 1
     line += 1
     markOffset = offset
     markColumn = 1
   }
 
   private mutating func skipLineComment() throws(Halt) {
-    try report("JSON has no comments", at: here())
-    while offset < bytes.count, bytes[offset] != UInt8(ascii: "\n") { offset += 1 }
+    if !isLenient {
+      try report("JSON has no comments", at: here())
+    } else if bytes[offset] == UInt8(ascii: "#") {
+      try report("'#' does not begin a comment", at: here(), suggestion: "write //")
+    }
+    while offset < bytes.count, !isAtLineEnd { offset += 1 }
   }
 
   private mutating func skipBlockComment() throws(Halt) {
-    try report("JSON has no comments", at: here())
+    let place = here()
+    if !isLenient { try report("JSON has no comments", at: place) }
     offset += 2
     while offset < bytes.count {
-      if bytes[offset] == UInt8(ascii: "\n") {
-        startLine()
-      } else if bytes[offset] == UInt8(ascii: "/"), bytes[offset - 1] == UInt8(ascii: "*") {
-        offset += 1
+      if bytes[offset...].starts(with: "*/".utf8) {
+        offset += 2
         return
-      } else {
-        offset += 1
       }
+      if isAtLineEnd { startLine() } else { offset += 1 }
     }
+    if isLenient { try report("the comment is not closed", at: place) }
   }
 
   // MARK: Values
@@ -185,7 +193,7 @@ struct JSONParser {
       switch bytes[offset] {
       case UInt8(ascii: "]"):
         offset += 1
-        if let comma { try report("a comma before the closing ']'", at: comma, suggestion: "remove it") }
+        if let comma, !isLenient { try report("a comma before the closing ']'", at: comma, suggestion: "remove it") }
         return .array(items)
       case UInt8(ascii: ","):
         try report("a value is missing before this comma", at: here(path: path))
@@ -213,7 +221,7 @@ struct JSONParser {
       switch bytes[offset] {
       case UInt8(ascii: "}"):
         offset += 1
-        if let comma { try report("a comma before the closing '}'", at: comma, suggestion: "remove it") }
+        if let comma, !isLenient { try report("a comma before the closing '}'", at: comma, suggestion: "remove it") }
         return .object(members)
       case UInt8(ascii: ","):
         try report("a member is missing before this comma", at: here(path: path))

@@ -30,10 +30,23 @@ public struct JSONText: Sendable {
     try self.init(parsing: Array(text.utf8), source: source)
   }
 
-  /// Reads and parses a file.
+  /// Reads and parses a file, which may be compressed and in any encoding that the input layer knows.
+  ///
+  /// Files may have `//` and `/* */` comments and trailing commas.
   /// - Throws: `FileError` when the file cannot be read, `InputError` when it cannot be used.
   public init(readingFile path: String) throws {
-    try self.init(parsing: try InputFile.bytes(path), source: path)
+    try self.init(readingFile: path, limit: InputLimits.wholeTextBytes)
+  }
+
+  /// Reads and parses a file of at most `limit` bytes.
+  package init(readingFile path: String, limit: Int) throws {
+    try self.init(lenient: try InputFile.text(path, limit: limit), source: path)
+  }
+
+  /// Parses UTF-8 bytes that may have comments and trailing commas.
+  package init(lenient bytes: [UInt8], source: String) throws(InputError) {
+    var parser = JSONParser(bytes: bytes, source: source, isLenient: true)
+    self.init(root: try parser.parse(), source: source)
   }
 
   /// A text around a value that is already there.
@@ -60,7 +73,11 @@ public struct JSONText: Sendable {
     let place = InputPlace(source: origin, path: path)
     let steps = try Self.steps(of: path, place: place)
     let value: JSONNode
-    if let parsed = try? JSONText(parsing: text, source: origin) {
+    // Only a list or an object may have comments: `2026//a` is a text.
+    let isNested = text.first { !$0.isWhitespace }.map { $0 == "[" || $0 == "{" } ?? false
+    if let parsed = try? isNested
+      ? JSONText(lenient: Array(text.utf8), source: origin) : JSONText(parsing: text, source: origin)
+    {
       value = parsed.root.relocated(to: InputPlace(source: origin), under: path)
     } else {
       value = JSONNode(.text(text), at: place)

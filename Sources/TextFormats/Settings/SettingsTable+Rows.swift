@@ -6,22 +6,19 @@ extension SettingsTable where Group: SettingsGroup {
   ///
   /// Columns may stand in any order, and all that are not required may be missing; an empty field is a key that was left
   /// out. Items of a list stand in one field, with semicolons between them.
-  /// - Throws: `InputError` for columns that are missing or mean nothing, with what was meant.
+  /// - Throws: `InputError` for columns that are missing or misspelled, with what was meant.
   public func list(fromTable bytes: [UInt8], source: String) throws -> JSONNode {
-    var reader = CSVReader(bytes: bytes, source: source)
+    let reader = try TableReader(TextInput(bytes: bytes, source: source), columns: entries.map(\.key))
     let required = entries.filter(\.isRequired)
     let optional = entries.filter { !$0.isRequired }
-    let columns = try reader.header(required.map(\.key), optional: optional.map(\.key), refusesOthers: true)
+    let columns = try reader.header.find(required.map(\.key), optional: optional.map(\.key), others: .refuseMisspelled)
     let known = zip(required + optional, columns.required + columns.optional).compactMap { entry, column in
       column.map { (entry: entry, column: $0) }
     }.sorted { $0.column < $1.column }
     var items: [JSONNode] = []
     while let row = try reader.next() {
-      if row.count > reader.width {
-        throw InputError(row.place(reader.width), "the row has \(row.count) fields, the header \(reader.width)")
-      }
-      let members = known.compactMap { entry, column -> JSONMember? in
-        let text = row[column]
+      let members = try known.compactMap { entry, column -> JSONMember? in
+        let text = entry.shape.isNumeric ? try row.quantity(column) : row[column]
         if text.isEmpty { return nil }
         let place = row.place(column)
         return JSONMember(key: entry.key, keyPlace: place, value: JSONNode(entry.shape.content(text, place), at: place))
@@ -33,11 +30,21 @@ extension SettingsTable where Group: SettingsGroup {
 }
 
 extension SettingsShape {
+  /// Whether a value is a number, with or without a unit.
+  fileprivate var isNumeric: Bool {
+    switch self {
+    case .integer, .number, .fraction, .quantity, .rate: true
+    case .optional(let shape, _): shape.isNumeric
+    default: false
+    }
+  }
+
   /// A field of a table as the JSON that one would write for it.
   fileprivate func content(_ text: String, _ place: InputPlace) -> JSONNode.Content {
     switch self {
     case .integer, .number, .fraction, .numberOrName, .countOrTable: JSONNumber(text).map { .number($0) } ?? .text(text)
-    case .flag: text == "true" || text == "false" ? .flag(text == "true") : .text(text)
+    case .flag: Bool(text.lowercased()).map { .flag($0) } ?? .text(text)
+    case .choice(let names): .text(names.first { $0 == text } ?? names.first { $0 == text.lowercased() } ?? text)
     case .optional(let shape, _): shape.content(text, place)
     case .list(let shape, _, _):
       .array(

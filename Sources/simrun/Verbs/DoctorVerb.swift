@@ -53,7 +53,8 @@ enum DoctorVerb {
     return [Finding(name: "simrun", status: .ok, detail: "\(version.number), source \(version.revision)")]
       + [
         ("random variates (GSL)", "libgsl.so"), ("matrix products (BLAS)", "libopenblas"), ("SQLite", "libsqlite3"),
-        ("gzip", "libz.so"), ("Zstandard", "libzstd"), ("Swift runtime", "libswiftCore"),
+        ("gzip", "libz.so"), ("Zstandard", "libzstd"), ("bzip2", "libbz2"), ("xz", "liblzma"),
+        ("Swift runtime", "libswiftCore"),
       ].map { name, prefix in
         let file = loaded.first { $0.hasPrefix(prefix) }
         return Finding(name: name, status: .ok, detail: file ?? "part of the executable")

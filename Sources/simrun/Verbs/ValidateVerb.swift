@@ -1,4 +1,5 @@
 import Arguments
+import Commands
 import Scenarios
 import Studies
 import TextFormats

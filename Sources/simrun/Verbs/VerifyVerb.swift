@@ -1,4 +1,5 @@
 import Arguments
+import Commands
 import Platform
 import Reporting
 import SimEngine

@@ -28,6 +28,12 @@ public enum InputFile {
     }
   }
 
+  /// The text of a file as UTF-8, whatever its compression and encoding.
+  /// - Throws: `FileError`; `InputError` for binary data, damaged compression and more than `limit` bytes.
+  package static func text(_ path: String, limit: Int = InputLimits.wholeTextBytes) throws -> [UInt8] {
+    try TextInput(path: path).remainingText(limit: limit)
+  }
+
   /// What `errno` says about a file that was opened or read.
   static func failure(_ path: String) -> FileError {
     let code = errno

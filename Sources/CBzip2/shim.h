@@ -1,0 +1,2 @@
+// The part of libbz2 that simrun calls.
+#include <bzlib.h>

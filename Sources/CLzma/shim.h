@@ -1,0 +1,2 @@
+// The part of liblzma that simrun calls.
+#include <lzma.h>

@@ -1,0 +1,78 @@
+/// The names of a table's columns, found in any letter case and with any punctuation.
+package struct TableHeader {
+  /// What to do about a column that the reader does not know.
+  package enum UnknownColumns {
+    case ignore
+    case warn
+    /// Refuses a name that is close to a known one, and warns of others.
+    case refuseMisspelled
+    case refuse
+  }
+
+  /// The names as they are written.
+  package let names: [String]
+  /// Where the header stands.
+  package let place: InputPlace
+  /// Whether the first rows have anything in a column.
+  private let hasValues: (Int) -> Bool
+
+  init(names: [String], place: InputPlace, hasValues: @escaping (Int) -> Bool = { _ in true }) {
+    self.names = names
+    self.place = place
+    self.hasValues = hasValues
+  }
+
+  /// The index of a column; an exact match comes before one in another spelling.
+  package func column(_ name: String) -> Int? {
+    if let exact = names.firstIndex(of: name) { return exact }
+    let key = TableLayout.key(name)
+    return key.isEmpty ? nil : names.firstIndex { TableLayout.key($0) == key }
+  }
+
+  /// Where the name of a column stands.
+  package func place(_ column: Int) -> InputPlace {
+    InputPlace(source: place.source, line: place.line, path: "column \(column + 1)")
+  }
+
+  /// Finds columns by name.
+  ///
+  /// - Returns: For each name the index of its column, `nil` for an optional one that is not there.
+  /// - Throws: `InputError` naming every column that is missing, repeated or refused.
+  package func find(
+    _ required: [String], optional: [String] = [], others: UnknownColumns = .warn
+  ) throws(InputError) -> (required: [Int], optional: [Int?]) {
+    let known = required + optional
+    let keys = known.map(TableLayout.key)
+    let found = known.map(column)
+    var findings: [InputDiagnostic] = []
+    for (name, index) in zip(required, found) where index == nil {
+      let near = NameSuggestion.closest(to: name, in: names).map { "is it '\($0.shortened(to: 40))'?" }
+      findings.append(
+        InputDiagnostic(
+          place: place, message: "the column '\(name)' is missing",
+          suggestion: near ?? "the header has \(names.prefix(12).joined(separator: ", ").shortened(to: 200))"))
+    }
+    var unknown: [InputDiagnostic] = []
+    for (index, name) in names.enumerated() where !found.contains(index) && unknown.count + findings.count < 20 {
+      let (place, shown) = (self.place(index), name.shortened(to: 40))
+      if name.isEmpty {
+        guard hasValues(index) else { continue }
+        unknown.append(InputDiagnostic(place: place, message: "a column without a name is not used"))
+      } else if keys.contains(TableLayout.key(name)) {
+        findings.append(InputDiagnostic(place: place, message: "the column '\(shown)' is there twice"))
+      } else if others != .ignore {
+        let near = NameSuggestion.phrase(for: name, in: known)
+        let isRefused = others == .refuse || others == .refuseMisspelled && near != nil
+        let finding = InputDiagnostic(
+          place: place, message: "the column '\(shown)' \(isRefused ? "means nothing here" : "is not used")",
+          suggestion: near ?? "known are \(known.joined(separator: ", "))")
+        if isRefused { findings.append(finding) } else { unknown.append(finding) }
+      }
+    }
+    guard findings.isEmpty else { throw InputError(findings) }
+    for warning in unknown where others != .ignore {
+      InputWarnings.post(warning.place, warning.message, suggestion: warning.suggestion)
+    }
+    return (found.prefix(required.count).compactMap { $0 }, Array(found.dropFirst(required.count)))
+  }
+}

@@ -1,0 +1,37 @@
+/// File formats that people hand in for a table or a log, and that another tool has to convert first.
+package enum ForeignFormat {
+  /// Bytes that are enough to recognise every format.
+  package static let signatureBytes = 512
+
+  /// Refuses data that begins like one of these formats.
+  ///
+  /// - Throws: `InputError` with a command that converts the file.
+  package static func refuse(_ start: [UInt8], source: String) throws(InputError) {
+    func has(_ text: String, at offset: Int = 0) -> Bool { start.dropFirst(offset).starts(with: text.utf8) }
+    let file = "'\(source.replacing("'", with: "'\\''"))'"
+    let spreadsheet = "save it as CSV, or run: soffice --headless --convert-to csv \(file)"
+    let found: (format: String, advice: String)
+    if has("PAR1") && start.contains(where: { $0 < 9 }) {
+      found = ("a Parquet file", "convert it: duckdb -c \"COPY (FROM read_parquet(\(file))) TO 'converted.csv'\"")
+    } else if has("PK\u{3}\u{4}") {
+      // The name of the first member stands at offset 30.
+      let isSheet =
+        ["[Content_Types].xml", "_rels/", "docProps/", "xl/", "mimetype"].contains { has($0, at: 30) }
+        || source.lowercased().hasSuffix(".xlsx")
+      found = isSheet ? ("an xlsx or ods spreadsheet", spreadsheet) : ("a zip archive", "unpack it: unzip \(file)")
+    } else if start.starts(with: [0xD0, 0xCF, 0x11, 0xE0, 0xA1, 0xB1]) {
+      found = ("an xls spreadsheet", spreadsheet)
+    } else if has("SQLite format 3\0") {
+      found = ("an SQLite database", "export a table: sqlite3 -csv -header \(file) 'SELECT * FROM ...'")
+    } else if has("ustar\0", at: 257) || has("ustar  \0", at: 257) {
+      found = ("a tar archive", "unpack it: tar xf \(file)")
+    } else if start.starts(with: [0x04, 0x22, 0x4D, 0x18]) {
+      found = ("compressed with LZ4", "decompress it: lz4 -d \(file)")
+    } else if start.starts(with: [0x37, 0x7A, 0xBC, 0xAF, 0x27, 0x1C]) {
+      found = ("a 7z archive", "unpack it: 7z x \(file)")
+    } else {
+      return
+    }
+    throw InputError(InputPlace(source: source), "this is \(found.format), not text", suggestion: found.advice)
+  }
+}
