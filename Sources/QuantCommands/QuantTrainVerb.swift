@@ -62,7 +62,11 @@ enum QuantTrainVerb {
     guard isBitrate || invocation.operands("TRACE").isEmpty else {
       throw invocation.error("recorded networks say nothing about popularity")
     }
-    let recorded = try invocation.operands("TRACE").map { try RecordedNetwork(path: $0).trace }
+    let recorded = try invocation.operands("TRACE").map { path in
+      let trace = try ThroughputTrace(path: path)
+      complain("simrun: \(path): \(trace.summary)")
+      return try RecordedNetwork(trace).trace
+    }
     QuantData.endAtOnce()
     let file = try QuantTasks.scenario(scenario)
     var training = NetworkTraining()

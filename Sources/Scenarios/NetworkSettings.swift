@@ -23,6 +23,8 @@ public struct NetworkSettings: SettingsGroup, Equatable {
   public var tcp = TCPSettings()
   /// Capacity trace that every edge link follows, scaled to the mean `edge_link`; empty: constant.
   public var edgeTrace = ""
+  /// Units of that trace, like `ms,kbit/s`; empty for those that the file states or suggests.
+  public var edgeTraceUnits = ""
   /// Links that several edge sites share, behind the link of each.
   public var sharedLinks: [SharedLinkSettings] = []
   /// Traffic of others that comes and goes on every edge link.
@@ -58,13 +60,22 @@ public struct NetworkSettings: SettingsGroup, Equatable {
       .group("tcp", \.tcp, "How connections between players and edge start.")
       .text(
         "edge_trace", \.edgeTrace,
-        "Trace (Sabre JSON, Pensieve or Mahimahi), relative to the scenario file, that every edge link follows from a "
+        "Throughput trace (docs/media.md), relative to the scenario file, that every edge link follows from a "
           + "moment of its own, scaled so that its mean is 'edge_link'."
+      )
+      .text(
+        "edge_trace_units", \.edgeTraceUnits,
+        "Units of the times and rates in 'edge_trace', like 'ms,kbit/s'; else what the file states or suggests."
       )
       .list("shared_links", \.sharedLinks, 0...1_000, "Links that several edge sites share, behind the link of each.")
       .optionalGroup("cross_traffic", \.crossTraffic, "Traffic of others that comes and goes on every edge link.")
       .check { network, places in
-        network.edgeTrace.isEmpty || network.crossTraffic == nil
+        do throws(QuantityError) { _ = try TraceUnits(network.edgeTraceUnits) } catch {
+          return [
+            InputDiagnostic(place: places["edge_trace_units"], message: error.message, suggestion: error.suggestion)
+          ]
+        }
+        return network.edgeTrace.isEmpty || network.crossTraffic == nil
           ? []
           : [InputDiagnostic(place: places["cross_traffic"], message: "a link follows 'edge_trace' or this, not both")]
       }

@@ -67,11 +67,11 @@ public struct ScenarioFile: Sendable {
     var scenario = try SettingsDecoder.decode(Scenario.self, from: tables.counted)
     try tables.fill(&scenario)
     tableFingerprint = tables.fingerprint
-    edgeTrace = try Self.edgeTrace(of: scenario, beside: path, in: document)
+    var notes: [String] = []
+    edgeTrace = try Self.edgeTrace(of: scenario, beside: path, in: document, notes: &notes)
     self.path = path
     self.document = document
     self.scenario = scenario
-    var notes: [String] = []
     pattern = try scenario.kind == .platform ? Self.pattern(of: scenario, document, path: path, notes: &notes) : .none
     self.notes = notes
   }
@@ -83,8 +83,10 @@ public struct ScenarioFile: Sendable {
     let manifest = Self.path(of: scenario.catalog.manifest, beside: path)
     let place = document.root["catalog"]?["manifest"]?.place ?? InputPlace(source: path, path: "catalog.manifest")
     var pattern = try reading(askedForBy: place) {
-      let text = try InputFile.bytes(manifest)
-      guard Presentation.isManifest(head: text) else { return try SegmentPattern(title: try PlayTitle(path: manifest)) }
+      let text = try InputFile.text(manifest)
+      guard Presentation.isManifest(head: text) else {
+        return try SegmentPattern(title: try PlayTitle(text: text, path: manifest))
+      }
       let ladder = try MediaLadder(text: text, manifest: manifest)
       let own = [ladder.isMeasured ? nil : ladder.sizeNote, P1203Session.codecNote(for: ladder)].compactMap(\.self)
       notes += (own + ladder.notes).map { "\(manifest): \($0)" }
@@ -138,12 +140,17 @@ public struct ScenarioFile: Sendable {
   }
 
   private static func edgeTrace(
-    of scenario: Scenario, beside path: String, in document: JSONText
+    of scenario: Scenario, beside path: String, in document: JSONText, notes: inout [String]
   ) throws -> CapacityTrace? {
     let name = scenario.network.edgeTrace
     guard !name.isEmpty else { return nil }
     let place = document.root["network"]?["edge_trace"]?.place ?? InputPlace(source: path, path: "network.edge_trace")
-    let trace = try reading(askedForBy: place) { try CapacityTrace.read(file: Self.path(of: name, beside: path)) }
+    let units = try TraceUnits(scenario.network.edgeTraceUnits)
+    let recorded = try reading(askedForBy: place) {
+      try ThroughputTrace(path: Self.path(of: name, beside: path), units: units)
+    }
+    notes.append("\(recorded.source): \(recorded.summary), scaled to network.edge_link")
+    let trace = try CapacityTrace(recorded)
     guard trace.meanCapacity > .zero else { throw InputError(place, "the trace has no capacity at any time") }
     return trace
   }

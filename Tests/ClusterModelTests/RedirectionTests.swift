@@ -75,6 +75,47 @@ struct TransactionTests {
     #expect(try replies(node: node, prefix: prefix, command: command) == [reply])
   }
 
+  @Test(
+    "SET takes conditions and expiries",
+    arguments: [
+      ("SET {t}notmoved a NX / GET {t}notmoved / SET {t}notmoved b xx GET", "null | val-notmoved | val-notmoved"),
+      ("SET other-slot a XX / SET other-slot a NX EX 60 / SET other-slot b KEEPTTL GET", "null | OK | a"),
+      ("SET own a PXAT 1 / GET own / SET own b EXAT 9999999999 / GET own", "OK | null | OK | b"),
+      (
+        "SET own a NX XX / SET own a EX / SET own a EX 1 PX 1",
+        "-ERR syntax error | -ERR syntax error | -ERR syntax error"
+      ),
+      (
+        "SET own a EX 0 / SET own a PX x",
+        "-ERR invalid expire time in 'set' command | -ERR value is not an integer or out of range"
+      ),
+      ("SET {t}moved a NX", "-ASK 4574 HOST1"),
+    ])
+  func setOptions(command: String, reply: String) throws {
+    #expect(try replies(node: "src", prefix: "", command: command) == [reply])
+  }
+
+  @Test("an expiry survives INCR, KEEPTTL and a migration, and a plain SET removes it")
+  func expiry() throws {
+    var cluster = try Cluster(ClusterSettings())
+    let slot = HashSlot(key: "k").index
+    let source = try #require(cluster.slotOwner(slot, seenBy: 0))
+    func ask(_ commands: String..., at node: Int) throws -> String {
+      var connection = ClientConnection()
+      return try commands.map { cluster.execute(try Command($0), at: node, on: &connection).description }.last ?? ""
+    }
+    for key in ["a", "b", "c"] { _ = try ask("SET {k}\(key) 1 EX 5", at: source) }
+    _ = try ask("INCR {k}a", "SET {k}b 7 KEEPTTL", "SET {k}c 8", at: source)
+    let target = (source + 1) % 3
+    try cluster.migrate(cluster.keys(in: slot, at: source), from: source, to: target)
+    try cluster.setSlot(slot, .importing(from: source), at: target)
+    try cluster.setSlot(slot, .node(target), at: target)
+    cluster.advance(through: cluster.now + .seconds(4))
+    #expect(try ask("MGET {k}a {k}b {k}c", at: target) == #"["2", "7", "8"]"#)
+    cluster.advance(through: cluster.now + .seconds(2))
+    #expect(try ask("MGET {k}a {k}b {k}c", at: target) == #"[null, null, "8"]"#)
+  }
+
   @Test("who asks a node that there is not is told which there are")
   func unknownNode() {
     let error = #expect(throws: InputError.self) { try replies(node: "a", prefix: "", command: "GET {t}moved") }

@@ -6,7 +6,7 @@ import TextFormats
 @Suite("XML from strangers")
 struct XMLTests {
   private func parse(_ text: String) throws(InputError) -> XMLNode {
-    try XMLParser.parse(Array(text.utf8), source: "m.xml")
+    try XMLParser.parse(Presentation.decoded(Array(text.utf8), source: "m.xml"), source: "m.xml")
   }
 
   private func refusal(_ text: String) -> String? {
@@ -47,7 +47,7 @@ struct XMLTests {
       ("<a>&nope;</a>", "m.xml:1:4"), ("<a>&#0;</a>", "m.xml:1:4"), ("<a/><b/>", "m.xml:1:5"), ("", "m.xml:1:1"),
       ("<a", "m.xml:1:1"), ("<a><!-- ", "m.xml:1:4"), ("<a>text", "m.xml:1:8"), ("<1/>", "m.xml:1:2"),
       ("<a b=\"<\"/>", "m.xml:1:7"), ("<a\u{1}/>", "m.xml:1:3"), ("\n\n<?xml version=\"1.0\"?>\n<a b=1/>", "m.xml:4:6"),
-      ("<?xml version=\"1.0\" encoding=\"EBCDIC\"?><a/>", "m.xml:1:31"), ("<a b=\"1\"c=\"2\"/>", "m.xml:1:9"),
+      ("<?xml version=\"1.0\" encoding=\"EBCDIC\"?><a/>", "m.xml:1:1"), ("<a b=\"1\"c=\"2\"/>", "m.xml:1:9"),
     ])
   func refusals(_ text: String, _ place: String) {
     #expect(refusal(text)?.hasPrefix(place + ":") == true, "\(refusal(text) ?? "accepted")")
@@ -75,7 +75,7 @@ struct XMLTests {
     }
     for bytes in documents {
       #expect(Presentation.isManifest(head: bytes))
-      #expect(try XMLParser.parse(bytes, source: "m.xml")["b"] == "\u{E4}")
+      #expect(try XMLParser.parse(Presentation.decoded(bytes, source: "m.xml"), source: "m.xml")["b"] == "\u{E4}")
     }
     #expect(!Presentation.isManifest(head: Array("\u{FEFF}{}".utf8)))
   }

@@ -60,7 +60,7 @@ import TextFormats
     #expect(message("[]").contains("trace:1:1: the trace is empty"))
     #expect(message("0 1\n2 1\n1.5 1\n").contains("trace:3: time goes back"))
     #expect(message("5\n4\n").contains("trace:2: time goes back"))
-    #expect(message("0 1\n1 -2\n").contains("trace:2: '-2' is not a bandwidth"))
+    #expect(message("0 1\n1 -2\n").contains("trace:2 (column 2): '-2' is not a bandwidth"))
     #expect(message("0 1\n1 nan\n").contains("trace:2"))
     #expect(message("0 1\n1 2 3\n").contains("trace:2: a line holds"))
     #expect(message("0 1\n").contains("takes no time"))

@@ -34,6 +34,14 @@ struct PlayerLogTests {
       /a/seg-2-002.m4s,"bl=2800,br=600,ot=v",300000,2.6,2.7,3.1
       """)
     #expect(own.requests == cdn.requests)
+    let version2 = try log(
+      """
+      url,cmcd,bytes,request_s,first_byte_s,end_s
+      /a/seg-1-001.m4s,"bl=(0),br=(300),ot=v,su,v=2",150000,0.5,0.6,1.4
+      /a/seg-0-002.m4s,CMCD=bl%3D%283900%29%2Cbr%3D%28150%3Bv%29%2Cot%3Dv%2Cv%3D2,75000,1.5,1.6,2.5
+      /a/seg-2-002.m4s,"bl=(9000;a 2800;v),br=(128;a 600;v);p=2,ot=av,v=2",300000,2.6,2.7,3.1
+      """)
+    #expect(own.requests == version2.requests)
     #expect(own.summary.qualities == [1, 2])
     #expect(own.summary.switches == 1)
     #expect(own.summary.receivedBytes == 525_000)

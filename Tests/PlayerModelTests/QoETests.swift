@@ -92,4 +92,13 @@ import TextFormats
     short.isStartup = true
     #expect(short.queryArgument == "CMCD=d%3D4004%2Csu")
   }
+
+  @Test("a request with a latency is one of CMCD version 2, with its lists")
+  func cmcdVersion2() {
+    var keys = CMCD()
+    (keys.bitrateKbps, keys.bufferMs, keys.nextObject, keys.nextRange) = (3200, 900, "2.m4s", "0-99")
+    keys.follows(latency: .seconds(3), rate: 1.49951)
+    #expect(keys.text == #"bl=(900),br=(3200),ltc=3000,nor=("2.m4s";r="0-99"),pr=1.5,st=l,v=2"#)
+    #expect(keys.text(of: .session) == "st=l,v=2")
+  }
 }

@@ -23,10 +23,10 @@ struct LayerOracleTests {
     window.kernelWidth = 2
     let own = TransposedConvolution(window: window, group: group, extraRows: 1, extraColumns: 0)
     let (x, weight, bias) = (drawn([2, 4, 3, 5], "x"), drawn([4, 3, 3, 2], "w"), drawn([3 * group], "b"))
-    let y = own.compute([x, weight, bias])
+    let y = own.compute([x, own.exchanged(weight), bias])
     let shape = [2, 3 * group, 6, 8]
     #expect(y.shape == shape)
-    #expect(try own.shape(of: [x.shape, weight.shape, bias.shape]) == shape)
+    #expect(try own.shape(of: [x.shape, own.exchanged(weight).shape, bias.shape]) == shape)
     var expected = [Float](repeating: 0, count: shape.reduce(1, *))
     for image in 0..<2 {
       for out in 0..<shape[1] {

@@ -21,6 +21,46 @@ struct CacheTests {
     return lines.dropFirst().map { Dictionary(uniqueKeysWithValues: zip(header, $0)) }
   }
 
+  /// A trace that asks for objects of 1000 bytes in a circle, one a second.
+  private func loop(_ scratch: Scratch, objects: Int, requests: Int) throws -> String {
+    try scratch.write("time,id,size\n" + (0..<requests).map { "\($0),\($0 % objects),1000\n" }.joined(), to: "loop.csv")
+  }
+
+  // MARK: What the figures mean
+
+  @Test("served_share leaves out the warm-up")
+  func servedShare() throws {
+    let scratch = try Scratch()
+    let result = try Tool.call(
+      "cache", try loop(scratch, objects: 100, requests: 200), "--tiers", "lru@10kB,lru@1MB", "--warmup", "100s")
+    #expect(try rows(result).map { Double($0["served_share"] ?? "") } == [0, 1])
+  }
+
+  @Test("a sample with too few objects, or with a cache that holds too few, gives no figure")
+  func smallSamples() throws {
+    let scratch = try Scratch()
+    let path = try loop(scratch, objects: 5000, requests: 10_000)
+    #expect(
+      try rows(Tool.call("cache", path, "--size", "50%", "--sample", "0.001"))[0]["status"]?.hasPrefix(
+        "failed: the sample has") == true)
+    let statuses = try rows(Tool.call("cache", path, "--size", "50kB,50%", "--sample", "0.1")).map { $0["status"] }
+    #expect(statuses == ["failed: the cache of the sample holds 5 objects and needs 10", "ok"])
+    let curve = try Tool.call("cache", path, "--mrc", "--size", "50kB,50%", "--sample", "0.1")
+    #expect(try rows(curve).map { $0["cache_size"] } == ["2500000"] && curve.errors.contains("1 sizes were left out"))
+    #expect(try Tool.call("cache", path, "--mrc", "--sample", "0.001").status == 2)
+  }
+
+  @Test("the note that every miss is a first request is printed only when it is true")
+  func firstRequests() throws {
+    let scratch = try Scratch()
+    let path = try loop(scratch, objects: 100, requests: 400)
+    func isNoted(_ options: String...) throws -> Bool {
+      try Tool.call(["cache", path, "--size", "1MB"] + options).errors.contains("every miss is a first request")
+    }
+    #expect(try isNoted() && isNoted("--warmup", "50s"))
+    #expect(try !isNoted("--admission", "second-hit") && !isNoted("--policy", "nginx:inactive=10s"))
+  }
+
   // MARK: cache generate
 
   @Test("equal options make equal bytes, another seed other ones, and the trace reads back in every format and packing")

@@ -52,6 +52,14 @@ enum CMCDReader {
     }
   }
 
+  /// A value of version 1, or from a list of version 2 like `(3000;v 128;a)` the number for video, else the first.
+  private static func videoItem(_ value: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer {
+    guard value.first == UInt8(ascii: "(") else { return value }
+    let items = value.dropFirst().prefix { $0 != UInt8(ascii: ")") }.split { $0 == 0x20 || $0 == UInt8(ascii: "+") }
+    guard let item = items.first(where: { $0.last == UInt8(ascii: "v") }) ?? items.first else { return value }
+    return UnsafeRawBufferPointer(rebasing: item.prefix { $0 != UInt8(ascii: ";") })
+  }
+
   private static func readKey(
     _ item: Slice<UnsafeRawBufferPointer>, _ sessions: inout NameTable, _ report: inout PlayerReport
   ) {
@@ -59,7 +67,9 @@ enum CMCDReader {
     var key = item[..<equals]
     while let first = key.first, first == 0x20 { key = key.dropFirst() }
     let value = UnsafeRawBufferPointer(rebasing: item[(equals + 1)...])
-    func number() -> Int32 { Int32(truncatingIfNeeded: min(DecimalText.whole(value) ?? 0, Int64(Int32.max))) }
+    func number() -> Int32 {
+      Int32(truncatingIfNeeded: min(DecimalText.whole(videoItem(value)) ?? 0, Int64(Int32.max)))
+    }
     switch String(decoding: key, as: UTF8.self) {
     case "br": report.rateKbps = number()
     case "d": report.segmentMilliseconds = number()

@@ -83,6 +83,12 @@ public struct MediaLadder: Sendable {
   /// Whether every size is that of a file.
   package var isMeasured: Bool { representations.allSatisfy { $0.segments.allSatisfy { $0.source == .file } } }
 
+  /// The video codec, whatever its profile; `nil` where nothing names it.
+  package var videoCodec: String? {
+    let codec = CodecNames.family(representations.first { $0.kind == .video }?.codecs ?? "")
+    return codec.isEmpty || CodecNames.isSound(codec) ? nil : codec
+  }
+
   /// Video representations, lowest declared bandwidth first.
   public var video: [Representation] { sorted(.video) }
 

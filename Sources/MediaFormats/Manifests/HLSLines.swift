@@ -13,18 +13,15 @@ struct HLSLine {
     InputError(place, message, suggestion: suggestion)
   }
 
-  /// Splits a playlist into lines and replaces its variables; comments and blank lines are dropped, unknown tags kept.
+  /// Splits decoded text into lines and replaces its variables; comments and blank lines are dropped, unknown tags kept.
   static func lines(_ bytes: [UInt8], source: String, variables: inout HLSVariables) throws(InputError) -> [HLSLine] {
-    // RFC 8216 forbids a byte order mark, but editors add one and players accept it.
-    guard
-      let text = String(validating: bytes.dropFirst(bytes.starts(with: XMLEncoding.utf8Mark) ? 3 : 0), as: UTF8.self)
-    else { throw InputError(InputPlace(source: source), "the playlist is not UTF-8 text") }
     var result: [HLSLine] = []
     var hasHeader = false
     let missingHeader = InputError(InputPlace(source: source, line: 1, column: 1), "the first line is not #EXTM3U")
-    for (index, raw) in text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).enumerated() {
-      let line = Substring(Substring(raw).trimmed)
-      let place = InputPlace(source: source, line: index + 1, column: 1)
+    let input = TextInput(decoded: bytes)
+    while let raw = input.bufferedLine() {
+      let line = Substring(String(decoding: raw, as: UTF8.self).trimmed)
+      let place = InputPlace(source: source, line: input.lineNumber, column: 1)
       if line.isEmpty { continue }
       if !hasHeader {
         guard line == "#EXTM3U" else { throw missingHeader }

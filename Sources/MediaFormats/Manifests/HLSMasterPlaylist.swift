@@ -84,7 +84,8 @@ public struct HLSMasterPlaylist: Sendable {
   /// - Throws: `InputError` with the line.
   public init(text bytes: [UInt8], source: String) throws(InputError) {
     var variables = HLSVariables()
-    try self.init(lines: HLSLine.lines(bytes, source: source, variables: &variables))
+    try self.init(
+      lines: HLSLine.lines(Presentation.decoded(bytes, source: source), source: source, variables: &variables))
   }
 
   init(lines: [HLSLine]) throws(InputError) {

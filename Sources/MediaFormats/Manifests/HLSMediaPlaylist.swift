@@ -32,7 +32,9 @@ public struct HLSMediaPlaylist: Sendable {
   /// - Throws: `InputError` with the line.
   public init(text bytes: [UInt8], source: String) throws(InputError) {
     var variables = HLSVariables()
-    try self.init(lines: HLSLine.lines(bytes, source: source, variables: &variables), source: source)
+    try self.init(
+      lines: HLSLine.lines(Presentation.decoded(bytes, source: source), source: source, variables: &variables),
+      source: source)
   }
 
   init(lines: [HLSLine], source: String) throws(InputError) {

@@ -24,6 +24,7 @@ extension Presentation {
   ///
   /// - Throws: `InputError` with line and column.
   public init(text bytes: [UInt8], source: String) throws(InputError) {
+    let bytes = try Self.decoded(bytes, source: source)
     switch ManifestSyntax(bytes) {
     case .playlist: self = try HLSPresentation.parse(bytes, source: source)
     case .xml:
@@ -47,8 +48,20 @@ extension Presentation {
   /// byte order mark.
   public static func isManifest(head: [UInt8]) -> Bool { ManifestSyntax(head) != nil }
 
-  /// The content of a manifest file or pipe.
-  static func text(ofManifest path: String) throws -> [UInt8] { try InputFile.bytes(path) }
+  /// Most bytes of a manifest.
+  private static let textLimit = 256 << 20
+
+  /// The text of a manifest file or pipe as UTF-8.
+  static func text(ofManifest path: String) throws -> [UInt8] { try InputFile.text(path, limit: textLimit) }
+
+  /// The text of a manifest in memory as UTF-8, whatever its compression and encoding.
+  static func decoded(_ bytes: [UInt8], source: String) throws(InputError) -> [UInt8] {
+    do {
+      return try TextInput(bytes: bytes, source: source).remainingText(limit: textLimit)
+    } catch {
+      throw error as? InputError ?? InputError(InputPlace(source: source), "\(error)")
+    }
+  }
 }
 
 /// The two notations of manifests, told apart by content.
@@ -57,11 +70,9 @@ private enum ManifestSyntax {
   case playlist
 
   init?(_ bytes: [UInt8]) {
-    var head = Array(bytes.prefix(8192))
-    if XMLEncoding.isUTF16(head) { head.removeAll { $0 == 0 || $0 >= 0xFE } }
-    let text = head.dropFirst(head.starts(with: XMLEncoding.utf8Mark) ? 3 : 0).drop {
-      [0x20, 0x09, 0x0A, 0x0D].contains($0)
-    }
+    // Leaves the ASCII characters of UTF-8 and UTF-16, without a byte order mark.
+    let isText = TextEncoding(start: Array(bytes.prefix(512))) != nil
+    let text = bytes.prefix(isText ? 8192 : 0).filter { $0 > 0x20 && $0 < 0x80 }
     if text.first == UInt8(ascii: "<") {
       self = .xml
     } else if text.starts(with: "#EXT".utf8) {

@@ -12,6 +12,11 @@ final class XMLParser {
   /// Most entity declarations. libexpat resolves nested entities recursively.
   static let entityLimit = 64
 
+  /// Encodings that the input layer decodes, without punctuation.
+  private static let encodings = [
+    "utf8", "utf16", "utf16le", "utf16be", "usascii", "ascii", "iso88591", "latin1", "windows1252", "cp1252",
+  ]
+
   private let parser: XML_Parser
   private let source: String
   /// Blank lines before the document, which libexpat is not shown.
@@ -23,20 +28,20 @@ final class XMLParser {
   private var root: XMLNode?
   private var failure: InputError?
 
-  /// The root element of a document in UTF-8, UTF-16, ISO-8859-1, Windows-1252 or ASCII.
+  /// The root element of a document that the input layer has decoded to UTF-8.
+  ///
+  /// The encoding is therefore that of the bytes, also where an editor converted them and left the declaration alone.
   ///
   /// - Throws: `InputError` with line and column.
-  static func parse(_ bytes: [UInt8], source: String) throws(InputError) -> XMLNode {
-    let encoding = XMLEncoding.override(for: bytes)
+  static func parse(_ text: [UInt8], source: String) throws(InputError) -> XMLNode {
     // Servers often write a blank line before the XML declaration, and players accept that.
-    let body = bytes.dropFirst(bytes.starts(with: XMLEncoding.utf8Mark) ? 3 : 0)
-    let blank = encoding == "UTF-16" ? body.prefix(0) : body.prefix { [0x20, 0x09, 0x0A, 0x0D].contains($0) }
-    guard bytes.count <= Int32.max, let parser = XML_ParserCreate(encoding) else {
-      throw InputError(InputPlace(source: source), "\(bytes.count) bytes are too many for a manifest")
+    let blank = text.prefix { [0x20, 0x09, 0x0A, 0x0D].contains($0) }
+    guard text.count <= Int32.max, let parser = XML_ParserCreate("UTF-8") else {
+      throw InputError(InputPlace(source: source), "\(text.count) bytes are too many for a manifest")
     }
     defer { XML_ParserFree(parser) }
-    let reader = XMLParser(parser, source: source, skippedLines: blank.count { $0 == 0x0A }, size: bytes.count)
-    return try reader.read(body.dropFirst(blank.count))
+    let reader = XMLParser(parser, source: source, skippedLines: blank.count { $0 == 0x0A }, size: text.count)
+    return try reader.read(text.dropFirst(blank.count))
   }
 
   private init(_ parser: XML_Parser, source: String, skippedLines: Int, size: Int) {
@@ -55,7 +60,7 @@ final class XMLParser {
       XMLParser.reader(data)?.stop("the document type refers to external declarations, which are not read")
       return 0
     }
-    XML_SetUnknownEncodingHandler(parser, { _, name, table in XMLEncoding.describe(name, in: table) ? 1 : 0 }, nil)
+    XML_SetXmlDeclHandler(parser) { data, _, name, _ in XMLParser.reader(data)?.declareEncoding(name) }
   }
 
   /// The parser that a callback belongs to; `nil` once it has failed.
@@ -74,8 +79,7 @@ final class XMLParser {
     let inside = open.last.map { " inside <\($0.name.prefix(40))>" } ?? ""
     let suggestion: String? =
       switch code {
-      case XML_ERROR_UNKNOWN_ENCODING: "save the file as UTF-8"
-      case XML_ERROR_INVALID_TOKEN: "write & as &amp; and < as &lt;, and check the encoding"
+      case XML_ERROR_INVALID_TOKEN: "write & as &amp; and < as &lt;"
       case XML_ERROR_NO_ELEMENTS, XML_ERROR_UNCLOSED_TOKEN: "the file may be cut off"
       default: nil
       }
@@ -126,6 +130,11 @@ final class XMLParser {
     spend(count)
     open[open.count - 1].text += String(
       decoding: UnsafeRawBufferPointer(start: characters, count: count), as: UTF8.self)
+  }
+
+  private func declareEncoding(_ name: UnsafePointer<CChar>?) {
+    guard let name = name.map({ String(cString: $0) }), !Self.encodings.contains(TableLayout.key(name)) else { return }
+    stop("the encoding \(name.prefix(40)) is not supported; save the file as UTF-8")
   }
 
   private func declareEntity(isExternal: Bool) {

@@ -234,8 +234,15 @@ struct CMCDKeys {
     for pair in PercentEncoding.decoded(text).split(separator: ",") {
       let parts = pair.split(separator: "=", maxSplits: 1)
       guard let key = parts.first else { continue }
-      values[String(key)] = parts.count > 1 ? parts[1].filter { $0 != "\"" } : "true"
+      values[String(key)] = parts.count > 1 ? Self.videoItem(parts[1]).filter { $0 != "\"" } : "true"
     }
+  }
+
+  /// A value of version 1, or from a list of version 2 like `(3000;v 128;a)` the item for video, else the first.
+  private static func videoItem(_ value: Substring) -> Substring {
+    guard value.first == "(" else { return value }
+    let items = value.dropFirst().prefix { $0 != ")" }.split { $0 == " " || $0 == "+" }.map { $0.split(separator: ";") }
+    return (items.first { $0.contains("v") || $0.contains("av") } ?? items.first)?.first ?? ""
   }
 
   subscript(key: String) -> String? { values[key] }

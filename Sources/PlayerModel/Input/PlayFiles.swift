@@ -13,7 +13,11 @@ extension PlayTitle {
   /// - Parameter segmentMs: playing time of a chunk for tables of sizes, in milliseconds.
   /// - Throws: `FileError` and `InputError`.
   public init(path: String, segmentMs: Double = assumedSegmentMs) throws {
-    let bytes = try InputFile.bytes(path)
+    try self.init(text: InputFile.text(path), path: path, segmentMs: segmentMs)
+  }
+
+  /// The same for the text of a file that has been read already.
+  package init(text bytes: [UInt8], path: String, segmentMs: Double = assumedSegmentMs) throws {
     if Presentation.isManifest(head: bytes) {
       try self.init(ladder: MediaLadder(text: bytes, manifest: path), source: path)
     } else if bytes.first(where: { $0 != 0x20 && $0 != 0x0A && $0 != 0x0D && $0 != 0x09 }) == UInt8(ascii: "{") {
@@ -74,10 +78,4 @@ extension PlayTitle {
     }
     pixels = representations.map { Double($0.width) * Double($0.height) }
   }
-}
-
-extension RecordedNetwork {
-  /// Reads a trace from a file; see `init(bytes:source:)`.
-  /// - Throws: `FileError` and `InputError`.
-  public init(path: String) throws { try self.init(bytes: try InputFile.bytes(path), source: path) }
 }

@@ -1,5 +1,6 @@
 // The options of the verb `play`.
 
+internal import SimEngine
 public import TextFormats
 
 /// A bitrate rule as it is named on a command line: `bola`, `fixed:q=3`, `neural:model=abr.onnx,precision=w8a8`.

@@ -54,7 +54,7 @@ enum DoctorVerb {
       + [
         ("random variates (GSL)", "libgsl.so"), ("matrix products (BLAS)", "libopenblas"), ("SQLite", "libsqlite3"),
         ("gzip", "libz.so"), ("Zstandard", "libzstd"), ("bzip2", "libbz2"), ("xz", "liblzma"),
-        ("Swift runtime", "libswiftCore"),
+        ("XML", "libexpat"), ("Swift runtime", "libswiftCore"),
       ].map { name, prefix in
         let file = loaded.first { $0.hasPrefix(prefix) }
         return Finding(name: name, status: .ok, detail: file ?? "part of the executable")

@@ -26,8 +26,15 @@ enum PlayVerb {
       hands out the segment under production chunk by chunk. docs/models/live.md explains what each player does.
       """,
     options: [
-      .value("title", "T", completion: .file, "Title file, chunk-size CSV, or a DASH, HLS or Smooth manifest."),
-      .value("network", "N", completion: .file, "Sabre JSON, Pensieve or Mahimahi trace."),
+      .value(
+        "title", "T", completion: .file,
+        "Title file, chunk-size CSV, or a DASH, HLS or Smooth manifest; its media need not be there."),
+      .value(
+        "network", "N", completion: .file,
+        "Throughput trace: Sabre, Pensieve, Mahimahi, Oboe, Norwegian HSDPA, Belgian 4G, Irish 4G or 5G, or a table of "
+          + "times and rates."),
+      .value(
+        "network-units", "T,R", "Units of the trace's times and rates, for example ms,kbit/s; else they are detected."),
       .value("against", "LOG", completion: .file, "Compare with this log of a real player."),
       .value(
         "abr", "A", standard: "bola",
@@ -95,18 +102,29 @@ enum PlayVerb {
     MediaVerbs.report(title.notes, about: path)
     if let path = invocation.text("against") {
       let log = try PlayerLog(path: path, title: title)
-      let network = try invocation.text("network").map { try RecordedNetwork(path: $0) }
+      let network = try invocation.text("network").map { try self.network($0, invocation) }
       let report = try AgainstReport(log, title: title, network: network, options: options)
       try write(Table(AgainstReport.requestColumns, texts: report.requests), invocation)
       try OutputFormat.show(Table(report.columns, texts: [report.row]), invocation)
     } else {
       let report = try PlayReport(
-        title: title, network: try RecordedNetwork(path: try needed("network")), options: options)
+        title: title, network: try network(needed("network"), invocation), options: options)
       for note in report.notes { complain("simrun: \(note)") }
       try write(Table(report.segmentColumns, texts: report.segments), invocation)
       try OutputFormat.show(Table(report.columns, texts: [report.row], named: ["qualities"]), invocation)
     }
     return .success
+  }
+
+  /// Reads a trace and says how it was read.
+  private static func network(_ path: String, _ invocation: Invocation) throws -> RecordedNetwork {
+    let units: TraceUnits
+    do { units = try TraceUnits(invocation.text("network-units") ?? "") } catch {
+      throw invocation.error("network-units", error.message, suggestion: error.suggestion)
+    }
+    let trace = try ThroughputTrace(path: path, units: units)
+    MediaVerbs.report([trace.summary], about: path)
+    return try RecordedNetwork(trace)
   }
 
   /// Writes the log of requests, if one is asked for.

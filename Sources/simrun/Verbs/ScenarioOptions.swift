@@ -1,4 +1,5 @@
 import Arguments
+import Commands
 import Glibc
 import Scenarios
 import Reporting
