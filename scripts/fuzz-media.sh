@@ -16,15 +16,19 @@ mkdir -p "$work/corpus" "$work/findings"
 
 # One module a folder, as in the package, with coverage counters in the parsers.
 options=(-O -parse-as-library -swift-version 6 -sanitize=address -enable-upcoming-feature ExistentialAny
-  -enable-upcoming-feature MemberImportVisibility -enable-upcoming-feature InternalImportsByDefault -I "$work")
+  -enable-upcoming-feature MemberImportVisibility -enable-upcoming-feature InternalImportsByDefault -I "$work"
+  -package-name simrun)
+for library in CZlib CZstd CBzip2 CLzma CExpat; do options+=(-I "$root/Sources/$library"); done
 cd "$work"
 build() {
   local module=$1
   shift
   swiftc "${options[@]}" -sanitize=fuzzer -wmo -emit-module -emit-object -module-name "$module" -o "$module.o" "$@"
 }
-build TextFormats "$root"/Sources/TextFormats/*.swift
-build MediaFormats $(find "$root/Sources/MediaFormats" -name '*.swift' | sort)
+for module in TextFormats MediaFormats; do
+  mapfile -t sources < <(find "$root/Sources/$module" -name '*.swift' | sort)
+  build "$module" "${sources[@]}"
+done
 swiftc "${options[@]}" -sanitize=fuzzer -module-name MediaFuzz -o media-fuzz \
   "$root/Tests/MediaFormatsTests/MediaExercise.swift" "$root/Benchmarks/fuzz/MediaFuzz.swift" \
   MediaFormats.o TextFormats.o

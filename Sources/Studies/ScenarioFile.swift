@@ -19,7 +19,7 @@ public struct ScenarioFile: Sendable {
   public let pattern: SegmentPattern
   /// The capacity trace that edge links follow, if it names one.
   public let edgeTrace: CapacityTrace?
-  /// What a user should know about how its manifest and its trace were read, one line each.
+  /// How its trace was read, for the user.
   package let notes: [String]
   /// SHA-256 of the tables that it names; `nil` where it names none.
   private let tableFingerprint: String?
@@ -72,14 +72,12 @@ public struct ScenarioFile: Sendable {
     self.path = path
     self.document = document
     self.scenario = scenario
-    pattern = try scenario.kind == .platform ? Self.pattern(of: scenario, document, path: path, notes: &notes) : .none
+    pattern = try scenario.kind == .platform ? Self.pattern(of: scenario, document, path: path) : .none
     self.notes = notes
   }
 
   /// Measures the ladder that a scenario names.
-  private static func pattern(of scenario: Scenario, _ document: JSONText, path: String, notes: inout [String]) throws
-    -> SegmentPattern
-  {
+  private static func pattern(of scenario: Scenario, _ document: JSONText, path: String) throws -> SegmentPattern {
     let manifest = Self.path(of: scenario.catalog.manifest, beside: path)
     let place = document.root["catalog"]?["manifest"]?.place ?? InputPlace(source: path, path: "catalog.manifest")
     var pattern = try reading(askedForBy: place) {
@@ -89,7 +87,7 @@ public struct ScenarioFile: Sendable {
       }
       let ladder = try MediaLadder(text: text, manifest: manifest)
       let own = [ladder.isMeasured ? nil : ladder.sizeNote, P1203Session.codecNote(for: ladder)].compactMap(\.self)
-      notes += (own + ladder.notes).map { "\(manifest): \($0)" }
+      for note in own + ladder.notes { InputWarnings.post(InputPlace(source: manifest), note) }
       return try SegmentPattern(ladder: ladder, source: manifest, keepsOrder: !scenario.catalog.rungs.isEmpty)
     }
     if let media = scenario.ingest?.chunks.media, !media.isEmpty {

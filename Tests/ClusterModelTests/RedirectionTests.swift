@@ -99,7 +99,8 @@ struct TransactionTests {
   func expiry() throws {
     var cluster = try Cluster(ClusterSettings())
     let slot = HashSlot(key: "k").index
-    let source = try #require(cluster.slotOwner(slot, seenBy: 0))
+    let owner = cluster.slotOwner(slot, seenBy: 0)
+    let source = try #require(owner)
     func ask(_ commands: String..., at node: Int) throws -> String {
       var connection = ClientConnection()
       return try commands.map { cluster.execute(try Command($0), at: node, on: &connection).description }.last ?? ""

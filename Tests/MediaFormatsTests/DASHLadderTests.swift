@@ -126,6 +126,7 @@ struct DASHLadderTests {
     let folder = try folder(period(0, offset: 0) + period(5, offset: 0) + period(7, offset: 5))
     #expect(try SegmentRows.rows(manifest: folder.path + "m.mpd").map { $0[7] } == ["1", "2", "3", "3", "4", "5", "6"])
     let segments = try folder.ladder("m.mpd").video[0].segments
+    #expect(try folder.ladder("m.mpd").notes.contains("left out segments of v: outside their Period"))
     #expect(segments.map(\.duration.seconds) == [2, 2, 1, 1, 2, 2, 2] && segments.allSatisfy { $0.bytes == 2000 })
   }
 

@@ -77,7 +77,19 @@ enum MediaExercise {
     guard presentation.tracks.allSatisfy({ $0.representations.allSatisfy { $0.segments.count <= walked } }) else {
       return
     }
-    _ = SegmentRows.rows(presentation)
+    let rows = SegmentRows.rows(presentation)
+    // No file is there to be found, unless an address leaves the folder.
+    if rows.count <= 200, !rows.joined().contains(where: { $0.hasPrefix("/") || $0.contains("..") }),
+      let ladder = try? MediaLadder(text: input, manifest: "no-such-folder/manifest")
+    {
+      for rung in ladder.representations {
+        if rung.segments.isEmpty
+          || rung.bytes(between: ladder.representations[0].boundaries).contains(where: { $0 < 0 })
+        {
+          throw BrokenPromise(what: "a rung without segments, or with a negative size")
+        }
+      }
+    }
     if let text = try? DASHWriter.text(presentation) {
       let copy = try? Presentation(text: Array(text.utf8), source: "copy")
       let old = presentation.tracks.flatMap { $0.representations.map(\.segments.count) }

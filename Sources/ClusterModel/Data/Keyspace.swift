@@ -16,7 +16,9 @@ struct Keyspace {
 
   var count: Int { values.count }
 
-  /// The entry of a key unless it has expired. An expired key is still counted and listed until it is written or moved.
+  /// The entry of a key unless it has expired.
+  ///
+  /// An expired key is still counted and listed until it is written or moved.
   func entry(_ key: String, atMs now: Int64) -> Entry? {
     values[key].flatMap { $0.expiresAtMs ?? now >= now ? $0 : nil }
   }

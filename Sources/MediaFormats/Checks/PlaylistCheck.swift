@@ -1,7 +1,8 @@
 import TextFormats
 
 extension MediaCheck {
-  /// Checks that need the manifest alone: HLS target durations and the advisory counts of Smooth Streaming.
+  /// Checks that need the manifest alone: HLS target durations, the advisory counts of Smooth Streaming, and the parts of
+  /// a DASH manifest that could not be used.
   mutating func checkPlaylists(_ presentation: Presentation, manifest path: String) {
     switch presentation.format {
     case .hls:
@@ -14,7 +15,10 @@ extension MediaCheck {
         checkTargetDuration(path, HLSVariables(importing: presentation.variables, uri: uri))
       }
     case .smooth: checkChunkCounts(presentation, path)
-    case .dash: break
+    case .dash:
+      for line in presentation.omissions.lines {
+        report(.note, .manifest, Representation(id: "", bandwidth: 0), nil, path, line)
+      }
     }
   }
 

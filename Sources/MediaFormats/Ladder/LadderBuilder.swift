@@ -76,6 +76,7 @@ struct LadderBuilder {
 
   private mutating func load(_ representation: inout Representation, isOnlyPeriod: Bool) throws {
     try loader.loadIfPresent(&representation)
+    if representation.isClipped { omissions.add("segments of \(representation.id)", because: "outside their Period") }
     if representation.isWholeFile, let url = representation.segments.first?.resource.url,
       try LocalResources(manifest: source).mapIfPresent(url) == nil
     {

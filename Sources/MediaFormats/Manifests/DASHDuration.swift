@@ -1,9 +1,10 @@
-/// Durations of XML Schema, `PnYnMnDTnHnMn.nS` (XML Schema part 2, section 3.2.6). Years and months must be zero,
-/// because their length is not fixed.
+/// Durations of XML Schema, `PnYnMnDTnHnMn.nS` (XML Schema part 2, section 3.2.6).
+///
+/// Years and months must be zero, because their length is not fixed.
 enum DASHDuration {
   /// The exact duration, or `nil` if the text is not one.
   static func parse(_ text: String) -> RationalTime? {
-    var rest = Substring(text.trimmed)
+    var rest = Substring(text.trimmed.uppercased())
     guard rest.popFirst() == "P", !rest.isEmpty else { return nil }
     var total = RationalTime.zero
     var inTime = false

@@ -6,6 +6,8 @@ import TextFormats
 struct DASHManifest {
   private var presentation = Presentation(format: .dash)
   private var budget = SegmentBudget()
+  /// Counts segment entries before their period cuts them.
+  private var entries = SegmentBudget()
 
   static func parse(_ root: XMLNode) throws(InputError) -> Presentation {
     var manifest = DASHManifest()
@@ -71,11 +73,12 @@ struct DASHManifest {
       // Early packagers put audio and video into one set.
       var tracks: [PresentationTrack] = []
       for node in nodes {
-        let content = descriptors.content(of: node)
+        let (content, own) = (descriptors.content(of: node), information.inside(node))
+        try entries.spend(own.entryCount, at: node.place)
         var representation: Representation
         do {
           representation = try DASHRepresentation(
-            node: node, set: set, information: information.inside(node), base: Self.base(node, setBase), window: window,
+            node: node, set: set, information: own, base: Self.base(node, setBase), window: window,
             liveWindow: presentation.isLive ? presentation.liveWindow : nil
           ).read()
         } catch {

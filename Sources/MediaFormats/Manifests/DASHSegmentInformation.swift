@@ -52,5 +52,8 @@ struct DASHSegmentInformation {
     return []
   }
 
+  /// Number of the elements that describe segments, which every representation that inherits them reads.
+  var entryCount: Int { elements.reduce(child("SegmentTimeline")?.children.count ?? 0) { $0 + $1.children.count } }
+
   private func owner(_ attribute: String) -> XMLNode? { elements.first { $0[attribute] != nil } }
 }

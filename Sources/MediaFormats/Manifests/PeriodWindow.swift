@@ -44,7 +44,8 @@ extension Representation {
   mutating func clip(to period: PeriodWindow, lastMayBeShort: Bool = false) {
     let inside = period.overlapping(segments, lastMayBeShort: lastMayBeShort)
     window = inside.isEmpty && !segments.isEmpty ? nil : period
-    if !inside.isEmpty { segments = segments.keeping(inside) }
+    isClipped = !inside.isEmpty && inside.count < segments.count
+    if isClipped { segments = segments.keeping(inside) }
   }
 }
 

@@ -127,6 +127,8 @@ public struct Representation: Sendable {
   var nominalDuration: RationalTime?
   /// DASH: the period that cuts the segments.
   var window: PeriodWindow?
+  /// DASH: whether segments outside the period were dropped.
+  var isClipped = false
   /// DASH: presentation time of media time 0 in `index`.
   var origin = RationalTime.zero
   /// DASH: whether the only segment stands for a whole file, which players fetch in parts.

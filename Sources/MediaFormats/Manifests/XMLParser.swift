@@ -9,7 +9,7 @@ final class XMLParser {
   static let depthLimit = 64
   /// Most attributes of one element; manifests use two dozen.
   static let attributeLimit = 256
-  /// Most entity declarations. libexpat resolves nested entities recursively.
+  /// Most entity declarations; libexpat resolves nested entities recursively.
   static let entityLimit = 64
 
   /// Encodings that the input layer decodes, without punctuation.

@@ -62,10 +62,13 @@ struct PlayedSession {
     opinion = nil
   }
 
+  /// Positions of the requests before and after the seek.
+  private var parts: [Range<Int>] { [0..<requestsBeforeSeek, requestsBeforeSeek..<requests.count] }
+
   /// What became of each request.
   var outcomes: [PlayerLog.Outcome] {
     var outcomes = [PlayerLog.Outcome](repeating: .abandoned, count: requests.count)
-    for part in [0..<requestsBeforeSeek, requestsBeforeSeek..<requests.count] {
+    for part in parts {
       var fetchedLater = Set<Int>(minimumCapacity: part.count)
       for index in part.reversed() where requests[index].abandonTo == nil {
         outcomes[index] = fetchedLater.insert(requests[index].segment).inserted ? .played : .replaced
@@ -122,8 +125,12 @@ extension PlayedSession {
 
   var fields: [String] {
     let outcomes = outcomes
-    // A player that fetches segments again goes on in order from there, so the requests that stay are in playing order.
-    let qualities = requests.indices.filter { outcomes[$0] == .played }.map { requests[$0].quality }
+    let qualities = parts.flatMap { part in
+      // Segment and quality in one number, which sorts fast.
+      part.filter { outcomes[$0] == .played }.map { requests[$0].segment << 8 | requests[$0].quality }.sorted().map {
+        $0 & 255
+      }
+    }
     let startup = qoe.startup?.seconds ?? 0
     let loss = EngagementLoss().totalLoss(startupSeconds: startup, rebufferRatio: qoe.rebufferRatio)
     func count(_ outcome: PlayerLog.Outcome) -> String { "\(outcomes.count { $0 == outcome })" }

@@ -41,7 +41,7 @@ package struct ThroughputTrace: Sendable {
   package let format: Format
   /// The units in which the numbers were read.
   package let units: TraceUnits
-  /// The periods in order, at least one. The trace begins with its first row, whatever time that has.
+  /// The periods in order, at least one; the trace begins with its first row, whatever time that has.
   package let periods: [Period]
   /// For `Format.samples`, the rows in seconds and Mbit/s, which Pensieve's arithmetic needs to the last bit.
   ///
@@ -66,8 +66,10 @@ package struct ThroughputTrace: Sendable {
   }
 
   private init(_ input: TextInput, units: TraceUnits) throws {
-    let first = try input.sample(bytes: 4096).text.first { $0 > 0x20 }
-    if first == UInt8(ascii: "[") || first == UInt8(ascii: "{") {
+    // Also behind a comment, so that the JSON parser says what is wrong.
+    let head = try input.sample(bytes: 4096).text
+    let lines = head.split { $0 == 0x0A || $0 == 0x0D }.prefix(3).compactMap { $0.first { $0 > 0x20 } }
+    if lines.contains(UInt8(ascii: "[")) || lines.contains(UInt8(ascii: "{")) {
       try units.refuse(for: .sabre, source: input.source)
       try self.init(sabre: JSONText(parsing: input.remainingText(), source: input.source))
     } else {

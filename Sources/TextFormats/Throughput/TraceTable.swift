@@ -36,7 +36,7 @@ struct TraceTable {
       throw InputError(table.header.place, "the trace has a column of rates, but none of times", suggestion: "time_s")
     }
     switch width {
-    case 1: return try packets()
+    case 1 where names.isEmpty: return try packets()
     case 2:
       return try samples(
         time: TraceColumn(index: 0, name: names.first, units: times),
@@ -45,7 +45,7 @@ struct TraceTable {
     default:
       throw InputError(
         InputPlace(source: table.source, line: table.layout.firstLine),
-        "\(width) columns are no known throughput trace",
+        "\(width) column\(width == 1 ? " with a header is" : "s are") no known throughput trace",
         suggestion: "two columns of times and rates, or a header that names them, like time_s and bandwidth_mbps")
     }
   }
