@@ -25,6 +25,12 @@ struct DASHLadderTests {
     try folder("<Period>\(sets.joined())</Period>").ladder("m.mpd")
   }
 
+  @Test("the last segment of a list with @duration is only as large as the rest of the Period")
+  func shortLastSegment() throws {
+    let list = #"<SegmentList duration="8"><SegmentURL media="1.m4s"/><SegmentURL media="2.m4s"/></SegmentList>"#
+    #expect(try ladder(set(rung("v", 80_000), information: list)).video[0].segments.map(\.bytes) == [80_000, 40_000])
+  }
+
   @Test("a size is that of the file, else of the byte range, else bandwidth times duration")
   func sources() throws {
     let list = """

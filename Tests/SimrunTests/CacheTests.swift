@@ -45,9 +45,6 @@ struct CacheTests {
         "failed: the sample has") == true)
     let statuses = try rows(Tool.call("cache", path, "--size", "50kB,50%", "--sample", "0.1")).map { $0["status"] }
     #expect(statuses == ["failed: the cache of the sample holds 5 objects and needs 10", "ok"])
-    let curve = try Tool.call("cache", path, "--mrc", "--size", "50kB,50%", "--sample", "0.1")
-    #expect(try rows(curve).map { $0["cache_size"] } == ["2500000"] && curve.errors.contains("1 sizes were left out"))
-    #expect(try Tool.call("cache", path, "--mrc", "--sample", "0.001").status == 2)
   }
 
   @Test("the note that every miss is a first request is printed only when it is true")

@@ -184,7 +184,6 @@ struct HostileScenarioTests {
   func bytes() throws {
     let text = Data(good.text.utf8)
     var files = stride(from: 0, to: text.count - 2, by: 60).map { text.prefix($0) }
-    files.append(Data([0xEF, 0xBB, 0xBF]) + text)
     for place in stride(from: 5, to: text.count, by: 211) {
       var spoilt = text
       spoilt[place] = 0

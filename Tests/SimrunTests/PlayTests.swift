@@ -42,8 +42,7 @@ struct PlayTests {
   ) {
     let scratch = try Scratch()
     var arguments = [
-      "run", Tool.path("scenarios/smoke.json"), "--out", scratch.path + "/r", "--set", "duration=3min", "--set",
-      "warmup=0s",
+      "run", Tool.path("scenarios/smoke.json"), "--out", scratch.path + "/r", "--set", "duration=9min",
       "--set", "catalog.rungs=[]", "--set", "catalog.manifest=" + (try scratch.write(title, to: "m.mpd")),
     ]
     if let trace { arguments += ["--set", "network.edge_trace=" + (try scratch.write(trace, to: "n.txt"))] }

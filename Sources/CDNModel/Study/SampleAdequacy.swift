@@ -6,7 +6,7 @@ extension RequestTrace {
 
   /// For each cache size, why this sample is too small to estimate its miss ratio; `nil` where it is not, and for a
   /// whole trace.
-  package func sampleObjections(capacities: [Int64], ignoringSizes: Bool) -> [String?] {
+  func sampleObjections(capacities: [Int64], ignoringSizes: Bool) -> [String?] {
     guard sampleRate < 1 else { return capacities.map { _ in nil } }
     var isCounted = [Bool](repeating: false, count: objectCount)
     for id in ids[warmUpCount...] { isCounted[Int(id)] = true }

@@ -40,7 +40,7 @@ struct RungReader {
       rung.segments.append(segment)
     }
     var position: RationalTime?
-    for segment in declared.segments {
+    for (index, segment) in declared.segments.enumerated() {
       let found = try onDisk(segment, of: declared, kind: kind)
       if let track = found?.track {
         rung.kind = track.kind
@@ -57,8 +57,9 @@ struct RungReader {
         append(range.count, .byteRange, whole: whole, shown: shown)
       } else {
         firstMissing = firstMissing ?? segment.resource.url
-        let bytes = try segment.bitrate.map { try size(rate: Double($0), seconds: whole.seconds, of: declared) }
-        append(bytes, .bandwidth, whole: whole, shown: shown)
+        let media = declared.endsWithPeriod && index == declared.segments.count - 1 ? shown : whole
+        let bytes = try segment.bitrate.map { try size(rate: Double($0), seconds: media.seconds, of: declared) }
+        append(bytes, .bandwidth, whole: media, shown: shown)
       }
     }
     for duration in durations { append(nil, .bandwidth, whole: duration, shown: duration) }

@@ -22,9 +22,9 @@ struct Omissions: Sendable {
   var explanation: String { lines.prefix(4).map { "; \($0)" }.joined() }
 
   /// The first few names, and the number of the others.
-  static func list(_ names: [String]) -> String {
-    let shown = names.prefix(shownNames).map { $0.count > 60 ? "..." + $0.suffix(57) : $0 }.joined(separator: ", ")
-    return names.count > shownNames ? "\(shown) and \(names.count - shownNames) more" : shown
+  static func list(_ items: [String]) -> String {
+    let shown = items.prefix(shownNames).map { $0.count > 60 ? "..." + $0.suffix(57) : $0 }.joined(separator: ", ")
+    return items.count > shownNames ? "\(shown) and \(items.count - shownNames) more" : shown
   }
 }
 

@@ -125,6 +125,8 @@ public struct Representation: Sendable {
   var unlisted: String?
   /// Duration of each of the segments that are not listed, where the manifest gives one.
   var nominalDuration: RationalTime?
+  /// Whether the last segment ends with the Period, whatever its listed duration: a `SegmentList` with `@duration`.
+  var endsWithPeriod = false
   /// DASH: the period that cuts the segments.
   var window: PeriodWindow?
   /// DASH: whether segments outside the period were dropped.

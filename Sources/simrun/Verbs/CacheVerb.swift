@@ -70,7 +70,13 @@ enum CacheVerb {
       capacities = try plottedShares.map { text in try CacheCapacity(text) }
     }
     if invocation.flag("mrc") {
-      let points = try curve(of: trace, at: capacities, jobs: jobs, invocation)
+      let footprint = ignoresSizes ? Int64(trace.objectCount) : trace.footprintBytes
+      let points = MissRatioCurve.lru(
+        trace: trace,
+        capacities: capacities.isEmpty
+          ? MissRatioCurve.defaultCapacities(footprint: footprint)
+          : capacities.map { $0.resolved(footprint: footprint) },
+        ignoringSizes: ignoresSizes, jobs: jobs)
       try draw(invocation) { CachePlot.chart(trace: $0, curve: points, ignoresSizes: ignoresSizes) }
       try OutputFormat.show(Table(MissRatioPoint.header, texts: points.map(\.fields)), invocation, option: "print")
       return .success
@@ -103,25 +109,6 @@ enum CacheVerb {
       named: ["trace"])
     try OutputFormat.show(table, invocation, option: "print")
     return .success
-  }
-
-  /// The points of `--mrc`, without those for which a sample is too small.
-  private static func curve(
-    of whole: RequestTrace, at capacities: [CacheCapacity], jobs: Int, _ invocation: Invocation
-  ) throws -> [MissRatioPoint] {
-    let ignoresSizes = invocation.flag("ignore-object-size")
-    let footprint = ignoresSizes ? Int64(whole.objectCount) : whole.footprintBytes
-    let sizes =
-      capacities.isEmpty
-      ? MissRatioCurve.defaultCapacities(footprint: footprint) : capacities.map { $0.resolved(footprint: footprint) }
-    let trace = whole.sampled(rate: try invocation.measure("sample", .fraction, in: 1e-6...1) ?? 1)
-    let objections = trace.sampleObjections(capacities: sizes, ignoringSizes: ignoresSizes)
-    let kept = zip(sizes, objections).filter { $0.1 == nil }.map(\.0)
-    if let objection = objections.compactMap(\.self).last {
-      guard !kept.isEmpty else { throw invocation.error("sample", objection, suggestion: "a larger rate") }
-      complain("simrun: \(sizes.count - kept.count) sizes were left out, because \(objection)")
-    }
-    return MissRatioCurve.lru(trace: trace, capacities: kept, ignoringSizes: ignoresSizes, jobs: jobs)
   }
 
   /// Refuses options that would do nothing beside `--mrc` or `--tiers`.
@@ -199,7 +186,8 @@ enum CacheVerb {
         throw invocation.error("warmup", "nothing would be counted, the trace lasts \(length) s")
       }
     }
-    return trace
+    guard invocation.flag("mrc"), let rate = try invocation.number("sample", in: 1e-6...1) else { return trace }
+    return trace.sampled(rate: rate)
   }
 
   private static func policies(_ invocation: Invocation) throws -> [PolicyChoice] {
