@@ -100,7 +100,7 @@ struct LadderBuilder {
       if let rung, !rung.segments.isEmpty {
         rungs.append(rung)
       } else if rung != nil {
-        omissions.add(declared.id, because: "no segments")
+        omissions.add(declared.id, because: declared.segments.isEmpty ? "no segments" : "no segment lasts 1 ms")
       } else {
         let isIncluded = presentation.format == .hls && kind == .audio && !others.isEmpty
         omissions.add(
