@@ -12,7 +12,14 @@ public struct FitStudy: Sendable {
   /// A log and the site that wrote it; without a name the log's own lines, else its file name tell the site.
   public var logs: [(site: String?, path: String)]
   /// How lines are written, nil to find out.
-  public var format: LineFormat?
+  public var format: LineFormat? {
+    get { logOptions.format }
+    set { logOptions.format = newValue }
+  }
+  /// What the user says about the logs.
+  package var logOptions = LogOptions()
+  /// Told how the logs were read, in a few lines.
+  package var summary: (@Sendable ([String]) -> Void)?
   /// Patterns of the addresses, empty to learn them.
   public var patterns: [AddressPattern] = []
   /// Disks by site, in bytes; those of others are estimated.
@@ -31,6 +38,8 @@ public struct FitStudy: Sendable {
   private static let window: Int64 = 300_000_000
   /// A log that is cut at a whole hour has requests that began a little before it, in microseconds.
   static let ragged: Int64 = 15_000_000
+
+  private static let mostHours = 2 * 366 * 24.0
 
   /// The hours of the logs that are fitted.
   private func part(of length: Double) throws(InputError) -> ClosedRange<Double> {
@@ -69,11 +78,16 @@ public struct FitStudy: Sendable {
           suggestion: "a folder of its own, like '-o \(Self.name(of: file))/\(file)'")
       }
     }
-    var reading = ViewingLog(format: format)
+    var reading = ViewingLog(logOptions)
     reading.progress = progress
     for (site, file) in logs { try reading.read(file, site: site) }
     let whole = reading.finish(patterns: patterns)
     let source = InputPlace(source: logs.first?.path ?? "")
+    let learned =
+      patterns.isEmpty ? whole.addresses.patterns.map { "addresses: \($0.text) (guess; --url overrides it)" } : []
+    summary?(whole.report.summary + learned)
+    whole.skipped.warnOfLargeShares(source: source.source)
+    try ViewingChecks.refuseUnusable(whole, source: source)
     guard let first = whole.requests.first?.begin, let last = whole.requests.last?.begin else {
       throw InputError(source, "no line of the logs is a request")
     }
@@ -87,6 +101,12 @@ public struct FitStudy: Sendable {
     let begin = (first + Self.ragged) / Self.window * Self.window
     let length = Double((max(begin, last - Self.ragged) / Self.window + 1) * Self.window - begin) / 3.6e9
     let part = try self.part(of: length)
+    guard min(length, foretellUntil ?? part.upperBound) - part.lowerBound <= Self.mostHours else {
+      throw InputError(
+        source,
+        "the logs reach from \(DateText.isoText(microseconds: first)) to \(DateText.isoText(microseconds: last))",
+        suggestion: "a fit covers up to two years; choose a part with --hours, or check the times with simrun logs")
+    }
     let (start, end) = (begin + Int64(part.lowerBound * 3.6e9), begin + Int64(part.upperBound * 3.6e9))
     var log = whole
     if hours != nil { log.requests.removeAll { $0.begin < start - Self.ragged || $0.begin >= end } }
@@ -97,6 +117,7 @@ public struct FitStudy: Sendable {
         suggestion: "say where title and segment stand: --url '/vod/{title}/{rendition}/seg-{segment}.m4s'")
     }
     let catalog = FittedCatalog(log, found)
+    ViewingChecks.warn(log, found, catalog, source: source)
     let sessions = FittedSessions(found, catalog, from: start, to: end)
     let fitted = part.upperBound - part.lowerBound
     var all = sessions.all

@@ -39,6 +39,11 @@ struct FittedCatalog: Sendable {
   let firstSegment: Int32
   let popularity: PopularityEstimate
 
+  /// The rungs with their rates.
+  var ladderText: String {
+    ladder.map { "\($0.name) \(Int64(min(1e15, $0.bitsPerSecond / 1000))) kbit/s" }.joined(separator: ", ")
+  }
+
   /// Views from which on a count says more about a title than what is usual of its rank.
   private static let manyViews = 20
 

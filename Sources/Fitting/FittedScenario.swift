@@ -219,8 +219,7 @@ struct FittedScenario {
       "titles      \(catalog.seenCount) seen, \(popularity.unseenCount)\(range(unseen)) more estimated; popularity falls like "
         + "(rank + \(DisplayNumber.significant(popularity.shift, digits: 2)))^-"
         + DisplayNumber.significant(popularity.exponent, digits: 3) + range(popularity.exponents),
-      "ladder      "
-        + catalog.ladder.map { "\($0.name) \(Int($0.bitsPerSecond / 1000)) kbit/s" }.joined(separator: ", "),
+      "ladder      " + catalog.ladderText,
     ]
     if measured.tellsHits {
       lines.append(

@@ -39,17 +39,24 @@ struct ResultsExport {
     let reader = try TableReader(TextInput(path: folder.path(of: file)), columns: ResultFiles.identityColumns)
     let columns = reader.header.names
     let insert = try rows.inserter(into: table, columns: columns)
+    let (isText, isName) = (columns.map(Self.textColumns.contains), columns.map(Self.nameColumns.contains))
     while let row = try reader.next() {
-      try insert(columns.indices.map { Self.textColumns.contains(columns[$0]) ? .text(row[$0]) : Self.cell(row[$0]) })
+      try insert(
+        columns.indices.map { isText[$0] || isName[$0] && !row[$0].isEmpty ? .text(row[$0]) : Self.cell(row[$0]) })
     }
   }
 
   /// Columns that are text even where they are empty or look like numbers.
   private static let textColumns = ["configuration", "seed", "component", "entity", "metric", "unit"]
 
+  /// Columns with names that users choose.
+  private static let nameColumns = ["site", "home", "region", "process", "device", "codec", "channel", "player"]
+
   /// Numbers become numbers, so that SQL can calculate with them.
   private static func cell(_ text: String) -> Table.Cell {
     if text.isEmpty { return .empty }
+    // simrun writes no number with a leading zero.
+    if text.first == "0", text.dropFirst().first?.isNumber == true { return .text(text) }
     if let integer = Int64(text) { return .integer(integer) }
     if let number = Double(text), number.isFinite { return .number(number) }
     return .text(text)

@@ -21,6 +21,7 @@ public struct ScenarioFile: Sendable {
   public let edgeTrace: CapacityTrace?
   /// SHA-256 of the tables that it names; `nil` where it names none.
   private let tableFingerprint: String?
+  private let tableTexts: [String: [UInt8]]
   /// The text with overrides, from which configurations of a comparison are made.
   let document: JSONText
 
@@ -38,7 +39,7 @@ public struct ScenarioFile: Sendable {
   public func with(_ overrides: [ScenarioOverride]) throws -> ScenarioFile {
     var document = self.document
     for override in overrides { try document.set(path: override.path, to: override.value, origin: override.origin) }
-    var file = try ScenarioFile(path: path, document: document)
+    var file = try ScenarioFile(path: path, document: document, tableTexts: tableTexts)
     file.scenario.duration = min(file.scenario.duration, scenario.duration)
     return file
   }
@@ -60,11 +61,12 @@ public struct ScenarioFile: Sendable {
     return file
   }
 
-  private init(path: String, document: JSONText) throws {
-    var tables = try ScenarioTables(document, beside: path)
+  private init(path: String, document: JSONText, tableTexts: [String: [UInt8]] = [:]) throws {
+    var tables = try ScenarioTables(document, beside: path, texts: tableTexts)
     var scenario = try SettingsDecoder.decode(Scenario.self, from: tables.counted)
     try tables.fill(&scenario)
     tableFingerprint = tables.fingerprint
+    self.tableTexts = tables.texts
     edgeTrace = try Self.edgeTrace(of: scenario, beside: path, in: document)
     self.path = path
     self.document = document

@@ -11,6 +11,9 @@ struct ScenarioTables {
   /// SHA-256 of all tables; `nil` where there are none.
   var fingerprint: String? { hasTables ? hash.hexadecimal() : nil }
 
+  /// The texts of the tables by their paths, so that a variant of the scenario does not read a pipe again.
+  private(set) var texts: [String: [UInt8]]
+
   private let path: String
   private var siteTable = ""
   private var titles: (name: String, rows: [ListedTitle])?
@@ -21,8 +24,9 @@ struct ScenarioTables {
   ///
   /// - Parameter path: the scenario's; names are relative to its folder.
   /// - Throws: `FileError` for a missing table, `InputError` with its line.
-  init(_ document: JSONText, beside path: String) throws {
+  init(_ document: JSONText, beside path: String, texts: [String: [UInt8]] = [:]) throws {
     counted = document
+    self.texts = texts
     self.path = path
     if let node = document.root["cdn"]?["edge"]?["sites"], case .text(let name) = node.content {
       let (source, bytes) = try read(name, askedForBy: node.place)
@@ -97,7 +101,8 @@ struct ScenarioTables {
         place, "this is no name of a table", suggestion: "a file beside the scenario, like \"sites.csv\"")
     }
     let source = ScenarioFile.path(of: name, beside: path)
-    let bytes = try ScenarioFile.reading(askedForBy: place) { try InputFile.bytes(source) }
+    let bytes = try texts[source] ?? ScenarioFile.reading(askedForBy: place) { try InputFile.text(source) }
+    texts[source] = bytes
     hash.update(bytes)
     hasTables = true
     return (source, bytes)

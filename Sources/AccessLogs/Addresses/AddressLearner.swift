@@ -14,10 +14,14 @@ public struct AddressLearner: Sendable {
 
   /// Notes a request.
   public mutating func note(_ request: LoggedRequest) {
-    if pairs.count < AddressLearning.sample && request.status < 400 && !request.isProgram {
-      pairs.append((request.client, request.object))
-      if request.player.object != .unknown { isSound[request.object] = request.player.object == .audio }
-    }
+    if request.status < 400 && !request.isProgram { note(request.client, request.object, request.player.object) }
+  }
+
+  /// Notes a viewer's request that was answered.
+  mutating func note(_ client: Int32, _ object: Int32, _ type: PlayerReport.ObjectType) {
+    guard pairs.count < AddressLearning.sample else { return }
+    pairs.append((client, object))
+    if type != .unknown { isSound[object] = type == .audio }
   }
 
   /// Titles, renditions and segments of all objects, by the given patterns or by those that the log shows.
@@ -25,11 +29,14 @@ public struct AddressLearner: Sendable {
     var patterns = given
     if patterns.isEmpty {
       var learning = AddressLearning()
-      for pair in pairs { learning.note(client: pair.client, object: pair.object, objects: objects) }
+      let parts = objects.namingParts
+      let named = objects.named(withHost: parts.host, withQuery: parts.query)
+      for pair in pairs { learning.note(client: pair.client, object: pair.object, objects: named) }
       patterns = learning.patterns()
     }
     var addresses = MediaAddresses(objects: objects, patterns: patterns)
     if let sound = soundRendition(addresses, objects) { addresses.setAudio(rendition: sound) }
+    addresses.mergeRenditions(objects)
     return addresses
   }
 

@@ -15,6 +15,10 @@ struct AddressLearning {
   private var order: [[UInt8]] = []
   private var recent: [Int32: [Int32]] = [:]
   private var requests = 0
+  /// The track and segment number that each client asked for last.
+  private var positions: [Int32: (track: [UInt8], number: Int64)] = [:]
+  /// Tracks that a player changed to in the middle of a title, by another last directory.
+  private var switchedTo: Set<[UInt8]> = []
 
   /// Requests that are looked at.
   static let sample = 200_000
@@ -26,6 +30,7 @@ struct AddressLearning {
     var last = recent[client] ?? []
     if last.contains(object) { return }
     let name = objects.names.name(Int(object))
+    if name.count > AddressPattern.longestAddress || name.contains(where: { $0 <= Self.titleMark }) { return }
     if objects.starts[Int(object)] >= 0 {
       // A range of a file: the whole address names the track.
       add(Array(name), object)
@@ -33,11 +38,40 @@ struct AddressLearning {
       // Sound and pictures of one position differ by one number too; the segment's stands behind it.
       let candidates = last.compactMap { Self.track(name, objects.names.name(Int($0))) }
       let latest = candidates.max { ($0.firstIndex(of: Self.mark) ?? 0) < ($1.firstIndex(of: Self.mark) ?? 0) }
-      if let latest { add(latest, object) }
+      if let latest {
+        add(latest, object)
+        noteSwitch(client, to: latest, name: name)
+      }
     }
     last.append(object)
     if last.count > 6 { last.removeFirst() }
     recent[client] = last
+  }
+
+  private mutating func noteSwitch(_ client: Int32, to track: [UInt8], name: ArraySlice<UInt8>) {
+    let digits = name.dropFirst(track.firstIndex(of: Self.mark) ?? 0).prefix(while: Self.isDigit)
+    guard let number = digits.withUnsafeBytes(DecimalText.whole) else { return }
+    // The first segment of a track is not known as one, so the number may have gone on by two.
+    guard let before = positions.updateValue((track, number), forKey: client), before.track != track,
+      (0...2).contains(number - before.number), number > 3
+    else { return }
+    let (old, new) = (Self.split(before.track).parts, Self.split(track).parts)
+    if old.count == new.count && old.count > 2 && old.dropLast(2) == new.dropLast(2)
+      && old[old.count - 2] != new[new.count - 2]
+    {
+      switchedTo.insert(track)
+    }
+  }
+
+  /// The directories, the file name and the query parameters of a track, and what stands between them.
+  private static func split(_ track: [UInt8]) -> (parts: Track, separators: [UInt8]) {
+    let path = track[...].withoutQuery
+    let directories = path.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
+    let query = track.dropFirst(path.count + 1).split(separator: UInt8(ascii: "&"))
+    return (
+      (directories + query).map(Array.init),
+      directories.dropFirst().map { _ in UInt8(ascii: "/") } + query.indices.map { UInt8(ascii: $0 == 0 ? "?" : "&") }
+    )
   }
 
   private mutating func add(_ track: [UInt8], _ object: Int32) {
@@ -67,26 +101,37 @@ struct AddressLearning {
 
   private static func isDigit(_ byte: UInt8) -> Bool { byte &- 0x30 <= 9 }
 
+  /// Tracks that are written in the same way.
+  private struct Group {
+    var separators: [UInt8]
+    var tracks: [Track] = []
+    var requests = 0
+    /// Tracks that a player changed to by another last directory.
+    var switches = 0
+  }
+
   /// The patterns that the addresses follow, most used first.
   func patterns() -> [AddressPattern] {
-    var groups: [String: (tracks: [Track], requests: Int)] = [:]
+    var groups: [String: Group] = [:]
     var names: [String] = []
     // A ladder has a dozen rungs at most: where a number takes more values it is the segment's.
     let long = order.filter { tracks[$0]?.count ?? 0 > 12 }
     for track in long.isEmpty ? order : long {
-      let parts = track.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false).map(Array.init)
-      guard let file = parts.last, Self.isMedia(file) else { continue }
+      let (parts, separators) = Self.split(track)
+      let file = parts[separators.count { $0 == UInt8(ascii: "/") }]
+      guard Self.isMedia(file) else { continue }
       // Tracks of one way of writing: as many parts, and the same ending.
-      let name = "\(parts.count) \(String(decoding: Self.ending(file), as: UTF8.self)) \(file.contains(Self.mark))"
+      let name = "\(separators) \(String(decoding: Self.ending(file), as: UTF8.self)) \(file.contains(Self.mark))"
       if groups[name] == nil { names.append(name) }
-      groups[name, default: ([], 0)].tracks.append(parts)
-      groups[name, default: ([], 0)].requests += tracks[track]?.count ?? 0
+      groups[name, default: Group(separators: separators)].tracks.append(parts)
+      groups[name]?.requests += tracks[track]?.count ?? 0
+      if switchedTo.contains(track) { groups[name]?.switches += 1 }
     }
     let found = names.compactMap { groups[$0] }.sorted { $0.requests > $1.requests }
     guard let most = found.first?.requests else { return [] }
     var patterns: [AddressPattern] = []
     for group in found where group.requests * 50 >= most {
-      for pattern in Self.patterns(of: group.tracks) where !patterns.contains(pattern) { patterns.append(pattern) }
+      for pattern in Self.patterns(of: group) where !patterns.contains(pattern) { patterns.append(pattern) }
     }
     return patterns
   }
@@ -98,17 +143,31 @@ struct AddressLearning {
   static func isMedia(_ file: [UInt8]) -> Bool { !FileEnding.others.contains(FileEnding(file[...])) }
 
   /// Patterns of tracks with as many parts: most often one.
-  private static func patterns(of tracks: [Track]) -> [AddressPattern] {
-    let count = tracks[0].count
+  private static func patterns(of written: Group) -> [AddressPattern] {
+    let hasSwitches = written.switches >= 2 && written.switches * 20 >= written.tracks.count
+    let group = splittingRungSuffixes(written, hasSwitches: hasSwitches) ?? written
+    let (tracks, count) = (group.tracks, group.tracks[0].count)
+    let hasQuery = group.separators.contains(UInt8(ascii: "?"))
     func values(_ part: Int) -> Set<[UInt8]> { Set(tracks.map { $0[part] }) }
     let distinct = (0..<count).map { values($0).count }
     // The title is a directory where directories differ, else a part of the file's name. Where there are fewer titles than
     // rungs, only the names of the rungs tell which is which.
-    let directories = distinct.dropLast()
-    let named = directories.indices.filter { distinct[$0] > 16 || !values($0).allSatisfy(isRung) }
+    let directories = (0..<count).filter { hasQuery ? !tracks[0][$0].contains(mark) : $0 < count - 1 }
+    var isRungPart = (0..<count).map { part in
+      directories.contains(part)
+        && (distinct[part] <= 16 && values(part).allSatisfy(isRung) || values(part).allSatisfy(isRate))
+    }
+    if group.separators.count > written.separators.count {
+      isRungPart[count - 2] = true
+    } else if hasSwitches && !hasQuery && !isRungPart.contains(true) && distinct.dropLast(2).contains(where: { $0 > 1 })
+    {
+      // Players change between the renditions of a title, whatever these are called.
+      isRungPart[count - 2] = true
+    }
+    let named = directories.filter { !isRungPart[$0] }
     let most = named.map { distinct[$0] }.max() ?? 1
     let title = most > 1 ? named.first { distinct[$0] == most } : named.last { !tracks[0][$0].isEmpty }
-    guard let title, directories.contains(where: { $0 > 1 }) else { return flat(tracks) }
+    guard let title, hasQuery || directories.contains(where: { distinct[$0] > 1 }) else { return flat(tracks) }
     // What differs between the tracks of a title.
     var varies = [Int](repeating: 0, count: count)
     var seen: [[UInt8]: Track] = [:]
@@ -124,14 +183,16 @@ struct AddressLearning {
       }
     }
     for parts in titles.values { for part in parts { varies[part] += 1 } }
-    let isRendition = (0..<count).map { $0 != title && varies[$0] * 10 > titles.count }
+    let isRendition = (0..<count).map { $0 != title && (varies[$0] * 10 > titles.count || isRungPart[$0]) }
     // Seasons and episodes between title and rendition belong to the title.
     var last = title
     for part in (title + 1)..<max(count - 1, title + 1)
-    where isRendition[part] && (distinct[part] > 16 || values(part).allSatisfy(isEpisode)) { last = part }
+    where isRendition[part] && !isRungPart[part] && !hasQuery
+      && (distinct[part] > 16 || values(part).allSatisfy(isEpisode))
+    { last = part }
     var parts: [AddressPattern.Part] = []
     for part in 0..<count {
-      if part > 0 && !(part > title && part <= last) { append([.text([UInt8(ascii: "/")])], to: &parts) }
+      if part > 0 && !(part > title && part <= last) { append([.text([group.separators[part - 1]])], to: &parts) }
       if part == title {
         append([.title], to: &parts)
         let endings = Set(tracks.map { Array($0[title].dropFirst(Self.stem($0[title]).count)) })
@@ -147,6 +208,29 @@ struct AddressLearning {
       }
     }
     return [AddressPattern(parts: parts)]
+  }
+
+  /// Makes two parts of a last directory like `TITLE_720p.mp4`; nil where the directories are not written so.
+  private static func splittingRungSuffixes(_ group: Group, hasSwitches: Bool) -> Group? {
+    let part = group.tracks[0].count - 2
+    guard part >= 0, group.separators.last == UInt8(ascii: "/"),
+      let separator = group.tracks[0][part].last(where: { $0 == UInt8(ascii: "_") || $0 == UInt8(ascii: "-") })
+    else { return nil }
+    var split = group
+    for (index, track) in group.tracks.enumerated() {
+      guard let cut = track[part].lastIndex(of: separator), cut > 0 else { return nil }
+      split.tracks[index].replaceSubrange(
+        part...part, with: [Array(track[part][..<cut]), Array(track[part][(cut + 1)...])])
+    }
+    split.separators.insert(separator, at: part)
+    let (titles, rungs) = (Set(split.tracks.map { $0[part] }), Set(split.tracks.map { stem($0[part + 1]) }))
+    let isEarlierTitle = (0..<part).contains { earlier in
+      Set(group.tracks.map { $0[earlier] }).count >= titles.count && titles.count > 1
+    }
+    guard titles.count > 1, rungs.count > 1, !isEarlierTitle, hasSwitches || rungs.allSatisfy(isRung) else {
+      return nil
+    }
+    return split
   }
 
   /// Files of one directory: `TITLE_720p_00012.ts`; the title is what stands before the first of `_`, `-` or a point
@@ -199,6 +283,14 @@ struct AddressLearning {
     let name = String(decoding: part, as: UTF8.self).lowercased()
     return MediaAddresses.isSound(name) || name.wholeMatch(of: /\d{3,4}[pi]\d*|\d+k(b(it|ps)?)?/) != nil
       || name.wholeMatch(of: /(video|v|q|rendition|stream|level)[-_]?\d{0,2}|[fu]?hd|sd|low|medium|high/) != nil
+  }
+
+  /// Whether a directory states a bit rate, which may differ from title to title: `QualityLevels(699000)`, `1399k`.
+  private static func isRate(_ part: [UInt8]) -> Bool {
+    let words = part.split(whereSeparator: isDigit).map { String(decoding: $0, as: UTF8.self).lowercased() }
+    return part.contains(where: isDigit)
+      && [["qualitylevels(", ")"], ["k"], ["kbps"], ["video="], ["video_"], ["audio="], ["audio_"]].contains(words)
+      || part.starts(with: "audio".utf8)
   }
 
   /// `s01`, `season-2`, `e5`, `episode12`.

@@ -3,7 +3,7 @@ public import TextFormats
 /// How an address names title, rendition and segment: `/vod/{title}/{rendition}/seg-{segment}.m4s`.
 ///
 /// `{title}` may hold slashes; where it stands twice, both must be equal. `{segment}` is a number, `{}` anything without a
-/// slash. The rest is compared as it is.
+/// slash. The rest is compared as it is. A pattern that begins with `//` includes the host, one with `?` the query.
 public struct AddressPattern: Sendable, Equatable {
   enum Part: Sendable, Equatable {
     case text([UInt8])
@@ -13,9 +13,16 @@ public struct AddressPattern: Sendable, Equatable {
     case anything
   }
 
-  let parts: [Part]
+  /// Longer addresses are no media: matching takes more than linear time.
+  static let longestAddress = 1024
 
-  init(parts: [Part]) { self.parts = parts }
+  let parts: [Part]
+  private let hasQuery: Bool
+
+  init(parts: [Part]) {
+    self.parts = parts
+    hasQuery = parts.contains { if case .text(let text) = $0 { text.contains(UInt8(ascii: "?")) } else { false } }
+  }
 
   /// Reads a pattern.
   ///
@@ -40,7 +47,7 @@ public struct AddressPattern: Sendable, Equatable {
     }
     if !rest.isEmpty { parts.append(.text(Array(rest))) }
     if !parts.contains(.title) { throw wrong("it does not say where the title stands") }
-    self.parts = parts
+    self.init(parts: parts)
   }
 
   /// The pattern as people write it.
@@ -59,7 +66,9 @@ public struct AddressPattern: Sendable, Equatable {
   /// What the fields of an address hold.
   struct Match: Equatable {
     var title: Range<Int>?
+    /// A rendition may be named in two places, as in `QualityLevels(700000)/Fragments(video=0)`.
     var rendition: Range<Int>?
+    var earlierRendition: Range<Int>?
     var segment: Int64?
   }
 
@@ -67,7 +76,8 @@ public struct AddressPattern: Sendable, Equatable {
   ///
   /// - Complexity: O(bytes) for most addresses; fields are tried from short to long.
   func match(_ address: ArraySlice<UInt8>) -> Match? {
-    address.withUnsafeBytes { bytes in
+    if address.count > Self.longestAddress { return nil }
+    return (hasQuery ? address : address.withoutQuery).withUnsafeBytes { bytes in
       var found = Match()
       return match(bytes, 0, 0, &found) ? found : nil
     }
@@ -96,7 +106,7 @@ public struct AddressPattern: Sendable, Equatable {
       if parts[part] == .segment && end < bytes.count && bytes[end] &- 0x30 <= 9 { continue }
       switch parts[part] {
       case .title: found.title = start..<end
-      case .rendition: found.rendition = start..<end
+      case .rendition: (found.earlierRendition, found.rendition) = (before.rendition, start..<end)
       case .segment: found.segment = DecimalText.whole(UnsafeRawBufferPointer(rebasing: bytes[start..<end]))
       case .text, .anything: break
       }

@@ -20,13 +20,23 @@ struct FileEnding: Hashable {
 
   init(_ text: String) { self.init(Array(text.utf8)[...]) }
 
-  static let manifests: Set<FileEnding> = [".mpd", ".m3u8"].reduce(into: []) { $0.insert(FileEnding($1)) }
-  static let sounds: Set<FileEnding> = [".aac", ".m4a", ".mp3", ".ac3", ".ec3", ".opus", ".weba"].reduce(into: []) {
+  /// Whether an address is that of a segment by its ending.
+  static func isMedia(_ address: ArraySlice<UInt8>) -> Bool {
+    let ending = FileEnding(address.withoutQuery)
+    return segments.contains(ending) || sounds.contains(ending)
+  }
+
+  private static let segments = Set(
+    [".ts", ".m4s", ".mp4", ".m4v", ".cmfv", ".webm", ".dash", ".ismv"].map(FileEnding.init))
+  static let manifests: Set<FileEnding> = [".mpd", ".m3u8", ".f4m"].reduce(into: []) { $0.insert(FileEnding($1)) }
+  static let sounds: Set<FileEnding> = [
+    ".aac", ".m4a", ".mp3", ".ac3", ".ec3", ".opus", ".weba", ".cmfa", ".isma", ".eac3",
+  ].reduce(into: []) {
     $0.insert(FileEnding($1))
   }
   /// What belongs to a title and is neither pictures nor sound.
   static let others: Set<FileEnding> = [
     ".vtt", ".srt", ".ttml", ".jpg", ".jpeg", ".png", ".webp", ".gif", ".svg", ".ico", ".css", ".js", ".html", ".json",
-    ".mpd", ".m3u8", ".xml", ".txt", ".woff2",
+    ".mpd", ".m3u8", ".xml", ".txt", ".woff2", ".cmft", ".cmfm", ".webvtt", ".dfxp", ".key", ".f4m",
   ].reduce(into: []) { $0.insert(FileEnding($1)) }
 }

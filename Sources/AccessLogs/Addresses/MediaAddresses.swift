@@ -40,12 +40,14 @@ public struct MediaAddresses: Sendable {
   /// - Complexity: O(objects log objects).
   public init(objects: LoggedObjects, patterns: [AddressPattern]) {
     self.patterns = patterns
+    let objects = objects.named(withHost: patterns.contains { $0.text.hasPrefix("//") }, withQuery: true)
     entries = [Entry](repeating: Entry(), count: objects.count)
     var titleNumbers = NameTable(keepsNames: true)
-    var renditionNumbers = NameTable(keepsNames: true)
+    var renditionNumbers = NameTable(keepsNames: false)
     var numbers = [Int64](repeating: -1, count: objects.count)
     var folders = TitleFolders()
     var isSound: [Bool] = []
+    var renditionNames: [(last: String, whole: String)] = []
     for object in 0..<objects.count {
       let name = objects.names.name(object)
       entries[object].kind = Self.kind(name)
@@ -60,9 +62,13 @@ public struct MediaAddresses: Sendable {
           folders.add(UnsafeRawBufferPointer(rebasing: bytes[..<title.upperBound]), entries[object].title)
           if let rendition = match.rendition {
             let text = UnsafeRawBufferPointer(rebasing: bytes[rendition])
-            entries[object].rendition = renditionNumbers.number(hash: NameTable.hash(text), name: text)
+            let earlier = UnsafeRawBufferPointer(rebasing: bytes[match.earlierRendition ?? 0..<0])
+            let hash = NameTable.hash(text, seed: NameTable.hash(earlier))
+            entries[object].rendition = renditionNumbers.number(hash: hash, name: text)
             if isSound.count < renditionNumbers.count {
-              isSound.append(Self.isSound(String(decoding: text, as: UTF8.self)))
+              let words = [earlier, text].filter { !$0.isEmpty }.map { String(decoding: $0, as: UTF8.self) }
+              isSound.append(words.contains(where: Self.isSound))
+              renditionNames.append((words[words.count - 1], words.joined(separator: "-")))
             }
           }
         }
@@ -76,7 +82,8 @@ public struct MediaAddresses: Sendable {
       }
       if entry.kind != .initialisation {
         let isAudio =
-          FileEnding.sounds.contains(FileEnding(name)) || entry.rendition >= 0 && isSound[Int(entry.rendition)]
+          FileEnding.sounds.contains(FileEnding(name.withoutQuery)) || Self.isSmoothSound(name)
+          || entry.rendition >= 0 && isSound[Int(entry.rendition)]
         entries[object].kind = isAudio ? .audio : .video
       }
     }
@@ -87,8 +94,35 @@ public struct MediaAddresses: Sendable {
       if entries[object].title >= 0 && isMedia { entries[object].kind = .initialisation }
     }
     titles = (0..<titleNumbers.count).map(titleNumbers.text)
-    renditions = (0..<renditionNumbers.count).map(renditionNumbers.text)
+    let isUnique = Set(renditionNames.map(\.last)).count == renditionNames.count
+    renditions = renditionNames.map { isUnique ? $0.last : $0.whole }
     numberSegments(numbers, objects)
+  }
+
+  /// Makes one rendition of those that are the same rung under another name in each title.
+  mutating func mergeRenditions(_ objects: LoggedObjects) {
+    var found = renditions.map { RungMerging.Rendition(name: $0, titles: [], meanBytes: 0) }
+    var counts = [Double](repeating: 0, count: found.count)
+    for (object, entry) in entries.enumerated() where entry.kind == .video && entry.rendition >= 0 && entry.segment >= 0
+    {
+      let index = Int(entry.rendition)
+      found[index].titles.insert(entry.title)
+      counts[index] += 1
+      found[index].meanBytes += (Double(objects.bytes[object]) - found[index].meanBytes) / counts[index]
+    }
+    let representatives = RungMerging.representatives(of: found)
+    let kept = renditions.indices.filter { representatives[$0] == $0 }
+    var numbers = [Int32](repeating: 0, count: renditions.count)
+    for (number, index) in kept.enumerated() { numbers[index] = Int32(number) }
+    for object in entries.indices where entries[object].rendition >= 0 {
+      entries[object].rendition = numbers[representatives[Int(entries[object].rendition)]]
+    }
+    renditions = kept.map { renditions[$0] }
+  }
+
+  /// Whether an address is that of a Smooth Streaming audio fragment, whose rendition may be a bare bit rate.
+  private static func isSmoothSound(_ name: ArraySlice<UInt8>) -> Bool {
+    name.indices.contains { name[$0] == UInt8(ascii: "(") && name[$0...].starts(with: "(audio".utf8) }
   }
 
   /// Whether an object is the manifest that a player asks for first: the one nearest to the title's own name.
@@ -97,7 +131,7 @@ public struct MediaAddresses: Sendable {
   public func masterManifests(_ objects: LoggedObjects) -> [Bool] {
     var shortest = [Int](repeating: .max, count: titles.count)
     let manifests = entries.indices.filter { entries[$0].kind == .manifest && entries[$0].title >= 0 }
-    func depth(_ object: Int) -> Int { objects.names.name(object).count { $0 == UInt8(ascii: "/") } }
+    func depth(_ object: Int) -> Int { objects.names.name(object).withoutQuery.count { $0 == UInt8(ascii: "/") } }
     for object in manifests {
       shortest[Int(entries[object].title)] = min(shortest[Int(entries[object].title)], depth(object))
     }
@@ -107,9 +141,12 @@ public struct MediaAddresses: Sendable {
   }
 
   private static func kind(_ name: ArraySlice<UInt8>) -> MediaKind {
-    let file = name.lastIndex(of: UInt8(ascii: "/")).map { name[($0 + 1)...] } ?? name
+    let path = name.withoutQuery
+    let file = path.lastIndex(of: UInt8(ascii: "/")).map { path[($0 + 1)...] } ?? path
     let ending = FileEnding(file)
-    if FileEnding.manifests.contains(ending) || isWord(file, manifest) { return .manifest }
+    if FileEnding.manifests.contains(ending) || isWord(file.prefix { $0 != UInt8(ascii: "(") }, manifest) {
+      return .manifest
+    }
     if FileEnding.others.contains(ending) { return .other }
     // `init.mp4`, `video-init.mp4`
     for start in file.indices where file[start] | 0x20 == 0x69 && isWord(file[start...].prefix(4), initial) {
@@ -128,7 +165,8 @@ public struct MediaAddresses: Sendable {
   /// Whether a rendition is sound by its name: `audio_ger`, `a1`.
   static func isSound(_ rendition: String) -> Bool {
     let name = rendition.lowercased()
-    return name.contains("audio") || name.contains("sound") || name.wholeMatch(of: /a(ud)?\d*/) != nil
+    return name.contains("audio") || name.contains("sound")
+      || name.wholeMatch(of: /a(ud)?\d*|(aac|e?ac-?3|mp4a)([^a-z].*)?/) != nil
   }
 
   /// Turns what stands for the segment into its position: media times by their step, ranges by their place in the file.
@@ -170,7 +208,7 @@ public struct MediaAddresses: Sendable {
     if largest < 100_000 && step < 1000 || step == .max && largest < 100_000 { step = 1 }
     if step == .max { step = max(largest, 1) }
     for object in track {
-      entries[object].segment = Int32(truncatingIfNeeded: min((numbers[object] + step / 2) / step, Int64(Int32.max)))
+      entries[object].segment = Int32(truncatingIfNeeded: min((numbers[object] + step / 2) / step, 1 << 30))
     }
   }
 
@@ -191,8 +229,9 @@ public struct MediaAddresses: Sendable {
         continue
       }
       let gap = Double(objects.starts[object] - next)
-      if gap > 0.5 * usual { segment += Int32(min(1e6, (gap / max(usual, 1)).rounded())) }
-      if gap < 0 && segment > 0 { segment -= 1 }
+      if gap > 0.5 * usual { segment = min(1 << 30, segment + Int32(min(1e6, (gap / max(usual, 1)).rounded()))) }
+      // A size that includes headers reaches a little into the next part.
+      if gap < -2048 && segment > 0 { segment -= 1 }
       entries[object].segment = segment
       segment += 1
       next = max(next, objects.starts[object] + size)

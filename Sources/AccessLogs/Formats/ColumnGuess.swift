@@ -1,102 +1,90 @@
-/// Guesses the fields of a log whose format nobody gave, by what stands in its columns.
-///
-/// Servers separate fields by blanks and put those that may hold blanks into quotes or brackets.
+internal import TextFormats
+
+/// Finds the fields of lines that nobody described: separated by blanks, in quotes or brackets where they hold blanks,
+/// and perhaps named like `rt=0.1`.
 enum ColumnGuess {
-  /// A column of a line: where it stands, without the marks around it.
-  private struct Cell {
+  /// A field of a line.
+  struct Cell {
+    /// The value, without what stands around it.
     var range: Range<Int>
-    var open: UInt8
+    /// `rt=`, a quote or a bracket.
+    var opening: ArraySlice<UInt8>
+    var closing: [UInt8]
   }
 
-  static func format(of lines: [UnsafeRawBufferPointer]) -> LineFormat? {
-    let cut = lines.map { ($0, cells($0)) }
-    // The number of columns that most lines have.
+  /// A pattern of the fields that most lines have, without roles.
+  static func pattern(of lines: [[UInt8]]) -> LineFormat? {
+    let all = lines.map(cells)
     var counts: [Int: Int] = [:]
-    for (_, cells) in cut { counts[cells.count, default: 0] += 1 }
+    for cells in all { counts[cells.count, default: 0] += 1 }
     let width = counts.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key ?? 0
-    let rows = cut.filter { $0.1.count == width }
-    guard width >= 3, let shape = rows.first?.1 else { return nil }
-    var taken: Set<LogField> = []
-    let fields = (0..<width).map { column in
-      let texts = rows.map { String(decoding: $0.0[$0.1[column].range], as: UTF8.self) }
-      let field = field(texts.filter { $0 != "-" && !$0.isEmpty }, shape[column].open, taken)
-      if field != .ignored { taken.insert(field) }
-      return field
+    let rows = all.filter { $0.count == width }
+    guard width >= 3 else { return nil }
+    // A name or a quote belongs to the format where nearly all lines have it.
+    let shapes = (0..<width).map { column -> (opening: [UInt8], closing: [UInt8]) in
+      let cell = rows[rows.count / 2][column]
+      let isUsual = rows.count { $0[column].opening == cell.opening } * 10 >= rows.count * 8
+      return isUsual ? (Array(cell.opening), cell.closing) : ([], [])
     }
-    var pieces: [LineFormat.Piece] = []
-    for column in 0..<width {
-      var end: [UInt8] = closing(shape[column].open).map { [$0] } ?? []
-      if column + 1 < width {
-        end.append(0x20)
-        if shape[column + 1].open != 0 { end.append(shape[column + 1].open) }
+    let sources = (0..<width).map { column in
+      let name = shapes[column].opening.prefix { $0 != UInt8(ascii: "=") && $0 != 0x22 && $0 != 0x5B }
+      return FieldSource(
+        .ignored, name: String(decoding: name, as: UTF8.self),
+        end: shapes[column].closing + (column + 1 < width ? [0x20] + shapes[column + 1].opening : []),
+        column: column + 1)
+    }
+    var format = LineFormat(
+      name: "columns", syntax: .pattern(start: shapes[0].opening), sources: sources, stampsEnd: true)
+    format.isStampGuessed = true
+    format.isPadded = lines.contains { $0.contains([0x20, 0x20]) }
+    joinDates(&format, lines)
+    return format
+  }
+
+  /// Makes one field of `2026-12-11 20:05:01 +0100` and of `11/Dec/2026:20:05:01 +0100`.
+  private static func joinDates(_ format: inout LineFormat, _ lines: [[UInt8]]) {
+    let rows = format.rows(in: lines.prefix(20))
+    for first in format.sources.indices {
+      let last = (first + 1..<min(first + 5, format.sources.count)).last { last in
+        format.sources[first..<last].allSatisfy { $0.end == [0x20] }
+          && rows.allSatisfy { row in
+            row[first...last].allSatisfy { !$0.isEmpty }
+              && row[first...last].joined(separator: " ").withBytes { DateText.read($0) != .invalid }
+              && !(row[first..<last].joined().contains("+"))
+          }
       }
-      pieces.append(LineFormat.Piece(field: fields[column], end: end))
+      guard let last, !rows.isEmpty else { continue }
+      for index in (first + 1)...last { format.sources[index].role = .continuation }
+      return
     }
-    let start = shape[0].open == 0 ? [] : [shape[0].open]
-    let format = LineFormat(
-      name: "columns " + fields.map { $0 == .ignored ? "-" : "\($0)" }.joined(separator: " "),
-      shape: .sequence(start: start, pieces: pieces, quotes: false), stampsEnd: true)
-    return format.missing == nil ? format : nil
   }
 
-  private static func closing(_ open: UInt8) -> UInt8? {
-    open == UInt8(ascii: "[") ? UInt8(ascii: "]") : open == 0 ? nil : open
-  }
-
-  private static func cells(_ line: UnsafeRawBufferPointer) -> [Cell] {
+  /// The fields of a line, as `--columns` counts them.
+  static func cells(_ line: [UInt8]) -> [Cell] {
     var cells: [Cell] = []
     var position = 0
-    while position < line.count && cells.count < 64 {
-      let open = line[position] == UInt8(ascii: "\"") || line[position] == UInt8(ascii: "[") ? line[position] : 0
-      let start = position + (open == 0 ? 0 : 1)
-      let close = closing(open) ?? 0x20
-      var end = start
-      while end < line.count && (line[end] != close || open != 0 && line[end - 1] == UInt8(ascii: "\\")) { end += 1 }
-      cells.append(Cell(range: start..<end, open: open))
-      position = end + (open == 0 ? 1 : 2)
+    while position < line.count && cells.count < 100 {
+      let begin = position
+      let name = line[position...].prefix { ($0 | 0x20) &- 0x61 < 26 || $0 == 0x5F || $0 == 0x2D }
+      if !name.isEmpty && line[name.endIndex...].first == UInt8(ascii: "=") { position = name.endIndex + 1 }
+      let closing: UInt8? = line[position...].first.flatMap { [0x22: 0x22, 0x5B: 0x5D][$0] }
+      var end = closing.flatMap { close in
+        (position + 1..<line.count).first { line[$0] == close && line[$0 - 1] != UInt8(ascii: "\\") }
+      }
+      // `[2001:db8::1]:443` is no field in brackets.
+      if let close = end, close + 1 < line.count, line[close + 1] != 0x20 { end = nil }
+      if let end, let closing {
+        cells.append(Cell(range: position + 1..<end, opening: line[begin...position], closing: [closing]))
+        position = end + 1
+      } else {
+        // A list goes on after a comma, and Apache's cache status is a sentence.
+        let isSentence = CacheWords.sentences.contains { line[position...].starts(with: $0.utf8) }
+        let end = (position..<line.count).first { !isSentence && line[$0] == 0x20 && ($0 == 0 || line[$0 - 1] != 0x2C) }
+        cells.append(Cell(range: position..<(end ?? line.count), opening: line[begin..<position], closing: []))
+        position = end ?? line.count
+      }
+      while position < line.count && line[position] == 0x20 { position += 1 }
     }
     return cells
-  }
-
-  private static func field(_ texts: [String], _ open: UInt8, _ taken: Set<LogField>) -> LogField {
-    if texts.isEmpty { return .ignored }
-    let hasAddress = taken.contains(.requestLine) || taken.contains(.url)
-    func most(_ test: (String) -> Bool) -> Bool { texts.count(where: test) * 10 >= texts.count * 7 }
-    func some(_ test: (String) -> Bool) -> Bool { texts.contains(where: test) }
-    // Made once: where it stands in the test, it is compiled for every text.
-    let outcome = /(?i)([a-z]+[=_])*(hit|miss)(\/[0-9]+)?/
-    for (field, fits) in [
-      (LogField.requestLine, { most { $0.contains(" HTTP/") } }),
-      (.time, { most(isTime) }),
-      (.client, { most(isNetworkAddress) }),
-      (.method, { most { $0 == "GET" || $0 == "HEAD" } }),
-      (.url, { !hasAddress && most { $0.hasPrefix("/") || $0.hasPrefix("http") } }),
-      (
-        .cache,
-        { some { $0.lowercased().contains("hit") } && some { $0.lowercased().contains("miss") } && open != 0x22 }
-      ),
-      // A new cache has no hits yet: `MISS`, `cs=MISS`, `TCP_MISS/200`.
-      (.cache, { most { $0.wholeMatch(of: outcome) != nil } }),
-      (.status, { hasAddress && most { $0.utf8.count == 3 && (Int($0).map { (100..<600).contains($0) } ?? false) } }),
-      (.bytes, { taken.contains(.status) && most { Int64($0) != nil } }),
-      (.seconds, { hasAddress && most { $0.contains(".") && (Double($0).map { $0 >= 0 } ?? false) } }),
-      (.range, { most { $0.hasPrefix("bytes=") } }),
-      (.agent, { open == 0x22 && some { $0.hasPrefix("Mozilla/") } }),
-    ] as [(LogField, () -> Bool)] where !taken.contains(field) && fits() { return field }
-    return .ignored
-  }
-
-  private static func isTime(_ text: String) -> Bool {
-    var time = LogTime()
-    var text = text
-    let value = text.withUTF8 { time.read(UnsafeRawBufferPointer($0)) }
-    // Between 2000 and 2100.
-    return value.map { (946_684_800_000_000...4_102_444_800_000_000).contains($0) } ?? false
-  }
-
-  private static func isNetworkAddress(_ text: String) -> Bool {
-    let parts = text.split(separator: ".", omittingEmptySubsequences: false)
-    if parts.count == 4 { return parts.allSatisfy { UInt8($0) != nil } }
-    return text.count { $0 == ":" } >= 2 && text.allSatisfy { $0.isHexDigit || $0 == ":" || $0 == "." }
   }
 }

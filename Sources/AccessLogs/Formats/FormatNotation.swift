@@ -3,130 +3,134 @@ public import TextFormats
 extension LineFormat {
   /// Reads a format as server configurations have it.
   ///
-  /// `$request_time` is nginx's notation (`log_format`), `%h` and `%{Range}i` that of Apache and varnishncsa, `%<cquc>`
-  /// Traffic Server's. A text that begins with `{` describes JSON lines: `{"ts": "$msec", "u": "$request_uri"}`.
+  /// `$request_time` is nginx's notation (`log_format`), `%h` and `%{Range}i` that of Apache, varnishncsa and Fastly,
+  /// `%<cquc>` Traffic Server's, `%ST` HAProxy's and `%DURATION%` Envoy's. A text that begins with `{` describes JSON lines:
+  /// `{"ts": "$msec", "u": "$request_uri"}`.
   ///
   /// - Throws: `InputError` that says which part cannot be understood, or what such lines would not tell.
   public init(notation text: String, name: String? = nil, stampsEnd: Bool? = nil) throws(InputError) {
     let place = InputPlace(source: name ?? "log format")
-    var bytes = Array(text.utf8)
-    // `log_format NAME 'a' 'b';` as it stands in nginx.conf.
-    if text.hasPrefix("log_format") {
-      let parts = text.split(separator: "'", omittingEmptySubsequences: false)
-      bytes = Array(parts.indices.filter { $0 % 2 == 1 }.map { String(parts[$0]) }.joined().utf8)
-    }
-    var pieces: [Piece] = []
-    var literal: [UInt8] = []
-    var start: [UInt8] = []
-    var position = 0
-    var isNginx = false
-    while position < bytes.count {
-      guard let token = Self.token(bytes, position) else {
-        literal.append(bytes[position])
-        position += 1
-        continue
-      }
-      if pieces.isEmpty { start = literal } else { pieces[pieces.count - 1].end = literal }
-      if !pieces.isEmpty && literal.isEmpty {
-        throw InputError(place, "nothing stands between '\(token.text)' and the variable before it")
-      }
-      literal = []
-      isNginx = isNginx || bytes[position] == UInt8(ascii: "$")
-      position = token.end
-      let fields = Self.pieces(of: token.text)
-      // `%t` writes its own brackets.
-      if token.text == "%t" { literal = [] }
-      pieces += fields.map { Piece(field: $0.field, end: $0.end) }
-      if token.text == "%t" {
-        if pieces.count == 1 {
-          start.append(UInt8(ascii: "["))
-        } else {
-          pieces[pieces.count - 2].end.append(UInt8(ascii: "["))
-        }
-        literal = [UInt8(ascii: "]")]
-      }
-    }
-    if pieces.isEmpty {
+    let dialect = NotationDialect(of: text)
+    var plain = Self.withoutDirective(text)
+    // HAProxy leaves out captured headers where there are none, so they count as part of the field before.
+    if dialect == .haproxy { plain = plain.replacing(" %hr ", with: " ").replacing(" %hs ", with: " ") }
+    let (start, written) = Self.variables(Array(plain.utf8), dialect)
+    if written.isEmpty {
       throw InputError(
         place, "'\(text.prefix(60))' has no variables",
         suggestion: "write it like '$remote_addr [$time_local] \"$request\"'")
     }
-    pieces[pieces.count - 1].end = literal
-    var seen: Set<LogField> = []
-    for index in pieces.indices where pieces[index].field != .ignored && !seen.insert(pieces[index].field).inserted {
-      pieces[index].field = .ignored
+    let variables = try Self.joiningNeighbours(written, place)
+    let isJSON = start.first { $0 != 0x20 } == UInt8(ascii: "{")
+    var sources: [FieldSource] = []
+    for (variable, end) in variables {
+      let role = sources.contains { $0.role == variable.role } ? .ignored : variable.role
+      let blanks = end.first == 0x20 && !isJSON ? variable.blanks : 0
+      for part in 0...blanks {
+        sources.append(
+          FieldSource(part == 0 ? role : .continuation, name: variable.text, end: part == blanks ? end : [0x20]))
+      }
     }
-    self.init(
-      name: name ?? text, shape: .sequence(start: start, pieces: pieces, quotes: false), stampsEnd: stampsEnd ?? isNginx
-    )
-    if text.first == "{" { shape = .keyed(Self.keys(start: start, pieces)) }
+    let time = sources.first { $0.role == .time }?.name ?? ""
+    let isEnd = time.hasPrefix("$") || time.hasPrefix("%{end:")
+    self.init(name: name ?? text, syntax: .pattern(start: start), sources: sources, stampsEnd: stampsEnd ?? isEnd)
+    if isJSON { (syntax, self.sources) = (.json, Self.keys(start: start, sources)) }
     if let missing { throw InputError(place, "'\(text.prefix(60))' cannot be used: \(missing)") }
   }
 
-  /// The variable at a position, if one begins there.
-  private static func token(_ bytes: [UInt8], _ start: Int) -> (text: String, end: Int)? {
-    var end = start + 1
-    func isName(_ byte: UInt8) -> Bool {
-      let lower = byte | 0x20
-      return lower >= 0x61 && lower <= 0x7A || byte >= 0x30 && byte <= 0x39 || byte == 0x5F
-    }
-    if bytes[start] == UInt8(ascii: "$") {
-      if end < bytes.count && bytes[end] == UInt8(ascii: "{") {
-        guard let close = bytes[end...].firstIndex(of: UInt8(ascii: "}")) else { return nil }
-        return ("$" + String(decoding: bytes[(end + 1)..<close], as: UTF8.self), close + 1)
+  /// The format without the directive, quotes and escapes that a configuration file puts around it.
+  private static func withoutDirective(_ text: String) -> String {
+    var text = String(text.drop(while: \.isWhitespace))
+    if text.hasPrefix("log_format") && text.contains("'") {
+      let parts = text.split(separator: "'", omittingEmptySubsequences: false)
+      text = parts.indices.filter { $0 % 2 == 1 }.map { String(parts[$0]) }.joined()
+    } else if ["LogFormat", "log-format", "log_format"].contains(where: text.hasPrefix) {
+      let quoted = text.firstIndex(of: "\"").flatMap { first in
+        text.lastIndex(of: "\"").map { text[first..<$0].dropFirst() }
       }
-      while end < bytes.count && isName(bytes[end]) { end += 1 }
-    } else if bytes[start] == UInt8(ascii: "%") && end < bytes.count {
-      while end < bytes.count && (bytes[end] == UInt8(ascii: ">") || bytes[end] == UInt8(ascii: "!")) { end += 1 }
-      if end < bytes.count,
-        let close = [UInt8(ascii: "{"): UInt8(ascii: "}"), UInt8(ascii: "<"): UInt8(ascii: ">")][bytes[end]]
+      text = String(quoted ?? text.drop { $0 != " " }.dropFirst())
+    }
+    for (escape, character) in [("\\\"", "\""), ("\\t", "\t"), ("\\ ", " "), ("\\n", ""), ("\n", "")] {
+      text = text.replacing(escape, with: character)
+    }
+    return text
+  }
+
+  private typealias Written = (variable: NotationDialect.Variable, end: [UInt8])
+
+  /// The text before the first variable, and the variables with the text after each.
+  private static func variables(_ bytes: [UInt8], _ dialect: NotationDialect) -> (start: [UInt8], [Written]) {
+    var (start, found) = ([UInt8](), [Written]())
+    func append(_ literal: some Sequence<UInt8>) {
+      if found.isEmpty { start += literal } else { found[found.count - 1].end += literal }
+    }
+    var rest = bytes[...]
+    while let byte = rest.first {
+      if byte == 0x24 || byte == 0x25, !rest.starts(with: "%%".utf8), let variable = dialect.variable(at: rest) {
+        append(variable.opening.utf8)
+        found.append((variable, Array(variable.closing.utf8)))
+        rest = rest.dropFirst(max(1, variable.text.utf8.count))
+      } else {
+        append([byte])
+        rest = rest.dropFirst(rest.starts(with: "%%".utf8) ? 2 : 1)
+      }
+    }
+    return (start, found)
+  }
+
+  /// Makes one field of variables that are one value: `%U%q`, `$host$request_uri`, `%ci:%cp`, `%{sec}t.%{msec_frac}t`.
+  private static func joiningNeighbours(_ variables: [Written], _ place: InputPlace) throws(InputError) -> [Written] {
+    var joined: [Written] = []
+    for next in variables {
+      guard var last = joined.last else {
+        joined.append(next)
+        continue
+      }
+      let (role, between) = (last.variable.role, String(decoding: last.end, as: UTF8.self))
+      if FieldRole.addresses.contains(role) && next.variable.role == .query && ["", "?"].contains(between) {
+        last.variable.role = role
+      } else if role == .host && next.variable.role == .url && between.isEmpty {
+        last.variable.role = .hostAndPath
+      } else if role == .client && next.variable.role == .ignored && between == ":" {
+        // An IPv6 address has colons of its own.
+        last.variable.role = .clientWithPort
+      } else if role == .time && next.variable.role == .time && next.variable.text.contains("%{")
+        && (between == "." || next.variable.text.hasSuffix("{%z}t"))
       {
-        guard let stop = bytes[end...].firstIndex(of: close) else { return nil }
-        end = stop + (close == UInt8(ascii: "}") ? 1 : 0)
+        last.variable.blanks += between == " " ? 1 : 0
+      } else if between.isEmpty && (role != .ignored || next.variable.role != .ignored) {
+        throw InputError(place, "nothing stands between '\(next.variable.text)' and the variable before it")
+      } else if !between.isEmpty {
+        joined.append(next)
+        continue
       }
-      end += 1
+      last.variable.text += between + next.variable.text
+      joined[joined.count - 1] = (last.variable, next.end)
     }
-    if end <= start + 1 || end > bytes.count { return nil }
-    return (String(decoding: bytes[start..<end], as: UTF8.self), end)
+    return joined
   }
 
-  /// What a variable tells; some are several fields with a text between them.
-  private static func pieces(of variable: String) -> [Piece] {
-    func one(_ field: LogField) -> [Piece] { [Piece(field: field, end: [])] }
-    if variable.hasPrefix("$") { return one(LogField(name: String(variable.dropFirst())) ?? .ignored) }
-    if variable.hasPrefix("%<") { return one(trafficServer[String(variable.dropFirst(2).dropLast())] ?? .ignored) }
-    if let open = variable.firstIndex(of: "{"), let close = variable.firstIndex(of: "}") {
-      let inner = String(variable[variable.index(after: open)..<close]).lowercased()
-      if variable.hasSuffix("x") { return one(inner == "varnish:handling" ? .cache : .ignored) }
-      if variable.hasSuffix("t") { return one(.time) }
-      if variable.hasSuffix("T") { return one(["ms": .milliseconds, "us": .microseconds][inner] ?? .seconds) }
-      return one(LogField(name: inner) ?? .ignored)
+  /// The keys of a JSON notation: those of the open objects, and the last one before each variable.
+  private static func keys(start: [UInt8], _ pieces: [FieldSource]) -> [FieldSource] {
+    var (parents, key, text) = ([String](), "", [UInt8]())
+    var isInString = false
+    var sources: [FieldSource] = []
+    for (before, piece) in zip([start] + pieces.map(\.end), pieces) {
+      for byte in before {
+        switch isInString ? nil : byte {
+        case _ where byte == UInt8(ascii: "\""):
+          isInString.toggle()
+          if isInString { text = [] }
+        case nil: text.append(byte)
+        case UInt8(ascii: ":"): key = String(decoding: text, as: UTF8.self)
+        case UInt8(ascii: "{"): parents.append(key)
+        case UInt8(ascii: "}"): _ = parents.popLast()
+        default: break
+        }
+      }
+      let path = parents.dropFirst() + [key]
+      if piece.role != .ignored { sources.append(FieldSource(piece.role, path: Array(path))) }
     }
-    return one(apache[variable.last ?? " "] ?? .ignored)
-  }
-
-  private static let apache: [Character: LogField] = [
-    "h": .client, "a": .client, "t": .time, "r": .requestLine, "s": .status, "b": .bytes, "B": .bytes,
-    "O": .bytesWithHeaders, "D": .microseconds, "T": .seconds, "U": .url, "q": .query, "m": .method, "v": .site,
-  ]
-
-  private static let trafficServer: [String: LogField] = [
-    "cqtq": .time, "cqts": .time, "cqtn": .time, "ttms": .milliseconds, "tts": .seconds, "chi": .client, "crc": .cache,
-    "pssc": .status, "psql": .bytesWithHeaders, "pscl": .bytes, "cqhm": .method, "cquc": .url, "cqu": .url,
-    "cqtx": .requestLine,
-    "phr": .route, "{User-Agent}cqh": .agent, "{Range}cqh": .range, "cqup": .url,
-  ]
-
-  /// The keys of a JSON notation: the last quoted text before each variable.
-  private static func keys(start: [UInt8], _ pieces: [Piece]) -> [(key: [UInt8], field: LogField)] {
-    var before = start
-    var keys: [(key: [UInt8], field: LogField)] = []
-    for piece in pieces {
-      let texts = before.split(separator: UInt8(ascii: "\""), omittingEmptySubsequences: false)
-      let colon = texts.lastIndex { $0.contains(UInt8(ascii: ":")) } ?? 0
-      if colon > 0, piece.field != .ignored { keys.append((Array(texts[colon - 1]), piece.field)) }
-      before = piece.end
-    }
-    return keys
+    return sources
   }
 }

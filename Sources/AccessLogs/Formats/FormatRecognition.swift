@@ -1,78 +1,161 @@
 internal import TextFormats
 
 /// Finds out how a log is written from its first lines.
-enum FormatRecognition {
-  /// Lines that are looked at.
-  private static let sampleLines = 200
+struct FormatRecognition {
+  static let iisSoftware = "#Software: Microsoft Internet Information"
 
-  /// The format that reads most of the first lines, nil if none reads a fifth of them.
-  ///
-  /// Known formats come first; then what names its own fields (W3C, CSV with a header, JSON); then the columns are
-  /// guessed by what stands in them.
-  static func format(of text: UnsafeRawBufferPointer) -> LineFormat? {
-    let lines = text.split(separator: 0x0A, maxSplits: sampleLines).prefix(sampleLines).map { line in
-      UnsafeRawBufferPointer(rebasing: line.last == 0x0D ? line.dropLast() : line)
-    }
-    guard let first = lines.first else { return nil }
-    var candidates = LineFormat.known
-    if let fields = lines.lazy.compactMap(w3c(directive:)).first { candidates.append(fields) }
-    if let object = keyed(lines) { candidates.append(object) }
-    if let header = header(first) { candidates.append(header) }
-    if let guessed = ColumnGuess.format(of: lines) { candidates.append(guessed) }
-    var best: (format: LineFormat, lines: Int)?
-    for format in candidates {
-      let read = readable(lines, format)
-      if read > best?.lines ?? 0 { best = (format, read) }
-    }
-    let content = lines.count { $0.first != UInt8(ascii: "#") }
-    guard let best, best.lines * 5 >= content else { return nil }
-    return best.format
+  /// The lines, empty ones and comments included.
+  private let all: [[UInt8]]
+  /// Those that may be requests.
+  private let content: [[UInt8]]
+  private let columns: LogColumns?
+
+  init(lines: [[UInt8]], columns: LogColumns? = nil) {
+    all = Array(lines.prefix(1000))
+    content = all.filter { !Self.isBlank($0) && $0[0] != UInt8(ascii: "#") }
+    self.columns = columns
   }
 
-  /// How many lines a format reads.
-  static func readable(_ lines: [UnsafeRawBufferPointer], _ format: LineFormat) -> Int {
-    var reading = LineReading(format)
+  /// Whether a line has nothing but blanks and the delimiters of an empty row.
+  static func isBlank(_ line: some Collection<UInt8>) -> Bool {
+    line.allSatisfy { $0 <= 0x20 || ",;|\"".utf8.contains($0) }
+  }
+
+  /// Whether the lines are only comments and directives.
+  var isEmpty: Bool { content.isEmpty }
+
+  /// The format that reads most of the lines and how many, nil if none reads a fifth of them.
+  ///
+  /// Declared formats come before those that name their fields, and these before a guess.
+  /// - Throws: `InputError` where `--columns` fits no way of splitting the lines.
+  func best(given: LineFormat? = nil) throws(InputError) -> (format: LineFormat, lines: Int)? {
+    let detected = LineFormat.known.map { format in { validated(format) } } + [json, table, guessed]
+    let directive = { all.firstIndex { $0.starts(with: "#Fields:".utf8) }.flatMap { w3c(directive: all[$0]) } }
+    var best: (format: LineFormat, lines: Int)?
+    var failure: InputError?
+    for candidate in given.map({ format in [{ format }] }) ?? [directive] + detected {
+      guard var format = candidate() else { continue }
+      format.numberColumns(lines: content)
+      do { try columns?.apply(to: &format) } catch {
+        failure = failure ?? error
+        continue
+      }
+      if format.missing != nil { continue }
+      format.refine(lines: content)
+      let read = readable(format)
+      if read > best?.lines ?? (given == nil ? 0 : -1) { best = (format, read) }
+      if read * 10 >= content.count * 9 { break }
+    }
+    if let best, given != nil || best.lines * 5 >= content.count - best.format.headerLines { return best }
+    if let failure { throw failure }
+    return nil
+  }
+
+  private func readable(_ format: LineFormat) -> Int {
+    let cutter = LineCutter(format)
     var interpreter = LineInterpreter()
     var request = LoggedRequest()
-    return lines.count { reading.request(in: $0, by: &interpreter, into: &request) != .unreadable }
+    return content.count { line in
+      line.withUnsafeBytes {
+        cutter.cut($0) && interpreter.request(cutter, into: &request) != .unreadable
+          || interpreter.takeAmbiguousDate() != nil
+      }
+    }
+  }
+
+  /// A declared format, if the values look like what it says; many formats differ only in that.
+  func validated(_ format: LineFormat) -> LineFormat? {
+    let rows = format.rows(in: content.prefix(200))
+    guard !rows.isEmpty else { return nil }
+    var format = format
+    for (index, values) in format.values(in: rows).enumerated() {
+      let role = format.sources[index].role
+      guard role.fits(values) else { return nil }
+      if role == .microseconds {
+        guard values.allSatisfy({ Int64($0) != nil }) else { return nil }
+        format.sources[index].isUnitAssumed = true
+      }
+      if role == .cache && !values.isEmpty && !values.contains(where: CacheWords.looksLikeOne) { return nil }
+    }
+    return format
   }
 
   /// The columns after `#Fields:` of a W3C log.
-  static func w3c(directive line: UnsafeRawBufferPointer) -> LineFormat? {
-    let text = String(decoding: line, as: UTF8.self)
-    guard text.hasPrefix("#Fields:") else { return nil }
-    let names = text.dropFirst(8).split { $0 == " " || $0 == "\t" }.map(String.init)
+  func w3c(directive: [UInt8]) -> LineFormat? {
+    let names = directive.dropFirst(8).split { $0 == 0x20 || $0 == 0x09 }.map { String(decoding: $0, as: UTF8.self) }
     // CloudFront separates names by blanks and values by tabs; IIS both by blanks.
-    let isCloudFront = names.contains { $0.hasPrefix("x-edge") }
-    let format = LineFormat.columns(names, separator: isCloudFront ? 0x09 : 0x20, quotes: false, name: "w3c")
-    return format.missing == nil ? format : nil
-  }
-
-  /// CSV whose first line names its columns.
-  private static func header(_ line: UnsafeRawBufferPointer) -> LineFormat? {
-    guard let separator = [UInt8(0x2C), 0x09, 0x3B].first(where: { line.contains($0) }) else { return nil }
-    let names = line.split(separator: separator, omittingEmptySubsequences: false).map { name in
-      String(decoding: name.filter { $0 != UInt8(ascii: "\"") && $0 != 0x20 }, as: UTF8.self)
+    let separator: UInt8 = content.first?.contains(0x09) ?? false ? 0x09 : 0x20
+    let sources = names.enumerated().map {
+      FieldSource(.ignored, name: $1, end: $0 + 1 < names.count ? [separator] : [], column: $0 + 1)
     }
-    let format = LineFormat.columns(names, separator: separator, quotes: true, name: "csv")
-    return format.missing == nil ? format : nil
+    guard (2...1000).contains(names.count) else { return nil }
+    let hasQuotes = content.first?.contains([separator, 0x22]) ?? false
+    var format = LineFormat(
+      name: "w3c", syntax: hasQuotes ? .delimited(separator) : .pattern(start: []), sources: sources, stampsEnd: true)
+    format.header = directive
+    let isIIS = all.contains { $0.starts(with: Self.iisSoftware.utf8) }
+    NamedFormat.assignRoles(&format, values: format.values(in: format.rows(in: content)), vendor: isIIS ? .iis : nil)
+    return format
   }
 
   /// JSON lines whose keys have names that tell what they are.
-  private static func keyed(_ lines: [UnsafeRawBufferPointer]) -> LineFormat? {
-    var keys: [(key: [UInt8], field: LogField)] = []
-    var taken: Set<LogField> = []
-    for line in lines where line.first == UInt8(ascii: "{") {
-      var scanner = ObjectScanner(line)
-      while let member = scanner.next() {
-        let key = Array(line[member.key])
-        if keys.contains(where: { $0.key == key }) { continue }
-        guard var field = LogField(name: String(decoding: key, as: UTF8.self)) else { continue }
-        if field == .clock { field = .time }
-        if taken.insert(field).inserted { keys.append((key, field)) }
+  private func json() -> LineFormat? {
+    var paths: [[String]] = []
+    var seen: Set<[String]> = []
+    func collect(_ object: UnsafeRawBufferPointer, parents: [String]) {
+      var scanner = ObjectScanner(object)
+      while paths.count < 1000, let member = scanner.next() {
+        let path = parents + [String(decoding: member.key, as: UTF8.self)]
+        if member.isObject {
+          if path.count < LineCutter.jsonDepth { collect(member.value, parents: path) }
+        } else if seen.insert(path).inserted {
+          paths.append(path)
+        }
       }
     }
-    let format = LineFormat(name: "json", shape: .keyed(keys), stampsEnd: false)
-    return format.missing == nil ? format : nil
+    for line in content { line.withUnsafeBytes { collect($0, parents: []) } }
+    if paths.isEmpty { return nil }
+    var format = LineFormat(
+      name: "json", syntax: .json, sources: paths.map { FieldSource(.ignored, path: $0) }, stampsEnd: false)
+    format.isStampGuessed = true
+    NamedFormat.assignRoles(&format, values: format.values(in: format.rows(in: content)))
+    return format
+  }
+
+  /// A table, whose header names its columns or which has none.
+  private func table() -> LineFormat? {
+    let hints = TableLayout.Hints(allowsBareData: true) { FieldNames.role(of: $0) != nil || columns?.names($0) == true }
+    let layout = TableLayout(sample: Array(all.joined(separator: [0x0A])), isWholeInput: false, hints)
+    let width =
+      layout.names.isEmpty ? layout.rows.dropFirst(layout.rows.count / 2).first?.count ?? 0 : layout.names.count
+    guard (2...1000).contains(width), layout.delimiter != 0x20 || !layout.names.isEmpty else { return nil }
+    let sources = (0..<width).map {
+      FieldSource(.ignored, name: layout.names.isEmpty ? "" : layout.names[$0], column: $0 + 1)
+    }
+    var format = LineFormat(name: "csv", syntax: .delimited(layout.delimiter), sources: sources, stampsEnd: false)
+    (format.marks, format.isStampGuessed) = (layout.marks, true)
+    if layout.names.isEmpty {
+      RoleGuess.assignRoles(&format, rows: format.rows(in: content))
+      // Without a status it is a trace of time, object and size.
+      return format.has([.status]) || columns != nil ? format : nil
+    }
+    (format.header, format.headerLines) = (all[min(layout.firstLine, all.count) - 1], layout.firstLine)
+    let rows = format.rows(in: all.dropFirst(layout.firstLine).filter { !Self.isBlank($0) })
+    NamedFormat.assignRoles(&format, values: format.values(in: rows))
+    let keys = layout.names.map(TableLayout.key)
+    if columns == nil && !format.has([.status]) && ["objid", "objectid"].contains(where: keys.contains) { return nil }
+    if format.missing != nil || !format.has(FieldRole.sizes) {
+      RoleGuess.assignRoles(&format, rows: rows)
+      if columns == nil && !format.has([.status]) && format.sources.contains(where: \.isGuess) { return nil }
+    }
+    return format
+  }
+
+  private func guessed() -> LineFormat? {
+    guard content.first?.first != UInt8(ascii: "{"), var format = ColumnGuess.pattern(of: content) else { return nil }
+    let rows = format.rows(in: content)
+    NamedFormat.assignRoles(&format, values: format.values(in: rows))
+    RoleGuess.assignRoles(&format, rows: rows)
+    return format
   }
 }

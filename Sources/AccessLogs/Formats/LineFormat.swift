@@ -1,62 +1,104 @@
-/// How the lines of a log are written: one value a format, read by one engine (`LineCutter`).
-public struct LineFormat: Sendable {
-  /// One field and the text that ends it.
-  public struct Piece: Sendable, Equatable {
-    /// What it tells.
-    public var field: LogField
-    /// The text after it, empty at the end of the line.
-    public var end: [UInt8]
+internal import TextFormats
+
+/// One field of a format: where it stands and what it is used for.
+struct FieldSource: Sendable {
+  var role: FieldRole
+  /// The variable, header or key; empty where the field has no name.
+  var name = ""
+  /// The keys that lead to it in JSON.
+  var path: [String] = []
+  /// The text after it in a pattern; empty at the end of the line.
+  var end: [UInt8] = []
+  /// 1-based position in the line as `--columns` counts it; 0 where it has none.
+  var column = 0
+  /// Whether role or unit were inferred from the values.
+  var isGuess = false
+  /// Whether a duration may have another unit than its role says.
+  var isUnitAssumed = false
+
+  init(_ role: FieldRole, name: String = "", end: [UInt8] = [], column: Int = 0) {
+    self.role = role
+    self.name = name
+    self.end = end
+    self.column = column
   }
 
-  /// The two ways of writing a line.
-  public enum Shape: Sendable {
-    /// Fields in an order, each ended by a text. `quotes` says whether fields may stand in quotes of their own, as in CSV.
-    case sequence(start: [UInt8], pieces: [Piece], quotes: Bool)
-    /// A flat JSON object.
-    case keyed([(key: [UInt8], field: LogField)])
+  init(_ role: FieldRole, path: [String]) {
+    self.init(role, name: path.joined(separator: "."))
+    self.path = path
+  }
+
+  /// What `--columns` calls it.
+  var reference: String { column > 0 ? "\(column)" : name }
+}
+
+/// How the lines of a log are written: one value a format, read by one engine (`LineCutter`).
+public struct LineFormat: Sendable {
+  enum Syntax: Sendable, Equatable {
+    /// A text, then fields that each end in a text of their own.
+    case pattern(start: [UInt8])
+    /// A row of a table.
+    case delimited(UInt8)
+    case json
   }
 
   /// What it is called.
   public var name: String
-  /// How lines are written.
-  public var shape: Shape
   /// Whether the time is that of the end of the answer, so that the duration lies before it.
   public var stampsEnd: Bool
 
-  init(name: String, shape: Shape, stampsEnd: Bool) {
+  var syntax: Syntax
+  var sources: [FieldSource]
+  var isStampGuessed = false
+  /// Whether further fields may follow those of the pattern.
+  var allowsMore = false
+  /// Whether fields are padded with blanks.
+  var isPadded = false
+  var dateOrder: DateOrder?
+  /// Whether times are days since 1900, as a spreadsheet stores them.
+  var hasSerialDates = false
+  var marks = DecimalMarks()
+  /// The line that names the columns, which is no request wherever it stands.
+  var header: [UInt8]?
+  /// Lines at the beginning that are titles or the header.
+  var headerLines = 0
+
+  init(name: String, syntax: Syntax, sources: [FieldSource], stampsEnd: Bool) {
     self.name = name
-    self.shape = shape
+    self.syntax = syntax
+    self.sources = sources
     self.stampsEnd = stampsEnd
   }
 
-  /// The fields that lines of this format have.
-  public var fields: [LogField] {
-    switch shape {
-    case .sequence(_, let pieces, _): pieces.map(\.field).filter { $0 != .ignored }
-    case .keyed(let keys): keys.map(\.field)
-    }
+  func index(of roles: [FieldRole]) -> Int? {
+    roles.lazy.compactMap { role in sources.firstIndex { $0.role == role } }.first
+  }
+
+  func has(_ roles: [FieldRole]) -> Bool { index(of: roles) != nil }
+
+  mutating func ignore(_ roles: [FieldRole]) {
+    for index in sources.indices where roles.contains(sources[index].role) { sources[index].role = .ignored }
   }
 
   /// What is missing for a log of requests, nil if nothing is.
   var missing: String? {
-    let fields = Set(fields)
-    if !fields.contains(.requestLine) && !fields.contains(.url) { return "it does not say what was asked for" }
-    if !fields.contains(.time) && !(fields.contains(.date) && fields.contains(.clock)) { return "it has no time" }
+    if !has(FieldRole.addresses) { return "it does not say what was asked for" }
+    if !has([.time]) && !(has([.date]) && has([.clock])) { return "it has no time" }
     return nil
   }
 
-  /// Columns with names and a separator: W3C logs after `#Fields`, CSV after its header.
-  static func columns(_ names: [String], separator: UInt8, quotes: Bool, name: String) -> LineFormat {
-    let named = names.map { LogField(name: $0) ?? .ignored }
-    let hasDate = named.contains(.date)
-    var seen: Set<LogField> = []
-    var pieces: [Piece] = []
-    for (index, known) in named.enumerated() {
-      // Without a date of its own the column `time` is the moment itself.
-      var field = known == .clock && !hasDate ? LogField.time : known
-      if !seen.insert(field).inserted { field = .ignored }
-      pieces.append(Piece(field: field, end: index == named.count - 1 ? [] : [separator]))
+  /// For each line that has this format the texts of all fields; an absent value is empty.
+  func rows(in lines: some Sequence<[UInt8]>) -> [[String]] {
+    let cutter = LineCutter(self, slotsBySource: true)
+    return lines.compactMap { line in
+      line.withUnsafeBytes { line in
+        cutter.cut(line) ? sources.indices.map { String(decoding: cutter.slices[slot: $0], as: UTF8.self) } : nil
+      }
     }
-    return LineFormat(name: name, shape: .sequence(start: [], pieces: pieces, quotes: quotes), stampsEnd: !quotes)
+  }
+
+  /// For each field its values in some rows, without the absent ones.
+  func values(in rows: [[String]]) -> [[String]] {
+    sources.indices.map { index in rows.map { $0[index] }.filter { !$0.isEmpty } }
   }
 }

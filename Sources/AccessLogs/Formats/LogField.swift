@@ -61,91 +61,9 @@ public enum LogField: UInt8, Sendable, CaseIterable, BitwiseCopyable {
 
   /// The field of a name: a variable of nginx, a column of W3C logs, a key of a delivery log.
   ///
-  /// Names are compared without case, and `_` is as good as `-`.
+  /// Names are compared without case and punctuation.
   public init?(name: String) {
-    let name = name.lowercased().replacing("_", with: "-")
-    guard let line = LogField.names.first(where: { $0.names.contains(name) }) else { return nil }
-    self = line.field
+    guard let field = FieldNames.role(of: name)?.field, field != .ignored else { return nil }
+    self = field
   }
-
-  /// The names of a field wherever fields are named.
-  private static let names: [(field: LogField, names: [String])] = [
-    (
-      .time,
-      [
-        "msec", "time-local", "time-iso8601", "timestamp", "ts", "@timestamp", "datetime", "reqtimesec",
-        "edgestarttimestamp",
-        "time-s", "x-timestamp", "unixtime", "start-time", "begin-s", "epoch",
-      ]
-    ),
-    (.date, ["date"]),
-    (.clock, ["time"]),
-    (
-      .client,
-      [
-        "remote-addr", "client", "client-ip", "clientip", "c-ip", "ip", "cliip", "remote-ip", "http-x-real-ip",
-        "realip-remote-addr",
-        "remote", "addr", "x-real-ip", "remote-host", "client-address",
-      ]
-    ),
-    (.requestLine, ["request", "request-line"]),
-    (.method, ["request-method", "method", "cs-method", "reqmethod", "clientrequestmethod", "verb"]),
-    (
-      .url,
-      [
-        "request-uri", "uri", "url", "path", "cs-uri-stem", "cs-uri", "reqpath", "clientrequesturi",
-        "clientrequestpath",
-        "document-uri", "request-path", "object", "resource",
-      ]
-    ),
-    (.query, ["args", "query-string", "cs-uri-query", "querystr", "query"]),
-    (
-      .status,
-      [
-        "status", "sc-status", "statuscode", "response-status", "status-code", "edgeresponsestatus", "code",
-        "response-code",
-      ]
-    ),
-    (
-      .bytes,
-      [
-        "body-bytes-sent", "bytes", "response-body-size", "size", "body-bytes", "response-bytes", "bytes-out", "length",
-        "sent-bytes",
-      ]
-    ),
-    (.bytesWithHeaders, ["bytes-sent", "sc-bytes", "edgeresponsebytes", "totalbytes"]),
-    (.wholeBytes, ["sc-content-len", "objsize", "sent-http-content-length", "content-length"]),
-    (.seconds, ["request-time", "time-taken", "duration", "duration-s", "seconds"]),
-    (
-      .milliseconds,
-      [
-        "turnaroundtimemsec", "duration-ms", "elapsed-ms", "time-taken-ms", "response-time-ms", "edgetimetofirstbytems",
-      ]
-    ),
-    (.moreMilliseconds, ["transfertimemsec"]),
-    (.microseconds, ["time-elapsed", "duration-us", "elapsed-us", "time-elapsed-usec"]),
-    (
-      .cache,
-      [
-        "upstream-cache-status", "cache-status", "cachestatus", "response-state", "x-edge-response-result-type",
-        "cache",
-        "x-cache", "cache-result", "cachecachestatus", "sent-http-x-cache", "fastly-info-state",
-        "sent-http-x-cache-status",
-      ]
-    ),
-    (.range, ["http-range", "range", "request-range", "cs(range)"]),
-    (.rangeStart, ["sc-range-start"]),
-    (.rangeEnd, ["sc-range-end"]),
-    (.agent, ["http-user-agent", "user-agent", "useragent", "ua", "cs(user-agent)", "request-user-agent", "agent"]),
-    (
-      .site,
-      [
-        "hostname", "x-edge-location", "fastly-server", "edgecolocode", "pop", "site", "edge", "server",
-      ]
-    ),
-    (.cmcdObject, ["http-cmcd-object", "cmcd-object"]),
-    (.cmcdRequest, ["http-cmcd-request", "cmcd-request"]),
-    (.cmcdSession, ["http-cmcd-session", "cmcd-session"]),
-    (.cmcdStatus, ["http-cmcd-status", "cmcd-status"]),
-  ]
 }

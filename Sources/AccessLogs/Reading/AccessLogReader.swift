@@ -1,5 +1,4 @@
-internal import Glibc
-internal import TextFormats
+package import TextFormats
 
 /// Reads access logs request by request, plain or compressed, in any format that `LineFormat` describes.
 ///
@@ -17,131 +16,151 @@ public struct AccessLogReader: ~Copyable {
   public private(set) var leftOut = LeftOutLines()
   /// Told stored bytes read and stored bytes of the file, about every megabyte.
   public var progress: (@Sendable (Int64, Int64) -> Void)?
-  private let isGiven: Bool
+  /// How the files so far were read.
+  package private(set) var report = LogReport()
+
+  private let options: LogOptions
   private var interpreter = LineInterpreter()
+  private var keys: CacheKeys
 
   /// A reader that recognises the format, or takes the given one.
-  public init(format: LineFormat? = nil) {
-    self.format = format
-    isGiven = format != nil
+  public init(format: LineFormat? = nil) { self.init(LogOptions(format: format)) }
+
+  /// A reader that detects what the options leave open.
+  package init(_ options: LogOptions) {
+    self.options = options
+    format = options.format
+    keys = CacheKeys(choice: options.key)
   }
 
   /// The objects that were asked for so far.
-  public var objects: LoggedObjects { interpreter.objects }
+  public private(set) var objects = LoggedObjects()
   /// The sites that lines named so far.
   public var sites: NameTable { interpreter.sites }
+  /// The first user agent that was taken for a program's.
+  var firstProgram: String { interpreter.firstProgram }
 
-  /// As much as stays in the processor's second cache between decompression and reading.
-  private static let bufferBytes = 1 << 18
+  /// Bytes at the beginning of a log from which tokens are learned.
+  private static let learningBytes = 4 << 20
 
   /// Whether these first bytes of a file are those of an access log.
-  public static func recognises(_ start: UnsafeRawBufferPointer) -> Bool { FormatRecognition.format(of: start) != nil }
+  public static func recognises(_ start: UnsafeRawBufferPointer) -> Bool {
+    // Every address has a slash, which spares most traces the search for a format.
+    start.contains(UInt8(ascii: "/")) && (try? LineReading.detect(Array(start), LogOptions())) != nil
+  }
 
   /// Reads a file, `-` for the standard input, and gives every request to `body` in the order of the lines.
   ///
-  /// Lines that cannot be read are counted in `leftOut`.
+  /// Lines that cannot be read are counted in `leftOut`. An empty file, as rotation leaves one, has no requests.
   ///
-  /// - Throws: `FileError`; `InputError` where no known format reads the first lines, or compression is damaged.
+  /// - Throws: `FileError`; `InputError` where no known format reads the first lines, a date is ambiguous, or compression
+  ///   is damaged.
   public mutating func read(_ path: String, _ body: (borrowing LoggedRequest) throws -> Void) throws {
-    let stream = try ByteStream(path: path)
-    let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: Self.bufferBytes, alignment: 16)
-    defer { buffer.deallocate() }
-    var filled = try stream.read(into: buffer)
-    if filled == 0 { throw InputError(InputPlace(source: path), "the log is empty") }
-    try prepare(UnsafeRawBufferPointer(rebasing: buffer[..<filled]), path)
-    guard let format else { return }
-    var reading = LineReading(format, others: isGiven ? [] : LineFormat.known + [format])
+    try read(TextInput(path: path), body)
+  }
+
+  /// Reads a log that is already open.
+  package mutating func read(_ input: TextInput, _ body: (borrowing LoggedRequest) throws -> Void) throws {
+    guard let reading = try LineReading(input, options) else {
+      report.emptyFiles.append(input.source)
+      return
+    }
+    try learn(from: reading)
     var request = LoggedRequest()
     var waiting = WaitingRequests()
-    var (line, found) = (0, 0)
-    while filled > 0 {
-      var position = 0
-      while position < filled, let base = buffer.baseAddress {
-        let feed = memchr(base + position, 0x0A, filled - position)
-        // A line that does not fit into the buffer is no line of a log: it is left out piece by piece.
-        if feed == nil && filled < buffer.count && !stream.isAtEnd || feed == nil && position > 0 { break }
-        let end = feed.map { $0 - base } ?? filled
-        let stop = end > position && buffer[end - 1] == 0x0D ? end - 1 : end
-        let text = UnsafeRawBufferPointer(rebasing: buffer[position..<stop])
-        position = end + 1
-        line += 1
-        if text.isEmpty { continue }
-        leftOut.lines += 1
-        guard let reason = reading.request(in: text, by: &interpreter, into: &request) else {
-          found += 1
-          waiting.add(.init(request: request, path: interpreter.path, wholeBytes: interpreter.wholeBytes))
-          if waiting.isFull { try release(&waiting, body) }
-          continue
-        }
-        if reason == .unreadable && (text[0] == UInt8(ascii: "#") || line == 1 && format.isCSV) {
-          leftOut.lines -= 1
-          continue
-        }
-        leftOut.add(reason, example: "\(path):\(line): " + String(decoding: text.prefix(80), as: UTF8.self).printable)
-      }
-      // Their addresses stand in the buffer.
-      try release(&waiting, body)
-      progress?(stream.readBytes, stream.fileBytes)
-      let rest = max(0, filled - position)
-      if rest > 0 { buffer.copyMemory(from: UnsafeRawBufferPointer(rebasing: buffer[position..<filled])) }
-      let more = try stream.read(into: UnsafeMutableRawBufferPointer(rebasing: buffer[rest...]))
-      if more == 0 && rest > 0 && rest < buffer.count {
-        // The last line needs no line feed.
-        buffer[rest] = 0x0A
-        filled = rest + 1
+    var sample = RequestSample()
+    let (linesBefore, durationsBefore) = (leftOut.lines, interpreter.unreadableDurations)
+    var found = 0
+    while let line = try reading.lines.next() {
+      var reason = reading.request(in: line, by: &interpreter, into: &request)
+      if reason == nil {
+        waiting.add(request, from: interpreter, keys: &keys)
       } else {
-        filled = rest + more
+        let copy = Array(line)
+        guard try copy.withUnsafeBytes({ try retry($0, reading, &reason, &request, &waiting) }) else { continue }
       }
+      leftOut.lines += 1
+      if reason != nil { continue }
+      found += 1
+      if waiting.isFull { try release(&waiting, &sample, body) }
+      if found & 0xFFF == 0 { progress?(input.stream.readBytes, input.stream.fileBytes) }
     }
-    if isGiven, found == 0 {
+    try release(&waiting, &sample, body)
+    progress?(input.stream.readBytes, input.stream.fileBytes)
+    if options.format != nil, found == 0 {
       throw InputError(
-        InputPlace(source: path), "none of its \(line) lines has the format that was given",
+        InputPlace(source: input.source),
+        "none of its \(leftOut.lines - linesBefore) lines has the format that was given",
         suggestion: "without --format and --log-format that of each log is recognised")
     }
-    self.format = reading.format
+    objects.hostNames = keys.hosts
+    format = reading.formats.last
+    sample.unreadableDurations = interpreter.unreadableDurations - durationsBefore
+    report.add(input, reading, sample: sample, requests: found, objects: objects, keys: keys)
+  }
+
+  /// Handles a line that gave no request at first; false if it does not count as a line of the log.
+  private mutating func retry(
+    _ line: UnsafeRawBufferPointer, _ reading: LineReading, _ reason: inout LeftOutReason?,
+    _ request: inout LoggedRequest, _ waiting: inout WaitingRequests
+  ) throws -> Bool {
+    let input = reading.lines.input
+    if reason == .unreadable {
+      if let date = interpreter.takeAmbiguousDate() {
+        let format = reading.formats[0]
+        let source = format.index(of: [.time, .date]).map { format.sources[$0] }
+        let (role, column) = (source?.role == .date ? "date" : "time", source?.reference ?? "1")
+        throw DateText.ambiguity(
+          date, at: InputPlace(source: input.source, line: input.lineNumber),
+          option: "--columns \(role)_dmy=\(column) or \(role)_mdy=\(column)")
+      }
+      if reading.isFiller(line) {
+        try reading.follow(directive: Array(line))
+        return false
+      }
+      reason = try reading.reread(line, by: &interpreter, into: &request)
+    }
+    if let reason {
+      let text = String(decoding: line.prefix(320), as: UTF8.self)
+      leftOut.add(reason, example: "\(input.source):\(input.lineNumber): \(text.shortened(to: 80))")
+    } else {
+      waiting.add(request, from: interpreter, keys: &keys)
+    }
+    return true
   }
 
   private mutating func release(
-    _ waiting: inout WaitingRequests, _ body: (borrowing LoggedRequest) throws -> Void
+    _ waiting: inout WaitingRequests, _ sample: inout RequestSample, _ body: (borrowing LoggedRequest) throws -> Void
   ) rethrows {
-    interpreter.objects.number(waiting)
-    for index in 0..<waiting.count { try body(waiting.at(index).pointee.request) }
+    objects.number(waiting)
+    for index in 0..<waiting.count {
+      sample.note(waiting.at(index).pointee.request)
+      try body(waiting.at(index).pointee.request)
+    }
     waiting.removeAll()
   }
 
-  /// Finds the format, and whether ranges are objects of their own.
-  private mutating func prepare(_ start: UnsafeRawBufferPointer, _ path: String) throws(InputError) {
-    if !isGiven || format == nil {
-      guard let found = FormatRecognition.format(of: start) else {
-        throw InputError(
-          InputPlace(source: path, line: 1), "no known format of access logs reads these lines",
-          suggestion:
-            "name one with --format \(LineFormat.names.joined(separator: "|")), or give the server's own with "
-            + "--log-format '$remote_addr [$time_local] \"$request\" $status $body_bytes_sent'")
+  /// Learns from the first lines which parts of addresses are tokens, and whether ranges are objects of their own.
+  private mutating func learn(from reading: LineReading) throws {
+    let isFirst = objects.count == 0
+    var (parts, answers) = (0, 0)
+    func study(bytes: Int) throws -> TokenLearning {
+      var (probe, request, learning) = (LineInterpreter(), LoggedRequest(), TokenLearning())
+      for line in try reading.lines.sample(bytes: bytes) {
+        line.withUnsafeBytes { line in
+          guard reading.request(in: line, by: &probe, into: &request) == nil, request.status < 400 else { return }
+          learning.note(request, probe.address)
+          answers += 1
+          parts += request.rangeStart > 0 ? 1 : 0
+          if isFirst { report.addExample(request, probe, reading.cutter.slices) }
+        }
       }
-      format = found
+      return learning
     }
-    guard let format, objects.count == 0 else { return }
-    var parts = 0
-    var answers = 0
-    var probe = LineInterpreter()
-    var request = LoggedRequest()
-    var reading = LineReading(format)
-    for line in start.split(separator: 0x0A, maxSplits: 5000).prefix(5000) {
-      let line = UnsafeRawBufferPointer(rebasing: line)
-      guard reading.request(in: line, by: &probe, into: &request) == nil, request.status < 400 else { continue }
-      answers += 1
-      parts += request.rangeStart > 0 ? 1 : 0
-    }
-    interpreter.objects.rangesAreObjects = parts * 3 > answers
-  }
-}
-
-extension LineFormat {
-  /// Whether the first line names the columns.
-  var isCSV: Bool {
-    if case .sequence(_, _, let quotes) = shape { return quotes }
-    return false
+    var learning = try study(bytes: 1 << 18)
+    if isFirst { objects.rangesAreObjects = parts * 3 > answers }
+    if learning.hasQuestions(for: keys, includingPaths: isFirst) { learning = try study(bytes: Self.learningBytes) }
+    learning.apply(to: &keys, includingPaths: isFirst)
   }
 }
 
@@ -152,9 +171,4 @@ extension LoggedRequest {
       begin: 0, duration: -1, client: 0, object: 0, bytes: 0, rangeStart: -1, rangeEnd: -1, site: -1, status: 0,
       cache: .unknown, isProgram: false, player: PlayerReport())
   }
-}
-
-extension String {
-  /// With control characters written as dots, for messages.
-  var printable: String { String(map { $0.isASCII && ($0.asciiValue ?? 0x20) < 0x20 || $0 == "\u{7F}" ? "." : $0 }) }
 }

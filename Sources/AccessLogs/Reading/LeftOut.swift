@@ -35,6 +35,16 @@ public struct LeftOutLines: Sendable {
     counts[index] += 1
   }
 
+  /// Counts the lines that a later stage left out, too.
+  package func adding(_ other: LeftOutLines) -> LeftOutLines {
+    var sum = self
+    for index in counts.indices {
+      if counts[index] == 0 { sum.examples[index] = other.examples[index] }
+      sum.counts[index] += other.counts[index]
+    }
+    return sum
+  }
+
   /// Lines left out for a reason.
   public subscript(reason: LeftOutReason) -> Int {
     LeftOutReason.allCases.firstIndex(of: reason).map { counts[$0] } ?? 0

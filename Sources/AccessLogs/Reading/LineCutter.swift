@@ -1,114 +1,168 @@
 internal import Glibc
+internal import TextFormats
 
-/// The fields of one line: where each begins and ends in it.
-struct LineSlices: ~Copyable {
-  private let slices: UnsafeMutablePointer<(start: Int32, end: Int32)>
-
-  init() {
-    slices = .allocate(capacity: LogField.allCases.count)
-    clear()
-  }
-
-  deinit { slices.deallocate() }
-
-  func clear() { slices.initialize(repeating: (0, 0), count: LogField.allCases.count) }
-
-  @inline(__always)
-  func set(_ field: LogField, _ start: Int, _ end: Int) {
-    slices[Int(field.rawValue)] = (Int32(truncatingIfNeeded: start), Int32(truncatingIfNeeded: end))
-  }
+/// The fields of the line that was cut last, by role.
+struct LineSlices {
+  fileprivate let slots: UnsafeMutableBufferPointer<UnsafeRawBufferPointer>
 
   /// The bytes of a field; empty where the line does not have it, or has `-`.
   @inline(__always)
-  func bytes(_ field: LogField, of line: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer {
-    let slice = slices[Int(field.rawValue)]
-    if slice.end <= slice.start { return UnsafeRawBufferPointer(start: nil, count: 0) }
-    let bytes = UnsafeRawBufferPointer(rebasing: line[Int(slice.start)..<Int(slice.end)])
+  subscript(role: FieldRole) -> UnsafeRawBufferPointer { self[slot: Int(role.rawValue)] }
+
+  @inline(__always)
+  subscript(slot slot: Int) -> UnsafeRawBufferPointer {
+    let bytes = slots[slot]
     return bytes.count == 1 && bytes[0] == UInt8(ascii: "-") ? UnsafeRawBufferPointer(start: nil, count: 0) : bytes
   }
+
+  /// A field as it stands in the line.
+  func written(slot: Int) -> UnsafeRawBufferPointer { slots[slot] }
+
+  fileprivate func clear() { slots.initialize(repeating: UnsafeRawBufferPointer(start: nil, count: 0)) }
 }
 
 /// Cuts lines of one format into their fields.
-struct LineCutter: Sendable {
+final class LineCutter {
+  /// Levels of nested JSON objects that are searched for fields.
+  static let jsonDepth = 5
+
   /// A field with its end ready for the search; no array of its own, which would be counted for every field of a line.
-  private struct Step: Sendable, BitwiseCopyable {
-    var field: LogField
-    /// Where its end stands in `ends`.
+  private struct Step: BitwiseCopyable {
+    var slot: Int32
+    /// Where its end stands in `texts`.
     var endAt: Int32
     var endCount: Int32
     /// The first byte of the end.
     var first: UInt8
-    var isQuoted: Bool
+    /// Whether it adds to the field before it.
+    var continues: Bool
+    /// Whether it may hold blanks at the end of a line.
+    var isFreeText: Bool
+    var isNumber: Bool
+    var isWhole: Bool
   }
 
-  private let start: [UInt8]
-  private let steps: [Step]
-  /// What follows each field, one after the other.
-  private let ends: [UInt8]
-  private let quotes: Bool
-  private let keys: [(key: [UInt8], field: LogField)]
-  private let isKeyed: Bool
+  /// A key of a JSON object, which leads to a field or to further keys.
+  private struct Key: BitwiseCopyable {
+    /// Index of the key of the enclosing object, -1 at the top.
+    var parent: Int32
+    var nameAt: Int32
+    var nameCount: Int32
+    /// -1 for an object.
+    var slot: Int32
+  }
 
-  init(_ format: LineFormat) {
-    switch format.shape {
-    case .sequence(let start, let pieces, let quotes):
-      self.start = start
-      self.quotes = quotes
-      ends = pieces.flatMap(\.end)
-      var position: Int32 = 0
-      steps = pieces.map { piece in
-        defer { position += Int32(piece.end.count) }
-        return Step(
-          field: piece.field, endAt: position, endCount: Int32(piece.end.count), first: piece.end.first ?? 0,
-          isQuoted: piece.end.first == UInt8(ascii: "\""))
-      }
-      keys = []
-      isKeyed = false
-    case .keyed(let keys):
-      start = []
-      steps = []
-      ends = []
-      quotes = false
-      self.keys = keys
-      isKeyed = true
+  let slices: LineSlices
+  let stampsEnd: Bool
+  let dateOrder: DateOrder?
+  let hasSerialDates: Bool
+  /// The unit of the duration; `.endTime` or `.ignored` where it has none.
+  let durationRole: FieldRole
+
+  private let syntax: LineFormat.Syntax
+  private let steps: UnsafeMutableBufferPointer<Step>
+  private let keys: UnsafeMutableBufferPointer<Key>
+  /// The start of a pattern, then the ends of its fields or the names of the keys.
+  private let texts: UnsafeMutableBufferPointer<UInt8>
+  private let startCount: Int
+  private let allowsMore: Bool
+  private let isPadded: Bool
+  private let marks: DecimalMarks
+  @exclusivity(unchecked) private var splitter: FieldSplitter
+  @exclusivity(unchecked) private var scratch = LineScratch()
+
+  /// - Parameter slotsBySource: whether fields are found by their index in the format, not by their role.
+  init(_ format: LineFormat, slotsBySource: Bool = false) {
+    func stored<Item>(_ items: [Item]) -> UnsafeMutableBufferPointer<Item> {
+      let buffer = UnsafeMutableBufferPointer<Item>.allocate(capacity: items.count)
+      _ = buffer.initialize(fromContentsOf: items)
+      return buffer
     }
+    var (texts, steps, keys) = ([UInt8](), [Step](), [Key]())
+    var delimiter: UInt8 = 0
+    if case .pattern(let start) = format.syntax { texts = start }
+    if case .delimited(let byte) = format.syntax { delimiter = byte }
+    startCount = texts.count
+    var objects: [[String]: Int32] = [[]: -1]
+    for (index, source) in format.sources.enumerated() {
+      let (role, continues) = (source.role, source.role == .continuation)
+      let slot = continues ? steps.last?.slot ?? 0 : Int32(slotsBySource ? index : Int(role.rawValue))
+      let isWhole = (FieldRole.sizes + [.wholeBytes, .rangeStart, .rangeEnd, .status]).contains(role)
+      steps.append(
+        Step(
+          slot: slot, endAt: Int32(texts.count), endCount: Int32(source.end.count), first: source.end.first ?? 0,
+          continues: continues && index > 0,
+          isFreeText: [.agent, .cache, .time, .requestLine].contains(role) || slotsBySource && source.name.isEmpty
+            || format.sources.dropLast().last?.end.contains(0x20) == false,
+          isNumber: isWhole || (FieldRole.durations + [.time]).contains(role), isWhole: isWhole))
+      texts += source.end
+      for depth in source.path.indices where slotsBySource || role != .ignored {
+        let (path, isLeaf) = (Array(source.path[...depth]), depth == source.path.count - 1)
+        if !isLeaf && objects[path] != nil { continue }
+        if !isLeaf { objects[path] = Int32(keys.count) }
+        keys.append(
+          Key(
+            parent: objects[path.dropLast()] ?? -1, nameAt: Int32(texts.count),
+            nameCount: Int32(source.path[depth].utf8.count), slot: isLeaf ? slot : -1))
+        texts += source.path[depth].utf8
+      }
+    }
+    (self.texts, self.steps, self.keys) = (stored(texts), stored(steps), stored(keys))
+    slices = LineSlices(slots: .allocate(capacity: max(FieldRole.allCases.count, slotsBySource ? steps.count : 0)))
+    slices.clear()
+    splitter = FieldSplitter(delimiter: delimiter)
+    (syntax, allowsMore, isPadded, marks) = (format.syntax, format.allowsMore, format.isPadded, format.marks)
+    (stampsEnd, dateOrder, hasSerialDates) = (format.stampsEnd, format.dateOrder, format.hasSerialDates)
+    durationRole = (FieldRole.durations + [.endTime]).first { format.has([$0]) } ?? .ignored
+  }
+
+  deinit {
+    slices.slots.deallocate()
+    steps.deallocate()
+    keys.deallocate()
+    texts.deallocate()
   }
 
   /// Finds the fields of a line; false if it is not of this format.
   ///
   /// - Complexity: O(bytes).
-  func cut(_ line: UnsafeRawBufferPointer, into slices: borrowing LineSlices) -> Bool {
-    isKeyed ? cutObject(line, slices) : cutSequence(line, slices)
+  func cut(_ line: UnsafeRawBufferPointer) -> Bool {
+    switch syntax {
+    case .pattern: return cutPattern(line)
+    case .delimited: return cutRow(line)
+    case .json:
+      slices.clear()
+      scratch.reset(capacity: line.count)
+      return cutObject(line, parent: -1)
+    }
   }
 
+  // MARK: Patterns
+
   @inline(__always)
-  private func cutSequence(_ line: UnsafeRawBufferPointer, _ slices: borrowing LineSlices) -> Bool {
-    var position = start.count
-    if position > 0 && !(line.count >= position && line.starts(with: start)) { return false }
-    return ends.withUnsafeBufferPointer { ends in
-      steps.withUnsafeBufferPointer { steps in
-        for step in steps {
-          if quotes && position < line.count && line[position] == UInt8(ascii: "\"") {
-            guard let close = LineCutter.closingQuote(line, position + 1) else { return false }
-            slices.set(step.field, position + 1, close)
-            position = close + 1
-            if step.endCount == 0 { return position == line.count }
-            if position >= line.count || line[position] != step.first { return false }
-            position += 1
-            continue
-          }
-          if step.endCount == 0 {
-            slices.set(step.field, position, line.count)
-            // More fields than the format has: a longer format reads them.
-            return position <= line.count && (step.field == .agent || !line[position...].contains(0x20))
-          }
-          guard let end = LineCutter.find(step, ends, line, position) else { return false }
-          slices.set(step.field, position, end)
-          position = end + Int(step.endCount)
-        }
-        return position == line.count
+  private func cutPattern(_ line: UnsafeRawBufferPointer) -> Bool {
+    guard let base = line.baseAddress else { return false }
+    let (slots, ends, isPadded) = (slices.slots, UnsafeBufferPointer(texts), isPadded)
+    var position = startCount
+    if position > 0 && !line.starts(with: ends[..<position]) { return false }
+    var start = position
+    for step in steps {
+      while isPadded && position < line.count && line[position] == 0x20 && step.first != 0x22 { position += 1 }
+      if !step.continues { start = position }
+      if step.endCount == 0 {
+        var end = line.count
+        while end > position && line[end - 1] == 0x20 { end -= 1 }
+        let blank = step.isFreeText ? nil : line[position..<end].firstIndex(of: 0x20)
+        // More fields than the format has: a longer format reads them.
+        if let blank, !allowsMore, blank == position || line[blank - 1] != 0x2C { return false }
+        slots[Int(step.slot)] = UnsafeRawBufferPointer(start: base + start, count: (blank ?? end) - start)
+        return true
       }
+      guard let end = LineCutter.find(step, ends, line, position) else { return false }
+      slots[Int(step.slot)] = UnsafeRawBufferPointer(start: base + start, count: end &- start)
+      position = end &+ Int(step.endCount)
     }
+    return position == line.count || line[position] == 0x20 && (allowsMore || position + 1 == line.count)
   }
 
   /// Where the end of a field begins.
@@ -120,9 +174,11 @@ struct LineCutter: Sendable {
     while position < line.count {
       guard let index = LineCutter.index(of: step.first, in: line, from: position) else { return nil }
       // Apache writes a quote inside of a field as \", nginx as \x22: neither ends it.
-      let isEscaped =
-        step.isQuoted && index > start && line[index - 1] == UInt8(ascii: "\\") && escapes(line, start, index)
-      if !isEscaped && (step.endCount == 1 || matches(step, ends, line, index)) { return index }
+      // A list of addresses or times goes on after a comma and a blank.
+      let before = index > start ? line[index &- 1] : 0
+      let isInside =
+        before == 0x5C && step.first == 0x22 && escapes(line, start, index) || before == 0x2C && step.first == 0x20
+      if !isInside && (step.endCount == 1 || matches(step, ends, line, index)) { return index }
       position = index + 1
     }
     return nil
@@ -167,100 +223,51 @@ struct LineCutter: Sendable {
     return (index - before) % 2 == 1
   }
 
-  /// The end of a CSV field in quotes; doubled quotes are part of it.
-  private static func closingQuote(_ line: UnsafeRawBufferPointer, _ start: Int) -> Int? {
-    var position = start
-    while position < line.count {
-      if line[position] == UInt8(ascii: "\"") {
-        if position + 1 == line.count || line[position + 1] != UInt8(ascii: "\"") { return position }
-        position += 1
-      }
-      position += 1
+  // MARK: Tables and JSON
+
+  private func cutRow(_ line: UnsafeRawBufferPointer) -> Bool {
+    guard splitter.split(line) == nil else { return false }
+    let cells = splitter.cells
+    if cells.count > steps.count && !cells[steps.count...].allSatisfy(\.isEmpty) { return false }
+    scratch.reset(capacity: line.count + 2 * steps.count)
+    for (column, step) in steps.enumerated() {
+      // A row that ends before a number was cut off.
+      if column >= cells.count && step.isWhole { return false }
+      let cell = column < cells.count ? cells[column] : UnsafeRawBufferPointer(start: nil, count: 0)
+      slices.slots[Int(step.slot)] = step.isNumber ? plainNumber(cell, column, isWhole: step.isWhole) : cell
     }
-    return nil
+    return true
   }
 
-  /// The members of a flat object; nested values are stepped over.
-  private func cutObject(_ line: UnsafeRawBufferPointer, _ slices: borrowing LineSlices) -> Bool {
-    slices.clear()
-    var scanner = ObjectScanner(line)
+  /// A cell without thousands separators, and with a decimal point.
+  @inline(__always)
+  private func plainNumber(_ cell: UnsafeRawBufferPointer, _ column: Int, isWhole: Bool) -> UnsafeRawBufferPointer {
+    guard let other = cell.first(where: { $0 &- 0x30 > 9 && ($0 != 0x2E || isWhole || !marks.isPlain) }),
+      other == 0x2E || other == 0x2C || other == 0x20 || other == 0x27 || other >= 0x80,
+      case .plain(let text) = marks.read(String(decoding: cell, as: UTF8.self), column: column, isWhole: isWhole)
+    else { return cell }
+    return scratch.add { free in
+      free.copyBytes(from: text.utf8)
+      return text.utf8.count
+    }
+  }
+
+  private func cutObject(_ object: UnsafeRawBufferPointer, parent: Int32) -> Bool {
+    var scanner = ObjectScanner(object)
     while let member = scanner.next() {
-      for (key, field) in keys
-      where key.count == member.key.count && line[member.key].elementsEqual(key) {
-        slices.set(field, member.value.lowerBound, member.value.upperBound)
+      for (index, key) in keys.enumerated() where key.nameCount == member.key.count && key.parent == parent {
+        guard member.isObject == (key.slot < 0), let name = member.key.baseAddress, let base = texts.baseAddress,
+          memcmp(name, base + Int(key.nameAt), member.key.count) == 0
+        else { continue }
+        if member.isObject {
+          _ = cutObject(member.value, parent: Int32(index))
+        } else {
+          slices.slots[Int(key.slot)] =
+            member.hasEscapes ? scratch.add { ObjectScanner.unescape(member.value, into: $0) } : member.value
+        }
         break
       }
     }
     return scanner.isWhole
-  }
-}
-
-/// Walks over the members of a JSON object in one line.
-struct ObjectScanner {
-  private let line: UnsafeRawBufferPointer
-  private var position = 0
-  /// Whether the object ended where it should.
-  private(set) var isWhole = false
-
-  init(_ line: UnsafeRawBufferPointer) {
-    self.line = line
-    skipBlanks()
-    if position < line.count && line[position] == UInt8(ascii: "{") { position += 1 } else { position = line.count }
-  }
-
-  private mutating func skipBlanks() {
-    while position < line.count && line[position] <= 0x20 { position += 1 }
-  }
-
-  /// The next key and value, without their quotes; nil at the end or where the text is no object.
-  mutating func next() -> (key: Range<Int>, value: Range<Int>)? {
-    skipBlanks()
-    if position < line.count && line[position] == UInt8(ascii: "}") {
-      isWhole = true
-      return nil
-    }
-    guard let key = string() else { return nil }
-    skipBlanks()
-    guard position < line.count, line[position] == UInt8(ascii: ":") else { return nil }
-    position += 1
-    skipBlanks()
-    guard let value = value() else { return nil }
-    skipBlanks()
-    if position < line.count && line[position] == UInt8(ascii: ",") { position += 1 }
-    return (key, value)
-  }
-
-  private mutating func string() -> Range<Int>? {
-    guard position < line.count, line[position] == UInt8(ascii: "\"") else { return nil }
-    let start = position + 1
-    position = start
-    while position < line.count && line[position] != UInt8(ascii: "\"") {
-      position += line[position] == UInt8(ascii: "\\") ? 2 : 1
-    }
-    if position >= line.count { return nil }
-    position += 1
-    return start..<(position - 1)
-  }
-
-  private mutating func value() -> Range<Int>? {
-    guard position < line.count else { return nil }
-    if line[position] == UInt8(ascii: "\"") { return string() }
-    let start = position
-    var depth = 0
-    while position < line.count {
-      switch line[position] {
-      case UInt8(ascii: "\""):
-        if string() == nil { return nil }
-        continue
-      case UInt8(ascii: "{"), UInt8(ascii: "["): depth += 1
-      case UInt8(ascii: "}"), UInt8(ascii: "]"):
-        if depth == 0 { return start..<position }
-        depth -= 1
-      case UInt8(ascii: ",") where depth == 0: return start..<position
-      default: break
-      }
-      position += 1
-    }
-    return nil
   }
 }

@@ -1,7 +1,11 @@
 internal import Glibc
+internal import TextFormats
 
 /// Turns the fields of a line into a request: numbers for names, one unit for times and sizes.
 struct LineInterpreter {
+  /// The longest address that is read. Servers refuse requests of half this length by default.
+  static let addressBytes = 1 << 14
+
   private var time = LogTime()
   private var agents = NameTable(keepsNames: false)
   private var agentIsProgram: [Bool] = []
@@ -10,74 +14,114 @@ struct LineInterpreter {
   private var cacheWords = NameTable(keepsNames: false)
   private var answers: [LoggedAnswer] = []
   private var sessions = NameTable(keepsNames: false)
-  var objects = LoggedObjects()
   var sites = NameTable(keepsNames: true)
-  /// The last request's address without host and query, and the size of its whole answer, -1 where it is not said.
-  private(set) var path = UnsafeRawBufferPointer(start: nil, count: 0)
-  private(set) var wholeBytes: Int64 = -1
+  /// The first user agent that was taken for a program's.
+  private(set) var firstProgram = ""
+  /// Durations that were there and could not be read.
+  private(set) var unreadableDurations = 0
+  /// The parts of the last request's address, valid as long as its line.
+  private(set) var address = RequestAddress()
+  /// Size of the last request's whole response, and of the whole file; -1 where the log does not say.
+  private(set) var (wholeBytes, fileBytes): (Int64, Int64) = (-1, -1)
 
-  /// The request of a line but for the number of its object, or why there is none.
+  /// The date for whose sake the last line was unreadable, if its day and month could be either way round.
+  mutating func takeAmbiguousDate() -> String? { time.ambiguousDate.take() }
+
+  /// The request of the line that was cut last but for the number of its object, or why there is none.
   @inline(__always)
-  mutating func request(
-    _ line: UnsafeRawBufferPointer, _ slices: borrowing LineSlices, stampsEnd: Bool, into request: inout LoggedRequest
-  ) -> LeftOutReason? {
-    let stamp = slices.bytes(.time, of: line)
-    var moment = stamp.isEmpty ? nil : time.read(stamp)
-    if stamp.isEmpty {
-      moment = LogTime.read(day: slices.bytes(.date, of: line), clock: slices.bytes(.clock, of: line))
-    }
+  mutating func request(_ cutter: LineCutter, into request: inout LoggedRequest) -> LeftOutReason? {
+    let slices = cutter.slices
+    let stamp = slices[.time]
+    let moment =
+      stamp.isEmpty
+      ? time.read(day: slices[.date], clock: slices[.clock], order: cutter.dateOrder)
+      : cutter.hasSerialDates ? LogTime.serialDate(stamp) : time.read(stamp, order: cutter.dateOrder)
     guard let moment else { return .unreadable }
-    var url = slices.bytes(.url, of: line)
-    var method = slices.bytes(.method, of: line)
-    let asked = slices.bytes(.requestLine, of: line)
+    var (method, url) = (slices[.method], slices[.url])
+    let asked = slices[.requestLine]
     if !asked.isEmpty {
-      guard let (first, rest) = LineInterpreter.address(in: asked) else { return .noAddress }
-      method = first
-      url = rest
+      guard let parts = LineInterpreter.address(in: asked) else { return .noAddress }
+      (method, url) = parts
     }
+    let startsWithHost = url.isEmpty
+    if startsWithHost { url = slices[.hostAndPath] }
     if url.isEmpty { return .noAddress }
-    if let first = method.first, first != UInt8(ascii: "G"), first != UInt8(ascii: "H") { return .otherMethod }
-    let status = slices.bytes(.status, of: line)
-    request.status = UInt16(truncatingIfNeeded: DecimalText.whole(status) ?? (status.isEmpty ? 200 : 0))
-    if !status.isEmpty && request.status == 0 && !(status.count <= 3 && status[0] == UInt8(ascii: "0")) {
-      return .unreadable
+    if let first = method.first, first | 0x20 != UInt8(ascii: "g"), first | 0x20 != UInt8(ascii: "h") {
+      return .otherMethod
     }
-    request.duration = duration(line, slices)
-    request.begin = stampsEnd && request.duration > 0 ? moment - request.duration : moment
-    request.bytes =
-      DecimalText.whole(slices.bytes(.bytes, of: line))
-      ?? DecimalText.whole(slices.bytes(.bytesWithHeaders, of: line)) ?? 0
-    readRange(line, slices, &request)
-    let agent = slices.bytes(.agent, of: line)
+    let status = slices[.status]
+    let sent = slices[.bytes].isEmpty ? slices[.bytesWithHeaders] : slices[.bytes]
+    guard let code = status.isEmpty ? 200 : DecimalText.count(status), code < 1000,
+      let bytes = sent.isEmpty ? 0 : DecimalText.count(sent)
+    else { return .unreadable }
+    request.status = UInt16(truncatingIfNeeded: code)
+    request.bytes = bytes
+    request.duration = duration(cutter, start: moment)
+    request.begin = cutter.stampsEnd && request.duration > 0 ? moment - request.duration : moment
+    wholeBytes = DecimalText.count(slices[.wholeBytes]) ?? -1
+    // A server that answers 200 has ignored the range (RFC 9110, section 14.2).
+    readRange(slices, isIgnored: code == 200 && !status.isEmpty, &request)
+    readClient(slices, &request)
+    let site = slices[.site].isEmpty ? slices[.virtualHost] : slices[.site]
+    request.site = site.isEmpty ? -1 : sites.number(hash: NameTable.hash(site), name: site)
+    request.cache = answer(slices)
+    address = RequestAddress(url, startsWithHost: startsWithHost)
+    if address.host.isEmpty { address.host = slices[.host].isEmpty ? slices[.virtualHost] : slices[.host] }
+    if address.query.isEmpty { address.query = slices[.query] }
+    if address.path.count + address.query.count + address.host.count > Self.addressBytes { return .unreadable }
+    request.player = PlayerReport()
+    if !address.query.isEmpty { CMCDReader.read(query: address.query, &sessions, &request.player) }
+    for slot in Int(FieldRole.cmcdObject.rawValue)...Int(FieldRole.cmcdStatus.rawValue)
+    where !slices[slot: slot].isEmpty {
+      CMCDReader.read(header: slices[slot: slot], &sessions, &request.player)
+    }
+    return nil
+  }
+
+  @inline(__always)
+  private mutating func readClient(_ slices: LineSlices, _ request: inout LoggedRequest) {
+    let agent = slices[.agent]
     let agentHash = NameTable.hash(agent)
     let agentNumber = Int(agents.number(hash: agentHash, name: agent))
-    if agentNumber == agentIsProgram.count { agentIsProgram.append(ProgramNames.contain(agent)) }
+    if agentNumber == agentIsProgram.count { addAgent(String(decoding: agent, as: UTF8.self)) }
     request.isProgram = agentIsProgram[agentNumber]
-    let address = slices.bytes(.client, of: line)
+    var address = slices[.client]
+    if !slices[.forwardedFor].isEmpty {
+      address = UnsafeRawBufferPointer(rebasing: slices[.forwardedFor].prefix { $0 != UInt8(ascii: ",") })
+    } else if address.isEmpty {
+      let text = slices[.clientWithPort]
+      address = UnsafeRawBufferPointer(rebasing: text[..<(text.lastIndex(of: UInt8(ascii: ":")) ?? text.count)])
+    }
     request.client = clients.number(hash: NameTable.hash(address, seed: agentHash), name: address)
-    let site = slices.bytes(.site, of: line)
-    request.site = site.isEmpty ? -1 : sites.number(hash: NameTable.hash(site), name: site)
-    request.cache = answer(slices.bytes(.cache, of: line), route: slices.bytes(.route, of: line))
-    readAddress(url, line, slices, &request)
-    return nil
+  }
+
+  private mutating func addAgent(_ agent: String) {
+    agentIsProgram.append(ProgramNames.isProgram(agent))
+    if agentIsProgram.last == true && firstProgram.isEmpty { firstProgram = agent }
   }
 
   /// Hit or miss; a log has few words for it, so each is understood once.
   @inline(__always)
-  private mutating func answer(_ word: UnsafeRawBufferPointer, route: UnsafeRawBufferPointer) -> LoggedAnswer {
+  private mutating func answer(_ slices: LineSlices) -> LoggedAnswer {
+    let (word, route) = (slices[.cache], slices[.route])
     if word.count == 3 && word[0] == UInt8(ascii: "H") { return .hit }
     if word.count == 4 && word[0] == UInt8(ascii: "M") { return .miss }
-    if word.isEmpty && route.isEmpty { return .unknown }
+    if word.isEmpty && route.isEmpty {
+      return slices[.backend].isEmpty ? .unknown : slices[.backend].elementsEqual("<CACHE>".utf8) ? .hit : .miss
+    }
     let number = Int(cacheWords.number(hash: NameTable.hash(word, seed: NameTable.hash(route)), name: word))
-    if number == answers.count { answers.append(CacheWords.answer(word, route: route)) }
+    if number == answers.count {
+      answers.append(
+        CacheWords.answer(
+          String(decoding: word.prefix(400), as: UTF8.self), route: String(decoding: route, as: UTF8.self)))
+    }
     return answers[number]
   }
 
   /// Method and address of `GET /path HTTP/1.1`; the protocol may be missing.
   @inline(__always)
-  private static func address(
-    in text: UnsafeRawBufferPointer
-  ) -> (method: UnsafeRawBufferPointer, url: UnsafeRawBufferPointer)? {
+  static func address(in text: UnsafeRawBufferPointer) -> (method: UnsafeRawBufferPointer, url: UnsafeRawBufferPointer)?
+  {
     guard let base = text.baseAddress, let blank = memchr(base, 0x20, min(text.count, 12)) else { return nil }
     let start = blank - UnsafeMutableRawPointer(mutating: base) + 1
     var end = text.count
@@ -96,89 +140,71 @@ struct LineInterpreter {
     return (UnsafeRawBufferPointer(rebasing: text[..<(start - 1)]), url)
   }
 
+  /// In microseconds, -1 where the line has none.
   @inline(__always)
-  private func duration(_ line: UnsafeRawBufferPointer, _ slices: borrowing LineSlices) -> Int64 {
-    if let value = DecimalText.millionths(slices.bytes(.seconds, of: line)) { return value }
-    if let value = DecimalText.millionths(slices.bytes(.milliseconds, of: line)) {
-      return (value + (DecimalText.millionths(slices.bytes(.moreMilliseconds, of: line)) ?? 0)) / 1000
+  private mutating func duration(_ cutter: LineCutter, start: Int64) -> Int64 {
+    let unit = cutter.durationRole
+    if unit == .ignored { return -1 }
+    let text = cutter.slices[unit]
+    if text.isEmpty { return -1 }
+    let value =
+      unit == .endTime
+      ? time.read(text, order: cutter.dateOrder).flatMap { $0 >= start ? $0 - start : nil }
+      : LogDuration.microseconds(text, unit: unit)
+    guard let value else {
+      unreadableDurations += 1
+      return -1
     }
-    return DecimalText.whole(slices.bytes(.microseconds, of: line)) ?? -1
+    return value + (LogDuration.microseconds(cutter.slices[.moreMilliseconds], unit: .milliseconds) ?? 0)
   }
 
   @inline(__always)
-  private func readRange(
-    _ line: UnsafeRawBufferPointer, _ slices: borrowing LineSlices, _ request: inout LoggedRequest
-  ) {
-    request.rangeStart = -1
-    request.rangeEnd = -1
-    let range = slices.bytes(.range, of: line)
+  private mutating func readRange(_ slices: LineSlices, isIgnored: Bool, _ request: inout LoggedRequest) {
+    (request.rangeStart, request.rangeEnd, fileBytes) = (-1, -1, -1)
+    if isIgnored { return }
+    let range = slices[.contentRange].isEmpty ? slices[.range] : slices[.contentRange]
     if range.isEmpty {
-      request.rangeStart = DecimalText.whole(slices.bytes(.rangeStart, of: line)) ?? -1
-      request.rangeEnd = DecimalText.whole(slices.bytes(.rangeEnd, of: line)) ?? -1
+      request.rangeStart = DecimalText.count(slices[.rangeStart]) ?? -1
+      request.rangeEnd = DecimalText.count(slices[.rangeEnd]) ?? -1
       return
     }
-    let start = range.firstIndex(of: UInt8(ascii: "=")).map { $0 + 1 } ?? 0
+    // `bytes=0-1023`, `0-1023`, `bytes 0-1023/4096`; of several ranges the first.
     guard let dash = range.firstIndex(of: UInt8(ascii: "-")) else { return }
-    request.rangeStart = DecimalText.whole(UnsafeRawBufferPointer(rebasing: range[start..<max(start, dash)])) ?? -1
-    request.rangeEnd = DecimalText.whole(UnsafeRawBufferPointer(rebasing: range[(dash + 1)...])) ?? -1
-  }
+    func number(_ digits: Slice<UnsafeRawBufferPointer>) -> Int64 {
+      DecimalText.count(UnsafeRawBufferPointer(rebasing: digits)) ?? -1
+    }
+    let first = range[..<dash].lastIndex { $0 &- 0x30 > 9 }.map { $0 + 1 } ?? 0
 
-  /// The address without host and query, and what the player put into the query.
+    request.rangeStart = number(range[first..<dash])
+    request.rangeEnd = number(range[(dash + 1)...].prefix { $0 &- 0x30 <= 9 })
+    if let slash = range.lastIndex(of: UInt8(ascii: "/")) { fileBytes = number(range[(slash + 1)...]) }
+  }
+}
+
+/// The parts of a URL.
+struct RequestAddress {
+  var host = UnsafeRawBufferPointer(start: nil, count: 0)
+  var path = UnsafeRawBufferPointer(start: nil, count: 0)
+  var query = UnsafeRawBufferPointer(start: nil, count: 0)
+
+  init() {}
+
+  /// - Parameter startsWithHost: whether a URL without a scheme begins with its host.
   @inline(__always)
-  private mutating func readAddress(
-    _ url: UnsafeRawBufferPointer, _ line: UnsafeRawBufferPointer, _ slices: borrowing LineSlices,
-    _ request: inout LoggedRequest
-  ) {
-    var path = url
-    request.player = PlayerReport()
-    if url[0] != UInt8(ascii: "/"), let scheme = url.firstIndex(of: UInt8(ascii: ":")), scheme + 3 < url.count {
-      let host = url[(scheme + 3)...].firstIndex(of: UInt8(ascii: "/")) ?? url.count
-      path = UnsafeRawBufferPointer(rebasing: url[host...])
+  init(_ url: UnsafeRawBufferPointer, startsWithHost: Bool) {
+    path = url
+    if let mark = LineCutter.index(of: UInt8(ascii: "?"), in: url, from: 0) {
+      path = UnsafeRawBufferPointer(rebasing: url[..<mark])
+      query = UnsafeRawBufferPointer(rebasing: url[(mark + 1)...])
     }
-    if let base = path.baseAddress, let mark = memchr(base, Int32(UInt8(ascii: "?")), path.count) {
-      let length = mark - UnsafeMutableRawPointer(mutating: base)
-      CMCDReader.read(query: UnsafeRawBufferPointer(rebasing: path[(length + 1)...]), &sessions, &request.player)
-      path = UnsafeRawBufferPointer(rebasing: path[..<length])
+    if path.first == UInt8(ascii: "/") { return }
+    let scheme = path.prefix(8).firstIndex(of: UInt8(ascii: ":")).flatMap { colon in
+      colon + 2 < path.count && path[colon + 1] == UInt8(ascii: "/") && path[colon + 2] == UInt8(ascii: "/")
+        ? colon + 3 : nil
     }
-    let query = slices.bytes(.query, of: line)
-    if !query.isEmpty { CMCDReader.read(query: query, &sessions, &request.player) }
-    for field in [LogField.cmcdObject, .cmcdRequest, .cmcdSession, .cmcdStatus] {
-      let header = slices.bytes(field, of: line)
-      if !header.isEmpty { CMCDReader.read(header: header, &sessions, &request.player) }
-    }
-    self.path = path
-    wholeBytes = DecimalText.whole(slices.bytes(.wholeBytes, of: line)) ?? -1
-  }
-}
-
-/// Words by which programs that watch nothing name themselves.
-enum ProgramNames {
-  private static let words = [
-    "bot", "crawl", "spider", "probe", "monitor", "exporter", "health", "check", "pingdom", "uptime", "curl/", "wget",
-    "python", "slurp", "scan",
-  ]
-
-  static func contain(_ agent: UnsafeRawBufferPointer) -> Bool {
-    let text = String(decoding: agent, as: UTF8.self).lowercased()
-    return words.contains { text.contains($0) }
-  }
-}
-
-/// What caches write about a request.
-enum CacheWords {
-  /// Hit or miss, from the word of the cache, else from where the answer came from.
-  static func answer(_ word: UnsafeRawBufferPointer, route: UnsafeRawBufferPointer) -> LoggedAnswer {
-    let text = String(decoding: word, as: UTF8.self).lowercased()
-    if text == "1" { return .hit }
-    if text == "0" { return .miss }
-    if text.contains("synth") || text.contains("pass") || text.contains("pipe") { return .unknown }
-    // `hitmiss` of Varnish: the object is known as one that cannot be stored.
-    if text.contains("miss") || text.contains("expired") { return .miss }
-    if ["hit", "stale", "updating", "revalidated"].contains(where: text.contains) { return .hit }
-    switch String(decoding: route, as: UTF8.self) {
-    case "NONE": return .hit
-    case "DIRECT", "PARENT_HIT": return .miss
-    default: return .unknown
-    }
+    guard let start = scheme ?? (startsWithHost ? 0 : nil) else { return }
+    let end = path[start...].firstIndex(of: UInt8(ascii: "/")) ?? path.count
+    host = UnsafeRawBufferPointer(rebasing: path[start..<end])
+    path = UnsafeRawBufferPointer(rebasing: path[end...])
   }
 }

@@ -1,56 +1,168 @@
-/// Reads the lines of one log, whose format may change on the way.
-struct LineReading: ~Copyable {
-  /// The format of the last line that was understood.
-  private(set) var format: LineFormat
-  /// Formats that are tried on a line that the present one does not read; empty where it was given.
-  private let others: [LineFormat]
-  private var cutter: LineCutter
-  /// Fields that the present format does not have are empty.
-  private let slices = LineSlices()
+internal import TextFormats
 
-  init(_ format: LineFormat, others: [LineFormat] = []) {
-    self.format = format
-    self.others = others
+/// Reads the requests of one log, whose format may change on the way.
+final class LineReading {
+  let lines: LogLines
+  /// The formats that were met, the first one first.
+  private(set) var formats: [LineFormat]
+  /// The cutter of the last line that was understood.
+  @exclusivity(unchecked) private(set) var cutter: LineCutter
+  private var cutters: [LineCutter]
+  private lazy var knownCutters = LineFormat.known.map { LineCutter($0) }
+  private let options: LogOptions
+  /// The line from which on the lines ahead are searched for another format again, and how often that may still fail.
+  private var (nextSearch, searchesLeft) = (0, 16)
+
+  /// Bytes that are searched for a date that shows the order of day and month.
+  private static let dateSearchBytes = 64 << 20
+
+  /// Detects wrapping and format; nil for a log without any request line.
+  ///
+  /// - Throws: `InputError` where no format reads the first lines.
+  init?(_ input: TextInput, _ options: LogOptions) throws {
+    let (text, isWhole) = try input.sample()
+    guard let (wrapping, detected) = try Self.detect(text, options) else {
+      let content = LogLines.messages(of: text, wrapping: LogLines.Wrapping()).filter {
+        !FormatRecognition.isBlank($0) && $0[0] != UInt8(ascii: "#") && $0 != Array("[]".utf8)
+      }
+      let names = content.count == 1 ? content[0].split { ",;\t|".utf8.contains($0) } : []
+      let isHeader = names.count { FieldNames.role(of: String(decoding: $0, as: UTF8.self)) != nil } >= 2
+      if isWhole && (content.isEmpty || isHeader) { return nil }
+      throw InputError(
+        InputPlace(source: input.source, line: 1), "no known format of access logs reads these lines",
+        suggestion: "give the server's own with --log-format '$remote_addr [$time_local] \"$request\" $status "
+          + "$body_bytes_sent', or say where the fields are with --columns time=1,url=3,bytes=5")
+    }
+    var format = detected
+    lines = LogLines(input, wrapping: wrapping)
+    if format.dateOrder == nil, format.dates(in: try lines.sample(limit: 1000)).contains(where: Self.dependsOnOrder) {
+      let dates = format.dates(in: try lines.sample(bytes: Self.dateSearchBytes))
+      format.dateOrder = dates.lazy.compactMap { $0.withBytes(DateOrder.init) }.first
+    }
+    self.options = options
+    formats = [format]
     cutter = LineCutter(format)
+    cutters = [cutter]
+  }
+
+  /// Whether a date is written with day and month as numbers before the year.
+  private static func dependsOnOrder(_ date: String) -> Bool {
+    let parts = date.prefix(6).split { $0 == "/" || $0 == "-" }
+    return parts.count >= 2 && parts.prefix(2).allSatisfy { $0.count <= 2 && Int($0) != nil }
+  }
+
+  static func detect(_ text: [UInt8], _ options: LogOptions) throws(InputError) -> (LogLines.Wrapping, LineFormat)? {
+    var best: (wrapping: LogLines.Wrapping, format: LineFormat, lines: Int)?
+    var failure: InputError?
+    for wrapping in LogLines.wrappings(of: text) {
+      let lines = LogLines.messages(of: text, wrapping: wrapping, limit: 1000)
+      let recognition = FormatRecognition(lines: lines, columns: options.columns)
+      do {
+        guard !recognition.isEmpty, let (format, read) = try recognition.best(given: options.format) else { continue }
+        // A leading time stamp belongs to the line unless a format that is no guess reads the rest.
+        let isGuessed = format.name == "columns" || format.name == "csv"
+        if wrapping.prefix == .timestamp && isGuessed { continue }
+        if read > best?.lines ?? -1 { best = (wrapping, format, read) }
+      } catch { failure = error }
+    }
+    if best == nil, let failure { throw failure }
+    return best.map { ($0.wrapping, $0.format) }
   }
 
   /// The request of a line, or why there is none.
   @inline(__always)
-  mutating func request(
+  func request(
     in line: UnsafeRawBufferPointer, by interpreter: inout LineInterpreter, into request: inout LoggedRequest
   ) -> LeftOutReason? {
-    if cutter.cut(line, into: slices) {
-      let reason = interpreter.request(line, slices, stampsEnd: format.stampsEnd, into: &request)
-      if reason != .unreadable { return reason }
-    }
-    return others.isEmpty ? .unreadable : reread(line, by: &interpreter, into: &request)
+    cutter.cut(line) ? interpreter.request(cutter, into: &request) : .unreadable
   }
 
-  /// Logs get mixed where a server's configuration changed.
-  private mutating func reread(
+  /// Whether an unreadable line is no request by design: empty, a comment, a title or a header.
+  func isFiller(_ line: UnsafeRawBufferPointer) -> Bool {
+    line.first == UInt8(ascii: "#") || FormatRecognition.isBlank(line)
+      || lines.input.lineNumber <= formats[0].headerLines
+      || formats.contains { $0.header?.elementsEqual(line) ?? false }
+  }
+
+  /// Follows a `#Fields` directive, with which a W3C log changes its columns.
+  func follow(directive line: [UInt8]) throws {
+    guard options.format == nil, line.starts(with: "#Fields:".utf8) else { return }
+    if let index = formats.firstIndex(where: { $0.header == line }) {
+      cutter = cutters[index]
+      return
+    }
+    let ahead = try lines.sample(bytes: 1 << 16, limit: 200).prefix { !$0.starts(with: "#Fields:".utf8) }
+    let software = formats[0].name.contains("IIS") ? [Array(FormatRecognition.iisSoftware.utf8)] : []
+    let recognition = FormatRecognition(lines: software + [line] + ahead, columns: options.columns)
+    if let found = try? recognition.best() { adopt(found.format) }
+  }
+
+  /// Reads a line that the present format does not: logs get mixed where a server's configuration changed.
+  ///
+  /// - Parameter line: a copy, since looking ahead ends the life of the line itself.
+  func reread(
     _ line: UnsafeRawBufferPointer, by interpreter: inout LineInterpreter, into request: inout LoggedRequest
-  ) -> LeftOutReason? {
-    if line[0] == UInt8(ascii: "#") {
-      if let columns = FormatRecognition.w3c(directive: line) { change(to: columns, LineCutter(columns)) }
-      return .unreadable
+  ) throws -> LeftOutReason? {
+    if options.format != nil || lines.wrapping.joinsJSON { return .unreadable }
+    func read(by candidates: some Sequence<LineCutter>) -> LeftOutReason?? {
+      for other in candidates where other.cut(line) {
+        let reason = interpreter.request(other, into: &request)
+        if reason == .unreadable { continue }
+        cutter = other
+        return reason
+      }
+      return .none
     }
-    for other in others {
-      let cutter = LineCutter(other)
-      // What another format has found in a line is not there in this one.
-      slices.clear()
-      guard cutter.cut(line, into: slices) else { continue }
-      let reason = interpreter.request(line, slices, stampsEnd: other.stampsEnd, into: &request)
-      if reason == .unreadable { continue }
-      change(to: other, cutter)
-      return reason
+    // Other columns of a W3C log could cut the line without meaning the same.
+    let earlier = zip(formats, cutters).filter { $0.1 !== cutter && !$0.0.name.hasPrefix("w3c") }.map(\.1)
+    if let reason = read(by: earlier) { return reason }
+    let count = cutters.count
+    try searchAhead(from: line)
+    if cutters.count == count, options.columns == nil,
+      let index = knownCutters.firstIndex(where: { $0.cut(line) }),
+      !formats.contains(where: { $0.name == LineFormat.known[index].name }),
+      var format = FormatRecognition(lines: [Array(line)]).validated(LineFormat.known[index])
+    {
+      format.refine(lines: [Array(line)])
+      adopt(format)
     }
-    slices.clear()
-    return .unreadable
+    return read(by: cutters[count...]) ?? .unreadable
   }
 
-  private mutating func change(to format: LineFormat, _ cutter: LineCutter) {
-    self.format = format
-    self.cutter = cutter
-    slices.clear()
+  /// Adopts the format of the lines ahead, if a good part of them has none of those so far.
+  private func searchAhead(from line: UnsafeRawBufferPointer) throws {
+    guard lines.input.lineNumber >= nextSearch, searchesLeft > 0 else { return }
+    nextSearch = lines.input.lineNumber + 100
+    let ahead = [Array(line)] + (try lines.sample(bytes: 1 << 16, limit: 200))
+    var (probe, request) = (LineInterpreter(), LoggedRequest())
+    let unread = ahead.filter { line in
+      !line.withUnsafeBytes { line in
+        cutters.contains { $0.cut(line) && probe.request($0, into: &request) != .unreadable }
+      }
+    }
+    guard unread.count >= 5, unread.count * 5 >= ahead.count else { return }
+    searchesLeft -= 1
+    // A format without sizes would only read lines that were cut off.
+    guard let found = try? FormatRecognition(lines: unread, columns: options.columns).best(), found.lines >= 5,
+      found.lines * 5 >= ahead.count, found.format.has(FieldRole.sizes)
+    else { return }
+    adopt(found.format)
   }
+
+  private func adopt(_ format: LineFormat) {
+    guard formats.count < 64 else { return }
+    formats.append(format)
+    cutter = LineCutter(format)
+    cutters.append(cutter)
+  }
+}
+
+/// What the user says about logs; it overrides detection.
+package struct LogOptions: Sendable {
+  package var format: LineFormat?
+  package var columns: LogColumns?
+  package var key: CacheKeyChoice?
+
+  /// Options that leave all else to detection.
+  package init(format: LineFormat? = nil) { self.format = format }
 }

@@ -1,29 +1,66 @@
-/// Moments as logs write them, in microseconds since 1970.
+internal import TextFormats
+
+/// Times as logs write them, in microseconds since 1970.
 ///
-/// Seconds since 1970 or parts of them (`1797015901.137`), `11/Dec/2026:20:05:01 +0100`, and ISO 8601 with `T` or a blank.
-/// A time without zone counts as UTC.
+/// Seconds since 1970 or parts of them (`1797015901.137`), and every date that `DateText` reads.
 struct LogTime {
   /// The last text and its value: many lines share a second.
   private var lastText: (UInt64, UInt64, UInt64, UInt64) = (0, 0, 0, 0)
-  private var lastValue: Int64 = 0
+  private var lastValue: Int64?
+  /// The last date that could not be read for lack of the order of day and month.
+  var ambiguousDate: String?
 
-  /// Reads a moment; nil if it is none.
+  /// The end of the year 9999.
+  private static let latest: Int64 = 253_402_300_800_000_000
+
+  /// Reads a time; nil if it is none.
   @inline(__always)
-  mutating func read(_ text: UnsafeRawBufferPointer) -> Int64? {
+  mutating func read(_ text: UnsafeRawBufferPointer, order: DateOrder? = nil) -> Int64? {
     if text.count < 10 { return nil }
-    if text[2] != UInt8(ascii: "/") && text[4] != UInt8(ascii: "-") { return secondsAndThousandths(text) }
-    if text.count == 26 {
-      let words = (
-        text.loadUnaligned(as: UInt64.self), text.loadUnaligned(fromByteOffset: 8, as: UInt64.self),
-        text.loadUnaligned(fromByteOffset: 16, as: UInt64.self), text.loadUnaligned(fromByteOffset: 18, as: UInt64.self)
-      )
-      if words == lastText { return lastValue }
-      guard let value = LogTime.written(text) else { return nil }
-      lastText = words
-      lastValue = value
-      return value
+    if text[2] &- 0x30 <= 9 && text[4] &- 0x30 <= 9, let value = secondsAndThousandths(text) {
+      return value < Self.latest ? value : nil
     }
-    return LogTime.written(text)
+    guard text.count == 26, order == nil else { return written(text, order) }
+    let words = (
+      text.loadUnaligned(as: UInt64.self), text.loadUnaligned(fromByteOffset: 8, as: UInt64.self),
+      text.loadUnaligned(fromByteOffset: 16, as: UInt64.self), text.loadUnaligned(fromByteOffset: 18, as: UInt64.self)
+    )
+    if words != lastText || lastValue == nil { (lastText, lastValue) = (words, written(text, order)) }
+    return lastValue
+  }
+
+  private mutating func written(_ text: UnsafeRawBufferPointer, _ order: DateOrder?) -> Int64? {
+    let hasBrackets = text.first == UInt8(ascii: "[") && text.last == UInt8(ascii: "]")
+    switch DateText.read(
+      hasBrackets ? UnsafeRawBufferPointer(rebasing: text.dropFirst().dropLast()) : text, order: order)
+    {
+    case .time(let value): return value
+    case .ambiguous: ambiguousDate = String(decoding: text, as: UTF8.self)
+    case .invalid: break
+    }
+    return nil
+  }
+
+  /// Whether a text is a time in some order of day and month.
+  static func isTime(_ text: UnsafeRawBufferPointer) -> Bool {
+    var time = LogTime()
+    return time.read(text) != nil || time.ambiguousDate != nil || serialDate(text) != nil
+  }
+
+  /// Whether a text is a time between 2000 and 2100, with a time of day.
+  static func isRecent(_ text: UnsafeRawBufferPointer) -> Bool {
+    var time = LogTime()
+    guard let value = time.read(text) else { return time.ambiguousDate != nil && text.contains(0x3A) }
+    return (946_684_800_000_000...4_102_444_800_000_000).contains(value)
+      && (text.contains(0x3A) || number(text) != nil || text.contains(0x54))
+  }
+
+  /// Days since 30 December 1899 between 2000 and 2100, as a spreadsheet stores a time.
+  static func serialDate(_ text: UnsafeRawBufferPointer) -> Int64? {
+    guard text.count >= 10, text[5] == UInt8(ascii: "."), let days = Double(String(decoding: text, as: UTF8.self)),
+      (36526..<73051).contains(days)
+    else { return nil }
+    return Int64(((days - 25569) * 86_400_000).rounded()) * 1000
   }
 
   /// The last ten digits that were read as seconds, and their value in microseconds.
@@ -46,9 +83,9 @@ struct LogTime {
   }
 
   /// Day and time of day from fields of their own.
-  static func read(day: UnsafeRawBufferPointer, clock: UnsafeRawBufferPointer) -> Int64? {
-    guard let day = date(day, 0), let clock = self.clock(clock, 0) else { return nil }
-    return day + clock.value
+  mutating func read(day: UnsafeRawBufferPointer, clock: UnsafeRawBufferPointer, order: DateOrder?) -> Int64? {
+    guard let day = written(day, order), let clock = DateText.readTimeOfDay(clock) else { return nil }
+    return day + clock
   }
 
   /// Seconds, or by their digits before the point milliseconds (13), microseconds (16) or nanoseconds (19).
@@ -61,81 +98,38 @@ struct LogTime {
     }
     return DecimalText.millionths(text).map { whole >= 13 ? $0 / 1000 : $0 }
   }
+}
 
-  private static let months = [
-    "jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec",
-  ].map { Array($0.utf8) }
-
-  private static func written(_ text: UnsafeRawBufferPointer) -> Int64? {
-    var day: Int64?
-    var next = 11
-    if text[2] == UInt8(ascii: "/") {
-      if text.count < 20 { return nil }
-      let name = (3..<6).map { text[$0] | 0x20 }
-      guard let month = months.firstIndex(of: name), let number = digits(text, 0, 2), let year = digits(text, 7, 4)
-      else { return nil }
-      day = days(year, month + 1, number)
-      next = 12
-    } else {
-      day = date(text, 0).map { $0 / 86_400_000_000 }
-    }
-    guard let day, let clock = clock(text, next) else { return nil }
-    var value = day * 86_400_000_000 + clock.value
-    var rest = next + clock.length
-    while rest < text.count && text[rest] == 0x20 { rest += 1 }
-    if rest < text.count, text[rest] == UInt8(ascii: "+") || text[rest] == UInt8(ascii: "-") {
-      let minutesAt = text.count > rest + 3 && text[rest + 3] == UInt8(ascii: ":") ? rest + 4 : rest + 3
-      guard let hours = digits(text, rest + 1, 2), let minutes = digits(text, minutesAt, 2) else { return nil }
-      let offset = Int64(hours * 60 + minutes) * 60_000_000
-      value += text[rest] == UInt8(ascii: "+") ? -offset : offset
-    }
-    return value
+/// Durations as logs write them.
+enum LogDuration {
+  static func perSecond(_ unit: FieldRole) -> Double {
+    unit == .seconds ? 1 : unit == .milliseconds ? 1e3 : unit == .microseconds ? 1e6 : 1e9
   }
 
-  private static func digits(_ text: UnsafeRawBufferPointer, _ start: Int, _ count: Int) -> Int? {
-    if start < 0 || start + count > text.count { return nil }
-    var value = 0
-    for index in start..<(start + count) {
-      let digit = text[index] &- 0x30
-      if digit > 9 { return nil }
-      value = value * 10 + Int(digit)
-    }
-    return value
-  }
-
-  private static func date(_ text: UnsafeRawBufferPointer, _ start: Int) -> Int64? {
-    guard let year = digits(text, start, 4), let month = digits(text, start + 5, 2),
-      let day = digits(text, start + 8, 2),
-      (1...12).contains(month)
-    else { return nil }
-    return days(year, month, day) * 86_400_000_000
-  }
-
-  private static func clock(_ text: UnsafeRawBufferPointer, _ start: Int) -> (value: Int64, length: Int)? {
-    guard let hour = digits(text, start, 2), let minute = digits(text, start + 3, 2),
-      let second = digits(text, start + 6, 2), hour < 24, minute < 60, second < 61
-    else { return nil }
-    var value = Int64(hour * 3600 + minute * 60 + second) * 1_000_000
-    var end = start + 8
-    if end < text.count && text[end] == UInt8(ascii: ".") {
-      end += 1
-      var unit: Int64 = 100_000
-      while end < text.count, text[end] &- 0x30 <= 9 {
-        value += Int64(text[end] &- 0x30) * unit
-        unit /= 10
-        end += 1
+  /// A duration in a unit, or with its own: `0.25`, `2.5e-1`, `250ms`; nil if it is none or longer than 100 days.
+  @inline(__always)
+  static func microseconds(_ text: UnsafeRawBufferPointer, unit: FieldRole) -> Int64? {
+    guard let millionths = DecimalText.millionths(text) else { return text.isEmpty ? nil : spelledOut(text, unit) }
+    let value =
+      switch unit {
+      case .seconds: millionths
+      case .milliseconds: millionths / 1000
+      case .microseconds: millionths / 1_000_000
+      default: millionths / 1_000_000_000
       }
-    }
-    return (value, end - start)
+    return value < 8_640_000_000_000 ? value : nil
   }
 
-  /// Days since 1970 of a Gregorian date (Hinnant: chrono-compatible low-level date algorithms).
-  private static func days(_ year: Int, _ month: Int, _ day: Int) -> Int64 {
-    let shifted = month <= 2 ? year - 1 : year
-    let era = shifted / 400
-    let yearOfEra = shifted - era * 400
-    let dayOfYear = (153 * (month + (month > 2 ? -3 : 9)) + 2) / 5 + day - 1
-    return Int64(era * 146_097 + yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear - 719_468)
+  @inline(never)
+  private static func spelledOut(_ bytes: UnsafeRawBufferPointer, _ assumed: FieldRole) -> Int64? {
+    let text = String(decoding: bytes.prefix(40), as: UTF8.self)
+    let suffixes: [(String, FieldRole)] = [
+      ("ms", .milliseconds), ("us", .microseconds), ("µs", .microseconds), ("ns", .nanoseconds), ("s", .seconds),
+    ]
+    let (suffix, unit) = suffixes.first { text.hasSuffix($0.0) } ?? ("", assumed)
+    guard !text.contains("x"), let number = Double(text.dropLast(suffix.count).filter { $0 != " " }) else { return nil }
+    let value = (number * 1e6 / perSecond(unit)).rounded()
+    return (0..<8.64e12).contains(value) ? Int64(value) : nil
   }
 }
 
@@ -152,6 +146,20 @@ enum DecimalText {
       value = value &* 10 &+ Int64(digit)
     }
     return value
+  }
+
+  /// A count that may also be written `1200.0`, `1.2e3` or `+1200`; nil if it is none or beyond 2^48.
+  @inline(__always)
+  static func count(_ text: UnsafeRawBufferPointer) -> Int64? {
+    guard let value = whole(text) ?? (text.isEmpty ? nil : spelledOut(text)), value >= 0, value <= 1 << 48 else {
+      return nil
+    }
+    return value
+  }
+
+  @inline(never)
+  private static func spelledOut(_ text: UnsafeRawBufferPointer) -> Int64? {
+    Double(String(decoding: text.prefix(40), as: UTF8.self)).flatMap { Int64(exactly: $0) }
   }
 
   /// A number in millionths; digits beyond the sixth after the point are dropped.

@@ -1,6 +1,6 @@
 /// The objects of a log: their addresses, and how large they are as far as the log shows.
 public struct LoggedObjects: Sendable {
-  /// Addresses without host and query, by number.
+  /// Paths with their queries, without the tokens of viewers, by number.
   public private(set) var names = NameTable(keepsNames: true)
   /// Largest size seen, in bytes: transfers that were broken off, and parts, are smaller.
   public private(set) var bytes: [Int64] = []
@@ -8,6 +8,9 @@ public struct LoggedObjects: Sendable {
   public private(set) var starts: [Int64] = []
   /// Last byte of the part, as far as requests told.
   public private(set) var ends: [Int64] = []
+  /// Number of each object's host in `hostNames`; 0 where the log has none.
+  private(set) var hosts: [Int32] = []
+  var hostNames = NameTable(keepsNames: true)
   /// Whether each range is an object of its own: players that fetch segments as ranges of one file.
   var rangesAreObjects = false
 
@@ -23,36 +26,52 @@ public struct LoggedObjects: Sendable {
       let request = waiting.at(index).pointee.request
       let isPart = rangesAreObjects && request.rangeStart >= 0
       let seed = isPart ? UInt64(truncatingIfNeeded: request.rangeStart + 1) &* 0x9E37_79B9_7F4A_7C15 : 0
-      waiting.at(index).pointee.hash = NameTable.hash(waiting.at(index).pointee.path, seed: seed)
+      let host = Self.seed(host: waiting.at(index).pointee.host)
+      waiting.at(index).pointee.hash = NameTable.hash(waiting.at(index).pointee.name, seed: seed) ^ host
       touched ^= names.touch(hash: waiting.at(index).pointee.hash)
     }
     for index in 0..<waiting.count {
-      let number = names.number(hash: waiting.at(index).pointee.hash, name: waiting.at(index).pointee.path)
+      let number = names.number(hash: waiting.at(index).pointee.hash, name: waiting.at(index).pointee.name)
       waiting.at(index).pointee.request.object = number
       if Int(number) == bytes.count {
         let start = waiting.at(index).pointee.request.rangeStart
         bytes.append(0)
         starts.append(rangesAreObjects ? max(-1, start) : -1)
         ends.append(-1)
+        hosts.append(waiting.at(index).pointee.host)
       }
     }
-    for index in 0..<waiting.count {
-      noteSize(waiting.at(index).pointee.request, wholeBytes: waiting.at(index).pointee.wholeBytes)
-    }
+    for index in 0..<waiting.count { noteSize(waiting.at(index).pointee) }
+  }
+
+  private static func seed(host: Int32) -> UInt64 { UInt64(truncatingIfNeeded: host) &* 0xD6E8_FEB8_6659_FD93 }
+
+  /// A hash of an object's cache key, which sampling and the choice of a server go by.
+  package func key(of object: Int) -> UInt64 {
+    NameTable.hash(of: names.name(object), part: starts[object]) ^ Self.seed(host: hosts[object])
   }
 
   @inline(__always)
-  private mutating func noteSize(_ request: LoggedRequest, wholeBytes: Int64) {
+  private mutating func noteSize(_ entry: WaitingRequests.Entry) {
+    let (request, wholeBytes) = (entry.request, entry.wholeBytes)
     // An error's text says nothing about the size of the object.
     if request.status >= 400 && request.status != 499 { return }
     let index = Int(request.object)
     let isPart = rangesAreObjects && request.rangeStart >= 0
     var size = isPart ? request.bytes : max(request.rangeStart, 0) + request.bytes
     if isPart && request.rangeEnd >= 0 {
-      size = max(size, request.rangeEnd - request.rangeStart + 1)
+      let asked = request.rangeEnd - request.rangeStart + 1
+      // Fewer bytes than were asked for are an aborted transfer, or the end of the file. Players know the length of a
+      // segment; only a client that asks for round numbers of bytes can ask beyond the end.
+      let isRound = [asked, asked - 1].contains { $0 % 1024 == 0 || $0 % 10_000 == 0 }
+      size =
+        wholeBytes > 0
+        ? min(asked, wholeBytes) : isRound && entry.fileBytes < 0 && request.status != 499 ? min(asked, size) : asked
       ends[index] = max(ends[index], request.rangeEnd)
     } else if request.rangeStart < 0 {
       size = max(size, wholeBytes)
+    } else if !isPart {
+      size = max(size, entry.fileBytes)
     }
     if size > bytes[index] { bytes[index] = size }
   }
@@ -65,7 +84,9 @@ public struct LoggedObjects: Sendable {
   public func wholes() -> [Int32] {
     var owners = (0..<Int32(count)).map { $0 }
     if !rangesAreObjects { return owners }
-    let parts = (0..<count).filter { starts[$0] >= 0 }.map { (path: NameTable.hash(of: names.name($0)), object: $0) }
+    let parts = (0..<count).filter { starts[$0] >= 0 }.map {
+      (path: NameTable.hash(of: names.name($0)) ^ Self.seed(host: hosts[$0]), object: $0)
+    }
     let sorted = parts.sorted { left, right in
       if left.path != right.path { return left.path < right.path }
       return (starts[left.object], -ends[left.object]) < (starts[right.object], -ends[right.object])
@@ -80,6 +101,44 @@ public struct LoggedObjects: Sendable {
     }
     return owners
   }
+
+  /// The same objects under the names that address patterns describe: `//host/path?query`, or a part of that.
+  func named(withHost: Bool, withQuery: Bool) -> LoggedObjects {
+    let withHost = withHost && hostNames.count > 0
+    if !withHost && (withQuery || !names.contains(UInt8(ascii: "?"))) { return self }
+    var copy = self
+    copy.names = NameTable(keepsNames: true)
+    for object in 0..<count {
+      let host = withHost ? [0x2F, 0x2F] + hostNames.name(Int(hosts[object])) : []
+      let name = host + (withQuery ? names.name(object) : names.name(object).withoutQuery)
+      copy.names.appendUnlisted(name)
+    }
+    return copy
+  }
+
+  /// Whether the host, and whether the query, says which media an object is: addresses that differ only in it differ in size.
+  var namingParts: (host: Bool, query: Bool) {
+    func distinguishes(_ key: (Int) -> UInt64) -> Bool {
+      var sizes: [UInt64: Int64] = [:]
+      var (same, other) = (0, 0)
+      for object in 0..<min(count, 200_000) where bytes[object] > 0 {
+        guard let before = sizes.updateValue(bytes[object], forKey: key(object)) else { continue }
+        if abs(before - bytes[object]) <= 200 { same += 1 } else { other += 1 }
+      }
+      return other * 2 > same && other * 20 > sizes.count || same + other > 12 * sizes.count
+    }
+    return (
+      hostNames.count > 1 && distinguishes { NameTable.hash(of: names.name($0), part: starts[$0]) },
+      names.contains(UInt8(ascii: "?"))
+        && distinguishes {
+          NameTable.hash(of: names.name($0).withoutQuery, part: starts[$0]) ^ Self.seed(host: hosts[$0])
+        }
+    )
+  }
+}
+
+extension ArraySlice<UInt8> {
+  var withoutQuery: ArraySlice<UInt8> { prefix { $0 != UInt8(ascii: "?") } }
 }
 
 extension NameTable {

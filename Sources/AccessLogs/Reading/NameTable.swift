@@ -63,6 +63,16 @@ public struct NameTable: Sendable {
     return number
   }
 
+  /// Adds a name that cannot be looked up, and that may be there already.
+  mutating func appendUnlisted(_ name: [UInt8]) {
+    bytes += name
+    ends.append(bytes.count)
+    count += 1
+  }
+
+  /// Whether any name has a byte.
+  func contains(_ byte: UInt8) -> Bool { bytes.withUnsafeBytes { LineCutter.index(of: byte, in: $0, from: 0) != nil } }
+
   /// The bytes of a name.
   public func name(_ number: Int) -> ArraySlice<UInt8> { bytes[(number == 0 ? 0 : ends[number - 1])..<ends[number]] }
 

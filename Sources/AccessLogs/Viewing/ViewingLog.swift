@@ -1,4 +1,4 @@
-internal import TextFormats
+package import TextFormats
 
 /// The requests of one or several sites' logs, in the order in which they began, with what their addresses mean.
 ///
@@ -30,6 +30,9 @@ public struct ViewingLog: ~Copyable {
     public var answer: LoggedAnswer
     /// Whether somebody may have watched: false for programs that only ask.
     public var isViewer: Bool
+    /// What the player said it asked for.
+    var type = PlayerReport.ObjectType.unknown
+    var isAborted = false
   }
 
   /// What was read.
@@ -50,6 +53,10 @@ public struct ViewingLog: ~Copyable {
     public var lines: Int
     /// What was left out, one text a reason.
     public var leftOut: [String]
+    /// The lines that were skipped, by cause.
+    package var skipped = LeftOutLines()
+    /// How the logs were read.
+    package var report = LogReport()
   }
 
   private var reader: AccessLogReader
@@ -65,6 +72,7 @@ public struct ViewingLog: ~Copyable {
   private var unnamed: [(path: String, site: Int)] = []
   private var files: [(name: String, site: String)] = []
   private var leftOut = LeftOutLines()
+  private var notes: [String] = []
   /// How each log begins.
   private var beginnings: [(path: String, requests: [FirstRequest])] = []
 
@@ -82,6 +90,9 @@ public struct ViewingLog: ~Copyable {
   /// Nothing read yet; without a format it is recognised.
   public init(format: LineFormat? = nil) { reader = AccessLogReader(format: format) }
 
+  /// Nothing read yet; what the options leave open is detected.
+  package init(_ options: LogOptions) { reader = AccessLogReader(options) }
+
   /// Told stored bytes read and stored bytes of the file.
   public var progress: (@Sendable (Int64, Int64) -> Void)? {
     get { reader.progress }
@@ -93,42 +104,55 @@ public struct ViewingLog: ~Copyable {
   /// - Parameter site: Name of the site that wrote it; nil where the lines name it, or else its path.
   /// - Throws: as `AccessLogReader.read`; `InputError` for a log that was read already, perhaps packed.
   public mutating func read(_ path: String, site name: String?) throws {
+    try read(TextInput(path: path), site: name)
+  }
+
+  /// Reads a log that is already open.
+  package mutating func read(_ input: TextInput, site name: String?) throws {
     let first = requests.count
     let number = name.map { name in sites.firstIndex(of: name) ?? sites.count }
-    if let name, number == sites.count { sites.append(name) }
-    var learner = self.learner
     var requests = self.requests
     var leftOut = self.leftOut
     self.requests = []
-    var latest = self.latest
-    var beginning: [FirstRequest] = []
-    try reader.read(path) { request in
+    try reader.read(input) { request in
       if request.status >= 400 && !request.isAborted {
         leftOut.add(.failed, example: "status \(request.status)")
         return
       }
-      learner.note(request)
-      if beginning.count < Self.longestBeginning {
-        beginning.append(
-          FirstRequest(begin: request.begin, bytes: request.bytes, client: request.client, object: request.object))
-      }
-      let client = Int(request.client)
-      while latest.count <= client { latest.append(.min) }
-      latest[client] = Self.begin(request.begin, lasting: request.duration, after: latest[client])
       requests.append(
         Request(
-          begin: latest[client], bytes: request.bytes, duration: Int32(clamping: request.duration),
+          begin: request.begin, bytes: request.bytes, duration: Int32(clamping: request.duration),
           client: request.client, object: request.object, session: request.player.session,
           segmentMilliseconds: request.player.segmentMilliseconds,
-          site: Int16(clamping: number ?? Int(request.site)), answer: request.cache, isViewer: !request.isProgram))
+          site: Int16(clamping: number ?? Int(request.site)), answer: request.cache, isViewer: !request.isProgram,
+          type: request.player.object, isAborted: request.status >= 400))
     }
-    if let format = reader.format?.name, !formats.contains(format) { formats.append(format) }
-    self.learner = learner
-    self.latest = latest
-    self.requests = requests
+    swap(&self.requests, &requests)
     self.leftOut = leftOut
-    if number == nil { nameSites(from: first, path) }
-    try refuseCopy(path, beginning)
+    guard self.requests.count > first else { return }
+    if let name, number == sites.count { sites.append(name) }
+    if let format = reader.format?.name, !formats.contains(format) { formats.append(format) }
+    let beginning = self.requests[first...].prefix(Self.longestBeginning).map {
+      FirstRequest(begin: $0.begin, bytes: $0.bytes, client: $0.client, object: $0.object)
+    }
+    putInOrder(from: first, input.source)
+    if number == nil { nameSites(from: first, input.source) }
+    try refuseCopy(input.source, beginning)
+  }
+
+  /// Brings the requests of the last log into the order in which each client made them, and learns their addresses.
+  private mutating func putInOrder(from first: Int, _ path: String) {
+    let order = RequestOrder(count: requests.count - first) { requests[first + $0].begin }
+    if order == .descending { requests[first...].reverse() }
+    if order == .mixed { requests[first...].sort { $0.begin < $1.begin } }
+    if let note = order.note, notes.count < 3 { notes.append("\(path): \(note)") }
+    for index in first..<requests.count {
+      let (request, client) = (requests[index], Int(requests[index].client))
+      if request.isViewer && !request.isAborted { learner.note(request.client, request.object, request.type) }
+      while latest.count <= client { latest.append(.min) }
+      latest[client] = Self.begin(request.begin, lasting: Int64(request.duration), after: latest[client])
+      requests[index].begin = latest[client]
+    }
   }
 
   /// Refuses a log that begins like one before: whoever gives `edge.log*` easily gives a log beside its packed copy, and all
@@ -177,6 +201,8 @@ public struct ViewingLog: ~Copyable {
   /// The place of a server that is named with it: Fastly's `cache-fra-eddf8230000-FRA` is one of many in FRA.
   private static func place(ofServer name: String) -> String {
     let parts = name.split(separator: "-")
+    // Older servers are called like `cache-fra19120`.
+    if let match = name.wholeMatch(of: /cache-([a-z]{3})\d{4,}/) { return match.1.uppercased() }
     guard parts.count >= 3, parts[0] == "cache", let place = parts.last, place.allSatisfy(\.isUppercase) else {
       return name
     }
@@ -237,9 +263,21 @@ public struct ViewingLog: ~Copyable {
       for index in requests.indices { requests[index].object = wholes[Int(requests[index].object)] }
       addresses.align(requests)
     }
-    return Content(
+    var content = Content(
       requests: requests, sites: sites, files: files, objects: objects,
       addresses: addresses, formatName: formats.joined(separator: "; "),
-      lines: reader.leftOut.lines, leftOut: reader.leftOut.texts + leftOut.texts)
+      lines: reader.leftOut.lines, leftOut: [], skipped: reader.leftOut.adding(leftOut), report: reader.report)
+    // These count as traffic, but belong to no session.
+    for request in requests {
+      let object = Int(request.object)
+      if !request.isViewer {
+        content.skipped.add(.program, example: reader.firstProgram.shortened(to: 80))
+      } else if addresses.entries[object].kind == .other {
+        content.skipped.add(.notMedia, example: objects.names.text(object).shortened(to: 80))
+      }
+    }
+    content.leftOut = content.skipped.texts
+    content.report.notes += notes
+    return content
   }
 }

@@ -1,9 +1,10 @@
 internal import AccessLogs
+internal import TextFormats
 
 /// Makes a trace of the requests of an access log.
 ///
-/// Servers write a line when an answer ends, and in blocks; a cache is asked when the request begins. So requests wait a
-/// while and leave in the order of their beginning. Every request has the size of the whole object, because that is what
+/// Servers write a line when an answer ends, and in blocks; a cache is asked when the request begins. So requests are
+/// sorted by their beginning. Every request has the size of the whole object, because that is what
 /// a cache fetches and keeps, however much of it a viewer took.
 struct LoggedTrace {
   private struct Waiting {
@@ -12,22 +13,18 @@ struct LoggedTrace {
     var answer: LoggedAnswer
   }
 
-  /// Requests that wait: those of several seconds even on a busy server.
-  private static let window = 1 << 16
-
   private(set) var leftOut = LeftOutLines()
+  /// The order of the lines.
+  private(set) var order = RequestOrder.ascending
   private var trace: RequestTrace
   private let limit: Int
   private let keepsTimes: Bool
   private var waiting: [Waiting] = []
-  private var first: Int64?
-  private var last: Int64 = 0
 
   init(name: String, limit: Int, keepsTimes: Bool) {
     trace = RequestTrace(name: name)
     self.limit = min(limit, Int(Int32.max) - 1)
     self.keepsTimes = keepsTimes
-    waiting.reserveCapacity(2 * Self.window)
   }
 
   @inline(__always)
@@ -37,28 +34,26 @@ struct LoggedTrace {
       return
     }
     waiting.append(Waiting(begin: request.begin, object: request.object, answer: request.cache))
-    if waiting.count == 2 * Self.window { release(Self.window) }
+    if waiting.count == 2 * limit + 1 << 16 { keepEarliest() }
   }
 
-  /// Lets the first of the waiting requests go.
-  private mutating func release(_ count: Int) {
+  /// Sorts the requests, and drops those beyond the limit.
+  private mutating func keepEarliest() {
+    let found = RequestOrder(count: waiting.count) { waiting[$0].begin }
+    // Lines with the same time keep the order in which they were written.
+    if found == .descending { waiting.reverse() }
+    if order == .ascending { order = found }
     waiting.sort { $0.begin < $1.begin }
-    for request in waiting.prefix(min(count, limit - trace.ids.count)) {
-      trace.ids.append(request.object)
-      trace.answers.append(request.answer)
-      if !keepsTimes { continue }
-      // A clock that was set back stands still until it has caught up.
-      let start = first ?? request.begin
-      first = start
-      last = max(last, request.begin - start)
-      trace.times.append(last)
-    }
-    waiting.removeFirst(count)
+    waiting.removeLast(max(0, waiting.count - limit))
   }
 
   /// The trace, objects numbered by first request; requests that the cache had no part in are left out.
-  mutating func finish(_ objects: LoggedObjects) -> RequestTrace {
-    release(waiting.count)
+  mutating func finish(_ objects: LoggedObjects) throws(InputError) -> RequestTrace {
+    keepEarliest()
+    trace.ids = waiting.map(\.object)
+    trace.answers = waiting.map(\.answer)
+    if keepsTimes { trace.times = waiting.map { $0.begin - waiting[0].begin } }
+    waiting = []
     let wholes = objects.wholes()
     var sizes = [Int64](repeating: 0, count: objects.count)
     for object in 0..<objects.count {
@@ -71,16 +66,19 @@ struct LoggedTrace {
     for index in trace.ids.indices {
       let object = Int(wholes[Int(trace.ids[index])])
       if tells && trace.answers[index] == .unknown {
-        leftOut.add(.notCached, example: objects.names.text(object))
+        leftOut.add(.notCached, example: objects.names.text(object).shortened(to: 80))
         continue
       }
       if sizes[object] == 0 {
         trace.skippedZeroSizes += 1
         continue
       }
+      if trace.unsampledBytes > TraceBuilder.mostBytes {
+        throw InputError(InputPlace(source: trace.name), "the sizes add up to more than 2^62 bytes")
+      }
       if numbers[object] < 0 {
         numbers[object] = Int32(trace.keys.count)
-        trace.keys.append(NameTable.hash(of: objects.names.name(object), part: objects.starts[object]))
+        trace.keys.append(objects.key(of: object))
       }
       trace.ids[kept] = numbers[object]
       trace.bytes.append(sizes[object])

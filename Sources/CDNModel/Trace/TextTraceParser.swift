@@ -1,141 +1,95 @@
 internal import AccessLogs
 internal import TextFormats
 
-/// Cuts lines of a text trace into numbers.
+/// Turns the rows of a text trace into requests.
 struct TextTraceParser {
-  private let path: String
-  private let columns: TraceColumns
-  private let lastColumn: Int
-  private var delimiter: UInt8
-  private var line = 0
-  private var mayBeHeader: Bool
-  private var findsDelimiter: Bool
-  private var blankLine: Int?
+  private let table: TableReader
+  let layout: TraceLayout
 
-  init(path: String, columns: TraceColumns, format: TraceFormat) {
-    self.path = path
-    self.columns = columns
-    lastColumn = max(columns.id, columns.time ?? 0, columns.size ?? 0)
-    delimiter = format == .lrb ? 0x20 : 0x2C
-    mayBeHeader = format == .csv
-    findsDelimiter = format == .csv
+  /// - Parameter columns: nil to go by the header, or else by position.
+  init(_ input: TextInput, columns: TraceColumns?, format: TraceFormat) throws {
+    let hints = TableLayout.Hints(
+      columns: TraceLayout.knownNames, allowsBareData: true, delimiter: format == .lrb ? 0x20 : nil)
+    table = try TableReader(input, hints)
+    layout = try TraceLayout(table, given: columns)
   }
 
-  /// An error at the current line.
-  func error(_ message: String, column: Int? = nil, suggestion: String? = nil) -> InputError {
-    InputError(InputPlace(source: path, line: line, column: column), message, suggestion: suggestion)
-  }
-
-  /// Takes all complete lines; returns how many bytes they took.
-  mutating func takeLines(_ text: UnsafeRawBufferPointer, into builder: inout TraceBuilder) throws -> Int {
-    var position = 0
-    while !builder.isFull {
-      var end = position
-      while end < text.count && text[end] != 0x0A { end += 1 }
-      if end == text.count { return position }
-      line += 1
-      let stop = end > position && text[end - 1] == 0x0D ? end - 1 : end
-      try takeLine(UnsafeRawBufferPointer(rebasing: text[position..<stop]), &builder)
-      position = end + 1
+  /// Reads rows until the trace ends or the builder is full.
+  func read(into builder: inout TraceBuilder, progress: () -> Void) throws {
+    let (timeColumn, idColumn, sizeColumn) = (layout.columns.time ?? 0, layout.columns.id, layout.columns.size ?? 0)
+    let lastColumn = max(timeColumn, idColumn, sizeColumn)
+    guard idColumn >= 1, min(timeColumn, sizeColumn) >= 0 else {
+      throw InputError(InputPlace(source: table.source), "columns are counted from 1")
     }
-    return position
-  }
-
-  private mutating func takeLine(_ text: UnsafeRawBufferPointer, _ builder: inout TraceBuilder) throws {
-    if text.isEmpty {
-      // Blank lines may end a file, but not stand inside it.
-      if blankLine == nil { blankLine = line }
-      return
-    }
-    if let blankLine {
-      line = blankLine
-      throw error("a blank line inside the trace")
-    }
-    if findsDelimiter {
-      findsDelimiter = false
-      delimiter = [0x2C, 0x09, 0x3B, 0x20].first { text.contains($0) } ?? 0x2C
-    }
-    var time: Double?
-    var key: UInt64?
-    var size: Int64?
-    var field = 0
-    var start = 0
-    while field < lastColumn {
-      field += 1
-      if start > text.count { throw missing(field) }
-      var end = start
-      while end < text.count && text[end] != delimiter { end += 1 }
-      let digits = UnsafeRawBufferPointer(rebasing: text[start..<end])
+    let unitsPerSecond = layout.unitsPerSecond
+    var (rows, firstTime) = (0, 0.0)
+    while !builder.isFull, let cells = try table.nextCells() {
+      if cells.count < lastColumn {
+        throw InputError(
+          InputPlace(source: table.source, line: table.line), "column \(cells.count + 1) is missing",
+          suggestion: "the columns are time=1,id=2,size=3 unless the header or --columns says otherwise")
+      }
+      var (time, size) = (0.0, Int64(1))
+      if timeColumn > 0 {
+        let cell = cells[timeColumn - 1]
+        time = try Self.unsigned(cell).map { Double($0) / unitsPerSecond } ?? seconds(cell, timeColumn - 1)
+      }
       // Any text names an object: numbers stand for themselves, the rest for its hash.
-      if field == columns.id { key = digits.isEmpty ? nil : TextTraceParser.unsigned(digits) ?? NameTable.hash(digits) }
-      if field == columns.time { time = TextTraceParser.decimal(digits) }
-      if field == columns.size { size = TextTraceParser.signed(digits) }
-      if field == columns.id && mayBeHeader && line == 1 && TextTraceParser.isHeader(digits) {
-        try checkHeader(text)
-        return
+      let id = cells[idColumn - 1]
+      if id.isEmpty { throw InputError(table.place(of: id), "the object id is empty") }
+      if sizeColumn > 0 {
+        let cell = cells[sizeColumn - 1]
+        size = try Self.unsigned(cell).flatMap { Int64(exactly: $0) } ?? bytes(cell, sizeColumn - 1)
       }
-      let failed =
-        (field == columns.id && key == nil) || (field == columns.time && time == nil)
-        || (field == columns.size && size == nil)
-      if failed {
-        if mayBeHeader && line == 1 && TextTraceParser.looksLikeName(digits) {
-          try checkHeader(text)
-          return
-        }
-        throw wrong(field, digits, column: start + 1)
+      if let problem = builder.append(time: time, key: Self.unsigned(id) ?? NameTable.hash(id), bytes: size) {
+        throw InputError(InputPlace(source: table.source, line: table.line), problem)
       }
-      start = end + 1
+      if rows == 0 { firstTime = time }
+      rows += 1
+      if rows & 0xFFFF == 0 { progress() }
     }
-    mayBeHeader = false
-    if let problem = builder.append(time: time ?? 0, key: key ?? 0, bytes: size ?? 1) {
-      throw error(problem)
-    }
-  }
-
-  /// The first line names the columns: they must not be others than those that are read.
-  private mutating func checkHeader(_ text: UnsafeRawBufferPointer) throws(InputError) {
-    mayBeHeader = false
-    let names = text.split(separator: delimiter, omittingEmptySubsequences: false).map { field in
-      String(decoding: field, as: UTF8.self).lowercased().filter(\.isLetter)
-    }
-    let kinds = [
-      ("time", columns.time, ["time", "timestamp", "ts"]), ("id", columns.id, Self.objectNames),
-      ("size", columns.size, ["size", "objsize", "objectsize", "bytes", "length"]),
-    ]
-    let found = kinds.map { kind in names.firstIndex { kind.2.contains($0) }.map { $0 + 1 } }
-    for (kind, place) in zip(kinds, found) {
-      guard let wanted = kind.1, let place, place != wanted else { continue }
-      let said = zip(kinds, found).compactMap { kind, place in place.map { "\(kind.0)=\($0)" } }
-      throw error(
-        "column \(place) is called '\(names[place - 1])', but the \(kind.0) is read from column \(wanted)",
-        suggestion: "--columns \(said.joined(separator: ","))")
+    let years = (builder.lastTime - firstTime) / 31_557_600
+    if years > 2 {
+      InputWarnings.post(
+        InputPlace(source: table.source),
+        "the trace would last \(NumberText.shortest(years.rounded())) years, so column \(timeColumn) is probably not in seconds",
+        suggestion: "say its unit with time_ms, time_us or time_ns in --columns")
     }
   }
 
-  private static let objectNames = ["id", "objid", "objectid", "object", "obj", "key", "name"]
-
-  private func missing(_ field: Int) -> InputError {
-    error(
-      "column \(field) is missing", suggestion: "the columns are time=1,id=2,size=3 unless --columns says otherwise")
+  /// A time that is no whole number: a decimal in any spelling, or a date.
+  @inline(never)
+  private func seconds(_ cell: UnsafeRawBufferPointer, _ column: Int) throws(InputError) -> Double {
+    let text = String(decoding: cell, as: UTF8.self)
+    if table.layout.marks.isPlain, let value = Double(text), value.isFinite { return value / layout.unitsPerSecond }
+    switch DateText.read(cell, order: layout.dateOrder) {
+    case .time(let microseconds): return Double(microseconds) / 1e6
+    case .ambiguous: throw DateText.ambiguity(text, at: table.place(of: cell))
+    case .invalid: break
+    }
+    guard case .plain(let plain) = table.layout.marks.read(text, column: column) else {
+      throw DecimalMarks.ambiguity(text, at: table.place(of: cell))
+    }
+    guard let value = Double(plain), value.isFinite else { throw wrong("time", cell, expected: "seconds or a date") }
+    return value / layout.unitsPerSecond
   }
 
-  private func wrong(_ field: Int, _ digits: UnsafeRawBufferPointer, column: Int) -> InputError {
-    if field == columns.id { return error("the object id is empty", column: column) }
-    let name = field == columns.size ? "size" : "time"
-    let text = String(decoding: digits.prefix(40), as: UTF8.self)
-    let range = field == columns.size ? "whole numbers of bytes" : "seconds"
-    return error("\(name) '\(text)' is not a number in range", column: column, suggestion: "expected \(range)")
+  /// A size that is more than digits.
+  @inline(never)
+  private func bytes(_ cell: UnsafeRawBufferPointer, _ column: Int) throws(InputError) -> Int64 {
+    guard
+      case .plain(let plain) = table.layout.marks.read(
+        String(decoding: cell, as: UTF8.self), column: column, isWhole: true),
+      let value = Double(plain).flatMap({ Int64(exactly: $0) })
+    else { throw wrong("size", cell, expected: "whole numbers of bytes") }
+    return value
   }
 
-  /// Whether a first line names its columns rather than an object: only where no time or size tells.
-  private static func isHeader(_ text: UnsafeRawBufferPointer) -> Bool {
-    let name = String(decoding: text.prefix(24), as: UTF8.self).lowercased().filter { $0.isLetter }
-    return objectNames.contains(name)
-  }
-
-  private static func looksLikeName(_ text: UnsafeRawBufferPointer) -> Bool {
-    guard let first = text.first(where: { $0 != 0x20 && $0 != 0x22 && $0 != 0x23 }) else { return false }
-    return (first | 0x20) >= 0x61 && (first | 0x20) <= 0x7A || first == 0x5F
+  private func wrong(_ name: String, _ cell: UnsafeRawBufferPointer, expected: String) -> InputError {
+    let text = String(decoding: cell.prefix(160), as: UTF8.self).shortened(to: 40)
+    return InputError(
+      table.place(of: cell), "\(name) '\(text)' is not a number in range",
+      suggestion: "expected \(expected); --columns says where time, id and size are, --log-format reads an access log")
   }
 
   @inline(__always)
@@ -150,19 +104,6 @@ struct TextTraceParser {
       if overflow || carry { return nil }
       value = sum
     }
-    return value
-  }
-
-  private static func signed(_ text: UnsafeRawBufferPointer) -> Int64? {
-    if text.first == 0x2D {
-      return unsigned(UnsafeRawBufferPointer(rebasing: text.dropFirst())).flatMap { Int64(exactly: $0) }.map { -$0 }
-    }
-    return unsigned(text).flatMap { Int64(exactly: $0) }
-  }
-
-  private static func decimal(_ text: UnsafeRawBufferPointer) -> Double? {
-    if let whole = unsigned(text) { return Double(whole) }
-    guard let value = Double(String(decoding: text, as: UTF8.self)), value.isFinite else { return nil }
     return value
   }
 }

@@ -3,12 +3,14 @@
 /// Requests are taken in batches: the names of a batch are looked up together, and the trace's arrays grow once a batch.
 struct TraceBuilder: ~Copyable, @unchecked Sendable {
   private static let batch = 256
+  /// The sum of all sizes stays below this, so that no count of bytes overflows.
+  static let mostBytes: Int64 = 1 << 62
 
   private var numbers = ObjectNumbers()
   private(set) var trace: RequestTrace
   private let limit: Int
   private var taken = 0
-  private var lastTime = -Double.infinity
+  private(set) var lastTime = -Double.infinity
   private var firstTime: Double?
   private let keepsTimes: Bool
   /// Names and sizes that are not in the trace yet, and the numbers of the names.
@@ -50,8 +52,10 @@ struct TraceBuilder: ~Copyable, @unchecked Sendable {
       return nil
     }
     if bytes > ObjectWord.largestBytes { return "size \(bytes) is beyond 2^48 bytes" }
+    if trace.unsampledBytes > Self.mostBytes { return "the sizes add up to more than 2^62 bytes" }
     if keepsTimes {
       let first = firstTime ?? time
+      if time - first > 9e12 { return "time \(time) is too far from the first one, \(first)" }
       firstTime = first
       trace.times.append(Int64((time - first) * 1_000_000))
     }

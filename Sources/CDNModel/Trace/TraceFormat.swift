@@ -10,15 +10,6 @@ public enum TraceFormat: String, Sendable, CaseIterable {
   case lrb
   /// An access log in any format that `LineFormat` knows.
   case log
-
-  /// Guesses from the first bytes: text with only digits, blanks and points is LRB, other text CSV, else binary.
-  static func sniffed(_ start: UnsafeRawBufferPointer) -> TraceFormat {
-    let isText = start.prefix(4096).allSatisfy { $0 >= 0x20 || $0 == 0x0A || $0 == 0x0D || $0 == 0x09 }
-    if !isText { return .oracleGeneral }
-    let line = start.prefix { $0 != 0x0A }
-    let plain = line.allSatisfy { ($0 >= 0x30 && $0 <= 0x39) || $0 == 0x20 || $0 == 0x2E || $0 == 0x0D }
-    return plain && line.contains(0x20) ? .lrb : .csv
-  }
 }
 
 /// Which columns of a text trace hold what, 1-based; without a size column every object has size 1, without a time
@@ -31,6 +22,19 @@ public struct TraceColumns: Sendable, Equatable {
   /// Column of the size in bytes, nil if there is none.
   public var size: Int?
 
+  /// Units of the time column in a second; nil where the header or the size of the numbers tells.
+  package var timeUnitsPerSecond: Double?
+
+  /// Keys of the time column that state its unit.
+  static let timeUnits: [String: Double] = ["time_s": 1, "time_ms": 1e3, "time_us": 1e6, "time_ns": 1e9]
+
+  /// Whether a text of `--columns` names only what a trace has, and no field of an access log.
+  package static func describesTrace(_ text: String) -> Bool {
+    text.split(separator: ",").map { String($0.prefix { $0 != "=" }) }.allSatisfy {
+      ["time", "id", "size"].contains($0) || timeUnits[$0] != nil
+    }
+  }
+
   /// Columns by position.
   public init(time: Int? = 1, id: Int = 2, size: Int? = 3) {
     self.time = time
@@ -38,13 +42,16 @@ public struct TraceColumns: Sendable, Equatable {
     self.size = size
   }
 
-  /// Reads `time=1,id=2,size=3`; `time` and `size` may be missing.
+  /// Reads `time=1,id=2,size=3`; `time` and `size` may be missing, and `time_s`, `time_ms`, `time_us` or `time_ns`
+  /// state the unit of the time.
   ///
   /// - Throws: `PolicyFailure` that says what is wrong.
   public init(_ text: String) throws(PolicyFailure) {
     var found: [String: Int] = [:]
+    var unit: Double?
     for part in text.split(separator: ",", omittingEmptySubsequences: false) {
-      let sides = part.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+      var sides = part.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+      if let stated = Self.timeUnits[sides[0]] { (unit, sides[0]) = (stated, "time") }
       guard sides.count == 2, ["time", "id", "size"].contains(sides[0]), let column = Int(sides[1]), column >= 1,
         column <= 1000, found[sides[0]] == nil
       else { throw PolicyFailure("columns '\(text)' should be written like time=1,id=2,size=3") }
@@ -52,5 +59,6 @@ public struct TraceColumns: Sendable, Equatable {
     }
     guard let id = found["id"] else { throw PolicyFailure("columns '\(text)' do not say where the id is") }
     self.init(time: found["time"], id: id, size: found["size"])
+    timeUnitsPerSecond = unit
   }
 }

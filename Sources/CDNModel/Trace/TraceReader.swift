@@ -1,14 +1,24 @@
 public import AccessLogs
-internal import TextFormats
+package import TextFormats
 
 /// Reads trace files, plain or compressed, into memory.
 public struct TraceReader: Sendable {
   /// The format, `.auto` to find out.
   public var format = TraceFormat.auto
-  /// Columns of text traces.
-  public var columns = TraceColumns()
+  /// Columns of text traces; once they are set, they override the header and the detection of access logs.
+  public var columns: TraceColumns {
+    get { givenColumns ?? TraceColumns() }
+    set { givenColumns = newValue }
+  }
   /// How the lines of an access log are written, nil to find out.
-  public var logFormat: LineFormat?
+  public var logFormat: LineFormat? {
+    get { logOptions.format }
+    set { logOptions.format = newValue }
+  }
+  /// What the user says about access logs.
+  package var logOptions = LogOptions()
+  /// Told how the input was read, in a few lines.
+  package var summary: (@Sendable ([String]) -> Void)?
   /// Whether the trace gets the times of its requests, 8 bytes each.
   public var keepsTimes = false
   /// Stop after this many requests.
@@ -17,6 +27,8 @@ public struct TraceReader: Sendable {
   public var progress: (@Sendable (Int64, Int64) -> Void)?
   /// Told which lines of an access log were left out, one text a reason.
   public var leftOut: (@Sendable ([String]) -> Void)?
+
+  private var givenColumns: TraceColumns?
 
   static let bufferBytes = 1 << 18
 
@@ -27,25 +39,35 @@ public struct TraceReader: Sendable {
   ///
   /// - Throws: `FileError` if the file cannot be read; `InputError` with line or byte offset for truncated, damaged or
   ///   non-numeric data, decreasing times, negative sizes, numbers out of range, and for a trace without requests.
-  public func read(path: String) throws -> RequestTrace {
-    if logFormat != nil || format == .log { return try readLog(path) }
-    let stream = try ByteStream(path: path)
-    let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: TraceReader.bufferBytes, alignment: 16)
-    defer { buffer.deallocate() }
-    let first = try stream.read(into: buffer)
-    let start = UnsafeRawBufferPointer(rebasing: buffer[..<first])
-    // The standard input cannot be read again from its start: logs from there need --format log.
-    if format == .auto && path != "-" && AccessLogReader.recognises(start) { return try readLog(path) }
-    let detected = format == .auto ? TraceFormat.sniffed(start) : format
-    let name = TraceReader.name(of: path)
+  public func read(path: String) throws -> RequestTrace { try read(ByteStream(path: path)) }
+
+  /// Reads a trace or a log that is already open.
+  package func read(_ stream: ByteStream) throws -> RequestTrace {
+    let (path, input) = (stream.path, TextInput(stream))
+    if logFormat != nil || logOptions.columns != nil || format == .log { return try readLogs([path], opened: input) }
+    var isBinary = format == .oracleGeneral
+    if format == .auto {
+      let start = try stream.peek(4096)
+      try ForeignFormat.refuse(start, source: path)
+      isBinary = TextEncoding(start: start) == nil
+      if !isBinary, givenColumns == nil, try input.sample().text.withUnsafeBytes(AccessLogReader.recognises) {
+        return try readLogs([path], opened: input)
+      }
+    }
+    if logOptions.key != nil {
+      InputWarnings.post(InputPlace(source: path), "--cache-key is ignored, since this is no access log")
+    }
     // A binary record has 24 bytes; a line of text is seldom shorter.
     let expected = Int(stream.fileBytes / 24)
-    var builder = TraceBuilder(name: name, limit: limit, expectedRequests: expected, keepsTimes: keepsTimes)
-    if detected == .oracleGeneral {
-      try readBinary(stream, buffer, first, &builder)
+    var builder = TraceBuilder(
+      name: Self.name(of: path), limit: limit, expectedRequests: expected, keepsTimes: keepsTimes)
+    if isBinary {
+      try readBinary(stream, &builder)
+      if format == .auto { summary?(["read as oracleGeneral records: \(path) (a guess, since it is no text)"]) }
     } else {
-      var parser = TextTraceParser(path: path, columns: columns, format: detected)
-      try readText(stream, buffer, first, &parser, &builder)
+      let parser = try TextTraceParser(input, columns: givenColumns, format: format)
+      try parser.read(into: &builder) { progress?(stream.readBytes, stream.fileBytes) }
+      summary?([parser.layout.summary])
     }
     let trace = builder.finish()
     if trace.count == 0 {
@@ -58,29 +80,39 @@ public struct TraceReader: Sendable {
   /// The file's name without directories and known endings: `cloudphysics` of `a/cloudphysics.oracleGeneral.bin.zst`.
   static func name(of path: String) -> String {
     var name = path.split(separator: "/").last.map(String.init) ?? path
-    let endings = [".gz", ".zst", ".csv", ".txt", ".bin", ".oracleGeneral", ".lrb", ".tr", ".log"]
+    let endings = [".gz", ".zst", ".bz2", ".xz", ".csv", ".txt", ".bin", ".oracleGeneral", ".lrb", ".tr", ".log"]
     while let ending = endings.first(where: { name.hasSuffix($0) && name.utf8.count > $0.utf8.count }) {
       name.removeLast(ending.count)
     }
     return name
   }
 
-  /// Reads an access log: what the cache had to answer, in the order in which it was asked.
-  private func readLog(_ path: String) throws -> RequestTrace {
-    var reader = AccessLogReader(format: logFormat)
+  /// Reads access logs of one cache: what it had to answer, in the order in which it was asked.
+  ///
+  /// - Parameter opened: the first log, if it is already open.
+  package func readLogs(_ paths: [String], opened: TextInput? = nil) throws -> RequestTrace {
+    var reader = AccessLogReader(logOptions)
     reader.progress = progress
-    var requests = LoggedTrace(name: TraceReader.name(of: path), limit: limit ?? .max, keepsTimes: keepsTimes)
-    try reader.read(path) { request in requests.append(request) }
-    let trace = requests.finish(reader.objects)
-    leftOut?(reader.leftOut.texts + requests.leftOut.texts)
-    if trace.count == 0 { throw InputError(InputPlace(source: path), "no line of the log is a request for the cache") }
+    let source = paths.first ?? ""
+    var requests = LoggedTrace(name: Self.name(of: source), limit: limit ?? .max, keepsTimes: keepsTimes)
+    for (index, path) in paths.enumerated() {
+      try reader.read((index == 0 ? opened : nil) ?? TextInput(path: path)) { request in requests.append(request) }
+    }
+    let trace = try requests.finish(reader.objects)
+    let skipped = reader.leftOut.adding(requests.leftOut)
+    summary?(reader.report.summary + [requests.order.note].compactMap { $0 })
+    leftOut?(skipped.texts)
+    skipped.warnOfLargeShares(source: source)
+    if trace.count == 0 {
+      throw InputError(InputPlace(source: source), "no line of the log is a request for the cache")
+    }
     return trace
   }
 
-  private func readBinary(
-    _ stream: ByteStream, _ buffer: UnsafeMutableRawBufferPointer, _ first: Int, _ builder: inout TraceBuilder
-  ) throws {
-    var filled = first
+  private func readBinary(_ stream: ByteStream, _ builder: inout TraceBuilder) throws {
+    let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: TraceReader.bufferBytes, alignment: 16)
+    defer { buffer.deallocate() }
+    var filled = try stream.read(into: buffer)
     var offset: UInt64 = 0
     while filled > 0 && !builder.isFull {
       var position = 0
@@ -102,29 +134,6 @@ public struct TraceReader: Sendable {
       if more == 0 && rest > 0 {
         let place = InputPlace(source: stream.path, byteOffset: offset)
         throw InputError(place, "the last record has \(rest) of 24 bytes")
-      }
-      filled = rest + more
-    }
-  }
-
-  private func readText(
-    _ stream: ByteStream, _ buffer: UnsafeMutableRawBufferPointer, _ first: Int, _ parser: inout TextTraceParser,
-    _ builder: inout TraceBuilder
-  ) throws {
-    var filled = first
-    while filled > 0 && !builder.isFull {
-      var position = try parser.takeLines(UnsafeRawBufferPointer(rebasing: buffer[..<filled]), into: &builder)
-      progress?(stream.readBytes, stream.fileBytes)
-      if builder.isFull { return }
-      var rest = filled - position
-      if rest == buffer.count { throw parser.error("the line is longer than \(buffer.count) bytes") }
-      if rest > 0 { buffer.copyMemory(from: UnsafeRawBufferPointer(rebasing: buffer[position..<filled])) }
-      let more = try stream.read(into: UnsafeMutableRawBufferPointer(rebasing: buffer[rest...]))
-      if more == 0 && rest > 0 {
-        // The last line needs no line feed; there is room for one, since the buffer is not full.
-        buffer[rest] = 0x0A
-        position = try parser.takeLines(UnsafeRawBufferPointer(rebasing: buffer[...rest]), into: &builder)
-        rest = 0
       }
       filled = rest + more
     }

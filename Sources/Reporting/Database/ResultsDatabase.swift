@@ -62,6 +62,12 @@ public final class ResultsDatabase {
       try execute("ROLLBACK")
       throw FileError(.write, path: path, reason: "it was written by a newer version (tables of version \(version))")
     }
+    // SQLite leaves the version number to each application.
+    let tables = try ResultsStatement(self, "SELECT name FROM sqlite_master WHERE type = 'table'").firstTexts()
+    guard version < 1 || ["run", "parameter", "metric"].allSatisfy(tables.contains) else {
+      try execute("ROLLBACK")
+      throw FileError(.write, path: path, reason: "it is the database of another program")
+    }
     if version < 1 { for statement in Self.schema { try execute(statement) } }
     if version < 2 { for statement in Self.requestSchema { try execute(statement) } }
     if version < Self.schemaVersion { try execute("PRAGMA user_version = \(Self.schemaVersion)") }

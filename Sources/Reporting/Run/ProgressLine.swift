@@ -2,6 +2,7 @@
 
 import Glibc
 import TextFormats
+import TextFormats
 
 /// Progress on the standard error: share done, events per second, time left.
 ///
@@ -22,7 +23,7 @@ public struct ProgressLine {
     let silencers = ["NO_COLOR", "CI"]
     let silenced = silencers.contains { name in getenv(name).map { $0.pointee != 0 } ?? false }
     isShown = !isQuiet && !silenced && isatty(STDERR_FILENO) == 1
-    self.title = title
+    self.title = title.shortened(to: 200)
     startSeconds = Self.nowSeconds
   }
 

@@ -91,7 +91,7 @@ struct TableText {
         }
       }
       for (index, column) in columns.enumerated() {
-        scratch = Array(column.name.utf8)
+        scratch = Array(column.name.shortened(to: .max).utf8)
         align(index, &text)
       }
       endLine(&text)
@@ -146,7 +146,10 @@ struct TableText {
     case .empty: break
     case .integer(let integer): NumberText.append(integer, to: &scratch)
     case .number(let number): scratch.append(contentsOf: DisplayNumber.significant(number).utf8)
-    case .text(let range): scratch.append(contentsOf: bytes[range])
+    case .text(let range) where bytes[range].allSatisfy { (0x20..<0x7F).contains($0) }:
+      scratch.append(contentsOf: bytes[range])
+    case .text(let range):
+      scratch.append(contentsOf: String(decoding: bytes[range], as: UTF8.self).shortened(to: .max).utf8)
     }
   }
 

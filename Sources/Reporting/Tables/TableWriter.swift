@@ -19,6 +19,7 @@ public struct StandardOutput: ByteOutput {
   /// Appends bytes.
   /// - Throws: `FileError` when they cannot be written, for example because the disk is full.
   public func write(_ bytes: [UInt8]) throws(FileError) {
+    let bytes = isatty(STDOUT_FILENO) == 1 ? Array(String(decoding: bytes, as: UTF8.self).safeForTerminal.utf8) : bytes
     // What `print` still holds comes first.
     var isWritten = fflush(nil) == 0
     var written = 0

@@ -6,11 +6,23 @@ enum ArgumentLine {
   /// Characters that no shell takes for its own.
   private static let plain = Set("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:=,%+@")
 
+  /// What a backslash and a letter stand for between `$'` and `'`.
+  private static let escapes: [(letter: Unicode.Scalar, value: Unicode.Scalar)] = [
+    ("n", "\n"), ("r", "\r"), ("t", "\t"), ("'", "'"), ("\\", "\\"),
+  ]
+
   /// The arguments, each in single quotes where it needs them.
   static func text(_ arguments: [String]) -> String {
     arguments.map { argument in
       if !argument.isEmpty, argument.allSatisfy({ plain.contains($0) }) { return argument }
-      return "'" + argument.replacing("'", with: "'\\''") + "'"
+      // Only the quotes `$'...'` can hold a line break within one line.
+      let hasBreak = argument.unicodeScalars.contains { $0 == "\n" || $0 == "\r" }
+      let quoted = argument.unicodeScalars.map { scalar in
+        hasBreak
+          ? escapes.first { $0.value == scalar }.map { "\\\($0.letter)" } ?? String(scalar)
+          : scalar == "'" ? "'\\''" : String(scalar)
+      }
+      return (hasBreak ? "$'" : "'") + quoted.joined() + "'"
     }.joined(separator: " ")
   }
 
@@ -18,22 +30,26 @@ enum ArgumentLine {
   static func arguments(_ line: some StringProtocol) -> [String]? {
     var arguments: [String] = []
     var current: String?
-    var quote: Character?
+    var quote: Unicode.Scalar?
     var isEscaped = false
-    for character in line {
+    var hasEscapes = false
+    var rest = Array(line.unicodeScalars)[...]
+    while let character = rest.popFirst() {
       if isEscaped {
-        current = (current ?? "") + String(character)
+        let escape = hasEscapes && quote != nil ? escapes.first { $0.letter == character }?.value : nil
+        current = (current ?? "") + String(escape ?? character)
         isEscaped = false
       } else if let open = quote {
         if character == open {
           quote = nil
-        } else if character == "\\", open == "\"" {
+        } else if character == "\\", open == "\"" || hasEscapes {
           isEscaped = true
         } else {
           current = (current ?? "") + String(character)
         }
-      } else if character == "'" || character == "\"" {
-        quote = character
+      } else if character == "'" || character == "\"" || character == "$" && rest.first == "'" {
+        hasEscapes = character == "$"
+        quote = hasEscapes ? rest.popFirst() : character
         current = current ?? ""
       } else if character == "\\" {
         isEscaped = true

@@ -53,14 +53,17 @@ public struct SweepDesign: Sendable {
   ///
   /// - Throws: `FileError` when it is missing, `InputError` for a line that is no argument list.
   public init(readingFile path: String) throws {
-    let text = String(decoding: try InputFile.bytes(path), as: UTF8.self)
+    let input = try TextInput(path: path)
     folder = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
-    lines = try text.split(separator: "\n").enumerated().map { index, line in
-      guard let arguments = ArgumentLine.arguments(line), !arguments.isEmpty else {
-        throw InputError(InputPlace(source: path, line: index + 1), "this is no argument list: a quote is not closed")
+    var lines: [[String]] = []
+    while let line = try input.nextLine() {
+      guard let arguments = ArgumentLine.arguments(String(decoding: line, as: UTF8.self)) else {
+        throw InputError(
+          InputPlace(source: path, line: input.lineNumber), "this is no argument list: a quote is not closed")
       }
-      return arguments
+      if !arguments.isEmpty { lines.append(arguments) }
     }
+    self.lines = lines
     guard !lines.isEmpty else { throw InputError(InputPlace(source: path, line: 1), "the design has no lines") }
   }
 

@@ -18,6 +18,8 @@ package struct DecimalMarks: Sendable {
   /// The marks that the numbers of all columns show.
   private var seen: Set<UInt8> = []
   private var delimiter = comma
+  /// Whether every number that Swift parses means what it means in Swift.
+  package private(set) var isPlain = true
 
   /// Marks of a table that shows none.
   package init() {}
@@ -35,13 +37,8 @@ package struct DecimalMarks: Sendable {
       }
     }
     columns = found.map { $0.point == $0.comma ? nil : $0.point ? Self.point : Self.comma }
+    isPlain = !seen.contains(Self.comma) && (delimiter != UInt8(ascii: ";") || !seen.isEmpty)
   }
-
-  /// Whether some numbers have a decimal comma.
-  package var hasDecimalComma: Bool { seen.contains(Self.comma) }
-
-  /// Whether every number that Swift parses means what it means in Swift.
-  package var isPlain: Bool { !hasDecimalComma && (delimiter != UInt8(ascii: ";") || !seen.isEmpty) }
 
   /// Reads a cell; one that does not begin with a number comes back as it is.
   ///

@@ -1,3 +1,5 @@
+internal import Glibc
+
 /// The cells of one row, valid until the next row is read.
 package typealias RowCells = UnsafeBufferPointer<UnsafeRawBufferPointer>
 
@@ -67,7 +69,12 @@ package struct FieldSplitter: ~Copyable {
         isQuoted = false
       } else {
         let start = position
-        while position < row.count && row[position] != delimiter && row[position] != alias { position &+= 1 }
+        let near = alias == delimiter ? min(row.count, position &+ 16) : row.count
+        while position < near && row[position] != delimiter && row[position] != alias { position &+= 1 }
+        if position == near && near < row.count, let base = row.baseAddress {
+          position =
+            memchr(base + near, Int32(delimiter), row.count &- near).map { UnsafeRawPointer($0) - base } ?? row.count
+        }
         var end = position
         while end > start && isBlank(row[end &- 1]) { end &-= 1 }
         cell = UnsafeRawBufferPointer(start: row.baseAddress?.advanced(by: start), count: end &- start)

@@ -74,8 +74,9 @@ package final class TextInput {
     return nil
   }
 
-  /// The next line if it is in memory. All lines returned stay valid until `refill`.
-  package func bufferedLine() -> UnsafeRawBufferPointer? {
+  /// The next line if it is in memory.
+  @inline(__always)
+  private func bufferedLine() -> UnsafeRawBufferPointer? {
     guard cursor.start < cursor.end, let base = cursor.buffer.baseAddress else { return nil }
     let (start, end) = (cursor.start, cursor.end)
     func find(_ byte: Int32) -> Int { memchr(base + start, byte, end &- start).map { $0 - base } ?? end }
@@ -96,7 +97,7 @@ package final class TextInput {
   }
 
   /// Reads on after `bufferedLine` has returned `nil`; false at the end.
-  package func refill() throws -> Bool {
+  private func refill() throws -> Bool {
     if cursor.isComplete { return cursor.start < cursor.end }
     let pending = cursor.end - cursor.start
     if pending <= InputLimits.lineBytes {
@@ -132,7 +133,10 @@ package final class TextInput {
       if let last = endings.last, endings.dropFirst(8).first != nil || wanted > InputLimits.lineBytes {
         return (Array(head[...last]), false)
       }
-      if wanted > InputLimits.lineBytes { throw lineTooLong }
+      if wanted > InputLimits.lineBytes {
+        if truncatesLongLines && lineNumber > 0 { return ([], false) }
+        throw lineTooLong
+      }
       wanted = min(2 * wanted, InputLimits.lineBytes + 1)
     }
   }

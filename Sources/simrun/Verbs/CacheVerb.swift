@@ -18,7 +18,9 @@ enum CacheVerb {
       and a request has the size of the whole object.
       """,
     operands: [
-      Operand("TRACE", "An access log, CSV, oracleGeneral or LRB, plain, .gz or .zst.", completion: .file)
+      Operand(
+        "TRACE", "A CSV, oracleGeneral or LRB trace, or access logs of one cache; plain or compressed.",
+        count: 1...10_000, completion: .file)
     ],
     options: [
       .repeated("policy", "P[,P...]", "Policies; lru by default."),
@@ -29,7 +31,10 @@ enum CacheVerb {
         "format", TraceFormat.allCases.map(\.rawValue) + LineFormat.names, standard: TraceFormat.auto.rawValue,
         "Format of the trace."),
       .value("log-format", "'$msec ...'", "Format of an access log as the server's configuration has it."),
-      .value("columns", "time=1,id=2,size=3", "Columns of a CSV trace, counted from 1."),
+      .value(
+        "columns", "time=1,id=2,size=3",
+        "Columns of a CSV trace, counted from 1; or fields of a log, as for 'simrun logs'."),
+      LogsVerb.keyOption,
       .choice(
         "compat", Compatibility.allCases.map(\.rawValue), standard: Compatibility.v035.rawValue,
         "libCacheSim version to agree with where versions differ."),
@@ -159,13 +164,17 @@ enum CacheVerb {
     var reader = TraceReader()
     let format = invocation.text("format") ?? "auto"
     reader.format = TraceFormat(rawValue: format) ?? .log
-    reader.logFormat = LineFormat.named(format)
-    if let notation = invocation.text("log-format") { reader.logFormat = try LineFormat(notation: notation) }
+    let paths = invocation.operands("TRACE")
+    let columns = invocation.text("columns")
+    let isLog = reader.format == .log || invocation.isGiven("log-format") || paths.count > 1
+    let isTrace = !isLog && columns.map(TraceColumns.describesTrace) == true
+    reader.logOptions = try LogsVerb.logOptions(invocation, hasColumns: !isTrace)
+    reader.summary = LogsVerb.showSummary
     let warmUp = try invocation.quantity("warmup", .duration)
     let rate = try invocation.number("rate", in: 1e-3...1e9)
     reader.keepsTimes = needsTimes && rate == nil || warmUp != nil || invocation.isGiven("tiers")
     reader.leftOut = { texts in for text in texts { complain("simrun: \(text)") } }
-    if let columns = invocation.text("columns") {
+    if isTrace, let columns {
       do throws(PolicyFailure) { reader.columns = try TraceColumns(columns) } catch {
         throw invocation.error("columns", error.description)
       }
@@ -173,7 +182,7 @@ enum CacheVerb {
     reader.limit = try invocation.integer("limit", in: 1...Int64.max).map(Int.init)
     let reading = SharedProgress(title: "reading", total: 1)
     reader.progress = { read, all in reading.finished(Double(read) / Double(max(all, 1))) }
-    var trace = try reader.read(path: invocation.required("TRACE"))
+    var trace = try paths.count > 1 ? reader.readLogs(paths) : reader.read(path: paths[0])
     reading.end()
     if let rate { trace.setRate(perSecond: rate) }
     if let warmUp {

@@ -17,16 +17,14 @@ enum FitVerb {
     operands: [
       Operand(
         "LOG",
-        "Access logs, plain, .gz or .zst; lines name their site, else file or folder do.",
+        "Access logs, plain or compressed; lines name their site, else file or folder do.",
         count: 0...10_000,
         completion: .file)
     ],
     options: [
-      .value("output", "SCENARIO.json", short: "o", completion: .file, "The scenario to write."),
-      .choice("format", LineFormat.names, "How lines are written; found out by default."),
-      .value("log-format", "'$msec ...'", "The same as the server's configuration has it."),
-      .repeated(
-        "url", "PATTERN", "What addresses mean: /vod/{title}/{rendition}/seg-{segment}.m4s; learned by default."),
+      .value("output", "SCENARIO.json", short: "o", completion: .file, "The scenario to write.")
+    ] + LogsVerb.options + [
+      LogsVerb.urlOption,
       .repeated("site", "NAME=LOG", "A log with the name of its site; several may have the same."),
       .repeated("disk", "NAME=SIZE", "The disk of a site; estimated from hits and misses by default."),
       .value("hours", "A:B", "Only this part of the logs, in hours after their beginning."),
@@ -55,8 +53,8 @@ enum FitVerb {
       throw invocation.error("LOG is missing", suggestion: "simrun fit access.log.gz -o evening.json")
     }
     var study = FitStudy(logs: logs)
-    study.format = invocation.text("format").flatMap(LineFormat.named)
-    if let notation = invocation.text("log-format") { study.format = try LineFormat(notation: notation) }
+    study.logOptions = try LogsVerb.logOptions(invocation)
+    study.summary = LogsVerb.showSummary
     study.patterns = try invocation.texts("url").map { try AddressPattern($0) }
     for text in invocation.texts("disk") {
       let (name, size) = try pair(text, "disk", invocation)

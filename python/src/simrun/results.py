@@ -17,6 +17,11 @@ _EXACT: dict[str, Any] = (
     {} if tuple(map(int, pd.__version__.split(".")[:2])) >= (3, 1) else {"float_precision": "round_trip"}
 )
 
+# Columns with names that users choose: a site called 007 or NA is text.
+_NAMES = ("scenario", "configuration", "entity", "site", "home", "region", "device")
+# The apostrophe that simrun puts before a text which a spreadsheet would compute.
+_FORMULA_GUARD = r"^'(?=['\s]*[-+=@])"
+
 
 class Results:
     """The tables of a run, a comparison or a sweep, each read when it is first asked for.
@@ -50,10 +55,12 @@ class Results:
                 raise RuntimeError(f"{self.folder} holds another run by now; give each a folder of its own with out=")
             if name not in self.names:
                 raise KeyError(f"there is no table '{name}'; there are {', '.join(self.names)}")
-            table = pd.read_csv(self.folder / f"{name}.csv", **_EXACT)
+            table = pd.read_csv(self.folder / f"{name}.csv", converters=dict.fromkeys(_NAMES, str), **_EXACT)
             # Empty texts are values: a unit of nothing, a session without an access class.
             texts = table.select_dtypes(["object", "string"]).columns
             table[texts] = table[texts].fillna("")
+            for column in texts:
+                table[column] = table[column].replace(_FORMULA_GUARD, "", regex=True)
             self._tables[name] = table
         return self._tables[name]
 

@@ -1,0 +1,76 @@
+/// Finds the rungs of a ladder whose renditions have other names in every title, as with `video=1399000`.
+enum RungMerging {
+  struct Rendition {
+    var name: String
+    /// The titles that have it.
+    var titles: Set<Int32>
+    var meanBytes: Double
+  }
+
+  /// For each rendition the one that stands for its rung.
+  static func representatives(of renditions: [Rendition]) -> [Int] {
+    var byTitle: [Int32: [Int]] = [:]
+    for (index, rendition) in renditions.enumerated() {
+      for title in rendition.titles.sorted() { byTitle[title, default: []].append(index) }
+    }
+    let ladders = byTitle.keys.sorted().compactMap { byTitle[$0] }
+    let rungs = ladders.map(\.count).max() ?? 0
+    let used = renditions.indices.filter { !renditions[$0].titles.isEmpty }
+    var result = Array(renditions.indices)
+    guard used.count > rungs + 2, 2 * used.count > 3 * rungs else { return result }
+    let named = renditions.map { rate(in: $0.name) }
+    let hasRates = used.allSatisfy { named[$0] != nil }
+    let rates = renditions.indices.map { hasRates ? named[$0] ?? 0 : renditions[$0].meanBytes }
+    var groups = used.sorted { (rates[$0], $0) < (rates[$1], $1) }.map { [$0] }
+    if hasRates { groups = joiningNeighbours(groups, rates, renditions) }
+    let isOwn = used.count { renditions[$0].titles.count == 1 } * 2 > used.count
+    if groups.count > 2 * rungs && isOwn && rungs > 1 { groups = byRank(ladders, rungs: rungs, rates) }
+    for group in groups {
+      for index in group { result[index] = group[group.count / 2] }
+    }
+    return result
+  }
+
+  /// The largest number in a name that could be a bit rate or a height; nil for an identifier with many numbers.
+  private static func rate(in name: String) -> Double? {
+    let numbers = name.split { !$0.isASCII || !$0.isNumber }.compactMap { Double($0) }
+    return numbers.count <= 4 ? numbers.max().flatMap { $0 >= 100 && $0 < 1e9 ? $0 : nil } : nil
+  }
+
+  /// Joins renditions within a tenth of each other, unless a title has both.
+  private static func joiningNeighbours(_ sorted: [[Int]], _ rates: [Double], _ renditions: [Rendition]) -> [[Int]] {
+    var groups: [[Int]] = []
+    var titles: Set<Int32> = []
+    for index in sorted.joined() {
+      if let last = groups.last?.last, rates[index] < 1.1 * rates[last],
+        titles.isDisjoint(with: renditions[index].titles)
+      {
+        groups[groups.count - 1].append(index)
+      } else {
+        groups.append([index])
+        titles = []
+      }
+      titles.formUnion(renditions[index].titles)
+    }
+    return groups
+  }
+
+  /// Takes the rungs from the titles that show all of them, and gives other titles the nearest ones in their order.
+  private static func byRank(_ ladders: [[Int]], rungs: Int, _ rates: [Double]) -> [[Int]] {
+    let sorted = ladders.map { $0.sorted { (rates[$0], $0) < (rates[$1], $1) } }
+    let whole = sorted.filter { $0.count == rungs }
+    let usual = (0..<rungs).map { rung in whole.map { rates[$0[rung]] }.sorted()[whole.count / 2] }
+    var groups = [[Int]](repeating: [], count: rungs)
+    var isPlaced = [Bool](repeating: false, count: rates.count)
+    for ladder in whole + sorted.filter({ $0.count < rungs }) {
+      var lowest = 0
+      for (position, index) in ladder.enumerated() {
+        func distance(_ rung: Int) -> Double { max(rates[index], usual[rung]) / max(1, min(rates[index], usual[rung])) }
+        let rung = (lowest...(rungs - ladder.count + position)).min { distance($0) < distance($1) } ?? lowest
+        if !isPlaced[index] { groups[rung].append(index) }
+        (isPlaced[index], lowest) = (true, rung + 1)
+      }
+    }
+    return groups.map { $0.sorted { (rates[$0], $0) < (rates[$1], $1) } }
+  }
+}

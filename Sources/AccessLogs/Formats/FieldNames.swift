@@ -1,0 +1,72 @@
+internal import TextFormats
+
+/// The names that fields have in JSON, CSV and W3C logs and in nginx's variables.
+enum FieldNames {
+  /// By role, the best name first. A name may stand under several roles; the values decide between them.
+  static let table: [(role: FieldRole, names: [String])] = [
+    (.date, "date"),
+    (.clock, "time"),
+    (
+      .time,
+      "msec timestampms timeiso8601 timelocal timestamp ts datetime time date times xtimestamp unixtime starttime "
+        + "timestart begins epoch eventtime timegenerated requesttimestamp"
+    ),
+    (
+      .client,
+      "remoteaddr client clientip cip ip cliip remoteip httpxrealip realipremoteaddr remote addr xrealip remotehost "
+        + "clientaddress clienthost clientaddr remoteaddress requestip sourceip srcip ipaddress"
+    ),
+    (.forwardedFor, "httpxforwardedfor xforwardedfor csxforwardedfor xff forwardedfor"),
+    (.requestLine, "request requestline httprequest req"),
+    (.method, "requestmethod method csmethod reqmethod httpmethod requestverb verb request"),
+    (
+      .url,
+      "requesturi url requesturl pathandquery uri csuristem csuri path reqpath requestpath documenturi httpurl urlpath "
+        + "urloriginal request object resource"
+    ),
+    (.query, "args querystring csuriquery querystr query urlquery"),
+    (.host, "cshost host httphost reqhost requesthost authority xhostheader hostheader vhost servername domain"),
+    (
+      .status,
+      "status scstatus statuscode responsestatus responsecode httpstatus httpstatuscode elbstatuscode code response"
+    ),
+    (
+      .bytes,
+      "bodybytessent responsebodysize bodybytes bytes size responsebytes bytesout length sentbytes responsesize "
+        + "responsebodybytes objectsize sizebytes"
+    ),
+    (.bytesWithHeaders, "bytessent scbytes totalbytes"),
+    (.wholeBytes, "sccontentlen objsize senthttpcontentlength contentlength"),
+    (.milliseconds, "durationms elapsedms timetakenms responsetimems requesttimems latencyms durationmsec"),
+    (.microseconds, "durationus elapsedus timeelapsedusec timetakenus responsetimeus durationusec timeelapsed"),
+    (.nanoseconds, "durationns"),
+    (.seconds, "requesttime durations seconds timetaken duration responsetime reqtime rt latency elapsed"),
+    (
+      .cache,
+      "upstreamcachestatus cachestatus responsestate xedgeresponseresulttype xedgeresulttype cache xcache cacheresult "
+        + "senthttpxcache fastlyinfostate senthttpxcachestatus xcachestatus cfcachestatus cachehit hitmiss cs ucs status"
+    ),
+    (.contentRange, "senthttpcontentrange contentrange"),
+    (.range, "httprange range requestrange csrange"),
+    (.rangeStart, "scrangestart rangestart"),
+    (.rangeEnd, "scrangeend rangeend"),
+    (.agent, "httpuseragent useragent ua csuseragent requestuseragent agent useragentoriginal"),
+    (.site, "hostname xedgelocation fastlyserver edgecolocode pop site edge server"),
+    (.cmcdObject, "httpcmcdobject cmcdobject"),
+    (.cmcdRequest, "httpcmcdrequest cmcdrequest"),
+    (.cmcdSession, "httpcmcdsession cmcdsession"),
+    (.cmcdStatus, "httpcmcdstatus cmcdstatus"),
+  ].map { (role: FieldRole, names: String) in (role, names.split(separator: " ").map(String.init)) }
+
+  /// Names of durations that do not state their unit.
+  static let unitless: Set<String> = [
+    "requesttime", "timetaken", "duration", "responsetime", "reqtime", "rt", "latency", "elapsed", "timeelapsed",
+  ]
+
+  /// The first role that has a name.
+  static func role(of name: String) -> FieldRole? { roles[TableLayout.key(name)] }
+
+  private static let roles = Dictionary(
+    table.flatMap { role, names in names.map { ($0, role) } } + NamedFormat.all.flatMap(\.fields),
+    uniquingKeysWith: { first, _ in first })
+}

@@ -1,0 +1,134 @@
+internal import TextFormats
+
+/// What a field of a log line is used for.
+///
+/// The first cases are those of the released `LogField`, in its order.
+enum FieldRole: UInt8, Sendable, CaseIterable, BitwiseCopyable {
+  case ignored, time, date, clock, client, requestLine, method, url, query, status, bytes, bytesWithHeaders, wholeBytes
+  case seconds, milliseconds, moreMilliseconds, microseconds, cache, route, range, rangeStart, rangeEnd, agent, site
+  case cmcdObject, cmcdRequest, cmcdSession, cmcdStatus
+  case nanoseconds
+  /// When the response ended, in a log that also has its start.
+  case endTime
+  case host
+  /// Apache's `%v`, which is the host and also names the site.
+  case virtualHost
+  /// `example.com/path`.
+  case hostAndPath
+  /// `192.0.2.1:50412`.
+  case clientWithPort
+  /// A list of addresses whose first is the client.
+  case forwardedFor
+  /// `bytes 0-1023/4096`.
+  case contentRange
+  /// HAProxy's server, which is `<CACHE>` for a hit.
+  case backend
+  /// The rest of the field before it, which holds a blank.
+  case continuation
+
+  init(_ field: LogField) { self = FieldRole(rawValue: field.rawValue) ?? .ignored }
+
+  var field: LogField { LogField(rawValue: rawValue) ?? (self == .hostAndPath ? .url : .ignored) }
+
+  static let durations: [FieldRole] = [.seconds, .milliseconds, .microseconds, .nanoseconds]
+  static let addresses: [FieldRole] = [.requestLine, .url, .hostAndPath]
+  static let clients: [FieldRole] = [.client, .clientWithPort, .forwardedFor]
+  static let sizes: [FieldRole] = [.bytes, .bytesWithHeaders]
+  static let ranges: [FieldRole] = [.range, .contentRange, .rangeStart]
+
+  /// The roles that tell the same as this one, itself included.
+  var alternatives: [FieldRole] {
+    let groups = [Self.durations + [.endTime], Self.addresses, Self.clients, Self.sizes, [.cache, .backend]]
+    return groups.first { $0.contains(self) } ?? [self]
+  }
+
+  /// The name in reports, and the unit or form of the value.
+  var label: (name: String, unit: String) {
+    switch self {
+    case .seconds: ("duration", "seconds")
+    case .milliseconds: ("duration", "milliseconds")
+    case .moreMilliseconds: ("duration", "milliseconds, added")
+    case .microseconds: ("duration", "microseconds")
+    case .nanoseconds: ("duration", "nanoseconds")
+    case .endTime: ("duration", "end time minus start time")
+    case .bytes: ("bytes", "bytes of the body")
+    case .bytesWithHeaders: ("bytes", "bytes with headers")
+    case .wholeBytes: ("length", "bytes of the whole response")
+    case .clock: ("time", "time of day")
+    case .requestLine: ("request", "")
+    case .hostAndPath: ("url", "")
+    case .clientWithPort: ("client", "without the port")
+    case .forwardedFor: ("client", "first address of the list")
+    case .virtualHost: ("host", "also the site")
+    case .backend: ("cache", "<CACHE> is a hit")
+    case .route: ("cache", "where the status is missing")
+    case .contentRange, .range: ("range", "")
+    case .rangeStart: ("range_start", "")
+    case .rangeEnd: ("range_end", "")
+    case .cmcdObject, .cmcdRequest, .cmcdSession, .cmcdStatus: ("cmcd", "")
+    default: ("\(self)", "")
+    }
+  }
+
+  /// Whether most of some values, none of them empty, look like this role's.
+  func fits(_ values: [String]) -> Bool {
+    let values = values.prefix(200)
+    if self == .cache {
+      // Many requests may bypass the cache.
+      return values.isEmpty || values.contains { CacheWords.isKnown($0) }
+    }
+    return values.count(where: accepts) * 10 >= values.count * 7
+  }
+
+  private func accepts(_ value: String) -> Bool {
+    switch self {
+    case .time, .endTime:
+      return value.withBytes { LogTime.isTime($0) }
+    case .date:
+      return !value.utf8.contains(UInt8(ascii: ":")) && value.withBytes { DateText.read($0) != .invalid }
+    case .clock:
+      return value.withBytes { DateText.readTimeOfDay($0) != nil }
+    case .client, .clientWithPort:
+      return Self.forwardedFor.accepts(value) || !value.utf8.contains(0x20)
+    case .forwardedFor:
+      return NetworkAddress.isOne(value.prefix { $0 != "," }) || NetworkAddress.hasPort(value)
+    case .requestLine:
+      return value.withBytes { LineInterpreter.address(in: $0) != nil }
+    case .method:
+      return ["GET", "HEAD", "POST", "PUT", "OPTIONS", "DELETE", "PATCH", "PURGE"].contains(value.uppercased())
+    case .url:
+      return value.utf8.contains(UInt8(ascii: "/")) && !Self.requestLine.accepts(value)
+    case .status:
+      return Double(value).map { $0 == 0 || $0 >= 100 && $0 < 1000 } ?? false
+    case .bytes, .bytesWithHeaders, .wholeBytes, .rangeStart, .rangeEnd:
+      return DecimalMarks.isNumber(value)
+    case .seconds, .milliseconds, .moreMilliseconds, .microseconds, .nanoseconds:
+      return DecimalMarks.isNumber(value) || value.withBytes { LogDuration.microseconds($0, unit: .seconds) != nil }
+    default: return true
+    }
+  }
+}
+
+/// IP addresses as logs write them.
+enum NetworkAddress {
+  static func isOne(_ text: Substring) -> Bool {
+    let parts = text.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
+    if parts.count == 4 && parts.allSatisfy({ UInt8(Substring($0)) != nil }) { return true }
+    let isLong = text.utf8.count { $0 == UInt8(ascii: ":") } > 2 || text.contains("::")
+    return isLong && text.allSatisfy { $0.isHexDigit || $0 == ":" || $0 == "." }
+  }
+
+  /// `192.0.2.1:50412` or `[2001:db8::1]:50412`.
+  static func hasPort(_ text: String) -> Bool {
+    guard let colon = text.lastIndex(of: ":"), UInt16(text[colon...].dropFirst()) != nil else { return false }
+    let host = text[..<colon]
+    return host.first == "[" ? isOne(host.dropFirst().dropLast()) : !host.contains(":") && isOne(host)
+  }
+}
+
+extension String {
+  func withBytes<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+    var text = self
+    return text.withUTF8 { body(UnsafeRawBufferPointer($0)) }
+  }
+}

@@ -1,0 +1,119 @@
+/// Finds the tokens that no list knows, from the first requests of a log.
+///
+/// A token belongs to one viewer, and does not change the response: two addresses that differ only in it have the same size.
+struct TokenLearning {
+  private struct Request {
+    var client: Int32
+    var bytes: Int64
+    var rangeStart: Int64
+    var directories: [[UInt8]]
+    var parameters: [(name: String, text: [UInt8])] = []
+  }
+
+  private var requests: [Request] = []
+  private var hasSessionSuffixes = false
+
+  mutating func note(_ request: LoggedRequest, _ address: RequestAddress) {
+    guard request.status == 200 || request.status == 206 else { return }
+    let parts = address.path.split(separator: 0x2F)
+    var noted = Request(
+      client: request.client, bytes: request.bytes, rangeStart: request.rangeStart, directories: parts.map(Array.init))
+    CacheKeys.forEachParameter(in: address.query) { name, whole in
+      noted.parameters.append((String(decoding: name, as: UTF8.self), Array(whole)))
+    }
+    if let file = parts.last, ViewerTokens.sessionSuffix(in: file) != nil { hasSessionSuffixes = true }
+    requests.append(noted)
+  }
+
+  private func undecidedParameters(_ keys: CacheKeys) -> [String] {
+    Array(Set(requests.flatMap { $0.parameters.map(\.name) }).sorted().filter(keys.isUndecided).prefix(32))
+  }
+
+  /// Directories, counted from 0, that look like a token in most requests.
+  private var suspectDirectories: [Int] {
+    (0..<8).filter { index in
+      let suspects = requests.prefix(200).count { request in
+        index < request.directories.count - 1
+          && request.directories[index].withUnsafeBytes { ViewerTokens.looksLikeOne($0[...]) }
+      }
+      return suspects * 2 > min(200, requests.count)
+    }
+  }
+
+  /// Whether there is anything to decide, for which more requests are worth reading.
+  func hasQuestions(for keys: CacheKeys, includingPaths: Bool) -> Bool {
+    !undecidedParameters(keys).isEmpty || includingPaths && keys.choice == nil && !suspectDirectories.isEmpty
+  }
+
+  /// - Parameter includingPaths: false once objects are known, whose keys must not change.
+  func apply(to keys: inout CacheKeys, includingPaths: Bool) {
+    if hasSessionSuffixes { keys.hasSessionSuffixes = true }
+    guard keys.choice == nil else { return }
+    let suspects = undecidedParameters(keys).filter { name in
+      let uses = requests.compactMap { request in
+        request.parameters.first { $0.name == name }.map {
+          (request.client, Array($0.text.dropFirst(name.isEmpty ? 0 : name.utf8.count + 1)))
+        }
+      }
+      // Short values are numbers of segments or names of tracks.
+      return uses.count { $0.1.count >= 6 } * 2 > uses.count && Self.belongToViewers(uses)
+    }
+    if includingPaths {
+      let directories = suspectDirectories.filter { index in
+        Self.belongToViewers(
+          requests.filter { index < $0.directories.count - 1 }.map { ($0.client, $0.directories[index]) })
+      }
+      // Titles have such names, too, so a directory is left out only on good evidence. Tokens stand before titles.
+      let subsets =
+        directories.indices.reversed().map { Array(directories[...$0]) } + directories.dropFirst().map { [$0] }
+      let tokens = subsets.first { subset in
+        let (same, other) = compare(without: subset, suspects, largerThan: 100_000)
+        return same.count >= 3 && same.count > 4 * other
+      }
+      keys.tokenDirectories = (tokens ?? []).map { $0 + 1 }
+    }
+    let directories = keys.tokenDirectories.map { $0 - 1 }
+    // All suspects but one are tried, too: the one may name the title.
+    for kept in [nil] + suspects.map(Optional.some) {
+      let tokens = suspects.filter { $0 != kept }
+      let (same, other) = compare(without: directories, tokens, largerThan: 0)
+      guard other <= same.count else { continue }
+      for name in tokens { keys.drop(parameter: name) }
+      return
+    }
+  }
+
+  /// Whether values are times, or nearly all of them are used by one client only.
+  private static func belongToViewers(_ uses: [(client: Int32, value: [UInt8])]) -> Bool {
+    var owners: [[UInt8]: Int32] = [:]
+    for use in uses { owners[use.value] = owners[use.value, default: use.client] == use.client ? use.client : -1 }
+    return uses.count { owners[$0.value] != -1 || ViewerTokens.isTime($0.value) } * 10 >= uses.count * 8
+  }
+
+  /// Compares requests that would become one object: the different sizes on which pairs agree, and the pairs that disagree.
+  private func compare(
+    without directories: [Int], _ parameters: [String], largerThan least: Int64
+  ) -> (same: Set<Int64>, other: Int) {
+    var last: [[UInt8]: (bytes: Int64, removed: [UInt8])] = [:]
+    var (same, other) = (Set<Int64>(), Set<Int64>())
+    for request in requests where request.bytes > least {
+      var (key, removed) = (Array("\(request.rangeStart)".utf8), [UInt8]())
+      for (index, name) in request.directories.enumerated() {
+        if directories.contains(index) { removed += name } else { key += [0x2F] + name }
+      }
+      for (name, text) in request.parameters {
+        if parameters.contains(name) {
+          removed += text
+        } else if !ViewerTokens.isParameter(name) {
+          key += [0x26] + text
+        }
+      }
+      guard let before = last.updateValue((request.bytes, removed), forKey: key), before.removed != removed else {
+        continue
+      }
+      // Sizes that include headers differ a little.
+      if abs(before.bytes - request.bytes) <= 200 { same.insert(request.bytes) } else { other.insert(request.bytes) }
+    }
+    return (same, other.count)
+  }
+}

@@ -1,0 +1,61 @@
+internal import TextFormats
+
+/// The signatures, expiry times and session numbers that CDNs and players put into addresses, by their spelling.
+enum ViewerTokens {
+  /// Query parameters, as `TableLayout.key` spells them.
+  private static let parameters: Set<String> = [
+    "cmcd", "token", "auth", "authkey", "jwt", "sig", "sign", "signature", "hmac", "expires", "expire", "expiry", "exp",
+    "policy", "keypairid", "keyname", "urlprefix", "hdnts", "hdnea", "hdntl", "gda", "tokenpath", "md5", "session",
+    "sessionid", "sid", "nimblesessionid", "wmsauthsign", "awssessionid", "verify", "validfrom", "validto", "nva",
+    "nvb",
+    "hlsmsn", "hlspart", "hlsskip",
+  ]
+
+  static func isParameter(_ name: String) -> Bool {
+    let key = TableLayout.key(name)
+    return name == "_" || parameters.contains(key) || key.hasSuffix("token")
+      || ["xamz", "xgoog", "utm", "wowzatoken"].contains(where: key.hasPrefix)
+  }
+
+  /// The slash that ends a token which begins at a position of a path: `hdntl=exp=...~acl=/*~hmac=...`, `token=...`.
+  static func endOfDirectory(at start: Int, in path: UnsafeRawBufferPointer) -> Int? {
+    guard let slash = LineCutter.index(of: 0x2F, in: path, from: start),
+      let equals = path[start..<slash].prefix(24).firstIndex(of: UInt8(ascii: "=")), (3...17).contains(equals - start)
+    else { return nil }
+    let name = path[start..<equals]
+    guard directories.contains(where: { $0.elementsEqual(name) }) else { return nil }
+    // Akamai's tokens end in their signature, and may hold slashes before it.
+    let signature = path[start...].firstRange(of: "hmac=".utf8)?.upperBound ?? start
+    return LineCutter.index(of: 0x2F, in: path, from: signature)
+  }
+
+  private static let directories = [
+    "hdntl", "hdnts", "hdnea", "exp", "token", "__token__", "bcdn_token", "edge-cache-token", "expires", "auth", "sig",
+    "session",
+  ].map { Array($0.utf8) }
+
+  /// Where a file name has Wowza's `_w123456789` or a servlet's `;jsessionid=...`.
+  static func sessionSuffix(in file: Slice<UnsafeRawBufferPointer>) -> Range<Int>? {
+    if let semicolon = file.firstIndex(of: UInt8(ascii: ";")), file[semicolon...].starts(with: ";jsessionid=".utf8) {
+      return semicolon..<file.endIndex
+    }
+    for start in file.indices.dropLast() where file[start] == UInt8(ascii: "_") && file[start + 1] == UInt8(ascii: "w")
+    {
+      let digits = file[(start + 2)...].prefix { $0 &- 0x30 <= 9 }
+      // Four digits are the width of a picture.
+      if digits.count >= 5 { return start..<digits.endIndex }
+    }
+    return nil
+  }
+
+  /// Whether a text is a time since 1970 in seconds or milliseconds, or is long and mixes letters and digits at random.
+  static func looksLikeOne(_ text: Slice<UnsafeRawBufferPointer>) -> Bool {
+    if isTime(text) { return true }
+    func kind(_ byte: UInt8) -> Int { byte &- 0x30 <= 9 ? 0 : byte &- 0x41 < 26 ? 1 : 2 }
+    return text.count >= 16 && zip(text, text.dropFirst()).count { kind($0) != kind($1) } * 4 >= text.count
+  }
+
+  static func isTime(_ text: some Collection<UInt8>) -> Bool {
+    (text.count == 10 || text.count == 13) && text.first == 0x31 && text.allSatisfy { $0 &- 0x30 <= 9 }
+  }
+}

@@ -1,0 +1,171 @@
+internal import TextFormats
+
+/// How logs were read: formats, fields, units, cache keys and every guess.
+package struct LogReport: Sendable {
+  /// A format and where it was met.
+  struct Use: Sendable {
+    var format: LineFormat
+    /// Compression, encoding and wrapping, where they are not the plain ones.
+    var transport: [String]
+    var paths: [String]
+  }
+
+  private(set) var uses: [Use] = []
+  var emptyFiles: [String] = []
+  /// Further facts, such as the order of the lines.
+  package var notes: [String] = []
+  /// Whether most responses are parts of files, and the log does not say which.
+  package private(set) var lacksRanges = false
+  private var examples: [String] = []
+  private var key = "path"
+
+  package init() {}
+
+  mutating func add(
+    _ input: TextInput, _ reading: LineReading, sample: RequestSample, requests: Int, objects: LoggedObjects,
+    keys: CacheKeys
+  ) {
+    key = Self.describe(keys, objects)
+    let transport = [
+      input.stream.compression?.rawValue, input.encoding == .utf8 ? nil : input.encoding.rawValue,
+      reading.lines.wrapping.text.map { "behind \($0)" },
+    ].compactMap { $0 }
+    var isNew = false
+    for format in reading.formats {
+      if let index = uses.firstIndex(where: {
+        $0.format.name == format.name && $0.format.fieldTexts == format.fieldTexts
+      }) {
+        if uses[index].paths.last != input.source { uses[index].paths.append(input.source) }
+        uses[index].transport += transport.filter { !uses[index].transport.contains($0) }
+      } else {
+        uses.append(Use(format: format, transport: transport, paths: [input.source]))
+        isNew = true
+      }
+    }
+    // Hundreds of rotated files would all get the same warnings.
+    guard isNew else { return }
+    let checks = RequestChecks(source: input.source, format: reading.formats[0], sample: sample, objects: objects)
+    checks.run(requests: requests, keys: keys)
+    if checks.lacksRanges { lacksRanges = true }
+  }
+
+  /// Keeps the first three requests as they were parsed.
+  mutating func addExample(_ request: LoggedRequest, _ interpreter: LineInterpreter, _ slices: LineSlices) {
+    func text(_ bytes: UnsafeRawBufferPointer) -> String { String(decoding: bytes, as: UTF8.self).shortened(to: 120) }
+    guard examples.count < 3 else { return }
+    let client = [.forwardedFor, .client, .clientWithPort].map { slices[$0] }.first { !$0.isEmpty }
+    let address = interpreter.address
+    let parts: [String?] = [
+      DateText.isoText(microseconds: request.begin), client.map(text),
+      text(address.host) + text(address.path) + (address.query.isEmpty ? "" : "?" + text(address.query)),
+      "status \(request.status)", "\(request.bytes) bytes",
+      request.rangeStart < 0 ? nil : "range \(request.rangeStart)-\(request.rangeEnd < 0 ? "" : "\(request.rangeEnd)")",
+      request.duration < 0 ? nil : "\(NumberText.shortest(Double(request.duration) / 1e6)) s",
+      request.cache == .unknown ? nil : "\(request.cache)",
+    ]
+    let example = parts.compactMap { $0 }.joined(separator: "  ")
+    if !examples.contains(example) { examples.append(example) }
+  }
+
+  private static func describe(_ keys: CacheKeys, _ objects: LoggedObjects) -> String {
+    func names(_ parameters: [CacheKeys.Parameter]) -> [String] {
+      parameters.prefix(8).map { "?\($0.name.shortened(to: 30))\($0.isGuess ? " (guess)" : "")" }
+        + (parameters.count > 8 ? ["..."] : [])
+    }
+    let kept =
+      (keys.hosts.count > 1 ? ["host (\(keys.hosts.count) different)"] : []) + ["path"]
+      + names(keys.parameters.filter(\.isKept)) + (objects.rangesAreObjects ? ["byte range"] : [])
+    let directories = keys.tokenDirectories.map { "directory \($0)\(keys.choice == nil ? " (guess)" : "")" }
+    let dropped =
+      names(keys.parameters.filter { !$0.isKept })
+      + (directories.isEmpty && keys.hasPathTokens ? ["a token in the path"] : directories)
+    return kept.joined(separator: ", ") + (dropped.isEmpty ? "" : "; without " + dropped.joined(separator: ", "))
+  }
+
+  // MARK: Text
+
+  private func title(_ use: Use) -> String {
+    let files =
+      use.paths.prefix(3).joined(separator: ", ") + (use.paths.count > 3 ? " and \(use.paths.count - 3) more" : "")
+    return ([use.format.name.shortened(to: 100)] + use.transport).joined(separator: ", ") + ": " + files
+  }
+
+  private var allNotes: [String] {
+    guard let first = emptyFiles.first else { return notes }
+    return notes + [
+      "\(first)\(emptyFiles.count > 1 ? " and \(emptyFiles.count - 1) more files have" : " has") no requests"
+    ]
+  }
+
+  /// The short form: a line a format, with every guess marked.
+  package var summary: [String] {
+    uses.map { use in
+      let fields = use.format.fieldTexts.filter { $0.isGuess || ["duration", "bytes", "cache"].contains($0.name) }.map {
+        "\($0.name)=\($0.reference)" + ($0.name == "duration" || $0.name == "time" ? " (\($0.unit))" : "")
+          + ($0.isGuess ? "?" : "")
+      }
+      let hasGuess = use.format.fieldTexts.contains(where: \.isGuess)
+      return "read as \(title(use)); " + fields.joined(separator: ", ")
+        + (hasGuess ? " (? marks a guess; see simrun logs)" : "")
+    } + (key == "path" ? [] : ["cache key: \(key)"]) + allNotes
+  }
+
+  /// The long form, as pairs of a label and a line.
+  package var details: [(label: String, text: String)] {
+    var lines: [(label: String, text: String)] = []
+    for use in uses {
+      lines.append(("format", title(use)))
+      let fields = use.format.fieldTexts
+      let width = fields.map(\.place.count).max() ?? 0
+      for (index, field) in fields.enumerated() {
+        let note = [field.unit, field.isGuess ? "guess" : ""].filter { !$0.isEmpty }.joined(separator: "; ")
+        let place = note.isEmpty ? field.place : field.place.padded(to: width + 2) + note
+        lines.append((index == 0 ? "fields" : "", field.name.padded(to: 13) + place))
+      }
+      let unused = use.format.sources.filter { $0.role == .ignored }.map(\.place)
+      if !unused.isEmpty { lines.append(("not used", unused.joined(separator: ", ").shortened(to: 600))) }
+    }
+    lines += examples.enumerated().map { ($0 == 0 ? "requests" : "", $1) }
+    return lines + [("cache key", key)] + allNotes.map { ("note", $0) }
+  }
+}
+
+extension FieldSource {
+  /// For messages: `column 5 ($status)`, `request.uri`.
+  var place: String {
+    let shown = name.shortened(to: 50)
+    return column == 0 ? shown : name.isEmpty ? "column \(column)" : "column \(column) (\(shown))"
+  }
+}
+
+extension LineFormat {
+  struct FieldText: Equatable {
+    var name: String
+    var unit: String
+    var place: String
+    var reference: String
+    var isGuess: Bool
+  }
+
+  /// The fields that are used.
+  var fieldTexts: [FieldText] {
+    let hasDuration = has(FieldRole.durations)
+    return sources.filter { $0.role != .ignored && $0.role != .continuation }
+      .filter { $0.role != .bytesWithHeaders || !has([.bytes]) }.map { source in
+        var text = FieldText(
+          name: source.role.label.name, unit: source.role.label.unit, place: source.place,
+          reference: source.reference.shortened(to: 50), isGuess: source.isGuess)
+        guard source.role == .time || source.role == .clock else { return text }
+        let order = dateOrder.map { $0 == .dayFirst ? ", day first" : ", month first" } ?? ""
+        text.unit =
+          (stampsEnd ? "end of the response" : "start of the request") + order + (hasSerialDates ? ", in days" : "")
+        if isStampGuessed && hasDuration { text.isGuess = true }
+        return text
+      }
+  }
+}
+
+extension String {
+  /// With blanks up to a width, and at least one.
+  package func padded(to width: Int) -> String { self + String(repeating: " ", count: max(1, width - count)) }
+}

@@ -1,0 +1,89 @@
+internal import TextFormats
+
+/// Which columns of a text trace are read, and in which unit: as given, as its header says, or by their position.
+struct TraceLayout {
+  private(set) var columns: TraceColumns
+  private(set) var unitsPerSecond = 1.0
+  private(set) var dateOrder: DateOrder?
+  /// For the user, with every guess marked.
+  private(set) var summary = ""
+
+  /// Names of the columns as `TableLayout.key` spells them, the best first.
+  private static let timeNames = ["time", "timestamp", "ts", "clocktime", "realtime", "reqtime", "datetime", "date"]
+    .flatMap { name in ["", "s", "sec", "ms", "us", "ns"].map { name + $0 } }
+  private static let idNames = [
+    "objid", "objectid", "cachekey", "key", "object", "obj", "id", "name", "contentid", "url", "uri", "path", "lbn",
+  ]
+  private static let sizeNames = [
+    "objsize", "objectsize", "size", "bytes", "length", "sizebytes", "objectsizebytes", "responsesize", "valuesize",
+    "contentlength", "filesize",
+  ]
+  /// Names that are certainly none of the three.
+  private static let otherNames = [
+    "status", "statuscode", "op", "optype", "operation", "method", "ttl", "hit", "cachehit",
+  ]
+
+  static let knownNames = timeNames + idNames + sizeNames
+
+  init(_ table: TableReader, given: TraceColumns?) throws(InputError) {
+    let keys = table.header.names.map(TableLayout.key)
+    func find(_ names: [String]) -> Int? { names.lazy.compactMap(keys.firstIndex).first.map { $0 + 1 } }
+    let named = [find(Self.timeNames), find(Self.idNames), find(Self.sizeNames)]
+    let roles = ["time", "id", "size"]
+    var chosen = given.map { [$0.time, $0.id, $0.size] } ?? named
+    var isGuess = [false, false, false]
+    for index in roles.indices {
+      if let column = chosen[index], let other = named[index], other != column {
+        InputWarnings.post(
+          table.header.place(other - 1),
+          "column \(other) is called '\(table.header.names[other - 1])', but the \(roles[index]) is read from column \(column)"
+        )
+      }
+      guard given == nil, chosen[index] == nil else { continue }
+      guard !named.contains(index + 1), index >= keys.count || !Self.otherNames.contains(keys[index]) else {
+        let usable = zip(roles, named).map { "\($0)=\($1.map(String.init) ?? "N")" }.joined(separator: ",")
+        throw InputError(
+          table.header.place, "no column is named as the \(roles[index])",
+          suggestion: "say where it is: --columns \(usable); time and size may be left out")
+      }
+      (chosen[index], isGuess[index]) = (index + 1, true)
+    }
+    columns = TraceColumns(time: chosen[0], id: chosen[1] ?? 2, size: chosen[2])
+    var unit = ""
+    if let time = columns.time {
+      let values = table.layout.rows.compactMap { time <= $0.count ? $0[time - 1] : nil }
+      dateOrder = values.lazy.compactMap { Array($0.utf8).withUnsafeBytes(DateOrder.init) }.first
+      let name = time <= keys.count && Self.timeNames.contains(keys[time - 1]) ? keys[time - 1] : ""
+      let stated =
+        given?.timeUnitsPerSecond ?? ["ms": 1e3, "us": 1e6, "ns": 1e9][name == "ts" ? "" : String(name.suffix(2))]
+      // Times since 1970 show their unit by their digits.
+      let first = values.first.flatMap { Double($0) } ?? 0
+      let shown: Double? = [1e3, 1e6, 1e9].first { (9e8..<4.2e9).contains(first / $0) }
+      unitsPerSecond = stated ?? shown ?? 1
+      if stated == nil && shown != nil { isGuess[0] = true }
+      unit = " (\([1e3: "milliseconds", 1e6: "microseconds", 1e9: "nanoseconds"][unitsPerSecond] ?? "seconds"))"
+    }
+    let texts = roles.indices.compactMap { index in
+      chosen[index].map { "\(roles[index])=\($0)\(index == 0 ? unit : "")\(isGuess[index] ? "?" : "")" }
+    }
+    let unused = keys.indices.filter { !chosen.contains($0 + 1) }.map { table.header.names[$0].shortened(to: 30) }
+    summary =
+      "read as a trace: \(table.source); " + texts.joined(separator: ", ")
+      + (unused.isEmpty ? "" : "; not used: \(unused.prefix(12).joined(separator: ", "))")
+      + (isGuess.contains(true) ? " (? marks a guess; --columns overrides it)" : "")
+    if isGuess[2] { Self.checkSizes(table, column: columns.size ?? 3) }
+  }
+
+  /// Warns of a column that was taken for the size by its position, and holds HTTP statuses or flags.
+  private static func checkSizes(_ table: TableReader, column: Int) {
+    let rows = table.layout.rows
+    let values = Set(rows.compactMap { column <= $0.count ? $0[column - 1] : nil })
+    guard rows.count >= 10, rows[0].count > 3, values.isSubset(of: ["0", "1", "2", "200", "206", "304", "404"]) else {
+      return
+    }
+    InputWarnings.post(
+      InputPlace(source: table.source),
+      "column \(column) has only \(values.sorted().joined(separator: ", ")), so it is probably no size",
+      suggestion: "name the right one: --columns time=1,id=2,size=N")
+  }
+}

@@ -1,0 +1,52 @@
+import AccessLogs
+import TextFormats
+
+/// Warns where the sessions or the ladder of a log are implausible, because its addresses or clients were misread.
+enum ViewingChecks {
+  private static let mostRungs = 20
+  /// Fewer sessions say nothing.
+  private static let leastSessions = 10
+  /// Titles times renditions beyond which the ladder is not fitted.
+  private static let mostTracks = 20_000_000
+  private static let urlAdvice = "say what addresses mean with --url '/vod/{title}/{rendition}/seg-{segment}.m4s'"
+
+  /// Refuses logs of which no sessions can be made.
+  static func refuseUnusable(_ log: ViewingLog.Content, source: InputPlace) throws(InputError) {
+    if log.report.lacksRanges {
+      throw InputError(
+        source,
+        "the log has parts of files (status 206) without their byte ranges, so it does not show what was watched",
+        suggestion: "add $http_range to the log's format")
+    }
+    let addresses = log.addresses
+    if addresses.renditions.count > 1000 || addresses.titles.count * addresses.renditions.count > mostTracks {
+      throw InputError(
+        source, "the addresses would have \(addresses.renditions.count) renditions of \(addresses.titles.count) titles",
+        suggestion: urlAdvice)
+    }
+  }
+
+  static func warn(_ log: ViewingLog.Content, _ found: ViewingSessions, _ catalog: FittedCatalog, source: InputPlace) {
+    let patterns = log.addresses.patterns.map(\.text).joined(separator: ", ").shortened(to: 200)
+    if catalog.ladder.count > mostRungs {
+      InputWarnings.post(
+        source,
+        "the ladder would have \(catalog.ladder.count) rungs, so {rendition} in \(patterns) probably holds more",
+        suggestion: "\(urlAdvice), with {} for what means nothing")
+    }
+    let segments = found.sessions.map(\.fetchedSegments).sorted()
+    guard segments.count >= leastSessions else { return }
+    if segments[segments.count * 3 / 4] <= 2 {
+      InputWarnings.post(
+        source,
+        "most sessions would last only one or two segments, so the client field or \(patterns) is probably wrong",
+        suggestion: "name the viewer's address with --columns client=COLUMN, or \(urlAdvice)")
+    }
+    let clients = Set(log.requests.lazy.filter(\.isViewer).map(\.client)).count
+    if segments.count > 100 * clients || clients <= 3 && found.sessions.count(where: { $0.jumps.count > 20 }) > 2 {
+      InputWarnings.post(
+        source, "\(segments.count) sessions would come from \(clients) clients, which may be proxies",
+        suggestion: "name the viewer's address with --columns client=COLUMN")
+    }
+  }
+}

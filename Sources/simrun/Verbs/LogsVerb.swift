@@ -1,0 +1,74 @@
+import AccessLogs
+import Arguments
+import Commands
+import Fitting
+import TextFormats
+
+/// `simrun logs FILE...`: how access logs are read.
+enum LogsVerb {
+  static let verb = Verb(
+    "logs", "Show how access logs are read.",
+    discussion: """
+      Prints the format, which field is taken for what and in which unit, three parsed requests, the cache key, the \
+      address pattern, the ladder, and the skipped lines by cause. Guesses are marked. The options that override them \
+      are the same for 'simrun fit' and 'simrun cache'.
+      """,
+    operands: [
+      Operand(
+        "FILE", "Access logs, plain or compressed; - is the standard input.", count: 1...10_000, completion: .file)
+    ],
+    options: options + [urlOption],
+    examples: [
+      Example("simrun logs access.log*", "Check the fields before a fit."),
+      Example("simrun logs edge.log --columns duration_ms=7,cache=8", "Correct two guesses."),
+    ])
+
+  /// The options of `logs` and `fit` that say how lines are read.
+  static let options: [Option] = [
+    .choice("format", LineFormat.names, "How lines are written; detected by default."),
+    .value("log-format", "'$msec ...'", "The format as the server's configuration has it."),
+    .value(
+      "columns", "ROLE=COLUMN,...",
+      "Fields by number or name, such as time=1,url=3,bytes=5,duration_ms=took,cache=none; others are detected."),
+    keyOption,
+  ]
+
+  static let keyOption = Option.value(
+    "cache-key", "PART,...",
+    "What tells objects of a log apart: path, host, query, ?NAME, skip=N; by default all but viewers' tokens.")
+
+  static let urlOption = Option.repeated(
+    "url", "PATTERN", "What addresses mean: /vod/{title}/{rendition}/seg-{segment}.m4s; learned by default.")
+
+  /// What the command line says about reading logs.
+  ///
+  /// - Parameter hasColumns: false where `--columns` describes a trace instead.
+  static func logOptions(_ invocation: Invocation, hasColumns: Bool = true) throws -> LogOptions {
+    func parsed<Value>(_ name: String, _ parse: (String) throws -> Value) throws -> Value? {
+      do { return try invocation.text(name).map(parse) } catch let error as InputError {
+        throw invocation.error(name, error.diagnostics[0].message, suggestion: error.diagnostics[0].suggestion)
+      }
+    }
+    var options = LogOptions(format: invocation.text("format").flatMap(LineFormat.named))
+    if let notation = invocation.text("log-format") { options.format = try LineFormat(notation: notation) }
+    if hasColumns { options.columns = try parsed("columns", LogColumns.init) }
+    options.key = try parsed("cache-key", CacheKeyChoice.init)
+    return options
+  }
+
+  /// Shows the short form of how input was read.
+  @Sendable static func showSummary(_ lines: [String]) {
+    for line in lines { complain("simrun: \(line)") }
+  }
+
+  @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
+    let reading = SharedProgress(title: "reading", total: 1)
+    let lines = try LogInspection.lines(
+      of: invocation.operands("FILE"), options: try logOptions(invocation),
+      patterns: try invocation.texts("url").map { try AddressPattern($0) }
+    ) { read, all in reading.finished(Double(read) / Double(max(all, 1))) }
+    reading.end()
+    for line in lines { print(line) }
+    return .success
+  }
+}
