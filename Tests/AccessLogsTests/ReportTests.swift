@@ -57,6 +57,13 @@ struct ReportTests {
     #expect(try Log.read(columns + swapped + columns).requests.map(\.bytes) == [7, 9, 7])
   }
 
+  @Test("a field that is empty in the first lines is recognised by later ones")
+  func lateField() throws {
+    let line = "1797015600.000 10.0.0.1 \"GET /a.ts HTTP/1.1\" "
+    let text = String(repeating: line + "200 9000 \"-\"\n", count: 5000) + line + "206 10 \"bytes=5-14\"\n"
+    #expect(try Log.read(text).requests.last?.rangeStart == 5)
+  }
+
   @Test("the order of day and month comes from any line, or from the user")
   func dates() throws {
     let header = "timestamp,url,status,bytes\n"

@@ -63,11 +63,40 @@ struct TraceTests {
     #expect(trace.keys[1] == 7)
     #expect(try TraceTests.read("id\n/a\n/b\n/a\n", "t.csv", TraceTests.reader("id=1")).ids == [0, 1, 0])
   }
-  @Test("a first line that names other columns is not passed over")
-  func swapped() throws {
-    let error = #expect(throws: InputError.self) { try TraceTests.read("time,size,id\n0,10,7\n") }
-    #expect(error?.description.contains("--columns time=1,id=3,size=2") == true, "\(String(describing: error))")
-    #expect(try TraceTests.read("time,size,id\n0,10,7\n", "t.csv", TraceTests.reader("time=1,id=3,size=2")).ids == [0])
+
+  @Test(
+    "a header says where time, id and size are, in any dialect",
+    arguments: [
+      "time,size,id\n0,10,7\n2,20,9\n", "# time, object, size, next\n0, 7, 10, -1\n\n2, 9, 20, -1\n",
+      "\u{FEFF}\"Time\";\"Key\";\"Status\";\"Response Size\"\r\"0,5\";7;200;10\r2,5;9;200;20",
+      "timestamp,cacheKey,OpType,objectSize\n1797015600000,7,1,10\n1797015602000,9,1,20\n",
+      "timestamp,path,obj_id,size\n1797015600,/get,7,10\n1797015602,/get,9,20\n", "time_ms,id,size\n0,7,10\n2000,9,20",
+      "time,id,size\n2026-12-11 19:00:00,7,10\n2026-12-11 19:00:02,9,20\n",
+    ])
+  func header(text: String) throws {
+    var reader = TraceReader()
+    reader.keepsTimes = true
+    let trace = try TraceTests.read(text, "t.csv", reader)
+    #expect(trace.keys == [7, 9] && trace.bytes == [10, 20] && trace.times == [0, 2_000_000])
+  }
+
+  @Test("given columns override the header, comments and the detection of a log")
+  func givenColumns() throws {
+    var reader = try TraceTests.reader("time_ms=1,id=3,size=4")
+    reader.keepsTimes = true
+    for header in ["timestamp,url,status,bytes", "# time (ms), op [Put:0, Get:1], id, size"] {
+      let trace = try TraceTests.read("\(header)\n1797015000,/a,200,10\n1797017000,/a,206,20\n", "t.csv", reader)
+      #expect(trace.keys == [200, 206] && trace.bytes == [10, 20] && trace.times == [0, 2_000_000])
+    }
+    let error = #expect(throws: InputError.self) { try TraceTests.read("time,key,status,n\n0,7,200,10\n") }
+    #expect(error?.description.contains("--columns time=1,id=2,size=N") == true, "\(String(describing: error))")
+  }
+
+  @Test("a long log is replayed in the order of time, also if its newest line comes first")
+  func newestFirst() throws {
+    let lines = (0..<140_000).map { "\(1_797_015_600 + $0 / 2) 10.0.0.1 \"GET /o\($0 / 3).ts HTTP/1.1\" 200 9000" }
+    let trace = try TraceTests.read(lines.reversed().joined(separator: "\n"), "t.log")
+    #expect(trace.ids == (0..<140_000).map { $0 / 3 })
   }
 
   static func reader(_ columns: String) throws -> TraceReader {
@@ -89,9 +118,9 @@ struct TraceTests {
       ("0,1,10\nx,2,10\n", ":2:1", "time"), ("0,1,10\n1,,10\n", ":2:3", "object id"),
       ("0,1,10\n1,2,1.5\n", ":2:5", "size"), ("0,1,10\n1,2\n", ":2", "column 3 is missing"),
       ("5,1,10\n4,2,10\n", ":2", "order of time"), ("0,1,10\n1,2,-3\n", ":2", "negative size"),
-      ("0,1,10\n\n1,2,3\n", ":2", "blank line"),
+      ("time,id,size\n0,1,10,5\n1,2,3\n", ":2", "the row has 4 fields"),
       ("0,1,999999999999999\n", ":1", "2^48"), ("time,id,size\n", "", "no requests"), ("", "", "no requests"),
-      ("0,1,0\n", "", "1 of size zero"), ("nan,1,1\ninf,1,1\n", ":2:1", "time"),
+      ("0,1,0\n", "", "1 of size zero"), ("nan,1,1\ninf,1,1\n", ":1:1", "time"),
     ])
   func malformedText(text: String, place: String, phrase: String) throws {
     var reader = TraceReader()

@@ -69,7 +69,7 @@ struct SlotTests {
   @Test("all keys of the reference have their slots")
   func golden() throws {
     let rows = try Reference.rows("redis/keyslot.csv", ["key_hex", "slot"])
-    #expect(rows.count == 1956)
+    #expect(rows.count == 1957)
     for row in rows {
       let key = stride(from: 0, to: row[0].utf8.count, by: 2).map { start in
         UInt8(row[0].dropFirst(start).prefix(2), radix: 16)

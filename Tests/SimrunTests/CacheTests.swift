@@ -160,7 +160,7 @@ struct CacheTests {
     arguments: [
       ("1,1,10\n2,2,-20\n", ":2: a negative size: -20"),
       ("5,1,10\n2,2,20\n", ":2: time 2.0 comes after 5.0"), ("1,1,10\n2,2\n", ":2: column 3 is missing"),
-      ("1,1,10\n\n2,2,20\n", ":2: a blank line inside the trace"), ("", "the trace has no requests"),
+      ("1,1,10\n\n2,2,-20\n", ":3: a negative size: -20"), ("", "the trace has no requests"),
       ("1,1,0\n", "the trace has no requests but 1 of size zero"),
     ])
   func damaged(text: String, message: String) throws {

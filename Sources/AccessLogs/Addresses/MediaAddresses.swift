@@ -165,7 +165,7 @@ public struct MediaAddresses: Sendable {
   /// Whether a rendition is sound by its name: `audio_ger`, `a1`.
   static func isSound(_ rendition: String) -> Bool {
     let name = rendition.lowercased()
-    return name.contains("audio") || name.contains("sound")
+    return name.has("audio") || name.has("sound")
       || name.wholeMatch(of: /a(ud)?\d*|(aac|e?ac-?3|mp4a)([^a-z].*)?/) != nil
   }
 

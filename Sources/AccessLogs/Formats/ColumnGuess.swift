@@ -14,7 +14,7 @@ enum ColumnGuess {
 
   /// A pattern of the fields that most lines have, without roles.
   static func pattern(of lines: [[UInt8]]) -> LineFormat? {
-    let all = lines.map(cells)
+    let all = stride(from: 0, to: lines.count, by: max(1, lines.count / 100)).map { cells(lines[$0]) }
     var counts: [Int: Int] = [:]
     for cells in all { counts[cells.count, default: 0] += 1 }
     let width = counts.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key ?? 0
@@ -36,14 +36,14 @@ enum ColumnGuess {
     var format = LineFormat(
       name: "columns", syntax: .pattern(start: shapes[0].opening), sources: sources, stampsEnd: true)
     format.isStampGuessed = true
-    format.isPadded = lines.contains { $0.contains([0x20, 0x20]) }
+    format.isPadded = lines.contains { $0.has("  ") }
     joinDates(&format, lines)
     return format
   }
 
   /// Makes one field of `2026-12-11 20:05:01 +0100` and of `11/Dec/2026:20:05:01 +0100`.
   private static func joinDates(_ format: inout LineFormat, _ lines: [[UInt8]]) {
-    let rows = format.rows(in: lines.prefix(20))
+    let rows = format.rows(in: lines.prefix(5))
     for first in format.sources.indices {
       let last = (first + 1..<min(first + 5, format.sources.count)).last { last in
         format.sources[first..<last].allSatisfy { $0.end == [0x20] }
@@ -67,7 +67,7 @@ enum ColumnGuess {
       let begin = position
       let name = line[position...].prefix { ($0 | 0x20) &- 0x61 < 26 || $0 == 0x5F || $0 == 0x2D }
       if !name.isEmpty && line[name.endIndex...].first == UInt8(ascii: "=") { position = name.endIndex + 1 }
-      let closing: UInt8? = line[position...].first.flatMap { [0x22: 0x22, 0x5B: 0x5D][$0] }
+      let closing: UInt8? = line[position...].first.flatMap { $0 == 0x22 ? 0x22 : $0 == 0x5B ? 0x5D : nil }
       var end = closing.flatMap { close in
         (position + 1..<line.count).first { line[$0] == close && line[$0 - 1] != UInt8(ascii: "\\") }
       }
@@ -78,7 +78,9 @@ enum ColumnGuess {
         position = end + 1
       } else {
         // A list goes on after a comma, and Apache's cache status is a sentence.
-        let isSentence = CacheWords.sentences.contains { line[position...].starts(with: $0.utf8) }
+        let isSentence =
+          line[position...].first == UInt8(ascii: "c")
+          && CacheWords.sentences.contains { line[position...].starts(with: $0.utf8) }
         let end = (position..<line.count).first { !isSentence && line[$0] == 0x20 && ($0 == 0 || line[$0 - 1] != 0x2C) }
         cells.append(Cell(range: position..<(end ?? line.count), opening: line[begin..<position], closing: []))
         position = end ?? line.count

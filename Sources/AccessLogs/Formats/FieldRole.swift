@@ -72,12 +72,9 @@ enum FieldRole: UInt8, Sendable, CaseIterable, BitwiseCopyable {
 
   /// Whether most of some values, none of them empty, look like this role's.
   func fits(_ values: [String]) -> Bool {
-    let values = values.prefix(200)
-    if self == .cache {
-      // Many requests may bypass the cache.
-      return values.isEmpty || values.contains { CacheWords.isKnown($0) }
-    }
-    return values.count(where: accepts) * 10 >= values.count * 7
+    // Many requests may bypass the cache.
+    self == .cache
+      ? values.isEmpty || Set(values).sorted().prefix(40).contains(where: CacheWords.isKnown) : values.mostly(accepts)
   }
 
   private func accepts(_ value: String) -> Bool {
@@ -89,7 +86,7 @@ enum FieldRole: UInt8, Sendable, CaseIterable, BitwiseCopyable {
     case .clock:
       return value.withBytes { DateText.readTimeOfDay($0) != nil }
     case .client, .clientWithPort:
-      return Self.forwardedFor.accepts(value) || !value.utf8.contains(0x20)
+      return !value.utf8.contains(0x20) || Self.forwardedFor.accepts(value)
     case .forwardedFor:
       return NetworkAddress.isOne(value.prefix { $0 != "," }) || NetworkAddress.hasPort(value)
     case .requestLine:
@@ -101,9 +98,9 @@ enum FieldRole: UInt8, Sendable, CaseIterable, BitwiseCopyable {
     case .status:
       return Double(value).map { $0 == 0 || $0 >= 100 && $0 < 1000 } ?? false
     case .bytes, .bytesWithHeaders, .wholeBytes, .rangeStart, .rangeEnd:
-      return DecimalMarks.isNumber(value)
+      return UInt64(value) != nil || DecimalMarks.isNumber(value)
     case .seconds, .milliseconds, .moreMilliseconds, .microseconds, .nanoseconds:
-      return DecimalMarks.isNumber(value) || value.withBytes { LogDuration.microseconds($0, unit: .seconds) != nil }
+      return value.withBytes { LogDuration.microseconds($0, unit: .seconds) != nil } || DecimalMarks.isNumber(value)
     default: return true
     }
   }
@@ -112,23 +109,18 @@ enum FieldRole: UInt8, Sendable, CaseIterable, BitwiseCopyable {
 /// IP addresses as logs write them.
 enum NetworkAddress {
   static func isOne(_ text: Substring) -> Bool {
+    if text.utf8.count > 45 { return false }
     let parts = text.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
     if parts.count == 4 && parts.allSatisfy({ UInt8(Substring($0)) != nil }) { return true }
-    let isLong = text.utf8.count { $0 == UInt8(ascii: ":") } > 2 || text.contains("::")
+    let isLong = text.utf8.count { $0 == UInt8(ascii: ":") } > 2 || String(text).has("::")
     return isLong && text.allSatisfy { $0.isHexDigit || $0 == ":" || $0 == "." }
   }
 
   /// `192.0.2.1:50412` or `[2001:db8::1]:50412`.
   static func hasPort(_ text: String) -> Bool {
-    guard let colon = text.lastIndex(of: ":"), UInt16(text[colon...].dropFirst()) != nil else { return false }
+    guard text.utf8.contains(0x3A), let colon = text.lastIndex(of: ":"), UInt16(text[colon...].dropFirst()) != nil
+    else { return false }
     let host = text[..<colon]
     return host.first == "[" ? isOne(host.dropFirst().dropLast()) : !host.contains(":") && isOne(host)
-  }
-}
-
-extension String {
-  func withBytes<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
-    var text = self
-    return text.withUTF8 { body(UnsafeRawBufferPointer($0)) }
   }
 }

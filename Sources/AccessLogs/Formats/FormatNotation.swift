@@ -50,7 +50,8 @@ extension LineFormat {
       }
       text = String(quoted ?? text.drop { $0 != " " }.dropFirst())
     }
-    for (escape, character) in [("\\\"", "\""), ("\\t", "\t"), ("\\ ", " "), ("\\n", ""), ("\n", "")] {
+    for (escape, character) in [("\\\"", "\""), ("\\t", "\t"), ("\\ ", " "), ("\\n", ""), ("\n", "")]
+    where text.has(escape) {
       text = text.replacing(escape, with: character)
     }
     return text

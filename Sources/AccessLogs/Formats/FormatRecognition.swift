@@ -36,12 +36,18 @@ struct FormatRecognition {
     for candidate in given.map({ format in [{ format }] }) ?? [directive] + detected {
       guard var format = candidate() else { continue }
       format.numberColumns(lines: content)
+      let wasComplete = format.missing == nil
       do { try columns?.apply(to: &format) } catch {
         failure = failure ?? error
         continue
       }
-      if format.missing != nil { continue }
-      format.refine(lines: content)
+      if let missing = format.missing {
+        if wasComplete {
+          failure = InputError(InputPlace(source: "--columns"), "the log cannot be read so: \(missing)")
+        }
+        continue
+      }
+      format.refine(lines: format.headerLines > 0 ? Array(all.dropFirst(format.headerLines)) : content)
       let read = readable(format)
       if read > best?.lines ?? (given == nil ? 0 : -1) { best = (format, read) }
       if read * 10 >= content.count * 9 { break }
@@ -65,7 +71,7 @@ struct FormatRecognition {
 
   /// A declared format, if the values look like what it says; many formats differ only in that.
   func validated(_ format: LineFormat) -> LineFormat? {
-    let rows = format.rows(in: content.prefix(200))
+    let rows = format.rows(in: content.prefix(100))
     guard !rows.isEmpty else { return nil }
     var format = format
     for (index, values) in format.values(in: rows).enumerated() {
@@ -89,12 +95,13 @@ struct FormatRecognition {
       FieldSource(.ignored, name: $1, end: $0 + 1 < names.count ? [separator] : [], column: $0 + 1)
     }
     guard (2...1000).contains(names.count) else { return nil }
-    let hasQuotes = content.first?.contains([separator, 0x22]) ?? false
+    let hasQuotes = content.first?.has(separator == 0x09 ? "\t\"" : " \"") ?? false
     var format = LineFormat(
       name: "w3c", syntax: hasQuotes ? .delimited(separator) : .pattern(start: []), sources: sources, stampsEnd: true)
     format.header = directive
     let isIIS = all.contains { $0.starts(with: Self.iisSoftware.utf8) }
-    NamedFormat.assignRoles(&format, values: format.values(in: format.rows(in: content)), vendor: isIIS ? .iis : nil)
+    NamedFormat.assignRoles(
+      &format, values: format.values(in: format.rows(in: content.prefix(200))), vendor: isIIS ? .iis : nil)
     return format
   }
 
@@ -125,7 +132,7 @@ struct FormatRecognition {
   /// A table, whose header names its columns or which has none.
   private func table() -> LineFormat? {
     let hints = TableLayout.Hints(allowsBareData: true) { FieldNames.role(of: $0) != nil || columns?.names($0) == true }
-    let layout = TableLayout(sample: Array(all.joined(separator: [0x0A])), isWholeInput: false, hints)
+    let layout = TableLayout(sample: Array(all.prefix(100).joined(separator: [0x0A])), isWholeInput: false, hints)
     let width =
       layout.names.isEmpty ? layout.rows.dropFirst(layout.rows.count / 2).first?.count ?? 0 : layout.names.count
     guard (2...1000).contains(width), layout.delimiter != 0x20 || !layout.names.isEmpty else { return nil }
@@ -135,6 +142,8 @@ struct FormatRecognition {
     var format = LineFormat(name: "csv", syntax: .delimited(layout.delimiter), sources: sources, stampsEnd: false)
     (format.marks, format.isStampGuessed) = (layout.marks, true)
     if layout.names.isEmpty {
+      // A comma in a user agent makes no table.
+      if width < 4 && columns == nil { return nil }
       RoleGuess.assignRoles(&format, rows: format.rows(in: content))
       // Without a status it is a trace of time, object and size.
       return format.has([.status]) || columns != nil ? format : nil

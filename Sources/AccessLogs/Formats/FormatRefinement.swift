@@ -4,6 +4,7 @@ internal import TextFormats
 
 extension LineFormat {
   mutating func refine(lines: [[UInt8]]) {
+    let lines = lines.filter { $0 != header }.prefix(400)
     let rows = rows(in: lines)
     let values = values(in: rows)
     refineClients(values)
@@ -19,7 +20,9 @@ extension LineFormat {
     }
     // Without a cache every request goes to a server, and none is a miss.
     if let backend = index(of: [.backend]), !values[backend].contains("<CACHE>") { ignore([.backend]) }
-    if dateOrder == nil { dateOrder = dates(in: lines).lazy.compactMap { $0.withBytes(DateOrder.init) }.first }
+    if dateOrder == nil {
+      dateOrder = dates(in: lines).lazy.filter(LogTime.dependsOnOrder).compactMap { $0.withBytes(DateOrder.init) }.first
+    }
   }
 
   /// The texts that hold the dates of some lines.
@@ -34,9 +37,9 @@ extension LineFormat {
   private mutating func refineClients(_ values: [[String]]) {
     guard let client = index(of: [.client, .clientWithPort]) else { return }
     let addresses = values[client]
-    if addresses.count(where: NetworkAddress.hasPort) * 2 > addresses.count {
+    if !addresses.isEmpty && addresses.mostly(NetworkAddress.hasPort) {
       sources[client].role = .clientWithPort
-    } else if !has([.forwardedFor]) && addresses.contains(where: { $0.contains(",") }) {
+    } else if !has([.forwardedFor]) && addresses.contains(where: { $0.has(",") }) {
       sources[client].role = .forwardedFor
       return
     }

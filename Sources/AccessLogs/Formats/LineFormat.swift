@@ -15,6 +15,8 @@ struct FieldSource: Sendable {
   var isGuess = false
   /// Whether a duration may have another unit than its role says.
   var isUnitAssumed = false
+  /// Whether its role could not be guessed, because the first lines have no value for it.
+  var wasEmpty = false
 
   init(_ role: FieldRole, name: String = "", end: [UInt8] = [], column: Int = 0) {
     self.role = role

@@ -44,6 +44,9 @@ package struct LogColumns: Sendable {
       format.ignore(entry.role.alternatives + (entry.role.alternatives.contains(.seconds) ? [.moreMilliseconds] : []))
       if entry.role == .time { format.ignore(isClock ? [.clock] : [.date, .clock]) }
       if entry.role == .cache { format.ignore([.route]) }
+      if entry.role == .cache || entry.role == .range {
+        for index in format.sources.indices { format.sources[index].wasEmpty = false }
+      }
     }
     for (key, role, column) in entries where column != "none" {
       let sources = format.sources

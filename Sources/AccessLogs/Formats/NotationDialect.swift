@@ -19,10 +19,10 @@ enum NotationDialect {
   }
 
   init(of text: String) {
-    if ["%START_TIME", "%REQ(", "%RESPONSE_CODE%"].contains(where: text.contains) {
+    if ["%START_TIME", "%REQ(", "%RESPONSE_CODE%"].contains(where: text.has) {
       self = .envoy
     } else {
-      self = ["%ci", "%ST", "%{+Q}", "%HU", "%HP"].contains(where: text.contains) ? .haproxy : .common
+      self = ["%ci", "%ST", "%{+Q}", "%HU", "%HP"].contains(where: text.has) ? .haproxy : .common
     }
   }
 
@@ -44,7 +44,7 @@ enum NotationDialect {
   }
 
   private func length(of rest: ArraySlice<UInt8>) -> Int? {
-    let bytes = Array(rest.prefix(400))
+    let bytes = Array(rest.prefix(200))
     func isLetter(_ byte: UInt8) -> Bool { (byte | 0x20) &- 0x61 < 26 }
     func isName(_ byte: UInt8) -> Bool { isLetter(byte) || byte &- 0x30 < 10 || byte == 0x5F }
     /// The position behind the bracket that closes the one at `start`.
@@ -106,7 +106,7 @@ enum NotationDialect {
       let words = inner.split { !($0.isLetter || $0.isNumber || "._-".contains($0)) }.map(String.init)
       let roles = words.compactMap { word in
         fastlyRoles[word]
-          ?? (word.contains(".http.") ? word.split(separator: ".").last : nil).flatMap {
+          ?? (word.has(".http.") ? word.split(separator: ".").last : nil).flatMap {
             FieldNames.role(of: String($0))
           }
       }

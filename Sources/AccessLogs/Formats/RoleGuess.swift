@@ -11,15 +11,33 @@ struct RoleGuess {
     guess.assignTexts()
     guess.assignNumbers()
     format = guess.format
+    for index in format.sources.indices where format.sources[index].role == .ignored {
+      format.sources[index].wasEmpty = guess.values[index].isEmpty
+    }
+  }
+
+  /// Looks in later lines for what the fields hold that were empty in the first ones.
+  static func assignLateRoles(_ format: inout LineFormat, lines: [[UInt8]]) {
+    let cutter = LineCutter(format, slotsBySource: true)
+    let blank = format.sources.indices.filter { format.sources[$0].wasEmpty }
+    var values = [[String]](repeating: [], count: format.sources.count)
+    for line in lines {
+      line.withUnsafeBytes { line in
+        guard cutter.cut(line) else { return }
+        for index in blank where values[index].count < 40 && !cutter.slices[slot: index].isEmpty {
+          values[index].append(String(decoding: cutter.slices[slot: index], as: UTF8.self))
+        }
+      }
+    }
+    var guess = RoleGuess(format: format, rows: [], values: values)
+    guess.assignRareTexts()
+    format = guess.format
   }
 
   /// Fields that have values and no role.
   private var free: [Int] { values.indices.filter { format.sources[$0].role == .ignored && !values[$0].isEmpty } }
 
-  private func most(_ index: Int, _ test: (String) -> Bool) -> Bool {
-    let values = values[index].prefix(200)
-    return values.count(where: test) * 10 >= values.count * 7
-  }
+  private func most(_ index: Int, _ test: (String) -> Bool) -> Bool { values[index].mostly(test) }
 
   private mutating func assign(_ role: FieldRole, to index: Int?) {
     guard let index, !format.has(role == .forwardedFor ? [role] : role.alternatives) else { return }
@@ -28,7 +46,7 @@ struct RoleGuess {
   }
 
   private mutating func assignTexts() {
-    assign(.requestLine, to: free.first { most($0) { $0.contains(" HTTP/") || $0.hasPrefix("GET /") } })
+    assign(.requestLine, to: free.first { most($0) { $0.has(" HTTP/") || $0.hasPrefix("GET /") } })
     if !format.has([.date]) {
       assign(.time, to: free.first { FieldRole.time.fits(values[$0]) && most($0) { $0.withBytes(LogTime.isRecent) } })
     }
@@ -51,11 +69,21 @@ struct RoleGuess {
       free.first { $0 == method + 1 && FieldRole.url.fits(values[$0]) }
     }
     assign(.url, to: afterMethod ?? urls.max { Set(values[$0]).count < Set(values[$1]).count })
+    assignRareTexts()
+    assign(
+      .agent,
+      to: free.first {
+        Set(values[$0].filter { $0.utf8.contains(0x2F) }).sorted().prefix(40).contains(
+          where: ProgramNames.looksLikeAgent)
+      })
+    assign(.host, to: free.first { most($0, Self.isHostName) && !Self.isServerName(values[$0][0]) })
+  }
+
+  /// Fields that many lines leave empty.
+  private mutating func assignRareTexts() {
     assign(.cache, to: free.first { most($0, CacheWords.looksLikeOne) })
     assign(.range, to: free.first { most($0) { $0.hasPrefix("bytes=") } })
     assign(.contentRange, to: free.first { most($0) { $0.hasPrefix("bytes ") } })
-    assign(.agent, to: free.first { values[$0].contains(where: ProgramNames.looksLikeAgent) })
-    assign(.host, to: free.first { most($0, Self.isHostName) && !Self.isServerName(values[$0][0]) })
   }
 
   private static func isHostName(_ text: String) -> Bool {

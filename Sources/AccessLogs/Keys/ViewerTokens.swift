@@ -25,7 +25,7 @@ enum ViewerTokens {
     let name = path[start..<equals]
     guard directories.contains(where: { $0.elementsEqual(name) }) else { return nil }
     // Akamai's tokens end in their signature, and may hold slashes before it.
-    let signature = path[start...].firstRange(of: "hmac=".utf8)?.upperBound ?? start
+    let signature = path.firstIndex(of: "hmac=", from: start) ?? start
     return LineCutter.index(of: 0x2F, in: path, from: signature)
   }
 

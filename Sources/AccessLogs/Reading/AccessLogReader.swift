@@ -22,6 +22,8 @@ public struct AccessLogReader: ~Copyable {
   private let options: LogOptions
   private var interpreter = LineInterpreter()
   private var keys: CacheKeys
+  /// What `recognises` has found.
+  private var detection: LineReading.Detection?
 
   /// A reader that recognises the format, or takes the given one.
   public init(format: LineFormat? = nil) { self.init(LogOptions(format: format)) }
@@ -44,9 +46,17 @@ public struct AccessLogReader: ~Copyable {
   private static let learningBytes = 4 << 20
 
   /// Whether these first bytes of a file are those of an access log.
-  public static func recognises(_ start: UnsafeRawBufferPointer) -> Bool {
+  public static func recognises(_ start: UnsafeRawBufferPointer) -> Bool { detect(Array(start)) != nil }
+
+  private static func detect(_ start: [UInt8]) -> LineReading.Detection? {
     // Every address has a slash, which spares most traces the search for a format.
-    start.contains(UInt8(ascii: "/")) && (try? LineReading.detect(Array(start), LogOptions())) != nil
+    start.has("/") ? try? LineReading.detect(start, LogOptions()) : nil
+  }
+
+  /// Whether a text is an access log; if it is, it must be the next one that is read.
+  package mutating func recognises(_ input: TextInput) throws -> Bool {
+    detection = Self.detect(try input.sample().text)
+    return detection != nil
   }
 
   /// Reads a file, `-` for the standard input, and gives every request to `body` in the order of the lines.
@@ -61,7 +71,7 @@ public struct AccessLogReader: ~Copyable {
 
   /// Reads a log that is already open.
   package mutating func read(_ input: TextInput, _ body: (borrowing LoggedRequest) throws -> Void) throws {
-    guard let reading = try LineReading(input, options) else {
+    guard let reading = try LineReading(input, options, detection: detection.take()) else {
       report.emptyFiles.append(input.source)
       return
     }
@@ -144,8 +154,9 @@ public struct AccessLogReader: ~Copyable {
   private mutating func learn(from reading: LineReading) throws {
     let isFirst = objects.count == 0
     var (parts, answers) = (0, 0)
+    var (probe, request) = (LineInterpreter(), LoggedRequest())
     func study(bytes: Int) throws -> TokenLearning {
-      var (probe, request, learning) = (LineInterpreter(), LoggedRequest(), TokenLearning())
+      var learning = TokenLearning()
       for line in try reading.lines.sample(bytes: bytes) {
         line.withUnsafeBytes { line in
           guard reading.request(in: line, by: &probe, into: &request) == nil, request.status < 400 else { return }
@@ -157,7 +168,7 @@ public struct AccessLogReader: ~Copyable {
       }
       return learning
     }
-    var learning = try study(bytes: 1 << 18)
+    var learning = try study(bytes: isFirst ? 1 << 18 : 1 << 15)
     if isFirst { objects.rangesAreObjects = parts * 3 > answers }
     if learning.hasQuestions(for: keys, includingPaths: isFirst) { learning = try study(bytes: Self.learningBytes) }
     learning.apply(to: &keys, includingPaths: isFirst)

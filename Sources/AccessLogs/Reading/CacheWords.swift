@@ -9,14 +9,16 @@ enum CacheWords {
     // With several caches on the way there is an entry for each, the edge's last (Fastly's X-Cache, RFC 9211).
     if !sentences.contains(where: text.hasPrefix) { text = String(text.split(separator: ",").last ?? "") }
     // What follows is a reason or the name of a server.
-    text = String(text.split(separator: " from ").first ?? "")
+    if let from = text.withBytes({ $0.firstIndex(of: " from ") }) {
+      text = String(decoding: text.utf8.prefix(from), as: UTF8.self)
+    }
     if text.hasPrefix("cache miss") { return .miss }
     if ["1", "true", "yes"].contains(text) { return .hit }
     if ["0", "false", "no"].contains(text) { return .miss }
-    if ["synth", "pass", "pipe"].contains(where: text.contains) { return .unknown }
+    if ["synth", "pass", "pipe"].contains(where: text.has) { return .unknown }
     // `hitmiss` of Varnish: the object is known as one that cannot be stored. A hit in a shield is a miss at the edge.
-    if ["miss", "expired", "fwd=", "shieldhit", "_modified"].contains(where: text.contains) { return .miss }
-    if ["hit", "stale", "updating", "revalidated", "unmodified"].contains(where: text.contains) { return .hit }
+    if ["miss", "expired", "fwd=", "shieldhit", "_modified"].contains(where: text.has) { return .miss }
+    if ["hit", "stale", "updating", "revalidated", "unmodified"].contains(where: text.has) { return .hit }
     switch route {
     case "NONE": return .hit
     // Google's `cacheLookup` is true where the cache was asked.
@@ -30,11 +32,11 @@ enum CacheWords {
 
   /// Whether a field without a name holds a cache status: `MISS`, `TCP_HIT/200`, `MISS, HIT`, `BYPASS`.
   static func looksLikeOne(_ word: String) -> Bool {
-    guard word.utf8.count <= 120, word.utf8.first != UInt8(ascii: "/"), !word.contains("://") else { return false }
-    return word.lowercased().split { !$0.isLetter }.contains { words.contains($0) }
+    guard word.utf8.count <= 120, word.utf8.first != UInt8(ascii: "/"), !word.has("://") else { return false }
+    return word.asciiWords.contains(where: words.contains)
   }
 
-  private static let words: Set<Substring> = [
+  private static let words: Set<String> = [
     "hit", "miss", "expired", "stale", "updating", "revalidated", "bypass", "pass", "pipe", "synth", "hitpass",
     "hitmiss", "refreshhit", "dynamic", "tcp",
   ]

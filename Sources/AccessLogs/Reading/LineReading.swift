@@ -2,6 +2,8 @@ internal import TextFormats
 
 /// Reads the requests of one log, whose format may change on the way.
 final class LineReading {
+  typealias Detection = (wrapping: LogLines.Wrapping, format: LineFormat)
+
   let lines: LogLines
   /// The formats that were met, the first one first.
   private(set) var formats: [LineFormat]
@@ -16,12 +18,15 @@ final class LineReading {
   /// Bytes that are searched for a date that shows the order of day and month.
   private static let dateSearchBytes = 64 << 20
 
+  /// Bytes that are searched for the values of fields that are empty at first.
+  private static let valueSearchBytes = 2 << 20
+
   /// Detects wrapping and format; nil for a log without any request line.
   ///
   /// - Throws: `InputError` where no format reads the first lines.
-  init?(_ input: TextInput, _ options: LogOptions) throws {
+  init?(_ input: TextInput, _ options: LogOptions, detection: Detection? = nil) throws {
     let (text, isWhole) = try input.sample()
-    guard let (wrapping, detected) = try Self.detect(text, options) else {
+    guard let (wrapping, detected) = try detection ?? Self.detect(text, options) else {
       let content = LogLines.messages(of: text, wrapping: LogLines.Wrapping()).filter {
         !FormatRecognition.isBlank($0) && $0[0] != UInt8(ascii: "#") && $0 != Array("[]".utf8)
       }
@@ -35,9 +40,12 @@ final class LineReading {
     }
     var format = detected
     lines = LogLines(input, wrapping: wrapping)
-    if format.dateOrder == nil, format.dates(in: try lines.sample(limit: 1000)).contains(where: Self.dependsOnOrder) {
+    if format.dateOrder == nil, format.dates(in: try lines.sample(limit: 200)).contains(where: LogTime.dependsOnOrder) {
       let dates = format.dates(in: try lines.sample(bytes: Self.dateSearchBytes))
       format.dateOrder = dates.lazy.compactMap { $0.withBytes(DateOrder.init) }.first
+    }
+    if format.sources.contains(where: \.wasEmpty) {
+      RoleGuess.assignLateRoles(&format, lines: try lines.sample(bytes: Self.valueSearchBytes))
     }
     self.options = options
     formats = [format]
@@ -45,13 +53,7 @@ final class LineReading {
     cutters = [cutter]
   }
 
-  /// Whether a date is written with day and month as numbers before the year.
-  private static func dependsOnOrder(_ date: String) -> Bool {
-    let parts = date.prefix(6).split { $0 == "/" || $0 == "-" }
-    return parts.count >= 2 && parts.prefix(2).allSatisfy { $0.count <= 2 && Int($0) != nil }
-  }
-
-  static func detect(_ text: [UInt8], _ options: LogOptions) throws(InputError) -> (LogLines.Wrapping, LineFormat)? {
+  static func detect(_ text: [UInt8], _ options: LogOptions) throws(InputError) -> Detection? {
     var best: (wrapping: LogLines.Wrapping, format: LineFormat, lines: Int)?
     var failure: InputError?
     for wrapping in LogLines.wrappings(of: text) {

@@ -41,6 +41,12 @@ struct LogTime {
     return nil
   }
 
+  /// Whether a date is written with day and month as numbers before the year.
+  static func dependsOnOrder(_ date: String) -> Bool {
+    let parts = date.utf8.prefix(6).split { $0 == UInt8(ascii: "/") || $0 == UInt8(ascii: "-") }
+    return parts.count >= 2 && parts.prefix(2).allSatisfy { $0.count <= 2 && $0.allSatisfy { $0 &- 0x30 <= 9 } }
+  }
+
   /// Whether a text is a time in some order of day and month.
   static func isTime(_ text: UnsafeRawBufferPointer) -> Bool {
     var time = LogTime()

@@ -1,3 +1,5 @@
+internal import TextFormats
+
 /// Tells crawlers, monitors and scripts from players by their user agent.
 enum ProgramNames {
   /// What only players and their devices say.
@@ -13,18 +15,17 @@ enum ProgramNames {
   private static let beginnings = ["curl", "wget", "python", "pingdom", "uptime"]
 
   static func isProgram(_ agent: String) -> Bool {
-    var text = String(agent.prefix(600)).lowercased()
-    for (escape, character) in [("%2520", " "), ("%20", " "), ("%28", "("), ("%29", ")"), ("%2f", "/"), ("%3b", ";")] {
-      if text.utf8.contains(0x25) { text = text.replacing(escape, with: character) }
-    }
+    // CloudFront encodes some characters twice.
+    var text = PercentEncoding.decoded(PercentEncoding.decoded(String(decoding: agent.utf8.prefix(600), as: UTF8.self)))
+      .lowercased()
     // A crawler may pose as a browser or a player, but gives its address.
-    let hasAddress = text.contains("http:") || text.contains("https:") || text.contains("compatible;")
-    if !hasAddress && players.contains(where: text.contains) { return false }
+    let hasAddress = text.has("http:") || text.has("https:") || text.has("compatible;")
+    if !hasAddress && players.contains(where: text.has) { return false }
     // The first comment of a browser names the device, which may be a Cubot.
-    if text.hasPrefix("mozilla/"), let close = text.firstIndex(of: ")"), text[..<close].contains("android") {
+    if text.hasPrefix("mozilla/"), let close = text.firstIndex(of: ")"), String(text[..<close]).has("android") {
       text = String(text[close...])
     }
-    return text.split { !$0.isLetter }.contains { word in
+    return text.asciiWords.contains { word in
       word != "cubot" && (endings.contains(where: word.hasSuffix) || beginnings.contains(where: word.hasPrefix))
     }
   }
@@ -32,8 +33,8 @@ enum ProgramNames {
   /// Whether a field without a name holds a user agent.
   static func looksLikeAgent(_ value: String) -> Bool {
     guard let first = value.utf8.first, (first | 0x20) &- 0x61 < 26, !value.hasPrefix("http") else { return false }
-    let text = value.prefix(200).lowercased()
+    let text = value.lowercased()
     return text.hasPrefix("mozilla")
-      || text.contains("/") && !text.contains(" http/") && players.contains(where: text.contains)
+      || text.has("/") && !text.has(" http/") && players.contains(where: text.has)
   }
 }

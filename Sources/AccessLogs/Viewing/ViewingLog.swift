@@ -73,19 +73,7 @@ public struct ViewingLog: ~Copyable {
   private var files: [(name: String, site: String)] = []
   private var leftOut = LeftOutLines()
   private var notes: [String] = []
-  /// How each log begins.
-  private var beginnings: [(path: String, requests: [FirstRequest])] = []
-
-  /// One of the first requests of a log.
-  private struct FirstRequest: Equatable {
-    let begin: Int64
-    let bytes: Int64
-    let client: Int32
-    let object: Int32
-  }
-
-  /// Requests by which a log is known again.
-  private static let longestBeginning = 100
+  private var beginnings = LogBeginnings()
 
   /// Nothing read yet; without a format it is recognised.
   public init(format: LineFormat? = nil) { reader = AccessLogReader(format: format) }
@@ -113,12 +101,14 @@ public struct ViewingLog: ~Copyable {
     let number = name.map { name in sites.firstIndex(of: name) ?? sites.count }
     var requests = self.requests
     var leftOut = self.leftOut
+    var beginnings = self.beginnings
     self.requests = []
     try reader.read(input) { request in
       if request.status >= 400 && !request.isAborted {
         leftOut.add(.failed, example: "status \(request.status)")
         return
       }
+      beginnings.note(request)
       requests.append(
         Request(
           begin: request.begin, bytes: request.bytes, duration: Int32(clamping: request.duration),
@@ -132,12 +122,10 @@ public struct ViewingLog: ~Copyable {
     guard self.requests.count > first else { return }
     if let name, number == sites.count { sites.append(name) }
     if let format = reader.format?.name, !formats.contains(format) { formats.append(format) }
-    let beginning = self.requests[first...].prefix(Self.longestBeginning).map {
-      FirstRequest(begin: $0.begin, bytes: $0.bytes, client: $0.client, object: $0.object)
-    }
     putInOrder(from: first, input.source)
     if number == nil { nameSites(from: first, input.source) }
-    try refuseCopy(input.source, beginning)
+    try beginnings.end(input.source)
+    self.beginnings = beginnings
   }
 
   /// Brings the requests of the last log into the order in which each client made them, and learns their addresses.
@@ -153,17 +141,6 @@ public struct ViewingLog: ~Copyable {
       latest[client] = Self.begin(request.begin, lasting: Int64(request.duration), after: latest[client])
       requests[index].begin = latest[client]
     }
-  }
-
-  /// Refuses a log that begins like one before: whoever gives `edge.log*` easily gives a log beside its packed copy, and all
-  /// of its viewers would count twice.
-  private mutating func refuseCopy(_ path: String, _ beginning: [FirstRequest]) throws(InputError) {
-    guard !beginning.isEmpty else { return }
-    if let other = beginnings.first(where: { zip($0.requests, beginning).allSatisfy { $0 == $1 } }) {
-      throw InputError(
-        InputPlace(source: path), "it begins with the same requests as \(other.path)", suggestion: "give each log once")
-    }
-    beginnings.append((path, beginning))
   }
 
   /// When a request began, as far as its line tells.

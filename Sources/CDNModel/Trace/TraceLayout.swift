@@ -15,7 +15,7 @@ struct TraceLayout {
     "objid", "objectid", "cachekey", "key", "object", "obj", "id", "name", "contentid", "url", "uri", "path", "lbn",
   ]
   private static let sizeNames = [
-    "objsize", "objectsize", "size", "bytes", "length", "sizebytes", "objectsizebytes", "responsesize", "valuesize",
+    "objsize", "objectsize", "size", "bytes", "length", "sizebytes", "objectsizebytes", "responsesize", "timesize",
     "contentlength", "filesize",
   ]
   /// Names that are certainly none of the three.
@@ -51,13 +51,13 @@ struct TraceLayout {
     columns = TraceColumns(time: chosen[0], id: chosen[1] ?? 2, size: chosen[2])
     var unit = ""
     if let time = columns.time {
-      let values = table.layout.rows.compactMap { time <= $0.count ? $0[time - 1] : nil }
-      dateOrder = values.lazy.compactMap { Array($0.utf8).withUnsafeBytes(DateOrder.init) }.first
+      let times = table.layout.rows.compactMap { time <= $0.count ? $0[time - 1] : nil }
+      dateOrder = times.lazy.compactMap { Array($0.utf8).withUnsafeBytes(DateOrder.init) }.first
       let name = time <= keys.count && Self.timeNames.contains(keys[time - 1]) ? keys[time - 1] : ""
       let stated =
         given?.timeUnitsPerSecond ?? ["ms": 1e3, "us": 1e6, "ns": 1e9][name == "ts" ? "" : String(name.suffix(2))]
       // Times since 1970 show their unit by their digits.
-      let first = values.first.flatMap { Double($0) } ?? 0
+      let first = times.first.flatMap { Double($0) } ?? 0
       let shown: Double? = [1e3, 1e6, 1e9].first { (9e8..<4.2e9).contains(first / $0) }
       unitsPerSecond = stated ?? shown ?? 1
       if stated == nil && shown != nil { isGuess[0] = true }

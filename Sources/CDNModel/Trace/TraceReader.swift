@@ -50,8 +50,9 @@ public struct TraceReader: Sendable {
       let start = try stream.peek(4096)
       try ForeignFormat.refuse(start, source: path)
       isBinary = TextEncoding(start: start) == nil
-      if !isBinary, givenColumns == nil, try input.sample().text.withUnsafeBytes(AccessLogReader.recognises) {
-        return try readLogs([path], opened: input)
+      var logs = AccessLogReader(logOptions)
+      if !isBinary, givenColumns == nil, try logs.recognises(input) {
+        return try readLogs([path], opened: input, by: logs)
       }
     }
     if logOptions.key != nil {
@@ -90,13 +91,20 @@ public struct TraceReader: Sendable {
   /// Reads access logs of one cache: what it had to answer, in the order in which it was asked.
   ///
   /// - Parameter opened: the first log, if it is already open.
-  package func readLogs(_ paths: [String], opened: TextInput? = nil) throws -> RequestTrace {
-    var reader = AccessLogReader(logOptions)
+  package func readLogs(_ paths: [String], opened: TextInput? = nil, by given: consuming AccessLogReader? = nil) throws
+    -> RequestTrace
+  {
+    var reader = given ?? AccessLogReader(logOptions)
     reader.progress = progress
     let source = paths.first ?? ""
     var requests = LoggedTrace(name: Self.name(of: source), limit: limit ?? .max, keepsTimes: keepsTimes)
+    var beginnings = LogBeginnings()
     for (index, path) in paths.enumerated() {
-      try reader.read((index == 0 ? opened : nil) ?? TextInput(path: path)) { request in requests.append(request) }
+      try reader.read((index == 0 ? opened : nil) ?? TextInput(path: path)) { request in
+        if paths.count > 1 { beginnings.note(request) }
+        requests.append(request)
+      }
+      try beginnings.end(path)
     }
     let trace = try requests.finish(reader.objects)
     let skipped = reader.leftOut.adding(requests.leftOut)

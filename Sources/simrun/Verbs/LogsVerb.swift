@@ -49,7 +49,8 @@ enum LogsVerb {
         throw invocation.error(name, error.diagnostics[0].message, suggestion: error.diagnostics[0].suggestion)
       }
     }
-    var options = LogOptions(format: invocation.text("format").flatMap(LineFormat.named))
+    var options = LogOptions(
+      format: invocation.isGiven("format") ? invocation.text("format").flatMap(LineFormat.named) : nil)
     if let notation = invocation.text("log-format") { options.format = try LineFormat(notation: notation) }
     if hasColumns { options.columns = try parsed("columns", LogColumns.init) }
     options.key = try parsed("cache-key", CacheKeyChoice.init)
