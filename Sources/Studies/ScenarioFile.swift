@@ -23,6 +23,7 @@ public struct ScenarioFile: Sendable {
   package let notes: [String]
   /// SHA-256 of the tables that it names; `nil` where it names none.
   private let tableFingerprint: String?
+  private let tableTexts: [String: [UInt8]]
   /// The text with overrides, from which configurations of a comparison are made.
   let document: JSONText
 
@@ -40,7 +41,7 @@ public struct ScenarioFile: Sendable {
   public func with(_ overrides: [ScenarioOverride]) throws -> ScenarioFile {
     var document = self.document
     for override in overrides { try document.set(path: override.path, to: override.value, origin: override.origin) }
-    var file = try ScenarioFile(path: path, document: document)
+    var file = try ScenarioFile(path: path, document: document, tableTexts: tableTexts)
     file.scenario.duration = min(file.scenario.duration, scenario.duration)
     return file
   }
@@ -62,13 +63,14 @@ public struct ScenarioFile: Sendable {
     return file
   }
 
-  private init(path: String, document: JSONText) throws {
-    var tables = try ScenarioTables(document, beside: path)
+  private init(path: String, document: JSONText, tableTexts: [String: [UInt8]] = [:]) throws {
+    var tables = try ScenarioTables(document, beside: path, texts: tableTexts)
     var scenario = try SettingsDecoder.decode(Scenario.self, from: tables.counted)
     try tables.fill(&scenario)
     tableFingerprint = tables.fingerprint
     var notes: [String] = []
     edgeTrace = try Self.edgeTrace(of: scenario, beside: path, in: document, notes: &notes)
+    self.tableTexts = tables.texts
     self.path = path
     self.document = document
     self.scenario = scenario
