@@ -74,20 +74,25 @@ let package = Package(
     .systemLibrary(name: "CGSL", pkgConfig: "gsl", providers: [.apt(["libgsl-dev"])]),
     .systemLibrary(name: "CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
     .systemLibrary(name: "CZstd", pkgConfig: "libzstd", providers: [.apt(["libzstd-dev"])]),
+    .systemLibrary(name: "CBzip2", providers: [.apt(["libbz2-dev"])]),
+    .systemLibrary(name: "CLzma", pkgConfig: "liblzma", providers: [.apt(["liblzma-dev"])]),
     .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
+    .systemLibrary(name: "CExpat", pkgConfig: "expat", providers: [.apt(["libexpat1-dev"])]),
     .systemLibrary(name: "CPrefetch"),
     .systemLibrary(name: "CBLAS", pkgConfig: "openblas", providers: [.apt(["libopenblas-dev"])]),
 
     // Loops over bytes for which processors have instructions that Swift does not reach; plain C, no flags.
     .target(name: "CIntegerKernels"),
+    // For executables only: keeps OpenBLAS from starting threads.
+    .target(name: "CBLASStartup"),
 
     // Ground floor: the clock, and the text that people write.
     module("SimEngine", ["CGSL"]),
-    module("TextFormats", ["CZlib", "CZstd"]),
+    module("TextFormats", ["CZlib", "CZstd", "CBzip2", "CLzma"]),
     coldModule("Arguments", ["TextFormats"]),
 
     // Formats and numerics: know no clock.
-    module("MediaFormats", ["TextFormats"], whenTested: unoptimised),
+    module("MediaFormats", ["TextFormats", "CExpat"], whenTested: unoptimised),
     module("AccessLogs", ["TextFormats"]),
     module("QuantEval", ["SimEngine", "TextFormats", "CBLAS", "CIntegerKernels", "CZlib"]),
 
@@ -145,7 +150,7 @@ let package = Package(
       ], whenTested: unoptimised),
 
     // What commands share, and the commands of QuantEval.
-    coldModule("Commands", ["Arguments", "Reporting"]),
+    coldModule("Commands", ["Arguments", "Reporting", "TextFormats"]),
     coldModule(
       "QuantCommands",
       [
@@ -159,13 +164,14 @@ let package = Package(
         "Arguments", "Commands", "QuantCommands", "Fitting", "Studies", "Reporting", "Findings", "Platform",
         "Scenarios",
         "NetModel", "CDNModel", "ClusterModel", "PlayerModel", "MediaFormats", "AccessLogs", "TextFormats", "SimEngine",
+        "CBLASStartup",
       ],
       swiftSettings: executableSettings + cold),
     .executableTarget(
       name: "simbench",
       dependencies: [
         "SimEngine", "NetModel", "CDNModel", "ClusterModel", "PlayerModel", "MediaFormats", "AccessLogs", "QuantEval",
-        "Reporting", "ReferenceData", "TextFormats",
+        "Reporting", "ReferenceData", "TextFormats", "CBLASStartup",
       ],
       path: "Benchmarks/simbench",
       swiftSettings: executableSettings),

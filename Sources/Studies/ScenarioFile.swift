@@ -19,8 +19,11 @@ public struct ScenarioFile: Sendable {
   public let pattern: SegmentPattern
   /// The capacity trace that edge links follow, if it names one.
   public let edgeTrace: CapacityTrace?
+  /// How its trace was read, for the user.
+  package let notes: [String]
   /// SHA-256 of the tables that it names; `nil` where it names none.
   private let tableFingerprint: String?
+  private let tableTexts: [String: [UInt8]]
   /// The text with overrides, from which configurations of a comparison are made.
   let document: JSONText
 
@@ -29,7 +32,7 @@ public struct ScenarioFile: Sendable {
   /// - Parameter overrides: values to replace, each with the words that asked for it, for messages.
   /// - Throws: `FileError` where a file is missing, `InputError` with every finding about the scenario or its media.
   public init(path: String, overrides: [ScenarioOverride] = []) throws {
-    var document = try JSONText(readingFile: path)
+    var document = try JSONText(readingFile: path, limit: InputLimits.scenarioBytes)
     for override in overrides { try document.set(path: override.path, to: override.value, origin: override.origin) }
     try self.init(path: path, document: document)
   }
@@ -38,7 +41,7 @@ public struct ScenarioFile: Sendable {
   public func with(_ overrides: [ScenarioOverride]) throws -> ScenarioFile {
     var document = self.document
     for override in overrides { try document.set(path: override.path, to: override.value, origin: override.origin) }
-    var file = try ScenarioFile(path: path, document: document)
+    var file = try ScenarioFile(path: path, document: document, tableTexts: tableTexts)
     file.scenario.duration = min(file.scenario.duration, scenario.duration)
     return file
   }
@@ -60,16 +63,19 @@ public struct ScenarioFile: Sendable {
     return file
   }
 
-  private init(path: String, document: JSONText) throws {
-    var tables = try ScenarioTables(document, beside: path)
+  private init(path: String, document: JSONText, tableTexts: [String: [UInt8]] = [:]) throws {
+    var tables = try ScenarioTables(document, beside: path, texts: tableTexts)
     var scenario = try SettingsDecoder.decode(Scenario.self, from: tables.counted)
     try tables.fill(&scenario)
     tableFingerprint = tables.fingerprint
-    edgeTrace = try Self.edgeTrace(of: scenario, beside: path, in: document)
+    var notes: [String] = []
+    edgeTrace = try Self.edgeTrace(of: scenario, beside: path, in: document, notes: &notes)
+    self.tableTexts = tables.texts
     self.path = path
     self.document = document
     self.scenario = scenario
     pattern = try scenario.kind == .platform ? Self.pattern(of: scenario, document, path: path) : .none
+    self.notes = notes
   }
 
   /// Measures the ladder that a scenario names.
@@ -77,10 +83,14 @@ public struct ScenarioFile: Sendable {
     let manifest = Self.path(of: scenario.catalog.manifest, beside: path)
     let place = document.root["catalog"]?["manifest"]?.place ?? InputPlace(source: path, path: "catalog.manifest")
     var pattern = try reading(askedForBy: place) {
-      if Presentation.isManifest(head: try InputFile.bytes(manifest)) {
-        return try SegmentPattern(ladder: try MediaLadder(manifest: manifest), source: manifest)
+      let text = try InputFile.text(manifest)
+      guard Presentation.isManifest(head: text) else {
+        return try SegmentPattern(title: try PlayTitle(text: text, path: manifest))
       }
-      return try SegmentPattern(title: try PlayTitle(path: manifest))
+      let ladder = try MediaLadder(text: text, manifest: manifest)
+      let own = [ladder.isMeasured ? nil : ladder.sizeNote, P1203Session.codecNote(for: ladder)].compactMap(\.self)
+      for note in own + ladder.notes { InputWarnings.post(InputPlace(source: manifest), note) }
+      return try SegmentPattern(ladder: ladder, source: manifest, keepsOrder: !scenario.catalog.rungs.isEmpty)
     }
     if let media = scenario.ingest?.chunks.media, !media.isEmpty {
       let place = document.root["ingest"]?["chunks"]?["media"]?.place ?? InputPlace(source: path)
@@ -130,12 +140,17 @@ public struct ScenarioFile: Sendable {
   }
 
   private static func edgeTrace(
-    of scenario: Scenario, beside path: String, in document: JSONText
+    of scenario: Scenario, beside path: String, in document: JSONText, notes: inout [String]
   ) throws -> CapacityTrace? {
     let name = scenario.network.edgeTrace
     guard !name.isEmpty else { return nil }
     let place = document.root["network"]?["edge_trace"]?.place ?? InputPlace(source: path, path: "network.edge_trace")
-    let trace = try reading(askedForBy: place) { try CapacityTrace.read(file: Self.path(of: name, beside: path)) }
+    let units = try TraceUnits(scenario.network.edgeTraceUnits)
+    let recorded = try reading(askedForBy: place) {
+      try ThroughputTrace(path: Self.path(of: name, beside: path), units: units)
+    }
+    notes.append("\(recorded.source): \(recorded.summary), scaled to network.edge_link")
+    let trace = try CapacityTrace(recorded)
     guard trace.meanCapacity > .zero else { throw InputError(place, "the trace has no capacity at any time") }
     return trace
   }

@@ -21,7 +21,7 @@ enum Simrun {
       SwarmVerb.verb,
       FingerprintVerb.verb, ValidateVerb.verb, ExplainVerb.verb, MetricsVerb.verb,
       SchemaVerb.verb, QueueingVerb.verb, NetworkVerbs.verb, MediaVerbs.verb, CacheVerb.verb, FitVerb.verb,
-      PlayVerb.verb, QoEVerb.verb, PipelineVerb.verb,
+      LogsVerb.verb, PlayVerb.verb, QoEVerb.verb, PipelineVerb.verb,
       ClusterVerbs.verb, QuantVerbs.verb, DoctorVerb.verb, ShellVerbs.completions, ShellVerbs.manual,
     ],
     verbForFiles: "run",
@@ -55,7 +55,7 @@ enum Simrun {
       VerbAction(path: ["media", "check"], run: MediaVerbs.check),
       VerbAction(path: ["media", "init"], run: MediaVerbs.initialize),
       VerbAction(path: ["media", "ladder"], run: MediaVerbs.ladder), VerbAction(path: ["cache"], run: CacheVerb.run),
-      VerbAction(path: ["fit"], run: FitVerb.run),
+      VerbAction(path: ["fit"], run: FitVerb.run), VerbAction(path: ["logs"], run: LogsVerb.run),
       VerbAction(path: ["cache", "generate"], run: CacheGenerateVerb.run),
       VerbAction(path: ["play"], run: PlayVerb.run), VerbAction(path: ["qoe"], run: QoEVerb.run),
       VerbAction(path: ["pipeline"], run: PipelineVerb.run),
@@ -83,7 +83,7 @@ enum Simrun {
         guard let action = actions.first(where: { $0.path == invocation.verb }) else {
           preconditionFailure("the verb \(invocation.verb) has no action")
         }
-        let status = try action.run(invocation)
+        let status = try showingInputWarnings { try action.run(invocation) }
         try flushOutput()
         return status
       }

@@ -1,24 +1,32 @@
 import TextFormats
 
 extension MediaCheck {
-  /// Checks that need the manifest alone: HLS target durations and the advisory counts of Smooth Streaming.
+  /// Checks that need the manifest alone: HLS target durations, the advisory counts of Smooth Streaming, and the parts of
+  /// a DASH manifest that could not be used.
   mutating func checkPlaylists(_ presentation: Presentation, manifest path: String) {
     switch presentation.format {
     case .hls:
-      var paths = presentation.tracks.flatMap { track in
+      let children = presentation.tracks.flatMap { track in
         track.kind == .subtitles ? [] : track.representations.compactMap { $0.playlist?.uri }
-      }.compactMap { try? folder.path($0) }
-      if paths.isEmpty { paths = [path] }
-      for path in paths { checkTargetDuration(path) }
+      }
+      if children.isEmpty { checkTargetDuration(path, HLSVariables()) }
+      for uri in children {
+        guard let path = try? folder.path(uri) else { continue }
+        checkTargetDuration(path, HLSVariables(importing: presentation.variables, uri: uri))
+      }
     case .smooth: checkChunkCounts(presentation, path)
-    case .dash: break
+    case .dash:
+      for line in presentation.omissions.lines {
+        report(.note, .manifest, Representation(id: "", bandwidth: 0), nil, path, line)
+      }
     }
   }
 
   /// No segment, rounded to whole seconds, may last longer than the target (RFC 8216 section 4.3.3.1).
-  private mutating func checkTargetDuration(_ path: String) {
-    guard let bytes = try? MediaBytes(path: path),
-      let playlist = try? HLSMediaPlaylist(text: bytes.copy(0..<bytes.count), source: path)
+  private mutating func checkTargetDuration(_ path: String, _ variables: HLSVariables) {
+    var variables = variables
+    guard let lines = try? HLSLine.lines(Presentation.text(ofManifest: path), source: path, variables: &variables),
+      let playlist = try? HLSMediaPlaylist(lines: lines, source: path)
     else { return }
     for (index, segment) in playlist.segments.enumerated()
     where HLSWriter.rounded(segment.duration) > playlist.targetDuration {
