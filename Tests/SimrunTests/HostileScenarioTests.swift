@@ -180,11 +180,10 @@ struct HostileScenarioTests {
     try expectRefused(twice, atLeast: 10)
   }
 
-  @Test("files that are cut off, or are no plain UTF-8, are refused")
+  @Test("files that are cut off or have damaged bytes are refused")
   func bytes() throws {
     let text = Data(good.text.utf8)
     var files = stride(from: 0, to: text.count - 2, by: 60).map { text.prefix($0) }
-    files.append(Data([0xEF, 0xBB, 0xBF]) + text)
     for place in stride(from: 5, to: text.count, by: 211) {
       var spoilt = text
       spoilt[place] = 0

@@ -131,8 +131,10 @@ struct FormatRecognition {
 
   /// A table, whose header names its columns or which has none.
   private func table() -> LineFormat? {
+    // Searching for a layout is slow, and lines of nginx and its like have none.
+    if columns == nil && content.prefix(20).allSatisfy({ $0.has(" \"GET /") }) { return nil }
     let hints = TableLayout.Hints(allowsBareData: true) { FieldNames.role(of: $0) != nil || columns?.names($0) == true }
-    let layout = TableLayout(sample: Array(all.prefix(100).joined(separator: [0x0A])), isWholeInput: false, hints)
+    let layout = TableLayout(sample: Array(all.prefix(50).joined(separator: [0x0A])), isWholeInput: false, hints)
     let width =
       layout.names.isEmpty ? layout.rows.dropFirst(layout.rows.count / 2).first?.count ?? 0 : layout.names.count
     guard (2...1000).contains(width), layout.delimiter != 0x20 || !layout.names.isEmpty else { return nil }

@@ -160,7 +160,7 @@ public struct AccessLogReader: ~Copyable {
       for line in try reading.lines.sample(bytes: bytes) {
         line.withUnsafeBytes { line in
           guard reading.request(in: line, by: &probe, into: &request) == nil, request.status < 400 else { return }
-          learning.note(request, probe.address)
+          if bytes > 1 << 18 || answers < 400 { learning.note(request, probe.address) }
           answers += 1
           parts += request.rangeStart > 0 ? 1 : 0
           if isFirst { report.addExample(request, probe, reading.cutter.slices) }

@@ -38,6 +38,8 @@ final class LineCutter {
     var continues: Bool
     /// Whether it may hold blanks at the end of a line.
     var isFreeText: Bool
+    /// Whether the next occurrence of `first` ends it.
+    var isSimple: Bool
     var isNumber: Bool
     var isWhole: Bool
   }
@@ -94,6 +96,7 @@ final class LineCutter {
           continues: continues && index > 0,
           isFreeText: [.agent, .cache, .time, .requestLine].contains(role) || slotsBySource && source.name.isEmpty
             || format.sources.dropLast().last?.end.contains(0x20) == false,
+          isSimple: source.end.count == 1 && source.end != [0x22] && !continues && !format.isPadded,
           isNumber: isWhole || (FieldRole.durations + [.time]).contains(role), isWhole: isWhole))
       texts += source.end
       for depth in source.path.indices where slotsBySource || role != .ignored {
@@ -147,6 +150,15 @@ final class LineCutter {
     if position > 0 && !line.starts(with: ends[..<position]) { return false }
     var start = position
     for step in steps {
+      // Most fields end in one byte, within the next sixteen.
+      if step.isSimple, let end = LineCutter.nearIndex(of: step.first, in: line, from: position),
+        end == position || line[end &- 1] != 0x2C
+      {
+        start = position
+        slots[Int(step.slot)] = UnsafeRawBufferPointer(start: base + start, count: end &- start)
+        position = end &+ 1
+        continue
+      }
       while isPadded && position < line.count && line[position] == 0x20 && step.first != 0x22 { position += 1 }
       if !step.continues { start = position }
       if step.endCount == 0 {
@@ -172,7 +184,10 @@ final class LineCutter {
   ) -> Int? {
     var position = start
     while position < line.count {
-      guard let index = LineCutter.index(of: step.first, in: line, from: position) else { return nil }
+      let found =
+        step.first == 0x22 || step.isSimple
+        ? farIndex(of: step.first, in: line, from: position) : index(of: step.first, in: line, from: position)
+      guard let index = found else { return nil }
       // Apache writes a quote inside of a field as \", nginx as \x22: neither ends it.
       // A list of addresses or times goes on after a comma and a blank.
       let before = index > start ? line[index &- 1] : 0
@@ -185,25 +200,33 @@ final class LineCutter {
   }
 
   /// The next place of a byte.
-  ///
-  /// Most fields are short, so two words of eight bytes are looked at before the library is called: x - 1 borrows into the
-  /// highest bit of a byte only where x is 0 (Mycroft), or above such a byte.
   @inline(__always)
   static func index(of byte: UInt8, in line: UnsafeRawBufferPointer, from start: Int) -> Int? {
+    nearIndex(of: byte, in: line, from: start) ?? farIndex(of: byte, in: line, from: start)
+  }
+
+  /// The place of a byte among the next sixteen; nil also where fewer are left.
+  ///
+  /// This is faster than a call of the library: x - 1 borrows into the highest bit of a byte only where x is 0 (Mycroft),
+  /// or above such a byte.
+  @inline(__always)
+  private static func nearIndex(of byte: UInt8, in line: UnsafeRawBufferPointer, from start: Int) -> Int? {
+    guard start &+ 16 <= line.count, let base = line.baseAddress else { return nil }
+    func matches(at position: Int) -> UInt64 {
+      let word =
+        UInt64(littleEndian: (base + position).loadUnaligned(as: UInt64.self)) ^ UInt64(byte) &* 0x0101_0101_0101_0101
+      return (word &- 0x0101_0101_0101_0101) & ~word & 0x8080_8080_8080_8080
+    }
+    let first = matches(at: start)
+    if first != 0 { return start &+ first.trailingZeroBitCount &>> 3 }
+    let second = matches(at: start &+ 8)
+    return second == 0 ? nil : start &+ 8 &+ second.trailingZeroBitCount &>> 3
+  }
+
+  @inline(__always)
+  private static func farIndex(of byte: UInt8, in line: UnsafeRawBufferPointer, from start: Int) -> Int? {
     guard let base = line.baseAddress else { return nil }
-    var position = start
-    if start + 16 <= line.count {
-      let pattern = UInt64(byte) &* 0x0101_0101_0101_0101
-      for _ in 0..<2 {
-        let word = UInt64(littleEndian: base.loadUnaligned(fromByteOffset: position, as: UInt64.self)) ^ pattern
-        let found = (word &- 0x0101_0101_0101_0101) & ~word & 0x8080_8080_8080_8080
-        if found != 0 { return position + found.trailingZeroBitCount >> 3 }
-        position += 8
-      }
-    }
-    return memchr(base + position, Int32(byte), line.count - position).map {
-      $0 - UnsafeMutableRawPointer(mutating: base)
-    }
+    return memchr(base + start, Int32(byte), line.count &- start).map { UnsafeRawPointer($0) - base }
   }
 
   @inline(__always)

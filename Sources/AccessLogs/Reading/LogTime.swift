@@ -50,7 +50,7 @@ struct LogTime {
   /// Whether a text is a time in some order of day and month.
   static func isTime(_ text: UnsafeRawBufferPointer) -> Bool {
     var time = LogTime()
-    return time.read(text) != nil || time.ambiguousDate != nil || serialDate(text) != nil
+    return time.read(text) != nil || time.ambiguousDate != nil || text.count >= 10 && serialDate(text) != nil
   }
 
   /// Whether a text is a time between 2000 and 2100, with a time of day.
@@ -63,7 +63,8 @@ struct LogTime {
 
   /// Days since 30 December 1899 between 2000 and 2100, as a spreadsheet stores a time.
   static func serialDate(_ text: UnsafeRawBufferPointer) -> Int64? {
-    guard text.count >= 10, text[5] == UInt8(ascii: "."), let days = Double(String(decoding: text, as: UTF8.self)),
+    guard text.count == 5 || text.count > 5 && text[5] == UInt8(ascii: "."),
+      let days = Double(String(decoding: text, as: UTF8.self)),
       (36526..<73051).contains(days)
     else { return nil }
     return Int64(((days - 25569) * 86_400_000).rounded()) * 1000
@@ -90,7 +91,18 @@ struct LogTime {
 
   /// Day and time of day from fields of their own.
   mutating func read(day: UnsafeRawBufferPointer, clock: UnsafeRawBufferPointer, order: DateOrder?) -> Int64? {
+    // Many lines share a second.
+    let isShort = day.count == 10 && clock.count == 8 && order == nil
+    var words = lastText
+    if isShort {
+      words = (
+        day.loadUnaligned(as: UInt64.self), day.loadUnaligned(fromByteOffset: 2, as: UInt64.self),
+        clock.loadUnaligned(as: UInt64.self), 0
+      )
+      if words == lastText, let lastValue { return lastValue }
+    }
     guard let day = written(day, order), let clock = DateText.readTimeOfDay(clock) else { return nil }
+    if isShort { (lastText, lastValue) = (words, day + clock) }
     return day + clock
   }
 

@@ -83,13 +83,19 @@ public struct NameTable: Sendable {
   public static func hash(_ bytes: UnsafeRawBufferPointer, seed: UInt64 = 0) -> UInt64 {
     var state = seed ^ 0xA076_1D64_78BD_642F
     var position = 0
-    while position + 8 <= bytes.count {
+    while position &+ 8 <= bytes.count {
       state = fold(
         state ^ UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: position, as: UInt64.self)),
         0xE703_7ED1_A0B4_28DB)
-      position += 8
+      position &+= 8
     }
     var rest: UInt64 = 0
+    if position > 0 {
+      // The last bytes in one load, the earliest highest.
+      let word = UInt64(bigEndian: bytes.loadUnaligned(fromByteOffset: bytes.count &- 8, as: UInt64.self))
+      rest = word & (1 &<< UInt64(truncatingIfNeeded: 8 &* (bytes.count &- position)) &- 1)
+      position = bytes.count
+    }
     while position < bytes.count {
       rest = (rest << 8) ^ UInt64(bytes[position])
       position += 1

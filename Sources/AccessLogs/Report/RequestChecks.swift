@@ -7,7 +7,7 @@ struct RequestSample {
 
   @inline(__always)
   mutating func note(_ request: LoggedRequest) {
-    if requests.count < 20_000 && request.status < 400 { requests.append(request) }
+    if requests.count < 5000 && request.status < 400 { requests.append(request) }
   }
 }
 
@@ -59,7 +59,7 @@ struct RequestChecks {
       return warn(
         "no field holds the bytes that were sent", "name it with --columns bytes=COLUMN, or give --log-format")
     }
-    let sizes = sample.requests.prefix(2000).filter {
+    let sizes = sample.requests.prefix(500).filter {
       $0.status != 304 && FileEnding.isMedia(objects.names.name(Int($0.object)))
     }
     .map(\.bytes).sorted()

@@ -99,6 +99,11 @@ struct TextTraceParser {
     for byte in text {
       let digit = byte &- 0x30
       if digit > 9 { return nil }
+      // Nineteen digits cannot overflow.
+      if text.count <= 19 {
+        value = value &* 10 &+ UInt64(digit)
+        continue
+      }
       let (product, overflow) = value.multipliedReportingOverflow(by: 10)
       let (sum, carry) = product.addingReportingOverflow(UInt64(digit))
       if overflow || carry { return nil }

@@ -142,7 +142,7 @@ private struct LogColumns {
   ) throws(InputError) -> PlayerLog.Request? {
     let last = previous?.sentSeconds ?? 0
     if live != nil, let outcome, row[outcome] == "not found" { return nil }
-    let keys = cmcd.map { CMCDKeys(row[$0]) }
+    let keys = cmcd.map { CMCDKeys(row[$0].filter { !$0.isWhitespace }) }
     if let type = keys?["ot"], type != "v", type != "av" { return nil }
     func seconds(_ column: Int, from least: Double) throws(InputError) -> Double {
       let value = try row.double(column)

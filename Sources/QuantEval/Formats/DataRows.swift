@@ -65,10 +65,10 @@ public struct DataRows: Sendable {
     var label: Int?
     if let name = columns.label { label = try column(name) }
     let width = rowShape.reduce(1, *)
-    guard last >= first, last - first + 1 == width else {
+    guard abs(last - first) + 1 == width else {
       throw InputError(
         reader.header.place,
-        "the columns \(columns.features.first) to \(columns.features.last) are \(last - first + 1), the model's input "
+        "the columns \(columns.features.first) to \(columns.features.last) are \(abs(last - first) + 1), the model's input "
           + "\(rowShape) has \(width)")
     }
     var values: [Float] = []
@@ -76,7 +76,7 @@ public struct DataRows: Sendable {
     var count = 0
     while let row = try reader.next() {
       if let split, row[split].lowercased() != columns.split?.lowercased() { continue }
-      for index in first...last {
+      for index in stride(from: first, through: last, by: first <= last ? 1 : -1) {
         let value = try row.double(index)
         let scaled = Float(value * columns.scale)
         guard scaled.isFinite else {

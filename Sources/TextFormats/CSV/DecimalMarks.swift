@@ -30,7 +30,7 @@ package struct DecimalMarks: Sendable {
     var found: [(point: Bool, comma: Bool)] = []
     for row in rows {
       while found.count < row.count { found.append((false, false)) }
-      for (column, cell) in row.enumerated() {
+      for (column, cell) in row.enumerated() where cell.utf8.contains(where: { $0 == Self.point || $0 == Self.comma }) {
         guard let number = WrittenNumber(cell), number.isQuantity, let mark = number.certainMark else { continue }
         if mark == Self.point { found[column].point = true } else { found[column].comma = true }
         seen.insert(mark)
@@ -61,7 +61,7 @@ package struct DecimalMarks: Sendable {
 
   /// Whether a cell is a number in any of the spellings.
   package static func isNumber(_ cell: String) -> Bool {
-    WrittenNumber(cell).flatMap { Double($0.text(decimalMark: $0.certainMark)) } != nil
+    UInt64(cell) != nil || WrittenNumber(cell).flatMap { Double($0.text(decimalMark: $0.certainMark)) } != nil
   }
 
   /// The error for a cell that is `ambiguous`.

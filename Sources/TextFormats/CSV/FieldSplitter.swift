@@ -18,7 +18,7 @@ package struct FieldSplitter: ~Copyable {
   package let delimiter: UInt8
   /// Whether blanks around cells are dropped.
   private let trims: Bool
-  private var storage = UnsafeMutableBufferPointer<UnsafeRawBufferPointer>.allocate(capacity: 64)
+  private var storage = UnsafeMutableBufferPointer<UnsafeRawBufferPointer>.allocate(capacity: 128)
   private var count = 0
   /// Holds the cells whose doubled quotes were undone.
   private var scratch = UnsafeMutableRawBufferPointer(start: nil, count: 0)
@@ -42,6 +42,7 @@ package struct FieldSplitter: ~Copyable {
   ///
   /// - Parameter isInsideQuotes: whether the text continues a quoted cell.
   package mutating func split(_ row: UnsafeRawBufferPointer, isInsideQuotes: Bool = false) -> Fault? {
+    if !isInsideQuotes && splitPlain(row) { return nil }
     (count, scratchCount) = (0, 0)
     let delimiter = self.delimiter
     // Ends a cell as the delimiter does.
@@ -85,6 +86,27 @@ package struct FieldSplitter: ~Copyable {
       if position == row.count { return nil }
       position &+= 1
     }
+  }
+
+  /// Splits a short row that has neither quotes nor padding, as those of traces are; false for any other.
+  @inline(__always)
+  private mutating func splitPlain(_ row: UnsafeRawBufferPointer) -> Bool {
+    guard row.count < 128, let base = row.baseAddress, let cells = storage.baseAddress else { return false }
+    let delimiter = self.delimiter
+    var (start, found) = (0, 0)
+    for position in 0..<row.count {
+      let byte = row[position]
+      if byte == delimiter && position > start {
+        cells[found] = UnsafeRawBufferPointer(start: base + start, count: position &- start)
+        (start, found) = (position &+ 1, found &+ 1)
+      } else if byte <= UInt8(ascii: "\"") || byte == delimiter {
+        return false
+      }
+    }
+    if start == row.count { return false }
+    cells[found] = UnsafeRawBufferPointer(start: base + start, count: row.count &- start)
+    count = found &+ 1
+    return true
   }
 
   /// The cell that begins at a position inside quotes, which moves behind the closing quote; `nil` if there is none.
