@@ -76,7 +76,7 @@ package final class TextInput {
 
   /// The next line if it is in memory.
   @inline(__always)
-  private func bufferedLine() -> UnsafeRawBufferPointer? {
+  package func bufferedLine() -> UnsafeRawBufferPointer? {
     guard cursor.start < cursor.end, let base = cursor.buffer.baseAddress else { return nil }
     let (start, end) = (cursor.start, cursor.end)
     func find(_ byte: Int32) -> Int { memchr(base + start, byte, end &- start).map { $0 - base } ?? end }
