@@ -145,7 +145,7 @@ let package = Package(
     module(
       "Fitting",
       [
-        "Studies", "Findings", "Platform", "Scenarios", "CDNModel", "AccessLogs", "Reporting", "SimEngine",
+        "Studies", "Findings", "Platform", "Scenarios", "CDNModel", "NetModel", "AccessLogs", "Reporting", "SimEngine",
         "TextFormats",
       ], whenTested: unoptimised),
 

@@ -13,8 +13,14 @@ package import SimEngine
 package final class Catalog: Sendable {
   /// Titles, a premiere last.
   package var titleCount: Int { titles.count }
-  /// Titles that are there from the start.
-  let regularCount: Int
+  /// Titles that viewers choose among at some time; premieres and live channels follow.
+  package let regularCount: Int
+  /// How their popularity changes; `nil` where it is fixed.
+  let timeline: PopularityTimeline?
+  /// The weight of each rank of popularity.
+  let rankWeights: [Double]
+  /// The next episode of each title that has one.
+  private let nextEpisodes: [Int?]
   /// The title released by the premiere, if there is one.
   let premiereTitle: Int?
   /// Media time of one segment of the ladder, and of every title that has no other.
@@ -46,7 +52,7 @@ package final class Catalog: Sendable {
   let ladder: QualityLadder
   /// Relative request weight of each regular title; the premiere's is 0 here because it has its own arrivals.
   package let popularity: [Double]
-  /// Draws titles in proportion to `popularity`.
+  /// Draws ranks of popularity; where that is fixed, a rank is a title.
   let titleSampler: AliasTable
 
   /// Sizes at complexity 1 in bits: a row a position of the pattern, a column a representation; then the audio of each
@@ -87,7 +93,13 @@ package final class Catalog: Sendable {
   func representation(rendition: Int, codec: Int) -> Int { codec * renditionCount + rendition }
 
   /// Whether a title is there in a codec.
-  package func isEncoded(title: Int, codec: Int) -> Bool { isPremiere(title) || title < titlesInCodec[codec] }
+  package func isEncoded(title: Int, codec: Int) -> Bool {
+    isPremiere(title) || title < titlesInCodec[codec] || timeline?.isRelease(title) == true
+      || titlesInCodec[codec] == rankWeights.count
+  }
+
+  /// The title that follows an episode of a series.
+  func nextEpisode(of title: Int) -> Int? { title < nextEpisodes.count ? nextEpisodes[title] : nil }
 
   /// The first of the live channels, which come last; `titleCount` where there are none.
   let firstLiveTitle: Int
@@ -102,12 +114,17 @@ package final class Catalog: Sendable {
   ///   - own: premieres that only one region sees.
   ///   - live: live channels; they come last.
   ///   - replication: 0 where replications differ in their viewers only.
+  ///   - period: the time for which changing popularity must be known.
   package init(
     settings: CatalogSettings, premiere: PremiereSettings?, own: [PremiereSettings] = [], live: [LiveStream] = [],
-    media: SegmentPattern, seed: UInt64, replication: UInt64 = 0
+    media: SegmentPattern, seed: UInt64, replication: UInt64 = 0, period: ClosedRange<SimTime> = SimTime.zero ... .zero
   ) {
     var stream = RandomStream(StreamKey(seed: seed, replication: replication, entity: "catalog", purpose: "titles"))
-    let regular = settings.titles
+    let timeline = PopularityTimeline(
+      settings, period: period,
+      key: StreamKey(seed: seed, replication: replication, entity: "catalog", purpose: "releases"))
+    self.timeline = timeline
+    let regular = timeline?.titleCount ?? settings.titles
     let premieres = (premiere.map { [$0] } ?? []) + own
     regularCount = regular
     let segmentDuration = media.segmentDuration
@@ -123,16 +140,23 @@ package final class Catalog: Sendable {
           patternStart: Int32(stream.below(UInt64(media.patternLength))), complexity: listed.rate, segment: segment,
           ladder: segmentDuration))
     }
-    for _ in titles.count..<regular {
-      var pick = stream.uniform() * shares
-      var component = settings.lengths[settings.lengths.count - 1]
-      for candidate in settings.lengths {
-        if pick < candidate.share {
-          component = candidate
-          break
-        }
-        pick -= candidate.share
+    // Releases are like random titles of a table.
+    while !settings.listed.isEmpty, titles.count < regular {
+      titles.append(titles[stream.below(settings.listed.count)])
+    }
+    var nextEpisodes = [Int?](repeating: nil, count: settings.titles)
+    /// For each component of the lengths: its latest title, and how many it has had.
+    var series = settings.lengths.map { _ in (last: 0, count: 0) }
+    for title in titles.count..<regular {
+      var (pick, index) = (stream.uniform() * shares, 0)
+      while index + 1 < settings.lengths.count, pick >= settings.lengths[index].share {
+        (pick, index) = (pick - settings.lengths[index].share, index + 1)
       }
+      let component = settings.lengths[index]
+      if title < settings.titles, series[index].count % component.episodes > 0 {
+        nextEpisodes[series[index].last] = title
+      }
+      series[index] = (title, series[index].count + 1)
       let lengthNs = stream.lognormal(mean: Double(component.mean.nanoseconds), cv: component.cv)
       let segments = Int32(max(1, min(1_000_000, (lengthNs / segmentNs).rounded())))
       let complexity = stream.lognormal(mean: 1, cv: settings.complexityCV)
@@ -141,6 +165,7 @@ package final class Catalog: Sendable {
           segments: segments, patternStart: 0, complexity: complexity, segment: segmentDuration, ladder: segmentDuration
         ))
     }
+    self.nextEpisodes = nextEpisodes
     for premiere in premieres {
       let segments = Int32(max(1, (Double(premiere.length.nanoseconds) / segmentNs).rounded()))
       titles.append(
@@ -177,7 +202,7 @@ package final class Catalog: Sendable {
       }
       (sizes + positions * columns + position).initialize(to: Double(media.audioBytes[position]) * 8)
     }
-    titlesInCodec = codecs.map { Int(($0.titles * Double(regular)).rounded()) }
+    titlesInCodec = codecs.map { Int(($0.titles * Double(settings.titles)).rounded()) }
     pictures = media.pictures.enumerated().map { rendition, size in
       guard !settings.heights.isEmpty else { return size }
       let height = settings.heights[rendition]
@@ -201,9 +226,11 @@ package final class Catalog: Sendable {
     let weights =
       settings.listed.isEmpty
       ? ZipfMandelbrot(
-        count: regular, exponent: settings.popularity.exponent, shift: settings.popularity.shift
+        count: settings.titles, exponent: settings.popularity.exponent, shift: settings.popularity.shift
       ).probabilities : settings.listed.map(\.weight)
-    popularity = weights + premieres.map { _ in 0 } + live.map { _ in 0 }
+    rankWeights = weights
+    popularity =
+      (timeline?.weights(ranks: weights, at: .zero) ?? weights) + premieres.map { _ in 0 } + live.map { _ in 0 }
     titleSampler = AliasTable(weights: weights)
   }
 
@@ -213,7 +240,8 @@ package final class Catalog: Sendable {
     self.init(
       settings: isPlatform ? scenario.catalog : .single, premiere: isPlatform ? scenario.viewers.premiere : nil,
       own: isPlatform ? scenario.ownPremieres : [], live: isPlatform ? scenario.liveTitles : [], media: pattern,
-      seed: identity.seed, replication: scenario.catalog.isRedrawn ? identity.replication : 0)
+      seed: identity.seed, replication: scenario.catalog.isRedrawn ? identity.replication : 0,
+      period: (.zero - scenario.popularityLookBack)...(.zero + scenario.duration))
   }
 
   deinit { sizes.deallocate() }

@@ -53,7 +53,7 @@ final class WorldPlan {
 
   func cachePlan() throws(PolicyFailure) -> CachePlan {
     try CachePlan(
-      scenario: scenario, catalog: catalog, pattern: pattern, audiences: audiences, firstByteTimes: firstByteTimes,
+      scenario: scenario, catalog: catalog, audiences: audiences, firstByteTimes: firstByteTimes,
       identity: identity)
   }
 

@@ -22,6 +22,7 @@ public struct CDNSettings: SettingsGroup, Equatable {
   /// In fast mode, caches see one in so many segments; `nil` for the highest rate that the smallest disk allows.
   package var sampleRate: Int? { chosenSampleRate > 0 ? chosenSampleRate : nil }
   package var chosenSampleRate = 0
+  package var lastFill = SimDuration.seconds(4 * 3_600)
   /// What moving and keeping bytes costs.
   public var prices = PriceSettings()
 
@@ -53,6 +54,11 @@ public struct CDNSettings: SettingsGroup, Equatable {
         "sample_rate", \.chosenSampleRate, 0...1_000,
         "In fast mode, caches see one in so many segments, with as small a part of their disks. Use a prime; 1 gives exact "
           + "caches. 0: 61, or the largest prime that leaves the smallest disk 15,000 samples."
+      )
+      .clock(
+        "last_fill", \.lastFill.nanoseconds,
+        "Time of day of the last fill before the run. Where popularity changes, placement knows only the demand at that "
+          + "time and the announced releases."
       )
       .group("prices", \.prices, "What moving and keeping bytes costs, in dollars.")
       .check { cdn, places in

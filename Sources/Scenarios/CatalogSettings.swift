@@ -25,6 +25,8 @@ public struct CatalogSettings: SettingsGroup, Equatable {
   public var complexityCV = 0.35
   /// Whether each replication draws titles of its own.
   public var isRedrawn = false
+  package var releases: ReleaseSettings?
+  package var drift = 0.0
 
   /// Mean bit rate of each video rendition, lowest first; empty where the files keep their own.
   public var rungsBitsPerSecond: [Int64] { rungs.map(\.bitsPerSecond) }
@@ -72,6 +74,8 @@ public struct CatalogSettings: SettingsGroup, Equatable {
         "Whether each replication draws titles of its own: intervals then hold for catalogs like this one, and not for this "
           + "one alone."
       )
+      .optionalGroup("releases", \.releases, "New titles, before and during the run; left out, there are none.")
+      .fraction("drift", \.drift, "Share of the titles that swap their rank with a random other one each day.")
       .check { catalog, places in
         guard catalog.lengths.isEmpty, catalog.titleTable.isEmpty else { return [] }
         return [
@@ -133,6 +137,7 @@ public struct TitleLengthSettings: SettingsGroup, Equatable {
   public var mean = SimDuration.milliseconds(2_520_000)
   /// Coefficient of variation.
   public var cv = 0.35
+  package var episodes = 1
 
   /// 42 minutes on average.
   public init() {}
@@ -143,6 +148,7 @@ public struct TitleLengthSettings: SettingsGroup, Equatable {
       .number("share", \.share, 0...1_000_000, "Weight of the component; the weights need not add up to 1.")
       .duration("mean", \.mean.nanoseconds, 4_000_000_000...86_400_000_000_000, "Mean length.")
       .number("cv", \.cv, 0...3, "Coefficient of variation.")
+      .integer("episodes", \.episodes, 1...1_000, "Above 1, the titles are episodes in series of this length.")
       .required("share", "mean")
   }
 }

@@ -19,6 +19,7 @@ public struct DeviceSettings: SettingsGroup, Equatable {
   public var megapixelTime = SimDuration.milliseconds(3)
   /// Time to set a codec up, and to move it from one state to the next.
   public var codecSetup = SimDuration.milliseconds(5)
+  package var startup: StartupSettings?
 
   /// A device that decodes H.264 at any resolution.
   public init() {}
@@ -41,6 +42,7 @@ public struct DeviceSettings: SettingsGroup, Equatable {
         "codec_setup", \.codecSetup.nanoseconds, 0...10_000_000_000,
         "Time to set a codec up, and to move it from one state to the next."
       )
+      .optionalGroup("startup", \.startup, "Start-up steps of this device; each replaces that of viewers.startup.")
       .required("name", "share")
   }
 }

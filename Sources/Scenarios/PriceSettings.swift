@@ -13,6 +13,7 @@ public struct PriceSettings: SettingsGroup, Equatable {
   public var storagePerGBMonth = DeliveryPrices().storagePerGBMonth
   /// Wear of disks by writing, per GB.
   public var diskWritePerGB = DeliveryPrices().diskWritePerGB
+  package var owned: OwnedCDNSettings?
 
   /// Public prices of large clouds, as `DeliveryPrices` lists them.
   public init() {}
@@ -25,6 +26,7 @@ public struct PriceSettings: SettingsGroup, Equatable {
       .number("fill_per_gb", \.fillPerGB, 0...1_000, "Filling sites ahead of demand, per GB.")
       .number("storage_per_gb_month", \.storagePerGBMonth, 0...1_000, "Keeping a GB on a disk of the CDN for 30 days.")
       .number("disk_write_per_gb", \.diskWritePerGB, 0...1_000, "Wear of disks by writing, per GB.")
+      .optionalGroup("owned", \.owned, "Servers, disks and link contracts of a CDN that you own.")
   }
 
   /// The prices as the cost model takes them.
@@ -35,6 +37,9 @@ public struct PriceSettings: SettingsGroup, Equatable {
     prices.fillPerGB = fillPerGB
     prices.storagePerGBMonth = storagePerGBMonth
     prices.diskWritePerGB = diskWritePerGB
+    if let owned, let disk = owned.diskPerTB {
+      (prices.storagePerGBMonth, prices.diskWritePerGB) = (disk / 1_000 / Double(owned.lifetimeMonths), 0)
+    }
     return prices
   }
 }

@@ -158,6 +158,7 @@ public struct Scenario: SettingsGroup, Equatable {
     contradictionsOfIngest { object($0, $1, suggestion: $2) }
     contradictionsOfCluster { object($0, $1, suggestion: $2) }
     contradictionsOfDevices { object($0, $1, suggestion: $2) }
+    checkCatalogDynamics { object($0, $1, suggestion: $2) }
     return findings
   }
 

@@ -1,3 +1,5 @@
+package import NetModel
+
 public import SimEngine
 public import TextFormats
 
@@ -38,6 +40,8 @@ public struct ViewerSettings: SettingsGroup, Equatable {
 
   /// What viewers ask of the services, where there are any.
   public var services = ServiceUseSettings()
+  package var startup: StartupSettings?
+  package var nextEpisode: NextEpisodeSettings?
 
   /// A small service without a premiere.
   public init() {}
@@ -74,6 +78,12 @@ public struct ViewerSettings: SettingsGroup, Equatable {
       )
       .text("like", \.like, "Such a table, like which each replication draws sessions of its own.")
       .group("services", \.services, "What viewers ask of 'services', and what they do when these fail.")
+      .optionalGroup(
+        "startup", \.startup, "The steps of a start-up; left out, it takes round trips only and never fails."
+      )
+      .optionalGroup(
+        "next_episode", \.nextEpisode, "Viewers who go on to the next episode; sessions_per_day counts every episode."
+      )
       .required("memberships", "access")
       .check { viewers, places in
         viewers.diurnal.contains { $0 > 0 }
@@ -136,6 +146,17 @@ public struct AccessSettings: SettingsGroup, Equatable {
   public var roundTrip = SimDuration.zero
   /// Probability that a segment is lost on the line; it bounds what one connection reaches.
   public var loss = 0.0
+  /// How the rate varies around its mean; `nil` for a constant one.
+  package var line: LineSettings?
+  package var rateCV = 0.0
+  /// Folder of throughput traces, relative to the scenario file; empty for none.
+  package var traces = ""
+  package var traceUnits = ""
+  package var traceStart = TraceStart.random
+  /// The traces in that folder.
+  package var recorded: [CapacityTrace] = []
+
+  package enum TraceStart: String, CaseIterable, Sendable { case random, beginning }
 
   /// 25 Mbit/s.
   public init() {}
@@ -144,7 +165,10 @@ public struct AccessSettings: SettingsGroup, Equatable {
   public static var settings: SettingsTable<AccessSettings> {
     SettingsTable<AccessSettings>("One access class.")
       .number("share", \.share, 0...1_000_000, "Weight of the class; the weights need not add up to 1.")
-      .bitRate("rate", \.bitsPerSecond, 1_000...1_000_000_000_000, "Downstream rate of the last mile.")
+      .bitRate(
+        "rate", \.bitsPerSecond, 1_000...1_000_000_000_000,
+        "Mean downstream rate of the line; required unless there are traces."
+      )
       .duration(
         "round_trip", \.roundTrip.nanoseconds, 0...10_000_000_000, "Round-trip time that the line adds to the path's."
       )
@@ -152,7 +176,29 @@ public struct AccessSettings: SettingsGroup, Equatable {
         "loss", \.loss, 0...0.5,
         "Probability that a segment is lost on the line; it bounds the rate of a connection (PFTK)."
       )
-      .required("share", "rate")
+      .number("rate_cv", \.rateCV, 0...3, "Spread of the mean rate between viewers (lognormal).")
+      .value(
+        "line", \.line, .optional(LineSettings.codec, initial: LineSettings()),
+        "How the rate varies: a preset (fixed, mobile) or a Markov model of your own; left out, it is constant."
+      )
+      .text(
+        "traces", \.traces,
+        "Folder of throughput traces, relative to the scenario file. It replaces rate: each viewer draws one trace."
+      )
+      .text("trace_units", \.traceUnits, "Units of times and rates in the traces, such as 'ms,kbit/s'; else detected.")
+      .choice("trace_start", \.traceStart, "Where in its trace a session starts; a trace repeats when it ends.")
+      .required("share")
+      .check { access, places in
+        do throws(QuantityError) { _ = try TraceUnits(access.traceUnits) } catch {
+          return [places.finding("trace_units", error.message, suggestion: error.suggestion)]
+        }
+        if access.traces.isEmpty {
+          return places.has("rate")
+            ? [] : [places.finding("rate", "the key 'rate' is missing", suggestion: "give 'rate' or 'traces'")]
+        }
+        return access.line == nil && access.rateCV == 0
+          ? [] : [places.finding("traces", "replaces 'line' and 'rate_cv'", suggestion: "leave those out")]
+      }
   }
 }
 

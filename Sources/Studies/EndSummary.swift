@@ -29,6 +29,8 @@ public struct EndSummary: Sendable {
           + (replications.count > 1 ? ", \(replications.count) replications (means +- 95 % half-widths)" : "")
       ))
     lines += Self.figures(figures)
+    if let bill = BillText.split(figures) { lines.append(("cost", bill)) }
+    if let text = Self.simplifications(of: scenario) { lines.append(("assumes", text)) }
     if let setting = scenario.settingThatNeedsExactMode {
       lines.append((SummaryLine.fidelity.rawValue, "exact: fast mode does not support \(setting)"))
     }
@@ -61,6 +63,19 @@ public struct EndSummary: Sendable {
       text += "  " + label + String(repeating: " ", count: width - label.count + 2) + line + "\n"
     }
     self.text = text
+  }
+
+  /// What makes the viewers of a scenario luckier than real ones, with the keys that change it.
+  private static func simplifications(of scenario: Scenario) -> String? {
+    guard scenario.kind == .platform else { return nil }
+    var found: [String] = []
+    if scenario.viewers.access.allSatisfy({ $0.line == nil && $0.traces.isEmpty }) {
+      found.append("constant lines (see viewers.access[].line)")
+    }
+    if !scenario.catalog.isDynamic, scenario.viewers.sessions.isEmpty {
+      found.append("fixed popularity (see catalog.releases)")
+    }
+    return found.isEmpty ? nil : found.joined(separator: ", ")
   }
 
   /// The lines that metrics are declared for, those of which the run has any.

@@ -33,14 +33,14 @@ public struct ScenarioFile: Sendable {
   /// - Throws: `FileError` where a file is missing, `InputError` with every finding about the scenario or its media.
   public init(path: String, overrides: [ScenarioOverride] = []) throws {
     var document = try JSONText(readingFile: path, limit: InputLimits.scenarioBytes)
-    for override in overrides { try document.set(path: override.path, to: override.value, origin: override.origin) }
+    try document.apply(overrides)
     try self.init(path: path, document: document)
   }
 
   /// The same scenario with further overrides.
   public func with(_ overrides: [ScenarioOverride]) throws -> ScenarioFile {
     var document = self.document
-    for override in overrides { try document.set(path: override.path, to: override.value, origin: override.origin) }
+    try document.apply(overrides)
     var file = try ScenarioFile(path: path, document: document, tableTexts: tableTexts)
     file.scenario.duration = min(file.scenario.duration, scenario.duration)
     return file
@@ -70,6 +70,7 @@ public struct ScenarioFile: Sendable {
     tableFingerprint = tables.fingerprint
     var notes: [String] = []
     edgeTrace = try Self.edgeTrace(of: scenario, beside: path, in: document, notes: &notes)
+    try Self.readLines(of: &scenario, beside: path, notes: &notes)
     self.tableTexts = tables.texts
     self.path = path
     self.document = document
@@ -188,12 +189,23 @@ public struct ScenarioOverride: Sendable, Equatable {
   }
 }
 
+extension JSONText {
+  /// Replaces values of a scenario. A mix of players hides `player.abr`, so setting that alone removes the mix.
+  fileprivate mutating func apply(_ overrides: [ScenarioOverride]) throws {
+    for override in overrides { try set(path: override.path, to: override.value, origin: override.origin) }
+    guard let abr = overrides.first(where: { $0.path == "player.abr" }), root["player"]?["mix"] != nil,
+      !overrides.contains(where: { $0.path.hasPrefix("player.mix") })
+    else { return }
+    try set(path: "player.mix", to: "[]", origin: abr.origin)
+  }
+}
+
 extension ScenarioFile {
   /// SHA-256 of all that a run is made from, besides its seed: the resolved scenario and the sizes of the media.
   var inputSHA256: String {
     var hash = SHA256()
     hash.update(Scenario.settings.resolved(scenario).text().utf8)
-    for period in edgeTrace?.periods ?? [] {
+    for period in (edgeTrace?.periods ?? []) + scenario.viewers.access.flatMap(\.recorded).flatMap(\.periods) {
       hash.update("\(period.end.nanoseconds) \(period.capacity.bitsPerSecond) ".utf8)
     }
     if let tableFingerprint { hash.update(tableFingerprint.utf8) }

@@ -48,6 +48,8 @@ enum Simrun {
       VerbAction(path: ["network", "share"], run: NetworkVerbs.share),
       VerbAction(path: ["network", "transfer"], run: NetworkVerbs.transfer),
       VerbAction(path: ["network", "download"], run: NetworkVerbs.download),
+      VerbAction(path: ["network", "fit-line"], run: LineVerbs.fit),
+      VerbAction(path: ["network", "draw-line"], run: LineVerbs.draw),
       VerbAction(path: ["media", "inspect"], run: MediaVerbs.inspect),
       VerbAction(path: ["media", "samples"], run: MediaVerbs.samples),
       VerbAction(path: ["media", "segments"], run: MediaVerbs.segments),

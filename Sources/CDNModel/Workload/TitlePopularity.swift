@@ -1,30 +1,43 @@
-internal import SimEngine
+package import SimEngine
 
-/// Which title a new session asks for: Zipf-Mandelbrot over ranks, with releases and drift from day to day.
-struct TitlePopularity: Sendable {
-  private let parameters: WorkloadParameters
-  private let ranks: ZipfMandelbrot
-  /// Title by rank.
-  private var titles: [Int]
-  private var stream: RandomStream
-  private var day = 0
-  private var released = 0
-  /// Titles released lately, the newest last, and how strongly each is boosted today.
-  private var fresh: [(title: Int, boost: Double)] = []
-  /// Weight of all boosts relative to the weight of the catalog.
-  private var boostWeight = 0.0
+/// Which title a new session asks for: titles by rank, with releases and drift from one time step to the next.
+package struct TitlePopularity: Sendable {
+  /// How popularity changes.
+  package struct Dynamics: Sendable {
+    package var releasesPerDay: Double
+    /// Extra weight of a release at its peak, relative to the mean weight of the catalog's better half.
+    package var boost: Double
+    package var dailyDrift: Double
+    package var stepsPerDay = 1
+    /// Steps from a release to its peak.
+    package var riseSteps = 0
+    /// What is left of a boost after each further step.
+    package var decay = 0.5
 
-  init(_ parameters: WorkloadParameters) {
-    self.parameters = parameters
-    ranks = ZipfMandelbrot(count: parameters.titles, exponent: parameters.exponent, shift: parameters.shift)
-    titles = Array(0..<parameters.titles)
-    stream = RandomStream(
-      StreamKey(seed: parameters.seed, replication: 0, entity: "workload", purpose: "popularity"))
-    stream.shuffle(&titles)
+    package init(releasesPerDay: Double, boost: Double, dailyDrift: Double) {
+      (self.releasesPerDay, self.boost, self.dailyDrift) = (releasesPerDay, boost, dailyDrift)
+    }
   }
 
-  /// A title for a new session.
-  func title(_ stream: inout RandomStream) -> Int {
+  private let dynamics: Dynamics
+  /// Title by rank.
+  package private(set) var titles: [Int]
+  private var stream: RandomStream
+  private var step = 0
+  /// Titles so far; releases are numbered in their order.
+  package private(set) var titleCount: Int
+  /// Titles released lately, the newest last, with their weight relative to that of the catalog.
+  package private(set) var fresh: [(title: Int, boost: Double, step: Int)] = []
+  private var boostWeight = 0.0
+
+  /// - Parameter shuffles: whether the titles begin in a random order, or each at the rank of its number.
+  package init(titles count: Int, _ dynamics: Dynamics, stream: RandomStream, shuffles: Bool) {
+    (self.dynamics, self.stream, titleCount, titles) = (dynamics, stream, count, Array(0..<count))
+    if shuffles { self.stream.shuffle(&titles) }
+  }
+
+  /// A title for a new session; `rank` draws a rank.
+  package func title(_ stream: inout RandomStream, rank: (inout RandomStream) -> Int) -> Int {
     if boostWeight > 0 && stream.uniform() * (1 + boostWeight) < boostWeight {
       var target = stream.uniform() * boostWeight
       for release in fresh {
@@ -32,26 +45,29 @@ struct TitlePopularity: Sendable {
         if target < 0 { return release.title }
       }
     }
-    return titles[ranks.sample(&stream)]
+    return titles[rank(&stream)]
   }
 
-  /// Lets the days pass: boosts halve, ranks drift, titles are released and displace others of the catalog.
-  mutating func advance(toDay target: Int) {
-    while day < target {
-      day += 1
-      for index in fresh.indices { fresh[index].boost /= 2 }
-      fresh.removeAll { $0.boost < 1e-6 }
-      for _ in 0..<Int(Double(titles.count) * parameters.dailyDrift / 2) {
-        titles.swapAt(stream.below(titles.count), stream.below(titles.count))
+  /// Lets time pass: boosts rise and decay, ranks drift, titles are released and displace others of the catalog.
+  package mutating func advance(toStep target: Int) {
+    let (count, stepsPerDay) = (titles.count, dynamics.stepsPerDay)
+    let dailySwaps = Int(Double(count) * dynamics.dailyDrift / 2)
+    let rise = dynamics.boost * 2 / Double(count) / Double(dynamics.riseSteps + 1)
+    while step < target {
+      step += 1
+      for index in fresh.indices {
+        let isRising = step - fresh[index].step <= dynamics.riseSteps
+        fresh[index].boost = isRising ? fresh[index].boost + rise : fresh[index].boost * dynamics.decay
       }
-      let newcomers = parameters.releasesPerDay > 0 ? stream.poisson(mean: parameters.releasesPerDay) : 0
-      for _ in 0..<newcomers where parameters.titles + released < SegmentKey.titleLimit {
-        let rank = stream.below(titles.count)
-        let title = parameters.titles + released
-        released += 1
-        titles[rank] = title
-        // The boost is relative to the mean weight of the catalog's better half.
-        fresh.append((title, parameters.releaseBoost * 2 / Double(titles.count)))
+      fresh.removeAll { [step, dynamics] in $0.boost < 1e-6 && step - $0.step > dynamics.riseSteps }
+      for _ in dailySwaps * (step - 1) / stepsPerDay..<dailySwaps * step / stepsPerDay {
+        titles.swapAt(stream.below(count), stream.below(count))
+      }
+      let perStep = dynamics.releasesPerDay / Double(stepsPerDay)
+      for _ in 0..<(perStep > 0 ? stream.poisson(mean: perStep) : 0) where titleCount < SegmentKey.titleLimit {
+        titles[stream.below(count)] = titleCount
+        fresh.append((titleCount, rise, step))
+        titleCount += 1
       }
       boostWeight = fresh.reduce(0) { $0 + $1.boost }
     }

@@ -79,6 +79,7 @@ public struct WorkloadGenerator: Sendable {
 
   private let parameters: WorkloadParameters
   private var popularity: TitlePopularity
+  private let ranks: ZipfMandelbrot
   private var arrivals: RandomStream
   private var choices: RandomStream
   private var nextArrival = 0.0
@@ -92,7 +93,13 @@ public struct WorkloadGenerator: Sendable {
   public init(_ parameters: WorkloadParameters) throws(PolicyFailure) {
     if let problem = parameters.problem { throw PolicyFailure(problem) }
     self.parameters = parameters
-    popularity = TitlePopularity(parameters)
+    ranks = ZipfMandelbrot(count: parameters.titles, exponent: parameters.exponent, shift: parameters.shift)
+    popularity = TitlePopularity(
+      titles: parameters.titles,
+      .init(
+        releasesPerDay: parameters.releasesPerDay, boost: parameters.releaseBoost, dailyDrift: parameters.dailyDrift),
+      stream: RandomStream(StreamKey(seed: parameters.seed, replication: 0, entity: "workload", purpose: "popularity")),
+      shuffles: true)
     arrivals = RandomStream(
       StreamKey(seed: parameters.seed, replication: 0, entity: "workload", purpose: "session arrivals"))
     choices = RandomStream(
@@ -122,8 +129,8 @@ public struct WorkloadGenerator: Sendable {
 
   private mutating func startSession() {
     let second = Int64(nextArrival)
-    popularity.advance(toDay: Int(second / 86_400))
-    let title = popularity.title(&choices)
+    popularity.advance(toStep: Int(second / 86_400))
+    let title = popularity.title(&choices) { [ranks] in ranks.sample(&$0) }
     let representation = choices.below(parameters.ladderKbps.count)
     let length = 1 + choices.geometric(mean: parameters.meanSegmentsWatched - 1)
     let key = SegmentKey(title: title, representation: representation, segment: 0)

@@ -10,13 +10,17 @@ package struct DeliveryBill: Sendable {
   let others: Double?
   /// What links that sites share cost by their contracts; `nil` where none has one.
   let transit: Double?
+  /// Servers and link contracts; `nil` unless the CDN is owned.
+  let owned: OwnedCDNCost?
 
   /// What everybody is paid.
-  var total: Double { cost.total + (transit ?? 0) + (others ?? 0) }
+  var total: Double { cost.total + (transit ?? 0) + (others ?? 0) + (owned?.total ?? 0) }
 
   init(
-    _ volume: DeliveryVolume, hours: Double, prices: DeliveryPrices, others: Double? = nil, transit: Double? = nil
+    _ volume: DeliveryVolume, hours: Double, prices: DeliveryPrices, others: Double? = nil, transit: Double? = nil,
+    owned: OwnedCDNCost? = nil
   ) {
+    self.owned = owned
     self.volume = volume
     self.hours = hours
     self.others = others
@@ -51,6 +55,21 @@ package struct CostMetrics: MetricGroup {
   ) {
     $0.cost.diskWrites
   }
+  package let servers = Measure<DeliveryBill>(
+    "cost_servers", "the cost of owned servers", unit: "$", better: .less, .chart(.cost), when: { $0.owned != nil }
+  ) { $0.owned?.servers ?? 0 }
+  package let peering = Measure<DeliveryBill>(
+    "cost_peering", "the cost of peering to viewers", unit: "$", better: .less, .chart(.cost),
+    when: { $0.owned?.peering != nil }
+  ) { $0.owned?.peering ?? 0 }
+  package let backbone = Measure<DeliveryBill>(
+    "cost_backbone", "the cost of the backbone to edge sites", unit: "$", better: .less, .chart(.cost),
+    when: { $0.owned?.backbone != nil }
+  ) { $0.owned?.backbone ?? 0 }
+  package let originTransit = Measure<DeliveryBill>(
+    "cost_origin_transit", "the cost of transit from the origin", unit: "$", better: .less, .chart(.cost),
+    when: { $0.owned?.transit != nil }
+  ) { $0.owned?.transit ?? 0 }
   package let transit = Measure<DeliveryBill>(
     "cost_transit", "the cost of links that sites share", unit: "$", better: .less, .chart(.cost),
     when: { $0.transit != nil }

@@ -60,6 +60,7 @@ package enum RankedColumn: String, CaseIterable, Sendable {
 package enum SummaryLine: String, CaseIterable, Sendable {
   case viewers
   case startup
+  case neverPlayed = "never played"
   case rebuffering
   case bitrate
   case quality

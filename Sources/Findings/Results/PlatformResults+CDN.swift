@@ -111,6 +111,7 @@ extension PlatformResults {
     }
     rows += regional?.cdn(prices, diskBytes: regionalDiskBytes, seconds: observed.seconds) ?? []
     rows += shield?.cdn(prices, diskBytes: [shieldDiskBytes], seconds: observed.seconds) ?? []
+    ownedCost?.allocate(to: &rows)
     // The origin holds every segment.
     var last = CDNRow(tier: "origin", entity: "all")
     last.requests = observed.origin.sent

@@ -90,7 +90,7 @@ extension PlatformResults {
     for (provider, span) in zip(providers, spans) {
       rows += Metrics.providers.rows(of: span, entity: provider.name, in: .eachSummary)
     }
-    let own = bill.cost.total
+    let own = bill.cost.total + (ownedCost?.total ?? 0)
     rows += Metrics.providerCost.rows(of: own, entity: "own sites", in: .eachSummary)
     for link in transit { rows += Metrics.providerCost.rows(of: link.cost, entity: link.name, in: .eachSummary) }
     for (provider, span) in zip(providers, spans) {

@@ -18,9 +18,8 @@ extension PlatformResults {
     let origin = originSpan
     var rows = Metrics.arrivals.rows(of: total.playback, in: .summary)
     rows += Metrics.viewers.rows(of: whole, in: .summary)
-    if hasServices {
-      rows += Metrics.serviceUse.rows(of: whole, in: .summary) + startupParts(total, in: .eachSummary)
-    }
+    if hasServices { rows += Metrics.serviceUse.rows(of: whole, in: .summary) }
+    rows += startupRows(total, in: .eachSummary)
     rows += Metrics.startupDelays.rows(of: whole, in: .summary)
     rows += Metrics.playback.rows(of: total.playback, in: .summary) + Metrics.player.rows(of: whole, in: .summary)
     rows += liveRows(observed, found: liveFindings, in: .summary)
@@ -58,10 +57,8 @@ extension PlatformResults {
       rows += Metrics.edgeLinks.rows(of: edge, in: .series, at: at) + sharedLinkRows(window)
       rows += providerRows(window)
       rows += Metrics.originLink.rows(of: origin, in: .series, at: at)
-      if hasServices {
-        rows += Metrics.serviceUse.rows(of: whole, in: .series, at: at)
-        rows += startupParts(window.everyone, in: .eachSeries, at: at)
-      }
+      if hasServices { rows += Metrics.serviceUse.rows(of: whole, in: .series, at: at) }
+      rows += startupRows(window.everyone, in: .eachSeries, at: at)
       for (site, counters) in window.sites.enumerated() {
         rows += siteRows(SiteSpan(counters, seconds: window.seconds), of: site, in: .eachSeries, at: at)
       }
@@ -96,10 +93,10 @@ extension PlatformResults {
       + Metrics.edgeLinks.rows(of: span, entity: name, in: table, at: time)
   }
 
-  private func startupParts(
+  private func startupRows(
     _ totals: SiteCounters, in table: MetricTables, at time: SimTime? = nil
   ) -> [MetricRow] {
-    StartupPart.allCases.flatMap {
+    startupParts.flatMap {
       Metrics.startupParts.rows(of: StartupPartSpan(totals, $0), entity: $0.name, in: table, at: time)
     }
   }
@@ -199,6 +196,6 @@ extension PlatformResults {
     return DeliveryBill(
       volume, hours: observed.seconds / 3_600, prices: prices,
       others: providers.isEmpty ? nil : together(providerSpans).cost,
-      transit: transitCosts.isEmpty ? nil : transitCosts.reduce(0) { $0 + $1.cost })
+      transit: transitCosts.isEmpty ? nil : transitCosts.reduce(0) { $0 + $1.cost }, owned: ownedCost)
   }
 }

@@ -55,6 +55,8 @@ public final class PlatformResults: Sendable {
   let channelNames: [String]
   /// Whether viewers had to deal with services.
   let hasServices: Bool
+  /// The parts into which start-up time is split.
+  let startupParts: [StartupPart]
   /// Whether the scenario has outages of sites, caches or the origin.
   let hasOutages: Bool
   /// Names of the device classes and of the codecs.
@@ -74,6 +76,7 @@ public final class PlatformResults: Sendable {
   let regional: RegionalTier?
   let shield: RegionalTier?
   let prices: DeliveryPrices
+  let owned: OwnedCDN?
   /// Disks that the simulated sites pay for, in bytes: of each edge site, and their part of each regional cache and of
   /// the shield.
   let edgeDiskBytes: [Int64]
@@ -98,6 +101,7 @@ public final class PlatformResults: Sendable {
       scenario.failures.contains { type(of: $0.kind).refusesRequests } || scenario.cdn.steering?.above != nil
       || scenario.cdn.overflow != nil
     hasServices = scenario.services != nil
+    startupParts = StartupPart.all(hasServices: hasServices, hasSteps: scenario.viewers.hasStartupSteps)
     deviceNames = scenario.viewers.devices.map(\.name)
     codecNames = catalog.codecNames
     self.scale = scale
@@ -123,6 +127,7 @@ public final class PlatformResults: Sendable {
     shield = RegionalTier(tier: "shield", caches: run.shield.map { [$0] } ?? [], warmup: scenario.warmup)
     components = [regional, shield].compactMap { $0?.results } + run.components.map(\.results)
     prices = scenario.cdn.prices.prices
+    owned = OwnedCDN(scenario, scale: scale, sites: sites.count)
     let map = RegionalMap(scenario: scenario)
     edgeDiskBytes = sites.map {
       Int64(Double(scenario.cdn.edge.cache(ofSite: $0.index).diskBytes) * scenario.scale.viewers)

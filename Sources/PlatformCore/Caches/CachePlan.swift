@@ -18,7 +18,7 @@ final class CachePlan: @unchecked Sendable {
   private let regionalPlacements: [Placement]
 
   init(
-    scenario: Scenario, catalog: Catalog, pattern: SegmentPattern, audiences: [RegionalAudience],
+    scenario: Scenario, catalog: Catalog, audiences: [RegionalAudience],
     firstByteTimes: FirstByteTimes, identity: RunIdentity
   ) throws(PolicyFailure) {
     (self.scenario, self.catalog, self.identity, self.firstByteTimes) = (scenario, catalog, identity, firstByteTimes)
@@ -26,7 +26,7 @@ final class CachePlan: @unchecked Sendable {
     map = RegionalMap(scenario: scenario)
     let demand = Demand(scenario: scenario)
     filling = try FillingPlan(
-      scenario: scenario, catalog: catalog, demand: demand, pattern: pattern, identity: identity)
+      scenario: scenario, catalog: catalog, demand: demand, identity: identity)
     listed = ListedDemand(scenario: scenario, catalog: catalog, identity: identity)
     placement = filling?.placement ?? Placement(scenario: scenario, catalog: catalog, demand: demand)
     regionalPlacements = scenario.regions.indices.map { region in

@@ -14,6 +14,8 @@ package struct Placement {
   let catalog: Catalog
   /// Share of a title's viewers who want each candidate.
   private let shares: [Double]
+  /// The ranking by what was known at the last fill, where popularity has changed since; at most one.
+  private var atLastFill: [Placement] = []
 
   private init(_ candidates: [PlacementCandidate], shares: [Double], catalog: Catalog) {
     self.candidates = candidates
@@ -41,7 +43,9 @@ package struct Placement {
   ///   - audience: its viewers; all together where none are given.
   package init(scenario: Scenario, catalog: Catalog, demand: Demand, audience: RegionalAudience? = nil) {
     let viewerShares = Self.viewerShares(viewers: audience?.viewers ?? scenario.viewers, catalog: catalog)
-    let popularity = audience?.popularity ?? catalog.popularity
+    let episodes = EpisodeChains(scenario.viewers, catalog)
+    let first = audience?.popularity ?? catalog.popularity
+    let popularity = episodes?.sessions(first: first) ?? first
     let endS = scenario.duration.seconds
     let regular = demand.regular.expectedArrivals(until: endS)
     let premiere = demand.premiere?.expectedArrivals(until: endS) ?? 0
@@ -76,6 +80,17 @@ package struct Placement {
       }
     }
     self.init(candidates, shares: wanted, catalog: catalog)
+    guard
+      var known = catalog.timeline?.weights(
+        ranks: catalog.rankWeights, at: scenario.lastFillTime, announcedFor: scenario.duration)
+    else { return }
+    for (title, isForeign) in (audience?.isForeign ?? []).enumerated() where isForeign { known[title] = 0 }
+    known = episodes?.sessions(first: known) ?? known
+    let scale = regular / max(known.reduce(0, +), .leastNormalMagnitude)
+    let expected = zip(candidates, self.candidates { $0 < known.count ? known[$0] * scale : 0 }).map {
+      catalog.isPremiere($0.file.title) ? $0 : $1
+    }
+    atLastFill = [Placement(expected, shares: wanted, catalog: catalog)]
   }
 
   /// Shares of the viewers by the highest rendition that fits into 80 % of their access rate, in their device's codec.
@@ -98,12 +113,13 @@ package struct Placement {
     let load = CacheLoad(
       sampleRate: sample.rate, objectBytes: catalog.meanSegmentBytes, objectCount: catalog.segmentCount)
     let wanted = ranking(below: below, holdsPremiere: false)
+    let planned = atLastFill.first ?? self
     var placeable: [PlacementCandidate] = []
     var copies: [Int]?
     let (reactiveBytes, pinnedBytes) = settings.serverBytes
     if pinnedBytes > 0 {
       // What is placed is meant for the whole run, in which the tiers below come to hold the premiere.
-      placeable = ranking(below: below, holdsPremiere: true).map { candidates[$0] }
+      placeable = planned.ranking(below: below, holdsPremiere: true).map { planned.candidates[$0] }
       copies = equipment.copies(of: placeable, serverBytes: pinnedBytes)
     }
     return try CacheServers(equipment, seed: seed) { share throws(PolicyFailure) in
@@ -113,7 +129,9 @@ package struct Placement {
       }
       if cache.prefixCapacityBytes > 0 {
         let placed = cache.placed
-        let files = wanted.map { candidates[$0].file }.filter { share.holds($0) && !placed.contains($0) }
+        let files = planned.ranking(below: below, holdsPremiere: false).map { candidates[$0].file }.filter {
+          share.holds($0) && !placed.contains($0)
+        }
         cache.prefixes = PlacedPrefixes(
           segments: settings.prefixSegments, filling: cache.prefixCapacityBytes,
           files: files.map { ($0, prefixBytes(of: $0, segments: settings.prefixSegments)) })

@@ -17,12 +17,16 @@ struct QualitySampler {
     let device: Int
     let qualities: Int
     let room: UInt32
+    /// For varying lines: the access class, and which of several played lines stands for the visit.
+    let line: Int
   }
 
   /// Segments that are played; the second half of them stands for all that follow.
   private static let longest = 200
   /// On a line that carries the best quality so many times, more changes nothing.
   private static let mostRoom = 16.0
+  /// Visits that are played for each kind with varying lines.
+  private static let linesPlayed: UInt64 = 8
 
   init(_ profile: PlayerProfile) { self.profile = profile }
 
@@ -32,11 +36,13 @@ struct QualitySampler {
     let device = profile.devices[plan.device]
     let codec = device.codec(title: plan.title, catalog: profile.catalog)
     let ladder = profile.catalog.view(title: plan.title, codec: codec, qualities: device.qualities).ladder
-    let room = profile.accessCaps[plan.accessClass].bitsPerSecond / 1_000 / ladder.bitrateKbps(ladder.count - 1)
-    // Exponent and four bits of the significand.
+    let line = profile.lines.rate(ofClass: plan.accessClass, plan.visit, from: .zero)
+    let room = line.mean / 1_000 / ladder.bitrateKbps(ladder.count - 1)
+    // Exponent and four bits of the significand; two where the line's own changes blur the rest.
     let kind = Kind(
       player: plan.player, device: plan.device, qualities: ladder.count,
-      room: Float(min(room, Self.mostRoom)).bitPattern >> 19)
+      room: line.varies ? Float(room).bitPattern >> 21 : Float(min(room, Self.mostRoom)).bitPattern >> 19,
+      line: line.varies ? plan.accessClass << 8 | Int(StreamKey.mixed(visit.number) % Self.linesPlayed) : -1)
     var qualities = played[kind] ?? []
     if qualities.count < min(segments, Self.longest) {
       qualities = play(plan)

@@ -42,7 +42,7 @@ extension FillingPlan {
   ///
   /// What forecasters know when the run starts is the day before it, drawn as the run draws its own viewers.
   init?(
-    scenario: Scenario, catalog: Catalog, demand: Demand, pattern: SegmentPattern, identity: RunIdentity
+    scenario: Scenario, catalog: Catalog, demand: Demand, identity: RunIdentity
   ) throws(PolicyFailure) {
     let edge = scenario.cdn.edge
     guard let choice = try edge.forecasterChoice else { return nil }
@@ -51,14 +51,12 @@ extension FillingPlan {
     yesterday.viewers.premiere = nil
     for region in yesterday.regions.indices { yesterday.regions[region].premiere = nil }
     let table = DemandTable(
-      scenario: yesterday, pattern: pattern,
+      scenario: yesterday, catalog: catalog,
       identity: RunIdentity(seed: identity.seed, replication: identity.replication &+ 1 << 32), hours: 24,
+      from: .seconds(-86_400),
       sessionLimit: 300_000)
-    let missing = catalog.titleCount - table.fileBytes.count
     rendition = table.rendition
-    fileBytes =
-      table.fileBytes
-      + (0..<missing).map { catalog.fileBytes(title: table.fileBytes.count + $0, representation: table.rendition) }
+    fileBytes = table.fileBytes
     interval = edge.refillInterval
     bitsPerSecond = edge.fillBitsPerSecond
     forecastTime = edge.forecastTime * Int64(fileBytes.count)

@@ -56,7 +56,7 @@ package struct FilePieces {
       guard share > 0 || candidate.expectedBytesServed > 0 else { continue }
       let (requests, chance) =
         catalog.isPremiere(title)
-        ? premieres[title - scenario.catalog.titles] : (regular, catalog.popularity[title] / popularity)
+        ? premieres[title - catalog.regularCount] : (regular, catalog.popularity[title] / popularity)
       for stretch in 0..<Self.stretches {
         bytes.append(Double(candidate.storedBytes) / Double(Self.stretches))
         segments.append(Double(catalog.segments(ofTitle: title)) / Double(Self.stretches))

@@ -14,14 +14,14 @@ struct Agenda: BitwiseCopyable {
     case chunkComes
   }
 
-  var link: AccessLink
+  var link: AccessLine
   private var step = Step.request
   private(set) var stepAt = SimTime.distantFuture
   private var progressAt = SimTime.distantFuture
   private(set) var jumpAt = SimTime.distantFuture
   private(set) var positionAt = SimTime.distantFuture
 
-  init(access: BitRate) { link = AccessLink(access) }
+  init(_ line: AccessLine) { link = line }
 
   /// Whether the next step of the viewer's request is that it reaches the edge.
   var isRequestUnderWay: Bool { step == .request && stepAt < .distantFuture }
@@ -98,6 +98,10 @@ extension Viewer {
   /// Takes out all that is planned, for a queue that others share.
   mutating func takePlans(as ref: ViewerRef) -> [(event: SiteEvent, at: SimTime)] {
     var plans: [(event: SiteEvent, at: SimTime)] = []
+    // A transfer on a varying line stays there.
+    let line = agenda.link
+    agenda.link.finish()
+    defer { agenda.link = line }
     while case .event(let event, let time)? = agenda.next(
       ref, request: download.number, look: 0, at: .distantFuture, before: .distantFuture)
     {

@@ -35,6 +35,7 @@ extension EdgeSiteState {
       endExactWindow(at: end)
     } else {
       windows?.reached(end, wasExact: false)
+      scheduleEpisodes()
     }
     audience.live?.timetable?.reach(end)
   }
@@ -66,8 +67,9 @@ extension EdgeSiteState {
   /// Simulates one viewer up to the end of the window.
   private mutating func advance(slot: UInt32, from start: SimTime, to end: SimTime) {
     let (viewer, ref) = (audience.viewers.at(slot), audience.viewers.ref(slot))
-    let link = viewer.pointee.agenda.link
-    if link.isBusy { audience.load.add(link.wholeCapacity, from: start, to: link.completion) }
+    if viewer.pointee.agenda.link.isBusy {
+      audience.load.add(viewer.pointee.agenda.link.rate, from: start, to: viewer.pointee.agenda.link.completion)
+    }
     // Live segments have a timing model of their own, and tables list every step of a sampled viewer.
     let takesWholeSegments = !audience.isLive(slot) && !viewer.pointee.isListed && !isLost
     while audience.viewers.isPresent(ref) {
@@ -100,6 +102,7 @@ extension EdgeSiteState {
   /// Brings those to `end` who came when everybody else was there already; their load on the link is not validated.
   mutating func catchUp(to end: SimTime) {
     for arrival in takeIn(before: end) { advance(slot: arrival.slot, from: arrival.at, to: end) }
+    scheduleEpisodes()
   }
 
   // MARK: - Exact windows
@@ -111,7 +114,8 @@ extension EdgeSiteState {
     audience.unsentBytes = 0
     let shared = SiteClock(
       LinkClock(
-        state.linkCourse, caps: audience.profile.accessCaps, buffer: audience.profile.edgeBuffer, backing: state.backing
+        state.linkCourse, caps: audience.profile.lines.linkCaps, buffer: audience.profile.edgeBuffer,
+        backing: state.backing
       ))
     shared.clock.followCourse(at: start, next: .linkChange)
     shared.clock.link.setQueuedBytes(state.queuedBytes, at: start)
@@ -123,7 +127,7 @@ extension EdgeSiteState {
       let viewer = audience.viewers.at(slot)
       if viewer.pointee.agenda.link.isBusy {
         let rest = viewer.pointee.agenda.link.undelivered(at: start)
-        viewer.pointee.agenda.link.finish()
+        if !viewer.pointee.agenda.link.rate.varies { viewer.pointee.agenda.link.finish() }
         viewer.pointee.download.move(to: &shared.clock.link, undelivered: rest, at: start)
       } else {
         viewer.pointee.download.forgetFlow()
@@ -152,7 +156,11 @@ extension EdgeSiteState {
     }
     for slot in audience.viewers.presentSlots where audience.viewers.at(slot).pointee.stage == .watching {
       let viewer = audience.viewers.at(slot)
-      if let rest = viewer.pointee.download.undelivered(over: &shared.clock.link, at: end) {
+      let line = viewer.pointee.agenda.link
+      let onLine = line.isBusy && line.completion >= end ? line.undelivered(at: end) : nil
+      let onLink = viewer.pointee.download.undelivered(over: &shared.clock.link, at: end)
+      viewer.pointee.agenda.link.finish()
+      if let rest = onLink.map({ max($0, onLine ?? 0) }) ?? onLine {
         viewer.pointee.download.move(to: &viewer.pointee.agenda.link, undelivered: rest, at: end)
       }
       reach(end, slot: slot)
@@ -161,6 +169,7 @@ extension EdgeSiteState {
       shared.clock.link.carriedBytes(at: end), possible: shared.clock.possibleBytes(at: end),
       queued: shared.clock.link.queuedBytes(at: end))
     windows?.reached(end, wasExact: true)
+    scheduleEpisodes()
     predictor?.endExactFetches()
   }
 }

@@ -55,6 +55,13 @@ final class LinkLoad {
     if begin < end { steps.add(rate, from: begin.nanoseconds, to: finish.nanoseconds) }
   }
 
+  /// A transfer at the rate of an access line.
+  @inline(__always)
+  func add(_ line: borrowing LineRate, from begin: SimTime, to finish: SimTime) {
+    guard begin < end else { return }
+    line.forEachPeriod(from: begin, to: min(finish, end)) { add(Int64($0.rounded(.up)), from: $1, to: $2) }
+  }
+
   /// The longest that a link of a capacity would keep anything waiting.
   ///
   /// - Parameters:

@@ -14,7 +14,7 @@ extension SiteAudience {
   mutating func playSegments(slot: UInt32, before end: SimTime, _ predictor: inout CachePredictor) -> Int {
     let viewer = viewers.at(slot)
     guard viewer.pointee.agenda.isRequestUnderWay, viewer.pointee.agenda.requestAt < end,
-      viewer.pointee.goesTo == Viewer.stays, viewer.pointee.download.number > 1, viewer.pointee.hasOpenWindow,
+      viewer.pointee.goesTo == Viewer.stays, viewer.pointee.download.number > 1,
       let departure = viewer.pointee.player.buffer.time(ofPlayhead: viewer.pointee.patience.departsAt)
     else { return 0 }
     let limit = min(end, departure, viewer.pointee.agenda.disturbedAt)
@@ -22,8 +22,9 @@ extension SiteAudience {
     guard profile.tcp.restartAfterIdle == nil else { return 0 }
     let (settings, title) = (profile.settings(of: viewer.pointee.choice), profile.title(of: viewer.pointee.choice))
     let (wireSizes, load, half) = (profile.tcp.wireSizes, self.load.steps, viewer.pointee.halfRoundTrip)
-    let (line, roundTrip) = (viewer.pointee.agenda.link, viewer.pointee.roundTrip)
-    let (lineRate, isExported) = (line.wholeCapacity, observer.export != nil)
+    let (roundTrip, isExported) = (viewer.pointee.roundTrip, observer.export != nil)
+    /// The present period of the viewer's line.
+    var line = (capacity: BitRate.zero, wholeRate: Int64(0), until: viewer.pointee.agenda.requestAt)
     let lowest = viewer.pointee.key(profile.catalog).at(0).rawValue - UInt64(viewer.pointee.download.quality) << 24
 
     var run = SegmentRun(observer)
@@ -34,6 +35,12 @@ extension SiteAudience {
     /// A request that the cache has answered, and whose transfer goes on event by event.
     var unfinished: (bytes: Int64, isMiss: Bool, wait: SimDuration)?
     while let (quality, sentAt) = request, let dry = viewer.pointee.player.buffer.dryTime, atEdge < min(limit, dry) {
+      if line.until <= atEdge {
+        viewer.pointee.agenda.link.rate.advance(to: atEdge)
+        let rate = viewer.pointee.agenda.link.rate.bitsPerSecond
+        guard rate >= 1, viewer.pointee.hasOpenWindow else { break }
+        line = (BitRate(bitsPerSecond: rate), Int64(rate.rounded(.up)), viewer.pointee.agenda.link.rate.until)
+      }
       let segment = viewer.pointee.player.segment
       let key = SegmentKey(rawValue: lowest &+ UInt64(truncatingIfNeeded: quality &<< 24 &+ segment))
       let bytes = title.bytes(segment: segment, quality: quality)
@@ -43,7 +50,9 @@ extension SiteAudience {
 
       let wireBytes = wireSizes.wireBytes(payload: bytes)
       let served = atEdge + wait
-      let sent = served + line.capacity.time(for: wireBytes)
+      var sent = served + line.capacity.time(for: wireBytes)
+      let isSteady = sent <= line.until
+      if !isSteady { sent = viewer.pointee.agenda.link.rate.end(ofSending: wireBytes, from: served) }
       let arrival = sent + half
       let transfer = SegmentTransfer(
         segment: segment, quality: quality, requestedAt: sentAt, firstByteAt: served + half, receivedBytes: bytes,
@@ -56,7 +65,11 @@ extension SiteAudience {
         unfinished = (bytes, !answer.source.isLocal, wait)
         break
       }
-      load.add(lineRate, from: served.nanoseconds, to: sent.nanoseconds)
+      if isSteady {
+        load.add(line.wholeRate, from: served.nanoseconds, to: sent.nanoseconds)
+      } else {
+        self.load.add(viewer.pointee.agenda.link.rate, from: served, to: sent)
+      }
       run.arrived(transfer, at: arrival, wireBytes: wireBytes, isMiss: !answer.source.isLocal, expected: forecast)
       observer.playback(of: &viewer.pointee, playingUntil: arrival, title)
 
@@ -112,6 +125,6 @@ extension Viewer {
   /// Whether the connection's window covers the path, so that a whole segment is released at once.
   @inline(__always)
   fileprivate var hasOpenWindow: Bool {
-    Double(download.connection.window) >= agenda.link.capacity.bitsPerSecond * Double(roundTrip.nanoseconds) * 0.125e-9
+    Double(download.connection.window) >= agenda.link.rate.bitsPerSecond * Double(roundTrip.nanoseconds) * 0.125e-9
   }
 }

@@ -218,7 +218,7 @@ extension SiteAudience {
   mutating func serveLive(slot: UInt32, at now: SimTime, _ live: LiveEdge) {
     let (viewer, seat) = (viewers.at(slot), live.seats.at(slot))
     viewer.pointee.download.serve(
-      route: viewer.pointee.choice.accessClass, owner: slot, roundTrip: viewer.pointee.roundTrip, profile: profile.tcp,
+      route: linkClass(of: viewer, at: now), owner: slot, roundTrip: viewer.pointee.roundTrip, profile: profile.tcp,
       besides: seat.pointee.manifests.bytes, at: now)
     seat.pointee.manifests.bytes = 0
     seat.pointee.chunkBeganAt = now

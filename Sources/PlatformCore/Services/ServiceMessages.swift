@@ -11,10 +11,23 @@ package enum StartupPart: UInt8, BitwiseCopyable, CaseIterable, Sendable {
   case search
   /// The position at which to resume.
   case resume
-  /// Connection, TLS and manifest; waiting for a title that is not there yet counts here.
+  case dns
+  /// TCP and TLS.
+  case connection
+  /// Waiting for a title that is not there yet counts here, and without `viewers.startup` so does all set-up.
   case manifest
+  /// The DRM licence.
+  case license
+  /// Application and decoder set-up.
+  case device
   /// The segments that must be there before the first frame.
   case firstSegments
+
+  /// The parts that a platform has.
+  package static func all(hasServices: Bool, hasSteps: Bool) -> [StartupPart] {
+    (hasServices ? [.gateway, .account, .search, .resume] : [])
+      + (hasSteps ? StartupSteps.parts : hasServices ? [.manifest, .firstSegments] : [])
+  }
 
   /// The name in results: `first_segments`.
   package var name: String { self == .firstSegments ? "first_segments" : "\(self)" }
@@ -35,7 +48,7 @@ struct ServiceTimes: BitwiseCopyable {
     case .account: account += wait
     case .search: search += wait
     case .resume: resume += wait
-    case .gateway, .manifest, .firstSegments: break
+    default: break
     }
   }
 

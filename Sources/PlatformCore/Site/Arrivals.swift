@@ -40,7 +40,7 @@ struct Arrivals {
     let number = processes[process].count
     /// In its place: a copy of the planner would count references to all its tables.
     func drawn(by planner: inout SessionPlanner) -> SessionPlan {
-      var plan = planner.plan(arrival: number)
+      var plan = planner.plan(arrival: number, at: now)
       planner.live?.complete(&plan, key: planner.key, arrival: number, at: now)
       return plan
     }

@@ -150,6 +150,12 @@ struct Download: BitwiseCopyable {
     return transfer.wireBytes
   }
 
+  /// The edge link has sent all that it was given, which the viewer's line has yet to carry.
+  mutating func linkSent() { sentWindowBytes = releasedBytes }
+
+  /// Bytes on the wire that windows have released of the present transfer.
+  var releasedBytes: Int64 { transfer.map { $0.wireBytes - $0.heldBytes } ?? 0 }
+
   /// The transfer goes on over another link: of what was released, so many bytes on the wire have not been sent.
   mutating func move<Link: FlowCarrier & ~Copyable>(to link: inout Link, undelivered: Int64, at now: SimTime) {
     guard var transfer else { return }

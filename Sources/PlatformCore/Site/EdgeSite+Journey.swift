@@ -23,24 +23,30 @@ extension EdgeSiteState {
   mutating func viewerArrives(process: Int, at now: SimTime) {
     let (number, plan) = arrivals.plan(of: process, at: now)
     scheduleArrival(process: process)
-    let name = arrivals.name(number, of: process, site: index)
+    beginSession(plan, named: arrivals.name(number, of: process, site: index), at: now)
+  }
+
+  mutating func beginSession(_ plan: SessionPlan, named name: RequestRecord.Session, at now: SimTime) {
     let ref = audience.insert(Viewer(plan, named: name, at: now, profile: audience.profile), at: now)
     let viewer = audience.viewers.at(ref.slot)
     arrivals.count(draws: entrance.meet(&viewer.pointee))
-    if steering.sendsNewcomers, let place = steering.destination(ofNewcomer: viewer.pointee, at: index, now) {
+    let isAtHome = Int(name.home) == index
+    if isAtHome, steering.sendsNewcomers, let place = steering.destination(ofNewcomer: viewer.pointee, at: index, now) {
       viewer.pointee.goesTo = UInt16(place)
     }
     audience.observer.arrived(viewer.pointee)
     audience.planNextLook(slot: ref.slot, at: now)
+    // A viewer who was steered here goes on with the next episode directly.
+    guard isAtHome else { return audience.begin(slot: ref.slot, at: now) }
     entrance.arrives(ref, positionKey: arrivals.positionKey(of: name, at: index), &audience, &outbox, at: now)
   }
 
   /// Viewers who came before the run and still watch are there when it starts.
   mutating func letIn(_ earlier: consuming EarlierViewers) {
-    let caps = audience.profile.accessCaps
+
     while let visit = earlier.next() {
       let name = arrivals.name(visit.number, of: arrivals.all.count, site: index)
-      guard let ref = audience.insertUnderway(visit, named: name, cap: caps[visit.plan.accessClass]) else { continue }
+      guard let ref = audience.insertUnderway(visit, named: name) else { continue }
       arrivals.count(draws: visit.plan.draws)
       arrivals.count(draws: entrance.meet(&audience.viewers.at(ref.slot).pointee))
       // Positions are written as if they had been all along.
@@ -190,7 +196,10 @@ extension EdgeSiteState {
 
   mutating func leave(slot: UInt32, _ ending: SessionRecord.Ending, at now: SimTime) {
     let viewer = audience.viewers.at(slot)
-    let part = entrance.hasServices ? viewer.pointee.awaitedPart(at: now) : nil
+    let part =
+      ending == .leftAtStartup && entrance.delayedAfter != nil
+      ? viewer.pointee.awaitedPart(at: now, StartupSteps(of: viewer, audience.profile)) : nil
+    if ending == .watched { planNextEpisode(of: viewer, at: now) }
     entrance.conclude(viewer.pointee, isAdmitted: false, at: now)
     audience.countLive(slot: slot, to: now)
     giveUpRequest(slot: slot, at: now)

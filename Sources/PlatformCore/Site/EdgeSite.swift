@@ -35,6 +35,9 @@ struct EdgeSiteState: PartitionState {
   /// The cache at each snapshot.
   private var observations: [CacheObservation] = []
   var arrivals: Arrivals
+  /// Next episodes that are not in the queue yet, and those that are.
+  var unscheduledEpisodes: [NextEpisode] = []
+  var scheduledEpisodes = Slab<NextEpisode>()
   /// The way in: services, cluster, and a title that is not there yet.
   var entrance: Entrance
   /// How viewers jump; `nil` where nobody does.
@@ -69,7 +72,7 @@ struct EdgeSiteState: PartitionState {
     faults = SiteFaults(scenario: scenario, site: index)
     audience = SiteAudience(
       profile: profile,
-      clock: LinkClock(linkCourse, caps: profile.accessCaps, buffer: profile.edgeBuffer, backing: run.queue),
+      clock: LinkClock(linkCourse, caps: profile.lines.linkCaps, buffer: profile.edgeBuffer, backing: run.queue),
       observer: SiteObserver(
         site: index, profile: profile, servers: scenario.cdn.edge.cache(ofSite: index).servers, replays: replays,
         runsAhead: scenario.runsFast), mode: scenario.runsFast ? .predicted : .exact)
@@ -114,10 +117,7 @@ struct EdgeSiteState: PartitionState {
   mutating func take(_ step: LinkClock<SiteEvent>.Step) {
     switch step {
     case .completed(let slot, let now):
-      if let transition = audience.windowSent(slot: slot, at: now) {
-        node.finish(waiter: slot)
-        if case .started(let delay) = transition { playbackStarts(slot: slot, after: delay) }
-      }
+      if !audience.awaitsLine(slot: slot, at: now) { windowSent(slot: slot, at: now) }
       note(SiteEvent.sent(slot: slot), at: now)
     case .event(let event, let now):
       handle(event, at: now)
@@ -125,9 +125,22 @@ struct EdgeSiteState: PartitionState {
     }
   }
 
+  @inline(__always)
+  private mutating func windowSent(slot: UInt32, at now: SimTime) {
+    guard let transition = audience.windowSent(slot: slot, at: now) else { return }
+    node.finish(waiter: slot)
+    if case .started(let delay) = transition { playbackStarts(slot: slot, after: delay) }
+  }
+
   private mutating func handle(_ event: SiteEvent, at now: SimTime) {
     switch event {
     case .arrival(let process): viewerArrives(process: Int(process), at: now)
+    case .nextEpisode(let number): episodeBegins(number, at: now)
+    case .lineSent(let viewer, let number):
+      guard isCurrent(viewer, request: number, .onLink), !audience.awaitsLine(slot: viewer.slot, at: now) else {
+        return
+      }
+      windowSent(slot: viewer.slot, at: now)
     case .moved(let viewer): viewerComesOver(viewer, at: now)
     case .request(let viewer, let number):
       guard isCurrent(viewer, request: number), !audience.putsOff(firstRequestOf: viewer.slot, at: now) else { return }

@@ -41,6 +41,8 @@ struct Entrance {
   ) {
     asksServices = scale.asksServices(site)
     self.board = board
+    let hasParts = scenario.services != nil || scenario.viewers.hasStartupSteps
+    delayedAfter = hasParts ? scenario.viewers.patience.startupGrace : nil
     copies = run.key(entity: "edge-\(site)/services", purpose: "copies")
     desk = StartUpDesk(scenario: scenario, scale: scale, site: site, run: run)
     let isAwaited = scenario.ingest?.planned.contains { $0.isPremiere } ?? false
@@ -51,10 +53,8 @@ struct Entrance {
     writeInterval = scenario.cluster?.resume.writeInterval ?? scenario.viewers.services.resumeWriteInterval
   }
 
-  /// Whether viewers come in through services.
-  var hasServices: Bool { desk != nil }
-  /// Start-up delays beyond this one count as delayed, where there are services to blame.
-  var delayedAfter: SimDuration? { desk?.delayedAfter }
+  /// Start-up delays beyond this one count as delayed; `nil` where a start-up has no parts to blame.
+  let delayedAfter: SimDuration?
   /// Draws of the site's own stream so far.
   private(set) var draws: UInt64 = 0
 

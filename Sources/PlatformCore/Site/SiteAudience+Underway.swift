@@ -9,10 +9,10 @@ extension SiteAudience {
   /// The player is driven up to the start over a free link, by a cache that has everything. What lies further back than a
   /// few buffers leaves no trace in it and is skipped; a download that would be in flight begins at the start.
   ///
-  /// - Parameter cap: the rate that the viewer's access carries.
+
   /// - Returns: `nil` if the viewer has left by then.
   mutating func insertUnderway(
-    _ visit: EarlierViewers.Visit, named name: RequestRecord.Session, cap: BitRate
+    _ visit: EarlierViewers.Visit, named name: RequestRecord.Session
   ) -> ViewerRef? {
     guard visit.plan.watch > visit.ago else { return nil }
     let settings = profile.players[visit.plan.player]
@@ -34,7 +34,8 @@ extension SiteAudience {
     {
       return nil
     }
-    viewer.download.warmUp(roundTrip: viewer.roundTrip, cap: cap, profile: profile.tcp)
+    viewer.download.warmUp(
+      roundTrip: viewer.roundTrip, cap: BitRate(bitsPerSecond: viewer.agenda.link.rate.mean), profile: profile.tcp)
     let ref = insert(viewer, at: .zero)
     observer.totals.alreadyThere += 1
     if let next { send(quality: next.quality, slot: ref.slot, at: max(.zero, next.sendAt)) }
@@ -53,13 +54,14 @@ extension Viewer {
     _ profile: PlayerProfile, while takes: (_ quality: Int, _ arrival: SimTime) -> Bool
   ) -> (quality: Int, sendAt: SimTime)? {
     let (settings, title) = (profile.players[choice.playerIndex], profile.title(of: choice))
-    let rate = profile.accessCaps[Int(choice.accessClass)].bitsPerSecond
+
     var time = arrivedAt
     while let request = player.plannedRequest(at: time, settings: settings, title: title) {
       let bytes = title.bytes(segment: player.segment, quality: request.quality)
       let firstByte = request.sendAt + roundTrip
-      time = firstByte + .seconds(Double(profile.tcp.wireBytes(payload: bytes)) * 8 / rate)
+      time = agenda.link.rate.end(ofSending: profile.tcp.wireBytes(payload: bytes), from: firstByte)
       guard takes(request.quality, time) else { return (request.quality, request.sendAt) }
+      agenda.link.rate.advance(to: time)
       player.completed(
         SegmentTransfer(
           segment: player.segment, quality: request.quality, requestedAt: request.sendAt, firstByteAt: firstByte,

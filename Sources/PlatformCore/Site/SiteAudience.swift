@@ -91,11 +91,17 @@ struct SiteAudience {
       viewer.pointee.patience.forgetLook()
       planNextLook(slot: slot, at: now)
     }
-    let player = profile.players[viewer.pointee.choice.playerIndex]
-    let roundTripNs = Double(viewer.pointee.roundTrip.nanoseconds)
-    let ready = now + player.pageTime + .nanoseconds(Int64((roundTripNs * player.setupRoundTrips).rounded()))
+    let steps = StartupSteps(of: viewer, profile)
+    let ready = now + steps.total
     viewer.pointee.startUp.hasManifest(after: ready - viewer.pointee.arrivedAt)
     viewer.pointee.download.connect(at: now, roundTrip: viewer.pointee.roundTrip, profile: profile.tcp)
+    if let failure = steps.failure {
+      viewer.pointee.failsToStart = now + failure.after <= viewer.pointee.patience.startupEnds
+      viewer.pointee.patience.startupEnds = min(viewer.pointee.patience.startupEnds, now + failure.after)
+      planNextLook(slot: slot, at: now)
+      joinLive(slot: slot, at: now)
+      return countLive(slot: slot, to: now)
+    }
     joinLive(slot: slot, at: ready)
     planRequest(slot: slot, from: ready)
   }
@@ -153,7 +159,7 @@ struct SiteAudience {
     let viewer = viewers.at(slot)
     if let live, live.holds(viewer.pointee.choice) { return serveLive(slot: slot, at: now, live) }
     viewer.pointee.download.serve(
-      route: viewer.pointee.choice.accessClass, owner: slot, roundTrip: viewer.pointee.roundTrip, profile: profile.tcp,
+      route: linkClass(of: viewer, at: now), owner: slot, roundTrip: viewer.pointee.roundTrip, profile: profile.tcp,
       at: now)
     observer.firstByte(to: viewer, slot: slot, at: now)
     release(slot: slot, at: now)
@@ -172,6 +178,7 @@ struct SiteAudience {
     let viewer = viewers.at(slot)
     let (wireBytes, next) =
       isPredicting ? releaseAhead(viewer, at: now) : viewer.pointee.download.release(on: &clock.link, at: now)
+    if !isPredicting, viewer.pointee.agenda.link.rate.varies { viewer.pointee.agenda.link.carry(wireBytes, at: now) }
     observer.totals.releasedWireBytes += wireBytes
     guard let next else { return }
     plan(.windowOpens(viewers.ref(slot), number: viewer.pointee.download.number), slot: slot, at: next)
@@ -182,8 +189,7 @@ struct SiteAudience {
   ) -> (wireBytes: Int64, next: SimTime?) {
     let busyUntil = viewer.pointee.agenda.link.isBusy ? viewer.pointee.agenda.link.completion : now
     let released = viewer.pointee.download.release(on: &viewer.pointee.agenda.link, at: now)
-    let link = viewer.pointee.agenda.link
-    load.add(link.wholeCapacity, from: busyUntil, to: link.completion)
+    load.add(viewer.pointee.agenda.link.rate, from: busyUntil, to: viewer.pointee.agenda.link.completion)
     return released
   }
 
@@ -240,7 +246,9 @@ struct SiteAudience {
     let viewer = viewers.at(slot)
     return isPredicting
       ? viewer.pointee.download.sentBytes(over: &viewer.pointee.agenda.link, profile: profile.tcp, at: now)
-      : viewer.pointee.download.sentBytes(over: &clock.link, profile: profile.tcp, at: now)
+      : min(
+        viewer.pointee.download.sentBytes(over: &clock.link, profile: profile.tcp, at: now),
+        payloadOverLine(of: viewer, at: now))
   }
 
   /// The rule looks at a slow download and may give it up for a lower quality, which is requested at once; answers
@@ -270,10 +278,13 @@ struct SiteAudience {
   /// Breaks a transfer off, on whichever link it is.
   private mutating func breakOff(slot: UInt32, at now: SimTime) -> Download.Rest {
     let viewer = viewers.at(slot)
-    let rest =
+    let overLine = payloadOverLine(of: viewer, at: now)
+    var rest =
       isPredicting
       ? viewer.pointee.download.giveUp(on: &viewer.pointee.agenda.link, profile: profile.tcp, at: now)
       : viewer.pointee.download.giveUp(on: &clock.link, profile: profile.tcp, at: now)
+    viewer.pointee.agenda.link.finish()
+    rest.payload = min(rest.payload, overLine)
     droppedBytes += rest.released - rest.sent
     return rest
   }

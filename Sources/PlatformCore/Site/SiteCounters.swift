@@ -21,6 +21,8 @@ package struct SiteCounters: RunningTotals, CacheNodeTotals {
   package var arrivedEarly: Int64 = 0
   /// Viewers who gave up before the first frame.
   package var lostAtStartup: Int64 = 0
+  /// Of these, starts that ended with a fatal error.
+  package var startFailures: Int64 = 0
   /// Viewers who gave up during a stall.
   package var lostInStall: Int64 = 0
   /// Viewers who gave up waiting after a jump.

@@ -7,6 +7,10 @@ import SimEngine
 enum SiteEvent: PartitionEvent {
   /// The next viewer of an arrival process arrives.
   case arrival(process: UInt8)
+  /// A viewer starts the next episode.
+  case nextEpisode(UInt32)
+  /// A varying line has carried a transfer that the edge link has sent already.
+  case lineSent(ViewerRef, number: UInt32)
   /// A viewer comes from a lost site.
   case moved(UnsafeMutablePointer<Traveller>)
   /// A segment request reaches the edge.
@@ -98,6 +102,8 @@ enum SiteEvent: PartitionEvent {
     case .lockExpires(let viewer, _): EventMark(29, "lockExpires", target: viewer.slot)
     case .foretold: EventMark(30, "foretold")
     case .chunkComes(let viewer, _): EventMark(31, "chunkComes", target: viewer.slot)
+    case .nextEpisode(let number): EventMark(32, "nextEpisode", target: number)
+    case .lineSent(let viewer, _): EventMark(33, "lineSent", target: viewer.slot)
     }
   }
 

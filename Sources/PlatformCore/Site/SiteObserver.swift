@@ -122,7 +122,7 @@ struct SiteObserver {
     startupDelays.add(delay)
     guard let delayedAfter else { return }
     // Which part made a late start late: the one that took longest, the first of equals.
-    let parts = viewer.startUp.parts(of: delay)
+    let parts = viewer.startUp.parts(of: delay, withUnsafePointer(to: viewer) { StartupSteps(of: $0, profile) })
     var longest = 0
     for part in parts.indices {
       totals.startupPartNs[part] += parts[part]
@@ -137,6 +137,7 @@ struct SiteObserver {
     case .watched: totals.completions += 1
     case .leftAtStartup:
       totals.lostAtStartup += 1
+      if viewer.failsToStart || viewer.startUp.isGivenUp { totals.startFailures += 1 }
       if let part { totals.lostIn[Int(part.rawValue)] += 1 }
     case .leftInStall: totals.lostInStall += 1
     case .leftAfterJump: totals.lostAfterJump += 1

@@ -79,22 +79,24 @@ struct StartUp: BitwiseCopyable {
   /// When the services' answer was there, after the arrival.
   var answered: SimDuration { answeredAfter }
 
+  /// When the first request can be sent, after the arrival.
+  var ready: SimDuration { answeredAfter + manifest }
+
   /// The parts of a start-up delay, which add up to it, in nanoseconds and in the order of `StartupPart`.
-  func parts(of delay: SimDuration) -> [Int64] {
+  func parts(of delay: SimDuration, _ steps: StartupSteps) -> [Int64] {
     var times = earlierTimes
     times.add(lastTimes)
-    return [
-      (answeredAfter - times.total).nanoseconds, times.account.nanoseconds, times.search.nanoseconds,
-      times.resume.nanoseconds, manifest.nanoseconds, (delay - answeredAfter - manifest).nanoseconds,
-    ]
+    // What the steps leave of the time before the first request counts as the manifest's.
+    var own = steps.times
+    own[2] += manifest - steps.total
+    own[5] += delay - ready
+    return ([answeredAfter - times.total, times.account, times.search, times.resume] + own).map(\.nanoseconds)
   }
 }
 
 /// What the viewers of a site have in common when they come in through the services.
 struct StartUpDesk {
   let use: ServiceUseSettings
-  /// Start-up delays beyond this one count as delayed.
-  let delayedAfter: SimDuration
   private let membersPerSite: Int
   private let retryPolicy: RetryPolicy
   private let firstMember: Int
@@ -109,7 +111,7 @@ struct StartUpDesk {
     membersPerSite = scenario.membersPerSite(scale)
     firstMember = scale.place(ofTold: site) * membersPerSite
     retryPolicy = RetryPolicy(retries: use.retries, firstDelay: use.backoff, jitter: use.jitter)
-    delayedAfter = scenario.viewers.patience.startupGrace
+
     wishes = run.key(entity: "edge-\(site)/services", purpose: "wishes")
     retries = RandomStream(run.key(entity: "edge-\(site)/services", purpose: "retries"))
   }

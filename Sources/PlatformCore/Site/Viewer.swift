@@ -56,6 +56,7 @@ package struct Viewer: BitwiseCopyable {
   var toldStalls: UInt32 = 0
   let name: RequestRecord.Session
   let choice: Choice
+  let visit: VisitIdentity
   /// The segment at which the title was begun.
   private(set) var firstSegment: Int32
   let arrivedAt: SimTime
@@ -72,6 +73,8 @@ package struct Viewer: BitwiseCopyable {
   var counted: PlaybackTally
   /// Whether something was played up to `counted.at`, which counts with what follows.
   var playsOn = false
+  /// Whether the start ends with a fatal error before the viewer would give up.
+  var failsToStart = false
   /// What the viewer will think of it.
   var rating = SessionRating()
 
@@ -86,8 +89,11 @@ package struct Viewer: BitwiseCopyable {
       player: UInt8(plan.player))
     samples = plan.samples
     arrivedAt = now
-    roundTrip = plan.roundTrip + profile.accessRoundTrips[plan.accessClass]
-    agenda = Agenda(access: profile.accessCaps[plan.accessClass])
+    visit = plan.visit
+    let line = profile.lines.rate(ofClass: plan.accessClass, plan.visit, from: now)
+    let path = line.recordedRoundTrip.map { max($0, .nanoseconds(100_000)) } ?? plan.roundTrip
+    roundTrip = plan.isRoundTripComplete ? plan.roundTrip : path + profile.accessRoundTrips[plan.accessClass]
+    agenda = Agenda(AccessLine(line))
     firstSegment = Int32(plan.firstSegment)
     let offset = profile.catalog.mediaTime(segments: plan.firstSegment, ofTitle: plan.title)
     patience = Patience(
@@ -130,10 +136,12 @@ package struct Viewer: BitwiseCopyable {
       segment: player.segment)
   }
 
-  /// The part of the start-up that a viewer waits for who gives up now.
-  func awaitedPart(at now: SimTime) -> StartupPart {
-    let hasManifest = stage == .watching && download.number > 0 && download.sentAt <= now
-    return hasManifest ? .firstSegments : startUp.failedAt
+  /// The part of the start-up that a viewer waits for who gives up now, or that has failed.
+  func awaitedPart(at now: SimTime, _ steps: StartupSteps) -> StartupPart {
+    guard stage == .watching else { return startUp.failedAt }
+    if failsToStart, let failure = steps.failure { return failure.part }
+    let rest = arrivedAt + startUp.ready - now
+    return rest <= .zero ? .firstSegments : steps.part(beforeEnd: rest) ?? startUp.failedAt
   }
 
   /// A time of the site's clock, unless the player is ahead of it: a segment that the edge has sent counts as there half
@@ -221,8 +229,10 @@ final class PlayerProfile: Sendable {
   let edgeBuffer: StandingQueue
   /// Round-trip time that each access class adds to the way to the site.
   let accessRoundTrips: [SimDuration]
-  /// The rate that one connection of each access class reaches at most.
-  let accessCaps: [BitRate]
+  let lines: AccessLines
+  /// The start-up steps of each device class; empty where the scenario has none.
+  let startupSteps: [[StartupStepSettings?]]
+  let episodes: EpisodeChains?
 
   init(scenario: Scenario, catalog: Catalog) {
     self.catalog = catalog
@@ -234,7 +244,12 @@ final class PlayerProfile: Sendable {
     tcp = scenario.network.tcp.profile
     edgeBuffer = StandingQueue(length: scenario.network.edgeBuffer, control: tcp.congestionControl)
     accessRoundTrips = scenario.viewers.access.map(\.roundTrip)
-    accessCaps = scenario.accessCaps
+    lines = AccessLines(scenario)
+    let common = (scenario.viewers.startup ?? StartupSettings()).steps
+    startupSteps =
+      scenario.viewers.hasStartupSteps
+      ? devices.map { zip(($0.settings.startup ?? StartupSettings()).steps, common).map { $0 ?? $1 } } : []
+    episodes = EpisodeChains(scenario.viewers, catalog)
   }
 
   deinit {

@@ -131,7 +131,10 @@ extension Demand {
           key: identity.key(entity: entity, purpose: "sessions"),
           cmcdKey: identity.key(entity: entity, purpose: "cmcd")))
     }
-    var processes = [process("regular", rate: regular, fixedTitle: nil)]
+    // The rate counts every episode, but only the first one of a visit is an arrival.
+    let sessions = EpisodeChains(audience.viewers, catalog)?.sessions(first: audience.popularity) ?? audience.popularity
+    let visits = regular.scaled(by: audience.popularity.reduce(0, +) / sessions.reduce(0, +))
+    var processes = [process("regular", rate: visits, fixedTitle: nil)]
     if let premiere { processes.append(process("premiere", rate: premiere, fixedTitle: catalog.premiereTitle)) }
     if let ownPremiere {
       processes.append(process("own-premiere", rate: ownPremiere, fixedTitle: audience.ownPremiere))

@@ -21,27 +21,35 @@ public struct DemandTable: Sendable {
   public init(
     scenario: Scenario, pattern: SegmentPattern, identity: RunIdentity, hours: Int, sessionLimit: Double = 1_000_000
   ) {
+    var whole = scenario
+    whole.duration = .seconds(3_600 * Double(hours))
+    let catalog = Catalog(
+      settings: scenario.catalog, premiere: scenario.viewers.premiere, own: scenario.ownPremieres, media: pattern,
+      seed: identity.seed, period: SimTime.zero ... .zero + whole.duration)
+    self.init(
+      scenario: scenario, catalog: catalog, identity: identity, hours: hours, from: .zero, sessionLimit: sessionLimit)
+  }
+
+  /// - Parameter start: the time of the run whose popularity the first hour has.
+  init(
+    scenario: Scenario, catalog: Catalog, identity: RunIdentity, hours: Int, from start: SimDuration,
+    sessionLimit: Double
+  ) {
     var scenario = scenario
     scenario.duration = .seconds(3_600 * Double(hours))
     let expected =
       Double(scenario.viewers.memberships) * scenario.viewers.sessionsPerDay / 24 * Double(hours)
       / Double(scenario.cdn.edge.sites)
     if expected > sessionLimit { scenario.viewers.sessionsPerDay *= sessionLimit / expected }
-    let catalog = Catalog(
-      settings: scenario.catalog, premiere: scenario.viewers.premiere, own: scenario.ownPremieres, media: pattern,
-      seed: identity.seed)
     var requests = [[Int32]](repeating: [Int32](repeating: 0, count: catalog.titleCount), count: hours)
     let processes = zip(Demand.parts(scenario), RegionalAudience.all(scenario, catalog)).flatMap { part, audience in
       part.demand.processes(
         site: part.site, catalog: catalog, audience: audience, sessionSample: 0, identity: identity)
     }
-    for var process in processes {
-      while true {
-        let number = process.arrivals.count
-        guard let time = process.arrivals.next() else { break }
-        let hour = Int((time - SimTime.zero).seconds / 3_600)
-        guard hour < hours else { break }
-        requests[hour][process.planner.plan(arrival: number).title] += 1
+    for process in processes {
+      var sessions = SessionSequence(process, start: start)
+      while let session = sessions.next(), case let hour = Int((session.at - start).seconds / 3_600), hour < hours {
+        requests[hour][session.plan.title] += 1
       }
     }
     self.requests = requests

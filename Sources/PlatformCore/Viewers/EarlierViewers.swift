@@ -12,10 +12,9 @@ struct EarlierViewers {
     let plan: SessionPlan
   }
 
-  private var arrivals: ArrivalProcess
-  private let length: SimDuration
+  private var sessions: SessionSequence
   /// Whose wishes they are.
-  let planner: SessionPlanner
+  var planner: SessionPlanner { sessions.planner }
 
   /// - Parameters:
   ///   - share: the site's viewers relative to one of equal sites.
@@ -24,19 +23,17 @@ struct EarlierViewers {
     scenario: Scenario, catalog: Catalog, audience: RegionalAudience, site: Int, share: Double, length: SimDuration,
     players: PlayerMix?, identity: RunIdentity
   ) {
-    self.length = length
+
     let demand = Demand(scenario: scenario.before(length), ofSite: site, share: share).processes(
       site: site, catalog: catalog, audience: audience, sessionSample: 0, players: players,
       identity: RunIdentity(seed: identity.seed, replication: identity.replication &+ 2 << 32))[0]
-    arrivals = demand.arrivals
-    planner = demand.planner
+    sessions = SessionSequence(demand, start: .zero - length)
   }
 
   /// The next of them, in the order in which they came; `nil` when the run starts.
   mutating func next() -> Visit? {
-    guard let time = arrivals.next(), time - .zero < length else { return nil }
-    return Visit(
-      ago: length - (time - .zero), number: arrivals.count, plan: planner.plan(arrival: arrivals.count))
+    guard let session = sessions.next(), session.at < .zero else { return nil }
+    return Visit(ago: .zero - session.at, number: session.number, plan: session.plan)
   }
 }
 

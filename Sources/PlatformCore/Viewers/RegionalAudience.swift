@@ -10,6 +10,8 @@ package struct RegionalAudience {
   let titles: AliasTable
   /// The new title that only they want, if there is one.
   let ownPremiere: Int?
+  /// Whether each title belongs to another region; empty where none does.
+  private(set) var isForeign: [Bool] = []
 
   /// The viewers of a scenario without regions.
   init(_ viewers: ViewerSettings, _ catalog: Catalog) {
@@ -29,11 +31,11 @@ package struct RegionalAudience {
   /// The viewers of each region, in the order of the scenario; those of all sites where there are no regions.
   static func all(_ scenario: Scenario, _ catalog: Catalog) -> [RegionalAudience] {
     if scenario.regions.isEmpty { return [RegionalAudience(scenario.viewers, catalog)] }
-    let regular = scenario.catalog.titles
+    let regular = catalog.regularCount
     // Titles that one region has to itself, by its number; the same whatever else the scenario says.
     var stream = RandomStream(
       StreamKey(seed: UInt64(scenario.seed), replication: 0, entity: "catalog", purpose: "regions"))
-    let owners = (0..<regular).map { _ -> Int? in
+    var owners = (0..<regular).map { _ -> Int? in
       var draw = stream.uniform()
       for (number, region) in scenario.regions.enumerated() {
         if draw < region.ownTitles { return number }
@@ -41,18 +43,22 @@ package struct RegionalAudience {
       }
       return nil
     }
+    for title in owners.indices { if let next = catalog.nextEpisode(of: title) { owners[next] = owners[title] } }
     var premieres = regular + (scenario.viewers.premiere == nil ? 0 : 1)
     return scenario.regions.enumerated().map { number, region in
       var viewers = scenario.viewers
       for (place, weight) in region.access.enumerated() { viewers.access[place].share = weight }
       for (place, weight) in region.devices.enumerated() { viewers.devices[place].share = weight }
       var popularity = catalog.popularity
-      for title in 0..<regular where owners[title] != nil && owners[title] != number { popularity[title] = 0 }
+      var isForeign = owners.map { $0 != nil && $0 != number }
+      for title in 0..<regular where isForeign[title] { popularity[title] = 0 }
       // A region to which nothing is left watches what all do.
-      if popularity.allSatisfy({ $0 == 0 }) { popularity = catalog.popularity }
+      if popularity.allSatisfy({ $0 == 0 }) { (popularity, isForeign) = (catalog.popularity, []) }
       defer { if region.premiere != nil { premieres += 1 } }
-      return RegionalAudience(
+      var audience = RegionalAudience(
         viewers, popularity: popularity, ownPremiere: region.premiere == nil ? nil : premieres, regular: regular)
+      audience.isForeign = isForeign
+      return audience
     }
   }
 }

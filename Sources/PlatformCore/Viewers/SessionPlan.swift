@@ -31,6 +31,28 @@ struct SessionPlan {
   var draws: UInt64
   /// What tables list of the session.
   var samples: Viewer.Samples
+  var visit: VisitIdentity
+  /// Whether `roundTrip` includes the access line already.
+  var isRoundTripComplete = false
+}
+
+/// Names the random streams of a viewer's visit, which has one session for each episode.
+struct VisitIdentity: BitwiseCopyable, Sendable {
+  enum Purpose: UInt64 { case title, line, lineStart, lineChanges, startup, nextEpisode }
+
+  private let key: StreamKey
+  /// Sessions of the visit before this one.
+  var episode: UInt16 = 0
+  /// Whether the viewer means to watch this session's title to the end.
+  var seesEnd = false
+
+  init(key: StreamKey) { self.key = key }
+
+  /// A stream of this session.
+  func key(_ purpose: Purpose) -> StreamKey { key.child(UInt64(episode) << 8 | purpose.rawValue) }
+
+  /// A stream that all sessions of the visit share.
+  func firstKey(_ purpose: Purpose) -> StreamKey { key.child(purpose.rawValue) }
 }
 
 /// Draws the plans of one arrival process at one site.
@@ -56,6 +78,7 @@ struct SessionPlanner {
   /// What those of a live channel have on top.
   var live: LiveCrowd?
   private let titles: AliasTable
+  private let isForeign: [Bool]
   private let accessSampler: AliasTable
   /// Draws device classes, where there is a choice.
   private let deviceSampler: AliasTable?
@@ -67,7 +90,7 @@ struct SessionPlanner {
     let viewers = audience.viewers
     self.catalog = catalog
     self.viewers = viewers
-    titles = audience.titles
+    (titles, isForeign) = (audience.titles, audience.isForeign)
     self.sessionSample = sessionSample
     self.frameSample = frameSample
     self.cmcdSample = cmcdSample
@@ -80,11 +103,12 @@ struct SessionPlanner {
   }
 
   /// The plan of the session with the given arrival number.
-  func plan(arrival: UInt64) -> SessionPlan {
+  func plan(arrival: UInt64, at time: SimTime) -> SessionPlan {
+    var visit = VisitIdentity(key: key.child(arrival))
     var stream = RandomStream(key.child(arrival))
     // Every session takes the same draws in the same order, whichever of them it ends up using.
     let drawnTitle = titles.sample(&stream)
-    let title = fixedTitle ?? drawnTitle
+    let title = fixedTitle ?? currentTitle(of: visit, at: time) ?? drawnTitle
     let accessClass = accessSampler.sample(&stream)
     let roundTripNs = stream.lognormal(mean: Double(viewers.roundTrip.mean.nanoseconds), cv: viewers.roundTrip.cv)
     let resumes = stream.uniform() < viewers.resumeShare
@@ -110,14 +134,15 @@ struct SessionPlanner {
     let remainingNs = Double(
       catalog.segmentDuration(ofTitle: title).nanoseconds * Int64(segments - firstSegment))
     let watchNs = completes ? remainingNs : max(1e9, remainingNs * partial)
+    visit.seesEnd = completes
     var plan = SessionPlan(
       title: title, accessClass: accessClass, device: device, player: player,
       roundTrip: SimDuration(nanoseconds: Int64(min(5e9, max(1e5, roundTripNs)).rounded())),
       firstSegment: firstSegment,
       watch: SimDuration(nanoseconds: Int64(min(remainingNs, watchNs).rounded())),
-      startupPatience: startupPatience(startupDraw),
+      startupPatience: viewers.patience.atStartup(startupDraw),
       stallPatience: .seconds(max(0.1, stallPatienceS)),
-      draws: stream.draws, samples: samples)
+      draws: stream.draws, samples: samples, visit: visit)
     listed?.complete(&plan, arrival: arrival)
     return plan
   }
@@ -128,10 +153,22 @@ struct SessionPlanner {
     return stream.uniform() < cmcdSample
   }
 
+  /// A title of the region by the popularity at a time; `nil` where popularity is fixed.
+  private func currentTitle(of visit: VisitIdentity, at time: SimTime) -> Int? {
+    guard let timeline = catalog.timeline else { return nil }
+    var stream = RandomStream(visit.key(.title))
+    var title = timeline.title(at: time, ranks: catalog.titleSampler, &stream)
+    for _ in 0..<10_000 {
+      if isForeign.isEmpty || !isForeign[title] { break }
+      title = timeline.title(at: time, ranks: catalog.titleSampler, &stream)
+    }
+    return title
+  }
+}
+
+extension PatienceSettings {
   /// Nobody leaves during the grace period; after it each second loses the same share of all viewers.
-  private func startupPatience(_ draw: Double) -> SimDuration {
-    let lost = viewers.patience.lostPerSecond
-    guard lost > 0 else { return .seconds(3_600) }
-    return viewers.patience.startupGrace + .seconds(min(3_600, draw / lost))
+  func atStartup(_ draw: Double) -> SimDuration {
+    lostPerSecond > 0 ? startupGrace + .seconds(min(3_600, draw / lostPerSecond)) : .seconds(3_600)
   }
 }

@@ -9,7 +9,7 @@ extension ComparisonResults {
     func names(where metric: Metric) -> [String] {
       zip(configurations, values(of: metric)).filter { $1.contains { $0 > 0 } }.map(\.0.name)
     }
-    var notes: [String] = []
+    var notes = [BillText.differences(self)].compactMap(\.self)
     if hasShadows {
       notes.append(
         "Viewers were simulated for \(configurations[baseline].name) only. The other configurations replay its requests, "

@@ -27,11 +27,16 @@ package struct RankedChoices {
     self.results = results
     settings = VariedSettings(results.configurations.map(\.name))
     var columns = metrics.isEmpty ? results.rankedMetrics : metrics
+    let isDefaultOrder = first == nil
     if let first = first ?? columns.first(where: { $0.better != nil }) {
       columns.removeAll { $0 == first }
       columns.insert(first, at: 0)
     }
-    rankings = columns.map { Ranking($0, of: results) }
+    // Viewers who get fewer bytes cost less, which must not pass for a saving.
+    let guardsViewers =
+      isDefaultOrder && columns.first?.component == Metrics.cost.total.component && columns.first?.unit == "$"
+    let demoted = guardsViewers ? results.harmToViewers : [:]
+    rankings = columns.enumerated().map { Ranking($1, of: results, demoting: $0 == 0 ? demoted : [:]) }
     order = rankings.first?.order ?? Array(results.configurations.indices)
   }
 
@@ -45,6 +50,7 @@ package struct RankedChoices {
   package var title: String {
     guard let first = rankings.first, first.subset != nil else { return "\(count) configurations" }
     return "\(count) configurations by \(first.name), the best first"
+      + (first.demoted.isEmpty ? "" : "; those worse for viewers last")
   }
 
   /// How the configurations were compared.
@@ -95,7 +101,8 @@ package struct RankedChoices {
     columns.append(Table.Column("", .text))
     var table = MarkedTable(columns)
     for (place, configuration) in order.enumerated() {
-      table.append(fields[place] + [configuration == results.baseline ? "baseline" : ""])
+      let remarks = [configuration == results.baseline ? "baseline" : nil, rankings.first?.demoted[configuration]]
+      table.append(fields[place] + [.init(remarks.compactMap(\.self).joined(separator: "; "))])
     }
     return table
   }
@@ -126,7 +133,7 @@ package struct RankedChoices {
   }
 
   private func sentence(_ ranking: Ranking, _ style: RunFigures.Style) -> String {
-    let name = ranking.name.capitalisedFirst
+    let name = ranking.name.capitalisedFirst + (ranking.demoted.isEmpty ? "" : ", among those not worse for viewers")
     guard let best = ranking.subset?.ranked.first?.alternative else { return "\(name): nothing was observed." }
     if ranking.isSame { return "\(name): the same in all configurations." }
     let change = results.rows(metrics: [ranking.metric]).first {

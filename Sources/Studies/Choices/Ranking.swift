@@ -15,7 +15,11 @@ struct Ranking {
   /// The configurations from the best on; `nil` for a metric of which neither more nor less is better.
   let subset: BestSubset?
 
-  init(_ metric: Metric, of results: ComparisonResults) {
+  /// Configurations that follow all others whatever their value, each with the reason.
+  let demoted: [Int: String]
+
+  init(_ metric: Metric, of results: ComparisonResults, demoting demoted: [Int: String] = [:]) {
+    self.demoted = demoted
     self.metric = metric
     let column = metric.shown.lazy.compactMap { if case .ranked(let column) = $0 { column.rawValue } else { nil } }
       .first
@@ -23,12 +27,13 @@ struct Ranking {
     // What was not observed in every replication has no rank.
     values = results.values(of: metric).map { $0.allSatisfy(\.isFinite) ? $0 : [] }
     means = values.map { Estimate(known: $0).mean }
-    subset = metric.better.map { [values] in BestSubset(values, wantsLess: $0 == .less) }
+    let competing = values.enumerated().map { demoted[$0] == nil ? $1 : [] }
+    subset = metric.better.map { BestSubset(competing, wantsLess: $0 == .less) }
   }
 
   /// The configurations in the order of the ranking, those without a value last.
   var order: [Int] {
-    let ranked = subset?.ranked.map(\.alternative) ?? []
+    let ranked = (subset?.ranked.map(\.alternative) ?? []) + demoted.keys.sorted { (means[$0], $0) < (means[$1], $1) }
     return ranked + values.indices.filter { !ranked.contains($0) }
   }
 

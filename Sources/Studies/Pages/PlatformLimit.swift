@@ -137,6 +137,7 @@ struct PlatformLimit {
   private static let parts = [
     "gateway": "the gateway", "account": "their account", "resume": "their position", "manifest": "the manifest",
     "first_segments": "the first segments",
+    "dns": "DNS", "connection": "the connection", "license": "the DRM licence", "device": "the device",
   ]
 
   private var lostInStall: String? {

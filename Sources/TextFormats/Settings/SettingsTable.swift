@@ -169,6 +169,9 @@ public struct SettingsPlaces: Sendable {
   /// Whether the value of a key comes from elsewhere than what it belongs to: from an option, and not from the file.
   public func isOverridden(_ key: String) -> Bool { self[key].source != node.place.source }
 
+  /// Whether the group has a key.
+  package func has(_ key: String) -> Bool { node[key] != nil }
+
   /// A finding about the value of a key.
   public func finding(_ key: String, _ message: String, suggestion: String? = nil) -> InputDiagnostic {
     InputDiagnostic(place: self[key], message: message, suggestion: suggestion)

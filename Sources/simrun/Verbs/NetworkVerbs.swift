@@ -54,6 +54,7 @@ enum NetworkVerbs {
             "simrun network download --rate 10000 --rtt 50 --flows 2 --bytes 1000000 --starts 0,0.02",
             "Two downloads that meet.")
         ]),
+      LineVerbs.fitVerb, LineVerbs.drawVerb,
     ])
 
   @Sendable static func share(_ invocation: Invocation) throws -> ExitStatus {

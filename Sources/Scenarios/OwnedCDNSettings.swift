@@ -1,0 +1,38 @@
+package import TextFormats
+
+/// What a CDN costs that you own: hardware that is written off over time, and contracts for its links.
+package struct OwnedCDNSettings: SettingsGroup, Equatable {
+  package var edgeServer = 0.0
+  package var regionalServer = 0.0
+  package var serverMonth = 0.0
+  package var diskPerTB: Double?
+  package var lifetimeMonths = 60
+  package var peering: ContractSettings?
+  package var backbone: ContractSettings?
+  package var transit: ContractSettings?
+
+  package init() {}
+
+  package static var settings: SettingsTable<OwnedCDNSettings> {
+    SettingsTable<OwnedCDNSettings>("Costs of a CDN that you own, in dollars. They add to the prices per GB.")
+      .number("edge_server", \.edgeServer, 0...1e9, "Purchase price of an edge server without disks.")
+      .number("regional_server", \.regionalServer, 0...1e9, "The same for a server of a regional cache or the shield.")
+      .number("server_month", \.serverMonth, 0...1e9, "Power, space and operation of any server, per month.")
+      .value(
+        "disk_per_tb", \.diskPerTB, .optional(.number(0...1e6), initial: 100),
+        "Purchase price of a TB of disk. It replaces storage_per_gb_month and disk_write_per_gb."
+      )
+      .integer("lifetime_months", \.lifetimeMonths, 1...600, "Months over which servers and disks are written off.")
+      .optionalGroup("peering", \.peering, "Contract for the traffic from edge sites to viewers.")
+      .optionalGroup("backbone", \.backbone, "Contract for the traffic into edge sites: misses and fills.")
+      .optionalGroup("transit", \.transit, "Contract for the traffic from the origin.")
+      .check { owned, places in
+        [("peering", owned.peering), ("backbone", owned.backbone), ("transit", owned.transit)].compactMap {
+          $1?.regions.isEmpty == false ? places.finding("\($0).regions", "this contract covers all regions") : nil
+        }
+      }
+  }
+
+  /// What a server of a purchase price costs per month.
+  package func monthlyCost(ofServer price: Double) -> Double { price / Double(lifetimeMonths) + serverMonth }
+}

@@ -1,0 +1,78 @@
+package import SimEngine
+package import TextFormats
+
+/// New titles, which peak and decay.
+package struct ReleaseSettings: SettingsGroup, Equatable {
+  package var perDay = 10.0
+  package var boost = 5.0
+  package var rise = SimDuration.zero
+  package var halfLife = SimDuration.seconds(86_400)
+  package var announced = 1.0
+
+  package init() {}
+
+  package static var settings: SettingsTable<ReleaseSettings> {
+    SettingsTable<ReleaseSettings>("New titles; each takes the rank of a random older one, and is boosted at first.")
+      .number("per_day", \.perDay, 0...2_000, "Titles released a day, on average.")
+      .number("boost", \.boost, 0...1_000_000, "Extra demand at the peak, in units of twice a title's mean demand.")
+      .duration("rise", \.rise.nanoseconds, 0...604_800_000_000_000, "Time from the release to the peak.")
+      .duration(
+        "half_life", \.halfLife.nanoseconds, 3_600_000_000_000...1_209_600_000_000_000,
+        "Time in which the extra demand halves after the peak."
+      )
+      .fraction("announced", \.announced, "Share of the releases whose extra demand placement knows in advance.")
+      .required("per_day")
+  }
+}
+
+/// Viewers who go on to the next episode of a series.
+package struct NextEpisodeSettings: SettingsGroup, Equatable {
+  package var share = 0.5
+  package var pause = SimDuration.seconds(60)
+
+  package init() {}
+
+  package static var settings: SettingsTable<NextEpisodeSettings> {
+    SettingsTable<NextEpisodeSettings>("Viewers who go on to the next episode of a series.")
+      .fraction("share", \.share, "Share of those who finish an episode and start the next one.")
+      .duration(
+        "pause", \.pause.nanoseconds, 60_000_000_000...86_400_000_000_000,
+        "Time between two episodes; at least a minute, which is the longest window of fast mode."
+      )
+      .required("share")
+  }
+}
+
+extension CatalogSettings {
+  /// Whether popularity changes over time.
+  package var isDynamic: Bool { drift > 0 || releases.map { $0.perDay > 0 } == true }
+}
+
+extension Scenario {
+  /// How long before the run popularity must be known: for the history, earlier viewers, forecasters and the last fill.
+  package var popularityLookBack: SimDuration { max(cdn.history, viewers.earlier, .seconds(86_400)) }
+
+  /// When pre-positioned files were last chosen, at or before the start.
+  package var lastFillTime: SimTime {
+    let next = sinceStart(cdn.lastFill)
+    return next == .zero ? .zero : .zero + next - .seconds(86_400)
+  }
+
+  /// Checks the keys of releases, drift and episodes against the rest of the scenario.
+  func checkCatalogDynamics(_ report: (String, String, String?) -> Void) {
+    let key = catalog.releases == nil ? "catalog.drift" : "catalog.releases"
+    if !viewers.sessions.isEmpty || !viewers.like.isEmpty {
+      let reason = "has no effect: the titles come from the table of sessions"
+      if catalog.isDynamic { report(key, reason, "remove it") }
+      if viewers.nextEpisode != nil { report("viewers.next_episode", reason, "remove it") }
+    } else if viewers.nextEpisode != nil, !catalog.lengths.contains(where: { $0.episodes > 1 }) {
+      report("viewers.next_episode", "the catalog has no series", "set 'episodes' in one of catalog.lengths")
+    }
+    let hours = (popularityLookBack + duration).seconds / 3_600
+    if catalog.isDynamic, Double(catalog.titles) * hours > 50e6 {
+      report(
+        key, "\(catalog.titles) titles over \(Int(hours)) hours are more than the limit of 50 million title-hours",
+        "fewer titles, or a shorter cdn.history")
+    }
+  }
+}
