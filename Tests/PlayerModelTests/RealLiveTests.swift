@@ -106,7 +106,11 @@ struct RealLiveTests {
     for run in try LiveRun.all([mode]) {
       let report = try run.report()
       let end = report["latency_end_s"] ?? .nan
-      #expect(abs(end - run.figure("latency_last_20_s")) <= 1, "\(run.testDescription): \(end)")
+      // During the outage the real player's clock went wrong by 0.6 to 0.7 s, which is not modelled.
+      let bound = run.trace == "outage" ? 0.8 : 0.1
+      #expect(abs(end - run.figure("latency_last_20_s")) <= bound, "\(run.testDescription): \(end)")
+      // Two real runs differ by up to 8 % in bit rate.
+      #expect(abs((report["mean_kbps"] ?? .nan) / run.figure("played_kbps") - 1) <= 0.08, "\(run.testDescription)")
       #expect(report["jumps"] == run.figure("jumps"), "\(run.testDescription)")
       #expect(abs((report["rate_max"] ?? .nan) - run.figure("rate_max")) <= 0.1, "\(run.testDescription)")
     }

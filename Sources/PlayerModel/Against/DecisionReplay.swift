@@ -39,6 +39,8 @@ public struct DecisionReplay: Sendable {
   private var rule: SessionRule
   private var estimator: ThroughputEstimator
   private var received: Int64 = 0
+  private var totalTransferMs: Float = 0
+  private var newestSegment = -1
   private var opened: Set<Int> = []
 
   /// Shows a preset the history of a log.
@@ -65,7 +67,7 @@ public struct DecisionReplay: Sendable {
       let time = decisionTime(index)
       let level = levelSeconds(at: time, before: index)
       if let previous { idle(max(0, time - previous.endSeconds), level: level, after: previous, title) }
-      let isTrusted = received >= settings.trustedAfterBytes
+      let isTrusted = settings.trustsEstimate(bytes: received, transferMs: totalTransferMs)
       let estimate = isTrusted ? estimator.throughputKbps : nil
       let choice = rule.choose(
         DecisionContext(
@@ -100,6 +102,9 @@ public struct DecisionReplay: Sendable {
     // Few logs tell what had come of a request that was given up. Its rate was enough for what was asked for instead.
     let bytes = request.bytes > 0 ? request.bytes : Int64((insteadKbps ?? 0) * transferMs / 8)
     received += bytes
+    totalTransferMs += Float(transferMs)
+    let isReplacement = request.part == nil && request.segment <= newestSegment
+    if request.outcome != .abandoned { newestSegment = max(newestSegment, request.segment) }
     // The first segment is parsed late, because that part of a player has to start; the next decision tells how late.
     let parsing = index == 0 && next != nil ? decisionTime(1) - request.endSeconds : 0
     estimator.record(
@@ -114,7 +119,8 @@ public struct DecisionReplay: Sendable {
         receivedBits: Double(bytes) * 8, totalMs: (request.endSeconds - request.sentSeconds) * 1000,
         firstByteMs: request.waitSeconds * 1000,
         levelMs: next == nil ? 0 : levelSeconds(at: request.endSeconds, before: index + 1) * 1000,
-        ending: insteadKbps == nil ? .completed : .abandoned(target: next?.quality ?? 0), ladder: title.ladder))
+        ending: insteadKbps == nil ? .completed : .abandoned(target: next?.quality ?? 0), isReplacement: isReplacement,
+        ladder: title.ladder))
   }
 
   /// For how long a request that was sent before its segment was complete did not receive anything.

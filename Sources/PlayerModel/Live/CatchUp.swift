@@ -23,7 +23,7 @@ public enum CatchUp: Sendable, Equatable {
     public var level: Double
     /// Playing time of a segment.
     public var segment: Double
-    /// Whether the buffer ran empty and does not hold half the target again.
+    /// Whether the buffer counts as empty, which suspends catch-up.
     public var recovers: Bool
 
     /// Units as in the properties.

@@ -50,8 +50,6 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
   private var chunks = ChunkRates()
   /// Jumps that the player made by itself.
   public private(set) var jumps: UInt16 = 0
-  /// Whether the buffer ran empty and has not recovered yet.
-  private var recovers = false
   /// Whether the player asks for the next segment part by part, where there are parts; else for all of it at once.
   public private(set) var takesParts = true
   /// Playlists loaded so far, where new segments are found in them.
@@ -126,6 +124,7 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
     let action = player.nextRequest(at: now, settings: settings, title: title.view)
     if case .request(let segment, _, _) = action, segment < missing { return action }
     if case .wait(let until) = action { return .wait(until: until) }
+    player.rule.updateDashJs { $0.waited(milliseconds: interval.milliseconds) }
     return .wait(until: now + interval)
   }
 
@@ -222,8 +221,9 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
   ) -> Arrival {
     follow(&player, to: now, settings: settings, title: title)
     chunks.add(bytes: bytes, over: time)
-    noteLevel(player, at: now)
+    player.reportLevel(at: now)
     let transition = player.partArrived(of: transfer, through: end, at: now, title: title.view)
+    player.reportLevel(at: now)
     return arrived(transition, &player, at: now, settings, title)
   }
 
@@ -242,7 +242,7 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
     case .chunks: transfer.idleTime = now - transfer.firstByteAt - chunks.time(for: transfer.receivedBytes)
     case .parts: transfer.idleTime = now - transfer.firstByteAt - chunks.busy
     }
-    noteLevel(player, at: now)
+    player.reportLevel(at: now)
     let transition = player.completed(transfer, at: now, settings: settings, title: title.view)
     return arrived(transition, &player, at: now, settings, title)
   }
@@ -388,10 +388,12 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
       nextLook = .distantFuture
       return
     }
-    noteLevel(player, at: time)
+    let level = player.buffer.level(at: time)
+    // dash.js clears its stall flag as soon as the buffer is no longer empty (`_onBufferLevelStateChanged`).
     let situation = CatchUp.Situation(
       behind: behind(player, at: time, live, title).seconds, target: target.seconds,
-      level: player.buffer.level(at: time).seconds, segment: title.stream.segmentDuration.seconds, recovers: recovers)
+      level: level.seconds, segment: title.stream.segmentDuration.seconds,
+      recovers: level.milliseconds <= DashJs.emptyBufferMs)
     let current = player.buffer.playbackSpeed
     let speed = PlaybackSpeed(rate: live.catchUp.rate(situation, current: current.rate))
     if speed != current {
@@ -420,12 +422,6 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
     // Who reads playlists does not know how old the newest segment was when it was listed.
     guard case .playlist = live.discovery else { return behind }
     return behind - (playlistAt - stream.ready(segment: stream.wholeSegments(at: playlistAt) - 1))
-  }
-
-  private mutating func noteLevel(_ player: SegmentPlayer, at time: SimTime) {
-    guard player.buffer.hasStarted else { return }
-    let level = player.buffer.level(at: time)
-    if level.milliseconds <= DashJs.emptyBufferMs { recovers = true } else if level > target / 2 { recovers = false }
   }
 
   private mutating func arrived(
@@ -460,6 +456,12 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
 }
 
 extension SegmentPlayer {
+  /// Reports the buffer level to the dash.js rules, which track it between decisions.
+  fileprivate mutating func reportLevel(at time: SimTime) {
+    let levelMs = buffer.level(at: time).milliseconds
+    rule.updateDashJs { $0.noteLevel(levelMs) }
+  }
+
   /// Half of what the player has last waited for a first byte.
   fileprivate var halfRoundTrip: SimDuration { .seconds(estimator.latencyMs / 2000) }
 }

@@ -61,6 +61,8 @@ public struct PlayerSettings: Sendable, Equatable {
   public var initialThroughputKbps = 1000.0
   /// Bytes that must have arrived before the estimator is believed.
   public var trustedAfterBytes: Int64 = 0
+  /// Total transfer time after which the estimate is trusted even without `trustedAfterBytes`, in milliseconds.
+  package var trustedAfterTransferMs = Float.infinity
   /// Most media the buffer takes, unless `bufferGrowth` says more.
   public var bufferCapacity = SimDuration.seconds(25)
   /// When the buffer takes more.
@@ -75,6 +77,10 @@ public struct PlayerSettings: Sendable, Equatable {
   public var setupRoundTrips = 4.0
   /// Small files that the first use of a quality needs, a round trip each: initialisation segment, playlist.
   public var openingRequests = 0
+  /// The player's processing time before each request but the first.
+  package var requestDelay = SimDuration.zero
+  /// Replaces `requestDelay` when the quality changes.
+  package var switchDelay = SimDuration.zero
   /// Buffered media that starts playback; the first segment starts it if this is zero.
   public var startThreshold = SimDuration.zero
   /// Buffered media that ends a stall or a jump; the first segment ends it if this is zero.
@@ -92,6 +98,12 @@ public struct PlayerSettings: Sendable, Equatable {
   /// A low-latency player cannot buffer what does not exist yet, which is what caps its rule.
   public func usableCapacity(segmentDuration: SimDuration) -> SimDuration {
     max(segmentDuration * 2, min(bufferCapacity, live?.target ?? bufferCapacity))
+  }
+
+  /// Whether the estimate replaces `initialThroughputKbps` after this many bytes and this much transfer time.
+  @inline(always)
+  func trustsEstimate(bytes: Int64, transferMs: Float) -> Bool {
+    bytes >= trustedAfterBytes || transferMs >= trustedAfterTransferMs
   }
 
   /// The settings that keep a player at its place.

@@ -55,6 +55,8 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   /// Whether a part of the segment under way is in the buffer already.
   private var hasPart = false
   private let firstQuality: Int8
+  /// Total time from first to last byte of all transfers, in milliseconds.
+  private var transferMs: Float = 0
 
   /// A session at the moment the viewer asks to play, starting at media time `offset`.
   ///
@@ -167,14 +169,18 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
     if let shown = later.nextPlayed, shown < quality { nextSegment = Int32(title.segment(at: playhead)) }
   }
 
-  /// Time that the small files take which the first use of a quality needs; those of the first one are part of the set-up.
+  /// Delay from a decision to its request: processing time, and the small files that the first use of a quality needs.
+  ///
+  /// For the first request both are part of the set-up.
   @inline(always)
   private mutating func open(_ quality: Int, _ settings: PlayerSettings) -> SimDuration {
     let bit: UInt32 = 1 << UInt32(truncatingIfNeeded: quality)
     defer { opened |= bit }
+    let processing = quality == Int(self.quality) ? settings.requestDelay : settings.switchDelay
     self.quality = Int8(truncatingIfNeeded: quality)
-    guard settings.openingRequests > 0, opened != 0, opened & bit == 0 else { return .zero }
-    return .seconds(Double(settings.openingRequests) * estimate.latencyMs / 1000)
+    guard opened & bit == 0 else { return processing }
+    guard opened != 0 else { return .zero }
+    return processing + .seconds(Double(settings.openingRequests) * estimate.latencyMs / 1000)
   }
 
   /// What a rule is told when it chooses the next segment's quality at `now`.
@@ -188,7 +194,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   private func decisionContext(
     at now: SimTime, believing throughputKbps: Double?, latencyMs: Double, settings: PlayerSettings, title: TitleView
   ) -> DecisionContext {
-    let isTrusted = statistics.receivedBytes >= settings.trustedAfterBytes
+    let isTrusted = settings.trustsEstimate(bytes: statistics.receivedBytes, transferMs: transferMs)
     return DecisionContext(
       segment: segment, segmentCount: title.segmentCount, levelMs: buffer.level(at: now).milliseconds,
       throughputKbps: (isTrusted ? throughputKbps : nil) ?? settings.initialThroughputKbps, latencyMs: latencyMs,
@@ -383,13 +389,15 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
     _ transfer: SegmentTransfer, at now: SimTime, over span: ThroughputSpan, insteadKbps: Double? = nil
   ) {
     statistics.received(bytes: transfer.receivedBytes)
-    guard !transfer.isExcludedFromEstimate else { return }
     let counted = span == .request ? transfer.serverTime : .zero
+    let sampleMs = (now - transfer.firstByteAt - transfer.idleTime + counted).milliseconds
+    transferMs += Float(sampleMs)
+    guard !transfer.isExcludedFromEstimate else { return }
     estimate.record(
       TransferSample(
         segment: transfer.segment, quality: transfer.quality, bytes: transfer.receivedBytes,
         waitMs: (transfer.firstByteAt - transfer.requestedAt - counted).milliseconds,
-        transferMs: (now - transfer.firstByteAt - transfer.idleTime + counted).milliseconds, insteadKbps: insteadKbps))
+        transferMs: sampleMs, insteadKbps: insteadKbps))
   }
 
   @inline(always)

@@ -19,6 +19,10 @@ enum DashJs {
 
   /// Time that page and player take until the first picture, beside the network: 0.2 to 0.7 s were measured.
   static let pageTime = SimDuration.milliseconds(450)
+  /// From the last byte of a segment to the next request, while the segment is appended: the median of the reference logs.
+  static let requestDelay = SimDuration.milliseconds(8)
+  /// The same at a quality switch, which also appends an initialisation segment from the browser's cache.
+  static let switchDelay = SimDuration.milliseconds(20)
 
   // MARK: What it measures (streaming/models/ThroughputModel.js; streaming/controllers/ThroughputController.js)
 
@@ -39,6 +43,8 @@ enum DashJs {
   /// Below this the buffer counts as empty (`buffer.stallThreshold`).
   static let emptyBufferMs = 300.0
   /// BOLA begins at this level, and ends below half of it (`AbrController._updateDynamicAbrStrategy`).
+  ///
+  /// On a live stream the target latency replaces it if that is lower.
   static let bolaLevelMs = 18_000.0
   /// Share of the placeholder buffer that BOLA keeps with every segment (`BolaRule`, `PLACEHOLDER_BUFFER_DECAY`).
   static let placeholderDecay = 0.99
@@ -68,6 +74,8 @@ enum DashJs {
 
   /// Time since the first byte after which a request may be given up, in milliseconds (`minSegmentDownloadTimeThreshold`).
   static let abandonGraceMs = 500.0
+  /// Data that must have arrived first: six progress events (`minThroughputSamplesThreshold`) of at least one packet each.
+  static let abandonMinimumBits = 6.0 * 1448 * 8
   /// A request that would take longer than this many segments is given up (`abandonDurationMultiplier`).
   static let abandonMultiplier = 1.8
   /// Time after a given-up request in which the quality may only fall, in milliseconds (`abandonLoadTimeout`).

@@ -26,6 +26,7 @@ extension PlayerSettings {
     live.asksInVain = refusesEarly && abr != .hlsJs
     settings.live = live
     settings.options.live = live.delivery
+    settings.options.liveTarget = live.target
     return settings
   }
 

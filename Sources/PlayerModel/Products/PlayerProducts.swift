@@ -19,6 +19,8 @@ extension PlayerSettings {
       settings.initialThroughputKbps = DashJs.initialKbps
       settings.watchedLevel = DashJs.bufferTarget
       settings.pageTime = DashJs.pageTime
+      settings.requestDelay = DashJs.requestDelay
+      settings.switchDelay = DashJs.switchDelay
       settings.openingRequests = 1
     case .hlsJs:
       settings.bufferCapacity = HlsJs.leastBufferTarget
@@ -47,6 +49,7 @@ extension PlayerSettings {
       settings.resumeThreshold = .seconds(2)
       settings.estimator = .recent(.weightedMedian, window: RecentSamples.largestWindow)
       settings.trustedAfterBytes = 512 * 1024
+      settings.trustedAfterTransferMs = 2000
     case .stagefright:
       settings.bufferCapacity = .seconds(30)
       settings.startThreshold = .milliseconds(1500)

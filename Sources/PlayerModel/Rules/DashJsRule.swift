@@ -14,29 +14,49 @@ internal import SimEngine
 /// bytes.
 ///
 /// On a live stream the throughput's rule speaks with an empty buffer too, and every look at the schedule while the next
-/// segment is not there counts as a decision. BOLA has a placeholder for what does not exist yet, with which it has chosen as
-/// the throughput's rule would have in every logged case; here that rule speaks in its place. On a low-latency stream the
-/// player neither keeps the InsufficientBufferRule, nor gives requests up, nor fetches anything again.
+/// segment is not there counts as a decision. BOLA takes over once the buffer reaches the target latency, as it does during
+/// catch-up. On a low-latency stream the player neither keeps the InsufficientBufferRule, nor gives requests up, nor fetches
+/// anything again.
 public struct DashJsRule: AdaptationRule {
+  /// The state of the BolaRule, which persists while the ThroughputRule is active.
+  private enum BolaPhase: UInt8, BitwiseCopyable {
+    /// Never consulted.
+    case unused
+    /// Follows the throughput; no segment has arrived since the first decision or the last seek.
+    case starting
+    /// Follows the throughput until the buffer holds a segment.
+    case filling
+    /// Chooses by buffer level plus placeholder.
+    case steady
+  }
+
   /// Qualities before and after the latest decisions, a byte each, the latest lowest.
   private var before: UInt64 = 0
   private var after: UInt64 = 0
   private var sinceAbandonedMs = Float.infinity
   private var placeholderMs: Float = 0
+  /// Buffer level at which BOLA takes over.
+  private let bolaLevelMs: Float
   private let delivery: LiveDelivery?
   private var decisions: UInt8 = 0
   private var exemptSegments = DashJs.exemptSegments
   /// The quality requested last; -1 before the first request.
   private var current: Int8 = -1
   private var usesBola = false
-  private var bolaHasBegun = false
+  private var bolaPhase = BolaPhase.unused
   /// Whether the segment that is loading takes the place of one that was given up: that happens once a segment.
   private var isSecondTry = false
 
   /// A rule before the first request.
   ///
   /// - Parameter live: how a live stream comes; `nil` for a title on demand.
-  public init(live: LiveDelivery? = nil) { delivery = live }
+  public init(live: LiveDelivery? = nil) { self.init(live: live, target: nil) }
+
+  /// A rule for a live stream with a target latency.
+  init(live: LiveDelivery?, target: SimDuration?) {
+    delivery = live
+    bolaLevelMs = Float(min(DashJs.bolaLevelMs, target?.milliseconds ?? .infinity))
+  }
 
   private var isLowLatency: Bool { delivery == .chunks || delivery == .parts }
 
@@ -97,24 +117,48 @@ public struct DashJsRule: AdaptationRule {
     return Int(highest) - (fellFromHighest && highest > 0 ? 1 : 0)
   }
 
-  private mutating func noteLevel(_ levelMs: Double) {
-    let wasOn = usesBola
-    usesBola = delivery == nil && levelMs >= (usesBola ? DashJs.bolaLevelMs / 2 : DashJs.bolaLevelMs)
-    if usesBola, !wasOn { bolaHasBegun = false }
+  /// Switches between the ThroughputRule and BOLA by buffer level; an empty buffer clears BOLA's placeholder.
+  mutating func noteLevel(_ levelMs: Double) {
+    usesBola = levelMs >= Double(usesBola ? bolaLevelMs / 2 : bolaLevelMs)
+    if levelMs <= DashJs.emptyBufferMs, bolaPhase == .steady { placeholderMs = 0 }
+  }
+
+  private func objective(_ ladder: LadderView) -> BolaObjective {
+    BolaObjective(bufferMs: Double(bolaLevelMs), ladder: ladder)
   }
 
   /// The BolaRule: BOLA with a placeholder buffer that begins at the throughput's choice.
   private mutating func chooseByBuffer(_ context: DecisionContext, safe: Int, last: Int) -> Int {
     let ladder = context.ladder
-    let objective = BolaObjective(bufferMs: DashJs.bolaLevelMs, ladder: ladder)
-    guard bolaHasBegun else {
-      bolaHasBegun = true
+    guard ladder.top > 0 else { return 0 }
+    let objective = objective(ladder)
+    guard bolaPhase == .steady else {
       placeholderMs = Float(max(0, objective.lowestLevel(for: safe, ladder) - context.levelMs))
+      if bolaPhase == .unused { bolaPhase = .starting }
+      if bolaPhase == .filling, context.levelMs >= ladder.segmentMs { bolaPhase = .steady }
       return safe
     }
+    // dash.js counts utilities from 0 in the score, but from 1 in the bounds on the placeholder.
+    let best = objective.best(levelMs: context.levelMs + Double(placeholderMs), ladder, utilitiesFrom: 0)
+    let quality = min(best, max(safe, last))
+    limitPlaceholder(to: objective.highestLevel(for: quality, ladder) - context.levelMs)
+    return quality
+  }
+
+  private mutating func limitPlaceholder(to milliseconds: Double) {
+    placeholderMs = min(placeholderMs, Float(max(0, milliseconds)))
+  }
+
+  /// Updates the placeholder after a segment (`BolaRule._checkNewSegment`).
+  ///
+  /// - Parameter levelMs: the buffer level before the segment was appended.
+  private mutating func updatePlaceholder(after outcome: DownloadOutcome, levelMs: Double) {
+    let ladder = outcome.ladder
+    if bolaPhase == .starting { bolaPhase = .filling }
     placeholderMs *= Float(DashJs.placeholderDecay)
-    let quality = objective.best(levelMs: context.levelMs + Double(placeholderMs), ladder)
-    return quality > last ? min(quality, max(safe, last)) : quality
+    limitPlaceholder(to: objective(ladder).highestLevel(for: outcome.quality, ladder) - levelMs - outcome.totalMs)
+    // All chunks of a segment have the same start time, so BOLA mistakes a chunked segment for a replacement.
+    if outcome.isReplacement || isLowLatency { placeholderMs += Float(ladder.segmentMs) }
   }
 
   /// The AbandonRequestsRule: a request whose segment would take too long is given up for the quality that its own rate
@@ -124,7 +168,7 @@ public struct DashJsRule: AdaptationRule {
     let transferMs = progress.elapsedMs - progress.firstByteMs
     guard !isSecondTry, !isLowLatency, progress.quality > 0, progress.levelMs <= DashJs.bolaLevelMs,
       transferMs > DashJs.abandonGraceMs + Self.rounding,
-      progress.receivedBits > 0
+      progress.receivedBits >= DashJs.abandonMinimumBits
     else { return nil }
     let kbps = (progress.receivedBits / transferMs).rounded()
     guard progress.sizeBits > kbps * DashJs.abandonMultiplier * ladder.segmentMs else { return nil }
@@ -164,12 +208,19 @@ public struct DashJsRule: AdaptationRule {
         current = Int8(clamping: outcome.quality)
         after = after & ~0xFF | UInt64(outcome.quality)
       }
+      let appendedMs = outcome.isReplacement || isLowLatency ? 0 : outcome.ladder.segmentMs
+      noteLevel(outcome.levelMs - appendedMs)
+      if bolaPhase != .unused { updatePlaceholder(after: outcome, levelMs: outcome.levelMs - appendedMs) }
       noteLevel(outcome.levelMs)
     case .abandoned(let target):
       isSecondTry = true
       decisions = 0
       sinceAbandonedMs = 0
       current = Int8(clamping: target)
+      guard bolaPhase != .unused else { return }
+      let wantedMs =
+        target > 0 ? objective(outcome.ladder).lowestLevel(for: target, outcome.ladder) : BolaObjective.minimumBufferMs
+      limitPlaceholder(to: wantedMs - outcome.levelMs)
     case .replacementDropped: isSecondTry = false
     }
   }
@@ -192,5 +243,7 @@ public struct DashJsRule: AdaptationRule {
   public mutating func sought(segment: Int) {
     exemptSegments = DashJs.exemptSegments
     isSecondTry = false
+    placeholderMs = 0
+    if bolaPhase != .unused { bolaPhase = .starting }
   }
 }

@@ -90,6 +90,12 @@ package struct RuleState: AdaptationRule {
     return copy.perform(ConsiderAbandon(progress: progress))
   }
 
+  /// Changes the state of the dash.js rules, which also react to player events between requests; other algorithms do not.
+  @inline(always)
+  mutating func updateDashJs(_ body: (inout DashJsRule) -> Void) {
+    if state.kind == .dashJs { state.update(DashJsRule.self, body) }
+  }
+
   /// For how long after its first byte a running download is not given up, whatever becomes of it, in milliseconds: until
   /// then nobody has to ask `considerAbandon`.
   func letsRun(quality: Int, sizeBits: Double, receivedBits: Double, _ ladder: LadderView) -> Double {

@@ -102,6 +102,8 @@ public struct RuleOptions: Sendable, Equatable {
   public var decisionTime = SimDuration.zero
   /// How a live stream comes, which the rules of products ask for; `nil` for a title on demand.
   public var live: LiveDelivery?
+  /// Target latency of a live stream; `nil` for a title on demand.
+  package var liveTarget: SimDuration?
 
   /// The documented defaults.
   public init() {}
@@ -160,7 +162,7 @@ public enum SessionRule: AdaptationRule {
     case .robustMpc: self = .robustMpc(RobustMpcRule(ties: .last))
     case .robustMpcStrict: self = .robustMpc(RobustMpcRule(ties: .first))
     case .fixed: self = .fixed(FixedRule(quality: options.fixedQuality))
-    case .dashJs: self = .dashJs(DashJsRule(live: options.live))
+    case .dashJs: self = .dashJs(DashJsRule(live: options.live, target: options.liveTarget))
     case .hlsJs: self = .hlsJs(HlsJsRule(live: options.live))
     case .shaka: self = .shaka(ShakaRule())
     case .media3: self = .headroom(HeadroomRule(.media3))
