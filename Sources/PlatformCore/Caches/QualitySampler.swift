@@ -19,6 +19,11 @@ struct QualitySampler {
     let room: UInt32
     /// For varying lines: the access class, and which of several played lines stands for the visit.
     let line: Int
+
+    func hash(into hasher: inout Hasher) {
+      hasher.combine(
+        UInt64(room) ^ UInt64(truncatingIfNeeded: line << 32 ^ player << 24 ^ device << 16 ^ qualities << 48))
+    }
   }
 
   /// Segments that are played; the second half of them stands for all that follow.

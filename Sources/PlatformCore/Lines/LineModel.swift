@@ -11,6 +11,9 @@ final class LineModel: Sendable {
   let ceiling: Double
   let states: [LineStateSettings]
   let outages: LineOutageSettings?
+  /// Running sums of the weights of the first state, and of the next one from each state.
+  let shares: [Double]
+  let transitions: [[Double]]
   /// Recorded lines, which replace the Markov model, with their mean rates.
   let traces: [CapacityTrace]
   let traceMeans: [Double]
@@ -22,7 +25,10 @@ final class LineModel: Sendable {
     (meanRate, rateCV) = (Double(access.bitsPerSecond), access.rateCV)
     let unlimited = AccessClass(name: "", share: 1, cap: .unlimited, roundTrip: access.roundTrip, lossRate: access.loss)
     ceiling = min(1e15, unlimited.connectionCap(pathRoundTrip: pathRoundTrip).bitsPerSecond)
-    (states, outages) = (access.line ?? LineSettings()).resolved
+    func sums(_ weights: [Double]) -> [Double] { weights.reduce(into: []) { $0.append(($0.last ?? 0) + $1) } }
+    let line = (access.line ?? LineSettings()).resolved
+    (states, outages) = line
+    (shares, transitions) = (sums(line.states.map(\.share)), line.states.map { sums($0.next) })
     (traces, traceMeans) = (access.recorded, access.recorded.map(\.meanCapacity.bitsPerSecond))
     startsTracesAtZero = access.traceStart == .beginning
   }

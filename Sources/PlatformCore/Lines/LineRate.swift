@@ -48,7 +48,7 @@ struct LineRate: BitwiseCopyable, @unchecked Sendable {
       return
     }
     mean = model.rateCV > 0 ? max(1e3, household.lognormal(mean: model.meanRate, cv: model.rateCV)) : model.meanRate
-    position = Self.pick(model.states.lazy.map(\.share), &session)
+    position = Self.pick(model.shares, &session)
     if model.states.count > 1 { stateEnds = start + session.exponential(mean: model.states[Int(position)].dwell) }
     if let outages = model.outages {
       let scale = DeterministicMath.pow(mean / LineOutageSettings.referenceRate, outages.rateExponent)
@@ -90,7 +90,7 @@ struct LineRate: BitwiseCopyable, @unchecked Sendable {
     var stream = RandomStream(key.child(UInt64(draws)))
     draws &+= 1
     if stateEnds <= now {
-      position = Self.pick(model.states[Int(position)].next, &stream)
+      position = Self.pick(model.transitions[Int(position)], &stream)
       stateEnds = now + stream.exponential(mean: model.states[Int(position)].dwell)
     }
     if outage.ends <= now, let outages = model.outages { planOutage(outages, after: now, &stream) }
@@ -109,10 +109,11 @@ struct LineRate: BitwiseCopyable, @unchecked Sendable {
     until = min(stateEnds, isDown ? outage.ends : outage.starts)
   }
 
-  private static func pick(_ weights: some Collection<Double>, _ stream: inout RandomStream) -> Int32 {
-    var (rest, last) = (stream.uniform() * weights.reduce(0, +), 0)
-    for (index, weight) in weights.enumerated() where weight > 0 && rest >= 0 { (rest, last) = (rest - weight, index) }
-    return Int32(last)
+  private static func pick(_ sums: [Double], _ stream: inout RandomStream) -> Int32 {
+    let draw = stream.uniform() * sums[sums.count - 1]
+    var index = 0
+    while index + 1 < sums.count, sums[index] <= draw { index += 1 }
+    return Int32(index)
   }
 
   // MARK: - Looking ahead
