@@ -10,7 +10,7 @@ extension CommandTable {
     text += "\nVerbs:\n"
     text += Self.columns(
       allVerbs.filter { $0.path.count == 1 }.map { ($0.path.joined(separator: " "), $0.verb.summary) })
-    text += "\n'\(name) VERB --help' tells more about a verb, with examples.\n"
+    text += "\n'\(name) VERB --help' shows the options of a verb, with examples.\n"
     return text
   }
 

@@ -26,9 +26,9 @@ extension CommandTable {
   }
 
   private static let exitStatuses: [(ExitStatus, String)] = [
-    (.success, "Everything went well."), (.failure, "A run failed or an invariant broke."),
-    (.usage, "The command line is wrong."), (.thresholdNotMet, "A --fail-if threshold was not met."),
-    (.badInput, "Input data is wrong."), (.missingFile, "An input file is missing."),
+    (.success, "Success."), (.failure, "A run failed or an invariant was violated."),
+    (.usage, "Invalid command line."), (.thresholdNotMet, "A --fail-if condition was true."),
+    (.badInput, "Invalid input data."), (.missingFile, "An input file is missing."),
     (.inputOutput, "Reading or writing failed."), (.interrupted, "Interrupted."),
   ]
 

@@ -155,11 +155,11 @@ private struct VerbParser {
   }
 
   private func next(_ option: Option, _ arguments: [String], _ index: inout Int) throws(UsageError) -> String {
-    guard index < arguments.count else { throw error("'\(option.usage)' lacks its value") }
+    guard index < arguments.count else { throw error("'\(option.usage)' needs a value") }
     let value = arguments[index]
     let isOption = value.hasPrefix("--") && options.contains { "--\($0.name)" == value.prefix { $0 != "=" } }
     guard !isOption else {
-      throw error("'\(option.usage)' lacks its value: '\(value)' is an option")
+      throw error("'\(option.usage)' needs a value, but '\(value)' is an option")
     }
     index += 1
     return value
@@ -168,7 +168,7 @@ private struct VerbParser {
   private mutating func add(_ value: String, to option: Option) throws(UsageError) {
     if case .choice(let choices) = option.kind, !choices.contains(value) {
       throw error(
-        "'\(value)' is no value of --\(option.name)",
+        "'\(value)' is not a valid value of --\(option.name)",
         suggestion: NameSuggestion.phrase(for: value, in: choices) ?? "one of \(choices.joined(separator: ", "))")
     }
     if !option.isRepeated, values[option.name] != nil { throw error("'--\(option.name)' is given twice") }

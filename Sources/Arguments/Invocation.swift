@@ -91,7 +91,7 @@ public struct Invocation: Sendable {
     _ name: String, in range: ClosedRange<Int64> = Int64.min...Int64.max
   ) throws(UsageError) -> Int64? {
     guard let text = text(name) else { return nil }
-    guard let number = JSONNumber(text)?.integer else { throw error(name, "'\(text)' is no whole number") }
+    guard let number = JSONNumber(text)?.integer else { throw error(name, "'\(text)' is not a whole number") }
     guard range.contains(number) else { throw error(name, "\(number) is not in \(Self.phrase(range) { "\($0)" })") }
     return number
   }
@@ -115,7 +115,7 @@ public struct Invocation: Sendable {
 
   private func number(_ text: String, _ name: String, _ range: ClosedRange<Double>) throws(UsageError) -> Double {
     guard let number = Double(text), number.isFinite, !text.contains(where: { "xXpP".contains($0) }) else {
-      throw error(name, "'\(text)' is no number")
+      throw error(name, "'\(text)' is not a number")
     }
     guard range.contains(number) else {
       throw error(name, "\(text) is not in \(Self.phrase(range) { NumberText.shortest($0) })")
@@ -165,7 +165,7 @@ public struct Invocation: Sendable {
     for text in texts(name) {
       let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
       guard parts.count == 2, !parts[0].isEmpty else {
-        throw error(name, "'\(text)' is no assignment", suggestion: "write it like cdn.edge.policy=lru")
+        throw error(name, "'\(text)' is not an assignment", suggestion: "for example cdn.edge.policy=lru")
       }
       assignments.append((String(parts[0]), String(parts[1])))
     }

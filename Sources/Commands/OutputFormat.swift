@@ -11,7 +11,7 @@ public enum OutputFormat {
   public static func option(_ name: String, short: Character? = nil) -> Option {
     .choice(
       name, TableFormat.allCases.map(\.rawValue), short: short,
-      "How the table is printed: aligned on a terminal and CSV in a pipe by default.")
+      "Table format; by default aligned on a terminal and CSV in a pipe.")
   }
 
   /// What the command line asks for.

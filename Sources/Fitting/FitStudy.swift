@@ -48,7 +48,7 @@ public struct FitStudy: Sendable {
     guard hours.lowerBound < length else {
       throw InputError(
         InputPlace(source: "--hours"),
-        "hour \(DisplayNumber.significant(hours.lowerBound)) lies after the end of the logs",
+        "hour \(DisplayNumber.significant(hours.lowerBound)) is after the end of the logs",
         suggestion: "they last \(whole) h")
     }
     guard foretellUntil == nil || hours.upperBound < length else {
@@ -74,8 +74,8 @@ public struct FitStudy: Sendable {
       let viewers = try? JSONText(readingFile: output.path(of: other)).root.value["viewers"]
       if ["sessions", "like"].contains(where: { viewers?[$0]?.plainText == "sessions.csv" }) {
         throw InputError(
-          InputPlace(source: path), "the tables beside it are those of \(other)",
-          suggestion: "a folder of its own, like '-o \(Self.name(of: file))/\(file)'")
+          InputPlace(source: path), "the tables in this folder belong to \(other)",
+          suggestion: "use a separate folder, like '-o \(Self.name(of: file))/\(file)'")
       }
     }
     var reading = ViewingLog(logOptions)
@@ -96,7 +96,7 @@ public struct FitStudy: Sendable {
       if let file = whole.files.first(where: { $0.name == disk.site }) { return (file.site, disk.bytes) }
       throw InputError(
         InputPlace(source: "--disk \(disk.site)"), "there is no site '\(disk.site)'",
-        suggestion: "the logs are of \(whole.sites.joined(separator: ", "))")
+        suggestion: "the logs have the sites \(whole.sites.joined(separator: ", "))")
     }
     let begin = (first + Self.ragged) / Self.window * Self.window
     let length = Double((max(begin, last - Self.ragged) / Self.window + 1) * Self.window - begin) / 3.6e9
@@ -113,8 +113,8 @@ public struct FitStudy: Sendable {
     let found = ViewingSessions(log)
     guard !found.sessions.isEmpty else {
       throw InputError(
-        source, "the logs show nobody who watches",
-        suggestion: "say where title and segment stand: --url '/vod/{title}/{rendition}/seg-{segment}.m4s'")
+        source, "the logs contain no viewing sessions",
+        suggestion: "give the URL pattern: --url '/vod/{title}/{rendition}/seg-{segment}.m4s'")
     }
     let catalog = FittedCatalog(log, found)
     ViewingChecks.warn(log, found, catalog, source: source)

@@ -143,12 +143,12 @@ struct FittedScenario {
       ]
     }
     var edge: JSONValue = [
-      "//sites": "disks as given, or as hits tell them", "sites": "sites.csv",
-      "//prefill": "what such viewers leave is enough",
+      "//sites": "disk sizes as given, or estimated from the hits", "sites": "sites.csv",
+      "//prefill": "the history of similar viewers warms the caches",
       "prefill": "empty",
     ]
     if measured.tellsHits {
-      edge["//content"] = "what the first answers of the log tell of the caches"
+      edge["//content"] = "initial cache content, inferred from the first responses in the log"
       edge["content"] = "content.csv"
     }
     var scenario: JSONValue = [
@@ -158,12 +158,12 @@ struct FittedScenario {
       "duration": .text("\(Int64(seconds))s"),
     ]
     if hours.warmup > 0 {
-      scenario["//warmup"] = "what was fitted; the rest is foretold"
+      scenario["//warmup"] = "the fitted period; the rest is predicted"
       scenario["warmup"] = .text("\(Int64(hours.warmup * 3600))s")
     }
     scenario["catalog"] = [
-      "//manifest": "sizes of the segments that the log shows", "manifest": "ladder.json",
-      "//titles": "those of the log, and estimates of those that nobody watched", "titles": "titles.csv",
+      "//manifest": "segment sizes from the log", "manifest": "ladder.json",
+      "//titles": "titles in the log, plus an estimate of unwatched ones", "titles": "titles.csv",
       "heights": .array(heights.map { .integer($0) }),
     ]
     let table = foretold.isEmpty ? "like" : "sessions"
@@ -171,17 +171,17 @@ struct FittedScenario {
       "//memberships": "clients in the log", "memberships": .integer(Int64(viewers)),
       "sessions_per_day": .number(rounded(min(1000, perDay))),
       "//\(table)": foretold.isEmpty
-        ? "each replication draws sessions like these; as 'sessions' they come as they did"
-        : "those of the fitted hours come as they did; of later ones only the arrival is known, the rest is drawn",
+        ? "each replication draws similar sessions; use the key 'sessions' to replay them"
+        : "sessions of the fitted hours are replayed; later ones keep only their arrival times",
       "\(table)": "sessions.csv",
-      "//access": "rates at which large answers were sent", "access": .array(access),
-      "//devices": "the highest rung that players asked for", "devices": .array(devices),
+      "//access": "transfer rates of large responses", "access": .array(access),
+      "//devices": "the highest rung that players requested", "devices": .array(devices),
     ]
     scenario["player"] = [
-      "//abr": "assumed", "abr": "dynamic", "//buffer": "what players fetch beyond what is watched",
+      "//abr": "assumed", "abr": "dynamic", "//buffer": "media fetched beyond what is watched",
       "buffer": .text("\(Int(sessions.bufferS))s"),
     ]
-    scenario["network"] = ["tcp": ["//header_bytes": "logs count bodies alone", "header_bytes": 0]]
+    scenario["network"] = ["tcp": ["//header_bytes": "logs count payload only", "header_bytes": 0]]
     scenario["cdn"] = ["edge": edge]
     scenario["output"] = ["interval": "300s"]
     return scenario
@@ -214,8 +214,8 @@ struct FittedScenario {
       "format      \(log.formatName), \(log.lines) lines",
       "addresses   " + log.addresses.patterns.map(\.text).joined(separator: ", "),
       "sites       " + sites.joined(separator: ", "),
-      "sessions    \(sessions.all.count), \(DisplayNumber.significant(watch.mean, digits: 3))\(interval) s watched on average; "
-        + "players hold \(Int(sessions.bufferS))\(range(sessions.bufferRange)) s",
+      "sessions    \(sessions.all.count), \(DisplayNumber.significant(watch.mean, digits: 3))\(interval) s watched "
+        + "on average; players buffer \(Int(sessions.bufferS))\(range(sessions.bufferRange)) s",
       "titles      \(catalog.seenCount) seen, \(popularity.unseenCount)\(range(unseen)) more estimated; popularity falls like "
         + "(rank + \(DisplayNumber.significant(popularity.shift, digits: 2)))^-"
         + DisplayNumber.significant(popularity.exponent, digits: 3) + range(popularity.exponents),
@@ -223,17 +223,17 @@ struct FittedScenario {
     ]
     if measured.tellsHits {
       lines.append(
-        "hits        \(share(total.hits, total.requests)) of the requests for pictures, "
-          + "\(share(total.hitBytes, total.bytes)) of all bytes")
+        "hits        \(share(total.hits, total.requests)) of video requests, \(share(total.hitBytes, total.bytes)) "
+          + "of all bytes")
     } else {
-      lines.append("hits        the log does not tell them")
+      lines.append("hits        not in the log")
     }
     lines += disksInWords
     lines.append(
-      "assumed     latencies, the players' rule, and patience; links of the sites and what a byte costs are those of any "
-        + "scenario until you set network.edge_link (or the column link of sites.csv) and prices")
-    lines.append("intervals   hold in 95 of 100 cases")
-    return lines + log.leftOut.map { "left out    \($0)" }
+      "assumed     latencies, ABR algorithm and patience; link capacities and prices are defaults until you set "
+        + "network.edge_link (or the column link of sites.csv) and cdn.prices")
+    lines.append("intervals   95 % confidence")
+    return lines + log.leftOut.map { "skipped     \($0)" }
   }
 
   /// What was assumed of disks that nobody gave.
@@ -246,14 +246,14 @@ struct FittedScenario {
         "\(log.sites[site]) \(Quantity.text(baseUnits: disks.estimated[site] ?? 0, .byteSize))"
       }
       lines.append(
-        "assumed     disks as large as hits and misses tell: \(sizes.joined(separator: ", ")); if you know better: "
+        "assumed     disk sizes estimated from hits and misses: \(sizes.joined(separator: ", ")); to override: "
           + "--disk \(log.sites[first])=500GB")
     }
     if let first = unknown.first {
       let names = unknown.map { log.sites[$0] }.joined(separator: ", ")
       lines.append(
-        "assumed     a disk of \(Quantity.text(baseUnits: FittedDisks.assumed, .byteSize)) each at \(names), because the log "
-          + "does not show it full; if you know better: --disk \(log.sites[first])=500GB")
+        "assumed     a disk of \(Quantity.text(baseUnits: FittedDisks.assumed, .byteSize)) each at \(names), "
+          + "because the log does not show it full; to override: --disk \(log.sites[first])=500GB")
     }
     return lines
   }

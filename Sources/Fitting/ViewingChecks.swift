@@ -8,7 +8,7 @@ enum ViewingChecks {
   private static let leastSessions = 10
   /// Titles times renditions beyond which the ladder is not fitted.
   private static let mostTracks = 20_000_000
-  private static let urlAdvice = "say what addresses mean with --url '/vod/{title}/{rendition}/seg-{segment}.m4s'"
+  private static let urlAdvice = "give the URL pattern: --url '/vod/{title}/{rendition}/seg-{segment}.m4s'"
 
   /// Refuses logs of which no sessions can be made.
   static func refuseUnusable(_ log: ViewingLog.Content, source: InputPlace) throws(InputError) {
@@ -31,8 +31,8 @@ enum ViewingChecks {
     if catalog.ladder.count > mostRungs {
       InputWarnings.post(
         source,
-        "the ladder would have \(catalog.ladder.count) rungs, so {rendition} in \(patterns) probably holds more",
-        suggestion: "\(urlAdvice), with {} for what means nothing")
+        "the ladder would have \(catalog.ladder.count) rungs, so {rendition} in \(patterns) probably matches too much",
+        suggestion: "\(urlAdvice), with {} for parts to ignore")
     }
     let segments = found.sessions.map(\.fetchedSegments).sorted()
     guard segments.count >= leastSessions else { return }

@@ -28,7 +28,7 @@ extension SegmentPattern {
     }
     guard let segmentNs = duration.nanoseconds, segmentNs > 0, duration.seconds <= 10_000 else {
       throw InputError(
-        place, "the segments of representation \(lowest.id) last \(duration.seconds) s, which is no usable duration")
+        place, "the segments of representation \(lowest.id) last \(duration.seconds) s, which is not a usable duration")
     }
     let times = (0...count).map { Double($0) * duration.seconds }
     var sizes = video.map { $0.bytes(between: times).map { Int64(max(1, $0)) } }

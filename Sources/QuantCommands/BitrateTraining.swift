@@ -70,9 +70,9 @@ struct BitrateTraining {
       let judged = judge(learned)
       if judged.value > best?.value ?? -.infinity { best = (network, judged.value) }
       complain(
-        "round \(round + 1) of \(rounds): \(rows) decisions learned; on other networks "
-          + "\(DisplayNumber.significant(judged.quality)) a segment, with "
-          + "\(DisplayNumber.significant(judged.rebufferSeconds)) s of stalls a session")
+        "round \(round + 1) of \(rounds): \(rows) decisions learned; QoE on held-out networks "
+          + "\(DisplayNumber.significant(judged.quality)) per segment, with "
+          + "\(DisplayNumber.significant(judged.rebufferSeconds)) s of stalls per session")
     }
     return (best?.network ?? network, inputs)
   }

@@ -21,14 +21,14 @@ enum QuantData {
       .value("rows", "VALUE", "Take the rows of a CSV that have this value in the column 'split'."),
       .choice(
         "layout", DataRows.Layout.allCases.map(\.rawValue), standard: "model",
-        "channels-last turns images [height, width, channels] for a model that wants the channels first."),
+        "channels-last transposes [height, width, channels] images for a channels-first model."),
     ] + modelOptions
 
   /// What a file leaves open about its model.
   static let modelOptions: [Option] = [
     .value("input-shape", "C,H,W", "Shape of an input row, for a model.json, which does not say it."),
     .value(
-      "shape", "[INPUT=]NxCxHxW,...", "Extents that the model leaves free; N stays the batch. By default as the data."),
+      "shape", "[INPUT=]NxCxHxW,...", "Values of the model's dynamic dimensions; N stays the batch. By default taken from the data."),
     .value("set", "INPUT=NUMBER,...", "Fix inputs to a number, such as a sampling rate that chooses a branch."),
     .value("output", "NAME", "Which output is scored, of several; the first by default."),
   ]
@@ -69,7 +69,7 @@ enum QuantData {
       let extents = text[(split.map { text.index(after: $0) } ?? text.startIndex)...].split(separator: "x")
       let numbers = extents.map { Int($0) }
       guard !extents.isEmpty, zip(extents, numbers).allSatisfy({ $1.map { $0 > 0 } ?? ["N", "?"].contains($0) }) else {
-        throw invocation.error("shape", "'\(text)' is no shape", suggestion: "--shape Nx3x224x224")
+        throw invocation.error("shape", "'\(text)' is not a shape", suggestion: "--shape Nx3x224x224")
       }
       settings.shapes[name] = numbers
     }
@@ -89,7 +89,7 @@ enum QuantData {
   /// The rows of `--data` with their labels.
   static func rows(_ invocation: Invocation, for network: Network, split: String? = nil) throws -> DataRows {
     guard let path = invocation.text("data") else {
-      throw invocation.error("data", "is wanted", suggestion: "--data digits.csv --features p0:p63")
+      throw invocation.error("data", "is required", suggestion: "--data digits.csv --features p0:p63")
     }
     var rows = try read(path, invocation, network, split: split ?? invocation.text("rows"))
     if let labels = invocation.text("labels") {
@@ -118,7 +118,7 @@ enum QuantData {
   /// - Throws: A usage error for an option that is given where it would do nothing.
   static func refuse(_ invocation: Invocation, _ names: [String], unless works: Bool, _ reason: String) throws {
     guard !works, let name = names.first(where: invocation.isGiven) else { return }
-    throw invocation.error(name, "does nothing \(reason)")
+    throw invocation.error(name, "has no effect \(reason)")
   }
 
   /// The calibration inputs.
@@ -150,7 +150,7 @@ enum QuantData {
       return try DataRows(NumpyArray.read(path), rowShape: network.inputShape, layout: layout, source: path)
     }
     guard let features = invocation.text("features")?.split(separator: ":"), features.count == 2 else {
-      throw invocation.error("features", "first and last feature column are wanted", suggestion: "--features p0:p63")
+      throw invocation.error("features", "the first and last feature columns are required", suggestion: "--features p0:p63")
     }
     let columns = DataRows.Columns(
       features: (String(features[0]), String(features[1])), label: invocation.text("label"),
@@ -163,7 +163,7 @@ enum QuantData {
     let parts = (invocation.text("scale") ?? "1").split(separator: "/", omittingEmptySubsequences: false)
     let numbers = parts.compactMap { Double($0) }
     guard numbers.count == parts.count, parts.count <= 2, numbers.allSatisfy({ $0.isFinite && $0 != 0 }) else {
-      throw invocation.error("scale", "'\(invocation.text("scale") ?? "")' is no number", suggestion: "--scale 1/16")
+      throw invocation.error("scale", "'\(invocation.text("scale") ?? "")' is not a number", suggestion: "--scale 1/16")
     }
     return numbers.count == 2 ? numbers[0] / numbers[1] : numbers[0]
   }

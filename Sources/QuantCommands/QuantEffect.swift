@@ -15,20 +15,20 @@ enum QuantEffect {
   static let options: [Option] = [
     .choice(
       "task", QuantTasks.names,
-      "Try the network in the simulator instead of on --data: as bitrate rule, or for hot-title placement."),
-    .value("scenario", "S", completion: .file, "Whose ladder or demand --task tries it with."),
+      "Evaluate the network in the simulator instead of on --data: as an ABR algorithm, or for hot-title placement."),
+    .value("scenario", "S", completion: .file, "Scenario whose ladder or demand --task uses."),
     .value(
       "sparsity", "R,...",
       "Also try --task with these shares of the weights pruned, the smallest first: 0.5,0.8."),
     .value(
-      "sessions", "N", standard: "60", "Sessions, or for popularity draws of the demand a tenth of it, of --task."),
+      "sessions", "N", standard: "60", "Sessions for --task; popularity uses a tenth as many demand samples."),
   ]
 
   static func run(_ invocation: Invocation, task: String, _ configurations: [EvaluationConfiguration]) throws
     -> ExitStatus
   {
     guard let scenario = invocation.text("scenario") else {
-      throw invocation.error("scenario", "is wanted with --task", suggestion: "--scenario scenarios/smoke.json")
+      throw invocation.error("scenario", "is required with --task", suggestion: "--scenario scenarios/smoke.json")
     }
     let file = try QuantTasks.scenario(scenario)
     let network = try QuantData.network(invocation)
@@ -43,7 +43,7 @@ enum QuantEffect {
   private static func sparsities(_ invocation: Invocation) throws -> [Double] {
     try invocation.list("sparsity").map { text in
       guard let share = Double(text), share > 0, share < 1 else {
-        throw invocation.error("sparsity", "'\(text)' is no share", suggestion: "--sparsity 0.5,0.8")
+        throw invocation.error("sparsity", "'\(text)' is not a share", suggestion: "--sparsity 0.5,0.8")
       }
       return share
     }

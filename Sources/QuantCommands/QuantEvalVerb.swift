@@ -7,19 +7,20 @@ import TextFormats
 /// `simrun quant eval MODEL`: what each configuration costs on the task, and which layers are to blame.
 enum QuantEvalVerb {
   static let verb = Verb(
-    "eval", "Score quantized configurations of a model beside its float self.",
+    "eval", "Score quantized configurations of a model against the float model.",
     discussion: """
-      A row a configuration, the float model first. Weights and inputs of convolutions and dense layers are quantized; \
-      the rest stays in float. --export-qdq writes the best configuration as a file that runs in integers: sums, pooled and \
-      joined tensors and the output are quantized too, as runtimes want it; its own row stands last ("exported"), with its \
-      size and, where python3 has onnxruntime, milliseconds a row. Divergence rules (kl-...) leave tensors with few distinct values on min-max and say so; \
-      kl-...:unguarded applies them as the tools do.
+      Prints one row per configuration, the float model first. Weights and inputs of convolutions and dense layers \
+      are quantized; the rest stays in float. --export-qdq writes the best configuration as a file that runs in \
+      integers: sums, pooled and joined tensors and the output are quantized too, as runtimes require. Its row comes \
+      last ("exported"), with its size and, where python3 has onnxruntime, milliseconds per row. Divergence rules \
+      (kl-...) leave tensors with few distinct values on min-max and say so; kl-...:unguarded applies them as the \
+      tools do.
 
-      With --task abr or popularity and --scenario the network is tried in the simulator itself: its figures beside those \
-      of its float self on the same sessions, with 95 % intervals of the paired differences; --sparsity prunes it too.
+      With --task abr or popularity and --scenario the network is evaluated in the simulator, against the float model \
+      on the same sessions, with 95 % intervals of the paired differences; --sparsity prunes it too.
 
-      With --out the folder gets eval.csv, layers.csv, sensitivity.csv, mixed.csv, calibration_size.csv, \
-      fixes.csv (remedies tried on the worst configuration) and report.html.
+      With --out the folder gets eval.csv, layers.csv, sensitivity.csv, mixed.csv, calibration_size.csv, fixes.csv \
+      (remedies tried on the worst configuration) and report.html.
       """,
     operands: [QuantData.model],
     options: QuantData.options + QuantData.calibration + QuantEffect.options + [
@@ -38,7 +39,7 @@ enum QuantEvalVerb {
       .flag("bias-correction", "Move the mean error of each channel into the bias."),
       .flag("equalize", "Equalise the channels of neighbouring layers first."),
       .value("out", "DIR", short: "o", completion: .folder, "Also write tables by layer and a page."),
-      .value("deep-rows", "N", "Rows of the tables by layer; by default as many as a minute or so has room for."),
+      .value("deep-rows", "N", "Input rows used for the per-layer tables; by default as many as take about a minute."),
       .value(
         "export-qdq", "OUT", completion: .file,
         "Write the best configuration as ONNX with QuantizeLinear pairs, to run in integers."),
@@ -163,7 +164,7 @@ enum QuantEvalVerb {
       let isMixed = text.contains("/")
       let bits = isMixed ? [layers.max() ?? 0] : text.split(separator: ":").compactMap { Int($0) }
       guard (1...2).contains(bits.count), (bits + layers).allSatisfy({ (2...8).contains($0) || $0 == 32 }) else {
-        throw invocation.error("bits", "'\(text)' is no precision", suggestion: "2 to 8, or 32 for float; 4:8 for both")
+        throw invocation.error("bits", "'\(text)' is not a precision", suggestion: "2 to 8, or 32 for float; 4:8 for both")
       }
       for name in invocation.list("weights") {
         guard let granularity = Granularity(rawValue: name) else {

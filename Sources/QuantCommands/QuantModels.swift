@@ -14,8 +14,8 @@ final class NeuralBitrateModel: BitrateModel {
     guard network.inputCount == LearnedRule.featureCount, network.outputCount == LearnedRule.qualityLimit else {
       throw InputError(
         InputPlace(source: source),
-        "a network of \(network.inputCount) inputs and \(network.outputCount) outputs is no bitrate rule; "
-          + "\(LearnedRule.featureCount) and \(LearnedRule.qualityLimit) are wanted",
+        "a network of \(network.inputCount) inputs and \(network.outputCount) outputs is not an ABR model; "
+          + "\(LearnedRule.featureCount) and \(LearnedRule.qualityLimit) are required",
         suggestion: "train one with 'simrun quant train --task abr'")
     }
     self.network = network
@@ -42,8 +42,8 @@ struct NeuralPopularityModel: PopularityModel {
     guard network.inputCount == RequestHistory.featureCount, network.outputCount == 1 else {
       throw InputError(
         InputPlace(source: source),
-        "a network of \(network.inputCount) inputs and \(network.outputCount) outputs is no model of popularity; "
-          + "\(RequestHistory.featureCount) and 1 are wanted",
+        "a network of \(network.inputCount) inputs and \(network.outputCount) outputs is not a popularity model; "
+          + "\(RequestHistory.featureCount) and 1 are required",
         suggestion: "train one with 'simrun quant train --task popularity'")
     }
     self.network = network
@@ -75,7 +75,7 @@ enum QuantTasks {
     let file = try ScenarioFile(path: path)
     guard file.scenario.kind == .platform else {
       throw InputError(
-        InputPlace(source: path, path: "kind"), "a scenario without viewers and media teaches nothing here",
+        InputPlace(source: path, path: "kind"), "training needs a scenario with viewers and media",
         suggestion: "scenarios/smoke.json")
     }
     return file
@@ -103,7 +103,8 @@ enum QuantTasks {
     guard sessions.ladder.count <= LearnedRule.qualityLimit else {
       throw InputError(
         InputPlace(source: source),
-        "its ladder has \(sessions.ladder.count) qualities; a learned rule scores at most \(LearnedRule.qualityLimit)")
+        "its ladder has \(sessions.ladder.count) qualities; a learned ABR algorithm scores at most "
+          + "\(LearnedRule.qualityLimit)")
     }
   }
 

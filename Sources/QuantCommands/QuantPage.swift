@@ -14,7 +14,7 @@ enum QuantPage {
     let study = whole.limited(to: depth.rows)
     if depth.rows < whole.rows.count {
       complain(
-        "simrun: tables by layer look at the first \(depth.rows) of \(whole.rows.count) rows; --deep-rows asks for more"
+        "simrun: per-layer tables use the first \(depth.rows) of \(whole.rows.count) rows; --deep-rows sets more"
       )
     }
     func tell(_ part: String) { complain("simrun: \(part)") }
@@ -48,7 +48,7 @@ enum QuantPage {
       let configuration = worst.configuration
       sections.append(
         .init(
-          "What would help",
+          "Remedies",
           [
             .paragraph(
               "Remedies tried on the worst configuration, w\(configuration.weightBits)a\(configuration.inputBits) "
@@ -136,7 +136,7 @@ enum QuantPage {
       return .figure(
         LineChart(
           "\(tensor.name): P and Q", x: ChartAxis("magnitude"), y: ChartAxis("share"),
-          series: [line("P, what is kept", pair.reference), line("Q, what 128 levels make of it", pair.levelled)]))
+          series: [line("P, the clipped distribution", pair.reference), line("Q, quantized to 128 levels", pair.levelled)]))
     }
   }
 }

@@ -9,21 +9,22 @@ enum QuantPruneVerb {
   private static let methods = ["magnitude", "l0"] + FilterCriterion.allCases.map(\.rawValue)
 
   static let verb = Verb(
-    "prune", "Prune weights or filters and tell what it costs.",
+    "prune", "Prune weights or filters and report the accuracy loss.",
     discussion: """
-      magnitude sets the smallest weights to zero, a row a layer: layer, sparsity, accuracy, zeros. The others rank the \
-      filters of every convolution, smallest score first, and set the first int(rate x filters) of each with their biases \
-      to zero, a row a filter: layer, sparsity, accuracy, filter. The accuracy is that of the network with all of it \
-      applied; it stays empty without labels. With --data the standard error tells how close the outputs stay.
+      magnitude sets the smallest weights to zero, one row per layer: layer, sparsity, accuracy, zeros. The others \
+      rank the filters of every convolution, smallest score first, and set the first int(rate x filters) of each with \
+      their biases to zero, one row per filter: layer, sparsity, accuracy, filter. The accuracy is that of the \
+      network with all of it applied; it stays empty without labels. With --data standard error reports how close the \
+      outputs stay.
 
-      With --max-drop magnitude searches the largest share whose accuracy stays within that drop instead of taking --rate; \
-      --fine-tune trains what is left for some passes, the zeros staying zero. l0 trains a gate on every input of every \
-      dense layer at the price --lambda and removes what its closed gates read: layer, sparsity, accuracy, zeros.
+      With --max-drop magnitude searches the largest share whose accuracy stays within that drop instead of taking \
+      --rate; --fine-tune trains what is left for some epochs and keeps the zeros. l0 trains a gate on every input of \
+      every dense layer with the penalty --lambda and removes what its closed gates read: layer, sparsity, accuracy, \
+      zeros.
 
-      --apply writes the network that is scored: of filters the smaller one, with all that hangs on the removed channels \
-      (residual additions, depthwise convolutions, concatenations) gone too, all in the table, and the plan on the \
-      standard error; of l0 without the neurons that nothing reads any more. Training needs --train-rows or --train; without them it uses four \
-      fifths of the rows, and the others are scored.
+      --apply writes the network that is scored: filter pruning also removes dependent channels (residual additions, \
+      depthwise convolutions, concatenations) and prints the plan on standard error; l0 removes unused neurons. \
+      Training needs --train-rows or --train; without them it uses four fifths of the rows, and the others are scored.
       """,
     operands: [QuantData.model],
     options: QuantData.options + [
@@ -35,13 +36,13 @@ enum QuantPruneVerb {
       .value("layer", "NAME", "Filters of this convolution only."),
       .value(
         "max-drop", "D", "magnitude: search the largest share that costs at most this accuracy, for example 0.01."),
-      .value("fine-tune", "N", standard: "0", "Passes over the training rows after pruning."),
-      .value("lambda", "L", standard: "0.5", "l0: the price of an open gate."),
-      .value("epochs", "N", standard: "60", "l0: passes over the training rows."),
+      .value("fine-tune", "N", standard: "0", "Fine-tuning epochs after pruning."),
+      .value("lambda", "L", standard: "0.5", "l0: penalty for an open gate."),
+      .value("epochs", "N", standard: "60", "l0: training epochs."),
       .value("seed", "S", standard: "1", "Order of the rows in training, and gates."),
       .value("train-rows", "VALUE", "Rows of the CSV to train with, by their value in the column 'split'."),
       .value("train", "X", completion: .file, "Rows to train with."),
-      .value("train-labels", "Y", completion: .file, "Their classes."),
+      .value("train-labels", "Y", completion: .file, "Their labels."),
       .value("apply", "OUT", completion: .file, "Write the smaller network (filters) or the sparse one (magnitude)."),
       OutputFormat.option,
     ],
@@ -68,7 +69,7 @@ enum QuantPruneVerb {
         suggestion: NameSuggestion.phrase(for: layer, in: network.nodes.map(\.name)))
     }
     if !network.nodes.contains(where: \.operation.isConvolution) {
-      complain("simrun: it has no convolution, so no filter goes; --method magnitude prunes weights")
+      complain("simrun: the model has no convolution, so no filter is pruned; --method magnitude prunes weights")
     }
     let tune = try tuning(rows, invocation)
     let judge = PruningJudge(network, rows.scored)
@@ -132,8 +133,8 @@ enum QuantPruneVerb {
       let least = Int((Double(whole) - drop * Double(rows.count)).rounded(.up))
       let found = try MagnitudePruning.search(network, scope: scope, rows: rows, atLeast: least, tune: tune)
       complain(
-        "simrun: weights up to \(found.threshold) go, \(found.rate) of all: \(found.correct) of \(rows.count) right, "
-          + "\(whole) before")
+        "simrun: weights up to \(found.threshold) are pruned, \(found.rate) of all: \(found.correct) of "
+          + "\(rows.count) correct, \(whole) before")
       candidates = [("\(found.rate) of all weights", found.network)]
     } else {
       candidates = try rates.map {
@@ -213,9 +214,9 @@ private struct PruningJudge {
     let score = ModelScore(Forward(pruned).outputs(rows.inputs), float: outputs, labels: rows.labels)
     func short(_ value: Double) -> String { DisplayNumber.significant(value, digits: 3) }
     complain(
-      "simrun: without \(what) the outputs have a cosine of \(short(score.logits.cosine)) with those of the whole network ("
-        + "\(short(score.logits.signalToNoise_dB)) dB), and \(short(100 * score.agreement)) % of the rows the same "
-        + "largest one")
+      "simrun: without \(what) the outputs have a cosine of \(short(score.logits.cosine)) with those of the whole "
+        + "network (\(short(score.logits.signalToNoise_dB)) dB), and \(short(100 * score.agreement)) % top-1 "
+        + "agreement")
     return score.total == 0 ? .empty : .number(score.accuracy)
   }
 }

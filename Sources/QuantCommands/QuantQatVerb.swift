@@ -8,30 +8,30 @@ import TextFormats
 /// `simrun quant qat MODEL`: training that knows it will be quantized.
 enum QuantQatVerb {
   static let verb = Verb(
-    "qat", "Train a model with quantization in the loop.",
+    "qat", "Run quantization-aware training (QAT).",
     discussion: """
-      A row a pass: the float model, the model quantized without training (ptq), and after each pass of training (qat). \
-      Rows are scored on --test-rows of the CSV, or on --test and --test-labels; without them every fifth row is kept from \
-      training and scored.
+      Prints one row per epoch: the float model, the model quantized without training (ptq), and after each epoch of \
+      training (qat). Rows are scored on --test-rows of the CSV, or on --test and --test-labels; without them every \
+      fifth row is kept from training and scored.
       """,
     operands: [QuantData.model],
     options: QuantData.options + QuantData.calibration + [
       .value("bits", "W,A", standard: "8,8", "Bits of weights and inputs, 2 to 8 or 32; one number for both."),
-      .value("epochs", "N", standard: "5", "Passes over the training rows."),
-      .value("float-epochs", "N", standard: "0", "Passes in float before."),
-      .value("seed", "S", standard: "1", "Decides the order of the rows."),
-      .value("ema", "BETA", standard: "0.99", "The moving range keeps this share at each step."),
-      .value("rate", "R", standard: "0.001", "Rate of Adam."),
-      .value("batch", "N", standard: "32", "Rows of a step."),
+      .value("epochs", "N", standard: "5", "Training epochs."),
+      .value("float-epochs", "N", standard: "0", "Float epochs before them."),
+      .value("seed", "S", standard: "1", "Seed of the row order."),
+      .value("ema", "BETA", standard: "0.99", "Momentum of the moving range."),
+      .value("rate", "R", standard: "0.001", "Adam learning rate."),
+      .value("batch", "N", standard: "32", "Batch size."),
       .choice(
         "activations", ["minmax", "minmax-asym"], standard: "minmax",
         "Inputs with symmetric ranges, or with a zero point."),
       .choice("weights", Granularity.allCases.map(\.rawValue), standard: "per-channel", "Scales of weights."),
       .value("test", "X", completion: .file, "Rows that are scored."),
-      .value("test-labels", "Y", completion: .file, "Their classes."),
+      .value("test-labels", "Y", completion: .file, "Their labels."),
       .value("test-rows", "VALUE", "Rows of the CSV that are scored, by their value in the column 'split'."),
       .value(
-        "checkpoint", "FILE", completion: .file, "Save the state here after each pass; go on from it if it is there."),
+        "checkpoint", "FILE", completion: .file, "Checkpoint written after each epoch; training resumes from it if it exists."),
       .value("export-qdq", "OUT", completion: .file, "Write the best model as ONNX with QuantizeLinear pairs."),
       OutputFormat.option,
     ],
@@ -54,7 +54,7 @@ enum QuantQatVerb {
     let result = try training.run(
       train: train, calibration: calibration, test: test,
       progress: { epoch in
-        complain("\(epoch.stage) \(epoch.number): \(epoch.correct) of \(epoch.total) right")
+        complain("\(epoch.stage) \(epoch.number): \(epoch.correct) of \(epoch.total) correct")
         table.append([
           .integer(Int64(epoch.number)), .text(epoch.stage), epoch.loss.isNaN ? .empty : .number(epoch.loss),
           .integer(Int64(epoch.correct)), .integer(Int64(epoch.total)),
@@ -73,7 +73,7 @@ enum QuantQatVerb {
     var bits = invocation.list("bits").compactMap { Int($0) }
     if bits.count == 1, invocation.list("bits").count == 1 { bits.append(bits[0]) }
     guard bits.count == 2, bits.allSatisfy({ (2...8).contains($0) || $0 == 32 }) else {
-      throw invocation.error("bits", "bits of weights and inputs are wanted", suggestion: "--bits 4,4")
+      throw invocation.error("bits", "bits of weights and inputs are required", suggestion: "--bits 4,4")
     }
     (settings.weightBits, settings.inputBits) = (bits[0], bits[1])
     settings.granularity = invocation.text("weights").flatMap(Granularity.init(rawValue:)) ?? .perChannel

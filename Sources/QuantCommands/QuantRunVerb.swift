@@ -9,9 +9,9 @@ enum QuantRunVerb {
   static let verb = Verb(
     "run", "Run a model and write its outputs as .npy.",
     discussion: """
-      A row an output: its shape and range. With --out the folder gets an array for each, NAME.npy, in the layout of the \
-      model; characters that file names do not take become underscores. A model with several inputs reads them from a \
-      .npz with an array for each.
+      Prints one row per output: its shape and range. With --out the folder gets an array for each, NAME.npy, in the \
+      layout of the model; characters that file names do not take become underscores. A model with several inputs \
+      reads them from a .npz with an array for each.
       """,
     operands: [QuantData.model],
     options: QuantData.options + [

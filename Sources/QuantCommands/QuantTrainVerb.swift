@@ -10,57 +10,57 @@ import TextFormats
 /// `simrun quant train`: the simulator's own networks from its own logs.
 enum QuantTrainVerb {
   static let verb = Verb(
-    "train", "Train a network of the simulator from its own sessions or demand.",
+    "train", "Train an ABR or popularity model on simulated sessions or demand.",
     discussion: """
-      abr: AbrNet (25-32-32-6) chooses the quality of the next segment. It learns from sessions that it plays itself on drawn \
-      networks: each quality of each choice is tried to the end of the session, and what it costs there, stalls included, \
-      is what the network learns to avoid. Two networks in five are those of a platform's viewers, on steady links and full \
-      ones. At the end it stands beside every classic rule, on networks of either kind and another seed and on the \
-      recorded TRACEs, in the player of 'simrun play', with 95 % intervals of the paired differences.
+      abr: AbrNet (25-32-32-6) chooses the quality of the next segment. It plays sessions on random networks, rolls \
+      each possible choice out to the end of the session, and learns to minimise the resulting cost, including \
+      stalls. Two networks in five resemble those of a platform's viewers, on steady or full links. A final table \
+      compares it with every classic ABR algorithm on held-out networks and on the recorded TRACEs, with 95 % \
+      intervals of the paired differences.
 
-      popularity: PopularityNet (16-32-16-1) foretells log(1 + requests) of a title in the next hour from the requests of \
-      a site by title and hour; it can drive hot-title placement. At the end it stands beside the running average, the \
-      last hour and the true demand.
+      popularity: PopularityNet (16-32-16-1) predicts log(1 + requests) of a title in the next hour from a site's \
+      hourly request counts, and can drive hot-title placement. A final table compares it with the running average, \
+      the last hour and the true demand.
 
-      The file carries the ranges of the layers' inputs, so that rules can run it in integers: \
-      neural:model=FILE,precision=w8a8. 'quant eval FILE --task ...' tells what a precision does to the service.
+      The file stores the input ranges of its layers, so it can run in integers: neural:model=FILE,precision=w8a8. \
+      'quant eval FILE --task ...' shows how a precision affects the service.
       """,
     operands: [
       Operand(
-        "TRACE", "abr: recorded networks to try the rules on, as 'simrun play --network' reads them.", count: 0...10_000
+        "TRACE", "abr: recorded throughput traces for the evaluation, in any format of 'simrun play --network'.", count: 0...10_000
       )
     ],
     options: [
       .choice("task", QuantTasks.names, "What to learn."),
-      .value("scenario", "S", completion: .file, "Whose demand or ladder to learn from."),
+      .value("scenario", "S", completion: .file, "Scenario whose demand or ladder to learn from."),
       .value("out", "MODEL", short: "o", completion: .file, "Where the network is written, as ONNX."),
-      .value("epochs", "N", "Passes over the rows of each round; 6, popularity 8."),
+      .value("epochs", "N", "Epochs per round; 6 by default, 8 for popularity."),
       .value("sessions", "N", "abr: sessions of a round; 1500."),
-      .value("rounds", "N", "abr: how often the rule is improved; 10."),
+      .value("rounds", "N", "abr: policy improvement rounds; 10."),
       .value("trials", "N", "abr: sessions on drawn networks of each kind in the table at the end; 400."),
       .value("hours", "N", "popularity: hours of demand; 72."),
       .value("replications", "N", "popularity: independent draws of the demand; 4."),
-      .value("seed", "S", standard: "1", "Decides weights, networks and orders."), OutputFormat.option,
+      .value("seed", "S", standard: "1", "Seed of the weights, networks and row order."), OutputFormat.option,
     ],
     examples: [
-      Example("simrun quant train --task abr --scenario scenarios/smoke.json --out abr.onnx", "A learned bitrate rule.")
+      Example("simrun quant train --task abr --scenario scenarios/smoke.json --out abr.onnx", "A learned ABR algorithm.")
     ])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     guard let task = invocation.text("task") else {
-      throw invocation.error("task", "is wanted", suggestion: "--task abr")
+      throw invocation.error("task", "is required", suggestion: "--task abr")
     }
     guard let scenario = invocation.text("scenario") else {
-      throw invocation.error("scenario", "is wanted", suggestion: "--scenario scenarios/smoke.json")
+      throw invocation.error("scenario", "is required", suggestion: "--scenario scenarios/smoke.json")
     }
     guard let path = invocation.text("out") else {
-      throw invocation.error("out", "is wanted", suggestion: "--out model.onnx")
+      throw invocation.error("out", "is required", suggestion: "--out model.onnx")
     }
     let isBitrate = task == "abr"
     try QuantData.refuse(invocation, ["sessions", "rounds", "trials"], unless: isBitrate, "with --task \(task)")
     try QuantData.refuse(invocation, ["hours", "replications"], unless: !isBitrate, "with --task \(task)")
     guard isBitrate || invocation.operands("TRACE").isEmpty else {
-      throw invocation.error("recorded networks say nothing about popularity")
+      throw invocation.error("throughput traces do not apply to popularity")
     }
     let recorded = try invocation.operands("TRACE").map { path in
       let trace = try ThroughputTrace(path: path)
@@ -98,7 +98,7 @@ enum QuantTrainVerb {
     let replications = Int(try invocation.integer("replications", in: 1...1_000) ?? 4)
     let rows = QuantTasks.rows(QuantTasks.tables(file, replications: 0..<replications, hours: hours))
     guard rows.inputs.shape[0] > 0 else {
-      throw InputError(InputPlace(source: file.path), "nobody asks for anything in \(hours) hours")
+      throw InputError(InputPlace(source: file.path), "there are no requests in \(hours) hours")
     }
     let start = try Network.multilayer(
       "PopularityNet", widths: [RequestHistory.featureCount, 32, 16, 1], seed: training.seed)

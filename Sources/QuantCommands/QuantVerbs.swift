@@ -8,7 +8,7 @@ import TextFormats
 public enum QuantVerbs {
   /// The group of verbs, for the table of the command line.
   public static let verb = Verb(
-    "quant", "Tell what quantizing or pruning a network costs, layer by layer.",
+    "quant", "Measure the effect of quantizing or pruning a neural network, layer by layer.",
     verbs: [
       QuantEvalVerb.verb, QuantRunVerb.verb, QuantCalibrateVerb.verb, QuantPruneVerb.verb, QuantQatVerb.verb,
       QuantTrainVerb.verb,

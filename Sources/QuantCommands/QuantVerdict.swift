@@ -19,7 +19,7 @@ struct QuantVerdict {
   var sentences: [String] {
     var found: [String] = []
     if floatScore.total > 0 {
-      found.append("In float the network has \(floatScore.correct) of \(floatScore.total) right.")
+      found.append("The float model gets \(floatScore.correct) of \(floatScore.total) correct.")
     }
     for precision in precisions {
       let ranked = outcomes.filter { self.precision($0) == precision }.sorted { isBetter($0.score, $1.score) }
@@ -29,7 +29,7 @@ struct QuantVerdict {
     }
     if let (tried, before) = remedy, isBetter(tried.score, before.score) {
       found.append(
-        "Of the remedies tried on the worst of all, \"\(tried.fix)\" does most: from \(told(before.score)) to "
+        "Of the remedies tried on the worst of all, \"\(tried.fix)\" helps most: from \(told(before.score)) to "
           + "\(told(tried.score)).")
     }
     return found
@@ -56,8 +56,8 @@ struct QuantVerdict {
   }
 
   private func told(_ score: ModelScore) -> String {
-    let agreement = "\(DisplayNumber.significant(score.agreement * 100, digits: 3)) % as in float"
+    let agreement = "\(DisplayNumber.significant(score.agreement * 100, digits: 3)) % agreement with float"
     guard score.total > 0 else { return agreement }
-    return "\(score.correct) right, \(agreement)"
+    return "\(score.correct) correct, \(agreement)"
   }
 }

@@ -32,34 +32,34 @@ public struct CDNSettings: SettingsGroup, Equatable {
   public static var settings: SettingsTable<CDNSettings> {
     SettingsTable<CDNSettings>("The content delivery network.")
       .group("edge", \.edge, "Edge sites.")
-      .optionalGroup("regional", \.regional, "Caches between edge and origin; left out, edges fetch from the origin.")
+      .optionalGroup("regional", \.regional, "Regional caches between edge and origin; if omitted, edges fetch from the origin.")
       .value(
         "shield", \.shield, .optional(.group, initial: .shield),
-        "The origin shield: one cache that all regional caches ask before the origin is; left out, they ask the origin."
+        "Origin shield: one cache between the regional caches and the origin; optional."
       )
       .optionalGroup(
         "steering", \.steering,
-        "Where viewers go whose edge site is lost or too full; left out, they have no other site."
+        "Steering of viewers away from failed or overloaded edge sites; if omitted, there is no failover."
       )
-      .list("providers", \.providers, 0...20, "Networks of others that carry viewers for money.")
-      .optionalGroup("overflow", \.overflow, "Which viewers go to one of 'providers'; left out, none do.")
+      .list("providers", \.providers, 0...20, "Third-party CDNs.")
+      .optionalGroup("overflow", \.overflow, "Which viewers overflow to one of 'providers'; if omitted, none do.")
       .group("origin", \.origin, "The origin that holds every title.")
       .duration(
         "history", \.history.nanoseconds, 0...2_592_000_000_000_000,
-        "Time before the run whose viewers have left their titles in the caches: a disk that has turned over tells policies "
-          + "apart from the first minute; a day of a site takes seconds. 0s: what 'prefill' says alone."
+        "Viewing time before the run that warms the caches, so that policies differ from the first minute. With 0s "
+          + "only 'prefill' applies."
       )
       .integer(
         "sample_rate", \.chosenSampleRate, 0...1_000,
-        "In fast mode, caches see one in so many segments, with as small a part of their disks. Use a prime; 1 gives exact "
-          + "caches. 0: 61, or the largest prime that leaves the smallest disk 15,000 samples."
+        "In fast mode, caches see one in this many segments, with disks scaled to match. Use a prime; 1 gives exact "
+          + "caches. 0 chooses the largest prime up to 61 that leaves the smallest disk 15,000 samples."
       )
-      .group("prices", \.prices, "What moving and keeping bytes costs, in dollars.")
+      .group("prices", \.prices, "Prices of traffic and storage, in dollars.")
       .check { cdn, places in
         guard cdn.shield != nil, cdn.regional == nil else { return [] }
         return [
           places.finding(
-            "shield", "shields the origin from regional caches, of which there are none",
+            "shield", "needs regional caches, and there are none",
             suggestion: "a single cache between sites and origin is \"regional\": {\"count\": 1}")
         ]
       }
@@ -96,11 +96,11 @@ public struct OriginSettings: SettingsGroup, Equatable {
   public static var settings: SettingsTable<OriginSettings> {
     SettingsTable<OriginSettings>("The origin: an object store that holds every segment.")
       .duration(
-        "service", \.service.nanoseconds, 0...60_000_000_000, "Mean time from a request to the first byte."
+        "service", \.service.nanoseconds, 0...60_000_000_000, "Mean time to first byte (TTFB)."
       )
       .number("service_cv", \.serviceCV, 0...10, "Coefficient of variation of that time (lognormal).")
       .duration(
         "retry_after", \.retryAfter.nanoseconds, 1_000_000...600_000_000_000,
-        "How long an edge site waits before it asks again for what the origin failed to give.")
+        "Delay before a failed origin request is retried.")
   }
 }

@@ -72,43 +72,44 @@ public struct CacheSettings: SettingsGroup, Equatable {
   /// The keys that every tier has.
   public static var settings: SettingsTable<CacheSettings> {
     SettingsTable<CacheSettings>("One cache of any tier.")
-      .bytes("disk", \.diskBytes, 0...1_000_000_000_000_000_000, "Disk of one cache, all its servers together.")
+      .bytes("disk", \.diskBytes, 0...1_000_000_000_000_000_000, "Disk size of one cache, summed over its servers.")
       .text(
         "policy", \.policy,
-        "How it decides what to keep: hot-title-placement, lru, s3fifo, sieve, wtinylfu, gdsf, ..., with parameters "
-          + "after a colon."
+        "Eviction or placement policy: hot-title-placement, lru, s3fifo, sieve, wtinylfu, gdsf, ..., with "
+          + "parameters after a colon."
       )
       .text(
-        "admission", \.admission, "Which missed segments a reactive cache takes in: none, second-hit, size:max=Q, ..."
+        "admission", \.admission, "Admission filter for missed segments: none, second-hit, size:max=Q, ..."
       )
       .choice(
         "prefill", \.prefill,
-        "What a reactive cache holds when the run starts; popular: the best files that the tiers below have no room for."
+        "Initial content of a reactive cache; popular: the most popular files that do not fit into the tiers below."
       )
       .integer("servers", \.servers, 1...250, "Servers of one cache, which share its disk and memory equally.")
       .number(
         "load_factor", \.loadFactor, 1...100,
-        "Requests in flight at one server over the mean, at most; beyond it the next server takes a request."
+        "Bounded-load limit: requests in flight at one server relative to the mean. Beyond it the next server takes "
+          + "the request."
       )
-      .choice("spread", \.spread, "What consistent hashing spreads over the servers.")
+      .choice("spread", \.spread, "Unit that consistent hashing distributes over the servers.")
       .fraction(
         "replica_share", \.replicaShare, 0...1,
-        "Share of the bytes that hot-title-placement fills for further copies of the most popular files, on other "
-          + "servers; 0: each file on one server."
+        "Share of the bytes that hot-title-placement uses for extra replicas of the most popular files; 0: one copy "
+          + "of each file."
       )
-      .bytes("memory", \.memoryBytes, 0...1_000_000_000_000_000, "Memory of one cache in front of its disk.")
-      .integer("promotion_hits", \.promotionHits, 1...2, "Hits on disk that bring a segment into memory.")
+      .bytes("memory", \.memoryBytes, 0...1_000_000_000_000_000, "Size of the memory tier in front of the disk.")
+      .integer("promotion_hits", \.promotionHits, 1...2, "Disk hits that promote a segment to memory.")
       .duration(
         "disk_latency", \.diskLatency.nanoseconds, 0...10_000_000_000,
-        "Time to the first byte of a segment that is read from disk."
+        "Time to first byte of a segment read from disk."
       )
       .duration(
         "ttl", \.timeToLive.nanoseconds, 0...2_592_000_000_000_000,
-        "How long a stored segment is served without asking the next tier whether it changed; 0s: always."
+        "Time to live, after which a stored segment is revalidated upstream; 0s: never revalidate."
       )
       .integer(
         "prefix_segments", \.prefixSegments, 0...100_000,
-        "Segments at the beginning of each file that are kept for good, the most worthwhile files first."
+        "Prefix caching: leading segments of each file that are pinned, the most valuable files first."
       )
       .fraction("prefix_share", \.prefixShare, 0...1, "Share of the disk for these prefixes.")
       .check { cache, places in cache.contradictions(places) }
@@ -126,14 +127,14 @@ public struct CacheSettings: SettingsGroup, Equatable {
     if replicaShare > 0, !placesFiles {
       return [
         places.finding(
-          "replica_share", "copies placed files, but the policy is \(policy)",
+          "replica_share", "replicates pre-positioned files, but the policy is \(policy)",
           suggestion: "\"policy\": \"hot-title-placement\"")
       ]
     }
     if replicaShare > 0, servers == 1 {
       return [
         places.finding(
-          "replica_share", "copies files to other servers, but there is one", suggestion: "\"servers\": 4")
+          "replica_share", "replicates files to other servers, but there is only one", suggestion: "\"servers\": 4")
       ]
     }
     if servers > 1, spread == .segment, placesFiles || prefixSegments > 0 {

@@ -45,32 +45,32 @@ public struct CatalogSettings: SettingsGroup, Equatable {
     SettingsTable<CatalogSettings>("Titles, their popularity and their media.")
       .text(
         "manifest", \.manifest,
-        "Manifest of a real ladder, or a title file as simrun play takes it (segment_duration_ms, bitrates_kbps, "
-          + "segment_sizes_bits), relative to the scenario file; its segments give every title's sizes."
+        "DASH, HLS or Smooth manifest, or a title file (segment_duration_ms, bitrates_kbps, segment_sizes_bits), "
+          + "relative to the scenario file. It gives the segment sizes of every title."
       )
       .countOrTable(
         "titles", \.titles, \.titleTable, 1...2_000_000,
-        "Number of titles, besides a premiere, or a table of them: name, length_s, weight and, if it likes, segment_s, rate."
+        "Number of titles, excluding a premiere, or a table with the columns name, length_s, weight and optionally "
+          + "segment_s, rate."
       )
-      .group("popularity", \.popularity, "How requests spread over titles.")
-      .list("lengths", \.lengths, 0...16, "Mixture of title lengths; needed unless a table of titles has them.")
+      .group("popularity", \.popularity, "Popularity distribution of the titles.")
+      .list("lengths", \.lengths, 0...16, "Mixture of title lengths; required unless a table of titles gives them.")
       .value(
         "rungs", \.rungs,
         .list(
           .groupOrValue(\.bitsPerSecond, RungSettings.rate) { $0.quality == nil }, 0...32, initial: RungSettings()),
-        "The video renditions of 'manifest', lowest first, each by its mean bit rate or with more about it; left out, they "
-          + "keep their own rates."
+        "Video renditions of 'manifest', lowest first, each a mean bit rate or an object; if omitted, the "
+          + "manifest's rates apply."
       )
       .value(
         "heights", \.heights, .list(.integer(1...100_000), 0...32, initial: 1_080),
-        "Lines of each video rendition, lowest first; left out, the files keep their own."
+        "Height in pixels of each video rendition, lowest first; if omitted, the manifest's heights apply."
       )
-      .list("codecs", \.codecs, 0...8, "Codecs that titles are encoded with; left out, H.264 alone.")
+      .list("codecs", \.codecs, 0...8, "Codecs that titles are encoded with; if omitted, H.264 alone.")
       .number("complexity_cv", \.complexityCV, 0...3, "Spread of bit rates between titles (lognormal, mean 1).")
       .flag(
         "redrawn", \.isRedrawn,
-        "Whether each replication draws titles of its own: intervals then hold for catalogs like this one, and not for this "
-          + "one alone."
+        "Whether each replication draws its own titles, so that confidence intervals cover variation between catalogs."
       )
       .check { catalog, places in
         guard catalog.lengths.isEmpty, catalog.titleTable.isEmpty else { return [] }
@@ -100,8 +100,8 @@ public struct RungSettings: SettingsGroup, Equatable {
       .value("rate", \.bitsPerSecond, rate, "Mean bit rate in H.264.")
       .value(
         "quality", \.quality, .optional(.number(0...100), initial: 80),
-        "How good it looks, from 0 to 100 as VMAF has it (20 bad, 60 fair, 100 excellent), in every codec; left out, what "
-          + "ITU-T P.1203.1 expects of bit rate and resolution."
+        "Video quality on the VMAF scale (20 bad, 60 fair, 100 excellent), for every codec; if omitted, estimated "
+          + "by ITU-T P.1203.1."
       )
       .required("rate")
   }

@@ -68,36 +68,36 @@ public struct ClusterTable: SettingsGroup, Equatable {
   /// The table of `cluster`.
   public static var settings: SettingsTable<ClusterTable> {
     let second: Int64 = 1_000_000_000
-    let nodes = SettingsTable<ClusterTable>("The Redis-like cluster that keeps sessions and resume offsets.")
+    let nodes = SettingsTable<ClusterTable>("The Redis-like cluster that stores sessions and resume positions.")
       .integer("masters", \.masters, 3...2_000, "Masters at the start.")
       .integer("replicas", \.replicas, 0...100, "Replicas of each master.")
       .duration(
         "node_timeout", \.nodeTimeout.nanoseconds, 10_000_000...(3_600 * second),
-        "cluster-node-timeout: how long a node may be silent before it is suspected."
+        "cluster-node-timeout: how long a node may be unresponsive before it is suspected."
       )
-      .choice("rules", \.rules, "Rules of the nodes: Redis 7.0.15 as it is, or without its known defects.")
-      .flag("full_coverage", \.requiresFullCoverage, "cluster-require-full-coverage: one slot down stops all.")
+      .choice("rules", \.rules, "Node behaviour: Redis 7.0.15 as released, or without its known defects.")
+      .flag("full_coverage", \.requiresFullCoverage, "cluster-require-full-coverage: one unserved slot takes the cluster down.")
       .flag("reads_when_down", \.allowsReadsWhenDown, "cluster-allow-reads-when-down.")
     let network =
       nodes
-      .choice("aggregation", \.aggregation, "Whether quiet stretches are skipped over, messages counted only.")
-      .duration("latency", \.latency.nanoseconds, 0...second, "One way between two nodes.")
-      .duration("jitter", \.jitter.nanoseconds, 0...second, "Mean of an exponential addition to it.")
-      .fraction("loss", \.loss, 0...0.5, "Chance that a message between nodes is lost and sent again.")
+      .choice("aggregation", \.aggregation, "Whether idle periods are fast-forwarded, with gossip messages only counted.")
+      .duration("latency", \.latency.nanoseconds, 0...second, "One-way latency between two nodes.")
+      .duration("jitter", \.jitter.nanoseconds, 0...second, "Mean of the exponential jitter added to that latency.")
+      .fraction("loss", \.loss, 0...0.5, "Probability that a message between nodes is lost and retransmitted.")
     let clients =
       network
-      .integer("instances", \.instances, 1...10_000, "Instances of the gateway, each with a slot map of its own.")
-      .duration("client_latency", \.clientLatency.nanoseconds, 0...second, "One way between an instance and a node.")
-      .duration("service", \.service.nanoseconds, 0...second, "How long a node works on one command.")
-      .integer("keys", \.keys, 0...10_000_000_000, "Keys of the whole store; 0 for one a membership.")
+      .integer("instances", \.instances, 1...10_000, "Gateway instances, each with its own slot map.")
+      .duration("client_latency", \.clientLatency.nanoseconds, 0...second, "One-way latency between an instance and a node.")
+      .duration("service", \.service.nanoseconds, 0...second, "Service time of one command.")
+      .integer("keys", \.keys, 0...10_000_000_000, "Keys in the store; 0: one per membership.")
       .integer("wait_replicas", \.waitReplicas, 0...10, "Replicas that must have a write before it is acknowledged.")
-      .integer("pipeline", \.pipeline, 1...10_000, "Keys that one MIGRATE moves.")
-      .bytes("key_bytes", \.keyBytes, 1...1_000_000_000, "A key with its value.")
+      .integer("pipeline", \.pipeline, 1...10_000, "Keys moved by one MIGRATE.")
+      .bytes("key_bytes", \.keyBytes, 1...1_000_000_000, "Size of a key with its value.")
     return
       clients
-      .group("resume", \.resume, "Resume offsets.")
+      .group("resume", \.resume, "Resume positions.")
       .group("load", \.load, "Commands that do not come from viewers.")
-      .list("events", \.events, 0...1_000, "What happens to the cluster.")
+      .list("events", \.events, 0...1_000, "Faults and operations on the cluster.")
       .check { cluster, places in cluster.contradictions(places) }
   }
 
@@ -131,10 +131,10 @@ public struct ResumeSettings: SettingsGroup, Equatable {
 
   /// The table of `cluster.resume`.
   public static var settings: SettingsTable<ResumeSettings> {
-    SettingsTable<ResumeSettings>("Where viewers stand in their titles: read at the start, written again and again.")
+    SettingsTable<ResumeSettings>("Resume positions: read at session start and written periodically.")
       .duration(
         "write_interval", \.writeInterval.nanoseconds, 1_000_000_000...86_400_000_000_000,
-        "How often an active session writes its offset.")
+        "Interval between writes of a session's position.")
   }
 }
 
@@ -151,7 +151,7 @@ public struct ClusterLoadSettings: SettingsGroup, Equatable {
   /// The table of `cluster.load`.
   public static var settings: SettingsTable<ClusterLoadSettings> {
     SettingsTable<ClusterLoadSettings>("Commands that do not come from viewers: a Poisson process over all keys.")
-      .rate("commands", \.commandsPerSecond, 0...1_000_000, "Commands of the whole platform.")
+      .rate("commands", \.commandsPerSecond, 0...1_000_000, "Command rate of the whole platform.")
       .fraction("reads", \.reads, "Share of reads among them.")
   }
 }
@@ -217,17 +217,17 @@ public struct ClusterHappening: SettingsGroup, Equatable {
   /// The table of one of `cluster.events`.
   public static var settings: SettingsTable<ClusterHappening> {
     let day: Int64 = 86_400_000_000_000
-    return SettingsTable<ClusterHappening>("Something that happens to the cluster.")
+    return SettingsTable<ClusterHappening>("A fault or operation on the cluster.")
       .clock("at", \.at.nanoseconds, "Local time of day.")
-      .choice("action", \.action, "What happens.")
-      .integer("masters", \.masters, 1...2_000, "How many masters, drawn at random, where 'nodes' names none.")
+      .choice("action", \.action, "Kind of event.")
+      .integer("masters", \.masters, 1...2_000, "Number of masters drawn at random, if 'nodes' is not given.")
       .value("nodes", \.nodes, .list(.integer(0...1_999), 0...2_000, initial: 0), "Nodes by number, masters first.")
-      .duration("for", \.lasting.nanoseconds, 0...day, "How long it lasts; 0s for ever.")
-      .duration("every", \.every.nanoseconds, 1_000_000_000...day, "How far restarts are apart.")
-      .duration("delay", \.delay.nanoseconds, 0...60_000_000_000, "How much longer ways take, one way.")
-      .fraction("clients", \.clients, "Share of the gateway on the nodes' side of a partition.")
-      .flag("one_way", \.isOneWay, "Whether a partition lets the nodes hear the others.")
-      .flag("hand_over", \.handsOver, "Whether masters hand over before they are restarted.")
+      .duration("for", \.lasting.nanoseconds, 0...day, "Duration; 0s: permanent.")
+      .duration("every", \.every.nanoseconds, 1_000_000_000...day, "Interval between restarts.")
+      .duration("delay", \.delay.nanoseconds, 0...60_000_000_000, "Added one-way latency.")
+      .fraction("clients", \.clients, "Share of the gateway instances on the nodes' side of a partition.")
+      .flag("one_way", \.isOneWay, "Whether the partition is asymmetric: the nodes still receive from the others.")
+      .flag("hand_over", \.handsOver, "Whether masters fail over manually before they restart.")
       .required("at", "action")
       .check { happening, places in happening.contradictions(places) }
   }
@@ -237,20 +237,20 @@ public struct ClusterHappening: SettingsGroup, Equatable {
     var findings = idleKeys.map { key in
       let owners = Action.allCases.filter { $0.keys.contains(key) }.map { "'\($0.rawValue)'" }
       return places.finding(
-        key, "'\(action.rawValue)' has no '\(key)'", suggestion: "\(owners.joined(separator: ", ")) may")
+        key, "'\(action.rawValue)' has no '\(key)'", suggestion: "allowed for \(owners.joined(separator: ", "))")
     }
     let needsEnd: [Action] = [.freeze, .partition, .slowDown, .rollingRestart]
     if needsEnd.contains(action), lasting == .zero {
       findings.append(
-        places.finding("for", "must say how long '\(action.rawValue)' lasts", suggestion: "\"for\": \"30s\""))
+        places.finding("for", "must give the duration of '\(action.rawValue)'", suggestion: "\"for\": \"30s\""))
     }
     if action == .slowDown, delay == .zero {
       findings.append(
-        places.finding("delay", "must say how much longer ways take", suggestion: "\"delay\": \"50ms\""))
+        places.finding("delay", "must give the added latency", suggestion: "\"delay\": \"50ms\""))
     }
     if !nodes.isEmpty, masters != Self().masters, action.keys.contains("nodes") {
       findings.append(
-        places.finding("masters", "changes nothing where 'nodes' names them", suggestion: "leave out one of the two"))
+        places.finding("masters", "has no effect when 'nodes' is given", suggestion: "remove one of the two"))
     }
     return findings
   }

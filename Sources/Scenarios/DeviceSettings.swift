@@ -26,12 +26,12 @@ public struct DeviceSettings: SettingsGroup, Equatable {
   /// The table of an element of `viewers.devices`.
   public static var settings: SettingsTable<DeviceSettings> {
     SettingsTable<DeviceSettings>("One class of devices.")
-      .text("name", \.name, "Name, for tables.")
+      .text("name", \.name, "Name in the results.")
       .number("share", \.share, 0...1_000_000, "Weight of the class; the weights need not add up to 1.")
-      .texts("codecs", \.codecs, 1...8, "Codecs that it decodes, best liked first, by the names of catalog.codecs.")
-      .integer("height", \.height, 1...100_000, "Lines of the highest resolution that it asks for.")
+      .texts("codecs", \.codecs, 1...8, "Codecs that it decodes, in order of preference, named as in catalog.codecs.")
+      .integer("height", \.height, 1...100_000, "Largest video height that it requests, in pixels.")
       .duration(
-        "picture_time", \.pictureTime.nanoseconds, 0...1_000_000_000, "Time to decode a picture, apart from its size."
+        "picture_time", \.pictureTime.nanoseconds, 0...1_000_000_000, "Fixed part of the time to decode a frame."
       )
       .duration(
         "megapixel_time", \.megapixelTime.nanoseconds, 0...1_000_000_000,
@@ -39,7 +39,7 @@ public struct DeviceSettings: SettingsGroup, Equatable {
       )
       .duration(
         "codec_setup", \.codecSetup.nanoseconds, 0...10_000_000_000,
-        "Time to set a codec up, and to move it from one state to the next."
+        "Time to set up a decoder, and for each of its state transitions."
       )
       .required("name", "share")
   }
@@ -62,9 +62,9 @@ public struct CodecSettings: SettingsGroup, Equatable {
   /// The table of an element of `catalog.codecs`.
   public static var settings: SettingsTable<CodecSettings> {
     SettingsTable<CodecSettings>("One codec that titles are encoded with.")
-      .text("name", \.name, "Name that devices ask for: h264, h265, vp9, av1, or any other.")
-      .number("rate", \.rate, 0.05...10, "Its bit rate at the same quality, relative to the ladder's.")
-      .fraction("titles", \.titles, 0...1, "Share of the titles that are there in this codec, the most popular first.")
+      .text("name", \.name, "Name used by devices: h264, h265, vp9, av1, or any other.")
+      .number("rate", \.rate, 0.05...10, "Bit rate at equal quality, relative to the ladder.")
+      .fraction("titles", \.titles, 0...1, "Share of titles available in this codec, the most popular first.")
       .number(
         "decode_factor", \.decodeFactor, 0...100,
         "Time to decode a megapixel relative to H.264; 0 takes 1.5 for h265, 1.4 for vp9, 2 for av1, 1 for any other."
@@ -79,11 +79,11 @@ extension Scenario {
     let codecs = catalog.codecs.isEmpty ? [CodecSettings()] : catalog.codecs
     if codecs[0].titles < 1 {
       object(
-        "catalog.codecs[0].titles", "every title must be there in the first codec, which is what all devices decode",
+        "catalog.codecs[0].titles", "every title must be available in the first codec, which all devices decode",
         "put the codec that all titles have first")
     }
     for (index, codec) in codecs.enumerated() where codecs[..<index].contains(where: { $0.name == codec.name }) {
-      object("catalog.codecs[\(index)].name", "the codec '\(codec.name)' is there twice", nil)
+      object("catalog.codecs[\(index)].name", "the codec '\(codec.name)' appears twice", nil)
     }
     for (index, device) in viewers.devices.enumerated() {
       let key = "viewers.devices[\(index)]"
@@ -94,7 +94,7 @@ extension Scenario {
       }
       if !device.codecs.contains(codecs[0].name) {
         object(
-          "\(key).codecs", "'\(device.name)' cannot play titles that are there in '\(codecs[0].name)' only",
+          "\(key).codecs", "'\(device.name)' cannot play titles that are available only in '\(codecs[0].name)'",
           "add \"\(codecs[0].name)\"")
       }
     }

@@ -30,8 +30,7 @@ extension Scenario {
     let fraction = (Double(room) / Double(simulated) * scale.fraction * 100).rounded(.down) / 100
     object(
       "cdn.edge.sites",
-      "\(simulatedEdgeSites) sites would be simulated, and a run has room for \(room), caches above them "
-        + "included", "a part of the platform, such as scale.fraction=\(max(0.01, fraction))")
+      "\(simulatedEdgeSites) sites would be simulated, but the limit is \(room), including upstream caches", "simulate part of the platform, such as scale.fraction=\(max(0.01, fraction))")
   }
 }
 
@@ -84,8 +83,8 @@ extension EdgeSettings {
     if places.isOverridden("disk"), listed.allSatisfy({ $0.diskBytes != nil }) {
       findings.append(
         places.finding(
-          "disk", "changes nothing: every site has a disk of its own",
-          suggestion: "'disk_factor' makes all of them larger or smaller"))
+          "disk", "has no effect: every site has its own disk size",
+          suggestion: "'disk_factor' scales all of them"))
     }
     guard findings.isEmpty else { return findings }
     // Sites with the same cache have the same faults.

@@ -39,37 +39,37 @@ public struct EdgeSettings: SettingsGroup, Equatable {
     SettingsTable<EdgeSettings>("Edge sites: each serves its share of the viewers from its own cache.")
       .countTableOrList(
         "sites", \.sites, \.siteTable, \.listed, 1...1_000_000,
-        "Edge sites of the whole platform: how many equal ones, a list of unlike ones, or a table whose columns are the keys "
-          + "of such a list."
+        "Edge sites of the whole platform: a number of equal sites, a list of sites, or a table with the keys of "
+          + "such a list as columns."
       )
       .text(
         "content", \.contentTable,
-        "Table of what a log tells of the caches when it began, as simrun fit writes it; it belongs to a table of sessions."
+        "Table of the initial cache content, as simrun fit writes it; requires a table of sessions."
       )
       .including(\.cache)
       .number(
         "disk_factor", \.diskFactor, 0.001...1_000,
-        "Factor on the disk of every site, to compare larger and smaller ones where each has its own."
+        "Factor on the disk size of every site, for sites that each have their own."
       )
       .text(
         "forecaster", \.forecaster,
-        "How hot-title-placement foretells: demand (knows the rates of the scenario), last-window, average:weight=0.1, "
-          + "learned:model=FILE,precision=w8a8."
+        "Popularity forecaster of hot-title-placement: demand (knows the scenario's rates), last-window, "
+          + "average:weight=0.1, learned:model=FILE,precision=w8a8."
       )
       .duration(
         "refill", \.refillInterval.nanoseconds, 1_000_000_000...86_400_000_000_000,
-        "How often a forecaster has a site filled anew."
+        "Interval between refills by a forecaster."
       )
       .value(
         "inference", \.inference, InferenceSettings.codec,
-        "Time that a learned forecaster takes for a title, on one core of the site: a site is filled so much later, and "
-          + "foretells again only when it is done. simrun quant eval measures it (runtime_ms)."
+        "Inference time of a learned forecaster per title, on one core; it delays the fill and the next forecast. "
+          + "simrun quant eval measures it (runtime_ms)."
       )
-      .bitRate("fill_rate", \.fillBitsPerSecond, 1_000...1_000_000_000_000, "Rate at which a site is filled.")
+      .bitRate("fill_rate", \.fillBitsPerSecond, 1_000...1_000_000_000_000, "Fill rate of a site.")
       .integer(
-        "prefetch", \.prefetch, 0...1_000, "Segments that a site fetches ahead of the one that a viewer asks for."
+        "prefetch", \.prefetch, 0...1_000, "Segments prefetched after the one requested."
       )
-      .group("live", \.live, "What the sites do with live segments and playlists.")
+      .group("live", \.live, "Handling of live segments and playlists at the edge.")
       .check { edge, places in
         do throws(PolicyFailure) {
           guard try edge.forecasterChoice != nil else { return [] }
@@ -79,13 +79,13 @@ public struct EdgeSettings: SettingsGroup, Equatable {
         guard let cache = try? edge.cache.makeCache(seed: 0), cache.pinnedCapacityBytes == 0 else { return [] }
         return [
           places.finding(
-            "forecaster", "foretells for a placement, but the policy is \(edge.cache.policy)",
+            "forecaster", "needs a placement policy, but the policy is \(edge.cache.policy)",
             suggestion: "\"policy\": \"hot-title-placement\"")
         ]
       }
       .check { edge, places in
         edge.inference.cases.indices.filter { !edge.inference.cases[$0].devices.isEmpty }.map {
-          places.finding("inference.cases[\($0)].devices", "are those of viewers; a site has none")
+          places.finding("inference.cases[\($0)].devices", "apply to viewers, not to a site")
         }
       }
       .check { edge, places in edge.contradictionsOfSites(places) }

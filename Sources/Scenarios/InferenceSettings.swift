@@ -13,9 +13,9 @@ public struct InferenceSettings: SettingsGroup, Equatable {
 
   /// The table of `player.inference` and `cdn.edge.inference`.
   public static var settings: SettingsTable<InferenceSettings> {
-    SettingsTable<InferenceSettings>("Time that a trained network takes for a decision.")
-      .duration("time", \.time.nanoseconds, range, "Time of a decision where none of the cases fits.")
-      .list("cases", \.cases, 0...64, "Times by precision and device class; the first that fits counts.")
+    SettingsTable<InferenceSettings>("Inference time of a neural network per decision.")
+      .duration("time", \.time.nanoseconds, range, "Inference time when no case matches.")
+      .list("cases", \.cases, 0...64, "Inference times by precision and device class; the first match applies.")
   }
 
   fileprivate static let range: ClosedRange<Int64> = 0...60_000_000_000
@@ -46,16 +46,16 @@ public struct InferenceCase: SettingsGroup, Equatable {
 
   /// The table of an element of `cases`.
   public static var settings: SettingsTable<InferenceCase> {
-    SettingsTable<InferenceCase>("Time of a decision at one precision, or on some devices.")
-      .text("precision", \.precision, "As the network's choice names it: fp32, w8a8, w4a8; left out, any.")
-      .texts("devices", \.devices, 0...32, "Names of the viewers.devices that are so fast; left out, all of them.")
-      .duration("time", \.time.nanoseconds, InferenceSettings.range, "Time of a decision.")
+    SettingsTable<InferenceCase>("Inference time at one precision, or on some devices.")
+      .text("precision", \.precision, "Precision as in the model option: fp32, w8a8, w4a8; if omitted, any.")
+      .texts("devices", \.devices, 0...32, "Names from viewers.devices; if omitted, all of them.")
+      .duration("time", \.time.nanoseconds, InferenceSettings.range, "Inference time.")
       .required("time")
       .check { choice, places in
         guard !choice.precision.isEmpty, !isPrecision(choice.precision) else { return [] }
         return [
           places.finding(
-            "precision", "'\(choice.precision)' is no precision", suggestion: "fp32, or w8a8 with 2 to 8 bits each")
+            "precision", "'\(choice.precision)' is not a precision", suggestion: "fp32, or w8a8 with 2 to 8 bits each")
         ]
       }
   }

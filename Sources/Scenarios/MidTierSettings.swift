@@ -26,10 +26,10 @@ public struct MidTierSettings: SettingsGroup, Equatable {
   public static var settings: SettingsTable<MidTierSettings> {
     SettingsTable<MidTierSettings>("A cache between edge sites and origin.")
       .including(\.cache)
-      .bitRate("link", \.linkBitsPerSecond, 1_000...1_000_000_000_000_000, "Egress of one cache to the tier below.")
+      .bitRate("link", \.linkBitsPerSecond, 1_000...1_000_000_000_000_000, "Egress capacity of one cache.")
       .duration(
         "origin_latency", \.originLatency.nanoseconds, 100_000...10_000_000_000,
-        "One-way latency to the tier above: the shield where there is one, or the origin."
+        "One-way latency to the upstream tier: the shield if there is one, otherwise the origin."
       )
   }
 }

@@ -37,38 +37,38 @@ public struct NetworkSettings: SettingsGroup, Equatable {
   public static var settings: SettingsTable<NetworkSettings> {
     SettingsTable<NetworkSettings>("Links and latencies.")
       .bitRate(
-        "edge_link", \.edgeBitsPerSecond, 1_000...1_000_000_000_000_000, "Link that the viewers of a site share."
+        "edge_link", \.edgeBitsPerSecond, 1_000...1_000_000_000_000_000, "Capacity of the link that the viewers of a site share."
       )
       .number(
         "edge_link_factor", \.edgeLinkFactor, 0.001...1_000,
-        "Factor on the link of every site, to compare larger and smaller ones where each has its own."
+        "Factor on the link capacity of every site, for sites that each have their own."
       )
       .duration(
         "edge_buffer", \.edgeBuffer.nanoseconds, 0...4_000_000_000,
-        "Longest wait in the buffer in front of an edge link that is full; what is sent to new viewers waits there."
+        "Maximum queueing delay at a full edge link; it delays connection set-up and first bytes."
       )
       .bitRate(
-        "origin_link", \.originBitsPerSecond, 1_000...1_000_000_000_000_000, "The origin's egress, whole platform."
+        "origin_link", \.originBitsPerSecond, 1_000...1_000_000_000_000_000, "Origin egress capacity of the whole platform."
       )
       .bitRate(
-        "fetch_rate", \.fetchBitsPerSecond, 1_000...1_000_000_000_000, "Rate that one fetch from the origin reaches."
+        "fetch_rate", \.fetchBitsPerSecond, 1_000...1_000_000_000_000, "Maximum rate of one upstream fetch."
       )
       .duration(
         "backhaul_latency", \.backhaulLatency.nanoseconds, 100_000...10_000_000_000,
-        "One-way latency between an edge site and what stands above it."
+        "One-way latency between an edge site and its upstream tier."
       )
-      .group("tcp", \.tcp, "How connections between players and edge start.")
+      .group("tcp", \.tcp, "TCP between players and edge.")
       .text(
         "edge_trace", \.edgeTrace,
-        "Throughput trace (docs/media.md), relative to the scenario file, that every edge link follows from a "
-          + "moment of its own, scaled so that its mean is 'edge_link'."
+        "Throughput trace (docs/media.md), relative to the scenario file. Every edge link follows it from its own "
+          + "offset, scaled to a mean of 'edge_link'."
       )
       .text(
         "edge_trace_units", \.edgeTraceUnits,
-        "Units of the times and rates in 'edge_trace', like 'ms,kbit/s'; else what the file states or suggests."
+        "Units of the times and rates in 'edge_trace', like 'ms,kbit/s'; detected by default."
       )
-      .list("shared_links", \.sharedLinks, 0...1_000, "Links that several edge sites share, behind the link of each.")
-      .optionalGroup("cross_traffic", \.crossTraffic, "Traffic of others that comes and goes on every edge link.")
+      .list("shared_links", \.sharedLinks, 0...1_000, "Links shared by several edge sites, in series with each site's link.")
+      .optionalGroup("cross_traffic", \.crossTraffic, "On-off cross traffic on every edge link.")
       .check { network, places in
         do throws(QuantityError) { _ = try TraceUnits(network.edgeTraceUnits) } catch {
           return [
@@ -99,15 +99,15 @@ public struct TCPSettings: SettingsGroup, Equatable {
     SettingsTable<TCPSettings>("TCP between players and edge: slow start in a fluid network.")
       .integer(
         "initial_window", \.initialWindow, 1...1_000,
-        "Segments of 1448 bytes that a new connection may send before the first acknowledgement."
+        "Initial congestion window, in segments of 1448 bytes."
       )
       .integer(
         "header_bytes", \.headerBytes, 0...200,
-        "Headers that each segment of 1448 bytes has on the wire; 0 counts traffic as access logs do, without them."
+        "Header bytes per 1448-byte TCP segment; 0 counts only the payload, as access logs do."
       )
       .duration(
         "restart_after_idle", \.restartAfterIdle.nanoseconds, 0...3_600_000_000_000,
-        "Idle time after which a connection starts anew with the initial window; 0s: never.")
+        "Idle time after which a connection restarts slow start; 0s: never.")
   }
 
   /// The stack that these settings describe.
@@ -134,10 +134,10 @@ public struct CrossTrafficSettings: SettingsGroup, Equatable {
 
   /// The table of `network.cross_traffic`.
   public static var settings: SettingsTable<CrossTrafficSettings> {
-    SettingsTable<CrossTrafficSettings>("Traffic of others on an edge link: on and off for exponential times.")
+    SettingsTable<CrossTrafficSettings>("Cross traffic on an edge link, with exponential on and off times.")
       .fraction("share", \.share, 0...1, "Share of the link that it takes while it is on.")
-      .duration("mean_on", \.meanOn.nanoseconds, 1_000_000...86_400_000_000_000, "Mean time for which it is on.")
-      .duration("mean_off", \.meanOff.nanoseconds, 1_000_000...86_400_000_000_000, "Mean time for which it is off.")
+      .duration("mean_on", \.meanOn.nanoseconds, 1_000_000...86_400_000_000_000, "Mean on time.")
+      .duration("mean_off", \.meanOff.nanoseconds, 1_000_000...86_400_000_000_000, "Mean off time.")
   }
 }
 

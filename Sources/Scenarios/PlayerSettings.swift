@@ -37,52 +37,54 @@ public struct PlayerSettings: SettingsGroup, Equatable {
     SettingsTable<PlayerSettings>("The adaptive player of every viewer.")
       .text(
         "abr", \.abr,
-        "Rule that chooses the quality of each segment: \(AbrName.allCases.map(\.rawValue).joined(separator: ", ")), "
-          + "with fixed:q=K and neural:model=FILE[,precision=w8a8]."
+        "ABR algorithm or player preset: \(AbrName.allCases.map(\.rawValue).joined(separator: ", ")), with "
+          + "fixed:q=K and neural:model=FILE[,precision=w8a8]."
       )
       .list(
         "mix", \.mix, 0...16,
-        "Players among the viewers, by their shares, in place of abr: every product with the buffer of its makers."
+        "Mix of players, in place of abr; each preset keeps its own buffer settings."
       )
       .value(
         "buffer", \.buffer, .optional(.quantity(.duration, 1_000_000_000...3_600_000_000_000), initial: 30_000_000_000),
-        "Media that the player holds at most; left out, a product has its makers', a plain rule 30 s."
+        "Buffer capacity; if omitted, the preset's value, or 30 s for a plain algorithm."
       )
       .value(
         "startup_buffer", \.startupBuffer,
         .optional(.quantity(.duration, 0...600_000_000_000), initial: 4_000_000_000),
-        "Media that must be there before the first frame is shown; left out, a product has its makers', a plain rule 4 s."
+        "Buffer level needed to start playback; if omitted, the preset's value, or 4 s for a plain algorithm."
       )
       .value(
         "resume_buffer", \.resumeBuffer,
         .optional(.quantity(.duration, 0...600_000_000_000), initial: 4_000_000_000),
-        "Media that must be there before playing goes on after a stall; left out as startup_buffer."
+        "Buffer level needed to resume after rebuffering; if omitted, as startup_buffer."
       )
       .value(
         "setup_round_trips", \.setupRoundTrips, .optional(.number(0...100), initial: 4),
-        "Round trips between play and the first segment request: connection, TLS, manifest; left out, 4 or what a product needs."
+        "Round trips before the first segment request (connection, TLS, manifest); if omitted, the preset's value, "
+          + "or 4."
       )
       .value(
         "watched_level", \.watchedLevel, .optional(.quantity(.duration, 0...600_000_000_000), initial: 10_000_000_000),
-        "Below this level a download in flight may be given up for a lower quality; left out, 10 s or what a product does."
+        "Buffer level below which a download may be abandoned for a lower quality; if omitted, the preset's value, "
+          + "or 10 s."
       )
       .value(
         "inference", \.inference, InferenceSettings.codec,
-        "Time that the network of a learned rule takes for a choice, by which every request leaves later: one for all, or "
-          + "by precision and device class. simrun quant eval measures it (runtime_ms). Other rules choose at once."
+        "Inference time of a learned ABR algorithm, which delays every request: one value, or by precision and "
+          + "device class. simrun quant eval measures it (runtime_ms)."
       )
       .choice(
         "throughput_over", \.throughputOver,
-        "What throughput is measured over: the transfer alone, as players do, or the whole request, so that what edge "
-          + "caches have does not raise hopes of what they lack."
+        "Interval over which throughput is measured: the transfer alone, as players do, or the whole request "
+          + "including the time to first byte."
       )
       .fraction(
         "frame_sample", \.frameSample, 0...1,
-        "Share of the sessions that are played again frame by frame through the pipeline, up to their first jump."
+        "Share of sessions replayed at frame level through the player pipeline, up to their first seek."
       )
       .fraction(
         "cmcd_sample", \.cmcdSample, 0...1,
-        "Share of the sessions whose requests cmcd.csv lists: what the player told with each (CTA-5004), what the edge did."
+        "Share of sessions whose requests cmcd.csv lists, with CMCD keys (CTA-5004) and cache status."
       )
       .check { player, places in
         var findings: [InputDiagnostic] = []
@@ -97,11 +99,11 @@ public struct PlayerSettings: SettingsGroup, Equatable {
         for model in player.models {
           if model.startThreshold > model.bufferCapacity {
             findings.append(
-              places.finding("startup_buffer", "more than the buffer can hold, so playing would never start"))
+              places.finding("startup_buffer", "exceeds the buffer capacity, so playback would never start"))
           }
           if model.resumeThreshold > model.bufferCapacity {
             findings.append(
-              places.finding("resume_buffer", "more than the buffer can hold, so playing would never resume"))
+              places.finding("resume_buffer", "exceeds the buffer capacity, so playback would never resume"))
           }
         }
         return findings

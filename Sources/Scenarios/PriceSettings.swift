@@ -19,12 +19,12 @@ public struct PriceSettings: SettingsGroup, Equatable {
 
   /// The table of `cdn.prices`.
   public static var settings: SettingsTable<PriceSettings> {
-    SettingsTable<PriceSettings>("What moving and keeping bytes costs, in dollars.")
+    SettingsTable<PriceSettings>("Prices of traffic and storage, in dollars.")
       .number("egress_per_gb", \.egressPerGB, 0...1_000, "Edge to viewers, per GB.")
       .number("midgress_per_gb", \.midgressPerGB, 0...1_000, "Between tiers on misses, per GB.")
-      .number("fill_per_gb", \.fillPerGB, 0...1_000, "Filling sites ahead of demand, per GB.")
-      .number("storage_per_gb_month", \.storagePerGBMonth, 0...1_000, "Keeping a GB on a disk of the CDN for 30 days.")
-      .number("disk_write_per_gb", \.diskWritePerGB, 0...1_000, "Wear of disks by writing, per GB.")
+      .number("fill_per_gb", \.fillPerGB, 0...1_000, "Pre-positioning, per GB.")
+      .number("storage_per_gb_month", \.storagePerGBMonth, 0...1_000, "CDN disk storage, per GB and 30 days.")
+      .number("disk_write_per_gb", \.diskWritePerGB, 0...1_000, "Disk wear, per GB written.")
   }
 
   /// The prices as the cost model takes them.

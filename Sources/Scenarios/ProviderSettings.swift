@@ -20,21 +20,21 @@ public struct ProviderSettings: SettingsGroup, Equatable {
 
   /// The table of one of `cdn.providers`.
   public static var settings: SettingsTable<ProviderSettings> {
-    SettingsTable<ProviderSettings>("A content delivery network of somebody else; it has room for everybody.")
-      .text("name", \.name, "Its name in results.")
+    SettingsTable<ProviderSettings>("A third-party CDN with unlimited capacity.")
+      .text("name", \.name, "Name in the results.")
       .fraction(
         "hit_ratio", \.hitRatio, 0...1,
-        "Share of the traffic that its caches have, the most popular titles first; the rest it fetches from the origin."
+        "Byte hit ratio of its caches, which hold the most popular titles; misses go to the origin."
       )
       .duration(
         "extra_round_trip", \.extraRoundTrip.nanoseconds, 0...10_000_000_000,
-        "How much longer the round trip to it is than that to the viewer's own site."
+        "Round-trip time added to that of the viewer's own site."
       )
       .duration(
-        "origin_latency", \.originLatency.nanoseconds, 100_000...10_000_000_000, "One way between it and the origin."
+        "origin_latency", \.originLatency.nanoseconds, 100_000...10_000_000_000, "One-way latency to the origin."
       )
       .list(
-        "contracts", \.contracts, 0...100, "What it is paid; regions without a contract of their own have the first."
+        "contracts", \.contracts, 0...100, "Contracts; regions without their own use the first."
       )
       .required("name")
   }
@@ -62,33 +62,33 @@ public struct ContractSettings: SettingsGroup, Equatable {
 
   /// The table of one of `cdn.providers[].contracts`.
   public static var settings: SettingsTable<ContractSettings> {
-    SettingsTable<ContractSettings>("What a provider is paid for a month; all prices in dollars.")
-      .texts("regions", \.regions, 0...1_000, "Regions whose viewers it is for; left out, all that no other is for.")
-      .list("per_gb", \.perGB, 0...100, "Prices by volume, in steps: each GB has the price of its step.")
+    SettingsTable<ContractSettings>("Monthly contract; all prices are in dollars.")
+      .texts("regions", \.regions, 0...1_000, "Regions that it covers; if omitted, all that no other contract covers.")
+      .list("per_gb", \.perGB, 0...100, "Tiered prices by volume: each GB is billed at the price of its tier.")
       .bytes(
-        "commitment", \.committedBytes, 0...Int64.max, "Volume of a month that is paid for whether it is used or not."
+        "commitment", \.committedBytes, 0...Int64.max, "Committed monthly volume, billed even if unused."
       )
-      .number("per_mbps", \.perMbps, 0...1_000_000, "Price of a month for each Mbit/s of the billed rate.")
+      .number("per_mbps", \.perMbps, 0...1_000_000, "Monthly price per Mbit/s of the billed rate.")
       .bitRate(
         "committed_rate", \.committedBitsPerSecond, 0...1_000_000_000_000_000,
-        "Rate that is paid for whether it is used or not."
+        "Committed rate, billed even if unused."
       )
       .fraction(
         "percentile", \.percentile, 0...1,
-        "The billed rate: of a month's five-minute samples, the highest when the rest above this share is left out."
+        "Percentile of the month's five-minute samples that gives the billed rate."
       )
       .integer(
         "days", \.days, 1...30,
-        "Days of a month of 30 that are like the run; the provider carries nothing at other times."
+        "Days in a 30-day month that are like the run; there is no traffic at other times."
       )
       .check { contract, places in
         for index in contract.perGB.indices.dropFirst()
         where contract.perGB[index].aboveBytes <= contract.perGB[index - 1].aboveBytes {
-          return [places.finding("per_gb[\(index)].above", "steps rise, each above the one before")]
+          return [places.finding("per_gb[\(index)].above", "price tiers must be in ascending order")]
         }
         guard let first = contract.perGB.first, first.aboveBytes > 0 else { return [] }
         return [
-          places.finding("per_gb[0].above", "the first step begins with the first byte", suggestion: "leave it out")
+          places.finding("per_gb[0].above", "the first tier must begin at zero", suggestion: "remove it")
         ]
       }
   }
@@ -117,9 +117,9 @@ public struct PriceStepSettings: SettingsGroup, Equatable {
 
   /// The table of a step of `per_gb`.
   public static var settings: SettingsTable<PriceStepSettings> {
-    SettingsTable<PriceStepSettings>("A price for what goes beyond a volume, up to that of the next step.")
-      .bytes("above", \.aboveBytes, 0...Int64.max, "Volume of a month from which on it holds.")
-      .number("price", \.price, 0...1_000, "Price of a GB.")
+    SettingsTable<PriceStepSettings>("A price tier, which applies up to the volume of the next one.")
+      .bytes("above", \.aboveBytes, 0...Int64.max, "Monthly volume at which the tier begins.")
+      .number("price", \.price, 0...1_000, "Price per GB.")
       .required("price")
   }
 }
@@ -150,11 +150,11 @@ public struct OverflowSettings: SettingsGroup, Equatable {
 
   /// The table of `cdn.overflow`.
   public static var settings: SettingsTable<OverflowSettings> {
-    SettingsTable<OverflowSettings>("Which viewers go to another provider; how soon tells 'cdn.steering'.")
-      .text("to", \.to, "Name of the provider; left out, the first of 'cdn.providers'.")
-      .fraction("above", \.above, 0...10, "Use of the edge links from which on new viewers go there.")
-      .choice("of", \.of, "Whose use decides: that of the viewer's own site, or that of all sites together.")
-      .fraction("share", \.share, "Share of the viewers who go there at all times.")
-      .texts("regions", \.regions, 0...1_000, "Regions whose viewers may go there; left out, those of all.")
+    SettingsTable<OverflowSettings>("Overflow to a third-party CDN; 'cdn.steering' sets the reaction time.")
+      .text("to", \.to, "Name of the provider; if omitted, the first of 'cdn.providers'.")
+      .fraction("above", \.above, 0...10, "Edge link utilisation above which new viewers overflow.")
+      .choice("of", \.of, "Which utilisation counts: that of the viewer's own site, or of all sites together.")
+      .fraction("share", \.share, "Share of viewers always sent there.")
+      .texts("regions", \.regions, 0...1_000, "Regions whose viewers may overflow; if omitted, all.")
   }
 }

@@ -24,23 +24,23 @@ public struct RegionSettings: SettingsGroup, Equatable {
 
   /// The table of one of `regions`.
   public static var settings: SettingsTable<RegionSettings> {
-    SettingsTable<RegionSettings>("A region with habits of its own; what is left out is as 'viewers' has it.")
-      .text("name", \.name, "Its name, as sites have it in 'cdn.edge.sites'.")
-      .number("time_zone", \.timeZone, -24...24, "Hours by which its clocks are ahead of the scenario's.")
+    SettingsTable<RegionSettings>("A region with its own viewing habits; omitted keys come from 'viewers'.")
+      .text("name", \.name, "Name, as used by the sites in 'cdn.edge.sites'.")
+      .number("time_zone", \.timeZone, -24...24, "Offset of its local time from the scenario's, in hours.")
       .numbers(
-        "diurnal", \.diurnal, count: 0...24, 0...1_000, "Relative arrival rate at each full hour of its own clock."
+        "diurnal", \.diurnal, count: 0...24, 0...1_000, "Relative arrival rate at each full hour of local time."
       )
       .numbers("access", \.access, count: 0...16, 0...1_000_000, "Weights of the classes of 'viewers.access'.")
       .numbers("devices", \.devices, count: 0...32, 0...1_000_000, "Weights of the classes of 'viewers.devices'.")
       .fraction("own_titles", \.ownTitles, 0...1, "Share of the titles that only its viewers watch.")
       .optionalGroup(
         "premiere", \.premiere,
-        "A new title that only its viewers want, at a time of its own clock; sessions are the region's."
+        "A regional premiere, in local time; its sessions are those of the region."
       )
       .required("name")
       .check { region, places in
         if !region.diurnal.isEmpty, region.diurnal.count != 24 || region.diurnal.allSatisfy({ $0 == 0 }) {
-          return [places.finding("diurnal", "a day has 24 hours, one of them with a rate above 0")]
+          return [places.finding("diurnal", "needs 24 values, at least one above 0")]
         }
         return []
       }
@@ -58,12 +58,12 @@ extension Scenario {
         object("\(key).name", "two regions are called '\(region.name)'", nil)
       }
       if !cdn.edge.listed.contains(where: { $0.region == region.name }) {
-        object("\(key).name", "no site lies in '\(region.name)'", "sites have a 'region' in 'cdn.edge.sites'")
+        object("\(key).name", "no site is in '\(region.name)'", "sites have a 'region' in 'cdn.edge.sites'")
       }
       for (classes, weights, what) in [
         (viewers.access.count, region.access, "access"), (viewers.devices.count, region.devices, "devices"),
       ] where !weights.isEmpty && (weights.count != classes || weights.allSatisfy { $0 == 0 }) {
-        object("\(key).\(what)", "'viewers.\(what)' has \(classes) classes, and each has a weight here", nil)
+        object("\(key).\(what)", "'viewers.\(what)' has \(classes) classes, and each needs a weight here", nil)
       }
     }
     for (number, site) in cdn.edge.listed.enumerated() where !names.contains(site.region) {
@@ -72,7 +72,7 @@ extension Scenario {
         NameSuggestion.phrase(for: site.region, in: names) ?? "'regions' has \(names.joined(separator: ", "))")
     }
     if regions.reduce(0, { $0 + $1.ownTitles }) > 1 {
-      object("regions", "regions have more titles of their own than there are", "'own_titles' are shares of all titles")
+      object("regions", "'own_titles' add up to more than the catalog", "'own_titles' are shares of all titles")
     }
   }
 }

@@ -60,7 +60,7 @@ extension Scenario {
         let suggestion =
           regions.isEmpty
           ? "sites have a 'region' in 'cdn.edge.sites'" : NameSuggestion.phrase(for: region, in: regions)
-        object("\(key)[\(place)]", "no site lies in a region '\(region)'", suggestion)
+        object("\(key)[\(place)]", "no site is in a region '\(region)'", suggestion)
       }
     }
     for (number, provider) in cdn.providers.enumerated() {
@@ -73,7 +73,7 @@ extension Scenario {
     }
     guard let overflow = cdn.overflow else { return }
     if cdn.providers.isEmpty {
-      object("cdn.overflow", "there is nobody to go to", "\"providers\": [{ \"name\": \"second\" }]")
+      object("cdn.overflow", "there are no providers", "\"providers\": [{ \"name\": \"second\" }]")
     } else if !overflow.to.isEmpty, !names.contains(overflow.to) {
       object(
         "cdn.overflow.to", "there is no provider '\(overflow.to)'", NameSuggestion.phrase(for: overflow.to, in: names))

@@ -68,40 +68,40 @@ public struct Scenario: SettingsGroup, Equatable {
 
   /// The table of the file's top level.
   public static var settings: SettingsTable<Scenario> {
-    SettingsTable<Scenario>("A streaming platform, its viewers, and one stretch of time.")
+    SettingsTable<Scenario>("A streaming platform, its viewers, and a period of time.")
       .text("name", \.name, "Short name; results go to reports/<name> by default.")
-      .text("description", \.description, "What the scenario is about, one sentence.")
+      .text("description", \.description, "One-sentence description.")
       .choice("kind", \.kind, "The whole platform, or the cluster alone under the load of cluster.load.")
-      .integer("seed", \.seed, 0...Int.max, "Root of every random stream.")
+      .integer("seed", \.seed, 0...Int.max, "Root seed of all random streams.")
       .clock("start", \.start.nanoseconds, "Local time of day at which the run starts.")
       .duration("duration", \.duration.nanoseconds, 1_000_000_000...2_592_000_000_000_000, "Simulated time.")
       .duration(
         "warmup", \.warmup.nanoseconds, 0...2_592_000_000_000_000,
-        "Simulated time before statistics start; the state goes on, only the observers start anew."
+        "Warm-up period, which is simulated but excluded from the summary."
       )
       .group("scale", \.scale, "How much of the platform is simulated.")
       .choice(
         "fidelity", \.fidelity,
-        "exact: every request is an event. fast: viewers are simulated one by one for a minute at a time while no shared "
-          + "link is full, and caches are sampled, so that a platform of a million viewers takes minutes."
+        "exact: every request is an event. fast: viewers are simulated one at a time against sampled caches, with a "
+          + "fallback to exact mode where links are full (docs/fast-mode.md)."
       )
       .group("catalog", \.catalog, "Titles and their media.")
       .group("viewers", \.viewers, "Who watches, when and for how long.")
       .list("live", \.live, 0...100, "Live channels and events.")
-      .list("regions", \.regions, 0...200, "Regions whose viewers live by their own clocks; left out, all are alike.")
+      .list("regions", \.regions, 0...200, "Regions with their own time zones and habits; optional.")
       .group("player", \.player, "The adaptive player.")
       .group("network", \.network, "Links and latencies.")
       .group("cdn", \.cdn, "Edge sites and the origin.")
-      .optionalGroup("services", \.services, "The services behind a play button; left out, they answer at once.")
-      .optionalGroup("ingest", \.ingest, "How titles come into the platform; left out, the catalog is simply there.")
+      .optionalGroup("services", \.services, "Back-end services; if omitted, they respond instantly.")
+      .optionalGroup("ingest", \.ingest, "Upload, encoding and publication of titles.")
       .value(
         "failures", \.failures,
-        .list(.tagged(by: "what"), 0...1_000, initial: FailureSettings(EdgeLinkFailure())), "What fails, and when."
+        .list(.tagged(by: "what"), 0...1_000, initial: FailureSettings(EdgeLinkFailure())), "Scheduled failures."
       )
-      .optionalGroup("cluster", \.cluster, "The cluster that keeps sessions and resume offsets.")
-      .group("output", \.output, "What the run writes.")
-      .list("vary", \.vary, 0...8, "Values that a run varies: it compares every combination.")
-      .integer("replications", \.replications, 1...1_000_000, "Replications of a run that is not told how many.")
+      .optionalGroup("cluster", \.cluster, "The Redis-like cluster that stores sessions and resume positions.")
+      .group("output", \.output, "Output options.")
+      .list("vary", \.vary, 0...8, "Keys to vary; the run compares every combination.")
+      .integer("replications", \.replications, 1...1_000_000, "Default number of replications.")
       .required("name", "duration")
       .check { scenario, places in scenario.contradictions(places) }
   }
@@ -113,23 +113,23 @@ public struct Scenario: SettingsGroup, Equatable {
       findings.append(InputDiagnostic(place: places[key], message: message, suggestion: suggestion))
     }
     if name.hasPrefix(".") || name.contains("/") {
-      object("name", "names the folder of the results in 'reports', so it has no '/' and does not begin with a dot")
+      object("name", "names the results folder in 'reports', so it must not contain '/' or begin with a dot")
     }
     if places.isOverridden("network.edge_link"), !cdn.edge.listed.isEmpty,
       cdn.edge.listed.allSatisfy({ $0.linkBitsPerSecond != nil })
     {
       object(
-        "network.edge_link", "changes nothing: every site has a link of its own",
-        suggestion: "'network.edge_link_factor' makes all of them larger or smaller")
+        "network.edge_link", "has no effect: every site has its own link capacity",
+        suggestion: "'network.edge_link_factor' scales all of them")
     }
-    if warmup >= duration { object("warmup", "must end before the run does, or nothing is observed") }
+    if warmup >= duration { object("warmup", "must end before the run does, or nothing is measured") }
     if duration / output.interval > 100_000 {
       object(
         "output.interval", "cuts the run into more than 100000 windows", suggestion: "a longer interval, like \"60s\"")
     }
     if kind == .platform, let premiere = viewers.premiere {
       if moment(premiere.at) >= .zero + duration {
-        object("viewers.premiere.at", "lies outside the run, which starts at 'start' and lasts 'duration'")
+        object("viewers.premiere.at", "is outside the run, which starts at 'start' and lasts 'duration'")
       }
     }
     for (index, share) in player.mix.enumerated() {
@@ -165,14 +165,14 @@ public struct Scenario: SettingsGroup, Equatable {
   private func contradictionsOfCluster(_ object: (String, String, String?) -> Void) {
     guard let cluster else {
       if kind == .cluster {
-        object("cluster", "a scenario of the cluster alone must describe it", "\"cluster\": {}")
+        object("cluster", "is required in a cluster-only scenario", "\"cluster\": {}")
       }
       return
     }
     for (index, happening) in cluster.events.enumerated()
     where happening.moment(after: start) >= .zero + duration {
       object(
-        "cluster.events[\(index)].at", "lies outside the run, which starts at 'start' and lasts 'duration'", nil)
+        "cluster.events[\(index)].at", "is outside the run, which starts at 'start' and lasts 'duration'", nil)
     }
     let settings = cluster.storeSettings(start: start, memberships: viewers.memberships, loadShare: 1)
     // What else a cluster is refused for lies outside the ranges of the table.
@@ -192,12 +192,12 @@ public struct Scenario: SettingsGroup, Equatable {
     for (index, planned) in (ingest?.planned ?? []).enumerated() {
       let key = "ingest.planned[\(index)]"
       if moment(planned.at) >= .zero + duration {
-        object("\(key).at", "lies outside the run, which starts at 'start' and lasts 'duration'", nil)
+        object("\(key).at", "is outside the run, which starts at 'start' and lasts 'duration'", nil)
       }
       guard planned.isPremiere else { continue }
       if let premiere = viewers.premiere {
         if premiere.length != planned.length {
-          object("\(key).length", "'viewers.premiere' says that it lasts \(premiere.length)", nil)
+          object("\(key).length", "'viewers.premiere' gives a length of \(premiere.length)", nil)
         }
       } else {
         object("\(key).premiere", "no viewer waits for a premiere", "add 'viewers.premiere'")
@@ -228,8 +228,8 @@ public struct VariationSettings: SettingsGroup, Equatable {
 
   /// The table of one of `vary`.
   public static var settings: SettingsTable<VariationSettings> {
-    SettingsTable<VariationSettings>("A value that a run varies.")
-      .text("path", \.path, "Where it is, for example cluster.node_timeout.")
+    SettingsTable<VariationSettings>("A key to vary.")
+      .text("path", \.path, "Key path, for example cluster.node_timeout.")
       .texts("values", \.values, 2...100, "Its values.")
       .required("path", "values")
   }
@@ -250,12 +250,12 @@ public struct ScaleSettings: SettingsGroup, Equatable {
     SettingsTable<ScaleSettings>("A slice of the platform: fewer sites at full detail, shared tiers scaled alike.")
       .fraction(
         "fraction", \.fraction, 0.000_001...1,
-        "Share of the edge sites that is simulated, whole sites with all their viewers, at least one; ingest stays whole."
+        "Share of the edge sites to simulate, each with all its viewers; at least one site. Ingest is always "
+          + "simulated whole."
       )
       .fraction(
         "viewers", \.viewers, 0.000_1...1,
-        "Share of the viewers of each site who are simulated, on the same share of its link: where they are many and alike, "
-          + "as those of live channels are."
+        "Share of each site's viewers to simulate, on the same share of its link; suits large, uniform live audiences."
       )
   }
 }
@@ -272,7 +272,7 @@ public struct OutputSettings: SettingsGroup, Equatable {
 
   /// The table of `output`.
   public static var settings: SettingsTable<OutputSettings> {
-    SettingsTable<OutputSettings>("What the run writes beside the summary.")
+    SettingsTable<OutputSettings>("Output options.")
       .duration(
         "interval", \.interval.nanoseconds, 1_000_000_000...86_400_000_000_000,
         "Width of the windows of timeseries.csv."

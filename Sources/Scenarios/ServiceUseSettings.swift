@@ -23,19 +23,19 @@ public struct ServiceUseSettings: SettingsGroup, Equatable {
 
   /// The table of `viewers.services`.
   public static var settings: SettingsTable<ServiceUseSettings> {
-    SettingsTable<ServiceUseSettings>("What viewers ask of the services, and what they do when these fail.")
+    SettingsTable<ServiceUseSettings>("Service calls of viewers, and their retry policy.")
       .fraction("search_share", \.searchShare, "Share of the sessions that search; the others use the home page.")
       .fraction("payment_share", \.paymentShare, "Share of the sessions that pay for something before they watch.")
       .duration(
         "resume_write_interval", \.resumeWriteInterval.nanoseconds, 1_000_000_000...86_400_000_000_000,
-        "Time between two writes of the position while a session plays."
+        "Interval between writes of a session's resume position."
       )
       .duration(
-        "timeout", \.timeout.nanoseconds, 10_000_000...600_000_000_000, "How long the player waits for an answer."
+        "timeout", \.timeout.nanoseconds, 10_000_000...600_000_000_000, "Timeout of a call."
       )
-      .integer("retries", \.retries, 0...100, "Further attempts after a failed one.")
+      .integer("retries", \.retries, 0...100, "Retries after a failed attempt.")
       .duration(
-        "backoff", \.backoff.nanoseconds, 0...60_000_000_000, "Delay before the first further attempt; then doubling."
+        "backoff", \.backoff.nanoseconds, 0...60_000_000_000, "Delay before the first retry; it doubles each time."
       )
       .fraction("jitter", \.jitter, "Share of each delay that is random.")
   }

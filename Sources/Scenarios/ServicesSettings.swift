@@ -19,14 +19,14 @@ public struct ServicesSettings: SettingsGroup, Equatable {
 
   /// The table of `services`.
   public static var settings: SettingsTable<ServicesSettings> {
-    SettingsTable<ServicesSettings>("The services behind a play button.")
+    SettingsTable<ServicesSettings>("Back-end services.")
       .group("gateway", \.gateway, "The API gateway.")
       .group("relational", \.relational, "The relational store of accounts and billing.")
-      .group("history", \.history, "The wide-column store of what was watched.")
+      .group("history", \.history, "The wide-column store of viewing history.")
       .group("search", \.search, "The search cluster.")
       .optionalGroup(
         "object_store", \.objectStore,
-        "The object store behind the origin; left out, 'cdn.origin' says how long it takes.")
+        "The object store behind the origin; if omitted, 'cdn.origin' sets the latency.")
   }
 
   /// The part of the services that serves `share` of the platform.

@@ -19,11 +19,11 @@ public struct SharedLinkSettings: SettingsGroup, Equatable {
   /// The table of one of `network.shared_links`.
   public static var settings: SettingsTable<SharedLinkSettings> {
     SettingsTable<SharedLinkSettings>("A link that several edge sites share: a metro ring, a transit port, a peering.")
-      .text("name", \.name, "Its name in results.")
-      .bitRate("capacity", \.bitsPerSecond, 1_000...1_000_000_000_000_000, "What it carries to viewers.")
+      .text("name", \.name, "Name in the results.")
+      .bitRate("capacity", \.bitsPerSecond, 1_000...1_000_000_000_000_000, "Capacity towards viewers.")
       .texts("sites", \.sites, 0...10_000, "Names of the sites behind it.")
       .texts("regions", \.regions, 0...1_000, "Regions all of whose sites are behind it.")
-      .optionalGroup("contract", \.contract, "What it costs a month, for example by the rate at the 95th percentile.")
+      .optionalGroup("contract", \.contract, "Monthly contract, for example by the 95th percentile rate.")
       .required("name", "capacity")
   }
 }
@@ -65,7 +65,7 @@ extension Scenario {
       }
       for (place, region) in link.regions.enumerated() where !regions.contains(region) {
         object(
-          "\(key).regions[\(place)]", "no site lies in a region '\(region)'",
+          "\(key).regions[\(place)]", "no site is in a region '\(region)'",
           NameSuggestion.phrase(for: region, in: regions))
       }
       if link.sites.isEmpty && link.regions.isEmpty {

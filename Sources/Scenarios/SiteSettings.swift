@@ -40,40 +40,40 @@ public struct SiteSettings: SettingsGroup, Equatable {
 
   /// The keys of an item of `cdn.edge.sites`, and the columns of its table.
   public static var settings: SettingsTable<SiteSettings> {
-    SettingsTable<SiteSettings>("An edge site; what is left out is as 'cdn.edge' and 'network' have it.")
-      .text("name", \.name, "Its name in results, failures and other tables; left out: edge- and its number.")
-      .text("region", \.region, "The region that it lies in.")
+    SettingsTable<SiteSettings>("An edge site; omitted keys come from 'cdn.edge' and 'network'.")
+      .text("name", \.name, "Name in results, failures and tables; if omitted, edge- and its number.")
+      .text("region", \.region, "Its region.")
       .value(
         "share", \.share, .optional(.fraction(0...1e15), initial: 1),
-        "Its share of the viewers: shares that add up to 1, or weights of which some are above 1; left out for all sites, "
-          + "they have as many."
+        "Its share of the viewers: fractions that add up to 1, or weights of which some exceed 1; if omitted for "
+          + "all sites, equal."
       )
       .value(
         "disk", \.diskBytes, .optional(.quantity(.byteSize, 0...1_000_000_000_000_000_000), initial: 0),
-        "Disk of its cache."
+        "Disk size of its cache."
       )
       .value("servers", \.servers, .optional(.integer(1...250), initial: 1), "Servers of its cache.")
       .value(
         "link", \.linkBitsPerSecond, .optional(.quantity(.bitRate, 1_000...1_000_000_000_000_000), initial: 1_000),
-        "Link that its viewers share; left out, 'network.edge_link'."
+        "Capacity of its link; if omitted, 'network.edge_link'."
       )
       .value(
         "latency", \.latency,
         .optional(
           SettingsCodec.quantity(.duration, 100_000...10_000_000_000)
             .map({ SimDuration(nanoseconds: $0) }, { $0.nanoseconds }), initial: .milliseconds(15)),
-        "One way between the site and what stands above it; left out, 'network.backhaul_latency'."
+        "One-way latency to its upstream tier; if omitted, 'network.backhaul_latency'."
       )
-      .value("latitude", \.latitude, .optional(.number(-90...90), initial: 0), "Where it lies, in degrees north.")
-      .value("longitude", \.longitude, .optional(.number(-180...180), initial: 0), "Where it lies, in degrees east.")
+      .value("latitude", \.latitude, .optional(.number(-90...90), initial: 0), "Latitude in degrees north.")
+      .value("longitude", \.longitude, .optional(.number(-180...180), initial: 0), "Longitude in degrees east.")
       .text(
         "regional", \.regional,
-        "Name of the regional cache that it asks; left out for all, each serves a block of sites."
+        "Name of its regional cache; if omitted for all sites, each cache serves a block of sites."
       )
       .texts(
         "neighbours", \.neighbours, 0...1_000,
-        "Names of the sites where its viewers are best off without it, the best first; left out, the nearest ones, "
-          + "or without places those of the same region, then by number.")
+        "Failover sites in order of preference; if omitted, the nearest ones, or without coordinates those of the "
+          + "same region, then by number.")
   }
 }
 
@@ -98,7 +98,7 @@ extension SiteSettings {
         let (missing, given) = site.latitude == nil ? ("latitude", "longitude") : ("longitude", "latitude")
         findings.append(
           places.finding(
-            "sites[\(number)].\(given)", "a place has a latitude and a longitude", suggestion: "add '\(missing)'"))
+            "sites[\(number)].\(given)", "latitude and longitude must be given together", suggestion: "add '\(missing)'"))
       }
     }
     for key in ["share", "latitude", "regional"] {
@@ -140,7 +140,7 @@ extension SiteSettings {
     return [
       places.finding(
         "sites[\(sites.count - 1)].share", "the shares add up to \(text), not to 1",
-        suggestion: "parts add up to 1; of weights some are above 1, like 3, 2, 1")
+        suggestion: "use fractions that add up to 1, or weights like 3, 2, 1")
     ]
   }
 }

@@ -41,32 +41,32 @@ public struct SteeringSettings: SettingsGroup, Equatable {
 
   /// The table of `cdn.steering`.
   public static var settings: SettingsTable<SteeringSettings> {
-    SettingsTable<SteeringSettings>("Where viewers go whose edge site is lost or too full: to the nearest ones.")
+    SettingsTable<SteeringSettings>("Steering of viewers from failed or overloaded edge sites to the nearest ones.")
       .duration(
         "detection", \.detection.nanoseconds, 0...600_000_000_000,
-        "From a request that nobody answers to the one at another site."
+        "Time from an unanswered request to the retry at another site."
       )
       .duration(
         "extra_round_trip", \.extraRoundTrip.nanoseconds, 0...10_000_000_000,
-        "How much longer the round trip to the other site is; between sites with a place, their distance tells."
+        "Round-trip time added by the other site; sites with coordinates use their distance instead."
       )
       .integer("candidates", \.candidates, 1...1_000, "Nearest working sites over which the viewers are spread.")
       .value(
         "above", \.above, .optional(.fraction(0...10), initial: 0.8),
-        "Use of a site's link from which on viewers go to near sites that are below it; left out, only a loss moves them."
+        "Link utilisation above which viewers are steered to nearby sites; if omitted, only failures steer."
       )
       .choice(
         "by", \.by,
-        "dns: who comes is told where to go; manifest: players ask again while they watch, and move (content steering)."
+        "dns: only new sessions are steered; manifest: playing sessions move too (content steering)."
       )
       .duration(
         "ttl", \.timeToLive.nanoseconds, 1_000_000_000...86_400_000_000_000,
-        "How old an answer of the DNS may be, or how often players load the steering manifest."
+        "DNS TTL, or the reload interval of the steering manifest."
       )
       .duration(
         "interval", \.interval.nanoseconds, 1_000_000_000...3_600_000_000_000,
-        "How often loads are measured, and links that sites share divided anew."
+        "Interval at which loads are measured and shared links are reallocated."
       )
-      .choice("prefer", \.prefer, "distance: the nearest site that has room; cost: the place where a GB costs less.")
+      .choice("prefer", \.prefer, "distance: the nearest site with headroom; cost: the lowest price per GB.")
   }
 }

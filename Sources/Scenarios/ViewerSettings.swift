@@ -47,7 +47,7 @@ public struct ViewerSettings: SettingsGroup, Equatable {
     SettingsTable<ViewerSettings>("Who watches, when and for how long.")
       .integer("memberships", \.memberships, 0...2_000_000_000, "Memberships of the whole platform.")
       .number(
-        "sessions_per_day", \.sessionsPerDay, 0...1_000, "Sessions that a membership starts in a day, on average."
+        "sessions_per_day", \.sessionsPerDay, 0...1_000, "Mean sessions per membership and day."
       )
       .numbers(
         "diurnal", \.diurnal, count: 24...24, 0...1_000,
@@ -56,24 +56,23 @@ public struct ViewerSettings: SettingsGroup, Equatable {
       .fraction("complete_share", \.completeShare, 0...1, "Share of the sessions that watch to the end.")
       .group("partial", \.partial, "Watched share of what remains, for the other sessions (beta distribution).")
       .fraction("resume_share", \.resumeShare, 0...1, "Share of the sessions that resume inside the title.")
-      .group("patience", \.patience, "When a viewer gives up.")
+      .group("patience", \.patience, "When viewers abandon a session.")
       .list("access", \.access, 1...16, "Mixture of access classes.")
-      .list("devices", \.devices, 0...32, "Mixture of device classes; left out, every device plays everything.")
-      .optionalGroup("seeks", \.seeks, "How viewers jump within a title; left out, nobody does.")
+      .list("devices", \.devices, 0...32, "Mixture of device classes; if omitted, every device plays everything.")
+      .optionalGroup("seeks", \.seeks, "Seeks within a title; if omitted, there are none.")
       .group("round_trip", \.roundTrip, "Round-trip time between viewer and edge site (lognormal).")
-      .optionalGroup("premiere", \.premiere, "A title that everybody wants at one moment.")
+      .optionalGroup("premiere", \.premiere, "A release that draws a burst of sessions.")
       .duration(
         "earlier", \.earlier.nanoseconds, 0...86_400_000_000_000,
-        "Time before the run whose viewers are still there when it starts, in the middle of their titles; 0s: the platform "
-          + "opens at 'start'."
+        "Time before the run whose viewers are still watching when it starts; 0s: the run starts empty."
       )
       .text(
         "sessions", \.sessions,
-        "Table of sessions that arrive as they did: arrived_s, site, title, from_s, watch_s and, if it likes, access_mbps, "
-          + "top_rung, first_rung, actions. It stands in for arrivals, titles, watch times and jumps."
+        "Table of sessions to replay: arrived_s, site, title, from_s, watch_s and optionally access_mbps, top_rung, "
+          + "first_rung, actions. It replaces arrivals, title choice, watch times and seeks."
       )
-      .text("like", \.like, "Such a table, like which each replication draws sessions of its own.")
-      .group("services", \.services, "What viewers ask of 'services', and what they do when these fail.")
+      .text("like", \.like, "A table of sessions, from which each replication draws similar ones.")
+      .group("services", \.services, "Calls to 'services', and their retry policy.")
       .required("memberships", "access")
       .check { viewers, places in
         viewers.diurnal.contains { $0 > 0 }
@@ -114,15 +113,15 @@ public struct PatienceSettings: SettingsGroup, Equatable {
 
   /// The table of `viewers.patience`.
   public static var settings: SettingsTable<PatienceSettings> {
-    SettingsTable<PatienceSettings>("When a viewer gives up.")
+    SettingsTable<PatienceSettings>("When viewers abandon a session.")
       .duration(
         "startup_grace", \.startupGrace.nanoseconds, 0...3_600_000_000_000,
-        "Nobody leaves before this start-up delay."
+        "Start-up time below which nobody abandons."
       )
-      .fraction("lost_per_second", \.lostPerSecond, 0...1, "Share of the viewers lost with each further second.")
+      .fraction("lost_per_second", \.lostPerSecond, 0...1, "Share of viewers who abandon with each further second.")
       .duration(
         "stall_mean", \.stallMean.nanoseconds, 1_000_000...3_600_000_000_000,
-        "Mean patience with one stall (exponential).")
+        "Mean stall duration that a viewer tolerates (exponential).")
   }
 }
 
@@ -150,7 +149,7 @@ public struct AccessSettings: SettingsGroup, Equatable {
       )
       .fraction(
         "loss", \.loss, 0...0.5,
-        "Probability that a segment is lost on the line; it bounds the rate of a connection (PFTK)."
+        "Packet loss probability; it limits the rate of a connection (PFTK)."
       )
       .required("share", "rate")
   }
@@ -170,11 +169,11 @@ public struct SeekSettings: SettingsGroup, Equatable {
 
   /// The table of `viewers.seeks`.
   public static var settings: SettingsTable<SeekSettings> {
-    SettingsTable<SeekSettings>("Jumps of the viewers within a title.")
-      .number("per_hour", \.perHour, 0.001...10_000, "Jumps in an hour of viewing, at exponential intervals.")
-      .fraction("forward_share", \.forwardShare, "Share of the jumps that go forward.")
+    SettingsTable<SeekSettings>("Seeks within a title.")
+      .number("per_hour", \.perHour, 0.001...10_000, "Seeks per viewing hour (Poisson).")
+      .fraction("forward_share", \.forwardShare, "Share of seeks that go forward.")
       .duration(
-        "distance", \.distance.nanoseconds, 1_000_000...86_400_000_000_000, "Mean distance of a jump (exponential).")
+        "distance", \.distance.nanoseconds, 1_000_000...86_400_000_000_000, "Mean seek distance (exponential).")
   }
 }
 
@@ -217,8 +216,8 @@ public struct PremiereSettings: SettingsGroup, Equatable {
     SettingsTable<PremiereSettings>("Extra sessions of one new title, rising to a peak and falling again.")
       .clock("at", \.at.nanoseconds, "Time of day of the release.")
       .integer("sessions", \.sessions, 0...1_000_000_000, "Extra sessions of the whole platform.")
-      .duration("rise", \.rise.nanoseconds, 1_000_000_000...86_400_000_000_000, "From release to the highest rate.")
-      .duration("fall", \.fall.nanoseconds, 1_000_000_000...86_400_000_000_000, "From the highest rate to none.")
+      .duration("rise", \.rise.nanoseconds, 1_000_000_000...86_400_000_000_000, "Time from the release to the peak arrival rate.")
+      .duration("fall", \.fall.nanoseconds, 1_000_000_000...86_400_000_000_000, "Time from the peak arrival rate to zero.")
       .duration("length", \.length.nanoseconds, 4_000_000_000...86_400_000_000_000, "Length of the title.")
       .required("at", "sessions")
   }

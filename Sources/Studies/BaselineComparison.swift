@@ -99,7 +99,7 @@ public struct BaselineComparison: Sendable {
       return row.pValue.map { $0 < 0.05 } ?? isPaired
     }
     let kind = isPaired ? "paired, same viewers" : "other viewers"
-    guard !changed.isEmpty else { return "baseline \(path): no certain difference (\(kind))\n" }
+    guard !changed.isEmpty else { return "baseline \(path): no significant difference (\(kind))\n" }
     changed.sort { abs($0.relativeDifference ?? .infinity) > abs($1.relativeDifference ?? .infinity) }
     var text = "baseline \(path) (\(kind)):\n"
     for row in changed.prefix(12) { text += "  \(row.sentence)\n" }
@@ -123,7 +123,7 @@ public struct BaselineComparison: Sendable {
         throw Threshold.Malformed(description: "'\(threshold.field)' needs --baseline-dir or --against")
       }
       if needsBaseline, row.baseline == nil {
-        throw Threshold.Malformed(description: "what the run is compared with has no \(metric.fullName)")
+        throw Threshold.Malformed(description: "the reference has no \(metric.fullName)")
       }
       if let value = row.value(threshold.field), threshold.holds(for: value) { met.append(threshold) }
     }

@@ -58,8 +58,8 @@ public struct CompareStudy {
     for (path, _) in variations {
       guard let place = file.document.place(of: path), place.source != file.document.source else { continue }
       throw InputError(
-        InputPlace(source: place.source), "it changes nothing, because '\(path)' is varied",
-        suggestion: "leave it out, or list its value with the others")
+        InputPlace(source: place.source), "it has no effect, because '\(path)' is varied",
+        suggestion: "remove it, or add its value to the list")
     }
     let configurations = try design.combinations(of: variations).map { settings in
       Configuration(

@@ -41,7 +41,7 @@ public struct EndSummary: Sendable {
     if let limit = PlatformLimit(figures).summary { lines.append(("limit", limit)) }
     if let precision = outcome.precision { lines.append(("precision", precision.text)) }
     if outcome.reused > 0 {
-      lines.append(("taken over", "\(outcome.reused) of \(replications.count) replications from the results there"))
+      lines.append(("reused", "\(outcome.reused) of \(replications.count) replications from the output folder"))
     }
     let events = replications.reduce(UInt64(0)) { $0 + $1.events }
     let rate = DisplayNumber.scaled(Double(events) / max(machine.wallSeconds, 1e-9))

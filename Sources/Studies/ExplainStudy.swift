@@ -32,7 +32,7 @@ public struct ExplainStudy {
     guard file.scenario.kind == .platform else {
       throw InputError(
         InputPlace(source: file.path, path: "kind"),
-        "what a platform needs is worked out from its viewers: a cluster alone has none",
+        "estimates are computed from the viewers, and a cluster-only scenario has none",
         suggestion: "simrun \(file.path) simulates it")
     }
     let rows = Explanation(scenario: file.scenario, pattern: file.pattern).rows

@@ -51,7 +51,7 @@ struct FinishedReplications {
     let identity = ResultFiles.identityColumns
     let reader = try TableReader(TextInput(path: directory.path(of: file)), columns: identity)
     guard reader.header.names.starts(with: identity) else {
-      throw InputError(InputPlace(source: file, line: 1), "this is no table of results")
+      throw InputError(InputPlace(source: file, line: 1), "this is not a results table")
     }
     let columns = Array(reader.header.names.dropFirst(identity.count))
     let name = String(file.prefix { $0 != "." })

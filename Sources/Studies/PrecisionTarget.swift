@@ -34,7 +34,7 @@ public struct PrecisionTarget: Sendable {
     /// One line for people.
     var text: String {
       if isReached, relativeHalfWidth == 0 {
-        return "reached after \(count) replications, all of which say the same of \(widest): perhaps it is only rare"
+        return "reached after \(count) replications, all with the same value of \(widest): the event may just be rare"
       }
       let width = relativeHalfWidth.map { "+- \(DisplayNumber.significant($0 * 100, digits: 2)) %" } ?? "no interval"
       return "\(isReached ? "reached" : "NOT reached") after \(count) replications (widest: \(widest), \(width))"

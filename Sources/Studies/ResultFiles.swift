@@ -59,7 +59,7 @@ package struct ResultFiles {
       let head = (try? InputFile.bytes(output.path(of: name)).prefix(200)) ?? []
       guard String(decoding: head, as: UTF8.self).hasPrefix(identityColumns.joined(separator: ",")) else {
         throw FileError(
-          .write, path: output.path(of: name), reason: "it is there and was not written by simrun; give another --out")
+          .write, path: output.path(of: name), reason: "it exists and was not written by simrun; choose another --out")
       }
     }
   }

@@ -69,7 +69,7 @@ struct RunFigures {
   func placed(_ text: String, _ metric: Metric) -> String {
     if text.contains("{period}") {
       let period = mean(Metrics.cost.hours).map { Self.duration($0 * 3_600) }
-      return text.replacing("{period}", with: period ?? "the observed time")
+      return text.replacing("{period}", with: period ?? "the measured period")
     }
     guard text.contains("{where}") else { return text }
     return text.replacing("{where}", with: parts(metric).first?.entity ?? "the \(metric.component)")

@@ -30,7 +30,7 @@ extension ScenarioFile {
       switch obstacle {
       case .fullLink: "an upstream link is full"
       case .restlessCache: "a cache turns over within minutes"
-      case .waitingFetches: "many requests wait for the fetches of others"
+      case .waitingFetches: "many requests are coalesced"
       case .failingServices: "the services fail many requests"
       }
     let reason = "\(found) \(Int(record.reached.sinceStart.seconds / 60)) min after the start, which needs exact mode; "
@@ -58,7 +58,7 @@ extension ScenarioFile {
       reason
         + "\(sites) sites\(scenario.runsFast ? "" : " in exact mode") need about \(rounded(need)) GB of memory, "
         + "and this machine has \(rounded(budget.gigabytes))",
-      suggestion: "a part of the platform: --set scale.fraction="
+      suggestion: "simulate part of the platform: --set scale.fraction="
         + DisplayNumber.significant(scenario.scale.fraction * budget.gigabytes / need / 4, digits: 1))
   }
 

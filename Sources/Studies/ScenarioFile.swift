@@ -96,7 +96,7 @@ public struct ScenarioFile: Sendable {
       let place = document.root["ingest"]?["chunks"]?["media"]?.place ?? InputPlace(source: path)
       let keyframes = try KeyframeTimes(path: Self.path(of: media, beside: path))
       guard let source = KeyframeSource(keyframes) else {
-        throw InputError(place, "the video of \(media) lasts no time")
+        throw InputError(place, "the video of \(media) has zero duration")
       }
       pattern.keyframes = source
     }
@@ -107,8 +107,8 @@ public struct ScenarioFile: Sendable {
       let place = document.root["catalog"]?["rungs"]?.place ?? InputPlace(source: path, path: "catalog.rungs")
       throw InputError(
         place, message,
-        suggestion: "\(manifest) has \(pattern.videoBytes.count); a ladder of your own is a title file as "
-          + "'catalog.manifest', like scenarios/media/seven-rungs.json (docs/SCENARIOS.md)")
+        suggestion: "\(manifest) has \(pattern.videoBytes.count); for another ladder, set 'catalog.manifest' to a title file "
+          + "like scenarios/media/seven-rungs.json (docs/scenarios.md)")
     }
     if let message = pattern.objection(toHeights: scenario.catalog.heights) {
       let place = document.root["catalog"]?["heights"]?.place ?? InputPlace(source: path, path: "catalog.heights")
@@ -120,8 +120,8 @@ public struct ScenarioFile: Sendable {
       let place = document.root["catalog"]?["codecs"]?.place ?? InputPlace(source: path, path: "catalog.codecs")
       throw InputError(
         place,
-        "\(scenario.catalog.codecs.count) codecs of \(pattern.videoBytes.count) renditions are \(files) files a title, "
-          + "more than \(SegmentPattern.mostRepresentations)")
+        "\(scenario.catalog.codecs.count) codecs of \(pattern.videoBytes.count) renditions are \(files) files per "
+          + "title, more than \(SegmentPattern.mostRepresentations)")
     }
     return pattern
   }
@@ -160,7 +160,7 @@ public struct ScenarioFile: Sendable {
     do {
       return try read()
     } catch let error as FileError where error.operation == .find {
-      throw FileError(.find, path: error.path, reason: "\(error.reason), asked for by \(place)")
+      throw FileError(.find, path: error.path, reason: "\(error.reason), referenced by \(place)")
     }
   }
 

@@ -61,13 +61,13 @@ struct ScenarioTables {
     guard !table.isEmpty else {
       if content.isEmpty { return }
       throw InputError(
-        place("cdn", "edge", "content"), "what a log tells of caches belongs to its sessions",
+        place("cdn", "edge", "content"), "cache content from a log requires a table of sessions",
         suggestion: "\"viewers\": {\"like\": \"sessions.csv\"}")
     }
     let key = isReplay ? "sessions" : "like"
     guard !scenario.cdn.edge.listed.isEmpty, let titles else {
       throw InputError(
-        place("viewers", key), "sessions name their site and title, so these need tables too",
+        place("viewers", key), "sessions name their site and title, so sites and titles need tables too",
         suggestion: "\"cdn\": {\"edge\": {\"sites\": \"sites.csv\"}}, \"catalog\": {\"titles\": \"titles.csv\"}")
     }
     try refuseOtherViewers(scenario, key, place)
@@ -85,12 +85,12 @@ struct ScenarioTables {
   /// Settings that say something else about the viewers whom a table lists.
   private func refuseOtherViewers(_ scenario: Scenario, _ key: String, _ place: (String...) -> InputPlace) throws {
     let others = [
-      (place("viewers", "seeks"), scenario.viewers.seeks != nil, "sessions of a table bring their jumps"),
-      (place("viewers", "earlier"), scenario.viewers.earlier > .zero, "a table has those who are there at the start"),
-      (place("cdn", "history"), scenario.cdn.history > .zero, "caches begin with what sessions of the table leave"),
+      (place("viewers", "seeks"), scenario.viewers.seeks != nil, "a table of sessions has its own seeks"),
+      (place("viewers", "earlier"), scenario.viewers.earlier > .zero, "a table of sessions already includes viewers present at the start"),
+      (place("cdn", "history"), scenario.cdn.history > .zero, "the table of sessions determines the initial cache content"),
     ]
     let findings = others.filter(\.1).map {
-      InputDiagnostic(place: $0.0, message: $0.2, suggestion: "leave it out beside 'viewers.\(key)'")
+      InputDiagnostic(place: $0.0, message: $0.2, suggestion: "remove it when 'viewers.\(key)' is set")
     }
     if !findings.isEmpty { throw InputError(findings) }
   }
@@ -98,7 +98,7 @@ struct ScenarioTables {
   private mutating func read(_ name: String, askedForBy place: InputPlace) throws -> (source: String, bytes: [UInt8]) {
     guard !name.isEmpty, !name.unicodeScalars.contains(where: { $0.value < 32 }) else {
       throw InputError(
-        place, "this is no name of a table", suggestion: "a file beside the scenario, like \"sites.csv\"")
+        place, "this is not a table name", suggestion: "a file beside the scenario, like \"sites.csv\"")
     }
     let source = ScenarioFile.path(of: name, beside: path)
     let bytes = try texts[source] ?? ScenarioFile.reading(askedForBy: place) { try InputFile.text(source) }

@@ -50,7 +50,7 @@ public struct Threshold: Sendable, Equatable {
   /// Reads a condition.
   public init(_ text: String) throws(Malformed) {
     guard let comparison = Comparison.allCases.first(where: { text.contains($0.rawValue) }) else {
-      throw Malformed(description: "'\(text)' has none of <, <=, >, >=; write it like origin_bytes.mean > 1e12")
+      throw Malformed(description: "'\(text)' has none of <, <=, >, >=; for example origin_bytes.mean > 1e12")
     }
     let sides = text.split(separator: Self.character(comparison), maxSplits: 1, omittingEmptySubsequences: false)
     var left = sides[0].trimmed
@@ -60,7 +60,7 @@ public struct Threshold: Sendable, Equatable {
     let field = Self.fields.first { left.hasSuffix(".\($0)") }
     let name = String(field.map { left.dropLast($0.count + 1) } ?? left)
     guard let limit = Double(right), limit.isFinite else {
-      throw Malformed(description: "'\(right)' is no number")
+      throw Malformed(description: "'\(right)' is not a number")
     }
     do throws(UnknownMetric) {
       metric = try Metrics.named(name)
@@ -81,7 +81,7 @@ public struct Threshold: Sendable, Equatable {
       }
       if field == nil, parts.count > 1, (try? Metrics.named(parts.dropLast().joined(separator: "."))) != nil {
         let known = Self.fields.joined(separator: ", ")
-        throw Malformed(description: "there is no column '\(parts[parts.count - 1])'; it is one of \(known)")
+        throw Malformed(description: "there is no column '\(parts[parts.count - 1])'; use one of \(known)")
       }
       throw Malformed(description: "\(error)")
     }

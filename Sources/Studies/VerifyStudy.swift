@@ -30,7 +30,7 @@ public struct VerifyStudy {
     /// The reference, then everything that is compared with it.
     public static let all = [
       Way("one thread, radix queue", options: ["--jobs", "1"]),
-      Way("the same again", options: ["--jobs", "1"]),
+      Way("repeated run", options: ["--jobs", "1"]),
       Way("three threads", options: ["--jobs", "3"]),
       Way("fused multiply-add masked", options: ["--jobs", "2"], environment: withoutFusedArithmetic),
       Way("heap queue", options: ["--jobs", "2", "--queue", "heap"]),
@@ -66,7 +66,7 @@ public struct VerifyStudy {
       try Interruption.check()
       let other = try runner(way, nil)
       if other == reference {
-        report(Finding(way: way, agrees: true, text: "\(way.name): the same"))
+        report(Finding(way: way, agrees: true, text: "\(way.name): identical"))
         continue
       }
       allAgree = false

@@ -15,7 +15,7 @@ enum ChildProcess {
     let (output, status) = try run(arguments: arguments, environment: environment)
     guard status == 0, let fingerprint = Fingerprint(json: output) else {
       try Interruption.check()
-      throw Failure(description: "'simrun \(arguments.joined(separator: " "))' ended with status \(status)")
+      throw Failure(description: "'simrun \(arguments.joined(separator: " "))' exited with status \(status)")
     }
     return fingerprint
   }

@@ -14,7 +14,7 @@ enum Simrun {
   /// The command line.
   static let table = CommandTable(
     name: "simrun",
-    summary: "A deterministic simulator of a video-streaming platform: what viewers see, what it costs, what breaks.",
+    summary: "A deterministic simulator of a video-streaming platform: viewer experience, cost and failures.",
     version: version.number,
     verbs: [
       RunVerb.verb, CompareVerb.verb, ExportVerb.verb, ReportVerb.verb, SweepVerbs.verb, VerifyVerb.verb,
@@ -26,11 +26,11 @@ enum Simrun {
     ],
     verbForFiles: "run",
     examples: [
-      Example("simrun scenarios/peak.json", "Simulate an evening; the results go to reports/peak."),
+      Example("simrun scenarios/peak.json", "Simulate the peak period; the results go to reports/peak."),
       Example(
         "simrun compare scenarios/smoke.json --vary cdn.edge.policy=lru,hot-title-placement --replications 10",
-        "Compare two cache policies over the same viewers."),
-      Example("simrun run scenarios/peak.json --set player.abr=throughput", "Change one value of the scenario."),
+        "Compare two cache policies with the same viewers."),
+      Example("simrun run scenarios/peak.json --set player.abr=throughput", "Override one scenario key."),
     ])
 
   /// What the verbs of the table do.

@@ -61,7 +61,7 @@ import Testing
       (["run", "x", "--seed", "1", "--seed", "2"], "'--seed' is given twice\nsee 'tool run --help'"),
       (["run"], "SCENARIO is missing (A scenario file.)\nsee 'tool run --help'"),
       (["run", "x", "y"], "unexpected argument 'y' (usage: tool run SCENARIO [options])\nsee 'tool run --help'"),
-      (["run", "x", "-f", "cvs"], "'cvs' is no value of --format (did you mean 'csv'?)\nsee 'tool run --help'"),
+      (["run", "x", "-f", "cvs"], "'cvs' is not a value of --format (did you mean 'csv'?)\nsee 'tool run --help'"),
     ])
   func refusals(words: [String], expected: String) {
     #expect(
@@ -85,16 +85,16 @@ import Testing
   func typedValues() {
     #expect(
       failure("run", "x", "--until", "5MB", reading: { _ = try $0.quantity("until", .duration) })
-        == "--until: '5MB' is a byte size, not a duration (write it like 4s, 250ms or 15min)\nsee 'tool run --help'")
+        == "--until: '5MB' is a byte size, not a duration (for example 4s, 250ms or 15min)\nsee 'tool run --help'")
     #expect(
       failure("run", "x", "--seed", "1.5", reading: { _ = try $0.integer("seed") })
-        == "--seed: '1.5' is no whole number\nsee 'tool run --help'")
+        == "--seed: '1.5' is not a whole number\nsee 'tool run --help'")
     #expect(
       failure("run", "x", "--seed", "9", reading: { _ = try $0.integer("seed", in: 1...8) })
         == "--seed: 9 is not in 1 to 8\nsee 'tool run --help'")
     #expect(
       failure("run", "x", "--set", "ab", reading: { _ = try $0.assignments("set") })
-        == "--set: 'ab' is no assignment (write it like cdn.edge.policy=lru)\nsee 'tool run --help'")
+        == "--set: 'ab' is not an assignment (for example cdn.edge.policy=lru)\nsee 'tool run --help'")
   }
 
   @Test("errors have the exit statuses of the tool")

@@ -37,7 +37,7 @@ struct SnifferTests {
     )
     let adts: [UInt8] = [0xFF, 0xF1, 0x50, 0x80, 0x04, 0x1F, 0xFC] + [UInt8](repeating: 1, count: 25)
     #expect(sniff(repeated(adts, 5)) == .adts)
-    #expect(sniff(Array("plain text that is no media at all, long enough to matter".utf8)) == nil)
+    #expect(sniff(Array("plain text that is not a media at all, long enough to matter".utf8)) == nil)
     #expect(sniff([]) == nil)
   }
 

@@ -72,7 +72,7 @@ struct InferenceTests {
   @Test(
     "what cannot be is refused with its place",
     arguments: [
-      (#"player.inference={ "cases": [{ "precision": "int8", "time": "1ms" }] }"#, "'int8' is no precision"),
+      (#"player.inference={ "cases": [{ "precision": "int8", "time": "1ms" }] }"#, "'int8' is not a precision"),
       (#"player.inference={ "cases": [{ "devices": ["tb"], "time": "1ms" }] }"#, "is called 'tb'"),
       (#"player.inference={ "cases": [{ "precision": "w8a8" }] }"#, "time"),
       ("player.inference=12", "has no unit"),

@@ -29,7 +29,7 @@ struct P1203Tests {
   func cases() throws {
     let root = try JSONText(parsing: try Reference.bytes("abr/p1203/golden.json"), source: "golden.json").root
     guard case .object(let cases) = root.content else {
-      Issue.record("the golden file is no object")
+      Issue.record("the golden file is not an object")
       return
     }
     #expect(cases.count == 8)

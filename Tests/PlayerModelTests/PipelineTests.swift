@@ -105,7 +105,7 @@ struct PipelineTests {
   func slowTierMutants() throws {
     let text = try JSONText(readingFile: Self.media + "malformed/expect.json")
     guard case .array(let items) = text.root.content else {
-      Issue.record("the list of damaged files is no array")
+      Issue.record("the list of damaged files is not an array")
       return
     }
     var failed = 0

@@ -41,7 +41,7 @@ import Testing
     #expect(throws: full) { try OutputDirectory("/proc/simrun/out") }
     let folder = try TemporaryFolder()
     try AtomicFile.write("", to: "\(folder.path)/file")
-    #expect(throws: FileError(.write, path: "\(folder.path)/file", reason: "it is a file where a folder is wanted")) {
+    #expect(throws: FileError(.write, path: "\(folder.path)/file", reason: "it is a file where a folder is expected")) {
       try OutputDirectory("\(folder.path)/file/x")
     }
   }

@@ -92,7 +92,7 @@ struct CacheTests {
       ("t.csv --requests 0", "--requests: 0 is not in 1 to 1000000000"),
       ("t.csv --titels 3", "did you mean '--titles'"), ("t.csv --ladder 3MB", "--ladder: '3MB' is a byte size"),
       ("t.csv --ladder ,", "the ladder has 1 to 62 bit rates"),
-      ("t.csv --exponent nan", "--exponent: 'nan' is no number"),
+      ("t.csv --exponent nan", "--exponent: 'nan' is not a number"),
       ("t.csv --drift 200%", "--drift"), ("t.csv --segment-length 1.5s", "--segment-length: a segment lasts whole"),
       ("t.csv --seed -1", "--seed: -1 is not in"), ("t.csv --format lrb", "one of csv, oraclegeneral"),
       ("t.foo.gz", "'t.foo.gz' does not say how to write the trace"), ("t.csv u.csv", "unexpected argument 'u.csv'"),
@@ -152,7 +152,7 @@ struct CacheTests {
     arguments: [
       ("fifo", "tier 'fifo' should be written POLICY@SIZE"), ("0*fifo@5%", "'0' is not a number of caches"),
       ("x*fifo@5%", "'x' is not a number of caches"), ("20000*lru@1%", "from 1 to 10000"),
-      ("fifo@5x", "'x' in '5x' is no unit of a byte size"), ("fifo@0%", "'0%' is not a share"),
+      ("fifo@5x", "'x' in '5x' is not a unit of a byte size"), ("fifo@0%", "'0%' is not a share"),
       ("nope@5%", "there is no policy 'nope'"), ("siev@5%", "did you mean 'sieve'"), ("fifo@5%,", "tier ''"),
       ("fifo:zz=1@5%", "fifo has no parameter 'zz'"),
     ])
@@ -175,7 +175,7 @@ struct CacheTests {
     let scratch = try Scratch()
     let result = try Tool.call(["cache", try trace(scratch)] + options.split(separator: " ").map(String.init))
     #expect(result.status == 2 && result.output.isEmpty)
-    #expect(result.errors.contains("\(name): has no meaning beside \(mode)"), "\(result.errors)")
+    #expect(result.errors.contains("\(name): cannot be combined with \(mode)"), "\(result.errors)")
   }
 
   @Test("a warm-up that leaves nothing to count is refused with the length of the trace")

@@ -56,7 +56,7 @@ struct StudyVerbTests {
     #expect(lost.status == 65)
     #expect(lost.errors.contains("--set player.abr=dynamic: it changes nothing, because 'player.abr' is varied"))
     let twice = try Tool.call("compare", smoke, "--vary", "player.abr=bola,bola")
-    #expect(twice.status == 65 && twice.errors.contains("the value 'bola' is there twice"), "\(twice.errors)")
+    #expect(twice.status == 65 && twice.errors.contains("the value 'bola' appears twice"), "\(twice.errors)")
   }
 
   @Test("one replication gives no interval, and the verdict says so")

@@ -29,7 +29,7 @@ import Testing
   @Test(
     "each departure from RFC 8259 is named with its place",
     arguments: [
-      ("", "t:1:1: the text is empty where a JSON value is wanted"),
+      ("", "t:1:1: the text is empty where a JSON value is expected"),
       ("\u{FEFF}{}", "t:1:1: the text starts with a byte order mark (save it as UTF-8 without BOM)"),
       ("[1,2,]", "t:1:5: a comma before the closing ']' (remove it)"),
       ("{\"a\":1,}", "t:1:7: a comma before the closing '}' (remove it)"),
@@ -39,14 +39,14 @@ import Testing
       ("{a:1}", "t:1:2: the key a is not in quotes (write \"a\")"),
       (
         "[25Mbit/s]",
-        "t:1:2 ([0]): '25Mbit/s' is no JSON number (a quantity with its unit stands in double quotes: \"25Mbit/s\")"
+        "t:1:2 ([0]): '25Mbit/s' is not a JSON number (a quantity with its unit stands in double quotes: \"25Mbit/s\")"
       ),
-      ("[NaN]", "t:1:2 ([0]): 'NaN' is no JSON number: numbers are finite"),
+      ("[NaN]", "t:1:2 ([0]): 'NaN' is not a JSON number: numbers are finite"),
       ("[01]", "t:1:2 ([0]): the number 01 has a leading zero (write 1)"),
       ("[1e999]", "t:1:2 ([0]): the number 1e999 is beyond the range of a double"),
       ("[1e-999]", "t:1:2 ([0]): the number 1e-999 is too small for a double"),
       ("\"\\ud800\"", "t:1:2: \\ud800 is half of a surrogate pair"),
-      ("\"\\q\"", "t:1:2: '\\' followed by 'q' is no escape (a backslash is written \\\\)"),
+      ("\"\\q\"", "t:1:2: '\\' followed by 'q' is not an escape (a backslash is written \\\\)"),
       ("\"a\u{1}\"", "t:1:3: the byte 0x01 inside a string (write it as an escape)"),
       ("[1", "t:1:3: the end of the text, but the array opened on line 1 is not closed"),
       ("{\"a\":[1}", "t:1:8 (a): '}', but the array opened on line 1 is not closed"),
@@ -116,7 +116,7 @@ import Testing
     }
     #expect(failure("s.t") == "--set (s.t): 't' cannot be set: s is the text 't', not an object")
     #expect(failure("r[2].x") == "--set (r.2): r has no item '2': its items are 0 to 1")
-    #expect(failure("a..b") == "--set (a..b): 'a..b' is no path (keys joined by dots, like cdn.edge.policy)")
-    #expect(failure("r[x]") == "--set (r[x]): 'r[x]' is no path (items are named like regions[2].share)")
+    #expect(failure("a..b") == "--set (a..b): 'a..b' is not a path (keys joined by dots, like cdn.edge.policy)")
+    #expect(failure("r[x]") == "--set (r[x]): 'r[x]' is not a path (items are named like regions[2].share)")
   }
 }

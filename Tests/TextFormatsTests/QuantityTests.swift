@@ -31,26 +31,26 @@ import Testing
   @Test(
     "what is no quantity of the kind is refused with what was probably meant",
     arguments: [
-      (QuantityKind.duration, "4", "'4' has no unit (write it like 4s, 250ms or 15min)"),
-      (.duration, "5MB", "'5MB' is a byte size, not a duration (write it like 4s, 250ms or 15min)"),
-      (.duration, "5m", "'m' in '5m' is no unit of a duration (did you mean 'min'?)"),
-      (.duration, "5 Sec", "'Sec' in '5 Sec' is no unit of a duration (did you mean 's'?)"),
-      (.duration, "-4s", "'-4s' is negative (write it like 4s, 250ms or 15min)"),
-      (.duration, "NaN", "'NaN' is not a duration (write it like 4s, 250ms or 15min)"),
+      (QuantityKind.duration, "4", "'4' has no unit (for example 4s, 250ms or 15min)"),
+      (.duration, "5MB", "'5MB' is a byte size, not a duration (for example 4s, 250ms or 15min)"),
+      (.duration, "5m", "'m' in '5m' is not a unit of a duration (did you mean 'min'?)"),
+      (.duration, "5 Sec", "'Sec' in '5 Sec' is not a unit of a duration (did you mean 's'?)"),
+      (.duration, "-4s", "'-4s' is negative (for example 4s, 250ms or 15min)"),
+      (.duration, "NaN", "'NaN' is not a duration (for example 4s, 250ms or 15min)"),
       (.duration, "1e10d", "'1e10d' is too large (at most 106751d)"),
       (.duration, "200000d200000d", "'200000d200000d' is too large (at most 106751d)"),
       (.duration, "0.1ns", "'0.1ns' is less than 1ns"),
-      (.duration, "20%", "'20%' is a fraction, not a duration (write it like 4s, 250ms or 15min)"),
-      (.bitRate, "25Mbps", "'Mbps' in '25Mbps' is no unit of a bit rate (did you mean 'Mbit/s'?)"),
-      (.bitRate, "3GB", "'3GB' is a byte size, not a bit rate (write it like 25Mbit/s, 800kbit/s or 10Gbit/s)"),
-      (.byteSize, "1gb", "'gb' in '1gb' is no unit of a byte size (did you mean 'GB'?)"),
-      (.byteSize, "", "'' is not a byte size (write it like 20TB, 500MB or 1.5GiB)"),
-      (.clockTime, "24:00", "'24:00' is not a time of day (write it like 21:00 or 06:30:15)"),
-      (.clockTime, "4s", "'4s' is not a time of day (write it like 21:00 or 06:30:15)"),
+      (.duration, "20%", "'20%' is a fraction, not a duration (for example 4s, 250ms or 15min)"),
+      (.bitRate, "25Mbps", "'Mbps' in '25Mbps' is not a unit of a bit rate (did you mean 'Mbit/s'?)"),
+      (.bitRate, "3GB", "'3GB' is a byte size, not a bit rate (for example 25Mbit/s, 800kbit/s or 10Gbit/s)"),
+      (.byteSize, "1gb", "'gb' in '1gb' is not a unit of a byte size (did you mean 'GB'?)"),
+      (.byteSize, "", "'' is not a byte size (for example 20TB, 500MB or 1.5GiB)"),
+      (.clockTime, "24:00", "'24:00' is not a time of day (for example 21:00 or 06:30:15)"),
+      (.clockTime, "4s", "'4s' is not a time of day (for example 21:00 or 06:30:15)"),
       (
         .byteSize, "1.23456789012345678901234GB",
         "the number in '1.23456789012345678901234GB' is malformed or has more than 22 digits "
-          + "(write it like 20TB, 500MB or 1.5GiB)"
+          + "(for example 20TB, 500MB or 1.5GiB)"
       ),
     ])
   func refused(kind: QuantityKind, text: String, expected: String) {

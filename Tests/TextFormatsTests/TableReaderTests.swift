@@ -54,9 +54,9 @@ import TextFormats
       ("name;length_s\na;1.234", "t:2 (column 2): '1.234' is ambiguous"),
       ("name;length_s\na;1,2,3", "t:2 (column 2): '1,2,3' is not a number"),
       ("name,length_s\n\"a,1\nb,2", "t:2 (column 1): the quoted field opened on line 2 is not closed"),
-      ("name,length_s,Name\n", "t:1 (column 3): the column 'Name' is there twice"),
+      ("name,length_s,Name\n", "t:1 (column 3): the column 'Name' appears twice"),
       ("Title\nname,lenght_s\n", "t:2: the column 'length_s' is missing (is it 'lenght_s'?)"),
-      (" \n", "t:1: the text is empty where a header row is wanted"),
+      (" \n", "t:1: the text is empty where a header row is expected"),
     ])
   func errors(text: String, expected: String) {
     let message = failure { _ = try read(text) }
@@ -66,7 +66,7 @@ import TextFormats
   @Test("an unknown column is mentioned")
   func unknownColumn() throws {
     let raised = try warnings { _ = try read("name,length_s,owner,\na,1,x,") }
-    #expect(raised == ["t:1 (column 3): the column 'owner' is not used (known are name, length_s)"])
+    #expect(raised == ["t:1 (column 3): the column 'owner' is not used (known: name, length_s)"])
   }
 
   @Test(

@@ -33,7 +33,7 @@ public struct AddressPattern: Sendable, Equatable {
     func wrong(_ message: String) -> InputError {
       InputError(
         InputPlace(source: "address '\(text)'"), message,
-        suggestion: "write it like /vod/{title}/{rendition}/seg-{segment}.m4s")
+        suggestion: "for example /vod/{title}/{rendition}/seg-{segment}.m4s")
     }
     while let open = rest.firstIndex(of: UInt8(ascii: "{")) {
       if open > rest.startIndex { parts.append(.text(Array(rest[..<open]))) }
@@ -41,12 +41,12 @@ public struct AddressPattern: Sendable, Equatable {
       let name = String(decoding: rest[(open + 1)..<close], as: UTF8.self)
       let fields: [String: Part] = ["title": .title, "rendition": .rendition, "segment": .segment, "": .anything]
       guard let field = fields[name] else { throw wrong("there is no field '{\(name)}'") }
-      if case .text = parts.last ?? .text([]) {} else { throw wrong("two fields stand side by side") }
+      if case .text = parts.last ?? .text([]) {} else { throw wrong("two fields are adjacent") }
       parts.append(field)
       rest = rest[(close + 1)...]
     }
     if !rest.isEmpty { parts.append(.text(Array(rest))) }
-    if !parts.contains(.title) { throw wrong("it does not say where the title stands") }
+    if !parts.contains(.title) { throw wrong("it has no {title} field") }
     self.init(parts: parts)
   }
 

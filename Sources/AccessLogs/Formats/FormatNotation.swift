@@ -18,7 +18,7 @@ extension LineFormat {
     if written.isEmpty {
       throw InputError(
         place, "'\(text.prefix(60))' has no variables",
-        suggestion: "write it like '$remote_addr [$time_local] \"$request\"'")
+        suggestion: "for example '$remote_addr [$time_local] \"$request\"'")
     }
     let variables = try Self.joiningNeighbours(written, place)
     let isJSON = start.first { $0 != 0x20 } == UInt8(ascii: "{")
@@ -100,7 +100,7 @@ extension LineFormat {
       {
         last.variable.blanks += between == " " ? 1 : 0
       } else if between.isEmpty && (role != .ignored || next.variable.role != .ignored) {
-        throw InputError(place, "nothing stands between '\(next.variable.text)' and the variable before it")
+        throw InputError(place, "there is no separator between '\(next.variable.text)' and the variable before it")
       } else if !between.isEmpty {
         joined.append(next)
         continue

@@ -43,7 +43,7 @@ struct FormatRecognition {
       }
       if let missing = format.missing {
         if wasComplete {
-          failure = InputError(InputPlace(source: "--columns"), "the log cannot be read so: \(missing)")
+          failure = InputError(InputPlace(source: "--columns"), "these columns do not fit the log: \(missing)")
         }
         continue
       }

@@ -84,7 +84,7 @@ public struct LineFormat: Sendable {
 
   /// What is missing for a log of requests, nil if nothing is.
   var missing: String? {
-    if !has(FieldRole.addresses) { return "it does not say what was asked for" }
+    if !has(FieldRole.addresses) { return "it has no URL field" }
     if !has([.time]) && !(has([.date]) && has([.clock])) { return "it has no time" }
     return nil
   }

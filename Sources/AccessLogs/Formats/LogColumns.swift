@@ -22,13 +22,13 @@ package struct LogColumns: Sendable {
     for part in text.split(separator: ",", omittingEmptySubsequences: false) {
       let sides = part.split(separator: "=", maxSplits: 1).map(String.init)
       guard sides.count == 2 else {
-        throw InputError(Self.place, "'\(part)' is not ROLE=COLUMN", suggestion: "write it like time=1,url=3,bytes=5")
+        throw InputError(Self.place, "'\(part)' is not ROLE=COLUMN", suggestion: "for example time=1,url=3,bytes=5")
       }
       guard let role = Self.roles.first(where: { $0.key == sides[0] })?.value else {
         let names = Self.roles.map(\.key)
         throw InputError(
           Self.place, "there is no role '\(sides[0])'",
-          suggestion: NameSuggestion.phrase(for: sides[0], in: names) ?? "known are \(names.joined(separator: ", "))")
+          suggestion: NameSuggestion.phrase(for: sides[0], in: names) ?? "known: \(names.joined(separator: ", "))")
       }
       entries.append((sides[0], role, sides[1]))
     }

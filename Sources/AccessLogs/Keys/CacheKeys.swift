@@ -19,7 +19,7 @@ package struct CacheKeyChoice: Sendable {
       default:
         guard item.hasPrefix("skip="), let number = Int(item.dropFirst(5)), number >= 1 else {
           throw InputError(
-            InputPlace(source: "--cache-key"), "'\(item)' is no part of an address",
+            InputPlace(source: "--cache-key"), "'\(item)' is not a part of a URL",
             suggestion: "write path, host, query, ?NAME for a parameter, or skip=N to leave out the Nth directory")
         }
         directories.append(number)

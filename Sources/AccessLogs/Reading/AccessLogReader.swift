@@ -101,7 +101,7 @@ public struct AccessLogReader: ~Copyable {
       throw InputError(
         InputPlace(source: input.source),
         "none of its \(leftOut.lines - linesBefore) lines has the format that was given",
-        suggestion: "without --format and --log-format that of each log is recognised")
+        suggestion: "without --format and --log-format, the format of each log is detected")
     }
     objects.hostNames = keys.hosts
     format = reading.formats.last

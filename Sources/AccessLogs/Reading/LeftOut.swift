@@ -13,7 +13,7 @@ public enum LeftOutReason: String, Sendable, CaseIterable {
   /// Crawlers, monitors and other programs.
   case program = "from programs"
   /// Neither video nor sound: pictures, subtitles, pages.
-  case notMedia = "neither video nor sound"
+  case notMedia = "neither video nor audio"
   /// Days away from all others: the clock was wrong.
   case otherTime = "far from the others in time"
 }
@@ -53,7 +53,7 @@ public struct LeftOutLines: Sendable {
   /// One text a reason that occurred: `12 lines left out: refused or failed, such as ...`.
   public var texts: [String] {
     LeftOutReason.allCases.indices.filter { counts[$0] > 0 }.map { index in
-      "\(counts[index]) lines left out, \(LeftOutReason.allCases[index].rawValue): \(examples[index])"
+      "\(counts[index]) lines skipped, \(LeftOutReason.allCases[index].rawValue): \(examples[index])"
     }
   }
 }

@@ -34,7 +34,7 @@ final class LineReading {
       let isHeader = names.count { FieldNames.role(of: String(decoding: $0, as: UTF8.self)) != nil } >= 2
       if isWhole && (content.isEmpty || isHeader) { return nil }
       throw InputError(
-        InputPlace(source: input.source, line: 1), "no known format of access logs reads these lines",
+        InputPlace(source: input.source, line: 1), "these lines match no known access log format",
         suggestion: "give the server's own with --log-format '$remote_addr [$time_local] \"$request\" $status "
           + "$body_bytes_sent', or say where the fields are with --columns time=1,url=3,bytes=5")
     }

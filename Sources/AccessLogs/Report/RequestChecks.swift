@@ -31,7 +31,8 @@ struct RequestChecks {
     if keys.choice == nil { checkDirectories() }
     if lacksRanges {
       warn(
-        "most responses are parts of files (status 206) and the log has no byte ranges, so segments cannot be told apart",
+        "most responses are parts of files (status 206) and the log has no byte ranges, so segments cannot be "
+          + "distinguished",
         "log $http_range; if the log has them, name the field with --columns range=COLUMN")
     }
     if let cache = field([.cache]), sample.requests.count >= Self.leastRequests,
@@ -74,7 +75,7 @@ struct RequestChecks {
     let option =
       "say its unit with --columns duration_s=\(duration.reference), duration_ms or duration_us, or give duration=none"
     if sample.unreadableDurations * 100 > requests {
-      warn("\(duration.place) is no duration in \(sample.unreadableDurations) of \(requests) lines", option)
+      warn("\(duration.place) is not a duration in \(sample.unreadableDurations) of \(requests) lines", option)
     }
     let rates = sample.requests.filter { $0.bytes > 200_000 && $0.duration > 0 }
       .map { Double($0.bytes) * 8e6 / Double($0.duration) }.sorted()
@@ -82,7 +83,8 @@ struct RequestChecks {
     let rate = rates[rates.count / 2]
     let text = rate > 1e9 ? "\(NumberText.shortest((rate / 1e8).rounded() / 10)) Gbit/s" : "\(Int(rate / 1e3)) kbit/s"
     warn(
-      "viewers' lines would have \(text), so \(duration.place) is probably no duration in \(duration.role.label.unit)",
+      "viewers' lines would have \(text), so \(duration.place) is probably not a duration in "
+        + "\(duration.role.label.unit)",
       option)
   }
 
@@ -95,7 +97,8 @@ struct RequestChecks {
         "use the original log, or name another field with --columns time=COLUMN")
     } else if stamps.count(where: { $0 < 631_152_000_000_000 || $0 > 4_102_444_800_000_000 }) * 2 > stamps.count {
       warn(
-        "the log would be of \(DateText.isoText(microseconds: stamps[0]).prefix { $0 != "T" }), so \(time.place) is probably no time since 1970",
+        "the log would date from \(DateText.isoText(microseconds: stamps[0]).prefix { $0 != "T" }), so "
+          + "\(time.place) is probably not a Unix time",
         "name the right field with --columns time=COLUMN")
     }
   }
@@ -149,7 +152,7 @@ extension LeftOutLines {
       (.failed, 25, "check the field, and name another with --columns status=COLUMN"),
       (.notCached, 25, "name another field with --columns cache=COLUMN, or keep all lines with cache=none"),
       (.program, 25, "keep them with --columns agent=none"),
-      (.notMedia, 50, "say what addresses mean with --url '/vod/{title}/{rendition}/seg-{segment}.m4s'"),
+      (.notMedia, 50, "give the URL pattern: --url '/vod/{title}/{rendition}/seg-{segment}.m4s'"),
       (.otherTime, 5, "name the field with --columns time=COLUMN"),
     ]
     for (reason, percent, advice) in causes where self[reason] * 100 > lines * percent {

@@ -25,16 +25,16 @@ public struct GatewaySettings: SettingsGroup, Hashable {
 
   /// The table of `services.gateway`.
   public static var settings: SettingsTable<GatewaySettings> {
-    SettingsTable<GatewaySettings>("The API gateway: every call of a player passes it.")
+    SettingsTable<GatewaySettings>("The API gateway, which handles every player call.")
       .integer("servers", \.servers, 1...1_000_000, "Servers, each handling one call at a time.")
-      .group("service", \.service, "Work of a server for one call.")
+      .group("service", \.service, "Service time of one call.")
       .integer("queue_limit", \.queueLimit, 0...10_000_000, "Calls that may wait for a server.")
       .duration(
-        "queue_timeout", \.queueTimeout.nanoseconds, 1_000_000...3_600_000_000_000, "How long a call waits for one."
+        "queue_timeout", \.queueTimeout.nanoseconds, 1_000_000...3_600_000_000_000, "Maximum wait for a server."
       )
-      .rate("rate_limit", \.rateLimit, 0...1e9, "Calls that the gateway lets in; 0 for no limit.")
-      .number("rate_burst", \.rateBurst, 1...1e9, "Calls that may come at once above the rate.")
-      .group("upstream", \.upstream, "How the parts behind the gateway are called.")
+      .rate("rate_limit", \.rateLimit, 0...1e9, "Rate limit; 0 for none.")
+      .number("rate_burst", \.rateBurst, 1...1e9, "Burst size of the rate limit.")
+      .group("upstream", \.upstream, "Timeouts and retries of calls to upstream services.")
   }
 
   /// The part of the gateway that serves `share` of the platform: servers and queue in proportion, at least one.
@@ -71,16 +71,16 @@ public struct UpstreamSettings: SettingsGroup, Hashable {
 
   /// The table of `services.gateway.upstream`.
   public static var settings: SettingsTable<UpstreamSettings> {
-    SettingsTable<UpstreamSettings>("How the gateway calls a part behind it.")
-      .duration("timeout", \.timeout.nanoseconds, 1_000_000...600_000_000_000, "How long an attempt may take.")
-      .integer("retries", \.retries, 0...100, "Further attempts after a failed one.")
+    SettingsTable<UpstreamSettings>("Timeouts and retries of calls to upstream services.")
+      .duration("timeout", \.timeout.nanoseconds, 1_000_000...600_000_000_000, "Timeout of an attempt.")
+      .integer("retries", \.retries, 0...100, "Retries after a failed attempt.")
       .duration(
-        "backoff", \.backoff.nanoseconds, 0...60_000_000_000, "Delay before the first further attempt; then doubling."
+        "backoff", \.backoff.nanoseconds, 0...60_000_000_000, "Delay before the first retry; it doubles each time."
       )
       .fraction("jitter", \.jitter, "Share of each delay that is random.")
-      .fraction("retry_budget", \.retryBudget, 0...100, "Retries for each call, on average, at most.")
-      .number("retry_reserve", \.retryReserve, 0...1e6, "Retries that may come at once.")
-      .group("breaker", \.breaker, "Circuit breaker of each part.")
+      .fraction("retry_budget", \.retryBudget, 0...100, "Retry budget: maximum mean retries per call.")
+      .number("retry_reserve", \.retryReserve, 0...1e6, "Burst size of the retry budget.")
+      .group("breaker", \.breaker, "Circuit breaker of each upstream service.")
   }
 }
 
@@ -105,15 +105,15 @@ public struct BreakerSettings: SettingsGroup, Hashable {
   /// The table of `services.gateway.upstream.breaker`.
   public static var settings: SettingsTable<BreakerSettings> {
     SettingsTable<BreakerSettings>("When a circuit breaker opens and closes.")
-      .flag("enabled", \.isEnabled, "Whether there is one.")
+      .flag("enabled", \.isEnabled, "Whether the breaker is enabled.")
       .fraction("failure_share", \.failureShare, 0.001...1, "Share of failures among the last calls that opens it.")
-      .integer("window", \.window, 1...100_000, "Last calls that count.")
-      .integer("minimum_calls", \.minimumCalls, 1...100_000, "Calls that it must have seen before it opens.")
+      .integer("window", \.window, 1...100_000, "Number of recent calls that count.")
+      .integer("minimum_calls", \.minimumCalls, 1...100_000, "Calls needed before it can open.")
       .duration("cool_down", \.coolDown.nanoseconds, 1_000_000...3_600_000_000_000, "How long it stays open.")
-      .integer("probes", \.probes, 1...1_000, "Calls that are then let through to try, and must all succeed.")
+      .integer("probes", \.probes, 1...1_000, "Half-open trial calls, which must all succeed.")
       .check { breaker, places in
         breaker.minimumCalls <= breaker.window
-          ? [] : [places.finding("minimum_calls", "more than the 'window' remembers, so it would never open")]
+          ? [] : [places.finding("minimum_calls", "exceeds 'window', so the breaker would never open")]
       }
   }
 }

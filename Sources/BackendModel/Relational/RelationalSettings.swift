@@ -55,13 +55,13 @@ public struct RelationalSettings: SettingsGroup, Hashable {
   public static var settings: SettingsTable<RelationalSettings> {
     SettingsTable<RelationalSettings>("The relational store of accounts and billing.")
       .integer(
-        "connections", \.connections, 1...1_000_000, "Connections that the primary, and each replica, executes at once."
+        "connections", \.connections, 1...1_000_000, "Concurrent connections of the primary and of each replica."
       )
       .integer("queue_limit", \.queueLimit, 0...10_000_000, "Transactions that may wait for a connection.")
       .integer("read_replicas", \.readReplicas, 0...255, "Read replicas; without any the primary answers reads.")
       .flag("standby", \.hasStandby, "Whether there is a standby that can take over.")
-      .fraction("cache_hit", \.cacheHitShare, "Share of the reads that a cache answers.")
-      .group("cached_read", \.cachedRead, "Time of a read that the cache answers.")
+      .fraction("cache_hit", \.cacheHitShare, "Cache hit ratio of reads.")
+      .group("cached_read", \.cachedRead, "Time of a cached read.")
       .group("read", \.read, "Time on a connection for a read.")
       .group("write", \.write, "Time on a connection for a transaction, before its commit.")
       .group("flush", \.flush, "Time to flush the log of the primary.")
@@ -72,13 +72,13 @@ public struct RelationalSettings: SettingsGroup, Hashable {
       )
       .choice("replication", \.replication, "Whether a commit waits for the standby.")
       .duration(
-        "commit_delay", \.commitDelay.nanoseconds, 0...10_000_000_000, "How long a flush waits for more commits."
+        "commit_delay", \.commitDelay.nanoseconds, 0...10_000_000_000, "Group commit delay."
       )
-      .integer("group_size", \.groupSize, 1...1_000_000, "Commits that share one flush, at most.")
+      .integer("group_size", \.groupSize, 1...1_000_000, "Maximum commits per flush.")
       .duration("round_trip", \.roundTrip.nanoseconds, 0...10_000_000_000, "Round trip between gateway and store.")
-      .duration("detection", \.detection.nanoseconds, 0...3_600_000_000_000, "Until a dead primary is noticed.")
+      .duration("detection", \.detection.nanoseconds, 0...3_600_000_000_000, "Time to detect a failed primary.")
       .duration(
-        "promotion", \.promotion.nanoseconds, 0...3_600_000_000_000, "From then until the standby is the primary.")
+        "promotion", \.promotion.nanoseconds, 0...3_600_000_000_000, "Time from detection until the standby is promoted.")
   }
 
   /// The part of the store that serves `share` of the platform.

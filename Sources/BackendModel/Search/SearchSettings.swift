@@ -33,29 +33,29 @@ public struct SearchSettings: SettingsGroup, Hashable {
 
   /// The table of `services.search`.
   public static var settings: SettingsTable<SearchSettings> {
-    SettingsTable<SearchSettings>("The search cluster: every query asks all shards of the index.")
-      .integer("shards", \.shards, 1...64, "Parts of the index.")
-      .integer("replicas", \.replicas, 1...255, "Copies of each part.")
-      .integer("threads", \.threads, 1...100_000, "Queries that a replica works on at once.")
+    SettingsTable<SearchSettings>("The search cluster: every query goes to all shards.")
+      .integer("shards", \.shards, 1...64, "Shards of the index.")
+      .integer("replicas", \.replicas, 1...255, "Replicas of each shard.")
+      .integer("threads", \.threads, 1...100_000, "Concurrent queries per replica.")
       .integer("queue_limit", \.queueLimit, 0...10_000_000, "Queries that may wait at a replica.")
-      .group("service", \.service, "Work of one shard for one query.")
+      .group("service", \.service, "Service time of one query at one shard.")
       .group("merge", \.merge, "Time to merge the shards' answers.")
       .duration("round_trip", \.roundTrip.nanoseconds, 0...10_000_000_000, "Round trip between gateway and shards.")
       .duration(
         "hedge_after", \.hedgeAfter.nanoseconds, 0...60_000_000_000,
-        "After how long an unanswered shard is asked again at another replica; 0s for never."
+        "Delay before a hedged request goes to another replica; 0s: never."
       )
-      .flag("allow_partial", \.allowsPartial, "Whether an answer without a shard that is down counts.")
+      .flag("allow_partial", \.allowsPartial, "Whether partial results are returned when a shard is down.")
       .duration(
-        "refresh", \.refreshInterval.nanoseconds, 1_000_000...86_400_000_000_000, "How often new titles become visible."
+        "refresh", \.refreshInterval.nanoseconds, 1_000_000...86_400_000_000_000, "Index refresh interval."
       )
       .duration(
         "indexing", \.indexing.nanoseconds, 0...86_400_000_000_000,
-        "From publication until a title is in the next refresh."
+        "Time from publication until a title is ready for the next refresh."
       )
       .check { search, places in
         search.hedgeAfter > .zero && search.replicas < 2
-          ? [places.finding("hedge_after", "there is no other replica to ask: 'replicas' is 1")] : []
+          ? [places.finding("hedge_after", "hedging needs another replica, but 'replicas' is 1")] : []
       }
   }
 

@@ -37,7 +37,7 @@ public struct ForecasterChoice: Sendable {
       kind = .average(weight: weight)
     case "learned":
       try only("model", "precision")
-      guard let path = value("model") else { throw refuse("wants its network: learned:model=FILE") }
+      guard let path = value("model") else { throw refuse("needs a model: learned:model=FILE") }
       let precision = value("precision") ?? "fp32"
       kind = .learned(try LearnedForecasters.factory(path: path, precision: precision))
       self.precision = precision

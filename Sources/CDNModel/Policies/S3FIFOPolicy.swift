@@ -33,7 +33,7 @@ struct S3FIFOPolicy: EvictionPolicy, ~Copyable {
     threshold = UInt8(setup.arguments.integer("threshold"))
     overflowsAtFirst = setup.compatibility == .v035
     if smallLimit == 0 && overflowsAtFirst {
-      throw PolicyFailure("s3fifo: the small queue has no room at a capacity of \(setup.capacity)")
+      throw PolicyFailure("s3fifo: a capacity of \(setup.capacity) is too small for the small queue")
     }
     objects = ObjectTable(objects: setup.objects)
   }

@@ -142,6 +142,6 @@ extension PolicyFailure {
   /// An unknown name, with what was probably meant.
   static func unknown(_ kind: String, _ name: String, known: [String]) -> PolicyFailure {
     let hint = NameSuggestion.phrase(for: name, in: known).map { "\($0); " } ?? ""
-    return PolicyFailure("there is no \(kind) '\(name)': \(hint)known are \(known.joined(separator: ", "))")
+    return PolicyFailure("there is no \(kind) '\(name)': \(hint)known: \(known.joined(separator: ", "))")
   }
 }

@@ -106,7 +106,7 @@ public enum TierStudy {
           whole.policy = behind.policy.entry.description.name
           whole.parameters = behind.policy.arguments.label
           whole.capacity = behind.capacity.resolved(footprint: footprint)
-          whole.status = "failed: tier \(number + 1) asks it for nothing"
+          whole.status = "failed: tier \(number + 1) sends it no requests"
           rows.append(CacheTierRow(tier: later + 1, caches: behind.caches, run: whole, servedShare: 0))
         }
         break

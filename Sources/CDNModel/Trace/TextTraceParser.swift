@@ -53,7 +53,7 @@ struct TextTraceParser {
       InputWarnings.post(
         InputPlace(source: table.source),
         "the trace would last \(NumberText.shortest(years.rounded())) years, so column \(timeColumn) is probably not in seconds",
-        suggestion: "say its unit with time_ms, time_us or time_ns in --columns")
+        suggestion: "give its unit with time_ms, time_us or time_ns in --columns")
     }
   }
 

@@ -83,7 +83,7 @@ struct TraceLayout {
     }
     InputWarnings.post(
       InputPlace(source: table.source),
-      "column \(column) has only \(values.sorted().joined(separator: ", ")), so it is probably no size",
+      "column \(column) has only \(values.sorted().joined(separator: ", ")), so it is probably not the size",
       suggestion: "name the right one: --columns time=1,id=2,size=N")
   }
 }

@@ -56,7 +56,7 @@ public struct TraceReader: Sendable {
       }
     }
     if logOptions.key != nil {
-      InputWarnings.post(InputPlace(source: path), "--cache-key is ignored, since this is no access log")
+      InputWarnings.post(InputPlace(source: path), "--cache-key is ignored, since this is not an access log")
     }
     // A binary record has 24 bytes; a line of text is seldom shorter.
     let expected = Int(stream.fileBytes / 24)
@@ -64,7 +64,7 @@ public struct TraceReader: Sendable {
       name: Self.name(of: path), limit: limit, expectedRequests: expected, keepsTimes: keepsTimes)
     if isBinary {
       try readBinary(stream, &builder)
-      if format == .auto { summary?(["read as oracleGeneral records: \(path) (a guess, since it is no text)"]) }
+      if format == .auto { summary?(["read as oracleGeneral records: \(path) (a guess, since it is not text)"]) }
     } else {
       let parser = try TextTraceParser(input, columns: givenColumns, format: format)
       try parser.read(into: &builder) { progress?(stream.readBytes, stream.fileBytes) }

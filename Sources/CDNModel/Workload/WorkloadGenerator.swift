@@ -50,7 +50,7 @@ public struct WorkloadParameters: Sendable, Equatable {
       return "the ladder has 1 to 62 bit rates between 1 kbit/s and 1 Gbit/s"
     }
     if !(sizeVariation >= 0 && sizeVariation <= 2) { return "the size variation must be between 0 and 2" }
-    if !(sessionsPerSecond > 0 && sessionsPerSecond.isFinite) { return "sessions must start" }
+    if !(sessionsPerSecond > 0 && sessionsPerSecond.isFinite) { return "the session rate must be positive" }
     return nil
   }
 }

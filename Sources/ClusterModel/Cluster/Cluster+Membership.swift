@@ -16,7 +16,7 @@ extension Cluster {
   @discardableResult
   public mutating func addNode(meeting member: Int) throws(CommandError) -> Int {
     try checkRunning(member)
-    guard spareNodes > 0 else { throw CommandError("there is room for \(capacity) nodes, and all have joined") }
+    guard spareNodes > 0 else { throw CommandError("the cluster is at its limit of \(capacity) nodes") }
     let node = nodeCount
     nodeCount += 1
     nodes[node].requiresFullCoverage = settings.requiresFullCoverage

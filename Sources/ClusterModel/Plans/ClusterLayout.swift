@@ -71,14 +71,14 @@ private struct LayoutReader {
     for slot in 0..<HashSlot.count where ownerOfSlot[slot] == nil { unserved.insert(slot) }
     guard let first = unserved.ranges.first else { return }
     find(
-      nodes.place, "nobody serves \(unserved.count) slots, the first of them \(first.lowerBound)-\(first.upperBound)",
+      nodes.place, "\(unserved.count) slots are unassigned, starting with \(first.lowerBound)-\(first.upperBound)",
       "all of 0 to \(HashSlot.count - 1) must be served")
   }
 
   private mutating func readNode(_ node: JSONNode) {
     guard members(of: node, known: ["id", "slots"]) else { return }
     guard case .text(let name)? = node["id"]?.content, !name.isEmpty else {
-      return find(node["id"]?.place ?? node.place, "a node needs an 'id' that is a text")
+      return find(node["id"]?.place ?? node.place, "a node needs an 'id' string")
     }
     if owners.contains(where: { $0.name == name }) { find(node.place, "there is a node '\(name)' already") }
     guard let slots = node["slots"], case .array(let ranges) = slots.content else {
@@ -88,7 +88,7 @@ private struct LayoutReader {
     for range in ranges {
       guard case .array(let ends) = range.content, ends.count == 2, let first = slot(ends[0]), let last = slot(ends[1])
       else {
-        find(range.place, "\(range.kindPhrase) is no range", "write [first, last] with slots from 0 to 16383")
+        find(range.place, "\(range.kindPhrase) is not a range", "write [first, last] with slots from 0 to 16383")
         continue
       }
       guard first <= last else {
@@ -120,7 +120,7 @@ private struct LayoutReader {
 
   private mutating func members(of node: JSONNode, known: [String]) -> Bool {
     guard case .object(let members) = node.content else {
-      find(node.place, "\(node.kindPhrase) stands where an object should")
+      find(node.place, "expected an object, found \(node.kindPhrase)")
       return false
     }
     for member in members where !known.contains(member.key) {

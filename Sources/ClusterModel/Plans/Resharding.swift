@@ -73,7 +73,7 @@ extension SlotPlan {
     self.init()
     let involved = owners.indices.filter { rule.usesEmptyMasters || !owners[$0].slots.isEmpty }
     let totalWeight = involved.reduce(Float(0)) { $0 + rule.weights[$1] }
-    guard totalWeight > 0 else { throw PlanRefusal("all weights are zero: nobody would serve the slots") }
+    guard totalWeight > 0 else { throw PlanRefusal("all weights are zero, so no master would serve the slots") }
 
     var balances = involved.map { owner in
       let expected = Int(Float(HashSlot.count) / totalWeight * rule.weights[owner])

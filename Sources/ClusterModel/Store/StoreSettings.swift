@@ -35,7 +35,7 @@ public struct StoreSettings: Sendable {
   /// - Throws: `PlanRefusal` with the reason.
   public func check() throws(PlanRefusal) {
     try cluster.check()
-    guard (1...10_000).contains(instances) else { throw PlanRefusal("\(instances) clients are not from 1 to 10000") }
+    guard (1...10_000).contains(instances) else { throw PlanRefusal("the number of clients, \(instances), must be from 1 to 10000") }
     guard loadShare > 0, loadShare <= 1 else { throw PlanRefusal("a load share of \(loadShare) is not in (0, 1]") }
     guard service >= .zero, clientLatency >= .zero, keys >= 0 else {
       throw PlanRefusal("times and numbers of keys cannot be negative")
@@ -147,14 +147,14 @@ public struct StoreOperation: Sendable, Equatable {
       switch targets {
       case .masters(let count):
         guard count >= 1, count <= masters else {
-          throw Refusal(.masters, "\(count) masters are not from 1 to \(masters)")
+          throw Refusal(.masters, "the number of masters, \(count), must be from 1 to \(masters)")
         }
       case .nodes(let nodes):
         for node in nodes where !(0..<most).contains(node) {
           throw Refusal(.nodes, "there is no node \(node): they are numbered from 0 to \(most - 1)")
         }
         guard Set(nodes).count == nodes.count, !nodes.isEmpty else {
-          throw Refusal(.nodes, "the nodes \(nodes) are not named once each")
+          throw Refusal(.nodes, "the nodes \(nodes) contain duplicates")
         }
       }
     }

@@ -77,7 +77,7 @@ public struct CoverageScript: Sendable {
       (SlotAllocation.fewestMasters...100).contains(masters), dead < masters
     else {
       throw InputError(
-        step.place, "'\(step.fields[2])' is no situation", suggestion: "1 of 3 masters dead, of at least 3")
+        step.place, "'\(step.fields[2])' is not a known state", suggestion: "1 of 3 masters dead, of at least 3")
     }
     return (dead, masters)
   }
@@ -121,13 +121,13 @@ private struct CoverageStage: ~Copyable {
   mutating func answer(to step: CoverageScript.Step) throws(InputError) -> CoverageScript.Answer {
     let host = step.fields[3]
     guard host.hasPrefix("HOST"), let node = Int(host.dropFirst(4)), (0..<alive).contains(node) else {
-      throw InputError(step.place, "there is no living node '\(host)'", suggestion: "HOST0 to HOST\(alive - 1)")
+      throw InputError(step.place, "there is no running node '\(host)'", suggestion: "HOST0 to HOST\(alive - 1)")
     }
     let words = step.fields[4].split(separator: " ").map(String.init)
     let owners = ["own": node, "other-live": node == 0 ? 1 : 0, "dead": cluster.nodeCount - 1, "no-key": node]
     guard words.count == 2, let owner = owners[words[0]], ["GET", "SET", "PING"].contains(words[1]) else {
       throw InputError(
-        step.place, "'\(step.fields[4])' is no command",
+        step.place, "'\(step.fields[4])' is not a command",
         suggestion: "own, other-live or dead with GET or SET, or no-key PING")
     }
     let command: Command =

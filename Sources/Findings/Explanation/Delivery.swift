@@ -66,25 +66,26 @@ struct Delivery {
     let ladder = rungs.reduce(0, +) * encoded.rates + audio * Double(rungs.count) * encoded.copies
     rows = [
       ExplanationRow(
-        "bitrate", "kbit/s", video / 1_000, "sum over access and device classes of share x best file that they carry",
+        "bitrate", "kbit/s", video / 1_000, "sum over access and device classes of share x highest playable rendition",
         source: .init("player", "mean_bitrate_kbps", per: .none),
-        caution: "rules start low and stay below the last rung that fits"),
+        caution: "ABR algorithms start low and stay below the highest rung that fits"),
       ExplanationRow(
         "segment_requests", "1/s", downloading / pattern.segmentDuration.seconds,
-        "(concurrency + sessions x leave early x buffer) / segment length",
+        "(concurrency + sessions x early exit share x buffer) / segment length",
         source: .init("cdn", "requests", per: .shareAndTime),
-        caution: "short views throw away less than a whole buffer; abandoned downloads ask twice"),
+        caution: "short views discard less than a whole buffer; abandoned downloads are requested twice"),
       ExplanationRow(
-        "egress", "Gbit/s", egress / 1e9, "(concurrency + sessions x leave early x buffer) x (bitrate + audio)",
+        "egress", "Gbit/s", egress / 1e9, "(concurrency + sessions x early exit share x buffer) x (bitrate + audio)",
         source: .init("network", "edge_gbps", per: .share)),
       ExplanationRow(
         "edge_links", "", egress / Self.meanLink(scenario) / 0.8,
-        "egress / (80 % of one site's link); \(scenario.cdn.edge.sites) sites are there"),
+        "egress / (80 % of one site's link); the scenario has \(scenario.cdn.edge.sites) sites"),
       ExplanationRow(
         "hit_ratio", "", slice.edgeHit,
-        "LRU from the prefilled files on, through cdn.history: asked for since the characteristic time, or filled and not yet replaced",
+        "LRU from the prefill through cdn.history: requested within the characteristic time, or prefilled and not "
+          + "yet evicted",
         source: .init("cdn", "byte_hit_ratio", per: .none),
-        caution: "other policies than LRU; players ask for other renditions than the best; failures of caches"),
+        caution: "policies other than LRU; players request lower renditions; cache failures"),
       ExplanationRow(
         "storage", "TB", hours * 3_600 * ladder / 8 / 1e12,
         "\(Int(hours.rounded())) h of titles x sum of the ladder (\(Int(ladder / 1_000)) kbit/s), "
@@ -143,9 +144,9 @@ struct Delivery {
       ? max(0, rate - limit) : loads.reduce(0) { $0 + ($1.mayGo ? max(0, $1.rate - $1.limit) : 0) }
     return ExplanationRow(
       "overflow", "Gbit/s", max(beyond, overflow.share * rate) / 1e9,
-      "what lies above 'cdn.overflow.above' of the links, or its share of all",
+      "load above 'cdn.overflow.above', or the fixed overflow share",
       source: .init("cdn", "provider_gbps", per: .share),
-      caution: "it follows the peak, not the mean, and lost sites send theirs too")
+      caution: "follows the peak, not the mean, and includes the traffic of failed sites")
   }
 
   /// The caches above the edge and the origin, as the slice has them and, where that differs, as the platform has.
@@ -154,7 +155,7 @@ struct Delivery {
     edge: CacheCourse
   ) -> [ExplanationRow] {
     let caution =
-      "renditions that hardly anybody plays miss most, and which these are depends on the player; coalesced fetches"
+      "rarely played renditions miss most, and these depend on the player; coalesced fetches"
     let path = "egress x (1 - hit ratio)" + (slice.regionalHit == nil ? "" : " x (1 - regional hit ratio)")
     var rows: [ExplanationRow] = []
     let map = RegionalMap(scenario: scenario)
@@ -163,16 +164,16 @@ struct Delivery {
       rows.append(
         ExplanationRow(
           "regional_hit_ratio", "", hit,
-          "the same of a regional cache for what its sites miss"
+          "the same model for a regional cache, on the misses of its sites"
             + (share < 1 ? "; in the slice, with \(Int((share * 100).rounded())) % of its sites" : ""),
           source: .init("regional", "regional_byte_hit_ratio", per: .none), caution: caution))
     }
     rows.append(
       ExplanationRow(
         "origin_traffic", "Gbit/s", egress * slice.originShare / 1e9,
-        path + (slice.regionalHit != nil && share < 1 ? ", as the slice has it, over the kept share" : ""),
+        path + (slice.regionalHit != nil && share < 1 ? ", for the slice, divided by the kept share" : ""),
         source: .init("origin", "origin_gbps", per: .share),
-        caution: caution + "; a full link of the origin makes players ask for less"))
+        caution: caution + "; a full origin link makes players request less"))
     guard slice.regionalHit != nil, share < 1 else { return rows }
     var all = scenario
     all.scale.fraction = 1

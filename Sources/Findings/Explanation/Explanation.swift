@@ -96,9 +96,9 @@ struct Audience {
         "session_length", "s", meanS,
         "E[length] x (1 - resume_share / 2) x (complete + (1 - complete) x alpha / (alpha + beta))"),
       ExplanationRow(
-        "concurrency", "", inside, "arrivals of the last E[session] (Little: lambda x E[session] where it is steady)",
+        "concurrency", "", inside, "arrivals during the last E[session] (Little: lambda x E[session] in steady state)",
         source: .init("viewers", "concurrency_mean", per: .share),
-        caution: "sessions differ in length: after the start and after a peak they leave later than their mean"),
+        caution: "session lengths vary, so viewers leave later than the mean after the start and after a peak"),
     ]
   }
 }

@@ -11,7 +11,7 @@ struct InferenceLoad {
       rows.append(
         ExplanationRow(
           "choice_time", "s", choiceS, "sum over device classes and players of share x player.inference",
-          caution: "every request leaves so much later, the first of a session aside"))
+          caution: "delays every request except the first of a session"))
     }
     let edge = scenario.cdn.edge
     guard edge.forecastTime > .zero else { return }
@@ -20,11 +20,11 @@ struct InferenceLoad {
     rows += [
       ExplanationRow(
         "forecast_capacity", "1/s", 1 / edge.forecastTime.seconds,
-        "1 / cdn.edge.inference: titles that a core foretells"),
+        "1 / cdn.edge.inference: titles that one core can forecast"),
       ExplanationRow(
         "forecast_load", "", min(1, busy / edge.refillInterval), "titles x cdn.edge.inference / refill, of one core",
         source: .init("cdn", "forecast_load", per: .none),
-        caution: "a run that is no whole number of refills has more or fewer of them"),
+        caution: "the run may not last a whole number of refills"),
     ]
   }
 

@@ -47,7 +47,7 @@ struct IngestLoad {
     let stays = workers.preemptedAfter.seconds / (workers.preemptedAfter + workers.backAfter).seconds
     let there = Double(workers.count * workers.cores) * (1 - workers.preemptible * (1 - stays))
     let titlesCome =
-      "\(Int(titles.rounded())) titles: a Poisson number of unequal lengths, which differs from run to run"
+      "\(Int(titles.rounded())) titles: a Poisson count of unequal lengths, which varies between runs"
     rows = [
       ExplanationRow(
         "uploads", "1/h", uploads * 3_600,
@@ -56,16 +56,16 @@ struct IngestLoad {
         "upload_connections", "", uploads * transferS,
         "uploads x E[length] x source rate x (1 + cv^2) / link rate (Little), asynchronous",
         source: ExplanationRow.Source("ingest", "upload_slots_mean", per: .none),
-        caution: "failed parts and slow connections last longer; synchronous uploads stay until they are published"),
+        caution: "failed parts and slow connections take longer; synchronous uploads hold a slot until publication"),
       ExplanationRow(
         "encode_cores", "", cores,
         "media hours an hour, uploaded and inspected, x sum of cpu x sum of codec costs x (1 + stragglers x (slowdown - 1) + failure / 2)",
         source: .init("ingest", "busy_cores_mean", per: .none),
-        caution: titlesCome + "; the last ones are not done by the end"),
+        caution: titlesCome + "; the last tasks are unfinished at the end"),
       ExplanationRow(
-        "encode_load", "", cores / there, "encode cores / cores that are there, preempted ones left out",
+        "encode_load", "", cores / there, "encode cores / available cores, excluding preempted ones",
         source: .init("ingest", "worker_utilisation", per: .none),
-        caution: "above 1 the backlog grows; copies of late tasks fill idle workers; as encode_cores"),
+        caution: "above 1 the backlog grows; speculative tasks use idle workers; see encode_cores"),
     ]
   }
 }

@@ -13,10 +13,10 @@ struct LiveLoad {
     let egress = viewers * Self.meanRate(scenario, pattern)
     let links = (0..<scenario.cdn.edge.sites).reduce(0) { $0 + Double(scenario.edgeBitsPerSecond(ofSite: $1)) }
     rows = [
-      ExplanationRow("live_viewers", "", viewers, "sum of live[].audience.viewers, before anybody leaves"),
+      ExplanationRow("live_viewers", "", viewers, "sum of live[].audience.viewers, before drop-outs"),
       ExplanationRow(
-        "live_egress", "Gbit/s", egress / 1e9, "live viewers x (best rendition that device and access carry + audio)",
-        caution: "players take less where links are full"),
+        "live_egress", "Gbit/s", egress / 1e9, "live viewers x (highest rendition that device and access line support + audio)",
+        caution: "players choose lower bit rates on full links"),
       ExplanationRow("live_edge_use", "", egress / links, "live egress / all edge links"),
     ]
     let renditions = Double(pattern.videoBytes.count)
@@ -25,19 +25,19 @@ struct LiveLoad {
       rows += [
         ExplanationRow(
           "live_requests_\(name)", "1/s", Double(channel.audience.viewers) / channel.segment.seconds,
-          "its viewers / segment"),
+          "channel viewers / segment duration"),
         ExplanationRow(
-          "live_objects_\(name)", "1/s", renditions / channel.segment.seconds, "renditions / segment: new to all caches"
+          "live_objects_\(name)", "1/s", renditions / channel.segment.seconds, "renditions / segment duration: compulsory misses"
         ),
         ExplanationRow(
           "live_reserve_\(name)", "s", (channel.latency - channel.delay - channel.piece).seconds,
-          "latency - delay - \(delivery): the most that a player at its target has in the buffer"),
+          "latency - delay - \(delivery): the largest buffer of a player at its target latency"),
       ]
       guard let advertising = channel.advertising else { continue }
       rows.append(
         ExplanationRow(
           "break_objects_\(name)", "1/s", renditions * Double(advertising.films) / channel.segment.seconds,
-          "renditions x films / segment, in an advertising break"))
+          "renditions x films / segment duration, in an ad break"))
     }
   }
 

@@ -77,7 +77,7 @@ struct RunLoad {
         ExplanationRow(
           "run_events", "", sessions * Self.eventsAhead.session + sessionSeconds / 60 * Self.eventsAhead.minute,
           "sessions x 40 + minutes watched x 2, warm-up included", source: .init("engine", "events", per: .none),
-          caution: "links at their limit and slow accesses take more"),
+          caution: "full links and slow access lines need more"),
         ExplanationRow(
           "run_memory", "GB", memory,
           "segments stored / \(Int(rate)) x \(Int(ShadowReplay.bytesPerSample)) bytes + viewers x \(Int(sessionBytes)) bytes"
@@ -91,7 +91,7 @@ struct RunLoad {
         "run_events", "", events,
         "segments x (2 + misses x (1 + 2 or 3 a tier above)) + sessions x (timers + service calls), warm-up included",
         source: .init("engine", "events", per: .none),
-        caution: "slow starts, slow downloads, retries, the session cluster's own life and ingest come on top"),
+        caution: "slow start, slow downloads, retries, the session cluster and ingest add more"),
       ExplanationRow(
         "run_memory", "GB", memory,
         "segments stored x \(Int(Self.bytesPerSegment)) bytes + sessions x \(Int(sessionBytes)) bytes, in the slice",

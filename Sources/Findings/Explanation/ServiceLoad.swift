@@ -41,13 +41,13 @@ struct ServiceLoad {
         source: .init("viewers", "positions_sent_per_s", per: .share)),
       ExplanationRow(
         "gateway_calls", "1/s", calls, "2 x sessions (start, end) + resume writes",
-        source: .init("gateway", "requests_per_s", per: .toldShare), caution: "viewers who try again call more"),
+        source: .init("gateway", "requests_per_s", per: .toldShare), caution: "retries add calls"),
       ExplanationRow(
         "gateway_utilisation", "", gatewayLoad / Double(gateway.servers), "calls x service / servers",
         source: .init("gateway", "utilisation", per: .none), caution: "a slice keeps whole servers"),
       ExplanationRow(
         "account_reads", "1/s", starts, "sessions",
-        source: .init("relational", "requests_per_s", per: .toldShare), caution: "payments are transactions besides"),
+        source: .init("relational", "requests_per_s", per: .toldShare), caution: "payments are additional transactions"),
       ExplanationRow(
         "account_latency", "s", readS, "hit x cached + (1 - hit) x read + round trip, without waiting",
         source: .init("relational", "latency_mean_s", per: .none), caution: "the run includes payments"),
@@ -58,10 +58,10 @@ struct ServiceLoad {
         "search_latency", "s", queryS,
         "E[slowest of \(search.shards) shards] + merge + round trip, without waiting",
         source: .init("search", "latency_mean_s", per: .none),
-        caution: "failures are left out: while one shard is slow, every search is"),
+        caution: "excludes failures: one slow shard slows every search"),
       ExplanationRow(
         "history_calls", "1/s", historyWrites + starts + resumes,
-        "sessions (a row each) + resume writes + resumed sessions, these two unless the cluster keeps positions",
+        "sessions (a row each) + resume writes + resumed sessions; the last two only without a session cluster",
         source: .init("history", "requests_per_s", per: .toldShare)),
       ExplanationRow(
         "history_utilisation", "", (writeLoad + readLoad) / threads,
@@ -81,7 +81,7 @@ struct ServiceLoad {
         ExplanationRow(
           "gateway_latency", "s", (1 + wait) * gateway.service.mean.seconds,
           "service x (1 + Erlang C wait, corrected by (1 + cv^2) / 2)",
-          source: .init("gateway", "latency_mean_s", per: .none), caution: "a slice waits more, on fewer servers"))
+          source: .init("gateway", "latency_mean_s", per: .none), caution: "a slice has fewer servers, so it waits longer"))
     }
     self.rows = rows
   }

@@ -28,19 +28,19 @@ package struct ClusterMetrics: MetricGroup {
   package let commands = Measure<ClusterSpan>("cluster_commands", "commands", .line(.cluster, "{} commands")) {
     Double($0.totals.commands)
   }
-  package let writes = Measure<ClusterSpan>("cluster_writes", "commands that write") { Double($0.totals.writeCommands) }
+  package let writes = Measure<ClusterSpan>("cluster_writes", "write commands") { Double($0.totals.writeCommands) }
   package let writeShare = Measure<ClusterSpan>(
-    "cluster_write_share", "the share of commands that write", .line(.cluster, "{} of them writes")
+    "cluster_write_share", "share of write commands", .line(.cluster, "{} writes")
   ) { Double($0.totals.writeCommands) / Double($0.totals.commands) }
   package let failedCommands = Measure<ClusterSpan>(
     "cluster_failed_commands", "failed commands", better: .less, .comparison, .ranked(.failures),
-    .line(.cluster, "{} given up")
+    .line(.cluster, "{} failed")
   ) { Double($0.totals.failedCommands) }
   package let commandRate = Measure<ClusterSpan>(
-    "cluster_commands_per_s", "the rate of commands", unit: "1/s", in: .series, .chart(.clusterCommands, as: "all")
+    "cluster_commands_per_s", "command rate", unit: "1/s", in: .series, .chart(.clusterCommands, as: "all")
   ) { $0.perSecond($0.totals.commands) }
   package let failureRate = Measure<ClusterSpan>(
-    "cluster_failed_per_s", "the rate of failed commands", unit: "1/s", better: .less, in: .series,
+    "cluster_failed_per_s", "rate of failed commands", unit: "1/s", better: .less, in: .series,
     .chart(.clusterCommands, as: "failed")
   ) { $0.perSecond($0.totals.failedCommands) }
 
@@ -49,79 +49,79 @@ package struct ClusterMetrics: MetricGroup {
     .line(.redirections, "{} MOVED/s"), .chart(.redirections, as: "MOVED")
   ) { $0.perSecond($0.totals.clients.moved) }
   package let asked = Measure<ClusterSpan>(
-    "cluster_ask_per_s", "redirections of single commands", unit: "1/s", better: .less, in: [.summary, .series],
+    "cluster_ask_per_s", "ASK redirections", unit: "1/s", better: .less, in: [.summary, .series],
     .line(.redirections, "{} ASK/s"), .chart(.redirections, as: "ASK")
   ) { $0.perSecond($0.totals.clients.asked) }
   package let triedAgain = Measure<ClusterSpan>(
-    "cluster_tryagain_per_s", "commands that met half a moved slot", unit: "1/s", better: .less,
+    "cluster_tryagain_per_s", "TRYAGAIN replies, for a partly migrated slot", unit: "1/s", better: .less,
     in: [.summary, .series],
     .chart(.redirections, as: "TRYAGAIN")
   ) { $0.perSecond($0.totals.clients.triedAgain) }
   package let down = Measure<ClusterSpan>(
-    "cluster_down_per_s", "commands that met a cluster out of service", unit: "1/s", better: .less,
+    "cluster_down_per_s", "CLUSTERDOWN replies", unit: "1/s", better: .less,
     in: [.summary, .series],
     .chart(.redirections, as: "CLUSTERDOWN")
   ) { $0.perSecond($0.totals.clients.clusterDown) }
   package let unanswered = Measure<ClusterSpan>(
-    "cluster_unanswered_per_s", "attempts at a node that was silent", unit: "1/s", better: .less,
+    "cluster_unanswered_per_s", "attempts at an unresponsive node", unit: "1/s", better: .less,
     in: [.summary, .series],
     .chart(.redirections, as: "unanswered")
   ) { $0.perSecond($0.totals.clients.unanswered) }
   package let mapRefreshes = Measure<ClusterSpan>(
-    "cluster_map_refreshes_per_s", "slot maps that clients ask for", unit: "1/s", in: [.summary, .series],
+    "cluster_map_refreshes_per_s", "slot map refreshes by clients", unit: "1/s", in: [.summary, .series],
     .chart(.mapRefreshes)
   ) { $0.perSecond($0.totals.clients.refreshes) }
 
   package let readMedian = Measure<ClusterSpan>(
-    "cluster_read_p50_ms", "the median time to read", unit: "ms", better: .less
+    "cluster_read_p50_ms", "median read latency", unit: "ms", better: .less
   ) {
     $0.readLatencies.quantile(0.5) * 1e3
   }
   package let readLatest = Measure<ClusterSpan>(
-    "cluster_read_p99_ms", "the time to read of the slowest hundredth", unit: "ms", better: .less
+    "cluster_read_p99_ms", "p99 read latency", unit: "ms", better: .less
   ) { $0.readLatencies.quantile(0.99) * 1e3 }
   package let writeMedian = Measure<ClusterSpan>(
-    "cluster_write_p50_ms", "the median time to write", unit: "ms", better: .less
+    "cluster_write_p50_ms", "median write latency", unit: "ms", better: .less
   ) {
     $0.writeLatencies.quantile(0.5) * 1e3
   }
   package let writeLatest = Measure<ClusterSpan>(
-    "cluster_write_p99_ms", "the time to write of the slowest hundredth", unit: "ms", better: .less, .ranked(.writes),
-    .line(.cluster, "99 % written within {}")
+    "cluster_write_p99_ms", "p99 write latency", unit: "ms", better: .less, .ranked(.writes),
+    .line(.cluster, "p99 write latency {}")
   ) { $0.writeLatencies.quantile(0.99) * 1e3 }
   package let writeMaximum = Measure<ClusterSpan>(
-    "cluster_write_max_ms", "the longest time to write", unit: "ms", better: .less
+    "cluster_write_max_ms", "maximum write latency", unit: "ms", better: .less
   ) {
     $0.writeLatencies.quantile(1) * 1e3
   }
 
   package let nodeUse = Measure<ClusterSpan>(
-    "cluster_node_use", "the use of the busiest node of the session cluster", better: .less, in: .series,
+    "cluster_node_use", "utilisation of the busiest cluster node", better: .less, in: .series,
     .chart(.nodeUse)
   ) { $0.busiestNode.peak }
   package let nodePeakUse = Measure<ClusterSpan>(
-    "cluster_node_use_peak", "the greatest use of a node of the session cluster", better: .less,
+    "cluster_node_use_peak", "peak utilisation of a cluster node", better: .less,
     .use(of: "the busiest node of the session cluster")
   ) { $0.busiestNode.peak }
   package let nodeFullTime = Measure<ClusterSpan>(
-    "cluster_node_full_s", "the time with a node of the session cluster that could do no more", unit: "s",
+    "cluster_node_full_s", "time with a saturated cluster node", unit: "s",
     better: .less,
     .full("the busiest node of the session cluster")
   ) { $0.busiestNode.fullSeconds }
 
   package let unavailable = Measure<ClusterSpan>(
-    "cluster_unavailable_s", "the time without service of some slot", unit: "s", better: .less,
+    "cluster_unavailable_s", "time with at least one slot unavailable", unit: "s", better: .less,
     in: [.summary, .series], .comparison, .ranked(.unavailability),
-    .comparedOverTime, .line(.cluster, "{} not wholly available"), .chart(.unavailability)
+    .comparedOverTime, .line(.cluster, "partly unavailable for {}"), .chart(.unavailability)
   ) { $0.totals.unavailable.seconds }
   package let unavailableSlots = Measure<ClusterSpan>(
-    "cluster_unavailable_slot_s", "the time without service, weighed by the share of slots", unit: "s", better: .less
+    "cluster_unavailable_slot_s", "unavailable time, weighted by the share of slots", unit: "s", better: .less
   ) { $0.totals.unavailableSlots.seconds }
   package let acknowledgedWrites = Measure<ClusterSpan>("cluster_acknowledged_writes", "acknowledged writes") {
     Double($0.totals.writes.acknowledged)
   }
   package let unconfirmedWrites = Measure<ClusterSpan>(
-    "cluster_unconfirmed_writes", "writes that too few replicas confirmed", better: .less
+    "cluster_unconfirmed_writes", "writes acknowledged by too few replicas", better: .less
   ) { Double($0.totals.unconfirmedWrites) }
   package let lostWrites = Measure<ClusterSpan>(
     "cluster_lost_writes", "lost writes", better: .less, in: [.summary, .series], .comparison, .ranked(.losses),
@@ -129,22 +129,22 @@ package struct ClusterMetrics: MetricGroup {
   ) { Double($0.totals.writes.lost) }
 
   package let gossip = Measure<ClusterSpan>(
-    "cluster_gossip_bytes_per_s", "the traffic of the cluster bus", unit: "bytes/s", better: .less,
+    "cluster_gossip_bytes_per_s", "cluster bus traffic", unit: "bytes/s", better: .less,
     in: [.summary, .series],
     .chart(.gossip)
   ) { $0.perSecond($0.totals.busBytes) }
   package let gossipPerNode = Measure<ClusterSpan>(
-    "cluster_gossip_bytes_per_s_per_node", "gossip per node", unit: "bytes/s", better: .less, .comparison,
-    .line(.gossip, "{} a node")
+    "cluster_gossip_bytes_per_s_per_node", "gossip traffic per node", unit: "bytes/s", better: .less, .comparison,
+    .line(.gossip, "{} per node")
   ) { $0.perSecond($0.totals.busBytes) / Double($0.nodes) }
-  package let nodes = Measure<ClusterSpan>("cluster_nodes", "nodes of the cluster", .line(.gossip, "{} nodes")) {
+  package let nodes = Measure<ClusterSpan>("cluster_nodes", "cluster nodes", .line(.gossip, "{} nodes")) {
     Double($0.nodes)
   }
   package let elections = Measure<ClusterSpan>("cluster_elections", "failovers", .line(.gossip, "{} elections")) {
     Double($0.totals.elections)
   }
   package let movedSlots = Measure<ClusterSpan>(
-    "cluster_moved_slots", "slots that changed hands", in: [.summary, .series], .line(.gossip, "{} slots moved"),
+    "cluster_moved_slots", "migrated slots", in: [.summary, .series], .line(.gossip, "{} slots migrated"),
     .chart(.movedSlots)
   ) { Double($0.totals.movedSlots) }
 }
@@ -153,7 +153,7 @@ package struct ClusterMetrics: MetricGroup {
 package struct NodeMetrics: MetricGroup {
   package typealias Subject = Int
 
-  package let slots = Measure<Int>("cluster_slots", "slots that a node serves", in: .eachSeries, .chart(.slots)) {
+  package let slots = Measure<Int>("cluster_slots", "slots served by a node", in: .eachSeries, .chart(.slots)) {
     Double($0)
   }
 }

@@ -29,54 +29,54 @@ package struct DeliveryBill: Sendable {
 package struct CostMetrics: MetricGroup {
   package typealias Subject = DeliveryBill
 
-  package let hours = Measure<DeliveryBill>("cost_hours", "the time that costs are for", unit: "h") { $0.hours }
+  package let hours = Measure<DeliveryBill>("cost_hours", "period that the costs cover", unit: "h") { $0.hours }
   package let egress = Measure<DeliveryBill>(
-    "cost_egress", "the cost of bytes to viewers", unit: "$", better: .less, .chart(.cost)
+    "cost_egress", "egress cost", unit: "$", better: .less, .chart(.cost)
   ) { $0.cost.egress }
   package let midgress = Measure<DeliveryBill>(
-    "cost_midgress", "the cost of bytes between tiers", unit: "$", better: .less, .chart(.cost)
+    "cost_midgress", "midgress cost, between tiers", unit: "$", better: .less, .chart(.cost)
   ) { $0.cost.midgress }
   package let fill = Measure<DeliveryBill>(
-    "cost_fill", "the cost of placing files", unit: "$", better: .less, .chart(.cost)
+    "cost_fill", "fill cost of pre-positioned files", unit: "$", better: .less, .chart(.cost)
   ) {
     $0.cost.fill
   }
   package let storage = Measure<DeliveryBill>(
-    "cost_storage", "the cost of disks", unit: "$", better: .less, .chart(.cost)
+    "cost_storage", "storage cost", unit: "$", better: .less, .chart(.cost)
   ) {
     $0.cost.storage
   }
   package let diskWrites = Measure<DeliveryBill>(
-    "cost_disk_writes", "the wear of disks", unit: "$", better: .less, .chart(.cost)
+    "cost_disk_writes", "cost of disk wear", unit: "$", better: .less, .chart(.cost)
   ) {
     $0.cost.diskWrites
   }
   package let transit = Measure<DeliveryBill>(
-    "cost_transit", "the cost of links that sites share", unit: "$", better: .less, .chart(.cost),
+    "cost_transit", "cost of shared links", unit: "$", better: .less, .chart(.cost),
     when: { $0.transit != nil }
   ) { $0.transit ?? 0 }
   package let overflow = Measure<DeliveryBill>(
-    "cost_overflow", "the cost of other providers", unit: "$", better: .less, .comparison, .chart(.cost),
+    "cost_overflow", "cost of third-party CDNs", unit: "$", better: .less, .comparison, .chart(.cost),
     when: { $0.others != nil }
   ) { $0.others ?? 0 }
   package let total = Measure<DeliveryBill>(
-    "cost_total", "the cost of the delivery", unit: "$", better: .less, .comparison, .ranked(.cost),
+    "cost_total", "total delivery cost", unit: "$", better: .less, .comparison, .ranked(.cost),
     .tile("cost of {period}")
   ) { $0.total }
   package let perViewerHour = Measure<DeliveryBill>(
-    "cost_per_viewer_hour", "the cost of a viewer's hour", unit: "$", better: .less, .comparison,
-    .tile("cost of an hour watched")
+    "cost_per_viewer_hour", "cost per viewer-hour", unit: "$", better: .less, .comparison,
+    .tile("cost per viewer-hour")
   ) { $0.volume.deliveredHours > 0 ? $0.total / $0.volume.deliveredHours : .nan }
   package let originOffload = Measure<DeliveryBill>(
-    "origin_offload", "the share of the traffic that the origin was spared", better: .more
+    "origin_offload", "origin offload: share of the traffic not served by the origin", better: .more
   ) { $0.volume.mediaBytes > 0 ? $0.volume.originOffload : .nan }
   package let midgressBytes = Measure<DeliveryBill>(
-    "midgress_bytes", "bytes between tiers", unit: "bytes", better: .less
+    "midgress_bytes", "midgress traffic, between tiers", unit: "bytes", better: .less
   ) {
     Double($0.volume.midgressBytes)
   }
   package let diskWrittenBytes = Measure<DeliveryBill>(
-    "disk_written_bytes", "bytes written to disks", unit: "bytes", better: .less
+    "disk_written_bytes", "bytes written to disk", unit: "bytes", better: .less
   ) {
     Double($0.volume.diskWriteBytes)
   }

@@ -5,90 +5,90 @@ import SimEngine
 package struct EdgeMetrics: MetricGroup {
   package typealias Subject = SiteSpan
 
-  package let requests = Measure<SiteSpan>("requests", "requests to the edge") { Double($0.totals.requests) }
+  package let requests = Measure<SiteSpan>("requests", "edge requests") { Double($0.totals.requests) }
   package let hitRatio = Measure<SiteSpan>(
-    "hit_ratio", "the edge hit ratio", better: .more, in: [.summary, .series, .eachSummary], .comparison,
+    "hit_ratio", "edge hit ratio", better: .more, in: [.summary, .series, .eachSummary], .comparison,
     .line(.edgeHits, "{} of requests"), .chart(.hitRatio, as: "edge, requests")
   ) { Double($0.totals.hits) / Double($0.totals.hits + $0.totals.misses) }
   package let byteHitRatio = Measure<SiteSpan>(
-    "byte_hit_ratio", "the edge byte hit ratio", better: .more, in: [.summary, .series, .eachSummary, .eachSeries],
+    "byte_hit_ratio", "edge byte hit ratio", better: .more, in: [.summary, .series, .eachSummary, .eachSeries],
     .comparison,
-    .comparedOverTime, .precision, .line(.edgeHits, "{} of bytes"), .tile("of bytes from the edge"),
+    .comparedOverTime, .precision, .line(.edgeHits, "{} of bytes"), .tile("edge byte hit ratio"),
     .chart(.hitRatio, as: "edge, bytes")
   ) { Double($0.totals.hitBytes) / Double($0.totals.requestedBytes) }
-  package let coalesced = Measure<SiteSpan>("coalesced", "requests that joined a fetch under way") {
+  package let coalesced = Measure<SiteSpan>("coalesced", "coalesced requests") {
     Double($0.totals.coalesced)
   }
   package let firstByteMedian = Measure<SiteSpan>(
-    "first_byte_p50_s", "the median time to the first byte of a segment", unit: "s", better: .less
+    "first_byte_p50_s", "median time to first byte (TTFB) of a segment", unit: "s", better: .less
   ) { $0.firstByteTimes.quantile(0.5) }
   package let firstByteLate = Measure<SiteSpan>(
-    "first_byte_p95_s", "the time to the first byte of the slowest twentieth", unit: "s", better: .less
+    "first_byte_p95_s", "p95 time to first byte (TTFB)", unit: "s", better: .less
   ) { $0.firstByteTimes.quantile(0.95) }
   package let firstByteLatest = Measure<SiteSpan>(
-    "first_byte_p99_s", "the time to the first byte of the slowest hundredth", unit: "s", better: .less
+    "first_byte_p99_s", "p99 time to first byte (TTFB)", unit: "s", better: .less
   ) { $0.firstByteTimes.quantile(0.99) }
   package let serverImbalance = Measure<SiteSpan>(
-    "server_imbalance", "the load of the busiest server over the mean of its site", better: .less,
+    "server_imbalance", "load of the busiest server relative to its site's mean", better: .less,
     when: { $0.serverImbalance > 1 }
   ) { $0.serverImbalance }
   package let memoryHitRatio = Measure<SiteSpan>(
-    "memory_hit_ratio", "the share of the requests served from memory", better: .more,
+    "memory_hit_ratio", "share of requests served from memory", better: .more,
     when: { $0.totals.memoryHits > 0 }
   ) { Double($0.totals.memoryHits) / Double($0.totals.requests) }
   package let fillBytes = Measure<SiteSpan>(
-    "fill_bytes", "bytes placed ahead of demand", unit: "bytes", when: { $0.totals.fillBytes > 0 }
+    "fill_bytes", "bytes pre-positioned", unit: "bytes", when: { $0.totals.fillBytes > 0 }
   ) { Double($0.totals.fillBytes) }
   package let missedFillBytes = Measure<SiteSpan>(
-    "fill_missed_bytes", "bytes that were to be placed and had no time", unit: "bytes", better: .less,
+    "fill_missed_bytes", "bytes not pre-positioned for lack of time", unit: "bytes", better: .less,
     when: { $0.totals.fillBytes > 0 }
   ) { Double($0.totals.fillMissedBytes) }
   package let forecastRate = Measure<SiteSpan>(
-    "forecasts_per_s", "the rate of titles foretold for placement", unit: "1/s", when: { $0.totals.forecastNs > 0 }
+    "forecasts_per_s", "rate of popularity forecasts", unit: "1/s", when: { $0.totals.forecastNs > 0 }
   ) { Double($0.totals.forecasts) / $0.seconds }
   package let forecastLoad = Measure<SiteSpan>(
-    "forecast_load", "the share of a core that forecasts take", better: .less, in: [.summary, .eachSummary],
-    .line(.forecasts, "{} of a core at {where}"), .use(of: "the core that foretells for {where}"),
+    "forecast_load", "share of a core used for forecasts", better: .less, in: [.summary, .eachSummary],
+    .line(.forecasts, "{} of a core at {where}"), .use(of: "the forecasting core of {where}"),
     when: { $0.totals.forecastNs > 0 }
   ) { $0.core.peak }
   package let forecastFullTime = Measure<SiteSpan>(
-    "forecast_full_s", "the time with a core full of forecasts", unit: "s", better: .less,
-    in: [.summary, .eachSummary], .full("the core{s} that foretell for {where}"), when: { $0.totals.forecastNs > 0 }
+    "forecast_full_s", "time with a saturated forecasting core", unit: "s", better: .less,
+    in: [.summary, .eachSummary], .full("the forecasting core{s} of {where}"), when: { $0.totals.forecastNs > 0 }
   ) { $0.core.fullSeconds }
   package let prefetchedBytes = Measure<SiteSpan>(
-    "prefetched_bytes", "bytes fetched before they were asked for", unit: "bytes",
+    "prefetched_bytes", "prefetched bytes", unit: "bytes",
     when: { $0.totals.prefetchedBytes > 0 }
   ) { Double($0.totals.prefetchedBytes) }
   package let prefetchUsedBytes = Measure<SiteSpan>(
-    "prefetch_used_bytes", "prefetched bytes that were asked for in time", unit: "bytes", better: .more,
+    "prefetch_used_bytes", "prefetched bytes that were used", unit: "bytes", better: .more,
     when: { $0.totals.prefetchedBytes > 0 }
   ) { Double($0.totals.prefetchUsedBytes) }
   package let prefetchWastedBytes = Measure<SiteSpan>(
-    "prefetch_wasted_bytes", "prefetched bytes that were dropped unused", unit: "bytes", better: .less,
+    "prefetch_wasted_bytes", "prefetched bytes evicted unused", unit: "bytes", better: .less,
     when: { $0.totals.prefetchedBytes > 0 }
   ) { Double($0.totals.prefetchWastedBytes) }
   package let confirmations = Measure<SiteSpan>(
-    "confirmations", "questions whether a stored segment has changed", when: { $0.totals.confirmations > 0 }
+    "confirmations", "revalidations (conditional requests)", when: { $0.totals.confirmations > 0 }
   ) { Double($0.totals.confirmations) }
   package let brokenDownloads = Measure<SiteSpan>(
-    "broken_downloads", "downloads that broke off with their server", better: .less,
+    "broken_downloads", "downloads aborted by a server failure", better: .less,
     when: { $0.totals.brokenDownloads > 0 }
   ) { Double($0.totals.brokenDownloads) }
   package let edgeBytes = Measure<SiteSpan>("edge_bytes", "edge traffic", unit: "bytes") {
     Double($0.totals.carriedBytes)
   }
   package let fetchedTraffic = Measure<SiteSpan>(
-    "fetched_gbps", "the rate at which the edge fetches", unit: "Gbit/s", better: .less,
+    "fetched_gbps", "upstream fetch rate of the edge", unit: "Gbit/s", better: .less,
     in: [.summary, .eachSummary, .eachSeries]
   ) { Double($0.totals.fetchedBytes) * 8e-9 / $0.seconds }
   package let takenOver = Measure<SiteSpan>(
-    "viewers_taken_over", "viewers whom another site than their own served", in: [.summary, .eachSummary],
-    .line(.steering, "{} viewers went to another site than their own, most of them to {where}"),
+    "viewers_taken_over", "viewers steered in from another site", in: [.summary, .eachSummary],
+    .line(.steering, "{} viewers were steered to another site, most to {where}"),
     when: { $0.totals.steeredHere > 0 }
   ) { Double($0.totals.steeredHere) }
-  package let evictions = Measure<SiteSpan>("evictions", "objects evicted at the edge") { Double($0.totals.evictions) }
+  package let evictions = Measure<SiteSpan>("evictions", "edge evictions") { Double($0.totals.evictions) }
   package let requestRate = Measure<SiteSpan>(
-    "requests_per_s", "the rate of requests to the edge", unit: "1/s", in: .series, .chart(.requests, as: "requests")
+    "requests_per_s", "edge request rate", unit: "1/s", in: .series, .chart(.requests, as: "requests")
   ) { Double($0.totals.requests) / $0.seconds }
 }
 
@@ -97,17 +97,17 @@ package struct OutageMetrics: MetricGroup {
   package typealias Subject = SiteSpan
 
   package let steeredSessions = Measure<SiteSpan>(
-    "steered_sessions", "sessions steered away from a lost site", better: .less
+    "steered_sessions", "sessions steered away from a failed site", better: .less
   ) {
     Double($0.totals.steeredAway)
   }
   package let unansweredRequests = Measure<SiteSpan>(
-    "unanswered_requests", "requests that no site answered", better: .less
+    "unanswered_requests", "unanswered requests", better: .less
   ) {
     Double($0.totals.unanswered)
   }
   package let bypassedFetches = Measure<SiteSpan>(
-    "bypassed_fetches", "fetches past a lost regional cache", better: .less
+    "bypassed_fetches", "fetches that bypassed a failed regional cache", better: .less
   ) {
     Double($0.totals.bypasses)
   }
@@ -118,7 +118,7 @@ package struct CodecMetrics: MetricGroup {
   package typealias Subject = Int64
 
   package let requestedBytes = Measure<Int64>(
-    "requested_bytes", "bytes asked for", unit: "bytes", in: .eachSummary, .chart(.codecBytes)
+    "requested_bytes", "requested bytes", unit: "bytes", in: .eachSummary, .chart(.codecBytes)
   ) { Double($0) }
 }
 
@@ -127,21 +127,21 @@ package struct EdgeLinkMetrics: MetricGroup {
   package typealias Subject = SiteSpan
 
   package let traffic = Measure<SiteSpan>(
-    "edge_gbps", "the rate of the edge", unit: "Gbit/s", in: [.summary, .series, .eachSummary, .eachSeries],
+    "edge_gbps", "edge egress rate", unit: "Gbit/s", in: [.summary, .series, .eachSummary, .eachSeries],
     .chart(.edgeTraffic, as: "edge")
   ) { Double($0.totals.carriedBytes) * 8e-9 / $0.seconds }
   package let use = Measure<SiteSpan>(
-    "edge_utilisation", "the use of the edge links", in: [.summary, .series, .eachSummary, .eachSeries],
-    .comparedOverTime, .line(.edgeLinks, "{} used on average"), .chart(.utilisation, as: "all edge links"),
+    "edge_utilisation", "edge link utilisation", in: [.summary, .series, .eachSummary, .eachSeries],
+    .comparedOverTime, .line(.edgeLinks, "{} mean utilisation"), .chart(.utilisation, as: "all edge links"),
     .chart(.edgeUtilisation)
   ) { $0.totals.linkUse }
   package let peakUse = Measure<SiteSpan>(
-    "edge_utilisation_peak", "the use of the fullest edge link", better: .less, in: [.summary, .eachSummary],
-    .line(.edgeLinks, "{} at {where} in its busiest window"), .tile("of the edge link of {where}, busiest window"),
+    "edge_utilisation_peak", "peak utilisation of the busiest edge link", better: .less, in: [.summary, .eachSummary],
+    .line(.edgeLinks, "peak {} at {where}"), .tile("peak edge link utilisation, at {where}"),
     .use(of: "the edge link of {where}")
   ) { $0.link.peak }
   package let fullTime = Measure<SiteSpan>(
-    "edge_full_s", "the time with a full edge link", unit: "s", better: .less, in: [.summary, .eachSummary],
+    "edge_full_s", "time with a full edge link", unit: "s", better: .less, in: [.summary, .eachSummary],
     .full("the edge link{s} of {where}")
   ) { $0.link.fullSeconds }
 }
@@ -170,9 +170,9 @@ package struct OriginMetrics: MetricGroup {
   package typealias Subject = OriginSpan
 
   package let failures = Measure<OriginSpan>(
-    "origin_failures", "requests that failed at the origin", better: .less, when: { $0.hasOutages }
+    "origin_failures", "failed origin requests", better: .less, when: { $0.hasOutages }
   ) { Double($0.totals.failures) }
-  package let requests = Measure<OriginSpan>("origin_requests", "requests to the origin", better: .less) {
+  package let requests = Measure<OriginSpan>("origin_requests", "origin requests", better: .less) {
     Double($0.totals.sent)
   }
   package let bytes = Measure<OriginSpan>(
@@ -181,13 +181,13 @@ package struct OriginMetrics: MetricGroup {
     Double($0.totals.sentBytes)
   }
   package let traffic = Measure<OriginSpan>(
-    "origin_gbps", "the origin's mean rate", unit: "Gbit/s", better: .less, in: [.summary, .series], .comparedOverTime,
-    .line(.origin, "{} on average"), .chart(.originTraffic, as: "origin")
+    "origin_gbps", "mean origin egress rate", unit: "Gbit/s", better: .less, in: [.summary, .series], .comparedOverTime,
+    .line(.origin, "mean {}"), .chart(.originTraffic, as: "origin")
   ) { $0.gbps }
   package let peakTraffic = Measure<OriginSpan>(
-    "origin_peak_gbps", "the origin's peak rate", unit: "Gbit/s", better: .less, .comparison,
-    .line(.origin, "{} at its peak"),
-    .tile("from the origin, at most")
+    "origin_peak_gbps", "peak origin egress rate", unit: "Gbit/s", better: .less, .comparison,
+    .line(.origin, "peak {}"),
+    .tile("peak origin traffic")
   ) { $0.peakGbps }
 }
 
@@ -196,16 +196,16 @@ package struct OriginLinkMetrics: MetricGroup {
   package typealias Subject = OriginSpan
 
   package let use = Measure<OriginSpan>(
-    "origin_utilisation", "the use of the origin's link", better: .less, in: [.summary, .series],
+    "origin_utilisation", "origin link utilisation", better: .less, in: [.summary, .series],
     .chart(.utilisation, as: "origin link")
   ) { $0.totals.linkUse }
   package let peakUse = Measure<OriginSpan>(
-    "origin_utilisation_peak", "the greatest use of the origin's link", better: .less, .line(.origin, "{} of its link"),
-    .use(of: "the link of the origin")
+    "origin_utilisation_peak", "peak origin link utilisation", better: .less, .line(.origin, "{} of its link"),
+    .use(of: "the origin link")
   ) { $0.link.peak }
   package let fullTime = Measure<OriginSpan>(
-    "origin_full_s", "the time with a full link of the origin", unit: "s", better: .less,
-    .full("the link of the origin")
+    "origin_full_s", "time with a full origin link", unit: "s", better: .less,
+    .full("the origin link")
   ) { $0.link.fullSeconds }
 }
 
@@ -226,43 +226,43 @@ package struct TierSpan: Sendable {
 package struct TierMetrics: MetricGroup {
   package typealias Subject = TierSpan
 
-  package let requests = Measure<TierSpan>("{component}_requests", "requests to the {component} tier") {
+  package let requests = Measure<TierSpan>("{component}_requests", "{component} requests") {
     Double($0.totals.requests(hits: false))
   }
   package let hitRatio = Measure<TierSpan>(
-    "{component}_hit_ratio", "the {component} hit ratio", better: .more, in: [.summary, .series, .eachSummary],
+    "{component}_hit_ratio", "{component} hit ratio", better: .more, in: [.summary, .series, .eachSummary],
     .chart(.hitRatio, as: "{component}, requests")
   ) { Double($0.totals.requests(hits: true)) / Double($0.totals.requests(hits: false)) }
   package let byteHitRatio = Measure<TierSpan>(
-    "{component}_byte_hit_ratio", "the {component} byte hit ratio", better: .more,
+    "{component}_byte_hit_ratio", "{component} byte hit ratio", better: .more,
     in: [.summary, .series, .eachSummary],
     .chart(.hitRatio, as: "{component}, bytes")
   ) { Double($0.totals.bytes(hits: true)) / Double($0.totals.bytes(hits: false)) }
   package let refusals = Measure<TierSpan>(
-    "{component}_refusals", "requests that the {component} tier refused", better: .less,
+    "{component}_refusals", "requests refused by the {component} tier", better: .less,
     when: { $0.totals.refusals > 0 }
   ) { Double($0.totals.refusals) }
   package let coalesced = Measure<TierSpan>(
-    "{component}_coalesced", "requests that joined a fetch of the {component} tier"
+    "{component}_coalesced", "coalesced {component} requests"
   ) { Double($0.totals.coalesced) }
   package let bytes = Measure<TierSpan>("{component}_bytes", "{component} traffic", unit: "bytes") {
     Double($0.totals.sentBytes)
   }
   package let traffic = Measure<TierSpan>(
-    "{component}_gbps", "the rate of the {component} tier", unit: "Gbit/s", in: [.summary, .series],
+    "{component}_gbps", "{component} egress rate", unit: "Gbit/s", in: [.summary, .series],
     .chart(.originTraffic, as: "{component}")
   ) { Double($0.totals.carriedBytes) * 8e-9 / $0.seconds }
   package let use = Measure<TierSpan>(
-    "{component}_utilisation", "the use of the {component} links", in: [.summary, .series],
+    "{component}_utilisation", "{component} link utilisation", in: [.summary, .series],
     .chart(.utilisation, as: "{component} links")
   ) { $0.totals.linkUse }
   package let peakUse = Measure<TierSpan>(
-    "{component}_utilisation_peak", "the use of the fullest {component} link", better: .less,
+    "{component}_utilisation_peak", "peak utilisation of the busiest {component} link", better: .less,
     in: [.summary, .eachSummary],
     .use(of: "the link of {where}")
   ) { $0.link.peak }
   package let fullTime = Measure<TierSpan>(
-    "{component}_full_s", "the time with a full {component} link", unit: "s", better: .less,
+    "{component}_full_s", "time with a full {component} link", unit: "s", better: .less,
     in: [.summary, .eachSummary],
     .full("the link{s} of {where}")
   ) { $0.link.fullSeconds }
@@ -270,6 +270,6 @@ package struct TierMetrics: MetricGroup {
     "{component}_disk_written_bytes", "bytes written to {component} disks", unit: "bytes", better: .less
   ) { Double($0.totals.diskWrittenBytes) }
   package let requestRate = Measure<TierSpan>(
-    "{component}_requests_per_s", "the rate of requests to the {component} tier", unit: "1/s", in: .series
+    "{component}_requests_per_s", "{component} request rate", unit: "1/s", in: .series
   ) { Double($0.totals.requests(hits: false)) / $0.seconds }
 }

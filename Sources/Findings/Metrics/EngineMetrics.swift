@@ -48,56 +48,56 @@ package struct EngineMetrics: MetricGroup {
   package typealias Subject = RunExtent
 
   package let events = Measure<RunExtent>("events", "events") { Double($0.events) }
-  package let sites = Measure<RunExtent>("simulated_sites", "edge sites simulated", when: { $0.sites != nil }) {
+  package let sites = Measure<RunExtent>("simulated_sites", "simulated edge sites", when: { $0.sites != nil }) {
     Double($0.sites ?? 0)
   }
-  package let keptShare = Measure<RunExtent>("kept_share", "the share of the platform that is simulated") {
+  package let keptShare = Measure<RunExtent>("kept_share", "simulated share of the platform") {
     $0.keptShare
   }
   package let repeatedShare = Measure<RunExtent>(
-    "repeated_share", "the share of site-minutes that ran exactly",
+    "repeated_share", "share of site-minutes that ran in exact mode",
     .line(.fidelity, "fast; {} of site-minutes ran exactly"),
     when: { $0.ahead != nil }
   ) { $0.ahead.map { $0.minutes > 0 ? $0.exactMinutes / $0.minutes : 0 } ?? 0 }
   package let exactMinutes = Measure<RunExtent>(
-    "exact_minutes", "the site-minutes that ran exactly", when: { $0.ahead != nil }
+    "exact_minutes", "site-minutes that ran in exact mode", when: { $0.ahead != nil }
   ) { $0.ahead?.exactMinutes ?? 0 }
   package let turnsFrom = Measure<RunExtent>(
-    "turns_from_s", "when an upstream link was first full, so that all sites and tiers ran exactly", unit: "s",
+    "turns_from_s", "time at which a full upstream link first put all sites in exact mode", unit: "s",
     .line(.fidelity, "all sites ran exactly while an upstream link was full, first {} after the start"),
     when: { $0.ahead?.run.exactFrom != nil }
   ) { $0.ahead?.run.exactFrom?.sinceStart.seconds ?? 0 }
   package let toldSites = Measure<RunExtent>(
-    "told_sites", "the sites at which the back end is sampled", .line(.fidelity, "back end sampled at {} sites"),
+    "told_sites", "sites at which the back end is sampled", .line(.fidelity, "back end sampled at {} sites"),
     when: { $0.ahead != nil }
   ) { Double($0.ahead?.sampledSites ?? 0) }
   package let hastyEvictions = Measure<RunExtent>(
-    "hasty_evictions", "the share of the requests predicted as hits whose segment was evicted within the window",
+    "hasty_evictions", "share of requests predicted as hits whose segment was evicted within the window",
     .line(.fidelity, "{} of the requests were mispredicted as hits (check with --exact)"),
     when: { ($0.ahead?.run.evictedShare ?? 0) > Self.noticedShare }
   ) { $0.ahead?.run.evictedShare ?? 0 }
   package let fullLinkFoundAt = Measure<RunExtent>(
-    "full_link_found_s", "when an upstream link was found full, and the run restarted in exact mode", unit: "s",
+    "full_link_found_s", "time of a restart in exact mode, caused by a full upstream link", unit: "s",
     .line(.fidelity, "exact, because an upstream link was full {} after the start"),
     when: { if case .fullLink? = $0.beganAgain?.because { true } else { false } }
   ) { $0.beganAgain?.at.sinceStart.seconds ?? 0 }
   package let restlessCacheFoundAt = Measure<RunExtent>(
-    "restless_cache_found_s", "when a cache was found to turn over within minutes, and the run restarted in exact mode",
+    "restless_cache_found_s", "time of a restart in exact mode, caused by a cache that turns over within minutes",
     unit: "s", .line(.fidelity, "exact, because a cache turned over within minutes, found {} after the start"),
     when: { $0.beganAgain?.because == .restlessCache }
   ) { $0.beganAgain?.at.sinceStart.seconds ?? 0 }
   package let waitingFetchesFoundAt = Measure<RunExtent>(
-    "waiting_fetches_found_s", "when too many waits for fetches were mispredicted, and the run restarted in exact mode",
-    unit: "s", .line(.fidelity, "exact, because many requests waited for others' fetches, found {} after the start"),
+    "waiting_fetches_found_s", "time of a restart in exact mode, caused by mispredicted waits for coalesced fetches",
+    unit: "s", .line(.fidelity, "exact, because many requests were coalesced, found {} after the start"),
     when: { $0.beganAgain?.because == .waitingFetches }
   ) { $0.beganAgain?.at.sinceStart.seconds ?? 0 }
   package let failingServicesFoundAt = Measure<RunExtent>(
-    "failing_services_found_s", "when the services failed too many requests, and the run restarted in exact mode",
+    "failing_services_found_s", "time of a restart in exact mode, caused by failing services",
     unit: "s", .line(.fidelity, "exact, because the services failed many requests, found {} after the start"),
     when: { $0.beganAgain?.because == .failingServices }
   ) { $0.beganAgain?.at.sinceStart.seconds ?? 0 }
   package let misjudgedShare = Measure<RunExtent>(
-    "misjudged_share", "the share of the requests whose wait for a fetch was mispredicted",
+    "misjudged_share", "share of requests whose wait for a fetch was mispredicted",
     .line(.fidelity, "the waits of {} of the requests were mispredicted (check with --exact)"),
     when: { ($0.ahead?.run.waitingShare ?? 0) > World.unnoticedShare }
   ) { $0.ahead?.run.waitingShare ?? 0 }
@@ -105,12 +105,12 @@ package struct EngineMetrics: MetricGroup {
     "kept_exact", "whether a setting kept the run in exact mode", when: { $0.isKeptExact }
   ) { _ in 1 }
   package let sampleRate = Measure<RunExtent>(
-    "sample_rate", "the sampling rate: caches see one in so many segments",
+    "sample_rate", "cache sampling rate: caches see one in this many segments",
     .line(.sampling, "caches see 1 in {} segments"), when: { $0.ahead != nil }
   ) { Double($0.ahead?.run.sampling.rate ?? 1) }
   package let samplingError = Measure<RunExtent>(
     "sampling_error_share",
-    "the 95 % half-width of the edge byte hit ratio that is due to sampling, as a share of the bytes",
+    "sampling error of the edge byte hit ratio: 95 % half-width, as a share of the bytes",
     .line(.sampling, "error of the edge byte hit ratio within {} of the bytes"),
     when: { ($0.ahead?.run.sampling.rate ?? 1) > 1 }
   ) { $0.ahead?.run.sampling.byteHitRatioError ?? 0 }
@@ -119,7 +119,7 @@ package struct EngineMetrics: MetricGroup {
     .line(.sampling, "load_factor is ignored in fast mode"), when: { $0.ahead?.ignoresLoadFactor == true }
   ) { _ in 1 }
   package let unscalablePolicy = Measure<RunExtent>(
-    "unscalable_policy", "the tiers whose cache policy does not scale at this sampling rate",
+    "unscalable_policy", "tiers whose cache policy does not scale at this sampling rate",
     .line(.warning, Self.unscalableWarning), when: { $0.ahead?.run.sampling.unscalableTiers.isEmpty == false }
   ) { Double($0.ahead?.run.sampling.unscalableTiers.count ?? 0) }
   package let shadow = Measure<RunExtent>(

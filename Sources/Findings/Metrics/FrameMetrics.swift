@@ -6,21 +6,21 @@ import SimEngine
 package struct FrameMetrics: MetricGroup {
   package typealias Subject = [FrameRecord]
 
-  package let sessions = Measure<[FrameRecord]>("frame_sessions", "sessions played frame by frame") {
+  package let sessions = Measure<[FrameRecord]>("frame_sessions", "sessions replayed at frame level") {
     Double($0.count)
   }
-  package let demuxed = Measure<[FrameRecord]>("frames_demuxed", "frames of these sessions") {
+  package let demuxed = Measure<[FrameRecord]>("frames_demuxed", "frames demuxed in these sessions") {
     Double($0.reduce(0) { $0 + $1.video.demuxed })
   }
   package let dropRatio = Measure<[FrameRecord]>(
-    "frame_drop_ratio", "the share of the frames that were never shown", better: .less, in: [.summary, .devices],
+    "frame_drop_ratio", "share of dropped frames", better: .less, in: [.summary, .devices],
     .chart(.frameDrops)
   ) { records in
     let dropped = records.reduce(0) { $0 + $1.video.droppedLate + $1.video.droppedBeforeDecode }
     return Double(dropped) / Double(records.reduce(0) { $0 + $1.video.demuxed })
   }
   package let firstFrameExtra = Measure<[FrameRecord]>(
-    "first_frame_extra_ms", "the time from enough data to the first frame", unit: "ms", better: .less,
+    "first_frame_extra_ms", "decoder delay from buffered data to the first frame", unit: "ms", better: .less,
     in: [.summary, .devices],
     .chart(.firstFrame)
   ) { records in

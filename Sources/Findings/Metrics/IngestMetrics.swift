@@ -26,7 +26,7 @@ package struct IngestMetrics: MetricGroup {
   package typealias Subject = IngestSpan
 
   /// Unlike the sites, ingest is never a slice; who scales results up by the kept share must leave these alone.
-  package let simulatedShare = Measure<IngestSpan>("simulated_share", "the share of ingest that is simulated") { _ in 1
+  package let simulatedShare = Measure<IngestSpan>("simulated_share", "simulated share of ingest") { _ in 1
   }
   package let uploads = Measure<IngestSpan>("uploads", "uploads") { Double($0.totals.arrived) }
   package let published = Measure<IngestSpan>(
@@ -34,33 +34,33 @@ package struct IngestMetrics: MetricGroup {
     .line(.ingest, "{} titles published"), .chart(.published)
   ) { Double($0.totals.published) }
   package let failed = Measure<IngestSpan>(
-    "titles_failed", "titles that are never published", better: .less, .comparison, .line(.ingest, "{} failed")
+    "titles_failed", "failed titles", better: .less, .comparison, .line(.ingest, "{} failed")
   ) { Double($0.totals.failed.reduce(0, +)) }
-  package let inProgressEnd = Measure<IngestSpan>("titles_in_progress_end", "titles under way at the end") {
+  package let inProgressEnd = Measure<IngestSpan>("titles_in_progress_end", "titles in progress at the end") {
     Double($0.last.titlesInProgress)
   }
-  package let inProgressMean = Measure<IngestSpan>("titles_in_progress_mean", "titles under way, on average") {
+  package let inProgressMean = Measure<IngestSpan>("titles_in_progress_mean", "mean titles in progress") {
     Double($0.totals.titleNs) * 1e-9 / $0.seconds
   }
   package let turnedAway = Measure<IngestSpan>(
-    "uploads_turned_away", "uploads turned away", better: .less, in: [.summary, .series], .comparison,
-    .chart(.uploadQueue, as: "turned away")
+    "uploads_turned_away", "rejected uploads", better: .less, in: [.summary, .series], .comparison,
+    .chart(.uploadQueue, as: "rejected")
   ) { Double($0.totals.refused + $0.totals.impatient) }
   package let refused = Measure<IngestSpan>("uploads_refused", "uploads refused at a full queue", better: .less) {
     Double($0.totals.refused)
   }
-  package let timedOut = Measure<IngestSpan>("uploads_timed_out", "uploads that waited in vain", better: .less) {
+  package let timedOut = Measure<IngestSpan>("uploads_timed_out", "uploads that timed out in the queue", better: .less) {
     Double($0.totals.impatient)
   }
   package let unanswered = Measure<IngestSpan>(
-    "uploads_unanswered", "uploads whose answer came too late", better: .less
+    "uploads_unanswered", "uploads whose response timed out", better: .less
   ) {
     Double($0.totals.unanswered)
   }
-  package let returned = Measure<IngestSpan>("uploads_returned", "uploaders who came again") {
+  package let returned = Measure<IngestSpan>("uploads_returned", "upload retries") {
     Double($0.totals.returned)
   }
-  package let resentParts = Measure<IngestSpan>("resent_parts", "parts of uploads sent again", better: .less) {
+  package let resentParts = Measure<IngestSpan>("resent_parts", "retransmitted upload parts", better: .less) {
     Double($0.totals.resentParts)
   }
   package let sourceBytes = Measure<IngestSpan>("source_bytes", "bytes uploaded", unit: "bytes") {
@@ -68,52 +68,52 @@ package struct IngestMetrics: MetricGroup {
   }
   package let failures = TitleFailure.allCases.map { failure in
     let words = failure.name.replacing("_", with: " ")
-    return Measure<IngestSpan>("failed_\(failure.name)", "titles that failed: \(words)") {
+    return Measure<IngestSpan>("failed_\(failure.name)", "failed titles: \(words)") {
       Double($0.totals.failed[Int(failure.rawValue)])
     }
   }
 
-  package let uploadQueueMean = Measure<IngestSpan>("upload_queue_mean", "uploads that wait, on average", better: .less)
+  package let uploadQueueMean = Measure<IngestSpan>("upload_queue_mean", "mean upload queue length", better: .less)
   {
     $0.mean { Double($0.waitingUploads) }
   }
-  package let uploadQueuePeak = Measure<IngestSpan>("upload_queue_peak", "the most uploads that wait", better: .less) {
+  package let uploadQueuePeak = Measure<IngestSpan>("upload_queue_peak", "peak upload queue length", better: .less) {
     Double($0.levels.map(\.waitingUploads).max() ?? 0)
   }
-  package let uploadSlotsMean = Measure<IngestSpan>("upload_slots_mean", "uploads being received, on average") {
+  package let uploadSlotsMean = Measure<IngestSpan>("upload_slots_mean", "mean active uploads") {
     $0.mean { Double($0.heldSlots) }
   }
   package let inspectionQueueMean = Measure<IngestSpan>(
-    "inspection_queue_mean", "titles that wait for their inspection, on average", better: .less
+    "inspection_queue_mean", "mean inspection queue length", better: .less
   ) { $0.mean { Double($0.waitingInspections) } }
-  package let backlogTasksMean = Measure<IngestSpan>("backlog_tasks_mean", "tasks that wait, on average", better: .less)
+  package let backlogTasksMean = Measure<IngestSpan>("backlog_tasks_mean", "mean queued encoding tasks", better: .less)
   {
     $0.mean { Double($0.readyTasks) }
   }
-  package let backlogTasksPeak = Measure<IngestSpan>("backlog_tasks_peak", "the most tasks that wait", better: .less) {
+  package let backlogTasksPeak = Measure<IngestSpan>("backlog_tasks_peak", "peak queued encoding tasks", better: .less) {
     Double($0.levels.map(\.readyTasks).max() ?? 0)
   }
   package let backlogMean = Measure<IngestSpan>(
-    "backlog_core_h_mean", "the encoding backlog in core-hours, on average", unit: "h", better: .less
+    "backlog_core_h_mean", "mean encoding backlog in core-hours", unit: "h", better: .less
   ) { span in span.mean { span.coreHours($0.readyNs) } }
   package let backlogPeak = Measure<IngestSpan>(
-    "backlog_core_h_peak", "the peak of the encoding backlog in core-hours", unit: "h", better: .less
+    "backlog_core_h_peak", "peak encoding backlog in core-hours", unit: "h", better: .less
   ) { $0.coreHours($0.levels.map(\.readyNs).max() ?? 0) }
 
-  package let tasksDone = Measure<IngestSpan>("tasks_done", "encoding tasks done") { Double($0.totals.tasksDone) }
-  package let attempts = Measure<IngestSpan>("attempts", "attempts at encoding tasks") { Double($0.totals.attempts) }
-  package let copies = Measure<IngestSpan>("copies", "copies of late tasks") { Double($0.totals.copies) }
-  package let copiesFirst = Measure<IngestSpan>("copies_first", "copies that were first") {
+  package let tasksDone = Measure<IngestSpan>("tasks_done", "completed encoding tasks") { Double($0.totals.tasksDone) }
+  package let attempts = Measure<IngestSpan>("attempts", "encoding task attempts") { Double($0.totals.attempts) }
+  package let copies = Measure<IngestSpan>("copies", "speculative copies of slow tasks") { Double($0.totals.copies) }
+  package let copiesFirst = Measure<IngestSpan>("copies_first", "speculative copies that finished first") {
     Double($0.totals.copiesFirst)
   }
   package let chunks = Measure<IngestSpan>("chunks", "chunks cut") { Double($0.totals.chunks) }
-  package let forcedCuts = Measure<IngestSpan>("forced_cuts", "cuts where a keyframe had to be made") {
+  package let forcedCuts = Measure<IngestSpan>("forced_cuts", "cuts at a forced keyframe") {
     Double($0.totals.forcedCuts)
   }
   package let writtenBytes = Measure<IngestSpan>("written_bytes", "bytes written", unit: "bytes") {
     Double($0.totals.writtenBytes)
   }
-  package let busyCores = Measure<IngestSpan>("busy_cores_mean", "busy cores, on average") {
+  package let busyCores = Measure<IngestSpan>("busy_cores_mean", "mean busy cores") {
     Double($0.totals.busyNs) * 1e-9 * Double($0.cores) / $0.seconds
   }
   package let coreHours = Measure<IngestSpan>(
@@ -129,37 +129,37 @@ package struct IngestMetrics: MetricGroup {
   package let wastedCoreHours = Measure<IngestSpan>(
     "core_hours_wasted", "wasted core-hours", unit: "h", better: .less, .comparison, .chart(.coreHours)
   ) { $0.coreHours($0.totals.attemptNs.reduce(0, +) - $0.totals.attemptNs[AttemptEnd.useful.rawValue]) }
-  package let workerUse = Measure<IngestSpan>("worker_utilisation", "the use of the encoders that are there") {
+  package let workerUse = Measure<IngestSpan>("worker_utilisation", "utilisation of the available encoders") {
     Double($0.totals.busyNs) / ($0.workerNs - Double($0.totals.awayNs))
   }
-  package let awayShare = Measure<IngestSpan>("workers_away_share", "the share of the encoders that are away") {
+  package let awayShare = Measure<IngestSpan>("workers_away_share", "share of encoders unavailable") {
     Double($0.totals.awayNs) / $0.workerNs
   }
 
   package let uploadRate = Measure<IngestSpan>(
-    "uploads_per_h", "uploads an hour", unit: "1/h", in: .series, .chart(.uploads, as: "arriving")
+    "uploads_per_h", "uploads per hour", unit: "1/h", in: .series, .chart(.uploads, as: "arriving")
   ) { Double($0.totals.arrived) * 3_600 / $0.seconds }
   package let uploadQueue = Measure<IngestSpan>(
-    "upload_queue", "uploads that wait", in: .series, .chart(.uploadQueue, as: "waiting")
+    "upload_queue", "queued uploads", in: .series, .chart(.uploadQueue, as: "waiting")
   ) { Double($0.last.waitingUploads) }
   package let uploadSlots = Measure<IngestSpan>(
-    "upload_slots", "uploads being received", in: .series, .chart(.uploadQueue, as: "being received")
+    "upload_slots", "active uploads", in: .series, .chart(.uploadQueue, as: "active")
   ) { Double($0.last.heldSlots) }
   package let inProgress = Measure<IngestSpan>(
-    "titles_in_progress", "titles under way", in: .series, .chart(.titles)
+    "titles_in_progress", "titles in progress", in: .series, .chart(.titles)
   ) { Double($0.last.titlesInProgress) }
   package let backlogTasks = Measure<IngestSpan>(
-    "backlog_tasks", "tasks that wait for an encoder", in: .series, .chart(.backlogTasks, as: "tasks")
+    "backlog_tasks", "queued encoding tasks", in: .series, .chart(.backlogTasks, as: "tasks")
   ) { Double($0.last.readyTasks) }
   package let backlog = Measure<IngestSpan>(
-    "backlog_core_h", "the encoding backlog in core-hours", unit: "h", in: .series, .comparedOverTime,
+    "backlog_core_h", "encoding backlog in core-hours", unit: "h", in: .series, .comparedOverTime,
     .chart(.backlog, as: "backlog")
   ) { $0.coreHours($0.last.readyNs) }
   package let busyWorkers = Measure<IngestSpan>(
     "busy_workers", "busy encoders", in: .series, .chart(.workers, as: "busy")
   ) { Double($0.totals.busyNs) * 1e-9 / $0.seconds }
   package let awayWorkers = Measure<IngestSpan>(
-    "away_workers", "encoders taken away", in: .series, .chart(.workers, as: "taken away")
+    "away_workers", "unavailable encoders", in: .series, .chart(.workers, as: "unavailable")
   ) { Double($0.totals.awayNs) * 1e-9 / $0.seconds }
 }
 
@@ -186,28 +186,28 @@ package struct PublicationMetrics: MetricGroup {
   package typealias Subject = PublicationSpan
 
   package let publishMean = Measure<PublicationSpan>(
-    "time_to_publish_mean_s", "the mean time to publish", unit: "s", better: .less, in: [.summary, .eachSummary]
+    "time_to_publish_mean_s", "mean time to publish", unit: "s", better: .less, in: [.summary, .eachSummary]
   ) { $0.publishTimes.reduce(0, +) / Double($0.publishTimes.count) }
   package let publishMedian = Measure<PublicationSpan>(
-    "time_to_publish_p50_s", "the median time to publish", unit: "s", better: .less, in: [.summary, .eachSummary],
+    "time_to_publish_p50_s", "median time to publish", unit: "s", better: .less, in: [.summary, .eachSummary],
     .chart(.timeToPublish)
   ) { PublicationSpan.quantile(0.5, $0.publishTimes) }
   package let publishLate = Measure<PublicationSpan>(
-    "time_to_publish_p95_s", "the time to publish of the slowest twentieth", unit: "s", better: .less,
+    "time_to_publish_p95_s", "p95 time to publish", unit: "s", better: .less,
     in: [.summary, .eachSummary],
-    .comparison, .line(.ingest, "p95 {} to publish"), .tile("to publish, 95 %"), .chart(.timeToPublish)
+    .comparison, .line(.ingest, "p95 {} to publish"), .tile("p95 time to publish"), .chart(.timeToPublish)
   ) { PublicationSpan.quantile(0.95, $0.publishTimes) }
   package let publishLatest = Measure<PublicationSpan>(
-    "time_to_publish_p99_s", "the time to publish of the slowest hundredth", unit: "s", better: .less,
+    "time_to_publish_p99_s", "p99 time to publish", unit: "s", better: .less,
     in: [.summary, .eachSummary],
     .chart(.timeToPublish)
   ) { PublicationSpan.quantile(0.99, $0.publishTimes) }
   package let highlightMedian = Measure<PublicationSpan>(
-    "time_to_highlight_p50_s", "the median time to the first highlight", unit: "s", better: .less,
+    "time_to_highlight_p50_s", "median time to the first highlight", unit: "s", better: .less,
     in: [.summary, .eachSummary]
   ) { PublicationSpan.quantile(0.5, $0.highlightTimes) }
   package let highlightLate = Measure<PublicationSpan>(
-    "time_to_highlight_p95_s", "the time to the first highlight of the slowest twentieth", unit: "s", better: .less,
+    "time_to_highlight_p95_s", "p95 time to the first highlight", unit: "s", better: .less,
     in: [.summary, .eachSummary], .comparison
   ) { PublicationSpan.quantile(0.95, $0.highlightTimes) }
   package let decided = Measure<PublicationSpan>(
@@ -218,7 +218,7 @@ package struct PublicationMetrics: MetricGroup {
     .line(.ingest, "{} deadlines missed")
   ) { Double($0.missed) }
   package let missShare = Measure<PublicationSpan>(
-    "deadline_miss_share", "the share of the deadlines that were missed", better: .less, in: [.summary, .eachSummary]
+    "deadline_miss_share", "share of missed deadlines", better: .less, in: [.summary, .eachSummary]
   ) { Double($0.missed) / Double($0.decided) }
 }
 
@@ -227,6 +227,6 @@ package struct PremiereMetrics: MetricGroup {
   package typealias Subject = Double
 
   package let late = Measure<Double>(
-    "premiere_late_s", "the lateness of the premiere", unit: "s", better: .less, .comparison
+    "premiere_late_s", "delay of the premiere", unit: "s", better: .less, .comparison
   ) { $0 }
 }

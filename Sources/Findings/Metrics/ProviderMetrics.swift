@@ -24,29 +24,29 @@ package struct ProviderMetrics: MetricGroup {
   package typealias Subject = ProviderSpan
 
   package let sessions = Measure<ProviderSpan>(
-    "provider_sessions", "viewers sent to other providers", in: [.summary, .eachSummary], .line(.overflow, "{} viewers")
+    "provider_sessions", "sessions sent to third-party CDNs", in: [.summary, .eachSummary], .line(.overflow, "{} viewers")
   ) { Double($0.totals.steeredHere) }
   package let traffic = Measure<ProviderSpan>(
-    "provider_gbps", "the rate of other providers", unit: "Gbit/s", in: [.summary, .series, .eachSummary, .eachSeries],
-    .chart(.edgeTraffic, as: "other providers")
+    "provider_gbps", "third-party CDN egress rate", unit: "Gbit/s", in: [.summary, .series, .eachSummary, .eachSeries],
+    .chart(.edgeTraffic, as: "third-party CDNs")
   ) { Double($0.totals.carriedBytes) * 8e-9 / $0.seconds }
   package let peakTraffic = Measure<ProviderSpan>(
-    "provider_peak_gbps", "the peak rate of other providers", unit: "Gbit/s", in: [.summary, .eachSummary],
-    .line(.overflow, "at most {}")
+    "provider_peak_gbps", "peak third-party CDN egress rate", unit: "Gbit/s", in: [.summary, .eachSummary],
+    .line(.overflow, "peak {}")
   ) { ($0.samples.max() ?? 0) / 1_000 }
   package let bytes = Measure<ProviderSpan>(
-    "provider_bytes", "bytes from other providers", unit: "bytes", better: .less, in: [.summary, .eachSummary],
+    "provider_bytes", "third-party CDN traffic", unit: "bytes", better: .less, in: [.summary, .eachSummary],
     .comparison
   ) { Double($0.totals.carriedBytes) }
   package let hitRatio = Measure<ProviderSpan>(
-    "provider_byte_hit_ratio", "the byte hit ratio of other providers", in: [.summary, .eachSummary]
+    "provider_byte_hit_ratio", "third-party CDN byte hit ratio", in: [.summary, .eachSummary]
   ) { Double($0.totals.hitBytes) / Double($0.totals.requestedBytes) }
   package let billedRate = Measure<ProviderSpan>(
-    "provider_billed_mbps", "the rate that other providers bill", unit: "Mbit/s", in: [.summary, .eachSummary]
+    "provider_billed_mbps", "rate billed by third-party CDNs", unit: "Mbit/s", in: [.summary, .eachSummary]
   ) { $0.bill?.billedMbps ?? .nan }
   package let monthlyBill = Measure<ProviderSpan>(
-    "provider_month", "the bill of other providers for a month of such days", unit: "$", in: [.summary, .eachSummary],
-    .line(.overflow, "{} for a month of such days"), .tile("a month to other providers")
+    "provider_month", "monthly bill of third-party CDNs", unit: "$", in: [.summary, .eachSummary],
+    .line(.overflow, "{} per month"), .tile("per month to third-party CDNs")
   ) { $0.bill?.month ?? .nan }
 }
 
@@ -55,6 +55,6 @@ package struct ProviderCostMetrics: MetricGroup {
   package typealias Subject = Double
 
   package let cost = Measure<Double>(
-    "cost_by_provider", "the cost of the delivery at each provider", unit: "$", in: .eachSummary, .chart(.providerCost)
+    "cost_by_provider", "delivery cost by provider", unit: "$", in: .eachSummary, .chart(.providerCost)
   ) { $0 }
 }

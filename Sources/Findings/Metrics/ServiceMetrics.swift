@@ -22,45 +22,45 @@ package struct StationSpan: Sendable {
 package struct StationMetrics: MetricGroup {
   package typealias Subject = StationSpan
 
-  package let requests = Measure<StationSpan>("requests", "requests to the {component} service") {
+  package let requests = Measure<StationSpan>("requests", "{component} requests") {
     Double($0.calls.arrivals)
   }
   package let requestRate = Measure<StationSpan>(
-    "requests_per_s", "the rate of requests to the {component} service", unit: "1/s", in: [.summary, .series],
+    "requests_per_s", "{component} request rate", unit: "1/s", in: [.summary, .series],
     .chart(.serviceRequests, as: "{component}")
   ) { Double($0.calls.arrivals) / $0.seconds }
   package let failedShare = Measure<StationSpan>(
-    "failed_share", "the share of the requests that the {component} service failed", better: .less,
+    "failed_share", "share of failed {component} requests", better: .less,
     in: [.summary, .series],
     .chart(.serviceFailed, as: "{component}")
   ) { Double($0.calls.failed) / Double($0.calls.finished) }
   package let failures = CallOutcome.allCases.filter { $0 != .served }.map { outcome in
     let words = outcome.name.replacing("_", with: " ")
     return Measure<StationSpan>(
-      outcome.name, "requests to the {component} service that ended as \(words)", when: { $0.calls[outcome] > 0 }
+      outcome.name, "{component} requests that ended as \(words)", when: { $0.calls[outcome] > 0 }
     ) { Double($0.calls[outcome]) }
   }
   package let use = Measure<StationSpan>(
-    "utilisation", "the use of the {component} service", in: [.summary, .series],
+    "utilisation", "{component} utilisation", in: [.summary, .series],
     .chart(.serviceUtilisation, as: "{component}")
   ) { $0.calls.utilisation }
   package let peakUse = Measure<StationSpan>(
-    "utilisation_peak", "the greatest use of the {component} service", better: .less,
+    "utilisation_peak", "peak {component} utilisation", better: .less,
     .use(of: "the {component} service")
   ) { $0.servers.peak }
   package let fullTime = Measure<StationSpan>(
-    "full_s", "the time with all servers of the {component} service busy", unit: "s", better: .less,
+    "full_s", "time with all {component} servers busy", unit: "s", better: .less,
     .full("the {component} service")
   ) { $0.servers.fullSeconds }
   package let waitingMean = Measure<StationSpan>(
-    "waiting_mean", "requests that wait at the {component} service, on average", better: .less
+    "waiting_mean", "mean {component} queue length", better: .less
   ) { $0.calls.waitingSeconds / $0.seconds }
   package let waiting = Measure<StationSpan>(
-    "waiting", "requests that wait at the {component} service", in: .series,
+    "waiting", "{component} queue length", in: .series,
     .chart(.serviceWaiting, as: "{component}")
   ) { Double($0.waiting) }
   package let latency = Measure<StationSpan>(
-    "latency_mean_s", "the mean latency of the {component} service", unit: "s", better: .less, in: [.summary, .series],
+    "latency_mean_s", "mean {component} latency", unit: "s", better: .less, in: [.summary, .series],
     .chart(.serviceLatency, as: "{component}")
   ) { $0.calls.meanLatencySeconds }
 }
@@ -70,17 +70,17 @@ package struct LatencyMetrics: MetricGroup {
   package typealias Subject = LogLinearHistogram
 
   package let median = Measure<LogLinearHistogram>(
-    "latency_p50_s", "the median latency of the {component} service", unit: "s", better: .less,
+    "latency_p50_s", "median {component} latency", unit: "s", better: .less,
     .chart(.serviceQuantiles),
     when: { $0.count > 0 }
   ) { $0.quantile(0.5) }
   package let late = Measure<LogLinearHistogram>(
-    "latency_p95_s", "the latency of the slowest twentieth of the calls to the {component} service", unit: "s",
+    "latency_p95_s", "p95 {component} latency", unit: "s",
     better: .less,
     .chart(.serviceQuantiles), when: { $0.count > 0 }
   ) { $0.quantile(0.95) }
   package let latest = Measure<LogLinearHistogram>(
-    "latency_p99_s", "the latency of the slowest hundredth of the calls to the {component} service", unit: "s",
+    "latency_p99_s", "p99 {component} latency", unit: "s",
     better: .less,
     .chart(.serviceQuantiles), when: { $0.count > 0 }
   ) { $0.quantile(0.99) }
@@ -91,30 +91,30 @@ package struct GatewayMetrics: MetricGroup {
   package typealias Subject = ServiceTotals
 
   package let startsServed = Measure<ServiceTotals>(
-    "starts_served", "sessions that the gateway let begin", better: .more
+    "starts_served", "session starts served by the gateway", better: .more
   ) {
     Double($0.requests[served: .startSession])
   }
   package let startsFailed = Measure<ServiceTotals>(
-    "starts_failed", "attempts to begin that failed at the gateway", better: .less,
+    "starts_failed", "start attempts that failed at the gateway", better: .less,
     .chart(.serviceTrouble, as: "starts failed")
   ) { Double($0.requests[failed: .startSession]) }
-  package let positionsWritten = Measure<ServiceTotals>("positions_written", "positions kept") {
+  package let positionsWritten = Measure<ServiceTotals>("positions_written", "resume positions written") {
     Double($0.requests[served: .savePosition])
   }
   package let positionsLost = Measure<ServiceTotals>(
-    "positions_lost", "positions that were not kept", better: .less, .chart(.serviceTrouble, as: "positions lost")
+    "positions_lost", "failed writes of resume positions", better: .less, .chart(.serviceTrouble, as: "positions lost")
   ) { Double($0.requests[failed: .savePosition]) }
   package let positionsMissed = Measure<ServiceTotals>(
-    "positions_missed", "sessions that began without position", better: .less
+    "positions_missed", "sessions started without their resume position", better: .less
   ) {
     Double($0.requests.positionsMissed)
   }
   package let lateAnswers = Measure<ServiceTotals>(
-    "late_answers", "answers that came too late", better: .less, .chart(.serviceTrouble, as: "answers too late")
+    "late_answers", "late responses", better: .less, .chart(.serviceTrouble, as: "late responses")
   ) { Double($0.lateAnswers) }
   package let breakerOpenings = Measure<ServiceTotals>(
-    "breaker_openings", "openings of circuit breakers", better: .less, .chart(.serviceTrouble, as: "breaker opened")
+    "breaker_openings", "circuit breaker openings", better: .less, .chart(.serviceTrouble, as: "breaker opened")
   ) { Double($0.breakerOpenings) }
 }
 
@@ -125,7 +125,7 @@ package struct SearchMetrics: MetricGroup {
   package let partialAnswers = Measure<ServiceTotals>(
     "partial_answers", "searches with partial results", better: .less, .chart(.serviceTrouble, as: "partial results")
   ) { Double($0.partialAnswers) }
-  package let titlesFound = Measure<ServiceTotals>("titles_found", "new titles that a search finds") {
+  package let titlesFound = Measure<ServiceTotals>("titles_found", "new titles that are searchable") {
     Double($0.requests.titlesFound)
   }
 }
@@ -135,7 +135,7 @@ package struct SearchIndexMetrics: MetricGroup {
   package typealias Subject = ServiceCounters
 
   package let behind = Measure<ServiceCounters>(
-    "titles_not_found_yet", "published titles that no search finds yet", better: .less
+    "titles_not_found_yet", "published titles not yet searchable", better: .less
   ) {
     Double($0.titlesPublished - $0.titlesFound)
   }
@@ -146,7 +146,7 @@ package struct RelationalMetrics: MetricGroup {
   package typealias Subject = RelationalStore
 
   package let cacheHitShare = Measure<RelationalStore>(
-    "cache_hit_share", "the share of the reads from its cache", better: .more
+    "cache_hit_share", "share of reads served from cache", better: .more
   ) {
     Double($0.cacheHits) / Double($0.readTotals.arrivals)
   }
@@ -167,10 +167,10 @@ package struct HistoryMetrics: MetricGroup {
     $0.growth.bytes * Double($0.settings.replication)
   }
   package let savedStorage = Measure<HistoryStore>(
-    "storage_saved_bytes", "bytes that rolling old rows up has saved", unit: "bytes"
+    "storage_saved_bytes", "storage saved by roll-ups", unit: "bytes"
   ) { ($0.growth.bytesWithoutRollUp - $0.growth.bytes) * Double($0.settings.replication) }
   package let savedReads = Measure<HistoryStore>(
-    "read_saved_s", "the reading time that rolling old rows up has saved", unit: "s"
+    "read_saved_s", "read time saved by roll-ups", unit: "s"
   ) { $0.readSecondsSaved }
   package let rollUps = Measure<HistoryStore>("roll_ups", "roll-ups of old rows") { Double($0.growth.rollUps) }
 }
@@ -179,11 +179,11 @@ package struct HistoryMetrics: MetricGroup {
 package struct HintMetrics: MetricGroup {
   package typealias Subject = HintSpan
 
-  package let replayed = Measure<HintSpan>("hints_replayed", "held writes that reached their node") {
+  package let replayed = Measure<HintSpan>("hints_replayed", "replayed hints (hinted handoff)") {
     Double($0.replayed)
   }
   package let pending = Measure<HintSpan>(
-    "hints_pending", "writes held for nodes that are down", better: .less, in: [.summary, .series],
+    "hints_pending", "pending hints for nodes that are down", better: .less, in: [.summary, .series],
     .chart(.hints, as: "history")
   ) { Double($0.pending) }
 }
@@ -198,36 +198,36 @@ package struct HintSpan: Sendable {
 package struct ObjectStoreMetrics: MetricGroup {
   package typealias Subject = ObjectStoreSpan
 
-  package let requests = Measure<ObjectStoreSpan>("requests", "requests to the object store") {
+  package let requests = Measure<ObjectStoreSpan>("requests", "object store requests") {
     Double($0.calls.arrivals)
   }
   package let shardsLost = Measure<ObjectStoreSpan>("shards_lost", "shards lost with their disk", better: .less) {
     Double($0.store.shardsLost)
   }
-  package let shardsRepaired = Measure<ObjectStoreSpan>("shards_repaired", "shards made again") {
+  package let shardsRepaired = Measure<ObjectStoreSpan>("shards_repaired", "repaired shards") {
     Double($0.store.shardsRepaired)
   }
-  package let objectsLost = Measure<ObjectStoreSpan>("objects_lost", "objects lost for good", better: .less) {
+  package let objectsLost = Measure<ObjectStoreSpan>("objects_lost", "permanently lost objects", better: .less) {
     $0.store.objectsLost
   }
   package let throttled = Measure<ObjectStoreSpan>(
-    "throttled", "requests beyond the object store's rate", better: .less
+    "throttled", "throttled object store requests", better: .less
   ) {
     Double($0.calls[.rateLimited])
   }
   package let firstByteMean = Measure<ObjectStoreSpan>(
-    "first_byte_mean_s", "the object store's mean time to the first byte", unit: "s", better: .less
+    "first_byte_mean_s", "mean object store time to first byte", unit: "s", better: .less
   ) { $0.calls.meanLatencySeconds }
   package let firstByteMedian = Measure<ObjectStoreSpan>(
-    "first_byte_p50_s", "the object store's median time to the first byte", unit: "s", better: .less,
+    "first_byte_p50_s", "median object store time to first byte", unit: "s", better: .less,
     when: { $0.store.latencies.count > 0 }
   ) { $0.store.latencies.quantile(0.5) }
   package let firstByteLate = Measure<ObjectStoreSpan>(
-    "first_byte_p95_s", "the object store's time to the first byte in the slowest twentieth", unit: "s", better: .less,
+    "first_byte_p95_s", "p95 object store time to first byte", unit: "s", better: .less,
     when: { $0.store.latencies.count > 0 }
   ) { $0.store.latencies.quantile(0.95) }
   package let firstByteLatest = Measure<ObjectStoreSpan>(
-    "first_byte_p99_s", "the object store's time to the first byte in the slowest hundredth", unit: "s", better: .less,
+    "first_byte_p99_s", "p99 object store time to first byte", unit: "s", better: .less,
     when: { $0.store.latencies.count > 0 }
   ) { $0.store.latencies.quantile(0.99) }
 }

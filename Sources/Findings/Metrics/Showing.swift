@@ -64,7 +64,7 @@ package enum SummaryLine: String, CaseIterable, Sendable {
   case bitrate
   case quality
   case live
-  case lostViewers = "lost viewers"
+  case lostViewers = "abandoned"
   case edgeHits = "edge hits"
   case edgeLinks = "edge links"
   case steering

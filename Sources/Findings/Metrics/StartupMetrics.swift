@@ -5,22 +5,22 @@ package struct ServiceUseMetrics: MetricGroup {
   package typealias Subject = SiteSpan
 
   package let retries = Measure<SiteSpan>(
-    "service_retries", "calls that players sent again", better: .less, .chart(.serviceTrouble, as: "calls repeated")
+    "service_retries", "service calls retried by players", better: .less, .chart(.serviceTrouble, as: "retries")
   ) { Double($0.totals.serviceRetries) }
   package let lost = Measure<SiteSpan>(
-    "lost_to_services", "viewers lost to services that failed them", better: .less, in: [.summary, .series],
-    .chart(.serviceTrouble, as: "viewers lost"), .chart(.lostToServices, as: "lost")
+    "lost_to_services", "sessions abandoned after service failures", better: .less, in: [.summary, .series],
+    .chart(.serviceTrouble, as: "abandoned sessions"), .chart(.lostToServices, as: "abandoned")
   ) { Double($0.totals.lostToServices) }
   package let lateAnswers = Measure<SiteSpan>(
-    "late_service_answers", "answers that nobody waited for any more", better: .less
+    "late_service_answers", "service responses that arrived after the timeout", better: .less
   ) {
     Double($0.totals.lateServiceAnswers)
   }
-  package let positions = Measure<SiteSpan>("positions_sent_per_s", "the rate of positions sent", unit: "1/s") {
+  package let positions = Measure<SiteSpan>("positions_sent_per_s", "rate of resume position writes", unit: "1/s") {
     Double($0.totals.positionsSent) / $0.seconds
   }
   package let retryRate = Measure<SiteSpan>(
-    "service_retries_per_s", "the rate of calls sent again", unit: "1/s", in: .series, .chart(.serviceRetries)
+    "service_retries_per_s", "rate of service call retries", unit: "1/s", in: .series, .chart(.serviceRetries)
   ) { Double($0.totals.serviceRetries) / $0.seconds }
 }
 
@@ -41,19 +41,19 @@ package struct StartupPartMetrics: MetricGroup {
   package typealias Subject = StartupPartSpan
 
   package let time = Measure<StartupPartSpan>(
-    "startup_part_mean_s", "the time that a part of the start-up takes", unit: "s", better: .less,
+    "startup_part_mean_s", "mean duration of a start-up phase", unit: "s", better: .less,
     in: [.eachSummary, .eachSeries],
     .chart(.startupParts)
   ) { Double($0.totals.startupPartNs[$0.part]) / 1e9 / Double($0.totals.starts) }
   /// Of the sessions that started, those that started late because this part took longest.
   package let delayedShare = Measure<StartupPartSpan>(
-    "delayed_share", "the share of the sessions that a part of the start-up delayed", better: .less,
+    "delayed_share", "share of sessions delayed by a start-up phase", better: .less,
     in: [.eachSummary, .eachSeries],
     .chart(.startupBlame), .chart(.startupDelayed)
   ) { Double($0.totals.delayedBy[$0.part]) / Double($0.totals.starts) }
   /// Of the sessions that arrived, those that gave up while they waited for this part.
   package let lostShare = Measure<StartupPartSpan>(
-    "lost_share", "the share of the viewers who gave up on a part of the start-up", better: .less, in: .eachSummary,
+    "lost_share", "share of sessions abandoned in a start-up phase", better: .less, in: .eachSummary,
     .chart(.startupLost)
   ) { Double($0.totals.lostIn[$0.part]) / Double($0.totals.arrivals) }
 }

@@ -7,65 +7,65 @@ package struct ViewerMetrics: MetricGroup {
   package typealias Subject = SiteSpan
 
   package let sessionsStarted = Measure<SiteSpan>(
-    "sessions_started", "sessions that saw the first frame", better: .more
+    "sessions_started", "sessions that reached the first frame", better: .more
   ) {
     Double($0.totals.starts)
   }
   package let earlierSessions = Measure<SiteSpan>(
-    "sessions_earlier", "sessions that had begun before the observed time"
+    "sessions_earlier", "sessions already playing when measurement began"
   ) { Double($0.earlierSessions) }
   package let sessionsWatched = Measure<SiteSpan>(
-    "sessions_watched", "sessions that ended as the viewer wished", better: .more
+    "sessions_watched", "sessions that ended normally", better: .more
   ) {
     Double($0.totals.completions)
   }
   package let beforeRelease = Measure<SiteSpan>(
-    "sessions_before_release", "viewers who came before their title was released"
+    "sessions_before_release", "sessions that arrived before their title's release"
   ) { Double($0.totals.arrivedEarly) }
   package let leftAtStartup = Measure<SiteSpan>(
-    "left_at_startup", "viewers lost at start-up", better: .less, .comparison,
-    .line(.lostViewers, "{} before the first frame")
+    "left_at_startup", "sessions abandoned before video start", better: .less, .comparison,
+    .line(.lostViewers, "{} before video start")
   ) { Double($0.totals.lostAtStartup) }
   package let leftInStall = Measure<SiteSpan>(
-    "left_in_stall", "viewers lost in a stall", better: .less, .comparison, .line(.lostViewers, "{} in a stall")
+    "left_in_stall", "sessions abandoned while rebuffering", better: .less, .comparison, .line(.lostViewers, "{} while rebuffering")
   ) { Double($0.totals.lostInStall) }
   package let leftAfterJump = Measure<SiteSpan>(
-    "left_after_jump", "viewers lost after a jump", better: .less, .line(.lostViewers, "{} after a jump"),
+    "left_after_jump", "sessions abandoned after a seek", better: .less, .line(.lostViewers, "{} after a seek"),
     when: { $0.totals.seeks > 0 }
   ) { Double($0.totals.lostAfterJump) }
   package let concurrencyMean = Measure<SiteSpan>(
-    "concurrency_mean", "viewers at once, on average", in: [.summary, .eachSummary]
+    "concurrency_mean", "mean concurrent viewers", in: [.summary, .eachSummary]
   ) { $0.totals.sessionNs / 1e9 / $0.seconds }
   package let concurrencyPeak = Measure<SiteSpan>(
-    "concurrency_peak", "the most viewers at once", in: [.summary, .eachSummary],
-    .line(.viewers, "at most {} at once"), .tile("viewers at once, at most")
+    "concurrency_peak", "peak concurrent viewers", in: [.summary, .eachSummary],
+    .line(.viewers, "peak {} concurrent"), .tile("peak concurrent viewers")
   ) { Double($0.concurrencyPeak) }
   package let wholeConcurrencyPeak = Measure<SiteSpan>(
-    "concurrency_peak_whole", "the most viewers at once on the whole platform", in: .summary,
+    "concurrency_peak_whole", "peak concurrent viewers, scaled to the whole platform", in: .summary,
     .line(.viewers, "{} on the whole platform"), when: { $0.wholeConcurrencyPeak != nil }
   ) { $0.wholeConcurrencyPeak ?? .nan }
 
   package let concurrency = Measure<SiteSpan>(
-    "concurrency", "viewers at once", in: [.series, .eachSeries], .chart(.concurrency, as: "watching")
+    "concurrency", "concurrent viewers", in: [.series, .eachSeries], .chart(.concurrency, as: "watching")
   ) { $0.totals.sessionNs / 1e9 / $0.seconds }
   package let arrivals = Measure<SiteSpan>(
-    "arrivals_per_s", "viewers who arrive", unit: "1/s", in: .series, .chart(.arrivals, as: "arriving")
+    "arrivals_per_s", "arrival rate", unit: "1/s", in: .series, .chart(.arrivals, as: "arriving")
   ) { Double($0.totals.arrivals) / $0.seconds }
   package let leaving = Measure<SiteSpan>(
-    "left_per_s", "viewers who leave unserved", unit: "1/s", in: .series, .chart(.arrivals, as: "leaving unserved")
+    "left_per_s", "abandonment rate", unit: "1/s", in: .series, .chart(.arrivals, as: "abandoning")
   ) { Double($0.totals.lostAtStartup + $0.totals.lostInStall + $0.totals.lostAfterJump) / $0.seconds }
 
   package let offsetReadTime = Measure<SiteSpan>(
-    "offset_read_mean_ms", "the time to read where a viewer left off", unit: "ms", better: .less,
+    "offset_read_mean_ms", "mean time to read a resume position", unit: "ms", better: .less,
     in: [.summary, .series],
     when: { $0.totals.offsetReads > 0 }
   ) { Double($0.totals.offsetReadNs) / 1e6 / Double($0.totals.offsetReads) }
   package let failedOffsetReads = Measure<SiteSpan>(
-    "offset_reads_failed", "positions that the cluster did not tell", better: .less, in: [.summary, .series],
+    "offset_reads_failed", "failed reads of resume positions", better: .less, in: [.summary, .series],
     when: { $0.totals.offsetReads > 0 }
   ) { Double($0.totals.failedOffsetReads) }
   package let failedOffsetWrites = Measure<SiteSpan>(
-    "offset_writes_failed", "positions that the cluster did not keep", better: .less,
+    "offset_writes_failed", "failed writes of resume positions", better: .less,
     when: { $0.totals.offsetReads > 0 }
   ) { Double($0.totals.failedOffsetWrites) }
 }
@@ -84,21 +84,21 @@ package struct StartupDelayMetrics: MetricGroup {
   package typealias Subject = SiteSpan
 
   package let mean = Measure<SiteSpan>(
-    "startup_mean_s", "the mean start-up time", unit: "s", better: .less, in: [.summary, .series], .comparedOverTime,
+    "startup_mean_s", "mean start-up time", unit: "s", better: .less, in: [.summary, .series], .comparedOverTime,
     .precision,
     .chart(.startup, as: "mean")
   ) { Double($0.totals.startupNs) / 1e9 / Double($0.totals.starts) }
   package let median = Measure<SiteSpan>(
-    "startup_p50_s", "the median start-up time", unit: "s", better: .less, .comparison, .line(.startup, "p50 {}"),
-    .tile("start-up, median")
+    "startup_p50_s", "median start-up time", unit: "s", better: .less, .comparison, .line(.startup, "p50 {}"),
+    .tile("median start-up time")
   ) { $0.startupDelays.quantile(0.5) }
   package let late = Measure<SiteSpan>(
-    "startup_p95_s", "the start-up time of the slowest twentieth", unit: "s", better: .less, .comparison,
+    "startup_p95_s", "p95 start-up time", unit: "s", better: .less, .comparison,
     .line(.startup, "p95 {}"),
     .tile("start-up, 95 %")
   ) { $0.startupDelays.quantile(0.95) }
   package let latest = Measure<SiteSpan>(
-    "startup_p99_s", "the start-up time of the slowest hundredth", unit: "s", better: .less
+    "startup_p99_s", "p99 start-up time", unit: "s", better: .less
   ) { $0.startupDelays.quantile(0.99) }
 }
 
@@ -109,26 +109,26 @@ package struct PlaybackMetrics: MetricGroup {
   package let rebufferRatio = Measure<DeviceCounters>(
     "rebuffer_ratio", "rebuffering", better: .less, in: [.summary, .series, .eachSummary, .devices], .comparison,
     .ranked(.stalls), .comparedOverTime,
-    .line(.rebuffering, "{} of the time"), .tile("of viewing time stalled"), .chart(.rebuffering, as: "stalled"),
+    .line(.rebuffering, "{} of the time"), .tile("rebuffering ratio"), .chart(.rebuffering, as: "stalled"),
     .chart(.deviceRebuffering)
   ) { Double($0.stallNs) / (Double($0.stallNs) + Double($0.playNs)) }
   package let meanBitrate = Measure<DeviceCounters>(
-    "mean_bitrate_kbps", "the mean bit rate", unit: "kbit/s", better: .more,
+    "mean_bitrate_kbps", "mean bit rate", unit: "kbit/s", better: .more,
     in: [.summary, .series, .eachSummary, .devices],
     .comparison, .comparedOverTime, .precision, .line(.bitrate, "{} on average"),
-    .tile("played on average"),
+    .tile("mean bit rate"),
     .chart(.bitrate, as: "mean"), .chart(.deviceBitrate)
   ) { $0.playedKbit / (Double($0.playNs) / 1e9) }
   /// P.1203 of every session that was seen, without its random forest.
   package let opinion = Measure<DeviceCounters>(
-    "mos", "the mean opinion score", better: .more, in: [.summary, .eachSummary, .devices], .comparison,
-    .ranked(.quality), .line(.quality, "{} of 5 (mean opinion score of the sessions)"),
-    .tile("mean opinion score, of 5"), .chart(.deviceOpinion)
+    "mos", "mean opinion score (MOS)", better: .more, in: [.summary, .eachSummary, .devices], .comparison,
+    .ranked(.quality), .line(.quality, "MOS {}/5"),
+    .tile("mean opinion score (1 to 5)"), .chart(.deviceOpinion)
   ) { $0.scores / Double($0.ratedSessions) }
   /// On the scale of VMAF, on which the scenario gives it.
   package let pictureQuality = Measure<DeviceCounters>(
-    "picture_quality", "the picture quality", better: .more, in: [.summary, .series, .eachSummary, .devices],
-    .comparison, .comparedOverTime, .line(.quality, "pictures {} of 100"), .chart(.pictureQuality)
+    "picture_quality", "video quality on the VMAF scale", better: .more, in: [.summary, .series, .eachSummary, .devices],
+    .comparison, .comparedOverTime, .line(.quality, "video quality {}/100"), .chart(.pictureQuality)
   ) { PictureScore.quality(opinion: $0.playedScore / (Double($0.playNs) / 1e9)) }
   package let hoursPlayed = Measure<DeviceCounters>(
     "hours_played", "hours watched", unit: "h", better: .more, in: [.summary, .devices]
@@ -147,34 +147,34 @@ package struct PlayerMetrics: MetricGroup {
     .line(.bitrate, "{} switches per hour")
   ) { Double($0.totals.switches) / $0.hoursPlayed }
   package let downloadMedian = Measure<SiteSpan>(
-    "download_p50_s", "the median time to download a segment", unit: "s", better: .less
+    "download_p50_s", "median segment download time", unit: "s", better: .less
   ) { $0.downloadTimes.quantile(0.5) }
   package let downloadLate = Measure<SiteSpan>(
-    "download_p95_s", "the download time of the slowest twentieth", unit: "s", better: .less
+    "download_p95_s", "p95 segment download time", unit: "s", better: .less
   ) { $0.downloadTimes.quantile(0.95) }
   package let downloadLatest = Measure<SiteSpan>(
-    "download_p99_s", "the download time of the slowest hundredth", unit: "s", better: .less
+    "download_p99_s", "p99 segment download time", unit: "s", better: .less
   ) { $0.downloadTimes.quantile(0.99) }
   package let abandonedDownloads = Measure<SiteSpan>(
-    "abandoned_downloads", "downloads that players gave up", better: .less
+    "abandoned_downloads", "abandoned downloads", better: .less
   ) {
     Double($0.totals.abandonedDownloads)
   }
   package let abandonedBytes = Measure<SiteSpan>(
-    "abandoned_bytes", "bytes of downloads given up", unit: "bytes", better: .less
+    "abandoned_bytes", "bytes of abandoned downloads", unit: "bytes", better: .less
   ) {
     Double($0.totals.abandonedBytes)
   }
   /// What players' estimates owe to the cache.
-  package let hitPollution = Measure<SiteSpan>("hit_pollution", "what cache hits make players hope of misses") {
+  package let hitPollution = Measure<SiteSpan>("hit_pollution", "bias that cache hits add to the throughput estimate for misses") {
     $0.hitForecast.ratio / $0.missForecast.ratio
   }
   package let seeks = Measure<SiteSpan>(
-    "seeks_per_hour", "jumps within titles per hour", unit: "1/h", .chart(.seeks, as: ""),
+    "seeks_per_hour", "seeks per hour", unit: "1/h", .chart(.seeks, as: ""),
     when: { $0.totals.seeks > 0 }
   ) { Double($0.totals.seeks) / $0.hoursPlayed }
   package let seekWait = Measure<SiteSpan>(
-    "seek_wait_mean_s", "the wait after a jump", unit: "s", better: .less, .chart(.seekWait, as: ""),
+    "seek_wait_mean_s", "mean wait after a seek", unit: "s", better: .less, .chart(.seekWait, as: ""),
     when: { $0.totals.seeks > 0 }
   ) { Double($0.totals.seekNs) / 1e9 / Double($0.totals.awaitedSeeks) }
 }
@@ -184,7 +184,7 @@ package struct ForecastMetrics: MetricGroup {
   package typealias Subject = ForecastSpan
 
   package let ratio = Measure<ForecastSpan>(
-    "download_forecast_ratio", "what players expect of downloads", in: .eachSummary, .chart(.downloadForecast)
+    "download_forecast_ratio", "predicted download time relative to the actual one", in: .eachSummary, .chart(.downloadForecast)
   ) { $0.ratio }
 }
 

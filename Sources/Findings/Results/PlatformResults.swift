@@ -188,7 +188,7 @@ public struct BrokenInvariants: Error, CustomStringConvertible {
   /// The first few claims, and how many there are.
   public var description: String {
     let shown = claims.prefix(5).joined(separator: "\n  ")
-    return "\(claims.count) invariant(s) broke:\n  \(shown)"
+    return "\(claims.count) invariant(s) violated:\n  \(shown)"
   }
 }
 

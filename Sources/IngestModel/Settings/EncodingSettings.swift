@@ -29,19 +29,20 @@ public struct ChunkSettings: SettingsGroup, Equatable {
     SettingsTable<ChunkSettings>("How a source is cut into chunks, and how many chunks one task takes.")
       .duration(
         "shortest", \.shortest.nanoseconds, 500_000_000...3_600_000_000_000,
-        "Length from which on the next keyframe ends a chunk."
+        "Minimum chunk length; the next keyframe ends the chunk."
       )
       .duration(
         "longest", \.longest.nanoseconds, 500_000_000...3_600_000_000_000, "Length that a chunk should not exceed."
       )
       .duration(
         "keyframe_distance", \.keyframeDistance.nanoseconds, 10_000_000...600_000_000_000,
-        "Mean distance of keyframes, where they are drawn."
+        "Mean keyframe interval, when no media is given."
       )
-      .number("keyframe_distance_cv", \.keyframeDistanceCV, 0...3, "Spread of that distance (lognormal).")
+      .number("keyframe_distance_cv", \.keyframeDistanceCV, 0...3, "Spread of that interval (lognormal).")
       .text(
         "media", \.media,
-        "Media file or manifest, relative to the scenario file, whose keyframes all titles have; empty: drawn."
+        "Media file or manifest, relative to the scenario file, that gives the keyframes of all titles; empty: "
+          + "random keyframes."
       )
       .integer("per_task", \.perTask, 1...100_000, "Chunks that one task encodes.")
       .fraction("highlights", \.highlights, 0...1, "Share of a title's tasks that hold its highlights and go first.")
@@ -81,16 +82,16 @@ public struct EncodingSettings: SettingsGroup, Equatable {
 
   /// The table of `ingest.encoding`.
   public static var settings: SettingsTable<EncodingSettings> {
-    SettingsTable<EncodingSettings>("What is made of every chunk: each rendition in each codec.")
+    SettingsTable<EncodingSettings>("Encoding outputs: each rendition in each codec.")
       .list("renditions", \.renditions, 1...32, "Renditions.")
       .list("codecs", \.codecs, 1...16, "Codecs, each with all renditions.")
       .number(
         "assemble_cpu", \.assembleCPU, 0...100,
-        "Processor time to join the chunks of one rendition, over the length of the title."
+        "CPU time to join the chunks of one rendition, relative to the title's length."
       )
       .number(
         "package_cpu", \.packageCPU, 0...100,
-        "Processor time to package all renditions, over the length of the title."
+        "CPU time to package all renditions, relative to the title's length."
       )
       .duration(
         "store_latency", \.storeLatency.nanoseconds, 0...60_000_000_000, "Latency of one write to the object store."
@@ -113,9 +114,9 @@ public struct RenditionSettings: SettingsGroup, Equatable {
 
   /// The table of an element of `ingest.encoding.renditions`.
   public static var settings: SettingsTable<RenditionSettings> {
-    SettingsTable<RenditionSettings>("One rendition: its rate and what it takes to make it.")
+    SettingsTable<RenditionSettings>("One rendition: its bit rate and encoding cost.")
       .bitRate("rate", \.bitsPerSecond, 1_000...1_000_000_000, "Mean bit rate with a codec of rate 1.")
-      .number("cpu", \.cpu, 0.001...1_000, "Processor seconds for a second of media with a codec of cost 1.")
+      .number("cpu", \.cpu, 0.001...1_000, "CPU seconds per second of media, with a codec of cost 1.")
       .required("rate", "cpu")
   }
 }
@@ -134,7 +135,7 @@ public struct CodecSettings: SettingsGroup, Equatable {
 
   /// The table of an element of `ingest.encoding.codecs`.
   public static var settings: SettingsTable<CodecSettings> {
-    SettingsTable<CodecSettings>("One codec, compared with the one that the renditions are described with.")
+    SettingsTable<CodecSettings>("One codec, relative to the reference codec of the renditions.")
       .text("name", \.name, "Name.")
       .number("cost", \.cost, 0.001...1_000, "Factor on the processor time.")
       .number("rate", \.rate, 0.001...10, "Factor on the bit rate.")
@@ -152,8 +153,8 @@ public struct PublishingSettings: SettingsGroup, Equatable {
 
   /// The table of `ingest.publishing`.
   public static var settings: SettingsTable<PublishingSettings> {
-    SettingsTable<PublishingSettings>("From the last task to the catalog.")
+    SettingsTable<PublishingSettings>("Publication after the last task.")
       .duration(
-        "delay", \.delay.nanoseconds, 0...86_400_000_000_000, "Checks and the entry into catalog and search.")
+        "delay", \.delay.nanoseconds, 0...86_400_000_000_000, "Time for final checks and for the entry into catalog and search.")
   }
 }

@@ -37,21 +37,21 @@ public struct IngestSettings: SettingsGroup, Equatable {
 
   /// The table of `ingest`.
   public static var settings: SettingsTable<IngestSettings> {
-    SettingsTable<IngestSettings>("How titles come into the platform.")
-      .rate("uploads", \.uploadsPerSecond, 0...1_000, "Uploads of the whole platform, at all times (Poisson).")
-      .list("bursts", \.bursts, 0...64, "Stretches of time with further uploads.")
-      .list("planned", \.planned, 0...1_000, "Titles known beforehand, each with its own deadline.")
-      .list("classes", \.classes, 1...16, "Mixture of the urgencies of the other titles.")
+    SettingsTable<IngestSettings>("Upload, encoding and publication of titles.")
+      .rate("uploads", \.uploadsPerSecond, 0...1_000, "Base upload rate of the whole platform (Poisson).")
+      .list("bursts", \.bursts, 0...64, "Periods with extra uploads.")
+      .list("planned", \.planned, 0...1_000, "Scheduled titles, each with its own deadline.")
+      .list("classes", \.classes, 1...16, "Priority classes of the other titles.")
       .group("source", \.source, "Length, size and complexity of what is uploaded.")
-      .choice("upload", \.upload, "Whether an uploader waits for the processing (synchronous) or only hands over.")
-      .group("front_end", \.frontEnd, "The servers that uploads arrive at.")
-      .group("transfer", \.transfer, "Uploaders' links, and the parts that an upload is sent in.")
-      .group("inspection", \.inspection, "The look at a source before work is spent on it.")
+      .choice("upload", \.upload, "Whether an uploader waits for processing (synchronous) or only for the transfer.")
+      .group("front_end", \.frontEnd, "The upload servers.")
+      .group("transfer", \.transfer, "Uploaders' links and multipart uploads.")
+      .group("inspection", \.inspection, "Inspection of a source before encoding.")
       .group("chunks", \.chunks, "How a source is cut.")
-      .group("encoding", \.encoding, "What is made of every chunk.")
-      .group("workers", \.workers, "The machines that do it.")
-      .group("scheduler", \.scheduler, "Which task goes first, and what becomes of slow and failed ones.")
-      .group("publishing", \.publishing, "From the last task to the catalog.")
+      .group("encoding", \.encoding, "Renditions and codecs to encode.")
+      .group("workers", \.workers, "The encoding workers.")
+      .group("scheduler", \.scheduler, "Task order, retries and speculative execution.")
+      .group("publishing", \.publishing, "Publication after the last task.")
       .check { ingest, places in
         var findings: [InputDiagnostic] = []
         if !ingest.classes.contains(where: { $0.share > 0 }) {
@@ -102,10 +102,10 @@ public struct UploadBurstSettings: SettingsGroup, Equatable {
 
   /// The table of an element of `ingest.bursts`.
   public static var settings: SettingsTable<UploadBurstSettings> {
-    SettingsTable<UploadBurstSettings>("A stretch of time with further uploads.")
+    SettingsTable<UploadBurstSettings>("A period with extra uploads.")
       .clock("at", \.at.nanoseconds, "Time of day at which it begins.")
-      .duration("for", \.lasts.nanoseconds, 1_000_000_000...2_592_000_000_000_000, "How long it lasts.")
-      .rate("uploads", \.uploadsPerSecond, 0...1_000, "Uploads beside the usual ones.")
+      .duration("for", \.lasts.nanoseconds, 1_000_000_000...2_592_000_000_000_000, "Duration.")
+      .rate("uploads", \.uploadsPerSecond, 0...1_000, "Extra upload rate.")
       .required("at", "uploads")
   }
 }
@@ -130,12 +130,12 @@ public struct PlannedTitleSettings: SettingsGroup, Equatable {
 
   /// The table of an element of `ingest.planned`.
   public static var settings: SettingsTable<PlannedTitleSettings> {
-    SettingsTable<PlannedTitleSettings>("A title that is known beforehand.")
+    SettingsTable<PlannedTitleSettings>("A scheduled title.")
       .text("name", \.name, "Name in ingest.csv.")
       .clock("at", \.at.nanoseconds, "Time of day at which its upload begins.")
       .clock("deadline", \.deadline.nanoseconds, "Time of day by which it must be published.")
       .duration("length", \.length.nanoseconds, 60_000_000_000...86_400_000_000_000, "Length of the title.")
-      .choice("priority", \.priority, "How urgent it is.")
+      .choice("priority", \.priority, "Priority.")
       .flag("premiere", \.isPremiere, "Whether it is the title of viewers.premiere, which then waits for it.")
       .required("name", "at", "deadline", "length")
   }
@@ -155,8 +155,8 @@ public struct TitleClassSettings: SettingsGroup, Equatable {
 
   /// The table of an element of `ingest.classes`.
   public static var settings: SettingsTable<TitleClassSettings> {
-    SettingsTable<TitleClassSettings>("A share of the titles, and how urgent they are.")
-      .choice("priority", \.priority, "How urgent they are.")
+    SettingsTable<TitleClassSettings>("A priority class of titles.")
+      .choice("priority", \.priority, "Priority.")
       .number("share", \.share, 0...1_000_000, "Weight of the class; the weights need not add up to 1.")
       .duration(
         "deadline", \.deadline.nanoseconds, 60_000_000_000...2_592_000_000_000_000,

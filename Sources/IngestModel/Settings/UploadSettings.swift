@@ -23,7 +23,7 @@ public struct SourceSettings: SettingsGroup, Equatable {
       .number("rate_cv", \.rateCV, 0...3, "Spread of that rate between titles (lognormal).")
       .number(
         "complexity_cv", \.complexityCV, 0...3,
-        "Spread between titles of the work that a second of media takes (lognormal, mean 1).")
+        "Spread of encoding cost between titles (lognormal, mean 1).")
   }
 }
 
@@ -69,7 +69,7 @@ public struct FrontEndSettings: SettingsGroup, Equatable {
 
   /// The table of `ingest.front_end`.
   public static var settings: SettingsTable<FrontEndSettings> {
-    SettingsTable<FrontEndSettings>("The servers that uploads arrive at.")
+    SettingsTable<FrontEndSettings>("The upload servers.")
       .integer("slots", \.slots, 1...1_000_000, "Connections that may be open at once.")
       .integer("queue", \.queueLimit, 0...1_000_000, "Uploaders that may wait for one; others are refused at once.")
       .duration(
@@ -77,12 +77,12 @@ public struct FrontEndSettings: SettingsGroup, Equatable {
       )
       .duration(
         "response_timeout", \.responseTimeout.nanoseconds, 1_000_000_000...2_592_000_000_000_000,
-        "How long an uploader waits for the answer to a synchronous upload, from its last part on."
+        "Timeout for the response to a synchronous upload, from its last part."
       )
-      .integer("retries", \.retries, 0...100, "How often an uploader comes back after a refusal or a timeout.")
+      .integer("retries", \.retries, 0...100, "Retries after a refusal or a timeout.")
       .duration(
         "retry_delay", \.retryDelay.nanoseconds, 1_000_000_000...3_600_000_000_000,
-        "Time until it comes back for the first time; doubled each time up to an hour, half of it at random.")
+        "Delay before the first retry; it doubles up to an hour, and half of it is random.")
   }
 
   /// When a refused uploader comes back.
@@ -112,15 +112,15 @@ public struct TransferSettings: SettingsGroup, Equatable {
 
   /// The table of `ingest.transfer`.
   public static var settings: SettingsTable<TransferSettings> {
-    SettingsTable<TransferSettings>("Uploaders' links, and the parts that an upload is sent in.")
+    SettingsTable<TransferSettings>("Uploaders' links and multipart uploads.")
       .bitRate("rate", \.bitsPerSecond, 10_000...1_000_000_000_000, "Mean rate of an uploader's link.")
       .number("rate_cv", \.rateCV, 0...3, "Spread of that rate between titles (lognormal).")
       .bitRate(
-        "slot_rate", \.slotBitsPerSecond, 10_000...1_000_000_000_000, "The most that one connection takes."
+        "slot_rate", \.slotBitsPerSecond, 10_000...1_000_000_000_000, "Maximum rate of one connection."
       )
       .bytes("part", \.partBytes, 100_000...5_000_000_000, "Size of a part.")
       .fraction("part_failure", \.partFailure, 0...0.9, "Probability that a part has to be sent again.")
-      .integer("part_retries", \.partRetries, 0...1_000, "How often one part is sent again before the upload ends.")
+      .integer("part_retries", \.partRetries, 0...1_000, "Retries of one part before the upload fails.")
   }
 }
 
@@ -140,10 +140,10 @@ public struct InspectionSettings: SettingsGroup, Equatable {
 
   /// The table of `ingest.inspection`.
   public static var settings: SettingsTable<InspectionSettings> {
-    SettingsTable<InspectionSettings>("The look at a source before work is spent on it.")
+    SettingsTable<InspectionSettings>("Inspection of a source before encoding.")
       .integer("servers", \.servers, 1...1_000_000, "Titles that are inspected and cut at once.")
-      .number("time_per_media", \.timePerMedia, 0...10, "Time of an inspection over the length of the title.")
-      .number("cut_time_per_media", \.cutTimePerMedia, 0...10, "Time of cutting over the length of the title.")
+      .number("time_per_media", \.timePerMedia, 0...10, "Inspection time relative to the title's length.")
+      .number("cut_time_per_media", \.cutTimePerMedia, 0...10, "Chunking time relative to the title's length.")
       .fraction("rejected", \.rejected, 0...1, "Share of the sources that are found unusable.")
   }
 }

@@ -26,13 +26,13 @@ public struct WorkerSettings: SettingsGroup, Equatable {
   /// The table of `ingest.workers`.
   public static var settings: SettingsTable<WorkerSettings> {
     let span: ClosedRange<Int64> = 1_000_000_000...31_536_000_000_000_000
-    return SettingsTable<WorkerSettings>("The machines that encode.")
+    return SettingsTable<WorkerSettings>("The encoding workers.")
       .integer("count", \.count, 1...1_000_000, "Machines; each works on one task at a time.")
       .integer("cores", \.cores, 1...1_024, "Cores of a machine, all used by its task.")
-      .fraction("preemptible", \.preemptible, "Share of the machines that may be taken away at any time.")
+      .fraction("preemptible", \.preemptible, "Share of the machines that are preemptible.")
       .duration(
         "preempted_after", \.preemptedAfter.nanoseconds, span,
-        "Mean time that a preemptible machine stays (exponential)."
+        "Mean time until a machine is preempted (exponential)."
       )
       .duration(
         "back_after", \.backAfter.nanoseconds, span, "Mean time until a preempted machine is back (exponential)."
@@ -43,7 +43,7 @@ public struct WorkerSettings: SettingsGroup, Equatable {
       )
       .duration(
         "noticed_after", \.noticedAfter.nanoseconds, 0...3_600_000_000_000,
-        "Time until the scheduler notices that a machine is silent.")
+        "Time to detect an unresponsive machine.")
   }
 }
 
@@ -79,14 +79,14 @@ public struct SchedulerSettings: SettingsGroup, Equatable {
 
   /// The table of `ingest.scheduler`.
   public static var settings: SettingsTable<SchedulerSettings> {
-    SettingsTable<SchedulerSettings>("Which task goes first, and what becomes of slow and failed ones.")
-      .choice("order", \.order, "In which order ready tasks are given out.")
+    SettingsTable<SchedulerSettings>("Task order, retries and speculative execution.")
+      .choice("order", \.order, "Order in which ready tasks are scheduled.")
       .number(
         "speculate_after", \.speculateAfter, 0...100,
-        "A task that takes this many times its expected time is given to a second, free machine; 0: never."
+        "A task that exceeds this multiple of its expected time gets a speculative copy; 0: never."
       )
       .fraction("failure", \.failure, 0...1, "Probability that a task fails.")
-      .integer("retries", \.retries, 0...100, "How often a failed task is tried again before the title is given up.")
+      .integer("retries", \.retries, 0...100, "Retries of a failed task before the title fails.")
       .number("time_cv", \.timeCV, 0...3, "Spread of a task's time around its expectation (lognormal, mean 1).")
       .fraction("stragglers", \.stragglers, "Share of the attempts that are stragglers.")
       .number("slowdown", \.slowdown, 1...1_000, "How many times longer a straggler takes.")

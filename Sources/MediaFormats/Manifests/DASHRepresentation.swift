@@ -113,7 +113,7 @@ struct DASHRepresentation {
     for (index, entry) in entries.enumerated() {
       let time = try entry.ticks("t") ?? builder.end
       if builder.count > 0, time < builder.end {
-        throw entry.error("@t = \(time) lies before the end of the segment before it, \(builder.end)")
+        throw entry.error("@t = \(time) is before the end of the segment before it, \(builder.end)")
       }
       guard let duration = try entry.ticks("d") else { throw entry.error("@d is missing") }
       guard duration > 0 else { throw entry.error("@d = 0 makes a segment without duration") }
@@ -129,7 +129,7 @@ struct DASHRepresentation {
           throw entry.error("@r = \(repeats), but neither the next @t nor the Period's end is known")
         }
         let (span, overflow) = next.subtractingReportingOverflow(time)
-        guard !overflow, span >= 0 else { throw entry.error("@r = \(repeats), but the end lies before the start") }
+        guard !overflow, span >= 0 else { throw entry.error("@r = \(repeats), but the end is before the start") }
         repeats = Int((span / duration) + (span % duration == 0 ? 0 : 1)) - 1
         if repeats < 0 { continue }
       }

@@ -53,7 +53,7 @@ struct XMLNode: Sendable {
   func timescale(_ attribute: String) throws(InputError) -> Int64? {
     guard let value = try unsigned(attribute) else { return nil }
     guard value > 0, value <= UInt64(UInt32.max) else {
-      throw error("@\(attribute) = \(value); a timescale lies between 1 and 4294967295")
+      throw error("@\(attribute) = \(value); a timescale is between 1 and 4294967295")
     }
     return Int64(value)
   }

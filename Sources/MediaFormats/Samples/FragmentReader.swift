@@ -73,7 +73,7 @@ struct FragmentReader {
       if let explicit = Int64(exactly: header.baseDataOffset) {
         base = explicit
       } else {
-        violation(headerIndex, "base_data_offset \(header.baseDataOffset) lies beyond 63 bits")
+        violation(headerIndex, "base_data_offset \(header.baseDataOffset) is beyond 63 bits")
       }
     } else if header.flags & TrackFragmentHeaderBox.defaultBaseIsMoof == 0, let previousEnd {
       base = previousEnd
@@ -92,7 +92,7 @@ struct FragmentReader {
       if let time = Int64(exactly: box.baseMediaDecodeTime) {
         samples.seek(toDecodeTime: time)
       } else {
-        violation(index, "decode time \(box.baseMediaDecodeTime) lies beyond 63 bits")
+        violation(index, "decode time \(box.baseMediaDecodeTime) is beyond 63 bits")
       }
     }
     result.startDecodeTime = samples.endDecodeTime

@@ -51,7 +51,7 @@ public struct MediaFile: Sendable {
     guard !tree.records.isEmpty else { throw MediaError(.notMedia, at: range.lowerBound, "there is no box") }
     guard tree.roots.contains(where: { BoxCatalog.tellsOfMedia(tree.records[$0].type) }) else {
       throw MediaError(
-        .notMedia, at: range.lowerBound, "no box tells of media: there is neither moov nor moof, nor an index")
+        .notMedia, at: range.lowerBound, "the file has no media: there is neither moov nor moof, nor an index")
     }
     var validator = BoxValidator(source: bytes, tree: tree, log: scanner.log)
     try validator.validate()

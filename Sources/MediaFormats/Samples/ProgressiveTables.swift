@@ -27,7 +27,7 @@ struct ProgressiveTables {
       let end = row + min(perChunk, count - row)
       guard end > row else { continue }
       guard let offset = Int64(exactly: offsets.offset(chunk)) else {
-        violation("chunk \(chunk + 1) lies beyond 63 bits")
+        violation("chunk \(chunk + 1) is beyond 63 bits")
         return samples
       }
       samples.seek(toOffset: offset)

@@ -45,7 +45,7 @@ extension CapacityTrace {
       }
     }
     guard let capacity = CapacityTrace(periods: periods) else {
-      throw InputError(InputPlace(source: trace.source), "the trace takes no time")
+      throw InputError(InputPlace(source: trace.source), "the trace has zero duration")
     }
     self = capacity
   }

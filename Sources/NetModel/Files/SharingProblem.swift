@@ -81,14 +81,14 @@ private struct SharingReader {
       let link = SharingProblem.Link(
         id: text("id", of: item),
         capacityKbps: number("capacity_kbps", of: item, in: 0...SharingProblem.largestRate))
-      if indices.updateValue(links.count, forKey: link.id) != nil { report(item, "link '\(link.id)' is there twice") }
+      if indices.updateValue(links.count, forKey: link.id) != nil { report(item, "link '\(link.id)' appears twice") }
       links.append(link)
     }
     var names: Set<String> = []
     let flows = items("flows", of: node).map { item in
       // determinism: links is an array here.
       let flow = self.flow(item, links: indices, linkNames: links.map(\.id))
-      if !names.insert(flow.id).inserted { report(item, "flow '\(flow.id)' is there twice") }
+      if !names.insert(flow.id).inserted { report(item, "flow '\(flow.id)' appears twice") }
       return flow
     }
     return SharingProblem(name: name, links: links, flows: flows)
@@ -139,7 +139,7 @@ private struct SharingReader {
   private mutating func items(_ key: String, of node: JSONNode) -> [JSONNode] {
     guard let value = member(key, of: node) else { return [] }
     guard case .array(let items) = value.content else {
-      report(value, "'\(key)' is an array, not \(value.kindPhrase)")
+      report(value, "'\(key)' must be an array, not \(value.kindPhrase)")
       return []
     }
     return items
@@ -148,7 +148,7 @@ private struct SharingReader {
   private mutating func text(_ key: String, of node: JSONNode) -> String {
     guard let value = member(key, of: node) else { return "" }
     guard case .text(let text) = value.content else {
-      report(value, "'\(key)' is a text, not \(value.kindPhrase)")
+      report(value, "'\(key)' must be a string, not \(value.kindPhrase)")
       return ""
     }
     return text
@@ -161,12 +161,12 @@ private struct SharingReader {
 
   private mutating func number(_ node: JSONNode, _ key: String, in range: ClosedRange<Double>) -> Double {
     guard case .number(let number) = node.content else {
-      report(node, "'\(key)' is a number, not \(node.kindPhrase)")
+      report(node, "'\(key)' must be a number, not \(node.kindPhrase)")
       return range.lowerBound
     }
     guard range.contains(number.double) else {
       let bound = number.double < range.lowerBound ? "at least \(range.lowerBound)" : "at most \(range.upperBound)"
-      report(node, "'\(key)' is \(bound), not \(number.text)")
+      report(node, "'\(key)' must be \(bound), not \(number.text)")
       return range.lowerBound
     }
     return number.double

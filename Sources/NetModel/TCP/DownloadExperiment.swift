@@ -42,11 +42,11 @@ public struct DownloadExperiment: Sendable {
     }
     let limit = Quanta.largestFlow / profile.wireSegmentBytes * profile.segmentBytes
     require((0...limit).contains(objectBytes), "--bytes", "an object has 0 to \(limit) bytes")
-    require(roundTrip >= .zero, "--rtt", "a round trip time is not negative")
-    require(gap >= .zero, "--gap", "a gap is not negative")
+    require(roundTrip >= .zero, "--rtt", "the round-trip time must not be negative")
+    require(gap >= .zero, "--gap", "the gap must not be negative")
     require(objects >= 1, "--objects", "a client fetches at least one object")
     require(profile.initialWindowSegments >= 1, "--initial-window", "a window has at least one segment")
-    require(starts.allSatisfy { $0 >= .zero }, "--starts", "a start is not negative")
+    require(starts.allSatisfy { $0 >= .zero }, "--starts", "a start time must not be negative")
     guard findings.isEmpty else { throw InputError(findings) }
   }
 

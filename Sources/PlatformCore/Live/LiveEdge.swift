@@ -149,7 +149,7 @@ final class LiveEdge {
     let difference = now - title.stream.begins - sum
     // Speeds round to a nanosecond.
     guard max(difference, .zero - difference) > .microseconds(100) else { return }
-    contradict("a live viewer's latency, playback and jumps are \(difference) short of the clock")
+    contradict("a live viewer's latency, playback and resyncs are \(difference) short of the clock")
   }
 
   /// A chunk must not leave before it exists.

@@ -78,14 +78,14 @@ public struct AgainstReport: Sendable {
       throw InputError(
         InputPlace(source: log.source),
         isLive
-          ? "the log does not tell when segments were made, as one of a live stream does"
+          ? "the log has no segment availability times, which a live log needs"
           : "the log is that of a live stream",
         suggestion: isLive ? "columns seconds and made_before_request_s" : "--live")
     }
     for request in log.requests {
       let place = InputPlace(source: log.source, path: "segment \(request.segment + 1)")
       guard request.quality < title.bitratesKbps.count else {
-        throw InputError(place, "rung \(request.quality) is none of the title's \(title.bitratesKbps.count)")
+        throw InputError(place, "rung \(request.quality) is not among the title's \(title.bitratesKbps.count)")
       }
       guard isLive || request.segment < title.segmentCount else {
         throw InputError(place, "the title has only \(title.segmentCount) segments")

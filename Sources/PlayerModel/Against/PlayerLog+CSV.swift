@@ -131,7 +131,7 @@ private struct LogColumns {
     guard let live else { return nil }
     let object = LiveObject(seconds: try row.double(live.seconds), madeBefore: try row.double(live.made))
     guard object.seconds >= 0.01, object.seconds <= 60, abs(object.madeBefore) < 1e9 else {
-      throw InputError(row.place(live.seconds), "\(row[live.seconds]) s is no playing time of a segment")
+      throw InputError(row.place(live.seconds), "\(row[live.seconds]) s is not a valid segment duration")
     }
     return object
   }
@@ -148,13 +148,13 @@ private struct LogColumns {
       let value = try row.double(column)
       // Clocks of browsers are rounded, so that neighbours may change places by a millisecond.
       guard value >= least - 0.005, value < 1e9 else {
-        throw InputError(row.place(column), "\(value) s comes before \(least) s, when it cannot be earlier")
+        throw InputError(row.place(column), "\(value) s is earlier than \(least) s, which must precede it")
       }
       return max(value, least)
     }
     func told(_ key: String) throws(InputError) -> Double {
       guard let value = keys?[key].flatMap({ Double($0) }), value >= 0, value.isFinite else {
-        throw InputError(row.place(cmcd ?? 0), "the player did not tell '\(key)'")
+        throw InputError(row.place(cmcd ?? 0), "the log does not give '\(key)'")
       }
       return value
     }
@@ -162,7 +162,7 @@ private struct LogColumns {
     if let column = self.outcome {
       guard let known = PlayerLog.Outcome(rawValue: row[column].lowercased()) else {
         throw InputError(
-          row.place(column), "'\(row[column])' is no outcome of a request",
+          row.place(column), "'\(row[column])' is not a request outcome",
           suggestion: "one of \(PlayerLog.Outcome.allCases.map(\.rawValue).joined(separator: ", "))")
       }
       outcome = known
@@ -211,7 +211,7 @@ private struct LogColumns {
       let value = try row.integer(number)
       let most = live == nil ? PlayTitle.mostSegments : LiveStream.endless
       if (0..<Int64(most)).contains(value) { return Int(value) }
-      throw InputError(row.place(number), "\(value) is no number of a segment")
+      throw InputError(row.place(number), "\(value) is not a segment number")
     }
     let column = url ?? 0
     let path = row[column].split(separator: "?").first ?? ""

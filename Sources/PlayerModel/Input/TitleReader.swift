@@ -23,7 +23,7 @@ extension PlayTitle {
     for row in root.items("segment_sizes_bits", &findings) {
       guard case .array(let cells) = row.content, cells.count == bitrates.count else {
         findings.append(
-          InputDiagnostic(place: row.place, message: "a segment needs \(bitrates.count) sizes, one a bitrate"))
+          InputDiagnostic(place: row.place, message: "a segment needs \(bitrates.count) sizes, one per bit rate"))
         continue
       }
       for cell in cells {
@@ -59,7 +59,7 @@ extension PlayTitle {
     for column in firstColumn..<names.count where !isNumbered {
       guard let kbps = Self.bitrate(named: names[column]) else {
         throw InputError(
-          header.place(column), "the column '\(names[column])' does not tell its bitrate",
+          header.place(column), "the column name '\(names[column])' has no bit rate",
           suggestion: "name it like q0_300kbps")
       }
       bitrates.append(kbps)
@@ -155,7 +155,7 @@ extension JSONNode {
   func nonNegative(_ findings: inout [InputDiagnostic]) -> Double {
     guard case .number(let number) = content, number.double >= 0 else {
       findings.append(
-        InputDiagnostic(place: place, message: "\(kindPhrase) stands where a number of at least 0 should"))
+        InputDiagnostic(place: place, message: "expected a non-negative number, found \(kindPhrase)"))
       return 1
     }
     return number.double

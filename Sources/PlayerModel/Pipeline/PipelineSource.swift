@@ -228,7 +228,7 @@ struct PipelineSource {
     for sample in track.samples.samples {
       let place = "\(track.kind.rawValue) sample \(units.count)"
       guard sample.offset >= 0, sample.offset <= Int64(file.bytes.count) - Int64(sample.size) else {
-        throw PipelineFailure(component: "source", reason: "\(place) lies beyond the end of the file")
+        throw PipelineFailure(component: "source", reason: "\(place) is beyond the end of the file")
       }
       let time = timeline?.timestamp(of: sample) ?? RationalTime(ticks: sample.compositionTime, timescale: timescale)
       guard let pts = SimDuration(checkingTicks: time.ticks, timescale: time.timescale),

@@ -45,22 +45,22 @@ public struct LiveOptions: Sendable, Equatable {
     try check(segment >= 0.1 && segment <= 60, "--segment", "a segment lasts from 100 ms to a minute, not \(segment) s")
     if let targetSeconds {
       try check(
-        targetSeconds >= 0.1 && targetSeconds <= 3600, "--target", "\(targetSeconds) s is no distance to a live edge")
+        targetSeconds >= 0.1 && targetSeconds <= 3600, "--target", "\(targetSeconds) s is not a valid target latency")
     }
     let isLowLatency = isLowLatency ?? (targetSeconds.map { $0 < 3 * segment } ?? false)
     let chunk = isLowLatency ? chunkSeconds ?? min(row < 1 ? row : Self.standardChunk, segment) : segment
     let (segmentTime, chunkTime) = (SimDuration.seconds(segment), SimDuration.seconds(chunk))
     try check(
       chunk >= 0.01 && chunk <= segment && segmentTime.nanoseconds % chunkTime.nanoseconds == 0, "--chunk",
-      "a segment of \(segment) s is no whole number of chunks of \(chunk) s")
+      "a segment of \(segment) s is not a whole number of chunks of \(chunk) s")
     try check(
-      duration.seconds > 0 && duration.seconds <= 86_400, "--duration", "a session lasts up to a day, and not no time")
+      duration.seconds > 0 && duration.seconds <= 86_400, "--duration", "the duration must be positive and at most a day")
     let onAir = onAirSeconds ?? Self.standardOnAir
-    try check(onAir >= 0 && onAir < 1e9, "--on-air", "\(onAir) s is no time that a stream has been on")
+    try check(onAir >= 0 && onAir < 1e9, "--on-air", "\(onAir) s is not a valid stream age")
     if let targetSeconds, targetSeconds > onAir {
       throw InputError(
         InputPlace(source: "--target"),
-        "nobody can be \(targetSeconds) s behind a stream that has been on for \(onAir) s",
+        "a latency of \(targetSeconds) s is impossible on a stream that is \(onAir) s old",
         suggestion: "--on-air \(Int(targetSeconds.rounded(.up)) + 60)s")
     }
     let window = max(60, (joinsBehindSeconds ?? 0).isFinite ? (joinsBehindSeconds ?? 0) + 10 * segment : onAir + 60)

@@ -35,7 +35,7 @@ public struct AbrSpecification: Sendable, Equatable {
       let near = (NameSuggestion.closest(to: parts[0], in: names) ?? NameSuggestion.closest(to: asked, in: products))
         .flatMap { name in names.first { $0 == name || $0.hasPrefix(name + "@") } }.map { "did you mean '\($0)'?" }
       throw InputError(
-        place, "'\(parts[0])' is no bitrate rule", suggestion: near ?? "one of \(names.joined(separator: ", "))")
+        place, "'\(parts[0])' is not an ABR algorithm", suggestion: near ?? "one of \(names.joined(separator: ", "))")
     }
     self.name = name
     let parameters = parts.count > 1 ? parts[1].split(separator: ",").map(String.init) : []
@@ -52,7 +52,7 @@ public struct AbrSpecification: Sendable, Equatable {
     }
     let number = parameters[0].dropFirst(2)
     guard let quality = Int(number), quality >= 0 else {
-      throw InputError(place, "'\(number)' is no quality, they are counted from 0", suggestion: "fixed:q=2")
+      throw InputError(place, "'\(number)' is not a quality index, counted from 0", suggestion: "fixed:q=2")
     }
     fixedQuality = quality
   }
@@ -80,7 +80,7 @@ extension AbrSpecification {
       }
     }
     guard !path.isEmpty else {
-      throw InputError(place, "'neural' needs its network", suggestion: "neural:model=abr.onnx")
+      throw InputError(place, "'neural' needs a model", suggestion: "neural:model=abr.onnx")
     }
     return (try BitrateModels.model(path: path, precision: precision, at: place), precision)
   }
@@ -187,11 +187,11 @@ public struct PlayOptions: Sendable, Equatable {
     if let bufferSeconds {
       require(
         isUsable(bufferSeconds, from: segmentSeconds * 1.001, to: 1e6), "--buffer",
-        "\(bufferSeconds) s of buffer do not take more than a segment of \(segmentSeconds) s")
+        "a buffer of \(bufferSeconds) s must be longer than a segment of \(segmentSeconds) s")
     } else if profile == .sabre {
       require(
         segmentSeconds < sabreOptions.bufferSeconds, "--buffer",
-        "the default of 25 s does not take more than a segment of \(segmentSeconds) s")
+        "the default buffer of 25 s must be longer than a segment of \(segmentSeconds) s")
     }
     require(isUsable(gammaP, from: 1.001, to: 1e6), "--gamma-p", "\(gammaP) is not above 1")
     require(isUsable(networkMultiplier, from: 1e-6, to: 1e6), "--network-multiplier", "it must be positive")
@@ -200,17 +200,17 @@ public struct PlayOptions: Sendable, Equatable {
       let count = isUsable(movieSeconds, from: 1e-3, to: 1e9) ? title.segmentCount(reaching: movieSeconds) : .max
       require(
         count <= PlayTitle.mostSegments, "--movie-length",
-        "\(movieSeconds) s is no length of a title, which has 1 to \(PlayTitle.mostSegments) segments")
+        "\(movieSeconds) s is not a valid length: a title has 1 to \(PlayTitle.mostSegments) segments")
       length = count <= PlayTitle.mostSegments ? title.start(ofSegment: count).seconds : .infinity
     }
     if let seek {
       require(
         isUsable(seek.whenSeconds, from: 0, to: 1e9) && isUsable(seek.toSeconds, from: 0, to: 1e9), "--seek",
-        "a jump goes from one time to another")
+        "a seek needs two different times")
       require(
         live != nil || profile == .pensieve || max(seek.whenSeconds, seek.toSeconds) < length, "--seek",
-        "the title lasts \(NumberText.shortest(length)) s: there is no jump from \(NumberText.shortest(seek.whenSeconds)) s to "
-          + "\(NumberText.shortest(seek.toSeconds)) s")
+        "the title lasts \(NumberText.shortest(length)) s: cannot seek from "
+          + "\(NumberText.shortest(seek.whenSeconds)) s to \(NumberText.shortest(seek.toSeconds)) s")
     }
     switch estimator {
     case .ewma(let halfLives):
@@ -226,18 +226,18 @@ public struct PlayOptions: Sendable, Equatable {
         "this profile takes one window of at most \(RecentSamples.largestWindow)")
     case nil: break
     }
-    if let audioKbps { require(isUsable(audioKbps, from: 0, to: 1e5), "--audio", "\(audioKbps) kbit/s is no sound") }
+    if let audioKbps { require(isUsable(audioKbps, from: 0, to: 1e5), "--audio", "\(audioKbps) kbit/s is not a valid audio bit rate") }
     if live != nil {
       require(profile == .platform, "--profile", "only the platform profile follows live streams")
-      require(seek == nil, "--seek", "a viewer of a live stream begins further back with --join")
+      require(seek == nil, "--seek", "use --join to time-shift a live stream")
       require(movieSeconds == nil, "--movie-length", "a live stream has no length; that of the session is --duration")
     }
     if profile != .sabre { require(replacement == .none, "--replace", "only the sabre profile replaces segments") }
     if profile == .pensieve {
-      require(seek == nil, "--seek", "the pensieve profile has no jumps")
+      require(seek == nil, "--seek", "the pensieve profile has no seeks")
       require(movieSeconds == nil, "--movie-length", "the pensieve profile plays 48 chunks")
       require(bufferSeconds == nil, "--buffer", "the pensieve profile has a buffer of 60 s")
-      require(estimator == nil, "--estimator", "the pensieve profile's rules bring their own estimate")
+      require(estimator == nil, "--estimator", "the pensieve profile uses its own estimator")
     }
     guard findings.isEmpty else { throw InputError(findings) }
   }

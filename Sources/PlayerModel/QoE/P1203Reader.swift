@@ -33,7 +33,7 @@ extension P1203Session {
           let names = P1203Curves.AudioCodec.allCases.map(\.rawValue).joined(separator: ", ")
           findings.append(
             InputDiagnostic(
-              place: item["codec"]?.place ?? item.place, message: "'\(name)' is no rated audio codec",
+              place: item["codec"]?.place ?? item.place, message: "'\(name)' is not an audio codec that P.1203 rates",
               suggestion: "one of \(names)"))
         }
         audio.append(
@@ -60,7 +60,7 @@ extension P1203Session {
     if !["pc", "tv", "mobile", "handheld"].contains(device) {
       findings.append(
         InputDiagnostic(
-          place: general?["device"]?.place ?? node.place, message: "'\(device)' is no device",
+          place: general?["device"]?.place ?? node.place, message: "'\(device)' is not a device",
           suggestion: "pc, tv, mobile or handheld"))
     }
     let seconds = video.reduce(0) { $0 + $1.durationSeconds }
@@ -87,7 +87,7 @@ extension P1203Session {
     for codec in report["I13"]?.items("segments", &ignored).compactMap({ $0["codec"] }) ?? []
     where !rates(videoCodec: codec.label ?? "") {
       throw InputError(
-        codec.place, "'\(codec.label ?? codec.kindPhrase)' is no rated video codec: P.1203 rates H.264 only",
+        codec.place, "'\(codec.label ?? codec.kindPhrase)' is not a rated video codec: P.1203 rates H.264 only",
         suggestion: "h264, or --model yin")
     }
   }
@@ -113,7 +113,7 @@ extension JSONNode {
   func pixels(_ findings: inout [InputDiagnostic]) -> Double {
     let sides = (label ?? "").split(separator: "x").map { Double($0) ?? 0 }
     guard sides.count == 2, sides.allSatisfy({ $0 >= 1 && $0 <= 65_536 }) else {
-      findings.append(InputDiagnostic(place: place, message: "\(kindPhrase) is no size in pixels like 1920x1080"))
+      findings.append(InputDiagnostic(place: place, message: "\(kindPhrase) is not a size in pixels like 1920x1080"))
       return 1
     }
     return sides[0] * sides[1]

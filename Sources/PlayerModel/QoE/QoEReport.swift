@@ -50,7 +50,7 @@ public struct QoEReport: Sendable {
     } else if case .object(let members) = text.root.content, !members.isEmpty {
       for member in members { add(member.key, member.value) }
     } else {
-      throw InputError(text.root.place, "\(text.root.kindPhrase) stands where a session description should")
+      throw InputError(text.root.place, "expected a session description, found \(text.root.kindPhrase)")
     }
     var rows: [[String]] = []
     var values: [JSONValue] = []

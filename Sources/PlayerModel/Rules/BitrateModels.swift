@@ -32,7 +32,7 @@ public enum BitrateModels {
     let key = "\(path),\(precision)"
     let (known, loader) = state.withLock { ($0.loaded[key], $0.loader) }
     if let known { return known }
-    guard let loader else { throw InputError(place, "learned rules are not available here") }
+    guard let loader else { throw InputError(place, "learned ABR algorithms are not available here") }
     let shared = SharedBitrateModel(try loader(path, precision))
     return state.withLock {
       if let earlier = $0.loaded[key] { return earlier }

@@ -115,12 +115,12 @@ public struct DataRows: Sendable {
       let isTurned = own.count == 3 && rowShape == [own[2], own[0], own[1]]
       throw InputError(
         place, "its rows have the shape \(own), the model's input is \(rowShape)",
-        suggestion: isTurned ? "its channels stand last: --layout channels-last" : nil)
+        suggestion: isTurned ? "its channels come last: --layout channels-last" : nil)
     }
     let width = rowShape.reduce(1, *)
     let values = array.tensor.values
     guard let count = array.shape.first, count > 0, values.count == count * width else {
-      throw InputError(place, "an array of shape \(array.shape) is no set of rows of the model's input \(rowShape)")
+      throw InputError(place, "an array of shape \(array.shape) is not a set of rows of the model's input \(rowShape)")
     }
     if let index = values.firstIndex(where: { !$0.isFinite }) {
       throw InputError(place, "element \(index) is \(values[index])")

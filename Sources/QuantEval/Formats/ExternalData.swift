@@ -40,7 +40,7 @@ struct ExternalData {
     let place = InputPlace(source: source, path: "tensor '\(tensor)'")
     let isInside = !location.isEmpty && !location.hasPrefix("/") && !location.split(separator: "/").contains("..")
     guard isInside else {
-      throw InputError(place, "its data are in '\(location)', which does not lie beside the model")
+      throw InputError(place, "its data are in '\(location)', which is outside the model's folder")
     }
     guard length ?? count == count else {
       throw InputError(place, "it has \(length ?? 0) bytes in '\(location)', its shape needs \(count)")

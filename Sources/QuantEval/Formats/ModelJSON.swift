@@ -37,7 +37,7 @@ public struct ModelJSON {
       guard let shape = try? Shapes.limited(shape) else { throw InputError(item.place, "the shape makes no sense") }
       let count = shape.reduce(1, *)
       guard offset >= 0, offset <= bytes.count / 4, count <= bytes.count / 4 - offset else {
-        throw InputError(item.place, "'\(name)' lies outside the \(bytes.count / 4) floats of weights.f32")
+        throw InputError(item.place, "'\(name)' is outside the \(bytes.count / 4) floats of weights.f32")
       }
       let values = bytes.withUnsafeBytes { raw in
         (offset..<offset + count).map { index in
@@ -82,7 +82,7 @@ public struct ModelJSON {
     }
     switch try text(item, "op") {
     case "Conv":
-      guard let weight, weight.shape.count == 4 else { throw InputError(item.place, "its weight is no image filter") }
+      guard let weight, weight.shape.count == 4 else { throw InputError(item.place, "its weight is not an image filter") }
       var window = Window(kernel: weight.shape[3], stride: try value("stride", 1), pad: try value("pad", 0))
       window.kernelHeight = weight.shape[2]
       return .convolution(window, group: try value("group", 1))
@@ -115,7 +115,7 @@ public struct ModelJSON {
   private func items(_ node: JSONNode, _ key: String) throws(InputError) -> [JSONNode] {
     let member = try member(node, key)
     guard case .array(let items) = member.content else {
-      throw InputError(member.place, "\(member.kindPhrase) stands where an array should")
+      throw InputError(member.place, "expected an array, found \(member.kindPhrase)")
     }
     return items
   }
@@ -124,7 +124,7 @@ public struct ModelJSON {
 
   private func text(_ node: JSONNode) throws(InputError) -> String {
     guard case .text(let text) = node.content else {
-      throw InputError(node.place, "\(node.kindPhrase) stands where a text should")
+      throw InputError(node.place, "expected a string, found \(node.kindPhrase)")
     }
     return text
   }
@@ -135,7 +135,7 @@ public struct ModelJSON {
 
   private func integer(_ node: JSONNode) throws(InputError) -> Int {
     guard case .number(let number) = node.content, let integer = number.integer else {
-      throw InputError(node.place, "\(node.kindPhrase) stands where a whole number should")
+      throw InputError(node.place, "expected a whole number, found \(node.kindPhrase)")
     }
     return Int(integer)
   }

@@ -71,7 +71,7 @@ extension OnnxReader {
   func integers(_ node: OnnxNode, input: Int, _ what: String, version: Int? = nil) throws(InputError) -> [Int] {
     let tensor = try required(node, input: input, what, version: version)
     guard isWhole(node.inputs[input]) || tensor.count == 0 else {
-      throw error(node, "its \(what) are no whole numbers")
+      throw error(node, "its \(what) are not whole numbers")
     }
     // Files write "to the end" as the largest number there is.
     return tensor.values.map { $0.isNaN ? 0 : Int(min(max($0, -0x1p60), 0x1p60)) }

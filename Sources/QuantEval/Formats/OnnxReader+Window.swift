@@ -6,7 +6,7 @@ extension OnnxReader {
     func list(_ name: String, _ count: Int, standard: Int) throws(InputError) -> [Int] {
       let given = node.integers(name)
       guard given.isEmpty || given.count == count else {
-        throw error(node, "\(name) has \(given.count) numbers, \(count) are wanted")
+        throw error(node, "\(name) has \(given.count) numbers, \(count) are expected")
       }
       guard given.allSatisfy({ (0...(1 << 24)).contains($0) }) else { throw error(node, "\(name) is out of range") }
       return given.isEmpty ? [Int](repeating: standard, count: count) : given

@@ -102,7 +102,7 @@ struct OnnxTensor {
     if let raw {
       guard raw.count == (count * type.bits + 7) / 8 else {
         throw reader.error(
-          "the tensor '\(name)' of shape \(shape) has \(raw.count) bytes, \((count * type.bits + 7) / 8) are wanted",
+          "the tensor '\(name)' of shape \(shape) has \(raw.count) bytes, \((count * type.bits + 7) / 8) are expected",
           at: raw.startIndex)
       }
       decode(raw, count)

@@ -50,7 +50,7 @@ struct WireReader {
 
   /// A reader of a sub-message or of packed numbers.
   func message(_ field: WireField, _ name: String) throws(InputError) -> WireReader {
-    guard case .bytes(let range) = field.value else { throw error("\(name) is no sub-message", at: field.offset) }
+    guard case .bytes(let range) = field.value else { throw error("\(name) is not a sub-message", at: field.offset) }
     return WireReader(file, range, source: source, path: "\(path)/\(name)")
   }
 
@@ -61,7 +61,7 @@ struct WireReader {
     let offset = position
     let key = try varint()
     let number = key >> 3
-    guard number >= 1, number < 1 << 29 else { throw error("\(number) is no field number", at: offset) }
+    guard number >= 1, number < 1 << 29 else { throw error("\(number) is not a field number", at: offset) }
     let value: WireField.Value
     switch key & 7 {
     case 0: value = .varint(try varint())
@@ -102,7 +102,7 @@ struct WireReader {
 
   /// The bytes of a length-delimited field.
   func bytes(_ field: WireField) throws(InputError) -> ArraySlice<UInt8> {
-    guard case .bytes(let range) = field.value else { throw error("bytes are wanted here", at: field.offset) }
+    guard case .bytes(let range) = field.value else { throw error("bytes are expected here", at: field.offset) }
     return file[range]
   }
 
@@ -111,13 +111,13 @@ struct WireReader {
 
   /// A signed 64-bit number.
   func integer(_ field: WireField) throws(InputError) -> Int64 {
-    guard case .varint(let bits) = field.value else { throw error("a whole number is wanted here", at: field.offset) }
+    guard case .varint(let bits) = field.value else { throw error("a whole number is expected here", at: field.offset) }
     return Int64(bitPattern: bits)
   }
 
   /// A 32-bit float.
   func float(_ field: WireField) throws(InputError) -> Float {
-    guard case .fixed32(let bits) = field.value else { throw error("a float is wanted here", at: field.offset) }
+    guard case .fixed32(let bits) = field.value else { throw error("a float is expected here", at: field.offset) }
     return Float(bitPattern: bits)
   }
 
@@ -150,7 +150,7 @@ struct WireReader {
     case .bytes(let range):
       var packed = WireReader(file, range, source: source, path: path)
       while packed.position < packed.end { numbers.append(Double(bitPattern: try packed.fixed(8))) }
-    default: throw error("a double is wanted here", at: field.offset)
+    default: throw error("a double is expected here", at: field.offset)
     }
   }
 

@@ -34,7 +34,7 @@ struct NetworkCheck {
     }
     let other = try output(3)
     guard let axis = shape.indices.first(where: { $0 < other.count && shape[$0] != other[$0] }) else {
-      throw InputError(place("output '\(network.outputName)'"), "it is no batch of rows")
+      throw InputError(place("output '\(network.outputName)'"), "it is not a batch of rows")
     }
     return axis
   }

@@ -115,7 +115,7 @@ extension DataRows {
       guard Array(tensor.shape.dropFirst()) == input.rowShape else {
         var wanted = input.rowShape.map(String.init)
         wanted.insert("N", at: input.batchAxis ?? 0)
-        throw InputError(place, "its shape is \(array.shape), the model wants \(wanted.joined(separator: "x"))")
+        throw InputError(place, "its shape is \(array.shape), the model needs \(wanted.joined(separator: "x"))")
       }
       if !isShared {
         guard count == 1 || count == tensor.shape[0] else {

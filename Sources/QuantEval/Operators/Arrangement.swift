@@ -14,7 +14,7 @@ struct Transposition: Operator {
     let x = inputs[0]
     let order = order.isEmpty ? Array(x.indices.reversed()) : order
     guard order.sorted() == Array(x.indices) else {
-      throw ShapeMismatch("\(order) is no order of the axes of \(x)")
+      throw ShapeMismatch("\(order) is not an order of the axes of \(x)")
     }
     return order.map { x[$0] }
   }

@@ -81,7 +81,7 @@ struct MatrixMultiplication: Operator {
   var quantization: QuantizationRule { .ownRange }
 
   func shape(of inputs: [[Int]]) throws(ShapeMismatch) -> [Int] {
-    guard inputs.count == 2 else { throw ShapeMismatch("two inputs are wanted, there are \(inputs.count)") }
+    guard inputs.count == 2 else { throw ShapeMismatch("two inputs are expected, there are \(inputs.count)") }
     let (a, b) = (inputs[0], inputs[1])
     guard a.count >= 2, b.count >= 2, a[a.count - 1] == b[b.count - 2] else {
       throw ShapeMismatch("matrices of the shapes \(a) and \(b) cannot be multiplied")
@@ -104,7 +104,7 @@ extension MatrixMultiplication: OnnxOperator {
   /// A constant matrix on the right is the weight of a dense layer; everything else is a product of two tensors.
   static func read(_ node: OnnxNode, _ reader: inout OnnxReader) throws(InputError) {
     guard node.inputs.count == 2 else {
-      throw reader.error(node, "two inputs are wanted, there are \(node.inputs.count)")
+      throw reader.error(node, "two inputs are expected, there are \(node.inputs.count)")
     }
     if let weight = reader.known(node.inputs[1]), weight.shape.count == 2, reader.known(node.inputs[0]) == nil {
       return try reader.append(

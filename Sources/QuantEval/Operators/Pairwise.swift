@@ -40,7 +40,7 @@ enum Pairwise: String, Operator {
   }
 
   func shape(of inputs: [[Int]]) throws(ShapeMismatch) -> [Int] {
-    guard inputs.count == 2 else { throw ShapeMismatch("two inputs are wanted, there are \(inputs.count)") }
+    guard inputs.count == 2 else { throw ShapeMismatch("two inputs are expected, there are \(inputs.count)") }
     return try Shapes.broadcast(inputs[0], inputs[1])
   }
 
@@ -92,7 +92,7 @@ extension Pairwise: OnnxOperator {
     // Max, Min and Sum take any number of inputs.
     let takesMore = [.maximum, .minimum].contains(own) || node.type == "Sum"
     guard node.inputs.count == 2 || takesMore else {
-      throw reader.error(node, "two inputs are wanted, there are \(node.inputs.count)")
+      throw reader.error(node, "two inputs are expected, there are \(node.inputs.count)")
     }
     guard node.inputs.count > 1 else { return try reader.alias(node) }
     if own == .remainder, node.integer("fmod", 0) != 0 { throw reader.error(node, "fmod is not supported") }
@@ -127,7 +127,7 @@ struct Selection: Operator {
   var quantization: QuantizationRule { .float }
 
   func shape(of inputs: [[Int]]) throws(ShapeMismatch) -> [Int] {
-    guard inputs.count == 3 else { throw ShapeMismatch("three inputs are wanted, there are \(inputs.count)") }
+    guard inputs.count == 3 else { throw ShapeMismatch("three inputs are expected, there are \(inputs.count)") }
     return try Shapes.broadcast(Shapes.broadcast(inputs[0], inputs[1]), inputs[2])
   }
 

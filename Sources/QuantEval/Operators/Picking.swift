@@ -29,7 +29,7 @@ struct Slicing: Operator {
         part.count == 0
           || (0..<shape[part.axis]).contains(part.start)
             && (0..<shape[part.axis]).contains(part.start + (part.count - 1) * part.step)
-      else { throw ShapeMismatch("the slice lies outside the shape \(inputs[0])") }
+      else { throw ShapeMismatch("the slice is outside the shape \(inputs[0])") }
       shape[part.axis] = part.count
     }
     return shape
@@ -141,7 +141,7 @@ struct Gathering: Operator {
   var quantization: QuantizationRule { .sharedRange }
 
   func shape(of inputs: [[Int]]) throws(ShapeMismatch) -> [Int] {
-    guard inputs.count == 2 else { throw ShapeMismatch("two inputs are wanted, there are \(inputs.count)") }
+    guard inputs.count == 2 else { throw ShapeMismatch("two inputs are expected, there are \(inputs.count)") }
     let axis = try Shapes.axis(axis, of: inputs[0].count)
     guard inputs[0][axis] > 0 || inputs[1].contains(0) else { throw ShapeMismatch("there is nothing to pick from") }
     return try Shapes.limited(inputs[0].prefix(axis) + inputs[1] + inputs[0].dropFirst(axis + 1))

@@ -23,7 +23,7 @@ struct Pooling: Operator {
   func shape(of inputs: [[Int]]) throws(ShapeMismatch) -> [Int] {
     let x = inputs[0]
     guard x.count == 4 || x.count == 3 else {
-      throw ShapeMismatch("an image is wanted, the input has the shape \(x)")
+      throw ShapeMismatch("an image is expected, the input has the shape \(x)")
     }
     guard let extent = window.output(height: x.count == 4 ? x[2] : 1, width: x[x.count - 1], ceil: ceil),
       window.padTop < window.kernelHeight, window.padBottom < window.kernelHeight,
@@ -78,7 +78,7 @@ struct GlobalAveragePooling: Operator {
 
   func shape(of inputs: [[Int]]) throws(ShapeMismatch) -> [Int] {
     let x = inputs[0]
-    guard x.count >= 3 else { throw ShapeMismatch("an image is wanted, the input has the shape \(x)") }
+    guard x.count >= 3 else { throw ShapeMismatch("an image is expected, the input has the shape \(x)") }
     return Array(x.prefix(2)) + [Int](repeating: 1, count: x.count - 2)
   }
 

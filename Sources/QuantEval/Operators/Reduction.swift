@@ -80,7 +80,7 @@ extension Reduction: OnnxOperator {
     if axes.isEmpty, node.integer("noop_with_empty_axes", 0) != 0 { return try reader.alias(node) }
     let own = Reduction(kind: kind, axes: axes, keepsAxes: node.integer("keepdims", 1) != 0)
     guard !reader.coversBatch(node.inputs[0], axes: axes) else {
-      throw reader.error(node, "a \(kind == .mean ? "mean" : "figure") over the batch is no property of one row")
+      throw reader.error(node, "a \(kind == .mean ? "mean" : "value") over the batch is not a property of one row")
     }
     try reader.append(node, own, inputs: [node.inputs[0]])
   }

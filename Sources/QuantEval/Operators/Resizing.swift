@@ -25,7 +25,7 @@ struct Resizing: Operator {
 
   func shape(of inputs: [[Int]]) throws(ShapeMismatch) -> [Int] {
     let x = inputs[0]
-    guard x.count == extents.count, !x.contains(0) else { throw ShapeMismatch("\(extents) is no size for \(x)") }
+    guard x.count == extents.count, !x.contains(0) else { throw ShapeMismatch("\(extents) is not a size for \(x)") }
     return try Shapes.limited(x.indices.map { extents[$0] == 0 ? x[$0] : extents[$0] })
   }
 

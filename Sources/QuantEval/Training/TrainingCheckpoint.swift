@@ -58,11 +58,11 @@ extension QuantizationAwareTraining {
   static func floats<Number>(
     _ node: JSONNode?, at place: InputPlace, _ what: String, asDoubles convert: (Double) -> Number
   ) throws(InputError) -> [Number] {
-    guard case .array(let items)? = node?.content else { throw InputError(node?.place ?? place, "\(what) is no list") }
+    guard case .array(let items)? = node?.content else { throw InputError(node?.place ?? place, "\(what) is not a list") }
     var numbers: [Number] = []
     for item in items {
       guard case .number(let number) = item.content else {
-        throw InputError(item.place, "\(item.kindPhrase) stands where a number should")
+        throw InputError(item.place, "expected a number, found \(item.kindPhrase)")
       }
       numbers.append(convert(number.double))
     }

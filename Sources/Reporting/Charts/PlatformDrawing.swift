@@ -75,7 +75,7 @@ public struct PlatformDrawing: Chart {
     let failed = sites.filter(\.hasFailed).map(\.name)
     var text = "\(sites.count) sites, \(Self.gbps(sites.reduce(0) { $0 + $1.gbps }))"
     if let fullest = sites.max(by: { $0.use < $1.use }) {
-      text += "; the fullest link is that of \(fullest.name), \(Self.percent(fullest.use))"
+      text += "; the busiest link is at \(fullest.name), \(Self.percent(fullest.use))"
     }
     return text + (failed.isEmpty ? "." : "; failed: \(failed.joined(separator: ", ")).")
   }

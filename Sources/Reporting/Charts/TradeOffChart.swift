@@ -53,7 +53,7 @@ public struct TradeOffChart: Chart {
   /// What the chart shows in words.
   public var summary: String {
     let parts = points.filter(\.isUnbeaten).prefix(12).map { Self.text($0) }
-    return "\(yAxis.label) against \(xAxis.label). Not beaten: \(parts.joined(separator: "; "))."
+    return "\(yAxis.label) against \(xAxis.label). Pareto-optimal: \(parts.joined(separator: "; "))."
   }
 
   private static func text(_ point: Point) -> String {

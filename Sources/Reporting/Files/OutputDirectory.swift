@@ -120,7 +120,7 @@ public final class OutputDirectory {
       var status = stat()
       if stat(prefix, &status) == 0 {
         if status.st_mode & S_IFMT == S_IFDIR { continue }
-        throw FileError(.write, path: prefix, reason: "it is a file where a folder is wanted")
+        throw FileError(.write, path: prefix, reason: "it is a file, not a folder")
       }
       throw FileError(.write, path: prefix, reason: String(cString: strerror(code)))
     }
@@ -139,7 +139,7 @@ public final class OutputDirectory {
         close(descriptor)
         throw FileError(
           .write, path: folder,
-          reason: "another run\(holder) writes into this folder; wait for it or give another --out")
+          reason: "another run\(holder) is writing to this folder; wait for it or choose another --out")
       }
       var held = stat()
       var named = stat()
@@ -151,7 +151,7 @@ public final class OutputDirectory {
       }
       close(descriptor)
     }
-    throw FileError(.write, path: folder, reason: "its lock changes hands too often")
+    throw FileError(.write, path: folder, reason: "could not acquire its lock")
   }
 
   private static func holder(_ descriptor: Int32) -> String {

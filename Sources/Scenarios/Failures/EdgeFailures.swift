@@ -19,7 +19,7 @@ package struct EdgeLinkFailure: FailureKind {
   package init() {}
 
   package static let settings = SettingsTable<EdgeLinkFailure>(
-    "The link that the viewers of an edge site share carries less."
+    "An edge link loses capacity."
   )
   .including(\.span).which(\.which).including(\.loss)
 }
@@ -35,7 +35,7 @@ package struct EdgeCacheFailure: FailureKind {
   package init() {}
 
   package static let settings = SettingsTable<EdgeCacheFailure>(
-    "A share of an edge site's cache servers: what lies on them comes from the next tier."
+    "A share of an edge site's cache servers fails; their content is fetched upstream."
   )
   .including(\.span).which(\.which).including(\.loss)
 }
@@ -55,7 +55,7 @@ package struct EdgeServerFailure: OutageKind {
   package init() {}
 
   package static let settings = SettingsTable<EdgeServerFailure>(
-    "Cache servers of an edge site by number: their requests go to the others."
+    "Cache servers of an edge site fail, by number; their requests go to the others."
   )
   .including(\.span).which(\.which)
   .value(
@@ -86,6 +86,6 @@ package struct EdgeSiteFailure: OutageKind {
 
   package init() {}
 
-  package static let settings = SettingsTable<EdgeSiteFailure>("Whole edge sites are lost: servers, disks and link.")
+  package static let settings = SettingsTable<EdgeSiteFailure>("Whole edge sites fail: servers, disks and link.")
     .including(\.span).which(\.which).keepsContent(\.keepsContent)
 }

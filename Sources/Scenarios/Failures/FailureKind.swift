@@ -72,7 +72,7 @@ package struct FailureVictims: Sendable {
     case .number(let number):
       return number < count ? nil : ("there is no \(self.one) \(number); '\(key)' has \(count), numbered from 0", nil)
     case .name(let wanted):
-      guard let name else { return ("each \(self.one) has a number, no name", "0 to \(count - 1)") }
+      guard let name else { return ("each \(self.one) has a number, not a name", "0 to \(count - 1)") }
       let names = (0..<count).map { name(scenario, $0) }
       if names.contains(wanted) { return nil }
       return (
@@ -106,7 +106,7 @@ package struct FailureSpan: SettingsGroup, Equatable {
     .clock("at", \.at.nanoseconds, "Time of day at which it begins.")
     .duration(
       "duration", \.duration.nanoseconds, 1_000_000...2_592_000_000_000_000,
-      "From the beginning to the moment at which the repair sets in."
+      "Time until recovery begins."
     )
     .required("at", "duration")
 }
@@ -122,14 +122,14 @@ package struct CapacityLoss: SettingsGroup, Equatable {
   package init() {}
 
   /// The keys of failures in part.
-  package static let settings = SettingsTable<CapacityLoss>("How much of its capacity a component loses.")
+  package static let settings = SettingsTable<CapacityLoss>("Capacity that a component loses.")
     .fraction(
       "remaining", \.remaining, 0...1,
-      "Share of the capacity that is left at the worst; a service with 0 is dead, one with 0.1 ten times slower."
+      "Share of the capacity that remains; a service is down at 0 and ten times slower at 0.1."
     )
     .duration(
       "ramp", \.ramp.nanoseconds, 0...2_592_000_000_000_000,
-      "Time over which the capacity goes down, and after the failure up again."
+      "Time over which the capacity falls, and recovers afterwards."
     )
 }
 
@@ -144,6 +144,6 @@ extension SettingsTable where Group: FailureKind {
 
   /// The key `keeps_content`: whether what was stored is there again afterwards.
   func keepsContent(_ path: SettingsPath<Group, Bool>) -> SettingsTable {
-    value("keeps_content", path, .flag, "Whether what fails has what it stored when it comes back.")
+    value("keeps_content", path, .flag, "Whether the failed component keeps its content.")
   }
 }

@@ -18,7 +18,7 @@ public struct FailureSettings: SettingsVariant, Equatable {
 
   /// The kinds as forms of one value.
   public static let variants = kinds.reduce(
-    SettingsVariants<FailureSettings>("A component that gives less than it should for a while.")
+    SettingsVariants<FailureSettings>("A temporary outage or degradation of a component.")
   ) { $0.with($1) }
 
   /// Equal kinds with equal settings.
@@ -61,10 +61,10 @@ extension Scenario {
       let kind = failure.kind
       let (name, victims) = (type(of: kind).name, type(of: kind).victims)
       if moment(kind.span.at) >= .zero + duration {
-        object("failures[\(index)].at", "lies outside the run, which starts at 'start' and lasts 'duration'", nil)
+        object("failures[\(index)].at", "is outside the run, which starts at 'start' and lasts 'duration'", nil)
       }
       if kind.loss.ramp > kind.span.duration {
-        object("failures[\(index)].ramp", "longer than the failure, so its worst is never reached", nil)
+        object("failures[\(index)].ramp", "is longer than the failure, so the full loss is never reached", nil)
       }
       let count = victims.count(self)
       if count == 0 {

@@ -19,7 +19,7 @@ extension FailureKind {
     guard loss.remaining == 0, loss.ramp > .zero else { return [] }
     return [
       FailureContradiction(
-        key: "ramp", message: "'\(Self.name)' with nothing left dies at once", suggestion: "\"remaining\": 0.1")
+        key: "ramp", message: "'\(Self.name)' with no remaining capacity fails at once", suggestion: "\"remaining\": 0.1")
     ]
   }
 }
@@ -39,7 +39,7 @@ extension FailureKind {
         key: "at",
         message: "another failure of the same \(Self.victims.one) lasts until "
           + "\(Int((scenario.moment(other.span.at) + other.span.duration - start).seconds.rounded(.up))) s later",
-        suggestion: "one failure that lasts as long as both")
+        suggestion: "merge the two failures into one")
     ]
   }
 }
@@ -54,7 +54,7 @@ package struct GatewayFailure: FailureKind {
   package init() {}
 
   package static let settings = SettingsTable<GatewayFailure>(
-    "The API gateway is slow, or restarts and loses its calls."
+    "The API gateway slows down, or restarts and drops its calls."
   )
   .including(\.span).including(\.loss)
 
@@ -73,7 +73,7 @@ package struct RelationalPrimaryFailure: FailureKind {
   package init() {}
 
   package static let settings = SettingsTable<RelationalPrimaryFailure>(
-    "The primary of the relational store is slow, or dies and is replaced."
+    "The relational primary slows down, or fails over."
   )
   .including(\.span).including(\.loss)
 
@@ -92,7 +92,7 @@ package struct StoreNodeFailure: FailureKind {
 
   package init() {}
 
-  package static let settings = SettingsTable<StoreNodeFailure>("Nodes of the history store are slow, or die.")
+  package static let settings = SettingsTable<StoreNodeFailure>("History store nodes slow down or fail.")
     .including(\.span).which(\.which).including(\.loss)
 
   package func contradictions(in scenario: Scenario) -> [FailureContradiction] {
@@ -111,7 +111,7 @@ package struct SearchShardFailure: FailureKind {
   package init() {}
 
   package static let settings = SettingsTable<SearchShardFailure>(
-    "All replicas of shards of the search cluster are slow, or die."
+    "All replicas of some search shards slow down or fail."
   )
   .including(\.span).which(\.which).including(\.loss)
 

@@ -19,7 +19,7 @@ package struct RegionalCacheFailure: OutageKind {
   package init() {}
 
   package static let settings = SettingsTable<RegionalCacheFailure>(
-    "Regional caches are lost: edge sites ask the tier above instead."
+    "Regional caches fail; edge sites bypass them."
   )
   .including(\.span).which(\.which).keepsContent(\.keepsContent)
 }
@@ -35,7 +35,7 @@ package struct OriginFailure: FailureKind {
   package init() {}
 
   package static let settings = SettingsTable<OriginFailure>(
-    "The origin answers only a share of its requests; the others are asked again."
+    "The origin fails a share of its requests, which are retried."
   )
   .including(\.span).including(\.loss)
 }
@@ -49,7 +49,7 @@ package struct OriginLinkFailure: FailureKind {
 
   package init() {}
 
-  package static let settings = SettingsTable<OriginLinkFailure>("The link by which the origin sends carries less.")
+  package static let settings = SettingsTable<OriginLinkFailure>("The origin link loses capacity.")
     .including(\.span).including(\.loss)
 }
 
@@ -64,7 +64,7 @@ package struct EncoderFailure: FailureKind {
   package init() {}
 
   package static let settings = SettingsTable<EncoderFailure>(
-    "The encoder of a live channel stops, its feed or its packager: nothing new is made, and what is missing never will be."
+    "The feed, encoder or packager of a live channel stops, leaving a permanent gap."
   )
   .including(\.span).which(\.which)
 
@@ -75,13 +75,13 @@ package struct EncoderFailure: FailureKind {
       return onAir.begins < end && onAir.ends > start
     }
     if which.isEmpty, !scenario.live.isEmpty, !scenario.live.indices.contains(where: isOn) {
-      return [FailureContradiction(key: "at", message: "no live channel is on then")]
+      return [FailureContradiction(key: "at", message: "no live channel is on air at that time")]
     }
     return which.enumerated().compactMap { place, one in
       guard let number = scenario.live.indices.first(where: { Self.victims.isMeant($0, by: one, in: scenario) }),
         !isOn(number)
       else { return nil }
-      return FailureContradiction(key: "which[\(place)]", message: "'\(scenario.live[number].name)' is not on then")
+      return FailureContradiction(key: "which[\(place)]", message: "'\(scenario.live[number].name)' is not on air at that time")
     }
   }
 }
@@ -98,12 +98,12 @@ package struct WorkersFailure: FailureKind {
 
   package init() {}
 
-  package static let settings = SettingsTable<WorkersFailure>("Machines that encode are gone.")
+  package static let settings = SettingsTable<WorkersFailure>("Encoding workers fail.")
     .including(\.span)
     .fraction("share", \.share, 0...1, "Share of the workers that fail.")
     .duration(
       "ramp", \.ramp.nanoseconds, 0...2_592_000_000_000_000,
-      "Time over which they go, and after the failure come back."
+      "Time over which they fail, and return afterwards."
     )
 
   package var loss: CapacityLoss {

@@ -16,11 +16,11 @@ public struct LiveAdvertisingSettings: SettingsGroup, Equatable {
   /// The table of `live[].advertising`.
   public static var settings: SettingsTable<LiveAdvertisingSettings> {
     SettingsTable<LiveAdvertisingSettings>(
-      "Advertising that the server puts into a channel, chosen for each viewer: all ask for other objects at once."
+      "Server-side ad insertion: each viewer gets their own ads, so viewers request different objects at once."
     )
-    .list("breaks", \.breaks, 1...1_000, "When there is advertising.")
-    .duration("film", \.film.nanoseconds, 1_000_000_000...600_000_000_000, "Playing time of a film.")
-    .integer("films", \.films, 1...100_000, "Films among which each viewer's are drawn, all alike.")
+    .list("breaks", \.breaks, 1...1_000, "Ad breaks.")
+    .duration("film", \.film.nanoseconds, 1_000_000_000...600_000_000_000, "Duration of one ad.")
+    .integer("films", \.films, 1...100_000, "Number of ads, from which each viewer's are drawn uniformly.")
     .required("breaks")
   }
 }
@@ -37,9 +37,9 @@ public struct LiveBreakSettings: SettingsGroup, Equatable {
 
   /// The table of an element of `live[].advertising.breaks`.
   public static var settings: SettingsTable<LiveBreakSettings> {
-    SettingsTable<LiveBreakSettings>("An advertising break.")
+    SettingsTable<LiveBreakSettings>("An ad break.")
       .clock("at", \.at.nanoseconds, "Time of day at which it begins.")
-      .duration("length", \.length.nanoseconds, 1_000_000_000...3_600_000_000_000, "How long it lasts.")
+      .duration("length", \.length.nanoseconds, 1_000_000_000...3_600_000_000_000, "Duration.")
       .required("at")
   }
 }

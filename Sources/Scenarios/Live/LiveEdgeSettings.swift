@@ -25,19 +25,19 @@ public struct LiveEdgeSettings: SettingsGroup, Equatable {
 
   /// The table of `cdn.edge.live`.
   public static var settings: SettingsTable<LiveEdgeSettings> {
-    SettingsTable<LiveEdgeSettings>("What edge sites do with live segments and playlists.")
+    SettingsTable<LiveEdgeSettings>("Handling of live segments and playlists at the edge.")
       .choice(
         "coalescing", \.coalescing,
-        "Several requests for a segment that is on its way: streamed (who comes later joins, as with Varnish), locked "
-          + "(they wait until it is complete, nginx with proxy_cache_lock), none (each goes to the origin, nginx)."
+        "Request coalescing for a segment in flight: streamed (later requests share it, as in Varnish), locked "
+          + "(they wait until it is complete, as with nginx's proxy_cache_lock), none (each goes to the origin)."
       )
       .duration(
         "playlist_ttl", \.playlistLife.nanoseconds, 0...3_600_000_000_000,
-        "For how long a playlist is kept: players that find segments in playlists may get an old one."
+        "TTL of playlists; players may get a stale one."
       )
       .duration(
         "not_found_ttl", \.notFoundLife.nanoseconds, 0...3_600_000_000_000,
-        "For how long the answer is kept that a segment does not exist yet: whoever asks in that time gets it too."
+        "TTL of 404 responses for segments that do not exist yet (negative caching)."
       )
   }
 }

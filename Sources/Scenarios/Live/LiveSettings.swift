@@ -70,61 +70,60 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
 
   /// The table of an element of `live`.
   public static var settings: SettingsTable<LiveChannelSettings> {
-    SettingsTable<LiveChannelSettings>("A live channel, or an event that is streamed while it happens.")
-      .text("name", \.name, "What tables call it.")
+    SettingsTable<LiveChannelSettings>("A live channel or event.")
+      .text("name", \.name, "Name in the results.")
       .value(
         "start", \.start, .optional(.quantity(.clockTime, 0...86_399_999_999_999), initial: 0),
-        "Time of day of the first picture; left out, the channel has been on for long when the run starts."
+        "Time of day of the first frame; if omitted, the channel is already on air."
       )
       .value(
         "length", \.length,
         .optional(.quantity(.duration, 1_000_000_000...2_592_000_000_000_000), initial: 7_200_000_000_000),
-        "How long it lasts; left out, longer than the run."
+        "Duration; if omitted, longer than the run."
       )
-      .duration("segment", \.segment.nanoseconds, 100_000_000...60_000_000_000, "Playing time of a segment.")
+      .duration("segment", \.segment.nanoseconds, 100_000_000...60_000_000_000, "Segment duration.")
       .duration(
         "chunk", \.chunk.nanoseconds, 10_000_000...60_000_000_000,
-        "Playing time of a chunk, which is what low latency hands out; a segment is a whole number of them."
+        "Chunk duration for low-latency delivery; a segment is a whole number of chunks."
       )
       .duration(
         "delay", \.delay.nanoseconds, 0...600_000_000_000,
-        "Encoder and packager: from the last picture of a chunk or segment to its being ready at the origin."
+        "Encoder and packager delay, from the last frame of a chunk or segment until it is available at the origin."
       )
       .duration(
         "window", \.window.nanoseconds, 1_000_000_000...86_400_000_000_000,
-        "For how long segments can still be had: the time-shift window."
+        "Time-shift (DVR) window."
       )
       .duration(
         "latency", \.latency.nanoseconds, 100_000_000...3_600_000_000_000,
-        "Target of the players: from a picture being taken to its being on the screen."
+        "Target glass-to-glass latency of the players."
       )
       .choice(
         "delivery", \.delivery,
-        "segments: whole ones; chunks: low latency, the segment under production too; auto: chunks if the target is shorter "
-          + "than three segments."
+        "segments: complete segments only; chunks: low-latency chunked delivery; auto: chunks if the target latency "
+          + "is under three segments."
       )
       .choice(
         "parts", \.parts,
-        "What HLS players ask for at low latency: objects (parts have addresses of their own, and caches fetch each, and the "
-          + "whole segment for who is further back) or ranges (of the segment, which caches fetch once)."
+        "Addressing of low-latency HLS parts: objects (own URLs, cached separately from the segment) or ranges "
+          + "(byte ranges of the segment, fetched once)."
       )
       .duration(
         "clock_error", \.clockError.nanoseconds, 0...60_000_000_000,
-        "How far players' clocks are from the origin's, as a standard deviation: who is ahead asks too early."
+        "Standard deviation of the players' clock offset from the origin; a fast clock makes requests too early."
       )
       .choice(
         "too_early", \.tooEarly,
-        "What the origin does with a request for what does not exist yet: held (it answers when there is something) or "
-          + "refused (404: the player asks again)."
+        "Origin response to a request that is too early: held (blocks until available) or refused (404, and the "
+          + "player retries)."
       )
-      .bytes("manifest_bytes", \.manifestBytes, 0...10_000_000, "A manifest or playlist with the header of its answer.")
+      .bytes("manifest_bytes", \.manifestBytes, 0...10_000_000, "Size of a manifest or playlist, including response headers.")
       .duration(
         "manifest_update", \.manifestUpdate.nanoseconds, 100_000_000...86_400_000_000_000,
-        "How often players that go by the clock load the manifest again; those that read playlists do so for every segment "
-          + "or part."
+        "Manifest reload interval of clock-based (DASH) players; HLS players reload for every segment or part."
       )
-      .optionalGroup("advertising", \.advertising, "Films in place of the channel's pictures, chosen for each viewer.")
-      .group("audience", \.audience, "Who watches, when they come and when they leave.")
+      .optionalGroup("advertising", \.advertising, "Server-side ad insertion.")
+      .group("audience", \.audience, "Arrivals and departures of the audience.")
       .required("name")
       .check { channel, places in channel.contradictions(places) }
   }
@@ -144,7 +143,7 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
   private func contradictions(_ places: SettingsPlaces) -> [InputDiagnostic] {
     var findings: [InputDiagnostic] = []
     if delivery != .segments, chunk > segment || segment.nanoseconds % chunk.nanoseconds != 0 {
-      findings.append(places.finding("chunk", "a segment of \(segment) is no whole number of chunks of \(chunk)"))
+      findings.append(places.finding("chunk", "a segment of \(segment) is not a whole number of chunks of \(chunk)"))
     }
     if piece.nanoseconds > 0, segment.nanoseconds / piece.nanoseconds > 250 {
       findings.append(places.finding("chunk", "a segment has 250 chunks at most"))
@@ -153,17 +152,16 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
       findings.append(
         places.finding(
           "latency",
-          "nothing is ready so soon: \(isLowLatency ? "a chunk" : "a segment") of \(piece) and a delay of "
-            + "\(delay) come first", suggestion: isLowLatency ? "a longer latency" : "\"delivery\": \"chunks\""))
+          "is too short: \(isLowLatency ? "a chunk" : "a segment") of \(piece) and a delay of \(delay) come first", suggestion: isLowLatency ? "a longer latency" : "\"delivery\": \"chunks\""))
     }
     if window < latency + segment {
       findings.append(
         places.finding(
-          "window", "who is \(latency) behind needs a segment more than that", suggestion: "a longer window"))
+          "window", "a latency of \(latency) needs a window at least one segment longer", suggestion: "a longer window"))
     } else if let rewinds = audience.rewinds, window < latency + rewinds.distance {
       findings.append(
         places.finding(
-          "window", "who is \(latency) behind cannot go back by \(rewinds.distance)", suggestion: "a longer window"))
+          "window", "a viewer \(latency) behind cannot rewind by \(rewinds.distance)", suggestion: "a longer window"))
     }
     return findings
   }
@@ -193,22 +191,22 @@ public struct LiveAudienceSettings: SettingsGroup, Equatable {
 
   /// The table of `live[].audience`.
   public static var settings: SettingsTable<LiveAudienceSettings> {
-    SettingsTable<LiveAudienceSettings>("Who watches, when they come and when they leave.")
-      .integer("viewers", \.viewers, 0...1_000_000_000, "Viewers of the whole platform who come at kick-off.")
+    SettingsTable<LiveAudienceSettings>("Arrivals and departures of the audience.")
+      .integer("viewers", \.viewers, 0...1_000_000_000, "Viewers of the whole platform who arrive at the start.")
       .value(
         "at", \.at, .optional(.quantity(.clockTime, 0...86_399_999_999_999), initial: 0),
-        "Time of day at which the first of them comes; left out, the start of the stream, or of the run."
+        "Time of day of the first arrival; if omitted, the start of the stream or of the run."
       )
-      .duration("rise", \.rise.nanoseconds, 1_000_000_000...86_400_000_000_000, "From there to the highest rate.")
-      .duration("fall", \.fall.nanoseconds, 1_000_000_000...86_400_000_000_000, "From the highest rate to none.")
+      .duration("rise", \.rise.nanoseconds, 1_000_000_000...86_400_000_000_000, "Time from the first arrival to the peak arrival rate.")
+      .duration("fall", \.fall.nanoseconds, 1_000_000_000...86_400_000_000_000, "Time from the peak arrival rate to zero.")
       .fraction("drop_out", \.dropOut, "Share of them who leave before the end, at any time.")
-      .optionalGroup("half_time", \.halfTime, "A break in which some leave; left out, there is none.")
+      .optionalGroup("half_time", \.halfTime, "A break in which some viewers leave; optional.")
       .fraction(
         "from_beginning", \.fromBeginning,
-        "Share of the viewers who begin at the beginning, or as far back as the window goes, and stay as late."
+        "Share of viewers who start over from the beginning of the window, and stay time-shifted."
       )
       .optionalGroup(
-        "rewinds", \.rewinds, "Viewers who go back in the time-shift window while they watch; left out, nobody does.")
+        "rewinds", \.rewinds, "Rewinds within the time-shift window; if omitted, there are none.")
   }
 }
 
@@ -228,19 +226,19 @@ public struct RewindSettings: SettingsGroup, Equatable {
 
   /// The table of `live[].audience.rewinds`.
   public static var settings: SettingsTable<RewindSettings> {
-    SettingsTable<RewindSettings>("How viewers go back in the time-shift window of a live channel.")
-      .number("per_hour", \.perHour, 0.001...10_000, "How often, in an hour of viewing, at exponential intervals.")
+    SettingsTable<RewindSettings>("Rewinds within the time-shift window of a live channel.")
+      .number("per_hour", \.perHour, 0.001...10_000, "Rewinds per viewing hour (Poisson).")
       .duration(
         "distance", \.distance.nanoseconds, 1_000_000_000...86_400_000_000_000,
-        "Mean distance (exponential); nobody gets further back than the window goes."
+        "Mean distance (exponential), limited by the window."
       )
       .fraction(
         "to_beginning", \.toBeginning,
-        "Share of them who go to the beginning instead, or as far back as the window goes."
+        "Share of rewinds that go to the beginning of the stream or window."
       )
       .fraction(
         "come_back", \.comeBack,
-        "Share of them who go on at the live edge once they are where they left; the others stay as late.")
+        "Share of viewers who return to the live edge after replaying; the others stay time-shifted.")
   }
 }
 
@@ -262,9 +260,9 @@ public struct HalfTimeSettings: SettingsGroup, Equatable {
   public static var settings: SettingsTable<HalfTimeSettings> {
     SettingsTable<HalfTimeSettings>("A break of an event.")
       .clock("at", \.at.nanoseconds, "Time of day at which it begins.")
-      .duration("length", \.length.nanoseconds, 60_000_000_000...86_400_000_000_000, "How long it lasts.")
+      .duration("length", \.length.nanoseconds, 60_000_000_000...86_400_000_000_000, "Duration.")
       .fraction("leave", \.leave, "Share of the viewers who leave within two minutes.")
-      .fraction("come_back", \.comeBack, "Share of these who come back when it ends, within three minutes.")
+      .fraction("come_back", \.comeBack, "Share of those who return within three minutes of its end.")
       .required("at")
   }
 }
@@ -273,12 +271,12 @@ extension Scenario {
   /// What speaks against the live channels.
   func contradictionsOfLive(_ object: (String, String, String?) -> Void) {
     if scale.viewers < 1, !viewers.sessions.isEmpty {
-      object("scale.viewers", "a share of the viewers cannot be drawn from a table that names each of them", nil)
+      object("scale.viewers", "cannot be combined with a table of sessions", nil)
     }
     let names = live.map(\.name)
     let players = max(1, player.mix.count)
     if (live.count + 1) * players > 255 {
-      object("live", "\(live.count) channels for \(players) players are more than a run can tell apart", nil)
+      object("live", "\(live.count) channels for \(players) players exceed the limit of a run", nil)
     }
     for (number, channel) in live.enumerated() {
       let key = "live[\(number)]"
@@ -289,21 +287,21 @@ extension Scenario {
       let (begins, ends) = timeOnAir(of: channel)
       let failures = failures(of: EncoderFailure.self, at: number).count
       if failures > TimelineGaps.most {
-        object(key, "its encoder fails \(failures) times; a run has room for \(TimelineGaps.most)", nil)
+        object(key, "its encoder fails \(failures) times; the limit is \(TimelineGaps.most)", nil)
       }
       if begins >= end {
-        object("\(key).start", "lies outside the run, which starts at 'start' and lasts 'duration'", nil)
+        object("\(key).start", "is outside the run, which starts at 'start' and lasts 'duration'", nil)
       }
       contradictions(of: channel.advertising, from: begins, to: min(end, ends)) { object("\(key).\($0)", $1, $2) }
       guard channel.audience.viewers > 0 else { continue }
       let kickOff = channel.audience.at.map { moment(SimDuration(nanoseconds: $0)) } ?? begins
       if kickOff >= min(end, ends) {
-        object("\(key).audience.at", "nobody can come then: the run or the event is over", nil)
+        object("\(key).audience.at", "is after the end of the run or the event", nil)
       } else if kickOff < begins {
-        object("\(key).audience.at", "nothing is on by then", "a 'start' before it, or none")
+        object("\(key).audience.at", "the channel is not on air yet", "set an earlier 'start', or none")
       }
       if let halfTime = channel.audience.halfTime, moment(halfTime.at) < kickOff || moment(halfTime.at) >= ends {
-        object("\(key).audience.half_time.at", "no viewer is there to leave", nil)
+        object("\(key).audience.half_time.at", "no viewers are present at that time", nil)
       }
     }
   }
@@ -324,9 +322,9 @@ extension Scenario {
     }
     for (number, pause) in breaks.enumerated() {
       if pause.from < begins || pause.from >= ends {
-        object(pause.key, "the channel is not on then, or the run is over", nil)
+        object(pause.key, "the channel is not on air at that time, or the run is over", nil)
       } else if let other = breaks.prefix(number).firstIndex(where: { $0.from < pause.to && pause.from < $0.to }) {
-        object(pause.key, "break \(other) is not over by then, or begins before this one ends", nil)
+        object(pause.key, "overlaps break \(other)", nil)
       }
     }
   }

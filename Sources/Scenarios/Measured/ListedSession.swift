@@ -99,8 +99,8 @@ public struct ListedSession: Sendable, Equatable {
         if parts[0] == "seek" { return .seek(at: at, to: value) }
       }
       throw InputError(
-        row.place(column), "'\(String(text))' is nothing that a viewer does",
-        suggestion: "pause@120:30 stops at 120 s for 30 s, seek@300:900 jumps from 300 s to 900 s")
+        row.place(column), "'\(String(text))' is not a viewer action",
+        suggestion: "pause@120:30 pauses at 120 s for 30 s, seek@300:900 seeks from 300 s to 900 s")
     }
   }
 

@@ -29,7 +29,7 @@ public struct ListedTitle: Sendable, Equatable {
         name: row[columns[0]], lengthS: try row.double(columns[1], in: 0.1...1e6),
         weight: try row.double(columns[2], in: 0...1e15))
       guard names.insert(title.name).inserted else {
-        throw InputError(row.place(columns[0]), "the title '\(title.name)' is there twice")
+        throw InputError(row.place(columns[0]), "the title '\(title.name)' appears twice")
       }
       if let column = more[0], !row[column].isEmpty { title.segmentS = try row.double(column, in: 0.1...60) }
       if let column = more[1], !row[column].isEmpty { title.rate = try row.double(column, in: 0.001...1000) }

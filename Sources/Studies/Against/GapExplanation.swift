@@ -128,7 +128,7 @@ public struct GapExplanation: Sendable {
   public var text: String {
     guard let last = parts.last else { return "" }
     let share = DisplayNumber.significant((last.explained * 100).rounded(), digits: 3)
-    var text = "\(share) % of the differences (their squares) would be explained by\n"
+    var text = "\(share) % of the squared differences would be explained by\n"
     for part in parts { text += "  \(part.parameter.place): \(part.parameter.phrase(part.factor))\n" }
     return text
   }

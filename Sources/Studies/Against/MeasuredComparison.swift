@@ -138,7 +138,7 @@ public struct MeasuredComparison: Sendable {
         throw Threshold.Malformed(
           description: known.contains(site)
             ? "no \(threshold.metric.fullName) was measured at \(site)"
-            : "there is no site '\(site)'; measured were \(known.joined(separator: ", "))")
+            : "there is no site '\(site)'; the measured sites are \(known.joined(separator: ", "))")
       } else {
         let isAlone = threshold.field == "mean" || threshold.field == "half_width_95"
         guard isAlone else {
@@ -175,16 +175,16 @@ public struct MeasuredComparison: Sendable {
         phrase: "sessions", settings: "viewers.like, viewers.sessions", measured: sessions.measured,
         simulated: sessions.simulated),
       Factor(
-        phrase: "time of a session", settings: "watch_s of the sessions, length_s of the titles",
+        phrase: "session length", settings: "watch_s of the sessions, length_s of the titles",
         measured: viewers.measured / sessions.measured, simulated: viewers.simulated / sessions.simulated),
       Factor(
-        phrase: "traffic of a viewer", settings: "player.abr, viewers.access, viewers.devices, catalog.manifest",
+        phrase: "traffic per viewer", settings: "player.abr, viewers.access, viewers.devices, catalog.manifest",
         measured: edge.measured / viewers.measured, simulated: edge.simulated / viewers.simulated),
     ]
     if let fetched {
       factors.append(
         Factor(
-          phrase: "share of the traffic that is fetched",
+          phrase: "byte miss ratio",
           settings: "cdn.edge.disk, weight of the titles, cdn.edge.content",
           measured: fetched.measured / edge.measured, simulated: fetched.simulated / edge.simulated))
     }
@@ -198,8 +198,8 @@ public struct MeasuredComparison: Sendable {
     }
     let known = factors.filter { size($0).isFinite && size($0) > 1.001 }
     let order = known.indices.sorted { (size(known[$1]), $0) < (size(known[$0]), $1) }
-    var text = fetched == nil ? "traffic of the edge" : "traffic from the origin"
-    text += " \(percent(total.measured, total.simulated)) of what was measured"
+    var text = fetched == nil ? "edge traffic" : "origin traffic"
+    text += " \(percent(total.measured, total.simulated)) relative to the measurement"
     if order.isEmpty { return text + "\n" }
     text += ", because of\n"
     for factor in order.prefix(3).map({ known[$0] }) {

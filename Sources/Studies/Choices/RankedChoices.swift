@@ -44,7 +44,7 @@ package struct RankedChoices {
   /// What the table shows: `9 configurations by cost, the best first`.
   package var title: String {
     guard let first = rankings.first, first.subset != nil else { return "\(count) configurations" }
-    return "\(count) configurations by \(first.name), the best first"
+    return "\(count) configurations ranked by \(first.name), best first"
   }
 
   /// How the configurations were compared.
@@ -52,14 +52,14 @@ package struct RankedChoices {
     // A cluster without a platform has no viewers.
     let common = results.rankedMetrics.allSatisfy { $0.component == "cluster" } ? "load" : "viewers"
     return replications > 1
-      ? "\(replications) replications over the same \(common)" : "one replication: no interval, nothing is certain"
+      ? "\(replications) replications with the same \(common)" : "one replication: no confidence intervals"
   }
 
   /// What marks in the table mean; `nil` where nothing is marked.
   func legend(_ mark: String) -> String? {
     guard replications > 1, rankings.contains(where: { $0.subset != nil }) else { return nil }
-    return "\(mark): the best, or not measurably worse"
-      + " (95 %, corrected for \(count - 1) comparison\(count == 2 ? "" : "s"))"
+    return "\(mark): best, or not significantly worse (95 %, corrected for \(count - 1) "
+      + "comparison\(count == 2 ? "" : "s"))"
   }
 
   /// What stands above a metric's values: `cost of 4 h`, because money is for a time.
@@ -127,7 +127,7 @@ package struct RankedChoices {
 
   private func sentence(_ ranking: Ranking, _ style: RunFigures.Style) -> String {
     let name = ranking.name.capitalisedFirst
-    guard let best = ranking.subset?.ranked.first?.alternative else { return "\(name): nothing was observed." }
+    guard let best = ranking.subset?.ranked.first?.alternative else { return "\(name): no data." }
     if ranking.isSame { return "\(name): the same in all configurations." }
     let change = results.rows(metrics: [ranking.metric]).first {
       $0.configuration == results.configurations[best].name
@@ -138,10 +138,10 @@ package struct RankedChoices {
       $0 != results.baseline || $0 == best || change?.isSignificant != true
     }
     let settles =
-      ranking.replicationsToSettle.map { "about \($0) replications would tell" }
-      ?? "not even 1000 replications would tell"
+      ranking.replicationsToSettle.map { "about \($0) replications would decide it" }
+      ?? "even 1000 replications would not decide it"
     if replications > 1, contenders.count == count {
-      return "\(name): no measurable difference between the best and any other; \(settles)."
+      return "\(name): no significant difference between the best and any other; \(settles)."
     }
     var text = "\(name): best with \(settings.label(best))"
     if best == results.baseline {
@@ -151,7 +151,7 @@ package struct RankedChoices {
     }
     let rivals = contenders.dropFirst()
     if replications > 1, !rivals.isEmpty {
-      text += "; \(Self.list(rivals.map { number($0) })) \(rivals.count == 1 ? "is" : "are") not measurably worse"
+      text += "; \(Self.list(rivals.map { number($0) })) \(rivals.count == 1 ? "is" : "are") not significantly worse"
       text += " (\(settles))"
     }
     return text + "."
@@ -160,7 +160,7 @@ package struct RankedChoices {
   /// What a configuration changes against the baseline: `12 % +- 2 % less than the baseline`.
   private func gain(_ row: ComparisonResults.Row, _ style: RunFigures.Style) -> String? {
     guard let size = row.size(plusMinus: style.plusMinus) else { return nil }
-    if row.count > 1, !row.isSignificant { return "not measurably different from the baseline" }
+    if row.count > 1, !row.isSignificant { return "not significantly different from the baseline" }
     return "\(size) \((row.comparison?.difference.mean ?? 0) < 0 ? "less" : "more") than the baseline"
   }
 
@@ -187,9 +187,9 @@ package struct RankedChoices {
     front.map { front in
       let members = Self.list(front.front.members.map { number($0) })
       if front.front.members.count == 1 {
-        return "Money against quality: only \(members) is not beaten by another in one without loss in the other."
+        return "Cost against quality: only \(members) is Pareto-optimal."
       }
-      return "Money against quality: \(members) are not beaten by any other in one without loss in the other."
+      return "Cost against quality: \(members) are Pareto-optimal."
     }
   }
 
@@ -209,7 +209,7 @@ package struct RankedChoices {
     let (x, money) = axis(cost)
     let (y, looks) = axis(quality)
     return TradeOffChart(
-      "Money against quality: up and to the left is better", x: x, y: y,
+      "Cost against quality: upper left is better", x: x, y: y,
       points: order.map { configuration in
         .init(
           number(configuration), settings.brief(configuration), x: money(configuration),

@@ -35,18 +35,18 @@ public enum ExperimentDesign: Sendable, Equatable {
     for (index, variation) in variations.enumerated() {
       if variations[..<index].contains(where: { $0.path == variation.path }) {
         throw InputError(
-          Self.place(variation), "'\(variation.path)' is varied already", suggestion: "all values in one list")
+          Self.place(variation), "'\(variation.path)' is already varied", suggestion: "give all values in one list")
       }
       if let value = variation.values.indices.first(where: { variation.values[..<$0].contains(variation.values[$0]) }) {
-        throw InputError(Self.place(variation), "the value '\(variation.values[value])' is there twice")
+        throw InputError(Self.place(variation), "the value '\(variation.values[value])' appears twice")
       }
     }
     if case .latinHypercube(let points, let seed) = self { return try hypercube(variations, points, seed) }
     for variation in variations {
       if try Self.range(of: variation) != nil {
         throw InputError(
-          Self.place(variation), "a range is no value",
-          suggestion: "list values, or draw from it: simrun sweep plan --design latin-hypercube")
+          Self.place(variation), "a range is not allowed here",
+          suggestion: "list values, or sample the range: simrun sweep plan --design latin-hypercube")
       }
     }
     guard self == .oneAtATime else {

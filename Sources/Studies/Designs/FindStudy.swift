@@ -187,7 +187,7 @@ extension FindStudy {
   /// The answer in sentences.
   public func text(_ answer: Answer) -> String {
     guard let value = answer.value else {
-      return "\(path): nowhere in \(range.text) is \(promise.text); the nearest is \(nearest(answer))\n"
+      return "\(path): no value in \(range.text) gives \(promise.text); the closest is \(nearest(answer))\n"
     }
     var text = "\(path)=\(value) is the \(answer.isSmallest ? "smallest" : "largest") value with \(promise.text)\n"
     let ends = range.values()
@@ -195,7 +195,7 @@ extension FindStudy {
       text += "  it holds over the whole range: search beyond \(value)\n"
     }
     if replications > 1 {
-      let sure = answer.sure.map { "sure at 95 % \(answer.isSmallest ? "from" : "up to") \($0)" }
+      let sure = answer.sure.map { "with 95 % confidence \(answer.isSmallest ? "from" : "up to") \($0)" }
       text += "  \(sure ?? "not sure at 95 % anywhere in the range")"
       text += ", possible \(answer.isSmallest ? "from" : "up to") \(answer.possible ?? value)"
       text += " (n = \(replications), paired)\n"

@@ -57,7 +57,7 @@ public struct CompareReport {
     if let front = choices.frontChart {
       let picture = figure(
         front, "money-against-quality", data: "compare.csv",
-        remark: "Numbers are those of the table. Filled: no other configuration beats it.")
+        remark: "Numbers refer to the table. Filled points are Pareto-optimal.")
       answer.append(.sideBySide([sentences], [picture]))
     } else {
       answer.append(sentences)
@@ -70,28 +70,28 @@ public struct CompareReport {
     let forests = forests.map { figure($0.chart, $0.name, data: "compare.csv") }
     if !forests.isEmpty {
       let introduction =
-        "Each square is the mean of the paired differences to \(settings.label(results.baseline)). Its whisker is the "
-        + "interval at the level at which Holm's correction for the number of configurations decides, wider than 95 % "
-        + "alone; blue where it leaves out zero. An arrow says that it goes on beyond the axis."
-      sections.append(.init("Differences to the baseline", [.paragraph(introduction)] + forests, isFolded: true))
+        "Squares are mean paired differences from \(settings.label(results.baseline)). Whiskers are Holm-corrected "
+          + "confidence intervals, blue where they exclude zero. An arrow marks an interval that extends beyond the "
+          + "axis."
+      sections.append(.init("Differences from the baseline", [.paragraph(introduction)] + forests, isFolded: true))
     }
     let overTime = try overTime { figure($0, $1, data: "timeseries.csv", remark: $2) }
     if !overTime.isEmpty {
-      var introduction = "Lines are medians over replications, bands reach from the least to the most."
+      var introduction = "Lines are medians over replications; bands span minimum to maximum."
       if results.configurations.count > Self.lineLimit {
-        introduction += " Drawn are the first \(Self.lineLimit) of the table."
+        introduction += " The first \(Self.lineLimit) configurations of the table are shown."
       }
       sections.append(.init("Over time", [.paragraph(introduction)] + overTime, isFolded: true))
     }
     sections.append(
       .init(
-        "Every metric, and the files",
+        "All metrics and files",
         [
           .links(
             [
               ("compare.csv", "every metric of every configuration against the baseline"),
-              ("summary.csv", "every figure of every run"), ("timeseries.csv", "every figure in every window"),
-              ("cdn.csv", "tiers and sites of every run"), ("sessions.csv", "viewers of every run"),
+              ("summary.csv", "summary metrics of every run"), ("timeseries.csv", "metrics of every time window"),
+              ("cdn.csv", "cache statistics of every run, by tier and site"), ("sessions.csv", "sessions of every run"),
             ].filter { folder.contains($0.0) }.map { (file: $0.0, meaning: $0.1) }), .table(results.table()),
         ], isFolded: true))
     return (

@@ -62,10 +62,10 @@ struct FailureLosses {
     var parts = costly.prefix(Self.mostNamed).map { loss in
       let range = loss.failure.range
       return "\(loss.failure.name), \(axis.text(range.lowerBound)) to \(axis.text(range.upperBound)): "
-        + "\(figures.whole(loss.viewers)) more viewers than usual left unserved meanwhile"
+        + "\(figures.whole(loss.viewers)) more sessions abandoned than usual"
     }
-    if costly.count > parts.count { parts.append("\(costly.count - parts.count) more cost fewer viewers") }
-    if costly.isEmpty, !losses.isEmpty { parts.append("no more viewers left unserved than at other times") }
+    if costly.count > parts.count { parts.append("\(costly.count - parts.count) more with less impact") }
+    if costly.isEmpty, !losses.isEmpty { parts.append("no increase in abandoned sessions") }
     if !leftOut.isEmpty {
       parts.append("not simulated, because of 'scale.fraction': \(leftOut.joined(separator: ", "))")
     }

@@ -22,9 +22,9 @@ struct PlatformLimit {
   /// Where nothing does, what was nearest to its limit; `nil` where nothing is measured.
   var sentence: String? {
     let found = findings
-    if !found.isEmpty { return "What limits the platform: \(found.joined(separator: "; "))." }
+    if !found.isEmpty { return "Bottleneck: \(found.joined(separator: "; "))." }
     return nearest.map {
-      "Nothing was at its limit: the most used was \($0.name), to \(percent($0.use)) in its busiest window."
+      "No bottleneck: the busiest resource was \($0.name), at \(percent($0.use)) peak utilisation."
     }
   }
 
@@ -32,7 +32,7 @@ struct PlatformLimit {
   var summary: String? {
     let found = findings
     if !found.isEmpty { return found.joined(separator: "; ") }
-    return nearest.map { "none; the most used was \($0.name), to \(percent($0.use)) in its busiest window" }
+    return nearest.map { "none; the busiest resource was \($0.name), at \(percent($0.use)) peak utilisation" }
   }
 
   private var findings: [String] {
@@ -80,8 +80,8 @@ struct PlatformLimit {
   /// The station that kept its callers waiting longest.
   private var queue: String? {
     worst(\.latency, from: Self.slowSeconds).map { station, seconds in
-      let waiting = figures.mean(station.waitingMean).map { ", with \(number($0)) waiting on average" } ?? ""
-      return "\(station.latency.component) took \(number(seconds)) s to answer\(waiting)"
+      let waiting = figures.mean(station.waitingMean).map { ", with \(number($0)) queued on average" } ?? ""
+      return "\(station.latency.component) took \(number(seconds)) s to respond\(waiting)"
     }
   }
 
@@ -107,19 +107,19 @@ struct PlatformLimit {
     guard let failed = figures.mean(Metrics.gateway.startsFailed),
       let served = figures.mean(Metrics.gateway.startsServed)
     else { return nil }
-    return notable(failed / (failed + served)).map { "\($0) of the attempts to start a session failed at the gateway" }
+    return notable(failed / (failed + served)).map { "\($0) of session start attempts failed at the gateway" }
   }
 
   private var commands: String? {
     guard let failed = figures.mean(Metrics.cluster.failedCommands), let all = figures.mean(Metrics.cluster.commands)
     else { return nil }
-    return notable(failed / all).map { "\($0) of the commands to the session-state cluster failed" }
+    return notable(failed / all).map { "\($0) of session cluster commands failed" }
   }
 
   private var deadlines: String? {
     figures.mean(Metrics.publication.missShare).flatMap(notable).map { share in
       let backlog = figures.mean(Metrics.ingest.backlogPeak).map {
-        ", with up to \(number($0)) core-hours of work waiting"
+        ", with a backlog of up to \(number($0)) core-hours"
       }
       return "\(share) of the titles were published after their deadline\(backlog ?? "")"
     }
@@ -131,11 +131,11 @@ struct PlatformLimit {
       return nil
     }
     let part = Self.parts[worst.entity] ?? worst.entity.replacing("_", with: " ")
-    return "\(share) of the viewers gave up while they waited for \(part)"
+    return "\(share) of sessions were abandoned while waiting for \(part)"
   }
 
   private static let parts = [
-    "gateway": "the gateway", "account": "their account", "resume": "their position", "manifest": "the manifest",
+    "gateway": "the gateway", "account": "the account lookup", "resume": "the resume position", "manifest": "the manifest",
     "first_segments": "the first segments",
   ]
 
@@ -146,7 +146,7 @@ struct PlatformLimit {
     let all = new + (figures.mean(Metrics.viewers.earlierSessions) ?? 0)
     let jumped = figures.mean(Metrics.viewers.leftAfterJump) ?? 0
     return notable((lost + jumped) / all).map {
-      "\($0) of the viewers left in a stall" + (jumped > 0 ? " or waiting after a jump" : "")
+      "\($0) of sessions were abandoned while rebuffering" + (jumped > 0 ? " or after a seek" : "")
     }
   }
 

@@ -50,7 +50,7 @@ struct PlatformPicture {
       links.append(.init("origin", use: value(use), gbps: value(rate)))
     }
     let time = timeline.axis.text(moment)
-    let title = lossy == nil ? "The platform at its fullest" : "The platform at the worst of its failures"
+    let title = lossy == nil ? "The platform at peak load" : "The platform during its worst failure"
     return PlatformDrawing("\(title), up to \(time)", regions: drawn, links: links)
   }
 

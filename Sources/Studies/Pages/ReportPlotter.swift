@@ -86,7 +86,7 @@ struct ReportPlotter {
         line(Self.joined(groups.count > 1 ? group.name : "", rows.count > 1 ? name : "", or: name), row.row, group)
       }
       if layout.form == .spread, ofGroup.count > Self.lineLimit {
-        remark = "The line is the median of \(ofGroup.count), the band reaches from the least to the most."
+        remark = "The line is the median of \(ofGroup.count) replications; the band spans minimum to maximum."
         ofGroup = [Self.spread(ofGroup, name: Self.joined(groups.count > 1 ? group.name : "", "median", or: "median"))]
       }
       if layout.form == .areas { ofGroup = Self.aligned(ofGroup) }
@@ -309,7 +309,7 @@ struct ReportPlotter {
       let interval = value.halfWidth.map { " ± \(DisplayNumber.significant($0, digits: 2))" } ?? ""
       let name = ["", "all"].contains(categories[0]) ? "" : "\(categories[0]) "
       let number = "\(DisplayNumber.significant(value.value, digits: 3))\(interval)"
-      let spoken = ["1/s": "a second", "1/h": "an hour"][shownUnit] ?? shownUnit
+      let spoken = ["1/s": "per second", "1/h": "per hour"][shownUnit] ?? shownUnit
       return .sentence("\(layout.title): \(name)\(number)\(spoken.isEmpty ? "" : " \(spoken)").")
     }
     return .chart(

@@ -68,7 +68,7 @@ public struct RunReport {
           "Platform",
           [
             .figure(
-              drawing, remark: "A site is as large as its traffic, and its ring as full as its link.",
+              drawing, remark: "Circle size shows a site's traffic; its ring shows link utilisation.",
               dataFile: "timeseries.csv", chartFile: "charts/platform.svg")
           ]))
     }
@@ -168,7 +168,7 @@ public struct RunReport {
       items.append(
         .figure(chart, remark: remark, dataFile: "timeseries.csv", chartFile: "charts/\(layout.file).svg"))
     }
-    return items.isEmpty ? nil : ReportPage.Section("Further measures", items, isFolded: true)
+    return items.isEmpty ? nil : ReportPage.Section("Other metrics", items, isFolded: true)
   }
 
   // MARK: - Tables
@@ -181,11 +181,11 @@ public struct RunReport {
       items.append(.foldedTable("Figures: \(layout.title.lowercased())", totalsTable(totals), dataFile: "summary.csv"))
     }
     if let table = entityTable(rows.filter { $0.key.entity != "all" }) {
-      items.append(.foldedTable("One by one: \(layout.title.lowercased())", table, dataFile: "summary.csv"))
+      items.append(.foldedTable("In detail: \(layout.title.lowercased())", table, dataFile: "summary.csv"))
     }
     for file in layout.files {
       if let table = try fileTable(file) {
-        items.append(.foldedTable("The beginning of \(file)", table, dataFile: file))
+        items.append(.foldedTable("First rows of \(file)", table, dataFile: file))
       }
     }
     return items
@@ -259,21 +259,22 @@ public struct RunReport {
   private var subtitle: String {
     var parts: [String] = []
     if let description = scenario?["description"]?.plainText, !description.isEmpty { parts.append(description) }
-    if !changes.isEmpty { parts.append("Changed for this run: \(changes.joined(separator: ", ")).") }
+    if !changes.isEmpty { parts.append("Overrides for this run: \(changes.joined(separator: ", ")).") }
     let figures = RunFigures(folder: folder, runs: group.runs)
     if let sites = figures.mean(Metrics.engine.sites), let share = figures.mean(Metrics.engine.keptShare), share < 1 {
       parts.append(
         "Simulated: \(sites == 1 ? "one edge site" : "\(DisplayNumber.significant(sites)) edge sites"), "
-          + "\(DisplayNumber.significant(share * 100, digits: 3)) % of the platform; figures are those of the simulated part"
+          + "\(DisplayNumber.significant(share * 100, digits: 3)) % of the platform; results cover the simulated "
+          + "part"
           + (figures.mean(Metrics.ingest.simulatedShare) == nil ? "." : "; ingest is simulated whole."))
     }
     if group.runs.count > 1 {
       parts.append(
-        "\(group.runs.count) replications: figures are means ± half their 95 % interval; lines are medians, bands reach "
-          + "from the least to the most.")
+        "\(group.runs.count) replications: values are means ± 95 % half-widths; lines are medians; bands span "
+          + "minimum to maximum.")
     }
     if !others.isEmpty {
-      parts.append("Drawn beside \(group.name): \(others.map(\.name).joined(separator: ", ")).")
+      parts.append("Shown together with \(group.name): \(others.map(\.name).joined(separator: ", ")).")
     }
     if folder.manifest?["status"]?.plainText == "incomplete" {
       parts.append("INTERRUPTED: the results are partial.")
@@ -304,18 +305,18 @@ public struct RunReport {
 
   private var files: ReportPage.Section {
     let described = [
-      ("summary.csv", "every figure of the platform and of its parts, warm-up left out"),
-      ("timeseries.csv", "every figure in every window of simulated time"),
-      ("against.csv", "what was measured beside what was simulated"),
-      ("sites.csv", "one edge site a row: where it lies and what it has"),
+      ("summary.csv", "metrics of the platform and its parts, excluding the warm-up"),
+      ("timeseries.csv", "metrics of every time window"),
+      ("against.csv", "measured and simulated values"),
+      ("sites.csv", "one row per edge site: location and capacity"),
       ("cdn.csv", "tiers and sites: requests, hits, causes of misses, evictions"),
-      ("sessions.csv", "one viewer a row: what was asked for, what came of it"),
-      ("cmcd.csv", "requests of a sample of sessions: what the player told (CTA-5004), what the edge did"),
-      ("frames.csv", "sessions that were played again frame by frame"),
-      ("frame_stages.csv", "one session of each site, stage by stage from segment to screen"),
-      ("cluster_events.csv", "what happened in the session-state cluster"),
-      ("service_events.csv", "what happened at the services"),
-      ("ingest.csv", "one title a row, from upload to publication"),
+      ("sessions.csv", "one row per session: what was requested, and the outcome"),
+      ("cmcd.csv", "requests of sampled sessions: CMCD keys (CTA-5004) and cache status"),
+      ("frames.csv", "sessions replayed at frame level"),
+      ("frame_stages.csv", "player pipeline stages of one session per site"),
+      ("cluster_events.csv", "session cluster events"),
+      ("service_events.csv", "service events"),
+      ("ingest.csv", "one row per title, from upload to publication"),
       ("run.json", "version, arguments, seed, scenario with all its defaults, digest, machine"),
       ("results.sqlite", "the same tables in SQLite"),
     ]

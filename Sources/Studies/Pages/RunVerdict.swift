@@ -31,7 +31,7 @@ struct RunVerdict {
     guard let sessions = figures.mean(Metrics.arrivals.sessions),
       let peak = figures.mean(Metrics.viewers.concurrencyPeak)
     else { return nil }
-    var text = "\(figures.whole(sessions)) viewers came and at most \(figures.whole(peak)) watched at once"
+    var text = "\(figures.whole(sessions)) sessions, with a peak of \(figures.whole(peak)) concurrent viewers"
     if let moment = peakMoment(Metrics.viewers.concurrency) { text += ", at \(moment)" }
     if let whole = figures.mean(Metrics.viewers.wholeConcurrencyPeak) {
       text += " (\(figures.whole(Double(DisplayNumber.significant(whole, digits: 3)) ?? whole)) on the whole platform)"
@@ -43,8 +43,8 @@ struct RunVerdict {
     guard let median = figures.text(Metrics.startupDelays.median), let late = figures.text(Metrics.startupDelays.late)
     else { return nil }
     let lost = figures.mean(Metrics.viewers.leftAtStartup) ?? 0
-    return "Half of them saw the first frame within \(median), 95 % within \(late); "
-      + (lost > 0 ? "\(figures.whole(lost)) gave up before it." : "nobody gave up before it.")
+    return "Median start-up time was \(median), p95 \(late); "
+      + (lost > 0 ? "\(figures.whole(lost)) sessions were abandoned before video start." : "no session was abandoned before video start.")
   }
 
   private var playback: String? {
@@ -54,27 +54,26 @@ struct RunVerdict {
     let lost = figures.mean(Metrics.viewers.leftInStall) ?? 0
     let stalls =
       figures.mean(Metrics.playback.rebufferRatio) == 0
-      ? "Playback never stalled" : "Playback stalled for \(ratio) of the viewing time"
+      ? "Playback never rebuffered" : "Rebuffering took \(ratio) of the viewing time"
     let jumped = figures.mean(Metrics.viewers.leftAfterJump) ?? 0
-    return "\(stalls), at \(rate) on average; " + (lost > 0 ? "\(figures.whole(lost)) viewers" : "nobody")
-      + " left in a stall" + (jumped > 0 ? ", \(figures.whole(jumped)) waiting after a jump." : ".")
+    return "\(stalls), at a mean bit rate of \(rate); " + (lost > 0 ? "\(figures.whole(lost)) sessions" : "no sessions")
+      + " were abandoned while rebuffering" + (jumped > 0 ? ", \(figures.whole(jumped)) after a seek." : ".")
   }
 
   private var live: String? {
     guard let median = figures.text(Metrics.live.median), let late = figures.text(Metrics.live.late),
       let requests = figures.text(Metrics.live.originRequests)
     else { return nil }
-    return "Live viewers saw the pictures \(median) after they were taken, a twentieth of them later than \(late); "
-      + "the origin was asked \(requests) times for each new segment."
+    return "Median live latency was \(median), p95 \(late); the origin received \(requests) requests per new segment."
   }
 
   private var delivery: String? {
     guard let bytes = figures.text(Metrics.edge.byteHitRatio), let requests = figures.text(Metrics.edge.hitRatio) else {
       return nil
     }
-    var text = "The edge answered \(requests) of the requests and \(bytes) of the bytes itself"
+    var text = "The edge hit ratio was \(requests) by requests and \(bytes) by bytes"
     if let peak = figures.text(Metrics.origin.peakTraffic) {
-      text += "; the origin sent at most \(peak)"
+      text += "; origin traffic peaked at \(peak)"
       if let moment = peakMoment(Metrics.origin.traffic) { text += ", at \(moment)" }
     }
     return text + "."

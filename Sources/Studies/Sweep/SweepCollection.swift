@@ -56,8 +56,8 @@ public struct SweepCollection {
     for key in ["tool_version", "git_revision", "seed_scheme", "seed"] {
       if let other = finished.first(where: { $0.manifest[key] != first.manifest[key] }) {
         throw Mismatch(
-          description: "the runs do not belong together: \(key) is \(first.manifest[key]?.plainText ?? "?") in line "
-            + "\(first.line) and \(other.manifest[key]?.plainText ?? "?") in line \(other.line)")
+          description: "the runs are inconsistent: \(key) is \(first.manifest[key]?.plainText ?? "?") in line \(first.line) "
+            + "and \(other.manifest[key]?.plainText ?? "?") in line \(other.line)")
       }
     }
     return try ResultFiles.replace(in: directory) { folder in
@@ -100,7 +100,7 @@ public struct SweepCollection {
       let end = (bytes.firstIndex(of: UInt8(ascii: "\n")) ?? bytes.count - 1) + 1
       if let header {
         guard bytes[..<end] == header else {
-          throw InputError(InputPlace(source: path, line: 1), "its columns are not those of \(folders[0])/\(table)")
+          throw InputError(InputPlace(source: path, line: 1), "its columns differ from those of \(folders[0])/\(table)")
         }
       } else {
         header = bytes[..<end]

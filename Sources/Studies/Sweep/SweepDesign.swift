@@ -59,7 +59,7 @@ public struct SweepDesign: Sendable {
     while let line = try input.nextLine() {
       guard let arguments = ArgumentLine.arguments(String(decoding: line, as: UTF8.self)) else {
         throw InputError(
-          InputPlace(source: path, line: input.lineNumber), "this is no argument list: a quote is not closed")
+          InputPlace(source: path, line: input.lineNumber), "invalid argument list: a quote is not closed")
       }
       if !arguments.isEmpty { lines.append(arguments) }
     }

@@ -59,13 +59,13 @@ package struct TableHeader {
         guard hasValues(index) else { continue }
         unknown.append(InputDiagnostic(place: place, message: "a column without a name is not used"))
       } else if keys.contains(TableLayout.key(name)) {
-        findings.append(InputDiagnostic(place: place, message: "the column '\(shown)' is there twice"))
+        findings.append(InputDiagnostic(place: place, message: "the column '\(shown)' appears twice"))
       } else if others != .ignore {
         let near = NameSuggestion.phrase(for: name, in: known)
         let isRefused = others == .refuse || others == .refuseMisspelled && near != nil
         let finding = InputDiagnostic(
-          place: place, message: "the column '\(shown)' \(isRefused ? "means nothing here" : "is not used")",
-          suggestion: near ?? "known are \(known.joined(separator: ", "))")
+          place: place, message: "the column '\(shown)' \(isRefused ? "is not allowed here" : "is not used")",
+          suggestion: near ?? "known: \(known.joined(separator: ", "))")
         if isRefused { findings.append(finding) } else { unknown.append(finding) }
       }
     }

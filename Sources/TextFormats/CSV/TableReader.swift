@@ -47,7 +47,7 @@ package final class TableReader {
     if width > 0 || !hints.allowsBareData { _ = try records.next() }
     headerStart = width > 1 ? records.text.first : nil
     if width == 0 && !hints.allowsBareData {
-      throw InputError(InputPlace(source: input.source, line: 1), "the text is empty where a header row is wanted")
+      throw InputError(InputPlace(source: input.source, line: 1), "expected a header row, but the text is empty")
     }
   }
 

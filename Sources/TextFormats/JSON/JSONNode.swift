@@ -36,7 +36,7 @@ public struct JSONNode: Sendable {
     case .null: "null"
     case .flag(let flag): "\(flag)"
     case .number(let number): "the number \(number.text.shortened(to: 40))"
-    case .text(let text): "the text '\(text.shortened(to: 40))'"
+    case .text(let text): "the string '\(text.shortened(to: 40))'"
     case .array(let items): items.isEmpty ? "an empty array" : "an array of \(items.count)"
     case .object: "an object"
     }

@@ -45,10 +45,10 @@ extension JSONParser {
     if ["true", "false", "null"].contains(lower) { return ("'\(word)' is not JSON", "did you mean \(lower)?") }
     if ["none", "nil", "undefined"].contains(lower) { return ("'\(word)' is not JSON", "did you mean null?") }
     if ["nan", "inf", "infinity", "+inf", "-inf", "+infinity", "-infinity"].contains(lower) {
-      return ("'\(word)' is no JSON number: numbers are finite", nil)
+      return ("'\(word)' is not a JSON number: numbers are finite", nil)
     }
     guard word.utf8.contains(where: \.isDigit) else {
-      return ("'\(word)' is not JSON", "text stands in double quotes: \"\(word)\"")
+      return ("'\(word)' is not JSON", "strings need double quotes: \"\(word)\"")
     }
     let digits = word.drop { $0 == "-" || $0 == "+" }
     if word.hasPrefix("+") { return ("the number \(word) starts with '+'", "write \(digits)") }
@@ -62,9 +62,9 @@ extension JSONParser {
     if let first = digits.utf8.first, first.isDigit, digits.utf8.contains(where: { $0.isLetter || $0 == 0x25 }),
       !lower.hasPrefix("0x")
     {
-      return ("'\(word)' is no JSON number", "a quantity with its unit stands in double quotes: \"\(word)\"")
+      return ("'\(word)' is not a JSON number", "a quantity with a unit needs double quotes: \"\(word)\"")
     }
-    return ("'\(word)' is no JSON number", nil)
+    return ("'\(word)' is not a JSON number", nil)
   }
 
   // MARK: Strings
@@ -75,7 +75,7 @@ extension JSONParser {
   mutating func string(place: InputPlace) throws(Halt) -> String {
     let quote = bytes[offset]
     if quote == UInt8(ascii: "'") {
-      try report("strings stand in double quotes, not single ones", at: place)
+      try report("strings need double quotes, not single ones", at: place)
     }
     offset += 1
     var text = ""
@@ -137,7 +137,7 @@ extension JSONParser {
     default:
       if letter >= 0x80 { offset -= 1 }
       try report(
-        "'\\' followed by \(byteName(letter)) is no escape", at: place, suggestion: "a backslash is written \\\\")
+        "'\\' followed by \(byteName(letter)) is not a valid escape", at: place, suggestion: "a backslash is written \\\\")
       return "\u{FFFD}"
     }
   }

@@ -40,7 +40,7 @@ struct JSONParser {
       try skipByteOrderMark()
       try skipSpace()
       guard offset < bytes.count else {
-        try report("the text is empty where a JSON value is wanted", at: here())
+        try report("expected a JSON value, but the text is empty", at: here())
         throw Halt()
       }
       let root = try value(depth: 0, path: "")
@@ -76,10 +76,10 @@ struct JSONParser {
   private mutating func unexpected(_ wanted: String, path: String) throws(Halt) -> Halt {
     let place = here(path: path)
     guard offset < bytes.count else {
-      try report("the text ends where \(wanted) should stand", at: place)
+      try report("expected \(wanted), found the end of the text", at: place)
       return Halt()
     }
-    try report("\(byteName(bytes[offset])) stands where \(wanted) should", at: place)
+    try report("expected \(wanted), found \(byteName(bytes[offset]))", at: place)
     return Halt()
   }
 
@@ -241,7 +241,7 @@ struct JSONParser {
       let member = JSONMember(key: key, keyPlace: keyPlace, value: try value(depth: depth + 1, path: keyPath))
       if let first = keys.firstLine(of: key, line: keyPlace.line ?? 0, among: members) {
         try report(
-          "the key '\(key.shortened(to: 40))' stands twice in one object, first on line \(first)", at: keyPlace)
+          "the key '\(key.shortened(to: 40))' appears twice in one object, first on line \(first)", at: keyPlace)
       } else {
         members.append(member)
       }
@@ -265,7 +265,7 @@ struct JSONParser {
     if offset < bytes.count, bytes[offset] == UInt8(ascii: ":") {
       offset += 1
     } else if offset < bytes.count, bytes[offset] == UInt8(ascii: "=") {
-      try report("'=' stands where ':' should", at: here(path: path))
+      try report("expected ':', found '='", at: here(path: path))
       offset += 1
     } else {
       throw try unexpected("a colon after the key '\(key.shortened(to: 40))'", path: path)

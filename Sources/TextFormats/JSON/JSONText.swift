@@ -110,14 +110,14 @@ public struct JSONText: Sendable {
       for piece in pieces.dropFirst() {
         guard piece.last == "]", piece.count > 1, piece.dropLast().utf8.allSatisfy(\.isDigit) else {
           throw InputError(
-            place, "'\(path.shortened(to: 60))' is no path", suggestion: "items are named like regions[2].share")
+            place, "'\(path.shortened(to: 60))' is not a path", suggestion: "items are named like regions[2].share")
         }
         steps.append(String(piece.dropLast()))
       }
     }
     guard !steps.isEmpty, !steps.contains("") else {
       throw InputError(
-        place, "'\(path.shortened(to: 60))' is no path", suggestion: "keys joined by dots, like cdn.edge.policy")
+        place, "'\(path.shortened(to: 60))' is not a path", suggestion: "keys joined by dots, like cdn.edge.policy")
     }
     guard steps.count < depthLimit else {
       throw InputError(place, "the path is nested deeper than \(depthLimit) levels")

@@ -178,7 +178,7 @@ struct QuantityTerm {
     }
     let suggestion = near.map { "did you mean '\($0.symbol)'?" } ?? kind.advice
     return QuantityError(
-      "'\(symbol.shortened(to: 20))' in '\(shown)' is no unit of \(kind.phrase)", suggestion: suggestion)
+      "'\(symbol.shortened(to: 20))' in '\(shown)' is not a unit of \(kind.phrase)", suggestion: suggestion)
   }
 
   private func nearest(in kind: QuantityKind) -> QuantityUnit? {

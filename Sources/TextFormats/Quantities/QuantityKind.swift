@@ -42,8 +42,8 @@ public enum QuantityKind: String, Sendable, CaseIterable {
   /// `write it like 4s, 250ms or 15min`.
   public var advice: String {
     let texts = examples
-    guard let last = texts.last, texts.count > 1 else { return "write it like \(texts.joined())" }
-    return "write it like \(texts.dropLast().joined(separator: ", ")) or \(last)"
+    guard let last = texts.last, texts.count > 1 else { return "for example \(texts.joined())" }
+    return "for example \(texts.dropLast().joined(separator: ", ")) or \(last)"
   }
 
   /// Units from the smallest up, with what one of each is in base units (seconds in one period for rates).

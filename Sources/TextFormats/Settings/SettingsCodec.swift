@@ -52,7 +52,7 @@ public struct SettingsCodec<Value: Sendable>: Sendable {
         guard case .array(let items) = node.content else { return mismatch(node, shape, &findings) }
         guard count.contains(items.count) else {
           findings.report(
-            node.place, "\(node.kindPhrase) where there must be \(SettingsShape.countPhrase(count))")
+            node.place, "expected \(SettingsShape.countPhrase(count)), found \(node.kindPhrase)")
           return nil
         }
         let values = items.compactMap { codec.decode($0, initial, &findings) }
@@ -64,7 +64,7 @@ public struct SettingsCodec<Value: Sendable>: Sendable {
   /// Reports a value of the wrong kind.
   static func mismatch(_ node: JSONNode, _ shape: SettingsShape, _ findings: inout SettingsFindings) -> Value? {
     findings.report(
-      node.place, "\(node.kindPhrase) stands where \(shape.phrase) should", suggestion: "for example \(shape.example)")
+      node.place, "expected \(shape.phrase), found \(node.kindPhrase)", suggestion: "for example \(shape.example)")
     return nil
   }
 }
@@ -79,7 +79,7 @@ extension SettingsCodec where Value: FixedWidthInteger {
       decode: { node, _, findings in
         guard case .number(let number) = node.content else { return mismatch(node, shape, &findings) }
         guard let integer = number.integer else {
-          findings.report(node.place, "\(node.kindPhrase) is no whole number", suggestion: shape.allowed)
+          findings.report(node.place, "\(node.kindPhrase) is not a whole number", suggestion: shape.allowed)
           return nil
         }
         guard bounds.contains(integer), let value = Value(exactly: integer), range.contains(value) else {

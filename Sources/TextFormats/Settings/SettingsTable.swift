@@ -121,7 +121,7 @@ public struct SettingsTable<Group: Sendable>: Sendable {
   /// `//` are comments.
   func decode(_ node: JSONNode, into group: inout Group, _ findings: inout SettingsFindings, isRoot: Bool = false) {
     guard case .object(let members) = node.content else {
-      findings.report(node.place, "\(node.kindPhrase) stands where an object should", suggestion: "{ ... }: \(summary)")
+      findings.report(node.place, "expected an object, found \(node.kindPhrase)", suggestion: "{ ... }: \(summary)")
       return
     }
     let before = findings.diagnostics.count
@@ -199,7 +199,7 @@ public struct SettingsFindings: Sendable {
     }
     if suggestion == nil {
       let shown = siblings.prefix(12).joined(separator: ", ")
-      suggestion = siblings.isEmpty ? nil : "known here: \(shown)\(siblings.count > 12 ? ", ..." : "")"
+      suggestion = siblings.isEmpty ? nil : "known keys: \(shown)\(siblings.count > 12 ? ", ..." : "")"
     }
     report(member.keyPlace, "unknown key '\(member.key.shortened(to: 40))'", suggestion: suggestion)
   }

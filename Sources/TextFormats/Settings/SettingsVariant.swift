@@ -85,8 +85,8 @@ extension SettingsCodec where Value: SettingsVariant {
         let forms = Value.variants.forms
         let names = forms.map(\.name)
         guard case .object(let members) = node.content, members.count == 1, let member = members.first else {
-          var message = "\(node.kindPhrase) stands where an object with one key should"
-          if case .object(let members) = node.content { message = "\(members.count) keys where exactly one must stand" }
+          var message = "expected an object with one key, found \(node.kindPhrase)"
+          if case .object(let members) = node.content { message = "expected exactly one key, found \(members.count)" }
           findings.report(node.place, message, suggestion: "one of \(names.joined(separator: ", "))")
           return nil
         }
@@ -117,7 +117,7 @@ extension SettingsCodec where Value: SettingsVariant {
       decode: { node, current, findings in
         guard case .object(let members) = node.content else {
           findings.report(
-            node.place, "\(node.kindPhrase) stands where an object should",
+            node.place, "expected an object, found \(node.kindPhrase)",
             suggestion: "{ ... }: \(Value.variants.summary)")
           return nil
         }
@@ -132,7 +132,7 @@ extension SettingsCodec where Value: SettingsVariant {
           var suggestion: String?
           if case .text(let name) = named.value.content { suggestion = NameSuggestion.phrase(for: name, in: names) }
           findings.report(
-            named.value.place, "\(named.value.kindPhrase) is none of the kinds that there are",
+            named.value.place, "\(named.value.kindPhrase) is not a known kind",
             suggestion: suggestion ?? "one of \(names.joined(separator: ", "))")
           return nil
         }
@@ -143,7 +143,7 @@ extension SettingsCodec where Value: SettingsVariant {
           let owners = forms.filter { $0.shape.hasKey(member.key) }.map { "'\($0.name)'" }
           if owners.isEmpty { return true }
           findings.report(
-            member.keyPlace, "'\(name)' has no '\(member.key)'", suggestion: "\(owners.joined(separator: ", ")) may")
+            member.keyPlace, "'\(name)' has no '\(member.key)'", suggestion: "allowed for \(owners.joined(separator: ", "))")
           return false
         }
         let value = form.decode(JSONNode(.object(others), at: node.place), current, &findings)

@@ -84,7 +84,7 @@ package struct ThroughputTrace: Sendable {
     self.units = units
     self.periods = periods.filter { $0.durationMs >= Self.shortestMs }
     guard !self.periods.isEmpty else {
-      throw InputError(place, periods.isEmpty ? "the trace is empty" : "the trace takes no time")
+      throw InputError(place, periods.isEmpty ? "the trace is empty" : "the trace has zero duration")
     }
     guard durationMs <= Self.longestMs else { throw InputError(place, "the trace lasts longer than 31 years") }
     warnOfImplausibleValues()

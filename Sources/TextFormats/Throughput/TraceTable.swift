@@ -45,7 +45,7 @@ struct TraceTable {
     default:
       throw InputError(
         InputPlace(source: table.source, line: table.layout.firstLine),
-        "\(width) column\(width == 1 ? " with a header is" : "s are") no known throughput trace",
+        "\(width) column\(width == 1 ? " with a header is" : "s are") not a known throughput trace format",
         suggestion: "two columns of times and rates, or a header that names them, like time_s and bandwidth_mbps")
     }
   }

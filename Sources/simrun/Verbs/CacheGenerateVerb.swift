@@ -8,35 +8,35 @@ enum CacheGenerateVerb {
   private static let standard = WorkloadParameters()
 
   static let verb = Verb(
-    "generate", "Make a synthetic trace: popularity, releases, drift, sizes, sessions of segments.",
+    "generate", "Generate a synthetic cache trace with popularity, releases, drift and sessions.",
     discussion: """
-      Sessions start as a Poisson process. Each picks a title, rank i with a weight of 1 / (i + shift)^exponent, and a \
-      representation, and asks for one segment after the other until it leaves. Every day ranks drift and new titles \
-      come, boosted at first. The same options always give the same file, which appears whole or not at all. The name \
-      decides how it is written: .csv, or .bin / .oracleGeneral for binary records; .gz and .zst pack it.
+      Sessions arrive as a Poisson process. Each picks a representation and a title, rank i with weight 1 / (i + \
+      shift)^exponent, and requests consecutive segments until it ends. Every day, ranks drift and new titles are \
+      released with a boost. The same options always give the same file, which is written atomically. The extension \
+      sets the format: .csv, or .bin / .oracleGeneral for binary records; add .gz or .zst to compress.
       """,
     operands: [Operand("FILE", "The trace to write.", completion: .file)],
     options: [
-      .value("requests", "N", standard: "\(standard.requests)", "Requests to make."),
+      .value("requests", "N", standard: "\(standard.requests)", "Number of requests."),
       .value("titles", "N", standard: "\(standard.titles)", "Titles in the catalog at the start."),
       .value("exponent", "A", standard: "\(standard.exponent)", "Exponent of the popularity."),
       .value("shift", "Q", standard: "\(standard.shift)", "Flattens the head of the popularity; 0 is Zipf."),
       .value("releases", "N", standard: "\(standard.releasesPerDay)", "Titles released a day, on average."),
       .value(
-        "boost", "B", standard: "\(standard.releaseBoost)", "How much more a release is watched at first; halves daily."
+        "boost", "B", standard: "\(standard.releaseBoost)", "Popularity boost of a new release; it halves daily."
       ),
       .value("drift", "F", standard: "\(standard.dailyDrift)", "Share of the titles whose ranks change every day."),
       .value("segments", "N", standard: "\(standard.segments)", "Segments of a title; 1 makes a title one object."),
       .value("segment-length", "TIME", standard: "\(standard.segmentSeconds)s", "Length of a segment, whole seconds."),
-      .value("watched", "N", standard: "\(standard.meanSegmentsWatched)", "Segments watched in one go, on average."),
+      .value("watched", "N", standard: "\(standard.meanSegmentsWatched)", "Mean segments per session."),
       .value(
         "ladder", "RATE[,RATE...]", standard: standard.ladderKbps.map { "\($0)kbit/s" }.joined(separator: ","),
         "Bit rates of the representations."),
       .value("size-variation", "CV", standard: "\(standard.sizeVariation)", "Spread of segment sizes over their mean."),
       .value(
-        "sessions", "N", standard: "\(standard.sessionsPerSecond)", "Sessions that start in a second, on average."),
+        "sessions", "N", standard: "\(standard.sessionsPerSecond)", "Mean sessions per second."),
       .value("seed", "S", standard: "\(standard.seed)", "Seed of all random choices."),
-      .choice("format", ["csv", "oraclegeneral"], "How it is written, whatever the name says."),
+      .choice("format", ["csv", "oraclegeneral"], "Output format, regardless of the extension."),
     ],
     examples: [
       Example("simrun cache generate week.csv.zst --requests 5000000 --releases 20", "A trace with new releases."),
@@ -51,7 +51,7 @@ enum CacheGenerateVerb {
       let format = invocation.text("format").flatMap(TraceFormat.init(rawValue:)) ?? TraceWriter.format(fileName: path)
     else {
       throw invocation.error(
-        "'\(path)' does not say how to write the trace", suggestion: "end the name in .csv or .bin, or give --format")
+        "the extension of '\(path)' is not a trace format", suggestion: "end the name in .csv or .bin, or give --format")
     }
     let parameters = try parameters(invocation)
     if let problem = parameters.problem { throw invocation.error(problem) }
@@ -61,7 +61,7 @@ enum CacheGenerateVerb {
         try file.write(bytes)
       }
     } catch let failure as PolicyFailure {
-      throw invocation.error(failure.description, suggestion: "write CSV, whose numbers have no bounds")
+      throw invocation.error(failure.description, suggestion: "write CSV, which has no such limits")
     }
     try file.commit()
     return .success
@@ -89,7 +89,7 @@ enum CacheGenerateVerb {
     made.seed = UInt64(try invocation.integer("seed", in: 0...Int64.max) ?? 1)
     if let nanoseconds = try invocation.quantity("segment-length", .duration) {
       guard nanoseconds % 1_000_000_000 == 0 else {
-        throw invocation.error("segment-length", "a segment lasts whole seconds", suggestion: "4s")
+        throw invocation.error("segment-length", "must be a whole number of seconds", suggestion: "4s")
       }
       made.segmentSeconds = Int(nanoseconds / 1_000_000_000)
     }

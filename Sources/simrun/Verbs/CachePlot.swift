@@ -50,7 +50,7 @@ enum CachePlot {
       }, height: 420)
   }
 
-  private static let missAxis = ChartAxis("requests missed", unit: "%")
+  private static let missAxis = ChartAxis("miss ratio", unit: "%")
 
   private static func sizeAxis(_ ignoresSizes: Bool) -> ChartAxis {
     ChartAxis("cache size", unit: ignoresSizes ? "objects" : "bytes", scale: .logarithmic)

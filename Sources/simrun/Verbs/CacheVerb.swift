@@ -8,14 +8,13 @@ import TextFormats
 /// `simrun cache TRACE`: eviction policies over a trace of requests.
 enum CacheVerb {
   static let verb = Verb(
-    "cache", "Replay a trace of requests through cache policies.",
+    "cache", "Replay a request trace or access log through cache policies.",
     discussion: """
-      One row a policy and size; a policy that fails gives a row with its status, and the others go on. With --tiers \
-      one row a tier: served_share is the share of all requests that the tier answered, and a size is that of each of \
-      its caches. Policies: \
-      \(PolicyRegistry.standard.names.joined(separator: ", ")). Parameters stand after a colon: \
-      s3fifo:small-ratio=0.1,threshold=2. An access log is a trace too: what its own cache did is the row "measured", \
-      and a request has the size of the whole object.
+      Prints one row per policy and size. A policy that fails gets a row with its status, and the others continue. \
+      With --tiers there is one row per tier: served_share is the share of all requests that it served, and sizes are \
+      per cache. Policies: \(PolicyRegistry.standard.names.joined(separator: ", ")). Parameters follow a colon: \
+      s3fifo:small-ratio=0.1,threshold=2. For an access log, the row "measured" shows the log's own cache results, \
+      and each request has the size of the whole object.
       """,
     operands: [
       Operand(
@@ -30,7 +29,7 @@ enum CacheVerb {
       .choice(
         "format", TraceFormat.allCases.map(\.rawValue) + LineFormat.names, standard: TraceFormat.auto.rawValue,
         "Format of the trace."),
-      .value("log-format", "'$msec ...'", "Format of an access log as the server's configuration has it."),
+      .value("log-format", "'$msec ...'", "Log format, as written in the server's configuration."),
       .value(
         "columns", "time=1,id=2,size=3",
         "Columns of a CSV trace, counted from 1; or fields of a log, as for 'simrun logs'."),
@@ -38,16 +37,16 @@ enum CacheVerb {
       .choice(
         "compat", Compatibility.allCases.map(\.rawValue), standard: Compatibility.v035.rawValue,
         "libCacheSim version to agree with where versions differ."),
-      .value("warmup", "DURATION", "Requests of this time fill the caches and are not counted."),
-      .value("rate", "N", "Take N requests a second instead of the trace's times."),
+      .value("warmup", "DURATION", "Warm-up: requests in this period fill the caches but are not counted."),
+      .value("rate", "N", "Assume N requests per second instead of the trace's timestamps."),
       .flag("mrc", "Print the exact LRU miss-ratio curve instead, in one pass."),
-      .value("tiers", "[N*]P@S[,...]", "Caches behind one another instead: the misses of one tier reach the next."),
-      .flag("regret", "Add the excess over Belady's clairvoyant policy."),
+      .value("tiers", "[N*]P@S[,...]", "Simulate a hierarchy instead: the misses of one tier go to the next."),
+      .flag("regret", "Add the excess misses over Belady's offline policy."),
       .value("sample", "R", "Keep this share of the objects (SHARDS)."),
       .value("limit", "N", "Read only the first N requests."),
-      .value("seed", "S", standard: "0", "Seed of policies that choose at random."),
-      .value("jobs", "N", short: "j", "Threads; all processors by default. Never changes a figure."),
-      .value("plot", "FILE.svg", completion: .file, "Draw the miss ratio by cache size, a line a policy."),
+      .value("seed", "S", standard: "0", "Seed of randomised policies."),
+      .value("jobs", "N", short: "j", "Threads; all processors by default. Results do not depend on it."),
+      .value("plot", "FILE.svg", completion: .file, "Plot miss ratio against cache size, one line per policy."),
       OutputFormat.option("print"),
     ],
     examples: [
@@ -55,9 +54,9 @@ enum CacheVerb {
       Example("simrun cache trace.csv.zst --mrc", "The whole LRU curve."),
       Example(
         "simrun cache access.log.gz --policy nginx:inactive=1d,s3fifo --size 500GB --warmup 1h",
-        "What another cache would have made of a log."),
-      Example("simrun cache trace.csv --policy lru,sieve --plot misses.svg", "A miss-ratio curve a policy, drawn."),
-      Example("simrun cache trace.csv --tiers 9*fifo@2%,s3fifo@10%", "Nine edge sites before one regional cache."),
+        "Replay a log through other policies."),
+      Example("simrun cache trace.csv --policy lru,sieve --plot misses.svg", "Plot a miss-ratio curve per policy."),
+      Example("simrun cache trace.csv --tiers 9*fifo@2%,s3fifo@10%", "Nine edge sites in front of one regional cache."),
     ], verbs: [CacheGenerateVerb.verb])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
@@ -66,7 +65,7 @@ enum CacheVerb {
     if !invocation.flag("mrc") && !invocation.isGiven("tiers") { policies = try self.policies(invocation) }
     let trace = try readTrace(invocation, needsTimes: policies.contains(where: \.entry.readsTime))
     if trace.skippedZeroSizes > 0 {
-      complain("simrun: \(trace.skippedZeroSizes) requests of size 0 were left out")
+      complain("simrun: skipped \(trace.skippedZeroSizes) requests of size 0")
     }
     let jobs = try ScenarioOptions.jobs(invocation)
     let ignoresSizes = invocation.flag("ignore-object-size")
@@ -104,7 +103,7 @@ enum CacheVerb {
     if !rows.isEmpty, options.sampleRate ?? 1 == 1,
       rows.allSatisfy({ $0.status == "ok" && $0.capacity >= footprint && $0.counts.misses == firstRequests })
     {
-      complain("simrun: all that was asked for fits into each of these caches, so every miss is a first request")
+      complain("simrun: the whole footprint fits into each of these caches, so every miss is a first request")
     }
     try draw(invocation) { CachePlot.chart(trace: $0, rows: rows, ignoresSizes: ignoresSizes) }
     let measured = CacheStudy.measured(trace: trace, ignoringSizes: ignoresSizes)
@@ -124,7 +123,7 @@ enum CacheVerb {
     ]
     for mode in ["mrc", "tiers"] where invocation.isGiven(mode) {
       for name in unused[mode] ?? [] where invocation.isGiven(name) {
-        throw invocation.error(name, "has no meaning beside --\(mode)")
+        throw invocation.error(name, "cannot be combined with --\(mode)")
       }
     }
   }

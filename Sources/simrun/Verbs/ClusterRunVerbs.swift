@@ -11,49 +11,50 @@ enum ClusterRunVerbs {
     .value("masters", "M", standard: "3", "Number of masters, at least 3."),
     .value("replicas", "R", standard: "1", "Replicas of each master."),
     .value("node-timeout", "MS", standard: "15000", "cluster-node-timeout in milliseconds."),
-    .value("seed", "S", standard: "1", "Root of all random streams."),
-    .value("lateness", "DURATION", "How late processes wake up on average, where too few cores are shared by many."),
-    .choice("profile", ProtocolRules.profiles.map(\.name), standard: "7.0", "Rules: 7.0.15, or without its defect."),
+    .value("seed", "S", standard: "1", "Root seed of all random streams."),
+    .value("lateness", "DURATION", "Mean scheduling delay of the processes, as on an oversubscribed machine."),
+    .choice("profile", ProtocolRules.profiles.map(\.name), standard: "7.0", "Node behaviour: Redis 7.0.15, or without its defect."),
     OutputFormat.option,
   ]
 
   static let failoverVerb = Verb(
-    "failover", "Stop masters of an idle cluster and print every stage until clients are served again.",
+    "failover", "Stop masters of an idle cluster and print each stage of the failover.",
     discussion: "Times are milliseconds after the fault; a stage that was not reached is empty.",
     options: sizeOptions + [
       .value("kill", "N", standard: "1", "How many masters stop at once."),
       .choice("faults", MasterFault.allCases.map(\.rawValue), standard: "kill", "How they stop."),
-      .value("runs", "K", standard: "1", "How often, each time with its own random streams."),
+      .value("runs", "K", standard: "1", "Number of runs, each with its own random streams."),
     ],
     examples: [
       Example("simrun cluster failover --masters 3 --replicas 1 --node-timeout 2000 --runs 200", "One row a run.")
     ])
 
   static let gossipVerb = Verb(
-    "gossip", "Print what an idle cluster says to itself, per node and second.",
-    options: sizeOptions + [.value("duration", "DURATION", standard: "60s", "How long it is watched.")],
+    "gossip", "Print the gossip traffic of an idle cluster, per node and second.",
+    options: sizeOptions + [.value("duration", "DURATION", standard: "60s", "Measurement period.")],
     examples: [
       Example("simrun cluster gossip --masters 6 --replicas 1 --node-timeout 5000 --duration 60s", "One row a message.")
     ])
 
   static let scriptVerb = Verb(
-    "script", "Ask the nodes of a cluster at each stage of a slot's migration and print what they reply.",
+    "script", "Send commands to a cluster at each stage of a slot migration and print the replies.",
     discussion: """
-      FILE is CSV with the columns step,node,prefix_commands,command; a column with replies is ignored. One slot, that of \
-      the keys {t}..., moves from the node src to the node dst:
+      FILE is CSV with the columns step,node,prefix_commands,command; a column with replies is ignored. One slot, \
+      that of the keys {t}..., moves from the node src to the node dst:
 
-      step: begins with 0 (before), 1 (dst imports the slot), 2 (src migrates it), 3 (the keys {t}moved... have moved), \
-      4 (all keys have), 5 (dst is told that it serves the slot), 6 (so are the others). Steps only go forward.
+      step: begins with 0 (before), 1 (dst imports the slot), 2 (src migrates it), 3 (the keys {t}moved... have \
+      moved), 4 (all keys have), 5 (dst is assigned the slot), 6 (the other nodes are notified). Steps only go \
+      forward.
       node: \(RedirectionScript.nodes.joined(separator: ", ")).
       prefix_commands: sent before on the same connection, like ASKING; may be empty.
       command: as in redis-cli, one of \(Command.names.joined(separator: ", ")). SET takes NX, XX, GET, EX, PX, EXAT, \
       PXAT and KEEPTTL; a row takes 100 ms of simulated time and a stage 2 s, counted from 2025-01-01T00:00:00Z.
 
-      With the columns \(CoverageScript.columns.joined(separator: ",")) it asks a cluster whose masters die instead, \
-      for example yes,no,1 of 3 masters dead,HOST0,own GET (or other-live, dead; SET; no-key PING).
+      With the columns \(CoverageScript.columns.joined(separator: ",")) it queries a cluster with failed masters \
+      instead, for example yes,no,1 of 3 masters dead,HOST0,own GET (or other-live, dead; SET; no-key PING).
       """,
     operands: [Operand("FILE", "Commands, as CSV.", completion: .file)], options: [OutputFormat.option],
-    examples: [Example("simrun cluster script steps.csv", "The same rows with a reply each.")])
+    examples: [Example("simrun cluster script steps.csv", "The same rows, each with its reply.")])
 
   @Sendable static func failover(_ invocation: Invocation) throws -> ExitStatus {
     var experiment = FailoverExperiment(settings: try settings(invocation))

@@ -7,9 +7,9 @@ import TextFormats
 /// `simrun cluster ...`: the sharded session store, on its own.
 enum ClusterVerbs {
   static let verb = Verb(
-    "cluster", "Ask the sharded session store: slots, plans, failovers, gossip, redirections.",
+    "cluster", "Simulate the Redis-like session cluster: slots, plans, failovers, gossip, redirections.",
     verbs: [
-      slotVerb, Verb("plan", "Plan who gets which slots.", verbs: [createVerb, reshardVerb, rebalanceVerb]),
+      slotVerb, Verb("plan", "Plan the assignment of slots to masters.", verbs: [createVerb, reshardVerb, rebalanceVerb]),
       ClusterRunVerbs.failoverVerb, ClusterRunVerbs.gossipVerb, ClusterRunVerbs.scriptVerb,
     ])
 
@@ -18,7 +18,7 @@ enum ClusterVerbs {
   private static let slotVerb = Verb(
     "slot", "Print the hash slot of keys.",
     operands: [
-      Operand("KEY", "Keys; one a line on the standard input if none is given.", count: 0...100_000, completion: .none)
+      Operand("KEY", "Keys; read from standard input, one per line, if none is given.", count: 0...100_000, completion: .none)
     ],
     options: [.flag("hex", "Keys are written as hexadecimal bytes."), OutputFormat.option],
     examples: [Example("simrun cluster slot '{viewer7}.resume' '{viewer7}.profile'", "Keys with one tag share a slot.")]
@@ -56,13 +56,13 @@ enum ClusterVerbs {
     examples: [Example("simrun cluster plan create --masters 6", "One row a master: node,first_slot,last_slot.")])
 
   private static let stateOption = Option.value(
-    "from-file", "STATE", completion: .file, "Who serves what: {\"nodes\": [{\"id\": \"a\", \"slots\": [[0, 5460]]}]}.")
+    "from-file", "STATE", completion: .file, "Slot assignment: {\"nodes\": [{\"id\": \"a\", \"slots\": [[0, 5460]]}]}.")
 
   private static let reshardVerb = Verb(
     "reshard", "Plan to move a number of slots to one master.",
     options: [
-      stateOption, .value("slots", "N", "How many slots to move."), .value("to", "NODE", "The master that gets them."),
-      .value("sources", "A,B", "The masters that give them, in proportion; all others by default."),
+      stateOption, .value("slots", "N", "How many slots to move."), .value("to", "NODE", "The destination master."),
+      .value("sources", "A,B", "The source masters, which give slots in proportion; all others by default."),
       OutputFormat.option,
     ],
     examples: [
@@ -70,11 +70,11 @@ enum ClusterVerbs {
     ])
 
   private static let rebalanceVerb = Verb(
-    "rebalance", "Plan to even out the masters.",
+    "rebalance", "Plan to balance the slots over the masters.",
     options: [
       stateOption, .repeated("weight", "NODE=W", "Weight of a master, 1 by default; 0 drains it."),
       .flag("use-empty", "Masters without slots take part."),
-      .value("threshold", "PERCENT", standard: "2", "Nothing moves while all masters are nearer to their share."),
+      .value("threshold", "PERCENT", standard: "2", "Move nothing while every master is within this threshold of its share."),
       OutputFormat.option,
     ],
     examples: [
@@ -113,7 +113,7 @@ enum ClusterVerbs {
     rule.thresholdPercent = Float(try invocation.number("threshold", in: 0...100) ?? 2)
     for (name, text) in try invocation.assignments("weight") {
       guard let weight = Float(text), weight >= 0, weight.isFinite else {
-        throw invocation.error("weight", "'\(text)' is no weight: a number from 0 up")
+        throw invocation.error("weight", "'\(text)' is not a non-negative weight")
       }
       rule.weights[try node(name, "weight", layout, invocation)] = weight
     }

@@ -9,29 +9,28 @@ import TextFormats
 /// `simrun compare SCENARIO --vary ...`: configurations over the same viewers.
 enum CompareVerb {
   static let verb = Verb(
-    "compare", "Compare configurations of a scenario over the same viewers.",
+    "compare", "Compare configurations of a scenario with the same viewers.",
     discussion: """
-      Every configuration meets the same viewers (common random numbers). Differences from the baseline are paired \
-      replication by replication; intervals are 95 % Student intervals, p-values are Holm-corrected over the \
-      configurations. Writes compare.csv, the tables of all runs, run.json and report.html; replications that the same build has \
-      already left in the folder are taken over.
+      Every configuration gets the same viewers (common random numbers). Differences from the baseline are paired by \
+      replication, with 95 % Student intervals and Holm-corrected p-values. Writes compare.csv, the tables of all \
+      runs, run.json and report.html. Finished replications of the same build in the output folder are reused.
       """,
     operands: [Operand("SCENARIO", "A scenario file.", completion: .file)],
     options: ScenarioOptions.options + [
-      .repeated("vary", "PATH=V1,V2,...", "A value to vary; several give every combination."),
+      .repeated("vary", "PATH=V1,V2,...", "A key and its values; several give every combination."),
       .value("replications", "N", standard: "10", "Replications of each configuration."),
       .value(
-        "baseline", "V", "The configuration that the others are compared with, by its value; the first by default."),
+        "baseline", "V", "The baseline configuration, by its value; the first by default."),
       .flag(
         "shadow",
         "Simulate the viewers of the baseline only, and replay their requests for the other configurations. Far faster; "
           + "only for cache settings, and without viewer metrics."),
-      rankOption, .repeated("metric", "M", "Show only this metric; a few that matter most by default."),
+      rankOption, .repeated("metric", "M", "Show only this metric; the main ones by default."),
       .repeated("fail-if", "EXPR", "Exit with status 3 if a configuration meets METRIC.FIELD < > <= >= NUMBER."),
-      .value("out", "DIR", short: "o", completion: .folder, "Folder of the results; reports/NAME-compare by default."),
+      .value("out", "DIR", short: "o", completion: .folder, "Output folder; reports/NAME-compare by default."),
       .choice("format", TableFormat.allCases.map(\.rawValue), short: "f", "Print the whole table in this format."),
       .flag("no-html", "No report.html and no charts."),
-      .flag("quiet", short: "q", "No progress and no verdict."),
+      .flag("quiet", short: "q", "No progress and no summary."),
     ],
     examples: [
       Example(
@@ -39,7 +38,7 @@ enum CompareVerb {
         "Four cache policies on the whole platform."),
       Example(
         "simrun compare scenarios/peak.json --vary cdn.edge.policy=lru,hot-title-placement --set scale.fraction=0.04",
-        "What placement saves."),
+        "Compare LRU with pre-positioning."),
       Example(
         "simrun compare scenarios/smoke.json --vary player.abr=bola,throughput --fail-if 'rebuffer_ratio.mean > 0.01'",
         "A check for continuous integration."),
@@ -47,8 +46,8 @@ enum CompareVerb {
 
   static let rankOption = Option.value(
     "rank-by", "M",
-    "What the best configuration is the best in: cost, origin, quality, stalls, for a cluster alone unavailability, "
-      + "failures, losses, writes, or any metric; the first that there is by default.")
+    "Ranking criterion: cost, origin, quality, stalls or any metric; for a cluster-only scenario unavailability, "
+      + "failures, losses or writes. By default the first that applies.")
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let file = try ScenarioOptions.file(invocation)
@@ -111,8 +110,8 @@ enum CompareVerb {
     }
     if results.replications < study.replications {
       complain(
-        "simrun: interrupted after \(results.replications) of \(study.replications) replications; the same command goes on "
-          + "from there")
+        "simrun: interrupted after \(results.replications) of \(study.replications) replications; repeat the "
+          + "command to resume")
       return nil
     }
     return results
@@ -134,15 +133,15 @@ enum CompareVerb {
     let variations = try variations(invocation)
     for key in ["seed", "replications"] where variations.contains(where: { $0.path == key }) {
       throw invocation.error(
-        "vary", "'\(key)' is no configuration of a platform",
-        suggestion: "--replications N has as many evenings for each")
+        "vary", "'\(key)' cannot be varied",
+        suggestion: "use --replications N for N runs of each configuration")
     }
     let usesShadows = invocation.flag("shadow")
     let refused = variations.first { $0.values.count > 1 && !ShadowComparison.canVary($0.path) }
     if usesShadows, let refused {
       throw invocation.error(
-        "shadow", "'\(refused.path)' is no setting of a cache's content, so it needs a simulation of its own",
-        suggestion: "leave --shadow out, or vary only keys such as cdn.edge.policy and cdn.edge.disk")
+        "shadow", "'\(refused.path)' is not a cache content setting, so it needs its own simulation",
+        suggestion: "remove --shadow, or vary only keys such as cdn.edge.policy and cdn.edge.disk")
     }
     let configurations = try CompareStudy.configurations(of: file, varying: variations)
     if !usesShadows, refused == nil, file.scenario.runsFast, !invocation.flag("quiet") {
@@ -191,7 +190,7 @@ enum CompareVerb {
       throw invocation.error("rank-by", "there is no metric '\(error.name)'", suggestion: error.suggestion)
     }
     guard metric.better != nil else {
-      throw invocation.error("rank-by", "neither more nor less of \(metric.fullName) is better")
+      throw invocation.error("rank-by", "\(metric.fullName) cannot be ranked: neither higher nor lower is better")
     }
     return metric
   }

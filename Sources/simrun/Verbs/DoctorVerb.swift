@@ -8,13 +8,13 @@ import TextFormats
 /// `simrun doctor`: what this machine has, what it lacks, and how to get it.
 enum DoctorVerb {
   static let verb = Verb(
-    "doctor", "Tell what is installed, what is missing, and how to install it.",
+    "doctor", "Check the installation and show how to install what is missing.",
     discussion: """
-      Looks at the libraries that this executable runs with, the machine, and the tools that go well with simrun. The \
-      exit status is 1 only if something is missing that simrun needs.
+      Checks the libraries that this executable uses, the machine, and optional tools. The exit status is 1 only if a \
+      required part is missing.
       """,
     options: [OutputFormat.option],
-    examples: [Example("simrun doctor", "When something does not work, begin here.")])
+    examples: [Example("simrun doctor", "Start here when something does not work.")])
 
   /// One thing looked at.
   private struct Finding {
@@ -79,8 +79,8 @@ enum DoctorVerb {
     if access(".", W_OK) != 0 {
       findings.append(
         Finding(
-          name: "current folder", status: .optional, detail: "it cannot be written",
-          advice: "give --out a folder that can"))
+          name: "current folder", status: .optional, detail: "not writable",
+          advice: "give --out a writable folder"))
     }
     return findings
   }
@@ -88,7 +88,7 @@ enum DoctorVerb {
   private static func tools() -> [Finding] {
     [
       ("git", "git", "the source revision in run.json"), ("sqlite3", "sqlite3", "queries on results.sqlite"),
-      ("ffmpeg", "ffmpeg", "ladders of your own: scripts/make-ladder.sh"),
+      ("ffmpeg", "ffmpeg", "custom ladders: scripts/make-ladder.sh"),
       ("parallel", "parallel", "sweeps on one machine"), ("sbatch", "slurm-client", "sweeps on a cluster"),
     ].map { tool, package, purpose in
       if let path = path(of: tool) { return Finding(name: tool, status: .ok, detail: path) }

@@ -7,10 +7,10 @@ import TextFormats
 /// `simrun explain SCENARIO`: the back of the envelope.
 enum ExplainVerb {
   static let verb = Verb(
-    "explain", "Work out by hand what a scenario should lead to, and compare with a run.",
+    "explain", "Estimate a scenario's load analytically, and compare it with a run.",
     discussion: """
-      Prints concurrency, request rates, egress, storage and the load of the services, each with its formula, for the \
-      whole platform and without failures. With --against it adds what a run found, and the ratio of the two.
+      Prints concurrency, request rates, egress, storage and service load, each with its formula, for the whole \
+      platform and without failures. --against adds the results of a run, and the ratio of the two.
       """,
     operands: [Operand("SCENARIO", "A scenario file.", completion: .file)],
     options: ScenarioOptions.options + [
@@ -18,8 +18,8 @@ enum ExplainVerb {
       OutputFormat.option("print"),
     ],
     examples: [
-      Example("simrun explain scenarios/peak.json", "What an evening should need."),
-      Example("simrun explain scenarios/peak.json --against reports/peak", "And what it took."),
+      Example("simrun explain scenarios/peak.json", "Estimate the load."),
+      Example("simrun explain scenarios/peak.json --against reports/peak", "Compare the estimates with a run."),
     ])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {

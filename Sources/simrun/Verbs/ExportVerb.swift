@@ -23,7 +23,7 @@ enum ExportVerb {
     examples: [
       Example(
         "simrun export scenarios/peak.json --set scale.fraction=0.004 --history -o edge-0.oracleGeneral.zst",
-        "Three days and an evening of one site.")
+        "Three days of history and the run, for one site.")
     ])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {

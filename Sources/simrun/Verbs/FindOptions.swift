@@ -11,12 +11,13 @@ enum FindOptions {
   static let options: [Option] = [
     .value(
       "find", "PATH",
-      "Search for the smallest value of this key, or the largest, with which --so-that holds; needs --between."),
+      "Search for the smallest or largest value of this key that satisfies --so-that; needs --between."),
     .value(
       "between", "A,B",
-      "Where to search: two numbers or two quantities; values of two digits are tried, with 10 replications by default."
+      "Search range: two numbers or quantities. Values with two significant digits are tried, with 10 replications "
+        + "by default."
     ),
-    .value("so-that", "EXPR", "What must hold: METRIC < > <= >= NUMBER about its mean, such as byte_hit_ratio > 0.9."),
+    .value("so-that", "EXPR", "Condition on a metric's mean: METRIC < > <= >= NUMBER, such as byte_hit_ratio > 0.9."),
   ]
 
   /// Searches, leaves find.csv and the runs in a folder, and says what was found.
@@ -25,7 +26,7 @@ enum FindOptions {
   ) throws -> ExitStatus {
     for name in ["precision", "replication", "configuration", "baseline-dir", "fail-if", "profile-events", "sqlite"]
     where invocation.isGiven(name) {
-      throw invocation.error(name, "has no meaning beside --find")
+      throw invocation.error(name, "cannot be combined with --find")
     }
     let study = FindStudy(
       file, path: path, range: try range(invocation), promise: try promise(invocation),
@@ -56,7 +57,7 @@ enum FindOptions {
     guard let text = invocation.text("between") else { throw invocation.missing("between") }
     let ends = text.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
     guard ends.count == 2 else {
-      throw invocation.error("between", "'\(text)' is no range", suggestion: "--between 1TB,20TB")
+      throw invocation.error("between", "'\(text)' is not a range", suggestion: "--between 1TB,20TB")
     }
     do throws(QuantityError) { return try ValueRange(from: ends[0], to: ends[1]) } catch {
       throw invocation.error("between", error.message, suggestion: error.suggestion)
@@ -71,7 +72,7 @@ enum FindOptions {
     }
     guard promise.field == "mean" else {
       throw invocation.error(
-        "so-that", "a value is searched by the mean of a metric", suggestion: "\(promise.metric.fullName).mean")
+        "so-that", "the search needs a condition on the mean of a metric", suggestion: "\(promise.metric.fullName).mean")
     }
     return promise
   }

@@ -8,16 +8,16 @@ import TextFormats
 /// `simrun fit LOG...`: from access logs to a scenario.
 enum FitVerb {
   static let verb = Verb(
-    "fit", "Learn a scenario from access logs.",
+    "fit", "Fit a scenario to access logs.",
     discussion: """
-      Writes the scenario, beside it titles.csv, sessions.csv, sites.csv, content.csv and ladder.json, and what the logs say as \
-      measured/, in the layout of a run's results. Prints what was found, assumed and left out. A run of the scenario draws \
-      sessions like those of the logs; with --set viewers.sessions=sessions.csv they arrive as they did.
+      Writes the scenario with titles.csv, sessions.csv, sites.csv, content.csv and ladder.json. The measured metrics \
+      go to measured/, laid out like a run's results. Prints what was found, assumed and skipped. A run of the \
+      scenario draws sessions like those of the logs; --set viewers.sessions=sessions.csv replays the logged ones.
       """,
     operands: [
       Operand(
         "LOG",
-        "Access logs, plain or compressed; lines name their site, else file or folder do.",
+        "Access logs, plain or compressed; the site name comes from the lines, or else from the file or folder.",
         count: 0...10_000,
         completion: .file)
     ],
@@ -25,12 +25,12 @@ enum FitVerb {
       .value("output", "SCENARIO.json", short: "o", completion: .file, "The scenario to write.")
     ] + LogsVerb.options + [
       LogsVerb.urlOption,
-      .repeated("site", "NAME=LOG", "A log with the name of its site; several may have the same."),
-      .repeated("disk", "NAME=SIZE", "The disk of a site; estimated from hits and misses by default."),
-      .value("hours", "A:B", "Only this part of the logs, in hours after their beginning."),
+      .repeated("site", "NAME=LOG", "A log with the name of its site; several logs may share a site."),
+      .repeated("disk", "NAME=SIZE", "Disk size of a site; estimated from hits and misses by default."),
+      .value("hours", "A:B", "Use only this part of the logs, in hours from their start."),
       .value(
         "foretell", "HOUR",
-        "Let the viewers up to this hour come as they did, but want what those of --hours wanted: a back-test."),
+        "Back-test: keep the logged arrivals up to this hour, but predict their behaviour from the part in --hours."),
     ],
     examples: [
       Example(
@@ -38,8 +38,8 @@ enum FitVerb {
         "Two sites and their disks."),
       Example(
         "simrun fit muc1.log.gz --disk muc1=30GB --hours 0:4 --foretell 6 -o first.json",
-        "What do four hours tell of the next two?"),
-      Example("simrun run evening.json --replications 10 --against measured", "How well the fit does."),
+        "Predict two hours from the first four."),
+      Example("simrun run evening.json --replications 10 --against measured", "Check a fitted scenario against the measurements."),
     ])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
@@ -65,13 +65,13 @@ enum FitVerb {
     if let text = invocation.text("hours") {
       let sides = text.split(separator: ":", omittingEmptySubsequences: false).map { Double($0) }
       guard sides.count == 2, let first = sides[0], let last = sides[1], first >= 0, first < last else {
-        throw invocation.error("hours", "'\(text)' is no part of a log", suggestion: "--hours 0:4")
+        throw invocation.error("hours", "'\(text)' is not a range of hours", suggestion: "--hours 0:4")
       }
       study.hours = first...last
     }
     if let hour = try invocation.number("foretell", in: 0...1e6) {
       guard let hours = study.hours, hour > hours.upperBound else {
-        throw invocation.error("foretell", "it lies after the end of --hours", suggestion: "--hours 0:4 --foretell 6")
+        throw invocation.error("foretell", "it must be after the end of --hours", suggestion: "--hours 0:4 --foretell 6")
       }
       study.foretellUntil = hour
     }

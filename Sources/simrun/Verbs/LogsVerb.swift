@@ -9,9 +9,9 @@ enum LogsVerb {
   static let verb = Verb(
     "logs", "Show how access logs are read.",
     discussion: """
-      Prints the format, which field is taken for what and in which unit, three parsed requests, the cache key, the \
-      address pattern, the ladder, and the skipped lines by cause. Guesses are marked. The options that override them \
-      are the same for 'simrun fit' and 'simrun cache'.
+      Prints the format, the role and unit of each field, three parsed requests, the cache key, the address pattern, \
+      the ladder, and the skipped lines by cause. Guesses are marked. The options that override them are the same for \
+      'simrun fit' and 'simrun cache'.
       """,
     operands: [
       Operand(
@@ -25,8 +25,8 @@ enum LogsVerb {
 
   /// The options of `logs` and `fit` that say how lines are read.
   static let options: [Option] = [
-    .choice("format", LineFormat.names, "How lines are written; detected by default."),
-    .value("log-format", "'$msec ...'", "The format as the server's configuration has it."),
+    .choice("format", LineFormat.names, "Log format; detected by default."),
+    .value("log-format", "'$msec ...'", "Log format, as written in the server's configuration."),
     .value(
       "columns", "ROLE=COLUMN,...",
       "Fields by number or name, such as time=1,url=3,bytes=5,duration_ms=took,cache=none; others are detected."),
@@ -35,10 +35,10 @@ enum LogsVerb {
 
   static let keyOption = Option.value(
     "cache-key", "PART,...",
-    "What tells objects of a log apart: path, host, query, ?NAME, skip=N; by default all but viewers' tokens.")
+    "Parts of the cache key: path, host, query, ?NAME, skip=N; by default all but per-viewer tokens.")
 
   static let urlOption = Option.repeated(
-    "url", "PATTERN", "What addresses mean: /vod/{title}/{rendition}/seg-{segment}.m4s; learned by default.")
+    "url", "PATTERN", "URL pattern: /vod/{title}/{rendition}/seg-{segment}.m4s; inferred by default.")
 
   /// What the command line says about reading logs.
   ///

@@ -16,7 +16,7 @@ enum MediaVerbs {
     verbs: [
       Verb(
         "inspect", "Print boxes, tracks, fragments, indexes and events of a file, as JSON.", operands: [file],
-        options: [initialization, .flag("strict", "Refuse what tolerant players swallow.")],
+        options: [initialization, .flag("strict", "Reject faults that tolerant players accept.")],
         examples: [
           Example(
             "simrun media inspect scenarios/media/seg-0-001.m4s --init scenarios/media/init-0.mp4", "One segment.")
@@ -34,7 +34,7 @@ enum MediaVerbs {
         examples: [Example("simrun media rewrite in.mp4 out.mp4", "cmp in.mp4 out.mp4 then finds no difference.")]),
       Verb(
         "check", "Check a manifest against the fragments on disk.",
-        discussion: "One row a finding; exit status 65 if there is an error among them.", operands: [manifest],
+        discussion: "Prints one row per finding; the exit status is 65 if any is an error.", operands: [manifest],
         options: [OutputFormat.option],
         examples: [Example("simrun media check scenarios/media/manifest.mpd", "Ranges, durations, bandwidths, gaps.")]),
       Verb(
@@ -54,7 +54,7 @@ enum MediaVerbs {
           languages, subtitles) or assumed is reported on the standard error.
           """, operands: [manifest],
         options: [OutputFormat.option],
-        examples: [Example("simrun media ladder scenarios/media/manifest.mpd", "What a player really downloads.")]),
+        examples: [Example("simrun media ladder scenarios/media/manifest.mpd", "The segments that a player downloads.")]),
     ])
 
   @Sendable static func inspect(_ invocation: Invocation) throws -> ExitStatus {

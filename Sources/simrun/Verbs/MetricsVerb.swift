@@ -8,7 +8,7 @@ import TextFormats
 /// `simrun metrics [WORD]`: what runs measure.
 enum MetricsVerb {
   static let verb = Verb(
-    "metrics", "List every metric: what it is called, what it means, and which tables have it.",
+    "metrics", "List every metric with its name, meaning and tables.",
     discussion: """
       A metric is named by component and name. Options and conditions take player.rebuffer_ratio, or rebuffer_ratio \
       alone where no other component has a metric of that name. 'parts' stands for rows by site, cache, node, device, or \

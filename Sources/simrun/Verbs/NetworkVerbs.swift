@@ -8,7 +8,7 @@ import TextFormats
 /// `simrun network ...`: sharing links, on its own.
 enum NetworkVerbs {
   static let verb = Verb(
-    "network", "Share links among flows: rates, completion times, downloads over TCP.",
+    "network", "Simulate shared links: fair rates, completion times and TCP downloads.",
     verbs: [
       Verb(
         "share", "Print the weighted max-min fair rates of flows across links.",
@@ -19,7 +19,7 @@ enum NetworkVerbs {
         operands: [Operand("FILE", "Links and flows, as JSON.", completion: .file)], options: [OutputFormat.option],
         examples: [Example("simrun network share links.json", "One row a flow: name,flow,rate_kbps.")]),
       Verb(
-        "transfer", "Print when flows that start and end get their last bit.",
+        "transfer", "Print the completion times of flows that start and end.",
         discussion: """
           FILE is as for 'network share', with start_s and size_kbit for each flow. An empty completion means never.
           """,
@@ -42,7 +42,7 @@ enum NetworkVerbs {
           .value("objects", "K", standard: "1", "Objects that each client fetches, one after the other."),
           .choice(
             "congestion", CongestionControl.allCases.map(\.rawValue), standard: CongestionControl.cubic.rawValue,
-            "How windows grow and fall."),
+            "Congestion control algorithm."),
           .value(
             "queue", "SEGMENTS", standard: "bdp",
             "Queue of the bottleneck: segments, 'bdp' (a bandwidth-delay product, at least 20), or 'none' (no loss)."),
@@ -52,7 +52,7 @@ enum NetworkVerbs {
         examples: [
           Example(
             "simrun network download --rate 10000 --rtt 50 --flows 2 --bytes 1000000 --starts 0,0.02",
-            "Two downloads that meet.")
+            "Two overlapping downloads.")
         ]),
     ])
 
@@ -87,7 +87,7 @@ enum NetworkVerbs {
     var starts = try invocation.numbers("starts", in: 0...1e9)
     if starts.isEmpty { starts = [Double](repeating: 0, count: count) }
     guard starts.count == count else {
-      throw invocation.error("starts", "\(starts.count) starts for \(count) flows", suggestion: "one start a flow")
+      throw invocation.error("starts", "\(starts.count) starts for \(count) flows", suggestion: "give one start per flow")
     }
     var experiment = DownloadExperiment(
       capacity: BitRate(kbps: try needed(try invocation.number("rate", in: 0...1e12), "rate")),
@@ -107,7 +107,7 @@ enum NetworkVerbs {
     case let text?:
       guard let segments = Int64(text), (1...1_000_000_000).contains(segments) else {
         throw invocation.error(
-          "queue", "'\(text)' is no queue", suggestion: "a number of segments from 1 on, 'bdp' or 'none'")
+          "queue", "'\(text)' is not a queue", suggestion: "a number of segments from 1 on, 'bdp' or 'none'")
       }
       experiment.bottleneckQueue = DropTailQueue(segments: segments)
     }

@@ -7,49 +7,50 @@ import TextFormats
 /// `simrun play`: one player, one title, one network trace.
 enum PlayVerb {
   static let verb = Verb(
-    "play", "Play one title over one network trace with one bitrate rule.",
+    "play", "Play one title over one network trace with one ABR algorithm.",
     discussion: """
       Profiles: platform is the simulator's own player; sabre and pensieve agree exactly with these reference \
-      simulators, quirks included. Products are named with their version, for example dash.js@5.1.
+      simulators, quirks included. Player presets are named with their version, for example dash.js@5.1.
 
-      A title file is JSON with three members: segment_duration_ms, bitrates_kbps (lowest first) and segment_sizes_bits, a \
-      list a segment with a size a bitrate. scenarios/media/seven-rungs.json is one; a scenario takes it as catalog.manifest.
+      A title file is JSON with three members: segment_duration_ms, bitrates_kbps (lowest first) and \
+      segment_sizes_bits, one list per segment with one size per bit rate. scenarios/media/seven-rungs.json is one; a \
+      scenario takes it as catalog.manifest.
 
-      With --against the preset is compared with the log of a real player: a table with a row a request and the columns \
-      number, rung, bytes, request_s, first_byte_s, end_s, buffer_at_request_s and outcome (played, replaced, \
-      abandoned). First the rules get the real history and are asked for every next quality; then, with --network, the \
-      whole session is played over the network that the real player had. docs/models/players.md shows how to record such \
-      a log in a browser.
+      With --against the preset is compared with the log of a real player: a table with one row per request and the \
+      columns number, rung, bytes, request_s, first_byte_s, end_s, buffer_at_request_s and outcome (played, replaced, \
+      abandoned). First the ABR algorithm predicts each quality from the real history. Then, with --network, the \
+      whole session is played over the real player's network. docs/models/players.md shows how to record such a log \
+      in a browser.
 
-      With --live the title is a live stream, round and round, made by the clock: the viewer joins --target behind the live \
-      edge, and the table tells where they were. Targets below three segments are those of a low-latency stream, which \
-      hands out the segment under production chunk by chunk. docs/models/live.md explains what each player does.
+      With --live the title loops as a live stream. The viewer joins --target behind the live edge, and the table \
+      reports the latency. Targets below three segments use low-latency chunked delivery. docs/models/live.md \
+      explains what each player does.
       """,
     options: [
       .value(
         "title", "T", completion: .file,
-        "Title file, chunk-size CSV, or a DASH, HLS or Smooth manifest; its media need not be there."),
+        "Title file, chunk-size CSV, or a DASH, HLS or Smooth manifest; the media files are optional."),
       .value(
         "network", "N", completion: .file,
         "Throughput trace: Sabre, Pensieve, Mahimahi, Oboe, Norwegian HSDPA, Belgian 4G, Irish 4G or 5G, or a table of "
           + "times and rates."),
       .value(
-        "network-units", "T,R", "Units of the trace's times and rates, for example ms,kbit/s; else they are detected."),
+        "network-units", "T,R", "Units of the trace's times and rates, for example ms,kbit/s; detected by default."),
       .value("against", "LOG", completion: .file, "Compare with this log of a real player."),
       .value(
         "abr", "A", standard: "bola",
-        "The rule: \(AbrName.allCases.map(\.rawValue).joined(separator: ", ")); fixed:q=K; "
+        "ABR algorithm or player preset: \(AbrName.allCases.map(\.rawValue).joined(separator: ", ")); fixed:q=K; "
           + "neural:model=FILE[,precision=w8a8]."),
       .choice(
         "profile", PlayOptions.Profile.allCases.map(\.rawValue), standard: PlayOptions.Profile.platform.rawValue,
-        "Whose semantics to follow."),
+        "Simulator semantics to follow."),
       .value("segments", "FILE", completion: .file, "Write the log of requests to this CSV file."),
       .value("buffer", "DURATION", "Buffer capacity, for example 25s."),
       .flag("abr-basic", "BOLA with a fixed control parameter and without abandonment."),
       .flag("abr-oscillation", "BOLA-O: never above the sustainable quality."),
       .value("gamma-p", "X", "BOLA's weight of a stall against utility."),
-      .flag("no-insufficient-buffer-rule", "Leave the insufficient-buffer rule out."),
-      .flag("no-abandon", "Never give a download up."),
+      .flag("no-insufficient-buffer-rule", "Disable the insufficient-buffer rule."),
+      .flag("no-abandon", "Never abandon a download."),
       .choice("replace", SabreOptions.Replacement.allCases.map(\.rawValue), "Which buffered segments to replace."),
       .choice("estimator", ["ewma", "sliding"], "How throughput is estimated."),
       .value("half-life", "S1,S2", "Half lives of the averages in seconds."),
@@ -58,22 +59,22 @@ enum PlayVerb {
       .choice(
         "network-rate", PlayOptions.NetworkRate.allCases.map(\.rawValue),
         standard: PlayOptions.NetworkRate.wire.rawValue,
-        "What the trace's rates count in the platform profile: whole frames, as links and shapers do, or the payload that "
-          + "downloads measure."),
+        "What the trace's rates count in the platform profile: whole Ethernet frames, as links and shapers do, or "
+          + "payload only."),
       .value(
-        "audio", "RATE", "Bitrate of the sound beside the picture, for example 128kbit/s; else what the manifest has."),
+        "audio", "RATE", "Audio bit rate, for example 128kbit/s; the manifest's by default."),
       .value("movie-length", "DURATION", "Length of the title; shorter tables repeat."),
       .flag("live", "Play the title as a live stream."),
-      .value("target", "DURATION", "Distance to the live edge, for example 3s; else what the player takes by itself."),
-      .value("segment", "DURATION", "Playing time of a live segment; else what suits title and target."),
-      .value("chunk", "DURATION", "Playing time of a chunk, and of a row in a table of sizes (standard 500ms)."),
+      .value("target", "DURATION", "Target live latency, for example 3s; the player's own by default."),
+      .value("segment", "DURATION", "Live segment duration; by default chosen from the title and the target."),
+      .value("chunk", "DURATION", "Duration of a chunk, and of a row in a table of sizes; 500ms by default."),
       .choice(
         "delivery", ["segments", "chunks"],
-        "Whether live segments can be had whole only, or while they are made; else what the target needs."),
-      .value("duration", "DURATION", "When the viewer of a live stream leaves (standard 95s)."),
-      .value("on-air", "DURATION", "For how long the stream has been on when the viewer comes (standard 61s)."),
-      .value("join", "DURATION", "Begin so far behind the live edge, or at the 'beginning', and stay there."),
-      .value("seek", "W:T", "Jump when segment time W is reached to time T, for example 40s:120s."),
+        "Deliver complete segments or low-latency chunks; by default chosen from the target."),
+      .value("duration", "DURATION", "Length of a live session; 95s by default."),
+      .value("on-air", "DURATION", "Age of the stream when the viewer joins; 61s by default."),
+      .value("join", "DURATION", "Join this far behind the live edge, or at the 'beginning', and stay time-shifted."),
+      .value("seek", "W:T", "Seek to time T on reaching segment time W, for example 40s:120s."),
       OutputFormat.option,
     ],
     examples: [
@@ -81,10 +82,10 @@ enum PlayVerb {
         "simrun play --title scenarios/media/manifest.mpd --network trace.json --abr bola-e", "Real segments, one row."),
       Example(
         "simrun play --title title.json --network far.json --abr dash.js@5.1 --against run.csv",
-        "How well does the preset foretell the player that you ship?"),
+        "Compare a preset with the log of a real player."),
       Example(
         "simrun play --live --target 3s --title title.json --network mobile.json --abr dash.js@5.1",
-        "How far behind the live edge does a low-latency viewer end up?"),
+        "Measure the latency of a low-latency live session."),
     ])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
@@ -159,7 +160,7 @@ enum PlayVerb {
     if let text = invocation.text("seek") {
       let parts = text.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
       do throws(QuantityError) {
-        guard parts.count == 2 else { throw QuantityError("'\(text)' is no jump", suggestion: "40s:120s") }
+        guard parts.count == 2 else { throw QuantityError("'\(text)' is not a seek", suggestion: "40s:120s") }
         options.seek = SabreOptions.Seek(
           whenSeconds: Double(try Quantity.nanoseconds(parts[0])) / 1e9,
           toSeconds: Double(try Quantity.nanoseconds(parts[1])) / 1e9)
@@ -173,7 +174,7 @@ enum PlayVerb {
     guard invocation.flag("live") else {
       for name in ["target", "segment", "chunk", "delivery", "duration", "on-air", "join"]
       where invocation.text(name) != nil {
-        throw invocation.error("--\(name) is about live streams", suggestion: "--live")
+        throw invocation.error("--\(name) applies only to live streams", suggestion: "--live")
       }
       return nil
     }
@@ -195,16 +196,16 @@ enum PlayVerb {
 /// `simrun qoe FILE`: score a session description.
 enum QoEVerb {
   static let verb = Verb(
-    "qoe", "Score a description of a session.",
+    "qoe", "Compute quality-of-experience (QoE) scores of a session.",
     discussion:
       "p1203 is ITU-T P.1203 mode 0 without the random forest; yin gives the linear, logarithmic and HD forms.",
     operands: [Operand("FILE", "A session, or several, as JSON.", completion: .file)],
     options: [
       .choice(
         "model", QoEOptions.Model.allCases.map(\.rawValue), standard: QoEOptions.Model.p1203.rawValue, "The model."),
-      .flag("fast", "P.1203: one score a segment instead of one a frame."), OutputFormat.option,
+      .flag("fast", "P.1203: one score per segment instead of one per frame."), OutputFormat.option,
     ],
-    examples: [Example("simrun qoe session.json --model p1203", "O.23, O.34, O.35 and their kin.")])
+    examples: [Example("simrun qoe session.json --model p1203", "O.23, O.34, O.35 and related scores.")])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     var options = QoEOptions()
@@ -224,7 +225,7 @@ enum QoEVerb {
 enum PipelineVerb {
   static let verb = Verb(
     "pipeline", "Play a file frame by frame through the stages of a media player.",
-    discussion: "Prints the frame counters of each track, before them with --stages every stage with its time.",
+    discussion: "Prints the frame counters of each track; --stages adds every stage with its time.",
     operands: [Operand("FILE", "A media file or manifest.", completion: .file)],
     options: [
       .value("init", "INIT", completion: .file, "Initialisation segment that the file needs."),

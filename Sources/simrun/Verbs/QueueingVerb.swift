@@ -19,10 +19,10 @@ enum QueueingVerb {
       .value("servers", "C", "Servers, for M/M/c and M/G/c/c."),
       .value("capacity", "K", "The most customers in the system, for M/M/1/K."),
       .value("scv", "X", "Squared coefficient of variation of the service times, for M/G models; 1 by default."),
-      .value("customers", "N", "Customers a replication; as many as the load asks for by default."),
+      .value("customers", "N", "Customers per replication; by default chosen from the load."),
       .value("replications", "R", standard: "20", "Independent replications."),
-      .value("seed", "S", standard: "1", "Root of all random streams."),
-      .value("jobs", "N", short: "j", "Threads; all processors by default. Never changes a result."),
+      .value("seed", "S", standard: "1", "Root seed of all random streams."),
+      .value("jobs", "N", short: "j", "Threads; all processors by default. Results do not depend on it."),
       OutputFormat.option,
     ],
     examples: [

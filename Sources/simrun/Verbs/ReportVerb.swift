@@ -6,18 +6,18 @@ import Studies
 /// `simrun report DIR`: the page of a results folder, made again from its files.
 enum ReportVerb {
   static let verb = Verb(
-    "report", "Make the page of a results folder again, from its files.",
+    "report", "Regenerate the report page of a results folder.",
     discussion: """
       Reads run.json, summary.csv, timeseries.csv and cdn.csv of a run and writes report.html and charts/*.svg beside \
       them. The curves of further folders are drawn over those of the first. Nothing is simulated.
       """,
     operands: [
-      Operand("DIR", "A folder that a run left, and others to draw over it.", count: 1...6, completion: .folder)
+      Operand("DIR", "A results folder, and others to overlay.", count: 1...6, completion: .folder)
     ],
     options: [],
     examples: [
-      Example("simrun report reports/peak", "After a newer version of simrun learned to draw more."),
-      Example("simrun report reports/new reports/peak", "What became of every curve."),
+      Example("simrun report reports/peak", "Regenerate the page, for example after an upgrade."),
+      Example("simrun report reports/new reports/peak", "Overlay two runs."),
     ])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {

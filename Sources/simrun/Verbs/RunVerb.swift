@@ -13,49 +13,49 @@ enum RunVerb {
   static let verb = Verb(
     "run", "Simulate a scenario and write its results.",
     discussion: """
-      Writes summary.csv, timeseries.csv, cdn.csv, sessions.csv, run.json, report.html and its charts, each whole or \
-      not at all, and prints the figures that one looks for first. The same scenario and seed give the same bytes on every machine.
+      Writes summary.csv, timeseries.csv, cdn.csv, sessions.csv, run.json, report.html and its charts atomically, and \
+      prints the main metrics. The same scenario and seed give the same bytes on every machine.
       """,
     operands: [
-      Operand("SCENARIO", "A scenario file; with --from it stands in the design.", count: 0...1, completion: .file)
+      Operand("SCENARIO", "A scenario file; with --from it comes from the design.", count: 0...1, completion: .file)
     ],
     options: ScenarioOptions.options + [
-      .value("out", "DIR", short: "o", completion: .folder, "Folder of the results; reports/NAME by default."),
+      .value("out", "DIR", short: "o", completion: .folder, "Output folder; reports/NAME by default."),
       .value(
         "replications", "N",
-        "Runs with the same platform and other viewers, side by side; as many as the scenario says by default. Finished "
-          + "ones are taken over from DIR."),
+        "Independent replications, run in parallel; the scenario sets the default. Finished ones in DIR are reused."),
       .value(
         "precision", "G",
         "Stop once the 95 % intervals are within +- G of the means (0.05 is 5 %), after 10 to N replications (100 by "
           + "default)."),
       .repeated(
         "metric", "M",
-        "A metric that must be precise; \(PrecisionTarget.standardMetrics.map(\.name).joined(separator: ", ")) by default."
+        "A metric that --precision applies to; "
+          + "\(PrecisionTarget.standardMetrics.map(\.name).joined(separator: ", ")) by default."
       ),
       .value("replication", "K", "Only replication K, counted from 0, as a sweep runs it."),
       .value("configuration", "NAME", "Name of the configuration in the tables; base by default."),
       .value("from", "DIR/design.txt", completion: .file, "Run a line of a sweep's design (see sweep plan)."),
-      .value("line", "K", "Which line of the design, counted from 1; nothing is done where its result stands."),
+      .value("line", "K", "Line of the design, counted from 1; skipped if its result is up to date."),
       .value("index", "K", "The same, counted from 0 as Kubernetes and cloud batch services do."),
       .value(
         "baseline-dir", "DIR", completion: .folder,
-        "Compare with an earlier run's folder; writes baseline.csv and tells what changed."),
+        "Compare with an earlier run's folder; writes baseline.csv and prints what changed."),
       .value(
         "against", "DIR", completion: .folder,
-        "Compare with what was measured, as simrun fit leaves it; writes against.csv, and --fail-if judges the differences."
+        "Compare with measurements written by simrun fit; writes against.csv, and --fail-if applies to the differences."
       ),
       .repeated(
         "fail-if", "EXPR",
-        "Exit with status 3 if METRIC.FIELD < > <= >= NUMBER holds, such as rebuffer_ratio.mean > 0.01, or beside "
-          + "measured figures |muc1.hit_ratio.difference| > 0.05."
+        "Exit with status 3 if METRIC.FIELD < > <= >= NUMBER holds, such as rebuffer_ratio.mean > 0.01, or with "
+          + "--against |muc1.hit_ratio.difference| > 0.05."
       ),
     ] + FindOptions.options + [
       CompareVerb.rankOption,
       .choice(
         "queue", QueueBacking.allCases.map(\.rawValue), standard: QueueBacking.radix.rawValue,
-        "Backing of the event queues; never changes a result."),
-      .flag("profile-events", "Print events and processor time by kind of event at the end."),
+        "Event queue implementation; results do not depend on it."),
+      .flag("profile-events", "Print event counts and CPU time by event type at the end."),
       .flag("sqlite", "Append the run to results.sqlite in the folder as well; earlier runs stay."),
       .flag("no-html", "No report.html and no charts."),
       .flag("dry-run", "Check the scenario, print it with all its defaults, and stop."),
@@ -66,14 +66,14 @@ enum RunVerb {
       Example(
         "simrun run scenarios/peak.json --replications 5 --baseline-dir reports/peak --out reports/new "
           + "--fail-if 'rebuffer_ratio.relative_difference > 0.1'",
-        "A check for continuous integration: has anything become worse?"),
+        "A regression check for continuous integration."),
       Example(
         "simrun run scenarios/smoke.json --find cdn.edge.disk --between 10GB,1TB --so-that 'byte_hit_ratio.mean > 0.9' "
           + "--replications 5",
-        "The smallest disk that keeps a promise."),
-      Example("simrun run evening.json --against measured", "How well does a fitted scenario do?"),
+        "Find the smallest disk that meets a target."),
+      Example("simrun run evening.json --against measured", "Check a fitted scenario against the measurements."),
       Example(
-        "simrun run scenarios/peak.json --set scale.fraction=0.04 --set player.abr=throughput", "Change the scenario."),
+        "simrun run scenarios/peak.json --set scale.fraction=0.04 --set player.abr=throughput", "Override scenario keys."),
     ])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
@@ -92,12 +92,12 @@ enum RunVerb {
     let line = try invocation.integer("line", in: 1...count)
     let index = try invocation.integer("index", in: 0...count - 1)
     guard let number = line ?? index.map({ $0 + 1 }) else { throw invocation.missing("line") }
-    guard line == nil || index == nil else { throw invocation.error("index", "it says the same as --line; give one") }
+    guard line == nil || index == nil else { throw invocation.error("index", "give either --index or --line") }
     let arguments = design.lines[Int(number) - 1]
     guard case .run(let inner) = try Simrun.table.parse(["run"] + arguments), inner.verb == ["run"],
       inner.text("from") == nil, inner.operand("SCENARIO") != nil
     else {
-      throw InputError(InputPlace(source: path, line: Int(number)), "these are no arguments of 'simrun run'")
+      throw InputError(InputPlace(source: path, line: Int(number)), "these are not arguments of 'simrun run'")
     }
     // Read once: it may stand on the standard input.
     let file = try ScenarioOptions.file(inner)
@@ -116,7 +116,7 @@ enum RunVerb {
       return try FindOptions.run(path, in: file, invocation, arguments: arguments)
     }
     for name in ["between", "so-that"] where invocation.isGiven(name) {
-      throw invocation.error(name, "it belongs to --find", suggestion: "--find cdn.edge.disk")
+      throw invocation.error(name, "it needs --find", suggestion: "--find cdn.edge.disk")
     }
     if !file.scenario.vary.isEmpty, !invocation.isGiven("configuration"), !invocation.isGiven("replication") {
       let study = CompareStudy(
@@ -130,7 +130,7 @@ enum RunVerb {
     let precision = try precision(invocation)
     let thresholds = try thresholds(invocation)
     if invocation.isGiven("baseline-dir") && invocation.isGiven("against") {
-      throw invocation.error("against", "it compares too; give one of --against and --baseline-dir")
+      throw invocation.error("against", "give either --against or --baseline-dir")
     }
     // Read before the run, which may write into the same folder.
     let measured = try invocation.text("against").map { try ResultFolder($0) }
@@ -141,7 +141,7 @@ enum RunVerb {
     study.precision = precision
     if let number = try invocation.integer("replication", in: 0...999_999) {
       guard precision == nil, !invocation.isGiven("replications") else {
-        throw invocation.error("replication", "it is one of --replications; give one of the two")
+        throw invocation.error("replication", "give either --replication or --replications")
       }
       study.first = Int(number)
     }
@@ -163,7 +163,7 @@ enum RunVerb {
     if !isQuiet { print(outcome.summary.text, terminator: "") }
     if !outcome.eventProfile.isEmpty { showProfile(outcome.eventProfile) }
     if let interruption = outcome.interruption {
-      complain("simrun: \(interruption); the results are partial and run.json says so")
+      complain("simrun: \(interruption); the results are partial, as run.json records")
       return .interrupted
     }
     if let measured {
@@ -173,7 +173,7 @@ enum RunVerb {
         print(comparison.table.text(.table) + comparison.explanation, terminator: "")
         let gap: GapExplanation?
         do { gap = try GapExplanation(study, comparison) } catch is Interrupted {
-          complain("simrun: interrupted; the results are whole, but what would explain the differences is not known")
+          complain("simrun: interrupted; the results are complete, but the differences were not analysed")
           return .interrupted
         }
         if let gap {
@@ -219,14 +219,14 @@ enum RunVerb {
     let metrics = try CompareVerb.metrics(invocation)
     guard let precision = try invocation.number("precision", in: 0.0001...1) else {
       if metrics != nil {
-        throw invocation.error("metric", "it says what --precision is about", suggestion: "--precision 0.05")
+        throw invocation.error("metric", "it needs --precision", suggestion: "--precision 0.05")
       }
       return nil
     }
     let maximum = try invocation.integer("replications", in: 1...1_000_000).map(Int.init) ?? 100
     guard maximum >= 10 else {
       throw invocation.error(
-        "replications", "a precision takes at least 10 replications to judge", suggestion: "--replications 50")
+        "replications", "--precision needs at least 10 replications", suggestion: "--replications 50")
     }
     let rule = StoppingRule(precision: precision, minimum: 10, maximum: maximum)
     return metrics.map { PrecisionTarget(rule: rule, metrics: $0) } ?? PrecisionTarget(rule: rule)

@@ -10,14 +10,14 @@ import TextFormats
 /// The options that every verb with a scenario takes, and the scenario that they lead to.
 enum ScenarioOptions {
   /// Every viewer by turns.
-  static let exact = Option.flag("exact", "Every viewer event by event, whatever the scenario's fidelity says.")
+  static let exact = Option.flag("exact", "Run in exact mode, regardless of the scenario's fidelity.")
 
   static let options: [Option] = [
-    .value("seed", "N", "Root of all random streams, in place of the scenario's."),
-    .repeated("set", "PATH=VALUE", "Replace one value of the scenario, for example cdn.edge.policy=lru."),
-    .value("until", "DURATION", "Stop after so much simulated time."),
+    .value("seed", "N", "Root seed, in place of the scenario's."),
+    .repeated("set", "PATH=VALUE", "Override one scenario key, for example cdn.edge.policy=lru."),
+    .value("until", "DURATION", "Stop after this much simulated time."),
     exact,
-    .value("jobs", "N", short: "j", "Threads; all processors by default. Never changes a result."),
+    .value("jobs", "N", short: "j", "Threads; all processors by default. Results do not depend on it."),
   ]
 
   /// The arguments that lead another process to the same scenario.
@@ -47,11 +47,11 @@ enum ScenarioOptions {
     guard let until = try invocation.quantity("until", .duration, in: 1...Int64.max) else { return file }
     guard let shortened = file.ending(after: SimDuration(nanoseconds: until)) else {
       let warmup = DisplayNumber.significant(file.scenario.warmup.seconds)
-      throw invocation.error("until", "nothing would be observed, the warm-up lasts \(warmup) s")
+      throw invocation.error("until", "nothing would be measured: the warm-up lasts \(warmup) s")
     }
     if until > file.scenario.duration.nanoseconds {
       throw invocation.error(
-        "until", "the scenario is over after \(DisplayNumber.significant(file.scenario.duration.seconds / 60)) min",
+        "until", "the scenario ends after \(DisplayNumber.significant(file.scenario.duration.seconds / 60)) min",
         suggestion: "--set duration=... makes it longer")
     }
     return shortened

@@ -15,13 +15,13 @@ enum ShellVerbs {
 
   static let manual = Verb(
     "man", "Print the manual page, in troff.",
-    examples: [Example("simrun man | man -l -", "Read it at once.")])
+    examples: [Example("simrun man | man -l -", "Read it now.")])
 
   @Sendable static func printCompletions(_ invocation: Invocation) throws -> ExitStatus {
     let name = invocation.required("SHELL")
     guard let shell = CompletionShell(rawValue: name) else {
       throw invocation.error(
-        "'\(name)' is no shell that simrun knows",
+        "'\(name)' is not a supported shell",
         suggestion: "one of \(CompletionShell.allCases.map(\.rawValue).joined(separator: ", "))")
     }
     print(Simrun.table.completions(for: shell), terminator: "")

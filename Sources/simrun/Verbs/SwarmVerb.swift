@@ -13,9 +13,8 @@ enum SwarmVerb {
   static let verb = Verb(
     "swarm", "Run random valid scenarios and check invariants every simulated second.",
     discussion: """
-      Each seed draws a scenario around the given one and runs it on both event queues, in a process of its own, so \
-      that a crash is a finding as well. A failure prints the one command that shows it again; the exit status is then \
-      1.
+      Each seed draws a variant of the scenario and runs it on both event queues, in its own process so that crashes \
+      are caught. A failure prints the command that reproduces it, and the exit status is 1.
       """,
     operands: [Operand("SCENARIO", "The scenario to vary.", count: 0...1, completion: .file)],
     options: [
@@ -25,16 +24,16 @@ enum SwarmVerb {
       .choice("kind", ["platform", "cluster"], "What to draw: whole platforms, or clusters alone; both by default."),
       .choice(
         "fidelity", Fidelity.allCases.map(\.rawValue),
-        "With fast, platforms are drawn whose viewers can run ahead of the clock; exact by default."),
+        "With fast, draw scenarios that run in fast mode; exact by default."),
       .flag("list", "Print the command of each scenario, and run none."),
-      .value("jobs", "N", short: "j", "Processes at once; one a processor by default. Never changes a finding."),
+      .value("jobs", "N", short: "j", "Parallel processes; one per processor by default."),
       .flag("quiet", short: "q", "Only failures."),
     ],
     examples: [
       Example("simrun swarm --seeds 50", "Around scenarios/smoke.json."),
       Example("simrun swarm --seeds 200 --kind cluster", "Clusters alone: faults, partitions, reshards, restarts."),
-      Example("simrun swarm --seeds 200 --fidelity fast", "Viewers who run ahead of the clock."),
-      Example("simrun swarm --seed 85 --kind cluster", "One seed again."),
+      Example("simrun swarm --seeds 200 --fidelity fast", "Scenarios in fast mode."),
+      Example("simrun swarm --seed 85 --kind cluster", "Reproduce one seed."),
     ])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
@@ -49,7 +48,7 @@ enum SwarmVerb {
     let seeds: ClosedRange<Int64> = 1...1_000_000_000
     if let seed = try invocation.integer("seed", in: seeds) {
       for option in ["seeds", "from", "jobs", "quiet"] where invocation.isGiven(option) {
-        throw invocation.error(option, "has no meaning beside --seed")
+        throw invocation.error(option, "cannot be combined with --seed")
       }
       if invocation.flag("list") { return list(Int(seed)..<Int(seed) + 1) }
       let finding = swarm.finding(seed: Int(seed))

@@ -10,26 +10,27 @@ enum SweepVerbs {
     "sweep", "Plan many runs for a job array, and collect their results.", verbs: [planVerb, collectVerb])
 
   private static let planVerb = Verb(
-    "plan", "Write a design: one complete argument list a line.",
+    "plan", "Write a design: one complete argument list per line.",
     discussion: """
-      DIR/design.txt gets a line a configuration and replication. Run line K with 'simrun run --from DIR/design.txt \
-      --line K', on any machine that sees the same folders, in any order, as often as you like: a line whose result \
-      stands is left at once. scripts/slurm/sweep.sbatch is a Slurm job array; with GNU parallel: \
-      seq "$(wc -l < DIR/design.txt)" | parallel simrun run --from DIR/design.txt --line {}
+      DIR/design.txt gets one line per configuration and replication. Run line K with 'simrun run --from \
+      DIR/design.txt --line K', on any machine that sees the same folders. Lines run in any order, and those with an \
+      up-to-date result are skipped. scripts/slurm/sweep.sbatch is a Slurm job array; with GNU parallel: seq "$(wc -l \
+      < DIR/design.txt)" | parallel simrun run --from DIR/design.txt --line {}
       """,
     operands: [Operand("SCENARIO", "A scenario file.", completion: .file)],
     options: [
-      .repeated("vary", "PATH=V1,V2,...", isRequired: true, "A value to vary; several give every combination."),
+      .repeated("vary", "PATH=V1,V2,...", isRequired: true, "A key and its values; several give every combination."),
       .choice(
         "design", ["grid", "one-at-a-time", "latin-hypercube"], standard: "grid",
-        "Every combination; the first values and each other value alone; or points spread over lists and ranges A..B."),
+        "grid: every combination; one-at-a-time: change one key from the first values; latin-hypercube: sample "
+          + "lists and ranges A..B."),
       .value("points", "N", "Configurations of a Latin hypercube; 20 by default."),
       .value("replications", "N", standard: "10", "Replications of each configuration."),
       .value("out", "DIR", short: "o", isRequired: true, completion: .folder, "Folder of the sweep."),
-      .value("seed", "N", "Root of all random streams, in place of the scenario's."),
-      .repeated("set", "PATH=VALUE", "Replace one value of the scenario in every run."),
-      .value("until", "DURATION", "Stop after so much simulated time."), ScenarioOptions.exact,
-      .value("jobs", "N", short: "j", standard: "1", "Threads of each run; never changes a result."),
+      .value("seed", "N", "Root seed, in place of the scenario's."),
+      .repeated("set", "PATH=VALUE", "Override one scenario key in every run."),
+      .value("until", "DURATION", "Stop after this much simulated time."), ScenarioOptions.exact,
+      .value("jobs", "N", short: "j", standard: "1", "Threads per run; results do not depend on it."),
     ],
     examples: [
       Example(
@@ -38,11 +39,11 @@ enum SweepVerbs {
       Example(
         "simrun sweep plan scenarios/peak.json --design latin-hypercube --points 50 --vary cdn.edge.disk=1TB..20TB "
           + "--vary network.edge_link=10Gbit/s..100Gbit/s --replications 1 --out reports/sizes",
-        "Fifty sizes of disk and link, for a model of what both do."),
+        "Fifty combinations of disk and link size, for a response surface."),
     ])
 
   private static let collectVerb = Verb(
-    "collect", "Put the results of a sweep together.",
+    "collect", "Merge the results of a sweep.",
     discussion: """
       Writes summary.csv and the other tables of all finished lines, compare.csv and report.html into DIR, the same \
       bytes as 'simrun compare' would. Lines without a result are named, and the exit status is 1 as long as there are \
@@ -51,11 +52,11 @@ enum SweepVerbs {
     operands: [Operand("DIR", "The folder of a sweep.", completion: .folder)],
     options: [
       .value(
-        "baseline", "V", "The configuration that the others are compared with, by its value; the first by default."),
+        "baseline", "V", "The baseline configuration, by its value; the first by default."),
       CompareVerb.rankOption, .flag("no-html", "No report.html and no charts."),
-      .flag("quiet", short: "q", "No verdict."),
+      .flag("quiet", short: "q", "No summary."),
     ],
-    examples: [Example("simrun sweep collect reports/disks", "What the sixty runs say.")])
+    examples: [Example("simrun sweep collect reports/disks", "Merge the sixty runs.")])
 
   @Sendable static func plan(_ invocation: Invocation) throws -> ExitStatus {
     let file = try ScenarioOptions.file(invocation)
@@ -83,7 +84,7 @@ enum SweepVerbs {
   private static func experiment(_ invocation: Invocation, seed: UInt64) throws -> ExperimentDesign {
     let points = try invocation.integer("points", in: 2...1_000_000)
     guard invocation.text("design") == "latin-hypercube" else {
-      if points != nil { throw invocation.error("points", "only --design latin-hypercube has a number of points") }
+      if points != nil { throw invocation.error("points", "--points needs --design latin-hypercube") }
       return invocation.text("design") == "one-at-a-time" ? .oneAtATime : .grid
     }
     return .latinHypercube(points: Int(points ?? 20), seed: seed)

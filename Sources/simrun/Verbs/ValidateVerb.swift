@@ -7,9 +7,9 @@ import TextFormats
 /// `simrun validate SCENARIO`: check only.
 enum ValidateVerb {
   static let verb = Verb(
-    "validate", "Check a scenario and the media that it names; run nothing.",
+    "validate", "Check a scenario and its media without running it.",
     operands: [Operand("SCENARIO", "A scenario file.", completion: .file)], options: ScenarioOptions.options,
-    examples: [Example("simrun validate scenarios/peak.json", "Says 'ok', or every mistake with its place.")])
+    examples: [Example("simrun validate scenarios/peak.json", "Prints 'ok', or every error with its location.")])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let file = try ScenarioOptions.file(invocation)
@@ -22,7 +22,7 @@ enum ValidateVerb {
 enum SchemaVerb {
   static let verb = Verb(
     "schema", "Print the JSON Schema (2020-12) of scenario files.",
-    options: [.flag("markdown", "Print a table of all keys for people instead.")],
+    options: [.flag("markdown", "Print all keys as Markdown tables instead.")],
     examples: [Example("simrun schema > simrun.schema.json", "Editors complete and check scenarios with it.")])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {

@@ -9,14 +9,14 @@ import TextFormats
 /// `simrun verify SCENARIO`: prove that a scenario's results depend on nothing but scenario and seed.
 enum VerifyVerb {
   static let verb = Verb(
-    "verify", "Prove that the results depend on nothing but scenario and seed.",
+    "verify", "Check that the results depend only on the scenario and the seed.",
     discussion: """
-      Runs the scenario in fresh processes: twice alike, on several threads, with fused multiply-add masked, with \
-      the other event queue, and with every window of fast mode rolled back once. All digests and all bytes of all tables must be equal; else the first event that differs \
-      is told from both sides, and the exit status is 1.
+      Runs the scenario in fresh processes: twice unchanged, on several threads, with fused multiply-add masked, with \
+      the other event queue, and with every fast-mode window rolled back once. All digests and tables must be \
+      identical. Otherwise it prints the first differing event of both runs, and the exit status is 1.
       """,
     operands: [Operand("SCENARIO", "A scenario file.", completion: .file)], options: options,
-    examples: [Example("simrun verify scenarios/smoke.json", "About a dozen seconds.")])
+    examples: [Example("simrun verify scenarios/smoke.json", "Verify the smoke scenario.")])
 
   private static let options: [Option] = ScenarioOptions.options.filter { $0.name != "jobs" }
 
@@ -52,7 +52,7 @@ enum FingerprintVerb {
       .value("out", "DIR", standard: "reports/fingerprint", completion: .folder, "Folder for the run's tables."),
       .choice(
         "queue", QueueBacking.allCases.map(\.rawValue), standard: QueueBacking.radix.rawValue,
-        "Backing of the event queues."),
+        "Event queue implementation."),
       .flag("check-rollback", "Roll every window of fast mode back once and repeat it; no result may change."),
       .value("trace", "PARTITION:FROM:TO", "Events to print in full, numbered from 0 within their partition."),
     ],
@@ -65,7 +65,7 @@ enum FingerprintVerb {
       let parts = text.split(separator: ":", omittingEmptySubsequences: false)
       guard parts.count == 3, let partition = Int(parts[0]), let from = UInt64(parts[1]), let to = UInt64(parts[2]),
         partition >= 0, from <= to
-      else { throw invocation.error("trace", "'\(text)' is no selection", suggestion: "write it like 0:100:200") }
+      else { throw invocation.error("trace", "'\(text)' is not a selection", suggestion: "for example 0:100:200") }
       tracing = TracedEvents(partition: partition, events: from..<to)
     }
     let fingerprint = try Fingerprint(
