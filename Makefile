@@ -9,6 +9,8 @@
 # make wheel  the Python package with the executable inside, in .build/python
 # make image  a container image as a file for `docker load` and `podman load`, in .build
 # make example   reports/example, after a change of the model or of scenarios/peak.json
+# make reference   docs/reference, after a change of a command, a scenario key or a metric
+# make pictures   docs/images; needs Chromium
 # make lint   swift-format, ruff, mypy and shellcheck, as CI runs them
 # make api-check   fail if a public declaration of a release was removed or changed
 
@@ -28,6 +30,7 @@ PREFIX ?= /usr/local
 SHARE = $(DESTDIR)$(PREFIX)/share
 
 .PHONY: run build test test-slow test-build api-check lint format bench clean dependencies static install deb wheel image example
+.PHONY: reference pictures
 
 run: build
 	.build/release/simrun scenarios/peak.json --set scale.fraction=0.1
@@ -95,6 +98,13 @@ image: static
 
 example: build
 	scripts/remake-example
+
+# SIMRUN=.build/tests/release/simrun uses the executable of `make test` instead of building one.
+reference: $(if $(SIMRUN),,build)
+	scripts/make-reference $(SIMRUN)
+
+pictures: $(if $(SIMRUN),,build)
+	scripts/make-pictures $(SIMRUN)
 
 dependencies:
 	@scripts/install-dependencies

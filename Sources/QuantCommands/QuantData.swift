@@ -28,7 +28,8 @@ enum QuantData {
   static let modelOptions: [Option] = [
     .value("input-shape", "C,H,W", "Shape of an input row, for a model.json, which does not say it."),
     .value(
-      "shape", "[INPUT=]NxCxHxW,...", "Values of the model's dynamic dimensions; N stays the batch. By default taken from the data."),
+      "shape", "[INPUT=]NxCxHxW,...",
+      "Values of the model's dynamic dimensions; N stays the batch. By default taken from the data."),
     .value("set", "INPUT=NUMBER,...", "Fix inputs to a number, such as a sampling rate that chooses a branch."),
     .value("output", "NAME", "Which output is scored, of several; the first by default."),
   ]
@@ -150,7 +151,8 @@ enum QuantData {
       return try DataRows(NumpyArray.read(path), rowShape: network.inputShape, layout: layout, source: path)
     }
     guard let features = invocation.text("features")?.split(separator: ":"), features.count == 2 else {
-      throw invocation.error("features", "the first and last feature columns are required", suggestion: "--features p0:p63")
+      throw invocation.error(
+        "features", "the first and last feature columns are required", suggestion: "--features p0:p63")
     }
     let columns = DataRows.Columns(
       features: (String(features[0]), String(features[1])), label: invocation.text("label"),

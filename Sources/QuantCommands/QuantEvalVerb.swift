@@ -164,7 +164,8 @@ enum QuantEvalVerb {
       let isMixed = text.contains("/")
       let bits = isMixed ? [layers.max() ?? 0] : text.split(separator: ":").compactMap { Int($0) }
       guard (1...2).contains(bits.count), (bits + layers).allSatisfy({ (2...8).contains($0) || $0 == 32 }) else {
-        throw invocation.error("bits", "'\(text)' is not a precision", suggestion: "2 to 8, or 32 for float; 4:8 for both")
+        throw invocation.error(
+          "bits", "'\(text)' is not a precision", suggestion: "2 to 8, or 32 for float; 4:8 for both")
       }
       for name in invocation.list("weights") {
         guard let granularity = Granularity(rawValue: name) else {

@@ -136,7 +136,9 @@ enum QuantPage {
       return .figure(
         LineChart(
           "\(tensor.name): P and Q", x: ChartAxis("magnitude"), y: ChartAxis("share"),
-          series: [line("P, the clipped distribution", pair.reference), line("Q, quantized to 128 levels", pair.levelled)]))
+          series: [
+            line("P, the clipped distribution", pair.reference), line("Q, quantized to 128 levels", pair.levelled),
+          ]))
     }
   }
 }

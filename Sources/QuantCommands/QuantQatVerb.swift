@@ -31,7 +31,8 @@ enum QuantQatVerb {
       .value("test-labels", "Y", completion: .file, "Their labels."),
       .value("test-rows", "VALUE", "Rows of the CSV that are scored, by their value in the column 'split'."),
       .value(
-        "checkpoint", "FILE", completion: .file, "Checkpoint written after each epoch; training resumes from it if it exists."),
+        "checkpoint", "FILE", completion: .file,
+        "Checkpoint written after each epoch; training resumes from it if it exists."),
       .value("export-qdq", "OUT", completion: .file, "Write the best model as ONNX with QuantizeLinear pairs."),
       OutputFormat.option,
     ],

@@ -27,7 +27,8 @@ enum QuantTrainVerb {
       """,
     operands: [
       Operand(
-        "TRACE", "abr: recorded throughput traces for the evaluation, in any format of 'simrun play --network'.", count: 0...10_000
+        "TRACE", "abr: recorded throughput traces for the evaluation, in any format of 'simrun play --network'.",
+        count: 0...10_000
       )
     ],
     options: [
@@ -43,7 +44,8 @@ enum QuantTrainVerb {
       .value("seed", "S", standard: "1", "Seed of the weights, networks and row order."), OutputFormat.option,
     ],
     examples: [
-      Example("simrun quant train --task abr --scenario scenarios/smoke.json --out abr.onnx", "A learned ABR algorithm.")
+      Example(
+        "simrun quant train --task abr --scenario scenarios/smoke.json --out abr.onnx", "A learned ABR algorithm.")
     ])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {

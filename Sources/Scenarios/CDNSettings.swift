@@ -32,7 +32,9 @@ public struct CDNSettings: SettingsGroup, Equatable {
   public static var settings: SettingsTable<CDNSettings> {
     SettingsTable<CDNSettings>("The content delivery network.")
       .group("edge", \.edge, "Edge sites.")
-      .optionalGroup("regional", \.regional, "Regional caches between edge and origin; if omitted, edges fetch from the origin.")
+      .optionalGroup(
+        "regional", \.regional, "Regional caches between edge and origin; if omitted, edges fetch from the origin."
+      )
       .value(
         "shield", \.shield, .optional(.group, initial: .shield),
         "Origin shield: one cache between the regional caches and the origin; optional."

@@ -76,18 +76,25 @@ public struct ClusterTable: SettingsGroup, Equatable {
         "cluster-node-timeout: how long a node may be unresponsive before it is suspected."
       )
       .choice("rules", \.rules, "Node behaviour: Redis 7.0.15 as released, or without its known defects.")
-      .flag("full_coverage", \.requiresFullCoverage, "cluster-require-full-coverage: one unserved slot takes the cluster down.")
+      .flag(
+        "full_coverage", \.requiresFullCoverage,
+        "cluster-require-full-coverage: one unserved slot takes the cluster down."
+      )
       .flag("reads_when_down", \.allowsReadsWhenDown, "cluster-allow-reads-when-down.")
     let network =
       nodes
-      .choice("aggregation", \.aggregation, "Whether idle periods are fast-forwarded, with gossip messages only counted.")
+      .choice(
+        "aggregation", \.aggregation, "Whether idle periods are fast-forwarded, with gossip messages only counted."
+      )
       .duration("latency", \.latency.nanoseconds, 0...second, "One-way latency between two nodes.")
       .duration("jitter", \.jitter.nanoseconds, 0...second, "Mean of the exponential jitter added to that latency.")
       .fraction("loss", \.loss, 0...0.5, "Probability that a message between nodes is lost and retransmitted.")
     let clients =
       network
       .integer("instances", \.instances, 1...10_000, "Gateway instances, each with its own slot map.")
-      .duration("client_latency", \.clientLatency.nanoseconds, 0...second, "One-way latency between an instance and a node.")
+      .duration(
+        "client_latency", \.clientLatency.nanoseconds, 0...second, "One-way latency between an instance and a node."
+      )
       .duration("service", \.service.nanoseconds, 0...second, "Service time of one command.")
       .integer("keys", \.keys, 0...10_000_000_000, "Keys in the store; 0: one per membership.")
       .integer("wait_replicas", \.waitReplicas, 0...10, "Replicas that must have a write before it is acknowledged.")

@@ -30,7 +30,8 @@ extension Scenario {
     let fraction = (Double(room) / Double(simulated) * scale.fraction * 100).rounded(.down) / 100
     object(
       "cdn.edge.sites",
-      "\(simulatedEdgeSites) sites would be simulated, but the limit is \(room), including upstream caches", "simulate part of the platform, such as scale.fraction=\(max(0.01, fraction))")
+      "\(simulatedEdgeSites) sites would be simulated, but the limit is \(room), including upstream caches",
+      "simulate part of the platform, such as scale.fraction=\(max(0.01, fraction))")
   }
 }
 

@@ -37,7 +37,8 @@ public struct NetworkSettings: SettingsGroup, Equatable {
   public static var settings: SettingsTable<NetworkSettings> {
     SettingsTable<NetworkSettings>("Links and latencies.")
       .bitRate(
-        "edge_link", \.edgeBitsPerSecond, 1_000...1_000_000_000_000_000, "Capacity of the link that the viewers of a site share."
+        "edge_link", \.edgeBitsPerSecond, 1_000...1_000_000_000_000_000,
+        "Capacity of the link that the viewers of a site share."
       )
       .number(
         "edge_link_factor", \.edgeLinkFactor, 0.001...1_000,
@@ -48,7 +49,8 @@ public struct NetworkSettings: SettingsGroup, Equatable {
         "Maximum queueing delay at a full edge link; it delays connection set-up and first bytes."
       )
       .bitRate(
-        "origin_link", \.originBitsPerSecond, 1_000...1_000_000_000_000_000, "Origin egress capacity of the whole platform."
+        "origin_link", \.originBitsPerSecond, 1_000...1_000_000_000_000_000,
+        "Origin egress capacity of the whole platform."
       )
       .bitRate(
         "fetch_rate", \.fetchBitsPerSecond, 1_000...1_000_000_000_000, "Maximum rate of one upstream fetch."
@@ -67,7 +69,9 @@ public struct NetworkSettings: SettingsGroup, Equatable {
         "edge_trace_units", \.edgeTraceUnits,
         "Units of the times and rates in 'edge_trace', like 'ms,kbit/s'; detected by default."
       )
-      .list("shared_links", \.sharedLinks, 0...1_000, "Links shared by several edge sites, in series with each site's link.")
+      .list(
+        "shared_links", \.sharedLinks, 0...1_000, "Links shared by several edge sites, in series with each site's link."
+      )
       .optionalGroup("cross_traffic", \.crossTraffic, "On-off cross traffic on every edge link.")
       .check { network, places in
         do throws(QuantityError) { _ = try TraceUnits(network.edgeTraceUnits) } catch {

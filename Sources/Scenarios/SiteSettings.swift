@@ -98,7 +98,8 @@ extension SiteSettings {
         let (missing, given) = site.latitude == nil ? ("latitude", "longitude") : ("longitude", "latitude")
         findings.append(
           places.finding(
-            "sites[\(number)].\(given)", "latitude and longitude must be given together", suggestion: "add '\(missing)'"))
+            "sites[\(number)].\(given)", "latitude and longitude must be given together", suggestion: "add '\(missing)'"
+          ))
       }
     }
     for key in ["share", "latitude", "regional"] {

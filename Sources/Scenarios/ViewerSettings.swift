@@ -216,8 +216,13 @@ public struct PremiereSettings: SettingsGroup, Equatable {
     SettingsTable<PremiereSettings>("Extra sessions of one new title, rising to a peak and falling again.")
       .clock("at", \.at.nanoseconds, "Time of day of the release.")
       .integer("sessions", \.sessions, 0...1_000_000_000, "Extra sessions of the whole platform.")
-      .duration("rise", \.rise.nanoseconds, 1_000_000_000...86_400_000_000_000, "Time from the release to the peak arrival rate.")
-      .duration("fall", \.fall.nanoseconds, 1_000_000_000...86_400_000_000_000, "Time from the peak arrival rate to zero.")
+      .duration(
+        "rise", \.rise.nanoseconds, 1_000_000_000...86_400_000_000_000,
+        "Time from the release to the peak arrival rate."
+      )
+      .duration(
+        "fall", \.fall.nanoseconds, 1_000_000_000...86_400_000_000_000, "Time from the peak arrival rate to zero."
+      )
       .duration("length", \.length.nanoseconds, 4_000_000_000...86_400_000_000_000, "Length of the title.")
       .required("at", "sessions")
   }

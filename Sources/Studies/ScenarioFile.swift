@@ -107,7 +107,8 @@ public struct ScenarioFile: Sendable {
       let place = document.root["catalog"]?["rungs"]?.place ?? InputPlace(source: path, path: "catalog.rungs")
       throw InputError(
         place, message,
-        suggestion: "\(manifest) has \(pattern.videoBytes.count); for another ladder, set 'catalog.manifest' to a title file "
+        suggestion:
+          "\(manifest) has \(pattern.videoBytes.count); for another ladder, set 'catalog.manifest' to a title file "
           + "like scenarios/media/seven-rungs.json (docs/scenarios.md)")
     }
     if let message = pattern.objection(toHeights: scenario.catalog.heights) {

@@ -86,8 +86,14 @@ struct ScenarioTables {
   private func refuseOtherViewers(_ scenario: Scenario, _ key: String, _ place: (String...) -> InputPlace) throws {
     let others = [
       (place("viewers", "seeks"), scenario.viewers.seeks != nil, "a table of sessions has its own seeks"),
-      (place("viewers", "earlier"), scenario.viewers.earlier > .zero, "a table of sessions already includes viewers present at the start"),
-      (place("cdn", "history"), scenario.cdn.history > .zero, "the table of sessions determines the initial cache content"),
+      (
+        place("viewers", "earlier"), scenario.viewers.earlier > .zero,
+        "a table of sessions already includes viewers present at the start"
+      ),
+      (
+        place("cdn", "history"), scenario.cdn.history > .zero,
+        "the table of sessions determines the initial cache content"
+      ),
     ]
     let findings = others.filter(\.1).map {
       InputDiagnostic(place: $0.0, message: $0.2, suggestion: "remove it when 'viewers.\(key)' is set")

@@ -46,8 +46,8 @@ struct FormatTests {
   @Test(
     "a format that cannot work is refused with its reason",
     arguments: [
-      ("$remote_addr $status", "what was asked for"), ("$request", "no time"), ("no variables", "no variables"),
-      ("$remote_addr$request $msec", "nothing stands between"),
+      ("$remote_addr $status", "no URL field"), ("$request", "no time"), ("no variables", "no variables"),
+      ("$remote_addr$request $msec", "no separator between"),
     ])
   func refused(notation: String, reason: String) {
     do {
@@ -73,7 +73,7 @@ struct FormatTests {
     }
     let read = try Self.read(bytes: bytes)
     #expect(read.requests.count == 1000)
-    #expect(read.leftOut.count == 1 && read.leftOut[0].hasPrefix("120 lines left out, not readable: "))
+    #expect(read.leftOut.count == 1 && read.leftOut[0].hasPrefix("120 lines skipped, not readable: "))
   }
 
   @Test("what one format finds in a line is not looked for in lines of another")
@@ -147,7 +147,7 @@ struct FormatTests {
     try log.read(path, site: "a")
     let content = log.finish()
     #expect(content.requests.count == 99)
-    #expect(content.leftOut.contains { $0.hasPrefix("1 lines left out, far from the others in time") })
+    #expect(content.leftOut.contains { $0.hasPrefix("1 lines skipped, far from the others in time") })
   }
 
   @Test(

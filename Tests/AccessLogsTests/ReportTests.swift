@@ -25,8 +25,11 @@ struct ReportTests {
     "--columns overrides a guess, and an implausible result names its field",
     arguments: [
       ("bytes=5", "column 5 is probably not their size (name the right field with --columns bytes="),
-      ("duration_us=7", "20 Gbit/s, so column 7 is probably no duration in microseconds (say its unit with --columns"),
-      ("duration_s=7", "19 kbit/s, so column 7 is probably no duration in seconds"),
+      (
+        "duration_us=7",
+        "20 Gbit/s, so column 7 is probably not a duration in microseconds (say its unit with --columns"
+      ),
+      ("duration_s=7", "19 kbit/s, so column 7 is probably not a duration in seconds"),
       ("duration_s=2", "column 2 is not a duration in 1536 of 1536 lines"), ("cache=5", "column 5 has no cache status"),
       ("bytes=none", "no field holds the bytes"),
     ])

@@ -53,15 +53,18 @@ import Testing
         ["run", "x", "--masters", "3"],
         "unknown option '--masters' (it belongs to 'tool cluster plan create')\nsee 'tool run --help'"
       ),
-      (["run", "x", "--out"], "'--out DIR' lacks its value\nsee 'tool run --help'"),
+      (["run", "x", "--out"], "'--out DIR' needs a value\nsee 'tool run --help'"),
       (
-        ["run", "x", "--out", "--seed=3"], "'--out DIR' lacks its value: '--seed=3' is an option\nsee 'tool run --help'"
+        ["run", "x", "--out", "--seed=3"],
+        "'--out DIR' needs a value, but '--seed=3' is an option\nsee 'tool run --help'"
       ),
       (["run", "x", "--quiet=1"], "'--quiet' takes no value\nsee 'tool run --help'"),
       (["run", "x", "--seed", "1", "--seed", "2"], "'--seed' is given twice\nsee 'tool run --help'"),
       (["run"], "SCENARIO is missing (A scenario file.)\nsee 'tool run --help'"),
       (["run", "x", "y"], "unexpected argument 'y' (usage: tool run SCENARIO [options])\nsee 'tool run --help'"),
-      (["run", "x", "-f", "cvs"], "'cvs' is not a value of --format (did you mean 'csv'?)\nsee 'tool run --help'"),
+      (
+        ["run", "x", "-f", "cvs"], "'cvs' is not a valid value of --format (did you mean 'csv'?)\nsee 'tool run --help'"
+      ),
     ])
   func refusals(words: [String], expected: String) {
     #expect(

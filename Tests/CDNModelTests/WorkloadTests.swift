@@ -141,7 +141,7 @@ struct WorkloadTests {
     #expect(failing.map { $0.run.status == "ok" } == [true, false, false])
     #expect(failing[1].run.status.contains("no room"))
     #expect(failing[2].run.policy == "fifo" && failing[2].caches == 2)
-    #expect(failing[2].run.status == "failed: tier 2 asks it for nothing")
+    #expect(failing[2].run.status == "failed: tier 2 sends it no requests")
     for wrong in ["lru", "0*lru@1%", "lru@", "lrru@5%"] {
       #expect(throws: PolicyFailure.self) { try CacheTier.list(wrong) }
     }

@@ -63,7 +63,7 @@ import TextFormats
     #expect(message("0 1\n1 -2\n").contains("trace:2 (column 2): '-2' is not a bandwidth"))
     #expect(message("0 1\n1 nan\n").contains("trace:2"))
     #expect(message("0 1\n1 2 3\n").contains("trace:2: a line holds"))
-    #expect(message("0 1\n").contains("takes no time"))
+    #expect(message("0 1\n").contains("has zero duration"))
     #expect(message(#"[{"duration_ms":-1,"bandwidth_kbps":5}]"#).contains("trace:1:17"))
     #expect(message(#"[{"duration_ms":1}]"#).contains("'bandwidth_kbps' is missing"))
     #expect(message(#"{"a":1}"#).contains("array of periods"))

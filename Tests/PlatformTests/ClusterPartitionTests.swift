@@ -93,7 +93,7 @@ import TextFormats
       (#"cluster={"events": [{"at": "20:01", "action": "freeze"}]}"#, "for"),
       (#"cluster={"masters": 3, "events": [{"at": "20:01", "action": "scale-in"}]}"#, "shrink"),
       (#"cluster={"masters": 3, "events": [{"at": "20:01", "action": "kill", "nodes": [12]}]}"#, "node 12"),
-      ("kind=cluster", "must describe it"),
+      ("kind=cluster", "is required in a cluster-only scenario"),
       (#"cluster={"masters": 1500, "replicas": 1}"#, "(cluster.masters): a simulated cluster has at most 2000 nodes"),
     ])
   func refused(override: String, word: String) {
@@ -103,14 +103,14 @@ import TextFormats
   @Test(
     "a happening that could not do what it says is refused where it says so",
     arguments: [
-      (#""slow-down", "for": "1min""#, "delay", #"must say how much longer ways take ("delay": "50ms")"#),
+      (#""slow-down", "for": "1min""#, "delay", #"must give the added latency ("delay": "50ms")"#),
       (#""scale-out", "nodes": [1]"#, "nodes", "'scale-out' has no 'nodes'"),
       (#""scale-out", "delay": "1s""#, "delay", "'scale-out' has no 'delay' ('slow-down' may)"),
       (#""scale-out", "hand_over": true"#, "hand_over", "'scale-out' has no 'hand_over' ('rolling-restart' may)"),
       (#""scale-out", "for": "1min""#, "for", "'scale-out' has no 'for'"),
       (#""kill", "clients": 0.5"#, "clients", "'kill' has no 'clients' ('partition' may)"),
       (#""rolling-restart", "for": "5s", "masters": 2"#, "masters", "'rolling-restart' has no 'masters'"),
-      (#""kill", "nodes": [1], "masters": 2"#, "masters", "changes nothing where 'nodes' names them"),
+      (#""kill", "nodes": [1], "masters": 2"#, "masters", "has no effect when 'nodes' is given"),
     ])
   func idle(happening: String, key: String, words: String) {
     let override = #"cluster={"events": [{"at": "20:01", "action": \#(happening)}]}"#
@@ -124,7 +124,7 @@ import TextFormats
     "what cannot happen to this cluster is refused on its line",
     arguments: [
       (#""kill", "nodes": [50]"#, "nodes", 49, "there is no node 50: they are numbered from 0 to 7"),
-      (#""kill", "masters": 50"#, "masters", 51, "50 masters are not from 1 to 4"),
+      (#""kill", "masters": 50"#, "masters", 51, "the number of masters, 50, must be from 1 to 4"),
       (#""scale-in", "masters": 2"#, "masters", 55, "a store of 4 masters cannot shrink by 2"),
       (#""scale-out", "masters": 1000"#, "masters", 56, "the cluster would grow to 2008 nodes"),
       (#""rolling-restart", "for": "5s", "every": "5s""#, "every", 73, "a node must be back before the next one"),

@@ -66,7 +66,7 @@ struct FailureTests {
     #expect(misspelt.contains("failures[0].which[1]): there is no live channel 'finale'"), "\(misspelt)")
     #expect(misspelt.contains("did you mean 'final'?"), "\(misspelt)")
     let early = failure(of: #""which": ["final"], "#)
-    #expect(early.contains("failures[0].which[0]): 'final' is not on then"), "\(early)")
+    #expect(early.contains("failures[0].which[0]): 'final' is not on air at that time"), "\(early)")
     #expect(failure(of: #""which": ["final"], "#, at: "20:02") == "accepted")
     #expect(failure(of: "") == "accepted")
     let nine = Array(repeating: #"{ "at": "20:01", "what": "encoder", "duration": "1s" }"#, count: 9)

@@ -99,7 +99,7 @@ struct FillingTests {
     "impossible forecasters are refused with their place",
     arguments: [
       ("cdn.edge.forecaster=oracle", "there is no forecaster 'oracle'"),
-      ("cdn.edge.forecaster=average:weight=2", "weight='2'"), ("cdn.edge.forecaster=learned", "wants its network"),
+      ("cdn.edge.forecaster=average:weight=2", "weight='2'"), ("cdn.edge.forecaster=learned", "needs a model"),
       (#"cdn.edge={ "forecaster": "last-window" }"#, "the policy is lru"),
     ])
   func refused(override: String, words: String) {

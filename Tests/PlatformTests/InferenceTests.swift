@@ -76,7 +76,7 @@ struct InferenceTests {
       (#"player.inference={ "cases": [{ "devices": ["tb"], "time": "1ms" }] }"#, "is called 'tb'"),
       (#"player.inference={ "cases": [{ "precision": "w8a8" }] }"#, "time"),
       ("player.inference=12", "has no unit"),
-      (#"cdn.edge.inference={ "cases": [{ "devices": ["tv"], "time": "1ms" }] }"#, "those of viewers"),
+      (#"cdn.edge.inference={ "cases": [{ "devices": ["tv"], "time": "1ms" }] }"#, "apply to viewers"),
     ])
   func refused(override: String, words: String) {
     do {

@@ -533,11 +533,11 @@ struct LiveTests {
       (#""latency": "70s""#, "window"), (#""start": "21:00", "latency": "6s""#, "start"),
       (
         #""start": "20:05", "latency": "6s", "advertising": { "breaks": [{ "at": "20:06" }, { "at": "20:03" }] }"#,
-        "(live[0].advertising.breaks[1].at): the channel is not on then"
+        "(live[0].advertising.breaks[1].at): the channel is not on air at that time"
       ),
       (
         #""latency": "6s", "advertising": { "breaks": [{ "at": "20:03" }, { "at": "20:02" }] }"#,
-        "(live[0].advertising.breaks[1].at): break 0 is not over by then, or begins before this one ends"
+        "(live[0].advertising.breaks[1].at): overlaps break 0"
       ),
     ])
   func refused(channel: String, place: String) throws {

@@ -83,7 +83,7 @@ struct RegionTests {
     "what speaks against regions is told with what was meant",
     arguments: [
       (#"regions=[{"name": "west"}]"#, "there is no region 'east'"),
-      (#"regions=[{"name": "west"}, {"name": "east"}, {"name": "north"}]"#, "no site lies in 'north'"),
+      (#"regions=[{"name": "west"}, {"name": "east"}, {"name": "north"}]"#, "no site is in 'north'"),
       (#"regions=[{"name": "west", "access": [1]}, {"name": "east"}]"#, "has 2 classes"),
     ])
   func mistakes(regions: String, message: String) throws {

@@ -50,10 +50,10 @@ struct ReplicaTests {
   @Test(
     "they need placed files and other servers",
     arguments: [
-      (#"cdn.edge={ "replica_share": 0.2, "servers": 4 }"#, "copies placed files, but the policy is lru"),
+      (#"cdn.edge={ "replica_share": 0.2, "servers": 4 }"#, "replicates pre-positioned files, but the policy is lru"),
       (
         #"cdn.edge={ "replica_share": 0.2, "policy": "hot-title-placement" }"#,
-        "copies files to other servers, but there is one"
+        "replicates files to other servers, but there is only one"
       ), ("cdn.edge.replica_share=2", "cdn.edge.replica_share"),
     ])
   func refused(override: String, words: String) {

@@ -81,7 +81,7 @@ struct SiteTableTests {
   func factors() throws {
     for (key, suggestion) in [("cdn.edge.disk=1TB", "disk_factor"), ("network.edge_link=1Gbit/s", "edge_link_factor")] {
       let error = #expect(throws: InputError.self) { try Self.scenario(Self.unlike, "cdn.regional={}", key) }
-      #expect(error?.description.contains("changes nothing") == true && error?.description.contains(suggestion) == true)
+      #expect(error?.description.contains("has no effect") == true && error?.description.contains(suggestion) == true)
     }
     let twice = try Self.scenario(
       Self.unlike, "cdn.regional={}", "cdn.edge.disk_factor=2", "network.edge_link_factor=0.5")

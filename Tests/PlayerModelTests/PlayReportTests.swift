@@ -155,7 +155,7 @@ import TextFormats
       $0.live = LiveOptions()
       $0.live?.targetSeconds = 120
     }
-    #expect(late?.contains("--target: nobody can be 120.0 s behind") == true, "\(late ?? "")")
+    #expect(late?.contains("--target: a latency of 120.0 s is impossible") == true, "\(late ?? "")")
   }
 
   @Test("a fixed quality that the title does not have is refused", arguments: PlayOptions.Profile.allCases)

@@ -242,7 +242,7 @@ struct ModelReadingTests {
     #expect(Forward(network).run(Tensor(shape: [1, 3])).values == [1, 2, 3])
     try write([9, 1, 2])
     for (location, message) in [
-      ("weights", "which has only 12"), ("none", "should be in"), ("../weights", "beside the model"),
+      ("weights", "which has only 12"), ("none", "should be in"), ("../weights", "outside the model's folder"),
     ] {
       let error = #expect(throws: InputError.self) {
         try OnnxReader.network(bytes: model(location), source: folder + "m.onnx")

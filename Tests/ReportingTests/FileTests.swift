@@ -41,7 +41,7 @@ import Testing
     #expect(throws: full) { try OutputDirectory("/proc/simrun/out") }
     let folder = try TemporaryFolder()
     try AtomicFile.write("", to: "\(folder.path)/file")
-    #expect(throws: FileError(.write, path: "\(folder.path)/file", reason: "it is a file where a folder is expected")) {
+    #expect(throws: FileError(.write, path: "\(folder.path)/file", reason: "it is a file, not a folder")) {
       try OutputDirectory("\(folder.path)/file/x")
     }
   }
@@ -52,7 +52,7 @@ import Testing
     do {
       let first = try OutputDirectory(folder.path + "//")
       #expect(first.path == folder.path)
-      let reason = "another run (process \(getpid())) writes into this folder; wait for it or give another --out"
+      let reason = "another run (process \(getpid())) is writing to this folder; wait for it or choose another --out"
       #expect(throws: FileError(.write, path: folder.path, reason: reason)) { try OutputDirectory(folder.path) }
     }
     #expect(folder.names.isEmpty)

@@ -14,7 +14,7 @@ struct BadInputTests {
       ("catalog.rungs=[\"1Mbit/s\"]", "catalog.rungs"), ("viewers.premiere.at=03:00", "viewers.premiere.at"),
       ("player.startup_buffer=60s", "player.startup_buffer"), ("player.abr=fixed:q=99", "quality 99"),
       (#"player.mix=[{ "player": "fixed:q=6", "share": 1 }]"#, "0 to 4"),
-      ("scale.fraction=0", "scale.fraction"), ("name=../../x", "names the folder of the results"),
+      ("scale.fraction=0", "scale.fraction"), ("name=../../x", "names the results folder"),
     ])
   func wrongValue(assignment: String, expected: String) throws {
     let result = try Tool.call("run", smoke, "--set", assignment)
@@ -106,7 +106,7 @@ struct BadInputTests {
     #expect(try Tool.call("rnu", smoke).status == 2)
     #expect(try Tool.call("--hlep").errors.contains("did you mean '--help'"))
     #expect(try Tool.call(smoke, "--until", "2min").errors.contains("the warm-up lasts 300 s"))
-    #expect(try Tool.call(smoke, "--until", "3h").errors.contains("the scenario is over after 20 min"))
+    #expect(try Tool.call(smoke, "--until", "3h").errors.contains("the scenario ends after 20 min"))
     #expect(try Tool.call("compare", smoke).status == 2)
     let seeds = try Tool.call("compare", smoke, "--vary", "seed=1,2")
     #expect(seeds.status == 2 && seeds.errors.contains("--replications"))

@@ -16,7 +16,7 @@ struct BaselineTests {
     #expect(try run(old).status == 0)
     let same = try run("\(scratch.path)/same", "--baseline-dir", old)
     #expect(same.status == 0)
-    #expect(same.output.contains("no certain difference (paired, same viewers)"))
+    #expect(same.output.contains("no significant difference (paired, same viewers)"))
     let new = try run("\(scratch.path)/new", "--set", "network.edge_link=500Mbit/s", "--baseline-dir", old)
     #expect(new.output.contains("startup_p50_s: "))
     #expect(new.output.contains(" +- "))

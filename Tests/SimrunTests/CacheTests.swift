@@ -95,7 +95,7 @@ struct CacheTests {
       ("t.csv --exponent nan", "--exponent: 'nan' is not a number"),
       ("t.csv --drift 200%", "--drift"), ("t.csv --segment-length 1.5s", "--segment-length: a segment lasts whole"),
       ("t.csv --seed -1", "--seed: -1 is not in"), ("t.csv --format lrb", "one of csv, oraclegeneral"),
-      ("t.foo.gz", "'t.foo.gz' does not say how to write the trace"), ("t.csv u.csv", "unexpected argument 'u.csv'"),
+      ("t.foo.gz", "the extension of 't.foo.gz' is not a trace format"), ("t.csv u.csv", "unexpected argument 'u.csv'"),
       ("", "FILE is missing"),
       ("t.bin --segments 1 --sessions 0.000001 --requests 6000", "does not fit the format's 32 bits"),
     ])
@@ -143,7 +143,7 @@ struct CacheTests {
     #expect(result.status == 0, "\(result.errors)")
     let rows = try rows(result)
     #expect(rows.count == 2)
-    #expect(rows[0]["status"]?.contains("the small queue has no room") == true)
+    #expect(rows[0]["status"]?.contains("too small for the small queue") == true)
     #expect(rows[1]["status"]?.contains("tier 1") == true && rows[1]["n_req"]?.isEmpty == true)
   }
 
@@ -229,7 +229,7 @@ struct CacheTests {
     let scratch = try Scratch()
     let zero = try scratch.write("1,1,0\n2,2,0\n3,1,5\n", to: "zero.csv")
     let skipped = try Tool.call("cache", zero, "--policy", "lru", "--size", "100%")
-    #expect(skipped.status == 0 && skipped.errors.contains("2 requests of size 0 were left out"))
+    #expect(skipped.status == 0 && skipped.errors.contains("skipped 2 requests of size 0"))
     let plot = "\(scratch.path)/p.svg"
     let result = try Tool.call(
       "cache", try trace(scratch), "--policy", "s3fifo,belady", "--size", "5,10%", "--regret", "--plot", plot,

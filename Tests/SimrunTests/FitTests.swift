@@ -25,7 +25,7 @@ struct FitTests {
     let fit = try Tool.call("fit", log, "--disk", "ber2=60GB", "-o", "evening.json", in: scratch.path)
     #expect(fit.status == 0, "\(fit.errors)")
     let other = try Tool.call("fit", log, "-o", "other.json", in: scratch.path)
-    #expect(other.status != 0 && other.errors.contains("the tables beside it are those of evening.json"))
+    #expect(other.status != 0 && other.errors.contains("the tables in this folder belong to evening.json"))
     let replay = try Tool.call(
       "run", "evening.json", "--set", "viewers.sessions=sessions.csv", "--against", "measured", "--out", "replay",
       "--fail-if", "edge_gbps.relative_difference < -0.5", in: scratch.path)
@@ -136,7 +136,7 @@ struct FitTests {
         }
         process.interrupt()
       })
-    #expect(run.status == 130 && run.errors.contains("the results are whole"), "\(run.errors)")
+    #expect(run.status == 130 && run.errors.contains("the results are complete"), "\(run.errors)")
     #expect(!FileManager.default.fileExists(atPath: table))
   }
 

@@ -20,7 +20,7 @@ import Testing
     let output = try run("simrun logs \(log)").output.split(separator: " ").joined(separator: " ")
     for part in [
       "format columns, gzip", "duration column 6 seconds; guess", "status 200", "ladder 360p",
-      "addresses /vod/{title}/{rendition}/seg-{segment}.m4s", "242 lines left out, from programs",
+      "addresses /vod/{title}/{rendition}/seg-{segment}.m4s", "242 lines skipped, from programs",
     ] { #expect(output.contains(part), "\(part): \(output)") }
   }
 

@@ -30,7 +30,7 @@ struct ReportPageTests {
     #expect(result.status == 0, "\(result.errors)")
     let html = try String(contentsOfFile: "\(scratch.path)/a/report.html", encoding: .utf8)
     #expect(html.utf8.count < 1_000_000)
-    #expect(html.contains("Changed for this run: until 8min."))
+    #expect(html.contains("Overrides for this run: until 8min."))
     for forbidden in ["<script", "http:", "https:", "<img", "@import", "url("] {
       #expect(!html.contains(forbidden), "\(forbidden)")
     }
@@ -114,10 +114,10 @@ struct ReportPageTests {
     let alone = try Tool.call([smoke, "--set", failure("0.02"), "--out", "\(scratch.path)/b"] + ample)
     #expect(alone.output.contains("the edge link of edge-0 was full for 5 min"), "\(alone.output)")
     let html = try #require(try scratch.files("b")["report.html"])
-    #expect(html.contains("What limits the platform: the edge link of edge-0 was full for 5 min"))
-    #expect(html.contains("of the edge link of edge-0, busiest window"))
+    #expect(html.contains("Bottleneck: the edge link of edge-0 was full for 5 min"))
+    #expect(html.contains("peak edge link utilisation, at edge-0"))
     let sound = try Tool.call([smoke, "--no-html", "--out", "\(scratch.path)/c"] + ample)
-    #expect(sound.output.contains("none; the most used was the edge link of edge-"), "\(sound.output)")
+    #expect(sound.output.contains("none; the busiest resource was the edge link of edge-"), "\(sound.output)")
   }
 
   @Test("a comparison has a page with its differences and the configurations over time")
@@ -148,7 +148,7 @@ struct CachePlotTests {
     #expect(drawn.status == 0, "\(drawn.errors)")
     let policies = try String(contentsOfFile: "\(scratch.path)/policies.svg", encoding: .utf8)
     for name in ["lru", "fifo", "sieve"] { #expect(policies.contains(">\(name)</text>")) }
-    #expect(policies.contains("cache size [objects]") && policies.contains("requests missed [%]"))
+    #expect(policies.contains("cache size [objects]") && policies.contains("miss ratio [%]"))
     #expect(try Tool.call("cache", trace, "--mrc", "--plot", "\(scratch.path)/curve.svg").status == 0)
     let curve = try String(contentsOfFile: "\(scratch.path)/curve.svg", encoding: .utf8)
     #expect(curve.contains("cache size [bytes]") && curve.contains(">bytes</text>"))

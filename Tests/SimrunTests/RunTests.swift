@@ -55,7 +55,7 @@ struct RunTests {
     let (fast, exact) = (try run("a", "fast"), try run("b", "exact"))
     #expect(fast.sessions != nil && fast.sessions == exact.sessions)
     #expect(fast.output.contains(says), "\(fast.output)")
-    #expect(!fast.output.contains("INCOMPLETE") && !exact.output.contains("event by event"))
+    #expect(!fast.output.contains("INCOMPLETE") && !exact.output.contains("exact, because"))
   }
 
   @Test("the small scenario has the digest that it has on every machine")
@@ -105,12 +105,12 @@ struct RunTests {
       #expect(result.status == 0, "\(result.errors)")
       return result.output
     }
-    #expect(try !run("2", "a").contains("taken over"))
-    #expect(try run("4", "a").contains("2 of 4 replications from the results there"))
-    #expect(try !run("4", "b", "--jobs", "1").contains("taken over"))
+    #expect(try !run("2", "a").contains("reused"))
+    #expect(try run("4", "a").contains("2 of 4 replications from the output folder"))
+    #expect(try !run("4", "b", "--jobs", "1").contains("reused"))
     #expect(try scratch.tables("a") == scratch.tables("b"))
     // Another seed is another run.
-    #expect(try !run("4", "a", "--seed", "9").contains("taken over"))
+    #expect(try !run("4", "a", "--seed", "9").contains("reused"))
   }
 
   @Test("a damaged table is simulated again, never taken over")
@@ -122,7 +122,7 @@ struct RunTests {
     _ = try run()
     let whole = try scratch.tables("a")
     _ = try scratch.write("scenario,configuration\n\"", to: "a/cdn.csv")
-    #expect(try !run().contains("taken over"))
+    #expect(try !run().contains("reused"))
     #expect(try scratch.tables("a") == whole)
   }
 

@@ -110,7 +110,7 @@ struct SafetyTests {
       meanwhile: { process in
         Tool.interrupt(process, onceLocked: "\(scratch.path)/a")
       })
-    #expect(result.status == 130 && result.errors.contains("the same command goes on from there"), "\(result.errors)")
+    #expect(result.status == 130 && result.errors.contains("repeat the command to resume"), "\(result.errors)")
     let rows = try #require(try scratch.tables("a")["compare.csv"]).split(separator: "\n").dropFirst()
     let counts = Set(rows.compactMap { Int($0.split(separator: ",", omittingEmptySubsequences: false)[3]) })
     #expect(counts.allSatisfy { $0 < 400 } && (counts.max() ?? 0) >= 2, "\(counts)")
@@ -129,7 +129,7 @@ struct SafetyTests {
         }
         let second = try Tool.call(smoke, "--until", "6min", "--out", folder)
         #expect(second.status == 74)
-        #expect(second.errors.contains("another run (process \(process.processIdentifier)) writes into this folder"))
+        #expect(second.errors.contains("another run (process \(process.processIdentifier)) is writing to this folder"))
         #expect(second.errors.contains("--out"))
       })
     #expect(first.status == 130)

@@ -16,7 +16,8 @@ struct StudyVerbTests {
     let fine = try compare("origin_bytes.relative_difference > 0", jobs: "1", out: "a")
     #expect(fine.status == 0, "\(fine.errors)")
     #expect(
-      fine.output.hasPrefix("smoke: 2 configurations by cost, the best first (3 replications over the same viewers)"))
+      fine.output.hasPrefix("smoke: 2 configurations ranked by cost, best first (3 replications with the same viewers)")
+    )
     #expect(
       fine.output.contains(
         #/\nOrigin traffic: best with edge.disk=40GB, [0-9.]+ % \+- [0-9.]+ % less than the baseline/#),
@@ -54,7 +55,7 @@ struct StudyVerbTests {
   func lostValues() throws {
     let lost = try Tool.call("compare", smoke, "--vary", "player.abr=bola,throughput", "--set", "player.abr=dynamic")
     #expect(lost.status == 65)
-    #expect(lost.errors.contains("--set player.abr=dynamic: it changes nothing, because 'player.abr' is varied"))
+    #expect(lost.errors.contains("--set player.abr=dynamic: it has no effect, because 'player.abr' is varied"))
     let twice = try Tool.call("compare", smoke, "--vary", "player.abr=bola,bola")
     #expect(twice.status == 65 && twice.errors.contains("the value 'bola' appears twice"), "\(twice.errors)")
   }
@@ -64,7 +65,7 @@ struct StudyVerbTests {
     let result = try Tool.call(
       "compare", smoke, "--until", "6min", "--vary", "player.abr=bola,throughput", "--replications", "1")
     #expect(result.status == 0, "\(result.errors)")
-    #expect(result.output.contains("one replication: no interval"))
+    #expect(result.output.contains("one replication: no confidence intervals"))
     #expect(!result.output.contains("+-"))
   }
 
@@ -78,14 +79,14 @@ struct StudyVerbTests {
     let result = try compare("--rank-by", "origin")
     #expect(result.status == 0, "\(result.errors)")
     let lines = result.output.split(separator: "\n")
-    #expect(lines.count <= 18 && lines[0].contains("9 configurations by origin traffic, the best first"))
+    #expect(lines.count <= 18 && lines[0].contains("9 configurations ranked by origin traffic, best first"))
     #expect(lines[1].contains(#/edge.disk +edge.policy +origin traffic \[[GM]B\]/#))
     let traffic = lines[2...10].compactMap { line in
       line.firstMatch(of: #/(?:lru|s3fifo|placement) +([0-9.]+)/#).flatMap { Double($0.1) }
     }
     #expect(traffic.count == 9 && traffic == traffic.sorted(), "\(result.output)")
     #expect(lines[12...13].contains { $0.hasPrefix("Origin traffic: ") })
-    #expect(try compare("--rank-by", "sessions").errors.contains("neither more nor less of viewers.sessions is better"))
+    #expect(try compare("--rank-by", "sessions").errors.contains("viewers.sessions cannot be ranked"))
     #expect(try compare("--rank-by", "orgin_bytes").errors.contains("origin_bytes"))
   }
 

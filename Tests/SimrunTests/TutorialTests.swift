@@ -1,26 +1,36 @@
 import Foundation
 import Testing
 
-@Suite("The tutorial")
+@Suite("Commands in the manual")
 struct TutorialTests {
-  @Test("every command of docs/tutorial.md does what it should, in order")
-  func slowTierCommands() throws {
+  /// Runs the `sh` blocks of a page in order, in a folder with a copy of the scenarios.
+  ///
+  /// `make` only prints its recipes, which checks that the target exists.
+  private func run(_ page: String) throws -> Scratch {
     let scratch = try Scratch()
     try FileManager.default.copyItem(atPath: Tool.path("scenarios"), toPath: "\(scratch.path)/scenarios")
-    let page = try String(contentsOfFile: Tool.path("docs/tutorial.md"), encoding: .utf8)
-    let blocks = page.matches(of: #/```sh\n([^`]+)```/#).map { String($0.1) }
-    #expect(blocks.count == 10)
+    let text = try String(contentsOfFile: Tool.path(page), encoding: .utf8)
+    let blocks = text.matches(of: #/```sh\n([^`]+)```/#).map { String($0.1) }
+    #expect(!blocks.isEmpty)
     for block in blocks {
       // `set -e` spares a command behind `!`; such a line must fail, so its success is turned into an end.
       let script =
         "set -eu\nPATH=\(Tool.executable.deletingLastPathComponent().path):$PATH\n"
+        + "make() { command make --dry-run -C '\(Tool.root.path)' \"$@\"; }\n"
         + block.replacing(#/(?m)^! (.+)$/#) { "if \($0.1); then exit 99; fi" }
       let result = try Tool.shell(script, in: scratch.path)
       #expect(result.status == 0, "\(block)\n\(result.output)\n\(result.errors)")
     }
-    for file in ["first/report.html", "choices/compare.csv", "choices/report.html", "disks/compare.csv"] {
-      #expect(FileManager.default.fileExists(atPath: "\(scratch.path)/reports/\(file)"), "\(file)")
-    }
+    return scratch
+  }
+
+  @Test(
+    "every command of a page succeeds, and they lead to a comparison with its page and CSV file",
+    arguments: [("README.md", "peak-compare"), ("docs/tutorial.md", "policies"), ("docs/studies.md", "disks")])
+  func slowTierCommands(page: String, folder: String) throws {
+    let files = try run(page).files("reports/\(folder)")
+    #expect(files["compare.csv"]?.contains("byte_hit_ratio") == true)
+    #expect(files["report.html"]?.contains("best first") == true)
   }
 }
 

@@ -41,7 +41,7 @@ struct ChoiceTests {
           [$0[0], $0[0], $0[0], $0[0]]
         }))
     let lines = choices.text.split(separator: "\n").map(String.init)
-    #expect(lines[0] == "3 configurations by cost, the best first (4 replications over the same viewers)")
+    #expect(lines[0] == "3 configurations ranked by cost, best first (4 replications with the same viewers)")
     #expect(lines[1].hasPrefix("   edge.disk  cost of 3.5 h [$]"))
     #expect(lines[2].hasPrefix("1  40GB") && lines[2].contains("11.50*"))
     #expect(lines[3].hasPrefix("2  80GB") && lines[3].contains("*"))
@@ -49,7 +49,7 @@ struct ChoiceTests {
     #expect(
       choices.text.contains(
         #/\nCost: best with edge.disk=40GB, 46.5 % \+- 0 % less than the baseline; 2 is not measurably/#))
-    #expect(choices.text.contains(#/about [0-9]+ replications would tell/#))
+    #expect(choices.text.contains(#/about [0-9]+ replications would decide it/#))
     #expect(choices.text.contains("Stalls: the same in all configurations."))
     #expect(lines.count <= 15)
   }
@@ -94,7 +94,7 @@ struct ChoiceTests {
         }, baseline: 1)
     }
     let lines = RankedChoices(results(hasViewers: false)).text.split(separator: "\n").map(String.init)
-    #expect(lines[0].hasPrefix("2 configurations by unavailability, the best first"))
+    #expect(lines[0].hasPrefix("2 configurations ranked by unavailability, best first"))
     #expect(
       lines[1].contains(#/unavailability \[s\] +behind \[%\] +failed commands +lost writes +p99 of writes \[ms\]/#),
       "\(lines[1])")
@@ -107,7 +107,7 @@ struct ChoiceTests {
     let names = (1...3).map { "cluster.pipeline=\($0)" }
     let choices = RankedChoices(
       results(names, cost: [[1, 1.1], [2, 2.1], [3, 3.1]], quality: [[3, 3.1], [4, 4.1], [3.5, 3.6]]))
-    #expect(choices.text.contains("Money against quality: 1 and 2 are not beaten"))
+    #expect(choices.text.contains("Cost against quality: 1 and 2 are Pareto-optimal"))
     #expect(choices.frontChart?.points.map(\.isUnbeaten) == [true, true, false])
     #expect(choices.frontChart?.points.map(\.name) == ["pipeline=1", "pipeline=2", "pipeline=3"])
   }

@@ -29,7 +29,7 @@ struct ReportTests {
     let series = [60, 120, 180].map { "\($0),teleporter,all,beam_latency_ms,ms,\($0 / 10)" }
     let page = try RunReport(folder(scratch, summary: [["teleporter,all,beams,,7"]], series: [series])).page()
     #expect(page.charts.map(\.name) == ["teleporter-beam-latency-ms"])
-    #expect(page.page.html.contains("Further measures"))
+    #expect(page.page.html.contains("Other metrics"))
     #expect(page.page.html.contains("beam latency [ms]"))
   }
 
@@ -45,7 +45,7 @@ struct ReportTests {
     let html = try RunReport(folder(scratch, summary: [["cluster,all,cluster_lost_writes,,0"]], series: [series]))
       .page().page
       .html
-    #expect(html.contains("<h2>Session-state cluster</h2>"))
+    #expect(html.contains("<h2>Session cluster</h2>"))
     #expect(html.contains("Slots by node") && html.contains("owned [slots]"))
     #expect(html.contains("Redirections"))
     #expect(!html.contains("<h2>Ingest</h2>") && !html.contains("<h2>Cost</h2>"))
@@ -75,7 +75,7 @@ struct ReportTests {
     let scratch = try TemporaryFolder()
     let html = try RunReport(failures(scratch)).page().page.html
     #expect(
-      html.contains("Failures: origin link, 120 s to 180 s: 120 more viewers than usual left unserved meanwhile."))
+      html.contains("Failures: origin link, 120 s to 180 s: 120 more sessions abandoned than usual."))
   }
 
   @Test("the drawing of the platform marks the sites that are lost at that moment, and no others")
@@ -99,11 +99,11 @@ struct ReportTests {
     }
     let once = try runs([0.1], scratch.0)
     let often = try BaselineComparison(runs([0.1, 0.4, 0.5], scratch.1), baseline: once)
-    #expect(often.isPaired && often.verdict(against: "once").contains("no certain difference (paired"))
+    #expect(often.isPaired && often.verdict(against: "once").contains("no significant difference (paired"))
     #expect(try often.met([Threshold("rebuffer_ratio.relative_difference > 0.1")]).isEmpty)
     #expect(often.rows.first { $0.metric == "rebuffer_ratio" }?.estimate.count == 3)
     let others = try BaselineComparison(runs([0.2], scratch.2, sessions: 50), baseline: once)
-    #expect(!others.isPaired && others.verdict(against: "once").contains("no certain difference (other viewers"))
+    #expect(!others.isPaired && others.verdict(against: "once").contains("no significant difference (other viewers"))
   }
 
   @Test("what never happened is a sentence, not an empty chart")
@@ -112,7 +112,7 @@ struct ReportTests {
     let series = [60, 120].map { "\($0),cluster,all,cluster_unavailable_s,s,0" }
     let page = try RunReport(folder(scratch, summary: [["viewers,all,sessions,,7"]], series: [series])).page()
     #expect(page.charts.isEmpty)
-    #expect(page.page.html.contains("Time without service of some slot: none in the whole run."))
+    #expect(page.page.html.contains("Time with unavailable slots: none in the whole run."))
   }
 
   @Test("replications become a median with a band, and figures get intervals")
@@ -167,13 +167,13 @@ struct ReportTests {
     let use = ["all", "edge-0", "edge-1"].map { "network,\($0),edge_utilisation_peak,,\($0 == "edge-0" ? 0.2 : 0.673)" }
     #expect(
       try verdict(use[0], use[1], use[2])
-        == "Nothing was at its limit: the most used was the edge link of edge-1, to 67.3 % in its busiest window.")
+        == "No bottleneck: the busiest resource was the edge link of edge-1, at 67.3 % peak utilisation.")
     #expect(
       try verdict(use[0], use[1], use[2], "gateway,all,utilisation_peak,,0.9")?
-        .contains("the gateway service, to 90 %") == true)
+        .contains("the gateway service, at 90 %") == true)
     #expect(
       try verdict("shield,all,shield_full_s,s,7500", "regional,regional-2,regional_full_s,s,60")
-        == "What limits the platform: the link of regional-2 was full for 60 s; the link of the shield was full for "
+        == "Bottleneck: the link of regional-2 was full for 60 s; the link of the shield was full for "
         + "2.08 h.")
     #expect(
       try verdict(
@@ -181,14 +181,14 @@ struct ReportTests {
         "gateway,all,starts_failed,,10", "gateway,all,starts_served,,90", "history,all,failed_share,,0.02",
         "viewers,gateway,lost_share,,0.026", "viewers,search,lost_share,,0.002", "viewers,all,left_in_stall,,0",
         "viewers,all,sessions,,2000")
-        == "What limits the platform: search took 120 s to answer, with 179 waiting on average; 2 % of the requests to "
-        + "history failed; 10 % of the attempts to start a session failed at the gateway; 2.6 % of the viewers gave up "
-        + "while they waited for the gateway.")
+        == "Bottleneck: search took 120 s to respond, with 179 queued on average; 2 % of the requests to "
+        + "history failed; 10 % of session start attempts failed at the gateway; 2.6 % of sessions were abandoned "
+        + "while waiting for the gateway.")
     // Most of them had come before the observed time.
     #expect(
       try verdict(
         "viewers,all,left_in_stall,,289", "viewers,all,sessions,,133", "viewers,all,sessions_earlier,,367")
-        == "What limits the platform: 57.8 % of the viewers left in a stall.")
+        == "Bottleneck: 57.8 % of sessions were abandoned while rebuffering.")
     #expect(try verdict() == nil)
   }
 
@@ -199,7 +199,7 @@ struct ReportTests {
     let folder = try folder(scratch, summary: [rows])
     #expect(
       PlatformLimit(RunFigures(folder: folder, runs: [0])).sentence
-        == "What limits the platform: the edge links of edge-249, edge-248, edge-247 and 7 more were full for up to "
+        == "Bottleneck: the edge links of edge-249, edge-248, edge-247 and 7 more were full for up to "
         + "42 min.")
   }
 
@@ -221,8 +221,8 @@ struct ReportTests {
     #expect(categories("codec-bytes") == ["avc", "hevc"])
     #expect(categories("frame-drops") == ["all", "tv"])
     #expect(categories("download-forecast") == ["hits", "misses"])
-    #expect(page.html.contains("From enough data to the first frame on the screen: 48 ms."))
-    #expect(page.html.contains("Jumps within titles while watching: 0.8 an hour."))
+    #expect(page.html.contains("Decoder delay to the first frame: 48 ms."))
+    #expect(page.html.contains("Seeks: 0.8 per hour."))
   }
 
   @Test("events of a scenario are found by their form and placed on the clock of the run")

@@ -29,31 +29,31 @@ import Testing
   @Test(
     "each departure from RFC 8259 is named with its place",
     arguments: [
-      ("", "t:1:1: the text is empty where a JSON value is expected"),
+      ("", "t:1:1: expected a JSON value, but the text is empty"),
       ("\u{FEFF}{}", "t:1:1: the text starts with a byte order mark (save it as UTF-8 without BOM)"),
       ("[1,2,]", "t:1:5: a comma before the closing ']' (remove it)"),
       ("{\"a\":1,}", "t:1:7: a comma before the closing '}' (remove it)"),
       ("{} // x", "t:1:4: JSON has no comments"),
       ("{\"a\":1\n\"b\":2}", "t:2:1: a comma is missing before this"),
-      ("{\"a\":1,\"a\":2}", "t:1:8 (a): the key 'a' stands twice in one object, first on line 1"),
+      ("{\"a\":1,\"a\":2}", "t:1:8 (a): the key 'a' appears twice in one object, first on line 1"),
       ("{a:1}", "t:1:2: the key a is not in quotes (write \"a\")"),
       (
         "[25Mbit/s]",
-        "t:1:2 ([0]): '25Mbit/s' is not a JSON number (a quantity with its unit stands in double quotes: \"25Mbit/s\")"
+        "t:1:2 ([0]): '25Mbit/s' is not a JSON number (a quantity with a unit needs double quotes: \"25Mbit/s\")"
       ),
       ("[NaN]", "t:1:2 ([0]): 'NaN' is not a JSON number: numbers are finite"),
       ("[01]", "t:1:2 ([0]): the number 01 has a leading zero (write 1)"),
       ("[1e999]", "t:1:2 ([0]): the number 1e999 is beyond the range of a double"),
       ("[1e-999]", "t:1:2 ([0]): the number 1e-999 is too small for a double"),
       ("\"\\ud800\"", "t:1:2: \\ud800 is half of a surrogate pair"),
-      ("\"\\q\"", "t:1:2: '\\' followed by 'q' is not an escape (a backslash is written \\\\)"),
+      ("\"\\q\"", "t:1:2: '\\' followed by 'q' is not a valid escape (a backslash is written \\\\)"),
       ("\"a\u{1}\"", "t:1:3: the byte 0x01 inside a string (write it as an escape)"),
       ("[1", "t:1:3: the end of the text, but the array opened on line 1 is not closed"),
       ("{\"a\":[1}", "t:1:8 (a): '}', but the array opened on line 1 is not closed"),
-      ("{\"ü\": x}", "t:1:7 (ü): 'x' is not JSON (text stands in double quotes: \"x\")"),
+      ("{\"ü\": x}", "t:1:7 (ü): 'x' is not JSON (strings need double quotes: \"x\")"),
       ("1 2", "t:1:3: text after the end of the JSON value"),
-      ("\0", "t:1:1: a NUL byte stands where a value should"),
-      ("{\"a\" 1}", "t:1:6 (a): '1' stands where a colon after the key 'a' should"),
+      ("\0", "t:1:1: expected a value, found a NUL byte"),
+      ("{\"a\" 1}", "t:1:6 (a): expected a colon after the key 'a', found '1'"),
     ])
   func departures(text: String, expected: String) {
     #expect(errors(text) == [expected])
@@ -71,8 +71,8 @@ import Testing
   func several() {
     #expect(
       errors("{\"a\": tru, 'b': \"x\n\"c\": .5}") == [
-        "t:1:7 (a): 'tru' is not JSON (text stands in double quotes: \"tru\")",
-        "t:1:12: strings stand in double quotes, not single ones",
+        "t:1:7 (a): 'tru' is not JSON (strings need double quotes: \"tru\")",
+        "t:1:12: strings need double quotes, not single ones",
         "t:1:17 (b): the string is not closed on its line",
         "t:2:6 (c): the number .5 starts with '.' (write 0.5)",
       ])
@@ -83,8 +83,8 @@ import Testing
     let members = (0..<count).map { "\"k\($0)\": 1" } + ["\"k0\": 2", "\"k\(count - 1)\": 3"]
     #expect(
       errors("{" + members.joined(separator: ",\n") + "}") == [
-        "t:\(count + 1):1 (k0): the key 'k0' stands twice in one object, first on line 1",
-        "t:\(count + 2):1 (k\(count - 1)): the key 'k\(count - 1)' stands twice in one object, first on line \(count)",
+        "t:\(count + 1):1 (k0): the key 'k0' appears twice in one object, first on line 1",
+        "t:\(count + 2):1 (k\(count - 1)): the key 'k\(count - 1)' appears twice in one object, first on line \(count)",
       ])
   }
 
@@ -114,7 +114,7 @@ import Testing
         return error.description
       }
     }
-    #expect(failure("s.t") == "--set (s.t): 't' cannot be set: s is the text 't', not an object")
+    #expect(failure("s.t") == "--set (s.t): 't' cannot be set: s is the string 't', not an object")
     #expect(failure("r[2].x") == "--set (r.2): r has no item '2': its items are 0 to 1")
     #expect(failure("a..b") == "--set (a..b): 'a..b' is not a path (keys joined by dots, like cdn.edge.policy)")
     #expect(failure("r[x]") == "--set (r[x]): 'r[x]' is not a path (items are named like regions[2].share)")

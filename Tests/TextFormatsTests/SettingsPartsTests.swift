@@ -75,15 +75,15 @@ private struct Hotel: SettingsGroup, Equatable {
       (#"{"at": "7:00"}"#, "h.json:1:13 (alarms[0]): the key 'how' is missing (one of bell, call)"),
       (
         #"{"how": "bel", "at": "7:00"}"#,
-        "h.json:1:21 (alarms[0].how): the text 'bel' is none of the kinds that there are (did you mean 'bell'?)"
+        "h.json:1:21 (alarms[0].how): the string 'bel' is not a known kind (did you mean 'bell'?)"
       ),
       (
         #"{"how": 7, "at": "7:00"}"#,
-        "h.json:1:21 (alarms[0].how): the number 7 is none of the kinds that there are (one of bell, call)"
+        "h.json:1:21 (alarms[0].how): the number 7 is not a known kind (one of bell, call)"
       ),
       (
         #"{"how": "bell", "at": "7:00", "number": "12"}"#,
-        "h.json:1:43 (alarms[0].number): 'bell' has no 'number' ('call' may)"
+        "h.json:1:43 (alarms[0].number): 'bell' has no 'number' (allowed for 'call')"
       ),
       (
         #"{"how": "bell", "at": "7:00", "luod": true}"#,
@@ -92,7 +92,7 @@ private struct Hotel: SettingsGroup, Equatable {
       (
         #"{"how": "bell", "at": "0:00", "repeats": 2}"#,
         "h.json:1:54 (alarms[0].repeats): only once at midnight"
-      ), ("7", "h.json:1:13 (alarms[0]): the number 7 stands where an object should ({ ... }: What wakes people.)"),
+      ), ("7", "h.json:1:13 (alarms[0]): expected an object, found the number 7 ({ ... }: What wakes people.)"),
     ])
   func refused(alarm: String, message: String) {
     #expect(finding(alarm) == message)

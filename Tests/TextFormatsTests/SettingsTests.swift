@@ -62,10 +62,10 @@ import Testing
       "s.json:6:14 (events[0]): the key 'name' is missing (Its name.)",
       "s.json:6:15 (events[0].nme): unknown key 'nme' (did you mean 'name'?)",
       "s.json:6:36 (events[0].start): '25:00' is not a time of day (for example 21:00 or 06:30:15)",
-      "s.json:6:46 (events[1]): the number 7 stands where an object should ({ ... }: Something that happens.)",
-      "s.json:7:14 (diurnal): an array of 2 where there must be 3 items",
-      "s.json:8:13 (traced): the text 'yes' stands where true or false should (for example true)",
-      "s.json:9:11 (name): the number 3 stands where text in quotes should (for example \"name\")",
+      "s.json:6:46 (events[1]): expected an object, found the number 7 ({ ... }: Something that happens.)",
+      "s.json:7:14 (diurnal): expected 3 items, found an array of 2",
+      "s.json:8:13 (traced): expected true or false, found the string 'yes' (for example true)",
+      "s.json:9:11 (name): expected text in quotes, found the number 3 (for example \"name\")",
       "s.json:10:16 (premiere.diurnal): unknown key 'diurnal' (did you mean 'diurnal' at the top level?)",
     ]
     #expect(found.count == expected.count)

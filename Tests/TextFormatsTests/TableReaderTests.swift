@@ -56,7 +56,7 @@ import TextFormats
       ("name,length_s\n\"a,1\nb,2", "t:2 (column 1): the quoted field opened on line 2 is not closed"),
       ("name,length_s,Name\n", "t:1 (column 3): the column 'Name' appears twice"),
       ("Title\nname,lenght_s\n", "t:2: the column 'length_s' is missing (is it 'lenght_s'?)"),
-      (" \n", "t:1: the text is empty where a header row is expected"),
+      (" \n", "t:1: expected a header row, but the text is empty"),
     ])
   func errors(text: String, expected: String) {
     let message = failure { _ = try read(text) }

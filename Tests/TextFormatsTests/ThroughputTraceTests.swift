@@ -70,7 +70,7 @@ struct ThroughputTraceTests {
     #expect(failure { _ = try read("1 2 3\n4 5 6\n") }.hasPrefix("t:1: 3 columns"))
     #expect(failure { _ = try read("time_ms\n0\n1000\n") }.contains("1 column with a header"))
     #expect(failure { _ = try read("1.5\n2.5\n") }.contains("Mahimahi"))
-    #expect(failure { _ = try read("1 2 3000 4 5 6\n") }.contains("no latitude"))
+    #expect(failure { _ = try read("1 2 3000 4 5 6\n") }.contains("not a latitude"))
     #expect(failure { _ = try read("0 1\n1 1e18\n") }.hasPrefix("t:2: the rate is above"))
     #expect(failure { _ = try read("0 1\n1e18 1\n") }.contains("31 years"))
     #expect(failure { _ = try read("1\n2\n", units: "s") }.contains("units are fixed"))

@@ -107,7 +107,8 @@ public struct HistorySettings: SettingsGroup, Hashable {
       .rate("hint_replay", \.hintReplayPerSecond, 0.001...1e9, "Rate at which hints are replayed to a recovered node.")
       .choice("speculation", \.speculation, "Speculative retry: when a read queries one more replica.")
       .fraction(
-        "speculation_percentile", \.speculationPercentile, 0.5...0.9999, "Latency percentile that triggers the speculative retry."
+        "speculation_percentile", \.speculationPercentile, 0.5...0.9999,
+        "Latency percentile that triggers the speculative retry."
       )
       .duration(
         "speculation_delay", \.speculationDelay.nanoseconds, 0...600_000_000_000, "The delay of 'fixed'."

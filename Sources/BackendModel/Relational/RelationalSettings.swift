@@ -78,7 +78,8 @@ public struct RelationalSettings: SettingsGroup, Hashable {
       .duration("round_trip", \.roundTrip.nanoseconds, 0...10_000_000_000, "Round trip between gateway and store.")
       .duration("detection", \.detection.nanoseconds, 0...3_600_000_000_000, "Time to detect a failed primary.")
       .duration(
-        "promotion", \.promotion.nanoseconds, 0...3_600_000_000_000, "Time from detection until the standby is promoted.")
+        "promotion", \.promotion.nanoseconds, 0...3_600_000_000_000,
+        "Time from detection until the standby is promoted.")
   }
 
   /// The part of the store that serves `share` of the platform.

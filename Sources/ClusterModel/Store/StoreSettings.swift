@@ -35,7 +35,9 @@ public struct StoreSettings: Sendable {
   /// - Throws: `PlanRefusal` with the reason.
   public func check() throws(PlanRefusal) {
     try cluster.check()
-    guard (1...10_000).contains(instances) else { throw PlanRefusal("the number of clients, \(instances), must be from 1 to 10000") }
+    guard (1...10_000).contains(instances) else {
+      throw PlanRefusal("the number of clients, \(instances), must be from 1 to 10000")
+    }
     guard loadShare > 0, loadShare <= 1 else { throw PlanRefusal("a load share of \(loadShare) is not in (0, 1]") }
     guard service >= .zero, clientLatency >= .zero, keys >= 0 else {
       throw PlanRefusal("times and numbers of keys cannot be negative")

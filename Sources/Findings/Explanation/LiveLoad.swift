@@ -15,7 +15,8 @@ struct LiveLoad {
     rows = [
       ExplanationRow("live_viewers", "", viewers, "sum of live[].audience.viewers, before drop-outs"),
       ExplanationRow(
-        "live_egress", "Gbit/s", egress / 1e9, "live viewers x (highest rendition that device and access line support + audio)",
+        "live_egress", "Gbit/s", egress / 1e9,
+        "live viewers x (highest rendition that device and access line support + audio)",
         caution: "players choose lower bit rates on full links"),
       ExplanationRow("live_edge_use", "", egress / links, "live egress / all edge links"),
     ]
@@ -27,7 +28,8 @@ struct LiveLoad {
           "live_requests_\(name)", "1/s", Double(channel.audience.viewers) / channel.segment.seconds,
           "channel viewers / segment duration"),
         ExplanationRow(
-          "live_objects_\(name)", "1/s", renditions / channel.segment.seconds, "renditions / segment duration: compulsory misses"
+          "live_objects_\(name)", "1/s", renditions / channel.segment.seconds,
+          "renditions / segment duration: compulsory misses"
         ),
         ExplanationRow(
           "live_reserve_\(name)", "s", (channel.latency - channel.delay - channel.piece).seconds,

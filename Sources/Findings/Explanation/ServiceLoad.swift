@@ -81,7 +81,8 @@ struct ServiceLoad {
         ExplanationRow(
           "gateway_latency", "s", (1 + wait) * gateway.service.mean.seconds,
           "service x (1 + Erlang C wait, corrected by (1 + cv^2) / 2)",
-          source: .init("gateway", "latency_mean_s", per: .none), caution: "a slice has fewer servers, so it waits longer"))
+          source: .init("gateway", "latency_mean_s", per: .none),
+          caution: "a slice has fewer servers, so it waits longer"))
     }
     self.rows = rows
   }

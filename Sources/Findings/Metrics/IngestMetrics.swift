@@ -49,7 +49,8 @@ package struct IngestMetrics: MetricGroup {
   package let refused = Measure<IngestSpan>("uploads_refused", "uploads refused at a full queue", better: .less) {
     Double($0.totals.refused)
   }
-  package let timedOut = Measure<IngestSpan>("uploads_timed_out", "uploads that timed out in the queue", better: .less) {
+  package let timedOut = Measure<IngestSpan>("uploads_timed_out", "uploads that timed out in the queue", better: .less)
+  {
     Double($0.totals.impatient)
   }
   package let unanswered = Measure<IngestSpan>(
@@ -73,8 +74,7 @@ package struct IngestMetrics: MetricGroup {
     }
   }
 
-  package let uploadQueueMean = Measure<IngestSpan>("upload_queue_mean", "mean upload queue length", better: .less)
-  {
+  package let uploadQueueMean = Measure<IngestSpan>("upload_queue_mean", "mean upload queue length", better: .less) {
     $0.mean { Double($0.waitingUploads) }
   }
   package let uploadQueuePeak = Measure<IngestSpan>("upload_queue_peak", "peak upload queue length", better: .less) {
@@ -90,7 +90,8 @@ package struct IngestMetrics: MetricGroup {
   {
     $0.mean { Double($0.readyTasks) }
   }
-  package let backlogTasksPeak = Measure<IngestSpan>("backlog_tasks_peak", "peak queued encoding tasks", better: .less) {
+  package let backlogTasksPeak = Measure<IngestSpan>("backlog_tasks_peak", "peak queued encoding tasks", better: .less)
+  {
     Double($0.levels.map(\.readyTasks).max() ?? 0)
   }
   package let backlogMean = Measure<IngestSpan>(

@@ -24,7 +24,8 @@ package struct ProviderMetrics: MetricGroup {
   package typealias Subject = ProviderSpan
 
   package let sessions = Measure<ProviderSpan>(
-    "provider_sessions", "sessions sent to third-party CDNs", in: [.summary, .eachSummary], .line(.overflow, "{} viewers")
+    "provider_sessions", "sessions sent to third-party CDNs", in: [.summary, .eachSummary],
+    .line(.overflow, "{} viewers")
   ) { Double($0.totals.steeredHere) }
   package let traffic = Measure<ProviderSpan>(
     "provider_gbps", "third-party CDN egress rate", unit: "Gbit/s", in: [.summary, .series, .eachSummary, .eachSeries],

@@ -27,7 +27,8 @@ package struct ViewerMetrics: MetricGroup {
     .line(.lostViewers, "{} before video start")
   ) { Double($0.totals.lostAtStartup) }
   package let leftInStall = Measure<SiteSpan>(
-    "left_in_stall", "sessions abandoned while rebuffering", better: .less, .comparison, .line(.lostViewers, "{} while rebuffering")
+    "left_in_stall", "sessions abandoned while rebuffering", better: .less, .comparison,
+    .line(.lostViewers, "{} while rebuffering")
   ) { Double($0.totals.lostInStall) }
   package let leftAfterJump = Measure<SiteSpan>(
     "left_after_jump", "sessions abandoned after a seek", better: .less, .line(.lostViewers, "{} after a seek"),
@@ -127,7 +128,8 @@ package struct PlaybackMetrics: MetricGroup {
   ) { $0.scores / Double($0.ratedSessions) }
   /// On the scale of VMAF, on which the scenario gives it.
   package let pictureQuality = Measure<DeviceCounters>(
-    "picture_quality", "video quality on the VMAF scale", better: .more, in: [.summary, .series, .eachSummary, .devices],
+    "picture_quality", "video quality on the VMAF scale", better: .more,
+    in: [.summary, .series, .eachSummary, .devices],
     .comparison, .comparedOverTime, .line(.quality, "video quality {}/100"), .chart(.pictureQuality)
   ) { PictureScore.quality(opinion: $0.playedScore / (Double($0.playNs) / 1e9)) }
   package let hoursPlayed = Measure<DeviceCounters>(
@@ -166,7 +168,9 @@ package struct PlayerMetrics: MetricGroup {
     Double($0.totals.abandonedBytes)
   }
   /// What players' estimates owe to the cache.
-  package let hitPollution = Measure<SiteSpan>("hit_pollution", "bias that cache hits add to the throughput estimate for misses") {
+  package let hitPollution = Measure<SiteSpan>(
+    "hit_pollution", "bias that cache hits add to the throughput estimate for misses"
+  ) {
     $0.hitForecast.ratio / $0.missForecast.ratio
   }
   package let seeks = Measure<SiteSpan>(
@@ -184,7 +188,8 @@ package struct ForecastMetrics: MetricGroup {
   package typealias Subject = ForecastSpan
 
   package let ratio = Measure<ForecastSpan>(
-    "download_forecast_ratio", "predicted download time relative to the actual one", in: .eachSummary, .chart(.downloadForecast)
+    "download_forecast_ratio", "predicted download time relative to the actual one", in: .eachSummary,
+    .chart(.downloadForecast)
   ) { $0.ratio }
 }
 

@@ -155,6 +155,7 @@ public struct PublishingSettings: SettingsGroup, Equatable {
   public static var settings: SettingsTable<PublishingSettings> {
     SettingsTable<PublishingSettings>("Publication after the last task.")
       .duration(
-        "delay", \.delay.nanoseconds, 0...86_400_000_000_000, "Time for final checks and for the entry into catalog and search.")
+        "delay", \.delay.nanoseconds, 0...86_400_000_000_000,
+        "Time for final checks and for the entry into catalog and search.")
   }
 }

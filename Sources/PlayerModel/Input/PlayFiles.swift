@@ -74,7 +74,8 @@ extension PlayTitle {
     }
     notes = [ladder.sizeNote] + ladder.notes + [P1203Session.codecNote(for: ladder)].compactMap(\.self)
     if let other = representations.first(where: { !$0.isCut(at: boundaries) }) {
-      notes.append("\(other.id) has different segment boundaries from \(lowest.id), whose segments are used for all rungs")
+      notes.append(
+        "\(other.id) has different segment boundaries from \(lowest.id), whose segments are used for all rungs")
     }
     pixels = representations.map { Double($0.width) * Double($0.height) }
   }

@@ -54,7 +54,8 @@ public struct LiveOptions: Sendable, Equatable {
       chunk >= 0.01 && chunk <= segment && segmentTime.nanoseconds % chunkTime.nanoseconds == 0, "--chunk",
       "a segment of \(segment) s is not a whole number of chunks of \(chunk) s")
     try check(
-      duration.seconds > 0 && duration.seconds <= 86_400, "--duration", "the duration must be positive and at most a day")
+      duration.seconds > 0 && duration.seconds <= 86_400, "--duration",
+      "the duration must be positive and at most a day")
     let onAir = onAirSeconds ?? Self.standardOnAir
     try check(onAir >= 0 && onAir < 1e9, "--on-air", "\(onAir) s is not a valid stream age")
     if let targetSeconds, targetSeconds > onAir {

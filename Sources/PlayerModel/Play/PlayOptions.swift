@@ -226,7 +226,9 @@ public struct PlayOptions: Sendable, Equatable {
         "this profile takes one window of at most \(RecentSamples.largestWindow)")
     case nil: break
     }
-    if let audioKbps { require(isUsable(audioKbps, from: 0, to: 1e5), "--audio", "\(audioKbps) kbit/s is not a valid audio bit rate") }
+    if let audioKbps {
+      require(isUsable(audioKbps, from: 0, to: 1e5), "--audio", "\(audioKbps) kbit/s is not a valid audio bit rate")
+    }
     if live != nil {
       require(profile == .platform, "--profile", "only the platform profile follows live streams")
       require(seek == nil, "--seek", "use --join to time-shift a live stream")

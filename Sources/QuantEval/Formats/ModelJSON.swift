@@ -82,7 +82,9 @@ public struct ModelJSON {
     }
     switch try text(item, "op") {
     case "Conv":
-      guard let weight, weight.shape.count == 4 else { throw InputError(item.place, "its weight is not an image filter") }
+      guard let weight, weight.shape.count == 4 else {
+        throw InputError(item.place, "its weight is not an image filter")
+      }
       var window = Window(kernel: weight.shape[3], stride: try value("stride", 1), pad: try value("pad", 0))
       window.kernelHeight = weight.shape[2]
       return .convolution(window, group: try value("group", 1))

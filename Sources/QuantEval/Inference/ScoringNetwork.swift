@@ -50,7 +50,8 @@ public struct ScoringNetwork: Sendable {
   public init(_ network: Network, precision: String, source: String) throws(InputError) {
     guard let bits = Self.bits(of: precision) else {
       throw InputError(
-        InputPlace(source: source), "'\(precision)' is not a precision", suggestion: "fp32, or w8a8 with 2 to 8 bits each")
+        InputPlace(source: source), "'\(precision)' is not a precision",
+        suggestion: "fp32, or w8a8 with 2 to 8 bits each")
     }
     var plan: QuantizationPlan = [:]
     if bits.weights <= 8 {

@@ -58,7 +58,9 @@ extension QuantizationAwareTraining {
   static func floats<Number>(
     _ node: JSONNode?, at place: InputPlace, _ what: String, asDoubles convert: (Double) -> Number
   ) throws(InputError) -> [Number] {
-    guard case .array(let items)? = node?.content else { throw InputError(node?.place ?? place, "\(what) is not a list") }
+    guard case .array(let items)? = node?.content else {
+      throw InputError(node?.place ?? place, "\(what) is not a list")
+    }
     var numbers: [Number] = []
     for item in items {
       guard case .number(let number) = item.content else {

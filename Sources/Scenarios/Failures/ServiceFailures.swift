@@ -19,7 +19,8 @@ extension FailureKind {
     guard loss.remaining == 0, loss.ramp > .zero else { return [] }
     return [
       FailureContradiction(
-        key: "ramp", message: "'\(Self.name)' with no remaining capacity fails at once", suggestion: "\"remaining\": 0.1")
+        key: "ramp", message: "'\(Self.name)' with no remaining capacity fails at once",
+        suggestion: "\"remaining\": 0.1")
     ]
   }
 }

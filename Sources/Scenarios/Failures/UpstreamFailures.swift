@@ -81,7 +81,8 @@ package struct EncoderFailure: FailureKind {
       guard let number = scenario.live.indices.first(where: { Self.victims.isMeant($0, by: one, in: scenario) }),
         !isOn(number)
       else { return nil }
-      return FailureContradiction(key: "which[\(place)]", message: "'\(scenario.live[number].name)' is not on air at that time")
+      return FailureContradiction(
+        key: "which[\(place)]", message: "'\(scenario.live[number].name)' is not on air at that time")
     }
   }
 }

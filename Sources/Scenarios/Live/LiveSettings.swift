@@ -117,7 +117,9 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
         "Origin response to a request that is too early: held (blocks until available) or refused (404, and the "
           + "player retries)."
       )
-      .bytes("manifest_bytes", \.manifestBytes, 0...10_000_000, "Size of a manifest or playlist, including response headers.")
+      .bytes(
+        "manifest_bytes", \.manifestBytes, 0...10_000_000, "Size of a manifest or playlist, including response headers."
+      )
       .duration(
         "manifest_update", \.manifestUpdate.nanoseconds, 100_000_000...86_400_000_000_000,
         "Manifest reload interval of clock-based (DASH) players; HLS players reload for every segment or part."
@@ -152,12 +154,14 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
       findings.append(
         places.finding(
           "latency",
-          "is too short: \(isLowLatency ? "a chunk" : "a segment") of \(piece) and a delay of \(delay) come first", suggestion: isLowLatency ? "a longer latency" : "\"delivery\": \"chunks\""))
+          "is too short: \(isLowLatency ? "a chunk" : "a segment") of \(piece) and a delay of \(delay) come first",
+          suggestion: isLowLatency ? "a longer latency" : "\"delivery\": \"chunks\""))
     }
     if window < latency + segment {
       findings.append(
         places.finding(
-          "window", "a latency of \(latency) needs a window at least one segment longer", suggestion: "a longer window"))
+          "window", "a latency of \(latency) needs a window at least one segment longer", suggestion: "a longer window")
+      )
     } else if let rewinds = audience.rewinds, window < latency + rewinds.distance {
       findings.append(
         places.finding(
@@ -197,8 +201,13 @@ public struct LiveAudienceSettings: SettingsGroup, Equatable {
         "at", \.at, .optional(.quantity(.clockTime, 0...86_399_999_999_999), initial: 0),
         "Time of day of the first arrival; if omitted, the start of the stream or of the run."
       )
-      .duration("rise", \.rise.nanoseconds, 1_000_000_000...86_400_000_000_000, "Time from the first arrival to the peak arrival rate.")
-      .duration("fall", \.fall.nanoseconds, 1_000_000_000...86_400_000_000_000, "Time from the peak arrival rate to zero.")
+      .duration(
+        "rise", \.rise.nanoseconds, 1_000_000_000...86_400_000_000_000,
+        "Time from the first arrival to the peak arrival rate."
+      )
+      .duration(
+        "fall", \.fall.nanoseconds, 1_000_000_000...86_400_000_000_000, "Time from the peak arrival rate to zero."
+      )
       .fraction("drop_out", \.dropOut, "Share of them who leave before the end, at any time.")
       .optionalGroup("half_time", \.halfTime, "A break in which some viewers leave; optional.")
       .fraction(

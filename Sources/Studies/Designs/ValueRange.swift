@@ -33,7 +33,8 @@ public struct ValueRange: Sendable, Equatable {
       (scale, lowest, highest) = (.quantity(found.kind), Double(found.first), Double(found.last))
     } else {
       throw QuantityError(
-        "'\(first)' and '\(last)' are not two numbers or quantities of the same kind", suggestion: "for example 1TB,20TB")
+        "'\(first)' and '\(last)' are not two numbers or quantities of the same kind",
+        suggestion: "for example 1TB,20TB")
     }
     guard lowest < highest else {
       throw QuantityError("'\(first)' is not less than '\(last)'", suggestion: "the lower end comes first")

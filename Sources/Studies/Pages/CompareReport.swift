@@ -71,8 +71,8 @@ public struct CompareReport {
     if !forests.isEmpty {
       let introduction =
         "Squares are mean paired differences from \(settings.label(results.baseline)). Whiskers are Holm-corrected "
-          + "confidence intervals, blue where they exclude zero. An arrow marks an interval that extends beyond the "
-          + "axis."
+        + "confidence intervals, blue where they exclude zero. An arrow marks an interval that extends beyond the "
+        + "axis."
       sections.append(.init("Differences from the baseline", [.paragraph(introduction)] + forests, isFolded: true))
     }
     let overTime = try overTime { figure($0, $1, data: "timeseries.csv", remark: $2) }

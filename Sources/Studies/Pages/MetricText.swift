@@ -16,6 +16,14 @@ struct MetricText {
   private static let unitWords = ["s", "ms", "us", "h", "kbps", "gbps", "per_s", "per_hour", "per_minute"]
   /// Words that make a plain number a share of a whole.
   private static let shareWords = ["hasty", "ratio", "share", "utilisation", "utilization", "fraction", "availability"]
+  /// Standard terms for metrics whose released names do not use them.
+  private static let displayNames = [
+    "mos": "mean opinion score", "picture_quality": "video quality", "left_at_startup": "abandoned before video start",
+    "left_in_stall": "abandoned while rebuffering", "left_after_jump": "abandoned after a seek",
+    "jumps_per_hour": "live-edge resyncs", "hurried_share": "catch-up share", "confirmations": "revalidations",
+    "viewers_taken_over": "viewers steered in", "misjudged_share": "mispredicted waits",
+    "hasty_evictions": "mispredicted hits", "told_sites": "sampled sites", "turns_from_s": "exact mode from",
+  ]
 
   /// The metric with a name and unit of summary.csv or timeseries.csv.
   init(_ metric: String, unit: String) {
@@ -39,7 +47,7 @@ struct MetricText {
         }
       }
     }
-    name = metric == "mos" ? "mean opinion score" : words.joined(separator: " ")
+    name = Self.displayNames[metric] ?? words.joined(separator: " ")
   }
 
   /// A value with its unit: `5.6 Mbit/s`, `84.3 %`, `1.12M`.

@@ -135,7 +135,8 @@ struct PlatformLimit {
   }
 
   private static let parts = [
-    "gateway": "the gateway", "account": "the account lookup", "resume": "the resume position", "manifest": "the manifest",
+    "gateway": "the gateway", "account": "the account lookup", "resume": "the resume position",
+    "manifest": "the manifest",
     "first_segments": "the first segments",
   ]
 

@@ -44,7 +44,9 @@ struct RunVerdict {
     else { return nil }
     let lost = figures.mean(Metrics.viewers.leftAtStartup) ?? 0
     return "Median start-up time was \(median), p95 \(late); "
-      + (lost > 0 ? "\(figures.whole(lost)) sessions were abandoned before video start." : "no session was abandoned before video start.")
+      + (lost > 0
+        ? "\(figures.whole(lost)) sessions were abandoned before video start."
+        : "no session was abandoned before video start.")
   }
 
   private var playback: String? {

@@ -56,7 +56,8 @@ public struct SweepCollection {
     for key in ["tool_version", "git_revision", "seed_scheme", "seed"] {
       if let other = finished.first(where: { $0.manifest[key] != first.manifest[key] }) {
         throw Mismatch(
-          description: "the runs are inconsistent: \(key) is \(first.manifest[key]?.plainText ?? "?") in line \(first.line) "
+          description:
+            "the runs are inconsistent: \(key) is \(first.manifest[key]?.plainText ?? "?") in line \(first.line) "
             + "and \(other.manifest[key]?.plainText ?? "?") in line \(other.line)")
       }
     }

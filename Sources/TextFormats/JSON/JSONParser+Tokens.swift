@@ -137,7 +137,8 @@ extension JSONParser {
     default:
       if letter >= 0x80 { offset -= 1 }
       try report(
-        "'\\' followed by \(byteName(letter)) is not a valid escape", at: place, suggestion: "a backslash is written \\\\")
+        "'\\' followed by \(byteName(letter)) is not a valid escape", at: place,
+        suggestion: "a backslash is written \\\\")
       return "\u{FFFD}"
     }
   }

@@ -143,7 +143,8 @@ extension SettingsCodec where Value: SettingsVariant {
           let owners = forms.filter { $0.shape.hasKey(member.key) }.map { "'\($0.name)'" }
           if owners.isEmpty { return true }
           findings.report(
-            member.keyPlace, "'\(name)' has no '\(member.key)'", suggestion: "allowed for \(owners.joined(separator: ", "))")
+            member.keyPlace, "'\(name)' has no '\(member.key)'",
+            suggestion: "allowed for \(owners.joined(separator: ", "))")
           return false
         }
         let value = form.decode(JSONNode(.object(others), at: node.place), current, &findings)

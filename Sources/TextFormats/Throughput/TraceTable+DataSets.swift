@@ -47,7 +47,8 @@ extension TraceTable {
       // The position tells these logs from other tables of six columns.
       for column in 2...3 where abs((try? row.double(column)) ?? 0) > 180 {
         throw InputError(
-          row.place(column), "'\(row[column])' is not a latitude or longitude, as six columns without a header would have",
+          row.place(column),
+          "'\(row[column])' is not a latitude or longitude, as six columns without a header would have",
           suggestion: "name the columns in a header, like time_s and bandwidth_mbps")
       }
       bytes += try number(row, 4, "a number of bytes")

@@ -51,7 +51,8 @@ enum CacheGenerateVerb {
       let format = invocation.text("format").flatMap(TraceFormat.init(rawValue:)) ?? TraceWriter.format(fileName: path)
     else {
       throw invocation.error(
-        "the extension of '\(path)' is not a trace format", suggestion: "end the name in .csv or .bin, or give --format")
+        "the extension of '\(path)' is not a trace format", suggestion: "end the name in .csv or .bin, or give --format"
+      )
     }
     let parameters = try parameters(invocation)
     if let problem = parameters.problem { throw invocation.error(problem) }

@@ -13,7 +13,9 @@ enum ClusterRunVerbs {
     .value("node-timeout", "MS", standard: "15000", "cluster-node-timeout in milliseconds."),
     .value("seed", "S", standard: "1", "Root seed of all random streams."),
     .value("lateness", "DURATION", "Mean scheduling delay of the processes, as on an oversubscribed machine."),
-    .choice("profile", ProtocolRules.profiles.map(\.name), standard: "7.0", "Node behaviour: Redis 7.0.15, or without its defect."),
+    .choice(
+      "profile", ProtocolRules.profiles.map(\.name), standard: "7.0",
+      "Node behaviour: Redis 7.0.15, or without its defect."),
     OutputFormat.option,
   ]
 

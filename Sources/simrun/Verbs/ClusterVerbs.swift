@@ -9,7 +9,8 @@ enum ClusterVerbs {
   static let verb = Verb(
     "cluster", "Simulate the Redis-like session cluster: slots, plans, failovers, gossip, redirections.",
     verbs: [
-      slotVerb, Verb("plan", "Plan the assignment of slots to masters.", verbs: [createVerb, reshardVerb, rebalanceVerb]),
+      slotVerb,
+      Verb("plan", "Plan the assignment of slots to masters.", verbs: [createVerb, reshardVerb, rebalanceVerb]),
       ClusterRunVerbs.failoverVerb, ClusterRunVerbs.gossipVerb, ClusterRunVerbs.scriptVerb,
     ])
 
@@ -18,7 +19,8 @@ enum ClusterVerbs {
   private static let slotVerb = Verb(
     "slot", "Print the hash slot of keys.",
     operands: [
-      Operand("KEY", "Keys; read from standard input, one per line, if none is given.", count: 0...100_000, completion: .none)
+      Operand(
+        "KEY", "Keys; read from standard input, one per line, if none is given.", count: 0...100_000, completion: .none)
     ],
     options: [.flag("hex", "Keys are written as hexadecimal bytes."), OutputFormat.option],
     examples: [Example("simrun cluster slot '{viewer7}.resume' '{viewer7}.profile'", "Keys with one tag share a slot.")]
@@ -74,7 +76,8 @@ enum ClusterVerbs {
     options: [
       stateOption, .repeated("weight", "NODE=W", "Weight of a master, 1 by default; 0 drains it."),
       .flag("use-empty", "Masters without slots take part."),
-      .value("threshold", "PERCENT", standard: "2", "Move nothing while every master is within this threshold of its share."),
+      .value(
+        "threshold", "PERCENT", standard: "2", "Move nothing while every master is within this threshold of its share."),
       OutputFormat.option,
     ],
     examples: [

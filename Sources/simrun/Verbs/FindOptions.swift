@@ -72,7 +72,8 @@ enum FindOptions {
     }
     guard promise.field == "mean" else {
       throw invocation.error(
-        "so-that", "the search needs a condition on the mean of a metric", suggestion: "\(promise.metric.fullName).mean")
+        "so-that", "the search needs a condition on the mean of a metric", suggestion: "\(promise.metric.fullName).mean"
+      )
     }
     return promise
   }

@@ -39,7 +39,9 @@ enum FitVerb {
       Example(
         "simrun fit muc1.log.gz --disk muc1=30GB --hours 0:4 --foretell 6 -o first.json",
         "Predict two hours from the first four."),
-      Example("simrun run evening.json --replications 10 --against measured", "Check a fitted scenario against the measurements."),
+      Example(
+        "simrun run evening.json --replications 10 --against measured",
+        "Check a fitted scenario against the measurements."),
     ])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
@@ -71,7 +73,8 @@ enum FitVerb {
     }
     if let hour = try invocation.number("foretell", in: 0...1e6) {
       guard let hours = study.hours, hour > hours.upperBound else {
-        throw invocation.error("foretell", "it must be after the end of --hours", suggestion: "--hours 0:4 --foretell 6")
+        throw invocation.error(
+          "foretell", "it must be after the end of --hours", suggestion: "--hours 0:4 --foretell 6")
       }
       study.foretellUntil = hour
     }

@@ -54,7 +54,8 @@ enum MediaVerbs {
           languages, subtitles) or assumed is reported on the standard error.
           """, operands: [manifest],
         options: [OutputFormat.option],
-        examples: [Example("simrun media ladder scenarios/media/manifest.mpd", "The segments that a player downloads.")]),
+        examples: [Example("simrun media ladder scenarios/media/manifest.mpd", "The segments that a player downloads.")]
+      ),
     ])
 
   @Sendable static func inspect(_ invocation: Invocation) throws -> ExitStatus {

@@ -87,7 +87,8 @@ enum NetworkVerbs {
     var starts = try invocation.numbers("starts", in: 0...1e9)
     if starts.isEmpty { starts = [Double](repeating: 0, count: count) }
     guard starts.count == count else {
-      throw invocation.error("starts", "\(starts.count) starts for \(count) flows", suggestion: "give one start per flow")
+      throw invocation.error(
+        "starts", "\(starts.count) starts for \(count) flows", suggestion: "give one start per flow")
     }
     var experiment = DownloadExperiment(
       capacity: BitRate(kbps: try needed(try invocation.number("rate", in: 0...1e12), "rate")),

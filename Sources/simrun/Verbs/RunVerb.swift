@@ -73,7 +73,8 @@ enum RunVerb {
         "Find the smallest disk that meets a target."),
       Example("simrun run evening.json --against measured", "Check a fitted scenario against the measurements."),
       Example(
-        "simrun run scenarios/peak.json --set scale.fraction=0.04 --set player.abr=throughput", "Override scenario keys."),
+        "simrun run scenarios/peak.json --set scale.fraction=0.04 --set player.abr=throughput",
+        "Override scenario keys."),
     ])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
