@@ -105,10 +105,13 @@ import TextFormats
     arguments: [
       (#""slow-down", "for": "1min""#, "delay", #"must give the added latency ("delay": "50ms")"#),
       (#""scale-out", "nodes": [1]"#, "nodes", "'scale-out' has no 'nodes'"),
-      (#""scale-out", "delay": "1s""#, "delay", "'scale-out' has no 'delay' ('slow-down' may)"),
-      (#""scale-out", "hand_over": true"#, "hand_over", "'scale-out' has no 'hand_over' ('rolling-restart' may)"),
+      (#""scale-out", "delay": "1s""#, "delay", "'scale-out' has no 'delay' (allowed for 'slow-down')"),
+      (
+        #""scale-out", "hand_over": true"#, "hand_over",
+        "'scale-out' has no 'hand_over' (allowed for 'rolling-restart')"
+      ),
       (#""scale-out", "for": "1min""#, "for", "'scale-out' has no 'for'"),
-      (#""kill", "clients": 0.5"#, "clients", "'kill' has no 'clients' ('partition' may)"),
+      (#""kill", "clients": 0.5"#, "clients", "'kill' has no 'clients' (allowed for 'partition')"),
       (#""rolling-restart", "for": "5s", "masters": 2"#, "masters", "'rolling-restart' has no 'masters'"),
       (#""kill", "nodes": [1], "masters": 2"#, "masters", "has no effect when 'nodes' is given"),
     ])

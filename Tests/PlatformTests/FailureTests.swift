@@ -22,7 +22,7 @@ struct FailureTests {
       ),
       (
         #"{ "at": "20:01", "what": "edge-link", "servers": [1], "duration": "1min" }"#, "failures[0].servers): ",
-        "'edge-link' has no 'servers' ('edge-server' may)"
+        "'edge-link' has no 'servers' (allowed for 'edge-server')"
       ),
       (
         #"{ "at": "20:01", "what": "origin", "which": [0], "duration": "1min" }"#, "failures[0].which): ",
