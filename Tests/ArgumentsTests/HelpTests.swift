@@ -55,7 +55,7 @@ import Testing
         check    Check scenarios.
         cluster  Clusters.
 
-      'tool VERB --help' tells more about a verb, with examples.
+      'tool VERB --help' shows the options of a verb, with examples.
 
       """
     #expect(try shown() == expected)

@@ -139,7 +139,7 @@ struct WorkloadTests {
     let failing = TierStudy.rows(
       trace: trace, tiers: try CacheTier.list("lru@5%,s3fifo@5,2*fifo@10%"), options: options)
     #expect(failing.map { $0.run.status == "ok" } == [true, false, false])
-    #expect(failing[1].run.status.contains("no room"))
+    #expect(failing[1].run.status.contains("too small"))
     #expect(failing[2].run.policy == "fifo" && failing[2].caches == 2)
     #expect(failing[2].run.status == "failed: tier 2 sends it no requests")
     for wrong in ["lru", "0*lru@1%", "lru@", "lrru@5%"] {

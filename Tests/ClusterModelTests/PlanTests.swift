@@ -89,8 +89,8 @@ struct PlanTests {
     "a layout file that cannot be is refused with the place",
     arguments: [
       (#"{"nodes":[{"id":"a","slots":[[0,9]]},{"id":"b","slots":[[9,16383]]}]}"#, "served twice"),
-      (#"{"nodes":[{"id":"a","slots":[[0,9]]},{"id":"b","slots":[[11,16383]]}]}"#, "nobody serves 1"),
-      (#"{"nodes":[{"id":"a","slots":[[0,16384]]}]}"#, "no range"),
+      (#"{"nodes":[{"id":"a","slots":[[0,9]]},{"id":"b","slots":[[11,16383]]}]}"#, "1 slots are unassigned"),
+      (#"{"nodes":[{"id":"a","slots":[[0,16384]]}]}"#, "not a range"),
       (#"{"nodes":[{"id":"a","slots":[[7,3]]}]}"#, "backwards"),
       (#"{"nodes":[{"id":"a","slots":[]},{"id":"a","slots":[]}]}"#, "already"),
       (#"{"nodes":[{"id":"a","slot":[]}]}"#, "no key"), (#"{"nodes":3}"#, "not an array"), ("[]", "object"),

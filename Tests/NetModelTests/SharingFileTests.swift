@@ -55,11 +55,11 @@ import TextFormats
        "flows":[{"id":"f","path":["cor"],"weight":0},{"id":"f","path":["core","core"]},{"id":"h","path":[]}]}
       """
     let told = messages(text)
-    #expect(told.contains("f.json:1:40 (links[0].capacity_kbps): 'capacity_kbps' is at least 0.0, not -5"))
+    #expect(told.contains("f.json:1:40 (links[0].capacity_kbps): 'capacity_kbps' must be at least 0.0, not -5"))
     #expect(told.contains("f.json:2:29 (flows[0].path[0]): unknown link 'cor' (did you mean 'core'?)"))
     #expect(told.contains("flows[0].weight"))
     #expect(told.contains("crosses link 'core' twice"))
-    #expect(told.contains("flow 'f' is there twice"))
+    #expect(told.contains("flow 'f' appears twice"))
     #expect(told.contains("needs 'cap_kbps'"))
   }
 

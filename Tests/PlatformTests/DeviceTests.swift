@@ -122,7 +122,7 @@ struct DeviceTests {
         [
           #"catalog.codecs=[{ "name": "h264" }, { "name": "av1", "titles": 0.5 }]"#,
           #"viewers.devices=[{ "name": "x", "share": 1, "codecs": ["av1"] }]"#,
-        ], "in 'h264' only"
+        ], "only in 'h264'"
       ),
     ])
   func refused(overrides: [String], word: String) {

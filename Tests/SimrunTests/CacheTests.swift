@@ -93,7 +93,7 @@ struct CacheTests {
       ("t.csv --titels 3", "did you mean '--titles'"), ("t.csv --ladder 3MB", "--ladder: '3MB' is a byte size"),
       ("t.csv --ladder ,", "the ladder has 1 to 62 bit rates"),
       ("t.csv --exponent nan", "--exponent: 'nan' is not a number"),
-      ("t.csv --drift 200%", "--drift"), ("t.csv --segment-length 1.5s", "--segment-length: a segment lasts whole"),
+      ("t.csv --drift 200%", "--drift"), ("t.csv --segment-length 1.5s", "--segment-length: must be a whole number"),
       ("t.csv --seed -1", "--seed: -1 is not in"), ("t.csv --format lrb", "one of csv, oraclegeneral"),
       ("t.foo.gz", "the extension of 't.foo.gz' is not a trace format"), ("t.csv u.csv", "unexpected argument 'u.csv'"),
       ("", "FILE is missing"),
@@ -251,7 +251,7 @@ struct CacheTests {
       #expect(generate.output.contains(option), "\(option)")
     }
     let cache = try Tool.call("cache", "--help")
-    for option in ["--tiers [N*]P@S[,...]", "served_share", "--mrc", "--regret", "--plot FILE.svg", "generate  Make"] {
+    for option in ["--tiers [N*]P@S[,...]", "served_share", "--mrc", "--regret", "--plot FILE.svg", "generate  Generate"] {
       #expect(cache.output.contains(option), "\(option)")
     }
     #expect(generate.status == 0 && cache.status == 0)

@@ -97,7 +97,7 @@ struct ReportPageTests {
     let cold = ["viewers.earlier=1h", "viewers.premiere=null", "cdn.edge.prefill=empty", "catalog.titles=1"]
     _ = try Tool.call([smoke, "--out", "\(scratch.path)/a"] + cold.flatMap { ["--set", $0] })
     let html = try #require(try scratch.files("a")["report.html"])
-    let moment = try #require(html.firstMatch(of: #/the origin sent at most [^,]*, at (\d\d:\d\d)/#)).1
+    let moment = try #require(html.firstMatch(of: #/origin traffic peaked at [^,]*, at (\d\d:\d\d)/#)).1
     #expect(moment > "20:05")
   }
 

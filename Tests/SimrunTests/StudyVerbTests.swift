@@ -94,8 +94,8 @@ struct StudyVerbTests {
   func verify() throws {
     let result = try Tool.call("verify", smoke, "--until", "6min")
     #expect(result.status == 0, "\(result.output)\(result.errors)")
-    #expect(result.output.contains("fused multiply-add masked: the same"))
-    #expect(result.output.contains("heap queue: the same"))
+    #expect(result.output.contains("fused multiply-add masked: identical"))
+    #expect(result.output.contains("heap queue: identical"))
     #expect(!result.output.contains("DIFFERENT"))
   }
 

@@ -64,7 +64,7 @@ struct ChoiceTests {
     // 8 +- 12.7: one side of a t distribution would call it certain.
     let vague = told([107, 209])
     #expect(vague.row.map { ($0.pHolm ?? 0) > 0.05 } == true)
-    #expect(vague.text.contains("Cost: no measurable difference between the best and any other"), "\(vague.text)")
+    #expect(vague.text.contains("Cost: no significant difference between the best and any other"), "\(vague.text)")
     #expect(vague.text.matches(of: #/[0-9]\*/#).count >= 2)
     let clear = told([107.9, 208.1])
     #expect(clear.row.map { ($0.pHolm ?? 1) < 0.05 } == true)
