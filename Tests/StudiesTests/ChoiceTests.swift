@@ -48,7 +48,7 @@ struct ChoiceTests {
     #expect(lines[4].hasPrefix("3  20GB") && lines[4].contains("87 +- ") && lines[4].hasSuffix("baseline"))
     #expect(
       choices.text.contains(
-        #/\nCost: best with edge.disk=40GB, 46.5 % \+- 0 % less than the baseline; 2 is not measurably/#))
+        #/\nCost: best with edge.disk=40GB, 46.5 % \+- 0 % less than the baseline; 2 is not significantly/#))
     #expect(choices.text.contains(#/about [0-9]+ replications would decide it/#))
     #expect(choices.text.contains("Stalls: the same in all configurations."))
     #expect(lines.count <= 15)

@@ -138,6 +138,7 @@ struct PlatformLimit {
     "gateway": "the gateway", "account": "the account lookup", "resume": "the resume position",
     "manifest": "the manifest",
     "first_segments": "the first segments",
+    "dns": "DNS", "connection": "the connection", "license": "the DRM licence", "device": "the device",
   ]
 
   private var lostInStall: String? {
