@@ -74,7 +74,7 @@ public struct CatalogSettings: SettingsGroup, Equatable {
         "redrawn", \.isRedrawn,
         "Whether each replication draws its own titles, so that confidence intervals cover variation between catalogs."
       )
-      .optionalGroup("releases", \.releases, "New titles, before and during the run; left out, there are none.")
+      .optionalGroup("releases", \.releases, "New titles, before and during the run; if omitted, there are none.")
       .fraction("drift", \.drift, "Share of the titles that swap their rank with a random other one each day.")
       .check { catalog, places in
         guard catalog.lengths.isEmpty, catalog.titleTable.isEmpty else { return [] }

@@ -16,8 +16,8 @@ package struct LineSettings: SettingsGroup, Equatable {
   package static var settings: SettingsTable<LineSettings> {
     SettingsTable<LineSettings>("A Markov model of a line's rate, with outages; simrun network fit-line fits one.")
       .choice("preset", \.preset, "fixed: home lines and Wi-Fi. mobile: 4G and 5G. custom: only the keys below.")
-      .list("states", \.states, 0...16, "Rate levels; left out, those of the preset.")
-      .optionalGroup("outages", \.outages, "Periods without throughput; left out, those of the preset.")
+      .list("states", \.states, 0...16, "Rate levels; if omitted, those of the preset.")
+      .optionalGroup("outages", \.outages, "Periods without throughput; if omitted, those of the preset.")
       .check { line, places in
         if line.preset == .custom, line.states.isEmpty, line.outages == nil {
           return [places.finding("preset", "a line needs a preset, states or outages", suggestion: "\"fixed\"")]
@@ -114,7 +114,7 @@ package struct LineOutageSettings: SettingsGroup, Equatable {
 
   package static var settings: SettingsTable<LineOutageSettings> {
     SettingsTable<LineOutageSettings>("Periods without throughput, as a Poisson process.")
-      .number("per_hour", \.perHour, 0...3_600, "Outages an hour on a line with a mean rate of 10 Mbit/s.")
+      .number("per_hour", \.perHour, 0...3_600, "Outages per hour on a line with a mean rate of 10 Mbit/s.")
       .number(
         "rate_exponent", \.rateExponent, -3...3, "Their frequency is proportional to this power of the mean rate."
       )

@@ -13,7 +13,7 @@ package struct ReleaseSettings: SettingsGroup, Equatable {
 
   package static var settings: SettingsTable<ReleaseSettings> {
     SettingsTable<ReleaseSettings>("New titles; each takes the rank of a random older one, and is boosted at first.")
-      .number("per_day", \.perDay, 0...2_000, "Titles released a day, on average.")
+      .number("per_day", \.perDay, 0...2_000, "Titles released per day, on average.")
       .number("boost", \.boost, 0...1_000_000, "Extra demand at the peak, in units of twice a title's mean demand.")
       .duration("rise", \.rise.nanoseconds, 0...604_800_000_000_000, "Time from the release to the peak.")
       .duration(

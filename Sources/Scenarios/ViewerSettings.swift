@@ -184,7 +184,9 @@ public struct AccessSettings: SettingsGroup, Equatable {
         "traces", \.traces,
         "Folder of throughput traces, relative to the scenario file. It replaces rate: each viewer draws one trace."
       )
-      .text("trace_units", \.traceUnits, "Units of times and rates in the traces, such as 'ms,kbit/s'; else detected.")
+      .text(
+        "trace_units", \.traceUnits, "Units of times and rates in the traces, such as 'ms,kbit/s'; detected by default."
+      )
       .choice("trace_start", \.traceStart, "Where in its trace a session starts; a trace repeats when it ends.")
       .required("share")
       .check { access, places in
@@ -196,7 +198,7 @@ public struct AccessSettings: SettingsGroup, Equatable {
             ? [] : [places.finding("rate", "the key 'rate' is missing", suggestion: "give 'rate' or 'traces'")]
         }
         return access.line == nil && access.rateCV == 0
-          ? [] : [places.finding("traces", "replaces 'line' and 'rate_cv'", suggestion: "leave those out")]
+          ? [] : [places.finding("traces", "replaces 'line' and 'rate_cv'", suggestion: "remove them")]
       }
   }
 }

@@ -56,18 +56,18 @@ package struct CostMetrics: MetricGroup {
     $0.cost.diskWrites
   }
   package let servers = Measure<DeliveryBill>(
-    "cost_servers", "the cost of owned servers", unit: "$", better: .less, .chart(.cost), when: { $0.owned != nil }
+    "cost_servers", "cost of owned servers", unit: "$", better: .less, .chart(.cost), when: { $0.owned != nil }
   ) { $0.owned?.servers ?? 0 }
   package let peering = Measure<DeliveryBill>(
-    "cost_peering", "the cost of peering to viewers", unit: "$", better: .less, .chart(.cost),
+    "cost_peering", "cost of peering to viewers", unit: "$", better: .less, .chart(.cost),
     when: { $0.owned?.peering != nil }
   ) { $0.owned?.peering ?? 0 }
   package let backbone = Measure<DeliveryBill>(
-    "cost_backbone", "the cost of the backbone to edge sites", unit: "$", better: .less, .chart(.cost),
+    "cost_backbone", "cost of the backbone to edge sites", unit: "$", better: .less, .chart(.cost),
     when: { $0.owned?.backbone != nil }
   ) { $0.owned?.backbone ?? 0 }
   package let originTransit = Measure<DeliveryBill>(
-    "cost_origin_transit", "the cost of transit from the origin", unit: "$", better: .less, .chart(.cost),
+    "cost_origin_transit", "cost of transit from the origin", unit: "$", better: .less, .chart(.cost),
     when: { $0.owned?.transit != nil }
   ) { $0.owned?.transit ?? 0 }
   package let transit = Measure<DeliveryBill>(

@@ -27,13 +27,13 @@ package struct ViewerMetrics: MetricGroup {
     .line(.lostViewers, "{} before video start")
   ) { Double($0.totals.lostAtStartup) }
   package let startFailures = Measure<SiteSpan>(
-    "video_start_failure_share", "the share of starts that ended with a fatal error (video start failures)",
+    "video_start_failure_share", "share of starts that ended with a fatal error (video start failures)",
     better: .less,
     .comparison, .line(.neverPlayed, "{} video start failures")
   ) { Double($0.totals.startFailures) / Double($0.totals.starts + $0.totals.lostAtStartup) }
   package let exitsBeforeStart = Measure<SiteSpan>(
     "exit_before_start_share",
-    "the share of starts that the viewer abandoned without an error (exits before video start)",
+    "share of starts that the viewer abandoned without an error (exits before video start)",
     better: .less, .comparison, .line(.neverPlayed, "{} exits before video start")
   ) { Double($0.totals.lostAtStartup - $0.totals.startFailures) / Double($0.totals.starts + $0.totals.lostAtStartup) }
   package let leftInStall = Measure<SiteSpan>(
