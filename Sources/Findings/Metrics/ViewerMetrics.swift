@@ -106,7 +106,7 @@ package struct StartupDelayMetrics: MetricGroup {
   package let late = Measure<SiteSpan>(
     "startup_p95_s", "p95 start-up time", unit: "s", better: .less, .comparison,
     .line(.startup, "p95 {}"),
-    .tile("start-up, 95 %")
+    .tile("p95 start-up time")
   ) { $0.startupDelays.quantile(0.95) }
   package let latest = Measure<SiteSpan>(
     "startup_p99_s", "p99 start-up time", unit: "s", better: .less

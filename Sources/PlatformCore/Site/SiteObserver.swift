@@ -189,7 +189,7 @@ struct SiteObserver {
 
   // MARK: - Requests
 
-  // What happens with every segment is told by the viewer's place: a viewer is half a kilobyte.
+  // What happens with every segment is told by the viewer's place, because a viewer is too large to copy.
 
   @inline(__always)
   mutating func sends(_ viewer: UnsafeMutablePointer<Viewer>, slot: UInt32, at time: SimTime) {

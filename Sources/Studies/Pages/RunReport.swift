@@ -178,7 +178,7 @@ public struct RunReport {
     let rows = folder.summary.filter { layout.components.contains($0.key.component) }
     let totals = rows.filter { $0.key.entity == "all" }
     if !totals.isEmpty {
-      items.append(.foldedTable("Figures: \(layout.title.lowercased())", totalsTable(totals), dataFile: "summary.csv"))
+      items.append(.foldedTable("Metrics: \(layout.title.lowercased())", totalsTable(totals), dataFile: "summary.csv"))
     }
     if let table = entityTable(rows.filter { $0.key.entity != "all" }) {
       items.append(.foldedTable("In detail: \(layout.title.lowercased())", table, dataFile: "summary.csv"))
