@@ -92,10 +92,10 @@ struct CacheTests {
       ("t.csv --requests 0", "--requests: 0 is not in 1 to 1000000000"),
       ("t.csv --titels 3", "did you mean '--titles'"), ("t.csv --ladder 3MB", "--ladder: '3MB' is a byte size"),
       ("t.csv --ladder ,", "the ladder has 1 to 62 bit rates"),
-      ("t.csv --exponent nan", "--exponent: 'nan' is no number"),
-      ("t.csv --drift 200%", "--drift"), ("t.csv --segment-length 1.5s", "--segment-length: a segment lasts whole"),
+      ("t.csv --exponent nan", "--exponent: 'nan' is not a number"),
+      ("t.csv --drift 200%", "--drift"), ("t.csv --segment-length 1.5s", "--segment-length: must be a whole number"),
       ("t.csv --seed -1", "--seed: -1 is not in"), ("t.csv --format lrb", "one of csv, oraclegeneral"),
-      ("t.foo.gz", "'t.foo.gz' does not say how to write the trace"), ("t.csv u.csv", "unexpected argument 'u.csv'"),
+      ("t.foo.gz", "the extension of 't.foo.gz' is not a trace format"), ("t.csv u.csv", "unexpected argument 'u.csv'"),
       ("", "FILE is missing"),
       ("t.bin --segments 1 --sessions 0.000001 --requests 6000", "does not fit the format's 32 bits"),
     ])
@@ -143,7 +143,7 @@ struct CacheTests {
     #expect(result.status == 0, "\(result.errors)")
     let rows = try rows(result)
     #expect(rows.count == 2)
-    #expect(rows[0]["status"]?.contains("the small queue has no room") == true)
+    #expect(rows[0]["status"]?.contains("too small for the small queue") == true)
     #expect(rows[1]["status"]?.contains("tier 1") == true && rows[1]["n_req"]?.isEmpty == true)
   }
 
@@ -152,7 +152,7 @@ struct CacheTests {
     arguments: [
       ("fifo", "tier 'fifo' should be written POLICY@SIZE"), ("0*fifo@5%", "'0' is not a number of caches"),
       ("x*fifo@5%", "'x' is not a number of caches"), ("20000*lru@1%", "from 1 to 10000"),
-      ("fifo@5x", "'x' in '5x' is no unit of a byte size"), ("fifo@0%", "'0%' is not a share"),
+      ("fifo@5x", "'x' in '5x' is not a unit of a byte size"), ("fifo@0%", "'0%' is not a share"),
       ("nope@5%", "there is no policy 'nope'"), ("siev@5%", "did you mean 'sieve'"), ("fifo@5%,", "tier ''"),
       ("fifo:zz=1@5%", "fifo has no parameter 'zz'"),
     ])
@@ -175,7 +175,7 @@ struct CacheTests {
     let scratch = try Scratch()
     let result = try Tool.call(["cache", try trace(scratch)] + options.split(separator: " ").map(String.init))
     #expect(result.status == 2 && result.output.isEmpty)
-    #expect(result.errors.contains("\(name): has no meaning beside \(mode)"), "\(result.errors)")
+    #expect(result.errors.contains("\(name): cannot be combined with \(mode)"), "\(result.errors)")
   }
 
   @Test("a warm-up that leaves nothing to count is refused with the length of the trace")
@@ -229,7 +229,7 @@ struct CacheTests {
     let scratch = try Scratch()
     let zero = try scratch.write("1,1,0\n2,2,0\n3,1,5\n", to: "zero.csv")
     let skipped = try Tool.call("cache", zero, "--policy", "lru", "--size", "100%")
-    #expect(skipped.status == 0 && skipped.errors.contains("2 requests of size 0 were left out"))
+    #expect(skipped.status == 0 && skipped.errors.contains("skipped 2 requests of size 0"))
     let plot = "\(scratch.path)/p.svg"
     let result = try Tool.call(
       "cache", try trace(scratch), "--policy", "s3fifo,belady", "--size", "5,10%", "--regret", "--plot", plot,
@@ -251,7 +251,7 @@ struct CacheTests {
       #expect(generate.output.contains(option), "\(option)")
     }
     let cache = try Tool.call("cache", "--help")
-    for option in ["--tiers [N*]P@S[,...]", "served_share", "--mrc", "--regret", "--plot FILE.svg", "generate  Make"] {
+    for option in ["--tiers [N*]P@S[,...]", "served_share", "--mrc", "--regret", "--plot FILE.svg", "generate  Generate"] {
       #expect(cache.output.contains(option), "\(option)")
     }
     #expect(generate.status == 0 && cache.status == 0)
