@@ -10,7 +10,7 @@
 # make image  a container image as a file for `docker load` and `podman load`, in .build
 # make example   reports/example, after a change of the model or of scenarios/peak.json
 # make lint   swift-format, ruff, mypy and shellcheck, as CI runs them
-# make api-check   fail if a public declaration of a release was removed or changed
+# make api-check   fail if a public declaration of a release was removed or changed, or a client of a release fails
 
 SWIFT ?= swift
 # What is tested is optimised, with assertions on: tests simulate, and the invariants are asserted. Debug information
@@ -23,9 +23,12 @@ SLOW_TESTS = slowTier
 export SWIFT_BACKTRACE = enable=no
 # Package.swift then compiles the modules without hot loops unoptimised.
 export SIMRUN_MAKE = 1
+# The source that is shipped with a package has no tests, and SwiftPM refuses targets without files.
+ifeq ($(wildcard Tests),)
+export SIMRUN_ONLY = simrun
+endif
 
 PREFIX ?= /usr/local
-SHARE = $(DESTDIR)$(PREFIX)/share
 
 .PHONY: run build test test-slow test-build api-check lint format bench clean dependencies static install deb wheel image example
 
@@ -57,6 +60,7 @@ test-slow: test-build
 
 api-check: build
 	scripts/api-check
+	scripts/test-clients
 
 lint:
 	$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests Benchmarks
@@ -73,17 +77,9 @@ static: build
 	SWIFT=$(SWIFT) scripts/link-static
 
 install: static
-	install -Dm755 .build/static/simrun $(DESTDIR)$(PREFIX)/bin/simrun
-	install -d $(SHARE)/man/man1 $(SHARE)/bash-completion/completions $(SHARE)/zsh/site-functions
-	install -d $(SHARE)/fish/vendor_completions.d $(SHARE)/simrun/scenarios $(SHARE)/simrun/slurm
-	.build/static/simrun man | gzip -9n > $(SHARE)/man/man1/simrun.1.gz
-	.build/static/simrun completions bash > $(SHARE)/bash-completion/completions/simrun
-	.build/static/simrun completions zsh > $(SHARE)/zsh/site-functions/_simrun
-	.build/static/simrun completions fish > $(SHARE)/fish/vendor_completions.d/simrun.fish
-	cp -R scenarios/. $(SHARE)/simrun/scenarios
-	install -m755 scripts/slurm/sweep.sbatch $(SHARE)/simrun/slurm/sweep.sbatch
+	scripts/install-files .build/static/simrun $(DESTDIR)$(PREFIX)
 
-deb:
+deb: static
 	scripts/package-deb
 
 wheel: static

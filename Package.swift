@@ -130,7 +130,7 @@ let package = Package(
       ]),
 
     // What library users import.
-    coldModule("Platform", ["PlatformCore", "Scenarios", "Findings"]),
+    coldModule("Platform", ["PlatformCore", "Scenarios", "Findings", "PlayerModel", "SimEngine"]),
 
     // Studies run the platform; Reporting writes what they find.
     module("Reporting", ["SimEngine", "TextFormats", "CSQLite"], whenTested: unoptimised),

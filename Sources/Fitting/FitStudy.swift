@@ -136,9 +136,13 @@ public struct FitStudy: Sendable {
       name: Self.name(of: file), log: log, catalog: catalog,
       sessions: sessions, content: FittedContent(log, catalog, from: start),
       measured: measured, disks: FittedDisks(log, given: disks), foretold: foretold, start: start, hours: run)
-    try scenario.writeTables(to: output)
-    try measured.write(to: output, name: scenario.name, version: version, arguments: arguments)
-    try AtomicFile.write(scenario.json.text(indented: true) + "\n", to: path)
+    let earlier = try? JSONText(readingFile: path).root.value
+    let outdated = earlier?["cdn"]?["edge"]?["content"] == "content.csv" ? ["content.csv"] : []
+    try output.replace(outdated, last: String(file)) { folder in
+      try scenario.writeTables(to: folder)
+      try measured.write(to: folder, name: scenario.name, version: version, arguments: arguments)
+      try folder.write(scenario.json.text(indented: true) + "\n", to: String(file))
+    }
     return scenario.findings
   }
   /// What a scenario is called that is written to a file.

@@ -159,6 +159,7 @@ struct MeasuredFigures: Sendable {
     try output.write(table(summary, "seed") { _ in nil }, to: "measured/summary.csv")
     try output.write(table(series, "t_s") { $0.timeS }, to: "measured/timeseries.csv")
     let manifest: JSONValue = [
+      FormatVersion.key: .integer(FormatVersion.runManifest.current),
       "tool_version": .text(version.number), "git_revision": .text(version.revision),
       "arguments": .array(arguments.map { .text($0) }), "scenario_name": .text(name), "source": "access logs",
     ]

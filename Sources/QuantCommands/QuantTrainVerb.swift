@@ -121,7 +121,8 @@ enum QuantTrainVerb {
     try QuantTasks.checkLadder(sessions, source: file.path)
     var learning = BitrateTraining(sessions: sessions, training: training)
     learning.count = Int(try invocation.integer("sessions", in: 1...100_000) ?? Int64(learning.count))
-    learning.rounds = Int(try invocation.integer("rounds", in: 1...1_000) ?? Int64(learning.rounds))
+    // 0 asks for no improvement after the first training, which is round 1.
+    learning.rounds = max(1, Int(try invocation.integer("rounds", in: 0...1_000) ?? Int64(learning.rounds)))
     let start = try Network.multilayer(
       "AbrNet", widths: [LearnedRule.featureCount, 32, 32, LearnedRule.qualityLimit], seed: training.seed)
     let learned = try learning.trained(start)

@@ -27,7 +27,16 @@ public struct CatalogSettings: SettingsGroup, Equatable {
   public var isRedrawn = false
 
   /// Mean bit rate of each video rendition, lowest first; empty where the files keep their own.
-  public var rungsBitsPerSecond: [Int64] { rungs.map(\.bitsPerSecond) }
+  public var rungsBitsPerSecond: [Int64] {
+    get { rungs.map(\.bitsPerSecond) }
+    set {
+      rungs = newValue.map { rate in
+        var rung = RungSettings()
+        rung.bitsPerSecond = rate
+        return rung
+      }
+    }
+  }
 
   /// 1000 titles with the ladder's own rates.
   public init() {}

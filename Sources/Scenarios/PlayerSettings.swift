@@ -124,7 +124,10 @@ extension PlayerSettings {
   }
 
   /// Media that players hold at most; the most of any.
-  public var bufferTarget: SimDuration { models.map(\.bufferCapacity).max() ?? .zero }
+  public var bufferTarget: SimDuration {
+    get { models.map(\.bufferCapacity).max() ?? .zero }
+    set { buffer = newValue.nanoseconds }
+  }
 
   /// A rule or product with its makers' estimator, and the marks that the scenario gives.
   private func model(_ name: String) -> PlayerModel.PlayerSettings {

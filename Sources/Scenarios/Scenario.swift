@@ -54,6 +54,8 @@ public struct Scenario: SettingsGroup, Equatable {
   public var vary: [VariationSettings] = []
   /// Replications that a run makes unless it is told otherwise.
   public var replications = 1
+  /// Version of the file format.
+  package var formatVersion = FormatVersion.scenario.current
 
   /// How much of the platform a scenario is about.
   public enum Kind: String, CaseIterable, Sendable {
@@ -96,12 +98,18 @@ public struct Scenario: SettingsGroup, Equatable {
       .optionalGroup("ingest", \.ingest, "How titles come into the platform; left out, the catalog is simply there.")
       .value(
         "failures", \.failures,
-        .list(.tagged(by: "what"), 0...1_000, initial: FailureSettings(EdgeLinkFailure())), "What fails, and when."
+        .list(
+          .tagged(by: "what").rewritingInput(FlatFailure.withoutDefaults), 0...1_000,
+          initial: FailureSettings(EdgeLinkFailure())), "What fails, and when."
       )
       .optionalGroup("cluster", \.cluster, "The cluster that keeps sessions and resume offsets.")
       .group("output", \.output, "What the run writes.")
       .list("vary", \.vary, 0...8, "Values that a run varies: it compares every combination.")
       .integer("replications", \.replications, 1...1_000_000, "Replications of a run that is not told how many.")
+      .value(
+        FormatVersion.key, \.formatVersion, .integer(1...FormatVersion.scenario.current),
+        "Version of the scenario format; optional."
+      )
       .required("name", "duration")
       .check { scenario, places in scenario.contradictions(places) }
   }
@@ -112,8 +120,9 @@ public struct Scenario: SettingsGroup, Equatable {
     func object(_ key: String, _ message: String, suggestion: String? = nil) {
       findings.append(InputDiagnostic(place: places[key], message: message, suggestion: suggestion))
     }
-    if name.hasPrefix(".") || name.contains("/") {
-      object("name", "names the folder of the results in 'reports', so it has no '/' and does not begin with a dot")
+    let folders = name.split(separator: "/")
+    if folders.allSatisfy({ $0.allSatisfy(\.isWhitespace) }) || folders.contains(where: { $0.hasPrefix(".") }) {
+      object("name", "names the folder of the results in 'reports', so it must not be empty or begin a part with a dot")
     }
     if places.isOverridden("network.edge_link"), !cdn.edge.listed.isEmpty,
       cdn.edge.listed.allSatisfy({ $0.linkBitsPerSecond != nil })

@@ -132,6 +132,14 @@ public struct CompareStudy {
     in directory: OutputDirectory, arguments: [String], version: ToolVersion,
     finished: @escaping @Sendable (Double) -> Void = { _ in }
   ) throws -> ComparisonResults {
+    try run(in: directory, arguments: arguments, version: version, finished: finished, writePage: { _, _ in })
+  }
+
+  /// The same; `writePage` adds files to the new tables, and they all replace the earlier results together.
+  package func run(
+    in directory: OutputDirectory, arguments: [String], version: ToolVersion,
+    finished: @escaping @Sendable (Double) -> Void, writePage: (ComparisonResults, OutputDirectory) throws -> Void
+  ) throws -> ComparisonResults {
     let start = ProcessMeasure.start()
     try ResultFiles.checkOwner(of: directory)
     let scenario = configurations[baseline].file.scenario
@@ -157,6 +165,7 @@ public struct CompareStudy {
       try files.writeManifest(
         results.configurations, inputs: inputs, tables: tables, version: version, arguments: arguments,
         machine: ProcessMeasure(since: start))
+      try writePage(results, folder)
     }
     return results
   }
@@ -212,7 +221,8 @@ public struct CompareStudy {
       configurations: configurations.indices.map { index in
         ResultFiles.Configuration(
           name: configurations[index].name,
-          replications: (0..<runs.count / configurations.count).map { runs[$0 * configurations.count + index] })
+          replications: (0..<runs.count / configurations.count).map { runs[$0 * configurations.count + index] },
+          seed: UInt64(configurations[index].file.scenario.seed))
       }, baseline: baseline)
   }
 }

@@ -1,5 +1,6 @@
 public import Findings
 import Platform
+import Reporting
 import Scenarios
 import SimEngine
 public import TextFormats
@@ -40,6 +41,8 @@ public struct ExplainStudy {
       (lines, hasOtherViewers) = (rows.map { Line(row: $0, simulated: nil) }, false)
       return
     }
+    try OutputDirectory.recover(folder)
+    let run = try RunManifest.readIfIntact(in: folder)
     let summary = try Summary(path: folder + "/summary.csv")
     let scale = PlatformScale(scenario: file.scenario)
     let keptShare = summary.value("engine", "all", "kept_share") ?? scale.keptShare
@@ -51,15 +54,19 @@ public struct ExplainStudy {
     let observed =
       summary.value("cost", "all", "cost_hours").map { $0 * 3_600 }
       ?? (file.scenario.duration - file.scenario.warmup).seconds
-    let run = try? JSONText(readingFile: "\(folder)/\(ResultFiles.manifestName)").root.value["scenario"]
-    let scenario = try JSONText(parsing: file.resolvedText, source: file.path).root.value
-    hasOtherViewers = run.map { $0["viewers"] != scenario["viewers"] } ?? false
+    hasOtherViewers = run?.root["scenario"]?["viewers"].map { Self.differ($0, file.scenario.viewers) } ?? false
     lines = rows.map { row in
       let simulated = row.source?.simulated(
         keptShare: keptShare, toldShare: toldShare, observedSeconds: observed,
         value: summary.value)
       return Line(row: row, simulated: simulated)
     }
+  }
+
+  /// Whether stored viewer settings differ from a scenario's; keys that were added since count with their defaults.
+  private static func differ(_ stored: JSONNode, _ viewers: ViewerSettings) -> Bool {
+    let decoded = try? SettingsDecoder.decode(ViewerSettings.self, from: JSONText(root: stored, source: "run.json"))
+    return decoded.map(ViewerSettings.settings.resolved) != ViewerSettings.settings.resolved(viewers)
   }
 
   /// As a table: with `simulated` and `ratio` where a run was given.

@@ -1,4 +1,5 @@
 import Glibc
+import SimEngine
 import Synchronization
 
 /// The memory that runs share which go on at the same time.
@@ -6,9 +7,8 @@ import Synchronization
 /// A whole platform takes gigabytes, and a study has as many runs under way as there are processors: those for which there
 /// is no room wait. No result depends on it.
 public final class MemoryBudget: Sendable {
-  /// That of this machine.
-  public static let machine = MemoryBudget(
-    gigabytes: Double(sysconf(Int32(_SC_PHYS_PAGES))) * Double(sysconf(Int32(_SC_PAGESIZE))) / 1e9)
+  /// The memory that this process may use: the machine's, or less under a cgroup limit or `ulimit -v`.
+  public static let machine = MemoryBudget(gigabytes: Double(ProcessLimits.current.memoryBytes) / 1e9)
 
   /// All that there is.
   public let gigabytes: Double

@@ -24,6 +24,8 @@ package struct ResultFiles {
     var replications: [Replication]
     /// What an interruption left of one more; it is in run.json and in no table, for means are over finished ones.
     var unfinished: Replication?
+    /// Its own seed, if a comparison varies that.
+    var seed: UInt64?
   }
 
   /// The columns that say which run a row belongs to; every table begins with them.
@@ -53,8 +55,9 @@ package struct ResultFiles {
   }
 
   /// Makes sure that results take nobody else's tables away: those of a run begin with the columns that name it.
-  /// - Throws: `FileError` for a table that no run has written.
-  static func checkOwner(of output: OutputDirectory) throws(FileError) {
+  /// - Throws: `FileError` for a table that no run has written, `InputError` for results in a newer format.
+  static func checkOwner(of output: OutputDirectory) throws {
+    _ = try RunManifest.readIfIntact(in: output.path)
     for name in ["summary.csv", "timeseries.csv"] where output.contains(name) {
       let head = (try? InputFile.bytes(output.path(of: name)).prefix(200)) ?? []
       guard String(decoding: head, as: UTF8.self).hasPrefix(identityColumns.joined(separator: ",")) else {
@@ -68,10 +71,10 @@ package struct ResultFiles {
   ///
   /// - Returns: the names of the files.
   func writeTables(_ configurations: [Configuration]) throws -> [String] {
-    try write("summary.csv", ["seed"] + Self.metricColumns, configurations) { replication in
-      Self.rows(replication.summary, leading: ["seed"]) { row, _ in row.append(seed) }
+    try write("summary.csv", ["seed"] + Self.metricColumns, configurations) { configuration, replication in
+      Self.rows(replication.summary, leading: ["seed"]) { row, _ in row.append(configuration.seed ?? seed) }
     }
-    try write("timeseries.csv", ["t_s"] + Self.metricColumns, configurations) { replication in
+    try write("timeseries.csv", ["t_s"] + Self.metricColumns, configurations) { _, replication in
       Self.rows(replication.timeseries, leading: ["t_s"]) { row, metric in row.append(known: metric.timeS) }
     }
     var names = ["summary.csv", "timeseries.csv"]
@@ -79,7 +82,7 @@ package struct ResultFiles {
       let name = "\(table.name).csv"
       guard !names.contains(name) else { continue }
       names.append(name)
-      try write(name, table.rows.columns.map(\.name), configurations) { replication in
+      try write(name, table.rows.columns.map(\.name), configurations) { _, replication in
         replication.tables.first { $0.name == table.name }?.rows ?? Table(table.rows.columns)
       }
     }
@@ -122,14 +125,15 @@ package struct ResultFiles {
   }
 
   private func write(
-    _ name: String, _ columns: [String], _ configurations: [Configuration], rows: (Replication) -> Table
+    _ name: String, _ columns: [String], _ configurations: [Configuration],
+    rows: (Configuration, Replication) -> Table
   ) throws {
     let file = try directory.file(name)
     var writer = TableWriter(Table(Self.identityColumns + columns).columns, as: .csv, to: file)
     for configuration in configurations {
       for replication in configuration.replications {
         try writer.rows(
-          of: rows(replication),
+          of: rows(configuration, replication),
           after: [.text(scenario.name), .text(configuration.name), .integer(Int64(replication.number))])
       }
     }

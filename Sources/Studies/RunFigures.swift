@@ -72,7 +72,9 @@ struct RunFigures {
       return text.replacing("{period}", with: period ?? "the observed time")
     }
     guard text.contains("{where}") else { return text }
-    return text.replacing("{where}", with: parts(metric).first?.entity ?? "the \(metric.component)")
+    // Folders of release 8535bdf have only the mean over the edge links.
+    let whole = metric.component == Metrics.edgeLinks.use.component ? "the average site" : "the \(metric.component)"
+    return text.replacing("{where}", with: parts(metric).first?.entity ?? whole)
   }
 
   /// A figure to three digits with its unit, and half its 95 % interval over replications where it has one.

@@ -38,7 +38,7 @@ extension ScenarioFile {
     throw InputError(InputPlace(source: path, path: "fidelity"), reason + "the platform cannot be built for it")
   }
 
-  /// GB that a run takes; 0 where that is little.
+  /// GB that a run takes; 0 for a cluster alone.
   ///
   /// - Throws: `InputError` where the machine does not have them: the system would end the run without a word.
   func memory() throws -> Double {
@@ -46,18 +46,20 @@ extension ScenarioFile {
       for: scenario, because: scenario.settingThatNeedsExactMode.map { "fast mode does not support \($0); " } ?? "")
   }
 
+  /// The queues, counters and result rows of a site without viewers.
+  private static let gigabytesPerSite = 0.000_3
+
   private func memory(for scenario: Scenario, because reason: String = "") throws -> Double {
     let (sites, budget) = (scenario.simulatedEdgeSites, MemoryBudget.machine)
-    // The estimate takes longer than a small run does.
-    guard scenario.kind == .platform, sites >= RunOptions.manySites else { return 0 }
-    let need = Explanation(scenario: scenario, pattern: pattern).runMemory
+    guard scenario.kind == .platform else { return 0 }
+    let need = Explanation(scenario: scenario, pattern: pattern).runMemory + Double(sites) * Self.gigabytesPerSite
     guard need > budget.gigabytes else { return need }
     func rounded(_ value: Double) -> String { DisplayNumber.significant(value, digits: 2) }
     throw InputError(
       InputPlace(source: path, path: "scale.fraction"),
       reason
         + "\(sites) sites\(scenario.runsFast ? "" : " in exact mode") need about \(rounded(need)) GB of memory, "
-        + "and this machine has \(rounded(budget.gigabytes))",
+        + "and this machine has \(rounded(budget.gigabytes)) for this process",
       suggestion: "a part of the platform: --set scale.fraction="
         + DisplayNumber.significant(scenario.scale.fraction * budget.gigabytes / need / 4, digits: 1))
   }

@@ -32,7 +32,9 @@ public struct ScenarioFile: Sendable {
   /// - Parameter overrides: values to replace, each with the words that asked for it, for messages.
   /// - Throws: `FileError` where a file is missing, `InputError` with every finding about the scenario or its media.
   public init(path: String, overrides: [ScenarioOverride] = []) throws {
+    try OutputDirectory.recover(Self.path(of: ".", beside: path))
     var document = try JSONText(readingFile: path, limit: InputLimits.scenarioBytes)
+    try FormatVersion.scenario.check(document)
     for override in overrides { try document.set(path: override.path, to: override.value, origin: override.origin) }
     try self.init(path: path, document: document)
   }

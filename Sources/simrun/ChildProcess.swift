@@ -50,7 +50,12 @@ enum ChildProcess {
     guard status == 0 else { throw Failure(description: "no process: \(String(cString: strerror(status)))") }
     var output: [UInt8] = []
     var buffer = [UInt8](repeating: 0, count: 65_536)
+    var isStopped = false
     while true {
+      // A signal may have been sent to this process alone.
+      if Interruption.requested, !isStopped { isStopped = kill(child, SIGTERM) == 0 }
+      var pending = pollfd(fd: pipeEnds[0], events: Int16(POLLIN), revents: 0)
+      guard poll(&pending, 1, 100) > 0 else { continue }
       let count = read(pipeEnds[0], &buffer, buffer.count)
       if count > 0 {
         output += buffer[..<count]

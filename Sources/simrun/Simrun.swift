@@ -1,6 +1,6 @@
 import Arguments
 import Commands
-import Glibc
+@preconcurrency import Glibc
 import QuantCommands
 import Reporting
 import Studies
@@ -17,6 +17,7 @@ enum Simrun {
     summary: "A deterministic simulator of a video-streaming platform: what viewers see, what it costs, what breaks.",
     version: version.number,
     verbs: [
+      InitVerb.verb,
       RunVerb.verb, CompareVerb.verb, ExportVerb.verb, ReportVerb.verb, SweepVerbs.verb, VerifyVerb.verb,
       SwarmVerb.verb,
       FingerprintVerb.verb, ValidateVerb.verb, ExplainVerb.verb, MetricsVerb.verb,
@@ -39,7 +40,7 @@ enum Simrun {
       VerbAction(path: ["run"], run: RunVerb.run), VerbAction(path: ["compare"], run: CompareVerb.run),
       VerbAction(path: ["report"], run: ReportVerb.run), VerbAction(path: ["sweep", "plan"], run: SweepVerbs.plan),
       VerbAction(path: ["sweep", "collect"], run: SweepVerbs.collect),
-      VerbAction(path: ["export"], run: ExportVerb.run),
+      VerbAction(path: ["init"], run: InitVerb.run), VerbAction(path: ["export"], run: ExportVerb.run),
       VerbAction(path: ["verify"], run: VerifyVerb.run), VerbAction(path: ["swarm"], run: SwarmVerb.run),
       VerbAction(path: ["fingerprint"], run: FingerprintVerb.run),
       VerbAction(path: ["validate"], run: ValidateVerb.run), VerbAction(path: ["explain"], run: ExplainVerb.run),
@@ -95,7 +96,10 @@ enum Simrun {
 
   /// Writes out what was printed: data that got lost on a full disk is no success.
   private static func flushOutput() throws {
-    guard fflush(nil) != 0 else { return }
-    throw FileError(.write, path: "the standard output", reason: String(cString: strerror(errno)))
+    let isFlushed = fflush(stdout) == 0
+    // A write that failed earlier leaves nothing to flush, only the error flag.
+    if isFlushed, ferror(stdout) == 0 { return }
+    throw FileError(
+      .write, path: "the standard output", reason: isFlushed ? "a write failed" : String(cString: strerror(errno)))
   }
 }

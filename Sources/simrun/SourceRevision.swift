@@ -3,14 +3,20 @@ import TextFormats
 
 /// The revision of the checkout that this executable was built in, as far as it can be told.
 enum SourceRevision {
-  /// The commit at the head of the checkout around the executable, or `unknown` for an installed one.
-  static func ofThisExecutable() -> String {
+  /// The path of this executable without symbolic links; empty if it is unknown.
+  static var executablePath: String {
     var buffer = [UInt8](repeating: 0, count: 4_096)
     let length = readlink("/proc/self/exe", &buffer, buffer.count)
-    guard length > 0 else { return "unknown" }
-    var folder = String(decoding: buffer[..<length], as: UTF8.self)
+    return String(decoding: buffer.prefix(max(0, length)), as: UTF8.self)
+  }
+
+  /// The commit at the head of the checkout around the executable, or `unknown` for an installed one.
+  static func ofThisExecutable() -> String {
+    var folder = executablePath
     while let slash = folder.lastIndex(of: "/") {
       folder = String(folder[..<slash])
+      // An installed executable may lie in a virtual environment inside the user's own repository.
+      guard access("\(folder)/Sources/simrun", F_OK) == 0 else { continue }
       if let head = firstLine(of: "\(folder)/.git/HEAD") { return commit(head, git: "\(folder)/.git") }
     }
     return "unknown"

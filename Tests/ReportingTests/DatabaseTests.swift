@@ -69,4 +69,31 @@ import Testing
     try ResultsDatabase(newer).execute("PRAGMA user_version = 9")
     #expect(throws: FileError.self) { try ResultsDatabase(newer) }
   }
+
+  @Test(
+    "the database of another program is refused and left as it was",
+    arguments: [
+      "CREATE TABLE notes (x)", "CREATE TABLE notes (x); PRAGMA user_version = 1", "PRAGMA application_id = 7",
+      "CREATE TABLE run (x); CREATE TABLE parameter (x); CREATE TABLE metric (x); PRAGMA user_version = 1",
+    ])
+  func foreign(sql: String) throws {
+    let folder = try TemporaryFolder()
+    let path = "\(folder.path)/results.sqlite"
+    var connection: OpaquePointer?
+    #expect(sqlite3_open(path, &connection) == SQLITE_OK && sqlite3_exec(connection, sql, nil, nil, nil) == SQLITE_OK)
+    sqlite3_close(connection)
+    let before = try InputFile.bytes(path)
+    let refusal = FileError(.write, path: path, reason: "it is the database of another program")
+    #expect(throws: refusal) { try ResultsDatabase(path) }
+    #expect(try InputFile.bytes(path) == before)
+  }
+
+  @Test("a new database and one of an earlier release get the application ID")
+  func applicationID() throws {
+    let folder = try TemporaryFolder()
+    let path = "\(folder.path)/results.sqlite"
+    #expect(try texts(path, "PRAGMA application_id") == ["\(ResultsDatabase.applicationID)"])
+    try ResultsDatabase(path).execute("PRAGMA application_id = 0")
+    #expect(try texts(path, "PRAGMA application_id") == ["\(ResultsDatabase.applicationID)"])
+  }
 }

@@ -178,6 +178,7 @@ import Testing
     // In a process of its own: the flag would end whatever other tests simulate at that moment.
     await #expect(processExitsWith: .exitCode(3)) {
       Interruption.install()
+      Interruption.startPolling()
       precondition(!Interruption.requested)
       kill(getpid(), SIGTERM)
       for _ in 0..<1000 where !Interruption.requested { usleep(1000) }

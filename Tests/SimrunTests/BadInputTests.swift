@@ -108,8 +108,8 @@ struct BadInputTests {
     #expect(try Tool.call(smoke, "--until", "2min").errors.contains("the warm-up lasts 300 s"))
     #expect(try Tool.call(smoke, "--until", "3h").errors.contains("the scenario is over after 20 min"))
     #expect(try Tool.call("compare", smoke).status == 2)
-    let seeds = try Tool.call("compare", smoke, "--vary", "seed=1,2")
-    #expect(seeds.status == 2 && seeds.errors.contains("--replications"))
+    let counts = try Tool.call("compare", smoke, "--vary", "replications=1,2")
+    #expect(counts.status == 2 && counts.errors.contains("--replications"))
     #expect(try Tool.call("run", smoke, "--replications", "0").status == 2)
   }
 

@@ -6,7 +6,7 @@
 #   simrun sweep collect reports/disks
 #
 # The claim `simulations` holds the folder in which the sweep was planned: scenarios/ and reports/. The image is that of
-# `make image`. Lines whose results stand are left at once, so the same Job can be applied again after a failure.
+# `make image`. Lines whose results stand are left at once, so after a failure delete the Job and apply it again.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -16,7 +16,6 @@ spec:
   completions: LINES
   parallelism: 20
   backoffLimitPerIndex: 2
-  maxFailedIndexes: 10
   template:
     spec:
       restartPolicy: Never

@@ -111,7 +111,7 @@ extension Cluster {
     guard nodes[node].process == .running else { throw CommandError("node \(node) does not answer") }
   }
 
-  private func check(_ slot: Int) throws(CommandError) {
+  func check(_ slot: Int) throws(CommandError) {
     guard (0..<HashSlot.count).contains(slot) else { throw CommandError("Invalid or out of range slot") }
   }
 

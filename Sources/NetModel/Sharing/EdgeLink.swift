@@ -40,6 +40,8 @@ public struct EdgeLink: ~Copyable {
   public private(set) var capacity: BitRate
   /// Flows that are neither complete nor cancelled.
   public var activeFlows: Int { flows.activeCount }
+  /// Flows completed so far.
+  public private(set) var completedFlows = 0
   /// Sum of the sizes of all completed flows, in bytes.
   public var completedBytes: Int64 { flows.completedBytes }
   /// Whole bytes that cancelled flows had received, in sum.
@@ -162,6 +164,7 @@ public struct EdgeLink: ~Copyable {
     while earliest <= now || isStale {
       for index in 0..<classCount {
         guard let (flow, _) = flows.popDue(group: index, at: now) else { continue }
+        completedFlows += 1
         areSharesStale = true
         isStale = true
         return flow

@@ -29,6 +29,16 @@ extension [any PlatformPartition] {
       }
     }
   }
+
+  /// Delivers the messages of the partitions at some indices, and appends the indices of the receivers.
+  func exchange(from senders: [Int], receivers: inout [Int]) {
+    for sender in senders {
+      self[sender].takeOutbox { message in
+        self[Int(message.to.rawValue)].receive(message)
+        receivers.append(Int(message.to.rawValue))
+      }
+    }
+  }
 }
 
 /// The moments at which a partition looks at its totals: the end of each interval, and the end of the warm-up.

@@ -1,14 +1,16 @@
 package import Scenarios
-package import SimEngine
+public import SimEngine
 
 /// What the partitions of one run have seen, as they left it; Findings makes metrics and tables of it.
 public struct RunRecord: Sendable {
   package var scenario: Scenario
-  package let scale: PlatformScale
+  /// How much of the platform was simulated.
+  public let scale: PlatformScale
   package let catalog: Catalog
-  package let identity: RunIdentity
+  /// Seed and replication.
+  public let identity: RunIdentity
   /// Simulated time that was reached.
-  package let reached: SimTime
+  public let reached: SimTime
   package var sites: [SiteResults]
   /// Networks of others that carried viewers.
   package var providers: [SiteResults]

@@ -1,4 +1,5 @@
 internal import CPrefetch
+import Glibc
 import SimEngine
 
 /// Names a viewer in events: the slot may be reused, the generation tells whether it has been.
@@ -30,13 +31,19 @@ struct ViewerTable {
     let first: UnsafeMutablePointer<Viewer>
     let capacity: Int
 
-    init(capacity: Int) { (first, self.capacity) = (.allocate(capacity: capacity), capacity) }
+    /// The memory is mapped directly, so that an outgrown slab returns to the system instead of fragmenting the heap.
+    init(capacity: Int) {
+      let bytes = capacity * MemoryLayout<Viewer>.stride
+      guard let block = mmap(nil, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0),
+        block != MAP_FAILED
+      else { preconditionFailure("out of memory: \(bytes) bytes") }
+      (first, self.capacity) = (block.bindMemory(to: Viewer.self, capacity: capacity), capacity)
+    }
 
-    deinit { first.deallocate() }
+    deinit { munmap(first, capacity * MemoryLayout<Viewer>.stride) }
   }
 
-  // Memory that nobody has touched costs nothing; a table that grows leaves gaps behind.
-  private var records = Records(capacity: 16_384)
+  private var records = Records(capacity: 64)
   private var slots: UnsafeMutablePointer<Viewer>
   private var generations: [UInt32] = []
   private var used = 0

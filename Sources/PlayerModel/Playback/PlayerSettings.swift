@@ -83,6 +83,8 @@ public struct PlayerSettings: Sendable, Equatable {
   public var watchedLevel = SimDuration.seconds(10)
   /// How the player keeps its place in a live stream; `nil` for a title on demand.
   public internal(set) var live: LiveSettings?
+  /// An upper bound on `bufferCapacity`, set by the deprecated `liveLatency`.
+  var capacityLimit = SimDuration(nanoseconds: .max)
 
   /// BOLA with a 25 s buffer, playing as soon as a segment is there.
   public init() {}
@@ -91,7 +93,7 @@ public struct PlayerSettings: Sendable, Equatable {
   ///
   /// A low-latency player cannot buffer what does not exist yet, which is what caps its rule.
   public func usableCapacity(segmentDuration: SimDuration) -> SimDuration {
-    max(segmentDuration * 2, min(bufferCapacity, live?.target ?? bufferCapacity))
+    max(segmentDuration * 2, min(bufferCapacity, live?.target ?? capacityLimit))
   }
 
   /// The settings that keep a player at its place.
@@ -105,7 +107,8 @@ public struct PlayerSettings: Sendable, Equatable {
   @inline(__always)
   public func bufferTarget(quality: Int, title: TitleView) -> SimDuration {
     // On a live stream the buffer is short because there is no more. Whoever has fallen behind may fill it.
-    let usual = max(title.segmentDuration * 2, bufferCapacity) + (takesAnyRoom ? title.segmentDuration : .zero)
+    let capacity = min(bufferCapacity, capacityLimit)
+    let usual = max(title.segmentDuration * 2, capacity) + (takesAnyRoom ? title.segmentDuration : .zero)
     let target: SimDuration
     switch bufferGrowth {
     case .none: return usual

@@ -92,7 +92,7 @@ extension Reshaping: OnnxOperator {
     try reader.append(node, Reshaping(target: target.map { $0 ?? -1 }, allowsZero: true), inputs: [input])
   }
 
-  private static func squeezed(_ x: [Int], _ axes: [Int]) throws(ShapeMismatch) -> [Int] {
+  static func squeezed(_ x: [Int], _ axes: [Int]) throws(ShapeMismatch) -> [Int] {
     var removed: [Int] = []
     for axis in axes { removed.append(try Shapes.axis(axis, of: x.count)) }
     if axes.isEmpty { removed = x.indices.filter { x[$0] == 1 } }
@@ -102,7 +102,7 @@ extension Reshaping: OnnxOperator {
     return x.indices.filter { !removed.contains($0) }.map { x[$0] }
   }
 
-  private static func unsqueezed(_ x: [Int], _ axes: [Int]) throws(ShapeMismatch) -> [Int] {
+  static func unsqueezed(_ x: [Int], _ axes: [Int]) throws(ShapeMismatch) -> [Int] {
     var places: [Int] = []
     for axis in axes { places.append(try Shapes.axis(axis, of: x.count + axes.count)) }
     guard Set(places).count == places.count else { throw ShapeMismatch("axes \(axes) are not distinct") }

@@ -19,20 +19,20 @@ struct Dequantizing: Operator {
 }
 
 /// Scales and zero points that a model carries in itself.
-struct StoredQuantization: Sendable, Hashable {
+public struct StoredQuantization: Sendable, Hashable {
   /// One scale, or one for each index of the axis.
-  var scales: [Float]
+  public var scales: [Float]
   /// As many zero points as scales.
-  var zeroPoints: [Int32]
+  public var zeroPoints: [Int32]
   /// The axis of the scales when there are several.
-  var axis: Int
+  public var axis: Int
   /// Smallest integer of the type.
-  var minimum: Int32
+  public var minimum: Int32
   /// Largest integer of the type.
-  var maximum: Int32
+  public var maximum: Int32
 
   /// Scales and zero points of an integer type.
-  init(scales: [Float], zeroPoints: [Int32], axis: Int, minimum: Int32, maximum: Int32) {
+  public init(scales: [Float], zeroPoints: [Int32], axis: Int, minimum: Int32, maximum: Int32) {
     self.scales = scales
     self.zeroPoints = zeroPoints
     self.axis = axis

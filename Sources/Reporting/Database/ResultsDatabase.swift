@@ -17,6 +17,8 @@ public final class ResultsDatabase {
 
   /// Version of the tables, kept in `user_version`.
   static let schemaVersion: Int64 = 2
+  /// Marks the file as simrun's, in `application_id`: "SIMR" in ASCII.
+  static let applicationID: Int64 = 0x5349_4D52
 
   /// Opens a database, or makes it.
   /// - Throws: `FileError` when the file cannot be opened, is no database, or was written by a newer version.
@@ -58,20 +60,29 @@ public final class ResultsDatabase {
   private func prepareTables() throws(FileError) {
     try execute("BEGIN IMMEDIATE")
     let version = try ResultsStatement(self, "PRAGMA user_version").firstInteger() ?? 0
+    let application = try ResultsStatement(self, "PRAGMA application_id").firstInteger() ?? 0
+    let isOwn = application == 0 ? try isEmptyOrUnmarked(version: version) : application == Self.applicationID
+    guard isOwn else {
+      try execute("ROLLBACK")
+      throw FileError(.write, path: path, reason: "it is the database of another program")
+    }
     guard version <= Self.schemaVersion else {
       try execute("ROLLBACK")
       throw FileError(.write, path: path, reason: "it was written by a newer version (tables of version \(version))")
     }
-    // SQLite leaves the version number to each application.
-    let tables = try ResultsStatement(self, "SELECT name FROM sqlite_master WHERE type = 'table'").firstTexts()
-    guard version < 1 || ["run", "parameter", "metric"].allSatisfy(tables.contains) else {
-      try execute("ROLLBACK")
-      throw FileError(.write, path: path, reason: "it is the database of another program")
-    }
+    if application == 0 { try execute("PRAGMA application_id = \(Self.applicationID)") }
     if version < 1 { for statement in Self.schema { try execute(statement) } }
     if version < 2 { for statement in Self.requestSchema { try execute(statement) } }
     if version < Self.schemaVersion { try execute("PRAGMA user_version = \(Self.schemaVersion)") }
     try execute("COMMIT")
+  }
+
+  /// Whether the database is new, or was written by a release that set no `application_id`.
+  private func isEmptyOrUnmarked(version: Int64) throws(FileError) -> Bool {
+    let names = try ResultsStatement(self, "SELECT name FROM sqlite_master").firstTexts()
+    if version == 0 { return names.isEmpty }
+    let columns = try ResultsStatement(self, "SELECT name FROM pragma_table_info('run')").firstTexts()
+    return ["parameter", "metric"].allSatisfy(names.contains) && columns.contains("scenario_sha256")
   }
 
   private static let schema = [

@@ -15,6 +15,7 @@ public final class AtomicFile {
   /// The path under which the file will appear.
   public let path: String
   let temporaryPath: String
+  private let cleanupSlot: Int?
   private var descriptor: Int32
   private var buffer: [UInt8] = []
   private static let bufferSize = 1 << 18
@@ -35,6 +36,7 @@ public final class AtomicFile {
       if opened >= 0 {
         descriptor = opened
         temporaryPath = candidate
+        cleanupSlot = TemporaryPaths.add(candidate)
         break
       }
       guard errno == EEXIST, number < 1000 else {
@@ -45,7 +47,10 @@ public final class AtomicFile {
     buffer.reserveCapacity(Self.bufferSize)
   }
 
-  deinit { discard() }
+  deinit {
+    discard()
+    TemporaryPaths.forget(cleanupSlot)
+  }
 
   /// Appends bytes.
   /// - Throws: `FileError` when the disk is full or fails; the file is then discarded.

@@ -3,6 +3,7 @@ package struct FigureTable: Sendable {
   /// The figures, in the order in which they were first met.
   package private(set) var figures: [ResultFolder.Figure] = []
   private var places: [ResultFolder.Key: Int] = [:]
+  private var entitiesByMetric: [[String]: [String]] = [:]
 
   package init() {}
 
@@ -11,6 +12,7 @@ package struct FigureTable: Sendable {
     let place = places[key] ?? figures.count
     if place == figures.count {
       places[key] = place
+      entitiesByMetric[[key.component, key.metric], default: []].append(key.entity)
       figures.append(ResultFolder.Figure(key: key, unit: unit, values: []))
     }
     figures[place].extend(to: run + 1)
@@ -23,6 +25,9 @@ package struct FigureTable: Sendable {
   }
 
   package subscript(key: ResultFolder.Key) -> ResultFolder.Figure? { places[key].map { figures[$0] } }
+
+  /// The entities that have a metric, in the order in which they were first met.
+  package func entities(component: String, metric: String) -> [String] { entitiesByMetric[[component, metric]] ?? [] }
 }
 
 extension ResultFolder.Figure {

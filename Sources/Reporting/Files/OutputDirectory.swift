@@ -11,10 +11,9 @@ public final class OutputDirectory {
   public let path: String
   private let descriptor: Int32
   static let lockName = ".lock"
-  /// Where `replace` gathers its files.
-  private static let stageName = ".new\(AtomicFile.temporarySuffix)"
+  private let cleanupSlot: Int?
 
-  /// Makes the folder with its parents, locks it, and removes temporary files that a killed run left behind.
+  /// Makes the folder with its parents, locks it, and finishes or removes what a killed run left behind.
   /// - Throws: `FileError` when the folder cannot be made or written, or when another run holds it.
   public init(_ path: String) throws(FileError) {
     var trimmed = path[...]
@@ -23,10 +22,13 @@ public final class OutputDirectory {
     try Self.make(folder)
     descriptor = try Self.lock(folder)
     self.path = folder
+    cleanupSlot = TemporaryPaths.add("\(folder)/\(Self.lockName)")
     removeLeftovers()
+    try applyReplacement()
   }
 
   deinit {
+    TemporaryPaths.forget(cleanupSlot)
     unlink("\(path)/\(Self.lockName)")
     close(descriptor)
   }
@@ -51,54 +53,15 @@ public final class OutputDirectory {
   /// Whether the folder holds a file of this name.
   public func contains(_ name: String) -> Bool { access(path(of: name), F_OK) == 0 }
 
-  /// Puts new files in the place of old ones: all of them or, where one cannot be written, none.
-  ///
-  /// `write` leaves them in a hidden folder inside this one. Only when it is through do they move to their places.
-  ///
-  /// - Parameters:
-  ///   - outdated: what goes with the old files, if no new file has its name.
-  ///   - last: the file that describes the others: the first to go and the last to come.
-  /// - Throws: what `write` throws, and `FileError`.
-  public func replace<Result>(
-    _ outdated: [String], last: String, _ write: (OutputDirectory) throws -> Result
-  ) throws -> Result {
-    let stage = path(of: Self.stageName)
-    Self.remove(stage)
-    defer { Self.remove(stage) }
-    do {
-      let directory = try OutputDirectory(stage)
-      let result = try write(directory)
-      try remove(last)
-      for name in outdated { try remove(name) }
-      for name in directory.files(in: ".") where name != last {
-        guard Self.isFolder(directory.path(of: name)) else {
-          try move(name, from: directory)
-          continue
-        }
-        try makeFolder(name)
-        for inner in directory.files(in: name) { try move("\(name)/\(inner)", from: directory) }
-      }
-      AtomicFile.synchronise(folderOf: path(of: last))
-      if directory.contains(last) { try move(last, from: directory) }
-      AtomicFile.synchronise(folderOf: path(of: last))
-      return result
-    } catch let error as FileError where error.path.hasPrefix(stage) {
-      // Nobody knows the hidden folder.
-      throw FileError(error.operation, path: path + error.path.dropFirst(stage.count), reason: error.reason)
-    }
-  }
-
-  private func move(_ name: String, from other: OutputDirectory) throws(FileError) {
-    guard rename(other.path(of: name), path(of: name)) != 0 else { return }
-    throw FileError(.write, path: path(of: name), reason: String(cString: strerror(errno)))
-  }
-
   /// Makes a folder inside the folder, where it is missing.
   public func makeFolder(_ name: String) throws(FileError) { try Self.make(path(of: name)) }
 
   /// Names of the files in a folder inside the folder, in alphabetical order; hidden files are left out.
-  public func files(in name: String) -> [String] {
-    guard let listing = opendir(path(of: name)) else { return [] }
+  public func files(in name: String) -> [String] { Self.files(at: path(of: name)) }
+
+  /// The same for any folder.
+  package static func files(at path: String) -> [String] {
+    guard let listing = opendir(path) else { return [] }
     defer { closedir(listing) }
     var names: [String] = []
     while let entry = readdir(listing) {
@@ -111,7 +74,7 @@ public final class OutputDirectory {
   }
 
   /// Makes a folder and its parents.
-  static func make(_ path: String) throws(FileError) {
+  package static func make(_ path: String) throws(FileError) {
     var prefix = path.hasPrefix("/") ? "/" : ""
     for part in path.split(separator: "/") {
       prefix += prefix.isEmpty || prefix.hasSuffix("/") ? "\(part)" : "/\(part)"
@@ -173,7 +136,7 @@ public final class OutputDirectory {
   }
 
   /// Removes a file, or a folder with all that is in it, as far as that is possible.
-  private static func remove(_ path: String) {
+  static func remove(_ path: String) {
     if unlink(path) == 0 { return }
     guard let listing = opendir(path) else { return }
     while let entry = readdir(listing) {
@@ -186,7 +149,8 @@ public final class OutputDirectory {
     rmdir(path)
   }
 
-  private static func isFolder(_ path: String) -> Bool {
+  /// Whether a path leads to a folder.
+  package static func isFolder(_ path: String) -> Bool {
     var status = stat()
     return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR
   }

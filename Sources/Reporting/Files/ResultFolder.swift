@@ -71,6 +71,8 @@ public struct ResultFolder: Sendable {
   public init(_ path: String, title: String? = nil) throws {
     self.path = path
     self.title = title ?? path
+    try OutputDirectory.recover(path)
+    manifest = try RunManifest.read(in: path)?.root.value
     var runs = RunList()
     let keyColumns = ["configuration", "replication", "component", "entity", "metric", "unit"]
 
@@ -107,8 +109,6 @@ public struct ResultFolder: Sendable {
     self.figures = figures
     self.series = series
     self.seriesIndex = seriesIndex
-    manifest =
-      Self.exists("\(path)/run.json") ? try JSONText(readingFile: "\(path)/run.json").root.value : nil
   }
 
   /// The runs of several folders together, so that they can be drawn over each other; everything else is the first's.
@@ -152,9 +152,8 @@ public struct ResultFolder: Sendable {
 
   /// The configurations, in the order of the files.
   public var configurations: [String] {
-    var names: [String] = []
-    for run in runs where !names.contains(run.configuration) { names.append(run.configuration) }
-    return names
+    var seen: Set<String> = []
+    return runs.map(\.configuration).filter { seen.insert($0).inserted }
   }
 
   /// Indices of the runs of a configuration.

@@ -134,6 +134,7 @@ public struct RunManifest: Sendable {
   /// The text of `run.json`.
   public var text: String {
     let json: JSONValue = [
+      FormatVersion.key: .integer(FormatVersion.runManifest.current),
       "tool_version": .text(toolVersion), "git_revision": .text(gitRevision),
       "argv": .array(arguments.map { .text($0) }), "scenario_name": .text(scenarioName),
       // Seeds and counts beyond 2^63 do not fit JSON's integers; text keeps them exact.

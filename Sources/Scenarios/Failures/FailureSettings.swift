@@ -5,6 +5,8 @@ public import TextFormats
 public struct FailureSettings: SettingsVariant, Equatable {
   /// Its kind, with its settings.
   package var kind: any FailureKind
+  /// What the deprecated properties were set to, including values that the present kind has no use for.
+  var assigned: FlatFailure?
 
   /// A failure of a kind.
   package init(_ kind: some FailureKind) { self.kind = kind }

@@ -30,7 +30,7 @@ public enum ReplicationPool {
   }
 
   /// The processors that this process may use.
-  public static var processors: Int { max(1, Int(sysconf(Int32(_SC_NPROCESSORS_ONLN)))) }
+  public static var processors: Int { ProcessLimits.current.processors }
 }
 
 extension Array {

@@ -11,7 +11,9 @@ final class WindowCrew: @unchecked Sendable {
   private var threads: [pthread_t] = []
   /// Written before a window is opened, and not again before each of its partitions is done.
   private var limit = SimTime.zero
-  /// Number of the window in the high bits, the next partition to claim in the low ones: a claim made late, for a
+  /// Indices of the partitions that the window runs; written with `limit`.
+  private var active = UnsafeBufferPointer<Int>(start: nil, count: 0)
+  /// Number of the window in the high bits, the unclaimed partitions in the low ones: a claim made late, for a
   /// window that is over, cannot take a partition of the next.
   private let claims: Atomic<UInt64>
   private let done = Atomic<Int>(0)
@@ -23,7 +25,7 @@ final class WindowCrew: @unchecked Sendable {
     precondition(partitions.count < 1 << Int(Self.partitionBits), "a crew shares at most 2^24 partitions")
     self.partitions = partitions
     // Nothing can be claimed before the first window.
-    claims = Atomic<UInt64>(UInt64(partitions.count))
+    claims = Atomic<UInt64>(0)
     for _ in 0..<helpers {
       var thread = pthread_t()
       let crew = Unmanaged.passRetained(self)
@@ -42,21 +44,17 @@ final class WindowCrew: @unchecked Sendable {
     }
   }
 
-  /// Runs one window on all threads and returns when every partition has reached `limit`.
-  func run(before limit: SimTime) {
-    var active = 0
-    for partition in partitions where partition.nextEventTime < limit { active += 1 }
-    if active < 2 {
-      for partition in partitions where partition.nextEventTime < limit { partition.run(before: limit) }
-      return
+  /// Runs one window on all threads and returns when the given partitions have reached `limit`.
+  func run(_ indices: [Int], before limit: SimTime) {
+    indices.withUnsafeBufferPointer { indices in
+      (active, self.limit) = (indices, limit)
+      done.store(0, ordering: .relaxed)
+      let window = (claims.load(ordering: .relaxed) >> Self.partitionBits) + 1
+      claims.store(window << Self.partitionBits | UInt64(indices.count), ordering: .releasing)
+      while claimPartition() {}
+      var patience = Patience()
+      while done.load(ordering: .acquiring) < indices.count { patience.wait() }
     }
-    self.limit = limit
-    done.store(0, ordering: .relaxed)
-    let window = (claims.load(ordering: .relaxed) >> Self.partitionBits) + 1
-    claims.store(window << Self.partitionBits, ordering: .releasing)
-    while claimPartition() {}
-    var patience = Patience()
-    while done.load(ordering: .acquiring) < partitions.count { patience.wait() }
   }
 
   /// Ends the helper threads; the crew runs no window after this.
@@ -76,11 +74,11 @@ final class WindowCrew: @unchecked Sendable {
   /// Takes one partition of the open window and runs it; answers whether there was one.
   private func claimPartition() -> Bool {
     let claim = claims.load(ordering: .acquiring)
-    let next = Int(claim & (1 << Self.partitionBits - 1))
-    guard next < partitions.count else { return false }
-    guard claims.compareExchange(expected: claim, desired: claim + 1, ordering: .acquiringAndReleasing).exchanged
+    let unclaimed = Int(claim & (1 << Self.partitionBits - 1))
+    guard unclaimed > 0 else { return false }
+    guard claims.compareExchange(expected: claim, desired: claim - 1, ordering: .acquiringAndReleasing).exchanged
     else { return true }
-    partitions[next].run(before: limit)
+    partitions[active[active.count - unclaimed]].run(before: limit)
     done.wrappingAdd(1, ordering: .releasing)
     return true
   }

@@ -50,24 +50,48 @@ public struct WindowedExecution {
   ///   - keepsGoing: asked at each border with the time reached; `false` stops the run there.
   /// - Returns: the time reached: `end`, or the border at which the run was stopped.
   public func run(until end: SimTime, exchange: () -> Void, keepsGoing: (SimTime) -> Bool) -> SimTime {
+    run(
+      until: end,
+      exchanging: { _, receivers in
+        exchange()
+        receivers += partitions.indices
+      }, keepsGoing: keepsGoing)
+  }
+
+  /// The same at a cost per window that depends on the partitions with events or messages, not on all of them.
+  ///
+  /// - Parameter exchange: moves the messages of the given senders, and appends the index of every receiver.
+  package func run(
+    until end: SimTime, exchanging exchange: (_ senders: [Int], _ receivers: inout [Int]) -> Void,
+    keepsGoing: (SimTime) -> Bool
+  ) -> SimTime {
     let threads = min(jobs, partitions.count)
     let crew = threads > 1 ? WindowCrew(partitions: partitions, helpers: threads - 1) : nil
     defer { crew?.dismiss() }
-    var next = [SimTime](repeating: .zero, count: partitions.count)
+    var next = NextEventTimes(count: partitions.count)
+    var (active, changed) = ([Int](), Array(partitions.indices))
+    var isFirstWindow = true
     while true {
-      var start = SimTime.distantFuture
-      for (index, partition) in partitions.enumerated() {
-        next[index] = partition.nextEventTime
-        start = min(start, next[index])
-      }
+      for index in changed { next.set(partitions[index].nextEventTime, for: index) }
+      changed.removeAll(keepingCapacity: true)
+      let start = next.earliest
       if start >= end { return end }
       let limit = end - start <= lookahead ? end : start + lookahead
-      if let crew {
-        crew.run(before: limit)
+      active.removeAll(keepingCapacity: true)
+      next.appendPartitions(before: limit, to: &active)
+      if let crew, active.count > 1 {
+        crew.run(active, before: limit)
       } else {
-        for (index, partition) in partitions.enumerated() where next[index] < limit { partition.run(before: limit) }
+        for index in active { partitions[index].run(before: limit) }
       }
-      exchange()
+      // Any partition may hold messages from before this call.
+      exchange(isFirstWindow ? Array(partitions.indices) : active, &changed)
+      isFirstWindow = false
+      if changed.count < partitions.count {
+        changed += active
+      } else {
+        changed.replaceSubrange(changed.indices, with: partitions.indices)
+      }
       if !keepsGoing(limit) { return limit }
     }
   }

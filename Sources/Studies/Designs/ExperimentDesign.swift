@@ -37,10 +37,12 @@ public enum ExperimentDesign: Sendable, Equatable {
         throw InputError(
           Self.place(variation), "'\(variation.path)' is varied already", suggestion: "all values in one list")
       }
-      if let value = variation.values.indices.first(where: { variation.values[..<$0].contains(variation.values[$0]) }) {
+      var seen: Set<String> = []
+      if let value = variation.values.indices.first(where: { !seen.insert(variation.values[$0]).inserted }) {
         throw InputError(Self.place(variation), "the value '\(variation.values[value])' is there twice")
       }
     }
+    try checkSize(of: variations, replications: 1)
     if case .latinHypercube(let points, let seed) = self { return try hypercube(variations, points, seed) }
     for variation in variations {
       if try Self.range(of: variation) != nil {

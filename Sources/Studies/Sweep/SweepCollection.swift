@@ -42,7 +42,7 @@ public struct SweepCollection {
     var finished: [(line: Int, folder: String, manifest: JSONValue)] = []
     var missing: [Int] = []
     for (index, line) in design.lines.enumerated() {
-      if let folder = SweepDesign.value(of: "out", in: line), let manifest = SweepDesign.manifest(folder),
+      if let folder = SweepDesign.value(of: "out", in: line), let manifest = try SweepDesign.manifest(folder),
         SweepDesign.isResult(manifest, of: line)
       {
         finished.append((index + 1, folder, manifest))
@@ -53,7 +53,9 @@ public struct SweepCollection {
     guard let first = finished.first else {
       return Outcome(missing: missing, finished: 0, results: nil, unpaired: 0)
     }
-    for key in ["tool_version", "git_revision", "seed_scheme", "seed"] {
+    let variesSeed = SweepDesign.value(of: "configuration", in: design.lines[0])?.split(separator: " ")
+      .contains { $0.hasPrefix("seed=") }
+    for key in ["tool_version", "git_revision", "seed_scheme"] + (variesSeed == true ? [] : ["seed"]) {
       if let other = finished.first(where: { $0.manifest[key] != first.manifest[key] }) {
         throw Mismatch(
           description: "the runs do not belong together: \(key) is \(first.manifest[key]?.plainText ?? "?") in line "
@@ -114,17 +116,15 @@ public struct SweepCollection {
   /// Compares the configurations over the replications that all of them have.
   private func compare(_ directory: OutputDirectory, baseline: String?) throws -> (ComparisonResults?, unpaired: Int) {
     let folder = try ResultFolder(directory.path)
-    var planned: [String] = []
-    for line in design.lines {
-      let name = SweepDesign.value(of: "configuration", in: line) ?? ResultFiles.baseName
-      if !planned.contains(name) { planned.append(name) }
-    }
+    var seen: Set<String> = []
+    let planned = design.lines.map { SweepDesign.value(of: "configuration", in: $0) ?? ResultFiles.baseName }
+      .filter { seen.insert($0).inserted }
     guard planned.count > 1, folder.configurations.count == planned.count else { return (nil, 0) }
-    let common = folder.runs.map(\.replication).filter { number in
-      planned.allSatisfy { name in folder.runs.contains { $0.configuration == name && $0.replication == number } }
+    let places = Dictionary(
+      folder.runs.enumerated().map { ([$1.configuration, $1.replication], $0) }, uniquingKeysWith: min)
+    var numbers = folder.runs.filter { $0.configuration == planned[0] }.map(\.replication).filter { number in
+      planned.allSatisfy { places[[$0, number]] != nil }
     }
-    var numbers: [String] = []
-    for number in common where !numbers.contains(number) { numbers.append(number) }
     numbers.sort { (Int($0) ?? 0) < (Int($1) ?? 0) }
     guard !numbers.isEmpty else { return (nil, 0) }
     var place = 0
@@ -143,7 +143,7 @@ public struct SweepCollection {
       ResultFiles.Configuration(
         name: name,
         replications: numbers.map { number in
-          let run = folder.runs.firstIndex { $0.configuration == name && $0.replication == number }
+          let run = places[[name, number]]
           return Replication(
             number: UInt64(number) ?? 0, digest: 0, events: 0, isComplete: true, reached: .zero,
             summary: folder.summary.map { figure in

@@ -11,6 +11,10 @@ import TextFormats
 public struct SweepDesign: Sendable {
   /// Name of the design in a sweep's folder.
   public static let fileName = "design.txt"
+  /// The option of `simrun run` that states the format version.
+  ///
+  /// Every line has it, because a header would break scripts that count the lines.
+  package static let versionOption = "design-version"
 
   /// The folder of the sweep.
   public let folder: String
@@ -43,6 +47,7 @@ public struct SweepDesign: Sendable {
           scenario + combination.flatMap { ["--set", "\($0.path)=\($0.value)"] } + [
             "--replication", "\(replication)", "--configuration", name.isEmpty ? ResultFiles.baseName : name, "--out",
             "\(self.folder)/runs/\(number)", "--jobs", "\(jobs)", "--no-html", "--quiet",
+            "--\(Self.versionOption)", "\(FormatVersion.sweepDesign.current)",
           ])
       }
     }
@@ -60,6 +65,9 @@ public struct SweepDesign: Sendable {
       guard let arguments = ArgumentLine.arguments(String(decoding: line, as: UTF8.self)) else {
         throw InputError(
           InputPlace(source: path, line: input.lineNumber), "this is no argument list: a quote is not closed")
+      }
+      if let version = Self.value(of: Self.versionOption, in: arguments) {
+        try FormatVersion.sweepDesign.check(Int64(version), at: InputPlace(source: path, line: input.lineNumber))
       }
       if !arguments.isEmpty { lines.append(arguments) }
     }
@@ -86,15 +94,17 @@ public struct SweepDesign: Sendable {
   ///
   /// - Parameter line: the arguments of the line, as run.json has them after `run`.
   public static func stands(_ line: [String], of file: ScenarioFile) -> Bool {
-    guard let folder = value(of: "out", in: line), let manifest = manifest(folder), isResult(manifest, of: line),
+    guard let folder = value(of: "out", in: line), let manifest = try? manifest(folder), isResult(manifest, of: line),
       manifest["machine"]?["program"]?.plainText == ProcessMeasure.program(), case .array(let runs) = manifest["runs"]
     else { return false }
     return runs.allSatisfy { $0["input_sha256"] == .text(file.inputSHA256) }
   }
 
   /// run.json of a folder; `nil` if there is none that can be read.
-  static func manifest(_ folder: String) -> JSONValue? {
-    try? JSONText(readingFile: "\(folder)/\(ResultFiles.manifestName)").root.value
+  /// - Throws: `InputError` if it has a newer format.
+  static func manifest(_ folder: String) throws -> JSONValue? {
+    try? OutputDirectory.recover(folder)
+    return try RunManifest.readIfIntact(in: folder)?.root.value
   }
 
   /// Whether run.json tells of a complete run of a line.

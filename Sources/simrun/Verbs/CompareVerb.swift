@@ -69,6 +69,10 @@ enum CompareVerb {
     _ invocation: Invocation
   ) throws -> ComparisonResults? {
     try study.check()
+    let shown = try metrics(invocation) ?? []
+    let rank = try rank(invocation)
+    let asked = shown.map { ("metric", $0) } + (rank.map { [("rank-by", $0)] } ?? [])
+    Interruption.startPolling()
     let output = try OutputDirectory(directory)
     let isQuiet = invocation.flag("quiet")
     let total = study.configurations.count * study.replications
@@ -76,8 +80,17 @@ enum CompareVerb {
     let results: ComparisonResults
     do {
       results = try study.run(
-        in: output, arguments: Array(CommandLine.arguments.dropFirst()), version: Simrun.version
-      ) { progress.finished($0) }
+        in: output, arguments: Array(CommandLine.arguments.dropFirst()), version: Simrun.version,
+        finished: { progress.finished($0) },
+        writePage: { results, folder in
+          // With a wrong metric the tables are kept, so that the corrected command reuses the runs.
+          guard !invocation.flag("no-html"), asked.allSatisfy({ results.contains($0.1) }) else { return }
+          try CompareReport(
+            results, choices: RankedChoices(results, metrics: shown, rankedBy: rank), name: file.scenario.name,
+            scenario: Scenario.settings.resolved(file.scenario), folder: ResultFolder(folder.path, title: output.path),
+            metrics: shown.isEmpty ? results.firstMetrics : shown
+          ).write(to: folder)
+        })
     } catch is Interrupted {
       progress.end()
       complain("simrun: interrupted; nothing was written")
@@ -85,24 +98,14 @@ enum CompareVerb {
     }
     progress.end()
 
-    let shown = try metrics(invocation) ?? []
-    let rank = try rank(invocation)
-    for (option, metric) in shown.map({ ("metric", $0) }) + (rank.map { [("rank-by", $0)] } ?? [])
-    where !results.contains(metric) {
+    for (option, metric) in asked where !results.contains(metric) {
       throw invocation.error(option, "this scenario has no \(metric.fullName)")
     }
-    let choices = RankedChoices(results, metrics: shown, rankedBy: rank)
     let metrics = shown.isEmpty ? results.firstMetrics : shown
-    if !invocation.flag("no-html") {
-      try CompareReport(
-        results, choices: choices, name: file.scenario.name, scenario: Scenario.settings.resolved(file.scenario),
-        folder: ResultFolder(output.path), metrics: metrics
-      ).write(to: output)
-    }
     if let format {
       print(results.table(metrics: metrics).text(format), terminator: "")
     } else if !isQuiet {
-      print("\(file.scenario.name): \(choices.text)", terminator: "")
+      print("\(file.scenario.name): \(RankedChoices(results, metrics: shown, rankedBy: rank).text)", terminator: "")
       for note in results.notes { print(note) }
       print("results: \(output.path)")
     }
@@ -132,7 +135,11 @@ enum CompareVerb {
 
   private static func study(of file: ScenarioFile, _ invocation: Invocation) throws -> CompareStudy {
     let variations = try variations(invocation)
-    for key in ["seed", "replications"] where variations.contains(where: { $0.path == key }) {
+    try ExperimentDesign.grid.checkSize(of: variations, replications: try ScenarioOptions.replications(invocation))
+    if variations.contains(where: { $0.path == "seed" }) {
+      complain("simrun: warning: differences between seeds are noise; --replications N averages over it")
+    }
+    if let key = variations.map(\.path).first(where: { $0 == "replications" }) {
       throw invocation.error(
         "vary", "'\(key)' is no configuration of a platform",
         suggestion: "--replications N has as many evenings for each")

@@ -2,6 +2,7 @@ import Arguments
 import Commands
 import Glibc
 import Reporting
+import SimEngine
 import Studies
 import TextFormats
 
@@ -62,12 +63,13 @@ enum DoctorVerb {
   }
 
   private static func machine() -> [Finding] {
-    let processors = Int(sysconf(Int32(_SC_NPROCESSORS_ONLN)))
+    let processors = ReplicationPool.processors
     let gigabytes = MemoryBudget.machine.gigabytes
     var findings = [
       Finding(
         name: "machine", status: .ok,
-        detail: "\(processors) processors, \(DisplayNumber.significant(gigabytes, digits: 3)) GB of memory"),
+        detail: "\(processors) processor\(processors == 1 ? "" : "s"), "
+          + "\(DisplayNumber.significant(gigabytes, digits: 3)) GB of memory"),
       Finding(
         name: "terminal", status: .ok,
         detail: isatty(STDERR_FILENO) == 1 ? "progress is shown" : "no terminal: no progress is shown"),

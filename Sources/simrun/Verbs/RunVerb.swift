@@ -55,6 +55,7 @@ enum RunVerb {
       .choice(
         "queue", QueueBacking.allCases.map(\.rawValue), standard: QueueBacking.radix.rawValue,
         "Backing of the event queues; never changes a result."),
+      .value(SweepDesign.versionOption, "N", "Format version of a line of a design; sweep plan writes it."),
       .flag("profile-events", "Print events and processor time by kind of event at the end."),
       .flag("sqlite", "Append the run to results.sqlite in the folder as well; earlier runs stay."),
       .flag("no-html", "No report.html and no charts."),
@@ -77,6 +78,9 @@ enum RunVerb {
     ])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
+    if let version = invocation.text(SweepDesign.versionOption) {
+      try FormatVersion.sweepDesign.check(Int64(version), at: InputPlace(source: "--\(SweepDesign.versionOption)"))
+    }
     if let design = invocation.text("from") { return try runLine(of: design, invocation) }
     guard invocation.operand("SCENARIO") != nil else {
       throw invocation.error("SCENARIO is missing", suggestion: "simrun run scenarios/peak.json")
@@ -113,16 +117,19 @@ enum RunVerb {
       return .success
     }
     if let path = invocation.text("find") {
+      Interruption.startPolling()
       return try FindOptions.run(path, in: file, invocation, arguments: arguments)
     }
     for name in ["between", "so-that"] where invocation.isGiven(name) {
       throw invocation.error(name, "it belongs to --find", suggestion: "--find cdn.edge.disk")
     }
     if !file.scenario.vary.isEmpty, !invocation.isGiven("configuration"), !invocation.isGiven("replication") {
+      let variations = file.scenario.vary.map { (path: $0.path, values: $0.values) }
+      let replications = try ScenarioOptions.replications(invocation, file)
+      try ExperimentDesign.grid.checkSize(of: variations, replications: replications)
       let study = CompareStudy(
-        configurations: try CompareStudy.configurations(
-          of: file, varying: file.scenario.vary.map { (path: $0.path, values: $0.values) }),
-        replications: try ScenarioOptions.replications(invocation, file), jobs: try ScenarioOptions.jobs(invocation))
+        configurations: try CompareStudy.configurations(of: file, varying: variations), replications: replications,
+        jobs: try ScenarioOptions.jobs(invocation))
       let results = try CompareVerb.compare(
         study, of: file, into: invocation.text("out") ?? "reports/\(file.scenario.name)", invocation)
       return results == nil ? .interrupted : .success
@@ -154,6 +161,7 @@ enum RunVerb {
       arguments: arguments, version: Simrun.version, isQuiet: isQuiet)
     run.appendsToDatabase = invocation.flag("sqlite")
     run.writesPage = !invocation.flag("no-html")
+    Interruption.startPolling()
     let outcome: RunStudy.Outcome
     do {
       outcome = try run.run()

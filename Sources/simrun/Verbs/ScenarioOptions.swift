@@ -1,6 +1,5 @@
 import Arguments
 import Commands
-import Glibc
 import Scenarios
 import Reporting
 import SimEngine
@@ -59,7 +58,7 @@ enum ScenarioOptions {
 
   /// Threads to use: as many as asked for, or one a processor.
   static func jobs(_ invocation: Invocation) throws -> Int {
-    try invocation.integer("jobs", in: 1...1_024).map(Int.init) ?? max(1, Int(sysconf(Int32(_SC_NPROCESSORS_ONLN))))
+    try invocation.integer("jobs", in: 1...1_024).map(Int.init) ?? ReplicationPool.processors
   }
 
   /// Replications to run: as many as asked for, or as the scenario says.

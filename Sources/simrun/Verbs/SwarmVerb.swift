@@ -65,6 +65,7 @@ enum SwarmVerb {
       + (kind.map { ["--kind", $0.rawValue] } ?? [])
     let isQuiet = invocation.flag("quiet")
     let printer = InOrder()
+    Interruption.startPolling()
     let failures = ReplicationPool.map(count: count, jobs: try ScenarioOptions.jobs(invocation)) { index in
       let outcome = trial(arguments + ["--seed", "\(first + index)"], seed: first + index)
       printer.add(index, isQuiet && !outcome.hasFailed ? "" : outcome.text)

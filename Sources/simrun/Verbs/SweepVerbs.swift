@@ -61,6 +61,7 @@ enum SweepVerbs {
     let file = try ScenarioOptions.file(invocation)
     let experiment = try experiment(invocation, seed: UInt64(file.scenario.seed))
     let variations = try CompareVerb.variations(invocation, allowsRanges: experiment.drawsPoints)
+    try experiment.checkSize(of: variations, replications: try ScenarioOptions.replications(invocation))
     // Every configuration is checked now: a job array is the wrong place to learn of a misspelt key.
     let configurations = try CompareStudy.configurations(of: file, varying: variations, design: experiment)
     // The configurations of a sweep share a sampling rate, as those of a comparison do.
@@ -103,7 +104,9 @@ enum SweepVerbs {
     }
     guard !outcome.missing.isEmpty else { return .success }
     let list = ranges(outcome.missing)
-    complain("simrun: missing: line \(list) of \(design.lines.count) (for Slurm: --array=\(list))")
+    // Slurm's default MaxArraySize allows indices up to 1000.
+    let slurm = outcome.missing.allSatisfy { $0 <= 1_000 } ? "--array=\(list)" : "run sweep.sbatch again"
+    complain("simrun: missing: line \(list) of \(design.lines.count) (for Slurm: \(slurm))")
     return .failure
   }
 

@@ -24,6 +24,7 @@ enum VerifyVerb {
     // Mistakes in the scenario are told once, before any process is started.
     _ = try ScenarioOptions.file(invocation)
     let repeated = ScenarioOptions.arguments(invocation)
+    Interruption.startPolling()
     let folder = try TemporaryFolder()
     defer { folder.remove() }
     let allAgree = try VerifyStudy.run(

@@ -25,7 +25,13 @@ private final class ToyPartition: Partition {
     for start in 0..<4 { queue.schedule(UInt32(start), at: SimTime(nanoseconds: Int64(stream.below(5_000)))) }
   }
 
-  var nextEventTime: SimTime { queue.nextTime() ?? .distantFuture }
+  /// How often the next event time was asked for.
+  private(set) var polls = 0
+
+  var nextEventTime: SimTime {
+    polls += 1
+    return queue.nextTime() ?? .distantFuture
+  }
 
   func run(before limit: SimTime) {
     while let event = queue.popNext(before: limit) {
@@ -100,5 +106,33 @@ struct WindowedExecutionTests {
     #expect(borders == 5)
     #expect(reached < SimTime(nanoseconds: 1_000_000))
     #expect(partition.nextEventTime >= reached)
+  }
+
+  @Test("naming senders and receivers gives the same events, and leaves idle partitions alone", arguments: [1, 3])
+  func sparseExchange(jobs: Int) {
+    let latency = SimDuration(nanoseconds: 5)
+    func outcome(isSparse: Bool) -> (digests: [UInt64], polls: Int) {
+      let partitions = (0..<50).map { ToyPartition(index: $0, peers: 50, latency: latency, seed: 3) }
+      func exchange(_ senders: [Int], _ receivers: inout [Int]) {
+        for sender in senders {
+          for message in partitions[sender].outbox {
+            partitions[message.to].receive(message)
+            receivers.append(message.to)
+          }
+          partitions[sender].outbox = []
+        }
+      }
+      let execution = WindowedExecution(partitions: partitions, lookahead: latency, jobs: jobs)
+      let end = SimTime(nanoseconds: 50_000)
+      var unused: [Int] = []
+      _ =
+        isSparse
+        ? execution.run(until: end, exchanging: exchange, keepsGoing: { _ in true })
+        : execution.run(until: end, exchange: { exchange(Array(0..<50), &unused) }, keepsGoing: { _ in true })
+      return (partitions.map(\.digest.value), partitions.reduce(0) { $0 + $1.polls })
+    }
+    let (sparse, dense) = (outcome(isSparse: true), outcome(isSparse: false))
+    #expect(sparse.digests == dense.digests)
+    #expect(sparse.polls * 10 < dense.polls)
   }
 }

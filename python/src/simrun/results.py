@@ -88,6 +88,8 @@ class Results:
     def manifest(self) -> dict[str, Any]:
         """run.json: version, arguments, seed, digest, and the scenario with all its defaults."""
         manifest: dict[str, Any] = json.loads((self.folder / "run.json").read_text(encoding="utf-8"))
+        if (version := manifest.get("format_version", 1)) != 1:
+            raise ValueError(f"{self.folder / 'run.json'} has format version {version}; upgrade simrun to read it")
         return manifest
 
     @cached_property

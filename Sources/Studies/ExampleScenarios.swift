@@ -1,0 +1,80 @@
+import Glibc
+import Reporting
+import Scenarios
+import TextFormats
+
+/// The scenarios that come with simrun.
+package struct ExampleScenarios {
+  private let folder: String
+
+  /// Finds the examples of an installation, a Python package or a checkout from the path of its executable.
+  package init(near executable: String) throws {
+    let folders = executable.indices.filter { executable[$0] == "/" }.reversed().map { String(executable[..<$0]) }
+    let installed = folders.dropFirst().prefix(1).flatMap { ["\($0)/share/simrun/scenarios", "\($0)/scenarios"] }
+    let checkouts = folders.filter { access("\($0)/Package.swift", F_OK) == 0 }.map { "\($0)/scenarios" }
+    guard let found = (installed + checkouts).first(where: { access("\($0)/peak.json", F_OK) == 0 }) else {
+      throw FileError(
+        .find, path: installed.first ?? "scenarios", reason: "the example scenarios are not installed with simrun")
+    }
+    folder = found
+  }
+
+  /// Their names, in alphabetical order.
+  package var names: [String] {
+    OutputDirectory.files(at: folder).filter { $0.hasSuffix(".json") }.map { String($0.dropLast(".json".count)) }
+  }
+
+  /// What an example is about.
+  package func description(of name: String) throws -> String { try read(name)["description"]?.plainText ?? "" }
+
+  /// Copies an example and the files that it needs into a folder; files that are already there unchanged are kept.
+  ///
+  /// - Returns: the files that were written.
+  /// - Throws: `FileError`, before anything is written, if a different file has the name of one of them.
+  package func copy(_ name: String, to target: String) throws -> [String] {
+    let missing = try files(of: name).filter { file in
+      var status = stat()
+      let path = "\(target)/\(file)"
+      guard lstat(path, &status) == 0 else { return true }
+      let bytes = try InputFile.bytes("\(folder)/\(file)")
+      let isFile = stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
+      if isFile, status.st_size == bytes.count, try InputFile.bytes(path) == bytes { return false }
+      throw FileError(.write, path: file, reason: "it exists and differs from the example; nothing was written")
+    }
+    for file in missing {
+      if let slash = file.lastIndex(of: "/") { try OutputDirectory.make("\(target)/\(file[..<slash])") }
+      let copy = try AtomicFile("\(target)/\(file)")
+      try copy.write(try InputFile.bytes("\(folder)/\(file)"))
+      try copy.commit()
+    }
+    return missing
+  }
+
+  private func read(_ name: String) throws -> JSONValue {
+    try JSONText(readingFile: "\(folder)/\(name).json").root.value
+  }
+
+  /// The files that a scenario names, each with the rest of its subfolder, and then the scenario itself.
+  private func files(of name: String) throws -> [String] {
+    let scenario = try read(name)
+    let usesDefaultMedia = scenario["kind"] != "cluster" && scenario["catalog"]?["manifest"] == nil
+    // A file may also be a parameter, as in `neural:model=learned/abr.onnx`.
+    let words = (Self.texts(in: scenario) + (usesDefaultMedia ? [CatalogSettings().manifest] : []))
+      .flatMap { $0.split { $0 == "=" || $0 == "," } }
+    let needed = OutputDirectory.files(at: folder).flatMap { entry -> [String] in
+      guard OutputDirectory.isFolder("\(folder)/\(entry)") else { return words.contains(entry[...]) ? [entry] : [] }
+      let isNamed = words.contains { $0.hasPrefix("\(entry)/") }
+      return isNamed ? OutputDirectory.files(at: "\(folder)/\(entry)").map { "\(entry)/\($0)" } : []
+    }
+    return needed + ["\(name).json"]
+  }
+
+  private static func texts(in value: JSONValue) -> [String] {
+    switch value {
+    case .text(let text): [text]
+    case .array(let items): items.flatMap(texts)
+    case .object(let members): members.flatMap { texts(in: $0.value) }
+    default: []
+    }
+  }
+}

@@ -1,0 +1,41 @@
+import Arguments
+import Commands
+import Studies
+import TextFormats
+
+/// `simrun init [NAME]`: start from an example scenario.
+enum InitVerb {
+  static let verb = Verb(
+    "init", "Copy an example scenario with its media into the current folder.",
+    discussion: """
+      Without a name, lists the examples. No file is overwritten: if a different file has the name of one that the \
+      example needs, nothing is written and the exit status is 74.
+      """,
+    operands: [Operand("NAME", "The example to copy.", count: 0...1)],
+    options: [OutputFormat.option],
+    examples: [
+      Example("simrun init", "List the examples."), Example("simrun init peak", "Write peak.json and media/."),
+    ])
+
+  @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
+    let examples = try ExampleScenarios(near: SourceRevision.executablePath)
+    guard let given = invocation.operand("NAME") else {
+      var table = Table(["name", "description"], text: ["name", "description"])
+      for name in examples.names { table.append([.text(name), .text(try examples.description(of: name))]) }
+      try OutputFormat.show(table, invocation)
+      return .success
+    }
+    guard let name = examples.names.first(where: { given == $0 || given == "\($0).json" }) else {
+      throw invocation.error(
+        "there is no example '\(given)'",
+        suggestion: NameSuggestion.phrase(for: given, in: examples.names)
+          ?? "the examples are \(examples.names.joined(separator: ", "))")
+    }
+    let count = try examples.copy(name, to: ".").count
+    print("\(name).json: \(count) file\(count == 1 ? "" : "s") written")
+    print("  estimate its size:  simrun explain \(name).json")
+    print("  run it:             simrun \(name).json")
+    print("  other examples:     \(examples.names.filter { $0 != name }.joined(separator: ", "))")
+    return .success
+  }
+}
