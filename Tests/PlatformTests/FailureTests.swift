@@ -25,7 +25,7 @@ struct FailureTests {
         "'edge-link' has no 'servers' ('edge-server' may)"
       ),
       (
-        #"{ "at": "20:01", "what": "origin", "which": [0], "duration": "1min" }"#, "failures[0].which): ",
+        #"{ "at": "20:01", "what": "origin", "which": [1], "duration": "1min" }"#, "failures[0].which): ",
         "'origin' has no 'which'"
       ),
       (

@@ -61,7 +61,8 @@ precondition(failing.digest != results.digest)
 
 precondition(CSVText.row(["a,b", "c"]) == Array("\"a,b\",c\n".utf8))
 precondition((CallTotals() - CallTotals()).arrivals == 0 && (ClientCounts() + ClientCounts()).served == 0)
-precondition(IngestEvent.kindNames.count == 13 && StoreTotals().at == .zero)
+precondition(IngestEvent.kindNames.count == 13)
+func time(of totals: StoreTotals) -> SimTime { totals.at }
 
 final class LastObjectStore: ReactiveStore, @unchecked Sendable {
   private var last: SegmentKey?
