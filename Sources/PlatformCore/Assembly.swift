@@ -101,7 +101,9 @@ final class Assembly {
     var (reached, goesOn) = (SimTime.zero, true)
     while reached < end, goesOn {
       // Plans are made on time, wherever windows would end.
-      reached = execution.run(until: min(end, passages?.nextPlan ?? end), exchanging: partitions.exchange(from:receivers:)) {
+      reached = execution.run(
+        until: min(end, passages?.nextPlan ?? end), exchanging: partitions.exchange(from:receivers:)
+      ) {
         goesOn = keepsGoing($0)
         return goesOn
       }

@@ -20,7 +20,9 @@ enum BillText {
     guard let total = figures.mean(Metrics.cost.total), total > 0, let text = figures.text(Metrics.cost.total) else {
       return nil
     }
-    let shares: [(share: Double, name: String)] = parts.map { (share: 100 * (figures.mean($0.metric) ?? 0) / total, name: $0.name) }.sorted(by: >)
+    let shares: [(share: Double, name: String)] = parts.map {
+      (share: 100 * (figures.mean($0.metric) ?? 0) / total, name: $0.name)
+    }.sorted(by: >)
     return figures.placed("\(text) for {period}: ", Metrics.cost.total)
       + shares.filter { $0.share >= 0.05 }.map { "\($0.name) \(DisplayNumber.fixed($0.share, decimals: 1)) %" }
       .joined(separator: ", ")
@@ -28,7 +30,8 @@ enum BillText {
 
   /// The parts of the bill that differ between configurations; `nil` if none does.
   static func differences(_ results: ComparisonResults) -> String? {
-    let ranges: [(spread: Double, low: Double, name: String)] = parts.compactMap { part -> (spread: Double, low: Double, name: String)? in
+    let ranges: [(spread: Double, low: Double, name: String)] = parts.compactMap {
+      part -> (spread: Double, low: Double, name: String)? in
       let means = results.values(of: part.metric).map { Estimate(known: $0).mean }.map { $0.isFinite ? $0 : 0 }
       guard let low = means.min(), let high = means.max() else { return nil }
       return (high - low, low, part.name)

@@ -16,7 +16,8 @@ struct BatchTests {
     #expect(result.output == "130\n", "\(result.errors)")
   }
 
-  @Test("a failed write to the standard output gives status 74", arguments: ["man", "completions bash", "schema", "init"])
+  @Test(
+    "a failed write to the standard output gives status 74", arguments: ["man", "completions bash", "schema", "init"])
   func fullOutput(command: String) throws {
     #expect(try Scratch().shell("simrun \(command) > /dev/full").status == 74)
   }

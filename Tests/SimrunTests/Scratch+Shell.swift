@@ -4,7 +4,8 @@ extension Scratch {
   /// A folder with a copy of the stored files of both releases; `3715dc6/tiny.json` and its ladder are at the top too.
   static func withReleases() throws -> Scratch {
     let scratch = try Scratch()
-    _ = try scratch.shell("cp -R '\(Tool.path("Tests/Fixtures/releases"))/.' . && cp 3715dc6/tiny.json 3715dc6/ladder.json .")
+    _ = try scratch.shell(
+      "cp -R '\(Tool.path("Tests/Fixtures/releases"))/.' . && cp 3715dc6/tiny.json 3715dc6/ladder.json .")
     return scratch
   }
 

@@ -7,10 +7,14 @@ public protocol ReactiveStore: AnyObject, Sendable {
   func lookup(_ key: SegmentKey, bytes: Int64, now: Int64) -> Bool
   /// Offers a fetched object; returns whether it is resident afterwards.
   func admit(_ key: SegmentKey, bytes: Int64, now: Int64) -> Bool
-  /// `lookup` at time 0. A store implements either this or the form with `now`.
+  /// `lookup` at time 0.
+  ///
+  /// A store implements either this or the form with `now`.
   @available(*, deprecated, message: "use lookup(_:bytes:now:)")
   func lookup(_ key: SegmentKey, bytes: Int64) -> Bool
-  /// `admit` at time 0. A store implements either this or the form with `now`.
+  /// `admit` at time 0.
+  ///
+  /// A store implements either this or the form with `now`.
   @available(*, deprecated, message: "use admit(_:bytes:now:)")
   func admit(_ key: SegmentKey, bytes: Int64) -> Bool
   /// Whether the object is resident; notes nothing.

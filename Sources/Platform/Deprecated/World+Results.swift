@@ -3,7 +3,9 @@ public import PlatformCore
 public import SimEngine
 
 extension World {
-  /// Runs the scenario to its end and evaluates it. Swift chooses this overload where `PlatformResults` is expected.
+  /// Runs the scenario to its end and evaluates it.
+  ///
+  /// Swift chooses this overload where `PlatformResults` is expected.
   ///
   /// - Throws: `BrokenInvariants` if the run violates an invariant.
   @_disfavoredOverload

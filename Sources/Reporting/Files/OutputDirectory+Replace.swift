@@ -44,12 +44,16 @@ extension OutputDirectory {
     }
   }
 
-  /// Completes a replacement that a killed process left in a folder, if there is one. Readers call it first.
+  /// Completes a replacement that a killed process left in a folder, if there is one.
+  ///
+  /// Readers call it first.
   package static func recover(_ folder: String) throws(FileError) {
     if isFolder("\(folder)/\(committedName)") { _ = try OutputDirectory(folder) }
   }
 
-  /// Carries out the committed replacement, if there is one. Every step can be repeated.
+  /// Carries out the committed replacement, if there is one.
+  ///
+  /// Every step can be repeated.
   func applyReplacement() throws(FileError) {
     let committed = path(of: Self.committedName)
     var status = stat()

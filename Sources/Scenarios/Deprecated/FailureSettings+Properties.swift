@@ -32,7 +32,9 @@ extension FailureSettings: SettingsGroup {
   /// - Precondition: the kind is a `Component`, which `encoder` is not.
   public var component: Component {
     get {
-      guard let component = Component(rawValue: flat.name) else { preconditionFailure("'\(flat.name)' is no Component") }
+      guard let component = Component(rawValue: flat.name) else {
+        preconditionFailure("'\(flat.name)' is no Component")
+      }
       return component
     }
     set { flat.name = newValue.rawValue }

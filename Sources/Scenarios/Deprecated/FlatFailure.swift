@@ -31,7 +31,9 @@ struct FlatFailure: Sendable {
     case EdgeCacheFailure.name:
       make(EdgeCacheFailure.self) { ($0.span, $0.loss, $0.which) = (span, loss, which) }
     case EdgeServerFailure.name:
-      make(EdgeServerFailure.self) { ($0.span, $0.which, $0.servers, $0.keepsContent) = (span, which, servers, keepsContent) }
+      make(EdgeServerFailure.self) {
+        ($0.span, $0.which, $0.servers, $0.keepsContent) = (span, which, servers, keepsContent)
+      }
     case EdgeSiteFailure.name:
       make(EdgeSiteFailure.self) { ($0.span, $0.which, $0.keepsContent) = (span, which, keepsContent) }
     case RegionalCacheFailure.name:

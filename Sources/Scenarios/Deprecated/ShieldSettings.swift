@@ -1,6 +1,8 @@
 public import SimEngine
 
-/// The origin shield. `ShieldSettings()` is a function of Platform, which returns the defaults of the shield.
+/// The origin shield.
+///
+/// `ShieldSettings()` is a function of Platform, which returns the defaults of the shield.
 @available(*, deprecated, message: "use MidTierSettings")
 public typealias ShieldSettings = MidTierSettings
 

@@ -39,7 +39,9 @@ scenario.cdn.shield = shield
 let untyped = ShieldSettings()
 precondition(untyped.diskBytes == 400_000_000_000_000)
 
-@MainActor func world() throws -> World { try World(scenario: scenario, pattern: pattern, identity: RunIdentity(seed: 1)) }
+@MainActor func world() throws -> World {
+  try World(scenario: scenario, pattern: pattern, identity: RunIdentity(seed: 1))
+}
 let results = try world().run(jobs: 1)
 precondition(results.isComplete && results.summary.contains { $0.metric == "sessions" && $0.value > 0 })
 precondition(results.reached == .zero + scenario.duration)
@@ -99,7 +101,9 @@ let operations: [QuantEval.Operation] = [
   .quantize(stored), .dequantize(stored),
 ]
 precondition(Set(operations).count == 7 && Forward.batch == 64)
-let nodes = operations.enumerated().map { Node(name: "n\($0)", operation: $1, inputs: ["t\($0)"], output: "t\($0 + 1)") }
+let nodes = operations.enumerated().map {
+  Node(name: "n\($0)", operation: $1, inputs: ["t\($0)"], output: "t\($0 + 1)")
+}
 let network = try Network(
   name: "client", inputName: "t0", inputShape: [2], outputName: "t7", nodes: nodes, parameters: ParameterTable(),
   source: "client")
