@@ -1,4 +1,6 @@
-/// The version of a file format that simrun writes. A file that states none has version 1.
+/// The version of a file format that simrun writes.
+///
+/// A file that states none has version 1.
 package struct FormatVersion: Sendable {
   /// The key of the version in a JSON file.
   package static let key = "format_version"
