@@ -41,7 +41,7 @@ run: build
 	@echo "That was one region of ten. Its report is reports/peak/report.html, with the CSV files beside it."
 	@echo "The whole platform:      .build/release/simrun scenarios/peak.json"
 	@echo "Compare cache policies:  .build/release/simrun compare scenarios/peak.json --set scale.fraction=0.1 \\"
-	@echo "                           --replications 1 --vary cdn.edge.policy=lru,hot-title-placement"
+	@echo "                           --shadow --replications 1 --vary cdn.edge.policy=lru,s3fifo,arc"
 
 build: dependencies
 	$(SWIFT) build $(BUILD_FLAGS) --product simrun

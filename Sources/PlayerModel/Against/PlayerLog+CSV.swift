@@ -142,7 +142,7 @@ private struct LogColumns {
   ) throws(InputError) -> PlayerLog.Request? {
     let last = previous?.sentSeconds ?? 0
     if live != nil, let outcome, row[outcome] == "not found" { return nil }
-    let keys = cmcd.map { CMCDKeys(row[$0].filter { !$0.isWhitespace }) }
+    let keys = cmcd.map { CMCDKeys(row[$0]) }
     if let type = keys?["ot"], type != "v", type != "av" { return nil }
     func seconds(_ column: Int, from least: Double) throws(InputError) -> Double {
       let value = try row.double(column)
@@ -234,7 +234,8 @@ struct CMCDKeys {
     for pair in PercentEncoding.decoded(text).split(separator: ",") {
       let parts = pair.split(separator: "=", maxSplits: 1)
       guard let key = parts.first else { continue }
-      values[String(key)] = parts.count > 1 ? Self.videoItem(parts[1]).filter { $0 != "\"" } : "true"
+      let value = parts.count > 1 ? Self.videoItem(parts[1].drop(while: \.isWhitespace)) : "true"
+      values[String(key.filter { !$0.isWhitespace })] = String(value.filter { $0 != "\"" && !$0.isWhitespace })
     }
   }
 
