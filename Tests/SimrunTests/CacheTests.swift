@@ -251,7 +251,9 @@ struct CacheTests {
       #expect(generate.output.contains(option), "\(option)")
     }
     let cache = try Tool.call("cache", "--help")
-    for option in ["--tiers [N*]P@S[,...]", "served_share", "--mrc", "--regret", "--plot FILE.svg", "generate  Generate"] {
+    for option in [
+      "--tiers [N*]P@S[,...]", "served_share", "--mrc", "--regret", "--plot FILE.svg", "generate  Generate",
+    ] {
       #expect(cache.output.contains(option), "\(option)")
     }
     #expect(generate.status == 0 && cache.status == 0)

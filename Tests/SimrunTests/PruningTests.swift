@@ -31,7 +31,8 @@ struct PruningTests {
     let result = try call("0,0.5")
     let lines = result.errors.split(separator: "\n")
     #expect(result.status == 0 && lines.count == 2, "\(result.errors)")
-    #expect(lines.first?.contains("cosine of 1 with") == true && lines.first?.contains("and 100 % top-1 agreement") == true)
+    #expect(
+      lines.first?.contains("cosine of 1 with") == true && lines.first?.contains("and 100 % top-1 agreement") == true)
     #expect(lines.last?.contains("without 0.5 of all weights") == true && lines.last?.contains("cosine of 0.") == true)
   }
 }
