@@ -97,13 +97,12 @@ final class Assembly {
 
   /// Runs all partitions in windows as wide as the least latency between them; returns the time reached.
   private func runExactly(until end: SimTime, jobs: Int, _ keepsGoing: (SimTime) -> Bool) -> SimTime {
-    let execution = WindowedExecution(partitions: partitions, lookahead: scenario.lookahead, jobs: jobs)
+    let lookahead = scenario.lookahead
     var (reached, goesOn) = (SimTime.zero, true)
     while reached < end, goesOn {
       // Plans are made on time, wherever windows would end.
-      reached = execution.run(
-        until: min(end, passages?.nextPlan ?? end), exchanging: partitions.exchange(from:receivers:)
-      ) {
+      let stop = min(end, passages?.nextPlan ?? end)
+      reached = partitions.run(partitions, until: stop, lookahead: lookahead, jobs: jobs) {
         goesOn = keepsGoing($0)
         return goesOn
       }

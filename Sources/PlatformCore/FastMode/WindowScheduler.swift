@@ -94,8 +94,7 @@ final class WindowScheduler {
     // In an exact window the tiers wait for what the viewers ask.
     let running: [any PlatformPartition] = sampledSites + (mode == .exact ? [] : tiers) + platform.components
     // Few events fall into a lookahead of some milliseconds: threads would wait for each other longer than they work.
-    _ = WindowedExecution(partitions: running, lookahead: platform.scenario.lookahead, jobs: 1).run(
-      until: window.upperBound, exchange: { platform.partitions.exchange(from: running) }, keepsGoing: { _ in true })
+    _ = platform.partitions.run(running, until: window.upperBound, lookahead: platform.scenario.lookahead, jobs: 1)
     platform.board?.replace(with: sampledSites.flatMap { $0.state.entrance.takeConcluded() })
   }
 
@@ -143,10 +142,10 @@ final class WindowScheduler {
       site.state.beginExactWindow(at: start, mode: .exactPlatform)
     }
     let running: [any PlatformPartition] = sites + tiers
-    func exchange() { platform.partitions.exchange(from: running, after: end - start, sparing: running.count) }
-    exchange()
-    _ = WindowedExecution(partitions: running, lookahead: platform.scenario.lookahead, jobs: options.jobs).run(
-      until: end, exchange: exchange, keepsGoing: { _ in true })
+    platform.partitions.exchange(from: running, after: end - start, sparing: running.count)
+    _ = platform.partitions.run(
+      running, until: end, lookahead: platform.scenario.lookahead, jobs: options.jobs, delay: end - start,
+      sparing: running.count)
     sites.each(jobs: options.jobs) { $0.state.endExactWindow(at: end) }
     for cache in platform.middle { cache.state.endExactWindow(at: end) }
     platform.origin.state.endExactWindow(at: end)

@@ -20,24 +20,36 @@ extension [any PlatformPartition] {
   func exchange(
     from senders: [any PlatformPartition]? = nil, after delay: SimDuration = .zero, sparing prompt: Int = 0
   ) {
-    for partition in senders ?? self {
-      partition.takeOutbox { message in
-        let to = Int(message.to.rawValue)
-        self[to].receive(
-          PlatformMessage(
-            at: to < prompt ? message.at : message.at + delay, from: message.from, to: message.to, body: message.body))
-      }
-    }
+    for partition in senders ?? self { partition.takeOutbox { deliver($0, after: delay, sparing: prompt) } }
   }
 
-  /// Delivers the messages of the partitions at some indices, and appends the indices of the receivers.
-  func exchange(from senders: [Int], receivers: inout [Int]) {
-    for sender in senders {
-      self[sender].takeOutbox { message in
-        self[Int(message.to.rawValue)].receive(message)
-        receivers.append(Int(message.to.rawValue))
-      }
-    }
+  /// Runs some of the partitions in lookahead windows, and exchanges their messages as `exchange` does.
+  ///
+  /// A window costs time only for the partitions that have events or messages in it.
+  /// - Returns: the time reached.
+  func run(
+    _ running: [any PlatformPartition], until end: SimTime, lookahead: SimDuration, jobs: Int,
+    delay: SimDuration = .zero, sparing prompt: Int = 0, keepsGoing: (SimTime) -> Bool = { _ in true }
+  ) -> SimTime {
+    let places = Dictionary(uniqueKeysWithValues: running.enumerated().map { (ObjectIdentifier($1), $0) })
+    let placeByNumber = map { places[ObjectIdentifier($0)] }
+    return WindowedExecution(partitions: running, lookahead: lookahead, jobs: jobs).run(
+      until: end,
+      exchanging: { senders, receivers in
+        for sender in senders {
+          running[sender].takeOutbox { message in
+            deliver(message, after: delay, sparing: prompt)
+            if let place = placeByNumber[Int(message.to.rawValue)] { receivers.append(place) }
+          }
+        }
+      }, keepsGoing: keepsGoing)
+  }
+
+  private func deliver(_ message: PlatformMessage, after delay: SimDuration, sparing prompt: Int) {
+    let to = Int(message.to.rawValue)
+    self[to].receive(
+      PlatformMessage(
+        at: to < prompt ? message.at : message.at + delay, from: message.from, to: message.to, body: message.body))
   }
 }
 
