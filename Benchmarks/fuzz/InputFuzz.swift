@@ -4,7 +4,9 @@ import AccessLogs
 import CDNModel
 import TextFormats
 
-/// Called by libFuzzer for every input, whose first byte chooses the reader. Errors are fine; traps and hangs are not.
+/// Called by libFuzzer for every input, whose first byte chooses the reader.
+///
+/// Errors are fine; traps and hangs are not.
 @_cdecl("LLVMFuzzerTestOneInput")
 public func fuzzOneInput(_ data: UnsafePointer<UInt8>?, _ size: Int) -> CInt {
   guard let data, size > 0 else { return 0 }

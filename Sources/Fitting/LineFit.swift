@@ -73,7 +73,9 @@ package struct LineFit {
     traces.append((mean, trace.length.seconds / 3_600, outages))
   }
 
-  /// The states that occurred. One that was never left follows itself.
+  /// The states that occurred.
+  ///
+  /// One that was never left follows itself.
   private var states: [LineStateSettings] {
     let (seen, total) = (blocks.indices.filter { blocks[$0].count > 0 }, blocks.reduce(0) { $0 + $1.count })
     return seen.map { state in

@@ -89,7 +89,9 @@ public final class World {
   }
 }
 
-/// How a world is run. Nothing in here but `tolerance` and the known full links changes a result.
+/// How a world is run.
+///
+/// Nothing in here but `tolerance` and the known full links changes a result.
 package struct RunOptions {
   /// Sites from which on a platform is too large to fall back to exact mode lightly.
   package static let manySites = 9

@@ -1,7 +1,9 @@
 package import SimEngine
 package import TextFormats
 
-/// The steps between the press on play and the first segment request. A step that is left out takes no extra time.
+/// The steps between the press on play and the first segment request.
+///
+/// A step that is left out takes no extra time.
 package struct StartupSettings: SettingsGroup, Equatable {
   package var dns: StartupStepSettings?
   package var connection: StartupStepSettings?

@@ -18,7 +18,9 @@ extension ScenarioFile {
     }
   }
 
-  /// The record of a run. The world is gone when it returns, before the results take their room.
+  /// The record of a run.
+  ///
+  /// The world is gone when it returns, before the results take their room.
   func record(_ identity: RunIdentity, _ options: RunOptions, keepsGoing: (RunProgress) -> Bool) throws -> RunRecord {
     var (options, exact) = (options, scenario)
     exact.fidelity = .exact

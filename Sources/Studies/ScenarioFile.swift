@@ -193,7 +193,9 @@ public struct ScenarioOverride: Sendable, Equatable {
 }
 
 extension JSONText {
-  /// Replaces values of a scenario. A mix of players hides `player.abr`, so setting that alone removes the mix.
+  /// Replaces values of a scenario.
+  ///
+  /// A mix of players hides `player.abr`, so setting that alone removes the mix.
   fileprivate mutating func apply(_ overrides: [ScenarioOverride]) throws {
     for override in overrides { try set(path: override.path, to: override.value, origin: override.origin) }
     guard let abr = overrides.first(where: { $0.path == "player.abr" }), root["player"]?["mix"] != nil,

@@ -61,7 +61,9 @@ package enum ShadowComparison {
 }
 
 extension Replication {
-  /// The metrics of a shadow replay that follow from its caches. Those of viewers would be the baseline's, and are left out.
+  /// The metrics of a shadow replay that follow from its caches.
+  ///
+  /// Those of viewers would be the baseline's, and are left out.
   fileprivate init(shadow results: PlatformResults) {
     func followsFromCaches(_ row: MetricRow) -> Bool {
       switch row.component {

@@ -22,11 +22,13 @@ struct LineTests {
 
   private static var trace: CapacityTrace {
     var end = 0.0
-    return CapacityTrace(
+    let trace = CapacityTrace(
       periods: steps.map {
         end += $0
         return .init(end: .seconds(end), capacity: BitRate(kbps: $1), latency: .milliseconds(20))
-      })!
+      })
+    guard let trace else { preconditionFailure("the steps are a valid trace") }
+    return trace
   }
 
   @Test("a download goes through the periods of a trace, its outage and its repetition")

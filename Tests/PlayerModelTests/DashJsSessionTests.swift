@@ -41,8 +41,9 @@ struct DashJsSessionTests {
     #expect(abs(end - 3.1) <= 0.2)
   }
 
-  /// A single session is chaotic, so each run is compared with eleven at link rates within 1 % of its own. The mean bit rates
-  /// of two real runs differ by 2 %.
+  /// A single session is chaotic, so each run is compared with eleven at link rates within 1 % of its own.
+  ///
+  /// The mean bit rates of two real runs differ by 2 %.
   @Test("averaged over nearly equal links, the bit rate is within 2 % of the real player's")
   func bitrateBias() throws {
     let title = try RealRun.title()
@@ -63,7 +64,9 @@ struct DashJsSessionTests {
     #expect(abs(mean - 1) <= 0.02, "\(mean)")
   }
 
-  /// The reference server used BBR. On `far` the real player abandoned 2 and 3 requests and played 948 and 1080 kbit/s.
+  /// The reference server used BBR.
+  ///
+  /// On `far` the real player abandoned 2 and 3 requests and played 948 and 1080 kbit/s.
   @Test("the pauses of a BBR server explain the real player's abandoned requests on a long round trip")
   func roundTripProbes() throws {
     let title = try RealRun.title()

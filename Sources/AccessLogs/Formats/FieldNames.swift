@@ -2,7 +2,9 @@ internal import TextFormats
 
 /// The names that fields have in JSON, CSV and W3C logs and in nginx's variables.
 enum FieldNames {
-  /// By role, the best name first. A name may stand under several roles; the values decide between them.
+  /// By role, the best name first.
+  ///
+  /// A name may stand under several roles; the values decide between them.
   static let table: [(role: FieldRole, names: [String])] = [
     (.date, "date"),
     (.clock, "time"),

@@ -23,7 +23,9 @@ extension LineFormat {
     "$timestamp $elb $client:$port $target $request_processing_time $target_processing_time $response_processing_time "
     + "$elb_status_code $target_status_code $received_bytes "
 
-  /// Formats that are known by name: a new one is a line here. Those with named fields are in `NamedFormat`.
+  /// Formats that are known by name: a new one is a line here.
+  ///
+  /// Those with named fields are in `NamedFormat`.
   private static let entries: [Entry] = [
     // https://nginx.org/en/docs/http/ngx_http_log_module.html; the second one is that of its packages.
     Entry(name: "combined", notation: combined),

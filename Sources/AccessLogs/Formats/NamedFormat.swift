@@ -1,6 +1,8 @@
 internal import TextFormats
 
-/// A vendor's log whose fields have names: JSON lines, W3C, or CSV with a header. A new one is an entry in `all`.
+/// A vendor's log whose fields have names: JSON lines, W3C, or CSV with a header.
+///
+/// A new one is an entry in `all`.
 struct NamedFormat: Sendable {
   var name: String
   /// The log has one of these fields.
@@ -11,7 +13,9 @@ struct NamedFormat: Sendable {
   /// Keys of JSON that only some lines have, so that the first lines may lack them.
   var rareKeys: [(path: [String], role: FieldRole)] = []
 
-  /// `time-taken` is in milliseconds, unlike in other W3C logs. It is recognised by its `#Software` line, too.
+  /// `time-taken` is in milliseconds, unlike in other W3C logs.
+  ///
+  /// It is recognised by its `#Software` line, too.
   static let iis = NamedFormat(
     name: "IIS", signature: ["scwin32status", "scsubstatus", "ssitename"], stampsEnd: true,
     fields: [("timetaken", .milliseconds)])

@@ -3,7 +3,9 @@ internal import TextFormats
 
 /// Turns the fields of a line into a request: numbers for names, one unit for times and sizes.
 struct LineInterpreter {
-  /// The longest address that is read. Servers refuse requests of half this length by default.
+  /// The longest address that is read.
+  ///
+  /// Servers refuse requests of half this length by default.
   static let addressBytes = 1 << 14
 
   private var time = LogTime()

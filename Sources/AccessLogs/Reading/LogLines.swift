@@ -57,7 +57,9 @@ final class LogLines {
     return messages
   }
 
-  /// The messages in about so many further bytes, which `next` still returns. It ends the life of the last message.
+  /// The messages in about so many further bytes, which `next` still returns.
+  ///
+  /// It ends the life of the last message.
   func sample(bytes: Int = 1 << 18, limit: Int = .max) throws -> [[UInt8]] {
     Self.messages(of: try input.sample(bytes: bytes).text, wrapping: wrapping, limit: limit)
   }

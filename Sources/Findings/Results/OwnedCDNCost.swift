@@ -14,7 +14,9 @@ struct OwnedCDNCost: Sendable {
   var servers: Double { (edgeServers + regionalServers).reduce(shieldServers, +) }
   var total: Double { servers + (peering ?? 0) + (backbone ?? 0) + (transit ?? 0) }
 
-  /// Adds the costs to the rows of cdn.csv. A contract is split by bytes, and transit goes to the tier that fetches.
+  /// Adds the costs to the rows of cdn.csv.
+  ///
+  /// A contract is split by bytes, and transit goes to the tier that fetches.
   func allocate(to rows: inout [CDNRow]) {
     let top = ["shield", "regional", "edge"].first { tier in rows.contains { $0.tier == tier } }
     for (tier, servers) in [("edge", edgeServers), ("regional", regionalServers), ("shield", [shieldServers])] {

@@ -19,7 +19,9 @@ final class Cache: @unchecked Sendable {
   let parent: Cache?
   let path: FetchPath
   private let originTimes: FirstByteTimes
-  /// Whether requests go on to the parent while all servers are down. At the edge they are misses instead.
+  /// Whether requests go on to the parent while all servers are down.
+  ///
+  /// At the edge they are misses instead.
   let isBypassable: Bool
 
   /// Counts of the sample, not scaled.

@@ -54,7 +54,9 @@ final class CacheHierarchy: @unchecked Sendable {
   /// Counts a sampled segment that the origin sends in an exact window.
   func countAtOrigin(bytes: Int64) { originTally.count(.reactiveHit, bytes: bytes) }
 
-  /// The on-demand requests to the origin so far, scaled from the sample to all. The origin counts them as hits.
+  /// The on-demand requests to the origin so far, scaled from the sample to all.
+  ///
+  /// The origin counts them as hits.
   func observeOrigin() -> CacheObservation {
     var observation = CacheObservation()
     observation.counted.add(originTally, times: Int64(edges.first?.sample.rate ?? 1))

@@ -16,7 +16,9 @@ final class CacheHistory: @unchecked Sendable {
     var isNew = true
   }
 
-  /// The visits of one site, as far as they have been logged. Used by one thread at a time.
+  /// The visits of one site, as far as they have been logged.
+  ///
+  /// Used by one thread at a time.
   final class Source: @unchecked Sendable {
     private var viewers: EarlierViewers
     private var qualities: QualitySampler

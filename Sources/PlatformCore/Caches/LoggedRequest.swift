@@ -1,7 +1,9 @@
 import CDNModel
 import SimEngine
 
-/// An entry of the request log that a cache consumes. 16 bytes.
+/// An entry of the request log that a cache consumes.
+///
+/// 16 bytes.
 struct LoggedRequest: BitwiseCopyable, Sendable {
   enum Kind: UInt8, BitwiseCopyable {
     /// A request for a segment or a probe.

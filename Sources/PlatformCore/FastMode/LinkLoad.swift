@@ -49,7 +49,9 @@ final class LinkLoad {
     self.end = end
   }
 
-  /// A transfer at a rate in bit/s. The part after the window has to be added again in the next one.
+  /// A transfer at a rate in bit/s.
+  ///
+  /// The part after the window has to be added again in the next one.
   @inline(__always)
   func add(_ rate: Int64, from begin: SimTime, to finish: SimTime) {
     if begin < end { steps.add(rate, from: begin.nanoseconds, to: finish.nanoseconds) }

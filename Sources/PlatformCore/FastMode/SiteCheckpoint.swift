@@ -19,7 +19,9 @@ struct SiteCheckpoint {
     workspace.seats.restart(capacity: live == nil ? 0 : state.audience.viewers.count)
   }
 
-  /// Saves a viewer who is about to change. Records are copied one by one, while they are in the processor's cache.
+  /// Saves a viewer who is about to change.
+  ///
+  /// Records are copied one by one, while they are in the processor's cache.
   @inline(__always)
   func save(_ viewer: UnsafeMutablePointer<Viewer>, seat: UnsafeMutablePointer<LiveSeat>?) {
     workspace.viewers.save(viewer)
@@ -35,7 +37,9 @@ struct SiteCheckpoint {
   }
 }
 
-/// The buffers of a checkpoint. Each thread reuses one for all its sites.
+/// The buffers of a checkpoint.
+///
+/// Each thread reuses one for all its sites.
 final class WindowWorkspace: @unchecked Sendable {
   fileprivate let viewers = SavedValues<Viewer>()
   fileprivate let seats = SavedValues<LiveSeat>()

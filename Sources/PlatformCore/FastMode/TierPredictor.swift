@@ -7,7 +7,9 @@ import SimEngine
 /// fetches within a window, so a segment that this tier has fetched lately is not fetched again.
 struct TierPredictor {
   private let cache: Cache
-  /// Segments fetched in this window and in the one before, with their misses and arrival times. Never iterated.
+  /// Segments fetched in this window and in the one before, with their misses and arrival times.
+  ///
+  /// Never iterated.
   private var recent: [SegmentKey: (misses: Int, arrival: SimTime)] = [:]
   private var earlier: [SegmentKey: (misses: Int, arrival: SimTime)] = [:]
   /// The sampled requests of exact fetches in this window.

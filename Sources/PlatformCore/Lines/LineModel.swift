@@ -40,7 +40,9 @@ struct AccessLines: Sendable {
   let linkCaps: [BitRate]
   private let models: [LineModel?]
 
-  /// Caps in steps of √2. A flow of a varying line takes the next one above the line's peak rate.
+  /// Caps in steps of √2.
+  ///
+  /// A flow of a varying line takes the next one above the line's peak rate.
   private static let grid =
     sequence(first: 500e3) { $0 * 2.0.squareRoot() }.prefix(25).map { BitRate(bitsPerSecond: $0) } + [.unlimited]
 
@@ -49,7 +51,9 @@ struct AccessLines: Sendable {
     linkCaps = scenario.accessCaps + (models.contains { $0 != nil } ? Self.grid : [])
   }
 
-  /// The rate of a viewer's line from a time on. It borrows this value's models.
+  /// The rate of a viewer's line from a time on.
+  ///
+  /// It borrows this value's models.
   func rate(ofClass access: Int, _ visit: VisitIdentity, from start: SimTime) -> LineRate {
     models[access].map { LineRate($0, visit, from: start) } ?? LineRate(constant: linkCaps[access])
   }

@@ -6,7 +6,9 @@ import SimEngine
 ///
 /// Random draws are named by their number, so a copy can look ahead, and the line is the same however it is stepped through.
 struct LineRate: BitwiseCopyable, @unchecked Sendable {
-  /// The present rate; zero in an outage. It also stands for all earlier times.
+  /// The present rate; zero in an outage.
+  ///
+  /// It also stands for all earlier times.
   private(set) var bitsPerSecond: Double
   /// When the present period ends.
   private(set) var until = SimTime.distantFuture

@@ -21,7 +21,9 @@ extension EdgeSiteState {
     if audience.mode == .exact { scheduleEpisodes() }
   }
 
-  /// Puts the planned episodes into the site's queue. Fast mode does so when the window can no longer be rolled back.
+  /// Puts the planned episodes into the site's queue.
+  ///
+  /// Fast mode does so when the window can no longer be rolled back.
   mutating func scheduleEpisodes() {
     for episode in unscheduledEpisodes {
       audience.clock.queue.schedule(

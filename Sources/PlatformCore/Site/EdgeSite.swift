@@ -27,8 +27,10 @@ struct EdgeSiteState: PartitionState {
   let node: CacheNode
   /// Answers requests in fast mode.
   var predictor: CachePredictor?
-  /// `nil` unless requests are recorded for shadow replays. In exact mode it is their log; in fast mode it stays empty,
-  /// and the predictor's log gets the starts of sessions too.
+  /// `nil` unless requests are recorded for shadow replays.
+  ///
+  /// In exact mode it is their log; in fast mode it stays empty, and the predictor's log gets the starts of sessions
+  /// too.
   var shadowLog: [LoggedRequest]?
   /// Requests for live segments.
   var liveTally = CacheTally()

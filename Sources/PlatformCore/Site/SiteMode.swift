@@ -1,4 +1,6 @@
-/// How the viewers of a site are simulated. In fast mode the scheduler sets it window by window.
+/// How the viewers of a site are simulated.
+///
+/// In fast mode the scheduler sets it window by window.
 enum SiteMode {
   /// A run in exact mode.
   case exact

@@ -1,4 +1,6 @@
-/// The throughput estimator of a session in 56 bytes, changed in place. `ThroughputEstimator` is its public form.
+/// The throughput estimator of a session in 56 bytes, changed in place.
+///
+/// `ThroughputEstimator` is its public form.
 package struct EstimatorState: BitwiseCopyable, Sendable {
   private enum Kind: UInt8, BitwiseCopyable {
     case dualEwma, wholeRequests, recent, dashJs, hlsJs

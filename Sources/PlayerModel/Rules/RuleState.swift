@@ -1,4 +1,6 @@
-/// The ABR algorithm of a session in 72 bytes, changed in place. `SessionRule` is its public form.
+/// The ABR algorithm of a session in 72 bytes, changed in place.
+///
+/// `SessionRule` is its public form.
 package struct RuleState: AdaptationRule {
   private enum Kind: UInt8, BitwiseCopyable {
     case bola, bolaE, throughput, dynamic, dynamicDash, bufferBased, robustMpc, fixed, dashJs

@@ -16,7 +16,9 @@ final class RecordReader {
 
   deinit { joined.deallocate() }
 
-  /// The cells of the next row; `nil` at the end. Empty lines are skipped.
+  /// The cells of the next row; `nil` at the end.
+  ///
+  /// Empty lines are skipped.
   ///
   /// - Throws: `InputError` for malformed quoting, after which reading can go on; what `TextInput` throws.
   @inline(__always)

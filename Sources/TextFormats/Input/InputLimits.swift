@@ -6,7 +6,9 @@ package enum InputLimits {
   package static let columns = 1 << 20
   /// A scenario file.
   package static let scenarioBytes = 16 << 20
-  /// Any other text that is held in memory as a whole. Logs and traces are streamed and have no limit.
+  /// Any other text that is held in memory as a whole.
+  ///
+  /// Logs and traces are streamed and have no limit.
   package static let wholeTextBytes = 1 << 30
   /// The window of zstd and the dictionary of xz: the largest that their tools write.
   package static let windowBytes = 1 << 31
