@@ -2,7 +2,9 @@ package import NetModel
 package import Scenarios
 import SimEngine
 
-/// The Markov model of access lines, fitted to throughput traces. docs/models/production.md gives the method.
+/// The Markov model of access lines, fitted to throughput traces.
+///
+/// docs/models/production.md gives the method.
 package struct LineFit {
   /// Rates are averaged over blocks of so many seconds, and a block's state is its rate over the trace's mean.
   private static let blockS = 12.0
