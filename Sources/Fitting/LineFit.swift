@@ -2,7 +2,9 @@ package import NetModel
 package import Scenarios
 import SimEngine
 
-/// The Markov model of access lines, fitted to throughput traces. docs/models/production.md gives the method.
+/// The Markov model of access lines, fitted to throughput traces.
+///
+/// docs/models/production.md gives the method.
 package struct LineFit {
   /// Rates are averaged over blocks of so many seconds, and a block's state is its rate over the trace's mean.
   private static let blockS = 12.0
@@ -73,7 +75,9 @@ package struct LineFit {
     traces.append((mean, trace.length.seconds / 3_600, outages))
   }
 
-  /// The states that occurred. One that was never left follows itself.
+  /// The states that occurred.
+  ///
+  /// One that was never left follows itself.
   private var states: [LineStateSettings] {
     let (seen, total) = (blocks.indices.filter { blocks[$0].count > 0 }, blocks.reduce(0) { $0 + $1.count })
     return seen.map { state in
