@@ -76,8 +76,7 @@ struct LineTests {
     let world = try World(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 3))
     let sessions = try PlatformResults(world.run(jobs: 1)).sessions.filter { $0.ending == .watched }
 
-    var options = PlayOptions()
-    options.abr = try AbrSpecification(parsing: abr)
+    let options = PlayOptions(abr: try AbrSpecification(parsing: abr))
     let periods = Self.steps.map { NetworkTrace.Period(durationMs: $0 * 1_000, bandwidthKbps: $1, latencyMs: 20) }
     var alone = TraceSession(
       network: options.network(NetworkTrace(source: "steps", periods: periods)), settings: scenario.player.models[0],
@@ -135,6 +134,6 @@ struct LineTests {
     ])
   func refusals(access: String, place: String) {
     let error = #expect(throws: InputError.self) { try TestPlatform.scenario("viewers.access=[\(access)]") }
-    #expect(error?.diagnostics.first?.place.path.hasSuffix(place) == true, "\(String(describing: error))")
+    #expect(error?.diagnostics.first?.place.path?.hasSuffix(place) == true, "\(String(describing: error))")
   }
 }

@@ -1,3 +1,4 @@
+import PlatformCore
 import Testing
 
 @testable import Findings

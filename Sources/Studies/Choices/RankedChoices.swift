@@ -90,7 +90,7 @@ package struct RankedChoices {
       let scale = MetricColumn(ranking.metric, ranking.means)
       columns.append(Table.Column(heading(ranking) + (scale.unit.isEmpty ? "" : " [\(scale.unit)]")))
       for (place, configuration) in order.enumerated() {
-        let isMarked = replications > 1 && ranking.isContender(configuration)
+        let isMarked = replications > 1 && ranking.isContender(configuration) && !isKnownOfBaselineOnly(ranking)
         fields[place].append(.init(scale.text(ranking.means[configuration]), isMarked: isMarked))
       }
       if index == 0, let behind = deficits(ranking, scale, style) {
@@ -126,10 +126,15 @@ package struct RankedChoices {
 
   /// One sentence for each metric of which more or less is better, four at most, and one for money against quality.
   func sentences(_ style: RunFigures.Style) -> [String] {
-    var told = rankings.filter { $0.subset != nil }
+    var told = rankings.filter { $0.subset != nil && !isKnownOfBaselineOnly($0) }
     // Where there is more to tell, viewers come before the origin.
     if told.count > 4 { told.removeAll { $0.metric.shown.contains(.ranked(.origin)) } }
     return told.prefix(4).map { sentence($0, style) } + [frontSentence].compactMap { $0 }
+  }
+
+  /// Shadows have no viewer metrics, so the baseline has nothing to be better than.
+  private func isKnownOfBaselineOnly(_ ranking: Ranking) -> Bool {
+    results.hasShadows && ranking.values.count { !$0.isEmpty } < 2
   }
 
   private func sentence(_ ranking: Ranking, _ style: RunFigures.Style) -> String {
@@ -184,7 +189,9 @@ package struct RankedChoices {
   }
 
   private var front: (cost: Ranking, quality: Ranking, front: ParetoFront)? {
-    guard let cost = ranking(.cost), let quality = ranking(.quality), !cost.isSame else { return nil }
+    guard let cost = ranking(.cost), let quality = ranking(.quality), !cost.isSame, !results.hasShadows else {
+      return nil
+    }
     let front = ParetoFront(
       (cost.values, cost.metric.better == .less), (quality.values, quality.metric.better == .less))
     return front.members.isEmpty ? nil : (cost, quality, front)
