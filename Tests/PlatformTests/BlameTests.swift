@@ -36,11 +36,11 @@ struct BlameTests {
 
   /// What is blamed is what was lost: neither time nor viewers vanish or count twice.
   private func checkConservation(_ results: PlatformResults) {
-    let times = StartupPart.allCases.map { value(results, "startup_part_mean_s", $0) }
+    let times = StartupPart.all(hasServices: true, hasSteps: false).map { value(results, "startup_part_mean_s", $0) }
     let startup = results.value("startup_mean_s")
     #expect((times.reduce(0, +) - startup).magnitude < 1e-6 * startup, "\(times) against \(startup)")
     #expect(times.allSatisfy { $0 >= 0 }, "\(times)")
-    let lost = StartupPart.allCases.map { value(results, "lost_share", $0) }.reduce(0, +)
+    let lost = StartupPart.all(hasServices: true, hasSteps: false).map { value(results, "lost_share", $0) }.reduce(0, +)
     #expect((lost * results.value("sessions") - results.value("left_at_startup")).magnitude < 1e-6)
   }
 

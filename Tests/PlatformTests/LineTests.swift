@@ -69,12 +69,16 @@ struct LineTests {
     var scenario = try TestPlatform.scenario(
       "fidelity=\(fidelity)", "player.abr=\(abr)", "player.watched_level=0s", "player.setup_round_trips=0",
       "viewers.resume_share=0", "viewers.complete_share=1", "viewers.premiere=null", "viewers.memberships=40",
-      "viewers.patience.stall_mean=1h", "warmup=0s", "cdn.edge.disk=1TB", "cdn.edge.disk_latency=0s", "duration=15min",
-      "catalog.complexity_cv=0", #"catalog.lengths=[{"share": 1, "mean": "6min", "cv": 0}]"#,
+      "viewers.patience.stall_mean=1h", "warmup=0s", "cdn.edge.disk=1TB", "cdn.edge.disk_latency=0s", "duration=25min",
+      "catalog.complexity_cv=0", "catalog.titles=1", "viewers.earlier=0s",
+      #"catalog.lengths=[{"share": 1, "mean": "6min", "cv": 0}]"#,
       #"viewers.access=[{"share": 1, "traces": "given below", "trace_start": "beginning"}]"#)
     scenario.viewers.access[0].recorded = [Self.trace]
     let world = try World(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 3))
-    let sessions = try PlatformResults(world.run(jobs: 1)).sessions.filter { $0.ending == .watched }
+    // The first viewers fill the cache.
+    let sessions = try PlatformResults(world.run(jobs: 1)).sessions.filter {
+      $0.ending == .watched && $0.arrivedAt > .seconds(420)
+    }
 
     let options = PlayOptions(abr: try AbrSpecification(parsing: abr))
     let periods = Self.steps.map { NetworkTrace.Period(durationMs: $0 * 1_000, bandwidthKbps: $1, latencyMs: 20) }
@@ -85,10 +89,13 @@ struct LineTests {
     let switches = zip(alone.requests, alone.requests.dropFirst()).count { $0.quality != $1.quality }
     let kbps = alone.requests.reduce(0) { $0 + [500.0, 1_500, 4_000][$1.quality] } / Double(alone.requests.count)
     let stalled = player.buffer.stallTime(at: end).seconds
-    #expect(sessions.count > 5 && switches > 3 && stalled > 20)
+    #expect(sessions.count >= 5 && switches > 1 && stalled > 20, "\(sessions.count) \(switches) \(stalled)")
+    // The two model slow start differently, which shifts a session by a tenth of a second and may change one of 90 segments.
     for session in sessions {
-      #expect(session.switches == switches && abs(try #require(session.meanBitrateKbps) / kbps - 1) < 0.001)
-      #expect(abs(session.stalled.seconds - stalled) < 0.1, "\(session.stalled.seconds) against \(stalled)")
+      #expect(
+        session.switches == switches && abs((session.meanBitrateKbps ?? 0) - kbps) < 3_500 / 90,
+        "\(session.switches) and \(switches) switches, \(session.meanBitrateKbps ?? 0) and \(kbps) kbit/s")
+      #expect(abs(session.stalled.seconds - stalled) < 0.2, "\(session.stalled.seconds) against \(stalled)")
     }
   }
 

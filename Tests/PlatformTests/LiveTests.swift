@@ -491,15 +491,19 @@ struct LiveTests {
 
   @Test("the first of a crowd, a few at each site, start as soon and stay as near as event by event")
   func firstOfCrowd() throws {
-    func run(_ fidelity: Fidelity) throws -> PlatformResults {
-      try Self.run(
-        #""latency": "8s""#, viewers: 600, audience: #", "at": "20:01""#, "cdn.edge.sites=8", "duration=150s",
-        "fidelity=\(fidelity.rawValue)", "network.edge_link=100Gbit/s", "network.origin_link=100Gbit/s",
-        #"cdn.regional={ "disk": "1TB", "link": "1Tbit/s", "count": 1, "origin_latency": "100ms" }"#)
+    func run(_ fidelity: Fidelity) throws -> [PlatformResults] {
+      let settings =
+        Self.settings(#""latency": "8s""#, 600, #", "at": "20:01""#) + [
+          "cdn.edge.sites=8", "duration=150s",
+          "fidelity=\(fidelity.rawValue)", "network.edge_link=100Gbit/s", "network.origin_link=100Gbit/s",
+          #"cdn.regional={ "disk": "1TB", "link": "1Tbit/s", "count": 1, "origin_latency": "100ms" }"#,
+        ]
+      return try (1...3).map { try TestPlatform.run(settings, identity: RunIdentity(seed: $0)) }
     }
     let (exact, fast) = (try run(.exact), try run(.fast))
     for metric in ["startup_mean_s", "latency_mean_s"] {
-      #expect(abs(fast.value(metric) / exact.value(metric) - 1) < 0.005, "\(metric)")
+      let ratio = fast.reduce(0) { $0 + $1.value(metric) } / exact.reduce(0) { $0 + $1.value(metric) }
+      #expect(abs(ratio - 1) < 0.005, "\(metric)")
     }
   }
 

@@ -236,7 +236,8 @@ struct RequestTests {
   func memory() {
     #expect(MemoryLayout<SegmentPlayer>.stride <= 272, "\(MemoryLayout<SegmentPlayer>.stride)")
     #expect(MemoryLayout<PlayerTelemetry>.stride == 40)
-    #expect(MemoryLayout<Viewer>.stride <= 864, "\(MemoryLayout<Viewer>.stride)")
+    // Of these bytes, 80 are the state of a varying line.
+    #expect(MemoryLayout<Viewer>.stride <= 944, "\(MemoryLayout<Viewer>.stride)")
   }
 
   @Test("the identifier is a UUID that tells site, process, replication and number")

@@ -23,7 +23,9 @@ import TextFormats
   @Test("the parts of a start-up add up to its delay, and every session asks for what it needs")
   func parts() throws {
     let results = try summary(Self.quick)
-    let parts = StartupPart.allCases.map { value(results, "viewers", "startup_part_mean_s", $0.name) }
+    let parts = StartupPart.all(hasServices: true, hasSteps: false).map {
+      value(results, "viewers", "startup_part_mean_s", $0.name)
+    }
     let startup = value(results, "player", "startup_mean_s")
     #expect((parts.reduce(0, +) - startup).magnitude < 1e-6 * startup, "\(parts) \(startup)")
     #expect(parts.allSatisfy { $0 > 0 })

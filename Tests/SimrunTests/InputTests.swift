@@ -42,7 +42,7 @@ import Testing
     let result = try run(
       """
       gzip -cd \(log) > a
-      awk '{ $2 = "10.0." int(NR / 250) "." NR % 250; print }' a | simrun logs -
+      awk '{ $2 = "10.0." int(NR / 250) "." NR % 250; print }' a | simrun logs - --url '/vod/{title}/{rendition}/seg-{segment}.m4s'
       awk '{ sub(/p\\/seg/, "p" NR % 40 "/seg"); print }' a | simrun logs - --url '/vod/{title}/{rendition}/seg-{segment}.m4s'
       """)
     #expect(result.errors.contains("only one or two segments") && result.errors.contains("--columns client="))

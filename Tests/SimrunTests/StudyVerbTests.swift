@@ -79,7 +79,8 @@ struct StudyVerbTests {
     let result = try compare("--rank-by", "origin")
     #expect(result.status == 0, "\(result.errors)")
     let lines = result.output.split(separator: "\n")
-    #expect(lines.count <= 18 && lines[0].contains("9 configurations ranked by origin traffic, best first"))
+    #expect(lines.count <= 19 && lines.contains { $0.hasPrefix("The bill differs in") })
+    #expect(lines[0].contains("9 configurations ranked by origin traffic, best first"))
     #expect(lines[1].contains(#/edge.disk +edge.policy +origin traffic \[[GM]B\]/#))
     let traffic = lines[2...10].compactMap { line in
       line.firstMatch(of: #/(?:lru|s3fifo|placement) +([0-9.]+)/#).flatMap { Double($0.1) }

@@ -33,7 +33,7 @@ struct ThresholdTests {
     "what is no condition is refused",
     arguments: [
       "sessions.mean", "mean > 3", "sessions.median > 3", "sessions.mean > much", "", ">", ".mean>1",
-      "nosuch.mean > 1", "requests.mean > 1",
+      "nosuch.mean > 1", "waiting.mean > 1",
     ])
   func refused(text: String) {
     #expect(throws: Threshold.Malformed.self) { try Threshold(text) }

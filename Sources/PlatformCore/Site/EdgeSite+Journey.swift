@@ -52,6 +52,10 @@ extension EdgeSiteState {
       // Positions are written as if they had been all along.
       keepWatching(slot: ref.slot, from: .zero - entrance.sinceLastWrite(visit.ago))
     }
+    unscheduledEpisodes = earlier.pausing.map {
+      NextEpisode(plan: $0.plan, name: arrivals.name($0.number, of: arrivals.all.count, site: index), at: $0.at)
+    }
+    scheduleEpisodes()
   }
 
   /// The first frame is shown.

@@ -30,9 +30,12 @@ struct EarlierViewers {
     sessions = SessionSequence(demand, start: .zero - length)
   }
 
+  /// The next episodes of those who are between two when the run starts; known once `next` has returned `nil`.
+  var pausing: [SessionSequence.Session] { sessions.pausing(at: .zero) }
+
   /// The next of them, in the order in which they came; `nil` when the run starts.
   mutating func next() -> Visit? {
-    guard let session = sessions.next(), session.at < .zero else { return nil }
+    guard let session = sessions.next(before: .zero) else { return nil }
     return Visit(ago: .zero - session.at, number: session.number, plan: session.plan)
   }
 }

@@ -75,15 +75,17 @@ struct SessionSequence {
     nextArrival = arrivals.next().map { $0 + start }
   }
 
-  mutating func next() -> Session? {
+  /// The later episodes whose predecessor has ended by a time that the sequence has reached.
+  func pausing(at time: SimTime) -> [Session] { pending.filter { $0.at <= time + (episodes?.pause ?? .zero) } }
+
+  mutating func next(before end: SimTime = .distantFuture) -> Session? {
+    guard min(nextArrival ?? .distantFuture, pending.last?.at ?? .distantFuture) < end else { return nil }
     let session: Session
     if let at = nextArrival, at <= pending.last?.at ?? .distantFuture {
       session = Session(at: at, number: arrivals.count, plan: planner.plan(arrival: arrivals.count, at: at))
       nextArrival = arrivals.next().map { $0 + start }
-    } else if let later = pending.popLast() {
-      session = later
     } else {
-      return nil
+      session = pending.removeLast()
     }
     let at = session.at + session.plan.watch + (episodes?.pause ?? .zero)
     if let plan = episodes?.next(after: session.plan, at: at) {

@@ -26,14 +26,14 @@ enum ViewerHarm {
 
   /// `nil` unless the bit rate is over 1 % lower, or rebuffering both 10 % and 0.01 points higher.
   static func reason(bitrate: Pair, rebuffering: Pair) -> String? {
-    var reasons: [String] = []
+    var faults: [String] = []
     if let (best, change) = certainChange(bitrate), change < -0.01 * best {
-      reasons.append("bit rate \(DisplayNumber.significant(-100 * change / best, digits: 2)) % lower")
+      faults.append("bit rate \(DisplayNumber.significant(-100 * change / best, digits: 2)) % lower")
     }
     if let (best, change) = certainChange(rebuffering), change > 0.1 * best, change > 0.0001 {
-      reasons.append("rebuffering \(DisplayNumber.significant(100 * change, digits: 2)) points higher")
+      faults.append("rebuffering \(DisplayNumber.significant(100 * change, digits: 2)) points higher")
     }
-    return reasons.isEmpty ? nil : reasons.joined(separator: ", ")
+    return faults.isEmpty ? nil : faults.joined(separator: ", ")
   }
 
   /// The best configuration's mean and the paired difference; `nil` if its 95 % interval includes zero.
