@@ -89,7 +89,7 @@ final class Scratch {
   func files(_ folder: String) throws -> [String: String] {
     var files: [String: String] = [:]
     for name in try FileManager.default.contentsOfDirectory(atPath: "\(path)/\(folder)")
-    where !["charts", "results.sqlite"].contains(name) {
+    where !["charts", "runs", "results.sqlite"].contains(name) {
       var text = try String(contentsOfFile: "\(path)/\(folder)/\(name)", encoding: .utf8)
       if name == "run.json", let machine = text.range(of: "\"machine\"") { text = String(text[..<machine.lowerBound]) }
       files[name] = text

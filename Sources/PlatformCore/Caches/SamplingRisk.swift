@@ -12,7 +12,7 @@ package enum SamplingRisk: Sendable {
   package init(policy: String) {
     switch policy.prefix(while: { $0 != ":" }) {
     case "sieve", "lfu": self = .onSmallDisks
-    case "lhd": self = .always
+    case "lhd", "lecar", "hyperbolic": self = .always
     default: self = .none
     }
   }
