@@ -122,7 +122,7 @@ final class Cache: @unchecked Sendable {
   /// The numbers of all servers.
   var allServers: [Int] { Array(outages.indices) }
 
-  /// Takes servers down; returns those that worked until now.
+  /// Takes servers down; returns those that were up.
   @discardableResult
   func fail(_ failing: [Int], losesContent: Bool) -> [Int] {
     version &+= 1

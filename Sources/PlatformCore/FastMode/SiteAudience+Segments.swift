@@ -8,7 +8,7 @@ extension SiteAudience {
   ///
   /// A turn takes a segment from its request to its arrival in one step. The loop ends at the first segment during which
   /// something else happens: the window ends, the viewer seeks or leaves, the buffer runs dry, or the player abandons the
-  /// download. That segment goes on event by event (`take`), as do those that TCP's window limits.
+  /// download. That segment continues as single events (`take`), as do those that TCP's window limits.
   ///
   /// - Returns: the number of requests that it has made.
   mutating func playSegments(slot: UInt32, before end: SimTime, _ predictor: inout CachePredictor) -> Int {
@@ -32,7 +32,7 @@ extension SiteAudience {
       Int(viewer.pointee.download.quality), viewer.pointee.download.sentAt
     )
     var (atEdge, forecast) = (viewer.pointee.agenda.requestAt, viewer.pointee.download.forecast)
-    /// A request that the cache has answered, and whose transfer goes on event by event.
+    /// A request that the cache has answered, and whose transfer continues as single events.
     var unfinished: (bytes: Int64, isMiss: Bool, wait: SimDuration)?
     while let (quality, sentAt) = request, let dry = viewer.pointee.player.buffer.dryTime, atEdge < min(limit, dry) {
       if line.until <= atEdge {
