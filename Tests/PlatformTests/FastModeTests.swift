@@ -19,14 +19,14 @@ struct FastModeTests {
   static let settings: [[String]] = [
     ["cdn.edge.policy=s3fifo", "cdn.regional.policy=sieve"],
     [
-      "cdn.edge.policy=arc", "cdn.edge.servers=4", "cdn.edge.load_factor=100", "cdn.edge.memory=2GB",
+      "cdn.edge.policy=arc", "cdn.edge.servers=4", "cdn.edge.memory=2GB",
       "cdn.edge.ttl=20min",
     ],
     [
       "cdn.edge.admission=second-hit", "cdn.regional.ttl=10min", #"cdn.shield={"link": "100Gbit/s", "policy": "fifo"}"#,
     ],
     [
-      "cdn.edge.prefix_segments=5", "cdn.regional.memory=4GB", "cdn.regional.servers=2", "cdn.regional.load_factor=100",
+      "cdn.edge.prefix_segments=5", "cdn.regional.memory=4GB", "cdn.regional.servers=2",
     ],
     ["cdn.edge.prefetch=2"],
     [

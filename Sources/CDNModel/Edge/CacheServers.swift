@@ -44,6 +44,8 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
   private let memories: UnsafeMutablePointer<MemoryCopies>?
   private var ring: ServerRing
   private let wholeRing: ServerRing
+  /// For each server, the share of the recent requests for its objects that the load bound sent to another.
+  private var spillShares: [Double]
   private var freshness = FreshnessTable()
   private var freshnessLimit = 1_024
   private let equipment: CacheEquipment
@@ -80,6 +82,7 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
     self.equipment = equipment
     self.ring = ring
     wholeRing = ring
+    spillShares = Array(repeating: 0, count: count)
     if equipment.memoryBytes > 0 {
       let memories = UnsafeMutablePointer<MemoryCopies>.allocate(capacity: count)
       for server in 0..<count {
@@ -101,6 +104,9 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
     memories?.deallocate()
   }
 
+  /// The number of requests over which a share of spilled requests is averaged.
+  private static let spillMemory = 64.0
+
   // MARK: - Requests
 
   /// Looks a requested object up at the server that takes the request, counts the outcome, and marks it as used.
@@ -118,6 +124,7 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
       return .unserved
     }
     let (holder, server) = found
+    spillShares[holder] += ((holder == server ? 0 : 1) - spillShares[holder]) / Self.spillMemory
     var outcome = caches[server].find(key, bytes: bytes, now: now)
     if !outcome.isHit, holder != server, caches[holder].contains(key) { outcome = .healthMiss }
     caches[server].counters.count(outcome, bytes: bytes)
@@ -140,10 +147,11 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
 
   /// What a request for `key` would find if it fared as `standIn` does, which is a key of the same file; changes nothing.
   ///
-  /// Placed files and prefixes are looked up by `key` itself.
+  /// Placed files and prefixes are looked up by `key` itself. The request spills to the next server as often as recent
+  /// ones did.
   package func peek(_ key: SegmentKey, standIn: SegmentKey, findsCause: Bool, now: Int64) -> CacheAnswer {
     if isPlain { return CacheAnswer(caches[0].peek(key, standIn: standIn, findsCause: findsCause)) }
-    guard let (holder, server) = takers(of: standIn) else { return .unserved }
+    guard let (holder, server) = likelyTakers(of: standIn, now: now) else { return .unserved }
     var answer = CacheAnswer(caches[server].peek(key, standIn: standIn, findsCause: findsCause))
     if !answer.outcome.isHit, holder != server, caches[holder].contains(standIn) { answer.outcome = .healthMiss }
     answer.server = UInt8(server)
@@ -170,6 +178,13 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
       return (server, server)
     }
     return ring.servers(for: name(of: key), loadFactor: equipment.loadFactor)
+  }
+
+  /// The same at a time whose loads are not known.
+  private func likelyTakers(of key: SegmentKey, now: Int64) -> (holder: Int, taker: Int)? {
+    guard count > 1, equipment.replicaShare == 0 || leastLoadedCopy(of: key) == nil else { return takers(of: key) }
+    let draw = Double(XXH64.hash(key.rawValue, seed: UInt64(bitPattern: now)) >> 11) * 0x1p-53
+    return ring.servers(for: name(of: key)) { draw < spillShares[$0] }
   }
 
   /// Of the servers on which an object is placed, the one with the fewest requests in flight, then the fewest bytes asked of
@@ -319,7 +334,6 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
     unserved = EdgeCounters()
     memoryHits = EdgeCounters.Tally()
     earlierEvictions += evictions
-
   }
 
   /// Bytes in memory.

@@ -37,8 +37,11 @@ struct SeenSegments: ~Copyable, Sendable {
   @usableFromInline
   init() {}
 
+  /// The key of a run. It keeps the bits of the file, which the hash table spreads.
   @usableFromInline
-  static func run(of key: SegmentKey) -> SegmentKey { SegmentKey(rawValue: key.rawValue >> 6) }
+  static func run(of key: SegmentKey) -> SegmentKey {
+    SegmentKey(rawValue: key.rawValue & ~0xFF_FFFF | (key.rawValue & 0xFF_FFFF) >> 6)
+  }
 
   @usableFromInline
   static func bit(of key: SegmentKey) -> UInt64 { 1 << (key.rawValue & 63) }

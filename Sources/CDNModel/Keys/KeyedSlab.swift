@@ -75,7 +75,7 @@ public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
   @inlinable @inline(__always)
   func bucket(of key: UInt64) -> Int {
     let file = key >> 24
-    let home = (file ^ file >> 17) &* 0x9E37_79B9_7F4A_7C15 >> UInt64(truncatingIfNeeded: 64 - bucketBits)
+    let home = (file &* 0x9E37_79B9_7F4A_7C15) &>> UInt64(truncatingIfNeeded: 64 &- bucketBits)
     return Int(truncatingIfNeeded: (home &+ key & 0xFF_FFFF) & ((1 << UInt64(truncatingIfNeeded: bucketBits)) - 1))
   }
 

@@ -80,6 +80,12 @@ public struct ServerRing: Sendable {
     return walk(from: key) { isUp[$0] && loads[$0] < bound }.map { (holder, $0) }
   }
 
+  /// The server that holds a key, and the first from there that is not full; the holder itself if all are.
+  func servers(for key: SegmentKey, isFull: (Int) -> Bool) -> (holder: Int, taker: Int)? {
+    guard let holder = server(for: key) else { return nil }
+    return (holder, isFull(holder) ? walk(from: key) { isUp[$0] && !isFull($0) } ?? holder : holder)
+  }
+
   /// The first servers at or after an object's hash, whether up or down, at most so many: where its copies belong.
   ///
   /// The first one is the server that holds the object, if it is up.

@@ -28,8 +28,8 @@ struct AheadTally: Sendable {
   let obstacle: AheadObstacle?
   /// Sites whose viewers the services see.
   let sampledSites: Int
-  /// Whether a cache has several servers, between which exact mode balances the requests in flight.
-  let ignoresLoadFactor: Bool
+  /// Whether a cache has several servers, whose requests in flight are estimated from the log.
+  let estimatesLoads: Bool
 
   /// `nil` in exact mode.
   init?(_ record: RunRecord) {
@@ -39,7 +39,7 @@ struct AheadTally: Sendable {
     minutes = Double(record.sites.count) * record.reached.sinceStart.seconds / 60
     exactMinutes = record.sites.compactMap(\.repeatedTime).reduce(0) { $0 + $1.seconds } / 60
     let caches = record.sites.map { cdn.edge.cache(ofSite: $0.index) } + [cdn.regional?.tier.cache, cdn.shield?.cache]
-    ignoresLoadFactor = caches.contains { $0?.servers ?? 1 > 1 }
+    estimatesLoads = caches.contains { $0?.servers ?? 1 > 1 }
   }
 }
 
@@ -114,9 +114,9 @@ package struct EngineMetrics: MetricGroup {
     .line(.sampling, "error of the edge byte hit ratio within {} of the bytes"),
     when: { ($0.ahead?.run.sampling.rate ?? 1) > 1 }
   ) { $0.ahead?.run.sampling.byteHitRatioError ?? 0 }
-  package let loadFactorIgnored = Measure<RunExtent>(
-    "load_factor_ignored", "whether fast mode ignored the load_factor of a cache with several servers",
-    .line(.sampling, "load_factor is ignored in fast mode"), when: { $0.ahead?.ignoresLoadFactor == true }
+  package let loadsEstimated = Measure<RunExtent>(
+    "server_loads_estimated", "whether fast mode applied load_factor to estimated requests in flight",
+    .line(.sampling, "load_factor applies to estimated server loads"), when: { $0.ahead?.estimatesLoads == true }
   ) { _ in 1 }
   package let unscalablePolicy = Measure<RunExtent>(
     "unscalable_policy", "tiers whose cache policy does not scale at this sampling rate",

@@ -17,60 +17,76 @@ extension Cache {
     }
     var upstream: [LoggedRequest] = []
     upstream.reserveCapacity(log.count / 2)
+    let tracksLoads = end != nil && servers.count > 1
     for (index, entry) in log.enumerated() {
       if index + 12 < log.count {
         servers.prefetch(ComingKeys(far: log[index + 12].key, near: log[index + 8].key, next: log[index + 4].key))
       }
       if pending.nextArrival <= entry.at { completeFetches(through: entry.at) }
-      guard let kind = take(entry) else { continue }
-      let key = entry.key
-      guard pending.isEmpty || pending.arrival(of: key) == nil else {
+      if tracksLoads { loads.release(through: entry.at, &servers) }
+      let (needed, answer) = take(entry)
+      if tracksLoads, let answer { occupyServer(with: entry, answer) }
+      guard let kind = needed else { continue }
+      let (key, server) = (entry.key, answer?.server ?? CacheAnswer.noServer)
+      guard pending.isEmpty || !pending.join(key, on: server) else {
         if !key.isWhole { tally[.coalesced] += 1 }
         continue
       }
       if passesAllOn || entry.kind != .awaitedDemand { upstream.append(LoggedRequest(key, kind, at: entry.at)) }
       if !key.isWhole { tally[kind == .revalidation ? .revalidations : .fetches] += 1 }
-      let fetch = PendingFetches.Fetch(key, isRevalidation: kind == .revalidation)
+      let fetch = PendingFetches.Fetch(key, isRevalidation: kind == .revalidation, on: server)
       if end == nil {
         complete(fetch, at: entry.at)
       } else {
-        pending.add(fetch, arrivingAt: entry.kind == .awaitedDemand ? .distantFuture : arrival(of: fetch, entry.at))
+        let source: CacheSource = fetch.isRevalidation ? .revalidation : .fetch
+        pending.add(fetch, arrivingAt: entry.kind == .awaitedDemand ? .distantFuture : readyTime(of: entry, source))
       }
     }
     if let end { completeFetches(through: end) }
     return upstream
   }
 
-  /// Applies an entry; returns the request that it makes necessary upstream, if any.
+  /// Applies an entry; returns the request that it makes necessary upstream, and the answer of the servers, if any.
   @inline(__always)
-  private func take(_ entry: LoggedRequest) -> LoggedRequest.Kind? {
+  private func take(_ entry: LoggedRequest) -> (upstream: LoggedRequest.Kind?, answer: CacheAnswer?) {
     let key = entry.key
     switch entry.kind {
     case .demand, .awaitedDemand, .revalidation:
       // The asker of a conditional request has the bytes, so a cache without a copy passes it on.
-      if entry.kind == .revalidation, !servers.contains(key) { return .revalidation }
+      if entry.kind == .revalidation, !servers.contains(key) { return (.revalidation, nil) }
       let answer = lookup(key, bytes: bytes(of: key), at: entry.at)
       if entry.kind == .revalidation, !key.isWhole {
         tally[.unsent] += 1
         tally[.unsentBytes] += bytes(of: key)
       }
       if prefetched.count > 0 { prefetched.ask(key, isThere: answer.outcome.isHit || pending.arrival(of: key) != nil) }
-      return !answer.outcome.isHit ? .demand : answer.isStale ? .revalidation : nil
+      return (!answer.outcome.isHit ? .demand : answer.isStale ? .revalidation : nil, answer)
     case .prefetch:
-      guard !servers.isStored(key), pending.arrival(of: key) == nil else { return nil }
+      guard !servers.isStored(key), pending.arrival(of: key) == nil else { break }
       prefetched.fetch(key, bytes: bytes(of: key))
-      return .demand
+      return (.demand, nil)
     case .arrival:
       if let fetch = pending.removeAwaited(key) { complete(fetch, at: entry.at) }
     case .cancellation: _ = pending.removeAwaited(key)
     case .sessionStart: break
     }
-    return nil
+    return (nil, nil)
   }
 
-  private func arrival(of fetch: PendingFetches.Fetch, _ now: SimTime) -> SimTime {
-    let (key, source) = (fetch.key, fetch.isRevalidation ? CacheSource.revalidation : .fetch)
+  /// When the cache can send the first byte for a request that joins no other.
+  private func readyTime(of entry: LoggedRequest, _ source: CacheSource) -> SimTime {
+    let (key, now) = (entry.key, entry.at)
+    if source.isLocal { return source == .disk ? now + diskLatency : now }
     return now + path.time(source, key, bytes: bytes(of: key), upstreamAnswers(key, standIn: key, at: now))
+  }
+
+  /// A request occupies its server while it waits for the first byte, and at the edge while it is sent.
+  private func occupyServer(with entry: LoggedRequest, _ answer: CacheAnswer) {
+    guard !entry.key.isWhole, answer.server != CacheAnswer.noServer else { return }
+    let source = CacheSource(answer)
+    let joined = source.isLocal ? nil : pending.arrival(of: entry.key).flatMap { $0 < .distantFuture ? $0 : nil }
+    let duration = (joined ?? readyTime(of: entry, source)) - entry.at + entry.transferTime
+    loads.add(on: Int(answer.server), until: entry.at + duration * Int64(sample.rate), &servers)
   }
 
   private func completeFetches(through now: SimTime) {
@@ -89,61 +105,11 @@ extension Cache {
       return
     }
     let bytes = bytes(of: key)
-    store(key, bytes: bytes, at: now)
+    store(key, bytes: bytes, on: fetch.server == CacheAnswer.noServer ? nil : Int(fetch.server), at: now)
+    if fetch.secondServer != CacheAnswer.noServer { store(key, bytes: bytes, on: Int(fetch.secondServer), at: now) }
     guard !key.isWhole else { return }
     tally[.fetched] += 1
     tally[.fetchedBytes] += bytes
     tally.values[CacheTally.fetchedBytes(group: sample.group(of: key))] += bytes
-  }
-}
-
-/// The fetches of a request log that are in flight, by key and by arrival time.
-struct PendingFetches: ~Copyable {
-  struct Fetch: KeyedRecord {
-    var keyWord: UInt64
-    var chain: Int32 = -1
-    let isRevalidation: Bool
-    fileprivate var arrival = SimTime.distantFuture
-
-    init(_ key: SegmentKey, isRevalidation: Bool) { (keyWord, self.isRevalidation) = (key.rawValue, isRevalidation) }
-
-    var key: SegmentKey { SegmentKey(rawValue: keyWord) }
-  }
-
-  private var fetches = KeyedSlab<Fetch>()
-  /// Slots of the fetches whose arrival is known, the latest first.
-  private var order: [Int32] = []
-  private(set) var nextArrival = SimTime.distantFuture
-
-  var isEmpty: Bool { fetches.count == 0 }
-
-  /// When the fetch of a key arrives: `.distantFuture` if a log entry will say so, `nil` if there is no such fetch.
-  func arrival(of key: SegmentKey) -> SimTime? {
-    let slot = fetches.find(key)
-    return slot < 0 ? nil : fetches[slot].arrival
-  }
-
-  mutating func add(_ fetch: Fetch, arrivingAt arrival: SimTime) {
-    let slot = fetches.insert(fetch)
-    guard arrival < .distantFuture else { return }
-    fetches[slot].arrival = arrival
-    order.insert(slot, at: order.partitioningIndex { fetches[$0].arrival <= arrival })
-    nextArrival = min(nextArrival, arrival)
-  }
-
-  /// Removes the fetch that arrives at `nextArrival`.
-  mutating func removeNext() -> Fetch {
-    let slot = order.removeLast()
-    nextArrival = order.last.map { fetches[$0].arrival } ?? .distantFuture
-    defer { fetches.remove(at: slot) }
-    return fetches[slot]
-  }
-
-  /// Removes a fetch whose arrival was left to a log entry.
-  mutating func removeAwaited(_ key: SegmentKey) -> Fetch? {
-    let slot = fetches.find(key)
-    guard slot >= 0, fetches[slot].arrival == .distantFuture else { return nil }
-    defer { fetches.remove(at: slot) }
-    return fetches[slot]
   }
 }

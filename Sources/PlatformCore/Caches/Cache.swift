@@ -29,6 +29,7 @@ final class Cache: @unchecked Sendable {
   @exclusivity(unchecked) var prefetched = PrefetchLedger()
   /// Fetches of the log that have not arrived yet.
   @exclusivity(unchecked) var pending = PendingFetches()
+  @exclusivity(unchecked) var loads = LoggedLoads()
   /// Detects a sample that is too small for the policy; `nil` for policies that scale.
   @exclusivity(unchecked) var turnover: AdmissionTurnover?
   /// Changes whenever a failure makes earlier answers obsolete.

@@ -20,18 +20,31 @@ struct LoggedRequest: BitwiseCopyable, Sendable {
     case sessionStart
   }
 
-  /// The key in the low 58 bits, the kind above.
+  /// The key in the low 58 bits, then three bits each for the kind and the transfer time.
   private let word: UInt64
   let at: SimTime
 
+  /// - Parameter transferTime: how long the asker's line needs for the segment.
   @inline(__always)
-  init(_ key: SegmentKey, _ kind: Kind = .demand, at: SimTime) {
-    word = key.rawValue | UInt64(kind.rawValue) << 58
+  init(_ key: SegmentKey, _ kind: Kind = .demand, at: SimTime, transferTime: SimDuration = .zero) {
+    // The factor, about the square root of 2, rounds to the nearest power of two.
+    let units = (min(transferTime.nanoseconds, 1 << 32) * 181 / 128) >> Self.transferUnitBits
+    word = key.rawValue | UInt64(kind.rawValue) << 58 | UInt64(64 - units.leadingZeroBitCount) << 61
     self.at = at
   }
 
+  /// The time of a transfer at a rate in bit/s, which is zero while a line is down.
+  static func transferTime(bytes: Int64, lineRate: Double) -> SimDuration {
+    .seconds(min(60, Double(bytes) * 8 / max(1, lineRate)))
+  }
+
+  private static var transferUnitBits: Int { 26 }
+
   @inline(__always) var key: SegmentKey { SegmentKey(rawValue: word & (1 << 58 - 1)) }
-  @inline(__always) var kind: Kind { Kind(rawValue: UInt8(truncatingIfNeeded: word >> 58)).unsafelyUnwrapped }
+  @inline(__always) var kind: Kind { Kind(rawValue: UInt8(truncatingIfNeeded: word >> 58 & 7)).unsafelyUnwrapped }
+
+  /// Zero, or a power of two from 67 ms to 4.3 s.
+  var transferTime: SimDuration { .nanoseconds(((1 << Int64(word >> 61)) >> 1) << Self.transferUnitBits) }
 }
 
 extension Array where Element: BitwiseCopyable {

@@ -61,7 +61,7 @@ struct CachePredictor {
   }
 
   /// The last fetch of a key in this window.
-  private struct Fetch {
+  private struct Fetch: BitwiseCopyable {
     var begins: SimTime
     var ends: SimTime
     var misses: Int
@@ -81,8 +81,9 @@ struct CachePredictor {
   private var isPlain = false
   /// Whether the tiers above run exactly: then the caller sends the fetches, and reports when they end.
   private var fetchesAreExact = false
-  /// Never iterated.
-  private var fetched: [SegmentKey: Fetch] = [:]
+  private var fetched = SegmentTable<Fetch>()
+  /// The rate of the line of the viewer who asks, in bit/s.
+  private var lineRate = 0.0
 
   /// Whether answers say why they are misses, for the viewer whose turn it is: cmcd.csv lists that.
   var findsCauses = false
@@ -105,7 +106,7 @@ struct CachePredictor {
   /// Begins a window, after the caches have consumed the last one.
   mutating func beginWindow(fetchesAreExact: Bool) {
     self.fetchesAreExact = fetchesAreExact
-    fetched = [:]
+    fetched = SegmentTable()
 
     version = sequence(first: cache, next: \.parent).reduce(0) { $0 &+ $1.version }
     isDegraded = cache.workingShare < 1
@@ -119,12 +120,15 @@ struct CachePredictor {
   /// Returns the answer to a request, and the time until the cache can send the first byte.
   @inline(always)
   mutating func request(
-    _ key: SegmentKey, bytes: Int64, _ held: inout HeldAnswer, at now: SimTime
+    _ key: SegmentKey, bytes: Int64, lineRate: Double, _ held: inout HeldAnswer, at now: SimTime
   ) -> (answer: Answer, wait: SimDuration) {
     // Nearly every request finds a held answer that is a plain hit or a plain fetch.
     guard held.covers(key, version: version), isPlain, key.title < firstPremiere, !held.answer.isCoalesced,
       held.answer.source != .revalidation
-    else { return requestInFull(key, bytes: bytes, &held, at: now) }
+    else {
+      self.lineRate = lineRate
+      return requestInFull(key, bytes: bytes, &held, at: now)
+    }
     held.next &+= 1
     return account(held.answer, key, bytes: bytes, at: now)
   }
@@ -220,10 +224,13 @@ struct CachePredictor {
     let rest = answer.source.isLocal ? nil : share(standIn, &answer, at: now)
     if !answer.source.isLocal || isDegraded { answer.upstream = cache.upstreamAnswers(key, standIn: standIn, at: now) }
     guard let kind else { return (answer, rest) }
-    let isAwaited = fetchesAreExact && answer.source == .fetch && !answer.isCoalesced && !standIn.isWhole
+    // A request to a server that is down is fetched, whatever the answer that the viewer goes on to hold.
+    let isDown = isDegraded && kind == .demand && !cache.isUp(serverOf: standIn)
+    let isAwaited = fetchesAreExact && !standIn.isWhole && (isDown || answer.source == .fetch && !answer.isCoalesced)
     answer.isAwaited = isAwaited && kind == .demand
     if kind == .demand || standIn.isWhole {
-      log.append(LoggedRequest(standIn, isAwaited ? .awaitedDemand : .demand, at: now))
+      let transferTime = LoggedRequest.transferTime(bytes: cache.bytes(of: standIn), lineRate: lineRate)
+      log.append(LoggedRequest(standIn, isAwaited ? .awaitedDemand : .demand, at: now, transferTime: transferTime))
     }
     guard !answer.source.isLocal, !isAwaited else { return (answer, rest) }
     if !answer.isCoalesced {
@@ -261,7 +268,7 @@ struct CachePredictor {
   private mutating func remember(_ key: SegmentKey, isRevalidation: Bool, from begins: SimTime, to ends: SimTime) {
     let misses = fetched[key]?.misses ?? 0
     let isStored = isRevalidation || cache.wouldStore(key, earlierMisses: misses)
-    fetched[key] = Fetch(begins: begins, ends: ends, misses: misses + 1, isStored: isStored)
+    fetched.set(Fetch(begins: begins, ends: ends, misses: misses + 1, isStored: isStored), for: key)
   }
 
   /// The whole crowd of a premiere is ahead of the last sample that was fetched, so its misses are tracked one by one.

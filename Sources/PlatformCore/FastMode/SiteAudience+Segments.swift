@@ -44,7 +44,8 @@ extension SiteAudience {
       let segment = viewer.pointee.player.segment
       let key = SegmentKey(rawValue: lowest &+ UInt64(truncatingIfNeeded: quality &<< 24 &+ segment))
       let bytes = title.bytes(segment: segment, quality: quality)
-      let (answer, wait) = predictor.request(key, bytes: bytes, &viewer.pointee.held, at: atEdge)
+      let (answer, wait) = predictor.request(
+        key, bytes: bytes, lineRate: line.capacity.bitsPerSecond, &viewer.pointee.held, at: atEdge)
       if isExported { observer.export?.add(key, at: atEdge) }
       run.requested(bytes: bytes)
 

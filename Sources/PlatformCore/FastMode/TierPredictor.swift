@@ -8,10 +8,8 @@ import SimEngine
 struct TierPredictor {
   private let cache: Cache
   /// Segments fetched in this window and in the one before, with their misses and arrival times.
-  ///
-  /// Never iterated.
-  private var recent: [SegmentKey: (misses: Int, arrival: SimTime)] = [:]
-  private var earlier: [SegmentKey: (misses: Int, arrival: SimTime)] = [:]
+  private var recent = SegmentTable<(misses: Int, arrival: SimTime)>()
+  private var earlier = SegmentTable<(misses: Int, arrival: SimTime)>()
   /// The sampled requests of exact fetches in this window.
   var log: [LoggedRequest] = []
   /// The predicted fetches of this window.
@@ -25,8 +23,8 @@ struct TierPredictor {
 
   mutating func beginWindow() {
     // Without sampling, the cache itself knows the window before.
-    earlier = cache.sample.rate > 1 ? recent : [:]
-    recent = [:]
+    earlier = cache.sample.rate > 1 ? recent : SegmentTable()
+    recent = SegmentTable()
   }
 
   /// The source of a request's answer, and the arrival time of an earlier fetch that it shares.
@@ -40,7 +38,7 @@ struct TierPredictor {
   /// Notes a fetch that arrives at a time.
   mutating func fetched(_ key: SegmentKey, bytes: Int64, arrival: SimTime) {
     tally.countFetch(bytes: bytes)
-    recent[key] = ((recent[key]?.misses ?? 0) + 1, arrival)
+    recent.set(((recent[key]?.misses ?? 0) + 1, arrival), for: key)
   }
 
   /// Answers a predicted fetch of the tier below; returns the time until the first byte can leave.

@@ -87,7 +87,7 @@ extension EdgeSiteState {
     let bytes = audience.profile.catalog.bytes(of: key)
     viewer.pointee.download.reachesEdge(bytes: bytes)
     if viewer.pointee.download.number == 1 { filling?.count(title: key.title) }
-    if shadowLog != nil { logForShadows(key, isFirst: viewer.pointee.download.number == 1, at: now) }
+    if shadowLog != nil { logForShadows(key, bytes: bytes, slot: slot, at: now) }
     let finding =
       askPredicted(key, bytes: bytes, slot: slot, at: now)
       ?? node.ask(SegmentRequest(key: key), waiter: slot, at: now, &outbox)
@@ -96,12 +96,14 @@ extension EdgeSiteState {
     if let wait = finding.readyAfter { audience.answer(slot: slot, after: wait, at: now) }
   }
 
-  private mutating func logForShadows(_ key: SegmentKey, isFirst: Bool, at now: SimTime) {
-    let start = isFirst ? [LoggedRequest(key, .sessionStart, at: now)] : []
+  private mutating func logForShadows(_ key: SegmentKey, bytes: Int64, slot: UInt32, at now: SimTime) {
+    let viewer = audience.viewers.at(slot)
+    let start = viewer.pointee.download.number == 1 ? [LoggedRequest(key, .sessionStart, at: now)] : []
     predictor?.log += start
     guard predictor == nil else { return }
     let targets = node.prefetchTargets(after: key).map { LoggedRequest($0, .prefetch, at: now) }
-    shadowLog? += start + [LoggedRequest(key, at: now)] + targets
+    let time = LoggedRequest.transferTime(bytes: bytes, lineRate: viewer.pointee.agenda.link.rate.bitsPerSecond)
+    shadowLog? += start + [LoggedRequest(key, at: now, transferTime: time)] + targets
   }
 
   /// What a request finds in fast mode; `nil` in exact mode.
@@ -111,7 +113,9 @@ extension EdgeSiteState {
     let viewer = audience.viewers.at(slot)
     predictor?.findsCauses = viewer.pointee.isListed
     defer { predictor?.findsCauses = false }
-    guard let (answer, wait) = predictor?.request(key, bytes: bytes, &viewer.pointee.held, at: now) else { return nil }
+    let rate = viewer.pointee.agenda.link.rate.bitsPerSecond
+    guard let (answer, wait) = predictor?.request(key, bytes: bytes, lineRate: rate, &viewer.pointee.held, at: now)
+    else { return nil }
     var finding = CacheNode.Finding(
       outcome: answer.outcome, server: answer.server, source: answer.recordedSource, readyAfter: wait)
     if audience.mode == .exactPlatform && !answer.source.isLocal && !answer.isCoalesced || node.isInFlight(key) {

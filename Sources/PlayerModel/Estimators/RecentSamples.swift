@@ -74,24 +74,21 @@ public struct RecentSamples: BitwiseCopyable, Sendable {
   /// The smallest sample at which half of the weight is reached; the oldest samples beyond the total weight count less.
   private var weightedMedian: Double {
     var effective = InlineArray<5, Float>(repeating: 0)
-    var room = Self.percentileWeight
-    for index in stride(from: Int(count) - 1, through: 0, by: -1) {
-      effective[index] = min(weight[index], room)
-      room -= effective[index]
+    var (room, oldest) = (Self.percentileWeight, Int(count))
+    while oldest > 0, room > 0 {
+      oldest -= 1
+      effective[oldest] = min(weight[oldest], room)
+      room -= effective[oldest]
     }
     let half = (Self.percentileWeight - room) / 2
-    var used = InlineArray<5, Bool>(repeating: false)
-    var sum: Float = 0
-    var answer: Float = 0
-    for _ in 0..<Int(count) {
-      var lowest = -1
-      for index in 0..<Int(count) where !used[index] && (lowest < 0 || kbps[index] < kbps[lowest]) { lowest = index }
-      used[lowest] = true
-      answer = kbps[lowest]
-      sum += effective[lowest]
-      if sum >= half { break }
+    // Two or three samples are left, in no predictable order, so comparing all pairs is faster than sorting.
+    var median = Float.infinity
+    for candidate in oldest..<Int(count) {
+      var reached: Float = 0
+      for other in oldest..<Int(count) { reached += kbps[other] <= kbps[candidate] ? effective[other] : 0 }
+      median = min(median, reached >= half ? kbps[candidate] : .infinity)
     }
-    return Double(answer)
+    return Double(median)
   }
 
   /// Time to the first byte of the last transfer, in milliseconds.

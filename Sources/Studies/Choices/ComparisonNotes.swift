@@ -24,7 +24,9 @@ extension ComparisonResults {
     if !unscalable.isEmpty {
       notes.append("Warning for \(unscalable.joined(separator: " and ")): \(EngineMetrics.unscalableWarning).")
     }
-    if !names(where: Metrics.engine.loadFactorIgnored).isEmpty { notes.append("Fast mode ignores load_factor.") }
+    if !names(where: Metrics.engine.loadsEstimated).isEmpty {
+      notes.append("Fast mode applies load_factor to estimated server loads.")
+    }
     return notes
   }
 
