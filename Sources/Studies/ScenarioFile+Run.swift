@@ -54,7 +54,7 @@ extension ScenarioFile {
   private func memory(for scenario: Scenario, because reason: String = "") throws -> Double {
     let (sites, budget) = (scenario.simulatedEdgeSites, MemoryBudget.machine)
     guard scenario.kind == .platform else { return 0 }
-    let need = Explanation(scenario: scenario, pattern: pattern).runMemory + Double(sites) * Self.gigabytesPerSite
+    let need = RunMemory(scenario: scenario, pattern: pattern).gigabytes + Double(sites) * Self.gigabytesPerSite
     guard need > budget.gigabytes else { return need }
     func rounded(_ value: Double) -> String { DisplayNumber.significant(value, digits: 2) }
     throw InputError(

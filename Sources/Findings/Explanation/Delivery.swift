@@ -11,32 +11,10 @@ struct Delivery {
   private(set) var rows: [ExplanationRow]
   /// What the caches of the simulated slice come to.
   let tiers: TierCourses
-  /// Mean size of a segment of the files that an edge site would best store.
-  let meanSegmentBytes: Double
-  /// Caches see one in so many segments.
-  let sampleRate: Int
-  private let bufferS: Double
-  private let segmentS: Double
 
-  /// Segments a second of an audience; a session that ends before its title throws away what lies in the buffer.
-  func segmentRequests(of audience: Audience) -> Double { downloading(audience) / segmentS }
-
-  /// Seconds of media a second.
-  private func downloading(_ audience: Audience) -> Double {
-    audience.concurrency + audience.perSecond * audience.leavesEarly * bufferS
-  }
-
-  init(scenario: Scenario, pattern: SegmentPattern, audience: Audience) {
-    let catalog = Catalog(
-      settings: scenario.catalog, premiere: scenario.viewers.premiere, own: scenario.ownPremieres, media: pattern,
-      seed: UInt64(scenario.seed))
+  init(scenario: Scenario, pattern: SegmentPattern, audience: Audience, demand: MediaDemand) {
+    let (catalog, audio, viewerShares, pieces) = (demand.catalog, demand.audio, demand.viewerShares, demand.pieces)
     let rungs = catalog.rungBitsPerSecond
-    let patternS = pattern.segmentDuration.seconds * Double(pattern.patternLength)
-    let audio = Double(pattern.audioBytes.reduce(0, +)) * 8 / patternS
-    // Each viewer plays the best file that device and access carry.
-    let viewerShares = RepresentationShares(viewers: scenario.viewers, catalog: catalog, knowsComplexity: true) {
-      $0 + audio <= $1
-    }
     let rates = catalog.codecRates.flatMap { rate in rungs.map { $0 * rate } }
     let popularity = catalog.popularity.reduce(0, +)
     var video = 0.0
@@ -44,19 +22,14 @@ struct Delivery {
       let mean = zip(viewerShares.shares(ofTitle: title), rates).reduce(0) { $0 + $1.0 * $1.1 }
       video += catalog.popularity[title] / popularity * mean * catalog.complexity(ofTitle: title)
     }
-    bufferS = scenario.player.bufferTarget.seconds
-    segmentS = pattern.segmentDuration.seconds
-    let downloading = audience.concurrency + audience.perSecond * audience.leavesEarly * bufferS
+    let downloading = demand.downloading(audience)
     let egress = downloading * (video + audio)
     let scale = PlatformScale(scenario: scenario)
-    let pieces = FilePieces(scenario: scenario, catalog: catalog, viewerShares)
-    sampleRate = SegmentSample.rate(scenario: scenario, catalog: catalog)
     let edgeBytes = Double(scenario.cdn.edge.typicalDiskBytes)
     let edge = CacheCourse(
       pieces, askers: .init(asked: pieces.asked, count: 1, keepSince: nil), capacity: edgeBytes,
       start: scenario.cdn.edge.cache.prefill == .popular ? pieces.filling(edgeBytes, skipping: 0) : [],
       observedFrom: scenario.warmup.seconds)
-    meanSegmentBytes = pieces.meanSegmentBytes(of: pieces.filling(edgeBytes, skipping: 0))
     let slice = TierCourses(scenario: scenario, scale: scale, pieces: pieces, edge: edge)
     tiers = slice
     let hours = (0..<catalog.titleCount).reduce(0.0) {

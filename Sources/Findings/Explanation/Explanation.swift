@@ -19,7 +19,8 @@ public struct Explanation: Sendable {
   /// Explains a scenario with the segment sizes of its ladder.
   public init(scenario: Scenario, pattern: SegmentPattern) {
     let audience = Audience(scenario: scenario)
-    let delivery = Delivery(scenario: scenario, pattern: pattern, audience: audience)
+    let demand = MediaDemand(scenario: scenario, pattern: pattern)
+    let delivery = Delivery(scenario: scenario, pattern: pattern, audience: audience, demand: demand)
     var rows = audience.rows + delivery.rows
     rows += LiveLoad(scenario: scenario, pattern: pattern).rows
     rows += InferenceLoad(scenario: scenario).rows
@@ -27,9 +28,9 @@ public struct Explanation: Sendable {
       rows += ServiceLoad(scenario: scenario, services: services, audience: audience).rows
     }
     if let ingest = scenario.ingest { rows += IngestLoad(scenario: scenario, ingest: ingest).rows }
-    let run = RunLoad(scenario: scenario, delivery: delivery)
-    self.rows = rows + run.rows
-    runMemory = run.memory
+    let memory = RunMemory(scenario: scenario, demand: demand)
+    self.rows = rows + [RunLoad(scenario: scenario, demand: demand, tiers: delivery.tiers).row, memory.row]
+    runMemory = memory.gigabytes
   }
 }
 

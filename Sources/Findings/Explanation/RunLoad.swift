@@ -4,8 +4,7 @@ import PlatformCore
 import Scenarios
 import SimEngine
 
-/// What a run of the scenario asks of the machine that simulates it: events and memory, counted from how the model is
-/// made.
+/// The events of a run of the scenario, counted from how the model is made.
 ///
 /// | happens | events |
 /// |---|---|
@@ -19,18 +18,12 @@ import SimEngine
 /// Viewers who run ahead of the clock take their segments a minute at a time: what is left are the first segments of a
 /// session, and a few events a minute.
 struct RunLoad {
-  let rows: [ExplanationRow]
-  /// In GB.
-  let memory: Double
+  let row: ExplanationRow
 
-  /// Bytes of memory for a stored segment: its record in the cache's slab and its place in the index.
-  private static let bytesPerSegment = 30.0
-  /// What a site takes in fast mode besides its cache and its viewers: snapshots, histograms and the logs of a window.
-  private static let bytesPerFastSite = 3e6
   /// Events of a session that runs ahead: its first segments, and what each further minute takes.
   private static let eventsAhead = (session: 40.0, minute: 2.0)
 
-  init(scenario: Scenario, delivery: Delivery) {
+  init(scenario: Scenario, demand: MediaDemand, tiers: TierCourses) {
     var whole = scenario
     whole.warmup = .zero
     let audience = Audience(scenario: whole)
@@ -38,8 +31,7 @@ struct RunLoad {
     let scale = PlatformScale(scenario: scenario)
     let sessions = audience.perSecond * durationS * scale.keptShare
     let sessionSeconds = audience.concurrency * durationS * scale.keptShare
-    let segments = delivery.segmentRequests(of: audience) * durationS * scale.keptShare
-    let tiers = delivery.tiers
+    let segments = demand.segmentRequests(of: audience) * durationS * scale.keptShare
 
     let origin = 3.0
     var perMiss = 1 + origin
@@ -59,43 +51,17 @@ struct RunLoad {
       events += sessions * (start + end) + sessionSeconds / interval.seconds * (3 + store)
     }
 
-    let edgeBytes = min(Double(scenario.cdn.edge.typicalDiskBytes), tiers.catalogBytes)
-    var segmentsStored = (Double(scale.keptSites) * edgeBytes + tiers.storedBytesAbove) / delivery.meanSegmentBytes
-    // Days have fewer viewers than the hours that are worth a run.
-    let history = scenario.cdn.history.seconds / durationS / 2
-    if scenario.cdn.edge.cache.prefill == .empty {
-      segmentsStored = min(
-        segmentsStored, segments * (1 + history) + tiers.storedBytesAbove / delivery.meanSegmentBytes)
-    }
-    let sessionBytes = Double(MemoryLayout<Viewer>.stride)
-    let watching = audience.concurrency * scale.keptShare * sessionBytes
     if scenario.runsFast {
-      let rate = Double(delivery.sampleRate)
-      let caches = segmentsStored / rate * ShadowReplay.bytesPerSample + Double(scale.keptSites) * Self.bytesPerFastSite
-      memory = (caches + watching) / 1e9
-      rows = [
-        ExplanationRow(
-          "run_events", "", sessions * Self.eventsAhead.session + sessionSeconds / 60 * Self.eventsAhead.minute,
-          "sessions x 40 + minutes watched x 2, warm-up included", source: .init("engine", "events", per: .none),
-          caution: "full links and slow access lines need more"),
-        ExplanationRow(
-          "run_memory", "GB", memory,
-          "segments stored / \(Int(rate)) x \(Int(ShadowReplay.bytesPerSample)) bytes + viewers x \(Int(sessionBytes)) bytes"
-            + " + sites x 3 MB", caution: "full disks are assumed"),
-      ]
-      return
-    }
-    memory = (segmentsStored * Self.bytesPerSegment + watching) / 1e9
-    rows = [
-      ExplanationRow(
+      row = ExplanationRow(
+        "run_events", "", sessions * Self.eventsAhead.session + sessionSeconds / 60 * Self.eventsAhead.minute,
+        "sessions x 40 + minutes watched x 2, warm-up included", source: .init("engine", "events", per: .none),
+        caution: "full links and slow access lines need more")
+    } else {
+      row = ExplanationRow(
         "run_events", "", events,
         "segments x (2 + misses x (1 + 2 or 3 a tier above)) + sessions x (timers + service calls), warm-up included",
         source: .init("engine", "events", per: .none),
-        caution: "slow start, slow downloads, retries, the session cluster and ingest add more"),
-      ExplanationRow(
-        "run_memory", "GB", memory,
-        "segments stored x \(Int(Self.bytesPerSegment)) bytes + sessions x \(Int(sessionBytes)) bytes, in the slice",
-        caution: "tables grow by doubling, and full disks are assumed"),
-    ]
+        caution: "slow start, slow downloads, retries, the session cluster and ingest add more")
+    }
   }
 }

@@ -11,14 +11,9 @@ struct TierCourses {
   private(set) var regionalHit: Double?
   /// Share of the viewers' bytes that the origin sends.
   private(set) var originShare: Double
-  /// The most that the caches above the edge may come to store, together.
-  private(set) var storedBytesAbove = 0.0
-  /// Size of all files.
-  let catalogBytes: Double
 
   /// - Parameter scale: what is simulated; caches above the edge have their whole disks for the sites that are left.
   init(scenario: Scenario, scale: PlatformScale, pieces: FilePieces, edge: CacheCourse) {
-    catalogBytes = pieces.bytes.reduce(0, +)
     edgeHit = edge.byteHitRatio
     originShare = 1 - edge.byteHitRatio
     guard let regional = scenario.cdn.regional?.tier.cache else { return }
@@ -46,7 +41,6 @@ struct TierCourses {
       asked += course.askedBytes * Double(kind.caches)
       missed += (course.askedBytes - course.hitBytes) * Double(kind.caches)
       courses.append((course, kind.caches))
-      storedBytesAbove += min(disk, catalogBytes) * Double(kind.caches)
     }
     guard asked > 0 else {
       regionalHit = 1
@@ -62,7 +56,6 @@ struct TierCourses {
         pieces, askers: Self.mean(of: courses), capacity: disk,
         start: shield.prefill == .popular ? pieces.filling(disk, skipping: below) : [], observedFrom: from)
       originShare *= 1 - course.byteHitRatio
-      storedBytesAbove += min(disk, catalogBytes)
     }
   }
 

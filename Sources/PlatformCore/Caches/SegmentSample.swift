@@ -37,12 +37,13 @@ package struct SegmentSample: Sendable {
     return automaticRates.first { room / Double($0) >= leastResident } ?? 1
   }
 
-  /// Segments that the smallest cache holds under its eviction policy: no more than the catalog has.
+  /// Segments that the smallest cache holds under its eviction policy, or of placed files if it holds nothing else; no
+  /// more than the catalog has.
   static func residentSegments(scenario: Scenario, catalog: Catalog) -> Double {
     let cdn = scenario.cdn
     let edges = (0..<max(1, cdn.edge.listed.count)).map { cdn.edge.cache(ofSite: $0) }
-    let shares = (edges + [cdn.regional?.tier.cache, cdn.shield?.cache].compactMap(\.self)).map(\.reactiveBytes)
-    let smallest = shares.filter { $0 > 0 }.min() ?? .max
+    let caches = (edges + [cdn.regional?.tier.cache, cdn.shield?.cache].compactMap(\.self))
+    let smallest = caches.map { $0.reactiveBytes > 0 ? $0.reactiveBytes : $0.diskBytes }.filter { $0 > 0 }.min() ?? .max
     return min(Double(smallest) / catalog.meanSegmentBytes, Double(catalog.segmentCount))
   }
 

@@ -1,0 +1,35 @@
+import PlatformCore
+import Scenarios
+import SimEngine
+
+/// What the viewers of a scenario are expected to request, whatever the caches do.
+struct MediaDemand {
+  let catalog: Catalog
+  /// Bit rate of the audio track.
+  let audio: Double
+  let viewerShares: RepresentationShares
+  let pieces: FilePieces
+  private let bufferS: Double
+  private let segmentS: Double
+
+  init(scenario: Scenario, pattern: SegmentPattern) {
+    catalog = Catalog(
+      settings: scenario.catalog, premiere: scenario.viewers.premiere, own: scenario.ownPremieres, media: pattern,
+      seed: UInt64(scenario.seed))
+    (bufferS, segmentS) = (scenario.player.bufferTarget.seconds, pattern.segmentDuration.seconds)
+    audio = Double(pattern.audioBytes.reduce(0, +)) * 8 / (segmentS * Double(pattern.patternLength))
+    // Each viewer plays the best file that device and access carry.
+    viewerShares = RepresentationShares(viewers: scenario.viewers, catalog: catalog, knowsComplexity: true) { [audio] in
+      $0 + audio <= $1
+    }
+    pieces = FilePieces(scenario: scenario, catalog: catalog, viewerShares)
+  }
+
+  /// Seconds of media a second; a session that ends before its title discards its buffer.
+  func downloading(_ audience: Audience) -> Double {
+    audience.concurrency + audience.perSecond * audience.leavesEarly * bufferS
+  }
+
+  /// Segments a second.
+  func segmentRequests(of audience: Audience) -> Double { downloading(audience) / segmentS }
+}
