@@ -20,31 +20,34 @@ struct LoggedRequest: BitwiseCopyable, Sendable {
     case sessionStart
   }
 
-  /// The key in the low 58 bits, then three bits each for the kind and the transfer time.
+  /// The key in the low 58 bits, the kind above.
   private let word: UInt64
-  let at: SimTime
+  /// The time in the high 56 bits, which span over a year in each direction, and the duration in the low 8.
+  private let stamp: Int64
 
-  /// - Parameter transferTime: how long the asker's line needs for the segment.
+  /// - Parameter duration: how long a viewer's request occupies a server.
   @inline(__always)
-  init(_ key: SegmentKey, _ kind: Kind = .demand, at: SimTime, transferTime: SimDuration = .zero) {
-    // The factor, about the square root of 2, rounds to the nearest power of two.
-    let units = (min(transferTime.nanoseconds, 1 << 32) * 181 / 128) >> Self.transferUnitBits
-    word = key.rawValue | UInt64(kind.rawValue) << 58 | UInt64(64 - units.leadingZeroBitCount) << 61
-    self.at = at
+  init(_ key: SegmentKey, _ kind: Kind = .demand, at: SimTime, duration: SimDuration = .zero) {
+    word = key.rawValue | UInt64(kind.rawValue) << 58
+    // A floating-point number of milliseconds, with four bits each for the exponent and the significand.
+    let code = duration > .zero ? Float(duration.milliseconds).bitPattern >> 19 : 0
+    stamp = at.nanoseconds << 8 | Int64(UInt8(clamping: Int64(code) - Self.codeOfOneMillisecond))
   }
 
-  /// The time of a transfer at a rate in bit/s, which is zero while a line is down.
-  static func transferTime(bytes: Int64, lineRate: Double) -> SimDuration {
-    .seconds(min(60, Double(bytes) * 8 / max(1, lineRate)))
-  }
-
-  private static var transferUnitBits: Int { 26 }
+  private static var codeOfOneMillisecond: Int64 { 127 << 4 }
 
   @inline(__always) var key: SegmentKey { SegmentKey(rawValue: word & (1 << 58 - 1)) }
-  @inline(__always) var kind: Kind { Kind(rawValue: UInt8(truncatingIfNeeded: word >> 58 & 7)).unsafelyUnwrapped }
+  @inline(__always) var kind: Kind { Kind(rawValue: UInt8(truncatingIfNeeded: word >> 58)).unsafelyUnwrapped }
+  @inline(__always) var at: SimTime { SimTime(nanoseconds: stamp >> 8) }
 
-  /// Zero, or a power of two from 67 ms to 4.3 s.
-  var transferTime: SimDuration { .nanoseconds(((1 << Int64(word >> 61)) >> 1) << Self.transferUnitBits) }
+  /// The duration, rounded down by up to 6 % and at most a minute; `nil` if none was logged.
+  ///
+  /// Rounding up would make a viewer's request overlap with that viewer's next one.
+  var duration: SimDuration? {
+    let code = stamp & 0xFF
+    return code == 0 ? nil : .seconds(Double(Float(bitPattern: UInt32(code + Self.codeOfOneMillisecond) << 19)) / 1e3)
+  }
+
 }
 
 extension Array where Element: BitwiseCopyable {

@@ -82,8 +82,8 @@ struct CachePredictor {
   /// Whether the tiers above run exactly: then the caller sends the fetches, and reports when they end.
   private var fetchesAreExact = false
   private var fetched = SegmentTable<Fetch>()
-  /// The rate of the line of the viewer who asks, in bit/s.
-  private var lineRate = 0.0
+  /// How long the segment of the present request takes to send.
+  private var transferTime = SimDuration.zero
 
   /// Whether answers say why they are misses, for the viewer whose turn it is: cmcd.csv lists that.
   var findsCauses = false
@@ -120,13 +120,14 @@ struct CachePredictor {
   /// Returns the answer to a request, and the time until the cache can send the first byte.
   @inline(always)
   mutating func request(
-    _ key: SegmentKey, bytes: Int64, lineRate: Double, _ held: inout HeldAnswer, at now: SimTime
+    _ key: SegmentKey, bytes: Int64, transferTime: @autoclosure () -> SimDuration, _ held: inout HeldAnswer,
+    at now: SimTime
   ) -> (answer: Answer, wait: SimDuration) {
     // Nearly every request finds a held answer that is a plain hit or a plain fetch.
     guard held.covers(key, version: version), isPlain, key.title < firstPremiere, !held.answer.isCoalesced,
       held.answer.source != .revalidation
     else {
-      self.lineRate = lineRate
+      self.transferTime = transferTime()
       return requestInFull(key, bytes: bytes, &held, at: now)
     }
     held.next &+= 1
@@ -140,7 +141,11 @@ struct CachePredictor {
     var (answer, rest) =
       prefetchDepth > 0 ? requestAndPrefetch(key, &held, at: now) : follow(key, &held, as: .demand, at: now)
     if isDegraded, !cache.isUp(serverOf: key) {
-      (answer.outcome, answer.source, answer.isCoalesced) = (.healthMiss, .fetch, false)
+      let isTracked = answer.source == .fetch && (key.title >= firstPremiere || cache.sample.contains(key))
+      if fetchesAreExact || !isTracked { answer.isCoalesced = false }
+      answer.source = .fetch
+      if !fetchesAreExact, !isTracked { (answer, rest) = trackMiss(key, answer, at: now) }
+      answer.outcome = .healthMiss
     }
     guard answer.isCoalesced else { return account(answer, key, bytes: bytes, at: now) }
     tally.count(answer.outcome, bytes: bytes)
@@ -181,7 +186,7 @@ struct CachePredictor {
     defer { held.next = Int32(key.segment + 1) }
     guard held.covers(key, version: version) else { return read(key, &held, as: kind, at: now) }
     guard held.answer.source == .fetch, key.title >= firstPremiere else { return (held.answer, nil) }
-    return sharePremiere(key, held.answer, at: now)
+    return trackMiss(key, held.answer, at: now)
   }
 
   /// Reads the caches for a segment, and holds the answer.
@@ -209,7 +214,7 @@ struct CachePredictor {
     (held.end, held.answer) = (Int32(end), answer)
     held.answer.isAwaited = false
     guard !isRequested, answer.source == .fetch, key.title >= firstPremiere else { return (answer, rest) }
-    return sharePremiere(key, answer, at: now)
+    return trackMiss(key, answer, at: now)
   }
 
   /// What a request for `key` finds if it fares as `standIn` does.
@@ -228,13 +233,15 @@ struct CachePredictor {
     let isDown = isDegraded && kind == .demand && !cache.isUp(serverOf: standIn)
     let isAwaited = fetchesAreExact && !standIn.isWhole && (isDown || answer.source == .fetch && !answer.isCoalesced)
     answer.isAwaited = isAwaited && kind == .demand
+    let time =
+      answer.source.isLocal
+      ? answer.source == .disk ? diskLatency : .zero
+      : rest ?? path.time(answer.source, key, bytes: cache.bytes(of: key), answer.upstream)
     if kind == .demand || standIn.isWhole {
-      let transferTime = LoggedRequest.transferTime(bytes: cache.bytes(of: standIn), lineRate: lineRate)
-      log.append(LoggedRequest(standIn, isAwaited ? .awaitedDemand : .demand, at: now, transferTime: transferTime))
+      log.append(LoggedRequest(standIn, isAwaited ? .awaitedDemand : .demand, at: now, duration: time + transferTime))
     }
     guard !answer.source.isLocal, !isAwaited else { return (answer, rest) }
     if !answer.isCoalesced {
-      let time = path.time(answer.source, key, bytes: cache.bytes(of: key), answer.upstream)
       remember(standIn, isRevalidation: answer.source == .revalidation, from: now, to: now + time)
       if !standIn.isWhole { sampled.fetchTime += time.seconds }
     }
@@ -271,9 +278,11 @@ struct CachePredictor {
     fetched.set(Fetch(begins: begins, ends: ends, misses: misses + 1, isStored: isStored), for: key)
   }
 
-  /// The whole crowd of a premiere is ahead of the last sample that was fetched, so its misses are tracked one by one.
+  /// Tracks a miss by its own key, where no sample stands for it.
+  ///
+  /// The whole crowd of a premiere is ahead of the last sample that was fetched, and a server that is down stores nothing.
   @inline(never)
-  private mutating func sharePremiere(_ key: SegmentKey, _ held: Answer, at now: SimTime) -> (Answer, SimDuration?) {
+  private mutating func trackMiss(_ key: SegmentKey, _ held: Answer, at now: SimTime) -> (Answer, SimDuration?) {
     var answer = held
     let rest = share(key, &answer, at: now)
     if !answer.source.isLocal, !answer.isCoalesced {

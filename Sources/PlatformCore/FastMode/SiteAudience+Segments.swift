@@ -45,7 +45,7 @@ extension SiteAudience {
       let key = SegmentKey(rawValue: lowest &+ UInt64(truncatingIfNeeded: quality &<< 24 &+ segment))
       let bytes = title.bytes(segment: segment, quality: quality)
       let (answer, wait) = predictor.request(
-        key, bytes: bytes, lineRate: line.capacity.bitsPerSecond, &viewer.pointee.held, at: atEdge)
+        key, bytes: bytes, transferTime: line.capacity.time(for: bytes), &viewer.pointee.held, at: atEdge)
       if isExported { observer.export?.add(key, at: atEdge) }
       run.requested(bytes: bytes)
 

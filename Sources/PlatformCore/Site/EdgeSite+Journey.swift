@@ -102,8 +102,8 @@ extension EdgeSiteState {
     predictor?.log += start
     guard predictor == nil else { return }
     let targets = node.prefetchTargets(after: key).map { LoggedRequest($0, .prefetch, at: now) }
-    let time = LoggedRequest.transferTime(bytes: bytes, lineRate: viewer.pointee.agenda.link.rate.bitsPerSecond)
-    shadowLog? += start + [LoggedRequest(key, at: now, transferTime: time)] + targets
+    let time = viewer.pointee.expectedTransferTime(bytes: bytes)
+    shadowLog? += start + [LoggedRequest(key, at: now, duration: time)] + targets
   }
 
   /// What a request finds in fast mode; `nil` in exact mode.
@@ -113,12 +113,15 @@ extension EdgeSiteState {
     let viewer = audience.viewers.at(slot)
     predictor?.findsCauses = viewer.pointee.isListed
     defer { predictor?.findsCauses = false }
-    let rate = viewer.pointee.agenda.link.rate.bitsPerSecond
-    guard let (answer, wait) = predictor?.request(key, bytes: bytes, lineRate: rate, &viewer.pointee.held, at: now)
+    let time = viewer.pointee.expectedTransferTime(bytes: bytes)
+    guard let (answer, wait) = predictor?.request(key, bytes: bytes, transferTime: time, &viewer.pointee.held, at: now)
     else { return nil }
     var finding = CacheNode.Finding(
       outcome: answer.outcome, server: answer.server, source: answer.recordedSource, readyAfter: wait)
-    if audience.mode == .exactPlatform && !answer.source.isLocal && !answer.isCoalesced || node.isInFlight(key) {
+    // A fetch in flight overrules a held hit, but not one that was looked up by its own key.
+    let isSureHit = answer.outcome == .pinnedHit || answer.source.isLocal && node.cache.sample.contains(key)
+    let startsFetch = audience.mode == .exactPlatform && !answer.source.isLocal && !answer.isCoalesced
+    if startsFetch || node.isInFlight(key) && !isSureHit {
       let request = SegmentRequest(
         key: key, isConditional: answer.source == .revalidation, upstream: answer.upstream,
         isAwaited: answer.isAwaited)
@@ -215,5 +218,14 @@ extension EdgeSiteState {
     audience.observer.left(viewer.pointee, slot: slot, ending, waitingFor: part)
     entrance.left(viewer.pointee, &outbox, at: now)
     audience.remove(slot: slot, at: now)
+  }
+}
+
+extension Viewer {
+  /// How long the edge will take to send a segment, if the line keeps its rate and TCP's window doubles every round trip.
+  fileprivate func expectedTransferTime(bytes: Int64) -> SimDuration {
+    let onLine = SimDuration.seconds(min(60, Double(bytes) * 8 / max(1, agenda.link.rate.bitsPerSecond)))
+    let windows = bytes / max(1, Int64(download.connection.window))
+    return max(onLine, roundTrip * Int64(63 - (windows + 1).leadingZeroBitCount))
   }
 }
