@@ -80,12 +80,12 @@ extension Cache {
     return now + path.time(source, key, bytes: bytes(of: key), upstreamAnswers(key, standIn: key, at: now))
   }
 
-  /// A request occupies its server for as long as the viewer has logged; above the edge, until its first byte.
+  /// A request occupies its server while it waits for the first byte, and at the edge while it is sent.
   private func occupyServer(with entry: LoggedRequest, _ answer: CacheAnswer) {
     guard !entry.key.isWhole, answer.server != CacheAnswer.noServer else { return }
     let source = CacheSource(answer)
     let joined = source.isLocal ? nil : pending.arrival(of: entry.key).flatMap { $0 < .distantFuture ? $0 : nil }
-    let duration = entry.duration ?? (joined ?? readyTime(of: entry, source)) - entry.at
+    let duration = (joined ?? readyTime(of: entry, source)) - entry.at + entry.transferTime
     loads.add(on: Int(answer.server), until: entry.at + duration * Int64(sample.rate), &servers)
   }
 

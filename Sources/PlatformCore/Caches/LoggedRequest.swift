@@ -22,15 +22,15 @@ struct LoggedRequest: BitwiseCopyable, Sendable {
 
   /// The key in the low 58 bits, the kind above.
   private let word: UInt64
-  /// The time in the high 56 bits, which span over a year in each direction, and the duration in the low 8.
+  /// The time in the high 56 bits, which span over a year in each direction, and the transfer time in the low 8.
   private let stamp: Int64
 
-  /// - Parameter duration: how long a viewer's request occupies a server.
+  /// - Parameter transferTime: how long the edge takes to send the segment to the viewer.
   @inline(__always)
-  init(_ key: SegmentKey, _ kind: Kind = .demand, at: SimTime, duration: SimDuration = .zero) {
+  init(_ key: SegmentKey, _ kind: Kind = .demand, at: SimTime, transferTime: SimDuration = .zero) {
     word = key.rawValue | UInt64(kind.rawValue) << 58
     // A floating-point number of milliseconds, with four bits each for the exponent and the significand.
-    let code = duration > .zero ? Float(duration.milliseconds).bitPattern >> 19 : 0
+    let code = transferTime > .zero ? Float(transferTime.milliseconds).bitPattern >> 19 : 0
     stamp = at.nanoseconds << 8 | Int64(UInt8(clamping: Int64(code) - Self.codeOfOneMillisecond))
   }
 
@@ -40,12 +40,12 @@ struct LoggedRequest: BitwiseCopyable, Sendable {
   @inline(__always) var kind: Kind { Kind(rawValue: UInt8(truncatingIfNeeded: word >> 58)).unsafelyUnwrapped }
   @inline(__always) var at: SimTime { SimTime(nanoseconds: stamp >> 8) }
 
-  /// The duration, rounded down by up to 6 % and at most a minute; `nil` if none was logged.
+  /// The transfer time, rounded down by up to 6 % and at most a minute; zero above the edge.
   ///
   /// Rounding up would make a viewer's request overlap with that viewer's next one.
-  var duration: SimDuration? {
+  var transferTime: SimDuration {
     let code = stamp & 0xFF
-    return code == 0 ? nil : .seconds(Double(Float(bitPattern: UInt32(code + Self.codeOfOneMillisecond) << 19)) / 1e3)
+    return code == 0 ? .zero : .seconds(Double(Float(bitPattern: UInt32(code + Self.codeOfOneMillisecond) << 19)) / 1e3)
   }
 
 }

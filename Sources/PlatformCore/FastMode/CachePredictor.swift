@@ -233,15 +233,12 @@ struct CachePredictor {
     let isDown = isDegraded && kind == .demand && !cache.isUp(serverOf: standIn)
     let isAwaited = fetchesAreExact && !standIn.isWhole && (isDown || answer.source == .fetch && !answer.isCoalesced)
     answer.isAwaited = isAwaited && kind == .demand
-    let time =
-      answer.source.isLocal
-      ? answer.source == .disk ? diskLatency : .zero
-      : rest ?? path.time(answer.source, key, bytes: cache.bytes(of: key), answer.upstream)
     if kind == .demand || standIn.isWhole {
-      log.append(LoggedRequest(standIn, isAwaited ? .awaitedDemand : .demand, at: now, duration: time + transferTime))
+      log.append(LoggedRequest(standIn, isAwaited ? .awaitedDemand : .demand, at: now, transferTime: transferTime))
     }
     guard !answer.source.isLocal, !isAwaited else { return (answer, rest) }
     if !answer.isCoalesced {
+      let time = path.time(answer.source, key, bytes: cache.bytes(of: key), answer.upstream)
       remember(standIn, isRevalidation: answer.source == .revalidation, from: now, to: now + time)
       if !standIn.isWhole { sampled.fetchTime += time.seconds }
     }

@@ -103,7 +103,7 @@ extension EdgeSiteState {
     guard predictor == nil else { return }
     let targets = node.prefetchTargets(after: key).map { LoggedRequest($0, .prefetch, at: now) }
     let time = viewer.pointee.expectedTransferTime(bytes: bytes)
-    shadowLog? += start + [LoggedRequest(key, at: now, duration: time)] + targets
+    shadowLog? += start + [LoggedRequest(key, at: now, transferTime: time)] + targets
   }
 
   /// What a request finds in fast mode; `nil` in exact mode.
