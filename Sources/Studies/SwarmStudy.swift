@@ -179,7 +179,21 @@ public struct SwarmStudy: Sendable {
     if stream.below(5) == 0 { setLive(set, pick) }
     if stream.below(4) == 0 { set("viewers.earlier", pick(["1s", "3min"])) }
     if stream.below(4) == 0 { set("cdn.history", pick(["1s", "25min"])) }
+    if stream.below(3) == 0 { setHouseholds(set, pick) }
     return overrides
+  }
+
+  /// Lines that vary, start-ups that take time and fail, and the players of real products.
+  private static func setHouseholds(_ set: (String, String) -> Void, _ pick: ([String]) -> String) {
+    let line = pick(["fixed", "mobile"])
+    set(
+      "viewers.access",
+      #"[{"share":1,"rate":"3Mbit/s","line":"mobile"},{"share":2,"rate":"25Mbit/s","rate_cv":0.5,"line":"\#(line)"}]"#)
+    set(
+      "viewers.startup",
+      pick(["{}", #"{"dns":{"mean":"40ms","cv":1,"share":0.3},"license":{"mean":"2s","cv":1,"failure":0.2}}"#]))
+    set("viewers.seeks", pick(["null", #"{"per_hour":60}"#]))
+    set("player.abr", pick(["media3", "shaka@5.2", "dash.js@5.1", "hls.js@1.6"]))
   }
 
   /// Takes out of what was `drawn` what needs exact mode, and moves the window boundaries.

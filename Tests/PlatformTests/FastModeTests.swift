@@ -62,6 +62,34 @@ struct FastModeTests {
     }
   }
 
+  @Test("the bounded-load limit costs as many hits as in exact mode")
+  func boundedLoads() throws {
+    func lostHits(_ mode: [String]) throws -> Double {
+      let servers = ["cdn.edge.servers=4", "cdn.edge.spread=title", "cdn.edge.disk=200GB"] + mode
+      return try run(servers + ["cdn.edge.load_factor=100"]).value("byte_hit_ratio")
+        - run(servers + ["cdn.edge.load_factor=1.05"]).value("byte_hit_ratio")
+    }
+    let (exact, fast) = (try lostHits([]), try lostHits(["fidelity=fast", "cdn.sample_rate=3"]))
+    #expect(exact > 0.02 && abs(fast / exact - 1) < 0.2, "\(fast) against \(exact)")
+  }
+
+  @Test(
+    "while the origin is down, requests to failed servers are coalesced, and later hits do not wait for those fetches",
+    arguments: ["15s", "60s"])
+  func originOutage(duration: String) throws {
+    let outage = [
+      "duration=2min", "warmup=0s", "catalog.titles=1", "viewers.premiere=null", "cdn.regional=null",
+      "cdn.edge.prefill=popular", "cdn.sample_rate=1",
+      #"failures=[{"at": "20:00:30", "what": "edge-cache", "remaining": 0, "duration": "10s"},"#
+        + #"{"at": "20:00:25", "what": "origin", "duration": "\#(duration)"}]"#,
+    ]
+    let (exact, fast) = (try run(outage), try run(outage + ["fidelity=fast"]))
+    #expect(fast.isComplete)
+    for metric in ["edge_bytes", "fetched_gbps", "startup_mean_s"] {
+      #expect(abs(fast.value(metric) / exact.value(metric) - 1) < 0.005, "\(metric)")
+    }
+  }
+
   @Test(
     "rolling every window back, and the number of threads, change no result",
     arguments: settings + [

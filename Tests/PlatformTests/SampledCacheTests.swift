@@ -31,6 +31,7 @@ struct SampledCacheTests {
     #expect(
       try rate(empty, "cdn.edge.disk=8TB", #"cdn.regional={"count": 1, "disk": "\#(disk(samples: 80_000))"}"#) == 5)
     #expect(try rate("cdn.edge.disk=8TB", "catalog.titles=10") == 1, "a disk holds no more than the catalog")
+    #expect(try rate("cdn.edge.policy=hot-title-placement", "cdn.edge.disk=\(disk(samples: 15_000 * 22.5))") == 19)
     #expect(try rate("cdn.sample_rate=7") == 7)
     #expect(try rate("cdn.sample_rate=7", "fidelity=exact") == 1)
   }
@@ -60,6 +61,50 @@ struct SampledCacheTests {
     #expect(cache.consume([0.9, 2].map { LoggedRequest(key, at: .seconds($0)) }, until: .seconds(3)).isEmpty)
     #expect(cache.tally[.coalesced] == 2 && cache.tally[.fetched] == 1)
     #expect(cache.tally.values[CacheTally.requests(.reactiveHit)] == 1)
+  }
+
+  @Test("a logged request occupies its server `rate` times as long, and one that spills is stored where it went")
+  func spill() throws {
+    let world = try plan([
+      "cdn.edge.prefill=empty", "cdn.edge.servers=4", "cdn.edge.disk_latency=0s", "cdn.sample_rate=7",
+    ])
+    let cache = try world.cachePlan().hierarchy(sites: [0], includesProviders: false).edges[0]
+    let key = SegmentKey(title: 0, representation: 0, segment: 5)
+    func fetches(at second: Double) -> Int {
+      let request = LoggedRequest(key, at: .seconds(second), transferTime: .seconds(1))
+      return cache.consume([request], until: .seconds(second + 1)).count
+    }
+    #expect(fetches(at: 0) == 1)
+    #expect(fetches(at: 20) == 0, "the server is free again")
+    #expect(fetches(at: 26) == 1, "it is still busy, and the next one has no copy")
+    #expect(cache.tally.values[CacheTally.requests(.healthMiss)] == 1)
+    #expect(fetches(at: 60) + fetches(at: 66) == 0, "now both have one")
+  }
+
+  @Test("a log entry keeps its time exactly, and its transfer time to 6 % and never too long")
+  func entry() {
+    let key = SegmentKey(title: 9, representation: 3, segment: 70)
+    for (nanoseconds, seconds) in [(-2_592_000_000_000_001, 0.003), (1, 0.73), (2_592_000_000_000_001, 59.0)] {
+      let at = SimTime(nanoseconds: Int64(nanoseconds))
+      let entry = LoggedRequest(key, .sessionStart, at: at, transferTime: .seconds(seconds))
+      #expect(entry.key == key && entry.kind == .sessionStart && entry.at == at)
+      #expect((0.94...1).contains(entry.transferTime.seconds / seconds))
+    }
+    #expect(LoggedRequest(key, at: .zero).transferTime == .zero)
+    #expect(LoggedRequest(key, at: .zero, transferTime: .seconds(900)).transferTime > .seconds(60))
+  }
+
+  @Test("the table of fetches agrees with a dictionary while it grows")
+  func table() {
+    var stream = RandomStream(StreamKey(seed: 7, replication: 0, entity: "table", purpose: "test"))
+    var (table, known, differences) = (SegmentTable<Int>(), [SegmentKey: Int](), 0)
+    for step in 0..<20_000 {
+      let key = SegmentKey(title: stream.below(50), representation: stream.below(3), segment: stream.below(60))
+      if table[key] != known[key] { differences += 1 }
+      table.set(step, for: key)
+      known[key] = step
+    }
+    #expect(differences == 0 && table.count == known.count)
   }
 
   @Test("a log is sorted by time, and entries of one moment keep their order")

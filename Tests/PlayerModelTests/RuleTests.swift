@@ -123,6 +123,17 @@ import Testing
     #expect(abs((median.throughputKbps ?? 0) - 3000) < 1e-3)
   }
 
+  @Test("the weighted median forgets samples beyond a total weight of 2000")
+  func slidingMedian() {
+    var median = EstimatorSettings.recent(.weightedMedian, window: 5).makeEstimator()
+    // A sample weighs 900, the square root of its bytes, so the last three count 200, 900 and 900.
+    let found = [100.0, 200, 300, 8_000, 9_000, 400].map { kbps in
+      median.record(bits: 6_480_000, transferMs: 6_480_000 / kbps, latencyMs: 10)
+      return median.throughputKbps?.rounded()
+    }
+    #expect(found == [100, 100, 200, 300, 8_000, 8_000])
+  }
+
   @Test("a title's bitrate scale changes bitrates and no utility")
   func scaledLadder() {
     let plain = Self.ladder.view()

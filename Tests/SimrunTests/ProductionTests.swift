@@ -37,6 +37,12 @@ struct ProductionTests {
     #expect(run.status == 0 && !run.output.contains("constant lines") && run.output.contains("fixed popularity"))
   }
 
+  @Test("draw-line names the presets for an unknown line")
+  func unknownLine() throws {
+    let result = try Tool.call("network", "draw-line", "--line", "wifi")
+    #expect(result.status == 2 && result.errors.contains("'wifi' is neither a preset (fixed, mobile) nor a file"))
+  }
+
   @Test("a folder of traces replaces the rate; a bad trace and a missing folder are named")
   func traces() throws {
     let scratch = try Scratch()

@@ -17,18 +17,18 @@ extension EdgeSiteState {
       of: viewer, slot: slot, in: live.programme.object(for: viewer, audience.profile.catalog), audience.profile)
     let stream = live.programme.stream(ofTitle: key.title)
     let bytes = live.programme.bytes(of: key, audience.profile.catalog)
-    let foretold = live.timetable?.ask(
+    let predicted = live.timetable?.ask(
       key, by: slot, seat: live.seats.at(slot), inTurn: audience.mode != .predicted, at: now)
     let found =
-      foretold?.found
+      predicted?.found
       ?? live.shelf.ask(
         key, for: waiter(slot), chunks: stream.chunksPerSegment, kept: keptSegments(of: stream),
         seat: live.seats.at(slot), at: now)
     audience.observer.totals.live.requests += 1
     guard found != .missing else { return refuseEarly(slot: slot, at: now, live) }
     if found == .fetches {
-      if let foretold, let course = live.timetable?.course {
-        predictor?.fetches.append(PredictedFetch(key: key, at: course.reaches(sentAt: foretold.askedAt)))
+      if let predicted, let course = live.timetable?.course {
+        predictor?.fetches.append(PredictedFetch(key: key, at: course.reaches(sentAt: predicted.askedAt)))
       } else {
         live.upstream.ask(SegmentRequest(key: key), at: now, &outbox)
       }

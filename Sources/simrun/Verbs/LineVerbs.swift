@@ -1,5 +1,6 @@
 import Arguments
 import Fitting
+import Glibc
 import Platform
 import PlatformCore
 import Reporting
@@ -51,17 +52,23 @@ enum LineVerbs {
     var access = AccessSettings()
     if let preset = LineSettings.Preset(rawValue: name) {
       access.line = LineSettings(preset)
+    } else if Glibc.access(name, F_OK) != 0, name != "-" {
+      throw invocation.error("line", "'\(name)' is neither a preset (fixed, mobile) nor a file")
     } else {
       access = try SettingsDecoder.decode(
         AccessSettings.self, from: JSONText(readingFile: name, limit: InputLimits.scenarioBytes))
       guard access.traces.isEmpty else { throw invocation.error("line", "'\(name)' names traces, not a Markov model") }
     }
     if let rate = try invocation.quantity("rate", .bitRate) {
-      guard (1_000...1_000_000_000_000).contains(rate) else { throw invocation.error("rate", "1kbit/s to 1Tbit/s") }
+      guard (1_000...1_000_000_000_000).contains(rate) else {
+        throw invocation.error("rate", "must be between 1kbit/s and 1Tbit/s")
+      }
       (access.bitsPerSecond, access.rateCV) = (rate, 0)
     }
     let length = SimDuration(nanoseconds: try invocation.quantity("duration", .duration) ?? 3_600_000_000_000)
-    guard length >= .seconds(1), length <= .seconds(7 * 86_400) else { throw invocation.error("duration", "1s to 7d") }
+    guard length >= .seconds(1), length <= .seconds(7 * 86_400) else {
+      throw invocation.error("duration", "must be between 1s and 7d")
+    }
     let roundTripMs = Double(try invocation.quantity("rtt", .duration) ?? 40_000_000) / 1e6
     let seed = UInt64(try invocation.integer("seed", in: 0...Int64.max) ?? 1)
     let key = StreamKey(seed: seed, replication: 0, entity: "line", purpose: "draw")
