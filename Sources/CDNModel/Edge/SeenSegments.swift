@@ -37,7 +37,7 @@ struct SeenSegments: ~Copyable, Sendable {
   @usableFromInline
   init() {}
 
-  /// The key of a run. It keeps the bits of the file, which the hash table spreads.
+  /// The key of a run, which keeps the bits of the file for the hash table to spread.
   @usableFromInline
   static func run(of key: SegmentKey) -> SegmentKey {
     SegmentKey(rawValue: key.rawValue & ~0xFF_FFFF | (key.rawValue & 0xFF_FFFF) >> 6)

@@ -7,7 +7,7 @@ struct PendingFetches: ~Copyable {
     var keyWord: UInt64
     var chain: Int32 = -1
     let isRevalidation: Bool
-    /// The servers that took requests for the object, and will store it. A third is rare, and is left out.
+    /// The servers that took requests for the object, and will store it; a rare third is left out.
     fileprivate(set) var server: UInt8
     fileprivate(set) var secondServer = CacheAnswer.noServer
     fileprivate var arrival = SimTime.distantFuture
