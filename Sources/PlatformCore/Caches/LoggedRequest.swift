@@ -40,14 +40,13 @@ struct LoggedRequest: BitwiseCopyable, Sendable {
   @inline(__always) var kind: Kind { Kind(rawValue: UInt8(truncatingIfNeeded: word >> 58)).unsafelyUnwrapped }
   @inline(__always) var at: SimTime { SimTime(nanoseconds: stamp >> 8) }
 
-  /// The transfer time, rounded down by up to 6 % and at most a minute; zero above the edge.
+  /// The transfer time, rounded down by up to 6 % and at most a minute; zero at upstream tiers.
   ///
   /// Rounding up would make a viewer's request overlap with that viewer's next one.
   var transferTime: SimDuration {
     let code = stamp & 0xFF
     return code == 0 ? .zero : .seconds(Double(Float(bitPattern: UInt32(code + Self.codeOfOneMillisecond) << 19)) / 1e3)
   }
-
 }
 
 extension Array where Element: BitwiseCopyable {

@@ -42,7 +42,7 @@ package struct SegmentSample: Sendable {
   static func residentSegments(scenario: Scenario, catalog: Catalog) -> Double {
     let cdn = scenario.cdn
     let edges = (0..<max(1, cdn.edge.listed.count)).map { cdn.edge.cache(ofSite: $0) }
-    let caches = (edges + [cdn.regional?.tier.cache, cdn.shield?.cache].compactMap(\.self))
+    let caches = edges + [cdn.regional?.tier.cache, cdn.shield?.cache].compactMap(\.self)
     let smallest = caches.map { $0.reactiveBytes > 0 ? $0.reactiveBytes : $0.diskBytes }.filter { $0 > 0 }.min() ?? .max
     return min(Double(smallest) / catalog.meanSegmentBytes, Double(catalog.segmentCount))
   }

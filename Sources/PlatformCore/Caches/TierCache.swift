@@ -194,7 +194,7 @@ struct CacheTier: EgressTier, ~Copyable {
 
   mutating func beginWindow() { predictor?.beginWindow() }
 
-  /// Answers a request of an exact window as predicted; returns its wait, or `nil` if it must go upstream.
+  /// Serves a request of an exact window as predicted; returns its wait, or `nil` if it must go upstream.
   private mutating func askPredicted(_ number: UInt32, at now: SimTime, _ outbox: inout Outbox) -> SimDuration? {
     let request = open[number].request
     let source = predictor?.source(of: request.key, request.upstream, at: now).0 ?? .fetch
