@@ -1,0 +1,82 @@
+import Scenarios
+import SimEngine
+import Testing
+
+@testable import Findings
+@testable import PlatformCore
+
+/// One small run for each execution path of fast mode, with its event digest and a hash of its metrics.
+///
+/// A refactoring must change neither. After an intended change of the model, copy the new values from the failure.
+@Suite("Pinned fast runs")
+struct PinnedRunTests {
+  private static let platform =
+    FastModeTests.platform + [
+      "fidelity=fast", "cdn.sample_rate=3", "duration=6min", "cdn.history=0s", "cdn.edge.prefill=popular",
+    ]
+
+  private static func fingerprint(_ results: PlatformResults) -> String {
+    let values = (results.summary + results.timeseries).filter { $0.component != "engine" && !$0.value.isNaN }
+    let hash = values.reduce(UInt64(0)) { StreamKey.mixed($0 ^ $1.value.bitPattern) }
+    return "\(results.digest.hex) \(String(hash, radix: 16))"
+  }
+
+  private func run(_ overrides: String...) throws -> PlatformResults {
+    let results = try TestPlatform.run(Self.platform + overrides)
+    #expect(results.isComplete)
+    return results
+  }
+
+  @Test("plain")
+  func plain() throws {
+    let results = try run()
+    #expect(results.value("exact_minutes") == 0)
+    #expect(Self.fingerprint(results) == "92d95123d7db702a 10ef4b2639f1311e")
+  }
+
+  @Test("a full edge link")
+  func fullEdgeLink() throws {
+    let results = try run("network.edge_link=1500Mbit/s")
+    #expect(results.value("exact_minutes") > 0 && results.value("edge_full_s") > 0)
+    #expect(Self.fingerprint(results) == "4c12c2472b670961 48f9d2ec431c309f")
+  }
+
+  @Test("a regional outage")
+  func regionalOutage() throws {
+    let results = try run(#"failures=[{"at": "20:03", "what": "regional-cache", "which": [0], "duration": "1min"}]"#)
+    #expect(results.value("bypassed_fetches") > 0)
+    #expect(Self.fingerprint(results) == "10ac63f8621d71ba 40b4b7468bcd2575")
+  }
+
+  @Test("a live channel")
+  func live() throws {
+    let results = try run(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#)
+    #expect(results.observed.total.live.fetches > 0)
+    #expect(Self.fingerprint(results) == "a1981f4ac414b288 89d841136ffe7d7")
+  }
+
+  @Test("a shadow with placement and failed caches")
+  func shadow() throws {
+    let base =
+      Self.platform + [
+        """
+        failures=[{"at": "20:02", "what": "edge-cache", "which": [0], "remaining": 0.25, "duration": "1min"},
+          {"at": "20:04", "what": "regional-cache", "which": [0], "duration": "30s"}]
+        """
+      ]
+    let placement = [
+      "cdn.edge.policy=hot-title-placement:pinned-share=0.6", "cdn.edge.forecaster=last-window", "cdn.edge.refill=2min",
+    ]
+    var options = RunOptions(jobs: 1)
+    options.recordsLog = true
+    let world = try World(
+      scenario: TestPlatform.scenario(base), pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
+    let replay = try ShadowReplay(
+      world.run(options), pattern: TestPlatform.pattern, scenarios: [TestPlatform.scenario(base + placement)])
+    var shadows: [PlatformResults] = []
+    #expect(try replay.run(jobs: 1, keepsGoing: { _ in true }, take: { shadows.append(try PlatformResults($0)) }))
+    let shadow = try #require(shadows.first)
+    #expect(shadow.value("fill_bytes") > 0)
+    #expect(Self.fingerprint(shadow) == "1b0f01def0d69f9d 98127170aa221a60")
+  }
+}
