@@ -48,7 +48,7 @@ final class Assembly {
     }
     origin = Origin(
       EgressPartition(
-        scenario: scenario, catalog: catalog, times: plan.firstByteTimes, caches: scenario.runsFast ? caches : nil,
+        scenario: scenario, catalog: catalog, times: plan.firstByteTimes,
         scale: scale, directory: plan.directory, run: identity))
     plan.goLive(sites: sites, providers: providers, middle: middle, origin: origin)
     components = try plan.components()
@@ -64,7 +64,7 @@ final class Assembly {
     }
     if options.recordsLog {
       recording = RecordedLog()
-      for site in sites + providers { site.state.shadowLog = [] }
+      for site in sites + providers { site.state.requests.recordForShadows() }
     }
     for site in options.exportedSites {
       sites[site].state.audience.observer.export = RequestExport(history, site: site, catalog: catalog)
@@ -77,7 +77,7 @@ final class Assembly {
     let scheduler = scenario.runsFast ? WindowScheduler(self, options: options) : nil
     let (reached, obstacle) =
       scheduler?.run(until: end, keepsGoing: goesOn) ?? (runExactly(until: end, jobs: options.jobs, goesOn), nil)
-    if scheduler == nil { recording?.append((sites + providers).map { $0.state.shadowLog ?? [] }) }
+    recording?.append((sites + providers).map { $0.state.requests.takeLog() })
     let regionals = caches.regionalNumbers.count
     var record = RunRecord(
       scenario: scenario, scale: scale, catalog: catalog, identity: identity, reached: reached,

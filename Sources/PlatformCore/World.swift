@@ -71,9 +71,9 @@ public final class World {
       if let most = options.mostExactTime, planned > most { break }
       record = attempt(scenario, options, keepsGoing) ?? record
     }
-    guard let obstacle = record.obstacle, options.restarts, options.permitsExactRun() else { return record }
     var exact = scenario
     exact.fidelity = .exact
+    guard let obstacle = record.obstacle, options.restarts, options.reserveMemory(exact) else { return record }
     options.fullLinks = []
     guard var restarted = attempt(exact, options, keepsGoing) else { return record }
     restarted.restart = (obstacle, record.reached)
@@ -105,8 +105,8 @@ package struct RunOptions {
   package var tolerance = 0.01
   /// Whether an obstacle leads to a restart; otherwise the run ends at it.
   package var restarts = true
-  /// Asked before a restart in exact mode, which takes far more memory.
-  package var permitsExactRun: () -> Bool = { true }
+  /// Reserves the memory for a restart as another scenario, such as the same in exact mode; `false` if there is too little.
+  package var reserveMemory: (Scenario) -> Bool = { _ in true }
   /// Whether the request log is kept for shadow replays.
   package var recordsLog = false
   /// Sites whose every request is kept for an export.

@@ -89,7 +89,7 @@ final class WorldPlan {
           entrance: Entrance(
             scenario: scenario, catalog: catalog, scale: scale, directory: directory, site: index, board: board,
             run: identity),
-          steering: steering, filling: plan.filling.map { SiteFilling($0) },
+          steering: steering,
           linkCourse: LinkCourse(scenario: scenario, site: index, trace: edgeTrace, run: identity),
           replays: FrameReplays(scenario: scenario, pattern: pattern.frames), run: identity))
     }
@@ -113,14 +113,14 @@ final class WorldPlan {
       let position = TierPosition(
         name: scenario.name(ofRegional: index), address: address,
         upstream: Upstream(directory.shield ?? directory.origin, latency: regional.originLatency),
-        askers: askersOfServices, outages: scenario.outages(of: RegionalCacheFailure.self, at: index),
+        askers: askersOfServices,
         keptShare: scenario.keptShare(of: map.sites(of: index)))
       return (position, regional)
     }
     if let shield = scenario.cdn.shield, let address = directory.shield {
       let position = TierPosition(
         name: "shield", address: address, upstream: Upstream(directory.origin, latency: shield.originLatency),
-        askers: .init(latency: regional.originLatency, sites: scenario.latenciesToOrigin(directory)), outages: [],
+        askers: .init(latency: regional.originLatency, sites: scenario.latenciesToOrigin(directory)),
         keptShare: scale.keptShare)
       tiers.append((position, shield))
     }

@@ -15,7 +15,7 @@ struct ForecastTable {
 
   init(_ file: ScenarioFile, draws: Int = 10) {
     tables = QuantTasks.tables(file, replications: 1_000..<1_000 + draws, hours: 60)
-    loops = tables.map { PlacementLoop($0, capacityBytes: file.scenario.cdn.edge.cache.diskBytes) }
+    loops = tables.map { PlacementLoop($0, capacityBytes: file.scenario.cdn.edge.typicalDiskBytes) }
   }
 
   /// What a network comes to.

@@ -63,6 +63,7 @@ public struct CDNSettings: SettingsGroup, Equatable {
           + "time and the announced releases."
       )
       .group("prices", \.prices, "Prices of traffic and storage, in dollars.")
+      .marked(.variesInShadows)
       .check { cdn, places in
         guard cdn.shield != nil, cdn.regional == nil else { return [] }
         return [

@@ -2,6 +2,11 @@ package import CDNModel
 public import SimEngine
 public import TextFormats
 
+extension SettingsTrait {
+  /// The key changes what caches store or cost, but not what viewers request: a shadow replay can vary it.
+  package static let variesInShadows = SettingsTrait("varies in shadows")
+}
+
 /// One cache of any tier: an edge site, a regional cache, or the origin shield.
 ///
 /// Every tier has these keys among its own, with defaults of its own.
@@ -73,32 +78,42 @@ public struct CacheSettings: SettingsGroup, Equatable {
   public static var settings: SettingsTable<CacheSettings> {
     SettingsTable<CacheSettings>("One cache of any tier.")
       .bytes("disk", \.diskBytes, 0...1_000_000_000_000_000_000, "Disk size of one cache, summed over its servers.")
+      .marked(.variesInShadows)
       .text(
         "policy", \.policy,
         "Eviction or placement policy: hot-title-placement, lru, s3fifo, sieve, wtinylfu, gdsf, ..., with "
           + "parameters after a colon."
       )
+      .marked(.variesInShadows)
       .text(
         "admission", \.admission, "Admission filter for missed segments: none, second-hit, size:max=Q, ..."
       )
+      .marked(.variesInShadows)
       .choice(
         "prefill", \.prefill,
         "Initial content of a reactive cache; popular: the most popular files that do not fit into the tiers below."
       )
+      .marked(.variesInShadows)
       .integer("servers", \.servers, 1...250, "Servers of one cache, which share its disk and memory equally.")
+      .marked(.variesInShadows)
       .number(
         "load_factor", \.loadFactor, 1...100,
         "Bounded-load limit: requests in flight at one server relative to the mean. Beyond it the next server takes "
           + "the request."
       )
+      .marked(.variesInShadows)
       .choice("spread", \.spread, "Unit that consistent hashing distributes over the servers.")
+      .marked(.variesInShadows)
       .fraction(
         "replica_share", \.replicaShare, 0...1,
         "Share of the bytes that hot-title-placement uses for extra replicas of the most popular files; 0: one copy "
           + "of each file."
       )
+      .marked(.variesInShadows)
       .bytes("memory", \.memoryBytes, 0...1_000_000_000_000_000, "Size of the memory tier in front of the disk.")
+      .marked(.variesInShadows)
       .integer("promotion_hits", \.promotionHits, 1...2, "Disk hits that promote a segment to memory.")
+      .marked(.variesInShadows)
       .duration(
         "disk_latency", \.diskLatency.nanoseconds, 0...10_000_000_000,
         "Time to first byte of a segment read from disk."
@@ -107,11 +122,14 @@ public struct CacheSettings: SettingsGroup, Equatable {
         "ttl", \.timeToLive.nanoseconds, 0...2_592_000_000_000_000,
         "Time to live, after which a stored segment is revalidated upstream; 0s: never revalidate."
       )
+      .marked(.variesInShadows)
       .integer(
         "prefix_segments", \.prefixSegments, 0...100_000,
         "Prefix caching: leading segments of each file that are pinned, the most valuable files first."
       )
+      .marked(.variesInShadows)
       .fraction("prefix_share", \.prefixShare, 0...1, "Share of the disk for these prefixes.")
+      .marked(.variesInShadows)
       .check { cache, places in cache.contradictions(places) }
   }
 
@@ -160,6 +178,11 @@ public struct CacheSettings: SettingsGroup, Equatable {
     let pinned = (try? EdgePolicy(policy, admission: admission))?.pinnedBytes(of: rest) ?? 0
     return (rest - pinned, pinned)
   }
+
+  /// What the registry says of the eviction policy; `nil` for placement.
+  package var policyDescription: PolicyDescription? { try? PolicyRegistry.standard.choice(policy).entry.description }
+
+  package var samplingRisk: SamplingRisk { policyDescription?.samplingRisk ?? .none }
 
   /// The bytes of all servers that the eviction policy manages.
   package var reactiveBytes: Int64 { serverBytes.reactive * Int64(servers) }

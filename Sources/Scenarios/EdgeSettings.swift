@@ -51,21 +51,26 @@ public struct EdgeSettings: SettingsGroup, Equatable {
         "disk_factor", \.diskFactor, 0.001...1_000,
         "Factor on the disk size of every site, for sites that each have their own."
       )
+      .marked(.variesInShadows)
       .text(
         "forecaster", \.forecaster,
         "Popularity forecaster of hot-title-placement: demand (knows the scenario's rates), last-window, "
           + "average:weight=0.1, learned:model=FILE,precision=w8a8."
       )
+      .marked(.variesInShadows)
       .duration(
         "refill", \.refillInterval.nanoseconds, 1_000_000_000...86_400_000_000_000,
         "Interval between refills by a forecaster."
       )
+      .marked(.variesInShadows)
       .value(
         "inference", \.inference, InferenceSettings.codec,
         "Inference time of a learned forecaster per title, on one core; it delays the fill and the next forecast. "
           + "simrun quant eval measures it (runtime_ms)."
       )
+      .marked(.variesInShadows)
       .bitRate("fill_rate", \.fillBitsPerSecond, 1_000...1_000_000_000_000, "Fill rate of a site.")
+      .marked(.variesInShadows)
       .integer(
         "prefetch", \.prefetch, 0...1_000, "Segments prefetched after the one requested."
       )

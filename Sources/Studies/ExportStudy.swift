@@ -56,10 +56,12 @@ package struct ExportStudy {
       let name = path.replacing("{site}", with: scenario.cdn.edge.name(ofSite: site).replacing("/", with: "-"))
       return (site: site, name: name, file: try AtomicFile(name))
     }
-    _ = try file.memory()
     var options = RunOptions(jobs: jobs)
     options.exportedSites = sites
-    let record = try file.record(RunIdentity(seed: UInt64(scenario.seed)), options) { _ in !Interruption.requested }
+    let record = try MemoryBudget.machine.lending(try file.memory()) { reservation in
+      try file.record(RunIdentity(seed: UInt64(scenario.seed)), options, in: reservation) { _ in !Interruption.requested
+      }
+    }
     try Interruption.check()
     let summary = try PlatformResults(record).summary
     return try outputs.flatMap { site, name, output in

@@ -19,11 +19,34 @@ public final class MemoryBudget: Sendable {
 
   init(gigabytes: Double) { self.gigabytes = gigabytes }
 
+  /// The memory that one run holds.
+  final class Reservation {
+    private let budget: MemoryBudget
+    private(set) var gigabytes: Double
+
+    fileprivate init(_ gigabytes: Double, of budget: MemoryBudget) {
+      (self.budget, self.gigabytes) = (budget, gigabytes)
+      acquire()
+    }
+
+    /// Waits for room for another amount, before a restart.
+    ///
+    /// The old amount is released first, so that runs which all restart do not wait for each other.
+    func change(to need: Double) {
+      release()
+      gigabytes = need
+      acquire()
+    }
+
+    private func acquire() { while !budget.take(gigabytes) { usleep(20_000) } }
+    fileprivate func release() { budget.taken.withLock { $0 = ($0.runs - 1, $0.gigabytes - gigabytes) } }
+  }
+
   /// Does something that needs so many GB, as soon as there is room for it or nothing else goes on.
-  func lending<Result>(_ need: Double, _ body: () throws -> Result) rethrows -> Result {
-    while !take(need) { usleep(20_000) }
-    defer { taken.withLock { $0 = ($0.runs - 1, $0.gigabytes - need) } }
-    return try body()
+  func lending<Result>(_ need: Double, _ body: (Reservation) throws -> Result) rethrows -> Result {
+    let reservation = Reservation(need, of: self)
+    defer { reservation.release() }
+    return try body(reservation)
   }
 
   /// Whether there was room.

@@ -13,18 +13,25 @@ extension ScenarioFile {
   func run(
     _ identity: RunIdentity, jobs: Int, keepsGoing: (RunProgress) -> Bool = { _ in true }
   ) throws -> PlatformResults {
-    try MemoryBudget.machine.lending(try memory()) {
-      try PlatformResults(record(identity, RunOptions(jobs: jobs), keepsGoing: keepsGoing))
+    try MemoryBudget.machine.lending(try memory()) { reservation in
+      try PlatformResults(record(identity, RunOptions(jobs: jobs), in: reservation, keepsGoing: keepsGoing))
     }
   }
 
   /// The record of a run.
   ///
   /// The world is gone when it returns, before the results take their room.
-  func record(_ identity: RunIdentity, _ options: RunOptions, keepsGoing: (RunProgress) -> Bool) throws -> RunRecord {
+  func record(
+    _ identity: RunIdentity, _ options: RunOptions, in reservation: MemoryBudget.Reservation,
+    keepsGoing: (RunProgress) -> Bool
+  ) throws -> RunRecord {
     var (options, exact) = (options, scenario)
     exact.fidelity = .exact
-    options.permitsExactRun = { [exact] in (try? memory(for: exact)) != nil }
+    options.reserveMemory = { restarted in
+      guard let need = try? memory(for: restarted) else { return false }
+      reservation.change(to: max(need, reservation.gigabytes))
+      return true
+    }
     let record = try World(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, identity: identity)
       .run(options, keepsGoing: keepsGoing)
     guard let obstacle = record.obstacle else { return record }

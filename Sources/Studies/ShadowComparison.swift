@@ -5,21 +5,8 @@ import TextFormats
 
 /// `simrun compare --shadow`: simulates the viewers of the baseline, and replays their requests for the others.
 package enum ShadowComparison {
-  /// Keys of a cache that change what it stores, but not what viewers request.
-  private static let cacheKeys: Set<Substring> = [
-    "disk", "policy", "admission", "prefill", "servers", "load_factor", "spread", "memory", "promotion_hits",
-    "replica_share", "ttl", "prefix_segments", "prefix_share", "forecaster", "inference", "refill", "disk_factor",
-    "fill_rate",
-  ]
-
   /// Whether a shadow replay can vary a key.
-  package static func canVary(_ path: String) -> Bool {
-    let parts = path.split(separator: ".")
-    guard parts.count >= 3, parts[0] == "cdn", let last = parts.last else { return false }
-    if parts[1] == "prices" { return true }
-    let isOfCache = parts.count == 3 || parts.count == 5 && parts[2] == "sites"
-    return ["edge", "regional", "shield"].contains(parts[1]) && isOfCache && cacheKeys.contains(last)
-  }
+  package static func canVary(_ path: String) -> Bool { Scenario.settings.has(.variesInShadows, at: path) }
 
   /// One replication of every configuration.
   ///
@@ -30,11 +17,11 @@ package enum ShadowComparison {
     let (file, others) = (files[baseline], files.indices.filter { $0 != baseline })
     // A replay takes about a sixth of the time of a run.
     let runShare = 6 / (6 + Double(others.count))
-    return try MemoryBudget.machine.lending(try memory(of: files, baseline: baseline)) {
+    return try MemoryBudget.machine.lending(try memory(of: files, baseline: baseline)) { reservation in
       var options = RunOptions(jobs: jobs)
       options.recordsLog = true
       let identity = RunIdentity(seed: UInt64(file.scenario.seed), replication: UInt64(number))
-      let record = try file.record(identity, options) { run in
+      let record = try file.record(identity, options, in: reservation) { run in
         progress(runShare * (run.time.sinceStart / run.end.sinceStart))
         return !Interruption.requested
       }
@@ -66,17 +53,7 @@ extension Replication {
   /// Those of viewers would be the baseline's, and are left out.
   fileprivate init(shadow results: PlatformResults) {
     func followsFromCaches(_ row: MetricRow) -> Bool {
-      switch row.component {
-      case "cost": true
-      case "cdn", "regional", "shield", "origin":
-        !["first_byte", "provider_", "utilisation", "full_s", "refusals", "failures"].contains(
-          where: row.metric.contains)
-          && !["broken_downloads", "viewers_taken_over", "steered_sessions", "unanswered_requests", "bypassed_fetches"]
-            .contains(row.metric)
-      case "engine":
-        ["sample_rate", "sampling_error_share", "unscalable_policy", "shadow", "kept_share"].contains(row.metric)
-      default: false
-      }
+      Metrics.metric(row.component, row.metric)?.shown.contains(.shadows) == true
     }
     self.init(results)
     (summary, timeseries) = (summary.filter(followsFromCaches), timeseries.filter(followsFromCaches))

@@ -52,12 +52,13 @@ struct CacheNodeTests {
     var outbox = Outbox(of: PartitionIndex(0))
     let request = SegmentRequest(key: key)
     #expect(node.ask(request, waiter: 4, at: .zero, &outbox).source == .fetch)
-    #expect(node.ask(request, waiter: 5, at: .zero, &outbox).source == .coalesced && node.counters.coalesced == 1)
+    #expect(
+      node.ask(request, waiter: 5, at: .zero, &outbox).source == .coalesced && node.counters.tally[.coalesced] == 1)
     #expect(node.ask(request, waiter: 6, at: .zero, &outbox).readyAfter == nil)
     node.leave(key, waiter: 5)
     let messages = sent(&outbox)
     #expect(messages.count == 1 && messages[0].to == Self.above && messages[0].at == SimTime.zero + .milliseconds(10))
-    guard case .serves = node.answered(SegmentReply(request: request, outcome: .segment), at: .zero, &outbox) else {
+    guard case .serves = node.receive(SegmentReply(request: request, outcome: .segment), at: .zero, &outbox) else {
       Issue.record("an answer serves")
       return
     }
@@ -75,10 +76,10 @@ struct CacheNodeTests {
     #expect(node.ask(question, waiter: 1, at: .zero, &outbox).source == .confirmation)
     // Who needs the bytes joins the question, and has to wait for a fetch after it.
     #expect(node.ask(SegmentRequest(key: key), waiter: 2, at: .zero, &outbox).source == .coalesced)
-    _ = node.answered(SegmentReply(request: question, outcome: .unchanged), at: .zero, &outbox)
+    _ = node.receive(SegmentReply(request: question, outcome: .unchanged), at: .zero, &outbox)
     #expect(served(node) == [1])
     #expect(sent(&outbox).count == 2)
-    _ = node.answered(SegmentReply(request: SegmentRequest(key: key), outcome: .segment), at: .zero, &outbox)
+    _ = node.receive(SegmentReply(request: SegmentRequest(key: key), outcome: .segment), at: .zero, &outbox)
     #expect(served(node) == [2] && node.contradiction == nil)
   }
 
@@ -88,12 +89,12 @@ struct CacheNodeTests {
     var outbox = Outbox(of: PartitionIndex(0))
     let request = SegmentRequest(key: key)
     _ = node.ask(request, waiter: 1, at: .zero, &outbox)
-    _ = node.answered(SegmentReply(request: request, outcome: .segment), at: .zero, &outbox)
+    _ = node.receive(SegmentReply(request: request, outcome: .segment), at: .zero, &outbox)
     #expect(served(node) == [1])
     #expect(node.ask(request, waiter: 1, at: .seconds(9), &outbox).readyAfter != nil)
     #expect(node.ask(request, waiter: 1, at: .seconds(11), &outbox).source == .confirmation)
     let question = SegmentRequest(key: key, isConditional: true)
-    _ = node.answered(SegmentReply(request: question, outcome: .unchanged), at: .seconds(12), &outbox)
+    _ = node.receive(SegmentReply(request: question, outcome: .unchanged), at: .seconds(12), &outbox)
     #expect(served(node) == [1])
     #expect(node.ask(request, waiter: 1, at: .seconds(21), &outbox).readyAfter != nil)
   }
@@ -104,13 +105,13 @@ struct CacheNodeTests {
     var outbox = Outbox(of: PartitionIndex(0))
     let request = SegmentRequest(key: key)
     _ = node.ask(request, waiter: 1, at: .zero, &outbox)
-    guard case .waits = node.answered(SegmentReply(request: request, outcome: .lost), at: .zero, &outbox) else {
+    guard case .waits = node.receive(SegmentReply(request: request, outcome: .lost), at: .zero, &outbox) else {
       Issue.record("a lost parent is passed")
       return
     }
     #expect(sent(&outbox).map(\.to) == [Self.above, Self.beyond])
     guard
-      case .asksAgain(let wait) = node.answered(SegmentReply(request: request, outcome: .failed), at: .zero, &outbox)
+      case .asksAgain(let wait) = node.receive(SegmentReply(request: request, outcome: .failed), at: .zero, &outbox)
     else {
       Issue.record("a failed origin is asked again")
       return
@@ -124,7 +125,7 @@ struct CacheNodeTests {
     // A cache between tiers tells those who wait instead.
     let middle = try self.node(retryAfter: nil)
     _ = middle.ask(request, waiter: 3, at: .zero, &outbox)
-    guard case .refuses = middle.answered(SegmentReply(request: request, outcome: .failed), at: .zero, &outbox) else {
+    guard case .refuses = middle.receive(SegmentReply(request: request, outcome: .failed), at: .zero, &outbox) else {
       Issue.record("a middle tier refuses")
       return
     }
@@ -141,12 +142,21 @@ struct CacheNodeTests {
     #expect(sent(&outbox).count == 1 + ahead)
     for segment in 0...ahead {
       let request = SegmentRequest(key: SegmentKey(title: 0, representation: 0, segment: segment))
-      _ = node.answered(SegmentReply(request: request, outcome: .segment), at: .zero, &outbox)
+      _ = node.receive(SegmentReply(request: request, outcome: .segment), at: .zero, &outbox)
     }
     if ahead > 0 {
       let next = SegmentKey(title: 0, representation: 0, segment: 1)
       #expect(node.ask(SegmentRequest(key: next), waiter: 1, at: .zero, &outbox).outcome?.isHit == true)
-      #expect(node.observe().counted[.prefetchUsedBytes] == catalog.bytes(of: next))
+      #expect(node.observe(at: .zero).counted[.prefetchUsedBytes] == catalog.bytes(of: next))
     }
+  }
+}
+
+extension CacheNode {
+  /// Takes an answer as exact mode does.
+  fileprivate func receive(_ reply: SegmentReply, at now: SimTime, _ outbox: inout Outbox) -> Consequence {
+    let consequence = answered(reply, at: now, &outbox)
+    keep(reply, at: now, &outbox)
+    return consequence
   }
 }

@@ -35,6 +35,13 @@ struct FastModeTests {
     ["player.abr=dash.js@5.1"],
   ]
 
+  /// The largest relative difference between fast and exact mode, for each metric that a setting has.
+  private static let bounds = [
+    ("edge_bytes", 0.005), ("mean_bitrate_kbps", 0.005), ("startup_mean_s", 0.03), ("fetched_gbps", 0.03),
+    ("regional_bytes", 0.03), ("origin_bytes", 0.03), ("memory_hit_ratio", 0.05), ("confirmations", 0.05),
+    ("prefetched_bytes", 0.03), ("fill_bytes", 0.03), ("disk_written_bytes", 0.03), ("evictions", 0.05),
+  ]
+
   private func run(_ overrides: [String], checksRollback: Bool = false, jobs: Int = 1) throws -> PlatformResults {
     var identity = RunIdentity(seed: 1)
     identity.checksRollback = checksRollback
@@ -49,17 +56,17 @@ struct FastModeTests {
       let fast = try run(overrides + ["fidelity=fast", "cdn.sample_rate=\(rate)"])
       #expect(fast.isComplete && fast.value("repeated_share") == 0 && fast.value("sample_rate") == Double(rate))
       #expect(abs(fast.value("byte_hit_ratio") - exact.value("byte_hit_ratio")) < 0.003, "rate \(rate)")
-      let bounds = [
-        ("edge_bytes", 0.005), ("mean_bitrate_kbps", 0.005), ("startup_mean_s", 0.03), ("fetched_gbps", 0.03),
-        ("regional_bytes", 0.03), ("origin_bytes", 0.03), ("memory_hit_ratio", 0.05), ("confirmations", 0.05),
-        ("prefetched_bytes", 0.03), ("fill_bytes", 0.03), ("disk_written_bytes", 0.03), ("evictions", 0.05),
-      ]
-      for (metric, bound) in bounds where exact.value(metric) > 0 {
+      for (metric, bound) in Self.bounds where exact.value(metric) > 0 {
         let ratio = fast.value(metric) / exact.value(metric)
         #expect(abs(ratio - 1) < bound, "\(metric) at rate \(rate): \(ratio)")
       }
-      #expect(bounds.prefix(3).allSatisfy { exact.value($0.0) > 0 })
     }
+  }
+
+  @Test("every metric with a bound is measured under at least one of these settings")
+  func boundsApply() throws {
+    let runs = try Self.settings.map { try run($0 + ["fidelity=fast", "cdn.sample_rate=13"]) }
+    for (metric, _) in Self.bounds { #expect(runs.contains { $0.value(metric) > 0 }, "\(metric)") }
   }
 
   @Test("the bounded-load limit costs as many hits as in exact mode")

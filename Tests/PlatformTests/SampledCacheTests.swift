@@ -152,7 +152,7 @@ struct SampledCacheTests {
       return known
     }
     return (
-      1 - Double(cache.observe().counted[.fetchedBytes]) / Double(requested),
+      1 - Double(cache.observe(at: .zero).counted[.fetchedBytes]) / Double(requested),
       !SamplingRecord(caches, scenario: world.scenario).unscalableTiers.isEmpty
     )
   }
@@ -168,7 +168,8 @@ struct SampledCacheTests {
     let (mean, warns) = (samples.reduce(0) { $0 + $1.hitRatio } / 3, samples.allSatisfy(\.warns))
     #expect(!exact.warns && (0.1...0.9).contains(exact.hitRatio))
     #expect(abs(mean - exact.hitRatio) < 0.003 || warns, "\(samples) against \(exact)")
-    #expect(warns == (policy == "lhd") || SamplingRisk(policy: policy) != .none)
+    // A warning is no way out for a policy that is known to scale.
+    #expect(!warns || ["lhd", "lecar", "hyperbolic", "sieve", "lfu"].contains(policy))
   }
 
   @Test("LHD always warns, LFU on a disk with few samples, LRU never")

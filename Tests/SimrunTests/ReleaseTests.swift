@@ -36,7 +36,8 @@ struct ReleaseTests {
       """
       set -e; simrun report \(release)/run; \(Self.run) -o o --baseline-dir \(release)/run
       grep -E '^sessions,,run,1,[0-9]+,,[0-9]' o/baseline.csv
-      ! grep 'link of the network' \(release)/run/report.html
+      grep -q '</html>' \(release)/run/report.html
+      test "$(grep -c 'link of the network' \(release)/run/report.html)" = 0
       """)
     #expect(result.status == 0, "\(result.errors)")
   }

@@ -42,6 +42,14 @@ public struct CallTotals: RunningTotals, Hashable {
     if outcome == .served { latencyNs += latency.nanoseconds }
   }
 
+  /// Counts calls that were served after the same time, some of them after a first attempt that was throttled.
+  mutating func count(served: Int, after latency: SimDuration, throttled: Int) {
+    arrivals += Int64(served + throttled)
+    ended[Int(CallOutcome.served.rawValue)] += Int64(served)
+    ended[Int(CallOutcome.rateLimited.rawValue)] += Int64(throttled)
+    latencyNs += latency.nanoseconds * Int64(served)
+  }
+
   /// Adds what a station did up to `now`.
   mutating func read(_ station: QueueingStation, at now: SimTime) {
     let waiting = station.observers.waiting.integral(through: now)
@@ -63,6 +71,11 @@ struct CallRecord: Sendable {
   mutating func end(_ outcome: CallOutcome, after latency: SimDuration) {
     totals.end(outcome, after: latency)
     if outcome == .served { latencies.add(latency) }
+  }
+
+  mutating func count(served: Int, after latency: SimDuration, throttled: Int) {
+    totals.count(served: served, after: latency, throttled: throttled)
+    latencies.add(latency.seconds, times: UInt64(served))
   }
 
   /// Forgets the distribution at the end of the warm-up; totals go on.

@@ -62,7 +62,7 @@ public struct ObjectStore: Sendable {
   /// the transfers before it leave room for it.
   public mutating func get(key: UInt64, bytes: Int64, at now: SimTime) -> Answer {
     record.arrive()
-    let prefix = Int(truncatingIfNeeded: (key &* 0x9e37_79b9_7f4a_7c15) >> 32) % prefixes.count
+    let prefix = prefix(of: key)
     guard prefixes[prefix].limiter.take(at: now) else {
       record.end(.rateLimited, after: .zero)
       return .throttled
@@ -76,6 +76,21 @@ public struct ObjectStore: Sendable {
     sentBytes += bytes
     record.end(.served, after: first - now)
     return .sending(firstByte: first, lastByte: last)
+  }
+
+  /// Counts further requests like one that was just served, with its time to the first byte; returns how many of them the
+  /// rate limit of the prefix would have refused.
+  package mutating func repeatGet(key: UInt64, bytes: Int64, times: Int, latency: SimDuration, at now: SimTime) -> Int {
+    let prefix = prefix(of: key)
+    var refused = 0
+    for _ in 0..<times where !prefixes[prefix].limiter.take(at: now) { refused += 1 }
+    sentBytes += bytes * Int64(times)
+    record.count(served: times, after: latency, throttled: refused)
+    return refused
+  }
+
+  private func prefix(of key: UInt64) -> Int {
+    Int(truncatingIfNeeded: (key &* 0x9e37_79b9_7f4a_7c15) >> 32) % prefixes.count
   }
 
   // MARK: - Devices

@@ -43,7 +43,7 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
   @usableFromInline var isPlain: Bool
   private let memories: UnsafeMutablePointer<MemoryCopies>?
   private var ring: ServerRing
-  private let wholeRing: ServerRing
+  private var wholeRing: ServerRing
   /// For each server, the share of the recent requests for its objects that the load bound sent to another.
   private var spillShares: [Double]
   private var freshness = FreshnessTable()
@@ -305,6 +305,23 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
     guard let timeToLive = equipment.timeToLive else { return true }
     if let due = freshness.expiry(of: key) { return now < due }
     return now < Int64(Double(timeToLive) * Double(XXH64.hash(key.rawValue, seed: 0x54_54_4C) >> 11) * 0x1p-53)
+  }
+
+  // MARK: - Copies
+
+  /// Whether `copyState` works with the policy and the admission rule.
+  package var isCopyable: Bool { caches[0].isCopyable }
+
+  /// Takes over the content of servers with the same settings, and with it their hash ring.
+  package mutating func copyState(of other: borrowing CacheServers) {
+    precondition(isCopyable && count == other.count, "equal servers are copied")
+    for server in 0..<count {
+      caches[server].copyState(of: other.caches[server])
+      if let memories, let originals = other.memories { memories[server].copyState(of: originals[server]) }
+    }
+    freshness.copyState(of: other.freshness)
+    (ring, wholeRing, spillShares) = (other.ring, other.wholeRing, other.spillShares)
+    (freshnessLimit, earlierEvictions) = (other.freshnessLimit, other.earlierEvictions)
   }
 
   // MARK: - Accounts

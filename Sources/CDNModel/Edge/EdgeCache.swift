@@ -259,6 +259,17 @@ public struct EdgeCache: ~Copyable, Sendable {
     prefixes = PlacedPrefixes()
   }
 
+  /// Whether `copyState` works: not with an admission rule, and not with every policy.
+  var isCopyable: Bool { admission == nil && (other == nil || (other as? any CopyableStore)?.isCopyable == true) }
+
+  /// Takes over the content of a cache with the same settings.
+  mutating func copyState(of original: borrowing EdgeCache) {
+    reactive.copyState(of: original.reactive)
+    seen.runs = original.seen.runs.copy()
+    if let store = original.other { (other as? any CopyableStore)?.copyState(of: store) }
+    (placed, prefixes, counters, written) = (original.placed, original.prefixes, original.counters, original.written)
+  }
+
   /// Bytes stored: placed, prefixes and reactive.
   @inlinable
   public var residentBytes: Int64 {

@@ -187,4 +187,9 @@ public struct LRUCache: ~Copyable, Sendable {
     if bytes != residentBytes { throw InvariantViolation("residents sum to \(bytes), accounted \(residentBytes)") }
     if bytes > capacityBytes { throw InvariantViolation("\(bytes) bytes resident in \(capacityBytes)") }
   }
+
+  mutating func copyState(of other: borrowing LRUCache) {
+    slab = other.slab.copy()
+    (newest, oldest, resident, evicted) = (other.newest, other.oldest, other.resident, other.evicted)
+  }
 }

@@ -46,7 +46,11 @@ private struct NumberRecord: KeyedRecord {
 /// object.
 ///
 /// Sendable by being owned by one site at a time.
-final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, PrefetchingStore, @unchecked Sendable {
+final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, PrefetchingStore, CopyableStore,
+  @unchecked Sendable
+{
+  typealias Copy = @Sendable (inout Policy, borrowing Policy) -> Void
+
   @exclusivity(unchecked) private var policy: Policy
   @exclusivity(unchecked) private var numbers = KeyedSlab<NumberRecord>()
   @exclusivity(unchecked) private var clock: Int64 = 0
@@ -56,8 +60,10 @@ final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, Pref
   private var sweepAt = 1024
   private let setup: PolicySetup
   let capacity: Int64
+  private let copy: Copy?
 
-  init(_ setup: PolicySetup) throws(PolicyFailure) {
+  init(_ setup: PolicySetup, copy: Copy? = nil) throws(PolicyFailure) {
+    self.copy = copy
     policy = try Policy(setup)
     self.setup = setup
     capacity = setup.capacity
@@ -112,6 +118,15 @@ final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, Pref
     sweepAt = 1024
     // The set-up worked once, so it works again; a policy that fails here keeps its content.
     if let fresh = try? Policy(setup) { policy = fresh }
+  }
+
+  var isCopyable: Bool { copy != nil }
+
+  func copyState(of other: any ReactiveStore) {
+    guard let copy, let other = other as? PolicyStore else { preconditionFailure("stores of one policy are copied") }
+    copy(&policy, other.policy)
+    numbers = other.numbers.copy()
+    (clock, admitted, evictedBefore, sweepAt) = (other.clock, other.admitted, other.evictedBefore, other.sweepAt)
   }
 
   func contains(_ key: SegmentKey) -> Bool {

@@ -181,6 +181,20 @@ public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
     old.deallocate()
   }
 
+  /// A slab with the same records in the same slots.
+  func copy() -> KeyedSlab {
+    var copy = KeyedSlab()
+    copy.records = reallocated(copy.records, byteCount: capacity * MemoryLayout<Record>.stride)
+      .bindMemory(to: Record.self, capacity: capacity)
+    copy.records.initialize(from: records, count: Int(used))
+    copy.buckets.deallocate()
+    copy.buckets = .allocate(capacity: 1 << bucketBits)
+    copy.buckets.initialize(from: buckets, count: 1 << bucketBits)
+    (copy.capacity, copy.bucketBits) = (capacity, bucketBits)
+    (copy.used, copy.firstFree, copy.held) = (used, firstFree, held)
+    return copy
+  }
+
   /// Bytes of memory reserved for records and index (of the records, only touched pages are resident).
   public var reservedBytes: Int {
     capacity * MemoryLayout<Record>.stride + (1 << bucketBits) * MemoryLayout<Int32>.stride

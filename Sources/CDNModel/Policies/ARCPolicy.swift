@@ -2,10 +2,11 @@
 ///
 /// Everything is counted in bytes; the target `p` of the first list is a real number, and a ghost hit moves it by the
 /// ratio of the ghost lists, at least 1, independent of the size of the object.
-struct ARCPolicy: EvictionPolicy, ~Copyable {
+struct ARCPolicy: CopyablePolicy, ~Copyable {
   static let description = PolicyDescription(
     "arc", "recency and frequency lists whose division follows hits on what each of them evicted",
-    source: "Megiddo, Modha: ARC: A self-tuning, low overhead replacement cache, FAST 2003")
+    source: "Megiddo, Modha: ARC: A self-tuning, low overhead replacement cache, FAST 2003"
+  ).with(ghostsPerResident: 1)
 
   let capacity: Int64
   var objects: ObjectTable<ObjectRecord>
@@ -117,5 +118,11 @@ struct ARCPolicy: EvictionPolicy, ~Copyable {
     try ghostAgain.validate(in: objects)
     try checkCapacity(residentBytes, capacity)
     if !(target >= 0 && target <= Double(capacity)) { throw InvariantViolation("target \(target) is out of range") }
+  }
+
+  mutating func copyState(of other: borrowing Self) {
+    objects = other.objects.copy()
+    (once, again, ghostOnce, ghostAgain) = (other.once, other.again, other.ghostOnce, other.ghostAgain)
+    (target, lastHitWasGhostAgain) = (other.target, other.lastHitWasGhostAgain)
   }
 }

@@ -1,5 +1,5 @@
 /// CLOCK with n reference bits: FIFO that gives every used object another round for each noted use.
-struct ClockPolicy: EvictionPolicy, ~Copyable {
+struct ClockPolicy: CopyablePolicy, ~Copyable {
   static let description = PolicyDescription(
     "clock", "FIFO whose used objects get another round for each use that was noted",
     source: "Corbato: A paging experiment with the Multics system, 1968; generalised CLOCK with n bits",
@@ -32,4 +32,8 @@ struct ClockPolicy: EvictionPolicy, ~Copyable {
   func contains(_ id: Int32) -> Bool { ring.contains(id) }
   mutating func reserve(objects count: Int) { ring.reserve(objects: count) }
   func validate() throws(InvariantViolation) { try ring.validate(capacity: capacity) }
+
+  mutating func copyState(of other: borrowing Self) {
+    ring.copyState(of: other.ring)
+  }
 }

@@ -1,5 +1,5 @@
 /// First in, first out: the object admitted longest ago goes first, whatever its use.
-struct FIFOPolicy: EvictionPolicy, ~Copyable {
+struct FIFOPolicy: CopyablePolicy, ~Copyable {
   static let description = PolicyDescription(
     "fifo", "evicts the object that was admitted longest ago", source: "folklore; baseline of every study")
 
@@ -24,4 +24,8 @@ struct FIFOPolicy: EvictionPolicy, ~Copyable {
   func contains(_ id: Int32) -> Bool { ring.contains(id) }
   mutating func reserve(objects count: Int) { ring.reserve(objects: count) }
   func validate() throws(InvariantViolation) { try ring.validate(capacity: capacity) }
+
+  mutating func copyState(of other: borrowing Self) {
+    ring.copyState(of: other.ring)
+  }
 }

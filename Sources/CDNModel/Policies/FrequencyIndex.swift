@@ -121,4 +121,9 @@ struct FrequencyIndex: ~Copyable, Sendable {
     }
     if members != count { throw InvariantViolation("\(members) objects by frequency, \(count) counted") }
   }
+
+  mutating func copyState(of other: borrowing FrequencyIndex) {
+    objects = other.objects.copy()
+    (buckets, firstFree, lowest) = (other.buckets, other.firstFree, other.lowest)
+  }
 }

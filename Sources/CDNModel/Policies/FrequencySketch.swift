@@ -122,6 +122,13 @@ struct FrequencySketch: ~Copyable, @unchecked Sendable {
     }
     carries = kept
   }
+
+  /// - Precondition: the other sketch has the same size.
+  mutating func copyState(of other: borrowing FrequencySketch) {
+    precondition(count == other.count, "sketches of one size are copied")
+    counters.update(from: other.counters, count: Int(count))
+    carries = other.carries
+  }
 }
 
 /// How often counters of seven bits have wrapped, by counter: open addressing with linear probing.

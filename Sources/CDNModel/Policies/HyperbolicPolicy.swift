@@ -3,7 +3,8 @@ struct HyperbolicPolicy: EvictionPolicy, ~Copyable, @unchecked Sendable {
   static let description = PolicyDescription(
     "hyperbolic", "evicts, of a random sample, the object with the lowest use rate since its admission",
     source: "Blankstein, Sen, Freedman: Hyperbolic caching: Flexible caching for web applications, USENIX ATC 2017",
-    parameters: [PolicyParameter("samples", .integer(1...10_000), default: "64", "residents drawn for each eviction")])
+    parameters: [PolicyParameter("samples", .integer(1...10_000), default: "64", "residents drawn for each eviction")]
+  ).with(samplingRisk: .always)
 
   static var hashesKeys: Bool { true }
 

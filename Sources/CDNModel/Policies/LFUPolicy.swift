@@ -1,10 +1,11 @@
 /// Least frequently used while resident: counts are forgotten on eviction.
 ///
 /// Ties: the object that reached its frequency first goes first.
-struct LFUPolicy: EvictionPolicy, ~Copyable {
+struct LFUPolicy: CopyablePolicy, ~Copyable {
   static let description = PolicyDescription(
     "lfu", "evicts the object used least often since it was admitted, ties in order of reaching that count",
-    source: "Shah, Mitra, Matani: An O(1) algorithm for implementing the LFU cache eviction scheme, 2010")
+    source: "Shah, Mitra, Matani: An O(1) algorithm for implementing the LFU cache eviction scheme, 2010"
+  ).with(samplingRisk: .onSmallDisks)
 
   let capacity: Int64
   var index: FrequencyIndex
@@ -55,5 +56,11 @@ struct LFUPolicy: EvictionPolicy, ~Copyable {
     var sum: Int64 = 0
     for id in 0..<Int32(sizes.count) where index.contains(id) { sum += sizes[id] }
     if sum != residentBytes { throw InvariantViolation("residents sum to \(sum), accounted \(residentBytes)") }
+  }
+
+  mutating func copyState(of other: borrowing Self) {
+    sizes = other.sizes.copy()
+    index.copyState(of: other.index)
+    (residentBytes, residentCount) = (other.residentBytes, other.residentCount)
   }
 }

@@ -9,7 +9,8 @@ struct LHDPolicy: EvictionPolicy, ~Copyable {
   static let description = PolicyDescription(
     "lhd", "evicts, of a random sample, the object of least expected hits per byte and time",
     source: "Beckmann, Chen, Cidon: LHD: Improving cache hit rate by maximizing hit density, NSDI 2018",
-    parameters: [PolicyParameter("samples", .integer(1...10_000), default: "32", "residents drawn for each eviction")])
+    parameters: [PolicyParameter("samples", .integer(1...10_000), default: "32", "residents drawn for each eviction")]
+  ).with(samplingRisk: .always)
 
   struct Tag: BitwiseCopyable, Sendable {
     var lastUse: Int64

@@ -14,7 +14,8 @@ struct LIRSPolicy: EvictionPolicy, ~Copyable {
   static let description = PolicyDescription(
     "lirs", "keeps objects whose last two uses lie close together, others pass a short queue",
     source: "Jiang, Zhang: LIRS: An efficient low inter-reference recency set replacement policy, SIGMETRICS 2002",
-    parameters: [PolicyParameter("hirs-ratio", .number(0...1), default: "0.01", "share of the capacity for the queue")])
+    parameters: [PolicyParameter("hirs-ratio", .number(0...1), default: "0.01", "share of the capacity for the queue")]
+  ).with(ghostsPerResident: 1)
 
   /// Place of an object in the stack, kept in the `list` of its record.
   private enum Place {

@@ -1,5 +1,5 @@
 /// Least recently used: a hit makes an object the newest, the oldest goes first.
-struct LRUPolicy: EvictionPolicy, ~Copyable {
+struct LRUPolicy: CopyablePolicy, ~Copyable {
   static let description = PolicyDescription(
     "lru", "evicts the object that was used longest ago",
     source: "Mattson, Gecsei, Slutz, Traiger: Evaluation techniques for storage hierarchies, IBM Systems Journal 1970")
@@ -37,5 +37,10 @@ struct LRUPolicy: EvictionPolicy, ~Copyable {
   func validate() throws(InvariantViolation) {
     try queue.validate(in: objects)
     try checkCapacity(queue.bytes, capacity)
+  }
+
+  mutating func copyState(of other: borrowing Self) {
+    objects = other.objects.copy()
+    queue = other.queue
   }
 }

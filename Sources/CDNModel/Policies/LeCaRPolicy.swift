@@ -11,7 +11,8 @@ struct LeCaRPolicy: EvictionPolicy, ~Copyable {
     source: "Vietri et al.: Driving cache replacement with ML-based LeCaR, HotStorage 2018",
     parameters: [
       PolicyParameter("learning-rate", .number(0...10), default: "0.45", "how strongly a mistake lowers a weight")
-    ])
+    ]
+  ).with(ghostsPerResident: 1).with(samplingRisk: .always)
 
   /// How much of a mistake's weight is left after as many requests as the cache has units of capacity.
   private static let discountOverCapacity = 0.005

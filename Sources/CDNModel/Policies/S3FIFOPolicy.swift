@@ -3,7 +3,7 @@
 ///
 /// Semantics of the libcachesim 0.3.5 package by default: until the first eviction a full small queue overflows into
 /// the main one. In the 2024 semantics it does not.
-struct S3FIFOPolicy: EvictionPolicy, ~Copyable {
+struct S3FIFOPolicy: CopyablePolicy, ~Copyable {
   static let description = PolicyDescription(
     "s3fifo", "a small probationary FIFO, a main FIFO with second chances, a ghost FIFO",
     source: "Yang et al.: FIFO queues are all you need for cache eviction, SOSP 2023",
@@ -11,7 +11,8 @@ struct S3FIFOPolicy: EvictionPolicy, ~Copyable {
       PolicyParameter("small-ratio", .number(0...1), default: "0.1", "share of the capacity for new objects"),
       PolicyParameter("ghost-ratio", .number(0...10), default: "0.9", "bytes remembered of left objects / capacity"),
       PolicyParameter("threshold", .integer(1...200), default: "2", "uses that lift an object to the main queue"),
-    ])
+    ]
+  ).with(ghostsPerResident: 0.9)
 
   let capacity: Int64
   let smallLimit: Int64
@@ -116,5 +117,10 @@ struct S3FIFOPolicy: EvictionPolicy, ~Copyable {
     try ghosts.validate(in: objects)
     try checkCapacity(residentBytes, capacity)
     try checkCapacity(ghosts.bytes, ghostLimit)
+  }
+
+  mutating func copyState(of other: borrowing Self) {
+    objects = other.objects.copy()
+    (small, main, ghosts, hasEvicted) = (other.small, other.main, other.ghosts, other.hasEvicted)
   }
 }

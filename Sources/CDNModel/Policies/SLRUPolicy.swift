@@ -1,5 +1,5 @@
 /// Segmented LRU: an object has to be used again in each segment to rise to the next.
-struct SLRUPolicy: EvictionPolicy, ~Copyable {
+struct SLRUPolicy: CopyablePolicy, ~Copyable {
   static let description = PolicyDescription(
     "slru", "LRU in segments: a hit lifts an object one segment, overflow sinks it one",
     source: "Karedla, Love, Wherry: Caching strategies to improve disk system performance, IEEE Computer 1994",
@@ -47,5 +47,10 @@ struct SLRUPolicy: EvictionPolicy, ~Copyable {
   func validate() throws(InvariantViolation) {
     try lists.validate(in: objects)
     try checkCapacity(lists.bytes, capacity)
+  }
+
+  mutating func copyState(of other: borrowing Self) {
+    objects = other.objects.copy()
+    lists = other.lists
   }
 }

@@ -2,10 +2,11 @@
 ///
 /// The hand moves from the oldest towards the newest object, clears visited bits and evicts the first object without
 /// one. Survivors stay where they are, so new objects are sifted quickly between the hand and the newest end.
-struct SievePolicy: EvictionPolicy, ~Copyable {
+struct SievePolicy: CopyablePolicy, ~Copyable {
   static let description = PolicyDescription(
     "sieve", "a hand sweeps a FIFO queue and evicts the first object not visited since it passed",
-    source: "Zhang et al.: SIEVE is simpler than LRU, NSDI 2024")
+    source: "Zhang et al.: SIEVE is simpler than LRU, NSDI 2024"
+  ).with(samplingRisk: .onSmallDisks)
 
   let capacity: Int64
   var objects: ObjectTable<ObjectRecord>
@@ -53,5 +54,10 @@ struct SievePolicy: EvictionPolicy, ~Copyable {
     try queue.validate(in: objects)
     try checkCapacity(queue.bytes, capacity)
     if hand >= 0 && !contains(hand) { throw InvariantViolation("the hand stands on object \(hand), which is gone") }
+  }
+
+  mutating func copyState(of other: borrowing Self) {
+    objects = other.objects.copy()
+    (queue, hand) = (other.queue, other.hand)
   }
 }

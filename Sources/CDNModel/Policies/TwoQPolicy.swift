@@ -1,12 +1,13 @@
 /// 2Q, full version: a FIFO for new objects, a memory of what left it, an LRU for what was asked for again after that.
-struct TwoQPolicy: EvictionPolicy, ~Copyable {
+struct TwoQPolicy: CopyablePolicy, ~Copyable {
   static let description = PolicyDescription(
     "twoq", "new objects pass a FIFO; only those asked for again after leaving it enter the main LRU",
     source: "Johnson, Shasha: 2Q: A low overhead high performance buffer management replacement algorithm, VLDB 1994",
     parameters: [
       PolicyParameter("in-ratio", .number(0...1), default: "0.25", "share of the capacity for new objects"),
       PolicyParameter("out-ratio", .number(0...10), default: "0.5", "bytes remembered of left objects / capacity"),
-    ])
+    ]
+  ).with(ghostsPerResident: 0.5)
 
   let capacity: Int64
   let inLimit: Int64
@@ -76,5 +77,10 @@ struct TwoQPolicy: EvictionPolicy, ~Copyable {
     try ghosts.validate(in: objects)
     try checkCapacity(residentBytes, capacity)
     try checkCapacity(ghosts.bytes, outLimit)
+  }
+
+  mutating func copyState(of other: borrowing Self) {
+    objects = other.objects.copy()
+    (fresh, main, ghosts) = (other.fresh, other.main, other.ghosts)
   }
 }

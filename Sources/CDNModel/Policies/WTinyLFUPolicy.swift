@@ -3,7 +3,7 @@
 ///
 /// Semantics of the libcachesim 0.3.5 package by default: one comparison decides one eviction. In the 2024 semantics a
 /// won comparison goes on to the next window object. The window also bounds the size of objects that are admitted.
-struct WTinyLFUPolicy: EvictionPolicy, ~Copyable {
+struct WTinyLFUPolicy: CopyablePolicy, ~Copyable {
   static let description = PolicyDescription(
     "wtinylfu", "an LRU window before a segmented LRU whose door asks a frequency sketch",
     source: "Einziger, Friedman, Manes: TinyLFU: A highly efficient cache admission policy, ACM TOS 2017",
@@ -118,5 +118,12 @@ struct WTinyLFUPolicy: EvictionPolicy, ~Copyable {
     try window.validate(in: objects)
     try main.validate(in: objects)
     try checkCapacity(residentBytes, capacity)
+  }
+
+  mutating func copyState(of other: borrowing Self) {
+    objects = other.objects.copy()
+    names = other.names.copy()
+    sketch.copyState(of: other.sketch)
+    (window, main, mainHits) = (other.window, other.main, other.mainHits)
   }
 }

@@ -55,6 +55,9 @@ public struct PolicyDescription: Sendable, Equatable {
   public let source: String
   /// Its parameters, in the order in which they are written.
   public let parameters: [PolicyParameter]
+  package private(set) var samplingRisk = SamplingRisk.none
+  /// Evicted objects that the policy remembers at most, for each resident one; the memory estimate counts them.
+  package private(set) var ghostsPerResident = 0.0
 
   /// A description.
   public init(_ name: String, _ summary: String, source: String, parameters: [PolicyParameter] = []) {
@@ -62,6 +65,31 @@ public struct PolicyDescription: Sendable, Equatable {
     self.summary = summary
     self.source = source
     self.parameters = parameters
+  }
+}
+
+/// How far the hit ratio of an eviction policy depends on the sampling rate of the cache.
+package enum SamplingRisk: Sendable {
+  case none
+  /// The policy can shrink its room for new objects to a few of them, and a few do not scale with the disk.
+  case onSmallDisks
+  /// The policy counts requests or draws candidates by constants that do not scale.
+  case always
+}
+
+extension PolicyDescription {
+  /// The same policy, which does not scale under sampling.
+  func with(samplingRisk: SamplingRisk) -> PolicyDescription {
+    var description = self
+    description.samplingRisk = samplingRisk
+    return description
+  }
+
+  /// The same policy, which remembers evicted objects.
+  func with(ghostsPerResident: Double) -> PolicyDescription {
+    var description = self
+    description.ghostsPerResident = ghostsPerResident
+    return description
   }
 }
 

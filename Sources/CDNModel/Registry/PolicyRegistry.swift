@@ -14,7 +14,13 @@ public struct PolicyEntry: Sendable {
   let makeStore: @Sendable (PolicySetup) throws(PolicyFailure) -> any ReactiveStore
 
   /// The table line of a policy type: everything else follows from it.
-  public init<Policy: EvictionPolicy & ~Copyable>(_ policy: Policy.Type) {
+  public init<Policy: EvictionPolicy & ~Copyable>(_ policy: Policy.Type) { self.init(policy, copy: nil) }
+
+  init<Policy: CopyablePolicy & ~Copyable>(_ policy: Policy.Type) {
+    self.init(policy, copy: { $0.copyState(of: $1) })
+  }
+
+  private init<Policy: EvictionPolicy & ~Copyable>(_ policy: Policy.Type, copy: PolicyStore<Policy>.Copy?) {
     description = Policy.description
     seesFuture = Policy.seesFuture
     needsCensus = Policy.needsCensus
@@ -24,7 +30,7 @@ public struct PolicyEntry: Sendable {
       return try CDNModel.replay(input, through: &policy)
     }
     makeStore = { (setup) throws(PolicyFailure) -> any ReactiveStore in
-      try PolicyStore<Policy>(setup)
+      try PolicyStore<Policy>(setup, copy: copy)
     }
   }
 }

@@ -108,4 +108,12 @@ struct AdmissionRing: ~Copyable, @unchecked Sendable {
     }
     if sum != bytes { throw InvariantViolation("residents sum to \(sum), accounted \(bytes)") }
   }
+
+  mutating func copyState(of other: borrowing AdmissionRing) {
+    objects = other.objects.copy()
+    releaseZeroed(numbers, byteCount: (mask + 1) * MemoryLayout<Int32>.stride)
+    (mask, oldest, end, bytes) = (other.mask, other.oldest, other.end, other.bytes)
+    numbers = AdmissionRing.slots(mask + 1)
+    numbers.update(from: other.numbers, count: mask + 1)
+  }
 }

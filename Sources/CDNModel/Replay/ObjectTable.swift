@@ -138,4 +138,11 @@ public struct ObjectTable<Record: BitwiseCopyable>: ~Copyable, @unchecked Sendab
     @inline(__always) get { records[Int(id)] }
     @inline(__always) nonmutating _modify { yield &records[Int(id)] }
   }
+
+  /// A table with the same records.
+  func copy() -> ObjectTable {
+    let copy = ObjectTable(objects: capacity)
+    copy.records.update(from: records, count: capacity)
+    return copy
+  }
 }

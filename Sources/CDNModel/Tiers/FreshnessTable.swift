@@ -55,4 +55,6 @@ public struct FreshnessTable: ~Copyable, Sendable {
     let slot = expiries.find(key)
     if slot >= 0 { expiries.remove(at: slot) }
   }
+
+  mutating func copyState(of other: borrowing FreshnessTable) { expiries = other.expiries.copy() }
 }

@@ -49,4 +49,9 @@ public struct MemoryCopies: ~Copyable, Sendable {
     try copies.validate()
     try candidates.validate()
   }
+
+  mutating func copyState(of other: borrowing MemoryCopies) {
+    copies.copyState(of: other.copies)
+    candidates.copyState(of: other.candidates)
+  }
 }

@@ -5,19 +5,19 @@ import SimEngine
 package struct EdgeMetrics: MetricGroup {
   package typealias Subject = SiteSpan
 
-  package let requests = Measure<SiteSpan>("requests", "edge requests") { Double($0.totals.requests) }
+  package let requests = Measure<SiteSpan>("requests", "edge requests", .shadows) { Double($0.totals.requests) }
   package let hitRatio = Measure<SiteSpan>(
     "hit_ratio", "edge hit ratio", better: .more, in: [.summary, .series, .eachSummary], .comparison,
-    .line(.edgeHits, "{} of requests"), .chart(.hitRatio, as: "edge, requests")
-  ) { Double($0.totals.hits) / Double($0.totals.hits + $0.totals.misses) }
+    .line(.edgeHits, "{} of requests"), .chart(.hitRatio, as: "edge, requests"), .shadows
+  ) { Double($0.totals.cache.hits) / Double($0.totals.cache.requests) }
   package let byteHitRatio = Measure<SiteSpan>(
     "byte_hit_ratio", "edge byte hit ratio", better: .more, in: [.summary, .series, .eachSummary, .eachSeries],
     .comparison,
     .comparedOverTime, .precision, .line(.edgeHits, "{} of bytes"), .tile("edge byte hit ratio"),
-    .chart(.hitRatio, as: "edge, bytes")
-  ) { Double($0.totals.hitBytes) / Double($0.totals.requestedBytes) }
-  package let coalesced = Measure<SiteSpan>("coalesced", "coalesced requests") {
-    Double($0.totals.coalesced)
+    .chart(.hitRatio, as: "edge, bytes"), .shadows
+  ) { Double($0.totals.cache.hitBytes) / Double($0.totals.cache.requestedBytes) }
+  package let coalesced = Measure<SiteSpan>("coalesced", "coalesced requests", .shadows) {
+    Double($0.totals.cache[.coalesced])
   }
   package let firstByteMedian = Measure<SiteSpan>(
     "first_byte_p50_s", "median time to first byte (TTFB) of a segment", unit: "s", better: .less
@@ -29,66 +29,68 @@ package struct EdgeMetrics: MetricGroup {
     "first_byte_p99_s", "p99 time to first byte (TTFB)", unit: "s", better: .less
   ) { $0.firstByteTimes.quantile(0.99) }
   package let serverImbalance = Measure<SiteSpan>(
-    "server_imbalance", "load of the busiest server relative to its site's mean", better: .less,
+    "server_imbalance", "load of the busiest server relative to its site's mean", better: .less, .shadows,
     when: { $0.serverImbalance > 1 }
   ) { $0.serverImbalance }
   package let memoryHitRatio = Measure<SiteSpan>(
-    "memory_hit_ratio", "share of requests served from memory", better: .more,
-    when: { $0.totals.memoryHits > 0 }
-  ) { Double($0.totals.memoryHits) / Double($0.totals.requests) }
+    "memory_hit_ratio", "share of requests served from memory", better: .more, .shadows,
+    when: { $0.totals.cache[.memoryHits] > 0 }
+  ) { Double($0.totals.cache[.memoryHits]) / Double($0.totals.requests) }
   package let fillBytes = Measure<SiteSpan>(
-    "fill_bytes", "bytes pre-positioned", unit: "bytes", when: { $0.totals.fillBytes > 0 }
-  ) { Double($0.totals.fillBytes) }
+    "fill_bytes", "bytes pre-positioned", unit: "bytes", .shadows, when: { $0.totals.fills.bytes > 0 }
+  ) { Double($0.totals.fills.bytes) }
   package let missedFillBytes = Measure<SiteSpan>(
-    "fill_missed_bytes", "bytes not pre-positioned for lack of time", unit: "bytes", better: .less,
-    when: { $0.totals.fillBytes > 0 }
-  ) { Double($0.totals.fillMissedBytes) }
+    "fill_missed_bytes", "bytes not pre-positioned for lack of time", unit: "bytes", better: .less, .shadows,
+    when: { $0.totals.fills.bytes > 0 }
+  ) { Double($0.totals.fills.missedBytes) }
   package let forecastRate = Measure<SiteSpan>(
-    "forecasts_per_s", "rate of popularity forecasts", unit: "1/s", when: { $0.totals.forecastNs > 0 }
-  ) { Double($0.totals.forecasts) / $0.seconds }
+    "forecasts_per_s", "rate of popularity forecasts", unit: "1/s", .shadows, when: { $0.totals.fills.forecastNs > 0 }
+  ) { Double($0.totals.fills.forecasts) / $0.seconds }
   package let forecastLoad = Measure<SiteSpan>(
     "forecast_load", "share of a core used for forecasts", better: .less, in: [.summary, .eachSummary],
-    .line(.forecasts, "{} of a core at {where}"), .use(of: "the forecasting core of {where}"),
-    when: { $0.totals.forecastNs > 0 }
+    .line(.forecasts, "{} of a core at {where}"), .use(of: "the forecasting core of {where}"), .shadows,
+    when: { $0.totals.fills.forecastNs > 0 }
   ) { $0.core.peak }
   package let forecastFullTime = Measure<SiteSpan>(
     "forecast_full_s", "time with a saturated forecasting core", unit: "s", better: .less,
-    in: [.summary, .eachSummary], .full("the forecasting core{s} of {where}"), when: { $0.totals.forecastNs > 0 }
+    in: [.summary, .eachSummary], .full("the forecasting core{s} of {where}"), when: { $0.totals.fills.forecastNs > 0 }
   ) { $0.core.fullSeconds }
   package let prefetchedBytes = Measure<SiteSpan>(
-    "prefetched_bytes", "prefetched bytes", unit: "bytes",
-    when: { $0.totals.prefetchedBytes > 0 }
-  ) { Double($0.totals.prefetchedBytes) }
+    "prefetched_bytes", "prefetched bytes", unit: "bytes", .shadows,
+    when: { $0.totals.cache[.prefetchedBytes] > 0 }
+  ) { Double($0.totals.cache[.prefetchedBytes]) }
   package let prefetchUsedBytes = Measure<SiteSpan>(
-    "prefetch_used_bytes", "prefetched bytes that were used", unit: "bytes", better: .more,
-    when: { $0.totals.prefetchedBytes > 0 }
-  ) { Double($0.totals.prefetchUsedBytes) }
+    "prefetch_used_bytes", "prefetched bytes that were used", unit: "bytes", better: .more, .shadows,
+    when: { $0.totals.cache[.prefetchedBytes] > 0 }
+  ) { Double($0.totals.cache[.prefetchUsedBytes]) }
   package let prefetchWastedBytes = Measure<SiteSpan>(
-    "prefetch_wasted_bytes", "prefetched bytes evicted unused", unit: "bytes", better: .less,
-    when: { $0.totals.prefetchedBytes > 0 }
-  ) { Double($0.totals.prefetchWastedBytes) }
+    "prefetch_wasted_bytes", "prefetched bytes evicted unused", unit: "bytes", better: .less, .shadows,
+    when: { $0.totals.cache[.prefetchedBytes] > 0 }
+  ) { Double($0.totals.cache[.prefetchWastedBytes]) }
   package let confirmations = Measure<SiteSpan>(
-    "confirmations", "revalidations (conditional requests)", when: { $0.totals.confirmations > 0 }
-  ) { Double($0.totals.confirmations) }
+    "confirmations", "revalidations (conditional requests)", .shadows, when: { $0.totals.cache[.revalidations] > 0 }
+  ) { Double($0.totals.cache[.revalidations]) }
   package let brokenDownloads = Measure<SiteSpan>(
     "broken_downloads", "downloads aborted by a server failure", better: .less,
     when: { $0.totals.brokenDownloads > 0 }
   ) { Double($0.totals.brokenDownloads) }
-  package let edgeBytes = Measure<SiteSpan>("edge_bytes", "edge traffic", unit: "bytes") {
+  package let edgeBytes = Measure<SiteSpan>("edge_bytes", "edge traffic", unit: "bytes", .shadows) {
     Double($0.totals.carriedBytes)
   }
   package let fetchedTraffic = Measure<SiteSpan>(
     "fetched_gbps", "upstream fetch rate of the edge", unit: "Gbit/s", better: .less,
-    in: [.summary, .eachSummary, .eachSeries]
-  ) { Double($0.totals.fetchedBytes) * 8e-9 / $0.seconds }
+    in: [.summary, .eachSummary, .eachSeries], .shadows
+  ) { Double($0.totals.cache[.fetchedBytes]) * 8e-9 / $0.seconds }
   package let takenOver = Measure<SiteSpan>(
     "viewers_taken_over", "viewers steered in from another site", in: [.summary, .eachSummary],
     .line(.steering, "{} viewers were steered to another site, most to {where}"),
     when: { $0.totals.steeredHere > 0 }
   ) { Double($0.totals.steeredHere) }
-  package let evictions = Measure<SiteSpan>("evictions", "edge evictions") { Double($0.totals.evictions) }
+  package let evictions = Measure<SiteSpan>("evictions", "edge evictions", .shadows) {
+    Double($0.totals.cache[.evictions])
+  }
   package let requestRate = Measure<SiteSpan>(
-    "requests_per_s", "edge request rate", unit: "1/s", in: .series, .chart(.requests, as: "requests")
+    "requests_per_s", "edge request rate", unit: "1/s", in: .series, .chart(.requests, as: "requests"), .shadows
   ) { Double($0.totals.requests) / $0.seconds }
 }
 
@@ -118,7 +120,7 @@ package struct CodecMetrics: MetricGroup {
   package typealias Subject = Int64
 
   package let requestedBytes = Measure<Int64>(
-    "requested_bytes", "requested bytes", unit: "bytes", in: .eachSummary, .chart(.codecBytes)
+    "requested_bytes", "requested bytes", unit: "bytes", in: .eachSummary, .chart(.codecBytes), .shadows
   ) { Double($0) }
 }
 
@@ -162,7 +164,7 @@ package struct OriginSpan: Sendable {
     self.seconds = seconds
   }
 
-  var gbps: Double { Double(totals.carriedBytes) * 8e-9 / seconds }
+  var gbps: Double { Double(totals.link.carriedBytes) * 8e-9 / seconds }
 }
 
 /// What the origin had to send.
@@ -172,22 +174,22 @@ package struct OriginMetrics: MetricGroup {
   package let failures = Measure<OriginSpan>(
     "origin_failures", "failed origin requests", better: .less, when: { $0.hasOutages }
   ) { Double($0.totals.failures) }
-  package let requests = Measure<OriginSpan>("origin_requests", "origin requests", better: .less) {
-    Double($0.totals.sent)
+  package let requests = Measure<OriginSpan>("origin_requests", "origin requests", better: .less, .shadows) {
+    Double($0.totals.link.sent)
   }
   package let bytes = Measure<OriginSpan>(
-    "origin_bytes", "origin traffic", unit: "bytes", better: .less, .comparison, .ranked(.origin), .precision
+    "origin_bytes", "origin traffic", unit: "bytes", better: .less, .comparison, .ranked(.origin), .precision, .shadows
   ) {
-    Double($0.totals.sentBytes)
+    Double($0.totals.link.sentBytes)
   }
   package let traffic = Measure<OriginSpan>(
     "origin_gbps", "mean origin egress rate", unit: "Gbit/s", better: .less, in: [.summary, .series], .comparedOverTime,
-    .line(.origin, "mean {}"), .chart(.originTraffic, as: "origin")
+    .line(.origin, "mean {}"), .chart(.originTraffic, as: "origin"), .shadows
   ) { $0.gbps }
   package let peakTraffic = Measure<OriginSpan>(
     "origin_peak_gbps", "peak origin egress rate", unit: "Gbit/s", better: .less, .comparison,
     .line(.origin, "peak {}"),
-    .tile("peak origin traffic")
+    .tile("peak origin traffic"), .shadows
   ) { $0.peakGbps }
 }
 
@@ -198,7 +200,7 @@ package struct OriginLinkMetrics: MetricGroup {
   package let use = Measure<OriginSpan>(
     "origin_utilisation", "origin link utilisation", better: .less, in: [.summary, .series],
     .chart(.utilisation, as: "origin link")
-  ) { $0.totals.linkUse }
+  ) { $0.totals.link.linkUse }
   package let peakUse = Measure<OriginSpan>(
     "origin_utilisation_peak", "peak origin link utilisation", better: .less, .line(.origin, "{} of its link"),
     .use(of: "the origin link")
@@ -226,36 +228,36 @@ package struct TierSpan: Sendable {
 package struct TierMetrics: MetricGroup {
   package typealias Subject = TierSpan
 
-  package let requests = Measure<TierSpan>("{component}_requests", "{component} requests") {
-    Double($0.totals.requests(hits: false))
+  package let requests = Measure<TierSpan>("{component}_requests", "{component} requests", .shadows) {
+    Double($0.totals.cache.requests)
   }
   package let hitRatio = Measure<TierSpan>(
     "{component}_hit_ratio", "{component} hit ratio", better: .more, in: [.summary, .series, .eachSummary],
-    .chart(.hitRatio, as: "{component}, requests")
-  ) { Double($0.totals.requests(hits: true)) / Double($0.totals.requests(hits: false)) }
+    .chart(.hitRatio, as: "{component}, requests"), .shadows
+  ) { Double($0.totals.cache.hits) / Double($0.totals.cache.requests) }
   package let byteHitRatio = Measure<TierSpan>(
     "{component}_byte_hit_ratio", "{component} byte hit ratio", better: .more,
     in: [.summary, .series, .eachSummary],
-    .chart(.hitRatio, as: "{component}, bytes")
-  ) { Double($0.totals.bytes(hits: true)) / Double($0.totals.bytes(hits: false)) }
+    .chart(.hitRatio, as: "{component}, bytes"), .shadows
+  ) { Double($0.totals.cache.hitBytes) / Double($0.totals.cache.requestedBytes) }
   package let refusals = Measure<TierSpan>(
     "{component}_refusals", "requests refused by the {component} tier", better: .less,
     when: { $0.totals.refusals > 0 }
   ) { Double($0.totals.refusals) }
   package let coalesced = Measure<TierSpan>(
-    "{component}_coalesced", "coalesced {component} requests"
-  ) { Double($0.totals.coalesced) }
-  package let bytes = Measure<TierSpan>("{component}_bytes", "{component} traffic", unit: "bytes") {
-    Double($0.totals.sentBytes)
+    "{component}_coalesced", "coalesced {component} requests", .shadows
+  ) { Double($0.totals.cache[.coalesced]) }
+  package let bytes = Measure<TierSpan>("{component}_bytes", "{component} traffic", unit: "bytes", .shadows) {
+    Double($0.totals.link.sentBytes)
   }
   package let traffic = Measure<TierSpan>(
     "{component}_gbps", "{component} egress rate", unit: "Gbit/s", in: [.summary, .series],
-    .chart(.originTraffic, as: "{component}")
-  ) { Double($0.totals.carriedBytes) * 8e-9 / $0.seconds }
+    .chart(.originTraffic, as: "{component}"), .shadows
+  ) { Double($0.totals.link.carriedBytes) * 8e-9 / $0.seconds }
   package let use = Measure<TierSpan>(
     "{component}_utilisation", "{component} link utilisation", in: [.summary, .series],
     .chart(.utilisation, as: "{component} links")
-  ) { $0.totals.linkUse }
+  ) { $0.totals.link.linkUse }
   package let peakUse = Measure<TierSpan>(
     "{component}_utilisation_peak", "peak utilisation of the busiest {component} link", better: .less,
     in: [.summary, .eachSummary],
@@ -267,9 +269,9 @@ package struct TierMetrics: MetricGroup {
     .full("the link{s} of {where}")
   ) { $0.link.fullSeconds }
   package let writtenBytes = Measure<TierSpan>(
-    "{component}_disk_written_bytes", "bytes written to {component} disks", unit: "bytes", better: .less
-  ) { Double($0.totals.diskWrittenBytes) }
+    "{component}_disk_written_bytes", "bytes written to {component} disks", unit: "bytes", better: .less, .shadows
+  ) { Double($0.totals.cache[.writtenBytes]) }
   package let requestRate = Measure<TierSpan>(
-    "{component}_requests_per_s", "{component} request rate", unit: "1/s", in: .series
-  ) { Double($0.totals.requests(hits: false)) / $0.seconds }
+    "{component}_requests_per_s", "{component} request rate", unit: "1/s", in: .series, .shadows
+  ) { Double($0.totals.cache.requests) / $0.seconds }
 }

@@ -51,7 +51,7 @@ package struct EngineMetrics: MetricGroup {
   package let sites = Measure<RunExtent>("simulated_sites", "simulated edge sites", when: { $0.sites != nil }) {
     Double($0.sites ?? 0)
   }
-  package let keptShare = Measure<RunExtent>("kept_share", "simulated share of the platform") {
+  package let keptShare = Measure<RunExtent>("kept_share", "simulated share of the platform", .shadows) {
     $0.keptShare
   }
   package let repeatedShare = Measure<RunExtent>(
@@ -106,12 +106,12 @@ package struct EngineMetrics: MetricGroup {
   ) { _ in 1 }
   package let sampleRate = Measure<RunExtent>(
     "sample_rate", "cache sampling rate: caches see one in this many segments",
-    .line(.sampling, "caches see 1 in {} segments"), when: { $0.ahead != nil }
+    .line(.sampling, "caches see 1 in {} segments"), .shadows, when: { $0.ahead != nil }
   ) { Double($0.ahead?.run.sampling.rate ?? 1) }
   package let samplingError = Measure<RunExtent>(
     "sampling_error_share",
     "sampling error of the edge byte hit ratio: 95 % half-width, as a share of the bytes",
-    .line(.sampling, "error of the edge byte hit ratio within {} of the bytes"),
+    .line(.sampling, "error of the edge byte hit ratio within {} of the bytes"), .shadows,
     when: { ($0.ahead?.run.sampling.rate ?? 1) > 1 }
   ) { $0.ahead?.run.sampling.byteHitRatioError ?? 0 }
   package let loadsEstimated = Measure<RunExtent>(
@@ -120,10 +120,10 @@ package struct EngineMetrics: MetricGroup {
   ) { _ in 1 }
   package let unscalablePolicy = Measure<RunExtent>(
     "unscalable_policy", "tiers whose cache policy does not scale at this sampling rate",
-    .line(.warning, Self.unscalableWarning), when: { $0.ahead?.run.sampling.unscalableTiers.isEmpty == false }
+    .line(.warning, Self.unscalableWarning), .shadows, when: { $0.ahead?.run.sampling.unscalableTiers.isEmpty == false }
   ) { Double($0.ahead?.run.sampling.unscalableTiers.count ?? 0) }
   package let shadow = Measure<RunExtent>(
-    "shadow", "whether the results replay the requests of another configuration", when: { $0.isShadow }
+    "shadow", "whether the results replay the requests of another configuration", .shadows, when: { $0.isShadow }
   ) { _ in 1 }
 
   /// The share of mispredicted hits from which on the summary mentions them.

@@ -41,7 +41,7 @@ package struct ProviderMetrics: MetricGroup {
   ) { Double($0.totals.carriedBytes) }
   package let hitRatio = Measure<ProviderSpan>(
     "provider_byte_hit_ratio", "third-party CDN byte hit ratio", in: [.summary, .eachSummary]
-  ) { Double($0.totals.hitBytes) / Double($0.totals.requestedBytes) }
+  ) { Double($0.totals.cache.hitBytes) / Double($0.totals.cache.requestedBytes) }
   package let billedRate = Measure<ProviderSpan>(
     "provider_billed_mbps", "rate billed by third-party CDNs", unit: "Mbit/s", in: [.summary, .eachSummary]
   ) { $0.bill?.billedMbps ?? .nan }
@@ -56,6 +56,6 @@ package struct ProviderCostMetrics: MetricGroup {
   package typealias Subject = Double
 
   package let cost = Measure<Double>(
-    "cost_by_provider", "delivery cost by provider", unit: "$", in: .eachSummary, .chart(.providerCost)
+    "cost_by_provider", "delivery cost by provider", unit: "$", in: .eachSummary, .chart(.providerCost), .shadows
   ) { $0 }
 }

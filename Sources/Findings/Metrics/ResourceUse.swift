@@ -14,8 +14,7 @@ extension LinkTotals {
 }
 
 extension SiteCounters: LinkTotals {}
-extension RegionalCounters: LinkTotals {}
-extension OriginCounters: LinkTotals {}
+extension EgressObservation: LinkTotals {}
 
 /// How near a link or a station came to its limit, from its use in every window of the observed time.
 struct ResourceUse: Sendable {

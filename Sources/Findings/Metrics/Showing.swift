@@ -6,6 +6,8 @@ package enum Showing: Hashable, Sendable {
   case ranked(RankedColumn)
   /// In the report of a comparison over time, a line a configuration.
   case comparedOverTime
+  /// In the results of a shadow replay, because it follows from the caches alone.
+  case shadows
   /// Decides on the number of replications, unless other metrics are asked for.
   case precision
   /// In a line of the summary at the end of a run: `{}` stands for the value, `{where}` for the site or cache that has
@@ -25,7 +27,7 @@ package enum Showing: Hashable, Sendable {
   func filled(component: String) -> Showing {
     func filled(_ text: String) -> String { text.replacing("{component}", with: component) }
     return switch self {
-    case .comparison, .ranked, .comparedOverTime, .precision: self
+    case .comparison, .ranked, .comparedOverTime, .shadows, .precision: self
     case .line(let line, let text): .line(line, filled(text))
     case .tile(let text): .tile(filled(text))
     case .chart(let chart, let name): .chart(chart, as: name.map(filled))

@@ -76,7 +76,7 @@ extension PlatformResults {
     return OwnedCDNCost(
       edgeServers: owned.edgeServers.map { $0 * edge }, regionalServers: owned.regionalServers.map { $0 * regional },
       shieldServers: owned.shieldServers * regional, peering: cost(settings.peering) { $0.total.carriedBytes },
-      backbone: cost(settings.backbone) { $0.total.fetchedBytes + $0.total.fillBytes },
-      transit: cost(settings.transit) { $0.origin.sentBytes })
+      backbone: cost(settings.backbone) { $0.total.cache[.fetchedBytes] + $0.total.fills.bytes },
+      transit: cost(settings.transit) { $0.origin.link.sentBytes })
   }
 }

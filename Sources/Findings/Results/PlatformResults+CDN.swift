@@ -69,6 +69,19 @@ public struct CDNRow: Sendable, Equatable {
     self.entity = entity
   }
 
+  /// A row with what a cache has counted.
+  init(tier: String, entity: String, _ cache: CacheTally) {
+    self.init(tier: tier, entity: entity)
+    (requests, requestedBytes, hits, hitBytes) = (cache.requests, cache.requestedBytes, cache.hits, cache.hitBytes)
+    (memoryHits, memoryHitBytes) = (cache[.memoryHits], cache[.memoryHitBytes])
+    (coalesced, confirmations) = (cache[.coalesced], cache[.revalidations])
+    (fetches, fetchedBytes) = (cache[.fetches], cache[.fetchedBytes])
+    missesByCause = EdgeOutcome.allCases.filter { !$0.isHit }.map(cache.requests)
+    (evictions, diskWrittenBytes) = (cache[.evictions], cache[.writtenBytes])
+    (prefetchedBytes, prefetchUsedBytes) = (cache[.prefetchedBytes], cache[.prefetchUsedBytes])
+    prefetchWastedBytes = cache[.prefetchWastedBytes]
+  }
+
   /// Share of the bytes that were not fetched from the next tier.
   public var offload: Double { 1 - Double(fetchedBytes) / Double(requestedBytes) }
 
@@ -114,12 +127,12 @@ extension PlatformResults {
     ownedCost?.allocate(to: &rows)
     // The origin holds every segment.
     var last = CDNRow(tier: "origin", entity: "all")
-    last.requests = observed.origin.sent
-    last.requestedBytes = observed.origin.sentBytes
-    last.hits = observed.origin.sent
-    last.hitBytes = observed.origin.sentBytes
+    last.requests = observed.origin.link.sent
+    last.requestedBytes = observed.origin.link.sentBytes
+    last.hits = observed.origin.link.sent
+    last.hitBytes = observed.origin.link.sentBytes
     last.refused = observed.origin.failures
-    last.sentBytes = observed.origin.sentBytes
+    last.sentBytes = observed.origin.link.sentBytes
     last.firstByteTimes = origin.firstByteTimes
     return rows + [last]
   }
@@ -131,28 +144,13 @@ extension PlatformResults {
     _ entity: String, _ counters: SiteCounters, residentBytes: Int64, _ firstBytes: LogLinearHistogram,
     diskBytes: Int64
   ) -> CDNRow {
-    var row = CDNRow(tier: "edge", entity: entity)
-    row.requests = counters.hits + counters.misses
-    row.requestedBytes = counters.requestedBytes
-    row.hits = counters.hits
-    row.hitBytes = counters.hitBytes
-    row.memoryHits = counters.memoryHits
-    row.memoryHitBytes = counters.memoryHitBytes
-    row.coalesced = counters.coalesced
-    row.confirmations = counters.confirmations
-    row.fetches = counters.fetches
-    row.fetchedBytes = counters.fetchedBytes
+    var row = CDNRow(tier: "edge", entity: entity, counters.cache)
     row.sentBytes = counters.carriedBytes
-    row.missesByCause = EdgeOutcome.allCases.filter { !$0.isHit }.map { counters.outcomeRequests[Int($0.rawValue)] }
-    row.evictions = counters.evictions
     row.diskWrittenBytes = counters.diskWrittenBytes
     row.residentBytes = residentBytes
     row.firstByteTimes = firstBytes
     row.refused = counters.refused
-    row.fillBytes = counters.fillBytes
-    row.prefetchedBytes = counters.prefetchedBytes
-    row.prefetchUsedBytes = counters.prefetchUsedBytes
-    row.prefetchWastedBytes = counters.prefetchWastedBytes
+    row.fillBytes = counters.fills.bytes
     row.brokenDownloads = counters.brokenDownloads
     row.steeredAway = counters.steeredAway
     row.steeredHere = counters.steeredHere

@@ -165,7 +165,7 @@ extension PlatformResults {
   /// Share of the observed time that forecasts took a site's core.
   ///
   /// Windows would tell less: forecasts come in bursts.
-  private func coreUse(_ site: SiteCounters) -> Double { Double(site.forecastNs) * 1e-9 / observed.seconds }
+  private func coreUse(_ site: SiteCounters) -> Double { Double(site.fills.forecastNs) * 1e-9 / observed.seconds }
 
   /// The origin over the observed time.
   private var originSpan: OriginSpan {
@@ -174,7 +174,7 @@ extension PlatformResults {
     for window in observedWindows {
       let gbps = OriginSpan(window.origin, seconds: window.seconds).gbps
       span.peakGbps = span.peakGbps.isNaN ? gbps : max(span.peakGbps, gbps)
-      span.link.add(window.origin.linkUse, seconds: window.seconds)
+      span.link.add(window.origin.link.linkUse, seconds: window.seconds)
     }
     return span
   }
@@ -186,10 +186,10 @@ extension PlatformResults {
     let middle = [regional, shield].compactMap { $0?.observed }
     volume.egressBytes = total.carriedBytes
     volume.mediaBytes = total.segmentBytes + total.abandonedBytes
-    volume.originBytes = observed.origin.sentBytes
-    volume.midgressBytes = middle.reduce(total.fetchedBytes) { $0 + $1.fetchedBytes }
-    volume.fillBytes = total.fillBytes
-    volume.diskWriteBytes = middle.reduce(total.diskWrittenBytes) { $0 + $1.diskWrittenBytes }
+    volume.originBytes = observed.origin.link.sentBytes
+    volume.midgressBytes = middle.reduce(total.cache[.fetchedBytes]) { $0 + $1.cache[.fetchedBytes] }
+    volume.fillBytes = total.fills.bytes
+    volume.diskWriteBytes = middle.reduce(total.diskWrittenBytes) { $0 + $1.cache[.writtenBytes] }
     let disks = (regionalDiskBytes + edgeDiskBytes).reduce(shieldDiskBytes, +)
     volume.storedByteSeconds = Double(disks) * observed.seconds
     volume.deliveredHours = Double(observed.everyone.playNs) / 3.6e12

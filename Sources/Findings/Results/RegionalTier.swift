@@ -47,8 +47,8 @@ struct RegionalTier: Sendable {
       results.timeseries += metrics.rows(
         of: TierSpan(windows.reduce(RegionalCounters(), +), seconds: length), in: .series, at: moments[index])
       guard index > cut ?? -1 else { continue }
-      for (place, window) in windows.enumerated() { each[place].link.add(window.linkUse, seconds: length) }
-      whole.link.add(windows.reduce(0) { max($0, $1.linkUse) }, seconds: length)
+      for (place, window) in windows.enumerated() { each[place].link.add(window.link.linkUse, seconds: length) }
+      whole.link.add(windows.reduce(0) { max($0, $1.link.linkUse) }, seconds: length)
     }
     results.summary = metrics.rows(of: whole, in: .summary)
     for (cache, span) in zip(caches, each) where cache.name != tier {
@@ -62,22 +62,8 @@ struct RegionalTier: Sendable {
     func row(
       _ entity: String, _ totals: RegionalCounters, resident: Int64, _ firstBytes: LogLinearHistogram, disk: Int64
     ) -> CDNRow {
-      var row = CDNRow(tier: tier, entity: entity)
-      row.requests = totals.requests(hits: false)
-      row.requestedBytes = totals.bytes(hits: false)
-      row.hits = totals.requests(hits: true)
-      row.hitBytes = totals.bytes(hits: true)
-      row.memoryHits = totals.memoryHits
-      row.memoryHitBytes = totals.memoryHitBytes
-      row.coalesced = totals.coalesced
-      row.confirmations = totals.confirmations
-      row.refused = totals.refused
-      row.fetches = totals.fetches
-      row.fetchedBytes = totals.fetchedBytes
-      row.sentBytes = totals.sentBytes
-      row.missesByCause = EdgeOutcome.allCases.filter { !$0.isHit }.map { totals.outcomeRequests[Int($0.rawValue)] }
-      row.evictions = totals.evictions
-      row.diskWrittenBytes = totals.diskWrittenBytes
+      var row = CDNRow(tier: tier, entity: entity, totals.cache)
+      (row.refused, row.sentBytes) = (totals.refused, totals.link.sentBytes)
       row.residentBytes = resident
       row.firstByteTimes = firstBytes
       row.bill(prices, diskBytes: disk, seconds: seconds)

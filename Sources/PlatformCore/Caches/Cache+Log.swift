@@ -68,7 +68,7 @@ extension Cache {
     case .arrival:
       if let fetch = pending.removeAwaited(key) { complete(fetch, at: entry.at) }
     case .cancellation: _ = pending.removeAwaited(key)
-    case .sessionStart: break
+    case .sessionStart: countSession(of: key.title)
     }
     return (nil, nil)
   }

@@ -24,6 +24,11 @@ final class Cache: @unchecked Sendable {
   /// At the edge they are misses instead.
   let isBypassable: Bool
 
+  let faults: CacheFaults
+  /// How its placement follows the viewers, if it does.
+  @exclusivity(unchecked) var filling: SiteFilling?
+  @exclusivity(unchecked) var schedule = CacheSchedule()
+
   /// Counts of the sample, not scaled.
   @exclusivity(unchecked) var tally = CacheTally()
   @exclusivity(unchecked) var prefetched = PrefetchLedger()
@@ -47,15 +52,17 @@ final class Cache: @unchecked Sendable {
 
   init(
     _ servers: consuming CacheServers, settings: CacheSettings, catalog: Catalog, sample: SegmentSample, parent: Cache?,
-    path: FetchPath, isBypassable: Bool = false
+    path: FetchPath, isBypassable: Bool = false, faults: CacheFaults = CacheFaults(), filling: SiteFilling? = nil
   ) {
+    (self.faults, self.filling) = (faults, filling)
     outages = [Int](repeating: 0, count: servers.count)
     self.servers = servers
     (diskBytes, diskLatency) = (settings.diskBytes, settings.diskLatency)
     (self.catalog, self.sample, self.parent, self.path) = (catalog, sample, parent, path)
     (self.isBypassable, originTimes) = (isBypassable, path.origin)
-    if sample.rate > 1, SamplingRisk(policy: settings.policy) == .onSmallDisks { turnover = AdmissionTurnover() }
+    if sample.rate > 1, settings.samplingRisk == .onSmallDisks { turnover = AdmissionTurnover() }
     restartCounters()
+    startSchedule()
   }
 
   // MARK: - Requests
@@ -89,6 +96,9 @@ final class Cache: @unchecked Sendable {
       turnover?.count(isGone: !servers.isStored(earlier))
     }
   }
+
+  /// Tells the forecaster, if there is one, that a session has begun.
+  func countSession(of title: Int) { filling?.count(title: title) }
 
   /// What a request for `key` would find if it fared as `standIn` does; changes nothing.
   ///
@@ -155,7 +165,7 @@ final class Cache: @unchecked Sendable {
   /// The counts so far, scaled from the sample to the whole cache.
   ///
   /// - Parameter isInFlight: whether a segment is being fetched, besides the fetches of the log.
-  func observe(isInFlight: (SegmentKey) -> Bool = { _ in false }) -> CacheObservation {
+  func observe(at now: SimTime, isInFlight: (SegmentKey) -> Bool = { _ in false }) -> CacheObservation {
     prefetched.settle { servers.isStored($0) || pending.arrival(of: $0) != nil || isInFlight($0) }
     var sampled = tally
     // The policy does not say which objects it evicts: probes are taken to leave in the proportion in which they come.
@@ -167,6 +177,7 @@ final class Cache: @unchecked Sendable {
     sampled[.prefetchUsedBytes] = prefetched.usedBytes
     sampled[.prefetchWastedBytes] = prefetched.wastedBytes
     var observation = CacheObservation(residentBytes: servers.residentBytes)
+    observation.fills = filling?.totals(at: now) ?? FillTotals()
     observation.counted.add(sampled, times: Int64(sample.rate))
     if servers.count > 1 {
       observation.serverBytes = allServers.map { servers.requestedBytes(of: $0) * Int64(sample.rate) }

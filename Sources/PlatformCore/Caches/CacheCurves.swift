@@ -13,6 +13,7 @@ struct CacheObservation: Sendable {
   /// Whether `counted` is not a count of what the links carried: in fast mode, and in a shadow replay.
   var isEstimated = false
   var residentBytes: Int64 = 0
+  var fills = FillTotals()
   /// Bytes asked of each server, where there are several.
   var serverBytes: [Int64] = []
 }

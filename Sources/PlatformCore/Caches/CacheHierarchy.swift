@@ -12,7 +12,7 @@ final class CacheHierarchy: @unchecked Sendable {
   let middle: [Cache]
   let regionalNumbers: [Int]
   /// The sampled fetches that reached the origin, not scaled.
-  private var originTally = CacheTally()
+  private var sampledAtOrigin = CacheTally()
 
   init(sites: [Int], edges: [Cache], regionalNumbers: [Int], middle: [Cache]) {
     (self.sites, self.edges, self.regionalNumbers, self.middle) = (sites, edges, regionalNumbers, middle)
@@ -39,27 +39,25 @@ final class CacheHierarchy: @unchecked Sendable {
       sent = sent.filter { sender in !tier.contains { $0 === sender.to } }
       sent += consume(logs, by: Array(tier))
     }
-    guard end != nil, let catalog = edges.first?.catalog else { return }
-    for (_, log) in sent {
-      for entry in log where !entry.key.isWhole {
-        if entry.kind == .revalidation {
-          originTally[.revalidated] += 1
-        } else {
-          originTally.count(.reactiveHit, bytes: catalog.bytes(of: entry.key))
-        }
+    if end != nil { for (_, log) in sent { countAtOrigin(log) } }
+  }
+
+  /// Counts sampled requests that reach the origin.
+  func countAtOrigin(_ log: [LoggedRequest]) {
+    guard let catalog = edges.first?.catalog else { return }
+    for entry in log where !entry.key.isWhole {
+      if entry.kind == .revalidation {
+        sampledAtOrigin[.revalidated] += 1
+      } else {
+        sampledAtOrigin.count(.reactiveHit, bytes: catalog.bytes(of: entry.key))
       }
     }
   }
 
-  /// Counts a sampled segment that the origin sends in an exact window.
-  func countAtOrigin(bytes: Int64) { originTally.count(.reactiveHit, bytes: bytes) }
-
   /// The on-demand requests to the origin so far, scaled from the sample to all.
-  ///
-  /// The origin counts them as hits.
-  func observeOrigin() -> CacheObservation {
-    var observation = CacheObservation()
-    observation.counted.add(originTally, times: Int64(edges.first?.sample.rate ?? 1))
-    return observation
+  var originTally: CacheTally {
+    var tally = CacheTally()
+    tally.add(sampledAtOrigin, times: Int64(edges.first?.sample.rate ?? 1))
+    return tally
   }
 }

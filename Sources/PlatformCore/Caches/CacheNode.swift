@@ -104,10 +104,10 @@ final class CacheNode {
     _ request: SegmentRequest, waiter: UInt32, hasCopy: Bool = false, at now: SimTime, _ outbox: inout Outbox
   ) -> RequestRecord.Source {
     guard case .started = fetches.join(request.key, waiter: Waiter(waiter, isConditional: hasCopy).raw) else {
-      counters.coalesced += 1
+      counters.tally[.coalesced] += 1
       return .coalesced
     }
-    if request.isConditional { counters.confirmations += 1 } else { counters.fetches += 1 }
+    counters.tally[request.isConditional ? .revalidations : .fetches] += 1
     upstream.ask(request, at: now, &outbox)
     return request.isConditional ? .confirmation : .fetch
   }
@@ -120,7 +120,7 @@ final class CacheNode {
   @discardableResult
   func prefetch(_ request: SegmentRequest, at now: SimTime, _ outbox: inout Outbox) -> Bool {
     guard fetches.start(request.key) else { return false }
-    counters.fetches += 1
+    counters.tally[.fetches] += 1
     upstream.ask(request, at: now, &outbox)
     return true
   }
@@ -133,15 +133,13 @@ final class CacheNode {
   func answered(_ reply: SegmentReply, at now: SimTime, _ outbox: inout Outbox) -> Consequence {
     switch reply.outcome {
     case .segment:
-      counters.fetched += 1
-      counters.fetchedBytes += catalog.bytes(of: reply.request.key)
+      counters.tally[.fetched] += 1
+      counters.tally[.fetchedBytes] += catalog.bytes(of: reply.request.key)
       takeConcerned(by: reply)
-      if !settings.isFedByLog { store(reply.request.key, at: now) }
       return .serves
     case .unchanged:
-      counters.confirmed += 1
+      counters.tally[.revalidated] += 1
       takeConcerned(by: reply)
-      if !settings.isFedByLog { confirm(reply.request.key, at: now, &outbox) }
       return .serves
     case .chunks, .missing: preconditionFailure("only live segments are made while they are asked for")
     case .lost, .failed:
@@ -156,6 +154,12 @@ final class CacheNode {
       upstream.ask(reply.request, at: now, &outbox)
       return .waits
     }
+  }
+
+  /// Stores the segment of the last answer, or renews its copy; before the waiters are served.
+  func keep(_ reply: SegmentReply, at now: SimTime, _ outbox: inout Outbox) {
+    if reply.outcome == .segment { store(reply.request.key, at: now) }
+    if reply.outcome == .unchanged { confirm(reply.request.key, at: now, &outbox) }
   }
 
   /// The next of those whom the last answer concerns.
@@ -244,16 +248,8 @@ final class CacheNode {
 
   // MARK: - Observation
 
-  /// What the cache has counted by now; in exact mode with the fetches of this node.
-  func observe() -> CacheObservation {
-    var observation = cache.observe { fetches.isInFlight($0) }
-    guard !settings.isFedByLog else { return observation }
-    (observation.counted[.fetches], observation.counted[.fetched]) = (counters.fetches, counters.fetched)
-    (observation.counted[.fetchedBytes], observation.counted[.coalesced]) = (counters.fetchedBytes, counters.coalesced)
-    observation.counted[.revalidations] = counters.confirmations
-    observation.counted[.revalidated] = counters.confirmed
-    return observation
-  }
+  /// What the cache has counted by now, without the fetches of this node.
+  func observe(at now: SimTime) -> CacheObservation { cache.observe(at: now) { fetches.isInFlight($0) } }
 
   /// Fetches and questions in flight.
   var fetchesInFlight: Int { fetches.count }
@@ -262,8 +258,9 @@ final class CacheNode {
   var contradiction: String? {
     if cache.servers.residentBytes > cache.diskBytes { return "the cache holds more than its disk" }
     if counters.unaskedAnswers > 0 { return "\(counters.unaskedAnswers) answers came that nobody had asked for" }
-    let asked = counters.fetches + counters.confirmations
-    let over = counters.fetched + counters.confirmed + counters.fetchesGivenUp + counters.refusalsPassedOn
+    let tally = counters.tally
+    let asked = tally[.fetches] + tally[.revalidations]
+    let over = tally[.fetched] + tally[.revalidated] + counters.fetchesGivenUp + counters.refusalsPassedOn
     return asked == over + Int64(fetches.count)
       ? nil : "\(asked) fetches began, \(over) ended, \(fetches.count) are in flight"
   }

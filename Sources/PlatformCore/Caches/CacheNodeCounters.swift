@@ -8,30 +8,19 @@ struct CacheNodeSettings {
   var retryAfter: SimDuration?
   /// What it prefetches.
   var prefetch = SegmentPrefetch(depth: 0)
-  /// Whether the cache consumes a request log (fast mode), so that the node neither looks up nor stores.
-  var isFedByLog = false
 }
 
 extension CacheNodeSettings {
   /// The settings of an edge site.
   init(_ scenario: Scenario, prefetch: Int) {
-    self.init(
-      retryAfter: scenario.cdn.origin.retryAfter, prefetch: SegmentPrefetch(depth: prefetch),
-      isFedByLog: scenario.runsFast)
+    self.init(retryAfter: scenario.cdn.origin.retryAfter, prefetch: SegmentPrefetch(depth: prefetch))
   }
 }
 
 /// Everything that a cache of any tier counts about the way to fill it, as running totals since the start of the run.
 struct CacheNodeCounters {
-  /// Segments asked of the tier above, and those that arrived, with their bytes.
-  var fetches: Int64 = 0
-  var fetched: Int64 = 0
-  var fetchedBytes: Int64 = 0
-  /// Questions whether a stored segment has changed, and the answers that it has not.
-  var confirmations: Int64 = 0
-  var confirmed: Int64 = 0
-  /// Requests that joined a fetch or a question in flight.
-  var coalesced: Int64 = 0
+  /// Its fetches, revalidations and coalesced requests.
+  var tally = CacheTally()
   /// Requests that the tier above refused, and those of them whose waiters were refused in turn.
   var refused: Int64 = 0
   var refusalsPassedOn: Int64 = 0

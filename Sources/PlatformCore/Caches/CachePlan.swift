@@ -9,7 +9,7 @@ final class CachePlan: @unchecked Sendable {
   let catalog: Catalog
   let sample: SegmentSample
   let map: RegionalMap
-  let filling: FillingPlan?
+  private let filling: FillingPlan?
   let listed: ListedDemand?
   private let identity: RunIdentity
   private let firstByteTimes: FirstByteTimes
@@ -48,7 +48,9 @@ final class CachePlan: @unchecked Sendable {
       }
       numbers = (0..<map.kept).filter { number in sites.contains { map.regional(of: $0) == number } }
       for number in numbers {
-        regionals.append(try middleCache(regional, streams: "regional-\(number)", below: edgeBytes, parent: shield))
+        let faults = CacheFaults(scenario: scenario, regional: number)
+        regionals.append(
+          try middleCache(regional, streams: "regional-\(number)", below: edgeBytes, parent: shield, faults: faults))
       }
     }
     var edges: [Cache] = []
@@ -66,7 +68,9 @@ final class CachePlan: @unchecked Sendable {
     let settings = scenario.cdn.edge.cache(ofSite: site)
     let placement = regionalPlacements.isEmpty ? placement : regionalPlacements[scenario.regionNumber(ofSite: site)]
     let servers = try placement.makeServers(settings, sample: sample, seed: seed("edge-\(site)"))
-    let cache = cache(servers, settings, parent: parent, latency: scenario.backhaulLatency(ofSite: site))
+    let cache = cache(
+      servers, settings, parent: parent, latency: scenario.backhaulLatency(ofSite: site),
+      faults: CacheFaults(scenario: scenario, site: site), filling: filling.map(SiteFilling.init))
     listed?.fill(cache, site: site)
     return cache
   }
@@ -87,15 +91,15 @@ final class CachePlan: @unchecked Sendable {
 
   /// - Parameter below: bytes of the best files that the tiers below hold already.
   private func middleCache(
-    _ tier: MidTierSettings, streams: String, below: Int64, parent: Cache?
+    _ tier: MidTierSettings, streams: String, below: Int64, parent: Cache?, faults: CacheFaults = CacheFaults()
   ) throws(PolicyFailure) -> Cache {
     let servers = try placement.makeServers(tier.cache, below: below, sample: sample, seed: seed(streams))
-    return cache(servers, tier.cache, parent: parent, latency: tier.originLatency, isBypassable: true)
+    return cache(servers, tier.cache, parent: parent, latency: tier.originLatency, isBypassable: true, faults: faults)
   }
 
   private func cache(
     _ servers: consuming CacheServers, _ settings: CacheSettings, parent: Cache?, latency: SimDuration,
-    isBypassable: Bool = false
+    isBypassable: Bool = false, faults: CacheFaults = CacheFaults(), filling: SiteFilling? = nil
   ) -> Cache {
     let path =
       parent.map { $0.path.extended(latency: latency, diskLatency: $0.diskLatency) }
@@ -104,7 +108,7 @@ final class CachePlan: @unchecked Sendable {
         origin: firstByteTimes, headerTime: scenario.cdn.origin.service)
     return Cache(
       servers, settings: settings, catalog: catalog, sample: sample, parent: parent, path: path,
-      isBypassable: isBypassable)
+      isBypassable: isBypassable, faults: faults, filling: filling)
   }
 
   private func seed(_ entity: String) -> UInt64 { identity.key(entity: entity, purpose: "cache").bits }

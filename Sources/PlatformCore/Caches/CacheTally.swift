@@ -1,8 +1,9 @@
-import CDNModel
+package import CDNModel
+import SimEngine
 
 /// What a cache has counted since the start of the run, in one row of numbers so that all can be scaled alike.
-struct CacheTally: Sendable {
-  enum Counter: Int, CaseIterable {
+package struct CacheTally: Summable {
+  package enum Counter: Int, CaseIterable {
     case memoryHits, memoryHitBytes
     /// Fetches that began, those that arrived, and their bytes.
     case fetches, fetched, fetchedBytes
@@ -23,7 +24,7 @@ struct CacheTally: Sendable {
   static func fetchedBytes(group: Int) -> Int { 16 + group }
   static func index(_ counter: Counter) -> Int { 24 + counter.rawValue }
 
-  subscript(counter: Counter) -> Int64 {
+  package subscript(counter: Counter) -> Int64 {
     @inline(__always) get { values[Self.index(counter)] }
     @inline(__always) set { values[Self.index(counter)] = newValue }
   }
@@ -49,38 +50,16 @@ struct CacheTally: Sendable {
     if isFetched { countFetch(bytes: bytes) }
   }
 
-  var requests: Int64 { EdgeOutcome.allCases.reduce(0) { $0 + values[Self.requests($1)] } }
-  var requestedBytes: Int64 { EdgeOutcome.allCases.reduce(0) { $0 + values[Self.bytes($1)] } }
+  package func requests(_ outcome: EdgeOutcome) -> Int64 { values[Self.requests(outcome)] }
+  package var requests: Int64 { EdgeOutcome.allCases.reduce(0) { $0 + requests($1) } }
+  package var requestedBytes: Int64 { EdgeOutcome.allCases.reduce(0) { $0 + values[Self.bytes($1)] } }
+  package var hits: Int64 { requests(.pinnedHit) + requests(.reactiveHit) }
+  package var hitBytes: Int64 { values[Self.bytes(.pinnedHit)] + values[Self.bytes(.reactiveHit)] }
 
-  mutating func add(_ other: CacheTally, times factor: Int64 = 1) {
+  mutating func add(_ other: CacheTally, times factor: Int64) {
     for index in values.indices { values[index] += other.values[index] * factor }
   }
-}
 
-/// The totals of a tier that its cache counts.
-protocol CacheNodeTotals {
-  var fetches: Int64 { get set }
-  var fetched: Int64 { get set }
-  var fetchedBytes: Int64 { get set }
-  var confirmations: Int64 { get set }
-  var confirmed: Int64 { get set }
-  var coalesced: Int64 { get set }
-  var memoryHits: Int64 { get set }
-  var memoryHitBytes: Int64 { get set }
-  var evictions: Int64 { get set }
-  var diskWrittenBytes: Int64 { get set }
-  /// Requests and bytes by outcome, in the order of `EdgeOutcome.allCases`.
-  var outcomeRequests: [Int64] { get set }
-  var outcomeBytes: [Int64] { get set }
-}
-
-extension CacheNodeTotals {
-  mutating func set(from tally: CacheTally) {
-    (fetches, fetched, fetchedBytes) = (tally[.fetches], tally[.fetched], tally[.fetchedBytes])
-    (confirmations, confirmed, coalesced) = (tally[.revalidations], tally[.revalidated], tally[.coalesced])
-    (memoryHits, memoryHitBytes) = (tally[.memoryHits], tally[.memoryHitBytes])
-    (evictions, diskWrittenBytes) = (tally[.evictions], tally[.writtenBytes])
-    outcomeRequests = EdgeOutcome.allCases.map { tally.values[CacheTally.requests($0)] }
-    outcomeBytes = EdgeOutcome.allCases.map { tally.values[CacheTally.bytes($0)] }
-  }
+  package mutating func add(_ other: CacheTally) { add(other, times: 1) }
+  package mutating func subtract(_ earlier: CacheTally) { add(earlier, times: -1) }
 }

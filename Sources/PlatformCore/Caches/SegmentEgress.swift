@@ -1,6 +1,6 @@
 import CDNModel
 import NetModel
-import SimEngine
+package import SimEngine
 
 /// Who asks a tier or a service, and how far away they are.
 struct Askers {
@@ -203,27 +203,14 @@ struct SegmentEgress: ~Copyable {
   }
 }
 
-/// The totals of a tier that its egress link counts.
-protocol EgressTotals {
+/// What the egress link of a tier has done since the start of the run, predicted transfers included.
+package struct EgressObservation: RunningTotals {
+  package static let counters = CounterLayout(EgressObservation())
+
   /// Segments whose last byte has left, and their bytes.
-  var sent: Int64 { get set }
-  var sentBytes: Int64 { get set }
+  package var sent: Int64 = 0
+  package var sentBytes: Int64 = 0
   /// Bytes that the link has carried, and what it could have, with its capacity as it was from moment to moment.
-  var carriedBytes: Int64 { get set }
-  var possibleBytes: Double { get set }
-}
-
-/// The same totals as the link itself has seen them, predicted transfers included.
-struct EgressObservation: Sendable {
-  var sent: Int64 = 0
-  var sentBytes: Int64 = 0
-  var carriedBytes: Int64 = 0
-  var possibleBytes = 0.0
-}
-
-extension EgressTotals {
-  mutating func set(from link: EgressObservation) {
-    (sent, sentBytes) = (link.sent, link.sentBytes)
-    (carriedBytes, possibleBytes) = (link.carriedBytes, link.possibleBytes)
-  }
+  package var carriedBytes: Int64 = 0
+  package var possibleBytes = 0.0
 }

@@ -1,12 +1,12 @@
 // Placement that learns: an edge site counts who asks for what, foretells the next hours from it, and is filled anew.
 //
-//   sessions by title -> forecaster, title by title -> files by expected bytes per byte -> FillPlan -> fillStep, ...
+//   sessions by title -> forecaster, title by title -> files by expected bytes per byte -> FillPlan -> CacheChange.fill
 //
 // Without a forecaster the site keeps what was placed at the start (Caches/Placement.swift).
 
 import CDNModel
 import Scenarios
-import SimEngine
+package import SimEngine
 
 /// How the edge sites of a run are filled: what they all have in common.
 struct FillingPlan {
@@ -80,6 +80,18 @@ extension FillingPlan {
   }
 }
 
+/// What placement has done at a site since the start of the run.
+package struct FillTotals: RunningTotals {
+  package static let counters = CounterLayout(FillTotals())
+
+  /// Bytes of the files that were placed, and of those that a forecast wanted but the fill rate did not allow.
+  package var bytes: Int64 = 0
+  package var missedBytes: Int64 = 0
+  /// Titles that were forecast, and the time that this took a core, in nanoseconds.
+  package var forecasts: Int64 = 0
+  package var forecastNs: Int64 = 0
+}
+
 /// The filling of one site.
 struct SiteFilling {
   let plan: FillingPlan
@@ -88,14 +100,13 @@ struct SiteFilling {
   private var sessions: [Double]
   /// Sessions that are expected in the next interval, by title.
   private var expected: [Double] = []
-  /// Titles that were foretold, and the time that took a core, the present forecast aside.
-  private(set) var forecasts: Int64 = 0
-  private var busyBefore = SimDuration.zero
+  /// Without the time of the present forecast.
+  private var totals = FillTotals()
   private var begunAt = SimTime.zero
   /// Steps of the plan that is being carried out, with their servers.
-  private(set) var steps: [(server: Int, step: FillStep)] = []
+  private var steps: [(server: Int, step: FillStep)] = []
   /// Number of that plan.
-  private(set) var number: UInt32 = 0
+  private var number: UInt32 = 0
 
   init(_ plan: FillingPlan) {
     self.plan = plan
@@ -106,25 +117,25 @@ struct SiteFilling {
   /// A session has begun to watch a title.
   mutating func count(title: Int) { sessions[title] += 1 }
 
-  /// An interval is over: begins to foretell the next one, which is known after the plan's `forecastTime`.
-  mutating func foretell(at now: SimTime) {
-    busyBefore = busyTime(by: now)
-    begunAt = now
-    forecasts += Int64(sessions.count)
+  /// An interval is over: begins to forecast the next one, which is known after the plan's `forecastTime`.
+  mutating func forecast(at now: SimTime) {
+    (totals, begunAt) = (totals(at: now), now)
+    totals.forecasts += Int64(sessions.count)
     forecaster.observe(plan.demand(sessions))
     for title in sessions.indices { sessions[title] = 0 }
     expected = plan.expectedSessions(forecaster)
   }
 
-  /// Time that a core has spent on forecasts.
-  func busyTime(by now: SimTime) -> SimDuration {
-    forecasts == 0 ? .zero : busyBefore + min(plan.forecastTime, now - begunAt)
+  func totals(at now: SimTime) -> FillTotals {
+    var totals = totals
+    if totals.forecasts > 0 { totals.forecastNs += min(plan.forecastTime, now - begunAt).nanoseconds }
+    return totals
   }
 
   /// The forecast is there: plans which files come and which go.
   ///
-  /// Answers how many bytes the forecast wants beyond what the rate allows.
-  mutating func replan(_ servers: borrowing CacheServers) -> Int64 {
+  /// - Returns: the fills, each with the time until its file has arrived.
+  mutating func replan(_ servers: borrowing CacheServers) -> [(CacheChange, after: SimDuration)] {
     let expected = expected
     let candidates = plan.placement.candidates { expected[$0] }
     // Servers that share the rate are filled at once, each with its part of it.
@@ -134,26 +145,27 @@ struct SiteFilling {
     steps.removeAll(keepingCapacity: true)
     number &+= 1
     let copies = servers.copies(of: candidates)
-    var missedBytes: Int64 = 0
     for server in 0..<servers.count where servers.isUp(server) {
       let fill = FillPlan(
         from: servers.placed(on: server), candidates: servers.share(of: server).placeable(candidates, copies: copies),
         capacityBytes: servers.pinnedCapacityBytes(of: server), window: window)
-      missedBytes += fill.missedBytes
+      totals.missedBytes += fill.missedBytes
       for step in fill.steps { steps.append((server, step)) }
     }
-    return missedBytes
+    return steps.indices.map {
+      (.fill(step: UInt32($0), plan: number), .nanoseconds(steps[$0].step.arrivalNanoseconds))
+    }
   }
 
-  /// A file of a plan has arrived whole; answers the bytes that are placed anew.
-  func carryOut(_ number: UInt32, of plan: UInt32, on cache: Cache) -> Int64 {
-    guard self.number == plan else { return 0 }
+  /// Places a file of a plan that has arrived whole, unless there is a newer plan.
+  mutating func carryOut(_ number: UInt32, of plan: UInt32, on servers: inout CacheServers, _ catalog: Catalog) {
+    guard self.number == plan else { return }
     let (server, step) = steps[Int(number)]
-    guard cache.servers.isUp(server) else { return 0 }
+    guard servers.isUp(server) else { return }
     for file in step.withdrawals {
-      cache.servers.withdraw(
-        file, bytes: cache.catalog.fileBytes(title: file.title, representation: file.representation), from: server)
+      servers.withdraw(
+        file, bytes: catalog.fileBytes(title: file.title, representation: file.representation), from: server)
     }
-    return cache.servers.place(step.file, bytes: step.bytes, on: server) ? step.bytes : 0
+    if servers.place(step.file, bytes: step.bytes, on: server) { totals.bytes += step.bytes }
   }
 }

@@ -20,8 +20,6 @@ struct TierPosition {
   let upstream: Upstream
   /// Who asks it.
   let askers: Askers
-  /// When it is lost.
-  let outages: [Outage]
   /// Share of the whole cache's link that is simulated.
   let keptShare: Double
 }
@@ -35,14 +33,10 @@ extension EgressPartition where Tier == CacheTier {
       capacity: BitRate(bitsPerSecond: Double(settings.linkBitsPerSecond) * position.keptShare),
       fetchRate: BitRate(bitsPerSecond: Double(scenario.network.fetchBitsPerSecond)), askers: position.askers,
       backing: run.queue)
-    for outage in position.outages {
-      egress.schedule(.fails(losesContent: outage.losesContent), at: outage.start)
-      egress.schedule(.returns, at: outage.end)
-    }
-    let node = CacheNode(
-      cache, settings: CacheNodeSettings(isFedByLog: scenario.runsFast), upstream: position.upstream)
+    for (change, time) in cache.schedule.takeAll() { egress.schedule(.cacheChanges(change), at: time) }
+    let node = CacheNode(cache, settings: CacheNodeSettings(), upstream: position.upstream)
     self.init(
-      CacheTier(name: position.name, node: node, predictor: scenario.runsFast ? TierPredictor(cache) : nil),
+      CacheTier(name: position.name, requests: TierRequests(node, scenario: scenario)),
       behind: egress, "regional", named: position.name,
       at: position.address, scenario: scenario, run: run)
   }
@@ -63,25 +57,21 @@ struct CacheTier: EgressTier, ~Copyable {
 
   private let name: String
   let catalog: Catalog
-  let node: CacheNode
-  /// Answers requests in fast mode.
-  var predictor: TierPredictor?
+  var requests: TierRequests
+  var node: CacheNode { requests.node }
   /// Requests for live segments.
   var liveTally = CacheTally()
-  /// The on-demand segments that were sent in exact mode.
-  private var sentTally = CacheTally()
   /// The live segments; `nil` where nothing is live.
   var live: LiveRelay?
   /// The same where fetches are worked out and not asked.
   var liveHoldings: LiveHoldings?
   /// Requests that have not been answered.
   private var open = Slab<Open>()
-  /// Questions whether a segment has changed, and requests of the tier below that were refused.
-  private var confirmationsAsked: Int64 = 0
+  /// Requests of the tier below that were refused.
   var refusals: Int64 = 0
 
-  init(name: String, node: CacheNode, predictor: TierPredictor?) {
-    (self.name, catalog, self.node, self.predictor) = (name, node.cache.catalog, node, predictor)
+  init(name: String, requests: TierRequests) {
+    (self.name, catalog, self.requests) = (name, requests.node.cache.catalog, requests)
   }
 
   // MARK: - Requests
@@ -92,8 +82,8 @@ struct CacheTier: EgressTier, ~Copyable {
     switch event {
     case .answered(let reply): answered(reply, at: now, &egress, &outbox)
     case .read(let number): serve(number, at: now, &egress, &outbox)
-    case .fails(let losesContent): fails(losesContent: losesContent, at: now, &egress, &outbox)
-    case .returns: node.cache.restore(node.cache.allServers)
+    case .cacheChanges(let change):
+      if !node.cache.apply(change, at: now).isEmpty { fails(at: now, &egress, &outbox) }
     default: preconditionFailure("this does not happen at a cache")
     }
   }
@@ -111,10 +101,8 @@ struct CacheTier: EgressTier, ~Copyable {
       open.remove(number)
       return
     }
-    if request.isConditional { confirmationsAsked += 1 }
-    let wait =
-      predictor == nil
-      ? node.ask(request, waiter: number, at: now, &outbox).readyAfter : askPredicted(number, at: now, &outbox)
+    let (wait, isMiss) = requests.request(request, waiter: number, at: now, &outbox)
+    open[number].isMiss = isMiss
     guard let wait else { return }
     if wait > .zero {
       egress.schedule(.read(number), at: now + wait)
@@ -127,14 +115,9 @@ struct CacheTier: EgressTier, ~Copyable {
     _ reply: SegmentReply, at now: SimTime, _ egress: inout SegmentEgress, _ outbox: inout Outbox
   ) {
     if live?.programme.holds(reply.request.key) == true { return answeredLive(reply, at: now, &egress, &outbox) }
-    if reply.outcome == .segment {
-      predictor?.fetched(reply.request.key, bytes: catalog.bytes(of: reply.request.key), arrival: now)
-    }
-    if predictor != nil, node.cache.sample.contains(reply.request.key) {
-      let isServed = reply.outcome == .segment || reply.outcome == .unchanged
-      predictor?.log.append(LoggedRequest(reply.request.key, isServed ? .arrival : .cancellation, at: now))
-    }
-    switch node.answered(reply, at: now, &outbox) {
+    let consequence = node.answered(reply, at: now, &outbox)
+    requests.fetchEnded(reply, at: now, &outbox)
+    switch consequence {
     case .serves: while let number = node.nextServed() { serve(number, at: now, &egress, &outbox) }
     case .refuses:
       while let number = node.nextServed() {
@@ -159,8 +142,7 @@ struct CacheTier: EgressTier, ~Copyable {
     } else {
       let key = answered.request.key
       let bytes = catalog.bytes(of: key)
-      sentTally.count(.reactiveHit, bytes: bytes)
-      predictor?.tally.count(answered.isMiss ? .capacityMiss : .reactiveHit, bytes: bytes)
+      requests.countSent(bytes: bytes, isMiss: answered.isMiss)
       egress.send(key, bytes: bytes, to: answered.asker, at: now)
     }
   }
@@ -176,10 +158,7 @@ struct CacheTier: EgressTier, ~Copyable {
   }
 
   /// The cache is lost with everything that it was about to send; whoever waited is told, and asks elsewhere.
-  private mutating func fails(
-    losesContent: Bool, at now: SimTime, _ egress: inout SegmentEgress, _ outbox: inout Outbox
-  ) {
-    guard !node.cache.fail(node.cache.allServers, losesContent: losesContent).isEmpty else { return }
+  private mutating func fails(at now: SimTime, _ egress: inout SegmentEgress, _ outbox: inout Outbox) {
     // Who waits for more of a live segment than the chunks on the link is told below.
     for segment in egress.breakOff(at: now) where segment.outcome == .segment {
       refusals += 1
@@ -192,37 +171,11 @@ struct CacheTier: EgressTier, ~Copyable {
 
   // MARK: - Fast mode
 
-  mutating func beginWindow() { predictor?.beginWindow() }
-
-  /// Serves a request of an exact window as predicted; returns its wait, or `nil` if it must go upstream.
-  private mutating func askPredicted(_ number: UInt32, at now: SimTime, _ outbox: inout Outbox) -> SimDuration? {
-    let request = open[number].request
-    let source = predictor?.source(of: request.key, request.upstream, at: now).0 ?? .fetch
-    let isAwaited = request.isAwaited && source == .fetch
-    if request.isAwaited {
-      predictor?.log.append(LoggedRequest(request.key, isAwaited ? .awaitedDemand : .demand, at: now))
-    }
-    if source.isLocal { return source == .memory || request.isConditional ? .zero : node.cache.diskLatency }
-    open[number].isMiss = source == .fetch
-    let passed = SegmentRequest(
-      key: request.key, isConditional: request.isConditional || source == .revalidation,
-      upstream: request.upstream.rest,
-      isAwaited: isAwaited
-    )
-    _ = node.join(passed, waiter: number, hasCopy: request.isConditional, at: now, &outbox)
-    return nil
-  }
+  mutating func beginWindow() { requests.beginWindow() }
 
   mutating func answer(_ fetches: [[PredictedFetch]], _ egress: inout SegmentEgress) {
     let onDemand = answerLive(fetches, &egress)
-    guard var predictor = predictor.take() else { preconditionFailure("only fast mode predicts fetches") }
-    for list in onDemand {
-      for fetch in list {
-        let wait = predictor.answer(fetch)
-        egress.sendPredicted(bytes: Int64(fetch.bytes), at: fetch.at + wait, after: wait)
-      }
-    }
-    self.predictor = predictor
+    requests.answer(onDemand, &egress)
   }
 
   // MARK: - Observation
@@ -233,15 +186,13 @@ struct CacheTier: EgressTier, ~Copyable {
 
   func snapshot(at now: SimTime) -> RegionalSnapshot {
     var totals = RegionalCounters()
-    (totals.confirmationsAsked, totals.refusals, totals.refused) = (confirmationsAsked, refusals, node.counters.refused)
+    (totals.refusals, totals.refused) = (refusals, node.counters.refused)
     return RegionalSnapshot(at: now, totals: totals, residentBytes: 0)
   }
 
-  var observation: CacheObservation {
-    var observation = node.observe()
-    (observation.predicted, observation.live) = (predictor?.tally, liveTally)
-    let sent = predictor?.tally ?? sentTally
-    (observation.sent, observation.isEstimated) = ((sent.requests, sent.requestedBytes), predictor != nil)
+  func observe(at now: SimTime) -> CacheObservation {
+    var observation = requests.observe(at: now)
+    observation.live = liveTally
     return observation
   }
 

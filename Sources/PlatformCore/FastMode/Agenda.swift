@@ -26,9 +26,6 @@ struct Agenda: BitwiseCopyable {
   /// Whether the next step of the viewer's request is that it reaches the edge.
   var isRequestUnderWay: Bool { step == .request && stepAt < .distantFuture }
 
-  /// Whether it is known what happens to the request next.
-  var isStepPlanned: Bool { stepAt < .distantFuture }
-
   /// When that request reaches the edge.
   var requestAt: SimTime { stepAt }
 

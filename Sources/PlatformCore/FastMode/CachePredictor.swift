@@ -80,13 +80,15 @@ struct CachePredictor {
   /// Whether that is not so, and nothing is prefetched.
   private var isPlain = false
   /// Whether the tiers above run exactly: then the caller sends the fetches, and reports when they end.
-  private var fetchesAreExact = false
+  private(set) var fetchesAreExact = false
   private var fetched = SegmentTable<Fetch>()
   /// How long the segment of the present request takes to send.
   private var transferTime = SimDuration.zero
 
   /// Whether answers say why they are misses, for the viewer whose turn it is: cmcd.csv lists that.
   var findsCauses = false
+  /// Whether the log gets the start of every session, which forecasters count.
+  var logsSessionStarts: Bool
   /// The sampled requests of this window, and its fetches.
   var log: [LoggedRequest] = []
   var fetches: [PredictedFetch] = []
@@ -100,7 +102,7 @@ struct CachePredictor {
   /// - Parameter cache: must outlive the predictor.
   init(_ cache: Cache, prefetchDepth: Int) {
     (self.cache, path, diskLatency, self.prefetchDepth) = (cache, cache.path, cache.diskLatency, prefetchDepth)
-    firstPremiere = cache.catalog.regularCount
+    (firstPremiere, logsSessionStarts) = (cache.catalog.regularCount, cache.filling != nil)
   }
 
   /// Begins a window, after the caches have consumed the last one.
@@ -116,6 +118,10 @@ struct CachePredictor {
   mutating func endExactFetches() { fetchesAreExact = false }
 
   // MARK: - Requests
+
+  mutating func sessionStarts(with key: SegmentKey, at now: SimTime) {
+    if logsSessionStarts { log.append(LoggedRequest(key, .sessionStart, at: now)) }
+  }
 
   /// Returns the answer to a request, and the time until the cache can send the first byte.
   @inline(always)

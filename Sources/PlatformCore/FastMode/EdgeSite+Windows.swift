@@ -18,7 +18,7 @@ extension EdgeSiteState {
   mutating func runWindow(to end: SimTime, _ workspace: WindowWorkspace, checksRollback: Bool) {
     guard let start = windows?.boundary, end > start else { return }
     takeIn(before: end)
-    predictor?.beginWindow(fetchesAreExact: false)
+    requests.predictor?.beginWindow(fetchesAreExact: false)
     record.windowBegins()
     // Answers to exact fetches come through the queue, and cannot be rolled back.
     var isValid = node.fetchesInFlight == 0 && !(audience.live != nil && windows?.backsOff() == true)
@@ -73,7 +73,7 @@ extension EdgeSiteState {
     // Live segments have a timing model of their own, and tables list every step of a sampled viewer.
     let takesWholeSegments = !audience.isLive(slot) && !viewer.pointee.isListed && !isLost
     while audience.viewers.isPresent(ref) {
-      if takesWholeSegments, let count = predictor?.serve(&audience, slot: slot, before: end), count > 0 {
+      if takesWholeSegments, let count = requests.predictor?.serve(&audience, slot: slot, before: end), count > 0 {
         note(SiteEvent.segments(UInt32(count), slot: slot), at: viewer.pointee.counted.at)
       }
       guard let step = viewer.pointee.nextStep(as: ref, before: end) else { return reach(end, slot: slot) }
@@ -110,7 +110,7 @@ extension EdgeSiteState {
   /// From `start` on the viewers who watch share the link and a queue of their own.
   mutating func beginExactWindow(at start: SimTime, mode: SiteMode) {
     guard let state = windows else { return }
-    if mode == .exactPlatform { predictor?.beginWindow(fetchesAreExact: true) }
+    if mode == .exactPlatform { requests.predictor?.beginWindow(fetchesAreExact: true) }
     audience.unsentBytes = 0
     let shared = SiteClock(
       LinkClock(
@@ -170,7 +170,7 @@ extension EdgeSiteState {
       queued: shared.clock.link.queuedBytes(at: end))
     windows?.reached(end, wasExact: true)
     scheduleEpisodes()
-    predictor?.endExactFetches()
+    requests.predictor?.endExactFetches()
   }
 }
 

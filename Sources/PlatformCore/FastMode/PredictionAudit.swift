@@ -28,7 +28,7 @@ struct PredictionAudit {
     var (upstream, joined, fetches, seconds) = (Int64(0), Int64(0), Int64(0), 0.0)
     requests = 0
     for site in sites {
-      guard let predictor = site.state.predictor else { continue }
+      guard let predictor = site.state.requests.predictor else { continue }
       let (counted, rate) = (site.state.node.cache.tally, Int64(site.state.node.cache.sample.rate))
       upstream += rate * (counted[.fetches] + counted[.revalidations] - predictor.sampled.upstreamRequests)
       joined += rate * (counted[.coalesced] - predictor.sampled.coalesced)
@@ -43,7 +43,7 @@ struct PredictionAudit {
     last = (upstream, joined)
     weight = 1 + (seconds / Double(max(1, fetches)) / LinkLoad.leastNoticedAbove.seconds).rounded(.down)
     waits = middle.reduce(origin.state.tier.mispredictions.requests) {
-      $0 + ($1.state.tier.predictor?.mispredictions.requests ?? 0)
+      $0 + ($1.state.tier.requests.predictor?.mispredictions.requests ?? 0)
     }
   }
 

@@ -82,7 +82,7 @@ final class WindowScheduler {
   }
 
   private func boundary(after start: SimTime) -> SimTime {
-    let fault = sites.map { $0.state.faults.nextOutage(after: start) }.min() ?? .distantFuture
+    let fault = sites.map { $0.state.node.cache.faults.nextOutage(after: start) }.min() ?? .distantFuture
     return min(
       start + (mode == .exact ? Self.longestExactWindow : LinkLoad.longest), observation.next(after: start),
       gathering.next(after: start),
@@ -116,14 +116,16 @@ final class WindowScheduler {
 
   /// Puts the predicted fetches on the upstream links, tier by tier.
   private func sendFetches(_ window: Range<SimTime>) {
-    var sent = sites.map { (to: $0.state.node.cache.parent, fetches: $0.state.predictor?.fetches.takeAll() ?? []) }
+    var sent = sites.map {
+      (to: $0.state.node.cache.parent, fetches: $0.state.requests.predictor?.fetches.takeAll() ?? [])
+    }
     let regionals = platform.caches.regionalNumbers.count
     for tier in [platform.middle.prefix(regionals), platform.middle.dropFirst(regionals)] {
       Array(tier).each(jobs: options.jobs) { [sent] cache in
         cache.state.answer(sent.filter { $0.to === cache.state.tier.node.cache }.map(\.fetches), in: window)
       }
       sent = sent.filter { sender in !tier.contains { $0.state.tier.node.cache === sender.to } }
-      sent += tier.map { ($0.state.tier.node.cache.parent, $0.state.tier.predictor?.fetches.takeAll() ?? []) }
+      sent += tier.map { ($0.state.tier.node.cache.parent, $0.state.tier.requests.predictor?.fetches.takeAll() ?? []) }
     }
     platform.origin.state.answer(sent.map(\.fetches), in: window)
     for cache in platform.middle { cache.state.tier.liveHoldings?.reach(window.upperBound) }
@@ -156,10 +158,12 @@ final class WindowScheduler {
   // MARK: - Commit
 
   private func commit(_ window: Range<SimTime>) {
-    let logs = sites.map { $0.state.predictor?.log.takeAll() ?? [] }
+    let logs = sites.map { $0.state.requests.takeLog() }
     platform.recording?.append(logs)
-    let upstreamLogs = platform.middle.map { $0.state.tier.predictor?.log.takeAll() ?? [] }
+    let upstreamLogs = platform.middle.map { $0.state.tier.requests.predictor?.log.takeAll() ?? [] }
     platform.caches.commit(logs, upstreamLogs: upstreamLogs, until: window.upperBound, jobs: options.jobs)
+    platform.caches.countAtOrigin(platform.origin.state.tier.requests.log.takeAll())
+    platform.origin.state.tier.requests.counted = platform.caches.originTally
     for site in sites { site.state.audience.observer.export?.commit() }
     audit.update(sites: sites, middle: platform.middle, origin: platform.origin, mode: mode)
   }
@@ -198,7 +202,7 @@ final class WindowScheduler {
 
 extension Array {
   /// Returns all elements and leaves none.
-  fileprivate mutating func takeAll() -> [Element] {
+  mutating func takeAll() -> [Element] {
     defer { self = [] }
     return self
   }

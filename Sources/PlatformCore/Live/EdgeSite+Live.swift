@@ -28,7 +28,7 @@ extension EdgeSiteState {
     guard found != .missing else { return refuseEarly(slot: slot, at: now, live) }
     if found == .fetches {
       if let predicted, let course = live.timetable?.course {
-        predictor?.fetches.append(PredictedFetch(key: key, at: course.reaches(sentAt: predicted.askedAt)))
+        requests.fetchLive(key, at: course.reaches(sentAt: predicted.askedAt))
       } else {
         live.upstream.ask(SegmentRequest(key: key), at: now, &outbox)
       }
@@ -58,7 +58,7 @@ extension EdgeSiteState {
     for missing in live.takeMissingManifests() {
       if let course = live.timetable?.course {
         // The viewer who needed it may have been taken further than this one.
-        predictor?.fetches.append(PredictedFetch(key: missing.key, at: course.reaches(sentAt: missing.at)))
+        requests.fetchLive(missing.key, at: course.reaches(sentAt: missing.at))
       } else {
         live.upstream.ask(SegmentRequest(key: missing.key), at: now, &outbox)
       }

@@ -127,7 +127,7 @@ extension CacheTier {
     for (asker, fetch) in inOrder {
       if programme.isManifest(fetch.key) {
         if liveHoldings.manifests.asked(for: fetch.key, programme) {
-          predictor?.fetches.append(PredictedFetch(key: fetch.key, at: liveHoldings.course.reaches(sentAt: fetch.at)))
+          requests.fetchLive(fetch.key, at: liveHoldings.course.reaches(sentAt: fetch.at))
         }
         egress.sendPredicted(bytes: programme.bytes(ofManifest: fetch.key), isSegment: false, at: fetch.at)
         continue
@@ -137,7 +137,7 @@ extension CacheTier {
       liveTally.countLive(
         isFetched: found.isFetched, isJoined: !found.isFetched && found.whole > fetch.at, bytes: bytes)
       if found.isFetched {
-        predictor?.fetches.append(PredictedFetch(key: fetch.key, at: liveHoldings.course.reaches(sentAt: fetch.at)))
+        requests.fetchLive(fetch.key, at: liveHoldings.course.reaches(sentAt: fetch.at))
       }
       egress.sendPredicted(bytes: bytes, at: max(fetch.at, found.whole))
     }

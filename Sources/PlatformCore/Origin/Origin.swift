@@ -13,7 +13,7 @@ typealias Origin = StatePartition<EgressPartition<OriginTier>>
 extension EgressPartition where Tier == OriginTier {
   /// The origin of a platform.
   init(
-    scenario: Scenario, catalog: Catalog, times: FirstByteTimes, caches: CacheHierarchy?, scale: PlatformScale,
+    scenario: Scenario, catalog: Catalog, times: FirstByteTimes, scale: PlatformScale,
     directory: PartitionDirectory, run: RunIdentity
   ) {
     let capacity = BitRate(bitsPerSecond: Double(scenario.network.originBitsPerSecond) * scale.keptShare)
@@ -25,7 +25,7 @@ extension EgressPartition where Tier == OriginTier {
         sites: scenario.latenciesToOrigin(directory)), backing: run.queue)
     self.init(
       OriginTier(
-        OriginService(scenario: scenario, times: times, scale: scale, run: run), catalog: catalog, caches: caches),
+        OriginService(scenario: scenario, times: times, scale: scale, run: run), catalog: catalog),
       behind: egress, "origin", named: "origin", at: directory.origin, scenario: scenario, run: run)
   }
 }
@@ -42,14 +42,10 @@ struct OriginTier: EgressTier, ~Copyable {
   private var fetchesWaiting = 0
   /// Waits that the tiers below did not predict: a store over its rate, live segments slower than they play.
   private(set) var mispredictions = Mispredictions()
-  /// In fast mode: the caches, whose logs end here.
-  private let caches: CacheHierarchy?
-  /// The on-demand segments that were sent.
-  private var sent = CacheTally()
+  var requests = OriginRequests()
   private var totals = OriginCounters()
 
-  init(_ service: consuming OriginService, catalog: Catalog, caches: CacheHierarchy?) {
-    self.caches = caches
+  init(_ service: consuming OriginService, catalog: Catalog) {
     self.service = service
     self.catalog = catalog
   }
@@ -65,7 +61,7 @@ struct OriginTier: EgressTier, ~Copyable {
     case .firstByte(let key, let asker):
       fetchesWaiting -= 1
       if sendsLive(key, after: 0, to: asker, at: now, &egress) { return }
-      sent.count(.reactiveHit, bytes: catalog.bytes(of: key))
+      requests.countSent(bytes: catalog.bytes(of: key))
       egress.send(key, bytes: catalog.bytes(of: key), to: asker, at: now)
     default: preconditionFailure("this does not happen at the origin")
     }
@@ -80,7 +76,7 @@ struct OriginTier: EgressTier, ~Copyable {
       egress.reply(.failed, to: request, from: asker, at: now, &outbox)
     } else if request.isConditional {
       // Segments never change once they are published. The answer is a header, so no link is in its way.
-      totals.confirmed += 1
+      totals.revalidations += 1
       egress.reply(.unchanged, to: request, from: asker, after: service.headerTime, at: now, &outbox)
     } else {
       if let live, live.holds(request.key) {
@@ -90,7 +86,7 @@ struct OriginTier: EgressTier, ~Copyable {
           return
         }
       }
-      if request.isAwaited { caches?.countAtOrigin(bytes: bytes(of: request.key)) }
+      requests.request(request, at: now)
       fetchesWaiting += 1
       find(request.key, for: asker, askedAt: now, at: now, &egress)
     }
@@ -132,7 +128,7 @@ struct OriginTier: EgressTier, ~Copyable {
     all.sort(byTime: \.at)
     for fetch in all {
       let bytes = bytes(of: fetch.key)
-      if fetch.key.title < catalog.firstLiveTitle { sent.count(.reactiveHit, bytes: bytes) }
+      if fetch.key.title < catalog.firstLiveTitle { requests.countSent(bytes: bytes) }
       var firstByte = service.firstByte(of: fetch.key, bytes: bytes, at: fetch.at)
       var asked = fetch.at
       while firstByte == nil {
@@ -170,12 +166,7 @@ struct OriginTier: EgressTier, ~Copyable {
     return OriginSnapshot(at: now, totals: totals)
   }
 
-  var observation: CacheObservation {
-    var observation = caches?.observeOrigin() ?? CacheObservation()
-    observation.sent = (sent.requests, sent.requestedBytes)
-    if caches != nil { (observation.predicted, observation.isEstimated) = (sent, true) }
-    return observation
-  }
+  func observe(at now: SimTime) -> CacheObservation { requests.observe() }
 
   func results(
     _ snapshots: [OriginSnapshot], _ observations: [CacheObservation], _ links: [EgressObservation],

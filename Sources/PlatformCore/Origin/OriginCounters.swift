@@ -1,15 +1,12 @@
 package import SimEngine
 
 /// Everything that the origin counts, as running totals since the start of the run.
-package struct OriginCounters: RunningTotals, EgressTotals {
+package struct OriginCounters: RunningTotals {
   package static let counters = CounterLayout(OriginCounters())
 
-  /// Segments whose last byte has left the origin.
-  package var sent: Int64 = 0
-  /// Bytes of them.
-  package var sentBytes: Int64 = 0
-  /// Questions whether a segment has changed.
-  package var confirmed: Int64 = 0
+  package var link = EgressObservation()
+  /// Conditional requests.
+  package var revalidations: Int64 = 0
   /// Requests that failed.
   package var failures: Int64 = 0
   /// Requests for live segments, and segments that were asked for at least once.
@@ -20,10 +17,6 @@ package struct OriginCounters: RunningTotals, EgressTotals {
   package var advertisingRequests: Int64 = 0
   /// Requests for manifests and playlists, which are not among the segments.
   package var manifestRequests: Int64 = 0
-  /// Bytes that the egress link has carried.
-  package var carriedBytes: Int64 = 0
-  /// Bytes that it could have carried, with its capacity as it was from moment to moment.
-  package var possibleBytes = 0.0
 
   /// All zero.
   package init() {}

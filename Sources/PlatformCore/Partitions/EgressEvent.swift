@@ -21,8 +21,7 @@ enum EgressEvent: PartitionEvent {
   /// The first byte of a segment has been read from disk, for a request.
   case read(UInt32)
   /// The cache is lost, or back again.
-  case fails(losesContent: Bool)
-  case returns
+  case cacheChanges(CacheChange)
 
   // At the origin.
 
@@ -41,8 +40,8 @@ enum EgressEvent: PartitionEvent {
     case .snapshot: EventMark(3, "snapshot")
     case .answered(let reply): EventMark(6, "answered", target: UInt32(truncatingIfNeeded: reply.request.key.rawValue))
     case .read(let request): EventMark(7, "read", target: request)
-    case .fails: EventMark(8, "fails")
-    case .returns: EventMark(9, "returns")
+    case .cacheChanges(.fail): EventMark(8, "fails")
+    case .cacheChanges: EventMark(9, "returns")
     case .firstByte(_, let asker): EventMark(6, "firstByte", target: UInt32(asker.rawValue))
     case .slowedDown(_, let asker, _): EventMark(7, "slowedDown", target: UInt32(asker.rawValue))
     case .made(_, _, let asker): EventMark(8, "made", target: UInt32(asker.rawValue))

@@ -106,7 +106,7 @@ struct EgressPartition<Tier: EgressTier & ~Copyable>: PartitionState, ~Copyable 
 
   private mutating func takeSnapshot(at now: SimTime) {
     snapshots.append(tier.snapshot(at: now))
-    observations.append(tier.observation)
+    observations.append(tier.observe(at: now))
     links.append(egress.observe(at: now))
     observedAt = now
     checkInvariants(at: now)
@@ -147,7 +147,7 @@ protocol EgressTier: ~Copyable {
   var contradiction: String? { get }
   /// Its totals, but for those that are settled from the observations at the end of the run.
   mutating func snapshot(at now: SimTime) -> Snapshot
-  var observation: CacheObservation { get }
+  func observe(at now: SimTime) -> CacheObservation
   /// Observers start anew.
   mutating func endWarmup()
   func results(

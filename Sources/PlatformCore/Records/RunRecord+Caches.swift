@@ -22,7 +22,7 @@ extension RunRecord {
     for site in sites {
       for case (let index?, let sign) in [(site.snapshots.indices.last, Int64(1)), (endOfWarmup, -1)] {
         edge.add(site.observations[index].counted, times: sign)
-        requestedBytes += sign * site.snapshots[index].totals.requestedBytes
+        requestedBytes += sign * site.snapshots[index].totals.cache.requestedBytes
       }
     }
     fastMode?.sampling.estimateError(from: edge, requestedBytes: requestedBytes)
@@ -34,11 +34,7 @@ extension SiteResults {
     for (index, var tally) in curves.totals(observations, seesEveryRequest: true).enumerated() {
       let observation = observations[index]
       tally.add(observation.live)
-      snapshots[index].totals.set(from: tally)
-      snapshots[index].totals.diskWrittenBytes += snapshots[index].totals.fillBytes
-      snapshots[index].totals.prefetchedBytes = tally[.prefetchedBytes]
-      snapshots[index].totals.prefetchUsedBytes = tally[.prefetchUsedBytes]
-      snapshots[index].totals.prefetchWastedBytes = tally[.prefetchWastedBytes]
+      (snapshots[index].totals.cache, snapshots[index].totals.fills) = (tally, observation.fills)
       snapshots[index].totals.serverBytes = observation.serverBytes.isEmpty ? [0] : observation.serverBytes
       snapshots[index].residentBytes = observation.residentBytes
     }
@@ -50,11 +46,11 @@ extension RegionalResults {
     let tallies = curves.totals(observations, seesEveryRequest: false)
     for (index, var tally) in tallies.enumerated() {
       tally.add(observations[index].live)
-      snapshots[index].totals.set(from: tally)
+      snapshots[index].totals.cache = tally
       snapshots[index].residentBytes = observations[index].residentBytes
     }
     for (index, link) in EgressObservation.corrected(links, to: tallies, observations).enumerated() {
-      snapshots[index].totals.set(from: link)
+      snapshots[index].totals.link = link
     }
   }
 }
@@ -63,8 +59,8 @@ extension OriginResults {
   fileprivate mutating func settle(_ curves: CacheCurves) {
     let tallies = curves.totals(observations, seesEveryRequest: false)
     for (index, link) in EgressObservation.corrected(links, to: tallies, observations).enumerated() {
-      snapshots[index].totals.set(from: link)
-      if observations[index].isEstimated { snapshots[index].totals.confirmed = tallies[index][.revalidated] }
+      snapshots[index].totals.link = link
+      if observations[index].isEstimated { snapshots[index].totals.revalidations = tallies[index][.revalidated] }
     }
   }
 }

@@ -19,13 +19,13 @@ package struct SamplingRecord: Sendable {
   mutating func add(_ caches: CacheHierarchy, scenario: Scenario) {
     guard rate > 1 else { return }
     let (cdn, regionals) = (scenario.cdn, caches.regionalNumbers.count)
-    let tiers: [(key: String, policy: String?, caches: ArraySlice<Cache>)] = [
-      ("cdn.edge", cdn.edge.cache.policy, caches.edges[...]),
-      ("cdn.regional", cdn.regional?.tier.cache.policy, caches.middle.prefix(regionals)),
-      ("cdn.shield", cdn.shield?.cache.policy, caches.middle.dropFirst(regionals)),
+    let tiers: [(key: String, risk: SamplingRisk?, caches: ArraySlice<Cache>)] = [
+      ("cdn.edge", cdn.edge.cache.samplingRisk, caches.edges[...]),
+      ("cdn.regional", cdn.regional?.tier.cache.samplingRisk, caches.middle.prefix(regionals)),
+      ("cdn.shield", cdn.shield?.cache.samplingRisk, caches.middle.dropFirst(regionals)),
     ]
     for tier in tiers where !tier.caches.isEmpty && !unscalableTiers.contains(tier.key) {
-      if tier.policy.map(SamplingRisk.init) == .always
+      if tier.risk == .always
         || tier.caches.contains(where: { $0.turnover?.isTooFast == true })
       {
         unscalableTiers.append(tier.key)

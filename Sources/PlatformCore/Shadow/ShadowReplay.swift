@@ -11,9 +11,9 @@ package struct ShadowReplay {
   /// What was found for one configuration.
   private struct Findings {
     /// By place: sites, then providers.
-    var edges: [Int: ShadowObservations] = [:]
+    var edges: [Int: [CacheObservation]] = [:]
     /// By the number of the regional cache; the shield has -1.
-    var middle: [Int: ShadowObservations] = [:]
+    var middle: [Int: [CacheObservation]] = [:]
     var origin: [CacheObservation] = []
     var sampling: SamplingRecord?
   }
@@ -107,7 +107,7 @@ package struct ShadowReplay {
         guard keepsGoing() else { return false }
         let end = min(moment, start + LinkLoad.longest, shadows[0].nextFault(after: start))
         let logs = readers.indices.map { readers[$0].entries(before: end) }
-        for shadow in shadows { shadow.replay(logs, in: start..<end, jobs: jobs) }
+        for shadow in shadows { shadow.replay(logs, until: end, jobs: jobs) }
         start = end
       }
       for shadow in shadows { shadow.observe(at: moment) }
@@ -132,24 +132,19 @@ package struct ShadowReplay {
       for (index, new) in (found ?? []).enumerated() {
         (observations[index].counted, observations[index].isEstimated) = (new.counted, true)
         (observations[index].residentBytes, observations[index].serverBytes) = (new.residentBytes, new.serverBytes)
+        observations[index].fills = new.fills
       }
     }
     var shadow = record
     (shadow.scenario, shadow.isShadow, shadow.recording) = (scenario, true, nil)
     for site in shadow.sites.indices {
-      replace(&shadow.sites[site].observations, with: findings.edges[site]?.cache)
-      for (index, fill) in (findings.edges[site]?.fills ?? []).enumerated() {
-        shadow.sites[site].snapshots[index].totals.fillBytes = fill.bytes
-        shadow.sites[site].snapshots[index].totals.fillMissedBytes = fill.missedBytes
-        shadow.sites[site].snapshots[index].totals.forecasts = fill.forecasts
-        shadow.sites[site].snapshots[index].totals.forecastNs = fill.forecastNs
-      }
+      replace(&shadow.sites[site].observations, with: findings.edges[site])
     }
     for number in shadow.regionals.indices {
-      replace(&shadow.regionals[number].observations, with: findings.middle[number]?.cache)
+      replace(&shadow.regionals[number].observations, with: findings.middle[number])
     }
     if var shield = shadow.shield {
-      replace(&shield.observations, with: findings.middle[-1]?.cache)
+      replace(&shield.observations, with: findings.middle[-1])
       shadow.shield = shield
     }
     replace(&shadow.origin.observations, with: findings.origin)

@@ -86,49 +86,10 @@ extension EdgeSiteState {
     let key = viewer.pointee.key(audience.profile.catalog)
     let bytes = audience.profile.catalog.bytes(of: key)
     viewer.pointee.download.reachesEdge(bytes: bytes)
-    if viewer.pointee.download.number == 1 { filling?.count(title: key.title) }
-    if shadowLog != nil { logForShadows(key, bytes: bytes, slot: slot, at: now) }
-    let finding =
-      askPredicted(key, bytes: bytes, slot: slot, at: now)
-      ?? node.ask(SegmentRequest(key: key), waiter: slot, at: now, &outbox)
+    let finding = requests.request(key, bytes: bytes, of: viewer, slot: slot, at: now, &outbox)
     viewer.pointee.download.isMiss = finding.isFetched
     audience.observer.reachesCache(&viewer.pointee, slot: slot, finding, bytes: bytes, at: now)
     if let wait = finding.readyAfter { audience.answer(slot: slot, after: wait, at: now) }
-  }
-
-  private mutating func logForShadows(_ key: SegmentKey, bytes: Int64, slot: UInt32, at now: SimTime) {
-    let viewer = audience.viewers.at(slot)
-    let start = viewer.pointee.download.number == 1 ? [LoggedRequest(key, .sessionStart, at: now)] : []
-    predictor?.log += start
-    guard predictor == nil else { return }
-    let targets = node.prefetchTargets(after: key).map { LoggedRequest($0, .prefetch, at: now) }
-    let time = viewer.pointee.expectedTransferTime(bytes: bytes)
-    shadowLog? += start + [LoggedRequest(key, at: now, transferTime: time)] + targets
-  }
-
-  /// What a request finds in fast mode; `nil` in exact mode.
-  private mutating func askPredicted(
-    _ key: SegmentKey, bytes: Int64, slot: UInt32, at now: SimTime
-  ) -> CacheNode.Finding? {
-    let viewer = audience.viewers.at(slot)
-    predictor?.findsCauses = viewer.pointee.isListed
-    defer { predictor?.findsCauses = false }
-    let time = viewer.pointee.expectedTransferTime(bytes: bytes)
-    guard let (answer, wait) = predictor?.request(key, bytes: bytes, transferTime: time, &viewer.pointee.held, at: now)
-    else { return nil }
-    var finding = CacheNode.Finding(
-      outcome: answer.outcome, server: answer.server, source: answer.recordedSource, readyAfter: wait)
-    // A fetch in flight overrules a held hit, but not one that was looked up by its own key.
-    let isSureHit = answer.outcome == .pinnedHit || answer.source.isLocal && node.cache.sample.contains(key)
-    let startsFetch = audience.mode == .exactPlatform && !answer.source.isLocal && !answer.isCoalesced
-    if startsFetch || node.isInFlight(key) && !isSureHit {
-      let request = SegmentRequest(
-        key: key, isConditional: answer.source == .revalidation, upstream: answer.upstream,
-        isAwaited: answer.isAwaited)
-      (finding.source, finding.readyAfter) = (node.join(request, waiter: slot, at: now, &outbox), nil)
-    }
-    while let prefetch = predictor?.exactPrefetches.popLast() { node.prefetch(prefetch, at: now, &outbox) }
-    return finding
   }
 
   /// The tier above answers the cache.
@@ -136,7 +97,7 @@ extension EdgeSiteState {
     if let live = audience.live, live.programme.holds(reply.request.key) { return answeredLive(reply, at: now, live) }
     switch node.answered(reply, at: now, &outbox) {
     case .serves:
-      predictor?.fetchEnded(reply.request.key, reply.outcome, at: now)
+      requests.fetchEnded(reply, at: now, &outbox)
       while let slot = node.nextServed() { audience.answer(slot: slot, at: now) }
     case .asksAgain(let wait): audience.clock.queue.schedule(.askAgain(reply.request), at: now + wait)
     case .waits: break
@@ -218,14 +179,5 @@ extension EdgeSiteState {
     audience.observer.left(viewer.pointee, slot: slot, ending, waitingFor: part)
     entrance.left(viewer.pointee, &outbox, at: now)
     audience.remove(slot: slot, at: now)
-  }
-}
-
-extension Viewer {
-  /// How long the edge will take to send a segment, if the line keeps its rate and TCP's window doubles every round trip.
-  fileprivate func expectedTransferTime(bytes: Int64) -> SimDuration {
-    let onLine = SimDuration.seconds(min(60, Double(bytes) * 8 / max(1, agenda.link.rate.bitsPerSecond)))
-    let windows = bytes / max(1, Int64(download.connection.window))
-    return max(onLine, roundTrip * Int64(63 - (windows + 1).leadingZeroBitCount))
   }
 }

@@ -11,14 +11,23 @@ import Scenarios
 import SimEngine
 
 extension EdgeSiteState {
-  /// Servers fail: their downloads break off, their requests go to others from now on.
-  mutating func serversFail(_ outage: ServerOutage, at now: SimTime) {
-    // In fast mode no server is assigned to a request: it is with the one that holds the segment.
-    let downloads = audience.viewers.presentSlots.map { slot in
-      let key = audience.viewers.at(slot).pointee.key(audience.profile.catalog)
-      return (slot: slot, server: predictor == nil ? node.server(of: slot) : node.cache.servers.holder(of: key))
+  /// Moves the changes that the cache has scheduled into the site's event queue.
+  mutating func scheduleCacheChanges() {
+    for (change, time) in node.cache.schedule.takeAll() {
+      audience.clock.queue.schedule(.cacheChanges(change), at: time)
     }
-    let failed = node.cache.fail(outage.servers, losesContent: outage.losesContent)
+  }
+
+  /// Applies a change to the cache. Where servers fail, their downloads break off.
+  mutating func changeCache(_ change: CacheChange, at now: SimTime) {
+    var downloads: [(slot: UInt32, server: Int?)] = []
+    if case .fail = change {
+      downloads = audience.viewers.presentSlots.map { slot in
+        (slot, requests.server(of: slot, requesting: audience.viewers.at(slot).pointee.key(audience.profile.catalog)))
+      }
+    }
+    let failed = node.cache.apply(change, at: now)
+    scheduleCacheChanges()
     guard !failed.isEmpty else { return }
     audience.observer.totals.serverFailures += Int64(failed.count)
     for (slot, server) in downloads {

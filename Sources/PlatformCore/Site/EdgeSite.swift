@@ -24,14 +24,8 @@ struct EdgeSiteState: PartitionState {
   /// What tables call it.
   private let name: String
   var audience: SiteAudience
-  let node: CacheNode
-  /// Answers requests in fast mode.
-  var predictor: CachePredictor?
-  /// `nil` unless requests are recorded for shadow replays.
-  ///
-  /// In exact mode it is their log; in fast mode it stays empty, and the predictor's log gets the starts of sessions
-  /// too.
-  var shadowLog: [LoggedRequest]?
+  var requests: EdgeRequests
+  var node: CacheNode { requests.node }
   /// Requests for live segments.
   var liveTally = CacheTally()
   /// The cache at each snapshot.
@@ -47,11 +41,8 @@ struct EdgeSiteState: PartitionState {
   let steering: Steering
   /// Whether the whole site is lost.
   var isLost = false
-  let faults: SiteFaults
   /// `nil` in exact mode.
   var windows: SiteWindows?
-  /// How the site's placement follows its viewers, if it does.
-  var filling: SiteFilling?
   private let observation: ObservationSchedule
   var outbox: Outbox
   var record: EventRecord
@@ -60,42 +51,32 @@ struct EdgeSiteState: PartitionState {
     index: Int, name: String, scenario: Scenario, profile: PlayerProfile, node: CacheNode,
     demand: [SiteDemand],
     earlier: EarlierViewers?,
-    entrance: Entrance, steering: Steering, filling: SiteFilling?, linkCourse: LinkCourse, replays: FrameReplays,
+    entrance: Entrance, steering: Steering, linkCourse: LinkCourse, replays: FrameReplays,
     run: RunIdentity
   ) {
     self.index = index
     self.name = name
-    self.node = node
+    requests = EdgeRequests(node, scenario: scenario)
     self.entrance = entrance
     self.steering = steering
-    self.filling = filling
     arrivals = Arrivals(demand, earlier: earlier, run: run)
     jumps = JumpHabits(scenario: scenario, site: index, listed: demand.first?.planner.listed, run: run)
-    faults = SiteFaults(scenario: scenario, site: index)
     audience = SiteAudience(
       profile: profile,
       clock: LinkClock(linkCourse, caps: profile.lines.linkCaps, buffer: profile.edgeBuffer, backing: run.queue),
       observer: SiteObserver(
         site: index, profile: profile, servers: scenario.cdn.edge.cache(ofSite: index).servers, replays: replays,
         runsAhead: scenario.runsFast), mode: scenario.runsFast ? .predicted : .exact)
-    if scenario.runsFast {
-      windows = SiteWindows(linkCourse, backing: run.queue)
-      predictor = CachePredictor(node.cache, prefetchDepth: scenario.cdn.edge.prefetch)
-    }
+    if scenario.runsFast { windows = SiteWindows(linkCourse, backing: run.queue) }
     observation = ObservationSchedule(scenario: scenario)
     outbox = Outbox(of: PartitionIndex(index))
     record = EventRecord("edge", named: "site \(index)", at: outbox.address, run: run)
     audience.clock.followCourse(at: .zero, next: .linkChange)
-    followFaults(at: .zero)
-    for (number, outage) in faults.outages.enumerated() {
-      audience.clock.queue.schedule(.serversFail(outage: UInt16(number)), at: outage.start)
-      audience.clock.queue.schedule(.serversReturn(outage: UInt16(number)), at: outage.end)
-    }
+    scheduleCacheChanges()
     for outage in index < steering.outages.count ? steering.outages[index] : [] {
       audience.clock.queue.schedule(.siteFails, at: outage.start)
       audience.clock.queue.schedule(.siteReturns, at: outage.end)
     }
-    if let filling { audience.clock.queue.schedule(.fill, at: .zero + filling.plan.interval) }
   }
 
   /// The run begins: who came before it is there, and others come from now on.
@@ -167,11 +148,8 @@ struct EdgeSiteState: PartitionState {
     case .answered(let reply): answered(reply, at: now)
     case .askAgain(let request):
       guard audience.live?.asksAgain(request, at: now, &outbox) != true else { return }
-      if !node.askAgain(request, at: now, &outbox) { predictor?.fetchEnded(request.key, nil, at: now) }
-    case .fill: foretell(at: now)
-    case .foretold: planFill(at: now)
-    case .fillStep(let number, let plan):
-      audience.observer.totals.fillBytes += filling?.carryOut(number, of: plan, on: node.cache) ?? 0
+      requests.retry(request, at: now, &outbox)
+    case .cacheChanges(let change): changeCache(change, at: now)
 
     case .servicesAnswer(let reply):
       if let viewer = entrance.answered(number: reply, &audience, at: now) {
@@ -195,9 +173,6 @@ struct EdgeSiteState: PartitionState {
     case .linkChange:
       audience.clock.followCourse(at: now, next: .linkChange)
       windows?.capacityChanged(to: audience.clock.link.capacity)
-    case .serversChange: followFaults(at: now)
-    case .serversFail(let outage): serversFail(faults.outages[Int(outage)], at: now)
-    case .serversReturn(let outage): node.cache.restore(faults.outages[Int(outage)].servers)
     case .siteFails: siteFails(at: now)
     case .siteReturns: isLost = steering.isLost(index, at: now)
     case .snapshot:
@@ -234,37 +209,6 @@ struct EdgeSiteState: PartitionState {
     expect(event, at: message.at)
   }
 
-  // MARK: - Faults and placement
-
-  private mutating func followFaults(at now: SimTime) {
-    node.cache.workingShare = faults.workingShare(at: now)
-    if let change = faults.nextChange(after: now) { audience.clock.queue.schedule(.serversChange, at: change) }
-  }
-
-  private mutating func foretell(at now: SimTime) {
-    guard let plan = filling?.plan else { return }
-    filling?.foretell(at: now)
-    if plan.forecastTime > .zero {
-      audience.clock.queue.schedule(.foretold, at: now + plan.forecastTime)
-    } else {
-      planFill(at: now)
-    }
-    // A core that is still busy then foretells when it is done.
-    audience.clock.queue.schedule(.fill, at: now + max(plan.interval, plan.forecastTime))
-  }
-
-  private mutating func planFill(at now: SimTime) {
-    guard var filling else { return }
-    self.filling = nil
-    audience.observer.totals.fillMissedBytes += filling.replan(node.cache.servers)
-    for (number, step) in filling.steps.enumerated() {
-      audience.clock.queue.schedule(
-        .fillStep(UInt32(number), plan: filling.number),
-        at: now + SimDuration(nanoseconds: step.step.arrivalNanoseconds))
-    }
-    self.filling = filling
-  }
-
   // MARK: - Observation
 
   mutating func note(_ mark: EventMark, at now: SimTime) {
@@ -273,16 +217,12 @@ struct EdgeSiteState: PartitionState {
 
   private mutating func takeSnapshot(at now: SimTime) {
     audience.observe(at: now)
-    var observation = node.observe()
-    (observation.predicted, observation.live) = (predictor?.tally, liveTally)
+    var observation = requests.observe(at: now)
+    observation.live = liveTally
     observations.append(observation)
     audience.observer.totals.refused = node.counters.refused
     audience.observer.totals.bypasses = node.upstream.bypasses
     audience.observer.totals.fetchesGivenUp = node.counters.fetchesGivenUp
-    if let filling {
-      audience.observer.totals.forecasts = filling.forecasts
-      audience.observer.totals.forecastNs = filling.busyTime(by: now).nanoseconds
-    }
     audience.observer.snapshot(
       viewers: audience.viewers.count, at: now)
     checkInvariants(at: now)

@@ -1,4 +1,3 @@
-import CDNModel
 package import SimEngine
 
 /// Everything that one edge site counts, as running totals since the start of the run.
@@ -6,7 +5,7 @@ package import SimEngine
 /// Totals only grow, so any window is a difference of two snapshots: the time series, the warm-up cut and the summary
 /// all come from the same numbers and cannot disagree. A new counter is a new stored property and nothing else, so there
 /// are as many as there are things to count.
-package struct SiteCounters: RunningTotals, CacheNodeTotals {
+package struct SiteCounters: RunningTotals {
   package static let counters = CounterLayout(SiteCounters())
 
   /// Sessions that arrived.
@@ -87,18 +86,9 @@ package struct SiteCounters: RunningTotals, CacheNodeTotals {
   /// See `missForecastNs`.
   package var missDownloadNs: Int128 = 0
 
-  /// Segments asked of the tier above.
-  package var fetches: Int64 = 0
-  /// Bytes of the segments that arrived from there.
-  package var fetchedBytes: Int64 = 0
-  /// Segments that arrived from there.
-  package var fetched: Int64 = 0
-  /// Questions to the tier above whether a stored segment has changed, and the answers.
-  package var confirmations: Int64 = 0
-  /// See `confirmations`.
-  package var confirmed: Int64 = 0
-  /// Requests that joined a fetch in flight.
-  package var coalesced: Int64 = 0
+  /// What the cache has counted, and what placement has done.
+  package var cache = CacheTally()
+  package var fills = FillTotals()
 
   /// Resume offsets that were asked for and answered, and how long that took, summed, in nanoseconds.
   package var offsetReads: Int64 = 0
@@ -131,19 +121,7 @@ package struct SiteCounters: RunningTotals, CacheNodeTotals {
   package var carriedBytes: Int64 = 0
   /// Bytes that it could have carried, with its capacity as it was from moment to moment.
   package var possibleBytes = 0.0
-  /// Bytes written to the disk since the start.
-  package var diskWrittenBytes: Int64 = 0
-  /// Objects evicted from the cache.
-  package var evictions: Int64 = 0
-  /// Requests to the cache by outcome, in the order of `EdgeOutcome.allCases`.
-  package var outcomeRequests = [Int64](repeating: 0, count: EdgeOutcome.allCases.count)
-  /// Bytes asked of the cache by outcome.
-  package var outcomeBytes = [Int64](repeating: 0, count: EdgeOutcome.allCases.count)
 
-  /// Requests that were served from memory, and their bytes.
-  package var memoryHits: Int64 = 0
-  /// See `memoryHits`.
-  package var memoryHitBytes: Int64 = 0
   /// Sessions that went to another site because this one was lost, and sessions that came from a lost one.
   package var steeredAway: Int64 = 0
   /// See `steeredAway`.
@@ -158,20 +136,6 @@ package struct SiteCounters: RunningTotals, CacheNodeTotals {
   package var bypasses: Int64 = 0
   /// Fetches that were not tried again because nobody waited any more.
   package var fetchesGivenUp: Int64 = 0
-  /// Bytes of files that were placed during the run.
-  package var fillBytes: Int64 = 0
-  /// Bytes of files that a forecast wanted and the rate did not allow.
-  package var fillMissedBytes: Int64 = 0
-  /// Titles that were foretold for the site's placement.
-  package var forecasts: Int64 = 0
-  /// Time that this took a core, in nanoseconds.
-  package var forecastNs: Int64 = 0
-  /// Bytes of segments that were fetched ahead of any request, of those asked for in time, and of those dropped unused.
-  package var prefetchedBytes: Int64 = 0
-  /// See `prefetchedBytes`.
-  package var prefetchUsedBytes: Int64 = 0
-  /// See `prefetchedBytes`.
-  package var prefetchWastedBytes: Int64 = 0
   /// Named servers that failed.
   package var serverFailures: Int64 = 0
   /// Downloads that broke off because their server failed.
@@ -218,20 +182,8 @@ package struct DeviceCounters: RunningTotals {
 }
 
 extension SiteCounters {
-  /// Requests that the cache answered itself.
-  package var hits: Int64 { sum(outcomeRequests, hits: true) }
-  /// Those that it did not; a request that waits at a lock is neither yet.
-  package var misses: Int64 { sum(outcomeRequests, hits: false) }
-  /// Bytes of the requests that the cache answered itself.
-  package var hitBytes: Int64 { sum(outcomeBytes, hits: true) }
-  /// Bytes asked of the cache.
-  package var requestedBytes: Int64 { outcomeBytes.reduce(0, +) }
-
-  private func sum(_ counts: [Int64], hits: Bool) -> Int64 {
-    var total: Int64 = 0
-    for outcome in EdgeOutcome.allCases where outcome.isHit == hits { total += counts[Int(outcome.rawValue)] }
-    return total
-  }
+  /// Bytes written to the disk: misses that were stored, and placed files.
+  package var diskWrittenBytes: Int64 { cache[.writtenBytes] + fills.bytes }
 
   /// Bytes of the busiest server over the mean of the site's servers; 1 with one server, or without requests.
   package var serverImbalance: Double {

@@ -35,12 +35,8 @@ enum SiteEvent: PartitionEvent {
   case answered(SegmentReply)
   /// Time to ask again for what the origin failed to give.
   case askAgain(SegmentRequest)
-  /// Time to foretell the demand.
-  case fill
-  /// The demand is foretold: time to plan how the site is filled.
-  case foretold
-  /// A file of the plan has arrived.
-  case fillStep(UInt32, plan: UInt32)
+  /// A failure, a recovery, a forecast or a fill.
+  case cacheChanges(CacheChange)
 
   /// The services answer a start request.
   case servicesAnswer(reply: UInt32)
@@ -59,11 +55,6 @@ enum SiteEvent: PartitionEvent {
 
   /// The capacity of the edge link changes.
   case linkChange
-  /// The share of the cache servers that works changes.
-  case serversChange
-  /// Named servers fail or come back.
-  case serversFail(outage: UInt16)
-  case serversReturn(outage: UInt16)
   /// The whole site is lost, or back again.
   case siteFails
   case siteReturns
@@ -83,8 +74,8 @@ enum SiteEvent: PartitionEvent {
     case .answered(let reply):
       EventMark(9, "answered", target: UInt32(truncatingIfNeeded: reply.request.key.rawValue))
     case .askAgain(let request): EventMark(10, "askAgain", target: UInt32(truncatingIfNeeded: request.key.rawValue))
-    case .fill: EventMark(11, "fill")
-    case .fillStep(let number, _): EventMark(12, "fillStep", target: number)
+    case .cacheChanges(.forecast): EventMark(11, "fill")
+    case .cacheChanges(.fill(let number, _)): EventMark(12, "fillStep", target: number)
     case .servicesAnswer(let reply): EventMark(13, "servicesAnswer", target: reply)
     case .startIsOverdue(let reply): EventMark(14, "startIsOverdue", target: reply)
     case .servicesTimeOut(let viewer, _): EventMark(15, "servicesTimeOut", target: viewer.slot)
@@ -93,14 +84,14 @@ enum SiteEvent: PartitionEvent {
     case .positionIsDue(let viewer): EventMark(18, "positionIsDue", target: viewer.slot)
     case .released: EventMark(19, "released")
     case .linkChange: EventMark(20, "linkChange")
-    case .serversChange: EventMark(21, "serversChange")
-    case .serversFail(let outage): EventMark(22, "serversFail", target: UInt32(outage))
-    case .serversReturn(let outage): EventMark(23, "serversReturn", target: UInt32(outage))
+    case .cacheChanges(.workingShare): EventMark(21, "serversChange")
+    case .cacheChanges(.fail(let outage)): EventMark(22, "serversFail", target: UInt32(outage))
+    case .cacheChanges(.restore(let outage)): EventMark(23, "serversReturn", target: UInt32(outage))
     case .siteFails: EventMark(24, "siteFails")
     case .siteReturns: EventMark(25, "siteReturns")
     case .snapshot: EventMark(26, "snapshot")
     case .lockExpires(let viewer, _): EventMark(29, "lockExpires", target: viewer.slot)
-    case .foretold: EventMark(30, "foretold")
+    case .cacheChanges(.planFills): EventMark(30, "foretold")
     case .chunkComes(let viewer, _): EventMark(31, "chunkComes", target: viewer.slot)
     case .nextEpisode(let number): EventMark(32, "nextEpisode", target: number)
     case .lineSent(let viewer, _): EventMark(33, "lineSent", target: viewer.slot)

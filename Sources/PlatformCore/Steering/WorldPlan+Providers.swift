@@ -29,7 +29,7 @@ extension WorldPlan {
             entrance: Entrance(
               scenario: scenario, catalog: catalog, scale: scale, directory: directory, site: index, board: board,
               run: identity),
-            steering: steering, filling: nil,
+            steering: steering,
             linkCourse: LinkCourse(scenario: plain, site: index, trace: nil, run: identity),
             replays: FrameReplays(scenario: scenario, pattern: pattern.frames), run: identity)))
     }

@@ -82,17 +82,22 @@ public struct LogLinearHistogram: Hashable, Sendable {
   public mutating func add(_ span: SimDuration) { add(span.seconds) }
 
   /// Adds the counts of another histogram of the same precision.
-  public mutating func merge(_ other: LogLinearHistogram) {
+  public mutating func merge(_ other: LogLinearHistogram) { merge(other, weight: 1) }
+
+  /// The same for a sample, each observation of which stands for `weight` of them.
+  package mutating func merge(_ other: LogLinearHistogram, weight: UInt64) {
     precondition(precisionBits == other.precisionBits, "only histograms of one precision can be merged")
     guard other.count > 0 else { return }
-    count += other.count
-    zeroCount += other.zeroCount
-    sum += other.sum
+    count += other.count * weight
+    zeroCount += other.zeroCount * weight
+    sum += other.sum * Double(weight)
     smallest = Swift.min(smallest, other.smallest)
     largest = Swift.max(largest, other.largest)
     guard !other.counts.isEmpty else { return }
     makeRoom(from: other.firstBucket, through: other.firstBucket + other.counts.count - 1)
-    for (index, amount) in other.counts.enumerated() { counts[other.firstBucket - firstBucket + index] += amount }
+    for (index, amount) in other.counts.enumerated() {
+      counts[other.firstBucket - firstBucket + index] += amount * weight
+    }
   }
 
   /// Forgets everything, for example at the end of the warm-up.

@@ -160,6 +160,7 @@ struct SettingsDescription: Sendable {
     var summary: String
     var shape: SettingsShape
     var isRequired: Bool
+    var traits: [SettingsTrait] = []
   }
 
   /// Paths of all keys, outer ones first; keys of items of lists without an index.

@@ -36,6 +36,7 @@ public struct SettingsTable<Group: Sendable>: Sendable {
     var summary: String
     var shape: SettingsShape
     var isRequired = false
+    var traits: [SettingsTrait] = []
     var decode: @Sendable (JSONNode, inout Group, inout SettingsFindings) -> Void
     var encode: @Sendable (Group) -> JSONValue
   }
@@ -71,6 +72,7 @@ public struct SettingsTable<Group: Sendable>: Sendable {
       table.entries.append(
         Entry(
           key: entry.key, summary: entry.summary, shape: entry.shape, isRequired: entry.isRequired,
+          traits: entry.traits,
           decode: { node, group, findings in entry.decode(node, &group[keyPath: path], &findings) },
           encode: { entry.encode($0[keyPath: path]) }))
     }
@@ -106,7 +108,8 @@ public struct SettingsTable<Group: Sendable>: Sendable {
     SettingsDescription(
       summary: summary,
       keys: entries.map {
-        SettingsDescription.Key(name: $0.key, summary: $0.summary, shape: $0.shape, isRequired: $0.isRequired)
+        SettingsDescription.Key(
+          name: $0.key, summary: $0.summary, shape: $0.shape, isRequired: $0.isRequired, traits: $0.traits)
       })
   }
 

@@ -1,23 +1,5 @@
 import CDNModel
 
-/// How far the hit ratio of an eviction policy depends on the sampling rate.
-package enum SamplingRisk: Sendable {
-  case none
-  /// The policy can shrink its room for new objects to a few of them, and a few do not scale with the disk.
-  case onSmallDisks
-  /// The policy counts requests or draws candidates by constants that do not scale.
-  case always
-
-  /// - Parameter policy: a name with its parameters, as in a scenario.
-  package init(policy: String) {
-    switch policy.prefix(while: { $0 != ":" }) {
-    case "sieve", "lfu": self = .onSmallDisks
-    case "lhd", "lecar", "hyperbolic": self = .always
-    default: self = .none
-    }
-  }
-}
-
 /// Counts the admitted objects that are evicted again within the next 64 admissions.
 ///
 /// Above one in a hundred, new objects live in a part of the cache too small to be sampled.

@@ -8,7 +8,7 @@ struct Outage: Sendable {
   let losesContent: Bool
 }
 
-/// An outage of some of a site's servers.
+/// An outage of some servers of a cache.
 struct ServerOutage: Sendable {
   let start: SimTime
   let end: SimTime
@@ -16,16 +16,26 @@ struct ServerOutage: Sendable {
   let losesContent: Bool
 }
 
-/// What fails of a site's caches, and when.
-struct SiteFaults {
+/// What fails of a cache of any tier, and when.
+struct CacheFaults {
   /// Shares of the servers, without names.
-  private let shares: [FaultCourse]
+  private var shares: [FaultCourse] = []
   /// Named servers; the loss of the site is one of all of them.
-  let outages: [ServerOutage]
+  private(set) var outages: [ServerOutage] = []
+
+  /// Nothing fails.
+  init() {}
 
   init(scenario: Scenario, site: Int) {
     shares = scenario.faults(of: EdgeCacheFailure.self, at: site)
     outages = scenario.serverOutages(site: site)
+  }
+
+  init(scenario: Scenario, regional number: Int) {
+    let all = Array(0..<(scenario.cdn.regional?.tier.cache.servers ?? 0))
+    outages = scenario.outages(of: RegionalCacheFailure.self, at: number).map {
+      ServerOutage(start: $0.start, end: $0.end, servers: all, losesContent: $0.losesContent)
+    }
   }
 
   /// Share of the servers that works at a time.

@@ -1,0 +1,87 @@
+import CDNModel
+import SimEngine
+
+/// Something that happens to a cache besides requests.
+enum CacheChange: BitwiseCopyable {
+  /// The share of the servers that works changes.
+  case workingShare
+  /// An outage of `CacheFaults` begins, or ends.
+  case fail(outage: UInt16)
+  case restore(outage: UInt16)
+  /// Placement begins to forecast the next interval.
+  case forecast
+  /// The forecast is ready, and the fills are planned.
+  case planFills
+  /// A file of a plan has arrived.
+  case fill(step: UInt32, plan: UInt32)
+}
+
+/// The changes that lie ahead of a cache.
+///
+/// A partition moves them into its event queue, and passes each to `Cache.apply` when it is due. Where there is no event
+/// queue, as in a shadow replay, `Cache.applyChanges` takes them in the same order.
+struct CacheSchedule {
+  typealias Entry = (change: CacheChange, at: SimTime)
+
+  /// In time order; simultaneous ones in the order in which they were added.
+  private var entries: ArraySlice<Entry> = []
+
+  mutating func add(_ change: CacheChange, at time: SimTime) {
+    entries.insert((change, time), at: entries.lastIndex { $0.at <= time }.map { $0 + 1 } ?? entries.startIndex)
+  }
+
+  mutating func takeAll() -> ArraySlice<Entry> {
+    defer { entries = [] }
+    return entries
+  }
+
+  mutating func takeNext(before end: SimTime) -> Entry? {
+    (entries.first?.at ?? end) < end ? entries.removeFirst() : nil
+  }
+}
+
+extension Cache {
+  /// Schedules the failures and the first forecast.
+  func startSchedule() {
+    if let first = faults.workingShare(at: .zero) < 1 ? .zero : faults.nextChange(after: .zero) {
+      schedule.add(.workingShare, at: first)
+    }
+    for (number, outage) in faults.outages.enumerated() {
+      schedule.add(.fail(outage: UInt16(number)), at: outage.start)
+      schedule.add(.restore(outage: UInt16(number)), at: outage.end)
+    }
+    if let filling { schedule.add(.forecast, at: .zero + filling.plan.interval) }
+  }
+
+  /// Applies all changes that are due before a time.
+  func applyChanges(before end: SimTime) {
+    while let (change, time) = schedule.takeNext(before: end) { apply(change, at: time) }
+  }
+
+  /// Applies a change, and schedules those that follow from it; returns the servers that it has taken down.
+  @discardableResult
+  func apply(_ change: CacheChange, at now: SimTime) -> [Int] {
+    switch change {
+    case .workingShare:
+      workingShare = faults.workingShare(at: now)
+      if let next = faults.nextChange(after: now) { schedule.add(.workingShare, at: next) }
+    case .fail(let number):
+      return fail(faults.outages[Int(number)].servers, losesContent: faults.outages[Int(number)].losesContent)
+    case .restore(let number): restore(faults.outages[Int(number)].servers)
+    case .forecast:
+      guard let plan = filling?.plan else { break }
+      filling?.forecast(at: now)
+      if plan.forecastTime > .zero {
+        schedule.add(.planFills, at: now + plan.forecastTime)
+      } else {
+        apply(.planFills, at: now)
+      }
+      // A core that is still busy begins the next forecast when it is done.
+      schedule.add(.forecast, at: now + max(plan.interval, plan.forecastTime))
+    case .planFills:
+      for (fill, delay) in filling?.replan(servers) ?? [] { schedule.add(fill, at: now + delay) }
+    case .fill(let step, let plan): filling?.carryOut(step, of: plan, on: &servers, catalog)
+    }
+    return []
+  }
+}
