@@ -171,7 +171,7 @@ let package = Package(
       name: "simbench",
       dependencies: [
         "SimEngine", "NetModel", "CDNModel", "ClusterModel", "PlayerModel", "MediaFormats", "AccessLogs", "QuantEval",
-        "Reporting", "ReferenceData", "TextFormats", "CBLASStartup",
+        "Reporting", "ReferenceData", "Studies", "TextFormats", "CBLASStartup",
       ],
       path: "Benchmarks/simbench",
       swiftSettings: executableSettings),

@@ -20,6 +20,7 @@ struct Suite: Sendable {
     Suite(name: "logs", summary: "access logs beside zcat and GoAccess", run: runLogBenchmarks(arguments:)),
     Suite(
       name: "scale", summary: "the whole platform, from ten thousand viewers to a million", run: runScaleBenchmarks),
+    Suite(name: "platform", summary: "one run of a scenario: CPU time by phase", run: runPlatformBenchmark(arguments:)),
     Suite(name: "media", summary: "boxes and samples beside ffprobe", run: runMediaBenchmarks(arguments:)),
     Suite(name: "statistics", summary: "closed forms and coverage of intervals", run: StatisticsSuite.run),
   ]

@@ -1,6 +1,7 @@
 import AccessLogs
 import CDNModel
 import Scenarios
+import Platform
 import Reporting
 import SimEngine
 import TextFormats
@@ -176,7 +177,12 @@ struct FittedScenario {
       "\(table)": "sessions.csv",
       "//access": "transfer rates of large responses", "access": .array(access),
       "//devices": "the highest rung that players requested", "devices": .array(devices),
+      "//sample_rate": "in fast mode, a large audience is played by a sample", "sample_rate": "auto",
     ]
+    if ViewerSample.automaticRate(sessions: Double(sessions.all.count)) > 1 {
+      scenario["//fidelity"] = "too many sessions for exact mode"
+      scenario["fidelity"] = "fast"
+    }
     scenario["player"] = [
       "//abr": "assumed", "abr": "dynamic", "//buffer": "media fetched beyond what is watched",
       "buffer": .text("\(Int(sessions.bufferS))s"),

@@ -26,6 +26,7 @@ final class Assembly {
   private(set) var recording: RecordedLog?
   private let catalog: Catalog
   private let history: CacheHistory?
+  private let visits: VisitModel
 
   init(
     _ scenario: Scenario, catalog: Catalog, pattern: SegmentPattern, edgeTrace: CapacityTrace?, identity: RunIdentity
@@ -33,7 +34,7 @@ final class Assembly {
     (self.scenario, self.catalog, self.identity) = (scenario, catalog, identity)
     scale = PlatformScale(scenario: scenario)
     let plan = WorldPlan(scenario: scenario, scale: scale, catalog: catalog, pattern: pattern, identity: identity)
-    (history, board) = (plan.history, plan.board)
+    (history, board, visits) = (plan.history, plan.board, plan.visits)
     if scenario.kind == .platform {
       let cachePlan = try plan.cachePlan()
       caches = try cachePlan.hierarchy(sites: Array(0..<scale.keptSites), includesProviders: true)
@@ -56,7 +57,7 @@ final class Assembly {
   }
 
   /// Runs to the end, to an obstacle, or until `keepsGoing` says no.
-  func run(_ options: RunOptions, keepsGoing: (RunProgress) -> Bool) -> RunRecord {
+  func run(_ options: RunOptions, playing sample: ViewerSample, keepsGoing: (RunProgress) -> Bool) -> RunRecord {
     var end = SimTime.zero + scenario.duration
     func goesOn(at time: SimTime) -> Bool {
       keepsGoing(
@@ -69,19 +70,25 @@ final class Assembly {
     for site in options.exportedSites {
       sites[site].state.audience.observer.export = RequestExport(history, site: site, catalog: catalog)
     }
+    options.phases.begin(.history)
     // Caches that have seen only a part of their history are not observed.
-    if history?.pass(through: [caches], jobs: options.jobs, keepsGoing: { goesOn(at: .zero) }) == false {
+    if history?.warm(caches, jobs: options.jobs, keepsGoing: { goesOn(at: .zero) }) == false {
       end = .zero + .nanoseconds(1)
     }
-    (sites + providers).each(jobs: options.jobs) { $0.state.open() }
+    options.phases.begin(.setUp)
+    (sites + providers).each(jobs: options.jobs) { $0.state.open(playing: sample, model: visits) }
+    options.phases.begin(.players)
     let scheduler = scenario.runsFast ? WindowScheduler(self, options: options) : nil
     let (reached, obstacle) =
       scheduler?.run(until: end, keepsGoing: goesOn) ?? (runExactly(until: end, jobs: options.jobs, goesOn), nil)
     recording?.append((sites + providers).map { $0.state.requests.takeLog() })
+    options.phases.begin(.output)
     let regionals = caches.regionalNumbers.count
+    nonisolated(unsafe) let edges = sites
+    let finished = ReplicationPool.map(count: sites.count, jobs: options.jobs) { edges[$0].finish(at: reached) }
     var record = RunRecord(
       scenario: scenario, scale: scale, catalog: catalog, identity: identity, reached: reached,
-      sites: sites.map { $0.finish(at: reached) }, providers: providers.map { $0.finish(at: reached) },
+      viewerSample: sample, sites: finished, providers: providers.map { $0.finish(at: reached) },
       origin: origin.finish(at: reached), regionals: middle.prefix(regionals).map { $0.finish(at: reached) },
       shield: middle.dropFirst(regionals).first?.finish(at: reached),
       components: components.map { $0.finish(at: reached) }, obstacle: obstacle, logs: partitions.map(\.log),

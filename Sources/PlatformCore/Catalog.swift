@@ -60,6 +60,8 @@ package final class Catalog: Sendable {
   ///
   /// Written once, in `init`.
   private nonisolated(unsafe) let sizes: UnsafeMutablePointer<Double>
+  /// Running sums of the same, with the audio as a last column: a row for each position, and one for the whole pattern.
+  private let sums: [Double]
   /// Positions of the pattern that the sizes of segments repeat.
   let patternLength: Int
   /// How titles are packaged.
@@ -202,6 +204,14 @@ package final class Catalog: Sendable {
       }
       (sizes + positions * columns + position).initialize(to: Double(media.audioBytes[position]) * 8)
     }
+    var sums = [Double](repeating: 0, count: columns + 1)
+    for position in 0..<positions {
+      for column in 0...columns {
+        let bits = column < columns ? sizes[position * columns + column] : sizes[positions * columns + position]
+        sums.append(sums[position * (columns + 1) + column] + bits)
+      }
+    }
+    self.sums = sums
     titlesInCodec = codecs.map { Int(($0.titles * Double(settings.titles)).rounded()) }
     pictures = media.pictures.enumerated().map { rendition, size in
       guard !settings.heights.isEmpty else { return size }
@@ -296,6 +306,20 @@ package final class Catalog: Sendable {
   @inline(__always)
   func bytes(of key: SegmentKey) -> Int64 {
     bytes(title: key.title, representation: key.representation, segment: key.segment)
+  }
+
+  /// Bytes of so many segments from a key on; the sum of `bytes(of:)` but for rounding.
+  @inline(__always)
+  func bytes(from key: SegmentKey, count: Int) -> Int64 {
+    let (title, length, width) = (titles[key.title], UInt32(truncatingIfNeeded: patternLength), representationCount + 1)
+    let first = UInt32(truncatingIfNeeded: Int(title.patternStart) + key.segment) % length
+    let (rounds, last) = (first &+ UInt32(truncatingIfNeeded: count)).quotientAndRemainder(dividingBy: length)
+    @inline(__always)
+    func bits(_ column: Int) -> Double {
+      Double(rounds) * sums[patternLength * width + column] + sums[Int(last) * width + column]
+        - sums[Int(first) * width + column]
+    }
+    return Int64(nearest: (bits(key.representation) * title.complexity + bits(width - 1)) * (title.stretch / 8))
   }
 
   /// Bytes of a whole file: every segment of a title in one representation.

@@ -35,8 +35,8 @@ public final class World {
 
   /// Runs the scenario to its end.
   ///
-  /// A run in fast mode restarts by itself where it has to: with exact periods around a full upstream link, or in exact
-  /// mode altogether.
+  /// A run in fast mode restarts by itself where it has to: with everyone played or with exact periods where an upstream
+  /// link is full, or in exact mode altogether.
   ///
   /// - Parameters:
   ///   - known: starts of windows in which an upstream link is known to be full, which saves a restart.
@@ -62,36 +62,47 @@ public final class World {
       // Exact mode would take hours. The summary reports the mispredictions instead.
       options.tolerance = .infinity
     }
-    guard var record = attempt(scenario, options, keepsGoing) else { preconditionFailure("the scenario was built") }
+    var sample =
+      options.viewerSample ?? ViewerSample(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, seed: identity.seed)
+    if !options.exportedSites.isEmpty { sample.playEveryone(because: .export) }
+    if !options.fullLinks.isEmpty { sample.playEveryone(because: .upstreamLink) }
+    guard var record = attempt(scenario, sample, options, keepsGoing) else { preconditionFailure("the scenario was built") }
+    // Visits cannot wait for a full link.
+    if case .fullLink? = record.obstacle, options.restarts, sample.sampledSites > 0 {
+      sample.playEveryone(because: .upstreamLink)
+      guard options.reserveMemory(scenario, sample) else { return record }
+      record = attempt(scenario, sample, options, keepsGoing) ?? record
+    }
     while case .fullLink(let start)? = record.obstacle, options.restarts, scenario.live.isEmpty,
       !options.fullLinks.contains(start)
     {
       options.fullLinks.append(start)
       let planned = ExactPeriods(fullLinks: options.fullLinks).plannedTime(before: .zero + scenario.duration)
       if let most = options.mostExactTime, planned > most { break }
-      record = attempt(scenario, options, keepsGoing) ?? record
+      record = attempt(scenario, sample, options, keepsGoing) ?? record
     }
     var exact = scenario
     exact.fidelity = .exact
-    guard let obstacle = record.obstacle, options.restarts, options.reserveMemory(exact) else { return record }
+    sample.playEveryone(because: .exactMode)
+    guard let obstacle = record.obstacle, options.restarts, options.reserveMemory(exact, sample) else { return record }
     options.fullLinks = []
-    guard var restarted = attempt(exact, options, keepsGoing) else { return record }
+    guard var restarted = attempt(exact, sample, options, keepsGoing) else { return record }
     restarted.restart = (obstacle, record.reached)
     return restarted
   }
 
   /// Runs from the start; `nil` if the platform cannot be built.
-  private func attempt(_ scenario: Scenario, _ options: RunOptions, _ keepsGoing: (RunProgress) -> Bool) -> RunRecord? {
+  private func attempt(_ scenario: Scenario, _ sample: ViewerSample, _ options: RunOptions, _ keepsGoing: (RunProgress) -> Bool) -> RunRecord? {
     let platform =
       assembly.take()
       ?? (try? Assembly(scenario, catalog: catalog, pattern: pattern, edgeTrace: edgeTrace, identity: identity))
-    return platform?.run(options, keepsGoing: keepsGoing)
+    return platform?.run(options, playing: sample, keepsGoing: keepsGoing)
   }
 }
 
 /// How a world is run.
 ///
-/// Nothing in here but `tolerance` and the known full links changes a result.
+/// Nothing in here but `tolerance`, `viewerSample` and the known full links changes a result.
 package struct RunOptions {
   /// Sites from which on a platform is too large to fall back to exact mode lightly.
   package static let manySites = 9
@@ -105,8 +116,11 @@ package struct RunOptions {
   package var tolerance = 0.01
   /// Whether an obstacle leads to a restart; otherwise the run ends at it.
   package var restarts = true
-  /// Reserves the memory for a restart as another scenario, such as the same in exact mode; `false` if there is too little.
-  package var reserveMemory: (Scenario) -> Bool = { _ in true }
+  /// Reserves the memory for a restart in exact mode or with everyone played; `false` if there is too little.
+  package var reserveMemory: (Scenario, ViewerSample) -> Bool = { _, _ in true }
+  /// Who is played, if that has been decided already.
+  package var viewerSample: ViewerSample?
+  package var phases = PhaseTimes()
   /// Whether the request log is kept for shadow replays.
   package var recordsLog = false
   /// Sites whose every request is kept for an export.

@@ -20,10 +20,15 @@ final class WorldPlan {
   let profile: PlayerProfile
   /// How long the origin takes to the first byte.
   let firstByteTimes: FirstByteTimes
+  /// How the sessions that are not played request their segments.
+  let visits: VisitModel
   /// What the caches have seen before the run, if anything.
   let history: CacheHistory?
   /// The viewers of each region.
   private let audiences: [RegionalAudience]
+  /// The viewers of each site relative to one of equal sites; empty where all are equal.
+  private let shares: [Double]
+  let players: PlayerMix?
   /// Where start-ups are copied from, if services hear of some sites only.
   let board: StartUpBoard?
   /// Where viewers go whose site is lost or too full.
@@ -40,7 +45,9 @@ final class WorldPlan {
     map = RegionalMap(scenario: scenario)
     audiences = scenario.kind == .platform ? RegionalAudience.all(scenario, catalog) : []
     profile = PlayerProfile(scenario: scenario, catalog: catalog)
-    history = CacheHistory(scenario: scenario, profile: profile, audiences: audiences, identity: identity)
+    (shares, players) = (scenario.cdn.edge.relativeShares, PlayerMix(scenario.player.mix, devices: profile.devices.map(\.name)))
+    visits = VisitModel(scenario: scenario, profile: profile, identity: identity)
+    history = CacheHistory(scenario: scenario, model: visits, audiences: audiences, identity: identity)
     board = scale.toldSites < scale.keptSites ? StartUpBoard() : nil
     let isPlatform = scenario.kind == .platform
     steering = Steering(scenario: scenario, sites: isPlatform ? scale.keptSites : 0)
@@ -59,33 +66,40 @@ final class WorldPlan {
 
   // MARK: - Sites
 
+  /// The simulated viewers of a site, relative to all viewers of one of equal sites.
+  func share(ofSite site: Int) -> Double { (shares.isEmpty ? 1 : shares[site]) * scenario.scale.viewers }
+
+  /// The arrival processes of a site's on-demand viewers.
+  func onDemandProcesses(ofSite site: Int, share: Double, listed: ListedDemand?) -> [SiteDemand] {
+    let drawn = Demand(scenario: scenario, ofSite: site, share: share).processes(
+      site: site, catalog: catalog, audience: audiences[scenario.regionNumber(ofSite: site)],
+      sessionSample: scenario.output.sessionSample, frameSample: scenario.player.frameSample,
+      cmcdSample: scenario.player.cmcdSample, players: players, identity: identity)
+    return listed?.replacing(drawn, site: site) ?? drawn
+  }
+
+  func earlierViewers(ofSite site: Int, share: Double) -> EarlierViewers? {
+    guard scenario.viewers.earlier > .zero else { return nil }
+    return EarlierViewers(
+      scenario: scenario, catalog: catalog, audience: audiences[scenario.regionNumber(ofSite: site)], site: site,
+      share: share, length: scenario.viewers.earlier, players: players, identity: identity)
+  }
+
   func sites(_ caches: CacheHierarchy, _ plan: CachePlan, edgeTrace: CapacityTrace?) -> [EdgeSite] {
-    let (edge, listed) = (scenario.cdn.edge, plan.listed)
-    let players = PlayerMix(scenario.player.mix, devices: profile.devices.map(\.name))
-    let shares = edge.relativeShares
+    let edge = scenario.cdn.edge
     return directory.sites.map { index in
-      let region = scenario.regionNumber(ofSite: index)
-      let share = shares.isEmpty ? 1 : shares[index]
-      let kept = share * scenario.scale.viewers
-      let earlier =
-        scenario.viewers.earlier > .zero
-        ? EarlierViewers(
-          scenario: scenario, catalog: catalog, audience: audiences[region], site: index, share: kept,
-          length: scenario.viewers.earlier, players: players, identity: identity) : nil
-      let drawn = Demand(scenario: scenario, ofSite: index, share: kept).processes(
-        site: index, catalog: catalog, audience: audiences[region], sessionSample: scenario.output.sessionSample,
-        frameSample: scenario.player.frameSample, cmcdSample: scenario.player.cmcdSample, players: players,
-        identity: identity)
+      let share = share(ofSite: index)
       let live = LiveCrowd.processes(
-        of: scenario, site: index, share: kept, catalog: catalog, audience: audiences[region], players: players,
-        identity: identity)
+        of: scenario, site: index, share: share, catalog: catalog,
+        audience: audiences[scenario.regionNumber(ofSite: index)], players: players, identity: identity)
       return EdgeSite(
         EdgeSiteState(
           index: index, name: edge.name(ofSite: index), scenario: scenario, profile: profile,
           node: CacheNode(
             caches.edges[index], settings: CacheNodeSettings(scenario, prefetch: edge.prefetch),
             upstream: upstream(ofSite: index)),
-          demand: (listed?.replacing(drawn, site: index) ?? drawn) + live, earlier: earlier,
+          demand: onDemandProcesses(ofSite: index, share: share, listed: plan.listed) + live,
+          earlier: earlierViewers(ofSite: index, share: share),
           entrance: Entrance(
             scenario: scenario, catalog: catalog, scale: scale, directory: directory, site: index, board: board,
             run: identity),

@@ -38,6 +38,15 @@ extension Scenario {
     }
   }
 
+  /// Whether a simulated regional cache or the origin fails during the run.
+  package var hasUpstreamOutage: Bool {
+    let leftOut = failuresLeftOut
+    return failures.indices.contains { number in
+      let kind = failures[number].kind
+      return kind.divertsFetches && !(kind is EdgeServerFailure) && !leftOut.contains(number)
+        && moment(kind.span.at) < .zero + duration
+    }
+  }
 }
 
 extension FailureKind {

@@ -42,6 +42,10 @@ public struct ViewerSettings: SettingsGroup, Equatable {
   public var services = ServiceUseSettings()
   package var startup: StartupSettings?
   package var nextEpisode: NextEpisodeSettings?
+  /// In fast mode, one viewer in so many is played; `nil` for `"auto"`.
+  package var sampleRate: Int? { if case .number(let rate) = chosenSampleRate { rate } else { nil } }
+  package var chosenSampleRate = NumberOrName.number(1)
+  package static let highestSampleRate = 10_000
 
   /// A small service without a premiere.
   public init() {}
@@ -83,7 +87,20 @@ public struct ViewerSettings: SettingsGroup, Equatable {
       .optionalGroup(
         "next_episode", \.nextEpisode, "Viewers who go on to the next episode; sessions_per_day counts every episode."
       )
+      .value(
+        "sample_rate", \.chosenSampleRate, .numberOrName(1...highestSampleRate),
+        "In fast mode, one viewer in this many is played, and the others only load caches and links. \"auto\" plays "
+          + "about 200,000 sessions. Sites whose link may fill play everyone (docs/fast-mode.md)."
+      )
       .required("memberships", "access")
+      .check { viewers, places in
+        guard case .name(let name) = viewers.chosenSampleRate, name != "auto" else { return [] }
+        return [
+          InputDiagnostic(
+            place: places["sample_rate"], message: "expected a whole number or \"auto\", found '\(name)'",
+            suggestion: "\"sample_rate\": \"auto\"")
+        ]
+      }
       .check { viewers, places in
         viewers.diurnal.contains { $0 > 0 }
           ? [] : [InputDiagnostic(place: places["diurnal"], message: "at least one hour needs a rate above 0")]

@@ -34,6 +34,8 @@ public struct CompareStudy {
   public var jobs: Int
   /// Whether only the baseline is simulated, and the others replay its requests.
   package var usesShadows = false
+  /// Whether a long comparison says on standard error what it is expected to take.
+  package var announcesCost = false
 
   /// A comparison.
   ///
@@ -69,14 +71,26 @@ public struct CompareStudy {
             ScenarioOverride(path: path, value: value, origin: "--vary \(path)=\(value)")
           }))
     }
-    // One sampling rate for all, so that they meet the same sample.
-    let automatic = configurations.map { $0.file.scenario.runsFast && $0.file.scenario.cdn.sampleRate == nil }
-    let rates = zip(configurations, automatic).filter(\.1).map(\.0.file.sampleRate)
-    guard let rate = rates.min(), rates.contains(where: { $0 != rate }) else { return configurations }
-    let common = ScenarioOverride(path: "cdn.sample_rate", value: "\(rate)", origin: "the comparison's sampling rate")
-    return try zip(configurations, automatic).map { configuration, isAutomatic in
-      Configuration(
-        name: configuration.name, file: isAutomatic ? try configuration.file.with([common]) : configuration.file)
+    // One sampling rate for all, so that they meet the same segments and play the same viewers.
+    let sameSegments = try sharingLowest("cdn.sample_rate", among: configurations) {
+      $0.scenario.runsFast && $0.scenario.cdn.sampleRate == nil ? $0.sampleRate : nil
+    }
+    return try sharingLowest("viewers.sample_rate", among: sameSegments) {
+      $0.scenario.runsFast && $0.scenario.viewers.sampleRate == nil ? $0.viewerSampleRate : nil
+    }
+  }
+
+  /// Sets a key to its lowest automatic value, in the configurations that choose it automatically.
+  private static func sharingLowest(
+    _ path: String, among configurations: [Configuration], automatic: (ScenarioFile) -> Int?
+  ) throws -> [Configuration] {
+    let rates = configurations.map { automatic($0.file) }
+    guard let rate = rates.compactMap(\.self).min(), rates.contains(where: { $0 ?? rate != rate }) else {
+      return configurations
+    }
+    let common = ScenarioOverride(path: path, value: "\(rate)", origin: "the comparison's sampling rate")
+    return try zip(configurations, rates).map { configuration, own in
+      Configuration(name: configuration.name, file: own == nil ? configuration.file : try configuration.file.with([common]))
     }
   }
 
@@ -84,7 +98,7 @@ public struct CompareStudy {
   ///
   /// - Throws: `InputError` for one that needs more memory than the machine has, or whose caches cannot be built.
   package func check() throws {
-    for configuration in configurations {
+    for configuration in withSharedViewers {
       let cdn = configuration.file.scenario.cdn
       let load = CacheLoad(sampleRate: configuration.file.sampleRate, objectCount: 0)
       do {
@@ -145,15 +159,20 @@ public struct CompareStudy {
     let scenario = configurations[baseline].file.scenario
     // Results with shadows are reused only by a comparison with shadows of the same baseline.
     let shadowOf = usesShadows ? configurations[baseline].file.inputSHA256 : nil
-    let inputs = configurations.map { configuration in
-      guard let shadowOf else { return configuration.file.inputSHA256 }
+    let shared = withSharedViewers
+    let inputs = zip(shared, configurations).map { configuration, own in
+      // Likewise where other configurations make this one play more viewers than it would by itself.
+      let sample = configuration.file.viewerSample
+      guard let context = shadowOf.map({ "shadow of \($0)" }) ?? (sample == own.file.viewerSample ? nil : "\(sample)")
+      else { return configuration.file.inputSHA256 }
       var hash = SHA256()
-      hash.update("\(configuration.file.inputSHA256) shadow of \(shadowOf)".utf8)
+      hash.update("\(configuration.file.inputSHA256) \(context)".utf8)
       return hash.hexadecimal()
     }
     let earlier = FinishedReplications(
       in: directory, configurations: zip(configurations.map(\.name), inputs).map { ($0, $1) },
       seed: UInt64(scenario.seed))
+    if announcesCost { try announceCost(of: shared, reusing: earlier) }
     let results = try finishedRuns(reusing: earlier, finished: finished)
     // A part of a comparison takes nobody else's whole results away.
     let isOthers = earlier.isEmpty && directory.contains(ResultFiles.manifestName)
@@ -170,6 +189,16 @@ public struct CompareStudy {
     return results
   }
 
+  private func announceCost(of shared: [Configuration], reusing earlier: FinishedReplications) throws {
+    var (cost, total) = (ExpectedCost(), 0)
+    for (index, configuration) in shared.enumerated() {
+      let runs = (0..<replications).count { earlier[configuration.name, $0] == nil }
+      try cost.add(configuration.file, runs: runs, asShadows: usesShadows && index != baseline)
+      total += runs
+    }
+    cost.announce(configurations[baseline].file.scenario.name, runs: total)
+  }
+
   /// Runs all replications of all configurations that are not finished yet.
   func run(
     reusing earlier: FinishedReplications = FinishedReplications(),
@@ -184,7 +213,32 @@ public struct CompareStudy {
   private func finishedRuns(
     reusing earlier: FinishedReplications, finished: @escaping @Sendable (Double) -> Void
   ) throws -> ComparisonResults {
-    let (configurations, baseline, usesShadows) = (configurations, baseline, usesShadows)
+    let shared = withSharedViewers
+    let results = try finishedRuns(of: shared, reusing: { earlier[$0, $1] }, finished: finished)
+    // A full upstream link shows only in the run. Where one configuration has had to play everyone, all do.
+    let runs = results.configurations.flatMap(\.replications)
+    @Sendable func isSampled(_ run: Replication) -> Bool { run.value(Metrics.viewerSample.sampledSites) ?? 0 > 0 }
+    guard !Interruption.requested, runs.contains(where: { $0.value(Metrics.viewerSample.upstreamLink) != nil }),
+      runs.contains(where: isSampled)
+    else { return results }
+    let everyone = shared.map { configuration in
+      var sample = configuration.file.viewerSample
+      sample.playEveryone(because: .upstreamLink)
+      return Configuration(name: configuration.name, file: configuration.file.playing(sample))
+    }
+    return try finishedRuns(
+      of: everyone,
+      reusing: { name, number in
+        let run = results.configurations.first { $0.name == name }?.replications.first { $0.number == number }
+        return run.flatMap { isSampled($0) ? nil : $0 }
+      }, finished: finished)
+  }
+
+  private func finishedRuns(
+    of configurations: [Configuration], reusing earlier: @escaping @Sendable (String, Int) -> Replication?,
+    finished: @escaping @Sendable (Double) -> Void
+  ) throws -> ComparisonResults {
+    let (baseline, usesShadows) = (baseline, usesShadows)
     // With shadows, all configurations of a replication are one task.
     let width = usesShadows ? configurations.count : 1
     let total = configurations.count * replications / width
@@ -196,7 +250,7 @@ public struct CompareStudy {
         try Interruption.check()
         defer { progress.update(task, 1) }
         let (number, first) = (task * width).quotientAndRemainder(dividingBy: configurations.count)
-        let known = configurations[first..<first + width].compactMap { earlier[$0.name, number] }
+        let known = configurations[first..<first + width].compactMap { earlier($0.name, number) }
         if known.count == width { return known }
         if usesShadows {
           return try ShadowComparison.replications(

@@ -11,7 +11,9 @@ public struct ComparisonResults: Sendable {
   public var replications: Int { configurations[baseline].replications.count }
   /// One row a metric and configuration.
   public let rows: [Row]
-  /// The metrics of the whole platform, and for each configuration and replication their values.
+  /// Whether the intervals come from the subsamples of a single replication.
+  package let usesSubsamples: Bool
+  /// The metrics of the whole platform, and for each metric and configuration its values.
   private let metrics: [PlatformMetric]
   private let values: [[[Double]]]
 
@@ -29,7 +31,7 @@ public struct ComparisonResults: Sendable {
     public var count: Int
     /// Mean over replications.
     public var mean: Double
-    /// Half width of its 95 % interval; `nil` for one replication.
+    /// Half width of its 95 % interval; `nil` for one replication, unless that has subsamples.
     public var halfWidth: Double?
     /// Mean of the baseline.
     public var baseline: Double
@@ -47,43 +49,63 @@ public struct ComparisonResults: Sendable {
     self.baseline = baseline
     // One column of values a metric; all runs list the same platform-wide metrics in the same order.
     let metrics = Self.metrics(of: configurations)
-    let values = configurations.map { configuration in
+    let byReplication = configurations.map { configuration in
       configuration.replications.map { replication in
         var known: [PlatformMetric: Double] = [:]
         for row in replication.summary where row.entity == "all" { known[PlatformMetric(row)] = row.value }
         return metrics.map { known[$0] ?? .nan }
       }
     }
+    let deviations = configurations.map { $0.replications.count == 1 ? Self.deviations(in: $0.replications[0]) : [:] }
+    usesSubsamples = deviations.allSatisfy { !$0.isEmpty }
+    let own = metrics.indices.map { index in byReplication.map { $0.map { $0[index] } } }
+    values = zip(metrics, own).map { metric, values in Self.spread(values, by: deviations.map { $0[metric] }) }
     var rows: [Row] = []
     for (index, metric) in metrics.enumerated() {
-      let reference = values[baseline].map { $0[index] }
+      let values = values[index]
       let comparisons = values.indices.map { configuration in
-        configuration == baseline
-          ? nil : PairedComparison(known: reference, alternative: values[configuration].map { $0[index] })
+        configuration == baseline ? nil : PairedComparison(known: values[baseline], alternative: values[configuration])
       }
       let corrected = Self.holm(comparisons)
       for configuration in values.indices {
-        let estimate = Estimate(known: values[configuration].map { $0[index] })
+        let estimate = Estimate(known: own[index][configuration])
         rows.append(
           Row(
             component: metric.component, metric: metric.metric, unit: metric.unit,
             configuration: configurations[configuration].name,
-            count: estimate.count, mean: estimate.mean, halfWidth: estimate.halfWidth,
-            baseline: Estimate(known: reference).mean, comparison: comparisons[configuration],
+            count: estimate.count, mean: estimate.mean, halfWidth: Estimate(known: values[configuration]).halfWidth,
+            baseline: Estimate(known: own[index][baseline]).mean, comparison: comparisons[configuration],
             pHolm: corrected[configuration]?.p, correctedHalfWidth: corrected[configuration]?.halfWidth))
       }
     }
     self.rows = rows
     self.metrics = metrics
-    self.values = values
   }
 
-  /// The value of a metric in each replication of each configuration; NaN where nothing was observed.
+  /// The deviations of a replication's subsamples from its value, by metric.
+  private static func deviations(in replication: Replication) -> [PlatformMetric: [Double]] {
+    guard let table = replication.tables.first(where: { $0.name == PlatformResults.subsampleTableName }) else { return [:] }
+    return table.rows.rows.reduce(into: [:]) { deviations, row in
+      let fields = row.map(\.plainText)
+      let metric = PlatformMetric(MetricRow(component: fields[0], metric: fields[1], unit: fields[2], value: 0))
+      deviations[metric, default: []].append(Double(fields[4]) ?? .nan)
+    }
+  }
+
+  /// Replaces the one value of each configuration by those of its subsamples, if all that have the metric have these.
+  private static func spread(_ values: [[Double]], by deviations: [[Double]?]) -> [[Double]] {
+    guard let some = deviations.compactMap(\.self).first,
+      zip(values, deviations).allSatisfy({ $1?.count == some.count || $0.count == 1 && $0[0].isNaN })
+    else { return values }
+    return zip(values, deviations).map { values, deviations in (deviations ?? some).map { values[0] + $0 } }
+  }
+
+  /// The value of a metric in each replication, or each subsample, of each configuration; NaN where nothing was observed.
   func values(of metric: Metric) -> [[Double]] {
     guard let place = metrics.firstIndex(where: { $0.metric == metric.name && $0.component == metric.component }) else {
-      return values.map { $0.map { _ in .nan } }
+      return configurations.map { $0.replications.map { _ in .nan } }
     }
-    return values.map { $0.map { $0[place] } }
+    return values[place]
   }
 
   /// A platform-wide metric of some component.

@@ -26,7 +26,7 @@ public struct EndSummary: Sendable {
         "simulated",
         (scenario.kind == .platform ? "\(scale.keptSites) of \(scale.allSites) edge sites, " : "")
           + RunFigures.duration(first.reached.seconds)
-          + (replications.count > 1 ? ", \(replications.count) replications (means +- 95 % half-widths)" : "")
+          + (replications.count > 1 ? ", \(replications.count) replications (means +- 95 % half-widths)" : figures.hasSamplingErrors ? " (+- 95 % sampling errors)" : "")
       ))
     lines += Self.figures(figures)
     if let bill = BillText.split(figures) { lines.append(("cost", bill)) }
@@ -80,16 +80,6 @@ public struct EndSummary: Sendable {
 
   /// The lines that metrics are declared for, those of which the run has any.
   private static func figures(_ figures: RunFigures) -> [(String, String)] {
-    SummaryLine.allCases.compactMap { line in
-      var parts: [String] = []
-      for metric in Metrics.all {
-        for case .line(line, let words) in metric.shown {
-          if let value = figures.text(metric) {
-            parts.append(figures.placed(words, metric).replacing("{}", with: value))
-          }
-        }
-      }
-      return parts.isEmpty ? nil : (line.rawValue, parts.joined(separator: ", "))
-    }
+    SummaryLine.allCases.compactMap { line in figures.line(line).map { (line.rawValue, $0) } }
   }
 }

@@ -36,7 +36,7 @@ public struct ExplainStudy {
         "estimates are computed from the viewers, and a cluster-only scenario has none",
         suggestion: "simrun \(file.path) simulates it")
     }
-    let rows = Explanation(scenario: file.scenario, pattern: file.pattern).rows
+    let rows = Explanation(scenario: file.scenario, pattern: file.pattern, sample: file.viewerSample).rows
     guard let folder else {
       (lines, hasOtherViewers) = (rows.map { Line(row: $0, simulated: nil) }, false)
       return

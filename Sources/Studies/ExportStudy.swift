@@ -58,8 +58,11 @@ package struct ExportStudy {
     }
     var options = RunOptions(jobs: jobs)
     options.exportedSites = sites
-    let record = try MemoryBudget.machine.lending(try file.memory()) { reservation in
-      try file.record(RunIdentity(seed: UInt64(scenario.seed)), options, in: reservation) { _ in !Interruption.requested
+    var everyone = file.viewerSample
+    everyone.playEveryone(because: .export)
+    let played = file.playing(everyone)
+    let record = try MemoryBudget.machine.lending(try played.memory()) { reservation in
+      try played.record(RunIdentity(seed: UInt64(scenario.seed)), options, in: reservation) { _ in !Interruption.requested
       }
     }
     try Interruption.check()

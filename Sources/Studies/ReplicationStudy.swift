@@ -23,6 +23,8 @@ public struct ReplicationStudy: Sendable {
   public var queue: QueueBacking
   /// Whether events and processor time are counted by kind of event.
   public var profilesEvents = false
+  /// Where a benchmark collects the CPU time by phase.
+  var phases: PhaseTimes?
   /// When to stop before all replications are made.
   public var precision: PrecisionTarget?
 
@@ -100,14 +102,14 @@ public struct ReplicationStudy: Sendable {
   ) throws -> (Replication, [EventKindProfile], isReused: Bool) {
     let number = first + index
     // A profile is of a run, so it needs one.
-    if !profilesEvents, let replication = finished[configuration, number] {
+    if !profilesEvents, phases == nil, let replication = finished[configuration, number] {
       board.update(index, share: 1, events: 0)
       return (replication, [], true)
     }
     var identity = RunIdentity(seed: seed, replication: UInt64(number), queue: queue)
     identity.profilesEvents = profilesEvents
     var borders = 0
-    let results = try file.run(identity, jobs: jobs) { run in
+    let results = try file.run(identity, jobs: jobs, phases: phases ?? PhaseTimes()) { run in
       borders += 1
       if borders & 255 == 0 {
         board.update(index, share: run.time.sinceStart / run.end.sinceStart, events: run.events())

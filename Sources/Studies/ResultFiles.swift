@@ -117,6 +117,7 @@ package struct ResultFiles {
           isComplete: replication.isComplete)
         run.sampleRate = replication.value(Metrics.engine.sampleRate).map { Int($0) }
         run.samplingError = replication.value(Metrics.engine.samplingError) ?? 0
+        run.viewerSampling = replication.viewerSampling
         return run
       }
     }
@@ -158,6 +159,21 @@ package struct ResultFiles {
       rows.endRow()
     }
     return rows
+  }
+}
+
+extension Replication {
+  /// What run.json says of the sample of viewers.
+  fileprivate var viewerSampling: JSONValue {
+    guard let rate = value(Metrics.viewerSample.rate) else { return .null }
+    func count(_ metric: Metric) -> JSONValue { value(metric).map { .integer(Int64($0)) } ?? .null }
+    let errors = SamplingErrorMetrics.metrics.compactMap { metric in
+      SamplingErrorMetrics.error(of: metric).flatMap(value).map { JSONValue.Member(metric.name, .number($0)) }
+    }
+    return [
+      "rate": .integer(Int64(rate)), "sampled_sites": count(Metrics.viewerSample.sampledSites),
+      "played_sessions": count(Metrics.viewerSample.playedSessions), "standard_errors": .object(errors),
+    ]
   }
 }
 

@@ -62,7 +62,25 @@ struct RunFigures {
     return order.map { parts[$0] }
   }
 
+  /// Whether the intervals of viewer metrics are the sampling errors of a single run.
+  var hasSamplingErrors: Bool { runs.count == 1 && Metrics.samplingErrors.all.contains { mean($0) != nil } }
+
+  /// Student's t at 97.5 % for the 31 degrees of freedom of the viewers' subsamples.
+  private static let studentOfSubsamples = 2.04
+
   // MARK: - Words
+
+  /// A line of the summary, from the metrics that are declared for it; `nil` if the runs have none of them.
+  func line(_ line: SummaryLine) -> String? {
+    var parts: [String] = []
+    for metric in Metrics.all {
+      for case .line(line, let words) in metric.shown {
+        guard let value = text(metric) else { continue }
+        parts.append(placed(words, metric).replacing("{s}", with: value == "1" ? "" : "s").replacing("{}", with: value))
+      }
+    }
+    return parts.isEmpty ? nil : parts.joined(separator: ", ")
+  }
 
   /// A text with `{where}` replaced by the part that has the greatest value of a metric, and `{period}` by the time that costs
   /// are for.
@@ -98,7 +116,8 @@ struct RunFigures {
     let shown = estimate.mean * factor
     if shown > 0, shown < 0.0001 { return ("less than 0.0001", nil, unit) }
     // The same value in every replication has no interval worth telling.
-    let halfWidth = estimate.halfWidth.flatMap { $0 > 1e-5 * abs(estimate.mean) ? $0 * factor : nil }
+    let error = SamplingErrorMetrics.error(of: metric).flatMap { mean($0) }.map { $0 * Self.studentOfSubsamples }
+    let halfWidth = (estimate.halfWidth ?? error).flatMap { $0 > 1e-5 * abs(estimate.mean) ? $0 * factor : nil }
     return (
       abs(shown) >= 1000 ? whole(shown) : DisplayNumber.significant(shown, digits: 3),
       halfWidth.map { DisplayNumber.significant($0, digits: 2) }, unit

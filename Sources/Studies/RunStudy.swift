@@ -53,6 +53,13 @@ public struct RunStudy {
     let input = study.file.inputSHA256
     let finished = FinishedReplications(
       in: output, configurations: [(study.configuration, input)], seed: study.seed)
+    if !isQuiet {
+      let least = study.precision?.rule.minimum ?? study.replications
+      let runs = (study.first..<study.first + least).count { finished[study.configuration, $0] == nil }
+      var cost = ExpectedCost()
+      try cost.add(study.file, runs: runs)
+      cost.announce(scenario.name, runs: runs)
+    }
     let progressLine = SharedProgressLine(title: scenario.name, isQuiet: isQuiet)
     let outcome = try study.run(reusing: finished) { progressLine.update(fraction: $0, events: $1) }
     progressLine.finish()

@@ -11,10 +11,12 @@ extension ScenarioFile {
   ///   - keepsGoing: told the progress at every window boundary; `false` stops the run there.
   /// - Throws: `BrokenInvariants` if the run contradicts itself, `InputError` if it needs more memory than there is.
   func run(
-    _ identity: RunIdentity, jobs: Int, keepsGoing: (RunProgress) -> Bool = { _ in true }
+    _ identity: RunIdentity, jobs: Int, phases: PhaseTimes = PhaseTimes(), keepsGoing: (RunProgress) -> Bool = { _ in true }
   ) throws -> PlatformResults {
-    try MemoryBudget.machine.lending(try memory()) { reservation in
-      try PlatformResults(record(identity, RunOptions(jobs: jobs), in: reservation, keepsGoing: keepsGoing))
+    var options = RunOptions(jobs: jobs)
+    options.phases = phases
+    return try MemoryBudget.machine.lending(try memory()) { reservation in
+      try PlatformResults(record(identity, options, in: reservation, keepsGoing: keepsGoing))
     }
   }
 
@@ -27,8 +29,9 @@ extension ScenarioFile {
   ) throws -> RunRecord {
     var (options, exact) = (options, scenario)
     exact.fidelity = .exact
-    options.reserveMemory = { restarted in
-      guard let need = try? memory(for: restarted) else { return false }
+    options.viewerSample = viewerSample
+    options.reserveMemory = { restarted, sample in
+      guard let need = try? memory(for: restarted, playing: sample) else { return false }
       reservation.change(to: max(need, reservation.gigabytes))
       return true
     }
@@ -42,8 +45,12 @@ extension ScenarioFile {
       case .waitingFetches: "many requests are coalesced"
       case .failingServices: "the services fail many requests"
       }
-    let reason = "\(found) \(Int(record.reached.sinceStart.seconds / 60)) min after the start, which needs exact mode; "
-    _ = try memory(for: exact, because: reason)
+    let cause = "\(found) \(Int(record.reached.sinceStart.seconds / 60)) min after the start, which needs "
+    var everyone = viewerSample
+    everyone.playEveryone(because: .upstreamLink)
+    _ = try memory(for: scenario, playing: everyone, because: cause + "everyone played; ")
+    let reason = cause + "exact mode; "
+    _ = try memory(for: exact, playing: everyone, because: reason)
     throw InputError(InputPlace(source: path, path: "fidelity"), reason + "the platform cannot be built for it")
   }
 
@@ -52,16 +59,16 @@ extension ScenarioFile {
   /// - Throws: `InputError` where the machine does not have them: the system would end the run without a word.
   func memory() throws -> Double {
     try memory(
-      for: scenario, because: scenario.settingThatNeedsExactMode.map { "fast mode does not support \($0); " } ?? "")
+      for: scenario, playing: viewerSample, because: scenario.settingThatNeedsExactMode.map { "fast mode does not support \($0); " } ?? "")
   }
 
   /// The queues, counters and result rows of a site without viewers.
   private static let gigabytesPerSite = 0.000_3
 
-  private func memory(for scenario: Scenario, because reason: String = "") throws -> Double {
+  private func memory(for scenario: Scenario, playing sample: ViewerSample, because reason: String = "") throws -> Double {
     let (sites, budget) = (scenario.simulatedEdgeSites, MemoryBudget.machine)
     guard scenario.kind == .platform else { return 0 }
-    let need = RunMemory(scenario: scenario, pattern: pattern).gigabytes + Double(sites) * Self.gigabytesPerSite
+    let need = RunMemory(scenario: scenario, pattern: pattern, sample: sample).gigabytes + Double(sites) * Self.gigabytesPerSite
     guard need > budget.gigabytes else { return need }
     func rounded(_ value: Double) -> String { DisplayNumber.significant(value, digits: 2) }
     throw InputError(

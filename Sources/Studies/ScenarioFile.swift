@@ -14,7 +14,9 @@ public struct ScenarioFile: Sendable {
   /// Path as the user gave it.
   public let path: String
   /// The checked scenario.
-  public private(set) var scenario: Scenario
+  public private(set) var scenario: Scenario { didSet { decidedSample = DecidedSample() } }
+  /// Who is played, once that has been decided.
+  var decidedSample = DecidedSample()
   /// Segment sizes of its ladder.
   public let pattern: SegmentPattern
   /// The capacity trace that edge links follow, if it names one.

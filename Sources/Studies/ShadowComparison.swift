@@ -58,7 +58,10 @@ extension Replication {
     self.init(results)
     (summary, timeseries) = (summary.filter(followsFromCaches), timeseries.filter(followsFromCaches))
     let cdn = Self.rows(results.cdn, leavingEmpty: ["refused", "broken_downloads", "steered_", "first_byte_"])
-    tables = tables.map { NamedTable(name: $0.name, rows: $0.name == "cdn" ? cdn : Table($0.rows.columns)) }
+    tables = tables.map { table in
+      if table.name == PlatformResults.subsampleTableName { return table }
+      return NamedTable(name: table.name, rows: table.name == "cdn" ? cdn : Table(table.rows.columns))
+    }
     events = 0
   }
 }

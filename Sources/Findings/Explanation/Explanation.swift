@@ -18,6 +18,12 @@ public struct Explanation: Sendable {
 
   /// Explains a scenario with the segment sizes of its ladder.
   public init(scenario: Scenario, pattern: SegmentPattern) {
+    let sample = ViewerSample(scenario: scenario, pattern: pattern, edgeTrace: nil, seed: UInt64(scenario.seed))
+    self.init(scenario: scenario, pattern: pattern, sample: sample)
+  }
+
+  /// The same where it is known who is played.
+  package init(scenario: Scenario, pattern: SegmentPattern, sample: ViewerSample) {
     let audience = Audience(scenario: scenario)
     let demand = MediaDemand(scenario: scenario, pattern: pattern)
     let delivery = Delivery(scenario: scenario, pattern: pattern, audience: audience, demand: demand)
@@ -28,8 +34,9 @@ public struct Explanation: Sendable {
       rows += ServiceLoad(scenario: scenario, services: services, audience: audience).rows
     }
     if let ingest = scenario.ingest { rows += IngestLoad(scenario: scenario, ingest: ingest).rows }
-    let memory = RunMemory(scenario: scenario, demand: demand)
-    self.rows = rows + [RunLoad(scenario: scenario, demand: demand, tiers: delivery.tiers).row, memory.row]
+    let memory = RunMemory(scenario: scenario, demand: demand, sample: sample)
+    rows.append(RunLoad(scenario: scenario, demand: demand, tiers: delivery.tiers, sample: sample).row)
+    self.rows = rows + [memory.row, RunTime(scenario: scenario, demand: demand, sample: sample).row]
     runMemory = memory.gigabytes
   }
 }

@@ -10,7 +10,7 @@ struct MediaDemand {
   let viewerShares: RepresentationShares
   let pieces: FilePieces
   private let bufferS: Double
-  private let segmentS: Double
+  let segmentS: Double
 
   init(scenario: Scenario, pattern: SegmentPattern) {
     catalog = Catalog(

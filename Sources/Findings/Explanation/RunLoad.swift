@@ -23,7 +23,7 @@ struct RunLoad {
   /// Events of a session that runs ahead: its first segments, and what each further minute takes.
   private static let eventsAhead = (session: 40.0, minute: 2.0)
 
-  init(scenario: Scenario, demand: MediaDemand, tiers: TierCourses) {
+  init(scenario: Scenario, demand: MediaDemand, tiers: TierCourses, sample: ViewerSample) {
     var whole = scenario
     whole.warmup = .zero
     let audience = Audience(scenario: whole)
@@ -53,8 +53,8 @@ struct RunLoad {
 
     if scenario.runsFast {
       row = ExplanationRow(
-        "run_events", "", sessions * Self.eventsAhead.session + sessionSeconds / 60 * Self.eventsAhead.minute,
-        "sessions x 40 + minutes watched x 2, warm-up included", source: .init("engine", "events", per: .none),
+        "run_events", "", (sessions * Self.eventsAhead.session + sessionSeconds / 60 * Self.eventsAhead.minute) * sample.playedShare(of: scenario),
+        "played sessions x 40 + minutes watched x 2, warm-up included", source: .init("engine", "events", per: .none),
         caution: "full links and slow access lines need more")
     } else {
       row = ExplanationRow(

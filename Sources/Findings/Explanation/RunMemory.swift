@@ -12,30 +12,37 @@ package struct RunMemory {
 
   /// Bytes of memory for a stored segment: its record in the cache's slab and its place in the index.
   private static let bytesPerSegment = 30.0
-  /// What a site takes in fast mode besides its cache and its viewers: snapshots, histograms and the logs of a window.
-  private static let bytesPerFastSite = 3e6
+  /// What a site takes besides its cache and its viewers: its tables and queues, and each snapshot with its rows.
+  private static let bytesPerFastSite = (fixed: 1e6, snapshot: 4e3)
+  /// The runs of a visit that is under way.
+  private static let bytesPerVisit = 250.0
 
-  package init(scenario: Scenario, pattern: SegmentPattern) {
-    self.init(scenario: scenario, demand: MediaDemand(scenario: scenario, pattern: pattern))
+  package init(scenario: Scenario, pattern: SegmentPattern, sample: ViewerSample) {
+    self.init(scenario: scenario, demand: MediaDemand(scenario: scenario, pattern: pattern), sample: sample)
   }
 
-  init(scenario: Scenario, demand: MediaDemand) {
+  init(scenario: Scenario, demand: MediaDemand, sample: ViewerSample) {
     var whole = scenario
     whole.warmup = .zero
     let (audience, scale) = (Audience(scenario: whole), PlatformScale(scenario: scenario))
     let stored = Self.storedSegments(scenario: scenario, demand: demand, audience: audience, scale: scale)
-    let sessionBytes = MemoryLayout<Viewer>.stride
-    let watching = audience.concurrency * scale.keptShare * Double(sessionBytes)
+    let (sessionBytes, concurrent) = (MemoryLayout<Viewer>.stride, audience.concurrency * scale.keptShare)
     if scenario.runsFast {
-      let rate = SegmentSample.rate(scenario: scenario, catalog: demand.catalog)
-      let caches = stored / Double(rate) * ShadowReplay.bytesPerSample + Double(scale.keptSites) * Self.bytesPerFastSite
-      gigabytes = (caches + watching) / 1e9
+      let (rate, cdn) = (SegmentSample.rate(scenario: scenario, catalog: demand.catalog), scenario.cdn)
+      let perSample = cdn.edge.cache.bytesPerStoredSample
+      let caches = stored.edge * perSample + stored.above * (cdn.regional?.tier.cache.bytesPerStoredSample ?? 0)
+      let played = sample.playedShare(of: scenario)
+      // The peak is about a third above the mean.
+      let viewers = concurrent * 1.3 * (played * Double(sessionBytes) + (1 - played) * Self.bytesPerVisit)
+      let perSite = Self.bytesPerFastSite.fixed + Self.bytesPerFastSite.snapshot * (scenario.duration / scenario.output.interval)
+      gigabytes = (caches / Double(rate) + viewers + Double(scale.keptSites) * perSite) / 1e9
       row = ExplanationRow(
         "run_memory", "GB", gigabytes,
-        "segments stored / \(rate) x \(Int(ShadowReplay.bytesPerSample)) bytes + viewers x \(sessionBytes) bytes"
-          + " + sites x 3 MB", caution: "full disks are assumed")
+        "segments stored / \(rate) x \(Int(perSample)) bytes + played viewers x \(sessionBytes) bytes + visits x "
+          + "\(Int(Self.bytesPerVisit)) bytes + sites x \(Int((perSite / 1e6).rounded())) MB",
+        caution: "full disks are assumed")
     } else {
-      gigabytes = (stored * Self.bytesPerSegment + watching) / 1e9
+      gigabytes = ((stored.edge + stored.above) * Self.bytesPerSegment + concurrent * Double(sessionBytes)) / 1e9
       row = ExplanationRow(
         "run_memory", "GB", gigabytes,
         "segments stored x \(Int(Self.bytesPerSegment)) bytes + sessions x \(sessionBytes) bytes, in the slice",
@@ -46,7 +53,7 @@ package struct RunMemory {
   /// The most segments that the caches of all tiers come to hold.
   private static func storedSegments(
     scenario: Scenario, demand: MediaDemand, audience: Audience, scale: PlatformScale
-  ) -> Double {
+  ) -> (edge: Double, above: Double) {
     let (cdn, pieces, durationS) = (scenario.cdn, demand.pieces, scenario.duration.seconds)
     let segmentBytes = pieces.meanSegmentBytes(of: pieces.filling(Double(cdn.edge.typicalDiskBytes), skipping: 0))
     let catalogBytes = pieces.bytes.reduce(0, +)
@@ -55,9 +62,9 @@ package struct RunMemory {
       Double(RegionalMap(scenario: scenario).kept) * segments(cdn.regional?.tier.cache.diskBytes)
       + segments(cdn.shield?.cache.diskBytes)
     let edge = Double(scale.keptSites) * segments(cdn.edge.typicalDiskBytes)
-    guard cdn.edge.cache.prefill == .empty else { return edge + above }
+    guard cdn.edge.cache.prefill == .empty else { return (edge, above) }
     // Days have fewer viewers than the hours that are worth a run.
     let requests = demand.segmentRequests(of: audience) * (durationS + cdn.history.seconds / 2) * scale.keptShare
-    return min(edge, requests) + above
+    return (min(edge, requests), above)
   }
 }

@@ -27,7 +27,7 @@ struct AheadTally: Sendable {
   /// Why the run ended before its time, if it did.
   let obstacle: AheadObstacle?
   /// Sites whose viewers the services see.
-  let sampledSites: Int
+  let backEndSites: Int
   /// Whether a cache has several servers, whose requests in flight are estimated from the log.
   let estimatesLoads: Bool
 
@@ -35,7 +35,7 @@ struct AheadTally: Sendable {
   init?(_ record: RunRecord) {
     guard let fastMode = record.fastMode else { return nil }
     let cdn = record.scenario.cdn
-    (run, obstacle, sampledSites) = (fastMode, record.obstacle, record.scale.toldSites)
+    (run, obstacle, backEndSites) = (fastMode, record.obstacle, record.scale.toldSites)
     minutes = Double(record.sites.count) * record.reached.sinceStart.seconds / 60
     exactMinutes = record.sites.compactMap(\.repeatedTime).reduce(0) { $0 + $1.seconds } / 60
     let caches = record.sites.map { cdn.edge.cache(ofSite: $0.index) } + [cdn.regional?.tier.cache, cdn.shield?.cache]
@@ -70,7 +70,7 @@ package struct EngineMetrics: MetricGroup {
   package let toldSites = Measure<RunExtent>(
     "told_sites", "sites at which the back end is sampled", .line(.fidelity, "back end sampled at {} sites"),
     when: { $0.ahead != nil }
-  ) { Double($0.ahead?.sampledSites ?? 0) }
+  ) { Double($0.ahead?.backEndSites ?? 0) }
   package let hastyEvictions = Measure<RunExtent>(
     "hasty_evictions", "share of requests predicted as hits whose segment was evicted within the window",
     .line(.fidelity, "{} of the requests were mispredicted as hits (check with --exact)"),

@@ -51,6 +51,8 @@ package enum Metrics {
   package static let publication = MetricList("ingest", PublicationMetrics())
   package static let premiere = MetricList("ingest", PremiereMetrics())
   package static let engine = MetricList("engine", EngineMetrics())
+  package static let viewerSample = MetricList("engine", ViewerSampleMetrics())
+  package static let samplingErrors = MetricList("engine", SamplingErrorMetrics())
 
   /// All of them, in the order of the tables.
   package static let all: [Metric] = [
@@ -62,7 +64,7 @@ package enum Metrics {
     relationalCalls.all,
     relationalLatency.all, relational.all, historyCalls.all, historyLatency.all, hints.all, history.all,
     searchCalls.all, searchLatency.all, search.all, searchIndex.all, cluster.all, nodes.all, ingest.all,
-    publication.all, premiere.all, engine.all,
+    publication.all, premiere.all, engine.all, viewerSample.all, samplingErrors.all,
   ].flatMap { $0 }
 }
 

@@ -8,10 +8,12 @@ package enum Showing: Hashable, Sendable {
   case comparedOverTime
   /// In the results of a shadow replay, because it follows from the caches alone.
   case shadows
+  /// With a standard error where viewers are sampled; it must follow from what a `ViewerSubsample` counts.
+  case samplingError
   /// Decides on the number of replications, unless other metrics are asked for.
   case precision
   /// In a line of the summary at the end of a run: `{}` stands for the value, `{where}` for the site or cache that has
-  /// the greatest.
+  /// the greatest; `{s}` is left out where the value is 1.
   case line(SummaryLine, String)
   /// Large at the top of a run's report, with these words; `{where}` as above, `{period}` for the time that costs are for.
   case tile(String)
@@ -27,7 +29,7 @@ package enum Showing: Hashable, Sendable {
   func filled(component: String) -> Showing {
     func filled(_ text: String) -> String { text.replacing("{component}", with: component) }
     return switch self {
-    case .comparison, .ranked, .comparedOverTime, .shadows, .precision: self
+    case .comparison, .ranked, .comparedOverTime, .shadows, .samplingError, .precision: self
     case .line(let line, let text): .line(line, filled(text))
     case .tile(let text): .tile(filled(text))
     case .chart(let chart, let name): .chart(chart, as: name.map(filled))
@@ -80,6 +82,7 @@ package enum SummaryLine: String, CaseIterable, Sendable {
   case gossip
   case fidelity
   case sampling
+  case played
   case warning
 }
 

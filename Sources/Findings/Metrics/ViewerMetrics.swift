@@ -24,24 +24,24 @@ package struct ViewerMetrics: MetricGroup {
   ) { Double($0.totals.arrivedEarly) }
   package let leftAtStartup = Measure<SiteSpan>(
     "left_at_startup", "sessions abandoned before video start", better: .less, .comparison,
-    .line(.lostViewers, "{} before video start")
+    .line(.lostViewers, "{} before video start"), .samplingError
   ) { Double($0.totals.lostAtStartup) }
   package let startFailures = Measure<SiteSpan>(
     "video_start_failure_share", "share of starts that ended with a fatal error (video start failures)",
     better: .less,
-    .comparison, .line(.neverPlayed, "{} video start failures")
+    .comparison, .line(.neverPlayed, "{} video start failures"), .samplingError
   ) { Double($0.totals.startFailures) / Double($0.totals.starts + $0.totals.lostAtStartup) }
   package let exitsBeforeStart = Measure<SiteSpan>(
     "exit_before_start_share",
     "share of starts that the viewer abandoned without an error (exits before video start)",
-    better: .less, .comparison, .line(.neverPlayed, "{} exits before video start")
+    better: .less, .comparison, .line(.neverPlayed, "{} exits before video start"), .samplingError
   ) { Double($0.totals.lostAtStartup - $0.totals.startFailures) / Double($0.totals.starts + $0.totals.lostAtStartup) }
   package let leftInStall = Measure<SiteSpan>(
     "left_in_stall", "sessions abandoned while rebuffering", better: .less, .comparison,
-    .line(.lostViewers, "{} while rebuffering")
+    .line(.lostViewers, "{} while rebuffering"), .samplingError
   ) { Double($0.totals.lostInStall) }
   package let leftAfterJump = Measure<SiteSpan>(
-    "left_after_jump", "sessions abandoned after a seek", better: .less, .line(.lostViewers, "{} after a seek"),
+    "left_after_jump", "sessions abandoned after a seek", better: .less, .line(.lostViewers, "{} after a seek"), .samplingError,
     when: { $0.totals.seeks > 0 }
   ) { Double($0.totals.lostAfterJump) }
   package let concurrencyMean = Measure<SiteSpan>(
@@ -97,19 +97,19 @@ package struct StartupDelayMetrics: MetricGroup {
   package let mean = Measure<SiteSpan>(
     "startup_mean_s", "mean start-up time", unit: "s", better: .less, in: [.summary, .series], .comparedOverTime,
     .precision,
-    .chart(.startup, as: "mean")
+    .chart(.startup, as: "mean"), .samplingError
   ) { Double($0.totals.startupNs) / 1e9 / Double($0.totals.starts) }
   package let median = Measure<SiteSpan>(
     "startup_p50_s", "median start-up time", unit: "s", better: .less, .comparison, .line(.startup, "p50 {}"),
-    .tile("median start-up time")
+    .tile("median start-up time"), .samplingError
   ) { $0.startupDelays.quantile(0.5) }
   package let late = Measure<SiteSpan>(
     "startup_p95_s", "p95 start-up time", unit: "s", better: .less, .comparison,
     .line(.startup, "p95 {}"),
-    .tile("p95 start-up time")
+    .tile("p95 start-up time"), .samplingError
   ) { $0.startupDelays.quantile(0.95) }
   package let latest = Measure<SiteSpan>(
-    "startup_p99_s", "p99 start-up time", unit: "s", better: .less
+    "startup_p99_s", "p99 start-up time", unit: "s", better: .less, .samplingError
   ) { $0.startupDelays.quantile(0.99) }
 }
 
@@ -121,29 +121,29 @@ package struct PlaybackMetrics: MetricGroup {
     "rebuffer_ratio", "rebuffering", better: .less, in: [.summary, .series, .eachSummary, .devices], .comparison,
     .ranked(.stalls), .comparedOverTime,
     .line(.rebuffering, "{} of the time"), .tile("rebuffering ratio"), .chart(.rebuffering, as: "stalled"),
-    .chart(.deviceRebuffering)
+    .chart(.deviceRebuffering), .samplingError
   ) { Double($0.stallNs) / (Double($0.stallNs) + Double($0.playNs)) }
   package let meanBitrate = Measure<DeviceCounters>(
     "mean_bitrate_kbps", "mean bit rate", unit: "kbit/s", better: .more,
     in: [.summary, .series, .eachSummary, .devices],
     .comparison, .comparedOverTime, .precision, .line(.bitrate, "{} on average"),
     .tile("mean bit rate"),
-    .chart(.bitrate, as: "mean"), .chart(.deviceBitrate)
+    .chart(.bitrate, as: "mean"), .chart(.deviceBitrate), .samplingError
   ) { $0.playedKbit / (Double($0.playNs) / 1e9) }
   /// P.1203 of every session that was seen, without its random forest.
   package let opinion = Measure<DeviceCounters>(
     "mos", "mean opinion score (MOS)", better: .more, in: [.summary, .eachSummary, .devices], .comparison,
     .ranked(.quality), .line(.quality, "MOS {}/5"),
-    .tile("mean opinion score (1 to 5)"), .chart(.deviceOpinion)
+    .tile("mean opinion score (1 to 5)"), .chart(.deviceOpinion), .samplingError
   ) { $0.scores / Double($0.ratedSessions) }
   /// On the scale of VMAF, on which the scenario gives it.
   package let pictureQuality = Measure<DeviceCounters>(
     "picture_quality", "video quality on the VMAF scale", better: .more,
     in: [.summary, .series, .eachSummary, .devices],
-    .comparison, .comparedOverTime, .line(.quality, "video quality {}/100"), .chart(.pictureQuality)
+    .comparison, .comparedOverTime, .line(.quality, "video quality {}/100"), .chart(.pictureQuality), .samplingError
   ) { PictureScore.quality(opinion: $0.playedScore / (Double($0.playNs) / 1e9)) }
   package let hoursPlayed = Measure<DeviceCounters>(
-    "hours_played", "hours watched", unit: "h", better: .more, in: [.summary, .devices]
+    "hours_played", "hours watched", unit: "h", better: .more, in: [.summary, .devices], .samplingError
   ) { Double($0.playNs) / 3.6e12 }
 }
 
@@ -152,11 +152,11 @@ package struct PlayerMetrics: MetricGroup {
   package typealias Subject = SiteSpan
 
   package let stalls = Measure<SiteSpan>(
-    "stalls_per_hour", "stalls per hour", unit: "1/h", better: .less, .line(.rebuffering, "{} stalls per hour")
+    "stalls_per_hour", "stalls per hour", unit: "1/h", better: .less, .line(.rebuffering, "{} stalls per hour"), .samplingError
   ) { Double($0.totals.stalls) / $0.hoursPlayed }
   package let switches = Measure<SiteSpan>(
     "switches_per_hour", "quality switches per hour", unit: "1/h", better: .less, .comparison,
-    .line(.bitrate, "{} switches per hour")
+    .line(.bitrate, "{} switches per hour"), .samplingError
   ) { Double($0.totals.switches) / $0.hoursPlayed }
   package let downloadMedian = Measure<SiteSpan>(
     "download_p50_s", "median segment download time", unit: "s", better: .less
@@ -184,11 +184,11 @@ package struct PlayerMetrics: MetricGroup {
     $0.hitForecast.ratio / $0.missForecast.ratio
   }
   package let seeks = Measure<SiteSpan>(
-    "seeks_per_hour", "seeks per hour", unit: "1/h", .chart(.seeks, as: ""),
+    "seeks_per_hour", "seeks per hour", unit: "1/h", .chart(.seeks, as: ""), .samplingError,
     when: { $0.totals.seeks > 0 }
   ) { Double($0.totals.seeks) / $0.hoursPlayed }
   package let seekWait = Measure<SiteSpan>(
-    "seek_wait_mean_s", "mean wait after a seek", unit: "s", better: .less, .chart(.seekWait, as: ""),
+    "seek_wait_mean_s", "mean wait after a seek", unit: "s", better: .less, .chart(.seekWait, as: ""), .samplingError,
     when: { $0.totals.seeks > 0 }
   ) { Double($0.totals.seekNs) / 1e9 / Double($0.totals.awaitedSeeks) }
 }

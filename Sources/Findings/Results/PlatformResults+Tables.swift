@@ -34,7 +34,7 @@ extension PlatformResults {
     rows += Metrics.origin.rows(of: origin, in: .summary)
     rows += Metrics.edgeLinks.rows(of: edge, in: .summary) + sharedLinkRows
     rows += Metrics.originLink.rows(of: origin, in: .summary)
-    rows += engine
+    rows += engine + viewerSampleRows
     for site in sites.indices { rows += siteRows(span(of: site), of: site, in: .eachSummary) }
     rows += Metrics.cost.rows(of: bill, in: .summary) + providerRows
     if let store = self.origin.objectStore { rows += Metrics.objectStore.rows(of: store, in: .summary) }
@@ -69,7 +69,7 @@ extension PlatformResults {
   }
 
   /// Tables of single components, in the order of the partitions.
-  public var componentTables: [ComponentTable] { siteTables + frameTables + components.flatMap(\.tables) }
+  public var componentTables: [ComponentTable] { siteTables + frameTables + components.flatMap(\.tables) + subsampleTables }
 
   // MARK: - Parts
 

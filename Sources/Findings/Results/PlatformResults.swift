@@ -46,6 +46,8 @@ public final class PlatformResults: Sendable {
 
   /// Whether the scenario is to run ahead of the clock, and one of its settings does not allow that.
   let isKeptExact: Bool
+  /// Who was played.
+  let viewerSample: ViewerSample
   /// Whether only the caches are those of this scenario.
   let isShadow: Bool
   /// Whether the viewers that were left out come when the others do.
@@ -92,7 +94,7 @@ public final class PlatformResults: Sendable {
   /// - Throws: `BrokenInvariants` if the run contradicts itself.
   public init(_ run: RunRecord, beganAgain: (because: AheadObstacle, at: SimTime)? = nil) throws(BrokenInvariants) {
     self.beganAgain = beganAgain ?? run.restart
-    isShadow = run.isShadow
+    (isShadow, viewerSample) = (run.isShadow, run.viewerSample)
     let (scenario, scale, catalog, reached) = (run.scenario, run.scale, run.catalog, run.reached)
     let (sites, providers, origin) = (run.sites, run.providers, run.origin)
     ahead = AheadTally(run)
@@ -150,9 +152,10 @@ public final class PlatformResults: Sendable {
     var downloads = LogLinearHistogram()
     var firstBytes = LogLinearHistogram()
     for site in places {
-      startups.merge(site.startupDelays)
-      downloads.merge(site.downloadTimes)
-      firstBytes.merge(site.firstByteTimes)
+      let weight = UInt64(site.sampling.rate)
+      startups.merge(site.startupDelays, weight: weight)
+      downloads.merge(site.downloadTimes, weight: weight)
+      firstBytes.merge(site.firstByteTimes, weight: weight)
     }
     startupDelays = startups
     downloadTimes = downloads

@@ -18,6 +18,28 @@ final class CacheHierarchy: @unchecked Sendable {
     (self.sites, self.edges, self.regionalNumbers, self.middle) = (sites, edges, regionalNumbers, middle)
   }
 
+  /// The caches of some of the sites, with all that lie above them.
+  func part(sites chosen: [Int]) -> CacheHierarchy {
+    let places = Dictionary(uniqueKeysWithValues: zip(sites, edges))
+    let edges = chosen.compactMap { places[$0] }
+    let regionals = zip(regionalNumbers, middle).filter { _, cache in edges.contains { $0.parent === cache } }
+    return CacheHierarchy(
+      sites: chosen, edges: edges, regionalNumbers: regionals.map(\.0),
+      middle: regionals.map(\.1) + middle.dropFirst(regionalNumbers.count))
+  }
+
+  /// Whether all policies and admission rules can be copied.
+  var isCopyable: Bool { (edges + middle).allSatisfy { $0.servers.isCopyable } }
+
+  /// Takes over the content of a hierarchy of equal sites, before the run.
+  func copyContent(of other: CacheHierarchy) {
+    for (cache, original) in zip(edges.prefix(sites.count) + middle, other.edges.prefix(sites.count) + other.middle) {
+      cache.servers.copyState(of: original.servers)
+      cache.turnover = original.turnover
+      cache.restartCounters()
+    }
+  }
+
   /// Has every tier consume its log.
   ///
   /// - Parameters:

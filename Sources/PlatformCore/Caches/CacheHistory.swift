@@ -4,97 +4,57 @@ import SimEngine
 
 /// The request log of the time before the run (`cdn.history`), which warms the caches up.
 ///
-/// A visit requests its segments at the pace of playback, in one of the qualities that its player would choose
-/// (`QualitySampler`). Equal sites that have no cache in common share their visits, so that these are drawn only once.
+/// Nobody is played: all sessions are visits. Equal sites that have no cache in common share their visits, so that these
+/// are drawn only once, and equal groups of such sites share the work of warming their caches.
 final class CacheHistory: @unchecked Sendable {
-  /// The segments that a visit has yet to request.
-  private struct Visit {
-    var next: SegmentKey
-    var count: Int
-    var at: SimTime
-    let interval: SimDuration
-    var isNew = true
-  }
+  /// Logs the sampled requests of visits.
+  private struct Sink: VisitSink {
+    let sample: SegmentSample
+    var log: [LoggedRequest] = []
 
-  /// The visits of one site, as far as they have been logged.
-  ///
-  /// Used by one thread at a time.
-  final class Source: @unchecked Sendable {
-    private var viewers: EarlierViewers
-    private var qualities: QualitySampler
-    private var coming: EarlierViewers.Visit?
-    private var ongoing: [Visit] = []
-    private let profile: PlayerProfile
-
-    fileprivate init(_ viewers: EarlierViewers, profile: PlayerProfile) {
-      (self.viewers, self.profile, qualities) = (viewers, profile, QualitySampler(profile))
-      coming = self.viewers.next()
-    }
-
-    /// The requests in a sample from the last call up to `end`, in time order.
-    func log(until end: SimTime, _ sample: SegmentSample) -> [LoggedRequest] {
-      while let visit = coming, .zero - visit.ago < end {
-        ongoing.append(begin(visit))
-        coming = viewers.next()
+    @inline(__always)
+    mutating func request(_ count: Int, of run: inout VisitRun) {
+      sample.forEach(from: run.next, count: count, entersFile: run.entersFile) { key, position in
+        log.append(LoggedRequest(key, at: run.time(ofSegment: position)))
       }
-      var (log, continuing) = ([LoggedRequest](), [Visit]())
-      for var visit in ongoing {
-        let interval = visit.interval.nanoseconds
-        let due = min(visit.count, Int(max(0, (end - visit.at).nanoseconds + interval - 1) / interval))
-        sample.forEach(from: visit.next, count: due, entersFile: visit.isNew) { key, position in
-          log.append(LoggedRequest(key, at: visit.at + visit.interval * Int64(position)))
-        }
-        guard due < visit.count else { continue }
-        (visit.next, visit.count) = (visit.next.advanced(by: due), visit.count - due)
-        (visit.at, visit.isNew) = (visit.at + visit.interval * Int64(due), false)
-        continuing.append(visit)
-      }
-      ongoing = continuing
-      log.sortByTime()
-      return log
-    }
-
-    private func begin(_ visit: EarlierViewers.Visit) -> Visit {
-      let (plan, catalog) = (visit.plan, profile.catalog)
-      let interval = catalog.segmentDuration(ofTitle: plan.title)
-      let wanted = Int((plan.watch.nanoseconds + interval.nanoseconds - 1) / interval.nanoseconds)
-      let segments = min(wanted, catalog.segments(ofTitle: plan.title) - plan.firstSegment)
-      let representation = catalog.representation(
-        rendition: qualities.quality(of: visit, segments: segments),
-        codec: profile.devices[plan.device].codec(title: plan.title, catalog: catalog))
-      return Visit(
-        next: SegmentKey(title: plan.title, representation: representation, segment: plan.firstSegment),
-        count: segments, at: .zero - visit.ago, interval: interval)
+      run.advance(by: count)
     }
   }
 
   /// Histories among equal sites that ask the origin itself.
-  private static let unrelated = 25
+  fileprivate static let unrelated = 25
 
   private let scenario: Scenario
-  private let profile: PlayerProfile
+  private let model: VisitModel
   private let audiences: [RegionalAudience]
   private let identity: RunIdentity
   private let twins: [Int]
 
   /// `nil` where caches begin as `prefill` says.
-  init?(scenario: Scenario, profile: PlayerProfile, audiences: [RegionalAudience], identity: RunIdentity) {
+  init?(scenario: Scenario, model: VisitModel, audiences: [RegionalAudience], identity: RunIdentity) {
     guard scenario.kind == .platform, scenario.cdn.history > .zero else { return nil }
-    (self.scenario, self.profile, self.audiences, self.identity) = (scenario, profile, audiences, identity)
+    (self.scenario, self.model, self.audiences, self.identity) = (scenario, model, audiences, identity)
     twins = Self.twins(of: scenario, sites: scenario.simulatedEdgeSites)
   }
 
   var length: SimDuration { scenario.cdn.history }
 
   /// The visits of a site.
-  func source(ofSite site: Int) -> Source {
-    let (twin, shares) = (twins[site], scenario.cdn.edge.relativeShares)
-    return Source(
-      EarlierViewers(
-        scenario: scenario, catalog: profile.catalog, audience: audiences[scenario.regionNumber(ofSite: twin)],
-        site: twin, share: shares.isEmpty ? 1 : shares[twin], length: scenario.cdn.history,
-        players: PlayerMix(scenario.player.mix, devices: profile.devices.map(\.name)), identity: identity),
-      profile: profile)
+  func visits(ofSite site: Int) -> VisitStream {
+    let (twin, shares, profile) = (twins[site], scenario.cdn.edge.relativeShares, model.profile)
+    let demand = EarlierViewers.demand(
+      scenario: scenario, catalog: profile.catalog, audience: audiences[scenario.regionNumber(ofSite: twin)],
+      site: twin, share: shares.isEmpty ? 1 : shares[twin], length: length,
+      players: PlayerMix(scenario.player.mix, devices: profile.devices.map(\.name)), identity: identity)
+    return VisitStream([demand], from: .zero - length, model: model)
+  }
+
+  /// The sampled requests of some visits from the last call up to `end`, in time order.
+  static func log(of visits: VisitStream, until end: SimTime, _ sample: SegmentSample) -> [LoggedRequest] {
+    var sink = Sink(sample: sample)
+    visits.advance(to: end, &sink)
+    sink.log.sortByTime()
+    return sink.log
   }
 
   /// The ends of the steps in which the history is logged: short enough that the logs of all sites fit into memory.
@@ -104,27 +64,52 @@ final class CacheHistory: @unchecked Sendable {
     return (0...count).reversed().map { .zero - step * $0 }
   }
 
-  /// Passes the history through hierarchies of the same sites; returns whether all of it passed.
+  /// Warms the caches of a run up; returns whether all of the history passed.
   ///
   /// - Parameter keepsGoing: called before each step.
+  func warm(_ caches: CacheHierarchy, jobs: Int, keepsGoing: () -> Bool) -> Bool {
+    var (originals, copies) = ([[Int]](), [(sites: [Int], original: [Int])]())
+    for sites in scenario.independentSiteGroups {
+      if caches.isCopyable, let original = originals.first(where: { areAlike($0, sites, in: scenario) }) {
+        copies.append((sites, original))
+      } else {
+        originals.append(sites)
+      }
+    }
+    guard pass(through: [caches.part(sites: originals.flatMap(\.self))], jobs: jobs, keepsGoing: keepsGoing) else {
+      return false
+    }
+    copies.each(jobs: jobs) { caches.part(sites: $0.sites).copyContent(of: caches.part(sites: $0.original)) }
+    return true
+  }
+
+  /// Whether two groups of sites end the history with the same content, given the caches of a scenario.
+  func areAlike(_ sites: [Int], _ others: [Int], in scenario: Scenario) -> Bool {
+    scenario.viewers.listed.isEmpty
+      && sites.elementsEqual(others) {
+        twins[$0] == twins[$1] && scenario.cdn.edge.cache(ofSite: $0) == scenario.cdn.edge.cache(ofSite: $1)
+      }
+  }
+
+  /// Passes the history through hierarchies of the same sites; returns whether all of it passed.
   func pass(through hierarchies: [CacheHierarchy], jobs: Int, keepsGoing: () -> Bool) -> Bool {
     guard let sites = hierarchies.first?.sites, let sample = hierarchies.first?.edges.first?.sample else { return true }
     defer {
       for hierarchy in hierarchies { for cache in hierarchy.edges + hierarchy.middle { cache.restartCounters() } }
     }
-    var (sources, sourceOfTwin) = ([Source](), [Int: Int]())
-    let sourceOfSite = sites.map { site in
-      if let known = sourceOfTwin[twins[site]] { return known }
-      sourceOfTwin[twins[site]] = sources.count
-      sources.append(source(ofSite: site))
-      return sources.count - 1
+    var (streams, streamOfTwin) = ([VisitStream](), [Int: Int]())
+    let streamOfSite = sites.map { site in
+      if let known = streamOfTwin[twins[site]] { return known }
+      streamOfTwin[twins[site]] = streams.count
+      streams.append(visits(ofSite: site))
+      return streams.count - 1
     }
     for end in steps(sample) {
       guard keepsGoing() else { return false }
-      let logs = ReplicationPool.map(count: sources.count, jobs: jobs) { [sources] in
-        sources[$0].log(until: end, sample)
+      let logs = ReplicationPool.map(count: streams.count, jobs: jobs) { [streams] in
+        Self.log(of: streams[$0], until: end, sample)
       }
-      for hierarchy in hierarchies { hierarchy.commit(sourceOfSite.map { logs[$0] }, until: nil, jobs: jobs) }
+      for hierarchy in hierarchies { hierarchy.commit(streamOfSite.map { logs[$0] }, until: nil, jobs: jobs) }
     }
     return true
   }
@@ -147,5 +132,15 @@ final class CacheHistory: @unchecked Sendable {
       defer { first[name] = first[name] ?? site }
       return first[name] ?? site
     }
+  }
+}
+
+extension Scenario {
+  /// The simulated sites in groups that have no cache in common.
+  var independentSiteGroups: [[Int]] {
+    let (sites, map, size) = (Array(0..<simulatedEdgeSites), RegionalMap(scenario: self), CacheHistory.unrelated)
+    if cdn.shield != nil { return [sites] }
+    guard map.kept == 0 else { return (0..<map.kept).map { number in sites.filter { map.regional(of: $0) == number } } }
+    return stride(from: 0, to: sites.count, by: size).map { Array(sites[$0..<min(sites.count, $0 + size)]) }
   }
 }

@@ -30,16 +30,16 @@ package struct CacheTally: Summable {
   }
 
   @inline(__always)
-  mutating func count(_ outcome: EdgeOutcome, bytes: Int64) {
-    values[Self.requests(outcome)] &+= 1
+  mutating func count(_ outcome: EdgeOutcome, bytes: Int64, requests: Int64 = 1) {
+    values[Self.requests(outcome)] &+= requests
     values[Self.bytes(outcome)] &+= bytes
   }
 
   /// Counts a fetch from its start to its arrival.
   @inline(__always)
-  mutating func countFetch(bytes: Int64) {
-    self[.fetches] &+= 1
-    self[.fetched] &+= 1
+  mutating func countFetch(bytes: Int64, segments: Int64 = 1) {
+    self[.fetches] &+= segments
+    self[.fetched] &+= segments
     self[.fetchedBytes] &+= bytes
   }
 
@@ -53,6 +53,8 @@ package struct CacheTally: Summable {
   package func requests(_ outcome: EdgeOutcome) -> Int64 { values[Self.requests(outcome)] }
   package var requests: Int64 { EdgeOutcome.allCases.reduce(0) { $0 + requests($1) } }
   package var requestedBytes: Int64 { EdgeOutcome.allCases.reduce(0) { $0 + values[Self.bytes($1)] } }
+  /// The fetched bytes of each subsample of the segments.
+  package var fetchedBytesBySubsample: [Int64] { (0..<SegmentSample.groups).map { values[Self.fetchedBytes(group: $0)] } }
   package var hits: Int64 { requests(.pinnedHit) + requests(.reactiveHit) }
   package var hitBytes: Int64 { values[Self.bytes(.pinnedHit)] + values[Self.bytes(.reactiveHit)] }
 

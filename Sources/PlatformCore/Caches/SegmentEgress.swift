@@ -54,8 +54,8 @@ struct SegmentEgress: ~Copyable {
   private var leastCapacity = Double.infinity
   /// Whether they had to wait for one another so long that their viewers would have felt it.
   private(set) var isCrowded = false
-  /// Whether the link had little room left in the last stretch.
-  private(set) var isBusy = false
+  /// The mean utilisation of the link in the last window.
+  private(set) var utilisation = 0.0
   /// What it had carried before that, and what it could have, in bytes; the latter of the stretch alone where the tiers
   /// below run ahead.
   private var before = (carried: Int64(0), possible: 0.0)
@@ -106,7 +106,7 @@ struct SegmentEgress: ~Copyable {
   mutating func beginPredictedWindow(from start: SimTime, to end: SimTime) {
     before = (predicted.carriedBytes(by: start), clock.link.capacity.bitsPerSecond / 8 * (end - start).seconds)
     load.restart(from: start, to: end)
-    for transfer in predicted.underWay where transfer.isSegment { add(transfer) }
+    for transfer in predicted.underWay where transfer.segments > 0 { add(transfer) }
     predicted.settle(by: end)
     predictedUntil = end
   }
@@ -114,23 +114,28 @@ struct SegmentEgress: ~Copyable {
   /// A segment leaves from a moment on, for which somebody has waited so long; `nil` where that is counted elsewhere, or
   /// was mostly waiting for it to be made.
   ///
-  /// - Parameter isSegment: whether it is one, and not a manifest.
+  /// - Parameters:
+  ///   - segments: 0 for a manifest; a visit fetches several at once.
+  ///   - span: the time over which a visit's segments are spread.
   @inline(__always)
   mutating func sendPredicted(
-    bytes: Int64, isSegment: Bool = true, at time: SimTime, after wait: SimDuration? = nil
+    bytes: Int64, segments: Int = 1, at time: SimTime, over span: SimDuration = .zero, after wait: SimDuration? = nil
   ) {
-    if let wait { firstByteTimes.counts.add(wait) }
+    if let wait { firstByteTimes.counts.add(wait, times: segments) }
     startedBytes += bytes
+    let shortest = fetchRate.time(for: bytes)
     let transfer = PredictedTransfers.Transfer(
-      bytes: bytes, isSegment: isSegment, begins: time, ends: time + fetchRate.time(for: bytes))
+      bytes: bytes, segments: Int64(segments),
+      rate: span > shortest ? Int64(Double(bytes) * 8 / span.seconds) : wholeFetchRate, begins: time,
+      ends: time + max(shortest, span))
     predicted.add(transfer, by: predictedUntil)
     // A manifest takes microseconds, and would count as a whole step of the load.
-    if isSegment { add(transfer) }
+    if segments > 0 { add(transfer) }
   }
 
   @inline(__always)
   private func add(_ transfer: PredictedTransfers.Transfer) {
-    load.add(wholeFetchRate, from: transfer.begins, to: transfer.ends)
+    load.add(transfer.rate, from: transfer.begins, to: transfer.ends)
   }
 
   /// Validates a predicted window: checks whether the link had room for its transfers.
@@ -140,11 +145,8 @@ struct SegmentEgress: ~Copyable {
       capacity: min(leastCapacity, clock.link.capacity.bitsPerSecond), backlog: &backlog, from: .zero + .seconds(1))
     leastCapacity = .infinity
     isCrowded = wait > LinkLoad.leastNoticedAbove
-    isBusy = Double(predicted.carriedBytes(by: predictedUntil) - before.carried) > Self.busyFrom * before.possible
+    utilisation = Double(predicted.carriedBytes(by: predictedUntil) - before.carried) / max(1e-9, before.possible)
   }
-
-  /// Use of a link in a stretch from which on fetches may hold one another up.
-  private static var busyFrom: Double { 0.6 }
 
   /// The tiers below send their requests as messages from `start` on.
   mutating func beginExactWindow(at start: SimTime) {
@@ -154,9 +156,9 @@ struct SegmentEgress: ~Copyable {
 
   mutating func endExactWindow(at border: SimTime) {
     (predictedUntil, leastCapacity) = (border, .infinity)
-    isBusy =
+    utilisation =
       Double(clock.link.carriedBytes(at: border) - before.carried)
-      > Self.busyFrom * (clock.link.possibleBytes(at: border) - before.possible)
+      / max(1e-9, clock.link.possibleBytes(at: border) - before.possible)
   }
 
   /// What the link has done by `now`.

@@ -30,6 +30,13 @@ struct PredictedFetch: BitwiseCopyable {
   /// 0 for live segments and manifests, whose sizes the live programme knows.
   var bytes: Int32 = 0
   var upstream = UpstreamAnswers()
+  /// A visit fetches so many segments from `key` on, `bytes` in all, spread over so many milliseconds.
+  var count: UInt8 = 1
+  var spanMs: UInt16 = 0
+
+  var span: SimDuration { .milliseconds(Int64(spanMs)) }
+  /// The size of one segment.
+  @inline(__always) var meanBytes: Int64 { Int64(count == 1 ? bytes : bytes / Int32(count)) }
 }
 
 /// Answers the requests of a site's viewers in fast mode without changing any cache, and logs the sampled ones.
@@ -69,6 +76,7 @@ struct CachePredictor {
   }
 
   private unowned(unsafe) let cache: Cache
+  private unowned(unsafe) let catalog: Catalog
   private let path: FetchPath
   private let diskLatency: SimDuration
   private let prefetchDepth: Int
@@ -102,6 +110,7 @@ struct CachePredictor {
   /// - Parameter cache: must outlive the predictor.
   init(_ cache: Cache, prefetchDepth: Int) {
     (self.cache, path, diskLatency, self.prefetchDepth) = (cache, cache.path, cache.diskLatency, prefetchDepth)
+    catalog = cache.catalog
     (firstPremiere, logsSessionStarts) = (cache.catalog.regularCount, cache.filling != nil)
   }
 
@@ -139,6 +148,40 @@ struct CachePredictor {
     held.next &+= 1
     return account(held.answer, key, bytes: bytes, at: now)
   }
+
+  /// Answers the next requests of a visit, and advances it; returns their bytes.
+  ///
+  /// All segments for which a held answer stands are taken at once.
+  @inline(__always)
+  mutating func request(_ count: Int, of run: inout VisitRun) -> Int64 {
+    var (left, total) = (count, Int64(0))
+    while left > 0 {
+      let (key, now, answer) = (run.next, run.time(ofSegment: 0), run.held.answer)
+      var (taken, bytes) = (1, Int64(0))
+      if run.held.covers(key, version: version), isPlain, key.title < firstPremiere || answer.source != .fetch {
+        taken = min(left, Int(run.held.end) - key.segment, Self.mostSegmentsAtOnce)
+        bytes = catalog.bytes(from: key, count: taken)
+        run.held.next += Int32(taken)
+        tally.count(answer.outcome, bytes: bytes, requests: Int64(taken))
+        if answer.source == .fetch, !answer.isCoalesced {
+          tally.countFetch(bytes: bytes, segments: Int64(taken))
+          fetches.append(
+            PredictedFetch(
+              key: key, at: now, bytes: Int32(clamping: bytes), upstream: answer.upstream, count: UInt8(taken),
+              spanMs: UInt16(clamping: (run.time(ofSegment: taken) - now).nanoseconds / 1_000_000)))
+        }
+      } else {
+        (bytes, transferTime) = (catalog.bytes(of: key), run.download.step)
+        _ = requestInFull(key, bytes: bytes, &run.held, at: now)
+      }
+      run.advance(by: taken)
+      (left, total) = (left - taken, total + bytes)
+    }
+    return total
+  }
+
+  /// So many segments fit into the 2 GB of a `PredictedFetch` at any realistic bit rate.
+  private static var mostSegmentsAtOnce: Int { 32 }
 
   @inline(never)
   private mutating func requestInFull(

@@ -15,18 +15,24 @@ extension EdgeSiteState {
   /// Brings the viewers who watch to `end`; the site's own clock is there already.
   ///
   /// - Parameter checksRollback: predicts the window twice, with a rollback in between.
-  mutating func runWindow(to end: SimTime, _ workspace: WindowWorkspace, checksRollback: Bool) {
+  mutating func runWindow(to end: SimTime, _ workspace: WindowWorkspace, checksRollback: Bool, _ phases: PhaseTimes) {
     guard let start = windows?.boundary, end > start else { return }
     takeIn(before: end)
     requests.predictor?.beginWindow(fetchesAreExact: false)
+    // Visits go first, so that the players find what they have fetched.
+    runVisits(in: start..<end, phases)
     record.windowBegins()
     // Answers to exact fetches come through the queue, and cannot be rolled back.
     var isValid = node.fetchesInFlight == 0 && !(audience.live != nil && windows?.backsOff() == true)
     if isValid {
-      if checksRollback { predict(start..<end, workspace).restore(&self) }
-      let checkpoint = predict(start..<end, workspace)
-      isValid = validate(start..<end)
-      if !isValid { checkpoint.restore(&self) }
+      if checksRollback { predictTentatively(start..<end, workspace).restore(&self) }
+      if visits == nil {
+        let checkpoint = predictTentatively(start..<end, workspace)
+        isValid = validate(start..<end)
+        if !isValid { checkpoint.restore(&self) }
+      } else {
+        predict(start..<end, saving: nil)
+      }
       if audience.live != nil { windows?.predictionEnded(isValid: isValid) }
     }
     if !isValid {
@@ -40,9 +46,24 @@ extension EdgeSiteState {
     audience.live?.timetable?.reach(end)
   }
 
-  /// Simulates viewer after viewer; returns the site as it was before.
-  private mutating func predict(_ window: Range<SimTime>, _ workspace: WindowWorkspace) -> SiteCheckpoint {
+  /// Makes the requests of the sessions that are not played, if there are any.
+  mutating func runVisits(in window: Range<SimTime>, _ phases: PhaseTimes) {
+    guard let visits else { return }
+    phases.measureOnThisThread(.visits) { visits.request(in: window, at: &self) }
+    visits.checkLink(
+      in: window, playedBytes: audience.carriedBytes(at: window.upperBound),
+      capacity: windows?.leastCapacity.bitsPerSecond ?? .infinity)
+  }
+
+  /// Predicts a window; returns the site as it was before.
+  private mutating func predictTentatively(_ window: Range<SimTime>, _ workspace: WindowWorkspace) -> SiteCheckpoint {
     let checkpoint = SiteCheckpoint(self, workspace)
+    predict(window, saving: checkpoint)
+    return checkpoint
+  }
+
+  /// Simulates viewer after viewer.
+  private mutating func predict(_ window: Range<SimTime>, saving checkpoint: SiteCheckpoint?) {
     audience.load.restart(from: window.lowerBound, to: window.upperBound)
     audience.unsentBytes = 0
     let slots = audience.viewers.presentSlots
@@ -50,10 +71,9 @@ extension EdgeSiteState {
       if index + 2 < slots.count { audience.viewers.at(slots[index + 2]).prefetch() }
       let viewer = audience.viewers.at(slot)
       guard viewer.pointee.stage == .watching else { continue }
-      checkpoint.save(viewer, seat: audience.isLive(slot) ? audience.live?.seats.at(slot) : nil)
+      checkpoint?.save(viewer, seat: audience.isLive(slot) ? audience.live?.seats.at(slot) : nil)
       advance(slot: slot, from: window.lowerBound, to: window.upperBound)
     }
-    return checkpoint
   }
 
   /// Whether the edge link would have kept nobody waiting for long enough to notice.

@@ -5,8 +5,10 @@ struct PredictedTransfers {
   /// One transfer at a steady rate.
   struct Transfer: BitwiseCopyable {
     let bytes: Int64
-    /// Whether it is a segment, and not a manifest.
-    let isSegment: Bool
+    /// None for a manifest, and several for a visit.
+    let segments: Int64
+    /// In bit/s.
+    let rate: Int64
     /// When its first byte leaves, and when the last has left.
     let begins: SimTime
     let ends: SimTime
@@ -39,7 +41,7 @@ struct PredictedTransfers {
 
   @inline(__always)
   private mutating func count(_ transfer: Transfer) {
-    if transfer.isSegment { segments += 1 }
+    segments += transfer.segments
     sentBytes += transfer.bytes
   }
 

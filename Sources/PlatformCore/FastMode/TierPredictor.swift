@@ -4,7 +4,8 @@ import SimEngine
 /// Answers requests at a regional cache or the shield in fast mode, without changing the cache.
 ///
 /// A request brings the answers that its viewer holds for every tier. Viewers of different sites cannot see each other's
-/// fetches within a window, so a segment that this tier has fetched lately is not fetched again.
+/// fetches within a window, so a segment that this tier has fetched lately is not fetched again. The segments that a visit
+/// fetches at once fare as the first of them does.
 struct TierPredictor {
   private let cache: Cache
   /// Segments fetched in this window and in the one before, with their misses and arrival times.
@@ -36,8 +37,8 @@ struct TierPredictor {
   }
 
   /// Notes a fetch that arrives at a time.
-  mutating func fetched(_ key: SegmentKey, bytes: Int64, arrival: SimTime) {
-    tally.countFetch(bytes: bytes)
+  mutating func fetched(_ key: SegmentKey, bytes: Int64, segments: Int64 = 1, arrival: SimTime) {
+    tally.countFetch(bytes: bytes, segments: segments)
     recent.set(((recent[key]?.misses ?? 0) + 1, arrival), for: key)
   }
 
@@ -45,7 +46,7 @@ struct TierPredictor {
   @inline(__always)
   mutating func answer(_ fetch: PredictedFetch) -> SimDuration {
     let (source, shared) = source(of: fetch.key, fetch.upstream, at: fetch.at)
-    tally.count(source == .fetch ? .capacityMiss : .reactiveHit, bytes: Int64(fetch.bytes))
+    tally.count(source == .fetch ? .capacityMiss : .reactiveHit, bytes: Int64(fetch.bytes), requests: Int64(fetch.count))
     if shared == nil, source.isLocal { return source == .disk ? cache.diskLatency : .zero }
     return answerFromUpstream(fetch, source, shared: shared)
   }
@@ -54,16 +55,17 @@ struct TierPredictor {
   private mutating func answerFromUpstream(_ fetch: PredictedFetch, _ source: CacheSource, shared: SimTime?)
     -> SimDuration
   {
-    let (bytes, upstream) = (Int64(fetch.bytes), fetch.upstream.rest)
-    let time = cache.path.time(fetch.upstream.first, fetch.key, bytes: bytes, upstream)
+    var passed = fetch
+    passed.upstream = fetch.upstream.rest
+    let time = cache.path.time(fetch.upstream.first, fetch.key, bytes: fetch.meanBytes, passed.upstream)
     if let shared {
       let wait = min(time, max(cache.diskLatency, shared - fetch.at))
       mispredictions.add(requests: 0, wait: time - wait)
       return wait
     }
     if source == .fetch {
-      fetched(fetch.key, bytes: bytes, arrival: fetch.at + time)
-      fetches.append(PredictedFetch(key: fetch.key, at: fetch.at, bytes: fetch.bytes, upstream: upstream))
+      fetched(fetch.key, bytes: Int64(fetch.bytes), segments: Int64(fetch.count), arrival: fetch.at + time)
+      fetches.append(passed)
     }
     return time
   }

@@ -24,8 +24,8 @@ enum WindowMode {
 
 /// Runs a platform in fast mode, window by window.
 ///
-///     session starts of the sampled sites, services, cluster, ingest: exactly
-///       '--> predict   every site: its viewers read the caches, and log their requests
+///     session starts of the sites that the back end sees, services, cluster, ingest: exactly
+///       '--> predict   every site: its visits and viewers read the caches, and log their requests
 ///            validate  edge links (a site repeats the window), then upstream links (the run restarts)
 ///            commit    edge caches --> regional caches --> shield consume the logs
 ///
@@ -43,11 +43,17 @@ final class WindowScheduler {
   private let sites: [EdgeSite]
   private let tiers: [any PlatformPartition]
   /// The sites whose viewers the services see.
-  private let sampledSites: [EdgeSite]
+  private let backEndSites: [EdgeSite]
+  /// Whether some sessions are visits.
+  private let hasVisits: Bool
   private let workspaces = Mutex<[WindowWorkspace]>([])
 
   /// While tiers fail or links are full, a mispredicted hit saves a viewer a long wait, so caches are updated more often.
   private static let longestExactWindow = SimDuration.seconds(15)
+  /// The utilisation of an upstream link from which on fetches may delay each other.
+  private static let busyFrom = 0.6
+  /// The same from which on it counts as full in a run with visits, whose fetches are spread more evenly than real ones.
+  private static let fullWithVisitsFrom = 0.9
 
   init(_ platform: Assembly, options: RunOptions) {
     (self.platform, self.options) = (platform, options)
@@ -56,22 +62,25 @@ final class WindowScheduler {
     gathering = GatheringBorders(scenario: platform.scenario)
     sites = platform.sites + platform.providers
     tiers = platform.middle + [platform.origin]
-    sampledSites = sites.filter { $0.state.index < platform.sites.count && platform.scale.asksServices($0.state.index) }
+    hasVisits = sites.contains { $0.state.visits != nil }
+    backEndSites = sites.filter { $0.state.index < platform.sites.count && platform.scale.asksServices($0.state.index) }
   }
 
   /// Runs everything strictly before `end`; returns the time reached, and the obstacle if one stopped the run.
   func run(until end: SimTime, keepsGoing: (SimTime) -> Bool) -> (reached: SimTime, obstacle: AheadObstacle?) {
     var start = SimTime.zero
     while start < end {
-
-      let isBusy = platform.origin.state.isBusy || platform.middle.contains { $0.state.isBusy }
-      mode = periods.mode(at: start, after: mode, isBusy: isBusy)
+      mode = periods.mode(at: start, after: mode, isBusy: upstreamUtilisation > Self.busyFrom)
       let window = start..<min(end, boundary(after: start))
+      options.phases.begin(.backEnd)
       startSessions(in: window)
+      options.phases.begin(.players)
       switch mode {
       case .predicted: predict(window)
       case .exact: runExactly(window)
       }
+      options.phases.begin(.caches)
+      if mode == .predicted || hasVisits { sendFetches(window) }
       commit(window)
       platform.partitions.exchange(after: window.upperBound - start)
       if let obstacle = obstacle(after: window, end: end) { return (window.upperBound, obstacle) }
@@ -79,6 +88,11 @@ final class WindowScheduler {
       if !keepsGoing(start) { break }
     }
     return (start, nil)
+  }
+
+  /// The utilisation of the busiest upstream link in the last window.
+  private var upstreamUtilisation: Double {
+    platform.middle.reduce(platform.origin.state.utilisation) { max($0, $1.state.utilisation) }
   }
 
   private func boundary(after start: SimTime) -> SimTime {
@@ -89,13 +103,13 @@ final class WindowScheduler {
       periods.nextBoundary(after: start), platform.passages?.nextPlan ?? .distantFuture, fault)
   }
 
-  /// Runs the services with the session starts of the sampled sites; the other sites copy their start-ups.
+  /// Runs the services with the session starts of the sites that they see; the other sites copy their start-ups.
   private func startSessions(in window: Range<SimTime>) {
     // In an exact window the tiers wait for what the viewers ask.
-    let running: [any PlatformPartition] = sampledSites + (mode == .exact ? [] : tiers) + platform.components
+    let running: [any PlatformPartition] = backEndSites + (mode == .exact ? [] : tiers) + platform.components
     // Few events fall into a lookahead of some milliseconds: threads would wait for each other longer than they work.
     _ = platform.partitions.run(running, until: window.upperBound, lookahead: platform.scenario.lookahead, jobs: 1)
-    platform.board?.replace(with: sampledSites.flatMap { $0.state.entrance.takeConcluded() })
+    platform.board?.replace(with: backEndSites.flatMap { $0.state.entrance.takeConcluded() })
   }
 
   // MARK: - The two modes
@@ -105,13 +119,12 @@ final class WindowScheduler {
       group.each(jobs: options.jobs) { site in
         site.run(before: window.upperBound)
         let workspace = workspaces.withLock { $0.popLast() } ?? WindowWorkspace()
-        site.state.runWindow(to: window.upperBound, workspace, checksRollback: platform.identity.checksRollback)
+        site.state.runWindow(to: window.upperBound, workspace, checksRollback: platform.identity.checksRollback, options.phases)
         workspaces.withLock { $0.append(workspace) }
       }
       platform.passages?.handOver()
     }
     platform.passages?.settle(at: window.upperBound)
-    sendFetches(window)
   }
 
   /// Puts the predicted fetches on the upstream links, tier by tier.
@@ -148,7 +161,10 @@ final class WindowScheduler {
     _ = platform.partitions.run(
       running, until: end, lookahead: platform.scenario.lookahead, jobs: options.jobs, delay: end - start,
       sparing: running.count)
-    sites.each(jobs: options.jobs) { $0.state.endExactWindow(at: end) }
+    sites.each(jobs: options.jobs) { site in
+      site.state.endExactWindow(at: end)
+      site.state.runVisits(in: window, options.phases)
+    }
     for cache in platform.middle { cache.state.endExactWindow(at: end) }
     platform.origin.state.endExactWindow(at: end)
     platform.passages?.handOver()
@@ -169,7 +185,9 @@ final class WindowScheduler {
   }
 
   private func obstacle(after window: Range<SimTime>, end: SimTime) -> AheadObstacle? {
-    if platform.origin.state.isCrowded || platform.middle.contains(where: { $0.state.isCrowded }) {
+    if platform.origin.state.isCrowded || platform.middle.contains(where: { $0.state.isCrowded })
+      || hasVisits && upstreamUtilisation > Self.fullWithVisitsFrom
+    {
       return .fullLink(from: window.lowerBound)
     }
     if let most = options.mostExactTime, exactTime > most, let first = options.fullLinks.min() {
@@ -182,8 +200,8 @@ final class WindowScheduler {
 
   /// Whether the services fail so often that it matters that players' writes come a window late.
   ///
-  /// Healthy services do not mind, but in overloaded ones the load decides who is served. Only a platform whose sites are
-  /// all sampled is small enough to run exactly instead.
+  /// Healthy services do not mind, but in overloaded ones the load decides who is served. Only a platform whose sites they
+  /// all see is small enough to run exactly instead.
   private func servicesFail(progress: Double) -> Bool {
     guard platform.board == nil,
       let counters = platform.components.lazy.compactMap({ $0 as? ServicesPartition }).first?.state.counters

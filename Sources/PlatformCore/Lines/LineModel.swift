@@ -58,6 +58,9 @@ struct AccessLines: Sendable {
     models[access].map { LineRate($0, visit, from: start) } ?? LineRate(constant: linkCaps[access])
   }
 
+  /// Whether the lines of an access class differ from each other, or over time.
+  func varies(_ access: Int) -> Bool { models[access] != nil }
+
   /// The index into `linkCaps` for a flow that its line lets reach so many bit/s.
   func linkClass(peak: Double) -> UInt8 {
     UInt8(models.count + Self.grid.partitioningIndex { $0.bitsPerSecond >= peak })

@@ -129,7 +129,7 @@ extension CacheTier {
         if liveHoldings.manifests.asked(for: fetch.key, programme) {
           requests.fetchLive(fetch.key, at: liveHoldings.course.reaches(sentAt: fetch.at))
         }
-        egress.sendPredicted(bytes: programme.bytes(ofManifest: fetch.key), isSegment: false, at: fetch.at)
+        egress.sendPredicted(bytes: programme.bytes(ofManifest: fetch.key), segments: 0, at: fetch.at)
         continue
       }
       let bytes = programme.bytes(of: fetch.key, catalog)

@@ -125,8 +125,12 @@ struct OriginTier: EgressTier, ~Copyable {
   /// Sends what the tiers below have predicted, in time order, which the store's limits follow.
   mutating func answer(_ fetches: [[PredictedFetch]], _ egress: inout SegmentEgress) {
     var all = Array(fetches.joined())
-    all.sort(byTime: \.at)
+    all.sort(byTime: \.storeTime)
     for fetch in all {
+      guard fetch.spanMs == 0 else {
+        answer(visit: fetch, &egress)
+        continue
+      }
       let bytes = bytes(of: fetch.key)
       if fetch.key.title < catalog.firstLiveTitle { requests.countSent(bytes: bytes) }
       var firstByte = service.firstByte(of: fetch.key, bytes: bytes, at: fetch.at)
@@ -151,8 +155,17 @@ struct OriginTier: EgressTier, ~Copyable {
           }
         }
       }
-      egress.sendPredicted(bytes: bytes, isSegment: isSegment, at: leaves, after: found - fetch.at)
+      egress.sendPredicted(bytes: bytes, segments: isSegment ? 1 : 0, at: leaves, after: found - fetch.at)
     }
+  }
+
+  /// Sends the segments that a visit fetches at once.
+  private mutating func answer(visit fetch: PredictedFetch, _ egress: inout SegmentEgress) {
+    let (bytes, count) = (Int64(fetch.bytes), Int(fetch.count))
+    let (wait, throttled) = service.firstBytes(of: fetch.key, count: count, bytes: fetch.meanBytes, at: fetch.storeTime)
+    mispredictions.add(requests: Int64(throttled))
+    requests.countSent(bytes: bytes, segments: count)
+    egress.sendPredicted(bytes: bytes, segments: count, at: fetch.at + wait, over: fetch.span, after: wait)
   }
 
   // MARK: - Observation
@@ -176,5 +189,15 @@ struct OriginTier: EgressTier, ~Copyable {
       snapshots: snapshots, observations: observations, links: links, violations: violations,
       firstByteTimes: egress.firstByteTimes.seconds, objectStore: service.objectStore,
       fetchesAtOrigin: fetchesWaiting + egress.count)
+  }
+}
+
+extension PredictedFetch {
+  /// When the object store is asked.
+  ///
+  /// A visit's segments are asked for together, at a random moment of their span. At its start, all visits would meet
+  /// the store's rate limit in the first seconds of each window.
+  fileprivate var storeTime: SimTime {
+    at + .nanoseconds(Int64(spanMs) * Int64(StreamKey.mixed(key.rawValue) >> 54) * 976)
   }
 }

@@ -95,8 +95,8 @@ struct EgressPartition<Tier: EgressTier & ~Copyable>: PartitionState, ~Copyable 
 
   /// Whether the link was too full for the predictions of the last window.
   var isCrowded: Bool { egress.isCrowded }
-  /// Whether the link had little headroom in the last window.
-  var isBusy: Bool { egress.isBusy }
+  /// The mean utilisation of the link in the last window.
+  var utilisation: Double { egress.utilisation }
 
   // MARK: - Observation
 

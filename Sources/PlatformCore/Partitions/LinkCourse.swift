@@ -26,6 +26,16 @@ struct LinkCourse: Sendable {
     return BitRate(bitsPerSecond: faults.reduce(player.capacity.bitsPerSecond) { $0 * $1.factor(at: time) })
   }
 
+  /// The lowest capacity in a period, in bit/s; periods must not go back.
+  mutating func leastCapacity(in period: Range<SimTime>) -> Double {
+    var (least, time) = (Double.infinity, period.lowerBound)
+    while time < period.upperBound {
+      least = min(least, capacity(at: time).bitsPerSecond)
+      time = nextChange(after: time) ?? .distantFuture
+    }
+    return least
+  }
+
   /// The next moment after `time` at which the capacity may change; `nil` if it never does.
   func nextChange(after time: SimTime) -> SimTime? {
     let next = faults.reduce(player.nextChange) { min($0, $1.nextChange(after: time) ?? .distantFuture) }
@@ -53,8 +63,22 @@ extension LinkCourse {
     {
       player = .markov(MarkovPlayer(chain, stream: stream))
     }
-    self.init(
-      player,
-      faults: scenario.faults(of: EdgeLinkFailure.self, at: site) + scenario.faults(of: EdgeSiteFailure.self, at: site))
+    self.init(player, faults: scenario.linkFaults(ofSite: site))
+  }
+
+  /// The same link if its trace or its cross traffic were always at their worst, as in any replication they may be.
+  init(worstCaseOf scenario: Scenario, site: Int, trace: CapacityTrace?) {
+    var share = 1 - (scenario.network.crossTraffic?.share ?? 0)
+    if let trace, trace.meanCapacity > .zero {
+      share = (trace.periods.map(\.capacity.bitsPerSecond).min() ?? 0) / trace.meanCapacity.bitsPerSecond
+    }
+    let nominal = Double(scenario.edgeBitsPerSecond(ofSite: site)) * scenario.scale.viewers
+    self.init(.constant(BitRate(bitsPerSecond: nominal * share)), faults: scenario.linkFaults(ofSite: site))
+  }
+}
+
+extension Scenario {
+  fileprivate func linkFaults(ofSite site: Int) -> [FaultCourse] {
+    faults(of: EdgeLinkFailure.self, at: site) + faults(of: EdgeSiteFailure.self, at: site)
   }
 }

@@ -5,6 +5,8 @@ package struct SiteResults: Sendable {
   package let index: Int
   /// What tables call the site.
   package let name: String
+  /// The histograms, records and requests below are of the played viewers only.
+  package let sampling: SiteSampling
   package var snapshots: [SiteSnapshot]
   /// The cache at each snapshot, from which its totals are settled.
   var observations: [CacheObservation]

@@ -41,8 +41,8 @@ package struct RequestExport: @unchecked Sendable {
         })
     }
     if let history {
-      let source = history.source(ofSite: site)
-      for end in history.steps(.everything) { try hand(source.log(until: end, .everything)) }
+      let visits = history.visits(ofSite: site)
+      for end in history.steps(.everything) { try hand(CacheHistory.log(of: visits, until: end, .everything)) }
     }
     for log in committed.windows + [window] { try hand(log) }
   }

@@ -11,6 +11,8 @@ public struct RunRecord: Sendable {
   public let identity: RunIdentity
   /// Simulated time that was reached.
   public let reached: SimTime
+  /// Who was played.
+  package let viewerSample: ViewerSample
   package var sites: [SiteResults]
   /// Networks of others that carried viewers.
   package var providers: [SiteResults]

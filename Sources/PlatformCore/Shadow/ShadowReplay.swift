@@ -25,8 +25,6 @@ package struct ShadowReplay {
 
   /// Bytes that the caches of the configurations which are replayed side by side may take.
   package static let memoryBudget = 2.5e9
-  /// Bytes that a sampled segment takes in a cache, with ghosts and spare capacity.
-  package static let bytesPerSample = 110.0
 
   /// - Parameter scenarios: they differ from that of the record in cache settings only.
   /// - Precondition: the run has recorded its log.
@@ -51,43 +49,61 @@ package struct ShadowReplay {
   /// - Parameter keepsGoing: told the share of the work that is done.
   package func run(jobs: Int, keepsGoing: (Double) -> Bool, take: (RunRecord) throws -> Void) throws -> Bool {
     var findings = plans.map { _ in Findings() }
-    let groups = groupsOfSites
-    for (number, sites) in groups.enumerated() {
-      var first = 0
-      while first < plans.count {
-        let batch = first..<endOfBatch(from: first, sites: sites.count)
-        let done = (Double(number) + Double(first) / Double(plans.count)) / Double(groups.count)
+    let groups = record.scenario.independentSiteGroups
+    var first = 0
+    while first < plans.count {
+      let batch = first..<endOfBatch(from: first, groups: groups)
+      var warmed: [CacheHierarchy] = []
+      for (number, sites) in groups.enumerated() {
+        let done = (Double(first) + Double(batch.count * number) / Double(groups.count)) / Double(plans.count)
         let shadows = try batch.map { try ShadowCaches(plans[$0], sites: sites, includesProviders: number == 0) }
-        guard history?.pass(through: shadows.map(\.caches), jobs: jobs, keepsGoing: { keepsGoing(done) }) ?? true,
+        let next = number + 1 < groups.count ? groups[number + 1] : []
+        guard try warm(shadows, of: batch, from: &warmed, next: next, jobs: jobs, keepsGoing: { keepsGoing(done) }),
           replay(through: shadows, jobs: jobs, keepsGoing: { keepsGoing(done) })
         else { return false }
         for (index, shadow) in zip(batch, shadows) {
           collect(shadow, of: plans[index].scenario, into: &findings[index])
         }
-        first = batch.upperBound
       }
+      first = batch.upperBound
     }
     for plan in plans { try take(record(of: plan.scenario, findings.removeFirst())) }
     return true
   }
 
-  /// The sites that have no cache in common with the others.
-  private var groupsOfSites: [[Int]] {
-    let (sites, map) = (Array(record.sites.indices), RegionalMap(scenario: record.scenario))
-    if record.shield != nil { return [sites] }
-    guard record.regionals.isEmpty else {
-      return record.regionals.indices.map { number in sites.filter { map.regional(of: $0) == number } }
+  /// Warms the caches of a group up, by a copy where an equal group has had the history; returns `false` if it was stopped.
+  ///
+  /// - Parameter warmed: for each configuration an earlier group as the history left it, if the next group is like it.
+  private func warm(
+    _ shadows: [ShadowCaches], of batch: Range<Int>, from warmed: inout [CacheHierarchy], next: [Int], jobs: Int,
+    keepsGoing: () -> Bool
+  ) throws -> Bool {
+    guard let history else { return true }
+    let all = shadows.map(\.caches)
+    let (copyable, sites) = (all.indices.filter { all[$0].isCopyable }, all[0].sites)
+    for (index, original) in zip(copyable, warmed) { all[index].copyContent(of: original) }
+    let cold = warmed.isEmpty ? all : all.filter { !$0.isCopyable }
+    guard history.pass(through: cold, jobs: jobs, keepsGoing: keepsGoing) else { return false }
+    if !batch.allSatisfy({ history.areAlike(sites, next, in: plans[$0].scenario) }) {
+      warmed = []
+    } else if warmed.isEmpty {
+      warmed = try copyable.map { index in
+        let copy = try plans[batch.lowerBound + index].hierarchy(sites: sites, includesProviders: false)
+        copy.copyContent(of: all[index])
+        return copy
+      }
     }
-    return stride(from: 0, to: sites.count, by: 25).map { Array(sites[$0..<min(sites.count, $0 + 25)]) }
+    return true
   }
 
-  private func endOfBatch(from first: Int, sites: Int) -> Int {
+  private func endOfBatch(from first: Int, groups: [[Int]]) -> Int {
     var (end, bytes) = (first, 0.0)
+    // One group is replayed, and another may be kept as the history left it.
+    let share = min(1, 2 * Double(groups.map(\.count).max() ?? 0) / Double(record.sites.count))
     while end < plans.count {
-      let share = Double(sites) / Double(record.sites.count)
       bytes +=
         plans[end].sample.storedSamples(scenario: plans[end].scenario, catalog: record.catalog) * share
-        * Self.bytesPerSample
+        * plans[end].scenario.cdn.edge.cache.bytesPerStoredSample
       if end > first, bytes > Self.memoryBudget { break }
       end += 1
     }

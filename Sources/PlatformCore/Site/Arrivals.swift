@@ -13,6 +13,8 @@ struct Arrivals {
   private(set) var draws: UInt64 = 0
 
   private let replication: UInt16
+  /// For each planner the arrivals that are played; empty where all are.
+  private var played: [PlayedArrivals] = []
 
   init(_ demand: [SiteDemand], earlier: EarlierViewers?, run: RunIdentity) {
     replication = UInt16(truncatingIfNeeded: run.replication)
@@ -21,6 +23,21 @@ struct Arrivals {
     self.earlier = earlier.map { [$0] } ?? []
     planners = demand.map(\.planner) + self.earlier.map(\.planner)
   }
+
+  /// The processes as they are before the run.
+  var demand: [SiteDemand] { zip(processes, planners).map { SiteDemand(arrivals: $0, planner: $1) } }
+
+  /// Leaves out all but one arrival in `rate`. Tables list `rate` times as many of those, and so keep their share.
+  mutating func play(oneIn rate: Int) {
+    played = planners.map { PlayedArrivals(oneIn: rate, of: $0) }
+    for process in processes.indices {
+      planners[process].sessionSample *= Double(rate)
+      planners[process].frameSample *= Double(rate)
+      planners[process].cmcdSample *= Double(rate)
+    }
+  }
+
+  func isPlayed(_ number: UInt64, of process: Int) -> Bool { played.isEmpty || played[process].contains(number) }
 
   /// Hands over who came before the run, once.
   mutating func takeEarlier() -> EarlierViewers? { earlier.popLast() }
@@ -32,7 +49,10 @@ struct Arrivals {
   mutating func next(of process: Int) -> SimTime? {
     let before = processes[process].draws
     defer { draws &+= processes[process].draws &- before }
-    return processes[process].next()
+    while let time = processes[process].next() {
+      if isPlayed(processes[process].count, of: process) { return time }
+    }
+    return nil
   }
 
   /// Who has come: the viewer for whom `next` told the time last.
@@ -74,7 +94,7 @@ struct Arrivals {
 /// One arrival process of a site and the wishes of its viewers.
 struct SiteDemand {
   var arrivals: ArrivalProcess
-  let planner: SessionPlanner
+  var planner: SessionPlanner
 }
 
 /// How the viewers of a site jump within their titles: as a table tells of them, or at random.
@@ -115,9 +135,7 @@ struct JumpHabits {
   func target(of viewer: Viewer, from playhead: SimDuration, last: SimDuration) -> (SimDuration, draws: UInt64) {
     if case .seek(_, let target) = listed?.action(of: viewer) { return (min(last, .seconds(target)), 0) }
     var stream = stream(of: viewer, purpose: 1)
-    let isForward = stream.uniform() < settings.forwardShare
-    let distance = SimDuration.seconds(stream.exponential(mean: settings.distance.seconds))
-    let target = isForward ? max(playhead, min(last, playhead + distance)) : max(.zero, playhead - distance)
+    let target = settings.target(from: playhead, last: last, &stream)
     return (target, stream.draws)
   }
 
@@ -127,5 +145,14 @@ struct JumpHabits {
     let home = Int(viewer.name.home) == site ? key : key.child(1 << 32 | UInt64(viewer.name.home))
     return RandomStream(
       home.child(UInt64(viewer.name.process)).child(viewer.name.number).child(UInt64(viewer.jumps) << 1 | purpose))
+  }
+}
+
+extension SeekSettings {
+  /// Draws the target of a seek; it lies no further than `last`, unless the playhead does.
+  func target(from playhead: SimDuration, last: SimDuration, _ stream: inout RandomStream) -> SimDuration {
+    let isForward = stream.uniform() < forwardShare
+    let distance = SimDuration.seconds(stream.exponential(mean: distance.seconds))
+    return isForward ? max(playhead, min(last, playhead + distance)) : max(.zero, playhead - distance)
   }
 }

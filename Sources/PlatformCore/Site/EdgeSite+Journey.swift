@@ -43,8 +43,12 @@ extension EdgeSiteState {
 
   /// Viewers who came before the run and still watch are there when it starts.
   mutating func letIn(_ earlier: consuming EarlierViewers) {
-
+    var unplayed: [EarlierViewers.Visit] = []
     while let visit = earlier.next() {
+      guard arrivals.isPlayed(visit.number, of: arrivals.all.count) else {
+        if visit.plan.watch > visit.ago { unplayed.append(visit) }
+        continue
+      }
       let name = arrivals.name(visit.number, of: arrivals.all.count, site: index)
       guard let ref = audience.insertUnderway(visit, named: name) else { continue }
       arrivals.count(draws: visit.plan.draws)
@@ -52,7 +56,9 @@ extension EdgeSiteState {
       // Positions are written as if they had been all along.
       keepWatching(slot: ref.slot, from: .zero - entrance.sinceLastWrite(visit.ago))
     }
-    unscheduledEpisodes = earlier.pausing.map {
+    let pausing = Dictionary(grouping: earlier.pausing) { arrivals.isPlayed($0.number, of: arrivals.all.count) }
+    visits?.letIn(unplayed, pausing: pausing[false] ?? [], at: &self)
+    unscheduledEpisodes = (pausing[true] ?? []).map {
       NextEpisode(plan: $0.plan, name: arrivals.name($0.number, of: arrivals.all.count, site: index), at: $0.at)
     }
     scheduleEpisodes()
@@ -148,7 +154,7 @@ extension EdgeSiteState {
     else { return }
     arrivals.count(draws: draws)
     audience.observer.replay(&viewer.pointee, slot: slot, at: time)
-    audience.observer.totals.seeks += 1
+    audience.observer.count(for: viewer.pointee.visit) { $0.seeks += 1 }
     viewer.pointee.jumps &+= 1
     if viewer.pointee.player.buffer.holds(target, at: time) {
       _ = viewer.pointee.player.seek(to: target, at: time, title: audience.profile.title(of: viewer.pointee.choice))

@@ -31,6 +31,8 @@ struct EdgeSiteState: PartitionState {
   /// The cache at each snapshot.
   private var observations: [CacheObservation] = []
   var arrivals: Arrivals
+  /// The sessions that are not played; `nil` where all are.
+  private(set) var visits: SiteVisits?
   /// Next episodes that are not in the queue yet, and those that are.
   var unscheduledEpisodes: [NextEpisode] = []
   var scheduledEpisodes = Slab<NextEpisode>()
@@ -80,7 +82,12 @@ struct EdgeSiteState: PartitionState {
   }
 
   /// The run begins: who came before it is there, and others come from now on.
-  mutating func open() {
+  mutating func open(playing sample: ViewerSample, model: VisitModel) {
+    if sample.rate > 1 { audience.observer.subsamples = Array(repeating: ViewerSubsample(), count: ViewerSubsample.count) }
+    if case let rate = sample.rate(ofSite: index), rate > 1 {
+      visits = SiteVisits(arrivals.demand, playedOneIn: rate, model: model)
+      arrivals.play(oneIn: rate)
+    }
     if let earlier = arrivals.takeEarlier() { letIn(earlier) }
     for process in arrivals.all { scheduleArrival(process: process) }
     audience.clock.queue.schedule(.snapshot, at: observation.next(after: .zero))
@@ -220,6 +227,7 @@ struct EdgeSiteState: PartitionState {
     var observation = requests.observe(at: now)
     observation.live = liveTally
     observations.append(observation)
+    visits?.snapshot(at: now)
     audience.observer.totals.refused = node.counters.refused
     audience.observer.totals.bypasses = node.upstream.bypasses
     audience.observer.totals.fetchesGivenUp = node.counters.fetchesGivenUp
@@ -241,8 +249,12 @@ struct EdgeSiteState: PartitionState {
     if audience.observer.snapshots.last?.at != end { takeSnapshot(at: end) }
     let observer = audience.endObservation(at: end)
     if audience.isPredicting { audience.checkPlayers(&record, at: end) }
+    let sampling = SiteSampling(
+      rate: visits?.rate ?? 1, playedSessions: observer.totals.arrivals, subsamples: observer.subsamples,
+      exceededLink: visits?.exceededLink ?? false,
+      wasSteered: visits != nil && observer.totals.steeredAway + observer.totals.steeredHere > 0)
     return SiteResults(
-      index: index, name: name, snapshots: observer.snapshots, observations: observations,
+      index: index, name: name, sampling: sampling, snapshots: visits?.merged(into: observer.snapshots) ?? observer.snapshots, observations: observations,
       startupDelays: observer.startupDelays,
       downloadTimes: observer.downloadTimes.seconds, firstByteTimes: observer.firstByteTimes.seconds,
       records: observer.sessions,

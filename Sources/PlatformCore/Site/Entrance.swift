@@ -101,6 +101,22 @@ struct Entrance {
     }
   }
 
+  /// The same for a visit; `nil` if it waits for its title beyond `end`.
+  func admission(of plan: SessionPlan, at now: SimTime, before end: SimTime, _ stream: inout RandomStream)
+    -> Admission?
+  {
+    var admission = Admission(at: now, patience: plan.startupPatience)
+    if let course = board?.course(at: now, resumes: plan.firstSegment > 0, &stream) {
+      guard course.isAdmitted else { return Admission(at: .distantFuture, patience: course.length) }
+      admission = Admission(
+        at: now + course.length, patience: max(course.patience, course.length),
+        startsFromBeginning: course.startUp.hasNoPosition)
+    }
+    guard awaited?.title == UInt32(plan.title) else { return admission }
+    admission.at = max(admission.at, awaited?.releasedAt ?? .distantFuture)
+    return admission.at == .distantFuture && now + admission.patience >= end ? nil : admission
+  }
+
   /// A start-up has ended, one way or the other: others may go like it.
   mutating func conclude(_ viewer: Viewer, isAdmitted: Bool, at time: SimTime) {
     guard asksServices, board != nil, viewer.stage == .arriving else { return }
@@ -130,7 +146,7 @@ struct Entrance {
 
   /// The title that viewers wait for is there.
   mutating func release(_ audience: inout SiteAudience, at now: SimTime) {
-    for ref in awaited?.release() ?? [] where audience.viewers.isPresent(ref) {
+    for ref in awaited?.release(at: now) ?? [] where audience.viewers.isPresent(ref) {
       let viewer = audience.viewers.at(ref.slot).pointee
       audience.begin(slot: ref.slot, at: max(now, viewer.arrivedAt + viewer.startUp.answered))
     }

@@ -14,6 +14,8 @@ struct SiteObserver {
   /// From request to first byte, as players see it.
   let firstByteTimes = SpanHistogram()
   private(set) var snapshots: [SiteSnapshot] = []
+  /// Empty unless sampling errors are wanted.
+  var subsamples: [ViewerSubsample] = []
   private(set) var sessions: [SessionRecord] = []
   private(set) var replays: FrameReplays
   private(set) var requests = RequestLog()
@@ -36,6 +38,13 @@ struct SiteObserver {
   }
 
   // MARK: - Viewers
+
+  /// Counts something of a viewer in the site's totals, and in those of the viewer's subsample.
+  @inline(__always)
+  mutating func count(for visit: VisitIdentity, _ change: (inout SiteCounters) -> Void) {
+    change(&totals)
+    if !subsamples.isEmpty { change(&subsamples[visit.subsample].totals) }
+  }
 
   /// Brings the time that viewers have spent at the site up to `now`; called before their number changes.
   ///
@@ -91,13 +100,15 @@ struct SiteObserver {
     viewer.playsOn = false
     let playNs = (now.played - before.played).nanoseconds
     let stallNs = (now.stalled - before.stalled).nanoseconds
-    totals.playNs += Int128(playNs)
-    totals.stallNs += stallNs
-    totals.stalls += Int64(now.stalls - before.stalls)
-    totals.switches += Int64(now.switches - before.switches)
-    totals.playedKbit += now.playedKbit - before.playedKbit
     let score = now.playedScore - before.playedScore
-    totals.playedScore += score
+    count(for: viewer.visit) { totals in
+      totals.playNs += Int128(playNs)
+      totals.stallNs += stallNs
+      totals.stalls += Int64(now.stalls - before.stalls)
+      totals.switches += Int64(now.switches - before.switches)
+      totals.playedKbit += now.playedKbit - before.playedKbit
+      totals.playedScore += score
+    }
     viewer.rating.played(seconds: Double(playNs) * 1e-9, score: score)
     viewer.rating.stalled(seconds: Double(stallNs) * 1e-9, begun: Int(now.stalls - before.stalls))
     if !totals.devices.isEmpty {
@@ -109,17 +120,16 @@ struct SiteObserver {
   /// A session is over, or the run: counts what its viewer thinks of it.
   private mutating func rate(_ viewer: Viewer) {
     guard let score = viewer.score(profile.catalog) else { return }
-    totals.ratedSessions += 1
-    totals.scores += score
+    count(for: viewer.visit) { ($0.ratedSessions, $0.scores) = ($0.ratedSessions + 1, $0.scores + score) }
     guard !totals.devices.isEmpty else { return }
     totals.devices[Int(viewer.choice.device)].ratedSessions += 1
     totals.devices[Int(viewer.choice.device)].scores += score
   }
 
   mutating func started(_ viewer: Viewer, after delay: SimDuration, delayedAfter: SimDuration?) {
-    totals.starts += 1
-    totals.startupNs += delay.nanoseconds
+    count(for: viewer.visit) { ($0.starts, $0.startupNs) = ($0.starts + 1, $0.startupNs + delay.nanoseconds) }
     startupDelays.add(delay)
+    if !subsamples.isEmpty { subsamples[viewer.visit.subsample].startupDelays.add(delay) }
     guard let delayedAfter else { return }
     // Which part made a late start late: the one that took longest, the first of equals.
     let parts = viewer.startUp.parts(of: delay, withUnsafePointer(to: viewer) { StartupSteps(of: $0, profile) })
@@ -133,6 +143,7 @@ struct SiteObserver {
 
   /// A viewer leaves the platform; `part` is what was waited for where the first frame was not shown.
   mutating func left(_ viewer: Viewer, slot: UInt32, _ ending: SessionRecord.Ending, waitingFor part: StartupPart?) {
+    count(for: viewer.visit) { totals in
     switch ending {
     case .watched: totals.completions += 1
     case .leftAtStartup:
@@ -142,6 +153,7 @@ struct SiteObserver {
     case .leftInStall: totals.lostInStall += 1
     case .leftAfterJump: totals.lostAfterJump += 1
     case .active: break
+    }
     }
     rate(viewer)
     list(viewer, ending)
@@ -267,8 +279,10 @@ struct SiteObserver {
     totals.segmentBytes += viewer.pointee.download.bytes
     downloadTimes.counts.add(took)
     if case .sought(let began) = transition {
-      totals.awaitedSeeks += 1
-      totals.seekNs += (now - began).nanoseconds
+      count(for: viewer.pointee.visit) { totals in
+        totals.awaitedSeeks += 1
+        totals.seekNs += (now - began).nanoseconds
+      }
     }
     compareForecast(of: viewer, took: took)
     // A replay shows every segment as it came first.
@@ -307,6 +321,7 @@ struct SiteObserver {
   /// The warm-up is over: distributions start anew; totals go on, because every window is a difference of two.
   mutating func endWarmup() {
     startupDelays = LogLinearHistogram()
+    subsamples = subsamples.map { _ in ViewerSubsample() }
     downloadTimes.reset()
     firstByteTimes.reset()
   }

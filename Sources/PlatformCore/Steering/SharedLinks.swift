@@ -11,7 +11,7 @@ struct SharedLinks: Sendable {
   private let count: Int
 
   /// More than what a site carried it may want by the next weighing.
-  private static let growth = 1.25
+  static let growth = 1.25
   /// From this use on a site may have wanted more than it was given.
   private static let full = 0.9
 

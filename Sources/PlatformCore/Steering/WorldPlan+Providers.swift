@@ -11,7 +11,6 @@ extension WorldPlan {
     plain.cdn.edge = EdgeSettings()
     (plain.network.edgeBitsPerSecond, plain.network.edgeLinkFactor) = (1_000_000_000_000_000, 1)
     plain.network.crossTraffic = nil
-    let players = PlayerMix(scenario.player.mix, devices: profile.devices.map(\.name))
     var sites: [EdgeSite] = []
     for (index, point) in zip(directory.providers, scenario.providerPoints) {
       let node = CacheNode(

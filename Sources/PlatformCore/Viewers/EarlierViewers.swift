@@ -23,11 +23,20 @@ struct EarlierViewers {
     scenario: Scenario, catalog: Catalog, audience: RegionalAudience, site: Int, share: Double, length: SimDuration,
     players: PlayerMix?, identity: RunIdentity
   ) {
+    let demand = Self.demand(
+      scenario: scenario, catalog: catalog, audience: audience, site: site, share: share, length: length,
+      players: players, identity: identity)
+    sessions = SessionSequence(demand, start: .zero - length)
+  }
 
-    let demand = Demand(scenario: scenario.before(length), ofSite: site, share: share).processes(
+  /// Their arrival process, whose time zero lies `length` before the run.
+  static func demand(
+    scenario: Scenario, catalog: Catalog, audience: RegionalAudience, site: Int, share: Double, length: SimDuration,
+    players: PlayerMix?, identity: RunIdentity
+  ) -> SiteDemand {
+    Demand(scenario: scenario.before(length), ofSite: site, share: share).processes(
       site: site, catalog: catalog, audience: audience, sessionSample: 0, players: players,
       identity: RunIdentity(seed: identity.seed, replication: identity.replication &+ 2 << 32))[0]
-    sessions = SessionSequence(demand, start: .zero - length)
   }
 
   /// The next episodes of those who are between two when the run starts; known once `next` has returned `nil`.

@@ -38,7 +38,7 @@ struct SessionPlan {
 
 /// Names the random streams of a viewer's visit, which has one session for each episode.
 struct VisitIdentity: BitwiseCopyable, Sendable {
-  enum Purpose: UInt64 { case title, line, lineStart, lineChanges, startup, nextEpisode }
+  enum Purpose: UInt64 { case title, line, lineStart, lineChanges, startup, nextEpisode, visit }
 
   private let key: StreamKey
   /// Sessions of the visit before this one.
@@ -47,6 +47,9 @@ struct VisitIdentity: BitwiseCopyable, Sendable {
   var seesEnd = false
 
   init(key: StreamKey) { self.key = key }
+
+  /// The subsample of the viewers that the visit belongs to.
+  var subsample: Int { Int(truncatingIfNeeded: key.bits >> 32) % ViewerSubsample.count }
 
   /// A stream of this session.
   func key(_ purpose: Purpose) -> StreamKey { key.child(UInt64(episode) << 8 | purpose.rawValue) }
@@ -60,11 +63,11 @@ struct SessionPlanner {
   let catalog: Catalog
   let viewers: ViewerSettings
   /// Fraction of the sessions that sessions.csv lists.
-  let sessionSample: Double
+  var sessionSample: Double
   /// Fraction of the sessions that are played again frame by frame.
-  let frameSample: Double
+  var frameSample: Double
   /// Fraction of the sessions whose requests cmcd.csv lists.
-  let cmcdSample: Double
+  var cmcdSample: Double
   /// Title of every session of this process, or `nil` to draw titles by popularity.
   let fixedTitle: Int?
   /// Key of this process's sessions; a session's own stream is a child of it.
@@ -80,6 +83,7 @@ struct SessionPlanner {
   private let titles: AliasTable
   private let isForeign: [Bool]
   private let accessSampler: AliasTable
+  private let roundTrip: LognormalShape
   /// Draws device classes, where there is a choice.
   private let deviceSampler: AliasTable?
 
@@ -98,6 +102,7 @@ struct SessionPlanner {
     self.players = players
     self.key = key
     self.cmcdKey = cmcdKey
+    roundTrip = LognormalShape(mean: Double(viewers.roundTrip.mean.nanoseconds), cv: viewers.roundTrip.cv)
     accessSampler = AliasTable(weights: viewers.access.map(\.share))
     deviceSampler = viewers.devices.isEmpty ? nil : AliasTable(weights: viewers.devices.map(\.share))
   }
@@ -110,7 +115,7 @@ struct SessionPlanner {
     let drawnTitle = titles.sample(&stream)
     let title = fixedTitle ?? currentTitle(of: visit, at: time) ?? drawnTitle
     let accessClass = accessSampler.sample(&stream)
-    let roundTripNs = stream.lognormal(mean: Double(viewers.roundTrip.mean.nanoseconds), cv: viewers.roundTrip.cv)
+    let roundTrip = Self.roundTrip(roundTrip, &stream)
     let resumes = stream.uniform() < viewers.resumeShare
     let resumePoint = stream.uniform()
     let completes = stream.uniform() < viewers.completeShare
@@ -137,7 +142,7 @@ struct SessionPlanner {
     visit.seesEnd = completes
     var plan = SessionPlan(
       title: title, accessClass: accessClass, device: device, player: player,
-      roundTrip: SimDuration(nanoseconds: Int64(min(5e9, max(1e5, roundTripNs)).rounded())),
+      roundTrip: roundTrip,
       firstSegment: firstSegment,
       watch: SimDuration(nanoseconds: Int64(min(remainingNs, watchNs).rounded())),
       startupPatience: viewers.patience.atStartup(startupDraw),
@@ -145,6 +150,11 @@ struct SessionPlanner {
       draws: stream.draws, samples: samples, visit: visit)
     listed?.complete(&plan, arrival: arrival)
     return plan
+  }
+
+  /// Draws a round-trip time from its distribution in nanoseconds.
+  static func roundTrip(_ shape: LognormalShape, _ stream: inout RandomStream) -> SimDuration {
+    .nanoseconds(Int64(min(5e9, max(1e5, stream.lognormal(mu: shape.mu, sigma: shape.sigma))).rounded()))
   }
 
   private func isListed(arrival: UInt64) -> Bool {

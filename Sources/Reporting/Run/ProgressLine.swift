@@ -39,6 +39,12 @@ public struct ProgressLine {
     show(Self.text(title: title, fraction: fraction, events: events, elapsedSeconds: now - startSeconds))
   }
 
+  /// Writes a line to standard error that stays, on a terminal and in a log.
+  package static func announce(_ text: String) {
+    var line = String(text.map { $0.isNewline || $0.asciiValue ?? 32 < 32 ? " " : $0 }) + "\n"
+    line.withUTF8 { _ = write(STDERR_FILENO, $0.baseAddress, $0.count) }
+  }
+
   /// Removes the line.
   public mutating func finish() {
     guard isShown, width > 0 else { return }

@@ -82,6 +82,8 @@ public struct RunManifest: Sendable {
     /// In fast mode: the sampling rate of the caches, and the error of the edge's byte hit ratio that is due to it.
     package var sampleRate: Int?
     package var samplingError = 0.0
+    /// Who was played, and the standard errors of the viewer metrics; `null` where `viewers.sample_rate` is 1.
+    package var viewerSampling = JSONValue.null
 
     /// A replication.
     public init(
@@ -105,6 +107,7 @@ public struct RunManifest: Sendable {
         "complete": .flag(isComplete),
         "sampling": sampleRate.map { ["rate": .integer(Int64($0)), "byte_hit_ratio_error": .number(samplingError)] }
           ?? .null,
+        "viewer_sampling": viewerSampling,
       ]
     }
 

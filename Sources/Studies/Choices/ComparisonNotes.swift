@@ -20,6 +20,13 @@ extension ComparisonResults {
             + "--shadow.")
       }
     }
+    let figures = RunFigures(Array(configurations[baseline].replications.prefix(1)))
+    if let played = figures.line(.played) { notes.append("Played: \(played).") }
+    for metric in [Metrics.viewerSample.exceededLinks, Metrics.viewerSample.steered] {
+      guard case let warned = names(where: metric), !warned.isEmpty else { continue }
+      notes.append(
+        "Warning for \(warned.joined(separator: " and ")): there were \(metric.phrase), and \(ViewerSampleMetrics.remedy).")
+    }
     let unscalable = names(where: Metrics.engine.unscalablePolicy)
     if !unscalable.isEmpty {
       notes.append("Warning for \(unscalable.joined(separator: " and ")): \(EngineMetrics.unscalableWarning).")

@@ -57,13 +57,13 @@ package struct RankedChoices {
   package var method: String {
     // A cluster without a platform has no viewers.
     let common = results.rankedMetrics.allSatisfy { $0.component == "cluster" } ? "load" : "viewers"
-    return replications > 1
-      ? "\(replications) replications with the same \(common)" : "one replication: no confidence intervals"
+    if replications > 1 { return "\(replications) replications with the same \(common)" }
+    return "one replication" + (results.usesSubsamples ? ", paired intervals from its subsamples" : ": no confidence intervals")
   }
 
   /// What marks in the table mean; `nil` where nothing is marked.
   func legend(_ mark: String) -> String? {
-    guard replications > 1, rankings.contains(where: { $0.subset != nil }) else { return nil }
+    guard rankings.contains(where: { $0.subset != nil && $0.hasIntervals }) else { return nil }
     return "\(mark): best, or not significantly worse (95 %, corrected for \(count - 1) "
       + "comparison\(count == 2 ? "" : "s"))"
   }
@@ -90,7 +90,7 @@ package struct RankedChoices {
       let scale = MetricColumn(ranking.metric, ranking.means)
       columns.append(Table.Column(heading(ranking) + (scale.unit.isEmpty ? "" : " [\(scale.unit)]")))
       for (place, configuration) in order.enumerated() {
-        let isMarked = replications > 1 && ranking.isContender(configuration) && !isKnownOfBaselineOnly(ranking)
+        let isMarked = ranking.hasIntervals && ranking.isContender(configuration) && !isKnownOfBaselineOnly(ranking)
         fields[place].append(.init(scale.text(ranking.means[configuration]), isMarked: isMarked))
       }
       if index == 0, let behind = deficits(ranking, scale, style) {
@@ -150,9 +150,9 @@ package struct RankedChoices {
       $0 != results.baseline || $0 == best || change?.isSignificant != true
     }
     let settles =
-      ranking.replicationsToSettle.map { "about \($0) replications would decide it" }
+      results.usesSubsamples ? "--replications 10 may decide it" : ranking.replicationsToSettle.map { "about \($0) replications would decide it" }
       ?? "even 1000 replications would not decide it"
-    if replications > 1, contenders.count == count {
+    if ranking.hasIntervals, contenders.count == count {
       return "\(name): no significant difference between the best and any other; \(settles)."
     }
     var text = "\(name): best with \(settings.label(best))"
@@ -162,7 +162,7 @@ package struct RankedChoices {
       text += ", \(gain)"
     }
     let rivals = contenders.dropFirst()
-    if replications > 1, !rivals.isEmpty {
+    if ranking.hasIntervals, !rivals.isEmpty {
       text += "; \(Self.list(rivals.map { number($0) })) \(rivals.count == 1 ? "is" : "are") not significantly worse"
       text += " (\(settles))"
     }
@@ -172,7 +172,7 @@ package struct RankedChoices {
   /// What a configuration changes against the baseline: `12 % +- 2 % less than the baseline`.
   private func gain(_ row: ComparisonResults.Row, _ style: RunFigures.Style) -> String? {
     guard let size = row.size(plusMinus: style.plusMinus) else { return nil }
-    if row.count > 1, !row.isSignificant { return "not significantly different from the baseline" }
+    if row.halfWidth != nil, !row.isSignificant { return "not significantly different from the baseline" }
     return "\(size) \((row.comparison?.difference.mean ?? 0) < 0 ? "less" : "more") than the baseline"
   }
 

@@ -40,6 +40,9 @@ struct Ranking {
   /// Whether a configuration is the best, or not measurably worse.
   func isContender(_ configuration: Int) -> Bool { subset?.contenders.contains(configuration) ?? false }
 
+  /// Whether differences have confidence intervals.
+  var hasIntervals: Bool { values.contains { $0.count > 1 } }
+
   /// Whether all configurations come to the same.
   var isSame: Bool {
     subset.map { subset in

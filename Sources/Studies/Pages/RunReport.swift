@@ -55,7 +55,7 @@ public struct RunReport {
         "",
         [
           .sentences(verdict.sentences), .keyFigures(verdict.keyFigures), .curves(try curves(&plotter)),
-        ])
+        ] + samplingRemarks)
     ]
     if let against = try AgainstSection.section(of: folder, timeAxis: timeline.axis) {
       sections.append(against.section)
@@ -80,6 +80,14 @@ public struct RunReport {
     return (
       ReportPage(title: title, subtitle: subtitle, identity: identity, sections: sections), charts
     )
+  }
+
+  /// Who was played, and the warnings of the summary.
+  private var samplingRemarks: [ReportPage.Item] {
+    let figures = RunFigures(folder: folder, runs: group.runs)
+    let errors = figures.hasSamplingErrors ? " Intervals are 95 % sampling errors." : ""
+    return [figures.line(.played).map { "Played: \($0).\(errors)" }, figures.line(.warning).map { "Warning: \($0)." }]
+      .compactMap { $0.map { .remark($0) } }
   }
 
   /// What is seen at a glance: the first five figures that the run has, with what was measured where there is that.
@@ -317,6 +325,7 @@ public struct RunReport {
       ("cluster_events.csv", "session cluster events"),
       ("service_events.csv", "service events"),
       ("ingest.csv", "one row per title, from upload to publication"),
+      ("subsamples.csv", "the spread of the main metrics over subsamples of the viewers and segments"),
       ("run.json", "version, arguments, seed, scenario with all its defaults, digest, machine"),
       ("results.sqlite", "the same tables in SQLite"),
     ]

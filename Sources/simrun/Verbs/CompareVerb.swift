@@ -12,13 +12,14 @@ enum CompareVerb {
     "compare", "Compare configurations of a scenario with the same viewers.",
     discussion: """
       Every configuration gets the same viewers (common random numbers). Differences from the baseline are paired by \
-      replication, with 95 % Student intervals and Holm-corrected p-values. Writes compare.csv, the tables of all \
+      replication, with 95 % Student intervals and Holm-corrected p-values. Where viewers.sample_rate is above 1, a \
+      single replication is enough: the intervals then come from its subsamples. Writes compare.csv, the tables of all \
       runs, run.json and report.html. Finished replications of the same build in the output folder are reused.
       """,
     operands: [Operand("SCENARIO", "A scenario file.", completion: .file)],
     options: ScenarioOptions.options + [
       .repeated("vary", "PATH=V1,V2,...", "A key and its values; several give every combination."),
-      .value("replications", "N", standard: "10", "Replications of each configuration."),
+      .value("replications", "N", "Replications of each configuration; 10 by default, or 1 where viewers are sampled."),
       .value(
         "baseline", "V", "The baseline configuration, by its value; the first by default."),
       .flag(
@@ -34,8 +35,10 @@ enum CompareVerb {
     ],
     examples: [
       Example(
-        "simrun compare scenarios/peak.json --shadow --replications 1 --vary cdn.edge.policy=lru,sieve,s3fifo,arc",
-        "Four cache policies on the whole platform."),
+        "simrun compare scenarios/peak.json --vary cdn.edge.policy=lru,s3fifo", "Two cache policies on the whole platform."),
+      Example(
+        "simrun compare scenarios/peak.json --shadow --vary cdn.edge.policy=lru,sieve,s3fifo,arc",
+        "Four of them, sooner but without viewer metrics."),
       Example(
         "simrun compare scenarios/peak.json --vary cdn.edge.policy=lru,hot-title-placement --set scale.fraction=0.04",
         "Compare LRU with pre-positioning."),
@@ -67,6 +70,8 @@ enum CompareVerb {
     _ study: CompareStudy, of file: ScenarioFile, into directory: String, format: TableFormat? = nil,
     _ invocation: Invocation
   ) throws -> ComparisonResults? {
+    var study = study
+    study.announcesCost = !invocation.flag("quiet")
     try study.check()
     let shown = try metrics(invocation) ?? []
     let rank = try rank(invocation)
@@ -134,7 +139,8 @@ enum CompareVerb {
 
   private static func study(of file: ScenarioFile, _ invocation: Invocation) throws -> CompareStudy {
     let variations = try variations(invocation)
-    try ExperimentDesign.grid.checkSize(of: variations, replications: try ScenarioOptions.replications(invocation))
+    let given = invocation.isGiven("replications") ? try ScenarioOptions.replications(invocation) : nil
+    try ExperimentDesign.grid.checkSize(of: variations, replications: given ?? (file.viewerSampleRate > 1 ? 1 : 10))
     if variations.contains(where: { $0.path == "seed" }) {
       complain("simrun: warning: differences between seeds are noise; --replications N averages over it")
     }
@@ -151,7 +157,8 @@ enum CompareVerb {
         suggestion: "remove --shadow, or vary only keys such as cdn.edge.policy and cdn.edge.disk")
     }
     let configurations = try CompareStudy.configurations(of: file, varying: variations)
-    if !usesShadows, refused == nil, file.scenario.runsFast, !invocation.flag("quiet") {
+    let isSampled = configurations.allSatisfy { $0.file.viewerSampleRate > 1 }
+    if !usesShadows, !isSampled, refused == nil, file.scenario.runsFast, !invocation.flag("quiet") {
       complain("simrun: only cache settings are varied: --shadow gives hit ratios, origin traffic and cost much sooner")
     }
     var baseline = 0
@@ -168,7 +175,7 @@ enum CompareVerb {
       baseline = match
     }
     var study = CompareStudy(
-      configurations: configurations, baseline: baseline, replications: try ScenarioOptions.replications(invocation),
+      configurations: configurations, baseline: baseline, replications: given ?? (isSampled ? 1 : 10),
       jobs: try ScenarioOptions.jobs(invocation))
     study.usesShadows = usesShadows
     return study

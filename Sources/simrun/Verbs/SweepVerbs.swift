@@ -65,12 +65,17 @@ enum SweepVerbs {
     try experiment.checkSize(of: variations, replications: try ScenarioOptions.replications(invocation))
     // Every configuration is checked now: a job array is the wrong place to learn of a misspelt key.
     let configurations = try CompareStudy.configurations(of: file, varying: variations, design: experiment)
-    // The configurations of a sweep share a sampling rate, as those of a comparison do.
-    let isRateGiven = file.scenario.cdn.sampleRate != nil || variations.contains { $0.path == "cdn.sample_rate" }
-    let rate = isRateGiven ? nil : configurations.lazy.compactMap(\.file.scenario.cdn.sampleRate).first
+    // The configurations of a sweep share their sampling rates, as those of a comparison do.
+    let rates: [(String, KeyPath<Scenario, Int?>)] = [
+      ("cdn.sample_rate", \.cdn.sampleRate), ("viewers.sample_rate", \.viewers.sampleRate),
+    ]
+    let shared = rates.flatMap { path, rate -> [String] in
+      guard file.scenario[keyPath: rate] == nil, !variations.contains(where: { $0.path == path }) else { return [] }
+      return configurations.compactMap { $0.file.scenario[keyPath: rate] }.prefix(1).flatMap { ["--set", "\(path)=\($0)"] }
+    }
     let design = SweepDesign(
       folder: invocation.required(option: "out"),
-      scenario: ScenarioOptions.arguments(invocation) + (rate.map { ["--set", "cdn.sample_rate=\($0)"] } ?? []),
+      scenario: ScenarioOptions.arguments(invocation) + shared,
       combinations: try experiment.combinations(of: variations),
       replications: try ScenarioOptions.replications(invocation),
       jobs: try ScenarioOptions.jobs(invocation))

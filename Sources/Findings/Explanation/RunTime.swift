@@ -1,0 +1,57 @@
+import CDNModel
+package import PlatformCore
+package import Scenarios
+import SimEngine
+
+/// The CPU time that a run of a scenario takes, from the work that it does and the cost of each unit of it.
+///
+/// The costs were measured with `simbench platform` on the machine of docs/performance.md.
+package struct RunTime {
+  /// In CPU seconds.
+  package let seconds: Double
+  /// The part of it that a shadow replay takes again.
+  package let cacheSeconds: Double
+  let row: ExplanationRow
+
+  /// CPU seconds for each unit of work.
+  private enum Cost {
+    static let exactSegment = 1.2e-6
+    static let playedSegment = 0.35e-6
+    static let drawnVisit = 1.5e-6
+    static let visitSegment = 12e-9
+    static let cacheRequest = 0.2e-6
+    static let backEndSession = 100e-6
+    static let siteSnapshot = 100e-6
+  }
+
+  package init(scenario: Scenario, pattern: SegmentPattern, sample: ViewerSample) {
+    self.init(scenario: scenario, demand: MediaDemand(scenario: scenario, pattern: pattern), sample: sample)
+  }
+
+  init(scenario: Scenario, demand: MediaDemand, sample: ViewerSample) {
+    var whole = scenario
+    whole.warmup = .zero
+    let (audience, scale) = (Audience(scenario: whole), PlatformScale(scenario: scenario))
+    let sessions = ViewerSample.expectedSessions(scenario)
+    let segments = demand.segmentRequests(of: audience) * scenario.duration.seconds * scale.keptShare
+    let rate = Double(SegmentSample.rate(scenario: scenario, catalog: demand.catalog))
+    let history = HistoryWork(scenario: scenario)
+    let perSession = audience.sessionS / demand.segmentS
+    let historyRequests = history.replayedSessions * (perSession / rate + (rate > 1 ? 1 : 0))
+    let played = sample.playedShare(of: scenario)
+    let viewers =
+      scenario.runsFast
+      ? segments * (played * Cost.playedSegment + (1 - played) * Cost.visitSegment) : segments * Cost.exactSegment
+    let requests = (scenario.runsFast ? segments / rate + sessions : 0) + historyRequests
+    let snapshots = Double(scale.keptSites) * (scenario.duration / scenario.output.interval) * Cost.siteSnapshot
+    // Policies other than LRU look an object up twice, and move it between lists.
+    let policyFactor = scenario.cdn.edge.cache.policy == "lru" ? 1 : 1.5
+    cacheSeconds = requests * Cost.cacheRequest * policyFactor + history.drawnSessions * Cost.drawnVisit + snapshots
+    let backEnd = scenario.services == nil ? 0 : sessions * scale.toldShare / scale.keptShare * Cost.backEndSession
+    seconds = viewers + cacheSeconds + backEnd
+    row = ExplanationRow(
+      "run_time", "CPU s", seconds,
+      "played segments, visits, cache requests, history and back-end sessions, each at its cost on a 2.5 GHz core",
+      caution: "machines differ; full links, failures and live channels run exactly, which takes several times as long")
+  }
+}

@@ -1,0 +1,82 @@
+import PlatformCore
+
+/// Who was played at one site, or at all of them.
+package struct ViewerSampleSpan: Sendable {
+  /// The value of `viewers.sample_rate`, or that of the one site.
+  let rate: Int
+  let sites: [(sampling: SiteSampling, reason: ViewerSample.Reason?)]
+
+  func count(where isCounted: (SiteSampling) -> Bool) -> Double { Double(sites.count { isCounted($0.sampling) }) }
+  func count(_ reason: ViewerSample.Reason) -> Double { Double(sites.count { $0.reason == reason }) }
+}
+
+/// Who was played; only where `viewers.sample_rate` is above 1.
+package struct ViewerSampleMetrics: MetricGroup {
+  package typealias Subject = ViewerSampleSpan
+
+  package let rate = Measure<ViewerSampleSpan>(
+    "viewer_sample_rate", "viewer sampling rate: one in this many viewers is played", in: [.summary, .eachSummary],
+    .line(.played, "1 in {} viewers"), .shadows
+  ) { Double($0.rate) }
+  package let sampledSites = Measure<ViewerSampleSpan>(
+    "viewer_sampled_sites", "sites at which viewers were sampled", .line(.played, "at {} site{s}"), .shadows
+  ) { $0.count { $0.rate > 1 } }
+  package let backEnd = Self.fullSites("back_end", .backEnd, "that the back end sees")
+  package let edgeLink = Self.fullSites("edge_link", .edgeLink, "whose link may fill", isNamed: true)
+  package let steering = Self.fullSites("steering", .steering, "that steering may involve", isNamed: true)
+  package let live = Self.fullSites("live", .liveViewers, "with live viewers")
+  package let upstreamFailure = Self.fullSites("upstream_failure", .upstreamFailure, "because an upstream tier fails")
+  package let upstreamLink = Self.fullSites("upstream_link", .upstreamLink, "because an upstream link fills")
+  package let exactMode = Self.fullSites("exact_mode", .exactMode, "because exact mode ignores viewers.sample_rate")
+  package let export = Self.fullSites("export", .export, "for the export")
+  package let playedSessions = Measure<ViewerSampleSpan>(
+    "played_sessions", "sessions that were played, warm-up included", .line(.played, "{} sessions in all")
+  ) { $0.sites.reduce(0) { $0 + Double($1.sampling.playedSessions) } }
+  package let exceededLinks = Measure<ViewerSampleSpan>(
+    "sampled_sites_over_link", "sampled sites whose traffic reached the capacity of their link",
+    in: [.summary, .eachSummary],
+    .line(.warning, "{} sampled site{s} filled the edge link, such as {where}, and " + Self.remedy),
+    when: { $0.count(where: \.exceededLink) > 0 }
+  ) { $0.count(where: \.exceededLink) }
+  package let steered = Measure<ViewerSampleSpan>(
+    "sampled_sites_steered", "sampled sites to or from which viewers were steered", in: [.summary, .eachSummary],
+    .line(.warning, "viewers were steered at {} sampled site{s}, such as {where}, and " + Self.remedy),
+    when: { $0.count(where: \.wasSteered) > 0 }
+  ) { $0.count(where: \.wasSteered) }
+
+  package static let remedy = "the results do not show the effect; repeat with --set viewers.sample_rate=1"
+
+  private static func fullSites(_ name: String, _ reason: ViewerSample.Reason, _ words: String, isNamed: Bool = false)
+    -> Measure<ViewerSampleSpan>
+  {
+    Measure(
+      "fully_played_\(name)", "fully played sites \(words)", in: [.summary, .eachSummary],
+      .line(.played, "everyone at {} site{s} \(words)" + (isNamed ? " (first {where})" : "")), .shadows,
+      when: { $0.count(reason) > 0 }
+    ) { $0.count(reason) }
+  }
+}
+
+/// The standard errors of the viewer metrics, where viewers were sampled.
+package struct SamplingErrorMetrics: MetricGroup {
+  /// By the name of the viewer metric.
+  package typealias Subject = [String: Double]
+
+  /// The metrics that have one.
+  package static let metrics = [Metrics.viewers.all, Metrics.startupDelays.all, Metrics.playback.all, Metrics.player.all]
+    .joined().filter { $0.shown.contains(.samplingError) }
+
+  package let errors = Self.metrics.map { metric in
+    Measure<Subject>(
+      Self.name(of: metric), "standard error due to viewer sampling: \(metric.phrase)", unit: metric.unit,
+      when: { $0[metric.name] != nil }
+    ) { $0[metric.name] ?? .nan }
+  }
+
+  private static func name(of metric: Metric) -> String { metric.name + "_se" }
+
+  /// The standard error of a metric, if it has one.
+  package static func error(of metric: Metric) -> Metric? {
+    metric.shown.contains(.samplingError) ? Metrics.samplingErrors.all.first { $0.name == name(of: metric) } : nil
+  }
+}

@@ -1,0 +1,106 @@
+import CDNModel
+import PlatformCore
+import SimEngine
+
+// The method of random groups (Wolter, Introduction to Variance Estimation, 2007, chapter 2): the played viewers and the
+// sampled segments each fall into disjoint subsamples. A metric is computed for every subsample, and the spread of these
+// values gives its error. Two configurations have the same subsamples, so their differences are paired.
+
+extension PlatformResults {
+  /// The name of the table with the values of the subsamples.
+  package static let subsampleTableName = "subsamples"
+
+  /// The rows that say who was played, and the standard errors.
+  var viewerSampleRows: [MetricRow] {
+    guard viewerSample.rate > 1 else { return [] }
+    let each = zip(sites, viewerSample.reasons).map { (sampling: $0.sampling, reason: $1) }
+    var rows = Metrics.viewerSample.rows(of: ViewerSampleSpan(rate: viewerSample.rate, sites: each), in: .summary)
+    for (site, found) in zip(sites, each) {
+      rows += Metrics.viewerSample.rows(
+        of: ViewerSampleSpan(rate: found.sampling.rate, sites: [found]), entity: site.name, in: .eachSummary)
+    }
+    guard viewerSample.sampledSites > 0 else { return rows }
+    var errors: [String: Double] = [:]
+    for (metric, values) in viewerMetrics(of: viewerSubsamples) {
+      let (count, mean) = (Double(values.count), values.reduce(0, +) / Double(values.count))
+      errors[metric.name] = (values.reduce(0) { $0 + ($1 - mean) * ($1 - mean) } / (count - 1) / count).squareRoot()
+    }
+    return rows + Metrics.samplingErrors.rows(of: errors, in: .summary)
+  }
+
+  /// subsamples.csv: by how much each subsample's value of a metric differs from the mean of all.
+  var subsampleTables: [ComponentTable] {
+    guard viewerSample.rate > 1, !sites.isEmpty else { return [] }
+    let subsamples = viewerSubsamples
+    let metrics = (isShadow ? [] : viewerMetrics(of: subsamples)) + cacheMetrics(viewers: subsamples)
+    let rows = metrics.filter { $1.allSatisfy(\.isFinite) }.flatMap { metric, values in
+      let mean = values.reduce(0, +) / Double(values.count)
+      return values.enumerated().map { number, value -> [ComponentTable.Field] in
+        [.text(metric.component), .text(metric.name), .text(metric.unit), .integer(Int64(number)), .number(value - mean)]
+      }
+    }
+    let columns = ["component", "metric", "unit", "subsample", "deviation"]
+    return [ComponentTable(name: Self.subsampleTableName, columns: columns, rows: rows)]
+  }
+
+  /// The subsamples of all sites, each weighted so that it stands for all viewers.
+  private var viewerSubsamples: [ViewerSubsample] {
+    (0..<ViewerSubsample.count).map { number in
+      (sites + providers).reduce(into: ViewerSubsample()) { all, site in
+        all.add(site.sampling.subsamples[number], weight: site.sampling.rate * ViewerSubsample.count)
+      }
+    }
+  }
+
+  /// The viewer metrics of each subsample; those that some subsample lacks are left out.
+  private func viewerMetrics(of subsamples: [ViewerSubsample]) -> [(metric: Metric, values: [Double])] {
+    let rows = subsamples.map { subsample in
+      var span = SiteSpan(subsample.totals, seconds: observed.seconds)
+      span.startupDelays = subsample.startupDelays
+      return Metrics.viewers.rows(of: span, in: .summary) + Metrics.startupDelays.rows(of: span, in: .summary)
+        + Metrics.playback.rows(of: span.totals.playback, in: .summary) + Metrics.player.rows(of: span, in: .summary)
+    }
+    return SamplingErrorMetrics.metrics.compactMap { metric in
+      let values = rows.compactMap { $0.first { $0.metric == metric.name }?.value }.filter(\.isFinite)
+      return values.count == subsamples.count ? (metric, values) : nil
+    }
+  }
+
+  /// The metrics of the caches for each subsample of the segments, to first order.
+  ///
+  /// A subsample scales each tier's traffic by its share of that tier's fetched bytes. It is paired with some subsamples of
+  /// the viewers, whose bit rate scales all traffic.
+  private func cacheMetrics(viewers: [ViewerSubsample]) -> [(metric: Metric, values: [Double])] {
+    func factors(_ parts: [Double]) -> [Double] {
+      let sum = parts.reduce(0, +)
+      return parts.map { sum > 0 ? $0 * Double(parts.count) / sum : 1 }
+    }
+    func factors(_ cache: CacheTally) -> [Double] { factors(cache.fetchedBytesBySubsample.map(Double.init)) }
+    let groups = Array(0..<SegmentSample.groups)
+    let (cache, bill) = (observed.total.cache, bill)
+    let played = factors(
+      groups.map { group in
+        let members = stride(from: group, to: viewers.count, by: groups.count).map { viewers[$0].totals }
+        return members.reduce(0) { $0 + $1.playedKbit } / members.reduce(0) { $0 + Double($1.playNs) }
+      })
+    let misses = factors(cache)
+    let fetched = zip(misses, played).map(*)
+    let fromOrigin = zip(factors((shield ?? regional)?.observed.cache ?? cache), played).map(*)
+    let edgeShare = Double(cache[.fetchedBytes]) / Double(max(1, bill.volume.midgressBytes))
+    let (byEdge, byTiers) = (bill.cost.midgress * edgeShare, bill.cost.midgress * (1 - edgeShare))
+    let costs = groups.map { group in
+      (bill.cost.egress + (bill.owned?.peering ?? 0) + (bill.transit ?? 0) + (bill.others ?? 0)) * played[group]
+        + (byEdge + bill.cost.diskWrites + (bill.owned?.backbone ?? 0)) * fetched[group]
+        + (byTiers + (bill.owned?.transit ?? 0)) * fromOrigin[group]
+    }
+    func hitRatios(_ hits: Int64, of all: Int64) -> [Double] { misses.map { 1 - $0 * Double(all - hits) / Double(all) } }
+    let origin = OriginSpan(observed.origin, seconds: observed.seconds)
+    return [
+      (Metrics.edge.hitRatio, hitRatios(cache.hits, of: cache.requests)),
+      (Metrics.edge.byteHitRatio, hitRatios(cache.hitBytes, of: cache.requestedBytes)),
+      (Metrics.origin.bytes, fromOrigin.map { $0 * Double(observed.origin.link.sentBytes) }),
+      (Metrics.origin.traffic, fromOrigin.map { $0 * origin.gbps }),
+      (Metrics.cost.total, costs), (Metrics.cost.perViewerHour, costs.map { $0 / bill.volume.deliveredHours }),
+    ]
+  }
+}

@@ -1,0 +1,111 @@
+import CDNModel
+import Scenarios
+import SimEngine
+
+/// When the services let a session start.
+struct Admission {
+  /// `.distantFuture` if they never do.
+  var at: SimTime
+  /// The start-up delay at which the viewer gives up.
+  var patience: SimDuration
+  /// Whether the resume position was not found.
+  var startsFromBeginning = false
+}
+
+/// Turns the plan of a session into the requests of a visit, without playing it.
+///
+/// A visit fails to start, seeks, pauses, leaves in a stall and discards its buffer as often as a played session does. Its
+/// timing and its qualities come from a `PlaybackTemplate`. The first segments follow the template one by one. All others
+/// have one quality, that of a random segment of the template: a cache counts how often a segment is wanted, not by whom.
+final class VisitModel: Sendable {
+  /// How a visit went.
+  struct Outcome {
+    var leavesAt: SimTime
+    /// Whether the viewer saw all that they came for.
+    var isWatched = false
+  }
+
+  let profile: PlayerProfile
+  private let catalog: Catalog
+  private let templates: PlaybackTemplates
+  private let seeks: SeekSettings?
+  /// The probability that a start ends with a fatal error, by device class.
+  private let startFailures: [Double]
+
+  init(scenario: Scenario, profile: PlayerProfile, identity: RunIdentity) {
+    (self.profile, catalog, seeks) = (profile, profile.catalog, scenario.viewers.seeks)
+    templates = PlaybackTemplates(scenario: scenario, profile: profile, identity: identity)
+    startFailures = profile.devices.indices.map { device in
+      let steps = profile.startupSteps.isEmpty ? [] : profile.startupSteps[device].compactMap(\.self)
+      return 1 - steps.reduce(1) { $0 * (1 - $1.share * $1.failure) }
+    }
+  }
+
+  /// Appends the runs of a session.
+  ///
+  /// - Parameters:
+  ///   - admission: `nil` for a viewer who came before the run and is known to watch when it starts.
+  ///   - actions: the seeks and pauses that a table lists; `nil` where seeks are drawn.
+  func visit(
+    _ plan: SessionPlan, arrivedAt: SimTime, admission: Admission?, actions: [ListedSession.Action]?,
+    _ stream: inout RandomStream, into runs: inout [VisitRun]
+  ) -> Outcome {
+    let variant = Int(truncatingIfNeeded: stream.next() >> 40)
+    let template = templates.template(for: plan, variant: variant)
+    let start = admission?.at ?? arrivedAt
+    let givesUpAt = admission.map { arrivedAt + $0.patience } ?? .distantFuture
+    if admission != nil, start >= givesUpAt || stream.chance(startFailures[plan.device]) {
+      return Outcome(leavesAt: start >= givesUpAt ? givesUpAt : min(givesUpAt, start + template.pointee.firstRequest))
+    }
+    let first = admission?.startsFromBeginning == true ? 0 : plan.firstSegment
+    var playback = VisitPlayback(plan, from: first, admittedAt: start, template, profile, &stream)
+    guard playback.now < givesUpAt else {
+      playback.requestFirstSegment(before: givesUpAt, into: &runs)
+      return Outcome(leavesAt: givesUpAt)
+    }
+    // Whoever watches when the run starts has neither sought nor left before, as the played ones have not.
+    let undisturbed = admission == nil ? max(.zero, .zero - playback.now) : .zero
+    let stallsOut = timeOfFatalStall(plan, variant: variant, after: undisturbed).map { playback.now + $0 }
+    var listed = (actions ?? [])[...]
+    var wait = undisturbed
+    while true {
+      let action = listed.popFirst()
+      if let action {
+        wait = max(.zero, .seconds(action.atS) - playback.playhead)
+      } else if actions == nil, let seeks {
+        wait += .seconds(min(1e7, stream.exponential(mean: 3_600 / seeks.perHour)))
+      } else {
+        wait = playback.remaining
+      }
+      let stop = max(playback.now, min(playback.now + min(wait, playback.remaining), stallsOut ?? .distantFuture))
+      playback.play(until: stop, into: &runs)
+      if playback.remaining <= .zero { return Outcome(leavesAt: stop, isWatched: true) }
+      if let stallsOut, stop >= stallsOut { return Outcome(leavesAt: stop + plan.stallPatience) }
+      let target: SimDuration
+      switch action {
+      case .pause(_, let seconds):
+        playback.pause(for: .seconds(seconds))
+        continue
+      case .seek(_, let seconds): target = min(playback.lastStart, .seconds(seconds))
+      case nil: target = seeks?.target(from: playback.playhead, last: playback.lastStart, &stream) ?? playback.playhead
+      }
+      if playback.seek(to: target), template.pointee.seekWait > plan.stallPatience {
+        return Outcome(leavesAt: stop + plan.stallPatience)
+      }
+      wait = .zero
+    }
+  }
+
+  /// The time from the first frame to a stall that lasts longer than the viewer waits; `nil` if there is none.
+  ///
+  /// A template is shorter than most sessions, so each further part of the session takes the stalls of the next variant.
+  private func timeOfFatalStall(_ plan: SessionPlan, variant: Int, after start: SimDuration) -> SimDuration? {
+    var (played, variant) = (start, variant)
+    while played < plan.watch {
+      let template = templates.template(for: plan, variant: variant)
+      if template.pointee.longestStall.length > plan.stallPatience { return played + template.pointee.longestStall.at }
+      (played, variant) = (played + template.pointee.length, variant + 1)
+    }
+    return nil
+  }
+}

@@ -1,0 +1,147 @@
+import CDNModel
+import Scenarios
+import SimEngine
+
+/// What takes the visits of a `VisitStream`: the history, a site of a fast run, or the forecast of a site's traffic.
+protocol VisitSink {
+  /// When a session may start; `nil` if that is not known before `end`.
+  func admission(of plan: SessionPlan, at now: SimTime, before end: SimTime, _ stream: inout RandomStream)
+    -> Admission?
+  /// A session has arrived; `firstRun` is `nil` if it requests nothing.
+  mutating func session(_ plan: SessionPlan, from start: SimTime, to end: SimTime, firstRun: VisitRun?)
+  /// Requests the next segments of a run, and advances it.
+  mutating func request(_ count: Int, of run: inout VisitRun)
+}
+
+extension VisitSink {
+  func admission(of plan: SessionPlan, at now: SimTime, before end: SimTime, _ stream: inout RandomStream)
+    -> Admission?
+  {
+    Admission(at: now, patience: plan.startupPatience)
+  }
+
+  func session(_ plan: SessionPlan, from start: SimTime, to end: SimTime, firstRun: VisitRun?) {}
+}
+
+/// The sessions of one site that are not played, as visits.
+///
+/// They are drawn from the same streams as played sessions, so a viewer arrives at the same time and wants the same title
+/// whether played or not. Used by one thread at a time.
+final class VisitStream: @unchecked Sendable {
+  private struct Process {
+    var demand: SiteDemand
+    /// The arrivals that are left to the players.
+    let played: PlayedArrivals?
+    var nextArrival: SimTime?
+  }
+
+  private let model: VisitModel
+  @exclusivity(unchecked) private var processes: [Process]
+  /// The time of the run at which the processes have their time zero.
+  private let start: SimDuration
+  /// Whether a table lists the viewers' seeks; then none are drawn.
+  private let isListed: Bool
+  /// Later episodes, and sessions that wait for a title.
+  @exclusivity(unchecked) private var pending: [(plan: SessionPlan, at: SimTime)] = []
+  @exclusivity(unchecked) private var runs: [VisitRun] = []
+
+  /// - Parameter playedOneIn: the sampling rate of the viewers; `nil` if nobody is played.
+  init(_ demand: [SiteDemand], from start: SimDuration = .zero, playedOneIn rate: Int? = nil, model: VisitModel) {
+    (self.model, self.start, isListed) = (model, start, demand.first?.planner.listed != nil)
+    processes = demand.map { demand in
+      var process = Process(demand: demand, played: rate.map { PlayedArrivals(oneIn: $0, of: demand.planner) })
+      process.demand.planner.cmcdSample = 0
+      process.nextArrival = process.demand.arrivals.next().map { $0 + start }
+      return process
+    }
+  }
+
+  /// Adds a viewer who came before the run, if they still watch when it starts.
+  func add(underway visit: EarlierViewers.Visit, _ sink: inout some VisitSink) {
+    guard visit.plan.watch > visit.ago else { return }
+    var stream = RandomStream(visit.plan.visit.key(.visit))
+    let first = runs.count
+    let outcome = model.visit(
+      visit.plan, arrivedAt: .zero - visit.ago, admission: nil, actions: isListed ? [] : nil, &stream, into: &runs)
+    for index in first..<runs.count { runs[index].advance(by: runs[index].count(before: .zero)) }
+    sink.session(visit.plan, from: .zero - visit.ago, to: outcome.leavesAt, firstRun: nil)
+    planNextEpisode(after: visit.plan, outcome)
+  }
+
+  /// Adds the next episode of a viewer who is between two when the run starts.
+  func add(pausing session: SessionSequence.Session) { pending.append((session.plan, session.at)) }
+
+  /// Hands over all sessions and requests from the last call up to `end`; they are not in time order.
+  func advance(to end: SimTime, _ sink: inout some VisitSink) {
+    for index in processes.indices { arrive(&processes[index], before: end, &sink) }
+    // Episodes that these sessions lead to are appended, and looked at in the same pass.
+    var (index, kept) = (0, 0)
+    while index < pending.count {
+      if pending[index].at >= end || !begin(pending[index].plan, at: pending[index].at, before: end, &sink) {
+        pending.swapAt(kept, index)
+        kept += 1
+      }
+      index += 1
+    }
+    pending.removeLast(pending.count - kept)
+    kept = 0
+    runs.withUnsafeMutableBufferPointer { runs in
+      for index in runs.indices {
+        let due = runs[index].count(before: end)
+        if due > 0 { sink.request(due, of: &runs[index]) }
+        guard runs[index].count > 0 else { continue }
+        if kept < index { runs[kept] = runs[index] }
+        kept += 1
+      }
+    }
+    runs.removeLast(runs.count - kept)
+  }
+
+  private func arrive(_ process: inout Process, before end: SimTime, _ sink: inout some VisitSink) {
+    while let at = process.nextArrival, at < end {
+      let number = process.demand.arrivals.count
+      process.nextArrival = process.demand.arrivals.next().map { $0 + start }
+      if process.played?.contains(number) == true { continue }
+      let plan = process.demand.planner.plan(arrival: number, at: at)
+      let actions = process.demand.planner.listed?.session(number).actions
+      if !begin(plan, at: at, actions: actions, before: end, &sink) { pending.append((plan, at)) }
+    }
+  }
+
+  /// Returns `false` if the session has to wait beyond `end`.
+  private func begin(
+    _ plan: SessionPlan, at now: SimTime, actions: [ListedSession.Action]? = nil, before end: SimTime,
+    _ sink: inout some VisitSink
+  ) -> Bool {
+    var stream = RandomStream(plan.visit.key(.visit))
+    guard let admission = sink.admission(of: plan, at: now, before: end, &stream) else { return false }
+    let first = runs.count
+    let outcome = model.visit(
+      plan, arrivedAt: now, admission: admission, actions: isListed ? actions ?? [] : nil, &stream, into: &runs)
+    sink.session(plan, from: now, to: outcome.leavesAt, firstRun: first < runs.count ? runs[first] : nil)
+    planNextEpisode(after: plan, outcome)
+    return true
+  }
+
+  @inline(__always)
+  private func planNextEpisode(after plan: SessionPlan, _ outcome: VisitModel.Outcome) {
+    guard outcome.isWatched, plan.visit.seesEnd, let episodes = model.profile.episodes else { return }
+    let at = outcome.leavesAt + episodes.pause
+    if let next = episodes.next(after: plan, at: at) { pending.append((next, at)) }
+  }
+}
+
+/// Which arrivals of a process are played: every `rate`-th, from a random first one.
+struct PlayedArrivals {
+  private let rate: UInt64
+  private let remainder: UInt64
+
+  init(oneIn rate: Int, of planner: SessionPlanner) {
+    // No session has the number 0.
+    (self.rate, remainder) = (UInt64(rate), planner.key.child(0).bits % UInt64(rate))
+  }
+
+  /// Whether a session is played; later episodes are if the first one is.
+  @inline(__always)
+  func contains(_ number: UInt64) -> Bool { EpisodeChains.number(number, episode: 0) % rate == remainder }
+}

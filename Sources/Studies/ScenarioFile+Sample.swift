@@ -1,0 +1,45 @@
+import Platform
+import Scenarios
+import Synchronization
+
+/// Keeps the decision who is played, which takes a second for a large platform.
+final class DecidedSample: Sendable {
+  fileprivate let value: Mutex<ViewerSample?>
+
+  init(_ sample: ViewerSample? = nil) { value = Mutex(sample) }
+}
+
+extension ScenarioFile {
+  /// Who is played in the runs of this scenario.
+  var viewerSample: ViewerSample {
+    decidedSample.value.withLock { known in
+      let sample =
+        known ?? ViewerSample(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, seed: UInt64(scenario.seed))
+      known = sample
+      return sample
+    }
+  }
+
+  /// The value of `viewers.sample_rate`, with `"auto"` resolved; 1 in exact mode, which ignores it.
+  package var viewerSampleRate: Int { scenario.runsFast ? ViewerSample.rate(of: scenario) : 1 }
+
+  /// The same scenario with other played viewers.
+  func playing(_ sample: ViewerSample) -> ScenarioFile {
+    var file = self
+    file.decidedSample = DecidedSample(sample)
+    return file
+  }
+}
+
+extension CompareStudy {
+  /// The configurations, each of which plays everyone at the sites at which any of them does.
+  var withSharedViewers: [Configuration] {
+    // Shadows differ from the baseline in their caches only.
+    let own = configurations.map { (usesShadows ? configurations[baseline] : $0).file.viewerSample }
+    return zip(configurations, own).map { configuration, sample in
+      var shared = sample
+      for other in own where shared.rate > 1 { shared.include(fullSitesOf: other) }
+      return Configuration(name: configuration.name, file: configuration.file.playing(shared))
+    }
+  }
+}
