@@ -168,6 +168,9 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
   /// Prepares for coming requests; changes nothing.
   package func prefetch(_ keys: ComingKeys) { if count == 1 { caches[0].prefetch(keys) } }
 
+  /// Prepares for a `peek` of each key, which then does not wait for memory; returns the keys that may miss.
+  package func preload(_ keys: [SegmentKey]) -> [SegmentKey] { count == 1 ? caches[0].preload(keys) : keys }
+
   /// The length of the prefixes that are kept, in segments.
   package var prefixSegments: Int { caches[0].prefixes.segments }
 

@@ -14,6 +14,8 @@ package struct ComingKeys {
 @usableFromInline
 protocol PrefetchingStore: AnyObject, Sendable {
   func prefetch(far: SegmentKey, near: SegmentKey, next: SegmentKey)
+  /// Loads what `contains` will read for each key.
+  func preload(_ keys: [SegmentKey])
 }
 
 extension LRUCache {

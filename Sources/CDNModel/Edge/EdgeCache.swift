@@ -249,6 +249,13 @@ public struct EdgeCache: ~Copyable, Sendable {
     prefetching?.prefetch(far: far, near: near, next: next) ?? reactive.prefetch(far: far, near: near, next: next)
   }
 
+  /// Loads what a `peek` of each key will read; returns the keys that would miss.
+  func preload(_ keys: [SegmentKey]) -> [SegmentKey] {
+    let names = keys.map { dense($0) }
+    if let prefetching { prefetching.preload(names) } else { reactive.slab.preload(names) }
+    return keys.filter { !contains($0) }
+  }
+
   /// Drops everything, as after a failure that lost the disks.
   ///
   /// Placed titles come back only where a forecaster fills the cache anew, and prefixes do not.

@@ -102,6 +102,11 @@ final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, Pref
     if number >= 0 { policy.prefetch(number) }
   }
 
+  func preload(_ keys: [SegmentKey]) {
+    numbers.preload(keys)
+    for key in keys { policy.prefetch(max(0, numbers.find(key))) }
+  }
+
   /// Takes back the numbers of forgotten objects; if few were found, lets the table grow by half.
   private func sweep() {
     let before = numbers.count

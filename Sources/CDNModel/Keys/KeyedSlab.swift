@@ -98,6 +98,17 @@ public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
     prefetch(slot: buckets[bucket(of: sooner.rawValue)])
   }
 
+  /// Loads what a `find` of each key will read, in passes whose loads do not wait for each other.
+  func preload(_ keys: [SegmentKey]) {
+    guard held > 0 else { return }
+    for key in keys { prefetch_line(buckets + bucket(of: key.rawValue)) }
+    for key in keys { prefetch(slot: buckets[bucket(of: key.rawValue)]) }
+    for key in keys {
+      let first = records + Int(max(0, buckets[bucket(of: key.rawValue)]))
+      prefetch(slot: first.pointee.keyWord & Self.keyMask == key.rawValue ? 0 : first.pointee.chain)
+    }
+  }
+
   /// Starts to load a record; the slot may be -1.
   @inline(__always)
   func prefetch(slot: Int32) { prefetch_line(records + Int(slot)) }

@@ -98,6 +98,8 @@ package struct MetricList<Group: MetricGroup>: Sendable {
   private let component: String
   private let group: Group
   private let measures: [Measure<Group.Subject>]
+  /// For each set of tables, by its raw value, the places of the metrics that stand in them.
+  private let places: [[Int]]
 
   init(_ component: String, _ group: Group) {
     self.component = component
@@ -107,6 +109,7 @@ package struct MetricList<Group: MetricGroup>: Sendable {
       (value as? Measure<Group.Subject>).map { [$0] } ?? value as? [Measure<Group.Subject>] ?? []
     }
     all = measures.map { Metric(component, $0) }
+    places = (0..<2 * MetricTables.devices.rawValue).map { [all] tables in all.indices.filter { all[$0].tables.contains(MetricTables(rawValue: tables)) } }
   }
 
   package subscript(dynamicMember measure: KeyPath<Group, Measure<Group.Subject>>) -> Metric {
@@ -122,7 +125,8 @@ package struct MetricList<Group: MetricGroup>: Sendable {
     of subject: Group.Subject, entity: String = "all", in tables: MetricTables, at time: SimTime? = nil
   ) -> [MetricRow] {
     var rows: [MetricRow] = []
-    for (metric, measure) in zip(all, measures) where metric.tables.contains(tables) && measure.isPresent(subject) {
+    for place in places[Int(tables.rawValue)] where measures[place].isPresent(subject) {
+      let (metric, measure) = (all[place], measures[place])
       rows.append(
         MetricRow(
           component: component, entity: entity, metric: metric.name, unit: metric.unit, value: measure.value(subject),

@@ -64,8 +64,8 @@ extension PlatformResults {
       }
     }
     rows += components.flatMap(\.timeseries)
-    let order = rows.indices.sorted { (rows[$0].timeS ?? 0, $0) < (rows[$1].timeS ?? 0, $1) }
-    return order.map { rows[$0] }
+    let byTime = Dictionary(grouping: rows) { $0.timeS ?? 0 }
+    return byTime.keys.sorted().flatMap { byTime[$0] ?? [] }
   }
 
   /// Tables of single components, in the order of the partitions.

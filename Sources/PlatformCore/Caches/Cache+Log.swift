@@ -46,6 +46,14 @@ extension Cache {
     return upstream
   }
 
+  /// Consumes the log of a window that cannot be rolled back, while its samples are still in the processor's cache.
+  ///
+  /// The commit goes on from there.
+  func consumeEarly(_ log: inout [LoggedRequest], until end: SimTime) {
+    log.sortByTime()
+    consumedEarly = (log.count, consume(log, until: end))
+  }
+
   /// Applies an entry; returns the request that it makes necessary upstream, and the answer of the servers, if any.
   @inline(__always)
   private func take(_ entry: LoggedRequest) -> (upstream: LoggedRequest.Kind?, answer: CacheAnswer?) {

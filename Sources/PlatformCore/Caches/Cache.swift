@@ -34,6 +34,8 @@ final class Cache: @unchecked Sendable {
   @exclusivity(unchecked) var prefetched = PrefetchLedger()
   /// Fetches of the log that have not arrived yet.
   @exclusivity(unchecked) var pending = PendingFetches()
+  /// How many entries of the present window's log it has consumed ahead of the commit, and the misses among them.
+  var consumedEarly = (entries: 0, misses: [LoggedRequest]())
   @exclusivity(unchecked) var loads = LoggedLoads()
   /// Detects a sample that is too small for the policy; `nil` for policies that scale.
   @exclusivity(unchecked) var turnover: AdmissionTurnover?

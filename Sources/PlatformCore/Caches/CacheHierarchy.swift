@@ -49,9 +49,11 @@ final class CacheHierarchy: @unchecked Sendable {
   func commit(_ logs: [[LoggedRequest]], upstreamLogs: [[LoggedRequest]]? = nil, until end: SimTime?, jobs: Int) {
     func consume(_ logs: [[LoggedRequest]], by caches: [Cache]) -> [(to: Cache?, log: [LoggedRequest])] {
       let misses = ReplicationPool.map(count: logs.count, jobs: jobs) { index in
-        var log = logs[index]
+        let (consumed, misses) = caches[index].consumedEarly
+        caches[index].consumedEarly = (0, [])
+        var log = consumed == 0 ? logs[index] : Array(logs[index].dropFirst(consumed))
         log.sortByTime()
-        return caches[index].consume(log, until: end, passesAllOn: upstreamLogs == nil)
+        return misses + caches[index].consume(log, until: end, passesAllOn: upstreamLogs == nil)
       }
       return zip(caches, misses).map { ($0.parent, $1) }
     }

@@ -78,6 +78,17 @@ package struct SegmentSample: Sendable {
   @inline(__always)
   func isProbed(_ key: SegmentKey) -> Bool { key.segment < Self.probedSegments && next(from: key.at(0)) > key.segment }
 
+  /// The sample or probe whose answer a request takes, and the segment before which that answer holds.
+  ///
+  /// - Parameter segments: the length of the file.
+  @inline(__always)
+  func standIn(for key: SegmentKey, segments: Int) -> (key: SegmentKey, end: Int) {
+    let next = next(from: key)
+    if next == key.segment { return (key, next + rate) }
+    if isProbed(key) { return (key.file, min(next, Self.probedSegments)) }
+    return (next < segments ? key.at(next) : next < rate ? key.file : key.at(next - rate), next)
+  }
+
   /// The subsample of a sampled segment.
   @inline(__always)
   func group(of key: SegmentKey) -> Int {

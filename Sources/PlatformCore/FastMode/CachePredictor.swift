@@ -1,28 +1,6 @@
 import CDNModel
 import SimEngine
 
-/// The answer that a viewer has read from the sampled caches, and keeps until the next sample of the file.
-struct HeldAnswer: BitwiseCopyable {
-  /// It holds for the segment `next` of this representation, and for the following ones before `end`.
-  fileprivate var representation = UInt8.max
-  fileprivate var version: UInt8 = 0
-  fileprivate var next: Int32 = 0
-  fileprivate var end: Int32 = 0
-  fileprivate var answer = CachePredictor.Answer()
-  /// With prefetching: the last segment requested, whether the cache keeps what it prefetches, and when the next segment
-  /// arrives.
-  fileprivate var lastRequested: Int32 = -2
-  fileprivate var keepsPrefetched = false
-  fileprivate var nextReadyAt = SimTime.zero
-
-  init() {}
-
-  @inline(always)
-  fileprivate func covers(_ key: SegmentKey, version: UInt8) -> Bool {
-    key.segment == next && next < end && key.representation == representation && self.version == version
-  }
-}
-
 /// A fetch that a cache is predicted to make, for the links of the tiers above.
 struct PredictedFetch: BitwiseCopyable {
   let key: SegmentKey
@@ -75,23 +53,23 @@ struct CachePredictor {
     var isStored: Bool
   }
 
-  private unowned(unsafe) let cache: Cache
-  private unowned(unsafe) let catalog: Catalog
+  unowned(unsafe) let cache: Cache
+  unowned(unsafe) let catalog: Catalog
   private let path: FetchPath
   private let diskLatency: SimDuration
   private let prefetchDepth: Int
-  private let firstPremiere: Int
+  let firstPremiere: Int
   /// The sum of the versions of the caches on the path.
-  private var version: UInt8 = 0
+  private(set) var version: UInt8 = 0
   /// Whether only a share of the servers works.
   private var isDegraded = false
   /// Whether that is not so, and nothing is prefetched.
-  private var isPlain = false
+  private(set) var isPlain = false
   /// Whether the tiers above run exactly: then the caller sends the fetches, and reports when they end.
   private(set) var fetchesAreExact = false
   private var fetched = SegmentTable<Fetch>()
   /// How long the segment of the present request takes to send.
-  private var transferTime = SimDuration.zero
+  var transferTime = SimDuration.zero
 
   /// Whether answers say why they are misses, for the viewer whose turn it is: cmcd.csv lists that.
   var findsCauses = false
@@ -100,10 +78,12 @@ struct CachePredictor {
   /// The sampled requests of this window, and its fetches.
   var log: [LoggedRequest] = []
   var fetches: [PredictedFetch] = []
+  /// The fetches of visits that the next tier serves from its disk or its memory; only their sums matter.
+  var upstreamHits = (disk: UpstreamHits(), memory: UpstreamHits())
   /// Prefetches for the caller to send, while fetches are exact.
   var exactPrefetches: [SegmentRequest] = []
   /// All requests since the start of the run, as predicted.
-  private(set) var tally = CacheTally()
+  var tally = CacheTally()
   /// Predictions for sampled segments, to be compared with what the cache counts.
   private(set) var sampled = (upstreamRequests: Int64(0), coalesced: Int64(0), fetchTime: 0.0)
 
@@ -149,42 +129,8 @@ struct CachePredictor {
     return account(held.answer, key, bytes: bytes, at: now)
   }
 
-  /// Answers the next requests of a visit, and advances it; returns their bytes.
-  ///
-  /// All segments for which a held answer stands are taken at once.
-  @inline(__always)
-  mutating func request(_ count: Int, of run: inout VisitRun) -> Int64 {
-    var (left, total) = (count, Int64(0))
-    while left > 0 {
-      let (key, now, answer) = (run.next, run.time(ofSegment: 0), run.held.answer)
-      var (taken, bytes) = (1, Int64(0))
-      if run.held.covers(key, version: version), isPlain, key.title < firstPremiere || answer.source != .fetch {
-        taken = min(left, Int(run.held.end) - key.segment, Self.mostSegmentsAtOnce)
-        bytes = catalog.bytes(from: key, count: taken)
-        run.held.next += Int32(taken)
-        tally.count(answer.outcome, bytes: bytes, requests: Int64(taken))
-        if answer.source == .fetch, !answer.isCoalesced {
-          tally.countFetch(bytes: bytes, segments: Int64(taken))
-          fetches.append(
-            PredictedFetch(
-              key: key, at: now, bytes: Int32(clamping: bytes), upstream: answer.upstream, count: UInt8(taken),
-              spanMs: UInt16(clamping: (run.time(ofSegment: taken) - now).nanoseconds / 1_000_000)))
-        }
-      } else {
-        (bytes, transferTime) = (catalog.bytes(of: key), run.download.step)
-        _ = requestInFull(key, bytes: bytes, &run.held, at: now)
-      }
-      run.advance(by: taken)
-      (left, total) = (left - taken, total + bytes)
-    }
-    return total
-  }
-
-  /// So many segments fit into the 2 GB of a `PredictedFetch` at any realistic bit rate.
-  private static var mostSegmentsAtOnce: Int { 32 }
-
   @inline(never)
-  private mutating func requestInFull(
+  mutating func requestInFull(
     _ key: SegmentKey, bytes: Int64, _ held: inout HeldAnswer, at now: SimTime
   ) -> (answer: Answer, wait: SimDuration) {
     var (answer, rest) =
@@ -243,17 +189,7 @@ struct CachePredictor {
   private mutating func read(
     _ key: SegmentKey, _ held: inout HeldAnswer, as kind: LoggedRequest.Kind, at now: SimTime
   ) -> (Answer, SimDuration?) {
-    let sample = cache.sample
-    var (standIn, end) = (key, sample.next(from: key))
-    if end == key.segment {
-      end += sample.rate
-    } else if sample.isProbed(key) {
-      (standIn, end) = (key.file, min(end, SegmentSample.probedSegments))
-    } else if end < cache.catalog.segments(ofTitle: key.title) {
-      standIn = key.at(end)
-    } else {
-      standIn = end < sample.rate ? key.file : key.at(end - sample.rate)
-    }
+    var (standIn, end) = cache.sample.standIn(for: key, segments: catalog.segments(ofTitle: key.title))
     let isRequested = standIn == key || standIn.isWhole && key.segment < SegmentSample.probedSegments
     let (answer, rest) = look(key, standIn: standIn, as: isRequested ? kind : nil, at: now)
     if answer.outcome == .pinnedHit, key.segment < cache.servers.prefixSegments {
@@ -299,8 +235,10 @@ struct CachePredictor {
 
   /// Turns a miss into a hit or a coalesced request if the key has been fetched since the cache consumed its last log.
   ///
+  /// It changes nothing; as a mutating method it is called without a copy of the predictor.
+  ///
   /// - Returns: the remaining time of the fetch that the request joins.
-  private func share(_ key: SegmentKey, _ answer: inout Answer, at now: SimTime) -> SimDuration? {
+  private mutating func share(_ key: SegmentKey, _ answer: inout Answer, at now: SimTime) -> SimDuration? {
     var rest: SimDuration
     let isStored: Bool
     if let fetch = fetched[key] {

@@ -28,6 +28,13 @@ struct EdgeRequests {
   /// Returns the request log since the last call.
   mutating func takeLog() -> [LoggedRequest] { predictor?.log.takeAll() ?? exactLog?.takeAll() ?? [] }
 
+  /// Has the cache consume the log of a window ahead of the commit.
+  mutating func consumeLog(until end: SimTime) {
+    guard var log = predictor?.log.takeAll() else { return }
+    node.cache.consumeEarly(&log, until: end)
+    predictor?.log = log
+  }
+
   /// What the request of a viewer finds.
   mutating func request(
     _ key: SegmentKey, bytes: Int64, of viewer: UnsafeMutablePointer<Viewer>, slot: UInt32, at now: SimTime,

@@ -32,6 +32,7 @@ extension EdgeSiteState {
         if !isValid { checkpoint.restore(&self) }
       } else {
         predict(start..<end, saving: nil)
+        phases.measureOnThisThread(.caches) { requests.consumeLog(until: end) }
       }
       if audience.live != nil { windows?.predictionEnded(isValid: isValid) }
     }

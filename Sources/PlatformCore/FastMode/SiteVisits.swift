@@ -15,7 +15,9 @@ final class SiteVisits {
     var active = 0
     var requests: Int64 = 0
     var codecBytes: [Int64]
-    var wireBytes: Int64 = 0
+    /// The segments that were downloaded whole, and their bytes.
+    var segments: Int64 = 0
+    var segmentBytes: Int64 = 0
   }
 
   private struct Sink: VisitSink {
@@ -44,11 +46,15 @@ final class SiteVisits {
       if let run = firstRun { predictor.sessionStarts(with: run.next, at: max(start, window.lowerBound)) }
     }
 
+    mutating func prepare(for runs: UnsafeBufferPointer<VisitRun>, before end: SimTime) { predictor.preload(for: runs, before: end) }
+
     @inline(__always)
     mutating func request(_ count: Int, of run: inout VisitRun) {
       let codec = run.next.representation < renditions ? 0 : run.next.representation / renditions
       totals.requests += Int64(count)
-      totals.codecBytes[codec] += predictor.request(count, of: &run)
+      let bytes = predictor.request(count, of: &run)
+      totals.codecBytes[codec] += bytes
+      if !run.isAbandoned { (totals.segments, totals.segmentBytes) = (totals.segments + Int64(count), totals.segmentBytes + bytes) }
     }
   }
 
@@ -75,7 +81,7 @@ final class SiteVisits {
   }
 
   /// Bytes that the visits have put on the edge link.
-  var wireBytes: Int64 { totals.wireBytes }
+  var wireBytes: Int64 { profile.tcp.wireBytes(payload: totals.segmentBytes) }
 
   /// Lets in viewers who came before the run.
   func letIn(_ visits: [EarlierViewers.Visit], pausing: [SessionSequence.Session], at site: inout EdgeSiteState) {
@@ -87,7 +93,7 @@ final class SiteVisits {
   func request(in window: Range<SimTime>, at site: inout EdgeSiteState) {
     withSink(in: window, at: &site) { stream.advance(to: window.upperBound, &$0) }
     departures.removeAll { $0 < window.upperBound }
-    totals.wireBytes = profile.tcp.wireBytes(payload: totals.codecBytes.reduce(0, +))
+    site.requests.predictor?.sendUpstreamHits(in: window)
   }
 
   private func withSink(in window: Range<SimTime>, at site: inout EdgeSiteState, _ body: (inout Sink) -> Void) {
@@ -128,9 +134,10 @@ final class SiteVisits {
       (all.steeredAway, all.steeredHere) = (own.steeredAway, own.steeredHere)
       (all.arrivals, all.alreadyThere) = (own.arrivals + visits.arrivals, own.alreadyThere + visits.alreadyThere)
       (all.sessionNs, all.requests) = (own.sessionNs + visits.sessionNs, own.requests + visits.requests)
-      all.segments = own.segments + visits.requests
-      all.segmentBytes = visits.codecBytes.reduce(own.segmentBytes, +)
-      all.carriedBytes = own.carriedBytes + visits.wireBytes
+      (all.segments, all.segmentBytes) = (own.segments + visits.segments, own.segmentBytes + visits.segmentBytes)
+      // Only players know how much of an abandoned download has arrived.
+      let unplayedBytes = visits.segmentBytes + all.abandonedBytes - own.abandonedBytes
+      all.carriedBytes = own.carriedBytes + profile.tcp.wireBytes(payload: unplayedBytes)
       all.codecBytes = zip(own.codecBytes, visits.codecBytes).map(+)
       for device in own.devices.indices {
         all.devices[device].arrivals = own.devices[device].arrivals + visits.deviceArrivals[device]

@@ -30,7 +30,7 @@ struct TierPredictor {
 
   /// The source of a request's answer, and the arrival time of an earlier fetch that it shares.
   @inline(__always)
-  func source(of key: SegmentKey, _ answers: UpstreamAnswers, at now: SimTime) -> (CacheSource, shared: SimTime?) {
+  mutating func source(of key: SegmentKey, _ answers: UpstreamAnswers, at now: SimTime) -> (CacheSource, shared: SimTime?) {
     guard answers.first == .fetch, let fetch = recent[key] ?? earlier[key] else { return (answers.first, nil) }
     let isShared = now < fetch.arrival || cache.wouldStore(key, earlierMisses: fetch.misses - 1)
     return isShared ? (.disk, fetch.arrival) : (.fetch, nil)

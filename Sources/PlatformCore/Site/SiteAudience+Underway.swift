@@ -27,7 +27,7 @@ extension SiteAudience {
     var viewer = Viewer(plan, named: name, at: came, profile: profile)
     viewer.stage = .watching
     let title = profile.title(of: viewer.choice)
-    let next = viewer.playAlone(profile) { $0.arrival < .zero }
+    let next = viewer.playAlone(profile) { _, arrival in arrival < .zero }
     viewer.counted = viewer.player.tally(at: .zero, title: title)
     if case .leaves = viewer.patience.verdict(
       on: viewer.player.buffer, watchedLevel: settings.watchedLevel, at: .zero)
@@ -45,21 +45,13 @@ extension SiteAudience {
 }
 
 extension Viewer {
-  /// A request of a player that has its line to itself, and the buffer before the segment arrives.
-  struct LoneRequest {
-    let quality: Int
-    let sentAt: SimTime
-    let arrival: SimTime
-    let buffer: PlaybackBuffer
-  }
-
   /// Drives the player from the viewer's arrival on, over a free link and by a cache that has everything.
   ///
-  /// - Parameter takes: told each request; `false` stops before it.
+  /// - Parameter takes: told the quality of each segment and when it would arrive; `false` stops before it.
   /// - Returns: the request that was not taken; `nil` at the end of the title.
   @discardableResult
   mutating func playAlone(
-    _ profile: PlayerProfile, while takes: (LoneRequest) -> Bool
+    _ profile: PlayerProfile, while takes: (_ quality: Int, _ arrival: SimTime) -> Bool
   ) -> (quality: Int, sendAt: SimTime)? {
     let (settings, title) = (profile.players[choice.playerIndex], profile.title(of: choice))
 
@@ -68,8 +60,7 @@ extension Viewer {
       let bytes = title.bytes(segment: player.segment, quality: request.quality)
       let firstByte = request.sendAt + roundTrip
       time = agenda.link.rate.end(ofSending: profile.tcp.wireBytes(payload: bytes), from: firstByte)
-      let lone = LoneRequest(quality: request.quality, sentAt: request.sendAt, arrival: time, buffer: player.buffer)
-      guard takes(lone) else { return (request.quality, request.sendAt) }
+      guard takes(request.quality, time) else { return (request.quality, request.sendAt) }
       agenda.link.rate.advance(to: time)
       player.completed(
         SegmentTransfer(

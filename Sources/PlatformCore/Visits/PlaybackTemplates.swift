@@ -14,7 +14,12 @@ final class PlaybackTemplates: @unchecked Sendable {
   /// The most popular titles have a class each, because their own bit rates weigh on the total.
   private static let singleTitles = 8
 
+  /// A template's viewer waits longer than any other.
+  private static let patience = SimDuration.seconds(3_600)
+
+  private let scenario: Scenario
   private let profile: PlayerProfile
+  private let idlePlayers = Mutex<[TemplatePlayer]>([])
   private let key: StreamKey
   private let roundTrip: LognormalShape
   private let (accesses, devices, players): (Int, Int, Int)
@@ -28,7 +33,7 @@ final class PlaybackTemplates: @unchecked Sendable {
 
   init(scenario: Scenario, profile: PlayerProfile, identity: RunIdentity) {
     let (catalog, viewers) = (profile.catalog, scenario.viewers)
-    (self.profile, key) = (profile, identity.key(entity: "viewers", purpose: "templates"))
+    (self.scenario, self.profile, key) = (scenario, profile, identity.key(entity: "viewers", purpose: "templates"))
     roundTrip = LognormalShape(mean: Double(viewers.roundTrip.mean.nanoseconds), cv: viewers.roundTrip.cv)
     (accesses, devices, players) = (viewers.access.count, profile.devices.count, scenario.player.models.count)
     linesVary = viewers.access.indices.map(profile.lines.varies)
@@ -46,8 +51,13 @@ final class PlaybackTemplates: @unchecked Sendable {
   }
 
   deinit {
-    for index in slots.indices { slots[index].load(ordering: .acquiring)?.deallocate() }
+    for index in slots.indices { slots[index].load(ordering: .acquiring).map(Self.release) }
     slots.deallocate()
+  }
+
+  private static func release(_ template: Template) {
+    template.pointee.choices.deallocate()
+    template.deallocate()
   }
 
   /// Titles with the same codecs and segment length whose bit rates are within a quarter of an octave, by bit rate.
@@ -82,17 +92,19 @@ final class PlaybackTemplates: @unchecked Sendable {
   @inline(never)
   private func play(_ number: Int) -> Template {
     let (kind, place) = number.quotientAndRemainder(dividingBy: playedTitles.count)
+    let player = idlePlayers.withLock { $0.popLast() } ?? TemplatePlayer(scenario: scenario, profile: profile)
+    defer { idlePlayers.withLock { $0.append(player) } }
     var stream = RandomStream(key.child(UInt64(number)))
     let plan = SessionPlan(
       title: playedTitles[place], accessClass: kind / players / devices, device: kind / players % devices,
-      player: kind % players, roundTrip: SessionPlanner.roundTrip(roundTrip, &stream), firstSegment: 0, watch: .zero,
-      startupPatience: .zero, stallPatience: .zero, draws: 0, samples: [],
-      visit: VisitIdentity(key: key.child(UInt64(number))))
+      player: kind % players, roundTrip: SessionPlanner.roundTrip(roundTrip, &stream), firstSegment: 0,
+      watch: profile.catalog.length(ofTitle: playedTitles[place]), startupPatience: Self.patience,
+      stallPatience: Self.patience, draws: 0, samples: [], visit: VisitIdentity(key: key.child(UInt64(number))))
     let new = UnsafeMutablePointer<PlaybackTemplate>.allocate(capacity: 1)
-    new.initialize(to: PlaybackTemplate(playing: plan, profile: profile))
+    new.initialize(to: player.template(of: plan))
     let (_, earlier) = slots[number].compareExchange(expected: nil, desired: new, ordering: .acquiringAndReleasing)
     guard let earlier else { return Template(new) }
-    new.deallocate()
+    Self.release(new)
     return earlier
   }
 }

@@ -17,7 +17,7 @@ struct TrafficForecast {
     var bytes: Int64 = 0
 
     mutating func request(_ count: Int, of run: inout VisitRun) {
-      bytes += catalog.bytes(from: run.next, count: count)
+      if !run.isAbandoned { bytes += catalog.bytes(from: run.next, count: count) }
       run.advance(by: count)
     }
   }

@@ -15,7 +15,7 @@ struct Admission {
 /// Turns the plan of a session into the requests of a visit, without playing it.
 ///
 /// A visit fails to start, seeks, pauses, leaves in a stall and discards its buffer as often as a played session does. Its
-/// timing and its qualities come from a `PlaybackTemplate`. The first segments follow the template one by one. All others
+/// timing and its qualities come from a `PlaybackTemplate`. The first segments after a start or a seek follow the template one by one. All others
 /// have one quality, that of a random segment of the template: a cache counts how often a segment is wanted, not by whom.
 final class VisitModel: Sendable {
   /// How a visit went.
@@ -55,7 +55,7 @@ final class VisitModel: Sendable {
     let start = admission?.at ?? arrivedAt
     let givesUpAt = admission.map { arrivedAt + $0.patience } ?? .distantFuture
     if admission != nil, start >= givesUpAt || stream.chance(startFailures[plan.device]) {
-      return Outcome(leavesAt: start >= givesUpAt ? givesUpAt : min(givesUpAt, start + template.pointee.firstRequest))
+      return Outcome(leavesAt: start >= givesUpAt ? givesUpAt : min(givesUpAt, start + template.pointee.start.firstRequest))
     }
     let first = admission?.startsFromBeginning == true ? 0 : plan.firstSegment
     var playback = VisitPlayback(plan, from: first, admittedAt: start, template, profile, &stream)
@@ -89,7 +89,7 @@ final class VisitModel: Sendable {
       case .seek(_, let seconds): target = min(playback.lastStart, .seconds(seconds))
       case nil: target = seeks?.target(from: playback.playhead, last: playback.lastStart, &stream) ?? playback.playhead
       }
-      if playback.seek(to: target), template.pointee.seekWait > plan.stallPatience {
+      if playback.seek(to: target, &stream), template.pointee.afterSeek.firstFrame > plan.stallPatience {
         return Outcome(leavesAt: stop + plan.stallPatience)
       }
       wait = .zero

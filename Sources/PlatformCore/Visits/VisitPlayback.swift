@@ -10,7 +10,8 @@ struct VisitPlayback {
   /// The next segment to request, and when the line is free for it.
   private var next: Int
   private var lineIsFreeAt: SimTime
-  /// Segments requested so far.
+  /// The qualities after the start or the last seek, and the segments that have been requested since.
+  private var ramp: InlineArray<8, Int8>
   private var requested = 0
 
   private let template: PlaybackTemplates.Template
@@ -18,9 +19,8 @@ struct VisitPlayback {
   private let lowestRepresentation: Int
   private let segments: Int
   private let segment: SimDuration
-  /// The quality after the first segments, and that of the very first one where a table lists it.
-  private let quality: Int
-  private let firstQuality: Int?
+  /// How the segments after a ramp are requested.
+  private var choice = PlaybackTemplate.Choice()
 
   @inline(__always)
   init(
@@ -32,12 +32,21 @@ struct VisitPlayback {
     (segments, segment) = (catalog.segments(ofTitle: title), catalog.segmentDuration(ofTitle: title))
     lowestRepresentation = catalog.representation(
       rendition: 0, codec: profile.devices[plan.device].codec(title: title, catalog: catalog))
-    (playhead, now) = (segment * Int64(first), start + template.pointee.firstFrame)
-    (next, lineIsFreeAt) = (first, start + template.pointee.firstRequest)
+    (playhead, now) = (segment * Int64(first), start + template.pointee.start.firstFrame)
+    (next, lineIsFreeAt) = (first, start + template.pointee.start.firstRequest)
     patience = Patience(startupEnds: .distantFuture, departsAt: playhead + plan.watch, stall: plan.stallPatience)
-    let later = min(segments - first, Int((plan.watch + template.pointee.lead) / segment)) - SegmentSample.probedSegments
-    quality = template.pointee.quality(ofSegment: SegmentSample.probedSegments + stream.below(max(1, later)))
-    firstQuality = plan.firstQuality.map { min($0, profile.devices[plan.device].qualities - 1) }
+    ramp = template.pointee.start.qualities
+    drawQuality(&stream)
+    guard let listed = plan.firstQuality else { return }
+    ramp = InlineArray(repeating: choice.quality)
+    ramp[0] = Int8(min(listed, profile.devices[plan.device].qualities - 1))
+  }
+
+  /// Takes the quality of a random one of the segments that follow the ramp.
+  @inline(__always)
+  private mutating func drawQuality(_ stream: inout RandomStream) {
+    let count = min(segments - next, Int((remaining + template.pointee.lead) / segment)) - PlaybackTemplate.rampLength
+    choice = template.pointee.choice(ofSegment: PlaybackTemplate.rampLength + stream.below(max(1, count)))
   }
 
   /// The media time that the viewer still wants to see.
@@ -52,11 +61,16 @@ struct VisitPlayback {
     run.count = run.count(before: stop)
     (next, lineIsFreeAt) = (next + run.count, max(stop, run.download.time(ofSegment: run.count)))
     (playhead, now) = (playhead + (stop - now), stop)
+    // Where the drawn segment was requested twice, all are: then as many requests are abandoned as among the players.
+    if let abandoned = choice.abandoned, run.count > 0 {
+      append(run, count: run.count, quality: Int(abandoned), to: &runs)
+      runs[runs.count - 1].isAbandoned = true
+    }
     while run.count > 0 {
       let quality = quality(ofSegment: requested)
       var count = 1
       while count < run.count, self.quality(ofSegment: requested + count) == quality {
-        count = requested + count < SegmentSample.probedSegments ? count + 1 : run.count
+        count = requested + count < PlaybackTemplate.rampLength ? count + 1 : run.count
       }
       append(run, count: count, quality: quality, to: &runs)
       run.advance(by: count)
@@ -72,23 +86,23 @@ struct VisitPlayback {
   mutating func pause(for length: SimDuration) { now += length }
 
   /// Returns whether the target lies outside the buffer, so that the viewer waits.
-  mutating func seek(to target: SimDuration) -> Bool {
+  mutating func seek(to target: SimDuration, _ stream: inout RandomStream) -> Bool {
     let (from, isBuffered) = (playhead, target >= playhead && target < segment * Int64(next))
     if isBuffered {
       playhead = target
     } else {
       next = Int(target.nanoseconds / segment.nanoseconds)
-      (playhead, lineIsFreeAt, now) = (segment * Int64(next), now, now + template.pointee.seekWait)
+      (playhead, lineIsFreeAt, now) = (segment * Int64(next), now, now + template.pointee.afterSeek.firstFrame)
+      (ramp, requested) = (template.pointee.afterSeek.qualities, 0)
     }
     patience.jumped(from: from, to: playhead, end: segment * Int64(segments))
+    if !isBuffered { drawQuality(&stream) }
     return !isBuffered
   }
 
   @inline(__always)
   private func quality(ofSegment position: Int) -> Int {
-    if position >= SegmentSample.probedSegments { return quality }
-    guard let firstQuality else { return template.pointee.quality(ofSegment: position) }
-    return position == 0 ? firstQuality : quality
+    Int(position < PlaybackTemplate.rampLength ? ramp[position] : choice.quality)
   }
 
   /// The requests from the next segment on, in the lowest quality.

@@ -29,6 +29,8 @@ struct VisitRun: BitwiseCopyable {
   var playback: Pace
   /// Whether no segment of the run has been requested yet.
   var entersFile = true
+  /// Whether the downloads are abandoned, and repeated by another run in a lower quality.
+  var isAbandoned = false
   /// What the caches are taken to answer, in a fast run.
   var held = HeldAnswer()
 

@@ -9,6 +9,8 @@ protocol VisitSink {
     -> Admission?
   /// A session has arrived; `firstRun` is `nil` if it requests nothing.
   mutating func session(_ plan: SessionPlan, from start: SimTime, to end: SimTime, firstRun: VisitRun?)
+  /// The runs whose requests before `end` are about to be made.
+  mutating func prepare(for runs: UnsafeBufferPointer<VisitRun>, before end: SimTime)
   /// Requests the next segments of a run, and advances it.
   mutating func request(_ count: Int, of run: inout VisitRun)
 }
@@ -21,6 +23,7 @@ extension VisitSink {
   }
 
   func session(_ plan: SessionPlan, from start: SimTime, to end: SimTime, firstRun: VisitRun?) {}
+  func prepare(for runs: UnsafeBufferPointer<VisitRun>, before end: SimTime) {}
 }
 
 /// The sessions of one site that are not played, as visits.
@@ -86,6 +89,7 @@ final class VisitStream: @unchecked Sendable {
     pending.removeLast(pending.count - kept)
     kept = 0
     runs.withUnsafeMutableBufferPointer { runs in
+      sink.prepare(for: UnsafeBufferPointer(runs), before: end)
       for index in runs.indices {
         let due = runs[index].count(before: end)
         if due > 0 { sink.request(due, of: &runs[index]) }

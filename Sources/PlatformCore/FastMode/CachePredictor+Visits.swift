@@ -1,0 +1,87 @@
+import CDNModel
+import SimEngine
+
+extension CachePredictor {
+  /// Segments that visits have fetched in this window, and their bytes.
+  struct UpstreamHits {
+    fileprivate var segments: Int64 = 0
+    fileprivate var bytes: Int64 = 0
+  }
+
+  /// So many segments fit into the 2 GB of a `PredictedFetch` at any realistic bit rate.
+  private static var mostSegmentsAtOnce: Int { 64 }
+
+  /// Loads the samples that visits will read before `end` into the processor's cache, all together.
+  mutating func preload(for runs: UnsafeBufferPointer<VisitRun>, before end: SimTime) {
+    let (sample, catalog) = (cache.sample, catalog)
+    var keys: [SegmentKey] = []
+    keys.reserveCapacity(runs.count)
+    for run in runs where run.playback.at < end {
+      var position = run.entersFile ? 0 : Int(run.held.end) - run.next.segment
+      while position >= 0, position < run.count, run.time(ofSegment: position) < end {
+        let read = sample.standIn(for: run.next.advanced(by: position), segments: catalog.segments(ofTitle: run.next.title))
+        if read.key != keys.last { keys.append(read.key) }
+        position = read.end - run.next.segment
+      }
+    }
+    for cache in sequence(first: cache, next: \.parent) { keys = cache.servers.preload(keys) }
+  }
+
+  /// Answers the next requests of a visit, and advances it; returns their bytes.
+  ///
+  /// All segments for which a held answer stands are taken at once.
+  @inline(__always)
+  mutating func request(_ count: Int, of run: inout VisitRun) -> Int64 {
+    var (left, total) = (count, Int64(0))
+    while left > 0 {
+      let (key, answer) = (run.next, run.held.answer)
+      var (taken, bytes) = (1, Int64(0))
+      if run.held.covers(key, version: version), isPlain, key.title < firstPremiere || answer.source != .fetch {
+        taken = min(left, Int(run.held.end) - key.segment, Self.mostSegmentsAtOnce)
+        bytes = catalog.bytes(from: key, count: taken)
+        run.held.next += Int32(taken)
+        tally.count(answer.outcome, bytes: bytes, requests: Int64(taken))
+        if answer.source == .fetch, !answer.isCoalesced { fetch(taken, of: run, bytes: bytes) }
+      } else {
+        (bytes, transferTime) = (catalog.bytes(of: key), run.download.step)
+        _ = requestInFull(key, bytes: bytes, &run.held, at: run.time(ofSegment: 0))
+      }
+      run.advance(by: taken)
+      (left, total) = (left - taken, total + bytes)
+    }
+    return total
+  }
+
+  @inline(__always)
+  private mutating func fetch(_ count: Int, of run: VisitRun, bytes: Int64) {
+    tally.countFetch(bytes: bytes, segments: Int64(count))
+    func add(to hits: inout UpstreamHits) { (hits.segments, hits.bytes) = (hits.segments + Int64(count), hits.bytes + bytes) }
+    switch run.held.answer.upstream.first {
+    case .disk: add(to: &upstreamHits.disk)
+    case .memory: add(to: &upstreamHits.memory)
+    case .fetch, .revalidation:
+      let now = run.time(ofSegment: 0)
+      fetches.append(
+        PredictedFetch(
+          key: run.next, at: now, bytes: Int32(clamping: bytes), upstream: run.held.answer.upstream, count: UInt8(count),
+          spanMs: UInt16(clamping: (run.time(ofSegment: count) - now).nanoseconds / 1_000_000)))
+    }
+  }
+
+  /// Adds the summed fetches of a window to `fetches`, spread evenly over it.
+  mutating func sendUpstreamHits(in window: Range<SimTime>) {
+    let spanMs = UInt16(clamping: (window.upperBound - window.lowerBound).nanoseconds / 1_000_000)
+    for case (var left, let source) in [(upstreamHits.disk, CacheSource.disk), (upstreamHits.memory, .memory)] {
+      while left.segments > 0 {
+        let count = min(left.segments, Int64(Self.mostSegmentsAtOnce))
+        let bytes = left.bytes / left.segments * count
+        fetches.append(
+          PredictedFetch(
+            key: SegmentKey(rawValue: 0), at: window.lowerBound, bytes: Int32(clamping: bytes),
+            upstream: UpstreamAnswers(first: source, then: UpstreamAnswers()), count: UInt8(count), spanMs: spanMs))
+        (left.segments, left.bytes) = (left.segments - count, left.bytes - bytes)
+      }
+    }
+    upstreamHits = (UpstreamHits(), UpstreamHits())
+  }
+}
