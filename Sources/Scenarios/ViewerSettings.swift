@@ -90,7 +90,7 @@ public struct ViewerSettings: SettingsGroup, Equatable {
       .value(
         "sample_rate", \.chosenSampleRate, .numberOrName(1...highestSampleRate),
         "In fast mode, one viewer in this many is played, and the others only load caches and links. \"auto\" plays "
-          + "about 200,000 sessions. Sites whose link may fill play everyone (docs/fast-mode.md)."
+          + "a few hundred thousand sessions. Sites whose link may fill play everyone (docs/fast-mode.md)."
       )
       .required("memberships", "access")
       .check { viewers, places in

@@ -64,13 +64,13 @@ extension CachePredictor {
       fetches.append(
         PredictedFetch(
           key: run.next, at: now, bytes: Int32(clamping: bytes), upstream: run.held.answer.upstream, count: UInt8(count),
-          spanMs: UInt16(clamping: (run.time(ofSegment: count) - now).nanoseconds / 1_000_000)))
+          spanMs: PredictedFetch.span(run.time(ofSegment: count) - now)))
     }
   }
 
   /// Adds the summed fetches of a window to `fetches`, spread evenly over it.
   mutating func sendUpstreamHits(in window: Range<SimTime>) {
-    let spanMs = UInt16(clamping: (window.upperBound - window.lowerBound).nanoseconds / 1_000_000)
+    let spanMs = PredictedFetch.span(window.upperBound - window.lowerBound)
     for case (var left, let source) in [(upstreamHits.disk, CacheSource.disk), (upstreamHits.memory, .memory)] {
       while left.segments > 0 {
         let count = min(left.segments, Int64(Self.mostSegmentsAtOnce))

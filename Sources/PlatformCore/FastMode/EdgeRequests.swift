@@ -30,9 +30,7 @@ struct EdgeRequests {
 
   /// Has the cache consume the log of a window ahead of the commit.
   mutating func consumeLog(until end: SimTime) {
-    guard var log = predictor?.log.takeAll() else { return }
-    node.cache.consumeEarly(&log, until: end)
-    predictor?.log = log
+    predictor?.consumeLog(until: end)
   }
 
   /// What the request of a viewer finds.
@@ -81,6 +79,8 @@ struct EdgeRequests {
 }
 
 extension CachePredictor {
+  fileprivate mutating func consumeLog(until end: SimTime) { cache.consumeEarly(&log, until: end) }
+
   /// Answers a request outside the per-segment loop; in an exact window the node makes the fetches.
   fileprivate mutating func request(
     _ key: SegmentKey, bytes: Int64, of viewer: UnsafeMutablePointer<Viewer>, slot: UInt32, through node: CacheNode,

@@ -100,7 +100,8 @@ final class SiteVisits {
     guard let predictor = site.requests.predictor.take() else { preconditionFailure("only fast mode has visits") }
     var sink = Sink(
       entrance: site.entrance, renditions: profile.catalog.renditionCount, window: window, predictor: predictor,
-      totals: totals, departures: departures.takeAll())
+      totals: totals, departures: departures)
+    departures = []
     body(&sink)
     (site.requests.predictor, totals, departures) = (sink.predictor, sink.totals, sink.departures)
   }

@@ -5,7 +5,7 @@ import SimEngine
 ///
 /// A request brings the answers that its viewer holds for every tier. Viewers of different sites cannot see each other's
 /// fetches within a window, so a segment that this tier has fetched lately is not fetched again. The segments that a visit
-/// fetches at once fare as the first of them does.
+/// fetches at once take the answer that it holds.
 struct TierPredictor {
   private let cache: Cache
   /// Segments fetched in this window and in the one before, with their misses and arrival times.
@@ -37,15 +37,16 @@ struct TierPredictor {
   }
 
   /// Notes a fetch that arrives at a time.
-  mutating func fetched(_ key: SegmentKey, bytes: Int64, segments: Int64 = 1, arrival: SimTime) {
-    tally.countFetch(bytes: bytes, segments: segments)
+  mutating func fetched(_ key: SegmentKey, bytes: Int64, arrival: SimTime) {
+    tally.countFetch(bytes: bytes)
     recent.set(((recent[key]?.misses ?? 0) + 1, arrival), for: key)
   }
 
   /// Answers a predicted fetch of the tier below; returns the time until the first byte can leave.
   @inline(__always)
   mutating func answer(_ fetch: PredictedFetch) -> SimDuration {
-    let (source, shared) = source(of: fetch.key, fetch.upstream, at: fetch.at)
+    let (source, shared) =
+      fetch.spanMs > 0 ? (fetch.upstream.first, nil) : source(of: fetch.key, fetch.upstream, at: fetch.at)
     tally.count(source == .fetch ? .capacityMiss : .reactiveHit, bytes: Int64(fetch.bytes), requests: Int64(fetch.count))
     if shared == nil, source.isLocal { return source == .disk ? cache.diskLatency : .zero }
     return answerFromUpstream(fetch, source, shared: shared)
@@ -64,7 +65,11 @@ struct TierPredictor {
       return wait
     }
     if source == .fetch {
-      fetched(fetch.key, bytes: Int64(fetch.bytes), segments: Int64(fetch.count), arrival: fetch.at + time)
+      if fetch.spanMs > 0 {
+        tally.countFetch(bytes: Int64(fetch.bytes), segments: Int64(fetch.count))
+      } else {
+        fetched(fetch.key, bytes: Int64(fetch.bytes), arrival: fetch.at + time)
+      }
       fetches.append(passed)
     }
     return time

@@ -219,9 +219,11 @@ final class WindowScheduler {
 }
 
 extension Array {
-  /// Returns all elements and leaves none.
+  /// Returns all elements and leaves none, but room for as many again.
   mutating func takeAll() -> [Element] {
-    defer { self = [] }
-    return self
+    var taken = [Element]()
+    taken.reserveCapacity(count + count / 8)
+    Swift.swap(&taken, &self)
+    return taken
   }
 }

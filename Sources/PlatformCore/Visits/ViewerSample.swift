@@ -24,8 +24,8 @@ package struct ViewerSample: Sendable, Equatable {
   /// By site; `nil` where viewers are sampled, or `rate` is 1.
   package private(set) var reasons: [Reason?]
 
-  /// The sessions that `"auto"` plays at sampled sites.
-  private static let automaticSessions = 200_000.0
+  /// The sessions that `"auto"` plays at sampled sites; half as many where the back end's sites add theirs.
+  private static let automaticSessions = 250_000.0
 
   /// Decides from the scenario's demand and failures.
   package init(scenario: Scenario, pattern: SegmentPattern, edgeTrace: CapacityTrace?, seed: UInt64) {
@@ -52,7 +52,9 @@ package struct ViewerSample: Sendable, Equatable {
   /// The value of `viewers.sample_rate`, with `"auto"` resolved.
   package static func rate(of scenario: Scenario) -> Int {
     guard scenario.kind == .platform else { return 1 }
-    return scenario.viewers.sampleRate ?? automaticRate(sessions: expectedSessions(scenario))
+    let scale = PlatformScale(scenario: scenario)
+    let isBackEndSampled = scale.toldSites < scale.keptSites
+    return scenario.viewers.sampleRate ?? automaticRate(sessions: expectedSessions(scenario) * (isBackEndSampled ? 2 : 1))
   }
 
   /// The rate that `"auto"` chooses for so many sessions.

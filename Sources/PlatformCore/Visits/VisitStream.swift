@@ -38,6 +38,9 @@ final class VisitStream: @unchecked Sendable {
     var nextArrival: SimTime?
   }
 
+  /// Runs that are prepared together: so few that what is loaded for them stays in the first-level cache.
+  private static let batch = 256
+
   private let model: VisitModel
   @exclusivity(unchecked) private var processes: [Process]
   /// The time of the run at which the processes have their time zero.
@@ -89,8 +92,10 @@ final class VisitStream: @unchecked Sendable {
     pending.removeLast(pending.count - kept)
     kept = 0
     runs.withUnsafeMutableBufferPointer { runs in
-      sink.prepare(for: UnsafeBufferPointer(runs), before: end)
       for index in runs.indices {
+        if index.isMultiple(of: Self.batch) {
+          sink.prepare(for: UnsafeBufferPointer(rebasing: runs[index...].prefix(Self.batch)), before: end)
+        }
         let due = runs[index].count(before: end)
         if due > 0 { sink.request(due, of: &runs[index]) }
         guard runs[index].count > 0 else { continue }
