@@ -34,6 +34,13 @@ struct PinnedRunTests {
     #expect(Self.fingerprint(results) == "92d95123d7db702a 10ef4b2639f1311e")
   }
 
+  @Test("sampled viewers, after a history")
+  func sampledViewers() throws {
+    let results = try run("viewers.sample_rate=5", "cdn.history=20min", "viewers.seeks={}")
+    #expect(results.value("viewer_sampled_sites") == 2)
+    #expect(Self.fingerprint(results) == "PIN")
+  }
+
   @Test("a full edge link")
   func fullEdgeLink() throws {
     let results = try run("network.edge_link=1500Mbit/s")

@@ -83,7 +83,9 @@ public struct ObjectStore: Sendable {
   package mutating func repeatGet(key: UInt64, bytes: Int64, times: Int, latency: SimDuration, at now: SimTime) -> Int {
     let prefix = prefix(of: key)
     var refused = 0
-    for _ in 0..<times where !prefixes[prefix].limiter.take(at: now) { refused += 1 }
+    if !prefixes[prefix].limiter.take(Double(times), at: now) {
+      for _ in 0..<times where !prefixes[prefix].limiter.take(at: now) { refused += 1 }
+    }
     sentBytes += bytes * Int64(times)
     record.count(served: times, after: latency, throttled: refused)
     return refused

@@ -27,29 +27,28 @@ extension CachePredictor {
     for cache in sequence(first: cache, next: \.parent) { keys = cache.servers.preload(keys) }
   }
 
-  /// Answers the next requests of a visit, and advances it; returns their bytes.
+  /// Answers the next requests of a visit, and advances it.
   ///
   /// All segments for which a held answer stands are taken at once.
   @inline(__always)
-  mutating func request(_ count: Int, of run: inout VisitRun) -> Int64 {
-    var (left, total) = (count, Int64(0))
+  mutating func request(_ count: Int, of run: inout VisitRun) {
+    var left = count
     while left > 0 {
       let (key, answer) = (run.next, run.held.answer)
-      var (taken, bytes) = (1, Int64(0))
+      var taken = 1
       if run.held.covers(key, version: version), isPlain, key.title < firstPremiere || answer.source != .fetch {
         taken = min(left, Int(run.held.end) - key.segment, Self.mostSegmentsAtOnce)
-        bytes = catalog.bytes(from: key, count: taken)
+        let bytes = Int64(run.segmentBytes) * Int64(taken)
         run.held.next += Int32(taken)
         tally.count(answer.outcome, bytes: bytes, requests: Int64(taken))
         if answer.source == .fetch, !answer.isCoalesced { fetch(taken, of: run, bytes: bytes) }
       } else {
-        (bytes, transferTime) = (catalog.bytes(of: key), run.download.step)
-        _ = requestInFull(key, bytes: bytes, &run.held, at: run.time(ofSegment: 0))
+        transferTime = run.download.step
+        _ = requestInFull(key, bytes: Int64(run.segmentBytes), &run.held, at: run.time(ofSegment: 0))
       }
       run.advance(by: taken)
-      (left, total) = (left - taken, total + bytes)
+      left -= taken
     }
-    return total
   }
 
   @inline(__always)

@@ -22,7 +22,6 @@ final class SiteVisits {
 
   private struct Sink: VisitSink {
     let entrance: Entrance
-    let renditions: Int
     let window: Range<SimTime>
     var predictor: CachePredictor
     var totals: Totals
@@ -50,10 +49,10 @@ final class SiteVisits {
 
     @inline(__always)
     mutating func request(_ count: Int, of run: inout VisitRun) {
-      let codec = run.next.representation < renditions ? 0 : run.next.representation / renditions
       totals.requests += Int64(count)
-      let bytes = predictor.request(count, of: &run)
-      totals.codecBytes[codec] += bytes
+      let bytes = Int64(run.segmentBytes) * Int64(count)
+      predictor.request(count, of: &run)
+      totals.codecBytes[Int(run.codec)] += bytes
       if !run.isAbandoned { (totals.segments, totals.segmentBytes) = (totals.segments + Int64(count), totals.segmentBytes + bytes) }
     }
   }
@@ -99,7 +98,7 @@ final class SiteVisits {
   private func withSink(in window: Range<SimTime>, at site: inout EdgeSiteState, _ body: (inout Sink) -> Void) {
     guard let predictor = site.requests.predictor.take() else { preconditionFailure("only fast mode has visits") }
     var sink = Sink(
-      entrance: site.entrance, renditions: profile.catalog.renditionCount, window: window, predictor: predictor,
+      entrance: site.entrance, window: window, predictor: predictor,
       totals: totals, departures: departures)
     departures = []
     body(&sink)

@@ -195,9 +195,9 @@ struct OriginTier: EgressTier, ~Copyable {
 extension PredictedFetch {
   /// When the object store is asked.
   ///
-  /// A visit's segments are asked for together, at a random moment of their span. At its start, all visits would meet
-  /// the store's rate limit in the first seconds of each window.
+  /// A visit's segments are asked for together, at a random moment between the first and the last of them. At the
+  /// first, all visits would meet the store's rate limit in the first seconds of each window.
   fileprivate var storeTime: SimTime {
-    at + .nanoseconds(Int64(spanMs) * Int64(StreamKey.mixed(key.rawValue) >> 54) * 976)
+    at + span * (Int64(count - 1) * Int64(StreamKey.mixed(key.rawValue) >> 54)) / (Int64(count) << 10)
   }
 }

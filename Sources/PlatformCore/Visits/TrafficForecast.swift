@@ -13,11 +13,10 @@ struct TrafficForecast {
   private static let pilotRate = 2.0
 
   private struct Sink: VisitSink {
-    let catalog: Catalog
     var bytes: Int64 = 0
 
     mutating func request(_ count: Int, of run: inout VisitRun) {
-      if !run.isAbandoned { bytes += catalog.bytes(from: run.next, count: count) }
+      if !run.isAbandoned { bytes += Int64(run.segmentBytes) * Int64(count) }
       run.advance(by: count)
     }
   }
@@ -44,7 +43,7 @@ struct TrafficForecast {
 
   private static func pilot(of site: Int, share: Double, listed: ListedDemand?, _ plan: WorldPlan) -> [Double] {
     let stream = VisitStream(plan.onDemandProcesses(ofSite: site, share: share, listed: listed), model: plan.visits)
-    var sink = Sink(catalog: plan.catalog)
+    var sink = Sink()
     if var earlier = plan.earlierViewers(ofSite: site, share: share) {
       while let visit = earlier.next() { stream.add(underway: visit, &sink) }
     }

@@ -16,7 +16,8 @@ struct VisitPlayback {
 
   private let template: PlaybackTemplates.Template
   private let title: Int
-  private let lowestRepresentation: Int
+  private let codec: Int
+  private unowned(unsafe) let catalog: Catalog
   private let segments: Int
   private let segment: SimDuration
   /// How the segments after a ramp are requested.
@@ -27,11 +28,9 @@ struct VisitPlayback {
     _ plan: SessionPlan, from first: Int, admittedAt start: SimTime, _ template: PlaybackTemplates.Template,
     _ profile: PlayerProfile, _ stream: inout RandomStream
   ) {
-    let catalog = profile.catalog
-    (self.template, title) = (template, plan.title)
+    (self.template, catalog, title) = (template, profile.catalog, plan.title)
     (segments, segment) = (catalog.segments(ofTitle: title), catalog.segmentDuration(ofTitle: title))
-    lowestRepresentation = catalog.representation(
-      rendition: 0, codec: profile.devices[plan.device].codec(title: title, catalog: catalog))
+    codec = profile.devices[plan.device].codec(title: title, catalog: catalog)
     (playhead, now) = (segment * Int64(first), start + template.pointee.start.firstFrame)
     (next, lineIsFreeAt) = (first, start + template.pointee.start.firstRequest)
     patience = Patience(startupEnds: .distantFuture, departsAt: playhead + plan.watch, stall: plan.stallPatience)
@@ -105,18 +104,22 @@ struct VisitPlayback {
     Int(position < PlaybackTemplate.rampLength ? ramp[position] : choice.quality)
   }
 
-  /// The requests from the next segment on, in the lowest quality.
+  /// The requests from the next segment on, whatever their file.
   @inline(__always)
   private func run(count: Int) -> VisitRun {
     VisitRun(
-      next: SegmentKey(title: title, representation: lowestRepresentation, segment: next), count: count,
+      next: SegmentKey(title: title, representation: 0, segment: next), count: count,
       download: .init(at: lineIsFreeAt, step: template.pointee.fillStep),
       playback: .init(at: now + (segment * Int64(next) - playhead - template.pointee.lead), step: segment))
   }
 
   @inline(__always)
   private func append(_ run: VisitRun, count: Int, quality: Int, to runs: inout [VisitRun]) {
-    let key = SegmentKey(title: title, representation: lowestRepresentation + quality, segment: run.next.segment)
-    runs.append(VisitRun(next: key, count: count, download: run.download, playback: run.playback))
+    let key = SegmentKey(
+      title: title, representation: catalog.representation(rendition: quality, codec: codec), segment: run.next.segment)
+    runs.append(
+      VisitRun(
+        next: key, count: count, segmentBytes: Int32(clamping: catalog.bytes(from: key, count: count) / Int64(count)),
+        codec: UInt8(codec), download: run.download, playback: run.playback))
   }
 }

@@ -24,6 +24,9 @@ struct VisitRun: BitwiseCopyable {
 
   var next: SegmentKey
   var count: Int
+  /// The mean size of the run's segments, in bytes.
+  var segmentBytes: Int32 = 0
+  var codec: UInt8 = 0
   /// When the line is free for the next request, and when the buffer has room for it.
   var download: Pace
   var playback: Pace

@@ -1,0 +1,216 @@
+import CDNModel
+import Scenarios
+import SimEngine
+import Testing
+
+@testable import Findings
+@testable import PlatformCore
+
+@Suite("Sampled viewers")
+struct ViewerSampleTests {
+  /// Four sites with headroom, whose viewers seek, fail to start and have lines that vary.
+  static let platform =
+    FastModeTests.platform + [
+      "fidelity=fast", "cdn.sample_rate=3", "cdn.edge.sites=4", "viewers.memberships=8000", "cdn.history=30min",
+      "viewers.seeks={\"per_hour\": 6}", #"viewers.startup={"license": {"mean": "1s", "cv": 1, "failure": 0.05}}"#,
+      #"viewers.access=[{"share": 1, "rate": "3Mbit/s", "rate_cv": 0.3, "line": "fixed"}, {"share": 2, "rate": "20Mbit/s"}]"#,
+    ]
+  private static let unequalLinks = #"cdn.edge.sites=[{}, {"link": "2Gbit/s"}, {}, {}]"#
+  private static let siteFailure = #"failures=[{"at": "20:04", "what": "edge-site", "which": [0], "duration": "2min"}]"#
+
+  private func sample(_ overrides: String...) throws -> ViewerSample {
+    let scenario = try TestPlatform.scenario(Self.platform + ["viewers.sample_rate=31"] + overrides)
+    return ViewerSample(scenario: scenario, pattern: TestPlatform.pattern, edgeTrace: nil, seed: 1)
+  }
+
+  private func run(
+    rate: Int, _ overrides: [String] = [], jobs: Int = 1, change: (inout RunOptions) throws -> Void = { _ in }
+  ) throws -> PlatformResults {
+    var options = RunOptions(jobs: jobs)
+    try change(&options)
+    let scenario = try TestPlatform.scenario(Self.platform + ["viewers.sample_rate=\(rate)"] + overrides)
+    return try PlatformResults(
+      World(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1)).run(options))
+  }
+
+  private func expectAgreement(_ sampled: PlatformResults, with whole: PlatformResults) {
+    #expect(abs(sampled.value("byte_hit_ratio") - whole.value("byte_hit_ratio")) < 0.005)
+    let bounds = [
+      ("origin_bytes", 0.03), ("edge_bytes", 0.015), ("origin_peak_gbps", 0.05), ("concurrency_peak", 0.05),
+      ("cost_total", 0.05), ("sessions", 0.005),
+    ]
+    for (metric, bound) in bounds {
+      #expect(abs(sampled.value(metric) / whole.value(metric) - 1) < bound, "\(metric)")
+    }
+    expectViewersAgree(sampled, with: whole)
+  }
+
+  private func expectViewersAgree(_ sampled: PlatformResults, with whole: PlatformResults) {
+    for metric in ["mean_bitrate_kbps", "startup_mean_s", "rebuffer_ratio", "left_at_startup"] {
+      #expect(abs(sampled.value(metric) - whole.value(metric)) < 3 * sampled.value("\(metric)_se"), "\(metric)")
+    }
+  }
+
+  // MARK: - Who is played
+
+  @Test("\"auto\" plays everyone on a small platform, and a few hundred thousand sessions on a large one")
+  func automatic() throws {
+    func played(members: Int) throws -> (rate: Int, sessions: Double) {
+      let scenario = try TestPlatform.scenario(Self.platform + ["viewers.sample_rate=auto", "viewers.memberships=\(members)"])
+      let rate = ViewerSample.rate(of: scenario)
+      return (rate, ViewerSample.expectedSessions(scenario) / Double(rate))
+    }
+    #expect(try played(members: 8_000).rate == 1)
+    #expect(try (200_000...500_000).contains(played(members: 40_000_000).sessions))
+    #expect(throws: (any Error).self) { try TestPlatform.scenario("viewers.sample_rate=all") }
+    #expect(throws: (any Error).self) { try TestPlatform.scenario("viewers.sample_rate=0") }
+  }
+
+  @Test("a site plays everyone if its link may fill, by its size, a failure, cross traffic or a link that it shares")
+  func links() throws {
+    #expect(try sample().sampledSites == 4)
+    #expect(try sample(Self.unequalLinks).reasons == [nil, .edgeLink, nil, nil])
+    let failure = #"failures=[{"at": "20:05", "what": "edge-link", "which": [2], "remaining": 0.01, "duration": "10s"}]"#
+    #expect(try sample(failure).reasons == [nil, nil, .edgeLink, nil])
+    #expect(try sample(#"network.cross_traffic={"share": 0.99}"#).sampledSites == 0)
+    func shared(_ capacity: String) throws -> [ViewerSample.Reason?] {
+      try sample(#"network.shared_links=[{"name": "ix", "capacity": "\#(capacity)", "sites": [0, 3]}]"#).reasons
+    }
+    #expect(try shared("4Gbit/s") == [.edgeLink, nil, nil, .edgeLink])
+    #expect(try shared("100Gbit/s") == [nil, nil, nil, nil])
+  }
+
+  @Test("steering costs nothing unless it may be needed, and then both ends play everyone")
+  func steering() throws {
+    #expect(try sample(#"cdn.steering={"above": 0.8}"#).sampledSites == 4)
+    #expect(try sample(Self.siteFailure).reasons == [.edgeLink, nil, nil, nil])
+    #expect(try sample(Self.siteFailure, "cdn.steering={}").reasons == [.edgeLink, .steering, .steering, nil])
+    let busy = #"cdn.edge.sites=[{}, {}, {}, {"link": "8Gbit/s"}]"#
+    #expect(try sample(busy, #"cdn.steering={"above": 0.2, "candidates": 1}"#).reasons == [nil, nil, .steering, .steering])
+  }
+
+  @Test("live viewers, a failing upstream tier and exact mode have everyone played")
+  func everyone() throws {
+    #expect(try sample(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#).reasons.allSatisfy { $0 == .liveViewers })
+    let failure = #"failures=[{"at": "20:03", "what": "regional-cache", "which": [0], "duration": "1min"}]"#
+    #expect(try sample(failure).reasons.allSatisfy { $0 == .upstreamFailure })
+    #expect(try sample("fidelity=exact").reasons.allSatisfy { $0 == .exactMode })
+    let exported = try run(rate: 31, ["duration=5min"]) { $0.exportedSites = [0] }
+    #expect(exported.value("fully_played_export") == 4 && exported.digest == (try run(rate: 1, ["duration=5min"])).digest)
+  }
+
+  // MARK: - Results
+
+  @Test(
+    "visits and a sample of players agree with playing everyone",
+    arguments: [
+      [], ["cdn.edge.prefetch=2"], ["cdn.edge.policy=arc", "cdn.edge.servers=4", "cdn.edge.memory=2GB", "cdn.edge.ttl=20min"],
+      ["cdn.edge.servers=2", #"failures=[{"at": "20:03", "what": "edge-server", "which": [0], "servers": [1], "duration": "2min"}]"#],
+    ])
+  func agrees(overrides: [String]) throws {
+    let (whole, sampled) = (try run(rate: 1, overrides), try run(rate: 5, overrides))
+    #expect(sampled.value("viewer_sampled_sites") == 4 && sampled.value("played_sessions") < whole.value("sessions") / 3)
+    expectAgreement(sampled, with: whole)
+  }
+
+  @Test("one viewer in 31 agrees with all of them, on sampled caches", arguments: ["lru", "s3fifo", "arc"])
+  func slowTierAgrees(policy: String) throws {
+    let larger = [
+      "cdn.edge.policy=\(policy)", "cdn.sample_rate=13", "viewers.memberships=40000", "catalog.titles=3000",
+      "cdn.edge.disk=500GB", "cdn.regional.disk=1TB", "cdn.history=3h", "duration=30min", "viewers.premiere.sessions=5000",
+      "viewers.next_episode={}",
+    ]
+    let sampled = try run(rate: 31, larger)
+    #expect(sampled.value("viewer_sampled_sites") == 4)
+    expectAgreement(sampled, with: try run(rate: 1, larger))
+  }
+
+  @Test("threads and rollbacks change no result")
+  func threads() throws {
+    let scenario = try TestPlatform.scenario(Self.platform + ["viewers.sample_rate=5", Self.unequalLinks])
+    var identity = RunIdentity(seed: 1)
+    let alone = try TestPlatform.run(scenario, identity: identity)
+    identity.checksRollback = true
+    let together = try TestPlatform.run(scenario, jobs: 3, identity: identity)
+    #expect(alone.digest == together.digest && alone.value("viewer_sampled_sites") == 3)
+    #expect((alone.summary + alone.timeseries).map(\.value.bitPattern) == (together.summary + together.timeseries).map(\.value.bitPattern))
+  }
+
+  @Test(
+    "a full edge link and a failed site cost their viewers what they do when everyone is played",
+    arguments: [([unequalLinks], "edge-1"), ([siteFailure], "edge-0"), ([siteFailure, "cdn.steering={}"], "edge-1")])
+  func trouble(overrides: [String], site: String) throws {
+    let (calm, whole, sampled) = (try run(rate: 1), try run(rate: 1, overrides), try run(rate: 31, overrides))
+    #expect(sampled.value("viewer_sampled_sites") > 0 && sampled.value("viewer_sample_rate", entity: site) == 1)
+    #expect(sampled.value("sampled_sites_over_link").isNaN && sampled.value("sampled_sites_steered").isNaN)
+    func harm(_ results: PlatformResults) -> Double {
+      abs(results.value("edge_gbps", entity: site) / calm.value("edge_gbps", entity: site) - 1)
+    }
+    #expect(harm(whole) > 0.05 && abs(harm(sampled) - harm(whole)) < 0.01)
+    for (metric, bound) in [("mean_bitrate_kbps", 0.01), ("rebuffer_ratio", 0.1)] {
+      #expect(abs(sampled.value(metric, entity: site) / whole.value(metric, entity: site) - 1) < bound, "\(metric)")
+    }
+    expectViewersAgree(sampled, with: whole)
+  }
+
+  @Test("a full origin link is found, and the run repeats with everyone played")
+  func fullOriginLink() throws {
+    let narrow = ["network.origin_link=1Gbit/s", "cdn.edge.sites=10", "duration=5min", "viewers.memberships=4000"]
+    let (whole, sampled) = (try run(rate: 1, narrow), try run(rate: 31, narrow))
+    #expect(whole.value("origin_full_s") > 0 && sampled.value("fully_played_upstream_link") == 10)
+    #expect(sampled.digest == whole.digest)
+  }
+
+  @Test("a sampled site that exceeds its link after all gets a warning")
+  func warning() throws {
+    let results = try run(rate: 31, [Self.unequalLinks]) { $0.viewerSample = try sample() }
+    #expect(results.value("sampled_sites_over_link") == 1)
+    #expect(results.value("sampled_sites_over_link", entity: "edge-1") == 1)
+  }
+
+  @Test("quantiles weight a session by the rate of its site, and tables keep their share of the sessions")
+  func weights() throws {
+    let overrides = [Self.unequalLinks, "output.session_sample=0.1"]
+    let (whole, sampled) = (try run(rate: 1, overrides), try run(rate: 5, overrides))
+    #expect(Double(sampled.startupDelays.count) == sampled.value("sessions_started"))
+    #expect(abs(Double(sampled.downloadTimes.count) / Double(whole.downloadTimes.count) - 1) < 0.05)
+    #expect(abs(Double(sampled.sessions.count) / Double(whole.sessions.count) - 1) < 0.25)
+  }
+
+  @Test("the standard errors are the spread of the metrics over seeds")
+  func slowTierErrors() throws {
+    let scenario = try TestPlatform.scenario(Self.platform + ["viewers.sample_rate=3", "cdn.history=0s"])
+    let runs = try (0..<24).map { try TestPlatform.run(scenario, identity: RunIdentity(seed: 1, replication: $0)) }
+    for metric in ["mean_bitrate_kbps", "startup_mean_s", "video_start_failure_share"] {
+      let values = runs.map { $0.value(metric) }
+      let mean = values.reduce(0, +) / 24
+      let spread = (values.reduce(0) { $0 + ($1 - mean) * ($1 - mean) } / 23).squareRoot()
+      let reported = runs.reduce(0) { $0 + $1.value("\(metric)_se") } / 24
+      #expect((0.65...1.5).contains(reported / spread), "\(metric): \(reported) against \(spread)")
+    }
+  }
+
+  @Test("forecasters count the visits too")
+  func forecasters() throws {
+    let placement = ["cdn.edge.policy=hot-title-placement", "cdn.edge.forecaster=last-window", "cdn.edge.refill=3min"]
+    let (whole, sampled) = (try run(rate: 1, placement), try run(rate: 31, placement))
+    #expect(abs(sampled.value("fill_bytes") / whole.value("fill_bytes") - 1) < 0.05)
+    #expect(abs(sampled.value("byte_hit_ratio") - whole.value("byte_hit_ratio")) < 0.01)
+  }
+
+  @Test("the back end and the object store keep their load, and visits wait for services that fail")
+  func backEnd() throws {
+    let services = [
+      "cdn.edge.sites=24", "viewers.memberships=24000", "duration=6min", #"services={"object_store": {}}"#,
+      #"failures=[{"at": "20:03", "what": "relational-primary", "duration": "2min"}]"#, "services.relational.cache_hit=0",
+      "services.relational.read_replicas=0", "services.relational.detection=100s",
+    ]
+    let (whole, sampled) = (try run(rate: 1, services), try run(rate: 31, services))
+    #expect(sampled.value("fully_played_back_end") == 8 && whole.value("left_at_startup") > whole.value("sessions") / 4)
+    for (component, metric) in [("gateway", "utilisation"), ("object_store", "requests"), ("viewers", "concurrency_mean")] {
+      let values = [whole, sampled].map { $0.summary.first { $0.component == component && $0.metric == metric }?.value ?? .nan }
+      #expect(abs(values[1] / values[0] - 1) < (component == "viewers" ? 0.01 : 0.05), "\(component): \(values)")
+    }
+    #expect(sampled.value("throttled") == whole.value("throttled"))
+  }
+}
