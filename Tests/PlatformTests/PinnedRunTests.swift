@@ -38,7 +38,7 @@ struct PinnedRunTests {
   func sampledViewers() throws {
     let results = try run("viewers.sample_rate=5", "cdn.history=20min", "viewers.seeks={}")
     #expect(results.value("viewer_sampled_sites") == 2)
-    #expect(Self.fingerprint(results) == "PIN")
+    #expect(Self.fingerprint(results) == "e13f7946f1c05534 62f495ce6e9fb123")
   }
 
   @Test("a full edge link")

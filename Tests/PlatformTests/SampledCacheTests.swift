@@ -138,16 +138,16 @@ struct SampledCacheTests {
     ])
     let caches = try world.cachePlan().hierarchy(sites: [0], includesProviders: false)
     let (cache, history) = (caches.edges[0], try #require(world.history))
-    let source = history.source(ofSite: 0)
-    _ = cache.consume(source.log(until: .zero - .seconds(4 * 3_600), cache.sample), until: nil)
+    let source = history.visits(ofSite: 0)
+    _ = cache.consume(CacheHistory.log(of: source, until: .zero - .seconds(4 * 3_600), cache.sample), until: nil)
 
     cache.restartCounters()
-    _ = cache.consume(source.log(until: .zero, cache.sample), until: nil)
+    _ = cache.consume(CacheHistory.log(of: source, until: .zero, cache.sample), until: nil)
     let requested = Self.requestedBytes.withLock { known in
-      let everything = history.source(ofSite: 0)
+      let everything = history.visits(ofSite: 0)
       if known == 0 {
-        _ = everything.log(until: .zero - .seconds(4 * 3_600), .everything)
-        known = everything.log(until: .zero, .everything).reduce(0) { $0 + world.catalog.bytes(of: $1.key) }
+        _ = CacheHistory.log(of: everything, until: .zero - .seconds(4 * 3_600), .everything)
+        known = CacheHistory.log(of: everything, until: .zero, .everything).reduce(0) { $0 + world.catalog.bytes(of: $1.key) }
       }
       return known
     }

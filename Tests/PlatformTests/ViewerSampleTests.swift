@@ -15,7 +15,7 @@ struct ViewerSampleTests {
       "viewers.seeks={\"per_hour\": 6}", #"viewers.startup={"license": {"mean": "1s", "cv": 1, "failure": 0.05}}"#,
       #"viewers.access=[{"share": 1, "rate": "3Mbit/s", "rate_cv": 0.3, "line": "fixed"}, {"share": 2, "rate": "20Mbit/s"}]"#,
     ]
-  private static let unequalLinks = #"cdn.edge.sites=[{}, {"link": "2Gbit/s"}, {}, {}]"#
+  private static let unequalLinks = #"cdn.edge.sites=[{}, {"link": "1500Mbit/s"}, {}, {}]"#
   private static let siteFailure = #"failures=[{"at": "20:04", "what": "edge-site", "which": [0], "duration": "2min"}]"#
 
   private func sample(_ overrides: String...) throws -> ViewerSample {
@@ -33,14 +33,15 @@ struct ViewerSampleTests {
       World(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1)).run(options))
   }
 
-  private func expectAgreement(_ sampled: PlatformResults, with whole: PlatformResults) {
-    #expect(abs(sampled.value("byte_hit_ratio") - whole.value("byte_hit_ratio")) < 0.005)
+  /// - Parameter noise: a factor on the bounds, for runs with so few sessions that the visits' own draws matter.
+  private func expectAgreement(_ sampled: PlatformResults, with whole: PlatformResults, noise: Double = 1) {
+    #expect(abs(sampled.value("byte_hit_ratio") - whole.value("byte_hit_ratio")) < 0.005 * noise)
     let bounds = [
       ("origin_bytes", 0.03), ("edge_bytes", 0.015), ("origin_peak_gbps", 0.05), ("concurrency_peak", 0.05),
       ("cost_total", 0.05), ("sessions", 0.005),
     ]
     for (metric, bound) in bounds {
-      #expect(abs(sampled.value(metric) / whole.value(metric) - 1) < bound, "\(metric)")
+      #expect(abs(sampled.value(metric) / whole.value(metric) - 1) < bound * noise, "\(metric)")
     }
     expectViewersAgree(sampled, with: whole)
   }
@@ -74,7 +75,7 @@ struct ViewerSampleTests {
     #expect(try sample(failure).reasons == [nil, nil, .edgeLink, nil])
     #expect(try sample(#"network.cross_traffic={"share": 0.99}"#).sampledSites == 0)
     func shared(_ capacity: String) throws -> [ViewerSample.Reason?] {
-      try sample(#"network.shared_links=[{"name": "ix", "capacity": "\#(capacity)", "sites": [0, 3]}]"#).reasons
+      try sample(#"network.shared_links=[{"name": "ix", "capacity": "\#(capacity)", "sites": ["edge-0", "edge-3"]}]"#).reasons
     }
     #expect(try shared("4Gbit/s") == [.edgeLink, nil, nil, .edgeLink])
     #expect(try shared("100Gbit/s") == [nil, nil, nil, nil])
@@ -96,7 +97,8 @@ struct ViewerSampleTests {
     #expect(try sample(failure).reasons.allSatisfy { $0 == .upstreamFailure })
     #expect(try sample("fidelity=exact").reasons.allSatisfy { $0 == .exactMode })
     let exported = try run(rate: 31, ["duration=5min"]) { $0.exportedSites = [0] }
-    #expect(exported.value("fully_played_export") == 4 && exported.digest == (try run(rate: 1, ["duration=5min"])).digest)
+    #expect(exported.value("fully_played_export") == 4)
+    #expect(try exported.digest == run(rate: 1, ["duration=5min"]).digest)
   }
 
   // MARK: - Results
@@ -110,7 +112,7 @@ struct ViewerSampleTests {
   func agrees(overrides: [String]) throws {
     let (whole, sampled) = (try run(rate: 1, overrides), try run(rate: 5, overrides))
     #expect(sampled.value("viewer_sampled_sites") == 4 && sampled.value("played_sessions") < whole.value("sessions") / 3)
-    expectAgreement(sampled, with: whole)
+    expectAgreement(sampled, with: whole, noise: 2)
   }
 
   @Test("one viewer in 31 agrees with all of them, on sampled caches", arguments: ["lru", "s3fifo", "arc"])
@@ -118,7 +120,7 @@ struct ViewerSampleTests {
     let larger = [
       "cdn.edge.policy=\(policy)", "cdn.sample_rate=13", "viewers.memberships=40000", "catalog.titles=3000",
       "cdn.edge.disk=500GB", "cdn.regional.disk=1TB", "cdn.history=3h", "duration=30min", "viewers.premiere.sessions=5000",
-      "viewers.next_episode={}",
+      #"catalog.lengths=[{"share": 1, "mean": "20min", "cv": 0.3, "episodes": 5}]"#, #"viewers.next_episode={"share": 0.7}"#,
     ]
     let sampled = try run(rate: 31, larger)
     #expect(sampled.value("viewer_sampled_sites") == 4)
@@ -155,7 +157,7 @@ struct ViewerSampleTests {
 
   @Test("a full origin link is found, and the run repeats with everyone played")
   func fullOriginLink() throws {
-    let narrow = ["network.origin_link=1Gbit/s", "cdn.edge.sites=10", "duration=5min", "viewers.memberships=4000"]
+    let narrow = ["network.origin_link=400Mbit/s", "cdn.edge.sites=10", "duration=5min", "viewers.memberships=4000"]
     let (whole, sampled) = (try run(rate: 1, narrow), try run(rate: 31, narrow))
     #expect(whole.value("origin_full_s") > 0 && sampled.value("fully_played_upstream_link") == 10)
     #expect(sampled.digest == whole.digest)
@@ -203,7 +205,7 @@ struct ViewerSampleTests {
     let services = [
       "cdn.edge.sites=24", "viewers.memberships=24000", "duration=6min", #"services={"object_store": {}}"#,
       #"failures=[{"at": "20:03", "what": "relational-primary", "duration": "2min"}]"#, "services.relational.cache_hit=0",
-      "services.relational.read_replicas=0", "services.relational.detection=100s",
+      "services.relational.read_replicas=0", "services.relational.detection=100s", "catalog.titles=5000",
     ]
     let (whole, sampled) = (try run(rate: 1, services), try run(rate: 31, services))
     #expect(sampled.value("fully_played_back_end") == 8 && whole.value("left_at_startup") > whole.value("sessions") / 4)

@@ -83,7 +83,7 @@ struct VisitTests {
 
   @Test(
     "a copied cache goes on as one that has had the history itself",
-    arguments: ["lru", "fifo", "clock", "sieve", "s3fifo", "lfu", "arc", "wtinylfu", "slru", "2q"])
+    arguments: ["lru", "fifo", "clock", "sieve", "s3fifo", "lfu", "arc", "wtinylfu", "slru", "twoq"])
   func copies(policy: String) throws {
     let world = try plan([
       "cdn.edge.sites=4", "cdn.history=20min", "cdn.edge.policy=\(policy)", "cdn.edge.memory=500MB", "cdn.edge.ttl=10min",

@@ -76,7 +76,7 @@ final class CacheNode {
       return Finding(source: join(request, waiter: waiter, hasCopy: true, at: now, &outbox))
     }
     let answer = cache.lookup(key, bytes: catalog.bytes(of: key), at: now)
-    if settings.prefetch.depth > 0, cache.isUp(serverOf: key) {
+    if prefetches, cache.isUp(serverOf: key) {
       cache.prefetched.ask(key, isThere: answer.outcome.isHit || fetches.isInFlight(key))
       for target in prefetchTargets(after: key)
       where !cache.servers.isStored(target) && prefetch(SegmentRequest(key: target), at: now, &outbox) {
@@ -111,6 +111,8 @@ final class CacheNode {
     upstream.ask(request, at: now, &outbox)
     return request.isConditional ? .confirmation : .fetch
   }
+
+  var prefetches: Bool { settings.prefetch.depth > 0 }
 
   func prefetchTargets(after key: SegmentKey) -> [SegmentKey] {
     settings.prefetch.targets(after: key, segments: catalog.segments(ofTitle: key.title))

@@ -121,7 +121,7 @@ struct SegmentEgress: ~Copyable {
   mutating func sendPredicted(
     bytes: Int64, segments: Int = 1, at time: SimTime, over span: SimDuration = .zero, after wait: SimDuration? = nil
   ) {
-    if let wait { firstByteTimes.counts.add(wait, times: segments) }
+    if let wait { firstByteTimes.counts.add(wait, times: max(1, segments)) }
     startedBytes += bytes
     let shortest = fetchRate.time(for: bytes)
     let transfer = PredictedTransfers.Transfer(

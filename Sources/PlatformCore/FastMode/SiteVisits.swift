@@ -73,8 +73,8 @@ final class SiteVisits {
   /// A link is full from this mean utilisation of a window on, as in the reports.
   private static let fullFrom = 0.95
 
-  init(_ demand: [SiteDemand], playedOneIn rate: Int, model: VisitModel) {
-    (self.rate, profile, stream) = (rate, model.profile, VisitStream(demand, playedOneIn: rate, model: model))
+  init(_ demand: [SiteDemand], playedOneIn rate: Int, isPrefetched: Bool, model: VisitModel) {
+    (self.rate, profile, stream) = (rate, model.profile, VisitStream(demand, playedOneIn: rate, isPrefetched: isPrefetched, model: model))
     totals = Totals(
       deviceArrivals: profile.devices.map { _ in 0 }, codecBytes: profile.catalog.codecRates.map { _ in 0 })
   }

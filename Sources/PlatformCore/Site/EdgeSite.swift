@@ -85,7 +85,7 @@ struct EdgeSiteState: PartitionState {
   mutating func open(playing sample: ViewerSample, model: VisitModel) {
     if sample.rate > 1 { audience.observer.subsamples = Array(repeating: ViewerSubsample(), count: ViewerSubsample.count) }
     if case let rate = sample.rate(ofSite: index), rate > 1 {
-      visits = SiteVisits(arrivals.demand, playedOneIn: rate, model: model)
+      visits = SiteVisits(arrivals.demand, playedOneIn: rate, isPrefetched: node.prefetches, model: model)
       arrivals.play(oneIn: rate)
     }
     if let earlier = arrivals.takeEarlier() { letIn(earlier) }

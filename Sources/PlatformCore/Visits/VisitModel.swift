@@ -46,9 +46,10 @@ final class VisitModel: Sendable {
   /// - Parameters:
   ///   - admission: `nil` for a viewer who came before the run and is known to watch when it starts.
   ///   - actions: the seeks and pauses that a table lists; `nil` where seeks are drawn.
+  ///   - followsEverySwitch: for caches that prefetch, where each quality switch wastes some fetches.
   func visit(
     _ plan: SessionPlan, arrivedAt: SimTime, admission: Admission?, actions: [ListedSession.Action]?,
-    _ stream: inout RandomStream, into runs: inout [VisitRun]
+    followsEverySwitch: Bool = false, _ stream: inout RandomStream, into runs: inout [VisitRun]
   ) -> Outcome {
     let variant = Int(truncatingIfNeeded: stream.next() >> 40)
     let template = templates.template(for: plan, variant: variant)
@@ -59,6 +60,7 @@ final class VisitModel: Sendable {
     }
     let first = admission?.startsFromBeginning == true ? 0 : plan.firstSegment
     var playback = VisitPlayback(plan, from: first, admittedAt: start, template, profile, &stream)
+    playback.followsEverySwitch = followsEverySwitch
     guard playback.now < givesUpAt else {
       playback.requestFirstSegment(before: givesUpAt, into: &runs)
       return Outcome(leavesAt: givesUpAt)

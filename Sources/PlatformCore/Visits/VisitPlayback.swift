@@ -22,6 +22,8 @@ struct VisitPlayback {
   private let segment: SimDuration
   /// How the segments after a ramp are requested.
   private var choice = PlaybackTemplate.Choice()
+  /// Whether those follow the template too, instead of keeping to one quality.
+  var followsEverySwitch = false
 
   @inline(__always)
   init(
@@ -69,7 +71,7 @@ struct VisitPlayback {
       let quality = quality(ofSegment: requested)
       var count = 1
       while count < run.count, self.quality(ofSegment: requested + count) == quality {
-        count = requested + count < PlaybackTemplate.rampLength ? count + 1 : run.count
+        count = requested + count < PlaybackTemplate.rampLength || followsEverySwitch ? count + 1 : run.count
       }
       append(run, count: count, quality: quality, to: &runs)
       run.advance(by: count)
@@ -101,7 +103,8 @@ struct VisitPlayback {
 
   @inline(__always)
   private func quality(ofSegment position: Int) -> Int {
-    Int(position < PlaybackTemplate.rampLength ? ramp[position] : choice.quality)
+    if position < PlaybackTemplate.rampLength { return Int(ramp[position]) }
+    return Int(followsEverySwitch ? template.pointee.choice(ofSegment: position).quality : choice.quality)
   }
 
   /// The requests from the next segment on, whatever their file.

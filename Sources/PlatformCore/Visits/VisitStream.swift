@@ -47,12 +47,16 @@ final class VisitStream: @unchecked Sendable {
   private let start: SimDuration
   /// Whether a table lists the viewers' seeks; then none are drawn.
   private let isListed: Bool
+  private let followsEverySwitch: Bool
   /// Later episodes, and sessions that wait for a title.
   @exclusivity(unchecked) private var pending: [(plan: SessionPlan, at: SimTime)] = []
   @exclusivity(unchecked) private var runs: [VisitRun] = []
 
-  /// - Parameter playedOneIn: the sampling rate of the viewers; `nil` if nobody is played.
-  init(_ demand: [SiteDemand], from start: SimDuration = .zero, playedOneIn rate: Int? = nil, model: VisitModel) {
+  /// - Parameters:
+  ///   - rate: the sampling rate of the viewers; `nil` if nobody is played.
+  ///   - isPrefetched: whether the cache prefetches for these visits.
+  init(_ demand: [SiteDemand], from start: SimDuration = .zero, playedOneIn rate: Int? = nil, isPrefetched: Bool = false, model: VisitModel) {
+    followsEverySwitch = isPrefetched
     (self.model, self.start, isListed) = (model, start, demand.first?.planner.listed != nil)
     processes = demand.map { demand in
       var process = Process(demand: demand, played: rate.map { PlayedArrivals(oneIn: $0, of: demand.planner) })
@@ -68,9 +72,9 @@ final class VisitStream: @unchecked Sendable {
     var stream = RandomStream(visit.plan.visit.key(.visit))
     let first = runs.count
     let outcome = model.visit(
-      visit.plan, arrivedAt: .zero - visit.ago, admission: nil, actions: isListed ? [] : nil, &stream, into: &runs)
+      visit.plan, arrivedAt: .zero - visit.ago, admission: nil, actions: isListed ? [] : nil, followsEverySwitch: followsEverySwitch, &stream, into: &runs)
     for index in first..<runs.count { runs[index].advance(by: runs[index].count(before: .zero)) }
-    sink.session(visit.plan, from: .zero - visit.ago, to: outcome.leavesAt, firstRun: nil)
+    sink.session(visit.plan, from: .zero - visit.ago, to: outcome.leavesAt, firstRun: runs[first...].first { $0.count > 0 })
     planNextEpisode(after: visit.plan, outcome)
   }
 
@@ -126,8 +130,8 @@ final class VisitStream: @unchecked Sendable {
     guard let admission = sink.admission(of: plan, at: now, before: end, &stream) else { return false }
     let first = runs.count
     let outcome = model.visit(
-      plan, arrivedAt: now, admission: admission, actions: isListed ? actions ?? [] : nil, &stream, into: &runs)
-    sink.session(plan, from: now, to: outcome.leavesAt, firstRun: first < runs.count ? runs[first] : nil)
+      plan, arrivedAt: now, admission: admission, actions: isListed ? actions ?? [] : nil, followsEverySwitch: followsEverySwitch, &stream, into: &runs)
+    sink.session(plan, from: now, to: outcome.leavesAt, firstRun: runs[first...].first)
     planNextEpisode(after: plan, outcome)
     return true
   }
