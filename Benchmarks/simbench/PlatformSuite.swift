@@ -32,7 +32,9 @@ func runPlatformBenchmark(arguments: [String]) throws {
   let total = phases.reduce(0) { $0 + $1.1 }
   var table = Table(["phase", "cpu_s", "share"], text: ["phase"])
   for (phase, seconds) in phases + [("total", total)] {
-    table.append([.text(phase), .number((seconds * 100).rounded() / 100), .number((seconds / total * 1e3).rounded() / 1e3)])
+    table.append([
+      .text(phase), .number((seconds * 100).rounded() / 100), .number((seconds / total * 1e3).rounded() / 1e3),
+    ])
   }
   print(table.text(.forStandardOutput), terminator: "")
 }

@@ -63,10 +63,13 @@ public final class World {
       options.tolerance = .infinity
     }
     var sample =
-      options.viewerSample ?? ViewerSample(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, seed: identity.seed)
+      options.viewerSample
+      ?? ViewerSample(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, seed: identity.seed)
     if !options.exportedSites.isEmpty { sample.playEveryone(because: .export) }
     if !options.fullLinks.isEmpty { sample.playEveryone(because: .upstreamLink) }
-    guard var record = attempt(scenario, sample, options, keepsGoing) else { preconditionFailure("the scenario was built") }
+    guard var record = attempt(scenario, sample, options, keepsGoing) else {
+      preconditionFailure("the scenario was built")
+    }
     // Visits cannot wait for a full link.
     if case .fullLink? = record.obstacle, options.restarts, sample.sampledSites > 0 {
       sample.playEveryone(because: .upstreamLink)
@@ -92,7 +95,9 @@ public final class World {
   }
 
   /// Runs from the start; `nil` if the platform cannot be built.
-  private func attempt(_ scenario: Scenario, _ sample: ViewerSample, _ options: RunOptions, _ keepsGoing: (RunProgress) -> Bool) -> RunRecord? {
+  private func attempt(
+    _ scenario: Scenario, _ sample: ViewerSample, _ options: RunOptions, _ keepsGoing: (RunProgress) -> Bool
+  ) -> RunRecord? {
     let platform =
       assembly.take()
       ?? (try? Assembly(scenario, catalog: catalog, pattern: pattern, edgeTrace: edgeTrace, identity: identity))

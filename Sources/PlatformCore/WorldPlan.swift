@@ -45,7 +45,9 @@ final class WorldPlan {
     map = RegionalMap(scenario: scenario)
     audiences = scenario.kind == .platform ? RegionalAudience.all(scenario, catalog) : []
     profile = PlayerProfile(scenario: scenario, catalog: catalog)
-    (shares, players) = (scenario.cdn.edge.relativeShares, PlayerMix(scenario.player.mix, devices: profile.devices.map(\.name)))
+    (shares, players) = (
+      scenario.cdn.edge.relativeShares, PlayerMix(scenario.player.mix, devices: profile.devices.map(\.name))
+    )
     visits = VisitModel(scenario: scenario, profile: profile, identity: identity)
     history = CacheHistory(scenario: scenario, model: visits, audiences: audiences, identity: identity)
     board = scale.toldSites < scale.keptSites ? StartUpBoard() : nil

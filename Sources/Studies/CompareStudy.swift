@@ -90,7 +90,8 @@ public struct CompareStudy {
     }
     let common = ScenarioOverride(path: path, value: "\(rate)", origin: "the comparison's sampling rate")
     return try zip(configurations, rates).map { configuration, own in
-      Configuration(name: configuration.name, file: own == nil ? configuration.file : try configuration.file.with([common]))
+      Configuration(
+        name: configuration.name, file: own == nil ? configuration.file : try configuration.file.with([common]))
     }
   }
 

@@ -84,7 +84,9 @@ public struct ComparisonResults: Sendable {
 
   /// The deviations of a replication's subsamples from its value, by metric.
   private static func deviations(in replication: Replication) -> [PlatformMetric: [Double]] {
-    guard let table = replication.tables.first(where: { $0.name == PlatformResults.subsampleTableName }) else { return [:] }
+    guard let table = replication.tables.first(where: { $0.name == PlatformResults.subsampleTableName }) else {
+      return [:]
+    }
     return table.rows.rows.reduce(into: [:]) { deviations, row in
       let fields = row.map(\.plainText)
       let metric = PlatformMetric(MetricRow(component: fields[0], metric: fields[1], unit: fields[2], value: 0))

@@ -26,7 +26,9 @@ public struct EndSummary: Sendable {
         "simulated",
         (scenario.kind == .platform ? "\(scale.keptSites) of \(scale.allSites) edge sites, " : "")
           + RunFigures.duration(first.reached.seconds)
-          + (replications.count > 1 ? ", \(replications.count) replications (means +- 95 % half-widths)" : figures.hasSamplingErrors ? " (+- 95 % sampling errors)" : "")
+          + (replications.count > 1
+            ? ", \(replications.count) replications (means +- 95 % half-widths)"
+            : figures.hasSamplingErrors ? " (+- 95 % sampling errors)" : "")
       ))
     lines += Self.figures(figures)
     if let bill = BillText.split(figures) { lines.append(("cost", bill)) }

@@ -25,7 +25,8 @@ package struct ExpectedCost {
       cpuSeconds < 100 ? (cpuSeconds, "s") : cpuSeconds < 6_000 ? (cpuSeconds / 60, "min") : (cpuSeconds / 3_600, "h")
     ProgressLine.announce(
       "\(title): expect about \(DisplayNumber.significant(value, digits: 2)) \(unit) of CPU time"
-        + (runs > 1 ? " for \(runs) runs," : "") + " and \(DisplayNumber.significant(gigabytes, digits: 2)) GB of memory"
+        + (runs > 1 ? " for \(runs) runs," : "")
+        + " and \(DisplayNumber.significant(gigabytes, digits: 2)) GB of memory"
         + (runs > 1 ? " for each" : ""))
   }
 }

@@ -62,7 +62,8 @@ package struct ExportStudy {
     everyone.playEveryone(because: .export)
     let played = file.playing(everyone)
     let record = try MemoryBudget.machine.lending(try played.memory()) { reservation in
-      try played.record(RunIdentity(seed: UInt64(scenario.seed)), options, in: reservation) { _ in !Interruption.requested
+      try played.record(RunIdentity(seed: UInt64(scenario.seed)), options, in: reservation) { _ in
+        !Interruption.requested
       }
     }
     try Interruption.check()

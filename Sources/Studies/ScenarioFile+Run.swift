@@ -11,7 +11,8 @@ extension ScenarioFile {
   ///   - keepsGoing: told the progress at every window boundary; `false` stops the run there.
   /// - Throws: `BrokenInvariants` if the run contradicts itself, `InputError` if it needs more memory than there is.
   func run(
-    _ identity: RunIdentity, jobs: Int, phases: PhaseTimes = PhaseTimes(), keepsGoing: (RunProgress) -> Bool = { _ in true }
+    _ identity: RunIdentity, jobs: Int, phases: PhaseTimes = PhaseTimes(),
+    keepsGoing: (RunProgress) -> Bool = { _ in true }
   ) throws -> PlatformResults {
     var options = RunOptions(jobs: jobs)
     options.phases = phases
@@ -59,16 +60,20 @@ extension ScenarioFile {
   /// - Throws: `InputError` where the machine does not have them: the system would end the run without a word.
   func memory() throws -> Double {
     try memory(
-      for: scenario, playing: viewerSample, because: scenario.settingThatNeedsExactMode.map { "fast mode does not support \($0); " } ?? "")
+      for: scenario, playing: viewerSample,
+      because: scenario.settingThatNeedsExactMode.map { "fast mode does not support \($0); " } ?? "")
   }
 
   /// The queues, counters and result rows of a site without viewers.
   private static let gigabytesPerSite = 0.000_3
 
-  private func memory(for scenario: Scenario, playing sample: ViewerSample, because reason: String = "") throws -> Double {
+  private func memory(for scenario: Scenario, playing sample: ViewerSample, because reason: String = "") throws
+    -> Double
+  {
     let (sites, budget) = (scenario.simulatedEdgeSites, MemoryBudget.machine)
     guard scenario.kind == .platform else { return 0 }
-    let need = RunMemory(scenario: scenario, pattern: pattern, sample: sample).gigabytes + Double(sites) * Self.gigabytesPerSite
+    let need =
+      RunMemory(scenario: scenario, pattern: pattern, sample: sample).gigabytes + Double(sites) * Self.gigabytesPerSite
     guard need > budget.gigabytes else { return need }
     func rounded(_ value: Double) -> String { DisplayNumber.significant(value, digits: 2) }
     throw InputError(

@@ -33,7 +33,9 @@ struct PredictorTests {
     return predictor
   }
 
-  private func request(_ key: SegmentKey, _ predictor: inout CachePredictor, _ held: inout HeldAnswer, at seconds: Double)
+  private func request(
+    _ key: SegmentKey, _ predictor: inout CachePredictor, _ held: inout HeldAnswer, at seconds: Double
+  )
     -> CachePredictor.Answer
   {
     predictor.request(key, bytes: edge.bytes(of: key), transferTime: .zero, &held, at: .seconds(seconds)).answer
@@ -76,7 +78,9 @@ struct PredictorTests {
   @Test("a middle tier fetches a segment once for two sites, and forgets that after two windows")
   func tier() {
     var predictor = TierPredictor(caches.middle[0])
-    func wait(at seconds: Double) -> SimDuration { predictor.answer(PredictedFetch(key: key, at: .seconds(seconds), bytes: 1_000)) }
+    func wait(at seconds: Double) -> SimDuration {
+      predictor.answer(PredictedFetch(key: key, at: .seconds(seconds), bytes: 1_000))
+    }
     let (first, second) = (wait(at: 1), wait(at: 30))
     #expect(first > .milliseconds(20) && second == .zero && predictor.fetches.count == 1)
     predictor.beginWindow()

@@ -147,7 +147,9 @@ struct SampledCacheTests {
       let everything = history.visits(ofSite: 0)
       if known == 0 {
         _ = CacheHistory.log(of: everything, until: .zero - .seconds(4 * 3_600), .everything)
-        known = CacheHistory.log(of: everything, until: .zero, .everything).reduce(0) { $0 + world.catalog.bytes(of: $1.key) }
+        known = CacheHistory.log(of: everything, until: .zero, .everything).reduce(0) {
+          $0 + world.catalog.bytes(of: $1.key)
+        }
       }
       return known
     }

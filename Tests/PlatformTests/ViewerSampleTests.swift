@@ -57,7 +57,8 @@ struct ViewerSampleTests {
   @Test("\"auto\" plays everyone on a small platform, and a few hundred thousand sessions on a large one")
   func automatic() throws {
     func played(members: Int) throws -> (rate: Int, sessions: Double) {
-      let scenario = try TestPlatform.scenario(Self.platform + ["viewers.sample_rate=auto", "viewers.memberships=\(members)"])
+      let scenario = try TestPlatform.scenario(
+        Self.platform + ["viewers.sample_rate=auto", "viewers.memberships=\(members)"])
       let rate = ViewerSample.rate(of: scenario)
       return (rate, ViewerSample.expectedSessions(scenario) / Double(rate))
     }
@@ -71,11 +72,13 @@ struct ViewerSampleTests {
   func links() throws {
     #expect(try sample().sampledSites == 4)
     #expect(try sample(Self.unequalLinks).reasons == [nil, .edgeLink, nil, nil])
-    let failure = #"failures=[{"at": "20:05", "what": "edge-link", "which": [2], "remaining": 0.01, "duration": "10s"}]"#
+    let failure =
+      #"failures=[{"at": "20:05", "what": "edge-link", "which": [2], "remaining": 0.01, "duration": "10s"}]"#
     #expect(try sample(failure).reasons == [nil, nil, .edgeLink, nil])
     #expect(try sample(#"network.cross_traffic={"share": 0.99}"#).sampledSites == 0)
     func shared(_ capacity: String) throws -> [ViewerSample.Reason?] {
-      try sample(#"network.shared_links=[{"name": "ix", "capacity": "\#(capacity)", "sites": ["edge-0", "edge-3"]}]"#).reasons
+      try sample(#"network.shared_links=[{"name": "ix", "capacity": "\#(capacity)", "sites": ["edge-0", "edge-3"]}]"#)
+        .reasons
     }
     #expect(try shared("4Gbit/s") == [.edgeLink, nil, nil, .edgeLink])
     #expect(try shared("100Gbit/s") == [nil, nil, nil, nil])
@@ -87,12 +90,14 @@ struct ViewerSampleTests {
     #expect(try sample(Self.siteFailure).reasons == [.edgeLink, nil, nil, nil])
     #expect(try sample(Self.siteFailure, "cdn.steering={}").reasons == [.edgeLink, .steering, .steering, nil])
     let busy = #"cdn.edge.sites=[{}, {}, {}, {"link": "8Gbit/s"}]"#
-    #expect(try sample(busy, #"cdn.steering={"above": 0.2, "candidates": 1}"#).reasons == [nil, nil, .steering, .steering])
+    #expect(
+      try sample(busy, #"cdn.steering={"above": 0.2, "candidates": 1}"#).reasons == [nil, nil, .steering, .steering])
   }
 
   @Test("live viewers, a failing upstream tier and exact mode have everyone played")
   func everyone() throws {
-    #expect(try sample(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#).reasons.allSatisfy { $0 == .liveViewers })
+    #expect(
+      try sample(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#).reasons.allSatisfy { $0 == .liveViewers })
     let failure = #"failures=[{"at": "20:03", "what": "regional-cache", "which": [0], "duration": "1min"}]"#
     #expect(try sample(failure).reasons.allSatisfy { $0 == .upstreamFailure })
     #expect(try sample("fidelity=exact").reasons.allSatisfy { $0 == .exactMode })
@@ -106,12 +111,17 @@ struct ViewerSampleTests {
   @Test(
     "visits and a sample of players agree with playing everyone",
     arguments: [
-      [], ["cdn.edge.prefetch=2"], ["cdn.edge.policy=arc", "cdn.edge.servers=4", "cdn.edge.memory=2GB", "cdn.edge.ttl=20min"],
-      ["cdn.edge.servers=2", #"failures=[{"at": "20:03", "what": "edge-server", "which": [0], "servers": [1], "duration": "2min"}]"#],
+      [], ["cdn.edge.prefetch=2"],
+      ["cdn.edge.policy=arc", "cdn.edge.servers=4", "cdn.edge.memory=2GB", "cdn.edge.ttl=20min"],
+      [
+        "cdn.edge.servers=2",
+        #"failures=[{"at": "20:03", "what": "edge-server", "which": [0], "servers": [1], "duration": "2min"}]"#,
+      ],
     ])
   func agrees(overrides: [String]) throws {
     let (whole, sampled) = (try run(rate: 1, overrides), try run(rate: 5, overrides))
-    #expect(sampled.value("viewer_sampled_sites") == 4 && sampled.value("played_sessions") < whole.value("sessions") / 3)
+    #expect(
+      sampled.value("viewer_sampled_sites") == 4 && sampled.value("played_sessions") < whole.value("sessions") / 3)
     expectAgreement(sampled, with: whole, noise: 2)
   }
 
@@ -119,8 +129,10 @@ struct ViewerSampleTests {
   func slowTierAgrees(policy: String) throws {
     let larger = [
       "cdn.edge.policy=\(policy)", "cdn.sample_rate=13", "viewers.memberships=40000", "catalog.titles=3000",
-      "cdn.edge.disk=500GB", "cdn.regional.disk=1TB", "cdn.history=3h", "duration=30min", "viewers.premiere.sessions=5000",
-      #"catalog.lengths=[{"share": 1, "mean": "20min", "cv": 0.3, "episodes": 5}]"#, #"viewers.next_episode={"share": 0.7}"#,
+      "cdn.edge.disk=500GB", "cdn.regional.disk=1TB", "cdn.history=3h", "duration=30min",
+      "viewers.premiere.sessions=5000",
+      #"catalog.lengths=[{"share": 1, "mean": "20min", "cv": 0.3, "episodes": 5}]"#,
+      #"viewers.next_episode={"share": 0.7}"#,
     ]
     let sampled = try run(rate: 31, larger)
     #expect(sampled.value("viewer_sampled_sites") == 4)
@@ -135,7 +147,9 @@ struct ViewerSampleTests {
     identity.checksRollback = true
     let together = try TestPlatform.run(scenario, jobs: 3, identity: identity)
     #expect(alone.digest == together.digest && alone.value("viewer_sampled_sites") == 3)
-    #expect((alone.summary + alone.timeseries).map(\.value.bitPattern) == (together.summary + together.timeseries).map(\.value.bitPattern))
+    #expect(
+      (alone.summary + alone.timeseries).map(\.value.bitPattern)
+        == (together.summary + together.timeseries).map(\.value.bitPattern))
   }
 
   @Test(
@@ -204,13 +218,18 @@ struct ViewerSampleTests {
   func backEnd() throws {
     let services = [
       "cdn.edge.sites=24", "viewers.memberships=24000", "duration=6min", #"services={"object_store": {}}"#,
-      #"failures=[{"at": "20:03", "what": "relational-primary", "duration": "2min"}]"#, "services.relational.cache_hit=0",
+      #"failures=[{"at": "20:03", "what": "relational-primary", "duration": "2min"}]"#,
+      "services.relational.cache_hit=0",
       "services.relational.read_replicas=0", "services.relational.detection=100s", "catalog.titles=5000",
     ]
     let (whole, sampled) = (try run(rate: 1, services), try run(rate: 31, services))
     #expect(sampled.value("fully_played_back_end") == 8 && whole.value("left_at_startup") > whole.value("sessions") / 4)
-    for (component, metric) in [("gateway", "utilisation"), ("object_store", "requests"), ("viewers", "concurrency_mean")] {
-      let values = [whole, sampled].map { $0.summary.first { $0.component == component && $0.metric == metric }?.value ?? .nan }
+    for (component, metric) in [
+      ("gateway", "utilisation"), ("object_store", "requests"), ("viewers", "concurrency_mean"),
+    ] {
+      let values = [whole, sampled].map {
+        $0.summary.first { $0.component == component && $0.metric == metric }?.value ?? .nan
+      }
       #expect(abs(values[1] / values[0] - 1) < (component == "viewers" ? 0.01 : 0.05), "\(component): \(values)")
     }
     #expect(sampled.value("throttled") == whole.value("throttled"))

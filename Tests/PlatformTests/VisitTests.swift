@@ -23,8 +23,10 @@ struct VisitTests {
     let world = try plan(["catalog.lengths=[{\"share\": 1, \"mean\": \"1h\", \"cv\": 0}]"] + overrides)
     let key = StreamKey(seed: 1, replication: 0, entity: "test", purpose: "visit")
     let session = SessionPlan(
-      title: 0, accessClass: 1, device: 0, player: 0, roundTrip: .milliseconds(20), firstSegment: 10, watch: .seconds(400),
-      startupPatience: .seconds(patience), stallPatience: .seconds(60), draws: 0, samples: [], visit: VisitIdentity(key: key))
+      title: 0, accessClass: 1, device: 0, player: 0, roundTrip: .milliseconds(20), firstSegment: 10,
+      watch: .seconds(400),
+      startupPatience: .seconds(patience), stallPatience: .seconds(60), draws: 0, samples: [],
+      visit: VisitIdentity(key: key))
     var (stream, runs) = (RandomStream(key), [VisitRun]())
     let outcome = world.visits.visit(
       session, arrivedAt: .zero, admission: Admission(at: .zero, patience: session.startupPatience), actions: actions,
@@ -37,7 +39,8 @@ struct VisitTests {
   @Test("a run requests at the pace of its downloads until the buffer is full, and then at that of playback")
   func pace() {
     var run = VisitRun(
-      next: SegmentKey(title: 0, representation: 0, segment: 0), count: 20, download: .init(at: .zero, step: .seconds(1)),
+      next: SegmentKey(title: 0, representation: 0, segment: 0), count: 20,
+      download: .init(at: .zero, step: .seconds(1)),
       playback: .init(at: .seconds(-12), step: .seconds(4)))
     #expect((0..<7).map { run.time(ofSegment: $0).seconds } == [0, 1, 2, 3, 4, 8, 12])
     #expect([0, 0.5, 3, 8, 8.5, 1_000].map { run.count(before: .seconds($0)) } == [0, 1, 3, 5, 6, 20])
@@ -86,7 +89,8 @@ struct VisitTests {
     arguments: ["lru", "fifo", "clock", "sieve", "s3fifo", "lfu", "arc", "wtinylfu", "slru", "twoq"])
   func copies(policy: String) throws {
     let world = try plan([
-      "cdn.edge.sites=4", "cdn.history=20min", "cdn.edge.policy=\(policy)", "cdn.edge.memory=500MB", "cdn.edge.ttl=10min",
+      "cdn.edge.sites=4", "cdn.history=20min", "cdn.edge.policy=\(policy)", "cdn.edge.memory=500MB",
+      "cdn.edge.ttl=10min",
       "cdn.sample_rate=3", #"cdn.regional={"count": 2, "disk": "8GB", "policy": "\#(policy)"}"#,
     ])
     let (history, caches) = (try #require(world.history), try world.cachePlan())
@@ -108,12 +112,15 @@ struct VisitTests {
     #expect(counts[0] == counts[1] && replayed.edges[0].tally.hits > 100 && replayed.edges[0].tally[.evictions] > 100)
   }
 
-  @Test("caches that cannot be copied, or that differ, each get the history", arguments: ["cdn.edge.admission=second-hit", "cdn.edge.policy=gdsf", #"cdn.edge.sites=[{}, {"disk": "1GB"}]"#])
+  @Test(
+    "caches that cannot be copied, or that differ, each get the history",
+    arguments: ["cdn.edge.admission=second-hit", "cdn.edge.policy=gdsf", #"cdn.edge.sites=[{}, {"disk": "1GB"}]"#])
   func noCopies(setting: String) throws {
     let world = try plan(["cdn.history=20min", "cdn.edge.prefill=empty", #"cdn.regional={"count": 2}"#, setting])
     let (history, caches) = (try #require(world.history), try world.cachePlan())
     let (all, alone) = (
-      try caches.hierarchy(sites: [0, 1], includesProviders: false), try caches.hierarchy(sites: [1], includesProviders: false)
+      try caches.hierarchy(sites: [0, 1], includesProviders: false),
+      try caches.hierarchy(sites: [1], includesProviders: false)
     )
     #expect(history.warm(all, jobs: 1) { true } && history.pass(through: [alone], jobs: 1) { true })
     #expect(all.edges[1].servers.residentBytes == alone.edges[0].servers.residentBytes)

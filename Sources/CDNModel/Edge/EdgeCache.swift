@@ -267,7 +267,9 @@ public struct EdgeCache: ~Copyable, Sendable {
   }
 
   /// Whether `copyState` works: not with an admission rule, and not with every policy.
-  package var isCopyable: Bool { admission == nil && (other == nil || (other as? any CopyableStore)?.isCopyable == true) }
+  package var isCopyable: Bool {
+    admission == nil && (other == nil || (other as? any CopyableStore)?.isCopyable == true)
+  }
 
   /// Takes over the content of a cache with the same settings.
   mutating func copyState(of original: borrowing EdgeCache) {

@@ -53,7 +53,9 @@ struct RunLoad {
 
     if scenario.runsFast {
       row = ExplanationRow(
-        "run_events", "", (sessions * Self.eventsAhead.session + sessionSeconds / 60 * Self.eventsAhead.minute) * sample.playedShare(of: scenario),
+        "run_events", "",
+        (sessions * Self.eventsAhead.session + sessionSeconds / 60 * Self.eventsAhead.minute)
+          * sample.playedShare(of: scenario),
         "played sessions x 40 + minutes watched x 2, warm-up included", source: .init("engine", "events", per: .none),
         caution: "full links and slow access lines need more")
     } else {

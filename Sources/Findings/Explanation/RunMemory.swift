@@ -34,7 +34,8 @@ package struct RunMemory {
       let played = sample.playedShare(of: scenario)
       // The peak is about a third above the mean.
       let viewers = concurrent * 1.3 * (played * Double(sessionBytes) + (1 - played) * Self.bytesPerVisit)
-      let perSite = Self.bytesPerFastSite.fixed + Self.bytesPerFastSite.snapshot * (scenario.duration / scenario.output.interval)
+      let perSite =
+        Self.bytesPerFastSite.fixed + Self.bytesPerFastSite.snapshot * (scenario.duration / scenario.output.interval)
       gigabytes = (caches / Double(rate) + viewers + Double(scale.keptSites) * perSite) / 1e9
       row = ExplanationRow(
         "run_memory", "GB", gigabytes,

@@ -109,7 +109,9 @@ package struct MetricList<Group: MetricGroup>: Sendable {
       (value as? Measure<Group.Subject>).map { [$0] } ?? value as? [Measure<Group.Subject>] ?? []
     }
     all = measures.map { Metric(component, $0) }
-    places = (0..<2 * MetricTables.devices.rawValue).map { [all] tables in all.indices.filter { all[$0].tables.contains(MetricTables(rawValue: tables)) } }
+    places = (0..<2 * MetricTables.devices.rawValue).map { [all] tables in
+      all.indices.filter { all[$0].tables.contains(MetricTables(rawValue: tables)) }
+    }
   }
 
   package subscript(dynamicMember measure: KeyPath<Group, Measure<Group.Subject>>) -> Metric {

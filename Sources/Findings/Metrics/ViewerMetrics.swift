@@ -41,7 +41,8 @@ package struct ViewerMetrics: MetricGroup {
     .line(.lostViewers, "{} while rebuffering"), .samplingError
   ) { Double($0.totals.lostInStall) }
   package let leftAfterJump = Measure<SiteSpan>(
-    "left_after_jump", "sessions abandoned after a seek", better: .less, .line(.lostViewers, "{} after a seek"), .samplingError,
+    "left_after_jump", "sessions abandoned after a seek", better: .less, .line(.lostViewers, "{} after a seek"),
+    .samplingError,
     when: { $0.totals.seeks > 0 }
   ) { Double($0.totals.lostAfterJump) }
   package let concurrencyMean = Measure<SiteSpan>(
@@ -152,7 +153,8 @@ package struct PlayerMetrics: MetricGroup {
   package typealias Subject = SiteSpan
 
   package let stalls = Measure<SiteSpan>(
-    "stalls_per_hour", "stalls per hour", unit: "1/h", better: .less, .line(.rebuffering, "{} stalls per hour"), .samplingError
+    "stalls_per_hour", "stalls per hour", unit: "1/h", better: .less, .line(.rebuffering, "{} stalls per hour"),
+    .samplingError
   ) { Double($0.totals.stalls) / $0.hoursPlayed }
   package let switches = Measure<SiteSpan>(
     "switches_per_hour", "quality switches per hour", unit: "1/h", better: .less, .comparison,

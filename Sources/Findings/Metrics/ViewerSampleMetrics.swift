@@ -63,8 +63,10 @@ package struct SamplingErrorMetrics: MetricGroup {
   package typealias Subject = [String: Double]
 
   /// The metrics that have one.
-  package static let metrics = [Metrics.viewers.all, Metrics.startupDelays.all, Metrics.playback.all, Metrics.player.all]
-    .joined().filter { $0.shown.contains(.samplingError) }
+  package static let metrics = [
+    Metrics.viewers.all, Metrics.startupDelays.all, Metrics.playback.all, Metrics.player.all,
+  ]
+  .joined().filter { $0.shown.contains(.samplingError) }
 
   package let errors = Self.metrics.map { metric in
     Measure<Subject>(

@@ -36,7 +36,10 @@ extension PlatformResults {
     let rows = metrics.filter { $1.allSatisfy(\.isFinite) }.flatMap { metric, values in
       let mean = values.reduce(0, +) / Double(values.count)
       return values.enumerated().map { number, value -> [ComponentTable.Field] in
-        [.text(metric.component), .text(metric.name), .text(metric.unit), .integer(Int64(number)), .number(value - mean)]
+        [
+          .text(metric.component), .text(metric.name), .text(metric.unit), .integer(Int64(number)),
+          .number(value - mean),
+        ]
       }
     }
     let columns = ["component", "metric", "unit", "subsample", "deviation"]
@@ -93,7 +96,9 @@ extension PlatformResults {
         + (byEdge + bill.cost.diskWrites + (bill.owned?.backbone ?? 0)) * fetched[group]
         + (byTiers + (bill.owned?.transit ?? 0)) * fromOrigin[group]
     }
-    func hitRatios(_ hits: Int64, of all: Int64) -> [Double] { misses.map { 1 - $0 * Double(all - hits) / Double(all) } }
+    func hitRatios(_ hits: Int64, of all: Int64) -> [Double] {
+      misses.map { 1 - $0 * Double(all - hits) / Double(all) }
+    }
     let origin = OriginSpan(observed.origin, seconds: observed.seconds)
     return [
       (Metrics.edge.hitRatio, hitRatios(cache.hits, of: cache.requests)),

@@ -69,7 +69,9 @@ extension PlatformResults {
   }
 
   /// Tables of single components, in the order of the partitions.
-  public var componentTables: [ComponentTable] { siteTables + frameTables + components.flatMap(\.tables) + subsampleTables }
+  public var componentTables: [ComponentTable] {
+    siteTables + frameTables + components.flatMap(\.tables) + subsampleTables
+  }
 
   // MARK: - Parts
 

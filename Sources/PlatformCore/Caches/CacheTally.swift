@@ -54,7 +54,9 @@ package struct CacheTally: Summable {
   package var requests: Int64 { EdgeOutcome.allCases.reduce(0) { $0 + requests($1) } }
   package var requestedBytes: Int64 { EdgeOutcome.allCases.reduce(0) { $0 + values[Self.bytes($1)] } }
   /// The fetched bytes of each subsample of the segments.
-  package var fetchedBytesBySubsample: [Int64] { (0..<SegmentSample.groups).map { values[Self.fetchedBytes(group: $0)] } }
+  package var fetchedBytesBySubsample: [Int64] {
+    (0..<SegmentSample.groups).map { values[Self.fetchedBytes(group: $0)] }
+  }
   package var hits: Int64 { requests(.pinnedHit) + requests(.reactiveHit) }
   package var hitBytes: Int64 { values[Self.bytes(.pinnedHit)] + values[Self.bytes(.reactiveHit)] }
 

@@ -19,7 +19,8 @@ extension CachePredictor {
     for run in runs where run.playback.at < end {
       var position = run.entersFile ? 0 : Int(run.held.end) - run.next.segment
       while position >= 0, position < run.count, run.time(ofSegment: position) < end {
-        let read = sample.standIn(for: run.next.advanced(by: position), segments: catalog.segments(ofTitle: run.next.title))
+        let read = sample.standIn(
+          for: run.next.advanced(by: position), segments: catalog.segments(ofTitle: run.next.title))
         if read.key != keys.last { keys.append(read.key) }
         position = read.end - run.next.segment
       }
@@ -54,7 +55,9 @@ extension CachePredictor {
   @inline(__always)
   private mutating func fetch(_ count: Int, of run: VisitRun, bytes: Int64) {
     tally.countFetch(bytes: bytes, segments: Int64(count))
-    func add(to hits: inout UpstreamHits) { (hits.segments, hits.bytes) = (hits.segments + Int64(count), hits.bytes + bytes) }
+    func add(to hits: inout UpstreamHits) {
+      (hits.segments, hits.bytes) = (hits.segments + Int64(count), hits.bytes + bytes)
+    }
     switch run.held.answer.upstream.first {
     case .disk: add(to: &upstreamHits.disk)
     case .memory: add(to: &upstreamHits.memory)
@@ -62,7 +65,8 @@ extension CachePredictor {
       let now = run.time(ofSegment: 0)
       fetches.append(
         PredictedFetch(
-          key: run.next, at: now, bytes: Int32(clamping: bytes), upstream: run.held.answer.upstream, count: UInt8(count),
+          key: run.next, at: now, bytes: Int32(clamping: bytes), upstream: run.held.answer.upstream,
+          count: UInt8(count),
           spanMs: PredictedFetch.span(run.time(ofSegment: count) - now)))
     }
   }

@@ -16,7 +16,9 @@ struct OriginRequests {
     if request.isAwaited { log.append(LoggedRequest(request.key, at: now)) }
   }
 
-  mutating func countSent(bytes: Int64, segments: Int = 1) { sent.count(.reactiveHit, bytes: bytes, requests: Int64(segments)) }
+  mutating func countSent(bytes: Int64, segments: Int = 1) {
+    sent.count(.reactiveHit, bytes: bytes, requests: Int64(segments))
+  }
 
   func observe() -> CacheObservation {
     var observation = CacheObservation()

@@ -45,7 +45,9 @@ final class SiteVisits {
       if let run = firstRun { predictor.sessionStarts(with: run.next, at: max(start, window.lowerBound)) }
     }
 
-    mutating func prepare(for runs: UnsafeBufferPointer<VisitRun>, before end: SimTime) { predictor.preload(for: runs, before: end) }
+    mutating func prepare(for runs: UnsafeBufferPointer<VisitRun>, before end: SimTime) {
+      predictor.preload(for: runs, before: end)
+    }
 
     @inline(__always)
     mutating func request(_ count: Int, of run: inout VisitRun) {
@@ -53,7 +55,9 @@ final class SiteVisits {
       let bytes = Int64(run.segmentBytes) * Int64(count)
       predictor.request(count, of: &run)
       totals.codecBytes[Int(run.codec)] += bytes
-      if !run.isAbandoned { (totals.segments, totals.segmentBytes) = (totals.segments + Int64(count), totals.segmentBytes + bytes) }
+      if !run.isAbandoned {
+        (totals.segments, totals.segmentBytes) = (totals.segments + Int64(count), totals.segmentBytes + bytes)
+      }
     }
   }
 
@@ -74,7 +78,9 @@ final class SiteVisits {
   private static let fullFrom = 0.95
 
   init(_ demand: [SiteDemand], playedOneIn rate: Int, isPrefetched: Bool, model: VisitModel) {
-    (self.rate, profile, stream) = (rate, model.profile, VisitStream(demand, playedOneIn: rate, isPrefetched: isPrefetched, model: model))
+    (self.rate, profile, stream) = (
+      rate, model.profile, VisitStream(demand, playedOneIn: rate, isPrefetched: isPrefetched, model: model)
+    )
     totals = Totals(
       deviceArrivals: profile.devices.map { _ in 0 }, codecBytes: profile.catalog.codecRates.map { _ in 0 })
   }
@@ -130,7 +136,9 @@ final class SiteVisits {
     zip(played, snapshots).map { snapshot, visits in
       let own = snapshot.totals
       var all = own.times(rate)
-      (all.possibleBytes, all.siteFailures, all.serverFailures) = (own.possibleBytes, own.siteFailures, own.serverFailures)
+      (all.possibleBytes, all.siteFailures, all.serverFailures) = (
+        own.possibleBytes, own.siteFailures, own.serverFailures
+      )
       (all.steeredAway, all.steeredHere) = (own.steeredAway, own.steeredHere)
       (all.arrivals, all.alreadyThere) = (own.arrivals + visits.arrivals, own.alreadyThere + visits.alreadyThere)
       (all.sessionNs, all.requests) = (own.sessionNs + visits.sessionNs, own.requests + visits.requests)

@@ -30,7 +30,9 @@ struct TierPredictor {
 
   /// The source of a request's answer, and the arrival time of an earlier fetch that it shares.
   @inline(__always)
-  mutating func source(of key: SegmentKey, _ answers: UpstreamAnswers, at now: SimTime) -> (CacheSource, shared: SimTime?) {
+  mutating func source(of key: SegmentKey, _ answers: UpstreamAnswers, at now: SimTime) -> (
+    CacheSource, shared: SimTime?
+  ) {
     guard answers.first == .fetch, let fetch = recent[key] ?? earlier[key] else { return (answers.first, nil) }
     let isShared = now < fetch.arrival || cache.wouldStore(key, earlierMisses: fetch.misses - 1)
     return isShared ? (.disk, fetch.arrival) : (.fetch, nil)
@@ -47,7 +49,8 @@ struct TierPredictor {
   mutating func answer(_ fetch: PredictedFetch) -> SimDuration {
     let (source, shared) =
       fetch.spanMs > 0 ? (fetch.upstream.first, nil) : source(of: fetch.key, fetch.upstream, at: fetch.at)
-    tally.count(source == .fetch ? .capacityMiss : .reactiveHit, bytes: Int64(fetch.bytes), requests: Int64(fetch.count))
+    tally.count(
+      source == .fetch ? .capacityMiss : .reactiveHit, bytes: Int64(fetch.bytes), requests: Int64(fetch.count))
     if shared == nil, source.isLocal { return source == .disk ? cache.diskLatency : .zero }
     return answerFromUpstream(fetch, source, shared: shared)
   }

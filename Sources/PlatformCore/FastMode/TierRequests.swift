@@ -57,7 +57,8 @@ struct TierRequests {
     for list in fetches {
       for fetch in list {
         let wait = predictor.answer(fetch)
-        egress.sendPredicted(bytes: Int64(fetch.bytes), segments: Int(fetch.count), at: fetch.at + wait, over: fetch.span, after: wait)
+        egress.sendPredicted(
+          bytes: Int64(fetch.bytes), segments: Int(fetch.count), at: fetch.at + wait, over: fetch.span, after: wait)
       }
     }
     self.predictor = predictor

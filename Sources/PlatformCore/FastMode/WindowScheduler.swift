@@ -119,7 +119,8 @@ final class WindowScheduler {
       group.each(jobs: options.jobs) { site in
         site.run(before: window.upperBound)
         let workspace = workspaces.withLock { $0.popLast() } ?? WindowWorkspace()
-        site.state.runWindow(to: window.upperBound, workspace, checksRollback: platform.identity.checksRollback, options.phases)
+        site.state.runWindow(
+          to: window.upperBound, workspace, checksRollback: platform.identity.checksRollback, options.phases)
         workspaces.withLock { $0.append(workspace) }
       }
       platform.passages?.handOver()

@@ -54,7 +54,9 @@ struct OriginService: ~Copyable {
   }
 
   /// The time to the first byte of so many segments that are asked for together, and how many of them were throttled.
-  mutating func firstBytes(of key: SegmentKey, count: Int, bytes: Int64, at now: SimTime) -> (SimDuration, throttled: Int) {
+  mutating func firstBytes(of key: SegmentKey, count: Int, bytes: Int64, at now: SimTime) -> (
+    SimDuration, throttled: Int
+  ) {
     let first = firstByte(of: key, bytes: bytes, at: now)
     let wait = first.map { $0 - now } ?? Self.slowDownPause + times.time(of: key)
     let (further, refused) = first == nil ? (count, 1) : (count - 1, 0)

@@ -146,7 +146,8 @@ extension EdgeSiteState {
   /// What the site's link has carried by now, for those who decide by load.
   mutating func loadReport(at now: SimTime) -> LoadBoard.Report {
     LoadBoard.Report(
-      carriedBytes: audience.carriedBytes(at: now) + (visits?.wireBytes ?? 0), possibleBytes: audience.clock.possibleBytes(at: now),
+      carriedBytes: audience.carriedBytes(at: now) + (visits?.wireBytes ?? 0),
+      possibleBytes: audience.clock.possibleBytes(at: now),
       isLost: isLost)
   }
 }

@@ -83,7 +83,9 @@ struct EdgeSiteState: PartitionState {
 
   /// The run begins: who came before it is there, and others come from now on.
   mutating func open(playing sample: ViewerSample, model: VisitModel) {
-    if sample.rate > 1 { audience.observer.subsamples = Array(repeating: ViewerSubsample(), count: ViewerSubsample.count) }
+    if sample.rate > 1 {
+      audience.observer.subsamples = Array(repeating: ViewerSubsample(), count: ViewerSubsample.count)
+    }
     if case let rate = sample.rate(ofSite: index), rate > 1 {
       visits = SiteVisits(arrivals.demand, playedOneIn: rate, isPrefetched: node.prefetches, model: model)
       arrivals.play(oneIn: rate)
@@ -254,7 +256,8 @@ struct EdgeSiteState: PartitionState {
       exceededLink: visits?.exceededLink ?? false,
       wasSteered: visits != nil && observer.totals.steeredAway + observer.totals.steeredHere > 0)
     return SiteResults(
-      index: index, name: name, sampling: sampling, snapshots: visits?.merged(into: observer.snapshots) ?? observer.snapshots, observations: observations,
+      index: index, name: name, sampling: sampling,
+      snapshots: visits?.merged(into: observer.snapshots) ?? observer.snapshots, observations: observations,
       startupDelays: observer.startupDelays,
       downloadTimes: observer.downloadTimes.seconds, firstByteTimes: observer.firstByteTimes.seconds,
       records: observer.sessions,

@@ -144,16 +144,16 @@ struct SiteObserver {
   /// A viewer leaves the platform; `part` is what was waited for where the first frame was not shown.
   mutating func left(_ viewer: Viewer, slot: UInt32, _ ending: SessionRecord.Ending, waitingFor part: StartupPart?) {
     count(for: viewer.visit) { totals in
-    switch ending {
-    case .watched: totals.completions += 1
-    case .leftAtStartup:
-      totals.lostAtStartup += 1
-      if viewer.failsToStart || viewer.startUp.isGivenUp { totals.startFailures += 1 }
-      if let part { totals.lostIn[Int(part.rawValue)] += 1 }
-    case .leftInStall: totals.lostInStall += 1
-    case .leftAfterJump: totals.lostAfterJump += 1
-    case .active: break
-    }
+      switch ending {
+      case .watched: totals.completions += 1
+      case .leftAtStartup:
+        totals.lostAtStartup += 1
+        if viewer.failsToStart || viewer.startUp.isGivenUp { totals.startFailures += 1 }
+        if let part { totals.lostIn[Int(part.rawValue)] += 1 }
+      case .leftInStall: totals.lostInStall += 1
+      case .leftAfterJump: totals.lostAfterJump += 1
+      case .active: break
+      }
     }
     rate(viewer)
     list(viewer, ending)

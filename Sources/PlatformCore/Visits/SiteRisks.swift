@@ -81,7 +81,8 @@ struct SiteRisks {
     let neighbourhood = Neighbourhood(scenario: scenario, sites: demand.count)
     /// What each site would send away; negative while it has room.
     var surplus = demand.indices.map { site in
-      fails(site) ? excess(ofSite: site, above: 0) : steering.above.map { excess(ofSite: site, above: $0) } ?? -.infinity
+      fails(site)
+        ? excess(ofSite: site, above: 0) : steering.above.map { excess(ofSite: site, above: $0) } ?? -.infinity
     }
     var senders = demand.indices.filter { surplus[$0] > 0 }
     var (sites, next) = (Set(senders), 0)

@@ -32,7 +32,9 @@ final class TemplatePlayer: @unchecked Sendable {
     let ref = audience.insert(Viewer(plan, named: name, at: .zero, profile: profile), at: .zero)
     defer { audience.viewers.remove(ref.slot) }
     let viewer = audience.viewers.at(ref.slot)
-    let (segment, segments) = (profile.catalog.segmentDuration(ofTitle: plan.title), profile.catalog.segments(ofTitle: plan.title))
+    let (segment, segments) = (
+      profile.catalog.segmentDuration(ofTitle: plan.title), profile.catalog.segments(ofTitle: plan.title)
+    )
     // As `SiteAudience.begin` does, but the start never fails: visits draw that for themselves.
     viewer.pointee.stage = .watching
     viewer.pointee.download.connect(at: .zero, roundTrip: viewer.pointee.roundTrip, profile: profile.tcp)
@@ -51,7 +53,8 @@ final class TemplatePlayer: @unchecked Sendable {
 
     template.afterSeek = template.start
     let now = viewer.pointee.clock(played.end)
-    guard viewer.pointee.player.buffer.phase(at: now) == .playing, !viewer.pointee.player.buffer.holds(.zero, at: now) else {
+    guard viewer.pointee.player.buffer.phase(at: now) == .playing, !viewer.pointee.player.buffer.holds(.zero, at: now)
+    else {
       template.afterSeek.firstFrame = template.start.firstFrame - template.start.firstRequest
       template.afterSeek.firstRequest = .zero
       return template
@@ -70,7 +73,9 @@ final class TemplatePlayer: @unchecked Sendable {
     let (slot, viewer) = (ref.slot, audience.viewers.at(ref.slot))
     var (firstFrame, longestStall, now) = (SimTime?.none, (length: SimDuration.zero, at: SimDuration.zero), start)
     requests.removeAll(keepingCapacity: true)
-    steps: while viewer.pointee.player.segment < segments, let step = viewer.pointee.nextStep(as: ref, before: .distantFuture) {
+    steps: while viewer.pointee.player.segment < segments,
+      let step = viewer.pointee.nextStep(as: ref, before: .distantFuture)
+    {
       switch step {
       case .completed(_, let time):
         now = time
@@ -108,7 +113,8 @@ final class TemplatePlayer: @unchecked Sendable {
     requests.removeLast(max(0, requests.count - viewer.pointee.player.segment))
     requests.append(
       Request(
-        choice: .init(quality: download.quality, abandoned: abandoned?.abandoned ?? abandoned?.quality), sentAt: download.sentAt,
+        choice: .init(quality: download.quality, abandoned: abandoned?.abandoned ?? abandoned?.quality),
+        sentAt: download.sentAt,
         bufferLevel: viewer.pointee.player.buffer.level(at: viewer.pointee.clock(download.sentAt))))
     viewer.pointee.download.reachesEdge(bytes: catalog.bytes(of: viewer.pointee.key(catalog)))
     audience.serve(slot: slot, at: now)

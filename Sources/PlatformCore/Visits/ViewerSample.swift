@@ -54,7 +54,8 @@ package struct ViewerSample: Sendable, Equatable {
     guard scenario.kind == .platform else { return 1 }
     let scale = PlatformScale(scenario: scenario)
     let isBackEndSampled = scale.toldSites < scale.keptSites
-    return scenario.viewers.sampleRate ?? automaticRate(sessions: expectedSessions(scenario) * (isBackEndSampled ? 2 : 1))
+    return scenario.viewers.sampleRate
+      ?? automaticRate(sessions: expectedSessions(scenario) * (isBackEndSampled ? 2 : 1))
   }
 
   /// The rate that `"auto"` chooses for so many sessions.

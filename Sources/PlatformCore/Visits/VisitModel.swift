@@ -56,7 +56,8 @@ final class VisitModel: Sendable {
     let start = admission?.at ?? arrivedAt
     let givesUpAt = admission.map { arrivedAt + $0.patience } ?? .distantFuture
     if admission != nil, start >= givesUpAt || stream.chance(startFailures[plan.device]) {
-      return Outcome(leavesAt: start >= givesUpAt ? givesUpAt : min(givesUpAt, start + template.pointee.start.firstRequest))
+      return Outcome(
+        leavesAt: start >= givesUpAt ? givesUpAt : min(givesUpAt, start + template.pointee.start.firstRequest))
     }
     let first = admission?.startsFromBeginning == true ? 0 : plan.firstSegment
     var playback = VisitPlayback(plan, from: first, admittedAt: start, template, profile, &stream)

@@ -55,7 +55,10 @@ final class VisitStream: @unchecked Sendable {
   /// - Parameters:
   ///   - rate: the sampling rate of the viewers; `nil` if nobody is played.
   ///   - isPrefetched: whether the cache prefetches for these visits.
-  init(_ demand: [SiteDemand], from start: SimDuration = .zero, playedOneIn rate: Int? = nil, isPrefetched: Bool = false, model: VisitModel) {
+  init(
+    _ demand: [SiteDemand], from start: SimDuration = .zero, playedOneIn rate: Int? = nil, isPrefetched: Bool = false,
+    model: VisitModel
+  ) {
     followsEverySwitch = isPrefetched
     (self.model, self.start, isListed) = (model, start, demand.first?.planner.listed != nil)
     processes = demand.map { demand in
@@ -72,9 +75,11 @@ final class VisitStream: @unchecked Sendable {
     var stream = RandomStream(visit.plan.visit.key(.visit))
     let first = runs.count
     let outcome = model.visit(
-      visit.plan, arrivedAt: .zero - visit.ago, admission: nil, actions: isListed ? [] : nil, followsEverySwitch: followsEverySwitch, &stream, into: &runs)
+      visit.plan, arrivedAt: .zero - visit.ago, admission: nil, actions: isListed ? [] : nil,
+      followsEverySwitch: followsEverySwitch, &stream, into: &runs)
     for index in first..<runs.count { runs[index].advance(by: runs[index].count(before: .zero)) }
-    sink.session(visit.plan, from: .zero - visit.ago, to: outcome.leavesAt, firstRun: runs[first...].first { $0.count > 0 })
+    sink.session(
+      visit.plan, from: .zero - visit.ago, to: outcome.leavesAt, firstRun: runs[first...].first { $0.count > 0 })
     planNextEpisode(after: visit.plan, outcome)
   }
 
@@ -130,7 +135,8 @@ final class VisitStream: @unchecked Sendable {
     guard let admission = sink.admission(of: plan, at: now, before: end, &stream) else { return false }
     let first = runs.count
     let outcome = model.visit(
-      plan, arrivedAt: now, admission: admission, actions: isListed ? actions ?? [] : nil, followsEverySwitch: followsEverySwitch, &stream, into: &runs)
+      plan, arrivedAt: now, admission: admission, actions: isListed ? actions ?? [] : nil,
+      followsEverySwitch: followsEverySwitch, &stream, into: &runs)
     sink.session(plan, from: now, to: outcome.leavesAt, firstRun: runs[first...].first)
     planNextEpisode(after: plan, outcome)
     return true

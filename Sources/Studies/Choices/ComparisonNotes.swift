@@ -25,7 +25,8 @@ extension ComparisonResults {
     for metric in [Metrics.viewerSample.exceededLinks, Metrics.viewerSample.steered] {
       guard case let warned = names(where: metric), !warned.isEmpty else { continue }
       notes.append(
-        "Warning for \(warned.joined(separator: " and ")): there were \(metric.phrase), and \(ViewerSampleMetrics.remedy).")
+        "Warning for \(warned.joined(separator: " and ")): there were \(metric.phrase), and \(ViewerSampleMetrics.remedy)."
+      )
     }
     let unscalable = names(where: Metrics.engine.unscalablePolicy)
     if !unscalable.isEmpty {

@@ -58,7 +58,8 @@ package struct RankedChoices {
     // A cluster without a platform has no viewers.
     let common = results.rankedMetrics.allSatisfy { $0.component == "cluster" } ? "load" : "viewers"
     if replications > 1 { return "\(replications) replications with the same \(common)" }
-    return "one replication" + (results.usesSubsamples ? ", paired intervals from its subsamples" : ": no confidence intervals")
+    return "one replication"
+      + (results.usesSubsamples ? ", paired intervals from its subsamples" : ": no confidence intervals")
   }
 
   /// What marks in the table mean; `nil` where nothing is marked.
@@ -150,8 +151,10 @@ package struct RankedChoices {
       $0 != results.baseline || $0 == best || change?.isSignificant != true
     }
     let settles =
-      results.usesSubsamples ? "--replications 10 may decide it" : ranking.replicationsToSettle.map { "about \($0) replications would decide it" }
-      ?? "even 1000 replications would not decide it"
+      results.usesSubsamples
+      ? "--replications 10 may decide it"
+      : ranking.replicationsToSettle.map { "about \($0) replications would decide it" }
+        ?? "even 1000 replications would not decide it"
     if ranking.hasIntervals, contenders.count == count {
       return "\(name): no significant difference between the best and any other; \(settles)."
     }

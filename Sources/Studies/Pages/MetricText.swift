@@ -22,7 +22,8 @@ struct MetricText {
     "left_in_stall": "abandoned while rebuffering", "left_after_jump": "abandoned after a seek",
     "jumps_per_hour": "live-edge resyncs", "hurried_share": "catch-up share", "confirmations": "revalidations",
     "viewers_taken_over": "viewers steered in", "misjudged_share": "mispredicted waits",
-    "hasty_evictions": "mispredicted hits", "told_sites": "sites that the back end sees", "turns_from_s": "exact mode from",
+    "hasty_evictions": "mispredicted hits", "told_sites": "sites that the back end sees",
+    "turns_from_s": "exact mode from",
   ]
 
   /// The metric with a name and unit of summary.csv or timeseries.csv.

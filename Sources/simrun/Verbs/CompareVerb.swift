@@ -35,7 +35,8 @@ enum CompareVerb {
     ],
     examples: [
       Example(
-        "simrun compare scenarios/peak.json --vary cdn.edge.policy=lru,s3fifo", "Two cache policies on the whole platform."),
+        "simrun compare scenarios/peak.json --vary cdn.edge.policy=lru,s3fifo",
+        "Two cache policies on the whole platform."),
       Example(
         "simrun compare scenarios/peak.json --shadow --vary cdn.edge.policy=lru,sieve,s3fifo,arc",
         "Four of them, sooner but without viewer metrics."),

@@ -71,7 +71,9 @@ enum SweepVerbs {
     ]
     let shared = rates.flatMap { path, rate -> [String] in
       guard file.scenario[keyPath: rate] == nil, !variations.contains(where: { $0.path == path }) else { return [] }
-      return configurations.compactMap { $0.file.scenario[keyPath: rate] }.prefix(1).flatMap { ["--set", "\(path)=\($0)"] }
+      return configurations.compactMap { $0.file.scenario[keyPath: rate] }.prefix(1).flatMap {
+        ["--set", "\(path)=\($0)"]
+      }
     }
     let design = SweepDesign(
       folder: invocation.required(option: "out"),
