@@ -7,7 +7,9 @@ import SimEngine
 struct OriginRequests {
   /// The sampled requests of exact fetches in this window.
   var log: [LoggedRequest] = []
-  /// What the caches' logs have brought so far; the scheduler sets it with each commit. `nil` in exact mode.
+  /// What the caches' logs have brought so far; the scheduler sets it with each commit.
+  ///
+  /// `nil` in exact mode.
   var counted: CacheTally?
   /// The segments that were put on the link.
   private var sent = CacheTally()

@@ -27,7 +27,9 @@ struct Arrivals {
   /// The processes as they are before the run.
   var demand: [SiteDemand] { zip(processes, planners).map { SiteDemand(arrivals: $0, planner: $1) } }
 
-  /// Leaves out all but one arrival in `rate`. Tables list `rate` times as many of those, and so keep their share.
+  /// Leaves out all but one arrival in `rate`.
+  ///
+  /// Tables list `rate` times as many of those, and so keep their share.
   mutating func play(oneIn rate: Int) {
     played = planners.map { PlayedArrivals(oneIn: rate, of: $0) }
     for process in processes.indices {

@@ -18,7 +18,7 @@ extension EdgeSiteState {
     }
   }
 
-  /// Applies a change to the cache. Where servers fail, their downloads break off.
+  /// Applies a change to the cache; where servers fail, their downloads break off.
   mutating func changeCache(_ change: CacheChange, at now: SimTime) {
     var downloads: [(slot: UInt32, server: Int?)] = []
     if case .fail = change {

@@ -1,0 +1,99 @@
+import Foundation
+import Testing
+
+@Suite("viewers.sample_rate on the command line")
+struct SampledViewersTests {
+  private static let platform =
+    [Tool.path("scenarios/smoke.json"), "--until", "6min"]
+    + [
+      "fidelity=fast", "warmup=1min", "cdn.edge.prefill=empty", "cdn.history=10min", "failures=[]",
+      "viewers.premiere=null",
+    ].flatMap { ["--set", $0] }
+  private static let wideOrigin = ["--set", "network.origin_link=100Gbit/s"]
+  private static let wideEdge = ["--set", "network.edge_link=300Gbit/s"]
+  private static let sampled = ["--set", "viewers.sample_rate=5"]
+  private static let policies = ["--vary", "cdn.edge.policy=lru,s3fifo"]
+
+  /// One column of compare.csv for a metric, by configuration.
+  private func column(_ name: String, of metric: String, in table: String?) throws -> [Double?] {
+    let rows = (table ?? "").split(separator: "\n").map { $0.split(separator: ",", omittingEmptySubsequences: false) }
+    let index = try #require(rows.first?.firstIndex(of: name[...]))
+    return rows.filter { $0[0] == metric }.map { Double($0[index]) }
+  }
+
+  @Test("a run says who was played, and gives sampling errors in the summary and in run.json")
+  func run() throws {
+    let scratch = try Scratch()
+    let arguments = ["run"] + Self.platform + Self.wideOrigin + Self.wideEdge + Self.sampled + ["--no-html"]
+    let result = try Tool.call(arguments + ["-o", "one", "--jobs", "1"], in: scratch.path)
+    #expect(result.status == 0, "\(result.errors)")
+    #expect(result.output.contains("1 in 5 viewers, at 2 sites") && result.output.contains("95 % sampling errors"))
+    let files = try scratch.files("one")
+    #expect(files["run.json"]?.contains("\"standard_errors\"") == true)
+    #expect(files["summary.csv"]?.contains("mean_bitrate_kbps_se") == true)
+    _ = try Tool.call(arguments + ["-o", "two", "--jobs", "2"], in: scratch.path)
+    let again = try scratch.files("two")
+    for name in ["summary.csv", "timeseries.csv", "cdn.csv", "sessions.csv", "subsamples.csv"] {
+      #expect(files[name] != nil && files[name] == again[name], "\(name)")
+    }
+  }
+
+  @Test("a comparison makes one replication, has paired intervals for viewer metrics, and is the same when reused")
+  func comparison() throws {
+    let scratch = try Scratch()
+    let arguments =
+      ["compare"] + Self.platform + Self.wideOrigin + Self.wideEdge + Self.sampled + Self.policies + ["-o", "out"]
+    let result = try Tool.call(arguments, in: scratch.path)
+    #expect(result.status == 0, "\(result.errors)")
+    #expect(result.output.contains("paired intervals from its subsamples"))
+    let table = try scratch.files("out")["compare.csv"]
+    #expect(try column("n", of: "mean_bitrate_kbps", in: table) == [1, 1])
+    let own = try #require(try column("half_width_95", of: "mean_bitrate_kbps", in: table)[1])
+    let paired = try #require(try column("difference_half_width_95", of: "mean_bitrate_kbps", in: table)[1])
+    #expect(own > 0 && paired < own / 2)
+    _ = try Tool.call(arguments, in: scratch.path)
+    #expect(try scratch.files("out")["compare.csv"] == table)
+  }
+
+  @Test("shadows of a sampled run have cache metrics, and no viewer metrics")
+  func shadows() throws {
+    let scratch = try Scratch()
+    let arguments = ["compare"] + Self.platform + Self.wideOrigin + Self.wideEdge + Self.sampled
+    let disks = ["--vary", "cdn.edge.disk=10GB,40GB", "--no-html"]
+    _ = try Tool.call(arguments + disks + ["--shadow", "-o", "shadow"], in: scratch.path)
+    _ = try Tool.call(arguments + disks + ["-o", "played"], in: scratch.path)
+    let (shadow, played) = try (scratch.files("shadow")["compare.csv"], scratch.files("played")["compare.csv"])
+    #expect(try column("mean", of: "mean_bitrate_kbps", in: shadow).map { $0 != nil } == [true, false])
+    let replayed = try #require(try column("mean", of: "byte_hit_ratio", in: shadow)[1])
+    let simulated = try #require(try column("mean", of: "byte_hit_ratio", in: played)[1])
+    #expect(abs(replayed - simulated) < 0.01)
+  }
+
+  @Test(
+    "where one configuration needs everyone played, all play everyone",
+    arguments: [
+      (wideOrigin, "network.edge_link=300Gbit/s,200Mbit/s", "fully_played_edge_link"),
+      (wideEdge, "network.origin_link=100Gbit/s,100Mbit/s", "fully_played_upstream_link"),
+    ])
+  func sharedSample(wide: [String], varied: String, reason: String) throws {
+    let scratch = try Scratch()
+    let result = try Tool.call(
+      ["compare"] + Self.platform + wide + Self.sampled + ["--vary", varied, "--no-html", "-o", "out"],
+      in: scratch.path)
+    #expect(result.status == 0, "\(result.errors)")
+    let table = try scratch.files("out")["compare.csv"]
+    #expect(try column("mean", of: "viewer_sampled_sites", in: table) == [0, 0])
+    #expect(try column("mean", of: reason, in: table) == [2, 2])
+  }
+
+  @Test("explain expects less time and memory when fewer viewers are played")
+  func expectedCost() throws {
+    func estimate(_ name: String, rate: String) throws -> Double {
+      let result = try Tool.call(["explain", Tool.path("scenarios/peak.json"), "--set", "viewers.sample_rate=\(rate)"])
+      let row = try #require(result.output.split(separator: "\n").first { $0.hasPrefix(name) })
+      return try #require(Double(row.split(separator: ",")[1]))
+    }
+    #expect(try estimate("run_time", rate: "auto") < estimate("run_time", rate: "1") / 3)
+    #expect(try estimate("run_memory", rate: "auto") < estimate("run_memory", rate: "1"))
+  }
+}
