@@ -16,6 +16,8 @@ package struct RunMemory {
   private static let bytesPerFastSite = (fixed: 1e6, snapshot: 4e3)
   /// The runs of a visit that is under way.
   private static let bytesPerVisit = 250.0
+  /// The program with its libraries.
+  private static let programBytes = 35e6
 
   package init(scenario: Scenario, pattern: SegmentPattern, sample: ViewerSample) {
     self.init(scenario: scenario, demand: MediaDemand(scenario: scenario, pattern: pattern), sample: sample)
@@ -27,8 +29,9 @@ package struct RunMemory {
     let (audience, scale) = (Audience(scenario: whole), PlatformScale(scenario: scenario))
     let stored = Self.storedSegments(scenario: scenario, demand: demand, audience: audience, scale: scale)
     let (sessionBytes, concurrent) = (MemoryLayout<Viewer>.stride, audience.concurrency * scale.keptShare)
+    let (rate, cdn) = (SegmentSample.rate(scenario: scenario, catalog: demand.catalog), scenario.cdn)
+    let fixed = Self.programBytes + HistoryWork(scenario: scenario).bufferBytes(sampleRate: rate)
     if scenario.runsFast {
-      let (rate, cdn) = (SegmentSample.rate(scenario: scenario, catalog: demand.catalog), scenario.cdn)
       let perSample = cdn.edge.cache.bytesPerStoredSample
       let caches = stored.edge * perSample + stored.above * (cdn.regional?.tier.cache.bytesPerStoredSample ?? 0)
       let played = sample.playedShare(of: scenario)
@@ -36,17 +39,18 @@ package struct RunMemory {
       let viewers = concurrent * 1.3 * (played * Double(sessionBytes) + (1 - played) * Self.bytesPerVisit)
       let perSite =
         Self.bytesPerFastSite.fixed + Self.bytesPerFastSite.snapshot * (scenario.duration / scenario.output.interval)
-      gigabytes = (caches / Double(rate) + viewers + Double(scale.keptSites) * perSite) / 1e9
+      gigabytes = (fixed + caches / Double(rate) + viewers + Double(scale.keptSites) * perSite) / 1e9
       row = ExplanationRow(
         "run_memory", "GB", gigabytes,
         "segments stored / \(rate) x \(Int(perSample)) bytes + played viewers x \(sessionBytes) bytes + visits x "
-          + "\(Int(Self.bytesPerVisit)) bytes + sites x \(Int((perSite / 1e6).rounded())) MB",
+          + "\(Int(Self.bytesPerVisit)) bytes + sites x \(Int((perSite / 1e6).rounded())) MB + history",
         caution: "full disks are assumed")
     } else {
-      gigabytes = ((stored.edge + stored.above) * Self.bytesPerSegment + concurrent * Double(sessionBytes)) / 1e9
+      gigabytes =
+        (fixed + (stored.edge + stored.above) * Self.bytesPerSegment + concurrent * Double(sessionBytes)) / 1e9
       row = ExplanationRow(
         "run_memory", "GB", gigabytes,
-        "segments stored x \(Int(Self.bytesPerSegment)) bytes + sessions x \(sessionBytes) bytes, in the slice",
+        "segments stored x \(Int(Self.bytesPerSegment)) bytes + sessions x \(sessionBytes) bytes + history, in the slice",
         caution: "tables grow by doubling, and full disks are assumed")
     }
   }

@@ -15,13 +15,15 @@ package struct RunTime {
 
   /// CPU seconds for each unit of work.
   private enum Cost {
-    static let exactSegment = 1.2e-6
-    static let playedSegment = 0.35e-6
-    static let drawnVisit = 1.5e-6
-    static let visitSegment = 12e-9
-    static let cacheRequest = 0.2e-6
-    static let backEndSession = 100e-6
-    static let siteSnapshot = 100e-6
+    static let exactSegment = 2e-6
+    static let playedSegment = 0.5e-6
+    static let drawnVisit = 2.5e-6
+    static let visitSegment = 27e-9
+    static let historyRequest = 0.3e-6
+    /// With its fetches in flight, and their load on the upstream links.
+    static let runRequest = 1e-6
+    static let backEndSession = 70e-6
+    static let siteSnapshot = 370e-6
   }
 
   package init(scenario: Scenario, pattern: SegmentPattern, sample: ViewerSample) {
@@ -42,16 +44,18 @@ package struct RunTime {
     let viewers =
       scenario.runsFast
       ? segments * (played * Cost.playedSegment + (1 - played) * Cost.visitSegment) : segments * Cost.exactSegment
-    let requests = (scenario.runsFast ? segments / rate + sessions : 0) + historyRequests
+    let requests = scenario.runsFast ? segments / rate + sessions : 0
     let snapshots = Double(scale.keptSites) * (scenario.duration / scenario.output.interval) * Cost.siteSnapshot
-    // Policies other than LRU look an object up twice, and move it between lists.
-    let policyFactor = scenario.cdn.edge.cache.policy == "lru" ? 1 : 1.5
-    cacheSeconds = requests * Cost.cacheRequest * policyFactor + history.drawnSessions * Cost.drawnVisit + snapshots
+    let cache = scenario.cdn.edge.cache
+    let isPlain = cache.servers == 1 && cache.memoryBytes == 0 && cache.timeToLive == .zero
+    let factor = (cache.policy == "lru" ? 1 : 1.15) * (isPlain ? 1 : 4.0)
+    let lookups = requests * Cost.runRequest + historyRequests * Cost.historyRequest
+    cacheSeconds = lookups * factor + history.drawnSessions * Cost.drawnVisit + snapshots
     let backEnd = scenario.services == nil ? 0 : sessions * scale.toldShare / scale.keptShare * Cost.backEndSession
     seconds = viewers + cacheSeconds + backEnd
     row = ExplanationRow(
       "run_time", "CPU s", seconds,
-      "played segments, visits, cache requests, history and back-end sessions, each at its cost on a 2.5 GHz core",
+      "played segments, visits, cache requests, history and back-end sessions, each at its cost on one server core",
       caution: "machines differ; full links, failures and live channels run exactly, which takes several times as long")
   }
 }

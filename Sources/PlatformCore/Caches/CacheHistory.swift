@@ -57,9 +57,12 @@ final class CacheHistory: @unchecked Sendable {
     return sink.log
   }
 
-  /// The ends of the steps in which the history is logged: short enough that the logs of all sites fit into memory.
+  /// The length of the steps in which the history is logged: short enough that the logs of all sites fit into memory.
+  static func step(sampleRate: Int) -> SimDuration { .seconds(180) * Int64(sampleRate) }
+
+  /// The ends of these steps.
   func steps(_ sample: SegmentSample) -> [SimTime] {
-    let step = SimDuration.seconds(180) * Int64(sample.rate)
+    let step = Self.step(sampleRate: sample.rate)
     let count = (scenario.cdn.history.nanoseconds - 1) / step.nanoseconds
     return (0...count).reversed().map { .zero - step * $0 }
   }

@@ -6,6 +6,7 @@ import SimEngine
 package struct HistoryWork {
   package let drawnSessions: Double
   package let replayedSessions: Double
+  private let length: SimDuration
 
   package init(scenario: Scenario) {
     let (cdn, viewers, shares) = (scenario.cdn, scenario.viewers, scenario.cdn.edge.relativeShares)
@@ -18,6 +19,15 @@ package struct HistoryWork {
       (try? $0?.makeCache(seed: 0).isCopyable) ?? true
     }
     replayedSessions = isCopyable ? drawnSessions : sessions(at: Array(twins.indices))
+    length = cdn.history
+  }
+
+  /// The memory that the visits and the request logs of the busiest step take.
+  package func bufferBytes(sampleRate rate: Int) -> Double {
+    guard length > .zero else { return 0 }
+    // The peak has twice the mean rate, and a session has some 400 segments.
+    let sessions = drawnSessions * min(1, 2 * (CacheHistory.step(sampleRate: rate) / length))
+    return sessions * (600 + 400 / Double(rate) * 32)
   }
 }
 
