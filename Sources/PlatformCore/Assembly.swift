@@ -36,7 +36,7 @@ final class Assembly {
     let plan = WorldPlan(scenario: scenario, scale: scale, catalog: catalog, pattern: pattern, identity: identity)
     (history, board, visits) = (plan.history, plan.board, plan.visits)
     if scenario.kind == .platform {
-      let cachePlan = try plan.cachePlan()
+      let cachePlan = try CachePlan(scenario, in: plan)
       caches = try cachePlan.hierarchy(sites: Array(0..<scale.keptSites), includesProviders: true)
       sites = plan.sites(caches, cachePlan, edgeTrace: edgeTrace)
       providers = plan.providers(caches)

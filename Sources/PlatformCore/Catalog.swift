@@ -234,10 +234,7 @@ package final class Catalog: Sendable {
     let audioKbps = Double(media.audioBytes.reduce(0, +)) * 8e-3 / (segmentDuration.seconds * Double(positions))
     audioScore = audioKbps > 0 ? P1203Curves.audio(.aaclc, kbps: audioKbps) : Self.scoreWithoutAudio
     let weights =
-      settings.listed.isEmpty
-      ? ZipfMandelbrot(
-        count: settings.titles, exponent: settings.popularity.exponent, shift: settings.popularity.shift
-      ).probabilities : settings.listed.map(\.weight)
+      settings.listed.isEmpty ? settings.popularity.weights(ranks: settings.titles) : settings.listed.map(\.weight)
     rankWeights = weights
     popularity =
       (timeline?.weights(ranks: weights, at: .zero) ?? weights) + premieres.map { _ in 0 } + live.map { _ in 0 }
@@ -249,7 +246,8 @@ package final class Catalog: Sendable {
     let isPlatform = scenario.kind == .platform
     self.init(
       settings: isPlatform ? scenario.catalog : .single, premiere: isPlatform ? scenario.viewers.premiere : nil,
-      own: isPlatform ? scenario.ownPremieres : [], live: isPlatform ? scenario.liveTitles : [], media: pattern,
+      own: isPlatform ? scenario.ownPremieres : [],
+      live: isPlatform && !scenario.runsCachesOnly ? scenario.liveTitles : [], media: pattern,
       seed: identity.seed, replication: scenario.catalog.isRedrawn ? identity.replication : 0,
       period: (.zero - scenario.popularityLookBack)...(.zero + scenario.duration))
   }

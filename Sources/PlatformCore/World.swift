@@ -16,6 +16,8 @@ public final class World {
   private let identity: RunIdentity
   /// The partitions of the next attempt; a restart builds them again.
   private var assembly: Assembly?
+  /// In its place with `"fidelity": "caches"`.
+  private var cacheRun: CacheRun?
   let catalog: Catalog
 
   /// Builds the sites that `scale.fraction` keeps, and what they share in proportion; no sites for a cluster alone.
@@ -26,6 +28,11 @@ public final class World {
     scenario: Scenario, pattern: SegmentPattern, edgeTrace: CapacityTrace? = nil, identity: RunIdentity
   ) throws {
     (self.scenario, self.pattern, self.edgeTrace, self.identity) = (scenario, pattern, edgeTrace, identity)
+    if scenario.runsCachesOnly {
+      let run = try CacheRun([scenario], pattern: pattern, edgeTrace: edgeTrace, identity: identity)
+      (cacheRun, catalog) = (run, run.catalog)
+      return
+    }
     catalog = Catalog(scenario: scenario, pattern: pattern, identity: identity)
     assembly = try Assembly(scenario, catalog: catalog, pattern: pattern, edgeTrace: edgeTrace, identity: identity)
   }
@@ -55,6 +62,15 @@ public final class World {
 
   /// The same with all options.
   package func run(_ options: RunOptions, keepsGoing: (RunProgress) -> Bool = { _ in true }) -> RunRecord {
+    if let cacheRun {
+      options.phases.begin(.caches)
+      defer { options.phases.begin(.output) }
+      let records = cacheRun.run(jobs: options.jobs) { done in
+        keepsGoing(
+          RunProgress(time: .seconds(done * scenario.duration.seconds), end: .zero + scenario.duration, events: { 0 }))
+      }
+      return records?[0] ?? cacheRun.stoppedRecord
+    }
     var options = options
     if scenario.simulatedEdgeSites < RunOptions.manySites {
       options.mostExactTime = options.mostExactTime ?? scenario.duration / 2

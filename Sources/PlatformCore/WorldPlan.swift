@@ -25,7 +25,7 @@ final class WorldPlan {
   /// What the caches have seen before the run, if anything.
   let history: CacheHistory?
   /// The viewers of each region.
-  private let audiences: [RegionalAudience]
+  let audiences: [RegionalAudience]
   /// The viewers of each site relative to one of equal sites; empty where all are equal.
   private let shares: [Double]
   let players: PlayerMix?
@@ -58,12 +58,6 @@ final class WorldPlan {
       regionals: isPlatform ? map.kept : 0,
       hasShield: isPlatform && scenario.cdn.shield != nil, hasIngest: isPlatform && scenario.ingest != nil,
       hasServices: isPlatform && scenario.services != nil, hasCluster: scenario.cluster != nil)
-  }
-
-  func cachePlan() throws(PolicyFailure) -> CachePlan {
-    try CachePlan(
-      scenario: scenario, catalog: catalog, audiences: audiences, firstByteTimes: firstByteTimes,
-      identity: identity)
   }
 
   // MARK: - Sites

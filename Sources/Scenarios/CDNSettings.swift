@@ -54,13 +54,14 @@ public struct CDNSettings: SettingsGroup, Equatable {
       )
       .integer(
         "sample_rate", \.chosenSampleRate, 0...1_000,
-        "In fast mode, caches see one in this many segments, with disks scaled to match. Use a prime; 1 gives exact "
-          + "caches. 0 chooses the largest prime up to 61 that leaves the smallest disk 15,000 samples."
+        "Except in exact mode, caches see one in this many segments, with disks scaled to match. Use a prime; 1 gives "
+          + "exact caches. 0 chooses the largest prime that leaves the smallest disk 15,000 samples: up to 61, or up to "
+          + "997 with \"fidelity\": \"caches\"."
       )
       .clock(
         "last_fill", \.lastFill.nanoseconds,
-        "Time of day of the last fill before the run. Where popularity changes, placement knows only the demand at that "
-          + "time and the announced releases."
+        "Time of day at which the oracle (forecaster demand) places files. Where popularity changes, it knows the demand "
+          + "at that time and the announced releases; in a run of more than a day, the true demand of each day."
       )
       .group("prices", \.prices, "Prices of traffic and storage, in dollars.")
       .marked(.variesInShadows)

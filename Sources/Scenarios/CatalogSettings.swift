@@ -126,6 +126,8 @@ public struct PopularitySettings: SettingsGroup, Equatable {
   public var exponent = 0.9
   /// Rank shift that flattens the head.
   public var shift = 10.0
+  /// A measured curve that replaces the power law.
+  package var curve: [PopularityPoint] = []
 
   /// Exponent 0.9, head flattened over the first ten ranks.
   public init() {}
@@ -135,6 +137,43 @@ public struct PopularitySettings: SettingsGroup, Equatable {
     SettingsTable<PopularitySettings>("Zipf-Mandelbrot: rank k has weight 1 / (k + shift)^exponent.")
       .number("exponent", \.exponent, 0...5, "Exponent of the power law.")
       .number("shift", \.shift, 0...1_000_000, "Rank shift; larger flattens the head.")
+      .list(
+        "curve", \.curve, 0...1_000,
+        "A measured curve in place of exponent and shift, the most popular titles first; interpolated on logarithmic axes."
+      )
+      .check { popularity, places in
+        guard !popularity.curve.isEmpty else { return [] }
+        let points = [(0.0, 0.0)] + popularity.curve.map { ($0.top, $0.share) }
+        if let index = popularity.curve.indices.first(where: {
+          points[$0 + 1].0 <= points[$0].0 || points[$0 + 1].1 <= points[$0].1
+        }) {
+          return [places.finding("curve[\(index)]", "'top' and 'share' must both rise from point to point")]
+        }
+        if let index = popularity.curve.firstIndex(where: { $0.share < $0.top || ($0.top == 1) != ($0.share == 1) }) {
+          return [
+            places.finding(
+              "curve[\(index)]", "the most popular titles have at least their own share, and only all have 1")
+          ]
+        }
+        return ["exponent", "shift"].filter(places.isOverridden).map {
+          places.finding($0, "has no effect beside 'curve'", suggestion: "--set catalog.popularity.curve=[]")
+        }
+      }
+  }
+}
+
+/// A point of a popularity curve.
+package struct PopularityPoint: SettingsGroup, Equatable {
+  package var top = 1.0
+  package var share = 1.0
+
+  package init() {}
+
+  package static var settings: SettingsTable<PopularityPoint> {
+    SettingsTable<PopularityPoint>("A point of a popularity curve.")
+      .fraction("top", \.top, "A share of the titles: the most popular ones.")
+      .fraction("share", \.share, "Their share of the sessions.")
+      .required("top", "share")
   }
 }
 

@@ -26,6 +26,10 @@ public struct EdgeSettings: SettingsGroup, Equatable {
   public var inference = InferenceSettings()
   /// Rate at which a site is filled.
   public var fillBitsPerSecond: Int64 = 1_200_000_000
+  /// When the fill window of nightly placement opens, how long it is, and the time in which a fill has to pay off.
+  package var fillStart = SimDuration.seconds(2 * 3_600)
+  package var fillWindow = SimDuration.seconds(12 * 3_600)
+  package var fillPayback = SimDuration.day * 7
   /// Segments that are fetched ahead of a viewer.
   public var prefetch = 0
   /// What it does with live segments and playlists.
@@ -54,13 +58,14 @@ public struct EdgeSettings: SettingsGroup, Equatable {
       .marked(.variesInShadows)
       .text(
         "forecaster", \.forecaster,
-        "Popularity forecaster of hot-title-placement: demand (knows the scenario's rates), last-window, "
+        "Popularity forecaster of hot-title-placement; other policies ignore it. nightly (from past days, with fills "
+          + "in a daily window), demand (an oracle: it knows the true demand, and fills free of charge), last-window, "
           + "average:weight=0.1, learned:model=FILE,precision=w8a8."
       )
       .marked(.variesInShadows)
       .duration(
         "refill", \.refillInterval.nanoseconds, 1_000_000_000...86_400_000_000_000,
-        "Interval between refills by a forecaster."
+        "Interval between refills by the forecasters last-window, average and learned."
       )
       .marked(.variesInShadows)
       .value(
@@ -71,22 +76,27 @@ public struct EdgeSettings: SettingsGroup, Equatable {
       .marked(.variesInShadows)
       .bitRate("fill_rate", \.fillBitsPerSecond, 1_000...1_000_000_000_000, "Fill rate of a site.")
       .marked(.variesInShadows)
+      .clock("fill_start", \.fillStart.nanoseconds, "Local time of day at which nightly placement begins to fill.")
+      .marked(.variesInShadows)
+      .duration(
+        "fill_window", \.fillWindow.nanoseconds, 1_000_000_000...86_400_000_000_000,
+        "Time for the fills of nightly placement, each day."
+      )
+      .marked(.variesInShadows)
+      .duration(
+        "fill_payback", \.fillPayback.nanoseconds, 3_600_000_000_000...31_536_000_000_000_000,
+        "Nightly placement fills a file only if it is expected to save more than its size within this time."
+      )
+      .marked(.variesInShadows)
       .integer(
         "prefetch", \.prefetch, 0...1_000, "Segments prefetched after the one requested."
       )
       .group("live", \.live, "Handling of live segments and playlists at the edge.")
       .check { edge, places in
-        do throws(PolicyFailure) {
-          guard try edge.forecasterChoice != nil else { return [] }
-        } catch {
+        do throws(PolicyFailure) { _ = try edge.forecasterChoice } catch {
           return [places.finding("forecaster", error.description)]
         }
-        guard let cache = try? edge.cache.makeCache(seed: 0), cache.pinnedCapacityBytes == 0 else { return [] }
-        return [
-          places.finding(
-            "forecaster", "needs a placement policy, but the policy is \(edge.cache.policy)",
-            suggestion: "\"policy\": \"hot-title-placement\"")
-        ]
+        return []
       }
       .check { edge, places in
         edge.inference.cases.indices.filter { !edge.inference.cases[$0].devices.isEmpty }.map {
@@ -96,9 +106,19 @@ public struct EdgeSettings: SettingsGroup, Equatable {
       .check { edge, places in edge.contradictionsOfSites(places) }
   }
 
-  /// The forecaster of the placement; `nil` where it knows the demand.
+  /// The values of `forecaster` that place once a day at most.
+  package static let (oracle, nightly) = ("demand", "nightly")
+
+  /// Whether the policy is placement, so that `forecaster` has an effect.
+  package var placesFiles: Bool {
+    if case .hotTitlePlacement? = try? EdgePolicy(cache.policy) { true } else { false }
+  }
+
+  /// The forecaster that refills a site every `refill`; `nil` for the oracle and for nightly placement.
   package var forecasterChoice: ForecasterChoice? {
-    get throws(PolicyFailure) { forecaster == "demand" ? nil : try ForecasterChoice(forecaster) }
+    get throws(PolicyFailure) {
+      [Self.oracle, Self.nightly].contains(forecaster) ? nil : try ForecasterChoice(forecaster)
+    }
   }
 
   /// Time that the forecaster takes for a title; zero for those that ask no network.

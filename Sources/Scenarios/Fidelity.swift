@@ -9,13 +9,28 @@ public enum Fidelity: String, CaseIterable, Sendable {
   case fast
 }
 
+/// The values of the key `fidelity`.
+///
+/// `Fidelity` is public and has been released, so it cannot get another case.
+package enum SimulationMode: String, CaseIterable, Sendable {
+  case exact, fast
+  /// Nobody is played: all sessions reach the caches as visits.
+  case caches
+}
+
 extension Scenario {
+  /// How viewers share the clock; `.fast` also for `"fidelity": "caches"`, in which nobody is played.
+  public var fidelity: Fidelity {
+    get { mode == .exact ? .exact : .fast }
+    set { mode = newValue == .exact ? .exact : .fast }
+  }
+
   /// Whether the scenario runs in fast mode.
-  package var runsFast: Bool { fidelity == .fast && kind == .platform && settingThatNeedsExactMode == nil }
+  package var runsFast: Bool { mode == .fast && kind == .platform && settingThatNeedsExactMode == nil }
 
   /// The setting that keeps a platform in exact mode although it asks for fast mode.
   package var settingThatNeedsExactMode: String? {
-    guard fidelity == .fast, kind == .platform else { return nil }
+    guard mode == .fast, kind == .platform else { return nil }
     // Viewers ask it themselves then.
     if cluster != nil, services == nil { return "cluster without services" }
     // Live segments are either fetched exactly or predicted, for the whole run.

@@ -5,22 +5,29 @@ package import TextFormats
 package struct ReleaseSettings: SettingsGroup, Equatable {
   package var perDay = 10.0
   package var boost = 5.0
+  package var boostCV = 0.0
   package var rise = SimDuration.zero
   package var halfLife = SimDuration.seconds(86_400)
   package var announced = 1.0
+  package var announcedCV = 0.8
 
   package init() {}
 
   package static var settings: SettingsTable<ReleaseSettings> {
     SettingsTable<ReleaseSettings>("New titles; each takes the rank of a random older one, and is boosted at first.")
-      .number("per_day", \.perDay, 0...2_000, "Titles released per day, on average.")
+      .number("per_day", \.perDay, 0...20_000, "Titles released per day, on average.")
       .number("boost", \.boost, 0...1_000_000, "Extra demand at the peak, in units of twice a title's mean demand.")
+      .number("boost_cv", \.boostCV, 0...10, "Spread of that extra demand between releases (lognormal).")
       .duration("rise", \.rise.nanoseconds, 0...604_800_000_000_000, "Time from the release to the peak.")
       .duration(
         "half_life", \.halfLife.nanoseconds, 3_600_000_000_000...1_209_600_000_000_000,
         "Time in which the extra demand halves after the peak."
       )
       .fraction("announced", \.announced, "Share of the releases whose extra demand placement knows in advance.")
+      .number(
+        "announced_cv", \.announcedCV, 0...10,
+        "Error of nightly placement's estimate for an announced release or a premiere (lognormal, mean 1)."
+      )
       .required("per_day")
   }
 }
@@ -50,7 +57,7 @@ extension CatalogSettings {
 
 extension Scenario {
   /// How long before the run popularity must be known: for the history, earlier viewers, forecasters and the last fill.
-  package var popularityLookBack: SimDuration { max(cdn.history, viewers.earlier, .seconds(86_400)) }
+  package var popularityLookBack: SimDuration { max(cdn.history + .day * 2, viewers.earlier) }
 
   /// When pre-positioned files were last chosen, at or before the start.
   package var lastFillTime: SimTime {
@@ -68,11 +75,20 @@ extension Scenario {
     } else if viewers.nextEpisode != nil, !catalog.lengths.contains(where: { $0.episodes > 1 }) {
       report("viewers.next_episode", "the catalog has no series", "set 'episodes' in one of catalog.lengths")
     }
-    let hours = (popularityLookBack + duration).seconds / 3_600
-    if catalog.isDynamic, Double(catalog.titles) * hours > 50e6 {
+    // The timeline of popularity begins 31 days before the run.
+    let days = 31 + duration / .day
+    let (released, swapped) = ((catalog.releases?.perDay ?? 0) * days, Double(catalog.titles) * catalog.drift * days)
+    if released > 2e6 {
       report(
-        key, "\(catalog.titles) titles over \(Int(hours)) hours are more than the limit of 50 million title-hours",
-        "fewer titles, or a shorter cdn.history")
+        "catalog.releases",
+        "\(Int(released)) releases in the run and the month before are more than the limit of 2 million",
+        "a lower per_day, or a shorter run")
+    }
+    if swapped > 70e6 {
+      report(
+        "catalog.drift",
+        "\(Int(swapped)) changes of rank in the run and the month before are more than the limit of 70 million",
+        "fewer titles, or less drift")
     }
   }
 }

@@ -24,8 +24,8 @@ public struct Scenario: SettingsGroup, Equatable {
   public var warmup = SimDuration.zero
   /// How much of the platform is simulated.
   public var scale = ScaleSettings()
-  /// How viewers share the clock.
-  public var fidelity = Fidelity.exact
+  /// The key `fidelity`.
+  package var mode = SimulationMode.exact
   /// Titles and their media.
   public var catalog = CatalogSettings()
   /// Who watches, when and for how long.
@@ -76,16 +76,17 @@ public struct Scenario: SettingsGroup, Equatable {
       .choice("kind", \.kind, "The whole platform, or the cluster alone under the load of cluster.load.")
       .integer("seed", \.seed, 0...Int.max, "Root seed of all random streams.")
       .clock("start", \.start.nanoseconds, "Local time of day at which the run starts.")
-      .duration("duration", \.duration.nanoseconds, 1_000_000_000...2_592_000_000_000_000, "Simulated time.")
+      .duration("duration", \.duration.nanoseconds, 1_000_000_000...31_536_000_000_000_000, "Simulated time.")
       .duration(
-        "warmup", \.warmup.nanoseconds, 0...2_592_000_000_000_000,
+        "warmup", \.warmup.nanoseconds, 0...31_536_000_000_000_000,
         "Warm-up period, which is simulated but excluded from the summary."
       )
       .group("scale", \.scale, "How much of the platform is simulated.")
       .choice(
-        "fidelity", \.fidelity,
+        "fidelity", \.mode,
         "exact: every request is an event. fast: viewers are simulated one at a time against sampled caches, with a "
-          + "fallback to exact mode where links are full (docs/fast-mode.md)."
+          + "fallback to exact mode where links are full (docs/fast-mode.md). caches: nobody is played, so a run "
+          + "may last weeks (docs/cache-runs.md)."
       )
       .group("catalog", \.catalog, "Titles and their media.")
       .group("viewers", \.viewers, "Who watches, when and for how long.")
@@ -132,7 +133,13 @@ public struct Scenario: SettingsGroup, Equatable {
         suggestion: "'network.edge_link_factor' scales all of them")
     }
     if warmup >= duration { object("warmup", "must end before the run does, or nothing is measured") }
-    if duration / output.interval > 100_000 {
+    if mode == .caches, kind == .cluster {
+      object("fidelity", "a cluster-only scenario has no caches", suggestion: "remove the key")
+    }
+    if mode != .caches, duration > .day * 30 {
+      object("duration", "only a run of the caches may last more than 30 days", suggestion: "\"fidelity\": \"caches\"")
+    }
+    if (runsCachesOnly ? duration - warmup : duration) / windowLength > 100_000 {
       object(
         "output.interval", "cuts the run into more than 100000 windows", suggestion: "a longer interval, like \"60s\"")
     }
@@ -217,8 +224,12 @@ public struct Scenario: SettingsGroup, Equatable {
 }
 
 extension Scenario {
-  /// Simulated time at which a time of day first comes.
-  package func moment(_ clock: SimDuration) -> SimTime { .zero + sinceStart(clock) }
+  /// Simulated time at which a time of day first comes; in a run of the caches, at which it last comes.
+  package func moment(_ clock: SimDuration) -> SimTime {
+    let first = sinceStart(clock)
+    let days = runsCachesOnly ? max(0, (duration - first).nanoseconds - 1) / SimDuration.day.nanoseconds : 0
+    return .zero + first + .day * days
+  }
 
   /// Time from the start of the run to the next time that a clock shows `time`.
   func sinceStart(_ time: SimDuration) -> SimDuration {
@@ -285,7 +296,7 @@ public struct OutputSettings: SettingsGroup, Equatable {
     SettingsTable<OutputSettings>("Output options.")
       .duration(
         "interval", \.interval.nanoseconds, 1_000_000_000...86_400_000_000_000,
-        "Width of the windows of timeseries.csv."
+        "Width of the windows of timeseries.csv; at least five minutes with \"fidelity\": \"caches\"."
       )
       .fraction("session_sample", \.sessionSample, 0...1, "Share of the sessions that sessions.csv lists.")
   }

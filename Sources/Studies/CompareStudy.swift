@@ -32,7 +32,8 @@ public struct CompareStudy {
   public var replications: Int
   /// Threads; never changes a result.
   public var jobs: Int
-  /// Whether only the baseline is simulated, and the others replay its requests.
+  /// Whether only the baseline is simulated, and the others replay its requests; in runs of the caches, whether all share
+  /// their visits.
   package var usesShadows = false
   /// Whether a long comparison says on standard error what it is expected to take.
   package var announcesCost = false
@@ -73,7 +74,7 @@ public struct CompareStudy {
     }
     // One sampling rate for all, so that they meet the same segments and play the same viewers.
     let sameSegments = try sharingLowest("cdn.sample_rate", among: configurations) {
-      $0.scenario.runsFast && $0.scenario.cdn.sampleRate == nil ? $0.sampleRate : nil
+      $0.scenario.samplesCaches && $0.scenario.cdn.sampleRate == nil ? $0.sampleRate : nil
     }
     return try sharingLowest("viewers.sample_rate", among: sameSegments) {
       $0.scenario.runsFast && $0.scenario.viewers.sampleRate == nil ? $0.viewerSampleRate : nil
@@ -159,7 +160,7 @@ public struct CompareStudy {
     try ResultFiles.checkOwner(of: directory)
     let scenario = configurations[baseline].file.scenario
     // Results with shadows are reused only by a comparison with shadows of the same baseline.
-    let shadowOf = usesShadows ? configurations[baseline].file.inputSHA256 : nil
+    let shadowOf = usesShadows && !scenario.runsCachesOnly ? configurations[baseline].file.inputSHA256 : nil
     let shared = withSharedViewers
     let inputs = zip(shared, configurations).map { configuration, own in
       // Likewise where other configurations make this one play more viewers than it would by itself.
@@ -253,6 +254,11 @@ public struct CompareStudy {
         let (number, first) = (task * width).quotientAndRemainder(dividingBy: configurations.count)
         let known = configurations[first..<first + width].compactMap { earlier($0.name, number) }
         if known.count == width { return known }
+        if usesShadows, configurations[baseline].file.scenario.runsCachesOnly {
+          return try Self.cacheRuns(of: configurations.map(\.file), number: number, jobs: jobsEach) {
+            progress.update(task, $0)
+          }
+        }
         if usesShadows {
           return try ShadowComparison.replications(
             of: configurations.map(\.file), baseline: baseline, number: number, jobs: jobsEach

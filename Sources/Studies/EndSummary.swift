@@ -49,11 +49,15 @@ public struct EndSummary: Sendable {
     }
     let events = replications.reduce(UInt64(0)) { $0 + $1.events }
     let rate = DisplayNumber.scaled(Double(events) / max(machine.wallSeconds, 1e-9))
+    // A run of the caches has no events.
+    let hasEvents = !scenario.runsCachesOnly
     lines.append(
       (
         "run",
-        "\(DisplayNumber.scaled(Double(events))) events in \(DisplayNumber.significant(machine.wallSeconds, digits: 3)) s"
-          + (outcome.reused == 0 ? ", \(rate) events/s" : "") + ", \(machine.peakMemoryBytes / 1_000_000) MB"
+        (hasEvents ? "\(DisplayNumber.scaled(Double(events))) events in " : "")
+          + "\(DisplayNumber.significant(machine.wallSeconds, digits: 3)) s"
+          + (hasEvents && outcome.reused == 0 ? ", \(rate) events/s" : "")
+          + ", \(machine.peakMemoryBytes / 1_000_000) MB"
       ))
     lines.append(("digest", replications.map { RunManifest.text(digest: $0.digest) }.joined(separator: " ")))
     lines.append(("results", directory))

@@ -21,6 +21,11 @@ package struct ExportStudy {
   /// - Parameter sites: names or numbers of simulated sites; none for the first.
   package init(_ file: ScenarioFile, sites: [String], path: String, includesHistory: Bool) throws(Refusal) {
     let scenario = file.scenario
+    guard !scenario.runsCachesOnly else {
+      throw Refusal(
+        option: "set", reason: "an export plays every viewer, and a run of the caches plays none",
+        suggestion: "--set fidelity=fast --set duration=4h --set warmup=0s, with --history for the days before")
+    }
     let names = scenario.kind == .platform ? (0..<scenario.simulatedEdgeSites).map(scenario.cdn.edge.name) : []
     var chosen: [Int] = []
     for site in sites.isEmpty ? ["0"] : sites {

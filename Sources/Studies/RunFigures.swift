@@ -79,7 +79,7 @@ struct RunFigures {
         parts.append(placed(words, metric).replacing("{s}", with: value == "1" ? "" : "s").replacing("{}", with: value))
       }
     }
-    return parts.isEmpty ? nil : parts.joined(separator: ", ")
+    return parts.isEmpty ? nil : (line == .coldCache ? "warning: " : "") + parts.joined(separator: ", ")
   }
 
   /// A text with `{where}` replaced by the part that has the greatest value of a metric, and `{period}` by the time that costs
@@ -148,6 +148,7 @@ struct RunFigures {
     if seconds < longInHours {
       return "\(DisplayNumber.significant(seconds / 60, digits: seconds < 6_000 ? 2 : 3)) min"
     }
+    if seconds >= 2 * 86_400 { return "\(DisplayNumber.significant(seconds / 86_400, digits: 3)) d" }
     return "\(DisplayNumber.significant(seconds / 3_600, digits: 3)) h"
   }
 }

@@ -79,7 +79,7 @@ extension ScenarioFile {
     throw InputError(
       InputPlace(source: path, path: "scale.fraction"),
       reason
-        + "\(sites) sites\(scenario.runsFast ? "" : " in exact mode") need about \(rounded(need)) GB of memory, "
+        + "\(sites) sites\(scenario.samplesCaches ? "" : " in exact mode") need about \(rounded(need)) GB of memory, "
         + "and this machine has \(rounded(budget.gigabytes)) for this process",
       suggestion: "simulate part of the platform: --set scale.fraction="
         + DisplayNumber.significant(scenario.scale.fraction * budget.gigabytes / need / 4, digits: 1))
@@ -87,7 +87,7 @@ extension ScenarioFile {
 
   /// The sampling rate of the caches in a run of this scenario by itself.
   var sampleRate: Int {
-    guard scenario.runsFast else { return 1 }
+    guard scenario.samplesCaches else { return 1 }
     let identity = RunIdentity(seed: UInt64(scenario.seed))
     return SegmentSample.rate(
       scenario: scenario, catalog: Catalog(scenario: scenario, pattern: pattern, identity: identity))

@@ -23,6 +23,9 @@ extension ScenarioFile {
   /// The value of `viewers.sample_rate`, with `"auto"` resolved; 1 in exact mode, which ignores it.
   package var viewerSampleRate: Int { scenario.runsFast ? ViewerSample.rate(of: scenario) : 1 }
 
+  /// Whether a run is so large that its subsamples give the intervals of a comparison.
+  package var needsOneReplication: Bool { viewerSampleRate > 1 || scenario.runsCachesOnly }
+
   /// The same scenario with other played viewers.
   func playing(_ sample: ViewerSample) -> ScenarioFile {
     var file = self

@@ -79,7 +79,7 @@ struct EarlierTests {
   }
 
   private static let sixSites = [
-    "cdn.edge.sites=6", "cdn.edge.disk=35GB", "cdn.edge.prefill=empty", "cdn.history=3h", "duration=2min",
+    "cdn.edge.sites=6", "cdn.edge.disk=15GB", "cdn.edge.prefill=empty", "cdn.history=3h", "duration=2min",
     "viewers.earlier=1h", "viewers.memberships=2000",
     #"cdn.regional={ "count": 2, "disk": "60GB", "link": "50Gbit/s", "prefill": "empty" }"#,
   ]

@@ -22,7 +22,7 @@ public enum EdgePolicy: Sendable {
       self = .hotTitlePlacement(pinnedShare: arguments.number("pinned-share"))
       return
     }
-    let choice = try PolicyRegistry.standard.choice(text)
+    let choice = try PolicyRegistry.withPlacement.choice(text)
     if choice.entry.seesFuture || choice.entry.needsCensus {
       throw PolicyFailure("\(specification.name) needs the whole trace and cannot run at an edge site")
     }

@@ -64,6 +64,19 @@ public struct PlacedTitles: Sendable {
     return title < representations.count && representations[title] >> UInt64(key.representation) & 1 == 1
   }
 
+  /// The placed files, by title and representation.
+  var files: [SegmentKey] {
+    var files: [SegmentKey] = []
+    files.reserveCapacity(fileCount)
+    for (title, var bits) in representations.enumerated() {
+      while bits != 0 {
+        files.append(.wholeFile(title: title, representation: bits.trailingZeroBitCount))
+        bits &= bits - 1
+      }
+    }
+    return files
+  }
+
   /// Adds a file.
   ///
   /// - Returns: false if it was already placed.

@@ -41,9 +41,13 @@ public struct ForecasterChoice: Sendable {
       let precision = value("precision") ?? "fp32"
       kind = .learned(try LearnedForecasters.factory(path: path, precision: precision))
       self.precision = precision
+    case "demand", "nightly":
+      try only()
+      throw refuse("is a value of cdn.edge.forecaster that has no forecaster of this kind")
     default:
       throw PolicyFailure(
-        "there is no forecaster '\(specification.name)': demand, last-window, average:weight=0.1, learned:model=FILE")
+        "there is no forecaster '\(specification.name)': nightly, demand, last-window, average:weight=0.1, "
+          + "learned:model=FILE")
     }
   }
 

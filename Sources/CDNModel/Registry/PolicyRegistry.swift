@@ -33,6 +33,18 @@ public struct PolicyEntry: Sendable {
       try PolicyStore<Policy>(setup, copy: copy)
     }
   }
+
+  /// The line of nightly placement, which is no eviction policy.
+  fileprivate init(placement description: PolicyDescription) {
+    (self.description, seesFuture, needsCensus, readsTime) = (description, false, false, true)
+    replay = { (input) throws(PolicyFailure) -> ReplayCounts in try PlacementReplay.replay(input) }
+    makeStore = { (_) throws(PolicyFailure) -> any ReactiveStore in
+      throw PolicyFailure("\(description.name) stores nothing on a miss")
+    }
+  }
+
+  /// Whether the policy places whole files, and so needs to know the file of each object.
+  package var placesFiles: Bool { description.name == EdgePolicy.placement.name }
 }
 
 /// A policy with its parameters, as someone chose it.
@@ -79,6 +91,10 @@ public struct PolicyRegistry: Sendable {
     PolicyEntry(BeladySizePolicy.self),
     PolicyEntry(StaticTopPolicy.self),
   ])
+
+  /// The built-in policies, and placement.
+  package static let withPlacement = PolicyRegistry(
+    standard.entries + [PolicyEntry(placement: PlacementReplay.description)])
 
   /// The names, in table order.
   public var names: [String] { entries.map(\.description.name) }

@@ -10,6 +10,8 @@ public struct ReplayCounts: Sendable, Equatable {
   public var missBytes: Int64 = 0
   /// Sum of the sizes of the admitted objects: what was written to the store.
   public var admittedBytes: Int64 = 0
+  /// Bytes that placement has filled.
+  package var filledBytes: Int64 = 0
 
   /// Missed share of the requests; 0 for an empty trace.
   public var objectMissRatio: Double { requests == 0 ? 0 : Double(misses) / Double(requests) }
@@ -33,6 +35,8 @@ public struct ReplayInput: Sendable {
   public var progress: (@Sendable (Int) -> Void)?
   /// Told which requests missed.
   var missRecorder: MissRecorder?
+  /// Told the counts of each day.
+  var dayRecorder: DayRecorder?
 
   /// A run without admission rule.
   public init(trace: RequestTrace, setup: PolicySetup, ignoresSizes: Bool = false) {
@@ -67,7 +71,10 @@ func replay<Policy: EvictionPolicy & ~Copyable>(
     let step = input.validationInterval ?? 1_000_000
     var end = min(trace.count, start + step)
     if start < trace.warmUpCount { end = min(end, trace.warmUpCount) }
+    end = min(end, input.dayRecorder?.endOfDay ?? end)
+    let before = counts
     replay(trace, start..<end, input.ignoresSizes, through: &policy, admission, input.missRecorder, &counts)
+    input.dayRecorder?.add(from: before, to: counts, reaching: end)
     if input.validationInterval != nil {
       do { try policy.validate() } catch { throw Policy.description.failure(error, after: end - 1) }
     }

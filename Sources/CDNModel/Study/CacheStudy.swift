@@ -61,6 +61,8 @@ public struct CacheStudyRow: Sendable {
   public var byteRegret: Double?
   /// `ok`, or why the run failed.
   public var status: String
+  /// By how much the daily byte hit ratio was still rising at the end; `nil` if it was not, or the trace has no days.
+  package var hitRatioRise: Double?
 
   /// Names of the columns; the two regret columns stand before `status` where they were asked for.
   public static func header(withRegret: Bool = false) -> [String] {
@@ -135,6 +137,7 @@ public enum CacheStudy {
     /// Distinct objects, or their bytes, of the whole trace.
     let footprint: Int64
     let census: ObjectCensus?
+    let endsOfDays: [Int]
 
     init(_ whole: RequestTrace, _ options: CacheStudyOptions) {
       footprint = options.ignoresSizes ? Int64(whole.objectCount) : whole.footprintBytes
@@ -142,7 +145,7 @@ public enum CacheStudy {
       if options.comparesWithBelady || options.policies.contains(where: \.entry.seesFuture) { kept.linkRequests() }
       let needsCensus = options.policies.contains { $0.entry.needsCensus }
       census = needsCensus ? kept.census(ignoringSizes: options.ignoresSizes) : nil
-      trace = kept
+      (trace, endsOfDays) = (kept, kept.endsOfDays)
     }
   }
 
@@ -168,6 +171,7 @@ public enum CacheStudy {
     var input = ReplayInput(trace: trace, setup: setup, ignoresSizes: options.ignoresSizes)
     input.validationInterval = options.validationInterval
     input.missRecorder = options.missRecorder
+    input.dayRecorder = DayRecorder(ends: prepared.endsOfDays)
     input.progress = { _ in ledger.advance(1_000_000) }
     if let entry = options.admission.entry {
       let admission = AdmissionSetup(
@@ -178,6 +182,7 @@ public enum CacheStudy {
     do {
       row.counts = try choice.entry.replay(input)
       row.cpuNanosecondsPerRequest = Double(threadNanoseconds() - start) / Double(max(trace.count, 1))
+      row.hitRatioRise = HitRatioTrend.rise(ofDays: input.dayRecorder?.ratios ?? [])
       if trace.sampleRate < 1 { row.counts = trace.scaledToWhole(row.counts, ignoringSizes: options.ignoresSizes) }
     } catch {
       row.status = "failed: \(error)"

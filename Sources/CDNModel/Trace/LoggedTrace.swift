@@ -48,7 +48,9 @@ struct LoggedTrace {
   }
 
   /// The trace, objects numbered by first request; requests that the cache had no part in are left out.
-  mutating func finish(_ objects: LoggedObjects) throws(InputError) -> RequestTrace {
+  ///
+  /// - Parameter addresses: if given, the trace gets the file of each object.
+  mutating func finish(_ objects: LoggedObjects, addresses: MediaAddresses? = nil) throws(InputError) -> RequestTrace {
     keepEarliest()
     trace.ids = waiting.map(\.object)
     trace.answers = waiting.map(\.answer)
@@ -62,7 +64,7 @@ struct LoggedTrace {
     let tells = trace.answers.contains { $0 != .unknown }
     if !tells { trace.answers = [] }
     var numbers = [Int32](repeating: -1, count: objects.count)
-    var kept = 0
+    var (kept, entries) = (0, [MediaAddresses.Entry]())
     for index in trace.ids.indices {
       let object = Int(wholes[Int(trace.ids[index])])
       if tells && trace.answers[index] == .unknown {
@@ -79,6 +81,7 @@ struct LoggedTrace {
       if numbers[object] < 0 {
         numbers[object] = Int32(trace.keys.count)
         trace.keys.append(objects.key(of: object))
+        if let addresses { entries.append(addresses.entries[Int(trace.ids[index])]) }
       }
       trace.ids[kept] = numbers[object]
       trace.bytes.append(sizes[object])
@@ -91,6 +94,11 @@ struct LoggedTrace {
     if tells { trace.answers.removeLast(trace.answers.count - kept) }
     if keepsTimes { trace.times.removeLast(trace.times.count - kept) }
     trace.unsampledCount = kept
+    guard addresses != nil else { return trace }
+    // The manifests of a title have no rendition, and are one more file.
+    trace.numberFiles {
+      entries[$0].title < 0 ? nil : UInt64(entries[$0].title) << 32 | UInt64(entries[$0].rendition + 1)
+    }
     return trace
   }
 }

@@ -7,17 +7,20 @@ struct TextTraceParser {
   let layout: TraceLayout
 
   /// - Parameter columns: nil to go by the header, or else by position.
-  init(_ input: TextInput, columns: TraceColumns?, format: TraceFormat) throws {
+  init(_ input: TextInput, columns: TraceColumns?, format: TraceFormat, findsFiles: Bool = false) throws {
     let hints = TableLayout.Hints(
       columns: TraceLayout.knownNames, allowsBareData: true, delimiter: format == .lrb ? 0x20 : nil)
     table = try TableReader(input, hints)
-    layout = try TraceLayout(table, given: columns)
+    layout = try TraceLayout(table, given: columns, findsFiles: findsFiles)
   }
 
   /// Reads rows until the trace ends or the builder is full.
-  func read(into builder: inout TraceBuilder, progress: () -> Void) throws {
+  ///
+  /// - Parameter files: gets a hash of title and rendition for each object, if the layout has such columns.
+  func read(into builder: inout TraceBuilder, files: inout [UInt64: UInt64], progress: () -> Void) throws {
     let (timeColumn, idColumn, sizeColumn) = (layout.columns.time ?? 0, layout.columns.id, layout.columns.size ?? 0)
-    let lastColumn = max(timeColumn, idColumn, sizeColumn)
+    let fileColumns = layout.fileColumns
+    let lastColumn = max(timeColumn, idColumn, sizeColumn, fileColumns.max() ?? 0)
     guard idColumn >= 1, min(timeColumn, sizeColumn) >= 0 else {
       throw InputError(InputPlace(source: table.source), "columns are counted from 1")
     }
@@ -41,7 +44,13 @@ struct TextTraceParser {
         let cell = cells[sizeColumn - 1]
         size = try Self.unsigned(cell).flatMap { Int64(exactly: $0) } ?? bytes(cell, sizeColumn - 1)
       }
-      if let problem = builder.append(time: time, key: Self.unsigned(id) ?? NameTable.hash(id), bytes: size) {
+      let key = Self.unsigned(id) ?? NameTable.hash(id)
+      if let title = fileColumns.first, !cells[title - 1].isEmpty, files[key] == nil {
+        var hash: UInt64 = 0
+        for column in fileColumns { hash = NameTable.hash(cells[column - 1], seed: hash) }
+        files[key] = hash
+      }
+      if let problem = builder.append(time: time, key: key, bytes: size) {
         throw InputError(InputPlace(source: table.source, line: table.line), problem)
       }
       if rows == 0 { firstTime = time }

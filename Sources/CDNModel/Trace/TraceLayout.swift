@@ -5,6 +5,8 @@ struct TraceLayout {
   private(set) var columns: TraceColumns
   private(set) var unitsPerSecond = 1.0
   private(set) var dateOrder: DateOrder?
+  /// The columns of the title and, if there is one, of the rendition; empty unless asked for.
+  private(set) var fileColumns: [Int] = []
   /// For the user, with every guess marked.
   private(set) var summary = ""
 
@@ -18,6 +20,8 @@ struct TraceLayout {
     "objsize", "objectsize", "size", "bytes", "length", "sizebytes", "objectsizebytes", "responsesize", "timesize",
     "contentlength", "filesize",
   ]
+  private static let titleNames = ["title", "titleid", "video", "videoid", "asset", "assetid"]
+  private static let renditionNames = ["rendition", "representation", "bitrate", "quality"]
   /// Names that are certainly none of the three.
   private static let otherNames = [
     "status", "statuscode", "op", "optype", "operation", "method", "ttl", "hit", "cachehit",
@@ -25,7 +29,7 @@ struct TraceLayout {
 
   static let knownNames = timeNames + idNames + sizeNames
 
-  init(_ table: TableReader, given: TraceColumns?) throws(InputError) {
+  init(_ table: TableReader, given: TraceColumns?, findsFiles: Bool = false) throws(InputError) {
     let keys = table.header.names.map(TableLayout.key)
     func find(_ names: [String]) -> Int? { names.lazy.compactMap(keys.firstIndex).first.map { $0 + 1 } }
     let named = [find(Self.timeNames), find(Self.idNames), find(Self.sizeNames)]
@@ -63,12 +67,18 @@ struct TraceLayout {
       if stated == nil && shown != nil { isGuess[0] = true }
       unit = " (\([1e3: "milliseconds", 1e6: "microseconds", 1e9: "nanoseconds"][unitsPerSecond] ?? "seconds"))"
     }
+    if findsFiles, let title = find(Self.titleNames) {
+      fileColumns = [title] + (find(Self.renditionNames).map { [$0] } ?? [])
+    }
+    let (files, fileTexts) = (fileColumns, zip(["title", "rendition"], fileColumns).map { "\($0)=\($1)" })
     let texts = roles.indices.compactMap { index in
       chosen[index].map { "\(roles[index])=\($0)\(index == 0 ? unit : "")\(isGuess[index] ? "?" : "")" }
     }
-    let unused = keys.indices.filter { !chosen.contains($0 + 1) }.map { table.header.names[$0].shortened(to: 30) }
+    let unused = keys.indices.filter { !chosen.contains($0 + 1) && !files.contains($0 + 1) }.map {
+      table.header.names[$0].shortened(to: 30)
+    }
     summary =
-      "read as a trace: \(table.source); " + texts.joined(separator: ", ")
+      "read as a trace: \(table.source); " + (texts + fileTexts).joined(separator: ", ")
       + (unused.isEmpty ? "" : "; not used: \(unused.prefix(12).joined(separator: ", "))")
       + (isGuess.contains(true) ? " (? marks a guess; --columns overrides it)" : "")
     if isGuess[2] { Self.checkSizes(table, column: columns.size ?? 3) }

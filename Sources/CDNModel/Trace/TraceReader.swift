@@ -21,6 +21,8 @@ public struct TraceReader: Sendable {
   package var summary: (@Sendable ([String]) -> Void)?
   /// Whether the trace gets the times of its requests, 8 bytes each.
   public var keepsTimes = false
+  /// Whether the trace gets the file of each object, if it has titles.
+  package var keepsFiles = false
   /// Stop after this many requests.
   public var limit: Int?
   /// Told stored bytes read and stored bytes in all, about every megabyte.
@@ -62,15 +64,23 @@ public struct TraceReader: Sendable {
     let expected = Int(stream.fileBytes / 24)
     var builder = TraceBuilder(
       name: Self.name(of: path), limit: limit, expectedRequests: expected, keepsTimes: keepsTimes)
+    var files: [UInt64: UInt64] = [:]
     if isBinary {
       try readBinary(stream, &builder)
       if format == .auto { summary?(["read as oracleGeneral records: \(path) (a guess, since it is not text)"]) }
     } else {
-      let parser = try TextTraceParser(input, columns: givenColumns, format: format)
-      try parser.read(into: &builder) { progress?(stream.readBytes, stream.fileBytes) }
+      let parser = try TextTraceParser(input, columns: givenColumns, format: format, findsFiles: keepsFiles)
+      try parser.read(into: &builder, files: &files) { progress?(stream.readBytes, stream.fileBytes) }
       summary?([parser.layout.summary])
     }
-    let trace = builder.finish()
+    var trace = builder.finish()
+    let keys = trace.keys
+    if !files.isEmpty {
+      trace.numberFiles { files[keys[$0]] }
+    } else if keepsFiles, trace.hasSegmentKeys {
+      trace.numberFiles { keys[$0] >> 24 }
+      summary?(["titles and renditions are taken from the object ids, which look like those that simrun writes"])
+    }
     if trace.count == 0 {
       let skipped = trace.skippedZeroSizes > 0 ? " but \(trace.skippedZeroSizes) of size zero" : ""
       throw InputError(InputPlace(source: path), "the trace has no requests\(skipped)")
@@ -98,15 +108,16 @@ public struct TraceReader: Sendable {
     reader.progress = progress
     let source = paths.first ?? ""
     var requests = LoggedTrace(name: Self.name(of: source), limit: limit ?? .max, keepsTimes: keepsTimes)
-    var beginnings = LogBeginnings()
+    var (beginnings, learner) = (LogBeginnings(), AddressLearner())
     for (index, path) in paths.enumerated() {
       try reader.read((index == 0 ? opened : nil) ?? TextInput(path: path)) { request in
         if paths.count > 1 { beginnings.note(request) }
+        if keepsFiles { learner.note(request) }
         requests.append(request)
       }
       try beginnings.end(path)
     }
-    let trace = try requests.finish(reader.objects)
+    let trace = try requests.finish(reader.objects, addresses: keepsFiles ? learner.addresses(of: reader.objects) : nil)
     let skipped = reader.leftOut.adding(requests.leftOut)
     summary?(reader.report.summary + [requests.order.note].compactMap { $0 })
     leftOut?(skipped.texts)

@@ -49,7 +49,9 @@ package struct TitlePopularity: Sendable {
   }
 
   /// Lets time pass: boosts rise and decay, ranks drift, titles are released and displace others of the catalog.
-  package mutating func advance(toStep target: Int) {
+  ///
+  /// - Parameter changed: called with each rank that gets another title, and that title.
+  package mutating func advance(toStep target: Int, changed: (_ rank: Int, _ title: Int) -> Void = { _, _ in }) {
     let (count, stepsPerDay) = (titles.count, dynamics.stepsPerDay)
     let dailySwaps = Int(Double(count) * dynamics.dailyDrift / 2)
     let rise = dynamics.boost * 2 / Double(count) / Double(dynamics.riseSteps + 1)
@@ -61,11 +63,16 @@ package struct TitlePopularity: Sendable {
       }
       fresh.removeAll { [step, dynamics] in $0.boost < 1e-6 && step - $0.step > dynamics.riseSteps }
       for _ in dailySwaps * (step - 1) / stepsPerDay..<dailySwaps * step / stepsPerDay {
-        titles.swapAt(stream.below(count), stream.below(count))
+        let (one, other) = (stream.below(count), stream.below(count))
+        titles.swapAt(one, other)
+        changed(one, titles[one])
+        changed(other, titles[other])
       }
       let perStep = dynamics.releasesPerDay / Double(stepsPerDay)
       for _ in 0..<(perStep > 0 ? stream.poisson(mean: perStep) : 0) where titleCount < SegmentKey.titleLimit {
-        titles[stream.below(count)] = titleCount
+        let rank = stream.below(count)
+        titles[rank] = titleCount
+        changed(rank, titleCount)
         fresh.append((titleCount, rise, step))
         titleCount += 1
       }

@@ -34,6 +34,11 @@ public struct Explanation: Sendable {
       rows += ServiceLoad(scenario: scenario, services: services, audience: audience).rows
     }
     if let ingest = scenario.ingest { rows += IngestLoad(scenario: scenario, ingest: ingest).rows }
+    if scenario.runsCachesOnly {
+      let cost = CacheRunCost(scenario: scenario, pattern: pattern)
+      (self.rows, runMemory) = (rows + [RunMemory(cost).row, RunTime(cost).row], cost.gigabytes)
+      return
+    }
     let memory = RunMemory(scenario: scenario, demand: demand, sample: sample)
     rows.append(RunLoad(scenario: scenario, demand: demand, tiers: delivery.tiers, sample: sample).row)
     self.rows = rows + [memory.row, RunTime(scenario: scenario, demand: demand, sample: sample).row]

@@ -20,7 +20,19 @@ package struct RunMemory {
   private static let programBytes = 35e6
 
   package init(scenario: Scenario, pattern: SegmentPattern, sample: ViewerSample) {
-    self.init(scenario: scenario, demand: MediaDemand(scenario: scenario, pattern: pattern), sample: sample)
+    if scenario.runsCachesOnly {
+      self.init(CacheRunCost(scenario: scenario, pattern: pattern))
+    } else {
+      self.init(scenario: scenario, demand: MediaDemand(scenario: scenario, pattern: pattern), sample: sample)
+    }
+  }
+
+  init(_ cost: CacheRunCost) {
+    gigabytes = cost.gigabytes
+    row = ExplanationRow(
+      "run_memory", "GB", gigabytes,
+      "the catalog + the samples of one regional cache and its sites + the windows of all sites",
+      caution: "full disks are assumed")
   }
 
   init(scenario: Scenario, demand: MediaDemand, sample: ViewerSample) {

@@ -27,7 +27,19 @@ package struct RunTime {
   }
 
   package init(scenario: Scenario, pattern: SegmentPattern, sample: ViewerSample) {
-    self.init(scenario: scenario, demand: MediaDemand(scenario: scenario, pattern: pattern), sample: sample)
+    if scenario.runsCachesOnly {
+      self.init(CacheRunCost(scenario: scenario, pattern: pattern))
+    } else {
+      self.init(scenario: scenario, demand: MediaDemand(scenario: scenario, pattern: pattern), sample: sample)
+    }
+  }
+
+  init(_ cost: CacheRunCost) {
+    (seconds, cacheSeconds) = (cost.seconds, cost.cacheSeconds)
+    row = ExplanationRow(
+      "run_time", "CPU s", seconds,
+      "visits, sampled requests, windows and nightly plans, each at its cost on one server core",
+      caution: "machines differ; forecasters that refill by the hour take far longer on a large catalog")
   }
 
   init(scenario: Scenario, demand: MediaDemand, sample: ViewerSample) {

@@ -12,6 +12,8 @@ package struct DeliveryBill: Sendable {
   let transit: Double?
   /// Servers and link contracts; `nil` unless the CDN is owned.
   let owned: OwnedCDNCost?
+  /// The part of the volume's fills that was made before the run.
+  var earlierFillBytes: Int64 = 0
 
   /// What everybody is paid.
   var total: Double { cost.total + (transit ?? 0) + (others ?? 0) + (owned?.total ?? 0) }
@@ -97,6 +99,11 @@ package struct CostMetrics: MetricGroup {
   ) {
     Double($0.volume.midgressBytes)
   }
+  package let earlierFillBytes = Measure<DeliveryBill>(
+    "earlier_fill_bytes", "bytes of the last night's fill that a run of less than a day pays for", unit: "bytes",
+    better: .less,
+    .line(.placement, "billed with {} of the last night's fill"), .shadows, when: { $0.earlierFillBytes > 0 }
+  ) { Double($0.earlierFillBytes) }
   package let diskWrittenBytes = Measure<DeliveryBill>(
     "disk_written_bytes", "bytes written to disk", unit: "bytes", better: .less, .shadows
   ) {

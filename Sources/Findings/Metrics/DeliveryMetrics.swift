@@ -37,7 +37,8 @@ package struct EdgeMetrics: MetricGroup {
     when: { $0.totals.cache[.memoryHits] > 0 }
   ) { Double($0.totals.cache[.memoryHits]) / Double($0.totals.requests) }
   package let fillBytes = Measure<SiteSpan>(
-    "fill_bytes", "bytes pre-positioned", unit: "bytes", .shadows, when: { $0.totals.fills.bytes > 0 }
+    "fill_bytes", "bytes pre-positioned", unit: "bytes", .line(.placement, "{} filled"), .shadows,
+    when: { $0.totals.fills.bytes > 0 }
   ) { Double($0.totals.fills.bytes) }
   package let missedFillBytes = Measure<SiteSpan>(
     "fill_missed_bytes", "bytes not pre-positioned for lack of time", unit: "bytes", better: .less, .shadows,
@@ -94,6 +95,28 @@ package struct EdgeMetrics: MetricGroup {
   ) { Double($0.totals.requests) / $0.seconds }
 }
 
+/// What edge sites take from the tier above: fetches and fills; in runs of the caches.
+package struct UpstreamMetrics: MetricGroup {
+  package typealias Subject = SiteSpan
+
+  package let bytes = Measure<SiteSpan>(
+    "upstream_bytes", "upstream traffic of the edge, fills included", unit: "bytes", better: .less,
+    in: [.summary, .eachSummary], .line(.upstream, "{} fetched and filled by the edge")
+  ) { Double($0.totals.upstreamBytes) }
+  package let traffic = Measure<SiteSpan>(
+    "upstream_gbps", "upstream rate of the edge, fills included", unit: "Gbit/s", better: .less,
+    in: [.series, .eachSeries],
+    .comparedOverTime, .chart(.upstreamTraffic, as: "fetches and fills")
+  ) { Double($0.totals.upstreamBytes) * 8e-9 / $0.seconds }
+  package let fillTraffic = Measure<SiteSpan>(
+    "fill_gbps", "fill rate of the edge", unit: "Gbit/s", in: .series, .chart(.upstreamTraffic, as: "fills")
+  ) { Double($0.totals.fills.bytes) * 8e-9 / $0.seconds }
+  package let peakTraffic = Measure<SiteSpan>(
+    "upstream_peak_gbps", "peak upstream rate of the edge, fills included", unit: "Gbit/s", better: .less,
+    in: [.summary, .eachSummary], .line(.upstream, "peak {}")
+  ) { $0.upstreamPeakGbps }
+}
+
 /// What became of requests while servers, sites, caches or the origin were lost; for scenarios with such failures.
 package struct OutageMetrics: MetricGroup {
   package typealias Subject = SiteSpan
@@ -130,21 +153,21 @@ package struct EdgeLinkMetrics: MetricGroup {
 
   package let traffic = Measure<SiteSpan>(
     "edge_gbps", "edge egress rate", unit: "Gbit/s", in: [.summary, .series, .eachSummary, .eachSeries],
-    .chart(.edgeTraffic, as: "edge")
+    .chart(.edgeTraffic, as: "edge"), .cacheRuns
   ) { Double($0.totals.carriedBytes) * 8e-9 / $0.seconds }
   package let use = Measure<SiteSpan>(
     "edge_utilisation", "edge link utilisation", in: [.summary, .series, .eachSummary, .eachSeries],
     .comparedOverTime, .line(.edgeLinks, "{} mean utilisation"), .chart(.utilisation, as: "all edge links"),
-    .chart(.edgeUtilisation)
+    .chart(.edgeUtilisation), .cacheRuns
   ) { $0.totals.linkUse }
   package let peakUse = Measure<SiteSpan>(
     "edge_utilisation_peak", "peak utilisation of the busiest edge link", better: .less, in: [.summary, .eachSummary],
     .line(.edgeLinks, "peak {} at {where}"), .tile("peak edge link utilisation, at {where}"),
-    .use(of: "the edge link of {where}")
+    .use(of: "the edge link of {where}"), .cacheRuns
   ) { $0.link.peak }
   package let fullTime = Measure<SiteSpan>(
     "edge_full_s", "time with a full edge link", unit: "s", better: .less, in: [.summary, .eachSummary],
-    .full("the edge link{s} of {where}")
+    .full("the edge link{s} of {where}"), .cacheRuns
   ) { $0.link.fullSeconds }
 }
 
@@ -199,15 +222,15 @@ package struct OriginLinkMetrics: MetricGroup {
 
   package let use = Measure<OriginSpan>(
     "origin_utilisation", "origin link utilisation", better: .less, in: [.summary, .series],
-    .chart(.utilisation, as: "origin link")
+    .chart(.utilisation, as: "origin link"), .cacheRuns
   ) { $0.totals.link.linkUse }
   package let peakUse = Measure<OriginSpan>(
     "origin_utilisation_peak", "peak origin link utilisation", better: .less, .line(.origin, "{} of its link"),
-    .use(of: "the origin link")
+    .use(of: "the origin link"), .cacheRuns
   ) { $0.link.peak }
   package let fullTime = Measure<OriginSpan>(
     "origin_full_s", "time with a full origin link", unit: "s", better: .less,
-    .full("the origin link")
+    .full("the origin link"), .cacheRuns
   ) { $0.link.fullSeconds }
 }
 
@@ -251,22 +274,22 @@ package struct TierMetrics: MetricGroup {
     Double($0.totals.link.sentBytes)
   }
   package let traffic = Measure<TierSpan>(
-    "{component}_gbps", "{component} egress rate", unit: "Gbit/s", in: [.summary, .series],
+    "{component}_gbps", "{component} egress rate", unit: "Gbit/s", in: [.summary, .series, .eachSeries],
     .chart(.originTraffic, as: "{component}"), .shadows
   ) { Double($0.totals.link.carriedBytes) * 8e-9 / $0.seconds }
   package let use = Measure<TierSpan>(
-    "{component}_utilisation", "{component} link utilisation", in: [.summary, .series],
-    .chart(.utilisation, as: "{component} links")
+    "{component}_utilisation", "{component} link utilisation", in: [.summary, .series, .eachSeries],
+    .chart(.utilisation, as: "{component} links"), .cacheRuns
   ) { $0.totals.link.linkUse }
   package let peakUse = Measure<TierSpan>(
     "{component}_utilisation_peak", "peak utilisation of the busiest {component} link", better: .less,
     in: [.summary, .eachSummary],
-    .use(of: "the link of {where}")
+    .use(of: "the link of {where}"), .cacheRuns
   ) { $0.link.peak }
   package let fullTime = Measure<TierSpan>(
     "{component}_full_s", "time with a full {component} link", unit: "s", better: .less,
     in: [.summary, .eachSummary],
-    .full("the link{s} of {where}")
+    .full("the link{s} of {where}"), .cacheRuns
   ) { $0.link.fullSeconds }
   package let writtenBytes = Measure<TierSpan>(
     "{component}_disk_written_bytes", "bytes written to {component} disks", unit: "bytes", better: .less, .shadows

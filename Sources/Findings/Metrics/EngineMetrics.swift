@@ -16,6 +16,8 @@ package struct RunExtent: Sendable {
   var isKeptExact = false
   /// Whether the results are those of a shadow replay.
   var isShadow = false
+  /// Whether some tier places files by the true demand.
+  var hasOracle = false
 }
 
 /// How a run in fast mode went.
@@ -47,8 +49,10 @@ struct AheadTally: Sendable {
 package struct EngineMetrics: MetricGroup {
   package typealias Subject = RunExtent
 
-  package let events = Measure<RunExtent>("events", "events") { Double($0.events) }
-  package let sites = Measure<RunExtent>("simulated_sites", "simulated edge sites", when: { $0.sites != nil }) {
+  package let events = Measure<RunExtent>("events", "events", .cacheRuns) { Double($0.events) }
+  package let sites = Measure<RunExtent>(
+    "simulated_sites", "simulated edge sites", .cacheRuns, when: { $0.sites != nil }
+  ) {
     Double($0.sites ?? 0)
   }
   package let keptShare = Measure<RunExtent>("kept_share", "simulated share of the platform", .shadows) {
@@ -125,7 +129,13 @@ package struct EngineMetrics: MetricGroup {
   package let shadow = Measure<RunExtent>(
     "shadow", "whether the results replay the requests of another configuration", .shadows, when: { $0.isShadow }
   ) { _ in 1 }
+  package let oracle = Measure<RunExtent>(
+    "oracle_placement", "whether placement knew the true demand, and filled free of charge",
+    .line(.placement, "an oracle: " + Self.oracleNote), .shadows, when: { $0.hasOracle }
+  ) { _ in 1 }
 
+  package static let oracleNote =
+    "it knows the true demand and its fills are free, which no real cache has; at the edge, use cdn.edge.forecaster=nightly"
   /// The share of mispredicted hits from which on the summary mentions them.
   private static let noticedShare = 0.01
   package static let unscalableWarning =

@@ -17,6 +17,11 @@ package enum Metrics {
   package static let frames = MetricList("frames", FrameMetrics())
 
   package static let edge = MetricList("cdn", EdgeMetrics())
+  package static let upstream = MetricList("cdn", UpstreamMetrics())
+  package static let edgeDays = MetricList("cdn", DayMetrics("edge"))
+  package static let regionalDays = MetricList("regional", DayMetrics("regional"))
+  package static let shieldDays = MetricList("shield", DayMetrics("shield"))
+  package static let coldCaches = MetricList("cdn", ColdCacheMetrics())
   package static let outages = MetricList("cdn", OutageMetrics())
   package static let codecs = MetricList("cdn", CodecMetrics())
   package static let regional = MetricList("regional", TierMetrics())
@@ -51,6 +56,7 @@ package enum Metrics {
   package static let publication = MetricList("ingest", PublicationMetrics())
   package static let premiere = MetricList("ingest", PremiereMetrics())
   package static let engine = MetricList("engine", EngineMetrics())
+  package static let cacheRuns = MetricList("engine", CacheRunMetrics())
   package static let viewerSample = MetricList("engine", ViewerSampleMetrics())
   package static let samplingErrors = MetricList("engine", SamplingErrorMetrics())
 
@@ -58,13 +64,14 @@ package enum Metrics {
   package static let all: [Metric] = [
     arrivals.all, viewers.all, serviceUse.all, startupParts.all, startupDelays.all, playback.all, player.all,
     live.all, forecasts.all, frames.all,
-    edge.all, outages.all, codecs.all, regional.all, shield.all, origin.all, objectStore.all, edgeLinks.all,
+    edge.all, upstream.all, edgeDays.all, coldCaches.all, outages.all, codecs.all, regional.all, regionalDays.all,
+    shield.all, shieldDays.all, origin.all, objectStore.all, edgeLinks.all,
     sharedLinks.all,
     originLink.all, cost.all, providers.all, providerCost.all, gatewayCalls.all, gatewayLatency.all, gateway.all,
     relationalCalls.all,
     relationalLatency.all, relational.all, historyCalls.all, historyLatency.all, hints.all, history.all,
     searchCalls.all, searchLatency.all, search.all, searchIndex.all, cluster.all, nodes.all, ingest.all,
-    publication.all, premiere.all, engine.all, viewerSample.all, samplingErrors.all,
+    publication.all, premiere.all, engine.all, cacheRuns.all, viewerSample.all, samplingErrors.all,
   ].flatMap { $0 }
 }
 

@@ -8,6 +8,8 @@ package enum Showing: Hashable, Sendable {
   case comparedOverTime
   /// In the results of a shadow replay, because it follows from the caches alone.
   case shadows
+  /// In the results of a run of the caches, besides the metrics of shadows.
+  case cacheRuns
   /// With a standard error where viewers are sampled; it must follow from what a `ViewerSubsample` counts.
   case samplingError
   /// Decides on the number of replications, unless other metrics are asked for.
@@ -29,7 +31,7 @@ package enum Showing: Hashable, Sendable {
   func filled(component: String) -> Showing {
     func filled(_ text: String) -> String { text.replacing("{component}", with: component) }
     return switch self {
-    case .comparison, .ranked, .comparedOverTime, .shadows, .samplingError, .precision: self
+    case .comparison, .ranked, .comparedOverTime, .shadows, .cacheRuns, .samplingError, .precision: self
     case .line(let line, let text): .line(line, filled(text))
     case .tile(let text): .tile(filled(text))
     case .chart(let chart, let name): .chart(chart, as: name.map(filled))
@@ -72,6 +74,8 @@ package enum SummaryLine: String, CaseIterable, Sendable {
   case lostViewers = "abandoned"
   case edgeHits = "edge hits"
   case edgeLinks = "edge links"
+  case upstream
+  case placement
   case steering
   case forecasts
   case overflow
@@ -83,7 +87,9 @@ package enum SummaryLine: String, CaseIterable, Sendable {
   case fidelity
   case sampling
   case played
+  case notModelled = "not modelled"
   case warning
+  case coldCache = "cold cache"
 }
 
 /// The charts of a run's report, by the names of their files.
@@ -110,6 +116,12 @@ package enum ReportChart: String, CaseIterable, Sendable {
   case codecBytes = "codec-bytes"
   case frameDrops = "frame-drops"
   case firstFrame = "first-frame"
+
+  case dailyHitRatio = "daily-hit-ratio"
+  case dailySiteHitRatio = "daily-site-hit-ratio"
+  case occupancy
+  case dailyWrites = "daily-writes"
+  case upstreamTraffic = "upstream-traffic"
 
   case hitRatio = "hit-ratio"
   case originTraffic = "origin-traffic"

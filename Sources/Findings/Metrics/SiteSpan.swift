@@ -16,6 +16,8 @@ package struct SiteSpan: Sendable {
   var wholeConcurrencyPeak: Double?
   /// The use of the edge link; of all together that of the fullest link in every window.
   var link = ResourceUse()
+  /// The highest rate of fetches and fills in any window.
+  var upstreamPeakGbps = Double.nan
   /// The use of the core that foretells for the site's placement; of all sites the greatest.
   var core = ResourceUse()
   /// Bytes of the busiest server over the mean of its site's servers, at the worst site.
@@ -36,4 +38,9 @@ package struct SiteSpan: Sendable {
   var hoursPlayed: Double { Double(totals.playNs) / 3.6e12 }
   /// Traffic of the edge links.
   var gbps: Double { Double(totals.carriedBytes) * 8e-9 / seconds }
+}
+
+extension SiteCounters {
+  /// What the site has fetched and filled.
+  var upstreamBytes: Int64 { cache[.fetchedBytes] + fills.bytes }
 }

@@ -60,23 +60,25 @@ extension PlatformResults {
   var ownedCost: OwnedCDNCost? {
     guard let owned else { return nil }
     let (settings, months) = (owned.settings, observed.seconds / (30 * 86_400))
-    func cost(_ settings: ContractSettings?, _ bytes: (ObservedWindow) -> Int64) -> Double? {
+    func cost(_ settings: ContractSettings?, earlierBytes: Int64 = 0, _ bytes: (ObservedWindow) -> Int64) -> Double? {
       guard let settings else { return nil }
       var rates = samples(bytes).map { $0 / scale.keptShare }
       let repetitions = DeliveryContract.repetitions(ofSamples: rates.count, days: settings.days)
       // Unlike a provider of overflow, an owned link carries traffic all day: at most the lowest rate of the run.
       rates += repeatElement(rates.min() ?? 0, count: max(0, DeliveryContract.samplesPerMonth / 30 - rates.count))
-      let gigabytes = Double(bytes(observed)) / 1e9 / scale.keptShare
+      let gigabytes = Double(bytes(observed) + earlierBytes) / 1e9 / scale.keptShare
       let volume = settings.contract.volumePrice(gigabytes: gigabytes * repetitions) / repetitions
       let rate = settings.contract.billedRate(samples: rates, days: settings.days) * settings.perMbps * months
       return (volume + rate) * scale.keptShare
     }
     let edge = settings.monthlyCost(ofServer: settings.edgeServer) * months
     let regional = settings.monthlyCost(ofServer: settings.regionalServer) * months
+    // The fills of the night count by volume; they do not add to the peak.
+    let fills = earlierFillBytes.reduce(0, +)
     return OwnedCDNCost(
       edgeServers: owned.edgeServers.map { $0 * edge }, regionalServers: owned.regionalServers.map { $0 * regional },
       shieldServers: owned.shieldServers * regional, peering: cost(settings.peering) { $0.total.carriedBytes },
-      backbone: cost(settings.backbone) { $0.total.cache[.fetchedBytes] + $0.total.fills.bytes },
-      transit: cost(settings.transit) { $0.origin.link.sentBytes })
+      backbone: cost(settings.backbone, earlierBytes: fills) { $0.total.upstreamBytes },
+      transit: cost(settings.transit, earlierBytes: self.regional == nil ? fills : 0) { $0.origin.link.sentBytes })
   }
 }

@@ -89,12 +89,12 @@ public struct CDNRow: Sendable, Equatable {
   public var diskReadBytes: Int64 { tier == "origin" ? 0 : hitBytes - memoryHitBytes }
 
   /// The part of the bill that this row causes; what tiers send each other is paid by the one that fetches.
-  mutating func bill(_ prices: DeliveryPrices, diskBytes: Int64, seconds: Double) {
+  mutating func bill(_ prices: DeliveryPrices, diskBytes: Int64, seconds: Double, earlierFillBytes: Int64 = 0) {
     var volume = DeliveryVolume()
     volume.egressBytes = tier == "edge" ? sentBytes : 0
     volume.midgressBytes = fetchedBytes
-    volume.fillBytes = fillBytes
-    volume.diskWriteBytes = diskWrittenBytes
+    volume.fillBytes = fillBytes + earlierFillBytes
+    volume.diskWriteBytes = diskWrittenBytes + earlierFillBytes
     volume.storedByteSeconds = Double(diskBytes) * seconds
     cost = DeliveryCost(volume, prices: prices).total
   }
@@ -104,16 +104,17 @@ extension PlatformResults {
   /// The tiers of the CDN over the observed time.
   public var cdn: [CDNRow] {
     if sites.isEmpty { return [] }
+    let earlierFills = earlierFillBytes
     var all = row(
       "all", observed.total, residentBytes: observed.residentBytes.reduce(0, +), firstByteTimes,
-      diskBytes: edgeDiskBytes.reduce(0, +))
+      diskBytes: edgeDiskBytes.reduce(0, +), earlierFillBytes: earlierFills.reduce(0, +))
     all.serverImbalance = serverImbalance
     var rows = [all]
     for (site, counters) in observed.sites.enumerated() {
       rows.append(
         row(
           sites[site].name, counters, residentBytes: observed.residentBytes[site], sites[site].firstByteTimes,
-          diskBytes: edgeDiskBytes[site]))
+          diskBytes: edgeDiskBytes[site], earlierFillBytes: earlierFills[site]))
     }
     for (provider, span) in zip(providers, providerSpans) {
       var row = row(
@@ -142,7 +143,7 @@ extension PlatformResults {
 
   private func row(
     _ entity: String, _ counters: SiteCounters, residentBytes: Int64, _ firstBytes: LogLinearHistogram,
-    diskBytes: Int64
+    diskBytes: Int64, earlierFillBytes: Int64 = 0
   ) -> CDNRow {
     var row = CDNRow(tier: "edge", entity: entity, counters.cache)
     row.sentBytes = counters.carriedBytes
@@ -155,7 +156,7 @@ extension PlatformResults {
     row.steeredAway = counters.steeredAway
     row.steeredHere = counters.steeredHere
     row.serverImbalance = counters.serverImbalance
-    row.bill(prices, diskBytes: diskBytes, seconds: observed.seconds)
+    row.bill(prices, diskBytes: diskBytes, seconds: observed.seconds, earlierFillBytes: earlierFillBytes)
     return row
   }
 }

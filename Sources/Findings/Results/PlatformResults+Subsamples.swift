@@ -30,9 +30,9 @@ extension PlatformResults {
 
   /// subsamples.csv: by how much each subsample's value of a metric differs from the mean of all.
   var subsampleTables: [ComponentTable] {
-    guard viewerSample.rate > 1, !sites.isEmpty else { return [] }
-    let subsamples = viewerSubsamples
-    let metrics = (isShadow ? [] : viewerMetrics(of: subsamples)) + cacheMetrics(viewers: subsamples)
+    guard isCachesOnly ? ahead?.run.sampling.rate ?? 1 > 1 : viewerSample.rate > 1, !sites.isEmpty else { return [] }
+    let subsamples = isCachesOnly ? [] : viewerSubsamples
+    let metrics = (isShadow || isCachesOnly ? [] : viewerMetrics(of: subsamples)) + cacheMetrics(viewers: subsamples)
     let rows = metrics.filter { $1.allSatisfy(\.isFinite) }.flatMap { metric, values in
       let mean = values.reduce(0, +) / Double(values.count)
       return values.enumerated().map { number, value -> [ComponentTable.Field] in
@@ -83,6 +83,7 @@ extension PlatformResults {
     let (cache, bill) = (observed.total.cache, bill)
     let played = factors(
       groups.map { group in
+        guard !viewers.isEmpty else { return 1 }
         let members = stride(from: group, to: viewers.count, by: groups.count).map { viewers[$0].totals }
         return members.reduce(0) { $0 + $1.playedKbit } / members.reduce(0) { $0 + Double($1.playNs) }
       })
@@ -100,7 +101,8 @@ extension PlatformResults {
       misses.map { 1 - $0 * Double(all - hits) / Double(all) }
     }
     let origin = OriginSpan(observed.origin, seconds: observed.seconds)
-    return [
+    let upstream = fetched.map { $0 * Double(cache[.fetchedBytes]) }
+    return (isCachesOnly ? [(Metrics.upstream.bytes, upstream)] : []) + [
       (Metrics.edge.hitRatio, hitRatios(cache.hits, of: cache.requests)),
       (Metrics.edge.byteHitRatio, hitRatios(cache.hitBytes, of: cache.requestedBytes)),
       (Metrics.origin.bytes, fromOrigin.map { $0 * Double(observed.origin.link.sentBytes) }),

@@ -9,7 +9,7 @@ extension PlatformResults {
   public var summary: [MetricRow] {
     let extent = RunExtent(
       events: events, sites: sites.isEmpty ? nil : scale.keptSites, keptShare: scale.keptShare, ahead: ahead,
-      beganAgain: beganAgain, isKeptExact: isKeptExact, isShadow: isShadow)
+      beganAgain: beganAgain, isKeptExact: isKeptExact, isShadow: isShadow, hasOracle: hasOracle)
     let engine = Metrics.engine.rows(of: extent, in: .summary)
     guard !sites.isEmpty else { return engine + components.flatMap(\.summary) }
     let whole = self.whole
@@ -38,11 +38,17 @@ extension PlatformResults {
     for site in sites.indices { rows += siteRows(span(of: site), of: site, in: .eachSummary) }
     rows += Metrics.cost.rows(of: bill, in: .summary) + providerRows
     if let store = self.origin.objectStore { rows += Metrics.objectStore.rows(of: store, in: .summary) }
-    return rows + components.flatMap(\.summary)
+    rows += components.flatMap(\.summary) + (isComplete ? lives.warningRows : [])
+    return isCachesOnly ? cacheRunSummary(from: rows) : rows
   }
 
   /// The time series: one value a window and metric, warm-up included, by time.
   public var timeseries: [MetricRow] {
+    let byTime = Dictionary(grouping: isCachesOnly ? cacheRunSeries : playedSeries) { $0.timeS ?? 0 }
+    return byTime.keys.sorted().flatMap { byTime[$0] ?? [] }
+  }
+
+  private var playedSeries: [MetricRow] {
     var rows: [MetricRow] = []
     for window in windows where window.seconds > 0 && !sites.isEmpty {
       let whole = SiteSpan(window.everyone, seconds: window.seconds)
@@ -63,9 +69,7 @@ extension PlatformResults {
         rows += siteRows(SiteSpan(counters, seconds: window.seconds), of: site, in: .eachSeries, at: at)
       }
     }
-    rows += components.flatMap(\.timeseries)
-    let byTime = Dictionary(grouping: rows) { $0.timeS ?? 0 }
-    return byTime.keys.sorted().flatMap { byTime[$0] ?? [] }
+    return rows + components.flatMap(\.timeseries)
   }
 
   /// Tables of single components, in the order of the partitions.
@@ -190,14 +194,25 @@ extension PlatformResults {
     volume.mediaBytes = total.segmentBytes + total.abandonedBytes
     volume.originBytes = observed.origin.link.sentBytes
     volume.midgressBytes = middle.reduce(total.cache[.fetchedBytes]) { $0 + $1.cache[.fetchedBytes] }
-    volume.fillBytes = total.fills.bytes
-    volume.diskWriteBytes = middle.reduce(total.diskWrittenBytes) { $0 + $1.cache[.writtenBytes] }
+    let earlierFills = earlierFillBytes.reduce(0, +)
+    volume.fillBytes = total.fills.bytes + earlierFills
+    volume.diskWriteBytes = middle.reduce(total.diskWrittenBytes + earlierFills) { $0 + $1.cache[.writtenBytes] }
     let disks = (regionalDiskBytes + edgeDiskBytes).reduce(shieldDiskBytes, +)
     volume.storedByteSeconds = Double(disks) * observed.seconds
     volume.deliveredHours = Double(observed.everyone.playNs) / 3.6e12
-    return DeliveryBill(
+    var bill = DeliveryBill(
       volume, hours: observed.seconds / 3_600, prices: prices,
       others: providers.isEmpty ? nil : together(providerSpans).cost,
       transit: transitCosts.isEmpty ? nil : transitCosts.reduce(0) { $0 + $1.cost }, owned: ownedCost)
+    bill.earlierFillBytes = earlierFills
+    return bill
+  }
+
+  /// By site: the bytes of the last night's fill that the measured period pays for, besides its own fills.
+  ///
+  /// Fills are made at night for the whole day, so a run of less than a day pays for them by its hours.
+  var earlierFillBytes: [Int64] {
+    let share = observed.seconds < 86_400 ? observed.seconds / 86_400 : 0
+    return zip(lives.lastNightFills, observed.sites).map { max(0, Int64(Double($0) * share) - $1.fills.bytes) }
   }
 }

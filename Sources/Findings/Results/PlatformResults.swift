@@ -50,6 +50,13 @@ public final class PlatformResults: Sendable {
   let viewerSample: ViewerSample
   /// Whether only the caches are those of this scenario.
   let isShadow: Bool
+  /// Whether nobody was played, and what else was left out then.
+  let isCachesOnly: Bool
+  let omissions: [Omission]
+  /// Whether some tier places files by the true demand.
+  let hasOracle: Bool
+  /// Every cache, from the start of the history on.
+  let lives: CacheLives
   /// Whether the viewers that were left out come when the others do.
   let isLikeTheRest: Bool
   /// What was found out about live viewers; `nil` where nothing was live.
@@ -95,6 +102,10 @@ public final class PlatformResults: Sendable {
   public init(_ run: RunRecord, beganAgain: (because: AheadObstacle, at: SimTime)? = nil) throws(BrokenInvariants) {
     self.beganAgain = beganAgain ?? run.restart
     (isShadow, viewerSample) = (run.isShadow, run.viewerSample)
+    (isCachesOnly, omissions, hasOracle) = (
+      run.scenario.runsCachesOnly, run.omissions, run.scenario.placesByOracle && !run.sites.isEmpty
+    )
+    lives = CacheLives(run)
     let (scenario, scale, catalog, reached) = (run.scenario, run.scale, run.catalog, run.reached)
     let (sites, providers, origin) = (run.sites, run.providers, run.origin)
     ahead = AheadTally(run)
@@ -165,19 +176,19 @@ public final class PlatformResults: Sendable {
     var violations = places.flatMap(\.violations) + origin.violations
     violations += (run.regionals + [run.shield].compactMap(\.self)).flatMap(\.violations)
     violations += run.components.flatMap(\.violations)
-    if places.contains(where: { $0.snapshots.map(\.at) != moments }) {
+    if !isCachesOnly, places.contains(where: { $0.snapshots.map(\.at) != moments }) {
       violations.append("sites and origin were not observed at the same moments")
     }
     var windows: [ObservedWindow] = []
     for index in moments.indices {
       windows.append(
-        ObservedWindow(
-          from: index == 0 ? nil : index - 1, to: index, sites: sites, providers: providers, origin: origin))
+        isCachesOnly
+          ? ObservedWindow(trafficIn: index, sites: sites, origin: origin)
+          : ObservedWindow(
+            from: index == 0 ? nil : index - 1, to: index, sites: sites, providers: providers, origin: origin))
     }
     self.windows = windows
-    observed = ObservedWindow(
-      from: moments.endOfWarmup(scenario.warmup), to: moments.count - 1, sites: sites, providers: providers,
-      origin: origin)
+    observed = ObservedWindow(after: scenario.warmup, sites: sites, providers: providers, origin: origin)
     if observed.everyone.steeredHere > observed.everyone.steeredAway, scenario.warmup == .zero {
       violations.append("more viewers came from other sites than went there")
     }
@@ -198,50 +209,4 @@ public struct BrokenInvariants: Error, CustomStringConvertible {
     let shown = claims.prefix(5).joined(separator: "\n  ")
     return "\(claims.count) invariant(s) violated:\n  \(shown)"
   }
-}
-
-/// Sites and origin between two snapshots.
-struct ObservedWindow: Sendable {
-  let from: SimTime
-  let to: SimTime
-  /// What each site did in the window.
-  let sites: [SiteCounters]
-  /// What all sites did in the window.
-  let total: SiteCounters
-  /// What each provider did in the window, and what sites and providers did together.
-  let providers: [SiteCounters]
-  let everyone: SiteCounters
-  let origin: OriginCounters
-  /// Sessions at all sites at the end of the window.
-  let active: Int
-  /// Sessions that had begun before the window.
-  let earlier: Int
-  /// The most sessions at once at each site in the window.
-  let sitePeaks: [Int]
-  let residentBytes: [Int64]
-
-  init(
-    from start: Int?, to end: Int, sites results: [SiteResults], providers others: [SiteResults], origin: OriginResults
-  ) {
-    from = start.map { origin.snapshots[$0].at } ?? .zero
-    to = origin.snapshots[end].at
-    func totals(_ site: SiteResults) -> SiteCounters {
-      site.snapshots[end].totals - (start.map { site.snapshots[$0].totals } ?? SiteCounters())
-    }
-    sites = results.map(totals)
-    total = sites.reduce(SiteCounters(), +)
-    providers = others.map(totals)
-    everyone = providers.reduce(total, +)
-    self.origin = origin.snapshots[end].totals - (start.map { origin.snapshots[$0].totals } ?? OriginCounters())
-    active = (results + others).reduce(0) { $0 + $1.snapshots[end].active }
-    // Before the first window there were those whom the run began with.
-    earlier =
-      Int(everyone.alreadyThere)
-      + (start.map { start in (results + others).reduce(0) { $0 + $1.snapshots[start].active } } ?? 0)
-    let first = start.map { $0 + 1 } ?? 0
-    sitePeaks = results.map { site in site.snapshots[first...end].reduce(0) { max($0, $1.activePeak) } }
-    residentBytes = results.map { $0.snapshots[end].residentBytes }
-  }
-
-  var seconds: Double { (to - from).seconds }
 }

@@ -35,6 +35,7 @@ struct RegionalTier: Sendable {
   var results: ComponentResults {
     var results = ComponentResults()
     let metrics = tier == "shield" ? Metrics.shield : Metrics.regional
+    let (moments, cut) = (moments, cut)
     let last = moments.count - 1
     let seconds = (moments[last] - (cut.map { moments[$0] } ?? .zero)).seconds
     var whole = TierSpan(observed, seconds: seconds)
@@ -55,6 +56,18 @@ struct RegionalTier: Sendable {
       results.summary += metrics.rows(of: span, entity: cache.name, in: .eachSummary)
     }
     return results
+  }
+
+  /// The traffic of each regional cache's link in the windows of the measured period.
+  var linkSeries: [MetricRow] {
+    let moments = moments
+    return ((cut ?? -1) + 1..<moments.count).flatMap { index in
+      let seconds = (moments[index] - (index == 0 ? .zero : moments[index - 1])).seconds
+      return caches.flatMap { cache in
+        let span = TierSpan(totals(from: index == 0 ? nil : index - 1, to: index, of: cache), seconds: seconds)
+        return Metrics.regional.rows(of: span, entity: cache.name, in: .eachSeries, at: moments[index])
+      }
+    }
   }
 
   /// Rows of cdn.csv: the tier, then each cache.

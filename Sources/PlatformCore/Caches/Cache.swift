@@ -27,7 +27,11 @@ final class Cache: @unchecked Sendable {
   let faults: CacheFaults
   /// How its placement follows the viewers, if it does.
   @exclusivity(unchecked) var filling: SiteFilling?
+  @exclusivity(unchecked) var daily: DailyPlacement?
+  @exclusivity(unchecked) var fills = FillQueue()
   @exclusivity(unchecked) var schedule = CacheSchedule()
+  /// Its state at the start of the history, and at the end of each of its days.
+  var history: [CacheMark] = []
 
   /// Counts of the sample, not scaled.
   @exclusivity(unchecked) var tally = CacheTally()
@@ -162,6 +166,17 @@ final class Cache: @unchecked Sendable {
     writtenBeforeStart = servers.reactiveWrittenBytes
     tally = CacheTally()
     offered = (0, 0)
+    fills.totals = FillTotals()
+  }
+
+  /// Adds the present state to `history`.
+  func markHistory(at now: SimTime) {
+    let rate = Int64(sample.rate)
+    history.append(
+      CacheMark(
+        at: now, requestedBytes: tally.requestedBytes * rate, hitBytes: tally.hitBytes * rate,
+        fillBytes: fills.totals.bytes,
+        residentBytes: servers.residentBytes))
   }
 
   /// The counts so far, scaled from the sample to the whole cache.
@@ -179,7 +194,7 @@ final class Cache: @unchecked Sendable {
     sampled[.prefetchUsedBytes] = prefetched.usedBytes
     sampled[.prefetchWastedBytes] = prefetched.wastedBytes
     var observation = CacheObservation(residentBytes: servers.residentBytes)
-    observation.fills = filling?.totals(at: now) ?? FillTotals()
+    (observation.fills, observation.history) = (fills.totals + (filling?.totals(at: now) ?? FillTotals()), history)
     observation.counted.add(sampled, times: Int64(sample.rate))
     if servers.count > 1 {
       observation.serverBytes = allServers.map { servers.requestedBytes(of: $0) * Int64(sample.rate) }

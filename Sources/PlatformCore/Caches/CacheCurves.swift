@@ -16,6 +16,7 @@ struct CacheObservation: Sendable {
   var fills = FillTotals()
   /// Bytes asked of each server, where there are several.
   var serverBytes: [Int64] = []
+  var history: [CacheMark] = []
 }
 
 /// Turns the observations of a sampled cache into curves that add up to its counted totals.

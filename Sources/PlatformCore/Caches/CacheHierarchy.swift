@@ -28,6 +28,11 @@ final class CacheHierarchy: @unchecked Sendable {
       middle: regionals.map(\.1) + middle.dropFirst(regionalNumbers.count))
   }
 
+  /// The next moment at which a cache fails or returns; windows end there.
+  func nextFault(after time: SimTime) -> SimTime {
+    (edges + middle).map { $0.faults.nextOutage(after: time) }.min() ?? .distantFuture
+  }
+
   /// Whether all policies and admission rules can be copied.
   var isCopyable: Bool { (edges + middle).allSatisfy { $0.servers.isCopyable } }
 
@@ -35,12 +40,13 @@ final class CacheHierarchy: @unchecked Sendable {
   func copyContent(of other: CacheHierarchy) {
     for (cache, original) in zip(edges.prefix(sites.count) + middle, other.edges.prefix(sites.count) + other.middle) {
       cache.servers.copyState(of: original.servers)
-      cache.turnover = original.turnover
+      (cache.turnover, cache.history, cache.fills) = (original.turnover, original.history, original.fills)
+      cache.daily?.night = original.daily?.night ?? 0
       cache.restartCounters()
     }
   }
 
-  /// Has every tier consume its log.
+  /// Has every tier consume its log; the fills of the edge go upstream with its misses.
   ///
   /// - Parameters:
   ///   - logs: one for each of the first edge caches, in time order.
@@ -54,6 +60,7 @@ final class CacheHierarchy: @unchecked Sendable {
         var log = consumed == 0 ? logs[index] : Array(logs[index].dropFirst(consumed))
         log.sortByTime()
         return misses + caches[index].consume(log, until: end, passesAllOn: upstreamLogs == nil)
+          + caches[index].takeFillLog()
       }
       return zip(caches, misses).map { ($0.parent, $1) }
     }

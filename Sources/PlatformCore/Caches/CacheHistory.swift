@@ -58,13 +58,15 @@ final class CacheHistory: @unchecked Sendable {
   }
 
   /// The length of the steps in which the history is logged: short enough that the logs of all sites fit into memory.
-  static func step(sampleRate: Int) -> SimDuration { .seconds(180) * Int64(sampleRate) }
+  static func step(sampleRate: Int) -> SimDuration { .seconds(180) * Int64(min(61, sampleRate)) }
 
-  /// The ends of these steps.
+  /// The ends of these steps; whole days before the run are among them.
   func steps(_ sample: SegmentSample) -> [SimTime] {
     let step = Self.step(sampleRate: sample.rate)
-    let count = (scenario.cdn.history.nanoseconds - 1) / step.nanoseconds
-    return (0...count).reversed().map { .zero - step * $0 }
+    let withinDay = (0...(SimDuration.day.nanoseconds - 1) / step.nanoseconds).map { step * $0 }
+    let ago = (0...length.nanoseconds / SimDuration.day.nanoseconds).flatMap { day in withinDay.map { .day * day + $0 }
+    }
+    return ago.filter { $0 < length }.reversed().map { .zero - $0 }
   }
 
   /// Warms the caches of a run up; returns whether all of the history passed.
@@ -97,9 +99,9 @@ final class CacheHistory: @unchecked Sendable {
   /// Passes the history through hierarchies of the same sites; returns whether all of it passed.
   func pass(through hierarchies: [CacheHierarchy], jobs: Int, keepsGoing: () -> Bool) -> Bool {
     guard let sites = hierarchies.first?.sites, let sample = hierarchies.first?.edges.first?.sample else { return true }
-    defer {
-      for hierarchy in hierarchies { for cache in hierarchy.edges + hierarchy.middle { cache.restartCounters() } }
-    }
+    let caches = hierarchies.flatMap { $0.edges + $0.middle }
+    for cache in caches { cache.markHistory(at: .zero - length) }
+    defer { for cache in caches { cache.restartCounters() } }
     var (streams, streamOfTwin) = ([VisitStream](), [Int: Int]())
     let streamOfSite = sites.map { site in
       if let known = streamOfTwin[twins[site]] { return known }
@@ -112,7 +114,9 @@ final class CacheHistory: @unchecked Sendable {
       let logs = ReplicationPool.map(count: streams.count, jobs: jobs) { [streams] in
         Self.log(of: streams[$0], until: end, sample)
       }
+      caches.filter { $0.nextFillTime < end }.each(jobs: jobs) { $0.fill(before: end) }
       for hierarchy in hierarchies { hierarchy.commit(streamOfSite.map { logs[$0] }, until: nil, jobs: jobs) }
+      if end.nanoseconds % SimDuration.day.nanoseconds == 0 { for cache in caches { cache.markHistory(at: end) } }
     }
     return true
   }

@@ -45,6 +45,8 @@ final class CacheNode {
   private let settings: CacheNodeSettings
   @exclusivity(unchecked) private(set) var upstream: Upstream
   @exclusivity(unchecked) private var fetches = FetchTable()
+  /// The requests in flight for each segment of a file that is being placed; nobody waits for them.
+  private var fillsInFlight: [SegmentKey: Int] = [:]
   /// The server that works for each waiter, where there are several.
   @exclusivity(unchecked) private var assigned: [UInt8] = []
   /// Whom the last answer concerns, and how many of them have been handed out.
@@ -127,12 +129,40 @@ final class CacheNode {
     return true
   }
 
+  /// Asks the tier above for the segments that placement has begun to fill.
+  func requestFills(at now: SimTime, _ outbox: inout Outbox) {
+    for transfer in cache.fills.transfers.takeAll() {
+      for key in (0..<transfer.count).map(transfer.key.advanced) {
+        fillsInFlight[key, default: 0] += 1
+        upstream.ask(SegmentRequest(key: key), at: now, &outbox)
+      }
+    }
+  }
+
+  /// Takes the answer to such a request; returns `false` for any other.
+  ///
+  /// If a viewer has missed the same segment meanwhile, the two answers are alike, and the first is taken for the fill.
+  private func takeFill(_ reply: SegmentReply, at now: SimTime, _ outbox: inout Outbox) -> Bool {
+    let key = reply.request.key
+    guard !fillsInFlight.isEmpty, !reply.request.isConditional, reply.outcome != .unchanged,
+      let count = fillsInFlight[key]
+    else { return false }
+    if reply.outcome == .lost {
+      upstream.parentIsLost(at: now)
+      upstream.ask(reply.request, at: now, &outbox)
+    } else {
+      fillsInFlight[key] = count > 1 ? count - 1 : nil
+    }
+    return true
+  }
+
   func isInFlight(_ key: SegmentKey) -> Bool { fetches.count > 0 && fetches.isInFlight(key) }
 
   // MARK: - Answers
 
   /// Takes what the tier above answers.
   func answered(_ reply: SegmentReply, at now: SimTime, _ outbox: inout Outbox) -> Consequence {
+    if takeFill(reply, at: now, &outbox) { return .waits }
     switch reply.outcome {
     case .segment:
       counters.tally[.fetched] += 1

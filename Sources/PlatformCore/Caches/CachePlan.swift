@@ -4,37 +4,33 @@ import Scenarios
 import SimEngine
 
 /// Builds the caches of a scenario as they are before the history: for a run, or for a shadow replay.
+///
+/// Used by one thread at a time.
 final class CachePlan: @unchecked Sendable {
   let scenario: Scenario
   let catalog: Catalog
   let sample: SegmentSample
   let map: RegionalMap
-  private let filling: FillingPlan?
+  private var filling: FillingPlan?
   let listed: ListedDemand?
-  private let identity: RunIdentity
-  private let firstByteTimes: FirstByteTimes
-  /// What is worth keeping for all viewers, and for those of each region.
-  private let placement: Placement
-  private let regionalPlacements: [Placement]
+  private let world: WorldPlan
+  private var identity: RunIdentity { world.identity }
+  /// What is worth keeping, and how files are used; each is computed when it is first needed, which is often never.
+  private lazy var placement = Placement(scenario: scenario, catalog: catalog, demand: Demand(scenario: scenario))
+  private var regionalPlacements: [Int: Placement] = [:]
+  private var uses: [Int: FileUses] = [:]
+  /// By the viewers of each region that are pooled, and then the region of the site.
+  private var forecasts: [[Double]: DailyForecast] = [:]
 
-  init(
-    scenario: Scenario, catalog: Catalog, audiences: [RegionalAudience],
-    firstByteTimes: FirstByteTimes, identity: RunIdentity
-  ) throws(PolicyFailure) {
-    (self.scenario, self.catalog, self.identity, self.firstByteTimes) = (scenario, catalog, identity, firstByteTimes)
-    sample = SegmentSample(scenario: scenario, catalog: catalog, identity: identity)
+  /// - Parameter scenario: it differs from that of the world in cache settings at most.
+  init(_ scenario: Scenario, in world: WorldPlan) throws(PolicyFailure) {
+    (self.scenario, self.world, catalog) = (scenario, world, world.catalog)
+    sample = SegmentSample(scenario: scenario, catalog: world.catalog, identity: world.identity)
     map = RegionalMap(scenario: scenario)
-    let demand = Demand(scenario: scenario)
+    listed = ListedDemand(scenario: scenario, catalog: world.catalog, identity: world.identity)
     filling = try FillingPlan(
-      scenario: scenario, catalog: catalog, demand: demand, identity: identity)
-    listed = ListedDemand(scenario: scenario, catalog: catalog, identity: identity)
-    placement = filling?.placement ?? Placement(scenario: scenario, catalog: catalog, demand: demand)
-    regionalPlacements = scenario.regions.indices.map { region in
-      let site = scenario.cdn.edge.listed.firstIndex { $0.region == scenario.regions[region].name } ?? 0
-      return Placement(
-        scenario: scenario, catalog: catalog, demand: Demand(scenario: scenario, ofSite: site, share: 1),
-        audience: audiences[region])
-    }
+      scenario: scenario, catalog: catalog, demand: Demand(scenario: scenario), uses: fileUses(inRegion: 0),
+      identity: identity)
   }
 
   /// The caches of some sites with all that lie above them, and optionally those of the providers.
@@ -66,13 +62,60 @@ final class CachePlan: @unchecked Sendable {
 
   private func edgeCache(_ site: Int, parent: Cache?) throws(PolicyFailure) -> Cache {
     let settings = scenario.cdn.edge.cache(ofSite: site)
-    let placement = regionalPlacements.isEmpty ? placement : regionalPlacements[scenario.regionNumber(ofSite: site)]
-    let servers = try placement.makeServers(settings, sample: sample, seed: seed("edge-\(site)"))
+    let placesDaily = scenario.placesDaily && settings.serverBytes.pinned > 0
+    let placement =
+      settings.needsPlacement(placesFiles: !placesDaily) ? edgePlacement(site) : Placement(emptyFor: catalog)
+    let servers = try placement.makeServers(
+      settings, sample: sample, placesFiles: !placesDaily, seed: seed("edge-\(site)"))
     let cache = cache(
       servers, settings, parent: parent, latency: scenario.backhaulLatency(ofSite: site),
       faults: CacheFaults(scenario: scenario, site: site), filling: filling.map(SiteFilling.init))
+    if placesDaily {
+      let forecast = forecast(ofSite: site)
+      cache.daily = DailyPlacement(forecast, scenario: scenario, share: world.share(ofSite: site))
+      cache.fill(before: forecast.firstNight + .nanoseconds(1))
+    }
     listed?.fill(cache, site: site)
     return cache
+  }
+
+  private func edgePlacement(_ site: Int) -> Placement {
+    if let filling { return filling.placement }
+    let (region, hasRegions, placesFiles) = (
+      scenario.regionNumber(ofSite: site), !scenario.regions.isEmpty, scenario.cdn.edge.placesFiles
+    )
+    guard hasRegions || placesFiles else { return placement }
+    let known =
+      regionalPlacements[region]
+      ?? Placement(
+        scenario: scenario, catalog: catalog, demand: Demand(scenario: scenario, ofSite: site, share: 1),
+        audience: hasRegions ? world.audiences[region] : nil, uses: placesFiles ? fileUses(inRegion: region) : nil)
+    regionalPlacements[region] = known
+    return known
+  }
+
+  private func fileUses(inRegion region: Int) -> FileUses {
+    let known =
+      uses[region]
+      ?? FileUses(model: world.visits, audience: world.audiences[region], players: world.players, identity: identity)
+    uses[region] = known
+    return known
+  }
+
+  /// The sites of a regional cache pool their sessions; without regional caches, all sites do.
+  private func forecast(ofSite site: Int) -> DailyForecast {
+    let (shares, region) = (scenario.cdn.edge.relativeShares, scenario.regionNumber(ofSite: site))
+    var sizes = world.audiences.map { _ in 0.0 }
+    for member in map.sites(of: map.regional(of: site)) {
+      sizes[scenario.regionNumber(ofSite: member)] += shares.isEmpty ? 1 : shares[member]
+    }
+    let known =
+      forecasts[sizes + [Double(region)]]
+      ?? DailyForecast(
+        scenario: scenario, catalog: catalog, audiences: world.audiences, site: site, poolSizes: sizes,
+        uses: fileUses(inRegion: region), identity: identity)
+    forecasts[sizes + [Double(region)]] = known
+    return known
   }
 
   /// A provider holds the most popular titles that make its hit ratio, and stores nothing else.
@@ -93,6 +136,7 @@ final class CachePlan: @unchecked Sendable {
   private func middleCache(
     _ tier: MidTierSettings, streams: String, below: Int64, parent: Cache?, faults: CacheFaults = CacheFaults()
   ) throws(PolicyFailure) -> Cache {
+    let placement = tier.cache.needsPlacement(placesFiles: true) ? placement : Placement(emptyFor: catalog)
     let servers = try placement.makeServers(tier.cache, below: below, sample: sample, seed: seed(streams))
     return cache(servers, tier.cache, parent: parent, latency: tier.originLatency, isBypassable: true, faults: faults)
   }
@@ -105,11 +149,18 @@ final class CachePlan: @unchecked Sendable {
       parent.map { $0.path.extended(latency: latency, diskLatency: $0.diskLatency) }
       ?? FetchPath(
         latency: latency, rate: BitRate(bitsPerSecond: Double(scenario.network.fetchBitsPerSecond)),
-        origin: firstByteTimes, headerTime: scenario.cdn.origin.service)
+        origin: world.firstByteTimes, headerTime: scenario.cdn.origin.service)
     return Cache(
       servers, settings: settings, catalog: catalog, sample: sample, parent: parent, path: path,
       isBypassable: isBypassable, faults: faults, filling: filling)
   }
 
   private func seed(_ entity: String) -> UInt64 { identity.key(entity: entity, purpose: "cache").bits }
+}
+
+extension CacheSettings {
+  /// Whether the cache starts with some of the most valuable files.
+  fileprivate func needsPlacement(placesFiles: Bool) -> Bool {
+    prefixSegments > 0 || placesFiles && serverBytes.pinned > 0 || prefill == .popular && serverBytes.reactive > 0
+  }
 }

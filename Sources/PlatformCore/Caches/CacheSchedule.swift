@@ -12,8 +12,8 @@ enum CacheChange: BitwiseCopyable {
   case forecast
   /// The forecast is ready, and the fills are planned.
   case planFills
-  /// A file of a plan has arrived.
-  case fill(step: UInt32, plan: UInt32)
+  /// A piece of a placed file has arrived, or a night begins.
+  case fill
 }
 
 /// The changes that lie ahead of a cache.
@@ -25,6 +25,8 @@ struct CacheSchedule {
 
   /// In time order; simultaneous ones in the order in which they were added.
   private var entries: ArraySlice<Entry> = []
+  /// When the last `fill` that was added is due.
+  fileprivate var fillTime = SimTime.distantFuture
 
   mutating func add(_ change: CacheChange, at time: SimTime) {
     entries.insert((change, time), at: entries.lastIndex { $0.at <= time }.map { $0 + 1 } ?? entries.startIndex)
@@ -53,8 +55,16 @@ extension Cache {
     if let filling { schedule.add(.forecast, at: .zero + filling.plan.interval) }
   }
 
+  /// Schedules the next step of the fills, unless that has been done; the history makes its own without a schedule.
+  func scheduleFill() {
+    guard case let next = max(.zero, nextFillTime), next != schedule.fillTime else { return }
+    schedule.fillTime = next
+    if next < .distantFuture { schedule.add(.fill, at: next) }
+  }
+
   /// Applies all changes that are due before a time.
   func applyChanges(before end: SimTime) {
+    scheduleFill()
     while let (change, time) = schedule.takeNext(before: end) { apply(change, at: time) }
   }
 
@@ -79,8 +89,12 @@ extension Cache {
       // A core that is still busy begins the next forecast when it is done.
       schedule.add(.forecast, at: now + max(plan.interval, plan.forecastTime))
     case .planFills:
-      for (fill, delay) in filling?.replan(servers) ?? [] { schedule.add(fill, at: now + delay) }
-    case .fill(let step, let plan): filling?.carryOut(step, of: plan, on: &servers, catalog)
+      guard let filling else { break }
+      startFills(filling.replan(servers), bitsPerSecond: filling.plan.bitsPerSecond, at: now)
+      apply(.fill, at: now)
+    case .fill:
+      fill(before: now + .nanoseconds(1))
+      scheduleFill()
     }
     return []
   }

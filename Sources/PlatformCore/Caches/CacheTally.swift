@@ -19,6 +19,8 @@ package struct CacheTally: Summable {
   /// Requests by outcome, bytes by outcome, fetched bytes by subsample, then the counters.
   var values = InlineArray<39, Int64>(repeating: 0)
 
+  package init() {}
+
   static func requests(_ outcome: EdgeOutcome) -> Int { Int(outcome.rawValue) }
   static func bytes(_ outcome: EdgeOutcome) -> Int { 8 + Int(outcome.rawValue) }
   static func fetchedBytes(group: Int) -> Int { 16 + group }

@@ -14,27 +14,33 @@ import SimEngine
 package struct SegmentSample: Sendable {
   package let rate: Int
   private let salt: UInt64
+  /// Only played viewers need probes.
+  private let hasProbes: Bool
 
   /// Segments at the start of a file that the probe stands for.
   static let probedSegments = 4
   /// Disjoint subsamples, whose spread gives the error estimate.
   package static let groups = 8
-  /// Rates are prime, so that they do not alias with the pattern that segment sizes repeat.
-  private static let automaticRates = [61, 59, 53, 47, 43, 41, 37, 31, 29, 23, 19, 17, 13, 11, 7, 5, 3, 2]
+  /// The highest automatic rates. Played viewers read the caches through the next sample, which must not be far away.
+  private static let highestRates = (fast: 61, cachesOnly: 997)
   /// Samples that the smallest cache should have room for.
   package static let leastResident = 15_000.0
 
   init(scenario: Scenario, catalog: Catalog, identity: RunIdentity) {
     rate = Self.rate(scenario: scenario, catalog: catalog)
     salt = identity.key(entity: "cdn", purpose: "sample").bits
+    hasProbes = !scenario.runsCachesOnly
   }
 
   /// The rate of a scenario: 1 in exact mode, else `cdn.sample_rate`, else the highest that its smallest cache allows.
   package static func rate(scenario: Scenario, catalog: Catalog) -> Int {
-    guard scenario.runsFast else { return 1 }
+    guard scenario.samplesCaches else { return 1 }
     if let chosen = scenario.cdn.sampleRate { return chosen }
     let room = residentSegments(scenario: scenario, catalog: catalog)
-    return automaticRates.first { room / Double($0) >= leastResident } ?? 1
+    // Rates are prime, so that they do not alias with the pattern that segment sizes repeat.
+    return (2...(scenario.runsCachesOnly ? highestRates.cachesOnly : highestRates.fast)).last { rate in
+      room / Double(rate) >= leastResident && !(2..<rate).contains(where: rate.isMultiple)
+    } ?? 1
   }
 
   /// Segments that the smallest cache holds under its eviction policy, or of placed files if it holds nothing else; no
@@ -76,7 +82,9 @@ package struct SegmentSample: Sendable {
 
   /// Whether a viewer who enters a file at this segment requests its probe.
   @inline(__always)
-  func isProbed(_ key: SegmentKey) -> Bool { key.segment < Self.probedSegments && next(from: key.at(0)) > key.segment }
+  func isProbed(_ key: SegmentKey) -> Bool {
+    key.segment < Self.probedSegments && hasProbes && next(from: key.at(0)) > key.segment
+  }
 
   /// The sample or probe whose answer a request takes, and the segment before which that answer holds.
   ///
@@ -107,7 +115,7 @@ package struct SegmentSample: Sendable {
   /// The sample of all segments.
   static let everything = SegmentSample(rate: 1, salt: 0)
 
-  private init(rate: Int, salt: UInt64) { (self.rate, self.salt) = (rate, salt) }
+  private init(rate: Int, salt: UInt64) { (self.rate, self.salt, hasProbes) = (rate, salt, true) }
 }
 
 extension SegmentKey {

@@ -41,3 +41,37 @@ extension CacheSettings {
     return policy + (timeToLive > .zero ? 60 : 0) + (admission == "none" ? 0 : 30)
   }
 }
+
+/// The work and the memory of a run with `"fidelity": "caches"`, history included.
+package struct CacheRunWork {
+  package let sessions: Double
+  /// The sampled requests at the edge.
+  package let requests: Double
+  /// Windows times sites.
+  package let siteWindows: Double
+  /// Files that placement ranks, summed over the nights and the sites.
+  package let rankedFiles: Double
+  package let titles: Double
+  /// The memory of the catalog's files in placement, and of the caches that are simulated at once.
+  package let placementBytes: Double
+  package let cacheBytes: Double
+
+  /// - Parameter segmentsPerSession: the segments that a session requests.
+  package init(scenario: Scenario, catalog: Catalog, segmentsPerSession: Double) {
+    let (sample, sites) = (
+      SegmentSample(scenario: scenario, catalog: catalog, identity: RunIdentity(seed: 0)),
+      Double(scenario.simulatedEdgeSites)
+    )
+    sessions = ViewerSample.expectedSessions(scenario) + HistoryWork(scenario: scenario).drawnSessions
+    requests = sessions * segmentsPerSession / Double(sample.rate)
+    siteWindows = sites * Double(CacheRunWindows(scenario, until: .zero + scenario.duration).ends.count)
+    titles = Double(catalog.titleCount)
+    let (files, edge) = (titles * Double(catalog.representationCount), scenario.cdn.edge)
+    rankedFiles = scenario.placesDaily ? files * sites * ((scenario.cdn.history + scenario.duration) / .day) : 0
+    placementBytes = edge.placesFiles || edge.cache.prefill == .popular ? files * 80 : 0
+    let together = Double(scenario.independentSiteGroups.map(\.count).max() ?? 0) / sites
+    cacheBytes =
+      min(requests, sample.storedSamples(scenario: scenario, catalog: catalog)) * together
+      * edge.cache.bytesPerStoredSample
+  }
+}

@@ -50,6 +50,11 @@ struct EdgeRequests {
     return node.ask(SegmentRequest(key: key), waiter: slot, at: now, &outbox)
   }
 
+  /// Requests the pieces of placed files that are due; in fast mode they wait for the end of the window.
+  func requestFills(at now: SimTime, _ outbox: inout Outbox) {
+    if predictor == nil { node.requestFills(at: now, &outbox) }
+  }
+
   /// A fetch or a revalidation has been answered.
   mutating func fetchEnded(_ reply: SegmentReply, at now: SimTime, _ outbox: inout Outbox) {
     predictor?.fetchEnded(reply.request.key, reply.outcome, at: now) ?? node.keep(reply, at: now, &outbox)

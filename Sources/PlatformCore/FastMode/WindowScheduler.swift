@@ -1,3 +1,4 @@
+import CDNModel
 import Scenarios
 public import SimEngine
 import Synchronization
@@ -132,6 +133,11 @@ final class WindowScheduler {
   private func sendFetches(_ window: Range<SimTime>) {
     var sent = sites.map {
       (to: $0.state.node.cache.parent, fetches: $0.state.requests.predictor?.fetches.takeAll() ?? [])
+    }
+    var filled: [ObjectIdentifier?: Set<SegmentKey>] = [:]
+    for cache in platform.caches.edges where !cache.fills.transfers.isEmpty {
+      sent.append(
+        (cache.parent, cache.predictedFills(besides: &filled[cache.parent.map(ObjectIdentifier.init), default: []])))
     }
     let regionals = platform.caches.regionalNumbers.count
     for tier in [platform.middle.prefix(regionals), platform.middle.dropFirst(regionals)] {

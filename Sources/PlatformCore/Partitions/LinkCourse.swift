@@ -36,6 +36,17 @@ struct LinkCourse: Sendable {
     return least
   }
 
+  /// The bytes that the link can carry in a period; periods must not go back.
+  mutating func possibleBytes(in period: Range<SimTime>) -> Double {
+    var (bytes, time) = (0.0, period.lowerBound)
+    while time < period.upperBound {
+      let rate = capacity(at: time).bitsPerSecond
+      let next = min(period.upperBound, nextChange(after: time) ?? .distantFuture)
+      (bytes, time) = (bytes + rate / 8 * (next - time).seconds, next)
+    }
+    return bytes
+  }
+
   /// The next moment after `time` at which the capacity may change; `nil` if it never does.
   func nextChange(after time: SimTime) -> SimTime? {
     let next = faults.reduce(player.nextChange) { min($0, $1.nextChange(after: time) ?? .distantFuture) }

@@ -17,9 +17,14 @@ extension RunRecord {
     for index in regionals.indices { regionals[index].settle(curves) }
     shield?.settle(curves)
     origin.settle(curves)
+    estimateSamplingError()
+  }
 
+  /// Estimates the error of the edge's byte hit ratio in the measured period.
+  mutating func estimateSamplingError() {
     var (edge, requestedBytes) = (CacheTally(), Int64(0))
     for site in sites {
+      let endOfWarmup = site.snapshots.map(\.at).endOfWarmup(scenario.warmup)
       for case (let index?, let sign) in [(site.snapshots.indices.last, Int64(1)), (endOfWarmup, -1)] {
         edge.add(site.observations[index].counted, times: sign)
         requestedBytes += sign * site.snapshots[index].totals.cache.requestedBytes

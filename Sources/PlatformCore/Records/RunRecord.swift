@@ -34,6 +34,8 @@ public struct RunRecord: Sendable {
   package var restart: (because: AheadObstacle, at: SimTime)?
   /// Whether the caches are those of a shadow replay, and the viewers those of another configuration.
   package var isShadow = false
+  /// What a run of the caches has left out.
+  package var omissions: [Omission] = []
 }
 
 /// How a run in fast mode went.

@@ -8,14 +8,9 @@ final class ShadowCaches {
   private(set) var middle: [[CacheObservation]]
   private(set) var origin: [CacheObservation] = []
 
-  init(_ plan: CachePlan, sites: [Int], includesProviders: Bool) throws(PolicyFailure) {
-    caches = try plan.hierarchy(sites: sites, includesProviders: includesProviders)
+  init(_ caches: CacheHierarchy) {
+    self.caches = caches
     (edges, middle) = (caches.edges.map { _ in [] }, caches.middle.map { _ in [] })
-  }
-
-  /// The next moment at which a cache fails or returns; windows end there.
-  func nextFault(after time: SimTime) -> SimTime {
-    (caches.edges + caches.middle).map { $0.faults.nextOutage(after: time) }.min() ?? .distantFuture
   }
 
   /// Replays a window; `logs` has one for each edge cache.

@@ -5,8 +5,7 @@ import SimEngine
 /// Replays the request log of a run through the caches of other configurations.
 ///
 /// While no link is full, what viewers request hardly depends on the caches, so one simulation of the viewers serves every
-/// cache policy and disk size. The replay takes one group of sites with the caches above it at a time, and as many
-/// configurations side by side as fit into a memory budget, so that they share the drawing of the history.
+/// cache policy and disk size.
 package struct ShadowReplay {
   /// What was found for one configuration.
   private struct Findings {
@@ -20,26 +19,24 @@ package struct ShadowReplay {
 
   private let record: RunRecord
   private let log: RecordedLog
-  private let history: CacheHistory?
-  private let plans: [CachePlan]
-
-  /// Bytes that the caches of the configurations which are replayed side by side may take.
-  package static let memoryBudget = 2.5e9
+  private let batches: CacheBatches
+  private var plans: [CachePlan] { batches.plans }
 
   /// - Parameter scenarios: they differ from that of the record in cache settings only.
   /// - Precondition: the run has recorded its log.
   package init(_ record: RunRecord, pattern: SegmentPattern, scenarios: [Scenario]) throws {
     guard let log = record.recording else { preconditionFailure("the run has not recorded its request log") }
     (self.record, self.log) = (record, log)
-    let worlds = scenarios.map { scenario in
+    let world = WorldPlan(
+      scenario: record.scenario, scale: record.scale, catalog: record.catalog, pattern: pattern,
+      identity: record.identity)
+    let inSameMode = scenarios.map { scenario in
       var scenario = scenario
       // The run may have restarted in exact mode.
-      scenario.fidelity = record.scenario.fidelity
-      return WorldPlan(
-        scenario: scenario, scale: record.scale, catalog: record.catalog, pattern: pattern, identity: record.identity)
+      scenario.mode = record.scenario.mode
+      return scenario
     }
-    history = worlds.first?.history
-    plans = try worlds.map { try $0.cachePlan() }
+    batches = try CacheBatches(inSameMode, in: world)
     let rate = record.fastMode?.sampling.rate ?? 1
     precondition(plans.allSatisfy { $0.sample.rate == rate }, "a comparison has one sampling rate")
   }
@@ -49,65 +46,17 @@ package struct ShadowReplay {
   /// - Parameter keepsGoing: told the share of the work that is done.
   package func run(jobs: Int, keepsGoing: (Double) -> Bool, take: (RunRecord) throws -> Void) throws -> Bool {
     var findings = plans.map { _ in Findings() }
-    let groups = record.scenario.independentSiteGroups
-    var first = 0
-    while first < plans.count {
-      let batch = first..<endOfBatch(from: first, groups: groups)
-      var warmed: [CacheHierarchy] = []
-      for (number, sites) in groups.enumerated() {
-        let done = (Double(first) + Double(batch.count * number) / Double(groups.count)) / Double(plans.count)
-        let shadows = try batch.map { try ShadowCaches(plans[$0], sites: sites, includesProviders: number == 0) }
-        let next = number + 1 < groups.count ? groups[number + 1] : []
-        guard try warm(shadows, of: batch, from: &warmed, next: next, jobs: jobs, keepsGoing: { keepsGoing(done) }),
-          replay(through: shadows, jobs: jobs, keepsGoing: { keepsGoing(done) })
-        else { return false }
-        for (index, shadow) in zip(batch, shadows) {
-          collect(shadow, of: plans[index].scenario, into: &findings[index])
-        }
+    let isComplete = try batches.forEach(jobs: jobs, keepsGoing: keepsGoing) { batch in
+      let shadows = batch.hierarchies.map(ShadowCaches.init)
+      guard replay(through: shadows, jobs: jobs, keepsGoing: { keepsGoing(batch.progress($0)) }) else { return false }
+      for (index, shadow) in zip(batch.configurations, shadows) {
+        collect(shadow, of: plans[index].scenario, into: &findings[index])
       }
-      first = batch.upperBound
+      return true
     }
+    guard isComplete else { return false }
     for plan in plans { try take(record(of: plan.scenario, findings.removeFirst())) }
     return true
-  }
-
-  /// Warms the caches of a group up, by a copy where an equal group has had the history; returns `false` if it was stopped.
-  ///
-  /// - Parameter warmed: for each configuration an earlier group as the history left it, if the next group is like it.
-  private func warm(
-    _ shadows: [ShadowCaches], of batch: Range<Int>, from warmed: inout [CacheHierarchy], next: [Int], jobs: Int,
-    keepsGoing: () -> Bool
-  ) throws -> Bool {
-    guard let history else { return true }
-    let all = shadows.map(\.caches)
-    let (copyable, sites) = (all.indices.filter { all[$0].isCopyable }, all[0].sites)
-    for (index, original) in zip(copyable, warmed) { all[index].copyContent(of: original) }
-    let cold = warmed.isEmpty ? all : all.filter { !$0.isCopyable }
-    guard history.pass(through: cold, jobs: jobs, keepsGoing: keepsGoing) else { return false }
-    if !batch.allSatisfy({ history.areAlike(sites, next, in: plans[$0].scenario) }) {
-      warmed = []
-    } else if warmed.isEmpty {
-      warmed = try copyable.map { index in
-        let copy = try plans[batch.lowerBound + index].hierarchy(sites: sites, includesProviders: false)
-        copy.copyContent(of: all[index])
-        return copy
-      }
-    }
-    return true
-  }
-
-  private func endOfBatch(from first: Int, groups: [[Int]]) -> Int {
-    var (end, bytes) = (first, 0.0)
-    // One group is replayed, and another may be kept as the history left it.
-    let share = min(1, 2 * Double(groups.map(\.count).max() ?? 0) / Double(record.sites.count))
-    while end < plans.count {
-      bytes +=
-        plans[end].sample.storedSamples(scenario: plans[end].scenario, catalog: record.catalog) * share
-        * plans[end].scenario.cdn.edge.cache.bytesPerStoredSample
-      if end > first, bytes > Self.memoryBudget { break }
-      end += 1
-    }
-    return end
   }
 
   /// The places whose logs a hierarchy consumes.
@@ -115,13 +64,13 @@ package struct ShadowReplay {
     caches.sites + (0..<caches.edges.count - caches.sites.count).map { record.sites.count + $0 }
   }
 
-  private func replay(through shadows: [ShadowCaches], jobs: Int, keepsGoing: () -> Bool) -> Bool {
+  private func replay(through shadows: [ShadowCaches], jobs: Int, keepsGoing: (Double) -> Bool) -> Bool {
     var readers = places(of: shadows[0].caches).map(log.reader)
     var start = SimTime.zero
     for moment in record.origin.snapshots.map(\.at) {
       while start < moment {
-        guard keepsGoing() else { return false }
-        let end = min(moment, start + LinkLoad.longest, shadows[0].nextFault(after: start))
+        guard keepsGoing(start.sinceStart / record.reached.sinceStart) else { return false }
+        let end = min(moment, start + LinkLoad.longest, shadows[0].caches.nextFault(after: start))
         let logs = readers.indices.map { readers[$0].entries(before: end) }
         for shadow in shadows { shadow.replay(logs, until: end, jobs: jobs) }
         start = end
@@ -148,7 +97,7 @@ package struct ShadowReplay {
       for (index, new) in (found ?? []).enumerated() {
         (observations[index].counted, observations[index].isEstimated) = (new.counted, true)
         (observations[index].residentBytes, observations[index].serverBytes) = (new.residentBytes, new.serverBytes)
-        observations[index].fills = new.fills
+        (observations[index].fills, observations[index].history) = (new.fills, new.history)
       }
     }
     var shadow = record

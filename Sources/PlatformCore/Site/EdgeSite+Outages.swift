@@ -28,6 +28,7 @@ extension EdgeSiteState {
     }
     let failed = node.cache.apply(change, at: now)
     scheduleCacheChanges()
+    requests.requestFills(at: now, &outbox)
     guard !failed.isEmpty else { return }
     audience.observer.totals.serverFailures += Int64(failed.count)
     for (slot, server) in downloads {

@@ -90,6 +90,8 @@ struct EdgeSiteState: PartitionState {
       visits = SiteVisits(arrivals.demand, playedOneIn: rate, isPrefetched: node.prefetches, model: model)
       arrivals.play(oneIn: rate)
     }
+    node.cache.scheduleFill()
+    scheduleCacheChanges()
     if let earlier = arrivals.takeEarlier() { letIn(earlier) }
     for process in arrivals.all { scheduleArrival(process: process) }
     audience.clock.queue.schedule(.snapshot, at: observation.next(after: .zero))

@@ -75,7 +75,7 @@ enum SiteEvent: PartitionEvent {
       EventMark(9, "answered", target: UInt32(truncatingIfNeeded: reply.request.key.rawValue))
     case .askAgain(let request): EventMark(10, "askAgain", target: UInt32(truncatingIfNeeded: request.key.rawValue))
     case .cacheChanges(.forecast): EventMark(11, "fill")
-    case .cacheChanges(.fill(let number, _)): EventMark(12, "fillStep", target: number)
+    case .cacheChanges(.fill): EventMark(12, "fillStep")
     case .servicesAnswer(let reply): EventMark(13, "servicesAnswer", target: reply)
     case .startIsOverdue(let reply): EventMark(14, "startIsOverdue", target: reply)
     case .servicesTimeOut(let viewer, _): EventMark(15, "servicesTimeOut", target: viewer.slot)

@@ -51,7 +51,7 @@ package struct ViewerSample: Sendable, Equatable {
 
   /// The value of `viewers.sample_rate`, with `"auto"` resolved.
   package static func rate(of scenario: Scenario) -> Int {
-    guard scenario.kind == .platform else { return 1 }
+    guard scenario.kind == .platform, !scenario.runsCachesOnly else { return 1 }
     let scale = PlatformScale(scenario: scenario)
     let isBackEndSampled = scale.toldSites < scale.keptSites
     return scenario.viewers.sampleRate

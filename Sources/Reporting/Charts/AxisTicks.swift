@@ -66,6 +66,7 @@ enum AxisTicks {
 
   private static func elapsed(_ seconds: Double, step: Double) -> String {
     if seconds == 0 { return "0" }
+    if step >= 86_400 { return "\(DisplayNumber.significant(seconds / 86_400, digits: 6)) d" }
     if step >= 3600 || (step > 1 && seconds.remainder(dividingBy: 3600) == 0) {
       return "\(DisplayNumber.significant(seconds / 3600, digits: 6)) h"
     }

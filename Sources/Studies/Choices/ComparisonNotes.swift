@@ -4,6 +4,9 @@ extension ComparisonResults {
   /// Whether some configurations are shadow replays.
   package var hasShadows: Bool { contains(Metrics.engine.shadow) }
 
+  /// Whether a configuration places files by the true demand.
+  func isOracle(_ configuration: Int) -> Bool { values(of: Metrics.engine.oracle)[configuration].contains { $0 > 0 } }
+
   /// What a reader of the comparison has to know about how it was simulated, a sentence or two each.
   package var notes: [String] {
     func names(where metric: Metric) -> [String] {
@@ -28,6 +31,23 @@ extension ComparisonResults {
         "Warning for \(warned.joined(separator: " and ")): there were \(metric.phrase), and \(ViewerSampleMetrics.remedy)."
       )
     }
+    if let omitted = figures.line(.notModelled) {
+      notes.append("Only the caches were simulated. Not modelled: \(omitted).")
+    }
+    if case let oracles = names(where: Metrics.engine.oracle), !oracles.isEmpty {
+      notes.append("Placement is an oracle in \(Self.list(oracles)): \(EngineMetrics.oracleNote).")
+    }
+    // Each warning is spelled out for the configuration that has the greatest value.
+    for (metric, line) in [
+      (Metrics.cacheRuns.overload, SummaryLine.warning), (Metrics.coldCaches.neededDays, .coldCache),
+    ] {
+      let (warned, worst) = (names(where: metric), values(of: metric).map { $0.filter(\.isFinite).max() ?? 0 })
+      guard !warned.isEmpty, let index = worst.indices.max(by: { worst[$0] < worst[$1] }),
+        let text = RunFigures(configurations[index].replications).line(line)
+      else { continue }
+      let example = warned.count > 1 ? "with \(configurations[index].name), " : ""
+      notes.append("Warning for \(Self.list(warned)): \(example)\(text.trimmingPrefix("warning: ")).")
+    }
     let unscalable = names(where: Metrics.engine.unscalablePolicy)
     if !unscalable.isEmpty {
       notes.append("Warning for \(unscalable.joined(separator: " and ")): \(EngineMetrics.unscalableWarning).")
@@ -36,6 +56,10 @@ extension ComparisonResults {
       notes.append("Fast mode applies load_factor to estimated server loads.")
     }
     return notes
+  }
+
+  private static func list(_ names: [String]) -> String {
+    names.count > 3 ? "\(names.count) configurations" : names.joined(separator: " and ")
   }
 
   private var wasLinkFull: Bool {

@@ -27,6 +27,9 @@ package struct RankedChoices {
     self.results = results
     settings = VariedSettings(results.configurations.map(\.name))
     var columns = metrics.isEmpty ? results.rankedMetrics : metrics
+    if metrics.isEmpty, results.contains(Metrics.cacheRuns.cachesOnly) {
+      columns += [Metrics.upstream.bytes, Metrics.edge.byteHitRatio]
+    }
     let isDefaultOrder = first == nil
     if let first = first ?? columns.first(where: { $0.better != nil }) {
       columns.removeAll { $0 == first }
@@ -102,7 +105,10 @@ package struct RankedChoices {
     columns.append(Table.Column("", .text))
     var table = MarkedTable(columns)
     for (place, configuration) in order.enumerated() {
-      let remarks = [configuration == results.baseline ? "baseline" : nil, rankings.first?.demoted[configuration]]
+      let remarks = [
+        configuration == results.baseline ? "baseline" : nil, results.isOracle(configuration) ? "oracle" : nil,
+        rankings.first?.demoted[configuration],
+      ]
       table.append(fields[place] + [.init(remarks.compactMap(\.self).joined(separator: "; "))])
     }
     return table
@@ -158,7 +164,7 @@ package struct RankedChoices {
     if ranking.hasIntervals, contenders.count == count {
       return "\(name): no significant difference between the best and any other; \(settles)."
     }
-    var text = "\(name): best with \(settings.label(best))"
+    var text = "\(name): best with \(settings.label(best))" + (results.isOracle(best) ? " (an oracle)" : "")
     if best == results.baseline {
       text += ", the baseline"
     } else if let change, let gain = gain(change, style) {

@@ -15,7 +15,9 @@ struct MetricText {
   /// Words at the end of a metric's name that only repeat its unit.
   private static let unitWords = ["s", "ms", "us", "h", "kbps", "gbps", "per_s", "per_hour", "per_minute"]
   /// Words that make a plain number a share of a whole.
-  private static let shareWords = ["hasty", "ratio", "share", "utilisation", "utilization", "fraction", "availability"]
+  private static let shareWords = [
+    "hasty", "ratio", "share", "utilisation", "utilization", "fraction", "availability", "occupancy",
+  ]
   /// Standard terms for metrics whose released names do not use them.
   private static let displayNames = [
     "mos": "mean opinion score", "picture_quality": "video quality", "left_at_startup": "abandoned before video start",

@@ -86,7 +86,7 @@ struct ReportPlotter {
         line(Self.joined(groups.count > 1 ? group.name : "", rows.count > 1 ? name : "", or: name), row.row, group)
       }
       if layout.form == .spread, ofGroup.count > Self.lineLimit {
-        remark = "The line is the median of \(ofGroup.count) replications; the band spans minimum to maximum."
+        remark = "The line is the median of \(ofGroup.count) sites; the band spans minimum to maximum."
         ofGroup = [Self.spread(ofGroup, name: Self.joined(groups.count > 1 ? group.name : "", "median", or: "median"))]
       }
       if layout.form == .areas { ofGroup = Self.aligned(ofGroup) }

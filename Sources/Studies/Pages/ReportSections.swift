@@ -5,12 +5,13 @@ import Findings
 
 /// The sections of the report of a run, in the order of a viewer's question: what do I see, why, and what does it cost.
 enum ReportSections {
-  static let all = [viewers, startup, devices, frames, delivery, links, services, cluster, ingest, cost]
+  static let all = [viewers, startup, devices, frames, days, delivery, links, services, cluster, ingest, cost]
 
   /// What a page begins with: the first five of these that a run has.
   static let atAGlance: [FigureLayout] = {
     let order: [ReportChart] = [
-      .concurrency, .startup, .pictureQuality, .rebuffering, .originTraffic, .hitRatio, .unavailability, .redirections,
+      .concurrency, .startup, .pictureQuality, .rebuffering, .dailyHitRatio, .occupancy, .upstreamTraffic,
+      .originTraffic, .hitRatio, .unavailability, .redirections,
       .clusterCommands, .slots, .backlog, .workers, .published, .serviceLatency, .serviceUtilisation,
     ]
     let figures = all.flatMap(\.figures)
@@ -85,6 +86,18 @@ enum ReportSections {
         form: .bars, entities: .every),
     ])
 
+  private static let days = SectionLayout(
+    "Caches by day", "Each point is the 24 hours before it.",
+    [
+      FigureLayout(.dailyHitRatio, "Daily byte hit ratio by tier", axis: "byte hit ratio", includesZero: false),
+      FigureLayout(
+        .dailySiteHitRatio, "Daily byte hit ratio of each edge site", axis: "byte hit ratio", form: .spread,
+        entities: .parts,
+        includesZero: false),
+      FigureLayout(.occupancy, "Disk occupancy", axis: "share of the disks"),
+      FigureLayout(.dailyWrites, "Fetches, fills and disk writes", axis: "per day"),
+    ])
+
   private static let delivery = SectionLayout(
     "Delivery", tables: ["cdn", "regional", "shield", "origin"], files: ["cdn.csv"],
     [
@@ -92,6 +105,7 @@ enum ReportSections {
         .hitRatio, "Hit ratio by tier", axis: "hit ratio",
         includesZero: false),
       FigureLayout(.originTraffic, "Egress by tier", axis: "traffic"),
+      FigureLayout(.upstreamTraffic, "Upstream traffic of the edge", axis: "traffic"),
       FigureLayout(.edgeTraffic, "Edge egress", axis: "traffic"),
       FigureLayout(
         .missCauses, "Cache misses by cause", axis: "share of the tier's requests", by: "cause",

@@ -82,12 +82,17 @@ public struct RunReport {
     )
   }
 
-  /// Who was played, and the warnings of the summary.
+  /// Who was played, what was left out, and the warnings of the summary.
   private var samplingRemarks: [ReportPage.Item] {
     let figures = RunFigures(folder: folder, runs: group.runs)
     let errors = figures.hasSamplingErrors ? " Intervals are 95 % sampling errors." : ""
-    return [figures.line(.played).map { "Played: \($0).\(errors)" }, figures.line(.warning).map { "Warning: \($0)." }]
-      .compactMap { $0.map { .remark($0) } }
+    let remarks: [String?] = [
+      figures.line(.played).map { "Played: \($0).\(errors)" },
+      figures.line(.notModelled).map { "Only the caches were simulated. Not modelled: \($0)." },
+      figures.mean(Metrics.engine.oracle).map { _ in "Placement is an oracle: \(EngineMetrics.oracleNote)." },
+      figures.line(.warning).map { "Warning: \($0)." }, figures.line(.coldCache).map { "\($0.capitalisedFirst)." },
+    ]
+    return remarks.compactMap { $0.map { .remark($0) } }
   }
 
   /// What is seen at a glance: the first five figures that the run has, with what was measured where there is that.
@@ -294,7 +299,7 @@ public struct RunReport {
   private var changes: [String] {
     guard case .array(let arguments)? = folder.manifest?["argv"] else { return [] }
     let words = arguments.map(\.plainText)
-    let names = ["--set": "", "--until": "until ", "--seed": "seed "]
+    let names = ["--set": "", "--until": "until ", "--days": "days ", "--seed": "seed "]
     return words.indices.compactMap { index in
       let parts = words[index].split(separator: "=", maxSplits: 1).map(String.init)
       guard let name = parts.first.flatMap({ names[$0] }) else { return nil }

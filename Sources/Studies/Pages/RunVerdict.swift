@@ -28,9 +28,15 @@ struct RunVerdict {
   // MARK: - Sentences
 
   private var audience: String? {
-    guard let sessions = figures.mean(Metrics.arrivals.sessions),
-      let peak = figures.mean(Metrics.viewers.concurrencyPeak)
-    else { return nil }
+    guard let sessions = figures.mean(Metrics.arrivals.sessions) else { return nil }
+    guard let peak = figures.mean(Metrics.viewers.concurrencyPeak) else {
+      guard let sent = figures.text(Metrics.edge.edgeBytes), let upstream = figures.text(Metrics.upstream.bytes) else {
+        return nil
+      }
+      return figures.placed(
+        "In {period}, the edge sent \(sent) to \(figures.whole(sessions)) sessions, and fetched or filled \(upstream).",
+        Metrics.cost.hours)
+    }
     var text = "\(figures.whole(sessions)) sessions, with a peak of \(figures.whole(peak)) concurrent viewers"
     if let moment = peakMoment(Metrics.viewers.concurrency) { text += ", at \(moment)" }
     if let whole = figures.mean(Metrics.viewers.wholeConcurrencyPeak) {
@@ -97,7 +103,7 @@ struct RunVerdict {
       return nil
     }
     let highest = points.filter { $0.x > timeline.warmup && $0.y.isFinite }.max { $0.y < $1.y }
-    return highest.map { axis.text($0.x) }
+    return highest.map { timeline.text($0.x) }
   }
 
   // MARK: - Large figures

@@ -18,8 +18,20 @@ struct ScenarioTimeline {
   /// When the warm-up ends, in seconds since the start.
   let warmup: Double
 
-  private let start: Double
+  private let clock: Clock
 
+  /// Turns times of day into seconds since the start.
+  private struct Clock {
+    /// The time of day at the start.
+    var start = 0.0
+    /// The end of a run of the caches, whose events happen on its last day.
+    var lastDayEnds: Double?
+  }
+
+  /// Longer runs have days on their axis.
+  private static let longestOnClock = 2 * daySeconds
+  /// The failures that a run of the caches models.
+  private static let failuresOfCaches = ["edge-", "regional-cache", "origin-link"]
   /// Keys of an event that say how long it lasts, added up; a `length` is that of a title.
   private static let lengths = ["duration", "for", "lasts", "rise", "fall", "time"]
   /// Keys of an event that say what happens.
@@ -31,26 +43,33 @@ struct ScenarioTimeline {
     var start: Double?
     var end = Double.infinity
     if let scenario {
-      start = scenario["start"].flatMap(Self.clock)
+      start = scenario["start"].flatMap(Self.timeOfDay)
       if let duration = scenario["duration"].flatMap(Self.duration) { end = duration }
     }
+    let isCachesOnly = scenario?["fidelity"]?.plainText == SimulationMode.caches.rawValue
+    let clock = Clock(start: start ?? 0, lastDayEnds: isCachesOnly ? end : nil)
     axis =
-      (start ?? 0) > 0
-      ? ChartAxis("time of day", unit: "hh:mm", scale: .clock(startSeconds: start ?? 0))
-      : ChartAxis("simulated time", unit: "h, min, s", scale: .elapsed)
+      end.isFinite && end > Self.longestOnClock
+      ? ChartAxis("simulated time", unit: "d", scale: .elapsed)
+      : (start ?? 0) > 0
+        ? ChartAxis("time of day", unit: "hh:mm", scale: .clock(startSeconds: start ?? 0))
+        : ChartAxis("simulated time", unit: "h, min, s", scale: .elapsed)
     var found: [LineChart.Span] = []
     warmup = scenario?["warmup"].flatMap(Self.duration) ?? 0
     if warmup > 0 { found.append(LineChart.Span("warm-up, not counted", 0...warmup)) }
-    if let scenario { Self.collect(scenario, name: "", start: start ?? 0, into: &found) }
-    self.start = start ?? 0
+    let shown = isCachesOnly ? [scenario?["viewers"], scenario?["regions"]] : [scenario]
+    for case let part? in shown { Self.collect(part, name: "", on: clock, into: &found) }
+    self.clock = clock
     var (failed, leftOut): ([LineChart.Span], [LineChart.Span]) = ([], [])
     if case .array(let failures)? = scenario?["failures"] {
       let missing = Self.settings(scenario)?.failuresLeftOut ?? []
       for (index, failure) in failures.enumerated() {
+        let what = failure["what"]?.plainText ?? ""
+        if isCachesOnly, !Self.failuresOfCaches.contains(where: what.hasPrefix) { continue }
         if missing.contains(index) {
-          Self.collect(failure, name: "", start: start ?? 0, into: &leftOut)
+          Self.collect(failure, name: "", on: clock, into: &leftOut)
         } else {
-          Self.collect(failure, name: "", start: start ?? 0, into: &failed)
+          Self.collect(failure, name: "", on: clock, into: &failed)
         }
       }
     }
@@ -60,9 +79,16 @@ struct ScenarioTimeline {
         .map { LineChart.Span($0.name, $0.range.lowerBound...min($0.range.upperBound, last)) }
         .sorted { ($0.range.lowerBound, $0.name) < ($1.range.lowerBound, $1.name) }
     }
-    spans = inOrder(found)
+    spans = inOrder(found + (isCachesOnly ? failed : []))
     failures = inOrder(failed)
     failuresLeftOut = inOrder(leftOut)
+  }
+
+  /// A time in a sentence: as the axis labels it, or `21:10 on day 28`.
+  func text(_ seconds: Double) -> String {
+    guard axis.unit == "d" else { return axis.text(seconds) }
+    let day = max(1, Int((seconds / Self.daySeconds).rounded(.up)))
+    return "\(ChartAxis("", scale: .clock(startSeconds: clock.start)).text(seconds)) on day \(day)"
   }
 
   private static func settings(_ scenario: JSONValue?) -> Scenario? {
@@ -73,30 +99,30 @@ struct ScenarioTimeline {
   /// When an event of the scenario begins and ends, in seconds since the start; `nil` for what is none.
   func range(of event: JSONValue) -> ClosedRange<Double>? {
     var found: [LineChart.Span] = []
-    Self.collect(event, name: "", start: start, into: &found)
+    Self.collect(event, name: "", on: clock, into: &found)
     return found.first?.range
   }
 
-  private static func collect(_ value: JSONValue, name: String, start: Double, into spans: inout [LineChart.Span]) {
+  private static func collect(_ value: JSONValue, name: String, on clock: Clock, into spans: inout [LineChart.Span]) {
     switch value {
-    case .array(let items): for item in items { collect(item, name: name, start: start, into: &spans) }
+    case .array(let items): for item in items { collect(item, name: name, on: clock, into: &spans) }
     case .object(let members):
-      if let at = value["at"].flatMap({ moment($0, start: start) }) {
-        spans.append(span(members, name: name, at: at, start: start))
+      if let at = value["at"].flatMap({ moment($0, on: clock) }) {
+        spans.append(span(members, name: name, at: at, on: clock))
       }
-      for member in members { collect(member.value, name: member.key, start: start, into: &spans) }
+      for member in members { collect(member.value, name: member.key, on: clock, into: &spans) }
     case .null, .flag, .integer, .number, .text: break
     }
   }
 
   private static func span(
-    _ members: [JSONValue.Member], name: String, at: Double, start: Double
+    _ members: [JSONValue.Member], name: String, at: Double, on clock: Clock
   ) -> LineChart.Span {
     var length = 0.0
     var words = ""
     var targets: [String] = []
     for member in members where member.key != "at" {
-      if member.key == "until", let end = moment(member.value, start: start) {
+      if member.key == "until", let end = moment(member.value, on: clock) {
         length = max(0, end - at)
       } else if lengths.contains(member.key) {
         length += duration(member.value) ?? 0
@@ -123,15 +149,15 @@ struct ScenarioTimeline {
   }
 
   /// Seconds since the start of a time of day (the next one after the start) or of a span.
-  private static func moment(_ value: JSONValue, start: Double) -> Double? {
-    if let clock = clock(value) {
-      let offset = clock - start
-      return offset < 0 ? offset + daySeconds : offset
+  private static func moment(_ value: JSONValue, on clock: Clock) -> Double? {
+    if let time = timeOfDay(value) {
+      let first = time < clock.start ? time - clock.start + daySeconds : time - clock.start
+      return first + (clock.lastDayEnds.map { max(0, (($0 - first) / daySeconds).rounded(.up) - 1) * daySeconds } ?? 0)
     }
     return duration(value)
   }
 
-  private static func clock(_ value: JSONValue) -> Double? {
+  private static func timeOfDay(_ value: JSONValue) -> Double? {
     guard case .text(let text) = value, let nanoseconds = try? Quantity.clockNanoseconds(text) else { return nil }
     return Double(nanoseconds) / 1e9
   }

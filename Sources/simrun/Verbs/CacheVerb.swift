@@ -12,9 +12,10 @@ enum CacheVerb {
     discussion: """
       Prints one row per policy and size. A policy that fails gets a row with its status, and the others continue. \
       With --tiers there is one row per tier: served_share is the share of all requests that it served, and sizes are \
-      per cache. Policies: \(PolicyRegistry.standard.names.joined(separator: ", ")). Parameters follow a colon: \
+      per cache. Policies: \(PolicyRegistry.withPlacement.names.joined(separator: ", ")). Parameters follow a colon: \
       s3fifo:small-ratio=0.1,threshold=2. For an access log, the row "measured" shows the log's own cache results, \
-      and each request has the size of the whole object.
+      and each request has the size of the whole object. hot-title-placement needs times and titles: an access log, a \
+      trace of simrun's own, or columns called title and rendition. It adds the column fill_bytes.
       """,
     operands: [
       Operand(
@@ -63,7 +64,9 @@ enum CacheVerb {
     try refuseUnused(invocation)
     var policies: [PolicyChoice] = []
     if !invocation.flag("mrc") && !invocation.isGiven("tiers") { policies = try self.policies(invocation) }
-    let trace = try readTrace(invocation, needsTimes: policies.contains(where: \.entry.readsTime))
+    let placesFiles = policies.contains(where: \.entry.placesFiles)
+    let trace = try readTrace(
+      invocation, needsTimes: policies.contains(where: \.entry.readsTime), needsFiles: placesFiles)
     if trace.skippedZeroSizes > 0 {
       complain("simrun: skipped \(trace.skippedZeroSizes) requests of size 0")
     }
@@ -104,12 +107,19 @@ enum CacheVerb {
       rows.allSatisfy({ $0.status == "ok" && $0.capacity >= footprint && $0.counts.misses == firstRequests })
     {
       complain("simrun: the whole footprint fits into each of these caches, so every miss is a first request")
+    } else {
+      for warning in ColdCacheWarnings.of(rows, trace: trace, policies: policies) {
+        complain("simrun: warning: \(warning)")
+      }
     }
     try draw(invocation) { CachePlot.chart(trace: $0, rows: rows, ignoresSizes: ignoresSizes) }
     let measured = CacheStudy.measured(trace: trace, ignoringSizes: ignoresSizes)
     let table = Table(
-      CacheStudyRow.header(withRegret: options.comparesWithBelady),
-      texts: ([measured].compactMap { $0 } + rows).map { $0.fields(withRegret: options.comparesWithBelady) },
+      CacheStudyRow.header(withRegret: options.comparesWithBelady) + (placesFiles ? ["fill_bytes"] : []),
+      texts: ([measured].compactMap { $0 } + rows).map { row in
+        let fills = row.cpuNanosecondsPerRequest == nil ? "" : "\(row.counts.filledBytes)"
+        return row.fields(withRegret: options.comparesWithBelady) + (placesFiles ? [fills] : [])
+      },
       named: ["trace"])
     try OutputFormat.show(table, invocation, option: "print")
     return .success
@@ -162,8 +172,9 @@ enum CacheVerb {
     try AtomicFile.write(chart(trace).svg(), to: path)
   }
 
-  private static func readTrace(_ invocation: Invocation, needsTimes: Bool) throws -> RequestTrace {
+  private static func readTrace(_ invocation: Invocation, needsTimes: Bool, needsFiles: Bool) throws -> RequestTrace {
     var reader = TraceReader()
+    reader.keepsFiles = needsFiles
     let format = invocation.text("format") ?? "auto"
     reader.format = TraceFormat(rawValue: format) ?? .log
     let paths = invocation.operands("TRACE")
@@ -202,7 +213,7 @@ enum CacheVerb {
     let lists = invocation.texts("policy")
     do throws(PolicyFailure) {
       var choices: [PolicyChoice] = []
-      for list in lists.isEmpty ? ["lru"] : lists { choices += try PolicyRegistry.standard.choices(list) }
+      for list in lists.isEmpty ? ["lru"] : lists { choices += try PolicyRegistry.withPlacement.choices(list) }
       return choices
     } catch { throw invocation.error("policy", error.description) }
   }

@@ -19,7 +19,10 @@ enum CompareVerb {
     operands: [Operand("SCENARIO", "A scenario file.", completion: .file)],
     options: ScenarioOptions.options + [
       .repeated("vary", "PATH=V1,V2,...", "A key and its values; several give every combination."),
-      .value("replications", "N", "Replications of each configuration; 10 by default, or 1 where viewers are sampled."),
+      .value(
+        "replications", "N",
+        "Replications of each configuration; 10 by default, or 1 where viewers are sampled or only caches are simulated."
+      ),
       .value(
         "baseline", "V", "The baseline configuration, by its value; the first by default."),
       .flag(
@@ -41,8 +44,11 @@ enum CompareVerb {
         "simrun compare scenarios/peak.json --shadow --vary cdn.edge.policy=lru,sieve,s3fifo,arc",
         "Four of them, sooner but without viewer metrics."),
       Example(
-        "simrun compare scenarios/peak.json --vary cdn.edge.policy=lru,hot-title-placement --set scale.fraction=0.04",
-        "Compare LRU with pre-positioning."),
+        "simrun compare scenarios/library.json --vary cdn.edge.policy=lru,s3fifo,hot-title-placement",
+        "Two policies and nightly placement, over four weeks."),
+      Example(
+        "simrun compare scenarios/europe.json --days 14 --vary cdn.edge.disk_factor=1,4,16",
+        "Three disk sizes, over two weeks of any platform."),
       Example(
         "simrun compare scenarios/smoke.json --vary player.abr=bola,throughput --fail-if 'rebuffer_ratio.mean > 0.01'",
         "A check for continuous integration."),
@@ -141,7 +147,7 @@ enum CompareVerb {
   private static func study(of file: ScenarioFile, _ invocation: Invocation) throws -> CompareStudy {
     let variations = try variations(invocation)
     let given = invocation.isGiven("replications") ? try ScenarioOptions.replications(invocation) : nil
-    try ExperimentDesign.grid.checkSize(of: variations, replications: given ?? (file.viewerSampleRate > 1 ? 1 : 10))
+    try ExperimentDesign.grid.checkSize(of: variations, replications: given ?? (file.needsOneReplication ? 1 : 10))
     if variations.contains(where: { $0.path == "seed" }) {
       complain("simrun: warning: differences between seeds are noise; --replications N averages over it")
     }
@@ -158,7 +164,7 @@ enum CompareVerb {
         suggestion: "remove --shadow, or vary only keys such as cdn.edge.policy and cdn.edge.disk")
     }
     let configurations = try CompareStudy.configurations(of: file, varying: variations)
-    let isSampled = configurations.allSatisfy { $0.file.viewerSampleRate > 1 }
+    let isSampled = configurations.allSatisfy { $0.file.needsOneReplication }
     if !usesShadows, !isSampled, refused == nil, file.scenario.runsFast, !invocation.flag("quiet") {
       complain("simrun: only cache settings are varied: --shadow gives hit ratios, origin traffic and cost much sooner")
     }
@@ -178,7 +184,7 @@ enum CompareVerb {
     var study = CompareStudy(
       configurations: configurations, baseline: baseline, replications: given ?? (isSampled ? 1 : 10),
       jobs: try ScenarioOptions.jobs(invocation))
-    study.usesShadows = usesShadows
+    study.usesShadows = usesShadows || refused == nil && configurations.allSatisfy(\.file.scenario.runsCachesOnly)
     return study
   }
 

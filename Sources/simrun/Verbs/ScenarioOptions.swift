@@ -15,6 +15,10 @@ enum ScenarioOptions {
     .value("seed", "N", "Root seed, in place of the scenario's."),
     .repeated("set", "PATH=VALUE", "Override one scenario key, for example cdn.edge.policy=lru."),
     .value("until", "DURATION", "Stop after this much simulated time."),
+    .value(
+      "days", "N",
+      "Simulate only the caches, for N days in place of the scenario's history and duration. The last week is measured, or "
+        + "the last half if that is shorter."),
     exact,
     .value("jobs", "N", short: "j", "Threads; all processors by default. Results do not depend on it."),
   ]
@@ -23,7 +27,7 @@ enum ScenarioOptions {
   static func arguments(_ invocation: Invocation) -> [String] {
     var arguments = [invocation.required("SCENARIO")]
     for text in invocation.texts("set") { arguments += ["--set", text] }
-    for name in ["seed", "until"] {
+    for name in ["seed", "until", "days"] {
       if let text = invocation.text(name) { arguments += ["--\(name)", text] }
     }
     if invocation.flag("exact") { arguments.append("--exact") }
@@ -35,6 +39,7 @@ enum ScenarioOptions {
     var overrides = try invocation.assignments("set").map {
       ScenarioOverride(path: $0.path, value: $0.value, origin: "--set \($0.path)=\($0.value)")
     }
+    overrides = try days(invocation, besides: overrides) + overrides
     if let seed = try invocation.integer("seed", in: 0...Int64.max) {
       overrides.append(ScenarioOverride(path: "seed", value: "\(seed)", origin: "--seed \(seed)"))
     }
@@ -54,6 +59,20 @@ enum ScenarioOptions {
         suggestion: "--set duration=... makes it longer")
     }
     return shortened
+  }
+
+  /// The overrides that `--days` stands for; `--set` may change its warm-up and its history.
+  private static func days(_ invocation: Invocation, besides others: [ScenarioOverride]) throws -> [ScenarioOverride] {
+    guard let days = try invocation.integer("days", in: 1...365) else { return [] }
+    let conflicts =
+      ["exact", "until"].filter(invocation.isGiven).map { "--\($0)" }
+      + others.filter { ["fidelity", "duration"].contains($0.path) }.map(\.origin)
+    if let conflict = conflicts.first { throw invocation.error("days", "cannot be combined with \(conflict)") }
+    let warmupHours = days * 24 - min(7 * 24, days * 12)
+    return [("fidelity", "caches"), ("duration", "\(days)d"), ("warmup", "\(warmupHours)h"), ("cdn.history", "0s")].map
+    {
+      ScenarioOverride(path: $0, value: $1, origin: "--days \(days)")
+    }
   }
 
   /// Threads to use: as many as asked for, or one a processor.

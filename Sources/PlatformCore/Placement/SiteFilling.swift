@@ -1,12 +1,12 @@
 // Placement that learns: an edge site counts who asks for what, foretells the next hours from it, and is filled anew.
 //
-//   sessions by title -> forecaster, title by title -> files by expected bytes per byte -> FillPlan -> CacheChange.fill
+//   sessions by title -> forecaster, title by title -> files by expected bytes per byte -> FillPlan -> FillQueue
 //
-// Without a forecaster the site keeps what was placed at the start (Caches/Placement.swift).
+// Without a forecaster the site keeps what was placed at the start (Placement.swift); DailyPlacement.swift plans by the day.
 
 import CDNModel
 import Scenarios
-package import SimEngine
+import SimEngine
 
 /// How the edge sites of a run are filled: what they all have in common.
 struct FillingPlan {
@@ -42,10 +42,10 @@ extension FillingPlan {
   ///
   /// What forecasters know when the run starts is the day before it, drawn as the run draws its own viewers.
   init?(
-    scenario: Scenario, catalog: Catalog, demand: Demand, identity: RunIdentity
+    scenario: Scenario, catalog: Catalog, demand: Demand, uses: @autoclosure () -> FileUses, identity: RunIdentity
   ) throws(PolicyFailure) {
     let edge = scenario.cdn.edge
-    guard let choice = try edge.forecasterChoice else { return nil }
+    guard edge.placesFiles, let choice = try edge.forecasterChoice else { return nil }
     var yesterday = scenario
     // The same clock a day earlier; no premiere is known yet.
     yesterday.viewers.premiere = nil
@@ -58,7 +58,7 @@ extension FillingPlan {
     rendition = table.rendition
     fileBytes = table.fileBytes
     interval = edge.refillInterval
-    bitsPerSecond = edge.fillBitsPerSecond
+    bitsPerSecond = scenario.simulatedFillRate
     forecastTime = edge.forecastTime * Int64(fileBytes.count)
     var forecaster = choice.make(fileBytes: fileBytes)
     for hour in table.requests {
@@ -74,22 +74,10 @@ extension FillingPlan {
     self.forecaster = forecaster
     let sizes = fileBytes
     let counted = table.rendition
-    placement = Placement(scenario: scenario, catalog: catalog, demand: demand).foretold { title in
+    placement = Placement(scenario: scenario, catalog: catalog, demand: demand, uses: uses()).foretold { title in
       forecaster.expectedBytes(.wholeFile(title: title, representation: counted)) / Double(max(1, sizes[title]))
     }
   }
-}
-
-/// What placement has done at a site since the start of the run.
-package struct FillTotals: RunningTotals {
-  package static let counters = CounterLayout(FillTotals())
-
-  /// Bytes of the files that were placed, and of those that a forecast wanted but the fill rate did not allow.
-  package var bytes: Int64 = 0
-  package var missedBytes: Int64 = 0
-  /// Titles that were forecast, and the time that this took a core, in nanoseconds.
-  package var forecasts: Int64 = 0
-  package var forecastNs: Int64 = 0
 }
 
 /// The filling of one site.
@@ -103,10 +91,6 @@ struct SiteFilling {
   /// Without the time of the present forecast.
   private var totals = FillTotals()
   private var begunAt = SimTime.zero
-  /// Steps of the plan that is being carried out, with their servers.
-  private var steps: [(server: Int, step: FillStep)] = []
-  /// Number of that plan.
-  private var number: UInt32 = 0
 
   init(_ plan: FillingPlan) {
     self.plan = plan
@@ -133,39 +117,21 @@ struct SiteFilling {
   }
 
   /// The forecast is there: plans which files come and which go.
-  ///
-  /// - Returns: the fills, each with the time until its file has arrived.
-  mutating func replan(_ servers: borrowing CacheServers) -> [(CacheChange, after: SimDuration)] {
+  func replan(_ servers: borrowing CacheServers) -> PlannedFills {
     let expected = expected
     let candidates = plan.placement.candidates { expected[$0] }
     // Servers that share the rate are filled at once, each with its part of it.
     let window = FillWindow(
       startSecond: 0, lengthSeconds: max(1, min(86_400, Int(plan.interval.seconds))),
       bitsPerSecond: max(1, plan.bitsPerSecond / Int64(servers.count)))
-    steps.removeAll(keepingCapacity: true)
-    number &+= 1
+    var fills = PlannedFills()
     let copies = servers.copies(of: candidates)
     for server in 0..<servers.count where servers.isUp(server) {
       let fill = FillPlan(
         from: servers.placed(on: server), candidates: servers.share(of: server).placeable(candidates, copies: copies),
         capacityBytes: servers.pinnedCapacityBytes(of: server), window: window)
-      totals.missedBytes += fill.missedBytes
-      for step in fill.steps { steps.append((server, step)) }
+      fills.add(fill.steps, missing: fill.missedBytes, on: server)
     }
-    return steps.indices.map {
-      (.fill(step: UInt32($0), plan: number), .nanoseconds(steps[$0].step.arrivalNanoseconds))
-    }
-  }
-
-  /// Places a file of a plan that has arrived whole, unless there is a newer plan.
-  mutating func carryOut(_ number: UInt32, of plan: UInt32, on servers: inout CacheServers, _ catalog: Catalog) {
-    guard self.number == plan else { return }
-    let (server, step) = steps[Int(number)]
-    guard servers.isUp(server) else { return }
-    for file in step.withdrawals {
-      servers.withdraw(
-        file, bytes: catalog.fileBytes(title: file.title, representation: file.representation), from: server)
-    }
-    if servers.place(step.file, bytes: step.bytes, on: server) { totals.bytes += step.bytes }
+    return fills
   }
 }

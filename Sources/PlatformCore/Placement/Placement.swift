@@ -24,6 +24,9 @@ package struct Placement {
     order = PlacedTitles.order(candidates)
   }
 
+  /// No files, for caches that start empty.
+  init(emptyFor catalog: Catalog) { self.init([], shares: [], catalog: catalog) }
+
   /// The same files for other expectations: sessions by title.
   func candidates(sessions: (Int) -> Double) -> [PlacementCandidate] {
     zip(candidates, shares).map { known, share in
@@ -42,6 +45,11 @@ package struct Placement {
   ///   - demand: that of a site.
   ///   - audience: its viewers; all together where none are given.
   package init(scenario: Scenario, catalog: Catalog, demand: Demand, audience: RegionalAudience? = nil) {
+    self.init(scenario: scenario, catalog: catalog, demand: demand, audience: audience, uses: nil)
+  }
+
+  /// - Parameter uses: how much each file of a title is used; if `nil`, viewers take the best one that their access carries.
+  init(scenario: Scenario, catalog: Catalog, demand: Demand, audience: RegionalAudience? = nil, uses: FileUses?) {
     let viewerShares = Self.viewerShares(viewers: audience?.viewers ?? scenario.viewers, catalog: catalog)
     let episodes = EpisodeChains(scenario.viewers, catalog)
     let first = audience?.popularity ?? catalog.popularity
@@ -68,7 +76,7 @@ package struct Placement {
         } else {
           regular * popularity[title] / max(weightSum, .leastNonzeroMagnitude)
         }
-      let shares = viewerShares.shares(ofTitle: title)
+      let shares = uses?.shares(ofTitle: title) ?? viewerShares.shares(ofTitle: title)
       for representation in 0..<catalog.representationCount
       where catalog.isEncoded(title: title, codec: representation / catalog.renditionCount) {
         let bytes = catalog.fileBytes(title: title, representation: representation)
@@ -104,9 +112,11 @@ package struct Placement {
   /// - Parameters:
   ///   - below: bytes that the tiers below hold: the best files, which this cache is not asked for.
   ///   - sample: the segments that the reactive share and the memory see.
+  ///   - placesFiles: `false` if the pinned share is left to a `DailyPlacement`.
   /// - Throws: `PolicyFailure` where the policy cannot work with the disk.
   func makeServers(
-    _ settings: CacheSettings, below: Int64 = 0, sample: SegmentSample = .everything, seed: UInt64
+    _ settings: CacheSettings, below: Int64 = 0, sample: SegmentSample = .everything, placesFiles: Bool = true,
+    seed: UInt64
   ) throws(PolicyFailure) -> CacheServers {
     var equipment = settings.equipment
     equipment.memoryBytes /= Int64(sample.rate)
@@ -117,7 +127,7 @@ package struct Placement {
     var placeable: [PlacementCandidate] = []
     var copies: [Int]?
     let (reactiveBytes, pinnedBytes) = settings.serverBytes
-    if pinnedBytes > 0 {
+    if placesFiles, pinnedBytes > 0 {
       // What is placed is meant for the whole run, in which the tiers below come to hold the premiere.
       placeable = planned.ranking(below: below, holdsPremiere: true).map { planned.candidates[$0] }
       copies = equipment.copies(of: placeable, serverBytes: pinnedBytes)

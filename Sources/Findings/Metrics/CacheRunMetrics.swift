@@ -1,0 +1,46 @@
+import Scenarios
+
+/// What a run of the caches has left out, and the links that it has loaded beyond their capacity.
+package struct CacheRunExtent: Sendable {
+  var omissions: [Omission] = []
+  /// The peak utilisation of each such link.
+  var overloads: [Double] = []
+}
+
+/// Only in runs with `"fidelity": "caches"`.
+package struct CacheRunMetrics: MetricGroup {
+  package typealias Subject = CacheRunExtent
+
+  package let cachesOnly = Measure<CacheRunExtent>(
+    "caches_only", "whether only the caches were simulated", .line(.fidelity, "caches only; nobody is played")
+  ) { _ in 1 }
+  package let omissions = Omission.allCases.map { omission in
+    Measure<CacheRunExtent>(
+      "omits_\(omission.rawValue)", "whether the run left out \(Self.words(omission))",
+      .line(.notModelled, Self.words(omission)),
+      when: { $0.omissions.contains(omission) }
+    ) { _ in 1 }
+  }
+  package let overloadedLinks = Measure<CacheRunExtent>(
+    "overloaded_links", "links that were loaded beyond their capacity",
+    .line(.warning, "the traffic exceeded the capacity of {} link{s}"), when: { !$0.overloads.isEmpty }
+  ) { Double($0.overloads.count) }
+  package let overload = Measure<CacheRunExtent>(
+    "overload_utilisation", "peak utilisation of the most overloaded link", in: [.summary, .eachSummary],
+    .line(.warning, "up to {} at {where}; real viewers would get lower bit rates, which only fast mode shows"),
+    when: { !$0.overloads.isEmpty }
+  ) { $0.overloads.max() ?? .nan }
+
+  private static func words(_ omission: Omission) -> String {
+    switch omission {
+    case .viewers: "viewer metrics and the effects of full links"
+    case .steering: "steering and overflow (a failed site serves nobody)"
+    case .live: "live channels"
+    case .backEnd: "the back end (services, session cluster and ingest)"
+    case .originFailures: "failures of the origin"
+    case .prefetch: "prefetching"
+    case .serverLoads: "spill-over between servers (load_factor)"
+    case .listedSessions: "the table of sessions (viewers are drawn from the catalog at the scenario's rate)"
+    }
+  }
+}

@@ -1,0 +1,100 @@
+import PlatformCore
+import Scenarios
+import SimEngine
+
+// The tables of a run with "fidelity": "caches". It has no viewer metrics, and has the caches day by day instead.
+
+extension PlatformResults {
+  /// The summary, from the rows that any run would have.
+  func cacheRunSummary(from rows: [MetricRow]) -> [MetricRow] {
+    var kept = rows.filter(\.isOfCacheRuns) + Metrics.arrivals.rows(of: observed.total.playback, in: .summary)
+    let windows = observedWindows
+    func upstream(_ counters: (ObservedWindow) -> SiteCounters) -> SiteSpan {
+      var span = SiteSpan(counters(observed), seconds: observed.seconds)
+      span.upstreamPeakGbps = windows.map { Double(counters($0).upstreamBytes) * 8e-9 / $0.seconds }.max() ?? .nan
+      return span
+    }
+    kept += Metrics.upstream.rows(of: upstream(\.total), in: .summary)
+    for (index, site) in sites.enumerated() {
+      kept += Metrics.upstream.rows(of: upstream { $0.sites[index] }, entity: site.name, in: .eachSummary)
+    }
+    let peaks = [Metrics.edgeLinks.peakUse, Metrics.sharedLinks.peakUse, Metrics.regional.peakUse]
+    let singlePeaks = [Metrics.shield.peakUse, Metrics.originLink.peakUse]
+    let overloads = kept.filter { row in
+      row.value > 1 && (row.entity == "all" ? singlePeaks : peaks).contains { $0.name == row.metric }
+    }
+    kept += Metrics.cacheRuns.rows(
+      of: CacheRunExtent(omissions: omissions, overloads: overloads.map(\.value)), in: .summary)
+    for link in overloads {
+      let name = link.entity == "all" ? String(link.metric.prefix { $0 != "_" }) : link.entity
+      kept += Metrics.cacheRuns.rows(of: CacheRunExtent(overloads: [link.value]), entity: name, in: .eachSummary)
+    }
+    return kept
+  }
+
+  /// The time series: the platform in every window, each site in those of the measured period, and each cache by day.
+  var cacheRunSeries: [MetricRow] {
+    var rows: [MetricRow] = []
+    for window in windows where window.seconds > 0 {
+      let (edge, origin, at) = (
+        SiteSpan(window.total, seconds: window.seconds), OriginSpan(window.origin, seconds: window.seconds), window.to
+      )
+      rows += Metrics.edge.rows(of: edge, in: .series, at: at) + Metrics.upstream.rows(of: edge, in: .series, at: at)
+      rows +=
+        Metrics.origin.rows(of: origin, in: .series, at: at) + Metrics.originLink.rows(of: origin, in: .series, at: at)
+      rows += Metrics.edgeLinks.rows(of: edge, in: .series, at: at) + sharedLinkRows(window)
+      guard window.from >= observed.from else { continue }
+      for (site, counters) in zip(siteNames, window.sites) {
+        let span = SiteSpan(counters, seconds: window.seconds)
+        rows += Metrics.edgeLinks.rows(of: span, entity: site, in: .eachSeries, at: at)
+        rows += Metrics.upstream.rows(of: span, entity: site, in: .eachSeries, at: at)
+      }
+    }
+    rows += components.flatMap(\.timeseries) + (regional?.linkSeries ?? [])
+    rows += dayRows(
+      Metrics.edgeDays, "edge",
+      sites.map { site in
+        site.snapshots.map {
+          (
+            $0.at,
+            CacheDay(cache: $0.totals.cache, fillBytes: $0.totals.fills.bytes, residentBytes: Double($0.residentBytes))
+          )
+        }
+      })
+    for case (let metrics, let tier?) in [(Metrics.regionalDays, regional), (Metrics.shieldDays, shield)] {
+      rows += dayRows(
+        metrics, tier.tier,
+        tier.caches.map { cache in
+          cache.snapshots.map { ($0.at, CacheDay(cache: $0.totals.cache, residentBytes: Double($0.residentBytes))) }
+        })
+    }
+    return rows
+  }
+
+  /// - Parameter totals: for each cache of the tier, its running totals at its snapshots.
+  private func dayRows(_ metrics: MetricList<DayMetrics>, _ tier: String, _ totals: [[(at: SimTime, totals: CacheDay)]])
+    -> [MetricRow]
+  {
+    let caches = lives.caches.filter { $0.tier == tier }
+    let ends = totals.map { $0.filter { $0.at.nanoseconds % SimDuration.day.nanoseconds == 0 } }
+    return ends[0].enumerated().flatMap { number, end in
+      let days = zip(caches, ends).map { life, ends in
+        var day = ends[number].totals
+        if number > 0 {
+          day.cache.subtract(ends[number - 1].totals.cache)
+          day.fillBytes -= ends[number - 1].totals.fillBytes
+        }
+        day.diskBytes = Double(life.settings.diskBytes)
+        return day
+      }
+      return metrics.rows(of: days.reduce(CacheDay(), +), in: .series, at: end.at)
+        + zip(caches, days).flatMap { metrics.rows(of: $1, entity: $0.name, in: .eachSeries, at: end.at) }
+    }
+  }
+}
+
+extension MetricRow {
+  fileprivate var isOfCacheRuns: Bool {
+    Metrics.metric(component, metric)?.shown.contains { $0 == .shadows || $0 == .cacheRuns } == true
+  }
+}

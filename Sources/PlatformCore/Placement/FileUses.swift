@@ -1,0 +1,59 @@
+import CDNModel
+import Scenarios
+import SimEngine
+
+/// How often one session of a title requests each byte of each of the title's files, on average.
+///
+/// It is counted from pilot visits, as an operator would count it from logs, so it includes start-up qualities, varying
+/// lines and early exits. Titles with the same codecs and about the same bit rates share their counts.
+struct FileUses: Sendable {
+  private let classOfTitle: [Int32]
+  /// By class and representation.
+  private let uses: [[Double]]
+
+  private static let visitsPerClass = 2_048
+
+  init(model: VisitModel, audience: RegionalAudience, players: PlayerMix?, identity: RunIdentity) {
+    let catalog = model.profile.catalog
+    var (numbers, members) = ([UInt64: Int32](), [[Int]]())
+    classOfTitle = (0..<catalog.firstLiveTitle).map { title in
+      // The two highest bits of the significand divide an octave into four.
+      var name = UInt64(Float(catalog.complexity(ofTitle: title)).bitPattern >> 21)
+      for codec in catalog.codecRates.indices {
+        name = name << 1 | (catalog.isEncoded(title: title, codec: codec) ? 1 : 0)
+      }
+      let number = numbers[name] ?? Int32(members.count)
+      if number == members.count { (numbers[name], members) = (number, members + [[]]) }
+      if members[Int(number)].count < 64 { members[Int(number)].append(title) }
+      return number
+    }
+    let key = identity.key(entity: "placement", purpose: "pilot")
+    uses = members.map { titles in
+      var (uses, runs) = ([Double](repeating: 0, count: catalog.representationCount), [VisitRun]())
+      let planners = titles.map { title in
+        SessionPlanner(
+          catalog: catalog, audience: audience, sessionSample: 0, frameSample: 0, cmcdSample: 0, fixedTitle: title,
+          players: players, key: key, cmcdKey: key)
+      }
+      for number in 0..<Self.visitsPerClass {
+        let plan = planners[number % planners.count].plan(arrival: UInt64(number), at: .zero)
+        var stream = RandomStream(plan.visit.key(.visit))
+        runs.removeAll(keepingCapacity: true)
+        _ = model.visit(
+          plan, arrivedAt: .zero, admission: Admission(at: .zero, patience: plan.startupPatience), actions: nil,
+          &stream,
+          into: &runs)
+        for run in runs {
+          uses[run.next.representation] += Double(run.count) / Double(catalog.segments(ofTitle: plan.title))
+        }
+      }
+      // The pilots begin at the start of their title, whereas a viewer who resumes has half of it left.
+      return uses.map { $0 / Double(Self.visitsPerClass) * (1 - audience.viewers.resumeShare / 2) }
+    }
+  }
+
+  /// By representation; all zero for a live channel.
+  func shares(ofTitle title: Int) -> [Double] {
+    title < classOfTitle.count ? uses[Int(classOfTitle[title])] : uses[0].map { _ in 0 }
+  }
+}

@@ -1,0 +1,67 @@
+package import SimEngine
+
+/// What a scenario asks for, and a run with `"fidelity": "caches"` leaves out.
+package enum Omission: String, CaseIterable, Sendable {
+  case viewers
+  case steering
+  case live
+  case backEnd = "back_end"
+  case originFailures = "origin_failures"
+  case prefetch
+  case serverLoads = "server_loads"
+  case listedSessions = "listed_sessions"
+}
+
+extension SimDuration {
+  package static var day: SimDuration { .seconds(86_400) }
+}
+
+extension Scenario {
+  /// Whether nobody is played, and only the caches are simulated.
+  package var runsCachesOnly: Bool { mode == .caches && kind == .platform }
+
+  /// Whether the caches see a sample of the segments.
+  package var samplesCaches: Bool { runsFast || runsCachesOnly }
+
+  /// The width of the windows of the time series; shorter ones would show the sampling noise of a run of the caches.
+  package var windowLength: SimDuration { runsCachesOnly ? max(output.interval, .seconds(300)) : output.interval }
+
+  /// What a run of the caches leaves out of this scenario; empty for other runs.
+  package var omissions: [Omission] {
+    guard runsCachesOnly else { return [] }
+    let edges = (0..<max(1, cdn.edge.listed.count)).map { cdn.edge.cache(ofSite: $0) }
+    return Omission.allCases.filter { omission in
+      switch omission {
+      case .viewers: true
+      case .steering: cdn.steering != nil || cdn.overflow != nil || failures.contains { $0.kind is EdgeSiteFailure }
+      case .live: !live.isEmpty
+      case .backEnd: services != nil || cluster != nil || ingest != nil
+      case .originFailures: failures.contains { $0.kind is OriginFailure }
+      case .prefetch: cdn.edge.prefetch > 0
+      case .serverLoads: (edges + [cdn.regional?.tier.cache, cdn.shield?.cache]).contains { $0?.servers ?? 1 > 1 }
+      case .listedSessions: outlastsListedSessions
+      }
+    }
+  }
+
+  /// Whether the run lasts days, and the table of sessions ends hours before it does.
+  private var outlastsListedSessions: Bool {
+    duration >= .day && viewers.listed.lazy.map(\.arrivedS).max().map { $0 + 6 * 3_600 < duration.seconds } == true
+  }
+
+  /// The scenario without what a run of the caches leaves out.
+  package var withoutOmissions: Scenario {
+    var kept = self
+    (kept.live, kept.services, kept.cluster, kept.ingest) = ([], nil, nil, nil)
+    (kept.cdn.steering, kept.cdn.overflow, kept.cdn.providers) = (nil, nil, [])
+    kept.player.cmcdSample = 0
+    if outlastsListedSessions { (kept.viewers.listed, kept.cdn.edge.content) = ([], []) }
+    return kept
+  }
+
+  /// Whether some tier places files by the true demand, and fills them free of charge.
+  package var placesByOracle: Bool {
+    cdn.edge.placesFiles && cdn.edge.forecaster == EdgeSettings.oracle
+      || [cdn.regional?.tier.cache, cdn.shield?.cache].contains { $0?.serverBytes.pinned ?? 0 > 0 }
+  }
+}

@@ -1,0 +1,55 @@
+import CDNModel
+import Reporting
+import TextFormats
+
+/// What `simrun cache` says about caches that had not warmed up.
+enum ColdCacheWarnings {
+  /// - Parameter rows: those of each policy in turn, size by size.
+  static func of(_ rows: [CacheStudyRow], trace: RequestTrace, policies: [PolicyChoice]) -> [String] {
+    let sizes = rows.count / max(1, policies.count)
+    let finished = rows.indices.filter { rows[$0].status == "ok" }.map { (row: rows[$0], policy: policies[$0 / sizes]) }
+    var warnings: [String] = []
+    // Smaller caches fill sooner, and static-top starts full.
+    let filling = finished.filter { !$0.policy.entry.placesFiles && !$0.policy.entry.needsCensus }.map(\.row)
+    if let row = filling.max(by: { $0.capacity < $1.capacity }),
+      let cold = ColdStart(trace, capacity: row.capacity, ignoringSizes: row.ignoresSizes)
+    {
+      warnings.append(
+        "a cache of \(size(row)) was \(percent(cold.occupancy)) full when counting began; \(remedy(cold, trace))")
+    }
+    if let refill = finished.filter(\.policy.entry.placesFiles).map({ $0.policy.arguments.nanoseconds("refill") })
+      .max(),
+      trace.times[trace.warmUpCount] < refill / 1_000
+    {
+      let period = Quantity.text(baseUnits: refill, .duration)
+      warnings.append("hot-title-placement holds nothing before its first placement; use --warmup \(period) or more")
+    }
+    for (row, _) in finished {
+      guard let rise = row.hitRatioRise else { continue }
+      warnings.append(
+        "the daily byte hit ratio of \(row.policy) at \(size(row)) still rose by \(DisplayNumber.significant(rise * 100, digits: 2)) "
+          + "points; it needs a trace about twice as long")
+    }
+    return warnings
+  }
+
+  private static func remedy(_ cold: ColdStart, _ trace: RequestTrace) -> String {
+    guard let requests = cold.requestsToFill else {
+      // The bytes that have been requested at least once grow more slowly than the trace.
+      let factor = DisplayNumber.significant(1 / cold.finalOccupancy, digits: 2)
+      return
+        "the whole trace fills \(percent(cold.finalOccupancy)) of it, so it needs one at least \(factor) times as long"
+    }
+    guard trace.times.count == trace.count else {
+      return
+        "it fills after \(percent(Double(requests) / Double(trace.count))) of the requests, which --warmup leaves out"
+    }
+    return "it is full with --warmup \(trace.times[requests - 1] / 60_000_000 + 1)min"
+  }
+
+  private static func size(_ row: CacheStudyRow) -> String {
+    row.ignoresSizes ? "\(row.capacity) objects" : "\(DisplayNumber.scaled(Double(row.capacity)))B"
+  }
+
+  private static func percent(_ share: Double) -> String { "\(DisplayNumber.significant(share * 100, digits: 2)) %" }
+}
