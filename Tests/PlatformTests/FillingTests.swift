@@ -100,7 +100,7 @@ struct FillingTests {
     arguments: [
       ("cdn.edge.forecaster=oracle", "there is no forecaster 'oracle'"),
       ("cdn.edge.forecaster=average:weight=2", "weight='2'"), ("cdn.edge.forecaster=learned", "needs a model"),
-      (#"cdn.edge={ "forecaster": "last-window" }"#, "the policy is lru"),
+      ("cdn.edge.forecaster=nightly:weight=1", "there is no parameter 'weight'"),
     ])
   func refused(override: String, words: String) {
     do {

@@ -78,3 +78,8 @@ extension PlatformResults {
     summary.first { $0.metric == metric && $0.entity == entity }?.value ?? .nan
   }
 }
+
+extension WorldPlan {
+  /// The caches of the world's own scenario.
+  func cachePlan() throws -> CachePlan { try CachePlan(scenario, in: self) }
+}
