@@ -40,8 +40,8 @@ run: build
 	@echo
 	@echo "That was one region of ten. Its report is reports/peak/report.html, with the CSV files beside it."
 	@echo "The whole platform:      .build/release/simrun scenarios/peak.json"
-	@echo "Compare cache policies:  .build/release/simrun compare scenarios/peak.json --set scale.fraction=0.1 \\"
-	@echo "                           --shadow --replications 1 --vary cdn.edge.policy=lru,s3fifo,arc"
+	@echo "Compare cache policies:  .build/release/simrun compare scenarios/library.json \\"
+	@echo "                           --vary cdn.edge.policy=lru,s3fifo,hot-title-placement"
 
 build: dependencies
 	$(SWIFT) build $(BUILD_FLAGS) --product simrun

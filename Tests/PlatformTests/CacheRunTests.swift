@@ -117,7 +117,7 @@ struct CacheRunTests {
       results.curve("edge_gbps", entity: "edge-1"), results.curve("upstream_gbps", entity: "edge-1")
     )
     let window = 288 + 20 * 12 + 3
-    #expect(fetched[window] > 0.75 * sent[window] && fetched[window - 288] < 0.7 * sent[window - 288])
+    #expect(fetched[window] > 0.8 * sent[window] && fetched[window - 288] < 0.7 * sent[window - 288])
   }
 
   @Test("requests go past a regional cache while it is down")
@@ -157,10 +157,13 @@ struct CacheRunTests {
       let count = Int64(stream.poisson(mean: failure.contains(window) ? 200 : 60))
       return Transfers(segments: count, bytes: count * 1_000)
     }
-    let curve = MissCurve.smoothed(missed, weights: missed.map { _ in 200_000 })
-    let calm = curve.indices.filter { abs($0 - 1_002) > 70 }
+    let weights: [Int64] = missed.map { _ in 200_000 }
+    let curve = MissCurve.smoothed(missed, weights: weights, breaks: [1_000, 1_004])
+    let calm = curve.indices.filter { !failure.contains($0) }
     #expect(calm.map { missed[$0].bytes }.max() ?? 0 > 80_000 && calm.map { curve[$0] }.max() ?? 0 < 64_000)
-    #expect(failure.allSatisfy { curve[$0] > 140_000 } && curve[1_001] > 175_000)
+    #expect(failure.allSatisfy { abs(curve[$0] - 200_000) < 20_000 })
+    let unannounced = MissCurve.smoothed(missed, weights: weights, breaks: [])
+    #expect(failure.allSatisfy { unannounced[$0] > 120_000 }, "a burst of unknown cause stays visible")
   }
 
   @Test("a disk that is still filling gets a warning with its occupancy and the history that it needs")

@@ -102,8 +102,10 @@ struct CatalogDynamicsTests {
   @Test("next episodes without series, and a timeline past the limit, are refused")
   func refusals() {
     #expect(throws: InputError.self) { try TestPlatform.scenario(#"viewers.next_episode={"share": 0.5}"#) }
-    #expect(throws: InputError.self) {
-      try TestPlatform.scenario("catalog.drift=0.1", "catalog.titles=2000000", "cdn.history=3d")
+    for dynamics in ["catalog.drift=1", "catalog.releases.per_day=20000"] {
+      #expect(throws: InputError.self) {
+        try TestPlatform.scenario(dynamics, "catalog.titles=2000000", "fidelity=caches", "duration=100d", "warmup=93d")
+      }
     }
   }
 }

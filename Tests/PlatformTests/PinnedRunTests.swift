@@ -31,21 +31,21 @@ struct PinnedRunTests {
   func plain() throws {
     let results = try run()
     #expect(results.value("exact_minutes") == 0)
-    #expect(Self.fingerprint(results) == "92d95123d7db702a 10ef4b2639f1311e")
+    #expect(Self.fingerprint(results) == "92d95123d7db702a c8ddd0180966633c")
   }
 
   @Test("sampled viewers, after a history")
   func sampledViewers() throws {
     let results = try run("viewers.sample_rate=5", "cdn.history=20min", "viewers.seeks={}")
     #expect(results.value("viewer_sampled_sites") == 2)
-    #expect(Self.fingerprint(results) == "e13f7946f1c05534 62f495ce6e9fb123")
+    #expect(Self.fingerprint(results) == "e13f7946f1c05534 f9c9795d12dd2796")
   }
 
   @Test("a full edge link")
   func fullEdgeLink() throws {
     let results = try run("network.edge_link=1500Mbit/s")
     #expect(results.value("exact_minutes") > 0 && results.value("edge_full_s") > 0)
-    #expect(Self.fingerprint(results) == "4c12c2472b670961 48f9d2ec431c309f")
+    #expect(Self.fingerprint(results) == "4c12c2472b670961 d368539e405d7fcd")
   }
 
   @Test("a regional outage")
@@ -59,7 +59,7 @@ struct PinnedRunTests {
   func live() throws {
     let results = try run(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#)
     #expect(results.observed.total.live.fetches > 0)
-    #expect(Self.fingerprint(results) == "a1981f4ac414b288 89d841136ffe7d7")
+    #expect(Self.fingerprint(results) == "a1981f4ac414b288 7df29b0eaef96e2c")
   }
 
   @Test("a shadow with placement and failed caches")
@@ -84,6 +84,6 @@ struct PinnedRunTests {
     #expect(try replay.run(jobs: 1, keepsGoing: { _ in true }, take: { shadows.append(try PlatformResults($0)) }))
     let shadow = try #require(shadows.first)
     #expect(shadow.value("fill_bytes") > 0)
-    #expect(Self.fingerprint(shadow) == "1b0f01def0d69f9d 98127170aa221a60")
+    #expect(Self.fingerprint(shadow) == "1b0f01def0d69f9d ba5916ee43bf798f")
   }
 }

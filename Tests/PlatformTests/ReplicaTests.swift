@@ -22,11 +22,6 @@ struct ReplicaTests {
 
   @Test("they level the load of a site's servers, whoever runs it")
   func balance() throws {
-    // Most of what is asked for is placed, and equal accesses: then as many requests in flight are as many bytes.
-    let site = [
-      "cdn.edge.disk=60GB", #"viewers.access=[{ "share": 1, "rate": "20Mbit/s" }]"#, "network.edge_link=10Gbit/s",
-      "network.origin_link=10Gbit/s",
-    ]
     let single = try run(site)
     let copied = try run(site + ["cdn.edge.replica_share=0.4"])
     let (before, after) = (try #require(edge(single).serverImbalance), try #require(edge(copied).serverImbalance))
@@ -37,9 +32,15 @@ struct ReplicaTests {
     #expect(try run(site + ["cdn.edge.replica_share=0"]).digest == single.digest)
   }
 
+  /// Most of what is asked for is placed, and equal accesses: then as many requests in flight are as many bytes.
+  private let site = [
+    "cdn.edge.disk=60GB", #"viewers.access=[{ "share": 1, "rate": "20Mbit/s" }]"#, "network.edge_link=10Gbit/s",
+    "network.origin_link=10Gbit/s",
+  ]
+
   @Test("a forecaster places copies too")
   func forecaster() throws {
-    let learned = ["cdn.edge.forecaster=average:weight=0.2", "cdn.edge.refill=2min"]
+    let learned = site + ["cdn.edge.forecaster=average:weight=0.2", "cdn.edge.refill=2min"]
     let single = try run(learned)
     let copied = try run(learned + ["cdn.edge.replica_share=0.4"])
     let (before, after) = (try #require(edge(single).serverImbalance), try #require(edge(copied).serverImbalance))

@@ -43,6 +43,9 @@ struct CacheLedger {
   private var windows: [(missed: Transfers, filled: Transfers, bypassed: SimDuration)] = []
   private var before = (missed: Transfers(), filled: Transfers())
   private var bypassed = SimDuration.zero
+  /// The windows in which servers have failed or returned.
+  private(set) var faults: [Int] = []
+  private var version: UInt8 = 0
 
   init(_ cache: Cache) { self.cache = cache }
 
@@ -52,6 +55,8 @@ struct CacheLedger {
   mutating func endWindow(at now: SimTime, isSnapshot: Bool) {
     let missed = Transfers(segments: cache.tally[.fetched], bytes: cache.tally[.fetchedBytes])
     let filled = Transfers(segments: cache.fills.totals.segments, bytes: cache.fills.totals.bytes)
+    if cache.version != version { faults.append(windows.count) }
+    version = cache.version
     windows.append((missed - before.missed, filled - before.filled, bypassed))
     (before, bypassed) = ((missed, filled), .zero)
     if isSnapshot { observations.append(cache.observe(at: now)) }
@@ -68,8 +73,10 @@ struct CacheLedger {
 
   /// The traffic of each window, and the running totals at each snapshot.
   ///
-  /// - Parameter weights: the bytes of each window to which its misses are proportional.
-  func settle(requested: [Transfers], weights: [Int64], _ schedule: CacheRunWindows) -> (
+  /// - Parameters:
+  ///   - weights: the bytes of each window to which its misses are proportional.
+  ///   - breaks: windows whose miss ratio may have nothing to do with that of the window before.
+  func settle(requested: [Transfers], weights: [Int64], breaks: [Int], _ schedule: CacheRunWindows) -> (
     windows: [CacheTraffic], totals: [CacheTally]
   ) {
     var (observations, all) = (observations, CacheTally())
@@ -79,7 +86,8 @@ struct CacheLedger {
     }
     var totals = CacheCurves(usesPredictions: false, endOfWarmup: nil).totals(observations, seesEveryRequest: true)
     let curve =
-      cache.sample.rate > 1 ? MissCurve.smoothed(windows.map(\.missed), weights: weights) : windows.map(\.missed.bytes)
+      cache.sample.rate > 1
+      ? MissCurve.smoothed(windows.map(\.missed), weights: weights, breaks: breaks) : windows.map(\.missed.bytes)
     var (traffic, earlier) = ([CacheTraffic](), Transfers())
     for (index, span) in schedule.spans.enumerated() {
       let missed = Transfers(

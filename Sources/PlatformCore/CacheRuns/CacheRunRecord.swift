@@ -31,7 +31,7 @@ struct CacheRunRecord {
   private let world: WorldPlan
   private let edgeTrace: CapacityTrace?
   private let schedule: CacheRunWindows
-  private var sites: [Int: SiteResults] = [:]
+  private var edges: [Int: SiteResults] = [:]
   /// By the number of the regional cache; the shield has -1.
   private var middle: [Int: RegionalResults] = [:]
   private var atOrigin: [Transfers]
@@ -54,7 +54,7 @@ struct CacheRunRecord {
     }
     for (ledger, site) in zip(ledgers, requests) {
       let (traffic, totals) = ledger.settle(
-        requested: site.windows.map(\.all), weights: site.windows.map(\.regularBytes), schedule)
+        requested: site.windows.map(\.all), weights: site.windows.map(\.regularBytes), breaks: ledger.faults, schedule)
       send(traffic.map(\.fetched), from: ledger.cache)
       send(traffic.map(\.filled), from: ledger.cache)
       addSite(site.site, site.windows, watchedNs: site.measuredNs, traffic, totals, ledger.observations)
@@ -62,7 +62,8 @@ struct CacheRunRecord {
     for (index, ledger) in ledgers.dropFirst(requests.count).enumerated() {
       let bypassing = ledger.bypassing(atMiddle[index], schedule)
       let requested = zip(atMiddle[index], bypassing).map(-)
-      let (traffic, totals) = ledger.settle(requested: requested, weights: requested.map(\.bytes), schedule)
+      let (traffic, totals) = ledger.settle(
+        requested: requested, weights: requested.map(\.bytes), breaks: ledgers.flatMap(\.faults), schedule)
       send(traffic.map(\.fetched), from: ledger.cache)
       send(bypassing, from: ledger.cache)
       addMiddle((caches.regionalNumbers + [-1])[index], traffic, totals, ledger.observations)
@@ -106,7 +107,7 @@ struct CacheRunRecord {
         residentBytes: observations[index].residentBytes)
     }
     snapshots[snapshots.count - 1].totals.playNs = watchedNs
-    sites[site] = SiteResults(
+    edges[site] = SiteResults(
       index: site, name: scenario.cdn.edge.name(ofSite: site), sampling: SiteSampling(), snapshots: snapshots,
       observations: observations, startupDelays: LogLinearHistogram(), downloadTimes: LogLinearHistogram(),
       firstByteTimes: LogLinearHistogram(), records: [], replays: FrameReplays(scenario: scenario, pattern: nil),
@@ -159,7 +160,7 @@ struct CacheRunRecord {
       totals.link = link
       return OriginSnapshot(at: end, totals: totals)
     }
-    let sites = (0..<world.scale.keptSites).compactMap { self.sites[$0] }
+    let sites = (0..<world.scale.keptSites).compactMap { edges[$0] }
     var record = RunRecord(
       scenario: scenario.withoutOmissions, scale: world.scale, catalog: world.catalog, identity: world.identity,
       reached: schedule.ends[schedule.ends.count - 1],

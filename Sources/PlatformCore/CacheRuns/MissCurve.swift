@@ -2,7 +2,7 @@
 ///
 /// At a high sampling rate a window has few sampled misses, and the highest of thousands of windows would be mostly noise.
 /// So each window takes the miss ratio of its neighbourhood, times its own exact demand. The neighbourhood doubles until it
-/// has enough misses, or until its confidence interval no longer meets those of the smaller ones, as at a failure (the
+/// has enough misses, or until its confidence interval no longer meets those of the smaller ones, as at a burst (the
 /// intersection of confidence intervals: Goldenshluger and Nemirovski, Mathematical Methods of Statistics 6, 1997).
 enum MissCurve {
   /// These leave a noise of about 2 %.
@@ -13,8 +13,9 @@ enum MissCurve {
   /// - Parameters:
   ///   - missed: the misses of the sample in each window.
   ///   - weights: the demand in each window.
+  ///   - breaks: no neighbourhood includes one of these windows and the one before it.
   /// - Returns: numbers that are proportional to the missed bytes.
-  static func smoothed(_ missed: [Transfers], weights: [Int64]) -> [Int64] {
+  static func smoothed(_ missed: [Transfers], weights: [Int64], breaks: [Int]) -> [Int64] {
     var (sums, weightSums) = ([Transfers()], [0.0])
     for (window, weight) in zip(missed, weights) {
       sums.append(sums[sums.count - 1])
@@ -24,17 +25,18 @@ enum MissCurve {
     let meanBytes = Double(sums[missed.count].bytes) / Double(max(1, sums[missed.count].segments))
     return missed.indices.map { window in
       guard weights[window] > 0 else { return missed[window].bytes }
+      let section = (breaks.filter { $0 <= window }.max() ?? 0)..<(breaks.filter { $0 > window }.min() ?? missed.count)
       var (low, high, ratio, radius) = (0.0, Double.infinity, 0.0, 0)
       while true {
-        let (first, end) = (max(0, window - radius), min(missed.count, window + radius + 1))
+        let (first, end) = (max(section.lowerBound, window - radius), min(section.upperBound, window + radius + 1))
         let (sum, weight) = (sums[end] - sums[first], max(Double(weights[window]), weightSums[end] - weightSums[first]))
         let (estimate, error) = (
           Double(sum.bytes) / weight, reach * meanBytes * Double(sum.segments + 4).squareRoot() / weight
         )
         (low, high) = (max(low, estimate - error), min(high, estimate + error))
         if low > high { break }
-        ratio = estimate
-        if sum.segments >= enoughMisses || end - first == missed.count { break }
+        ratio = min(high, max(low, estimate))
+        if sum.segments >= enoughMisses || end - first == section.count { break }
         radius = max(1, 2 * radius)
       }
       return Int64(ratio * Double(weights[window]))

@@ -37,6 +37,7 @@ final class WindowScheduler {
   private let periods: ExactPeriods
   private let observation: ObservationSchedule
   private let gathering: GatheringBorders
+  private let longestWindow: SimDuration
   private var mode = WindowMode.predicted
   private var exactTime = SimDuration.zero
   private(set) var audit = PredictionAudit()
@@ -61,6 +62,7 @@ final class WindowScheduler {
     periods = ExactPeriods(fullLinks: options.fullLinks, detours: platform.scenario.detours)
     observation = ObservationSchedule(scenario: platform.scenario)
     gathering = GatheringBorders(scenario: platform.scenario)
+    longestWindow = platform.scenario.longestWindow
     sites = platform.sites + platform.providers
     tiers = platform.middle + [platform.origin]
     hasVisits = sites.contains { $0.state.visits != nil }
@@ -99,7 +101,7 @@ final class WindowScheduler {
   private func boundary(after start: SimTime) -> SimTime {
     let fault = sites.map { $0.state.node.cache.faults.nextOutage(after: start) }.min() ?? .distantFuture
     return min(
-      start + (mode == .exact ? Self.longestExactWindow : LinkLoad.longest), observation.next(after: start),
+      start + (mode == .exact ? Self.longestExactWindow : longestWindow), observation.next(after: start),
       gathering.next(after: start),
       periods.nextBoundary(after: start), platform.passages?.nextPlan ?? .distantFuture, fault)
   }

@@ -80,6 +80,16 @@ extension Scenario {
       && (cdn.edge.forecaster == EdgeSettings.nightly || cdn.edge.forecaster == EdgeSettings.oracle && duration > .day)
   }
 
+  /// The longest window of fast mode and of a shadow replay.
+  ///
+  /// Files come and go at the start of the window in which they are due, which shows if a minute of fills replaces more
+  /// than a hundredth of a disk.
+  var longestWindow: SimDuration {
+    let refills = cdn.edge.placesFiles && ![EdgeSettings.oracle, EdgeSettings.nightly].contains(cdn.edge.forecaster)
+    let share = Double(simulatedFillRate) / 8 * LinkLoad.longest.seconds / Double(cdn.edge.typicalDiskBytes)
+    return refills && share > 0.01 ? LinkLoad.longest / 4 : LinkLoad.longest
+  }
+
   /// The fill rate of a site in bit/s; it shrinks with `scale.viewers`, as the upstream links do.
   var simulatedFillRate: Int64 { max(1, Int64(Double(cdn.edge.fillBitsPerSecond) * scale.viewers)) }
 }

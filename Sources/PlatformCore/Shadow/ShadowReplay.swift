@@ -66,11 +66,12 @@ package struct ShadowReplay {
 
   private func replay(through shadows: [ShadowCaches], jobs: Int, keepsGoing: (Double) -> Bool) -> Bool {
     var readers = places(of: shadows[0].caches).map(log.reader)
+    let longestWindow = plans.map(\.scenario.longestWindow).min() ?? LinkLoad.longest
     var start = SimTime.zero
     for moment in record.origin.snapshots.map(\.at) {
       while start < moment {
         guard keepsGoing(start.sinceStart / record.reached.sinceStart) else { return false }
-        let end = min(moment, start + LinkLoad.longest, shadows[0].caches.nextFault(after: start))
+        let end = min(moment, start + longestWindow, shadows[0].caches.nextFault(after: start))
         let logs = readers.indices.map { readers[$0].entries(before: end) }
         for shadow in shadows { shadow.replay(logs, until: end, jobs: jobs) }
         start = end

@@ -11,14 +11,16 @@ enum ScenarioOptions {
   /// Every viewer by turns.
   static let exact = Option.flag("exact", "Run in exact mode, regardless of the scenario's fidelity.")
 
+  static let days = Option.value(
+    "days", "N",
+    "Simulate only the caches, for N days in place of the scenario's history and duration. The last week is measured, or "
+      + "the last half if that is shorter.")
+
   static let options: [Option] = [
     .value("seed", "N", "Root seed, in place of the scenario's."),
     .repeated("set", "PATH=VALUE", "Override one scenario key, for example cdn.edge.policy=lru."),
     .value("until", "DURATION", "Stop after this much simulated time."),
-    .value(
-      "days", "N",
-      "Simulate only the caches, for N days in place of the scenario's history and duration. The last week is measured, or "
-        + "the last half if that is shorter."),
+    days,
     exact,
     .value("jobs", "N", short: "j", "Threads; all processors by default. Results do not depend on it."),
   ]
@@ -39,7 +41,7 @@ enum ScenarioOptions {
     var overrides = try invocation.assignments("set").map {
       ScenarioOverride(path: $0.path, value: $0.value, origin: "--set \($0.path)=\($0.value)")
     }
-    overrides = try days(invocation, besides: overrides) + overrides
+    overrides = try overridesOfDays(invocation, besides: overrides) + overrides
     if let seed = try invocation.integer("seed", in: 0...Int64.max) {
       overrides.append(ScenarioOverride(path: "seed", value: "\(seed)", origin: "--seed \(seed)"))
     }
@@ -62,7 +64,9 @@ enum ScenarioOptions {
   }
 
   /// The overrides that `--days` stands for; `--set` may change its warm-up and its history.
-  private static func days(_ invocation: Invocation, besides others: [ScenarioOverride]) throws -> [ScenarioOverride] {
+  private static func overridesOfDays(_ invocation: Invocation, besides others: [ScenarioOverride]) throws
+    -> [ScenarioOverride]
+  {
     guard let days = try invocation.integer("days", in: 1...365) else { return [] }
     let conflicts =
       ["exact", "until"].filter(invocation.isGiven).map { "--\($0)" }

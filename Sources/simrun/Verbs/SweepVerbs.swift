@@ -29,7 +29,7 @@ enum SweepVerbs {
       .value("out", "DIR", short: "o", isRequired: true, completion: .folder, "Folder of the sweep."),
       .value("seed", "N", "Root seed, in place of the scenario's."),
       .repeated("set", "PATH=VALUE", "Override one scenario key in every run."),
-      .value("until", "DURATION", "Stop after this much simulated time."), ScenarioOptions.exact,
+      .value("until", "DURATION", "Stop after this much simulated time."), ScenarioOptions.days, ScenarioOptions.exact,
       .value("jobs", "N", short: "j", standard: "1", "Threads per run; results do not depend on it."),
     ],
     examples: [
