@@ -21,7 +21,7 @@ package struct SegmentSample: Sendable {
   static let probedSegments = 4
   /// Disjoint subsamples, whose spread gives the error estimate.
   package static let groups = 8
-  /// The highest automatic rates. Played viewers read the caches through the next sample, which must not be far away.
+  /// The highest automatic rates; played viewers read the caches through the next sample, which must be near.
   private static let highestRates = (fast: 61, cachesOnly: 997)
   /// Samples that the smallest cache should have room for.
   package static let leastResident = 15_000.0

@@ -29,7 +29,7 @@ package struct SiteResults: Sendable {
   package let repeatedTime: SimDuration?
   /// What it found out about live viewers; `nil` where nothing was live.
   package var live: LiveFindings?
-  /// In a run of the caches: each window of the origin's snapshots. The site's own are those of whole days.
+  /// In a run of the caches: each window of the origin's snapshots; the site's own are those of whole days.
   package var traffic: [SiteTraffic] = []
 }
 
