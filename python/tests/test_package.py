@@ -73,6 +73,12 @@ def test_a_comparison_has_differences_and_draws_them() -> None:
         choice.plot("nosuch")
 
 
+def test_a_comparison_over_days_makes_one_replication() -> None:
+    choice = simrun.compare(simrun.example("smoke"), {"cdn.edge.policy": ["lru", "fifo"]}, days=2)
+    assert choice.summary.replication.nunique() == 1
+    assert "upstream_bytes" in set(choice.differences.metric)
+
+
 def test_a_sweep_goes_on_where_it_stopped() -> None:
     def sweep(disk: str) -> simrun.Results:
         scenario = simrun.example("smoke")

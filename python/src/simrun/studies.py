@@ -46,16 +46,22 @@ def compare(
     changes: Mapping[str, object] | None = None,
     *,
     out: Path | str | None = None,
-    replications: int = 10,
+    replications: int | None = None,
+    days: int | None = None,
     baseline: object | None = None,
     seed: int | None = None,
     until: str | None = None,
     jobs: int | None = None,
 ) -> Comparison:
-    """Simulates every combination of the values over the same viewers; ``differences`` has what that changes."""
+    """Simulates every combination of the values over the same viewers; ``differences`` has what that changes.
+
+    The default is ten replications, or one if viewers are sampled or only caches are simulated. ``days`` simulates only the
+    caches, for that many days.
+    """
     source = _Source(scenario)
-    folder = _folder(out, f"{source.name}-compare", {"changes": dict(changes or {}), "seed": seed, "until": until})
-    options = _options(changes=changes, vary=vary, replications=replications, seed=seed, until=until, jobs=jobs)
+    differences = {"changes": dict(changes or {}), "seed": seed, "until": until, "days": days}
+    folder = _folder(out, f"{source.name}-compare", differences)
+    options = _options(changes=changes, vary=vary, replications=replications, days=days, seed=seed, until=until, jobs=jobs)
     if baseline is not None:
         options += ["--baseline", _text(baseline)]
     source.call("compare", "--out", str(folder), *options, progress=Progress.wanted())
