@@ -28,6 +28,7 @@ public struct FitStudy: Sendable {
   public var hours: ClosedRange<Double>?
   /// Up to which hour viewers come of whom only the arrival is taken from the log; `nil` for a fit that foretells nothing.
   public var foretellUntil: Double?
+  package var timeZone = LocalTime.utc
   /// Told stored bytes read and stored bytes of a file.
   public var progress: (@Sendable (Int64, Int64) -> Void)?
 
@@ -135,7 +136,8 @@ public struct FitStudy: Sendable {
     let scenario = FittedScenario(
       name: Self.name(of: file), log: log, catalog: catalog,
       sessions: sessions, content: FittedContent(log, catalog, from: start),
-      measured: measured, disks: FittedDisks(log, given: disks), foretold: foretold, start: start, hours: run)
+      measured: measured, disks: FittedDisks(log, given: disks), foretold: foretold, start: start, timeZone: timeZone,
+      hours: run)
     let earlier = try? JSONText(readingFile: path).root.value
     let outdated = earlier?["cdn"]?["edge"]?["content"] == "content.csv" ? ["content.csv"] : []
     try output.replace(outdated, last: String(file)) { folder in

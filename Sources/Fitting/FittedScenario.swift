@@ -19,6 +19,7 @@ struct FittedScenario {
   let foretold: [ListedSession]
   /// Begin of the run, in microseconds since 1970.
   let start: Int64
+  let timeZone: LocalTime
   /// Its length, and the part at its beginning that is not compared, in hours.
   let hours: (length: Double, warmup: Double)
 
@@ -128,7 +129,7 @@ struct FittedScenario {
 
   /// The scenario, with a comment on the source of each value.
   var json: JSONValue {
-    let second = start / 1_000_000 % 86_400
+    let second = timeZone.secondOfDay(atUnixSeconds: start / 1_000_000)
     let seconds = hours.length * 3600
     let viewers = Set(log.requests.lazy.filter(\.isViewer).map(\.client)).count
     let perDay = Double(sessions.all.count) / Double(max(1, viewers)) * 24 / hours.length
@@ -155,7 +156,8 @@ struct FittedScenario {
     var scenario: JSONValue = [
       "name": .text(name),
       "description": .text("Fitted to \(sessions.all.count) sessions at \(log.sites.count) sites."),
-      "//start": "of the log, UTC", "start": .text(Quantity.text(baseUnits: second * 1_000_000_000, .clockTime)),
+      "//start": .text("of the log, \(timeZone.name)"),
+      "start": .text(Quantity.text(baseUnits: second * 1_000_000_000, .clockTime)),
       "duration": .text("\(Int64(seconds))s"),
     ]
     if hours.warmup > 0 {

@@ -67,6 +67,9 @@ public struct CacheSettings: SettingsGroup, Equatable {
   public var prefixSegments = 0
   /// Share of the disk for these prefixes.
   public var prefixShare = 0.1
+  /// The rated limits of the hardware; `nil` where there is none.
+  package var serverBitsPerSecond: Int64?
+  package var driveWritesPerDay: Double?
 
   /// One LRU server with a disk of 2 TB.
   public init() {}
@@ -129,6 +132,18 @@ public struct CacheSettings: SettingsGroup, Equatable {
       )
       .marked(.variesInShadows)
       .fraction("prefix_share", \.prefixShare, 0...1, "Share of the disk for these prefixes.")
+      .marked(.variesInShadows)
+      .value(
+        "server_throughput", \.serverBitsPerSecond,
+        .optional(.quantity(.bitRate, 1_000...1_000_000_000_000_000), initial: 100_000_000_000),
+        "Maximum throughput of one server. It slows nobody down: the run reports its utilisation, and a "
+          + "configuration that exceeds it ranks last."
+      )
+      .marked(.variesInShadows)
+      .value(
+        "drive_writes_per_day", \.driveWritesPerDay, .optional(.number(0.001...1e6), initial: 1),
+        "Endurance of the disks, in drive writes per day (DWPD). It is checked like server_throughput."
+      )
       .marked(.variesInShadows)
       .check { cache, places in cache.contradictions(places) }
   }

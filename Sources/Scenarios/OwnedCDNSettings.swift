@@ -7,6 +7,7 @@ package struct OwnedCDNSettings: SettingsGroup, Equatable {
   package var serverMonth = 0.0
   package var diskPerTB: Double?
   package var lifetimeMonths = 60
+  package var portPerGbps = 0.0
   package var peering: ContractSettings?
   package var backbone: ContractSettings?
   package var transit: ContractSettings?
@@ -23,6 +24,10 @@ package struct OwnedCDNSettings: SettingsGroup, Equatable {
         "Purchase price of a TB of disk. It replaces storage_per_gb_month and disk_write_per_gb."
       )
       .integer("lifetime_months", \.lifetimeMonths, 1...600, "Months over which servers and disks are written off.")
+      .number(
+        "port_per_gbps", \.portPerGbps, 0...1e6,
+        "Monthly price per Gbit/s of capacity, used or not, of the edge, shared, regional, shield and origin links."
+      )
       .optionalGroup("peering", \.peering, "Contract for the traffic from edge sites to viewers.")
       .optionalGroup("backbone", \.backbone, "Contract for the traffic into edge sites: misses and fills.")
       .optionalGroup("transit", \.transit, "Contract for the traffic from the origin.")

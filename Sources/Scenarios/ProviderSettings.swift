@@ -79,7 +79,7 @@ public struct ContractSettings: SettingsGroup, Equatable {
       )
       .integer(
         "days", \.days, 1...30,
-        "Days in a 30-day month that are like the run; there is no traffic at other times."
+        "Days in a 30-day month that are like the run; the other days have no traffic."
       )
       .check { contract, places in
         for index in contract.perGB.indices.dropFirst()

@@ -2,29 +2,50 @@ import Findings
 import Reporting
 import SimEngine
 
-/// The parts of a bill in words.
+/// The monthly bill in words.
 enum BillText {
   private static var parts: [(name: String, metric: Metric)] {
-    let cost = Metrics.cost
-    return [
-      ("egress", cost.egress), ("peering", cost.peering), ("midgress", cost.midgress), ("backbone", cost.backbone),
-      ("origin transit", cost.originTransit), ("fill", cost.fill), ("servers", cost.servers), ("disks", cost.storage),
-      ("disk wear", cost.diskWrites), ("shared links", cost.transit), ("other CDNs", cost.overflow),
-    ]
+    CostPart.allCases.compactMap { part in MonthlyCostMetrics.metric(of: part).map { (part.words, $0) } }
   }
 
-  private static func number(_ value: Double) -> String { DisplayNumber.significant(value, digits: 3) }
+  /// Dollars to three digits.
+  static func dollars(_ value: Double, _ style: RunFigures.Style) -> String {
+    let isGrouped = style == .page && value >= 1_000
+    return (isGrouped ? DisplayNumber.grouped(value.rounded(toDigits: 3)) : DisplayNumber.significant(value, digits: 3))
+      + " $"
+  }
 
-  /// A run's total and the share of each part, the largest first; `nil` without a bill.
-  static func split(_ figures: RunFigures) -> String? {
-    guard let total = figures.mean(Metrics.cost.total), total > 0, let text = figures.text(Metrics.cost.total) else {
-      return nil
+  /// A run's monthly cost with its basis; `nil` without a bill.
+  static func month(_ figures: RunFigures) -> String? {
+    guard let total = figures.text(Metrics.monthlyCost.total), let basis = basis(figures) else { return nil }
+    return "\(total) per month for the whole platform, \(basis)"
+  }
+
+  /// What the monthly cost rests on.
+  static func basis(_ figures: RunFigures) -> String? {
+    let metrics = Metrics.monthlyCost
+    guard let share = figures.mean(metrics.simulatedShare) else { return nil }
+    func percent(_ share: Double) -> String { "\(DisplayNumber.significant(100 * share, digits: 3)) %" }
+    let (isPart, isShort) = (share < 0.9999, figures.mean(metrics.isExtrapolated) == 1)
+    var text = figures.placed(isPart || isShort ? "estimated from {period}" : "measured over {period}", metrics.total)
+    if isPart { text += " of \(percent(share)) of the viewers" }
+    if isShort { text += " and the daily curve" }
+    if figures.mean(metrics.repeatsEvents) != nil {
+      text += "; the run's events last throughout, so they count every day"
     }
+    if let assumed = figures.mean(metrics.assumedShare), assumed >= 0.005 {
+      text += assumed > 0.9995 ? "; prices are assumed" : "; \(percent(assumed)) of it has default prices"
+    }
+    return text
+  }
+
+  /// The share of each part, the largest first; `nil` without a bill.
+  static func split(_ figures: RunFigures) -> String? {
+    guard let total = figures.mean(Metrics.monthlyCost.total), total > 0 else { return nil }
     let shares: [(share: Double, name: String)] = parts.map {
       (share: 100 * (figures.mean($0.metric) ?? 0) / total, name: $0.name)
     }.sorted(by: >)
-    return figures.placed("\(text) for {period}: ", Metrics.cost.total)
-      + shares.filter { $0.share >= 0.05 }.map { "\($0.name) \(DisplayNumber.fixed($0.share, decimals: 1)) %" }
+    return shares.filter { $0.share >= 0.05 }.map { "\($0.name) \(DisplayNumber.fixed($0.share, decimals: 1)) %" }
       .joined(separator: ", ")
   }
 
@@ -39,8 +60,9 @@ enum BillText {
     guard let largest = ranges.first?.spread, largest > 1e-9 else { return nil }
     let differing = ranges.filter { $0.spread > 0.01 * largest }
     let common = ranges.dropFirst(differing.count).reduce(0) { $0 + $1.low }
-    return "The bill differs in "
-      + differing.map { "\($0.name) (\(number($0.low)) to \(number($0.low + $0.spread)) $)" }.joined(separator: ", ")
-      + (common > 0 ? "; the other \(number(common)) $ hardly change." : ".")
+    return "The monthly bill differs in "
+      + differing.map {
+        "\($0.name) (\(DisplayNumber.significant($0.low, digits: 3)) to \(dollars($0.low + $0.spread, .terminal)))"
+      }.joined(separator: ", ") + (common > 0 ? "; the other \(dollars(common, .terminal)) hardly change." : ".")
   }
 }

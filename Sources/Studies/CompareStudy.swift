@@ -37,6 +37,8 @@ public struct CompareStudy {
   package var usesShadows = false
   /// Whether a long comparison says on standard error what it is expected to take.
   package var announcesCost = false
+  /// The scenario as it was given, before anything was varied.
+  package var original: ScenarioFile?
 
   /// A comparison.
   ///
@@ -175,7 +177,8 @@ public struct CompareStudy {
       in: directory, configurations: zip(configurations.map(\.name), inputs).map { ($0, $1) },
       seed: UInt64(scenario.seed))
     if announcesCost { try announceCost(of: shared, reusing: earlier) }
-    let results = try finishedRuns(reusing: earlier, finished: finished)
+    var results = try finishedRuns(reusing: earlier, finished: finished)
+    results.own = ownConfiguration
     // A part of a comparison takes nobody else's whole results away.
     let isOthers = earlier.isEmpty && directory.contains(ResultFiles.manifestName)
     if results.replications == 0 || isOthers && results.replications < replications { throw Interrupted() }
@@ -189,6 +192,18 @@ public struct CompareStudy {
       try writePage(results, folder)
     }
     return results
+  }
+
+  /// The configuration that differs from the original scenario in the comparison's sampling rates at most.
+  private var ownConfiguration: Int? {
+    guard let original = original?.scenario else { return nil }
+    return configurations.firstIndex { configuration in
+      var scenario = configuration.file.scenario
+      if original.cdn.sampleRate == nil { scenario.cdn.chosenSampleRate = original.cdn.chosenSampleRate }
+      if original.viewers.sampleRate == nil { scenario.viewers.chosenSampleRate = original.viewers.chosenSampleRate }
+      scenario.cdn.edge.siteTable = original.cdn.edge.siteTable
+      return scenario == original
+    }
   }
 
   private func announceCost(of shared: [Configuration], reusing earlier: FinishedReplications) throws {

@@ -7,6 +7,8 @@ package import TextFormats
 public struct ComparisonResults: Sendable {
   let configurations: [ResultFiles.Configuration]
   let baseline: Int
+  /// The configuration that equals the scenario as it was given, if there is one.
+  var own: Int?
   /// Replications of each configuration.
   public var replications: Int { configurations[baseline].replications.count }
   /// One row a metric and configuration.

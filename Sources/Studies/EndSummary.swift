@@ -31,7 +31,8 @@ public struct EndSummary: Sendable {
             : figures.hasSamplingErrors ? " (+- 95 % sampling errors)" : "")
       ))
     lines += Self.figures(figures)
-    if let bill = BillText.split(figures) { lines.append(("cost", bill)) }
+    if let bill = BillText.month(figures) { lines.append(("cost", bill)) }
+    if let parts = BillText.split(figures) { lines.append(("cost parts", parts)) }
     if let text = Self.simplifications(of: scenario) { lines.append(("assumes", text)) }
     if let setting = scenario.settingThatNeedsExactMode {
       lines.append((SummaryLine.fidelity.rawValue, "exact: fast mode does not support \(setting)"))
@@ -76,7 +77,7 @@ public struct EndSummary: Sendable {
     guard scenario.kind == .platform else { return nil }
     var found: [String] = []
     if scenario.viewers.access.allSatisfy({ $0.line == nil && $0.traces.isEmpty }) {
-      found.append("constant lines (see viewers.access[].line)")
+      found.append("access links of constant speed (see viewers.access[].line)")
     }
     if !scenario.catalog.isDynamic, scenario.viewers.sessions.isEmpty {
       found.append("fixed popularity (see catalog.releases)")

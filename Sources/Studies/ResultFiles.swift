@@ -33,7 +33,7 @@ package struct ResultFiles {
   /// Files that stand beside the tables of a run and are about these.
   private static let besides = [
     MeasuredComparison.tableName, MeasuredComparison.seriesName, GapExplanation.tableName, "baseline.csv",
-    "compare.csv", "find.csv", ReportFiles.pageName,
+    "compare.csv", RankedChoices.fileName, "find.csv", ReportFiles.pageName,
   ]
   package static let metricColumns = ["component", "entity", "metric", "unit", "value"]
 

@@ -66,7 +66,7 @@ struct RunFigures {
   var hasSamplingErrors: Bool { runs.count == 1 && Metrics.samplingErrors.all.contains { mean($0) != nil } }
 
   /// Student's t at 97.5 % for the 31 degrees of freedom of the viewers' subsamples.
-  private static let studentOfSubsamples = 2.04
+  static let studentOfSubsamples = 2.04
 
   // MARK: - Words
 
@@ -110,6 +110,10 @@ struct RunFigures {
       let scaled = DisplayNumber.scaled(estimate.mean)
       let letter = scaled.last.flatMap { $0.isLetter ? String($0) : nil } ?? ""
       return (String(scaled.dropLast(letter.count)), nil, " \(letter)B\(text.unit.dropFirst("bytes".count))")
+    }
+    if text.unit == "$", estimate.mean >= 1_000 {
+      let halfWidth = estimate.halfWidth.flatMap { $0 >= 1 ? whole($0.rounded(toDigits: 2)) : nil }
+      return (whole(estimate.mean.rounded(toDigits: 3)), halfWidth, " $")
     }
     let (factor, scaledUnit) = Self.scale(estimate.mean, of: text)
     let unit = ["", "1/s", "1/h"].contains(scaledUnit) ? "" : " \(scaledUnit)"
@@ -160,4 +164,9 @@ extension ResultFolder.Key {
   }
 
   init(_ row: MetricRow) { self.init(component: row.component, entity: row.entity, metric: row.metric) }
+}
+
+extension Double {
+  /// Rounded to significant digits.
+  func rounded(toDigits digits: Int) -> Double { Double(DisplayNumber.significant(self, digits: digits)) ?? self }
 }

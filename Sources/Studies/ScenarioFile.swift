@@ -37,14 +37,14 @@ public struct ScenarioFile: Sendable {
     try OutputDirectory.recover(Self.path(of: ".", beside: path))
     var document = try JSONText(readingFile: path, limit: InputLimits.scenarioBytes)
     try FormatVersion.scenario.check(document)
-    try document.apply(overrides)
+    try document.apply(overrides, scenarioAt: path)
     try self.init(path: path, document: document)
   }
 
   /// The same scenario with further overrides.
   public func with(_ overrides: [ScenarioOverride]) throws -> ScenarioFile {
     var document = self.document
-    try document.apply(overrides)
+    try document.apply(overrides, scenarioAt: path)
     var file = try ScenarioFile(path: path, document: document, tableTexts: tableTexts)
     file.scenario.duration = min(file.scenario.duration, scenario.duration)
     return file
@@ -178,36 +178,6 @@ public struct ScenarioFile: Sendable {
   static func path(of name: String, beside scenario: String) -> String {
     guard !name.hasPrefix("/"), let slash = scenario.lastIndex(of: "/") else { return name }
     return scenario[...slash] + name
-  }
-}
-
-/// A value of a scenario replaced from outside.
-public struct ScenarioOverride: Sendable, Equatable {
-  /// Where, for example `cdn.edge.policy`.
-  public var path: String
-  /// The new value, as JSON or bare text.
-  public var value: String
-  /// Where it was asked for, for messages: `--set cdn.edge.policy=lru`.
-  public var origin: String
-
-  /// An override.
-  public init(path: String, value: String, origin: String) {
-    self.path = path
-    self.value = value
-    self.origin = origin
-  }
-}
-
-extension JSONText {
-  /// Replaces values of a scenario.
-  ///
-  /// A mix of players hides `player.abr`, so setting that alone removes the mix.
-  fileprivate mutating func apply(_ overrides: [ScenarioOverride]) throws {
-    for override in overrides { try set(path: override.path, to: override.value, origin: override.origin) }
-    guard let abr = overrides.first(where: { $0.path == "player.abr" }), root["player"]?["mix"] != nil,
-      !overrides.contains(where: { $0.path.hasPrefix("player.mix") })
-    else { return }
-    try set(path: "player.mix", to: "[]", origin: abr.origin)
   }
 }
 

@@ -18,7 +18,8 @@ enum Simrun {
     version: version.number,
     verbs: [
       InitVerb.verb,
-      RunVerb.verb, CompareVerb.verb, ExportVerb.verb, ReportVerb.verb, SweepVerbs.verb, VerifyVerb.verb,
+      RunVerb.verb, CompareVerb.verb, HeadroomVerb.verb, ExportVerb.verb, ReportVerb.verb, SweepVerbs.verb,
+      VerifyVerb.verb,
       SwarmVerb.verb,
       FingerprintVerb.verb, ValidateVerb.verb, ExplainVerb.verb, MetricsVerb.verb,
       SchemaVerb.verb, QueueingVerb.verb, NetworkVerbs.verb, MediaVerbs.verb, CacheVerb.verb, FitVerb.verb,
@@ -27,7 +28,8 @@ enum Simrun {
     ],
     verbForFiles: "run",
     examples: [
-      Example("simrun scenarios/peak.json", "Simulate the peak period; the results go to reports/peak."),
+      Example(
+        "simrun scenarios/peak.json", "Simulate 250 sites, in about four CPU minutes; the results go to reports/peak."),
       Example(
         "simrun compare scenarios/smoke.json --vary cdn.edge.policy=lru,hot-title-placement --replications 10",
         "Compare two cache policies with the same viewers."),
@@ -38,6 +40,7 @@ enum Simrun {
   static let actions: [VerbAction] =
     QuantVerbs.actions + [
       VerbAction(path: ["run"], run: RunVerb.run), VerbAction(path: ["compare"], run: CompareVerb.run),
+      VerbAction(path: ["headroom"], run: HeadroomVerb.run),
       VerbAction(path: ["report"], run: ReportVerb.run), VerbAction(path: ["sweep", "plan"], run: SweepVerbs.plan),
       VerbAction(path: ["sweep", "collect"], run: SweepVerbs.collect),
       VerbAction(path: ["init"], run: InitVerb.run), VerbAction(path: ["export"], run: ExportVerb.run),

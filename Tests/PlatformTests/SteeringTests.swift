@@ -174,7 +174,7 @@ struct SteeringTests {
       "viewers.premiere=null", "scale.fraction=0.5",
       #"network.shared_links=[{"name": "ring", "sites": ["edge-0"], "capacity": "1Gbit/s", "contract": \#(contract)}]"#,
     ])
-    #expect(abs(run.value("cost_by_provider", entity: "ring") / 100_000 - 1) < 1e-9)
+    #expect(abs(run.value("cost_per_month_transit") / 100_000 - 1) < 1e-9)
   }
 
   @Test("when a site is lost its viewers watch on elsewhere, in both engines alike", arguments: ["exact", "fast"])

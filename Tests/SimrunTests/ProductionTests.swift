@@ -34,7 +34,7 @@ struct ProductionTests {
     #expect(
       abs((outages["per_hour"] as? Double ?? 0) / 3 - 1) < 0.12 && abs((outages["sigma"] as? Double ?? 0) - 0.5) < 0.06)
     let run = try Tool.call(Self.smoke + ["--set", "viewers.access=[\(fitted.output)]"], in: scratch.path)
-    #expect(run.status == 0 && !run.output.contains("constant lines") && run.output.contains("fixed popularity"))
+    #expect(run.status == 0 && !run.output.contains("constant speed") && run.output.contains("fixed popularity"))
   }
 
   @Test("draw-line names the presets for an unknown line")

@@ -40,7 +40,9 @@ struct ChoiceTests {
         quality: [[4], [4], [4]].map {
           [$0[0], $0[0], $0[0], $0[0]]
         }))
-    let lines = choices.text.split(separator: "\n").map(String.init)
+    var lines = choices.text.split(separator: "\n").map(String.init)
+    #expect(lines[1] == "Best so far: edge.disk=40GB, by cost." && lines[2].hasPrefix("4 replications are too few"))
+    lines.removeSubrange(1...2)
     #expect(lines[0] == "3 configurations ranked by cost, best first (4 replications with the same viewers)")
     #expect(lines[1].hasPrefix("   edge.disk  cost of 3.5 h [$]"))
     #expect(lines[2].hasPrefix("1  40GB") && lines[2].contains("11.50*"))
@@ -93,10 +95,13 @@ struct ChoiceTests {
             ])
         }, baseline: 1)
     }
-    let lines = RankedChoices(results(hasViewers: false)).text.split(separator: "\n").map(String.init)
+    var lines = RankedChoices(results(hasViewers: false)).text.split(separator: "\n").map(String.init)
+    #expect(lines[3].hasPrefix("1s is the smallest cluster.node_timeout that was tested"))
+    lines.removeSubrange(1...3)
     #expect(lines[0].hasPrefix("2 configurations ranked by unavailability, best first"))
     #expect(
-      lines[1].contains(#/unavailability \[s\] +behind \[%\] +failed commands +lost writes +p99 of writes \[ms\]/#),
+      lines[1].contains(
+        #/unavailability \[s\] +gap to best \[%\] +failed commands +lost writes +p99 of writes \[ms\]/#),
       "\(lines[1])")
     #expect(lines[2].hasPrefix("1  1s") && lines[3].hasPrefix("2  15s"))
     #expect(results(hasViewers: true).rankedMetrics == [Metrics.playback.rebufferRatio])
@@ -132,7 +137,9 @@ struct ChoiceTests {
   func declarations() {
     for column in RankedColumn.allCases {
       let metrics = Metrics.all.filter { $0.shown.contains(.ranked(column)) }
-      #expect(metrics.count == 1 && metrics.allSatisfy { $0.better != nil && $0.tables.contains(.summary) })
+      #expect(
+        metrics.count == (column == .cost ? 2 : 1)
+          && metrics.allSatisfy { $0.better != nil && $0.tables.contains(.summary) })
     }
     for metric in Metrics.all where metric.shown.contains(.comparison) {
       #expect(metric.better != nil, "\(metric.fullName)")

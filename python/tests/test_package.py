@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import subprocess
 import sys
+import warnings
 from pathlib import Path
 
 import pandas as pd
@@ -77,6 +78,47 @@ def test_a_comparison_over_days_makes_one_replication() -> None:
     choice = simrun.compare(simrun.example("smoke"), {"cdn.edge.policy": ["lru", "fifo"]}, days=2)
     assert choice.summary.replication.nunique() == 1
     assert "upstream_bytes" in set(choice.differences.metric)
+
+
+def test_a_comparison_takes_the_options_of_the_command() -> None:
+    smoke, disks = simrun.example("smoke"), {"cdn.edge.disk": ["5GB", "80GB"]}
+    choice = simrun.compare(smoke, disks, replications=2, until="6min", shadow=True, rank_by="origin", html=False)
+    assert list(choice.ranking.configuration) == ["cdn.edge.disk=80GB", "cdn.edge.disk=5GB"]
+    assert set(choice.ranking.ranked_by) == {"origin.origin_bytes"} and not choice.page.exists()
+    with pytest.raises(simrun.SimrunError, match="threshold met"):
+        simrun.compare(smoke, disks, replications=1, until="6min", fail_if=["origin_bytes.mean > 0"])
+
+
+def test_the_advice_of_headroom_can_be_applied() -> None:
+    smoke, steering = simrun.example("smoke"), {"cdn.steering": {}}
+    advice = simrun.headroom(smoke, steering, target=0.5)
+    assert advice.links.add_gbps.sum() > 0 and len(advice.failures) == 3
+    assert simrun.headroom(smoke, {**steering, **advice.changes}, target=0.5).changes == {}
+
+
+def test_find_returns_a_value_or_none() -> None:
+    def search(condition: str) -> simrun.Search:
+        return simrun.find(simrun.example("smoke"), "cdn.edge.servers", (1, 3), condition, replications=1, until="6min")
+
+    assert search("sessions > 0").value == "1"
+    assert search("sessions < 0").value is None
+
+
+def test_a_log_is_fitted_and_replayed() -> None:
+    log = Path("edge.log")
+    with log.open("w") as file:
+        for second, viewer in ((s, v) for s in range(0, 900, 4) for v in range(20) if 0 <= s - 20 * v < 400):
+            request = f"GET /vod/title{viewer % 3}/720p/seg-{second // 4 - 5 * viewer}.m4s HTTP/1.1"
+            time = f"01/Mar/2026:20:{second // 60:02}:{second % 60:02} +0000"
+            file.write(f'10.0.0.{viewer} - - [{time}] "{request}" 200 1000000 "-" "player"\n')
+    with pytest.warns(UserWarning, match="fill"):
+        rows = simrun.cache(log, ["lru", "fifo"], ["10GB"], warmup="1min")
+    assert list(rows.policy) == ["lru", "fifo"]
+    with warnings.catch_warnings():
+        warnings.simplefilter("ignore")
+        fitted = simrun.fit(log, "fit/edge.json", disks={"edge": "1GB"}, time_zone="-05:00")
+    assert simrun.load(fitted.scenario)["start"].startswith("15:00")
+    assert "edge_gbps" in set(simrun.run(fitted.scenario, against=fitted.measured).table("against").metric)
 
 
 def test_a_sweep_goes_on_where_it_stopped() -> None:

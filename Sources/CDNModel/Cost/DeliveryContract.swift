@@ -33,7 +33,7 @@ public struct DeliveryContract: Sendable, Equatable {
   public var percentile = 0.95
 
   /// Five-minute samples of a day.
-  private static let samplesPerDay = 24 * 12
+  package static let samplesPerDay = 24 * 12
   /// Five-minute samples of a month of 30 days.
   public static let samplesPerMonth = 30 * samplesPerDay
 
@@ -58,10 +58,18 @@ public struct DeliveryContract: Sendable, Equatable {
   ///   - samples: mean rates of five minutes each, in Mbit/s, of one day, the rest of which has no traffic, or of several.
   ///   - days: days of the month that are like these; the others have no traffic.
   public func billedRate(samples: [Double], days: Int) -> Double {
-    let free = Int((Double(Self.samplesPerMonth) * (1 - percentile)).rounded())
-    let place = Int(Double(free) / Self.repetitions(ofSamples: samples.count, days: max(1, days)))
-    let sorted = samples.sorted(by: >)
-    return max(committedMbps, place < sorted.count ? sorted[place] : 0)
+    let repetitions = Self.repetitions(ofSamples: samples.count, days: max(1, days))
+    return billedRate(of: samples.map { (mbps: $0, count: repetitions) })
+  }
+
+  /// The same for samples that each occur a number of times in the month.
+  package func billedRate(of samples: [(mbps: Double, count: Double)]) -> Double {
+    var free = (Double(Self.samplesPerMonth) * (1 - percentile)).rounded()
+    for sample in samples.sorted(by: >) {
+      free -= sample.count
+      if free < -1e-6 { return max(committedMbps, sample.mbps) }
+    }
+    return committedMbps
   }
 
   /// The bill of a month with so many days like those of which volume and samples are known.

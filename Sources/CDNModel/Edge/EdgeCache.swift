@@ -22,7 +22,12 @@ public enum EdgePolicy: Sendable {
       self = .hotTitlePlacement(pinnedShare: arguments.number("pinned-share"))
       return
     }
-    let choice = try PolicyRegistry.withPlacement.choice(text)
+    guard PolicyRegistry.standard.entry(named: specification.name) != nil else {
+      let online = PolicyRegistry.standard.entries.filter { !$0.seesFuture && !$0.needsCensus }
+      throw PolicyFailure.unknown(
+        "policy", specification.name, known: online.map(\.description.name) + [EdgePolicy.placement.name])
+    }
+    let choice = try PolicyRegistry.standard.choice(text)
     if choice.entry.seesFuture || choice.entry.needsCensus {
       throw PolicyFailure("\(specification.name) needs the whole trace and cannot run at an edge site")
     }

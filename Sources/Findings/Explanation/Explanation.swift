@@ -78,11 +78,7 @@ struct Audience {
     perSecond = (regular + premiere) / (to - from)
     premiereShare = premiere / (regular + premiere)
 
-    let lengthS = scenario.catalog.meanLengthS
-    let watched =
-      viewers.completeShare + (1 - viewers.completeShare) * viewers.partial.alpha
-      / (viewers.partial.alpha + viewers.partial.beta)
-    let regularS = lengthS * (1 - viewers.resumeShare / 2) * watched
+    let (watched, regularS) = (viewers.watchedShare, scenario.regularSessionS)
     let premiereLength = viewers.premiere ?? scenario.ownPremieres.first
     let premiereS = (premiereLength?.length.seconds ?? 0) * watched
     let meanS = (1 - premiereShare) * regularS + premiereShare * premiereS
@@ -114,6 +110,18 @@ struct Audience {
         caution: "session lengths vary, so viewers leave later than the mean after the start and after a peak"),
     ]
   }
+}
+
+extension ViewerSettings {
+  /// The mean share of what remains of a title that a viewer watches.
+  fileprivate var watchedShare: Double {
+    completeShare + (1 - completeShare) * partial.alpha / (partial.alpha + partial.beta)
+  }
+}
+
+extension Scenario {
+  /// Mean time that a regular session plays [s].
+  var regularSessionS: Double { catalog.meanLengthS * (1 - viewers.resumeShare / 2) * viewers.watchedShare }
 }
 
 extension CatalogSettings {

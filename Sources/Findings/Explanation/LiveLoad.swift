@@ -44,7 +44,7 @@ struct LiveLoad {
   }
 
   /// Mean rate of a viewer's best rendition with its audio, in bit/s.
-  private static func meanRate(_ scenario: Scenario, _ pattern: SegmentPattern) -> Double {
+  static func meanRate(_ scenario: Scenario, _ pattern: SegmentPattern) -> Double {
     var one = scenario.catalog
     (one.titles, one.listed) = (1, [])
     if one.lengths.isEmpty { one.lengths = [TitleLengthSettings()] }

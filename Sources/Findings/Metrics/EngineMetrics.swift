@@ -60,7 +60,7 @@ package struct EngineMetrics: MetricGroup {
   }
   package let repeatedShare = Measure<RunExtent>(
     "repeated_share", "share of site-minutes that ran in exact mode",
-    .line(.fidelity, "fast; {} of site-minutes ran exactly"),
+    .line(.fidelity, "fast; {} of site-minutes ran in exact mode"),
     when: { $0.ahead != nil }
   ) { $0.ahead.map { $0.minutes > 0 ? $0.exactMinutes / $0.minutes : 0 } ?? 0 }
   package let exactMinutes = Measure<RunExtent>(
@@ -68,7 +68,7 @@ package struct EngineMetrics: MetricGroup {
   ) { $0.ahead?.exactMinutes ?? 0 }
   package let turnsFrom = Measure<RunExtent>(
     "turns_from_s", "time at which a full upstream link first put all sites in exact mode", unit: "s",
-    .line(.fidelity, "all sites ran exactly while an upstream link was full, first {} after the start"),
+    .line(.fidelity, "all sites ran in exact mode while an upstream link was full, first {} after the start"),
     when: { $0.ahead?.run.exactFrom != nil }
   ) { $0.ahead?.run.exactFrom?.sinceStart.seconds ?? 0 }
   package let toldSites = Measure<RunExtent>(

@@ -31,6 +31,9 @@ package enum Metrics {
   package static let edgeLinks = MetricList("network", EdgeLinkMetrics())
   package static let sharedLinks = MetricList("network", SharedLinkMetrics())
   package static let originLink = MetricList("network", OriginLinkMetrics())
+  package static let hardware = MetricList("cdn", HardwareMetrics())
+  package static let normalPeaks = MetricList("network", NormalPeakMetrics())
+  package static let monthlyCost = MetricList("cost", MonthlyCostMetrics())
   package static let cost = MetricList("cost", CostMetrics())
   package static let providers = MetricList("cdn", ProviderMetrics())
   package static let providerCost = MetricList("cost", ProviderCostMetrics())
@@ -67,7 +70,8 @@ package enum Metrics {
     edge.all, upstream.all, edgeDays.all, coldCaches.all, outages.all, codecs.all, regional.all, regionalDays.all,
     shield.all, shieldDays.all, origin.all, objectStore.all, edgeLinks.all,
     sharedLinks.all,
-    originLink.all, cost.all, providers.all, providerCost.all, gatewayCalls.all, gatewayLatency.all, gateway.all,
+    originLink.all, hardware.all, normalPeaks.all, monthlyCost.all, cost.all,
+    providers.all, providerCost.all, gatewayCalls.all, gatewayLatency.all, gateway.all,
     relationalCalls.all,
     relationalLatency.all, relational.all, historyCalls.all, historyLatency.all, hints.all, history.all,
     searchCalls.all, searchLatency.all, search.all, searchIndex.all, cluster.all, nodes.all, ingest.all,

@@ -8,10 +8,7 @@ package struct ProviderSpan: Sendable {
   let seconds: Double
   /// Mean rates of five minutes each, in Mbit/s.
   var samples: [Double] = []
-  /// `nil` where nobody made it out.
-  var bill: ProviderBill?
-  /// What the observed time of the simulated part has cost.
-  var cost: Double { bill?.cost ?? .nan }
+  var bill = ContractBill()
 
   init(_ totals: SiteCounters, seconds: Double) {
     self.totals = totals
@@ -44,11 +41,11 @@ package struct ProviderMetrics: MetricGroup {
   ) { Double($0.totals.cache.hitBytes) / Double($0.totals.cache.requestedBytes) }
   package let billedRate = Measure<ProviderSpan>(
     "provider_billed_mbps", "rate billed by third-party CDNs", unit: "Mbit/s", in: [.summary, .eachSummary]
-  ) { $0.bill?.billedMbps ?? .nan }
+  ) { $0.bill.billedMbps }
   package let monthlyBill = Measure<ProviderSpan>(
     "provider_month", "monthly bill of third-party CDNs", unit: "$", in: [.summary, .eachSummary],
-    .line(.overflow, "{} per month"), .tile("per month to third-party CDNs")
-  ) { $0.bill?.month ?? .nan }
+    .line(.overflow, "{} per month")
+  ) { $0.bill.month }
 }
 
 /// What the delivery cost at one provider, the platform's own sites among them.

@@ -74,6 +74,7 @@ package enum SummaryLine: String, CaseIterable, Sendable {
   case lostViewers = "abandoned"
   case edgeHits = "edge hits"
   case edgeLinks = "edge links"
+  case hardware
   case upstream
   case placement
   case steering

@@ -120,7 +120,7 @@ extension PlatformResults {
       var row = row(
         provider.name, span.totals, residentBytes: 0, provider.firstByteTimes, diskBytes: 0)
       row.tier = "provider"
-      row.cost = span.cost
+      row.cost = span.bill.period
       rows.append(row)
     }
     rows += regional?.cdn(prices, diskBytes: regionalDiskBytes, seconds: observed.seconds) ?? []

@@ -32,14 +32,13 @@ extension PlatformResults {
     }
   }
 
-  /// What each shared link with a contract has cost in the observed time.
-  var transitCosts: [(name: String, cost: Double)] {
+  /// The bills of the shared links that have a contract.
+  var sharedLinkBills: [(name: String, bill: ContractBill)] {
     sharedLinks.compactMap { link in
-      guard let contract = link.settings.contract else { return nil }
-      let bill = ProviderBill(
-        contract, carriedBytes: link.carriedBytes(in: observed), samples: samples { link.carriedBytes(in: $0) },
-        keptShare: link.keptShare)
-      return (link.settings.name, bill.cost)
+      link.settings.contract.map { contract in
+        let curve = DailyDemand(scenario: scenario, sites: link.members, meanSessionS: scenario.regularSessionS)
+        return (link.settings.name, contractBill(contract, keptShare: link.keptShare, curve: curve, link.carriedBytes))
+      }
     }
   }
 }

@@ -21,9 +21,8 @@ extension PlatformResults {
     }
     guard viewerSample.sampledSites > 0 else { return rows }
     var errors: [String: Double] = [:]
-    for (metric, values) in viewerMetrics(of: viewerSubsamples) {
-      let (count, mean) = (Double(values.count), values.reduce(0, +) / Double(values.count))
-      errors[metric.name] = (values.reduce(0) { $0 + ($1 - mean) * ($1 - mean) } / (count - 1) / count).squareRoot()
+    for (metric, values) in viewerMetrics(of: viewerSubsamples(of: sites + providers)) {
+      errors[metric.name] = Self.standardError(of: values)
     }
     return rows + Metrics.samplingErrors.rows(of: errors, in: .summary)
   }
@@ -31,7 +30,7 @@ extension PlatformResults {
   /// subsamples.csv: by how much each subsample's value of a metric differs from the mean of all.
   var subsampleTables: [ComponentTable] {
     guard isCachesOnly ? ahead?.run.sampling.rate ?? 1 > 1 : viewerSample.rate > 1, !sites.isEmpty else { return [] }
-    let subsamples = isCachesOnly ? [] : viewerSubsamples
+    let subsamples = viewerSubsamples(of: sites + providers)
     let metrics = (isShadow || isCachesOnly ? [] : viewerMetrics(of: subsamples)) + cacheMetrics(viewers: subsamples)
     let rows = metrics.filter { $1.allSatisfy(\.isFinite) }.flatMap { metric, values in
       let mean = values.reduce(0, +) / Double(values.count)
@@ -46,10 +45,18 @@ extension PlatformResults {
     return [ComponentTable(name: Self.subsampleTableName, columns: columns, rows: rows)]
   }
 
-  /// The subsamples of all sites, each weighted so that it stands for all viewers.
-  private var viewerSubsamples: [ViewerSubsample] {
-    (0..<ViewerSubsample.count).map { number in
-      (sites + providers).reduce(into: ViewerSubsample()) { all, site in
+  /// The standard error of the mean of some subsamples' values; `nil` for fewer than two.
+  static func standardError(of values: [Double]) -> Double? {
+    guard values.count > 1 else { return nil }
+    let (count, mean) = (Double(values.count), values.reduce(0, +) / Double(values.count))
+    return (values.reduce(0) { $0 + ($1 - mean) * ($1 - mean) } / (count - 1) / count).squareRoot()
+  }
+
+  /// The subsamples of some sites, each weighted so that it stands for all their viewers; none if they kept none.
+  func viewerSubsamples(of places: [SiteResults]) -> [ViewerSubsample] {
+    guard places.allSatisfy({ !$0.sampling.subsamples.isEmpty }) else { return [] }
+    return (0..<ViewerSubsample.count).map { number in
+      places.reduce(into: ViewerSubsample()) { all, site in
         all.add(site.sampling.subsamples[number], weight: site.sampling.rate * ViewerSubsample.count)
       }
     }
@@ -91,12 +98,15 @@ extension PlatformResults {
     let fetched = zip(misses, played).map(*)
     let fromOrigin = zip(factors((shield ?? regional)?.observed.cache ?? cache), played).map(*)
     let edgeShare = Double(cache[.fetchedBytes]) / Double(max(1, bill.volume.midgressBytes))
-    let (byEdge, byTiers) = (bill.cost.midgress * edgeShare, bill.cost.midgress * (1 - edgeShare))
-    let costs = groups.map { group in
-      (bill.cost.egress + (bill.owned?.peering ?? 0) + (bill.transit ?? 0) + (bill.others ?? 0)) * played[group]
-        + (byEdge + bill.cost.diskWrites + (bill.owned?.backbone ?? 0)) * fetched[group]
-        + (byTiers + (bill.owned?.transit ?? 0)) * fromOrigin[group]
+    func spread(_ costs: Costs) -> [Double] {
+      let midgress = costs[.midgress] ?? 0
+      return groups.map { group in
+        costs.sum(of: [.egress, .peering, .sharedLinks, .overflow]) * played[group]
+          + (midgress * edgeShare + costs.sum(of: [.diskWrites, .backbone])) * fetched[group]
+          + (midgress * (1 - edgeShare) + costs.sum(of: [.originTransit])) * fromOrigin[group]
+      }
     }
+    let costs = spread(bill.period)
     func hitRatios(_ hits: Int64, of all: Int64) -> [Double] {
       misses.map { 1 - $0 * Double(all - hits) / Double(all) }
     }
@@ -107,7 +117,8 @@ extension PlatformResults {
       (Metrics.edge.byteHitRatio, hitRatios(cache.hitBytes, of: cache.requestedBytes)),
       (Metrics.origin.bytes, fromOrigin.map { $0 * Double(observed.origin.link.sentBytes) }),
       (Metrics.origin.traffic, fromOrigin.map { $0 * origin.gbps }),
-      (Metrics.cost.total, costs), (Metrics.cost.perViewerHour, costs.map { $0 / bill.volume.deliveredHours }),
+      (Metrics.monthlyCost.total, spread(bill.month)), (Metrics.cost.total, costs),
+      (Metrics.cost.perViewerHour, costs.map { $0 / bill.volume.deliveredHours }),
     ]
   }
 }

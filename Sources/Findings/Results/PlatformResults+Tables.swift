@@ -1,4 +1,3 @@
-import CDNModel
 import PlatformCore
 import SimEngine
 
@@ -36,7 +35,9 @@ extension PlatformResults {
     rows += Metrics.originLink.rows(of: origin, in: .summary)
     rows += engine + viewerSampleRows
     for site in sites.indices { rows += siteRows(span(of: site), of: site, in: .eachSummary) }
-    rows += Metrics.cost.rows(of: bill, in: .summary) + providerRows
+    let bill = bill
+    rows += Metrics.monthlyCost.rows(of: bill, in: .summary) + Metrics.cost.rows(of: bill, in: .summary)
+    rows += providerRows(bill) + hardwareRows + normalPeakRows
     if let store = self.origin.objectStore { rows += Metrics.objectStore.rows(of: store, in: .summary) }
     rows += components.flatMap(\.summary) + (isComplete ? lives.warningRows : [])
     return isCachesOnly ? cacheRunSummary(from: rows) : rows
@@ -74,7 +75,7 @@ extension PlatformResults {
 
   /// Tables of single components, in the order of the partitions.
   public var componentTables: [ComponentTable] {
-    siteTables + frameTables + components.flatMap(\.tables) + subsampleTables
+    siteTables + audienceTables + incidentTables + frameTables + components.flatMap(\.tables) + subsampleTables
   }
 
   // MARK: - Parts
@@ -183,36 +184,5 @@ extension PlatformResults {
       span.link.add(window.origin.link.linkUse, seconds: window.seconds)
     }
     return span
-  }
-
-  /// What the simulated part of the delivery cost over the observed time, at the prices of `cdn.prices`.
-  var bill: DeliveryBill {
-    var volume = DeliveryVolume()
-    let total = observed.total
-    let middle = [regional, shield].compactMap { $0?.observed }
-    volume.egressBytes = total.carriedBytes
-    volume.mediaBytes = total.segmentBytes + total.abandonedBytes
-    volume.originBytes = observed.origin.link.sentBytes
-    volume.midgressBytes = middle.reduce(total.cache[.fetchedBytes]) { $0 + $1.cache[.fetchedBytes] }
-    let earlierFills = earlierFillBytes.reduce(0, +)
-    volume.fillBytes = total.fills.bytes + earlierFills
-    volume.diskWriteBytes = middle.reduce(total.diskWrittenBytes + earlierFills) { $0 + $1.cache[.writtenBytes] }
-    let disks = (regionalDiskBytes + edgeDiskBytes).reduce(shieldDiskBytes, +)
-    volume.storedByteSeconds = Double(disks) * observed.seconds
-    volume.deliveredHours = Double(observed.everyone.playNs) / 3.6e12
-    var bill = DeliveryBill(
-      volume, hours: observed.seconds / 3_600, prices: prices,
-      others: providers.isEmpty ? nil : together(providerSpans).cost,
-      transit: transitCosts.isEmpty ? nil : transitCosts.reduce(0) { $0 + $1.cost }, owned: ownedCost)
-    bill.earlierFillBytes = earlierFills
-    return bill
-  }
-
-  /// By site: the bytes of the last night's fill that the measured period pays for, besides its own fills.
-  ///
-  /// Fills are made at night for the whole day, so a run of less than a day pays for them by its hours.
-  var earlierFillBytes: [Int64] {
-    let share = observed.seconds < 86_400 ? observed.seconds / 86_400 : 0
-    return zip(lives.lastNightFills, observed.sites).map { max(0, Int64(Double($0) * share) - $1.fills.bytes) }
   }
 }

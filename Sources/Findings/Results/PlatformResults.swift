@@ -44,6 +44,8 @@ public final class PlatformResults: Sendable {
   /// Times from segment request to last byte since the warm-up, in seconds.
   public let downloadTimes: LogLinearHistogram
 
+  let scenario: Scenario
+  let billingMonth: BillingMonth
   /// Whether the scenario is to run ahead of the clock, and one of its settings does not allow that.
   let isKeptExact: Bool
   /// Who was played.
@@ -74,9 +76,8 @@ public final class PlatformResults: Sendable {
   let windows: [ObservedWindow]
   let observed: ObservedWindow
   let sites: [SiteResults]
-  /// Networks of others that carried viewers, and what they are paid.
+  /// Networks of others that carried viewers.
   let providers: [SiteResults]
-  let providerContracts: [ContractSettings]
   let sharedLinks: [SimulatedLink]
   /// Tables about sites that are described one by one.
   let siteTables: [ComponentTable]
@@ -85,7 +86,6 @@ public final class PlatformResults: Sendable {
   let regional: RegionalTier?
   let shield: RegionalTier?
   let prices: DeliveryPrices
-  let owned: OwnedCDN?
   /// Disks that the simulated sites pay for, in bytes: of each edge site, and their part of each regional cache and of
   /// the shield.
   let edgeDiskBytes: [Int64]
@@ -123,7 +123,6 @@ public final class PlatformResults: Sendable {
     isComplete = reached >= .zero + scenario.duration
     self.sites = sites
     self.providers = providers
-    providerContracts = scenario.providerPoints.map(\.contract)
     sharedLinks = scenario.simulatedLinks
     siteTables = scenario.siteTables(simulated: sites.count)
     let places = sites + providers
@@ -140,7 +139,6 @@ public final class PlatformResults: Sendable {
     shield = RegionalTier(tier: "shield", caches: run.shield.map { [$0] } ?? [], warmup: scenario.warmup)
     components = [regional, shield].compactMap { $0?.results } + run.components.map(\.results)
     prices = scenario.cdn.prices.prices
-    owned = OwnedCDN(scenario, scale: scale, sites: sites.count)
     let map = RegionalMap(scenario: scenario)
     edgeDiskBytes = sites.map {
       Int64(Double(scenario.cdn.edge.cache(ofSite: $0.index).diskBytes) * scenario.scale.viewers)
@@ -189,6 +187,7 @@ public final class PlatformResults: Sendable {
     }
     self.windows = windows
     observed = ObservedWindow(after: scenario.warmup, sites: sites, providers: providers, origin: origin)
+    (self.scenario, billingMonth) = (scenario, BillingMonth(scenario, observed: observed, windows: windows))
     if observed.everyone.steeredHere > observed.everyone.steeredAway, scenario.warmup == .zero {
       violations.append("more viewers came from other sites than went there")
     }

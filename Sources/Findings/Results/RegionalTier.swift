@@ -58,14 +58,22 @@ struct RegionalTier: Sendable {
     return results
   }
 
-  /// The traffic of each regional cache's link in the windows of the measured period.
-  var linkSeries: [MetricRow] {
+  /// What one cache did in each window of the measured period.
+  func observedWindows(of cache: RegionalResults) -> [(end: SimTime, seconds: Double, totals: RegionalCounters)] {
     let moments = moments
-    return ((cut ?? -1) + 1..<moments.count).flatMap { index in
+    return ((cut ?? -1) + 1..<moments.count).compactMap { index in
       let seconds = (moments[index] - (index == 0 ? .zero : moments[index - 1])).seconds
-      return caches.flatMap { cache in
-        let span = TierSpan(totals(from: index == 0 ? nil : index - 1, to: index, of: cache), seconds: seconds)
-        return Metrics.regional.rows(of: span, entity: cache.name, in: .eachSeries, at: moments[index])
+      return seconds > 0
+        ? (moments[index], seconds, totals(from: index == 0 ? nil : index - 1, to: index, of: cache)) : nil
+    }
+  }
+
+  /// The traffic of each regional cache's link in these windows.
+  var linkSeries: [MetricRow] {
+    caches.flatMap { cache in
+      observedWindows(of: cache).flatMap {
+        Metrics.regional.rows(
+          of: TierSpan($0.totals, seconds: $0.seconds), entity: cache.name, in: .eachSeries, at: $0.end)
       }
     }
   }

@@ -1,6 +1,6 @@
 import PlayerModel
 import Scenarios
-import SimEngine
+package import SimEngine
 
 /// The viewers of a live channel at one site: how many come when, and until when each of them stays.
 ///
@@ -93,6 +93,15 @@ struct LiveCrowd: Sendable {
 }
 
 extension Scenario {
+  /// The audience of each live channel, from its first arrival to the end of the broadcast.
+  package var liveAudiences: [(viewers: Int, during: ClosedRange<SimTime>, isScheduled: Bool)] {
+    zip(live, liveStreams).map { channel, stream in
+      let (schedule, begins) = (schedule(of: channel), gathering(of: channel, stream))
+      let ends = schedule.begins + schedule.start(ofSegment: schedule.segmentCount)
+      return (channel.audience.viewers, begins...max(begins, ends), channel.audience.at != nil)
+    }
+  }
+
   /// When the first viewers of a channel come.
   func gathering(of channel: LiveChannelSettings, _ stream: LiveStream) -> SimTime {
     channel.audience.at.map { moment(SimDuration(nanoseconds: $0)) } ?? max(.zero, stream.begins)

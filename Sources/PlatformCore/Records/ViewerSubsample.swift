@@ -5,6 +5,8 @@ package import SimEngine
 /// The subsamples are disjoint and equally likely, so their spread gives the sampling error of any viewer metric.
 package struct ViewerSubsample: Sendable {
   package static let count = 32
+  /// Runs that play everyone keep subsamples up to this number of sites.
+  static let mostUnsampledSites = 1_000
 
   /// Only what follows from whole sessions is counted: starts, playback, seeks and endings.
   package var totals = SiteCounters()
@@ -25,7 +27,7 @@ package struct SiteSampling: Sendable {
   package var rate = 1
   /// The played sessions that arrived, warm-up included.
   package var playedSessions: Int64 = 0
-  /// Empty unless `viewers.sample_rate` is above 1.
+  /// Empty in runs of the caches, and where thousands of sites play everyone.
   package var subsamples: [ViewerSubsample] = []
   /// Whether the site was sampled, and its traffic reached the capacity of its link.
   package var exceededLink = false

@@ -83,8 +83,9 @@ struct EdgeSiteState: PartitionState {
 
   /// The run begins: who came before it is there, and others come from now on.
   mutating func open(playing sample: ViewerSample, model: VisitModel) {
-    if sample.rate > 1 {
+    if sample.rate > 1 || sample.reasons.count <= ViewerSubsample.mostUnsampledSites {
       audience.observer.subsamples = Array(repeating: ViewerSubsample(), count: ViewerSubsample.count)
+      audience.observer.subsamplesQuantiles = sample.rate > 1
     }
     if case let rate = sample.rate(ofSite: index), rate > 1 {
       visits = SiteVisits(arrivals.demand, playedOneIn: rate, isPrefetched: node.prefetches, model: model)

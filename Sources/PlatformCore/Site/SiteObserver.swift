@@ -16,6 +16,8 @@ struct SiteObserver {
   private(set) var snapshots: [SiteSnapshot] = []
   /// Empty unless sampling errors are wanted.
   var subsamples: [ViewerSubsample] = []
+  /// Whether they also keep the start-up delays, which take most of their memory.
+  var subsamplesQuantiles = false
   private(set) var sessions: [SessionRecord] = []
   private(set) var replays: FrameReplays
   private(set) var requests = RequestLog()
@@ -129,7 +131,7 @@ struct SiteObserver {
   mutating func started(_ viewer: Viewer, after delay: SimDuration, delayedAfter: SimDuration?) {
     count(for: viewer.visit) { ($0.starts, $0.startupNs) = ($0.starts + 1, $0.startupNs + delay.nanoseconds) }
     startupDelays.add(delay)
-    if !subsamples.isEmpty { subsamples[viewer.visit.subsample].startupDelays.add(delay) }
+    if subsamplesQuantiles { subsamples[viewer.visit.subsample].startupDelays.add(delay) }
     guard let delayedAfter else { return }
     // Which part made a late start late: the one that took longest, the first of equals.
     let parts = viewer.startUp.parts(of: delay, withUnsafePointer(to: viewer) { StartupSteps(of: $0, profile) })

@@ -12,7 +12,7 @@ final class LoadBoard: @unchecked Sendable {
     let isLost: Bool
   }
 
-  private let rules: SteeringPlan.Rules
+  let rules: SteeringPlan.Rules
   private let neighbourhood: Neighbourhood
   private let providers: [Int?]
   let interval: SimDuration

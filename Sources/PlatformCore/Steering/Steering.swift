@@ -15,10 +15,10 @@ struct Steering {
   let settings: SteeringSettings?
   /// What decides by load; `nil` where only a loss does, or a share at all times.
   let board: LoadBoard?
-  private let neighbourhood: Neighbourhood
+  let neighbourhood: Neighbourhood
   /// The provider for the viewers of each site, and the share of them who go there at all times.
-  private let providers: [Int?]
-  private let constantShare: Double
+  let providers: [Int?]
+  let constantShare: Double
   /// How much longer the round trip to each provider is.
   private let providerRoundTrips: [SimDuration]
 

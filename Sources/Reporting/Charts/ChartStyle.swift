@@ -49,6 +49,8 @@ enum ChartStyle {
       .chart .axis{stroke:var(--axis)}
       .chart .zero{stroke:var(--soft);stroke-dasharray:4 3}
       .chart .span{fill:var(--span)}
+      .chart .event{fill:#56b4e926}
+      .chart .failure{fill:#d1242f26}
       .chart .begin{stroke:var(--axis);stroke-width:1}
       .chart .beyond{fill:var(--ink)}
       .chart .beaten{fill:var(--paper);stroke:var(--soft);stroke-width:1.5}

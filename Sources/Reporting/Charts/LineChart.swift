@@ -26,6 +26,12 @@ public struct LineChart: Chart {
     public var name: String
     /// Start and end on the horizontal axis.
     public var range: ClosedRange<Double>
+    /// What gives its band a colour.
+    package var kind = Kind.event
+
+    package enum Kind: String, Sendable {
+      case warmup, event, failure
+    }
 
     /// A span.
     public init(_ name: String, _ range: ClosedRange<Double>) {
@@ -185,7 +191,7 @@ public struct LineChart: Chart {
   /// The chart for a place among others: lower, and as wide as it is drawn.
   public func small(width: Double) -> LineChart {
     var chart = self
-    chart.height = 176 + ChartFrame.growth(legend: series.map(\.name), width: width, beyond: 0)
+    chart.height = 220 + ChartFrame.growth(legend: series.map(\.name), width: width, beyond: 0)
     return chart
   }
 
@@ -228,7 +234,8 @@ public struct LineChart: Chart {
       let from = frame.x.text(span.range.lowerBound)
       let to = frame.x.text(span.range.upperBound)
       text += SVGText.rectangle(
-        "span", start, frame.top - frame.headroom, width, frame.bottom - frame.top + frame.headroom,
+        "span \(span.kind.rawValue)", start, frame.top - frame.headroom, width,
+        frame.bottom - frame.top + frame.headroom,
         tooltip: from == to ? "\(span.name), \(from)" : "\(span.name), \(from) to \(to)")
       // Spans that touch or overlap are told apart by their beginnings.
       text += SVGText.line("begin", start, frame.top - frame.headroom, start, frame.bottom)

@@ -12,12 +12,16 @@ public struct PlatformDrawing: Chart {
     public var use: Double
     /// Whether it failed.
     public var hasFailed: Bool
+    /// The traffic that gives its size; a failed site keeps the size that it had.
+    package var sizeGbps: Double
+    /// Where it lies, in degrees.
+    package var place: (latitude: Double, longitude: Double)?
 
     /// A site.
     public init(_ name: String, gbps: Double, use: Double, hasFailed: Bool = false) {
       self.name = name
       self.gbps = gbps
-      self.use = use
+      (self.use, sizeGbps) = (use, gbps)
       self.hasFailed = hasFailed
     }
   }
@@ -114,7 +118,10 @@ public struct PlatformDrawing: Chart {
   private func layout(radius: Double) -> Layout {
     let width = Self.width - 2 * Self.margin
     let hasNames = radius >= 17
-    let cell = (width: max(2 * radius + 8, hasNames ? 62 : 0), height: 2 * radius + (hasNames ? 24 : 8))
+    let longest = regions.flatMap(\.sites).map { SVGText.width($0.name, size: ChartFrame.tickSize) }.max() ?? 0
+    let cell = (
+      width: max(2 * radius + 8, hasNames ? min(170, longest + 10) : 0), height: 2 * radius + (hasNames ? 24 : 8)
+    )
     let rows = (links.count + 1) / 2
     var layout = Layout(radius: radius, cell: cell, height: 0)
     var (x, y) = (Self.margin, 58 + Double(rows) * Self.linkHeight)
@@ -145,9 +152,21 @@ public struct PlatformDrawing: Chart {
   }
 
   /// Height in pixels at full width.
-  public var height: Double { layout.height }
+  public var height: Double { map.map { $0.bottom + Self.margin } ?? layout.height }
+
+  /// `nil` unless all sites have coordinates, and few enough of them to tell apart.
+  private var map: SiteMap? {
+    SiteMap(regions.flatMap(\.sites), width: Self.width, top: 58 + Double((links.count + 1) / 2) * Self.linkHeight)
+  }
 
   // MARK: - Drawing
+
+  /// The sites at their coordinates, the small ones on top.
+  private func drawing(_ map: SiteMap, largestGbps: Double) -> String {
+    let marks = map.marks(largestGbps: largestGbps)
+    return marks.map { drawing($0.site, radius: $0.radius, x: $0.x, y: $0.y, nameAt: nil, room: 0) }.joined()
+      + map.names(of: marks)
+  }
 
   private static func head(_ region: Region) -> String {
     let sum = gbps(region.sites.reduce(0) { $0 + $1.gbps })
@@ -164,14 +183,15 @@ public struct PlatformDrawing: Chart {
       text += drawing(
         link, x: Self.margin + Double(place % 2) * half, y: 52 + Double(place / 2) * Self.linkHeight, width: half - 16)
     }
-    let most = regions.flatMap(\.sites).reduce(0) { max($0, $1.gbps) }
+    let most = regions.flatMap(\.sites).reduce(0) { max($0, $1.sizeGbps) }
+    if let map { return text + drawing(map, largestGbps: most) }
     for (region, box) in zip(regions, layout.boxes) {
       text += SVGText.rectangle("region", box.x, box.y, box.width, box.height)
       text += SVGText.text("tick", box.x + 8, box.y + 17, Self.head(region))
-      let order = region.sites.indices.sorted { (region.sites[$1].gbps, $0) < (region.sites[$0].gbps, $1) }
+      let order = region.sites.indices.sorted { (region.sites[$1].sizeGbps, $0) < (region.sites[$0].sizeGbps, $1) }
       for (place, number) in order.enumerated() {
         let site = region.sites[number]
-        let share = most > 0 ? (max(0, site.gbps) / most).squareRoot() : 0
+        let share = most > 0 ? (max(0, site.sizeGbps) / most).squareRoot() : 0
         text += drawing(
           site, radius: max(3, layout.radius * share),
           x: box.x + 6 + (Double(place % box.columns) + 0.5) * layout.cell.width,

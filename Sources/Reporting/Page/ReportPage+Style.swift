@@ -28,7 +28,13 @@ extension ReportPage {
       .choices table{font-size:14px}
       .choices td,.choices th{padding:3px 18px 3px 0}
       .choices .marked{font-weight:700}
-      .choices td:last-child{color:var(--soft)}
+      .choices th,.choices td:not(.number){white-space:normal;overflow-wrap:break-word}
+      .choices th{vertical-align:bottom}
+      .choices td:last-child:not(.number){color:var(--soft)}
+      .sortable button{all:unset;cursor:pointer;color:var(--c0)}
+      .sortable button:focus-visible{outline:2px solid}
+      [aria-sort=ascending] button::after{content:" ▲"}[aria-sort=descending] button::after{content:" ▼"}
+      input{font:inherit;padding:3px 8px;max-width:80%}
       .section>summary{margin:20px 0 0;padding-top:12px;border-top:1px solid var(--grid);color:var(--soft)}
       .section>summary h2{display:inline;margin:0;padding:0;border:0;font-size:17px;color:var(--ink)}
       .section>div{scroll-margin-top:64px}
@@ -47,7 +53,17 @@ extension ReportPage {
       dl div{display:flex;gap:8px;min-width:0}
       dt{flex:none}
       dd{margin:0;color:var(--ink);overflow-wrap:anywhere}
-      @media print{body{padding:0;max-width:none;font-size:12px}nav,summary,details:not([open]){display:none}
+      h1,h2,p,li,.key-figures div{overflow-wrap:anywhere}
+      @media screen and (max-width:900px){
+       .choices table,.choices tbody,.choices thead{display:block}.choices:not(.live) thead,.choices td:empty{display:none}
+       .choices thead tr{display:flex;flex-wrap:wrap}.choices th{border:0}
+       .choices tbody tr:not([hidden]){display:grid;grid-template-columns:repeat(auto-fill,minmax(140px,1fr));gap:2px 12px;
+        padding:8px 0;border-bottom:1px solid var(--axis)}
+       .choices tbody td{padding:0;border:0;text-align:left;white-space:normal;overflow-wrap:anywhere;min-width:0}
+       .choices td::before{content:attr(data-label);display:block;font-size:12px;font-weight:400;color:var(--soft)}}
+      @media screen and (max-width:640px){body{padding:16px 12px}h1{font-size:22px}
+       .figures figure{overflow-x:auto}.figures svg{min-width:600px}}
+      @media print{input{display:none}body{padding:0;max-width:none;font-size:12px}nav,summary,details:not([open]){display:none}
        h1{font-size:22px}h2{break-after:avoid}.sentences{font-size:12px}.figures{grid-template-columns:1fr 1fr}
        .curves{grid-template-columns:repeat(3,1fr)}.key-figures{grid-template-columns:repeat(5,1fr);gap:6px;margin:8px 0}
        .key-figures div{padding:4px 8px}.key-figures b{font-size:15px}.key-figures span{font-size:11px}}

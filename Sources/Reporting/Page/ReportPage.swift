@@ -1,4 +1,4 @@
-// A report as one HTML file: no script, nothing loaded from elsewhere, readable by day, by night and on paper.
+// A report as one HTML file: complete without scripts, nothing loaded from elsewhere, readable by day, by night and on paper.
 
 public import TextFormats
 
@@ -95,6 +95,10 @@ public struct ReportPage: Sendable {
       }
       text += "</dl></footer>\n"
     }
+    let isSortable = sections.flatMap(\.items).contains {
+      if case .markedTable(let table) = $0 { table.isSortable } else { false }
+    }
+    if isSortable { text += "<script>\n\(Self.script)</script>\n" }
     return text + "</body>\n</html>\n"
   }
 
@@ -160,14 +164,17 @@ public struct ReportPage: Sendable {
     func row(_ tag: String, _ cells: [MarkedTable.Cell]) -> String {
       let parts = zip(cells, table.columns).map { cell, column in
         let classes = [column.kind == .number ? "number" : "", cell.isMarked ? "marked" : ""].filter { !$0.isEmpty }
-        let attribute = classes.isEmpty ? "" : " class=\"\(classes.joined(separator: " "))\""
+        var attribute = classes.isEmpty ? "" : " class=\"\(classes.joined(separator: " "))\""
+        // On a narrow screen each row is a card, whose fields carry their headings.
+        if tag == "td", !column.name.isEmpty { attribute += " data-label=\"\(SVGText.escaped(column.name))\"" }
         return "<\(tag)\(attribute)>\(SVGText.escaped(cell.text))</\(tag)>"
       }
       return "<tr>\(parts.joined())</tr>\n"
     }
     let head = row("th", table.columns.map { .init($0.name) })
     let rows = table.rows.map { row("td", $0) }.joined()
-    return "<div class=\"table choices\"><table>\n<thead>\n\(head)</thead>\n<tbody>\n\(rows)</tbody>\n</table></div>\n"
+    return "<div class=\"table choices\(table.isSortable ? " sortable" : "")\">"
+      + "<table>\n<thead>\n\(head)</thead>\n<tbody>\n\(rows)</tbody>\n</table></div>\n"
   }
 
   private static func text(_ table: Table) -> String {
@@ -177,8 +184,13 @@ public struct ReportPage: Sendable {
       }
       return "<tr>\(parts.joined())</tr>\n"
     }
+    /// Small numbers are written without an exponent.
+    func shown(_ cell: Table.Cell) -> String {
+      guard case .number(let number) = cell, 1e-10..<1e-4 ~= abs(number) else { return cell.displayText }
+      return DisplayNumber.fixed(number, decimals: abs(number) < 1e-7 ? 12 : 9)
+    }
     var text = "<div class=\"table\"><table>\n<thead>\n\(row("th", table.columns.map(\.name)))</thead>\n<tbody>\n"
-    for cells in table.rows.prefix(rowLimit) { text += row("td", cells.map(\.displayText)) }
+    for cells in table.rows.prefix(rowLimit) { text += row("td", cells.map(shown)) }
     text += "</tbody>\n</table></div>\n"
     if table.count > rowLimit {
       text += "<p class=\"more\">\(table.count - rowLimit) more rows are not shown here.</p>\n"

@@ -26,6 +26,9 @@ public struct MarkedTable: Sendable {
   /// The rows, each with a field a column.
   public private(set) var rows: [[Cell]] = []
 
+  /// Whether a page lets its reader sort and filter the rows.
+  package var isSortable = false
+
   /// A table without rows.
   public init(_ columns: [Table.Column]) { self.columns = columns }
 

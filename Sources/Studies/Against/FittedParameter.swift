@@ -31,7 +31,7 @@ enum FittedParameter: CaseIterable, Sendable {
     switch self {
     case .sessions: return "\(percent) \(factor > 1 ? "more" : "fewer")"
     case .watched: return "\(percent) \(factor > 1 ? "longer" : "shorter")"
-    case .popularity: return "\(percent) \(factor > 1 ? "steeper" : "flatter") "
+    case .popularity: return "a popularity exponent \(percent) \(factor > 1 ? "higher" : "lower")"
     default: return "\(percent) \(factor > 1 ? "larger" : "smaller")"
     }
   }

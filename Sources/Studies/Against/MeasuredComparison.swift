@@ -150,6 +150,44 @@ public struct MeasuredComparison: Sendable {
     return met
   }
 
+  // MARK: - Verdict
+
+  /// The metrics of the whole platform that differ beyond chance.
+  ///
+  /// The intervals allow for the number of metrics (Bonferroni). Without replications, 10 % count as a difference.
+  private var differing: [Row] {
+    let whole = rows.filter { $0.key.entity == "all" }
+    return whole.filter { row in
+      let half = row.simulated.halfWidth(confidence: 1 - 0.05 / Double(whole.count))
+      let limit = half.map { $0 * Double(row.simulated.count + 1).squareRoot() } ?? 0.1 * abs(row.measured)
+      return abs(row.difference) > max(limit, 0.01 * abs(row.measured))
+    }
+  }
+
+  /// Whether any metric differs beyond its interval, so that advice is due.
+  package var hasDifferences: Bool { !differing.isEmpty }
+
+  /// One sentence: whether the run matches the measurement.
+  package var verdict: String {
+    let whole = rows.filter { $0.key.entity == "all" }
+    guard !whole.isEmpty else { return "Verdict: none; the run and the measurement have no metric in common.\n" }
+    let limit = runs.count > 1 ? "their 95 % intervals" : "10 %"
+    let caution = runs.count < 4 ? " Use --replications 10 for \(runs.count > 1 ? "narrower " : "")intervals." : ""
+    guard hasDifferences else {
+      return
+        "Verdict: the run matches the measurement; all \(whole.count) metrics of the platform agree within \(limit)."
+        + caution + "\n"
+    }
+    let names = differing.map { row in
+      let share = row.relativeDifference.map {
+        " \($0 < 0 ? "" : "+")\(DisplayNumber.significant(100 * $0, digits: 2)) %"
+      }
+      return row.key.metric + (share ?? "")
+    }
+    return "Verdict: \(names.count) of \(whole.count) metrics of the platform differ beyond \(limit): "
+      + names.joined(separator: ", ") + "." + caution + "\n"
+  }
+
   // MARK: - What explains the difference
 
   /// A factor of the traffic, and the settings that it follows from.

@@ -10,8 +10,10 @@ struct MetricColumn {
   private let decimals: Int
 
   /// A column for some values; those that are not finite are left out of account.
-  init(_ metric: Metric, _ values: [Double]) {
-    let text = MetricText(metric.name, unit: metric.unit)
+  init(_ metric: Metric, _ values: [Double]) { self.init(metric.name, unit: metric.unit, values, digits: 4) }
+
+  init(_ name: String, unit: String, _ values: [Double], digits: Int) {
+    let text = MetricText(name, unit: unit)
     let largest = values.filter(\.isFinite).map(\.magnitude).max() ?? 0
     var (unit, factor) = (text.unit, text.factor)
     if unit == "bytes" {
@@ -25,14 +27,13 @@ struct MetricColumn {
     self.unit = unit
     self.factor = factor
     // A number below one has one digit less to read.
-    var decimals = largest * factor < 1 ? Self.digits - 2 : Self.digits - 1
+    var decimals = largest * factor < 1 ? digits - 2 : digits - 1
     var reach = largest * factor
     while reach >= 10, decimals > 0 { (reach, decimals) = (reach / 10, decimals - 1) }
     while reach > 0, reach < 1, decimals < Self.mostDecimals { (reach, decimals) = (reach * 10, decimals + 1) }
     self.decimals = decimals
   }
 
-  private static let digits = 4
   private static let mostDecimals = 8
   private static let longestInMilliseconds = 0.25
 

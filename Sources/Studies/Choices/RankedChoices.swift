@@ -8,15 +8,19 @@ import TextFormats
 
 /// The configurations of a comparison as choices, the best first.
 package struct RankedChoices {
-  private let results: ComparisonResults
-  private let settings: VariedSettings
+  let results: ComparisonResults
+  let settings: VariedSettings
   /// The columns of the table; the first decides on the order.
-  private let rankings: [Ranking]
+  let rankings: [Ranking]
+  /// Why a configuration is not eligible: it exceeds a limit, or is worse for viewers.
+  let objections: [Int: String]
   /// Configurations in the order of the table.
   let order: [Int]
 
   /// Rows that a terminal shows at most.
   private static let rowsShown = 12
+  /// Columns that explain the others.
+  private static let hitRatios = [Metrics.edge.byteHitRatio, Metrics.regional.byteHitRatio]
 
   /// Ranks the configurations.
   ///
@@ -27,9 +31,15 @@ package struct RankedChoices {
     self.results = results
     settings = VariedSettings(results.configurations.map(\.name))
     var columns = metrics.isEmpty ? results.rankedMetrics : metrics
-    if metrics.isEmpty, results.contains(Metrics.cacheRuns.cachesOnly) {
-      columns += [Metrics.upstream.bytes, Metrics.edge.byteHitRatio]
+    if metrics.isEmpty {
+      // Shadows have no viewer metrics.
+      if results.hasShadows { columns.removeAll { !$0.shown.contains(.shadows) } }
+      if results.contains(Metrics.cacheRuns.cachesOnly) { columns.append(Metrics.upstream.bytes) }
+      columns += Self.hitRatios.filter(results.contains)
     }
+    // Results of earlier releases have no monthly cost.
+    let first =
+      first == Metrics.monthlyCost.total && !results.contains(Metrics.monthlyCost.total) ? Metrics.cost.total : first
     let isDefaultOrder = first == nil
     if let first = first ?? columns.first(where: { $0.better != nil }) {
       columns.removeAll { $0 == first }
@@ -38,22 +48,30 @@ package struct RankedChoices {
     // Viewers who get fewer bytes cost less, which must not pass for a saving.
     let guardsViewers =
       isDefaultOrder && columns.first?.component == Metrics.cost.total.component && columns.first?.unit == "$"
-    let demoted = guardsViewers ? results.harmToViewers : [:]
+    objections = results.exceededLimits.merging(guardsViewers ? results.harmToViewers : [:]) { "\($0), \($1)" }
+    let demoted = objections.count < results.configurations.count ? objections : [:]
     rankings = columns.enumerated().map { Ranking($1, of: results, demoting: $0 == 0 ? demoted : [:]) }
     order = rankings.first?.order ?? Array(results.configurations.indices)
   }
 
   private var count: Int { results.configurations.count }
-  private var replications: Int { results.configurations.map(\.replications.count).max() ?? 0 }
+  var replications: Int { results.configurations.map(\.replications.count).max() ?? 0 }
 
   /// A configuration's number in the table.
-  private func number(_ configuration: Int) -> Int { (order.firstIndex(of: configuration) ?? 0) + 1 }
+  func number(_ configuration: Int) -> Int { (order.firstIndex(of: configuration) ?? 0) + 1 }
 
   /// What the table shows: `9 configurations by cost, the best first`.
   package var title: String {
     guard let first = rankings.first, first.subset != nil else { return "\(count) configurations" }
     return "\(count) configurations ranked by \(first.name), best first"
-      + (first.demoted.isEmpty ? "" : "; those worse for viewers last")
+      + (first.demoted.isEmpty ? "" : "; those \(objection) last")
+  }
+
+  /// What the configurations at the end of the table have in common.
+  private var objection: String {
+    let limits = results.exceededLimits
+    let kinds = [(!limits.isEmpty, "over a limit"), (limits != objections, "worse for viewers")]
+    return kinds.filter(\.0).map(\.1).joined(separator: " or ")
   }
 
   /// How the configurations were compared.
@@ -72,10 +90,13 @@ package struct RankedChoices {
       + "comparison\(count == 2 ? "" : "s"))"
   }
 
-  /// What stands above a metric's values: `cost of 4 h`, because money is for a time.
+  /// What stands above a metric's values: `cost per month` or `cost of 4 h`, because money is for a time.
   private func heading(_ ranking: Ranking) -> String {
     let metric = ranking.metric
-    guard metric.component == Metrics.cost.total.component, metric.unit == "$", metric != Metrics.cost.perViewerHour,
+    if metric == Metrics.monthlyCost.total { return "cost per month" }
+    if Self.hitRatios.contains(metric) { return metric.phrase }
+    guard !metric.name.hasPrefix(Metrics.monthlyCost.total.name), metric.component == Metrics.cost.total.component,
+      metric.unit == "$", metric != Metrics.cost.perViewerHour,
       let hours = results.values(of: Metrics.cost.hours).joined().first(where: \.isFinite)
     else { return ranking.name }
     return "\(ranking.name) of \(RunFigures.duration(hours * 3_600))"
@@ -83,7 +104,7 @@ package struct RankedChoices {
 
   // MARK: - Table
 
-  /// A row a configuration: its settings, the metrics, and how far it is behind the best.
+  /// A row a configuration: its settings, the metrics, and its gap to the best.
   func table(_ style: RunFigures.Style) -> MarkedTable {
     var columns = [Table.Column("")]
     columns += settings.keys.map { Table.Column($0.isEmpty ? "configuration" : $0, .text) }
@@ -106,8 +127,8 @@ package struct RankedChoices {
     var table = MarkedTable(columns)
     for (place, configuration) in order.enumerated() {
       let remarks = [
-        configuration == results.baseline ? "baseline" : nil, results.isOracle(configuration) ? "oracle" : nil,
-        rankings.first?.demoted[configuration],
+        configuration == results.baseline ? "baseline" : nil, configuration == results.own ? "scenario" : nil,
+        results.isOracle(configuration) ? "oracle" : nil, objections[configuration],
       ]
       table.append(fields[place] + [.init(remarks.compactMap(\.self).joined(separator: "; "))])
     }
@@ -126,14 +147,15 @@ package struct RankedChoices {
       let half = deficit.halfWidth.map { " \(style.plusMinus) \(DisplayNumber.significant($0 * factor, digits: 2))" }
       return DisplayNumber.significant(deficit.mean * factor, digits: 3) + (half ?? "")
     }
-    return (Table.Column("behind [\(mean > 0 ? "%" : scale.unit)]"), texts)
+    return (Table.Column("gap to best [\(mean > 0 ? "%" : scale.unit)]"), texts)
   }
 
   // MARK: - Sentences
 
   /// One sentence for each metric of which more or less is better, four at most, and one for money against quality.
   func sentences(_ style: RunFigures.Style) -> [String] {
-    var told = rankings.filter { $0.subset != nil && !isKnownOfBaselineOnly($0) }
+    var told = rankings.enumerated().filter { $0 == 0 || !Self.hitRatios.contains($1.metric) }.map(\.element)
+      .filter { $0.subset != nil && !isKnownOfBaselineOnly($0) }
     // Where there is more to tell, viewers come before the origin.
     if told.count > 4 { told.removeAll { $0.metric.shown.contains(.ranked(.origin)) } }
     return told.prefix(4).map { sentence($0, style) } + [frontSentence].compactMap { $0 }
@@ -145,7 +167,7 @@ package struct RankedChoices {
   }
 
   private func sentence(_ ranking: Ranking, _ style: RunFigures.Style) -> String {
-    let name = ranking.name.capitalisedFirst + (ranking.demoted.isEmpty ? "" : ", among those not worse for viewers")
+    let name = ranking.name.capitalisedFirst + (ranking.demoted.isEmpty ? "" : ", among those not \(objection)")
     guard let best = ranking.subset?.ranked.first?.alternative else { return "\(name): no data." }
     if ranking.isSame { return "\(name): the same in all configurations." }
     let change = results.rows(metrics: [ranking.metric]).first {
@@ -185,7 +207,7 @@ package struct RankedChoices {
     return "\(size) \((row.comparison?.difference.mean ?? 0) < 0 ? "less" : "more") than the baseline"
   }
 
-  private static func list(_ numbers: [Int]) -> String {
+  static func list(_ numbers: [Int]) -> String {
     let texts = numbers.sorted().map { "\($0)" }
     return texts.count < 2
       ? texts.joined() : "\(texts.dropLast().joined(separator: ", ")) and \(texts[texts.count - 1])"
@@ -198,9 +220,9 @@ package struct RankedChoices {
   }
 
   private var front: (cost: Ranking, quality: Ranking, front: ParetoFront)? {
-    guard let cost = ranking(.cost), let quality = ranking(.quality), !cost.isSame, !results.hasShadows else {
-      return nil
-    }
+    guard let cost = ranking(.cost), let quality = ranking(.quality), !cost.isSame, !results.hasShadows,
+      !Recommendation(self).lacksReplications
+    else { return nil }
     let front = ParetoFront(
       (cost.values, cost.metric.better == .less), (quality.values, quality.metric.better == .less))
     return front.members.isEmpty ? nil : (cost, quality, front)
@@ -244,7 +266,7 @@ package struct RankedChoices {
 
   /// Title, table and sentences for a terminal.
   package var text: String {
-    var text = "\(title) (\(method))\n"
+    var text = "\(title) (\(method))\n" + Recommendation(self).sentences(.terminal).map { $0 + "\n" }.joined() + "\n"
     var shown = Array(order.indices)
     if shown.count > Self.rowsShown {
       shown = shown.filter { $0 < Self.rowsShown - 1 || order[$0] == results.baseline }

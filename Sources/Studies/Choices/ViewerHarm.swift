@@ -17,6 +17,21 @@ extension ComparisonResults {
     }
     return reasons
   }
+
+  /// The configurations that exceed a limit of their hardware or links, each with the reason.
+  var exceededLimits: [Int: String] {
+    var reasons: [Int: String] = [:]
+    let metrics = [Metrics.hardware.serverUse, Metrics.hardware.writeUse, Metrics.cacheRuns.overload]
+    for index in configurations.indices
+    where metrics.contains(where: { Estimate(known: values(of: $0)[index]).mean > 1 }) {
+      let figures = RunFigures(configurations[index].replications)
+      let link = figures.text(Metrics.cacheRuns.overload).map {
+        figures.placed("link at \($0) of its capacity ({where})", Metrics.cacheRuns.overload)
+      }
+      reasons[index] = (PlatformLimit.exceededRatings(figures) + [link].compactMap(\.self)).joined(separator: ", ")
+    }
+    return reasons
+  }
 }
 
 /// When a configuration is worse for viewers than another.

@@ -24,8 +24,13 @@ public struct ValueRange: Sendable, Equatable {
   /// A range from one value to a greater one.
   /// - Throws: `QuantityError` where the ends are no numbers, of different kinds, or in the wrong order.
   public init(from first: String, to last: String) throws(QuantityError) {
+    try self.init(from: first, to: last, hasFractions: false)
+  }
+
+  /// The same; with `hasFractions` it has decimal values between whole ends too.
+  package init(from first: String, to last: String, hasFractions: Bool) throws(QuantityError) {
     text = "\(first)..\(last)"
-    if let first = Int64(first), let last = Int64(last) {
+    if !hasFractions, let first = Int64(first), let last = Int64(last) {
       (scale, lowest, highest) = (.whole, Double(first), Double(last))
     } else if let first = Double(first), let last = Double(last), first.isFinite, last.isFinite {
       (scale, lowest, highest) = (.decimal, (first * Self.billion).rounded(), (last * Self.billion).rounded())

@@ -51,7 +51,9 @@ public struct CompareReport {
       charts.append(.init(name: name, chart: chart))
       return .figure(chart, remark: remark, dataFile: data, chartFile: "charts/\(name).svg")
     }
-    var answer: [ReportPage.Item] = [.markedTable(choices.table(.page))]
+    let recommendation = Recommendation(choices).sentences(.page)
+    var answer: [ReportPage.Item] = recommendation.isEmpty ? [] : [.sentences(recommendation)]
+    answer.append(.markedTable(choices.table(.page)))
     if let legend = choices.legend("Bold") { answer.append(.remark(legend + ".")) }
     let sentences = ReportPage.Item.sentences(choices.sentences(.page))
     if let front = choices.frontChart {
@@ -64,6 +66,7 @@ public struct CompareReport {
     }
     answer += results.notes.map { .remark($0) }
     var sections = [ReportPage.Section("", answer)]
+    if let peaks { sections.append(.init("Peaks with and without the scenario's failures", [.markedTable(peaks)])) }
     let bySize = DiskSizeCharts(results).charts.map { figure($0.chart, $0.name, data: "compare.csv") }
     if !bySize.isEmpty { sections.append(.init("By disk size", bySize)) }
 
@@ -89,6 +92,7 @@ public struct CompareReport {
         [
           .links(
             [
+              (RankedChoices.fileName, "the ranking"),
               ("compare.csv", "every metric of every configuration against the baseline"),
               ("summary.csv", "summary metrics of every run"), ("timeseries.csv", "metrics of every time window"),
               ("cdn.csv", "cache statistics of every run, by tier and site"), ("sessions.csv", "sessions of every run"),
@@ -99,6 +103,26 @@ public struct CompareReport {
         title: "\(name): \(choices.title)", subtitle: choices.method.capitalisedFirst + ".", sections: sections),
       charts
     )
+  }
+
+  /// `nil` where nothing fails.
+  private var peaks: MarkedTable? {
+    guard results.contains(Metrics.normalPeaks.origin) else { return nil }
+    let metrics = [
+      (Metrics.origin.peakTraffic, "origin peak"), (Metrics.normalPeaks.origin, "origin peak without failures"),
+      (Metrics.edgeLinks.peakUse, "busiest edge link"),
+      (Metrics.normalPeaks.edgeUse, "busiest edge link without failures"),
+    ]
+    let columns = metrics.map { ($1, $0, results.values(of: $0).map { Estimate(known: $0).mean }) }
+      .filter { $2.allSatisfy(\.isFinite) }.map { (heading: $0, scale: MetricColumn($1, $2), means: $2) }
+    var table = MarkedTable(
+      [.init(""), .init("configuration", .text)] + columns.map { .init("\($0.heading) [\($0.scale.unit)]") })
+    for index in choices.order {
+      table.append(
+        ["\(choices.number(index))", .init(settings.brief(index))]
+          + columns.map { .init($0.scale.text($0.means[index])) })
+    }
+    return table
   }
 
   // MARK: - Charts

@@ -13,7 +13,7 @@ struct MetricText {
   let factor: Double
 
   /// Words at the end of a metric's name that only repeat its unit.
-  private static let unitWords = ["s", "ms", "us", "h", "kbps", "gbps", "per_s", "per_hour", "per_minute"]
+  private static let unitWords = ["per_s", "s", "ms", "us", "h", "kbps", "gbps", "per_hour", "per_minute"]
   /// Words that make a plain number a share of a whole.
   private static let shareWords = [
     "hasty", "ratio", "share", "utilisation", "utilization", "fraction", "availability", "occupancy",
@@ -25,7 +25,8 @@ struct MetricText {
     "jumps_per_hour": "live-edge resyncs", "hurried_share": "catch-up share", "confirmations": "revalidations",
     "viewers_taken_over": "viewers steered in", "misjudged_share": "mispredicted waits",
     "hasty_evictions": "mispredicted hits", "told_sites": "sites that the back end sees",
-    "turns_from_s": "exact mode from",
+    "turns_from_s": "exact mode from", "regional_requests_per_s": "request rate",
+    "shield_requests_per_s": "request rate",
   ]
 
   /// The metric with a name and unit of summary.csv or timeseries.csv.

@@ -35,8 +35,22 @@ struct PlatformLimit {
     return nearest.map { "none; the busiest resource was \($0.name), at \(percent($0.use)) peak utilisation" }
   }
 
+  /// The resources at their limit, and then the viewers who left; without a resource, abandonment is no bottleneck.
   private var findings: [String] {
-    full + [queue, failures, starts, commands, deadlines, lostAtStart, lostInStall].compactMap { $0 }
+    let resources =
+      full + Self.exceededRatings(figures) + [queue, failures, starts, commands, deadlines].compactMap(\.self)
+    let concernsViewers = resources.count > (deadlines == nil ? 0 : 1)
+    return resources + (concernsViewers ? [lostAtStart, lostInStall].compactMap(\.self) : [])
+  }
+
+  /// Servers and disks that are loaded beyond their rated limits.
+  static func exceededRatings(_ figures: RunFigures) -> [String] {
+    [(Metrics.hardware.serverUse, "server throughput"), (Metrics.hardware.writeUse, "drive writes")].compactMap {
+      metric, words in
+      guard let use = figures.mean(metric), use > 1 else { return nil }
+      let percent = DisplayNumber.significant(100 * use, digits: 3)
+      return figures.placed("\(words) at \(percent) % of the limit ({where})", metric)
+    }
   }
 
   // MARK: - Resources
@@ -121,7 +135,7 @@ struct PlatformLimit {
       let backlog = figures.mean(Metrics.ingest.backlogPeak).map {
         ", with a backlog of up to \(number($0)) core-hours"
       }
-      return "\(share) of the titles were published after their deadline\(backlog ?? "")"
+      return "the encoding workers published \(share) of the titles after their deadline\(backlog ?? "")"
     }
   }
 
@@ -148,7 +162,8 @@ struct PlatformLimit {
     let all = new + (figures.mean(Metrics.viewers.earlierSessions) ?? 0)
     let jumped = figures.mean(Metrics.viewers.leftAfterJump) ?? 0
     return notable((lost + jumped) / all).map {
-      "\($0) of sessions were abandoned while rebuffering" + (jumped > 0 ? " or after a seek" : "")
+      "\($0) of sessions\(all > new ? ", those already playing included," : "") were abandoned while rebuffering"
+        + (jumped > 0 ? " or after a seek" : "")
     }
   }
 

@@ -25,15 +25,17 @@ struct PlatformPicture {
     func value(_ series: ResultFolder.Series) -> Double {
       series.points[run].first { $0.x == moment }.map { $0.y.isFinite ? $0.y : 0 } ?? 0
     }
-    let regions = try regionNames()
+    let listed = try listedSites()
     let failed = failedSites(among: uses.map(\.key.entity), by: moment, timeline)
     var drawn: [PlatformDrawing.Region] = []
     for use in uses {
       let name = use.key.entity
-      let site = PlatformDrawing.Site(
-        name, gbps: rates.first { $0.key.entity == name }.map(value) ?? 0, use: value(use),
-        hasFailed: failed.contains(name))
-      let region = regions[name] ?? ""
+      let rate = rates.first { $0.key.entity == name }
+      var site = PlatformDrawing.Site(
+        name, gbps: rate.map(value) ?? 0, use: value(use), hasFailed: failed.contains(name))
+      if site.hasFailed { site.sizeGbps = rate?.points[run].filter { $0.x <= moment && $0.y > 0 }.map(\.y).max() ?? 0 }
+      site.place = listed[name]?.place
+      let region = listed[name]?.region ?? ""
       if let place = drawn.firstIndex(where: { $0.name == region }) {
         drawn[place].sites.append(site)
       } else {
@@ -74,12 +76,15 @@ struct PlatformPicture {
     return worst?.x
   }
 
-  /// Regions by site, from sites.csv.
-  private func regionNames() throws -> [String: String] {
-    guard let table = try folder.table("sites.csv"), let site = table.columns.firstIndex(of: "site"),
-      let region = table.columns.firstIndex(of: "region")
-    else { return [:] }
-    return Dictionary(table.rows.map { ($0[site], $0[region]) }) { first, _ in first }
+  /// Regions and coordinates by site, from sites.csv.
+  private func listedSites() throws -> [String: (region: String, place: (latitude: Double, longitude: Double)?)] {
+    let sites = try folder.records("sites.csv").map { row in
+      (
+        row["site"],
+        (row["region"], row.number("latitude").flatMap { north in row.number("longitude").map { (north, $0) } })
+      )
+    }
+    return Dictionary(sites) { first, _ in first }
   }
 
   /// Sites that the scenario had fail in the window that ends at a moment.

@@ -1,6 +1,7 @@
 // From the rows of a results folder to charts: one line a metric, the median over replications with a band from the
 // least to the most, and several configurations side by side.
 
+import Findings
 import Reporting
 import SimEngine
 import TextFormats
@@ -86,8 +87,11 @@ struct ReportPlotter {
         line(Self.joined(groups.count > 1 ? group.name : "", rows.count > 1 ? name : "", or: name), row.row, group)
       }
       if layout.form == .spread, ofGroup.count > Self.lineLimit {
-        remark = "The line is the median of \(ofGroup.count) sites; the band spans minimum to maximum."
-        ofGroup = [Self.spread(ofGroup, name: Self.joined(groups.count > 1 ? group.name : "", "median", or: "median"))]
+        remark = "The solid line is the median of \(ofGroup.count) sites; the band spans minimum to maximum."
+        let isOfLinks = groups.count == 1 && layout.file == ReportChart.edgeUtilisation.rawValue
+        if isOfLinks { remark += " The other lines are the sites with the highest peaks." }
+        let name = Self.joined(groups.count > 1 ? group.name : "", "median", or: "median")
+        ofGroup = [Self.spread(ofGroup, name: name)] + (isOfLinks ? Self.highest(ofGroup, count: 4) : [])
       }
       if layout.form == .areas { ofGroup = Self.aligned(ofGroup) }
       if layout.form == .areas, ofGroup.count > 2 * Self.lineLimit {
@@ -145,6 +149,11 @@ struct ReportPlotter {
       intervals.append(values.count > 1 ? values[0]...values[values.count - 1] : nil)
     }
     return LineChart.Series(name, points, intervals: intervals)
+  }
+
+  private static func highest(_ lines: [LineChart.Series], count: Int) -> [LineChart.Series] {
+    let peaks = lines.map { $0.points.map(\.y).filter(\.isFinite).max() ?? 0 }
+    return lines.indices.sorted { (peaks[$1], $0) < (peaks[$0], $1) }.prefix(count).map { lines[$0] }
   }
 
   /// The lines with the largest areas below them, the rest as one.
@@ -220,7 +229,9 @@ struct ReportPlotter {
   }
 
   private func bars(_ layout: FigureLayout) -> Drawing? {
-    let rows = Array(totals(layout).prefix(Self.barLimit))
+    // A price of zero is no category of the bill.
+    let paid = totals(layout).filter { $0.row.unit != "$" || $0.row.values.contains { $0 > 0 } }
+    let rows = Array(paid.prefix(Self.barLimit))
     guard let first = rows.first else { return nil }
     let names = Self.withoutCommonWords(Self.distinct(rows.map { ($0.name, $0.row.key, $0.row.unit) }))
     return drawing(

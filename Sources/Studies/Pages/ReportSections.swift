@@ -58,7 +58,7 @@ enum ReportSections {
     "Devices and codecs", "Playback quality by device class, and traffic by codec.",
     [
       FigureLayout(
-        .deviceSessions, "Viewers by device", axis: "came", of: "viewers", by: "device", form: .bars,
+        .deviceSessions, "Viewers by device", axis: "arrivals", of: "sessions", by: "device", form: .bars,
         entities: .each("device")),
       FigureLayout(
         .deviceBitrate, "Bit rate by device", axis: "nominal bit rate", by: "device", form: .bars,
@@ -104,7 +104,7 @@ enum ReportSections {
       FigureLayout(
         .hitRatio, "Hit ratio by tier", axis: "hit ratio",
         includesZero: false),
-      FigureLayout(.originTraffic, "Egress by tier", axis: "traffic"),
+      FigureLayout(.originTraffic, "Upstream egress", axis: "traffic"),
       FigureLayout(.upstreamTraffic, "Upstream traffic of the edge", axis: "traffic"),
       FigureLayout(.edgeTraffic, "Edge egress", axis: "traffic"),
       FigureLayout(
@@ -118,7 +118,7 @@ enum ReportSections {
     [
       FigureLayout(.utilisation, "Link utilisation", axis: "share of link capacity"),
       FigureLayout(
-        .edgeUtilisation, "Utilisation of each edge link", axis: "share of link capacity", form: .spread,
+        .edgeUtilisation, "Utilisation of the edge links", axis: "share of link capacity", form: .spread,
         entities: .parts),
       FigureLayout(
         .sharedUtilisation, "Shared link utilisation", axis: "share of link capacity",
@@ -184,9 +184,11 @@ enum ReportSections {
     ])
 
   private static let cost = SectionLayout(
-    "Cost", "Cost of the simulated period after the warm-up, at the scenario's prices.", tables: ["cost"],
+    "Cost", tables: ["cost"],
     [
-      FigureLayout(.cost, "Cost by component", axis: "cost", by: "component", form: .bars),
-      FigureLayout(.providerCost, "Cost by provider", axis: "cost", by: "provider", form: .bars, entities: .parts),
+      FigureLayout(.cost, "Monthly cost of the whole platform", axis: "cost per month", by: "component", form: .bars),
+      FigureLayout(
+        .providerCost, "Cost of the measured period, by provider", axis: "cost", by: "provider", form: .bars,
+        entities: .parts),
     ])
 }

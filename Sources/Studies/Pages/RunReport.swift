@@ -55,8 +55,10 @@ public struct RunReport {
         "",
         [
           .sentences(verdict.sentences), .keyFigures(verdict.keyFigures), .curves(try curves(&plotter)),
-        ] + samplingRemarks)
+        ] + eventRemarks + samplingRemarks)
     ]
+    let viewers = ViewerSections(folder: folder, configuration: folder.configurations.first ?? "", timeline: timeline)
+    if let incidents = try viewers.incidents() { sections.append(incidents) }
     if let against = try AgainstSection.section(of: folder, timeAxis: timeline.axis) {
       sections.append(against.section)
       charts += against.charts
@@ -68,10 +70,13 @@ public struct RunReport {
           "Platform",
           [
             .figure(
-              drawing, remark: "Circle size shows a site's traffic; its ring shows link utilisation.",
+              drawing,
+              remark:
+                "Circle size shows a site's traffic, or what it was before a failure; the ring shows link utilisation.",
               dataFile: "timeseries.csv", chartFile: "charts/platform.svg")
           ]))
     }
+    sections += try viewers.places()
     for layout in ReportSections.all {
       if let section = try section(layout, &plotter, &charts) { sections.append(section) }
     }
@@ -80,6 +85,15 @@ public struct RunReport {
     return (
       ReportPage(title: title, subtitle: subtitle, identity: identity, sections: sections), charts
     )
+  }
+
+  /// The bands of the small charts, which have no room for their names.
+  private var eventRemarks: [ReportPage.Item] {
+    let events = timeline.spans.prefix(Self.markLimit).map { span in
+      let colour = [.warmup: "grey", .failure: "red"][span.kind] ?? "blue"
+      return "\(span.name) (\(colour), from \(timeline.text(span.range.lowerBound)))"
+    }
+    return events.isEmpty ? [] : [.remark("Bands: \(events.joined(separator: "; ")).")]
   }
 
   /// Who was played, what was left out, and the warnings of the summary.
@@ -272,7 +286,7 @@ public struct RunReport {
   private var subtitle: String {
     var parts: [String] = []
     if let description = scenario?["description"]?.plainText, !description.isEmpty { parts.append(description) }
-    if !changes.isEmpty { parts.append("Overrides for this run: \(changes.joined(separator: ", ")).") }
+    if !changes.isEmpty { parts.append("The command line changed the scenario; see the foot of the page.") }
     let figures = RunFigures(folder: folder, runs: group.runs)
     if let sites = figures.mean(Metrics.engine.sites), let share = figures.mean(Metrics.engine.keptShare), share < 1 {
       parts.append(
@@ -314,6 +328,7 @@ public struct RunReport {
       ("simrun", "tool_version"), ("source", "git_revision"), ("scenario SHA-256", "scenario_sha256"),
     ]
     return names.compactMap { name, key in manifest[key].map { (name, $0.plainText) } }
+      + changes.map { ("override", $0) }
   }
 
   private var files: ReportPage.Section {
@@ -322,6 +337,8 @@ public struct RunReport {
       ("timeseries.csv", "metrics of every time window"),
       ("against.csv", "measured and simulated values"),
       ("sites.csv", "one row per edge site: location and capacity"),
+      ("audience.csv", "viewer metrics by region and site, with their standard errors"),
+      ("incidents.csv", "affected and other sites before, during and after each failure"),
       ("cdn.csv", "tiers and sites: requests, hits, causes of misses, evictions"),
       ("sessions.csv", "one row per session: what was requested, and the outcome"),
       ("cmcd.csv", "requests of sampled sessions: CMCD keys (CTA-5004) and cache status"),

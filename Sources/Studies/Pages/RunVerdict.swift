@@ -1,4 +1,4 @@
-// The first thing on a report: what happened, in five sentences with figures, and the figures once more, large.
+// The first thing on a report: what happened, in a few sentences with figures, and the figures once more, large.
 
 import Findings
 import Reporting
@@ -19,10 +19,9 @@ struct RunVerdict {
     self.timeline = timeline
   }
 
-  /// Five sentences: who came, how it began, how it went on, where it came from, and what limits the platform; one more where
-  /// there were live viewers, and where something failed.
+  /// A sentence for each topic that the run has.
   var sentences: [String] {
-    [audience, start, playback, live, delivery, failures, PlatformLimit(figures).sentence].compactMap { $0 }
+    [audience, start, playback, live, delivery, failures, PlatformLimit(figures).sentence, cost].compactMap { $0 }
   }
 
   // MARK: - Sentences
@@ -86,6 +85,8 @@ struct RunVerdict {
     }
     return text + "."
   }
+
+  private var cost: String? { BillText.month(figures).map { "Cost: \($0)." } }
 
   /// What failures cost in the first run.
   private var failures: String? {

@@ -56,7 +56,7 @@ struct ScenarioTimeline {
         : ChartAxis("simulated time", unit: "h, min, s", scale: .elapsed)
     var found: [LineChart.Span] = []
     warmup = scenario?["warmup"].flatMap(Self.duration) ?? 0
-    if warmup > 0 { found.append(LineChart.Span("warm-up, not counted", 0...warmup)) }
+    if warmup > 0 { found.append(LineChart.Span("warm-up, not counted", 0...warmup).of(kind: .warmup)) }
     let shown = isCachesOnly ? [scenario?["viewers"], scenario?["regions"]] : [scenario]
     for case let part? in shown { Self.collect(part, name: "", on: clock, into: &found) }
     self.clock = clock
@@ -76,7 +76,7 @@ struct ScenarioTimeline {
     let last = end
     func inOrder(_ spans: [LineChart.Span]) -> [LineChart.Span] {
       spans.filter { $0.range.lowerBound < last }
-        .map { LineChart.Span($0.name, $0.range.lowerBound...min($0.range.upperBound, last)) }
+        .map { LineChart.Span($0.name, $0.range.lowerBound...min($0.range.upperBound, last)).of(kind: $0.kind) }
         .sorted { ($0.range.lowerBound, $0.name) < ($1.range.lowerBound, $1.name) }
     }
     spans = inOrder(found + (isCachesOnly ? failed : []))
@@ -143,9 +143,10 @@ struct ScenarioTimeline {
         }
       }
     }
+    if members.contains(where: { $0.key == "action" }) { words = "session cluster: \(words)" }
     let title = words.isEmpty ? (name.hasSuffix("s") ? String(name.dropLast()) : name) : words
     let text = ([title.replacing("_", with: " ").replacing("-", with: " ")] + targets).joined(separator: " ")
-    return LineChart.Span(text, at...(at + length))
+    return LineChart.Span(text, at...(at + length)).of(kind: members.contains { $0.key == "what" } ? .failure : .event)
   }
 
   /// Seconds since the start of a time of day (the next one after the start) or of a span.
@@ -165,5 +166,13 @@ struct ScenarioTimeline {
   private static func duration(_ value: JSONValue) -> Double? {
     guard case .text(let text) = value, let nanoseconds = try? Quantity.nanoseconds(text) else { return nil }
     return Double(nanoseconds) / 1e9
+  }
+}
+
+extension LineChart.Span {
+  fileprivate func of(kind: Kind) -> LineChart.Span {
+    var span = self
+    span.kind = kind
+    return span
   }
 }

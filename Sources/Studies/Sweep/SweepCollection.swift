@@ -3,7 +3,6 @@
 package import Findings
 import Glibc
 import Reporting
-import SimEngine
 import TextFormats
 
 /// Collects the finished runs of a sweep.
@@ -70,9 +69,11 @@ public struct SweepCollection {
       let (results, unpaired) = try compare(folder, baseline: baseline)
       if let results {
         try folder.write(results.table(), to: "compare.csv")
+        let choices = RankedChoices(results, rankedBy: metric)
+        try folder.write(choices.file, to: RankedChoices.fileName)
         if writesPage {
           try CompareReport(
-            results, choices: RankedChoices(results, rankedBy: metric),
+            results, choices: choices,
             name: first.manifest["scenario_name"]?.plainText ?? "sweep", scenario: first.manifest["scenario"],
             folder: ResultFolder(folder.path), metrics: results.firstMetrics
           ).write(to: folder)
@@ -121,13 +122,6 @@ public struct SweepCollection {
     let planned = design.lines.map { SweepDesign.value(of: "configuration", in: $0) ?? ResultFiles.baseName }
       .filter { seen.insert($0).inserted }
     guard planned.count > 1, folder.configurations.count == planned.count else { return (nil, 0) }
-    let places = Dictionary(
-      folder.runs.enumerated().map { ([$1.configuration, $1.replication], $0) }, uniquingKeysWith: min)
-    var numbers = folder.runs.filter { $0.configuration == planned[0] }.map(\.replication).filter { number in
-      planned.allSatisfy { places[[$0, number]] != nil }
-    }
-    numbers.sort { (Int($0) ?? 0) < (Int($1) ?? 0) }
-    guard !numbers.isEmpty else { return (nil, 0) }
     var place = 0
     if let baseline {
       guard
@@ -140,21 +134,7 @@ public struct SweepCollection {
       }
       place = found
     }
-    let configurations = planned.map { name in
-      ResultFiles.Configuration(
-        name: name,
-        replications: numbers.map { number in
-          let run = places[[name, number]]
-          return Replication(
-            number: UInt64(number) ?? 0, digest: 0, events: 0, isComplete: true, reached: .zero,
-            summary: folder.summary.map { figure in
-              MetricRow(
-                component: figure.key.component, entity: figure.key.entity, metric: figure.key.metric,
-                unit: figure.unit, value: run.map { figure.values[$0] } ?? .nan)
-            }, timeseries: [], tables: [])
-        })
-    }
-    let unpaired = folder.runs.count - planned.count * numbers.count
-    return (ComparisonResults(configurations: configurations, baseline: place), unpaired)
+    guard let results = try ComparisonResults(folder, configurations: planned, baseline: place) else { return (nil, 0) }
+    return (results, folder.runs.count - planned.count * results.replications)
   }
 }

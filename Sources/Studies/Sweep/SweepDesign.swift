@@ -2,7 +2,7 @@
 // as often as it likes.
 
 import Reporting
-import TextFormats
+package import TextFormats
 
 /// The runs of a sweep.
 ///
@@ -111,5 +111,15 @@ public struct SweepDesign: Sendable {
   static func isResult(_ manifest: JSONValue, of line: [String]) -> Bool {
     manifest["status"]?.plainText == RunManifest.Status.complete.rawValue
       && manifest["argv"] == .array((["run"] + line).map { .text($0) })
+  }
+}
+
+extension SweepDesign {
+  /// The run.json of any finished run of the sweep in a folder, which may have moved; `nil` if there is none.
+  package static func firstManifest(in folder: String) throws -> JSONValue? {
+    for name in OutputDirectory.files(at: "\(folder)/runs") {
+      if let manifest = try manifest("\(folder)/runs/\(name)") { return manifest }
+    }
+    return nil
   }
 }

@@ -13,8 +13,8 @@ enum CompareVerb {
     discussion: """
       Every configuration gets the same viewers (common random numbers). Differences from the baseline are paired by \
       replication, with 95 % Student intervals and Holm-corrected p-values. Where viewers.sample_rate is above 1, a \
-      single replication is enough: the intervals then come from its subsamples. Writes compare.csv, the tables of all \
-      runs, run.json and report.html. Finished replications of the same build in the output folder are reused.
+      single replication is enough: the intervals then come from its subsamples. Writes ranking.csv, compare.csv, the \
+      tables of all runs, run.json and report.html. Finished replications of the same build in the output folder are reused.
       """,
     operands: [Operand("SCENARIO", "A scenario file.", completion: .file)],
     options: ScenarioOptions.options + [
@@ -56,7 +56,7 @@ enum CompareVerb {
 
   static let rankOption = Option.value(
     "rank-by", "M",
-    "Ranking criterion: cost, origin, quality, stalls or any metric; for a cluster-only scenario unavailability, "
+    "Ranking criterion: cost (per month), origin, quality, stalls or any metric; for a cluster-only scenario unavailability, "
       + "failures, losses or writes. By default the first that applies.")
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
@@ -79,6 +79,7 @@ enum CompareVerb {
   ) throws -> ComparisonResults? {
     var study = study
     study.announcesCost = !invocation.flag("quiet")
+    study.original = file
     try study.check()
     let shown = try metrics(invocation) ?? []
     let rank = try rank(invocation)
@@ -95,9 +96,12 @@ enum CompareVerb {
         finished: { progress.finished($0) },
         writePage: { results, folder in
           // With a wrong metric the tables are kept, so that the corrected command reuses the runs.
-          guard !invocation.flag("no-html"), asked.allSatisfy({ results.contains($0.1) }) else { return }
+          guard asked.allSatisfy({ results.contains($0.1) }) else { return }
+          let choices = RankedChoices(results, metrics: shown, rankedBy: rank)
+          try folder.write(choices.file, to: RankedChoices.fileName)
+          guard !invocation.flag("no-html") else { return }
           try CompareReport(
-            results, choices: RankedChoices(results, metrics: shown, rankedBy: rank), name: file.scenario.name,
+            results, choices: choices, name: file.scenario.name,
             scenario: Scenario.settings.resolved(file.scenario), folder: ResultFolder(folder.path, title: output.path),
             metrics: shown.isEmpty ? results.firstMetrics : shown
           ).write(to: folder)

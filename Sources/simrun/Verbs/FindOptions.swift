@@ -29,7 +29,7 @@ enum FindOptions {
       throw invocation.error(name, "cannot be combined with --find")
     }
     let study = FindStudy(
-      file, path: path, range: try range(invocation), promise: try promise(invocation),
+      file, path: path, range: try range(of: path, in: file, invocation), promise: try promise(invocation),
       replications: invocation.isGiven("replications") ? try ScenarioOptions.replications(invocation) : 10,
       jobs: try ScenarioOptions.jobs(invocation))
     let output = try OutputDirectory(invocation.text("out") ?? "reports/\(file.scenario.name)-find")
@@ -53,13 +53,16 @@ enum FindOptions {
     return answer.value == nil ? .thresholdNotMet : .success
   }
 
-  private static func range(_ invocation: Invocation) throws -> ValueRange {
+  private static func range(of path: String, in file: ScenarioFile, _ invocation: Invocation) throws -> ValueRange {
     guard let text = invocation.text("between") else { throw invocation.missing("between") }
     let ends = text.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
     guard ends.count == 2 else {
       throw invocation.error("between", "'\(text)' is not a range", suggestion: "--between 1TB,20TB")
     }
-    do throws(QuantityError) { return try ValueRange(from: ends[0], to: ends[1]) } catch {
+    // Whole bounds do not say whether the key takes whole numbers only; the key does.
+    let half = Int64(ends[0]).map { ScenarioOverride(path: path, value: "\(Double($0) + 0.5)", origin: "--find") }
+    let takesFractions = half.map { (try? file.with([$0])) != nil } ?? false
+    do throws(QuantityError) { return try ValueRange(from: ends[0], to: ends[1], hasFractions: takesFractions) } catch {
       throw invocation.error("between", error.message, suggestion: error.suggestion)
     }
   }

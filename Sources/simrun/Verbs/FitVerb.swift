@@ -27,6 +27,9 @@ enum FitVerb {
       LogsVerb.urlOption,
       .repeated("site", "NAME=LOG", "A log with the name of its site; several logs may share a site."),
       .repeated("disk", "NAME=SIZE", "Disk size of a site; estimated from hits and misses by default."),
+      .value(
+        "time-zone", "ZONE",
+        "Time zone of the scenario's clock: a name such as Europe/Berlin, or an offset such as +02:00; UTC by default."),
       .value("hours", "A:B", "Use only this part of the logs, in hours from their start."),
       .value(
         "foretell", "HOUR",
@@ -63,6 +66,14 @@ enum FitVerb {
       do throws(QuantityError) { study.disks.append((name, try Quantity.bytes(size))) } catch {
         throw invocation.error("disk", error.message, suggestion: error.suggestion)
       }
+    }
+    if let text = invocation.text("time-zone") {
+      guard let zone = LocalTime(text) else {
+        throw invocation.error(
+          "time-zone", "'\(text)' is neither an offset nor a zone that this machine knows",
+          suggestion: "--time-zone +02:00, or --time-zone Europe/Berlin with the package tzdata")
+      }
+      study.timeZone = zone
     }
     if let text = invocation.text("hours") {
       let sides = text.split(separator: ":", omittingEmptySubsequences: false).map { Double($0) }

@@ -1,14 +1,16 @@
 import Arguments
 import Commands
+import Findings
 import Reporting
 import Studies
+import TextFormats
 
 /// `simrun report DIR`: the page of a results folder, made again from its files.
 enum ReportVerb {
   static let verb = Verb(
     "report", "Regenerate the report page of a results folder.",
     discussion: """
-      Reads run.json, summary.csv, timeseries.csv and cdn.csv of a run and writes report.html and charts/*.svg beside \
+      Reads run.json and the tables of a run or a comparison, and writes report.html and charts/*.svg beside \
       them. The curves of further folders are drawn over those of the first. Nothing is simulated.
       """,
     operands: [
@@ -23,8 +25,30 @@ enum ReportVerb {
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let folders = try invocation.operands("DIR").map { try ResultFolder($0) }
     let directory = try OutputDirectory(folders[0].path)
-    try RunReport(folders[0], below: Array(folders.dropFirst())).write(to: directory)
+    if folders.count == 1, let report = try comparison(in: folders[0]) {
+      try report.write(to: directory)
+    } else {
+      try RunReport(folders[0], below: Array(folders.dropFirst())).write(to: directory)
+    }
     print(directory.path(of: "report.html"))
     return .success
+  }
+
+  /// The page of a comparison, with the options that it was made with; `nil` for the folder of a run.
+  private static func comparison(in folder: ResultFolder) throws -> CompareReport? {
+    guard let (results, storedRank) = try ComparisonResults.stored(in: folder) else { return nil }
+    var (shown, rank) = ([Metric](), storedRank)
+    if case .array(let arguments)? = folder.manifest?["argv"],
+      case .run(let invocation)? = try? Simrun.table.parse(arguments.map(\.plainText)), invocation.verb == ["compare"]
+    {
+      shown = try (CompareVerb.metrics(invocation) ?? []).filter(results.contains)
+      rank = try CompareVerb.rank(invocation)
+    }
+    // A collected sweep has its scenario in the folders of its runs.
+    let manifest = try folder.manifest ?? SweepDesign.firstManifest(in: folder.path)
+    return CompareReport(
+      results, choices: RankedChoices(results, metrics: shown, rankedBy: rank),
+      name: manifest?["scenario_name"]?.plainText ?? "sweep", scenario: manifest?["scenario"], folder: folder,
+      metrics: shown.isEmpty ? results.firstMetrics : shown)
   }
 }

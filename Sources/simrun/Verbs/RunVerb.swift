@@ -179,7 +179,8 @@ enum RunVerb {
       let comparison = MeasuredComparison(try ResultFolder(run.directory), measured: measured)
       try comparison.write(redrawingPage: run.writesPage)
       if !isQuiet {
-        print(comparison.table.text(.table) + comparison.explanation, terminator: "")
+        let advice = comparison.hasDifferences ? comparison.explanation : ""
+        print(comparison.verdict + comparison.table.text(.table) + advice, terminator: "")
         let gap: GapExplanation?
         do { gap = try GapExplanation(study, comparison) } catch is Interrupted {
           complain("simrun: interrupted; the results are complete, but the differences were not analysed")
@@ -187,7 +188,7 @@ enum RunVerb {
         }
         if let gap {
           try OutputDirectory(run.directory).write(gap.table, to: GapExplanation.tableName)
-          print(gap.text, terminator: "")
+          if comparison.hasDifferences { print(gap.text, terminator: "") }
         }
       }
       return try judge(thresholds, invocation) { list throws(Threshold.Malformed) in try comparison.met(list) }

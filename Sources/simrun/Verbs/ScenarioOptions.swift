@@ -18,7 +18,9 @@ enum ScenarioOptions {
 
   static let options: [Option] = [
     .value("seed", "N", "Root seed, in place of the scenario's."),
-    .repeated("set", "PATH=VALUE", "Override one scenario key, for example cdn.edge.policy=lru."),
+    .repeated(
+      "set", "PATH=VALUE",
+      "Override one scenario key, for example cdn.edge.policy=lru, or cdn.edge.sites.paris.link=80Gbit/s for one site."),
     .value("until", "DURATION", "Stop after this much simulated time."),
     days,
     exact,
@@ -37,15 +39,18 @@ enum ScenarioOptions {
   }
 
   /// The scenario with the overrides of the command line.
-  static func file(_ invocation: Invocation) throws -> ScenarioFile {
+  ///
+  /// - Parameter isExact: for verbs that have no `--exact`.
+  static func file(_ invocation: Invocation, isExact: Bool? = nil) throws -> ScenarioFile {
+    let isExact = isExact ?? invocation.flag("exact")
     var overrides = try invocation.assignments("set").map {
       ScenarioOverride(path: $0.path, value: $0.value, origin: "--set \($0.path)=\($0.value)")
     }
-    overrides = try overridesOfDays(invocation, besides: overrides) + overrides
+    overrides = try overridesOfDays(invocation, isExact: isExact, besides: overrides) + overrides
     if let seed = try invocation.integer("seed", in: 0...Int64.max) {
       overrides.append(ScenarioOverride(path: "seed", value: "\(seed)", origin: "--seed \(seed)"))
     }
-    if invocation.flag("exact") {
+    if isExact {
       overrides.append(ScenarioOverride(path: "fidelity", value: "exact", origin: "--exact"))
     }
     let file = try ScenarioFile(path: invocation.required("SCENARIO"), overrides: overrides)
@@ -64,12 +69,13 @@ enum ScenarioOptions {
   }
 
   /// The overrides that `--days` stands for; `--set` may change its warm-up and its history.
-  private static func overridesOfDays(_ invocation: Invocation, besides others: [ScenarioOverride]) throws
+  private static func overridesOfDays(_ invocation: Invocation, isExact: Bool, besides others: [ScenarioOverride])
+    throws
     -> [ScenarioOverride]
   {
     guard let days = try invocation.integer("days", in: 1...365) else { return [] }
     let conflicts =
-      ["exact", "until"].filter(invocation.isGiven).map { "--\($0)" }
+      (isExact ? ["--exact"] : []) + (invocation.isGiven("until") ? ["--until"] : [])
       + others.filter { ["fidelity", "duration"].contains($0.path) }.map(\.origin)
     if let conflict = conflicts.first { throw invocation.error("days", "cannot be combined with \(conflict)") }
     let warmupHours = days * 24 - min(7 * 24, days * 12)

@@ -11,18 +11,27 @@ Everything is simulated by the executable that comes with the package; this modu
 """
 
 from simrun.executable import BadInput, SimrunError, version
+from simrun.logs import Fit, cache, fit
 from simrun.results import Comparison, Results
 from simrun.scenario import Scenario, example, load
+from simrun.sizing import Headroom, Search, find, headroom
 from simrun.studies import compare, run, sweep
 
 __all__ = [
     "BadInput",
     "Comparison",
+    "Fit",
+    "Headroom",
     "Results",
     "Scenario",
+    "Search",
     "SimrunError",
+    "cache",
     "compare",
     "example",
+    "find",
+    "fit",
+    "headroom",
     "load",
     "run",
     "sweep",

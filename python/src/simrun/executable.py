@@ -9,6 +9,7 @@ import shutil
 import signal
 import subprocess
 import tempfile
+import warnings
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -46,12 +47,18 @@ def version() -> str:
 
 
 def call(
-    arguments: Sequence[str], *, text: str = "", folder: Path | None = None, progress: Progress | None = None
+    arguments: Sequence[str],
+    *,
+    text: str = "",
+    folder: Path | None = None,
+    progress: Progress | None = None,
+    warns: bool = False,
 ) -> str:
     """Calls simrun and returns what it prints.
 
     ``text`` is its standard input and ``folder`` the one it runs in. Progress is what simrun tells a terminal, so it gets
-    one. Interrupting interrupts the run, which leaves marked, partial results.
+    one. Interrupting interrupts the run, which leaves marked, partial results. With ``warns``, the warnings of simrun
+    become Python warnings.
     """
     with tempfile.TemporaryFile() as output, tempfile.TemporaryFile() as errors, tempfile.TemporaryFile() as source:
         source.write(text.encode())
@@ -79,5 +86,8 @@ def call(
             kind = BadInput if process.returncode in (2, 65, 66) else SimrunError
             # A dictionary has no file name: simrun calls its standard input "-".
             raise kind(process.returncode, re.sub(r"(?m)^(simrun: )?(-(?=:))?", _source, said.strip()))
+        for message in said.splitlines() if warns else []:
+            if "warning" in message.lower():
+                warnings.warn(message.removeprefix("simrun: "), stacklevel=3)
         output.seek(0)
         return output.read().decode()

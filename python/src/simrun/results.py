@@ -10,6 +10,8 @@ from typing import TYPE_CHECKING, Any
 import pandas as pd
 
 if TYPE_CHECKING:
+    from io import StringIO
+
     from matplotlib.axes import Axes
 
 # Before pandas 3.1 numbers may be read with a wrong last digit unless one asks for the right one.
@@ -18,9 +20,23 @@ _EXACT: dict[str, Any] = (
 )
 
 # Columns with names that users choose: a site called 007 or NA is text.
-_NAMES = ("scenario", "configuration", "entity", "site", "home", "region", "device")
+_NAMES = (
+    *("scenario", "configuration", "entity", "site", "home", "region", "device", "names", "objection"),
+    *("link", "worst_failure", "failure", "busiest_link"),
+)
 # The apostrophe that simrun puts before a text which a spreadsheet would compute.
 _FORMULA_GUARD = r"^'(?=['\s]*[-+=@])"
+
+
+def read_table(source: Path | StringIO) -> pd.DataFrame:
+    """A CSV table of simrun, with its names as text."""
+    table = pd.read_csv(source, converters=dict.fromkeys(_NAMES, str), **_EXACT)
+    # Empty texts are values: a unit of nothing, a session without an access class.
+    texts = table.select_dtypes(["object", "string"]).columns
+    table[texts] = table[texts].fillna("")
+    for column in texts:
+        table[column] = table[column].replace(_FORMULA_GUARD, "", regex=True)
+    return table
 
 
 class Results:
@@ -55,13 +71,7 @@ class Results:
                 raise RuntimeError(f"{self.folder} holds another run by now; give each a folder of its own with out=")
             if name not in self.names:
                 raise KeyError(f"there is no table '{name}'; there are {', '.join(self.names)}")
-            table = pd.read_csv(self.folder / f"{name}.csv", converters=dict.fromkeys(_NAMES, str), **_EXACT)
-            # Empty texts are values: a unit of nothing, a session without an access class.
-            texts = table.select_dtypes(["object", "string"]).columns
-            table[texts] = table[texts].fillna("")
-            for column in texts:
-                table[column] = table[column].replace(_FORMULA_GUARD, "", regex=True)
-            self._tables[name] = table
+            self._tables[name] = read_table(self.folder / f"{name}.csv")
         return self._tables[name]
 
     @property
@@ -139,6 +149,11 @@ class Comparison(Results):
     def differences(self) -> pd.DataFrame:
         """compare.csv: every metric of every configuration against the baseline, with 95 % intervals."""
         return self.table("compare")
+
+    @property
+    def ranking(self) -> pd.DataFrame:
+        """ranking.csv: the configurations, the best first, with their main metrics."""
+        return self.table("ranking")
 
     def plot_differences(self, metric: str, ax: Axes | None = None) -> Axes:
         """Draws how far each configuration is from the baseline, with its interval."""

@@ -2,17 +2,16 @@
 
 from __future__ import annotations
 
-import json
 import os
 from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from hashlib import sha256
 from pathlib import Path
 
+from simrun.arguments import Source, options, output_folder, value_text
 from simrun.executable import call
 from simrun.progress import Progress
 from simrun.results import Comparison, Results
-from simrun.scenario import Scenario, load
+from simrun.scenario import Scenario
 
 
 def run(
@@ -22,6 +21,8 @@ def run(
     out: Path | str | None = None,
     replications: int | None = None,
     precision: float | None = None,
+    days: int | None = None,
+    against: Path | str | None = None,
     seed: int | None = None,
     until: str | None = None,
     jobs: int | None = None,
@@ -31,12 +32,14 @@ def run(
     ``changes`` replaces values by their path, for example ``{"player.abr": "throughput"}``. The results go to ``out``, by
     default ``reports/NAME``, with a mark of its own behind the name for each set of changes; replications that stand there
     are not simulated again. With ``precision`` replications are added until the 95 % intervals are that narrow, relative to
-    the means.
+    the means. ``days`` simulates only the caches. ``against`` is the folder ``measured`` of a fit; the table ``against``
+    then has the differences.
     """
-    source = _Source(scenario)
-    folder = _folder(out, source.name, {"changes": dict(changes or {}), "seed": seed, "until": until})
-    options = _options(changes=changes, replications=replications, precision=precision, seed=seed, until=until, jobs=jobs)
-    source.call("run", "--out", str(folder), *options, progress=Progress.wanted())
+    source = Source(scenario)
+    folder = output_folder(out, source.name, {"changes": dict(changes or {}), "seed": seed, "until": until, "days": days})
+    arguments = options(changes=changes, replications=replications, precision=precision, seed=seed, until=until, jobs=jobs)
+    arguments += options(days=days, against=against and Path(against).absolute())
+    source.call("run", "--out", str(folder), *arguments, progress=Progress.wanted())
     return Results(folder)
 
 
@@ -48,23 +51,30 @@ def compare(
     out: Path | str | None = None,
     replications: int | None = None,
     days: int | None = None,
+    shadow: bool = False,
     baseline: object | None = None,
+    rank_by: str | None = None,
+    metrics: Sequence[str] = (),
+    fail_if: Sequence[str] = (),
     seed: int | None = None,
     until: str | None = None,
+    exact: bool = False,
+    html: bool = True,
     jobs: int | None = None,
 ) -> Comparison:
-    """Simulates every combination of the values over the same viewers; ``differences`` has what that changes.
+    """Simulates every combination of the values with the same viewers; the options are those of ``simrun compare``.
 
-    The default is ten replications, or one if viewers are sampled or only caches are simulated. ``days`` simulates only the
-    caches, for that many days.
+    The default is ten replications, or one if viewers are sampled or only caches are simulated. If a condition of
+    ``fail_if`` is met, the results are written and ``SimrunError`` is raised, with status 3.
     """
-    source = _Source(scenario)
-    differences = {"changes": dict(changes or {}), "seed": seed, "until": until, "days": days}
-    folder = _folder(out, f"{source.name}-compare", differences)
-    options = _options(changes=changes, vary=vary, replications=replications, days=days, seed=seed, until=until, jobs=jobs)
+    source = Source(scenario)
+    differences = {"changes": dict(changes or {}), "seed": seed, "until": until, "days": days, "exact": exact}
+    folder = output_folder(out, f"{source.name}-compare", differences)
+    arguments = options(changes=changes, vary=vary, replications=replications, days=days, shadow=shadow, rank_by=rank_by)
+    arguments += options(metric=metrics, fail_if=fail_if, seed=seed, until=until, exact=exact, no_html=not html, jobs=jobs)
     if baseline is not None:
-        options += ["--baseline", _text(baseline)]
-    source.call("compare", "--out", str(folder), *options, progress=Progress.wanted())
+        arguments += ["--baseline", value_text(baseline)]
+    source.call("compare", "--out", str(folder), *arguments, progress=Progress.wanted())
     return Comparison(folder)
 
 
@@ -84,10 +94,10 @@ def sweep(
     What is finished stays finished: after an interruption, or with more values, only the rest is simulated. The folder is
     that of ``simrun sweep plan``, so where the scenario is a file a cluster can do the runs as well.
     """
-    source = _Source(scenario)
-    folder = _folder(out, f"{source.name}-sweep")
-    options = _options(changes=changes, vary=vary, replications=replications, seed=seed, until=until)
-    design = source.call("sweep plan", "--out", str(folder), *options).strip()
+    source = Source(scenario)
+    folder = output_folder(out, f"{source.name}-sweep")
+    arguments = options(changes=changes, vary=vary, replications=replications, seed=seed, until=until)
+    design = source.call("sweep plan", "--out", str(folder), *arguments).strip()
     count = len(Path(design).read_text(encoding="utf-8").splitlines())
     progress = Progress.wanted()
 
@@ -102,53 +112,3 @@ def sweep(
         progress.show("")
     call(["sweep", "collect", str(folder), "--quiet"])
     return Results(folder)
-
-
-class _Source:
-    """A scenario as an operand: a file by its path, a dictionary as the standard input."""
-
-    def __init__(self, scenario: Scenario | Path | str) -> None:
-        if isinstance(scenario, Scenario):
-            self.operand, self.text, self.folder = "-", scenario.text, scenario.folder
-            self.name = scenario.name
-        else:
-            path = Path(scenario).absolute()
-            self.operand, self.text, self.folder = str(path), "", path.parent
-            try:
-                self.name = load(path).name
-            except (OSError, ValueError):
-                # simrun says what is wrong with the file, and where.
-                self.name = path.stem
-
-    def call(self, verb: str, *options: str, progress: Progress | None = None) -> str:
-        """Calls a verb on the scenario."""
-        return call([*verb.split(), self.operand, *options], text=self.text, folder=self.folder, progress=progress)
-
-
-def _folder(out: Path | str | None, name: str, differences: Mapping[str, object] | None = None) -> Path:
-    """The folder that is asked for, or one by the scenario's name and by what differs from it: a run must not replace the
-    tables of another one that somebody still holds."""
-    if out is not None:
-        return Path(out).absolute()
-    told = {key: value for key, value in (differences or {}).items() if value}
-    mark = f"-{sha256(json.dumps(told, sort_keys=True).encode()).hexdigest()[:8]}" if told else ""
-    return (Path("reports") / f"{name}{mark}").absolute()
-
-
-def _options(
-    *, changes: Mapping[str, object] | None = None, vary: Mapping[str, Sequence[object]] | None = None, **values: object
-) -> list[str]:
-    options = [option for path, value in (changes or {}).items() for option in ("--set", f"{path}={_text(value)}")]
-    for path, choices in (vary or {}).items():
-        if isinstance(choices, str) or not isinstance(choices, Sequence):
-            raise TypeError(f"the values of '{path}' are a list, such as [{choices!r}, ...]")
-        options += ["--vary", f"{path}={','.join(_text(choice) for choice in choices)}"]
-    for name, value in values.items():
-        if value is not None:
-            options += [f"--{name}", str(value)]
-    return options
-
-
-def _text(value: object) -> str:
-    """A value as the command line has it: texts as they are, everything else as JSON."""
-    return value if isinstance(value, str) else json.dumps(value)

@@ -1,0 +1,52 @@
+/// The load on the hardware of one cache, or the highest of all caches.
+package struct HardwareLoad: Sendable {
+  /// Shares of the rated limits; `nil` where the scenario gives none.
+  var serverUse: Double?
+  var writeUse: Double?
+  var driveWritesPerDay: Double?
+}
+
+/// Servers and disks against their rated limits, in all tiers.
+package struct HardwareMetrics: MetricGroup {
+  package typealias Subject = HardwareLoad
+
+  package let serverUse = Measure<HardwareLoad>(
+    "server_utilisation_peak", "peak throughput of the busiest server, as a share of server_throughput", better: .less,
+    in: [.summary, .eachSummary], .line(.hardware, "servers peak at {} of their throughput ({where})"),
+    .use(of: "the server throughput of {where}"), .shadows, when: { $0.serverUse != nil }
+  ) { $0.serverUse ?? .nan }
+  package let driveWrites = Measure<HardwareLoad>(
+    "drive_writes_per_day", "drive writes per day (DWPD) of the most written disk", better: .less,
+    in: [.summary, .eachSummary], .shadows, when: { $0.driveWritesPerDay != nil }
+  ) { $0.driveWritesPerDay ?? .nan }
+  package let writeUse = Measure<HardwareLoad>(
+    "drive_write_utilisation", "drive writes of the most written disk, as a share of its limit", better: .less,
+    in: [.summary, .eachSummary], .line(.hardware, "disks use {} of their write endurance ({where})"),
+    .use(of: "the write endurance of the disks of {where}"), .shadows, when: { $0.writeUse != nil }
+  ) { $0.writeUse ?? .nan }
+}
+
+/// The highest values of the windows that no failure affects.
+package struct NormalPeaks: Sendable {
+  let originGbps: Double
+  let upstreamGbps: Double
+  let edgeUse: Double
+}
+
+/// Only in scenarios with failures.
+package struct NormalPeakMetrics: MetricGroup {
+  package typealias Subject = NormalPeaks
+
+  package let origin = Measure<NormalPeaks>(
+    "origin_normal_peak_gbps", "peak origin egress rate without failures", unit: "Gbit/s", better: .less, .comparison,
+    .line(.origin, "peak {} without failures"), .shadows
+  ) { $0.originGbps }
+  package let upstream = Measure<NormalPeaks>(
+    "upstream_normal_peak_gbps", "peak upstream rate of the edge without failures", unit: "Gbit/s", better: .less,
+    .shadows
+  ) { $0.upstreamGbps }
+  package let edgeUse = Measure<NormalPeaks>(
+    "edge_utilisation_normal_peak", "peak utilisation of the busiest edge link without failures", better: .less,
+    .line(.edgeLinks, "peak {} without failures"), .cacheRuns
+  ) { $0.edgeUse }
+}

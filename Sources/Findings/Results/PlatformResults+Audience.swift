@@ -1,0 +1,74 @@
+import PlatformCore
+import Scenarios
+import SimEngine
+
+/// A viewer metric of audience.csv and incidents.csv.
+package struct ViewerColumn: Sendable {
+  package let name: String
+  package let unit: String
+  /// What a page calls it.
+  package let words: String
+  package let better: Better
+  let value: @Sendable (SiteCounters) -> Double
+
+  package static let all = [
+    ViewerColumn(name: "startup_mean_s", unit: "s", words: "mean start-up", better: .less) {
+      Double($0.startupNs) / 1e9 / Double($0.starts)
+    },
+    ViewerColumn(name: "rebuffer_ratio", unit: "", words: "rebuffering", better: .less) {
+      Double($0.stallNs) / (Double($0.stallNs) + Double($0.playNs))
+    },
+    ViewerColumn(name: "mean_bitrate_kbps", unit: "kbit/s", words: "bit rate", better: .more) {
+      $0.playedKbit / (Double($0.playNs) / 1e9)
+    },
+    ViewerColumn(name: "abandoned_share", unit: "", words: "abandoned, of ended sessions", better: .less) {
+      let lost = $0.lostAtStartup + $0.lostInStall + $0.lostAfterJump
+      return Double(lost) / Double(lost + $0.completions)
+    },
+  ]
+}
+
+extension PlatformResults {
+  package static let audienceTableName = "audience"
+
+  /// audience.csv: the viewers of the platform, of each region and of each site, with the standard errors of the metrics.
+  ///
+  /// A viewer counts at the site that serves them. Sites without `regions` are grouped by their regional cache.
+  var audienceTables: [ComponentTable] {
+    guard sites.count > 1 else { return [] }
+    let map = RegionalMap(scenario: scenario)
+    let regions = sites.indices.map { site in
+      let name = scenario.region(ofSite: site)
+      return name.isEmpty && map.kept > 1 ? scenario.name(ofRegional: map.regional(of: site)) : name
+    }
+    let members = Dictionary(grouping: sites.indices) { regions[$0] }
+    var peaks = [Double](repeating: 0, count: sites.count)
+    for window in observedWindows {
+      for site in sites.indices { peaks[site] = max(peaks[site], window.sites[site].linkUse) }
+    }
+    func row(_ level: String, _ name: String, region: String = "", _ group: [Int]) -> [ComponentTable.Field] {
+      let totals = group.reduce(SiteCounters()) { $0 + observed.sites[$1] }
+      let subsamples = viewerSubsamples(of: group.map { sites[$0] })
+      return [
+        .text(level), .text(name), .text(region), .integer(totals.arrivals),
+        .number(Double(totals.cache.hitBytes) / Double(totals.cache.requestedBytes)),
+        .number(group.map { peaks[$0] }.max()),
+      ]
+        + ViewerColumn.all.flatMap { column -> [ComponentTable.Field] in
+          let values = subsamples.map { column.value($0.totals) }.filter(\.isFinite)
+          return [.number(column.value(totals)), .number(Self.standardError(of: values))]
+        }
+    }
+    var rows = [row("platform", "all", Array(sites.indices))]
+    for (site, region) in regions.enumerated() where !region.isEmpty && members[region]?.first == site {
+      rows.append(row("region", region, region: region, members[region] ?? []))
+    }
+    rows += sites.indices.map { row("site", sites[$0].name, region: regions[$0], [$0]) }
+    let columns = ["level", "entity", "region", "sessions", "byte_hit_ratio", "edge_utilisation_peak"]
+    return [
+      ComponentTable(
+        name: Self.audienceTableName, columns: columns + ViewerColumn.all.flatMap { [$0.name, $0.name + "_se"] },
+        rows: rows)
+    ]
+  }
+}

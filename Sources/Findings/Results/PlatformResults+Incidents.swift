@@ -1,0 +1,86 @@
+import PlatformCore
+import Scenarios
+import SimEngine
+
+extension PlatformResults {
+  package static let incidentTableName = "incidents"
+
+  /// incidents.csv: for each failure, the affected sites and the others before, during and after it.
+  ///
+  /// Before and after are as long as the failure, as far as the run has them.
+  var incidentTables: [ComponentTable] {
+    let rows = scenario.failureSpans.flatMap { number, during -> [[ComponentTable.Field]] in
+      let kind = scenario.failures[number].kind
+      let (start, end, length) = (during.lowerBound, during.upperBound, during.upperBound - during.lowerBound)
+      let known = windows.filter { $0.seconds > 0 }
+      let phases = [
+        ("before", known.filter { $0.to <= start && $0.to > start - length }),
+        ("during", known.filter { $0.to > start && $0.from < end }),
+        ("after", known.filter { $0.from >= end && $0.from < end + length }),
+      ]
+      // Encoding workers do not touch delivery, and a run of the caches has no back end.
+      let isOfCaches = ["edge-", "regional-", "origin-link"].contains(where: type(of: kind).name.hasPrefix)
+      guard !sites.isEmpty, !phases[1].1.isEmpty, !(kind is WorkersFailure), isOfCaches || !isCachesOnly else {
+        return []
+      }
+      let hit = Set(sitesHit(by: kind))
+      let receivers = Set(
+        sites.indices.filter { site in
+          !hit.contains(site) && phases[1].1.contains { $0.sites[site].steeredHere > 0 }
+        })
+      let groups = [
+        ("affected", hit.sorted()), ("receiving", receivers.sorted()),
+        ("other", sites.indices.filter { !hit.contains($0) && !receivers.contains($0) }),
+      ]
+      let failure: [ComponentTable.Field] = [
+        .integer(Int64(number)), .text(type(of: kind).name), .number(start.seconds), .number(end.seconds),
+      ]
+      var rows: [[ComponentTable.Field]] = []
+      for (group, members) in groups where !members.isEmpty {
+        let names = members.count == sites.count ? "all" : members.map { sites[$0].name }.joined(separator: ";")
+        for (phase, windows) in phases where !windows.isEmpty {
+          let fields = Self.fields(windows) { window in members.map { window.sites[$0] } }
+          rows.append(failure + [.text(group), .integer(Int64(members.count)), .text(names), .text(phase)] + fields)
+        }
+      }
+      if phases[1].1.contains(where: { $0.providers.contains { $0.carriedBytes > 0 } }) {
+        let names = providers.map(\.name).joined(separator: ";")
+        for (phase, windows) in phases where !windows.isEmpty {
+          let fields = Self.fields(windows, hasLinks: false, \.providers)
+          rows.append(failure + [.text("third-party"), .integer(0), .text(names), .text(phase)] + fields)
+        }
+      }
+      return rows
+    }
+    let columns = [
+      "failure", "what", "start_s", "end_s", "group", "sites", "names", "phase", "concurrency_mean", "edge_gbps",
+      "edge_utilisation_peak", "byte_hit_ratio",
+    ]
+    return rows.isEmpty
+      ? [] : [ComponentTable(name: Self.incidentTableName, columns: columns + ViewerColumn.all.map(\.name), rows: rows)]
+  }
+
+  /// The sites that fail, or that lie behind what fails.
+  private func sitesHit(by kind: any FailureKind) -> [Int] {
+    func isMeant(_ number: Int) -> Bool {
+      kind.which.isEmpty || kind.which.contains { type(of: kind).victims.isMeant(number, by: $0, in: scenario) }
+    }
+    if type(of: kind).name.hasPrefix("edge-") { return sites.indices.filter(isMeant) }
+    let map = RegionalMap(scenario: scenario)
+    return sites.indices.filter { !(kind is RegionalCacheFailure) || isMeant(map.regional(of: $0)) }
+  }
+
+  private static func fields(
+    _ windows: [ObservedWindow], hasLinks: Bool = true, _ members: (ObservedWindow) -> [SiteCounters]
+  ) -> [ComponentTable.Field] {
+    let each = windows.flatMap(members)
+    let (totals, seconds) = (each.reduce(SiteCounters(), +), windows.reduce(0) { $0 + $1.seconds })
+    // A run of the caches has traffic, but does not count its viewers.
+    let viewers = totals.sessionNs == 0 && totals.carriedBytes > 0 ? nil : totals.sessionNs / 1e9 / seconds
+    return [
+      .number(viewers), .number(Double(totals.carriedBytes) * 8e-9 / seconds),
+      .number(hasLinks ? each.map(\.linkUse).max() : nil),
+      .number(Double(totals.cache.hitBytes) / Double(totals.cache.requestedBytes)),
+    ] + ViewerColumn.all.map { .number($0.value(totals)) }
+  }
+}

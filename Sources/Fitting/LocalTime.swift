@@ -1,0 +1,49 @@
+import Glibc
+
+/// The time zone in which a fitted scenario gives its times of day.
+package struct LocalTime: Sendable {
+  package let name: String
+  /// `nil` for a zone of the tz database.
+  private let fixedSeconds: Int64?
+
+  package static let utc = LocalTime(name: "UTC", fixedSeconds: 0)
+
+  private init(name: String, fixedSeconds: Int64?) { (self.name, self.fixedSeconds) = (name, fixedSeconds) }
+
+  /// Reads `UTC`, an offset such as `+02:00` or `-5`, or a name such as `Europe/Berlin`; `nil` for anything else.
+  package init?(_ text: String) {
+    if ["UTC", "Z"].contains(text.uppercased()) {
+      self = .utc
+    } else if let match = text.wholeMatch(of: /(?:UTC)?([+-])([0-9]{1,2})(?::?([0-5][0-9]))?/) {
+      let seconds = (Int64(match.2) ?? 0) * 3_600 + (match.3.flatMap { Int64($0) } ?? 0) * 60
+      guard seconds <= 14 * 3_600 else { return nil }
+      self.init(name: "UTC\(text.trimmingPrefix("UTC"))", fixedSeconds: match.1 == "-" ? -seconds : seconds)
+    } else {
+      // The C library takes an unknown name for UTC without a word.
+      guard text.wholeMatch(of: /[A-Za-z]+(\/[A-Za-z0-9_+-]+)+/) != nil,
+        let file = fopen("/usr/share/zoneinfo/\(text)", "r")
+      else { return nil }
+      defer { fclose(file) }
+      guard fgetc(file) == Int32(UInt8(ascii: "T")) else { return nil }
+      self.init(name: text, fixedSeconds: nil)
+    }
+  }
+
+  /// The second of the local day at a Unix time.
+  func secondOfDay(atUnixSeconds time: Int64) -> Int64 {
+    ((time + (fixedSeconds ?? offset(at: time))) % 86_400 + 86_400) % 86_400
+  }
+
+  private func offset(at time: Int64) -> Int64 {
+    let earlier = getenv("TZ").map { String(cString: $0) }
+    defer {
+      if let earlier { setenv("TZ", earlier, 1) } else { unsetenv("TZ") }
+      tzset()
+    }
+    setenv("TZ", ":/usr/share/zoneinfo/\(name)", 1)
+    tzset()
+    var (time, local) = (time_t(time), tm())
+    localtime_r(&time, &local)
+    return Int64(local.tm_gmtoff)
+  }
+}

@@ -1,0 +1,72 @@
+// ranking.csv, and the way back from the files of a comparison to its results.
+
+package import Findings
+package import Reporting
+import SimEngine
+package import TextFormats
+
+extension RankedChoices {
+  package static let fileName = "ranking.csv"
+
+  /// A row for each configuration, the best first, with the means of the table's metrics in their own units.
+  package var file: Table {
+    let texts = ["configuration", "ranked_by", "objection"]
+    var table = Table(
+      ["rank", "configuration", "is_baseline", "is_scenario", "is_contender", "ranked_by", "objection"]
+        + rankings.map { ranking in
+          Metrics.all.count { $0.name == ranking.metric.name } > 1 ? ranking.metric.fullName : ranking.metric.name
+        }, text: texts)
+    for (place, index) in order.enumerated() {
+      let flags = [index == results.baseline, index == results.own, rankings.first?.isContender(index) == true]
+      table.append(
+        [.integer(Int64(place + 1)), .text(results.configurations[index].name)] + flags.map { .integer($0 ? 1 : 0) }
+          + [.text(rankings.first?.metric.fullName ?? ""), .text(objections[index] ?? "")]
+          + rankings.map { .known($0.means[index]) })
+    }
+    return table
+  }
+}
+
+extension ComparisonResults {
+  /// Compares configurations of a folder over the replications that all of them have; `nil` if there are none.
+  init?(_ folder: ResultFolder, configurations names: [String], baseline: Int) throws {
+    let places = Dictionary(
+      folder.runs.enumerated().map { ([$1.configuration, $1.replication], $0) }, uniquingKeysWith: min)
+    let numbers = folder.runs.filter { $0.configuration == names[0] }.map(\.replication)
+      .filter { number in names.allSatisfy { places[[$0, number]] != nil } }.sorted { (Int($0) ?? 0) < (Int($1) ?? 0) }
+    guard !numbers.isEmpty else { return nil }
+    let summary = folder.summary
+    let columns = ["component", "metric", "unit", "subsample", "deviation"]
+    let subsamples = numbers.count == 1 ? try folder.records("\(PlatformResults.subsampleTableName).csv") : []
+    let configurations = names.map { name in
+      let replications = numbers.map { number in
+        let run = places[[name, number]] ?? 0
+        let own = subsamples.filter { $0["configuration"] == name && $0["replication"] == number }
+        let deviations = Table(columns, texts: own.map { row in columns.map { row[$0] } }, named: columns)
+        return Replication(
+          number: UInt64(number) ?? 0, digest: 0, events: 0, isComplete: true, reached: .zero,
+          summary: summary.map {
+            MetricRow(
+              component: $0.key.component, entity: $0.key.entity, metric: $0.key.metric, unit: $0.unit,
+              value: $0.values[run])
+          }, timeseries: [], tables: [.init(name: PlatformResults.subsampleTableName, rows: deviations)])
+      }
+      return ResultFiles.Configuration(name: name, replications: replications)
+    }
+    self.init(configurations: configurations, baseline: baseline)
+  }
+
+  /// The comparison that was written to a folder, and what it was ranked by; `nil` for the folder of anything else.
+  package static func stored(in folder: ResultFolder) throws -> (results: ComparisonResults, rankedBy: Metric?)? {
+    let names = folder.configurations
+    guard names.count > 1, folder.contains("compare.csv") else { return nil }
+    // Earlier releases wrote no ranking; their baseline is the configuration without differences.
+    let (ranking, rows) = (try folder.records(RankedChoices.fileName), try folder.records("compare.csv"))
+    let compared = Set(rows.filter { $0.number("difference") != nil }.map { $0["configuration"] })
+    let baseline = names.firstIndex { !compared.contains($0) } ?? 0
+    guard var results = try ComparisonResults(folder, configurations: names, baseline: baseline) else { return nil }
+    results.own = ranking.first { $0["is_scenario"] == "1" }.flatMap { names.firstIndex(of: $0["configuration"]) }
+    let metric = Metrics.all.first { $0.fullName == ranking.first?["ranked_by"] }
+    return (results, metric == results.rankedMetrics.first ? nil : metric)
+  }
+}

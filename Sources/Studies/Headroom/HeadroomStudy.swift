@@ -1,0 +1,141 @@
+import Findings
+import Platform
+package import Reporting
+import Scenarios
+import SimEngine
+package import TextFormats
+
+/// `simrun headroom`: how much capacity each link needs to survive the failure of any one site or regional cache.
+package struct HeadroomStudy {
+  let file: ScenarioFile
+  /// The utilisation that no link should exceed in any failure.
+  let target: Double
+  let headroom: Headroom
+  /// The warning of the run of the caches, if they were cold.
+  let coldCaches: String?
+
+  static let (linksName, failuresName, overridesName) = ("headroom.csv", "failures.csv", "additions.txt")
+
+  /// Simulates the caches of the scenario without its failures, and analyses their traffic.
+  ///
+  /// - Throws: `InputError` for a scenario without a platform, `Interrupted`.
+  package init(_ file: ScenarioFile, target: Double, jobs: Int, progress: (Double) -> Void = { _ in }) throws {
+    guard file.scenario.kind == .platform else {
+      throw InputError(InputPlace(source: file.path, path: "kind"), "a cluster-only scenario has no links to size")
+    }
+    let caches = file.changed { scenario in
+      scenario.failures = []
+      scenario.mode = .caches
+    }
+    let results = try caches.run(RunIdentity(seed: UInt64(file.scenario.seed)), jobs: jobs) { run in
+      progress(run.time.sinceStart / run.end.sinceStart)
+      return !Interruption.requested
+    }
+    try Interruption.check()
+    (self.file, self.target) = (file, target)
+    headroom = Headroom(results, scenario: file.scenario, pattern: file.pattern)
+    coldCaches = RunFigures([Replication(results)]).line(.coldCache)
+  }
+
+  /// The capacity to add to a link, in Gbit/s: whole ones, or two digits of a smaller link.
+  func addition(_ need: Headroom.LinkNeed) -> Double {
+    var parts = 1.0
+    while need.worstPeak / target / 1e9 * parts < 10, parts < 1e6 { parts *= 10 }
+    return max(0, ((need.worstPeak / target - need.link.capacity) / 1e9 * parts).rounded(.up) / parts)
+  }
+
+  /// The monthly price of a Gbit/s; `nil` where ports are free.
+  var portPrice: Double? { file.scenario.cdn.prices.owned.flatMap { $0.portPerGbps > 0 ? $0.portPerGbps : nil } }
+
+  /// The links, the one with the highest utilisation in a failure first.
+  var links: [Headroom.LinkNeed] {
+    headroom.links.sorted { $0.worstPeak / $0.link.capacity > $1.worstPeak / $1.link.capacity }
+  }
+
+  /// Normal operation, and then the failures, the worst first.
+  var failures: [Headroom.FailureEffect] {
+    headroom.failures.prefix(1)
+      + headroom.failures.dropFirst().sorted {
+        ($0.unserved, $0.overflow, $0.displaced) > ($1.unserved, $1.overflow, $1.displaced)
+      }
+  }
+
+  /// The values for `--set` that make the additions. Links that share a key all get the largest.
+  var overrides: [String] {
+    var rates: [(path: String, rate: Double)] = []
+    for need in headroom.links where addition(need) > 0 {
+      let factor = need.link.kind == .edge ? file.scenario.network.edgeLinkFactor : 1
+      let (path, rate) = (path(of: need.link), (need.link.capacity + addition(need) * 1e9) / factor)
+      if let known = rates.firstIndex(where: { $0.path == path }) {
+        rates[known].rate = max(rates[known].rate, rate)
+      } else {
+        rates.append((path, rate))
+      }
+    }
+    return rates.map { "\($0.path)=\(Quantity.text(baseUnits: Int64(($0.rate / 1e3).rounded()) * 1_000, .bitRate))" }
+  }
+
+  private func path(of link: PlatformLink) -> String {
+    switch link.kind {
+    case .edge:
+      guard !file.scenario.cdn.edge.listed.isEmpty else { return "network.edge_link" }
+      // The list is pasted into a shell, so a site with an unusual name goes by its number.
+      let isPlain = link.name.wholeMatch(of: /[A-Za-z][A-Za-z0-9_-]*/) != nil
+      return "cdn.edge.sites.\(isPlain ? link.name : "\(link.number)").link"
+    case .shared: return "network.shared_links.\(link.number).capacity"
+    case .regional: return "cdn.regional.link"
+    case .shield: return "cdn.shield.link"
+    case .origin: return "network.origin_link"
+    }
+  }
+
+  /// headroom.csv.
+  package var linkTable: Table {
+    var table = Table(
+      [
+        "link", "kind", "capacity_gbps", "normal_peak_gbps", "worst_peak_gbps", "worst_utilisation", "worst_failure",
+        "worst_t_s", "add_gbps", "add_cost_per_month",
+      ], text: ["link", "kind", "worst_failure"])
+    for need in links {
+      let rates = [
+        need.link.capacity / 1e9, need.normalPeak / 1e9, need.worstPeak / 1e9, need.worstPeak / need.link.capacity,
+      ]
+      table.append(
+        [.text(need.link.name), .text(need.link.kind.rawValue)] + rates.map { .number($0) } + [
+          .text(need.cause ?? ""), .number(need.worstAt.seconds), .number(addition(need)),
+          .known(portPrice.map { $0 * addition(need) }),
+        ])
+    }
+    return table
+  }
+
+  /// failures.csv.
+  var failureTable: Table {
+    var table = Table(
+      ["failure", "kind", "displaced_gbps", "overflow_gbps", "unserved_gbps", "busiest_link", "busiest_utilisation"],
+      text: ["failure", "kind", "busiest_link"])
+    for effect in failures {
+      table.append(
+        [.text(effect.failed?.name ?? ""), .text(effect.failed?.kind.rawValue ?? "none")]
+          + [effect.displaced, effect.overflow, effect.unserved].map { .number($0 / 1e9) }
+          + [.text(effect.busiest?.name ?? ""), .known(effect.busiest?.use)])
+    }
+    return table
+  }
+
+  /// Refuses a folder whose page belongs to a run.
+  package static func checkOwner(of directory: OutputDirectory) throws {
+    guard directory.contains(ResultFiles.manifestName) || directory.contains("summary.csv") else { return }
+    throw FileError(.write, path: directory.path, reason: "it holds the results of a run; choose another --out")
+  }
+
+  /// Writes the tables, the overrides and the page.
+  package func write(to directory: OutputDirectory, hasPage: Bool) throws {
+    try directory.replace(ReportFiles.charts(in: directory) + [ReportFiles.pageName], last: Self.linksName) { folder in
+      try folder.write(failureTable, to: Self.failuresName)
+      try folder.write(overrides.map { "--set \($0)\n" }.joined(), to: Self.overridesName)
+      if hasPage { try HeadroomReport(self).write(to: folder) }
+      try folder.write(linkTable, to: Self.linksName)
+    }
+  }
+}

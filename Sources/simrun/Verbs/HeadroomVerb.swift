@@ -1,0 +1,51 @@
+import Arguments
+import Commands
+import Reporting
+import Scenarios
+import Studies
+import TextFormats
+
+/// `simrun headroom SCENARIO`: the capacity that links need for a failure.
+enum HeadroomVerb {
+  static let verb = Verb(
+    "headroom", "Size the links for the failure of any one site or regional cache.",
+    discussion: """
+      Simulates the caches of the scenario, without playing viewers. Then each site and each regional cache fails in turn \
+      at its worst time, and its traffic moves as cdn.steering says. Writes headroom.csv (links), failures.csv, \
+      additions.txt (the advice as --set options) and report.html.
+      """,
+    operands: [Operand("SCENARIO", "A scenario file.", completion: .file)],
+    options: ScenarioOptions.options.filter { $0.name != ScenarioOptions.exact.name } + [
+      .value("target", "SHARE", "Utilisation that no link should exceed in a failure; 0.8 by default."),
+      .value("out", "DIR", short: "o", completion: .folder, "Output folder; reports/NAME-headroom by default."),
+      .choice("format", TableFormat.allCases.map(\.rawValue), short: "f", "Print the table of links in this format."),
+      .flag("no-html", "No report.html and no chart."),
+      .flag("quiet", short: "q", "No progress and no summary."),
+    ],
+    examples: [
+      Example("simrun headroom scenarios/europe.json", "What 40 sites need to stay within 80 %."),
+      Example(
+        "simrun headroom scenarios/europe.json --target 0.9 --set cdn.edge.sites.lille.link=40Gbit/s",
+        "A tighter target, with one link already enlarged."),
+    ])
+
+  @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
+    let file = try ScenarioOptions.file(invocation, isExact: false)
+    let (target, isQuiet) = (try invocation.number("target", in: 0.01...1) ?? 0.8, invocation.flag("quiet"))
+    let jobs = try ScenarioOptions.jobs(invocation)
+    let output = try OutputDirectory(invocation.text("out") ?? "reports/\(file.scenario.name)-headroom")
+    try HeadroomStudy.checkOwner(of: output)
+    Interruption.startPolling()
+    let progress = SharedProgress(title: file.scenario.name, total: 1, isQuiet: isQuiet)
+    defer { progress.end() }
+    let study = try HeadroomStudy(file, target: target, jobs: jobs, progress: progress.finished)
+    progress.end()
+    try study.write(to: output, hasPage: !invocation.flag("no-html"))
+    if let format = invocation.text("format").flatMap(TableFormat.init(rawValue:)) {
+      print(study.linkTable.text(format), terminator: "")
+    } else if !isQuiet {
+      print("\(file.scenario.name): \(HeadroomReport(study).text)results: \(output.path)")
+    }
+    return .success
+  }
+}

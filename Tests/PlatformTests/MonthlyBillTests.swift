@@ -1,0 +1,113 @@
+import PlatformCore
+import Scenarios
+import Testing
+
+@testable import Findings
+
+@Suite("The monthly bill")
+struct MonthlyBillTests {
+  /// Ten measured minutes of a flat day: two billing samples, and 1/4320 of a month.
+  private static let steady = [
+    "duration=12min", "viewers.premiere=null", "viewers.earlier=2h", "viewers.memberships=400",
+    "cdn.prices.egress_per_gb=0", "cdn.prices.midgress_per_gb=0",
+  ]
+
+  private func expect(_ run: PlatformResults, _ metric: String, _ value: Double) {
+    #expect(value > 0 && abs(run.value(metric) / value - 1) < 1e-9, "\(metric): \(run.value(metric)), not \(value)")
+  }
+
+  @Test("every kind of price equals a calculation by hand")
+  func byHand() throws {
+    let run = try TestPlatform.run(
+      Self.steady + [
+        "cdn.prices.egress_per_gb=0.01", "cdn.prices.midgress_per_gb=0.002", "cdn.edge.servers=2",
+        #"""
+        cdn.prices.owned={"edge_server": 6000, "server_month": 50, "disk_per_tb": 120000, "lifetime_months": 40,
+          "port_per_gbps": 20, "peering": {"per_gb": [{"price": 0.03}, {"above": "10TB", "price": 0.02}]},
+          "backbone": {"per_gb": [{"price": 0.001}], "commitment": "5000TB"},
+          "transit": {"per_mbps": 2, "committed_rate": "10Gbit/s"}}
+        """#,
+        #"""
+        network.shared_links=[{"name": "ring", "sites": ["edge-0", "edge-1"], "capacity": "4Gbit/s",
+          "contract": {"per_mbps": 0.5}}]
+        """#,
+      ])
+    let (egressGB, originGB) = (run.value("edge_bytes") / 1e9 * 4_320, run.value("origin_bytes") / 1e9 * 4_320)
+    expect(run, "cost_per_month_egress", egressGB * 0.01)
+    expect(run, "cost_per_month_midgress", run.value("midgress_bytes") / 1e9 * 4_320 * 0.002)
+    #expect(egressGB > 10_000 && originGB < 5e6)
+    expect(run, "cost_per_month_peering", 10_000 * 0.03 + (egressGB - 10_000) * 0.02)
+    expect(run, "cost_per_month_backbone", 5e6 * 0.001)
+    expect(run, "cost_per_month_origin_transit", 10_000 * 2)
+    // All but 60 of the month's 8640 samples have the mean rate, so that is its 95th percentile.
+    expect(run, "cost_per_month_transit", run.value("edge_gbps") * 1_000 * 0.5)
+    expect(run, "cost_per_month_servers", 4 * (6_000 / 40 + 50))
+    expect(run, "cost_per_month_storage", 0.01 * 120_000 / 40)
+    expect(run, "cost_per_month_ports", (2 * 1 + 4 + 0.5) * 20)
+    expect(run, "cost_per_month", CostPart.allCases.reduce(0) { $0 + (run.bill.month[$1] ?? 0) })
+    // On a flat day, every part of the period's cost is its share of the month.
+    for part in CostPart.allCases where run.bill.month[part] ?? 0 > 0 {
+      expect(run, "cost_\(part.rawValue)", run.value("cost_per_month_\(part.rawValue)") / 4_320)
+    }
+    #expect(run.value("cost_month_extrapolated") == 1 && run.value("cost_assumed_share") == 0)
+  }
+
+  @Test("the 95th percentile leaves out the busiest 36 hours")
+  func percentile() {
+    var contract = ContractSettings()
+    contract.perMbps = 2
+    func bill(peakHours: Double) -> Double {
+      let traffic = BillingMonth.Traffic(samples: [(900, 12 * peakHours), (100, 12 * (720 - peakHours))])
+      return ContractBill(contract, traffic: traffic, bytes: 0, seconds: 3_600, keptShare: 1).month
+    }
+    #expect(bill(peakHours: 36) == 200 && bill(peakHours: 37) == 1_800)
+  }
+
+  @Test("the overflow of a failure is paid once")
+  func failureCountsOnce() throws {
+    let run = try TestPlatform.run(
+      Self.steady + [
+        "duration=17min", "cdn.steering={}", #"cdn.overflow={"above": 10}"#, "network.edge_link=150Mbit/s",
+        #"cdn.providers=[{"name": "second", "contracts": [{"per_gb": [{"price": 0.1}]}]}]"#,
+        #"failures=[{"at": "20:08", "what": "edge-site", "which": [0], "duration": "4min"}]"#,
+      ])
+    expect(run, "cost_per_month_overflow", run.value("provider_bytes") / 1e9 * 0.1)
+    expect(run, "cost_overflow", run.value("provider_month"))
+  }
+
+  @Test("an evening, half of the sites and a week of the caches give the same bill")
+  func slowTierEstimates() throws {
+    let platform = [
+      "viewers.premiere=null", "viewers.earlier=3h", "cdn.edge.sites=4", "viewers.memberships=12000",
+      "viewers.sessions_per_day=5", "network.origin_link=10Gbit/s", "network.edge_link=5Gbit/s",
+      "viewers.diurnal=[6, 4, 2, 2, 1, 1, 2, 2, 3, 4, 5, 6, 7, 7, 7, 8, 9, 11, 14, 17, 20, 20, 17, 11]",
+      "cdn.prices.egress_per_gb=0.002", "cdn.prices.midgress_per_gb=0.002",
+      #"cdn.prices.owned={"peering": {"per_mbps": 0.3}, "backbone": {"per_mbps": 0.5}}"#,
+    ]
+    let evening = platform + ["fidelity=fast", "start=19:00", "duration=3h", "warmup=15min", "cdn.history=1d"]
+    let week = try TestPlatform.run(platform + ["fidelity=caches", "duration=8d", "warmup=1d"])
+    #expect(week.value("cost_month_extrapolated") == 0)
+    for run in [try TestPlatform.run(evening), try TestPlatform.run(evening + ["scale.fraction=0.5"])] {
+      for metric in ["cost_per_month", "cost_per_month_egress", "cost_per_month_peering"] {
+        #expect(abs(run.value(metric) / week.value(metric) - 1) < 0.1, "\(metric) \(run.value(metric))")
+      }
+    }
+  }
+
+  @Test("doubling every link costs the price of the added ports, and limits are reported")
+  func capacity() throws {
+    let priced =
+      Self.steady + [
+        #"cdn.prices.owned={"port_per_gbps": 30}"#, "cdn.edge.server_throughput=500Mbit/s",
+        "cdn.edge.drive_writes_per_day=2",
+      ]
+    let (single, doubled) = (
+      try TestPlatform.run(priced), try TestPlatform.run(priced + ["network.edge_link_factor=2"])
+    )
+    #expect(abs(doubled.value("cost_per_month") - single.value("cost_per_month") - 2 * 30) < 1e-6)
+    // The link has twice the server's throughput.
+    #expect(abs(single.value("server_utilisation_peak") / single.value("edge_utilisation_peak") - 2) < 1e-6)
+    let written = Double(single.observed.sites[0].diskWrittenBytes) * 144 / 5e9
+    #expect(written > 0 && abs(single.value("drive_write_utilisation", entity: "edge-0") / (written / 2) - 1) < 1e-9)
+  }
+}

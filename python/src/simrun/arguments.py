@@ -1,0 +1,67 @@
+"""From Python values to a command line."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping, Sequence
+from hashlib import sha256
+from pathlib import Path
+
+from simrun.executable import call
+from simrun.progress import Progress
+from simrun.scenario import Scenario, load
+
+
+class Source:
+    """A scenario as an operand: a file by its path, a dictionary as the standard input."""
+
+    def __init__(self, scenario: Scenario | Path | str) -> None:
+        if isinstance(scenario, Scenario):
+            self.operand, self.text, self.folder = "-", scenario.text, scenario.folder
+            self.name = scenario.name
+        else:
+            path = Path(scenario).absolute()
+            self.operand, self.text, self.folder = str(path), "", path.parent
+            try:
+                self.name = load(path).name
+            except (OSError, ValueError):
+                # simrun says what is wrong with the file, and where.
+                self.name = path.stem
+
+    def call(self, verb: str, *arguments: str, progress: Progress | None = None) -> str:
+        """Calls a verb on the scenario."""
+        return call([*verb.split(), self.operand, *arguments], text=self.text, folder=self.folder, progress=progress)
+
+
+def output_folder(out: Path | str | None, name: str, differences: Mapping[str, object] | None = None) -> Path:
+    """The folder that is asked for, or one by the scenario's name and by what differs from it: a run must not replace the
+    tables of another one that somebody still holds."""
+    if out is not None:
+        return Path(out).absolute()
+    told = {key: value for key, value in (differences or {}).items() if value}
+    mark = f"-{sha256(json.dumps(told, sort_keys=True).encode()).hexdigest()[:8]}" if told else ""
+    return (Path("reports") / f"{name}{mark}").absolute()
+
+
+def options(
+    *, changes: Mapping[str, object] | None = None, vary: Mapping[str, Sequence[object]] | None = None, **values: object
+) -> list[str]:
+    """Keyword arguments as options: ``True`` is a flag, a list repeats its option, and ``None`` is left out."""
+    words = [word for path, value in (changes or {}).items() for word in ("--set", f"{path}={value_text(value)}")]
+    for path, choices in (vary or {}).items():
+        if isinstance(choices, str) or not isinstance(choices, Sequence):
+            raise TypeError(f"the values of '{path}' are a list, such as [{choices!r}, ...]")
+        words += ["--vary", f"{path}={','.join(value_text(choice) for choice in choices)}"]
+    for name, value in values.items():
+        option = "--" + name.replace("_", "-")
+        if isinstance(value, bool):
+            words += [option] * value
+        elif value is not None:
+            repeated = value if isinstance(value, (list, tuple)) else [value]
+            words += [f"{option}={each}" for each in repeated]
+    return words
+
+
+def value_text(value: object) -> str:
+    """A value as the command line has it: texts as they are, everything else as JSON."""
+    return value if isinstance(value, str) else json.dumps(value)
