@@ -178,7 +178,7 @@ public struct CompareStudy {
       seed: UInt64(scenario.seed))
     if announcesCost { try announceCost(of: shared, reusing: earlier) }
     var results = try finishedRuns(reusing: earlier, finished: finished)
-    results.own = ownConfiguration
+    results.own = original.flatMap { Self.place(of: $0, among: configurations) }
     // A part of a comparison takes nobody else's whole results away.
     let isOthers = earlier.isEmpty && directory.contains(ResultFiles.manifestName)
     if results.replications == 0 || isOthers && results.replications < replications { throw Interrupted() }
@@ -195,8 +195,8 @@ public struct CompareStudy {
   }
 
   /// The configuration that differs from the original scenario in the comparison's sampling rates at most.
-  private var ownConfiguration: Int? {
-    guard let original = original?.scenario else { return nil }
+  package static func place(of file: ScenarioFile, among configurations: [Configuration]) -> Int? {
+    let original = file.scenario
     return configurations.firstIndex { configuration in
       var scenario = configuration.file.scenario
       if original.cdn.sampleRate == nil { scenario.cdn.chosenSampleRate = original.cdn.chosenSampleRate }

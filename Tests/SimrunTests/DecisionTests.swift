@@ -86,7 +86,7 @@ struct DecisionTests {
     #expect(try Tool.call("fit", "x.log", "--time-zone", "Mars/Olympus", "-o", "e.json", in: scratch.path).status == 2)
     let check = ["run", "e.json", "--against", "measured", "--replications", "4", "--no-html"]
     let (right, wrong) = (
-      try call(check, in: scratch), try call(check + ["--set", "player.abr=fixed:quality=0"], in: scratch)
+      try call(check, in: scratch), try call(check + ["--set", "player.abr=fixed:q=0"], in: scratch)
     )
     #expect(right.contains("Verdict: the run matches") && !right.contains("because of"), "\(right)")
     #expect(wrong.contains("metrics of the platform differ") && wrong.contains("because of"), "\(wrong)")

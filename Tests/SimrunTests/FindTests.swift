@@ -17,18 +17,19 @@ struct FindTests {
     let study = [smoke, "--until", "6min", "--replications", "2", "--set", "viewers.memberships=1500"]
     let compare = try Tool.call(
       ["compare"] + study + [
-        "--vary", "viewers.sessions_per_day=8,9,10,11,12,13", "--out", "\(scratch.path)/all", "--quiet", "--no-html",
+        "--vary", "viewers.sessions_per_day=10,11,12,13,14,15", "--out", "\(scratch.path)/all", "--quiet", "--no-html",
       ])
     #expect(compare.status == 0, "\(compare.errors)")
     let means = try rows("\(scratch.path)/all/compare.csv").filter { $0[0] == "concurrency_peak" }.map { String($0[4]) }
     try #require(means.count == 6)
-    // The mean at 10 is not more than itself: the first value with more is the answer.
+    // The mean at 12 is not more than itself: the first value with more is the answer.
     let limit = try #require(Double(means[2]))
-    let expected = try #require(means.firstIndex { (Double($0) ?? 0) > limit }) + 8
+    let expected = try #require(means.firstIndex { (Double($0) ?? 0) > limit }) + 10
     func find() throws -> String {
       let result = try Tool.call(
         ["run"] + study + [
-          "--find", "viewers.sessions_per_day", "--between", "8,13", "--so-that", "concurrency_peak.mean > \(means[2])",
+          "--find", "viewers.sessions_per_day", "--between", "10,15", "--so-that",
+          "concurrency_peak.mean > \(means[2])",
           "--out", "\(scratch.path)/find",
         ])
       #expect(result.status == 0, "\(result.errors)")
@@ -38,7 +39,7 @@ struct FindTests {
     #expect(answer.hasPrefix("viewers.sessions_per_day=\(expected) is the smallest value"))
     let trials = try rows("\(scratch.path)/find/find.csv")
     #expect(trials.count >= 3)
-    for trial in trials { #expect(try String(trial[4]) == means[#require(Int(trial[1])) - 8]) }
+    for trial in trials { #expect(try String(trial[4]) == means[#require(Int(trial[1])) - 10]) }
     // What stands in the folder is taken over, and gives the same answer.
     #expect(try find() == answer)
   }

@@ -70,7 +70,7 @@ struct ProductionTests {
     }
     let guarded = try Tool.call(compare, in: scratch.path).output
     #expect(rows(guarded).map { $0.contains("300Mbit/s") && $0.contains("% lower") } == [false, true], "\(guarded)")
-    #expect(guarded.contains("The bill differs in egress"))
+    #expect(guarded.contains("The monthly bill differs in egress"))
     let chosen = try Tool.call(compare + ["--rank-by", "cost_total"], in: scratch.path).output
     #expect(rows(chosen).map { $0.contains("300Mbit/s") } == [true, false] && !chosen.contains("% lower"), "\(chosen)")
   }

@@ -69,7 +69,7 @@ struct StudyVerbTests {
     #expect(!result.output.contains("+-"))
   }
 
-  @Test("nine configurations are answered within fifteen lines, ranked by what is asked for")
+  @Test("nine configurations are answered with a recommendation and a short table, ranked by what is asked for")
   func ranking() throws {
     func compare(_ options: String...) throws -> Tool.Result {
       try Tool.call(
@@ -78,8 +78,10 @@ struct StudyVerbTests {
     }
     let result = try compare("--rank-by", "origin")
     #expect(result.status == 0, "\(result.errors)")
-    let lines = result.output.split(separator: "\n")
-    #expect(lines.count <= 19 && lines.contains { $0.hasPrefix("The bill differs in") })
+    var lines = result.output.split(separator: "\n")
+    #expect(lines[1].hasPrefix("Best so far: edge.disk=40GB") && lines[2].contains("2 replications are too few"))
+    lines.removeSubrange(1...3)
+    #expect(lines.count <= 19 && lines.contains { $0.hasPrefix("The monthly bill differs in") })
     #expect(lines[0].contains("9 configurations ranked by origin traffic, best first"))
     #expect(lines[1].contains(#/edge.disk +edge.policy +origin traffic \[[GM]B\]/#))
     let traffic = lines[2...10].compactMap { line in

@@ -131,7 +131,7 @@ struct ReportTests {
     #expect(page.html.contains("± 66"))
   }
 
-  @Test("many entities become one line with a band")
+  @Test("many links become one line with a band, beside the busiest ones")
   func spread() throws {
     let scratch = try TemporaryFolder()
     let series = [60, 120].flatMap { t in
@@ -139,7 +139,7 @@ struct ReportTests {
     }
     let report = try RunReport(folder(scratch, summary: [["viewers,all,sessions,,7"]], series: [series]))
     let chart = try #require(try report.page().charts.first { $0.name == "edge-utilisation" }?.chart as? LineChart)
-    #expect(chart.series.count == 1)
+    #expect(chart.series.map(\.name) == ["median", "edge-49", "edge-48", "edge-47", "edge-46"])
     #expect(chart.series[0].points[0].y == 24.5)
     #expect(chart.series[0].intervals[0] == 0...49)
     #expect(chart.yAxis.unit == "%")
@@ -185,10 +185,13 @@ struct ReportTests {
         + "history failed; 10 % of session start attempts failed at the gateway; 2.6 % of sessions were abandoned "
         + "while waiting for the gateway.")
     // Most of them had come before the observed time.
+    let abandoned = [
+      "viewers,all,left_in_stall,,289", "viewers,all,sessions,,133", "viewers,all,sessions_earlier,,367",
+    ]
     #expect(
-      try verdict(
-        "viewers,all,left_in_stall,,289", "viewers,all,sessions,,133", "viewers,all,sessions_earlier,,367")
-        == "Bottleneck: 57.8 % of sessions were abandoned while rebuffering.")
+      try verdict(abandoned[0], abandoned[1], abandoned[2], "shield,all,shield_full_s,s,60")?
+        .hasSuffix("; 57.8 % of sessions, those already playing included, were abandoned while rebuffering.") == true)
+    #expect(try verdict(abandoned[0], abandoned[1], use[0])?.hasPrefix("No bottleneck: the busiest resource") == true)
     #expect(try verdict() == nil)
   }
 

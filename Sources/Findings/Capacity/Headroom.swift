@@ -102,7 +102,7 @@ private struct FailureWindow {
       self.load.demand[site] -= rate
       constantOverflow += rate
     }
-    for (link, change) in changes { self.load.rates[link] += change }
+    for (link, change) in changes.sorted(by: <) { self.load.rates[link] += change }
     var excess = Excess()
     for link in load.rates.indices { add(excessOf: link, at: self.load.rates[link], to: &excess) }
     normalExcess = excess

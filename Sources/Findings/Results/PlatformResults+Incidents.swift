@@ -18,9 +18,9 @@ extension PlatformResults {
         ("during", known.filter { $0.to > start && $0.from < end }),
         ("after", known.filter { $0.from >= end && $0.from < end + length }),
       ]
-      // Encoding workers do not touch delivery, and a run of the caches has no back end.
+      // A run of the caches has no back end.
       let isOfCaches = ["edge-", "regional-", "origin-link"].contains(where: type(of: kind).name.hasPrefix)
-      guard !sites.isEmpty, !phases[1].1.isEmpty, !(kind is WorkersFailure), isOfCaches || !isCachesOnly else {
+      guard !sites.isEmpty, !phases[1].1.isEmpty, isOfCaches || !isCachesOnly else {
         return []
       }
       let hit = Set(sitesHit(by: kind))

@@ -39,10 +39,10 @@ package struct DailyDemand: Sendable {
 }
 
 extension Scenario {
-  /// The simulated failures, each from its start to the end of its recovery ramp.
+  /// The simulated failures that may affect viewers, each from its start to the end of its recovery ramp.
   package var failureSpans: [(number: Int, during: ClosedRange<SimTime>)] {
     let leftOut = failuresLeftOut
-    return failures.indices.filter { !leftOut.contains($0) }.map { number in
+    return failures.indices.filter { !leftOut.contains($0) && !(failures[$0].kind is WorkersFailure) }.map { number in
       let (kind, begins) = (failures[number].kind, moment(failures[number].kind.span.at))
       return (number, begins...begins + kind.span.duration + kind.loss.ramp)
     }

@@ -2,7 +2,7 @@ import Platform
 import Reporting
 import TextFormats
 
-/// Byte hit ratio and origin traffic against disk size, a line for each policy, where a comparison varies both.
+/// Monthly cost, byte hit ratio and origin traffic against disk size, a line for each policy, where a comparison varies both.
 struct DiskSizeCharts {
   let charts: [(name: String, chart: LineChart)]
 
@@ -37,7 +37,11 @@ struct DiskSizeCharts {
       y: ChartAxis("\(tier) byte hit ratio", unit: "%", includesZero: false))
     let origin = chart(
       "Origin traffic by disk size", "origin_bytes", factor: 1e-9, y: ChartAxis("origin traffic", unit: "GB"))
-    charts = [("byte-hit-ratio-by-disk", hits), ("origin-traffic-by-disk", origin)].compactMap { name, chart in
+    let cost = chart(
+      "Monthly cost by disk size", "cost_per_month", factor: 1,
+      y: ChartAxis("cost per month", unit: "$", includesZero: false))
+    charts = [("cost-by-disk", cost), ("byte-hit-ratio-by-disk", hits), ("origin-traffic-by-disk", origin)].compactMap {
+      name, chart in
       chart.map { (name, $0) }
     }
   }

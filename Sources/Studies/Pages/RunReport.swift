@@ -288,7 +288,9 @@ public struct RunReport {
     if let description = scenario?["description"]?.plainText, !description.isEmpty { parts.append(description) }
     if !changes.isEmpty { parts.append("The command line changed the scenario; see the foot of the page.") }
     let figures = RunFigures(folder: folder, runs: group.runs)
-    if let sites = figures.mean(Metrics.engine.sites), let share = figures.mean(Metrics.engine.keptShare), share < 1 {
+    if let sites = figures.mean(Metrics.engine.sites), let share = figures.mean(Metrics.engine.keptShare),
+      share < 0.9999
+    {
       parts.append(
         "Simulated: \(sites == 1 ? "one edge site" : "\(DisplayNumber.significant(sites)) edge sites"), "
           + "\(DisplayNumber.significant(share * 100, digits: 3)) % of the platform; results cover the simulated "

@@ -22,10 +22,10 @@ extension ResultFolder {
 
 extension [TableRecord] {
   /// The rows that agree in some columns, in the order of their first row.
-  func grouped(by columns: String...) -> [[TableRecord]] {
+  func grouped(by names: String...) -> [[TableRecord]] {
     var (groups, places) = ([[TableRecord]](), [[String]: Int]())
     for row in self {
-      let key = columns.map { row[$0] }
+      let key = names.map { row[$0] }
       if places[key] == nil {
         places[key] = groups.count
         groups.append([])

@@ -26,7 +26,7 @@ struct ViewerSections {
     init?(_ name: String, unit: String = "", _ words: String, rows: [[TableRecord]]) {
       let means = rows.map { $0.mean(name) }
       guard means.contains(where: \.isFinite) else { return nil }
-      scale = MetricColumn(name, unit: unit, means, digits: 3)
+      scale = MetricColumn(name, unit: unit, means, digits: name == "rebuffer_ratio" ? 4 : 3)
       (self.name, heading) = (name, words + (scale.unit.isEmpty ? "" : " [\(scale.unit)]"))
     }
   }
@@ -73,7 +73,7 @@ struct ViewerSections {
     let listed = count <= mostNames ? names : "\(count) sites"
     return switch row["group"] {
     case "affected": names == "all" ? "all sites" : "affected: \(listed)"
-    case "receiving": "took viewers over: \(listed)"
+    case "receiving": "steered to: \(listed)"
     case "other": "the rest: \(listed)"
     default: "third-party: \(names)"
     }

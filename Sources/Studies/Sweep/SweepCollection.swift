@@ -134,7 +134,9 @@ public struct SweepCollection {
       }
       place = found
     }
-    guard let results = try ComparisonResults(folder, configurations: planned, baseline: place) else { return (nil, 0) }
+    guard var results = try ComparisonResults(folder, configurations: planned, baseline: place) else { return (nil, 0) }
+    let unvaried = try? InputFile.bytes("\(design.folder)/\(SweepDesign.unvariedName)")
+    results.own = planned.firstIndex(of: String(decoding: unvaried ?? [], as: UTF8.self))
     return (results, folder.runs.count - planned.count * results.replications)
   }
 }

@@ -11,6 +11,8 @@ package import TextFormats
 public struct SweepDesign: Sendable {
   /// Name of the design in a sweep's folder.
   public static let fileName = "design.txt"
+  /// The file beside it that names the configuration which equals the scenario; it is empty if none does.
+  package static let unvariedName = "unvaried.txt"
   /// The option of `simrun run` that states the format version.
   ///
   /// Every line has it, because a header would break scripts that count the lines.

@@ -82,6 +82,8 @@ enum SweepVerbs {
       replications: try ScenarioOptions.replications(invocation),
       jobs: try ScenarioOptions.jobs(invocation))
     try design.write()
+    let unvaried = CompareStudy.place(of: file, among: configurations).map { configurations[$0].name }
+    try OutputDirectory(design.folder).write(unvaried ?? "", to: SweepDesign.unvariedName)
     print("\(design.folder)/\(SweepDesign.fileName)")
     let word = design.lines.count == 1 ? "run" : "runs"
     complain("\(design.lines.count) \(word); collect them with: simrun sweep collect \(design.folder)")
