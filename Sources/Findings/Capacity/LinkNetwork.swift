@@ -27,7 +27,7 @@ struct LinkNetwork {
     var rates: [Double]
     /// By link of a cache: the share of its traffic that it fetches.
     var missRatios: [Double]
-    /// By site: what its own viewers ask for. The rest of its link's rate is cross traffic.
+    /// By site: what its own viewers ask for, without cross traffic.
     var demand: [Double]
   }
 

@@ -14,7 +14,7 @@ extension HardwareLoad {
 }
 
 extension PlatformResults {
-  /// Rows of summary.csv: the load on servers and disks. Writes are those of an average day of the billing month.
+  /// Rows of summary.csv: the load on servers and disks, with the writes of an average day.
   var hardwareRows: [MetricRow] {
     let loads = edgeLoads + upstreamLoads
     func highest(_ value: (HardwareLoad) -> Double?) -> Double? { loads.compactMap { value($0.load) }.max() }

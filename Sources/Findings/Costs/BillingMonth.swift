@@ -24,7 +24,7 @@ struct BillingMonth: Sendable {
   private let startS: Double
   /// By sample of the measured period.
   private let isNormal: [Bool]
-  /// By sample: the share of a running service's viewers that is there. It is below 1 in a run that begins without viewers.
+  /// By sample: the share of a running service's viewers that is there; below 1 if the run begins without any.
   private let presence: [Double]
   /// Whole days of normal samples.
   private let normalDays: Int

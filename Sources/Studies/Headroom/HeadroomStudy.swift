@@ -60,7 +60,7 @@ package struct HeadroomStudy {
       }
   }
 
-  /// The values for `--set` that make the additions. Links that share a key all get the largest.
+  /// The values for `--set` that make the additions; links that share a key all get the largest.
   var overrides: [String] {
     var rates: [(path: String, rate: Double)] = []
     for need in headroom.links where addition(need) > 0 {
