@@ -34,8 +34,7 @@ class Source:
 
 
 def output_folder(out: Path | str | None, name: str, differences: Mapping[str, object] | None = None) -> Path:
-    """The folder that is asked for, or one by the scenario's name and by what differs from it: a run must not replace the
-    tables of another one that somebody still holds."""
+    """The folder that is asked for, or one named after the scenario and its changes, so that runs stay apart."""
     if out is not None:
         return Path(out).absolute()
     told = {key: value for key, value in (differences or {}).items() if value}
