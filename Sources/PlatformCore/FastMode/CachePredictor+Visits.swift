@@ -28,7 +28,7 @@ extension CachePredictor {
     for cache in sequence(first: cache, next: \.parent) { keys = cache.servers.preload(keys) }
   }
 
-  /// Answers the next requests of a visit, and advances it.
+  /// Serves the next requests of a visit, and advances it.
   ///
   /// All segments for which a held answer stands are taken at once.
   @inline(__always)
