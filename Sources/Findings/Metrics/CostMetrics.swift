@@ -44,8 +44,8 @@ package struct CostMetrics: MetricGroup {
   }
   package let parts = CostPart.allCases.map { part in
     Measure<DeliveryBill>(
-      "cost_\(part.rawValue)", "cost of \(part.words) in the measured period", unit: "$", better: .less, .shadows,
-      when: { $0.period[part] != nil }
+      "cost_\(part.rawValue)", "cost of \(part.words) in the measured period", unit: "$", better: .less,
+      .chart(.periodCost, as: part.words), .shadows, when: { $0.period[part] != nil }
     ) { $0.period[part] ?? 0 }
   }
   /// It ranks the results of earlier releases, which have no monthly cost.

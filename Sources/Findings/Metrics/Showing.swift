@@ -160,5 +160,6 @@ package enum ReportChart: String, CaseIterable, Sendable {
   case coreHours = "core-hours"
 
   case cost
+  case periodCost = "period-cost"
   case providerCost = "provider-cost"
 }
