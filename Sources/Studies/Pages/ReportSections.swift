@@ -187,6 +187,7 @@ enum ReportSections {
     "Cost", tables: ["cost"],
     [
       FigureLayout(.cost, "Monthly cost of the whole platform", axis: "cost per month", by: "component", form: .bars),
+      FigureLayout(.periodCost, "Cost of the measured period", axis: "cost", by: "component", form: .bars),
       FigureLayout(
         .providerCost, "Cost of the measured period, by provider", axis: "cost", by: "provider", form: .bars,
         entities: .parts),
