@@ -111,8 +111,8 @@ def test_a_log_is_fitted_and_replayed() -> None:
             request = f"GET /vod/title{viewer % 3}/720p/seg-{second // 4 - 5 * viewer}.m4s HTTP/1.1"
             time = f"01/Mar/2026:20:{second // 60:02}:{second % 60:02} +0000"
             file.write(f'10.0.0.{viewer} - - [{time}] "{request}" 200 1000000 "-" "player"\n')
-    with pytest.warns(UserWarning, match="fill"):
-        rows = simrun.cache(log, ["lru", "fifo"], ["10GB"], warmup="1min")
+    with pytest.warns(UserWarning, match="full when counting began"):
+        rows = simrun.cache(log, ["lru", "fifo"], ["200MB"], warmup="1min")
     assert list(rows.policy) == ["lru", "fifo"]
     with warnings.catch_warnings():
         warnings.simplefilter("ignore")

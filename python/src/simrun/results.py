@@ -30,7 +30,7 @@ _FORMULA_GUARD = r"^'(?=['\s]*[-+=@])"
 
 def read_table(source: Path | StringIO) -> pd.DataFrame:
     """A CSV table of simrun, with its names as text."""
-    table = pd.read_csv(source, converters=dict.fromkeys(_NAMES, str), **_EXACT)
+    table: pd.DataFrame = pd.read_csv(source, converters=dict.fromkeys(_NAMES, str), **_EXACT)
     # Empty texts are values: a unit of nothing, a session without an access class.
     texts = table.select_dtypes(["object", "string"]).columns
     table[texts] = table[texts].fillna("")
