@@ -20,6 +20,7 @@ final class Assembly {
   let caches: CacheHierarchy
   /// Where start-ups are copied from, if the services see some sites only.
   let board: StartUpBoard?
+  let steering: Steering
   /// How viewers move between sites; `nil` where nobody does.
   let passages: Passages?
   /// The request log, if it is kept for shadow replays.
@@ -34,7 +35,7 @@ final class Assembly {
     (self.scenario, self.catalog, self.identity) = (scenario, catalog, identity)
     scale = PlatformScale(scenario: scenario)
     let plan = WorldPlan(scenario: scenario, scale: scale, catalog: catalog, pattern: pattern, identity: identity)
-    (history, board, visits) = (plan.history, plan.board, plan.visits)
+    (history, board, visits, steering) = (plan.history, plan.board, plan.visits, plan.steering)
     if scenario.kind == .platform {
       let cachePlan = try CachePlan(scenario, in: plan)
       caches = try cachePlan.hierarchy(sites: Array(0..<scale.keptSites), includesProviders: true)

@@ -66,6 +66,8 @@ package final class Catalog: Sendable {
   let patternLength: Int
   /// How titles are packaged.
   let packaging: CMCD.Format
+  /// The rendition that an HLS master playlist lists first.
+  let firstVariant: Int?
 
   /// The audio of each position.
   private var audio: UnsafeMutablePointer<Double> {
@@ -183,7 +185,7 @@ package final class Catalog: Sendable {
     premiereTitle = premiere == nil ? nil : regular
     self.segmentDuration = segmentDuration
     self.titles = titles
-    packaging = media.packaging
+    (packaging, firstVariant) = (media.packaging, media.firstVariant)
     patternLength = media.patternLength
     let scaled = media.videoBytes(scaledTo: settings.rungsBitsPerSecond)
     rungBitsPerSecond = scaled.bitsPerSecond
@@ -288,6 +290,14 @@ package final class Catalog: Sendable {
       sizes: SegmentSizes(
         bits: sizes + codec * renditionCount, rows: patternLength, columns: qualities, stride: representationCount,
         firstRow: Int(title.patternStart), scale: title.complexity, common: audio, stretch: title.stretch))
+  }
+
+  /// The highest nominal video bit rate of any title, in kbit/s.
+  package var topBitrateKbps: Double {
+    let rates = (0..<titleCount).lazy.flatMap { title in
+      self.codecRates.indices.map { self.view(title: title, codec: $0, qualities: self.renditionCount).ladder }
+    }
+    return rates.map { $0.bitrateKbps($0.top) }.max() ?? 0
   }
 
   /// Bytes of a segment: video of a representation and the audio that goes with it.

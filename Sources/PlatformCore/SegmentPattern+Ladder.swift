@@ -44,6 +44,7 @@ extension SegmentPattern {
       segmentDuration: SimDuration(nanoseconds: segmentNs), videoBytes: order.map { sizes[$0] },
       audioBytes: ladder.audio.first?.bytes(between: times).map { Int64($0) } ?? Array(repeating: 0, count: count),
       pictures: order.map { PictureSize(width: video[$0].width, height: video[$0].height) })
+    firstVariant = ladder.firstVariant.flatMap(order.firstIndex)
     switch ladder.format {
     case .dash: packaging = .dash
     case .hls: packaging = .hls

@@ -18,6 +18,8 @@ public struct SegmentPattern: Sendable, Equatable {
   public let pictures: [PictureSize]
   /// How the manifest packages it, as players that know several tell the CDN.
   public var packaging = CMCD.Format.dash
+  /// The rendition that an HLS master playlist lists first.
+  var firstVariant: Int?
   /// Keyframes of the media that ingest cuts its titles like; `nil` where they are drawn.
   public var keyframes: KeyframeSource?
   /// Pictures of a segment, for sessions that are played frame by frame; `nil` where none are.

@@ -27,6 +27,7 @@ public final class World {
   public init(
     scenario: Scenario, pattern: SegmentPattern, edgeTrace: CapacityTrace? = nil, identity: RunIdentity
   ) throws {
+    let scenario = scenario.withoutIdleChannels
     (self.scenario, self.pattern, self.edgeTrace, self.identity) = (scenario, pattern, edgeTrace, identity)
     if scenario.runsCachesOnly {
       let run = try CacheRun([scenario], pattern: pattern, edgeTrace: edgeTrace, identity: identity)

@@ -86,6 +86,12 @@ public struct CDNSettings: SettingsGroup, Equatable {
 }
 
 extension CDNSettings {
+  /// The cache settings of each tier that there is, with its key.
+  package var tiers: [(key: String, cache: CacheSettings)] {
+    [("cdn.edge", edge.cache), ("cdn.regional", regional?.tier.cache), ("cdn.shield", shield?.cache)]
+      .compactMap { key, cache in cache.map { (key, $0) } }
+  }
+
   /// One way between the origin and the tier that asks it, where there is one between edge and origin.
   package var latencyBelowOrigin: SimDuration? { shield?.originLatency ?? regional?.tier.originLatency }
 }

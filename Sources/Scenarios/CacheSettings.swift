@@ -63,6 +63,13 @@ public struct CacheSettings: SettingsGroup, Equatable {
   public var diskLatency = SimDuration.zero
   /// How long a stored segment is served without asking the next tier; zero: always.
   public var timeToLive = SimDuration.zero
+  /// For how long after that it is still served: during a revalidation, and when the origin fails.
+  package var staleWhileRevalidate = SimDuration.zero
+  package var staleIfError = SimDuration.zero
+  /// Whether requests for a segment in flight share its fetch.
+  package var coalesces = true
+  /// How long they wait for it before they go upstream themselves, in nanoseconds.
+  package var lockTimeout: Int64?
   /// Segments at the beginning of each file that are kept for good.
   public var prefixSegments = 0
   /// Share of the disk for these prefixes.
@@ -126,6 +133,26 @@ public struct CacheSettings: SettingsGroup, Equatable {
         "Time to live, after which a stored segment is revalidated upstream; 0s: never revalidate."
       )
       .marked(.variesInShadows)
+      .duration(
+        "stale_while_revalidate", \.staleWhileRevalidate.nanoseconds, 0...2_592_000_000_000_000,
+        "Time after 'ttl' in which a segment is served at once and revalidated in the background. At the edge it also "
+          + "applies to live playlists."
+      )
+      .duration(
+        "stale_if_error", \.staleIfError.nanoseconds, 0...2_592_000_000_000_000,
+        "Time after 'ttl' in which a segment is served when its revalidation fails."
+      )
+      .flag(
+        "coalescing", \.coalesces,
+        "Request coalescing: whether requests for a segment in flight share its fetch. With false, each goes upstream, "
+          + "live requests too."
+      )
+      .value(
+        "lock_timeout", \.lockTimeout,
+        .optional(.quantity(.duration, 1_000_000...600_000_000_000), initial: 5_000_000_000),
+        "Time after which a coalesced request goes upstream itself, as with nginx's proxy_cache_lock_timeout. If "
+          + "omitted, there is none, or 5 s for \"locked\" live requests."
+      )
       .integer(
         "prefix_segments", \.prefixSegments, 0...100_000,
         "Prefix caching: leading segments of each file that are pinned, the most valuable files first."

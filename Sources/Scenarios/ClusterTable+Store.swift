@@ -27,6 +27,10 @@ extension ClusterTable {
     settings.replicasAwaited = waitReplicas
     settings.migration.pipeline = pipeline
     settings.migration.keyBytes = Double(keyBytes)
+    // The steps were measured at the default latencies. The tool that sends them is as far away as the clients.
+    let local = ClusterTable()
+    settings.migration.extraRoundTrip = max(.zero, latency - local.latency) * 2
+    settings.migration.command += max(.zero, clientLatency - local.clientLatency) * 2
     switch aggregation {
     case .automatic: settings.leapsOverRest = masters * (1 + replicas) > 60
     case .always: settings.leapsOverRest = true

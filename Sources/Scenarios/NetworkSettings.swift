@@ -1,3 +1,4 @@
+import BackendModel
 package import NetModel
 public import SimEngine
 public import TextFormats
@@ -146,6 +147,12 @@ public struct CrossTrafficSettings: SettingsGroup, Equatable {
 }
 
 extension Scenario {
+  /// The highest rate of one fetch from the origin, which an object store behind it may limit.
+  package var originFetchRate: BitRate {
+    let store = services?.objectStore?.transferBitsPerSecond ?? .max
+    return BitRate(bitsPerSecond: Double(min(network.fetchBitsPerSecond, store)))
+  }
+
   /// The rate that one connection of each access class reaches at most.
   package var accessCaps: [BitRate] {
     viewers.access.map { access in

@@ -20,6 +20,9 @@ public struct PlayerSettings: SettingsGroup, Equatable {
   /// so; `nil` for what the player does.
   public var watchedLevel: Int64?
 
+  /// Timeout, in nanoseconds, and retries of a request that gets no response; `nil` for what the player has.
+  package var requestTimeout: Int64?
+  package var requestRetries: Int?
   /// Time that a learned rule takes for a choice.
   public var inference = InferenceSettings()
   /// What throughput is measured over.
@@ -67,6 +70,15 @@ public struct PlayerSettings: SettingsGroup, Equatable {
         "watched_level", \.watchedLevel, .optional(.quantity(.duration, 0...600_000_000_000), initial: 10_000_000_000),
         "Buffer level below which a download may be abandoned for a lower quality; if omitted, the preset's value, "
           + "or 10 s."
+      )
+      .value(
+        "request_timeout", \.requestTimeout,
+        .optional(.quantity(.duration, 100_000_000...600_000_000_000), initial: 10_000_000_000),
+        "Timeout of a request to a failed site or third-party CDN; if omitted, the preset's value, or 10 s."
+      )
+      .value(
+        "request_retries", \.requestRetries, .optional(.integer(0...100), initial: 3),
+        "Retries of such a request before a fatal error; if omitted, the preset's value, or no limit."
       )
       .value(
         "inference", \.inference, InferenceSettings.codec,
@@ -153,6 +165,8 @@ extension PlayerSettings {
     if let resumeBuffer { model.resumeThreshold = SimDuration(nanoseconds: resumeBuffer) }
     if let setupRoundTrips { model.setupRoundTrips = setupRoundTrips }
     if let watchedLevel { model.watchedLevel = SimDuration(nanoseconds: watchedLevel) }
+    if let requestTimeout { model.retries.timeout = SimDuration(nanoseconds: requestTimeout) }
+    if let requestRetries { model.retries.limit = requestRetries }
     return model
   }
 }

@@ -7,7 +7,7 @@ import TextFormats
 /// A provider with one of its contracts.
 package struct ProviderPoint: Sendable {
   /// Number of the provider.
-  let number: Int
+  package let number: Int
   package let provider: ProviderSettings
   package let contract: ContractSettings
   /// Its name in results: that of the provider and, where it has several contracts, that of their first region.

@@ -5,7 +5,7 @@ public import TextFormats
 public struct SteeringSettings: SettingsGroup, Equatable {
   /// Who tells viewers where to go.
   public enum Method: String, CaseIterable, Sendable {
-    /// Names are resolved when a viewer comes, and answers are kept for a while; who watches already stays.
+    /// Names are resolved when a viewer comes, and after a timeout; answers are kept for a while.
     case dns
     /// Players load a steering manifest again and again (HLS and DASH content steering), and move while they watch.
     case manifest
@@ -19,7 +19,7 @@ public struct SteeringSettings: SettingsGroup, Equatable {
     case cost
   }
 
-  /// From a request that nobody answers to the one at another site.
+  /// Time until the steering service knows that a site has failed or recovered.
   public var detection = SimDuration.seconds(3)
   /// How much longer the round trip to the other site is, where sites have no place.
   public var extraRoundTrip = SimDuration.milliseconds(20)
@@ -44,7 +44,7 @@ public struct SteeringSettings: SettingsGroup, Equatable {
     SettingsTable<SteeringSettings>("Steering of viewers from failed or overloaded edge sites to the nearest ones.")
       .duration(
         "detection", \.detection.nanoseconds, 0...600_000_000_000,
-        "Time from an unanswered request to the retry at another site."
+        "Time until health checks notice that a site or third-party CDN has failed or recovered."
       )
       .duration(
         "extra_round_trip", \.extraRoundTrip.nanoseconds, 0...10_000_000_000,
@@ -57,7 +57,8 @@ public struct SteeringSettings: SettingsGroup, Equatable {
       )
       .choice(
         "by", \.by,
-        "dns: only new sessions are steered; manifest: playing sessions move too (content steering)."
+        "dns: new sessions are steered, and playing ones after a timeout; manifest: playing sessions also move at each "
+          + "reload (content steering)."
       )
       .duration(
         "ttl", \.timeToLive.nanoseconds, 1_000_000_000...86_400_000_000_000,

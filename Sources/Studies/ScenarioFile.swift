@@ -75,10 +75,6 @@ public struct ScenarioFile: Sendable {
     var notes: [String] = []
     edgeTrace = try Self.edgeTrace(of: scenario, beside: path, in: document, notes: &notes)
     try Self.readLines(of: &scenario, beside: path, notes: &notes)
-    let forecaster = "cdn.edge.forecaster"
-    if !scenario.cdn.edge.placesFiles, let place = document.place(of: forecaster), place.source != document.source {
-      notes.append("\(forecaster) applies to hot-title-placement only; \(scenario.cdn.edge.cache.policy) ignores it")
-    }
     self.tableTexts = tables.texts
     self.path = path
     self.document = document

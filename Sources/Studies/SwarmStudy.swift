@@ -47,7 +47,7 @@ public struct SwarmStudy: Sendable {
     "simrun run \(file.path) " + overrides(seed: seed).map { "--set '\($0.path)=\($0.value)'" }.joined(separator: " ")
   }
 
-  /// Draws the scenario of a seed and runs it on both event queues.
+  /// Draws the scenario of a seed and runs it on both event queues, and checks its relations.
   public func finding(seed: Int) -> Finding {
     var identity = RunIdentity(seed: UInt64(seed))
     identity.checksEveryEventKind = true
@@ -59,7 +59,10 @@ public struct SwarmStudy: Sendable {
       var other = RunIdentity(seed: UInt64(seed), queue: .heap)
       other.checksRollback = true
       let again = try variant.run(other, jobs: 2)
-      let failure = again.digest == results.digest ? nil : "the heap queue or the rollback check gives another digest"
+      let failure =
+        again.digest == results.digest
+        ? try SwarmRelations.violation(in: variant, results, identity: identity)
+        : "the heap queue or the rollback check gives another digest"
       return Finding(
         seed: seed, command: command, failure: failure, events: results.events, digest: results.digest.hex)
     } catch {
@@ -68,8 +71,10 @@ public struct SwarmStudy: Sendable {
   }
 
   private func overrides(seed: Int) -> [ScenarioOverride] {
-    Self.overrides(seed: seed, kind: kind ?? file.scenario.kind, fidelity: fidelity)
+    let drawn =
+      Self.overrides(seed: seed, kind: kind ?? file.scenario.kind, fidelity: fidelity)
       + (kind.map { [ScenarioOverride(path: "kind", value: $0.rawValue, origin: "--set kind=\($0.rawValue)")] } ?? [])
+    return drawn + ((try? file.with(drawn)).map { SwarmKeys.overrides(of: $0, seed: seed) } ?? [])
   }
 
   /// The values that a seed draws.
@@ -172,11 +177,20 @@ public struct SwarmStudy: Sendable {
         failures.append(#"{"at": "20:00:30", "what": "workers", "share": 0.7, "duration": "40s", "ramp": "5s"}"#)
       }
     }
+    if stream.below(5) == 0 { failures.append(#"{"at":"20:00:35","what":"provider","duration":"20s"}"#) }
+    if stream.below(3) == 0 {
+      let tier = overrides.contains { $0.path == "cdn.regional" } ? pick(["cdn.edge", "cdn.regional"]) : "cdn.edge"
+      set("\(tier).ttl", "20s")
+      set("\(tier).stale_while_revalidate", pick(["0s", "10s"]))
+      set("\(tier).stale_if_error", pick(["0s", "1min"]))
+      set("\(tier).lock_timeout", pick(["null", "null", "10ms"]))
+      set("\(tier).coalescing", pick(["true", "true", "false"]))
+    }
     set("failures", "[\(failures.joined(separator: ", "))]")
     if fidelity == .fast {
       letRunAhead(Dictionary(uniqueKeysWithValues: overrides.map { ($0.path, $0.value) }), set, pick)
     }
-    if stream.below(5) == 0 { setLive(set, pick) }
+    if stream.below(3) == 0 { setLive(set, pick) }
     if stream.below(4) == 0 { set("viewers.earlier", pick(["1s", "3min"])) }
     if stream.below(4) == 0 { set("cdn.history", pick(["1s", "25min"])) }
     if stream.below(3) == 0 { setHouseholds(set, pick) }
@@ -224,7 +238,10 @@ public struct SwarmStudy: Sendable {
     ])
     let audience =
       #"{"viewers":\#(pick(["30", "400"])),"at":"\#(pick(["20:00", "20:00:37"]))","rise":"30s","fall":"1min"}"#
-    set("live", #"[{"name":"channel",\#(timing),"audience":\#(audience)}]"#)
+    let extra = pick([
+      "", "", #","clock_error":"2s","too_early":"refused""#, #","advertising":{"breaks":[{"at":"20:00:40","length":"20s"}]}"#,
+    ])
+    set("live", #"[{"name":"channel",\#(timing),"audience":\#(audience)\#(extra)}]"#)
     set("cdn.edge.live.coalescing", pick(["streamed", "locked"]))
   }
 

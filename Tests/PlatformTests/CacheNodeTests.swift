@@ -26,7 +26,7 @@ struct CacheNodeTests {
     var settings = CacheSettings(diskBytes: 1_000_000_000)
     settings.diskLatency = .milliseconds(3)
     let times = FirstByteTimes(mean: .zero, cv: 0, RunIdentity(seed: 1).key(entity: "origin", purpose: "test"))
-    let path = FetchPath(latency: .zero, rate: .unlimited, origin: times, headerTime: .zero)
+    let path = FetchPath(latency: .zero, rate: .unlimited, originRate: .unlimited, origin: times, headerTime: .zero)
     defer { withExtendedLifetime(times) {} }
     return CacheNode(
       Cache(cache, settings: settings, catalog: catalog, sample: .everything, parent: nil, path: path),

@@ -410,10 +410,9 @@ struct LiveTests {
     // In the second minute cache 1 asks for every third segment after 0.4 s, cache 2 for every sixth after 0.1 s.
     let first = stream.wholeSegments(at: .seconds(60))
     for segment in first - 1..<first + 30 where segment % 3 == 0 {
-      requests.note(key(segment), by: 1, at: stream.ready(segment: segment) + .milliseconds(400))
-      if segment % 6 == 0 {
-        requests.note(key(segment), by: 2, at: stream.ready(segment: segment) + .milliseconds(100))
-      }
+      var request = FirstRequest(by: 1, at: stream.ready(segment: segment) + .milliseconds(400))
+      if segment % 6 == 0 { request.note(by: 2, at: stream.ready(segment: segment) + .milliseconds(100)) }
+      requests.note(request, for: key(segment))
     }
     requests.reach(.seconds(120))
     for segment in first + 30..<first + 60 {

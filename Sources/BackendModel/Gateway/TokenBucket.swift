@@ -23,14 +23,14 @@ public struct TokenBucket: BitwiseCopyable, Hashable, Sendable {
   /// Takes `count` tokens at `now` if there are so many.
   public mutating func take(_ count: Double = 1, at now: SimTime) -> Bool {
     tokens = level(at: now)
-    updated = now
+    updated = max(updated, now)
     guard tokens >= count else { return false }
     tokens -= count
     return true
   }
 
-  /// The tokens that are there at `now`, not before the last time that some were taken.
-  public func level(at now: SimTime) -> Double { min(burst, tokens + perSecond * (now - updated).seconds) }
+  /// The tokens that are there at `now`; a time before the last call counts as that of the last call.
+  public func level(at now: SimTime) -> Double { min(burst, tokens + perSecond * max(0, (now - updated).seconds)) }
 }
 
 /// Keeps retries a bounded share of the calls, so that retrying cannot feed the overload that it reacts to.

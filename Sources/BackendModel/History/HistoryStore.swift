@@ -15,7 +15,7 @@ public struct HistoryStore: Sendable {
     case node(UInt16, StationTimer)
     /// A read has taken so long that another replica is asked.
     case speculate(call: UInt32)
-    /// A call that too few replicas can answer gives up.
+    /// The timeout of a call passes.
     case expire(call: UInt32, generation: UInt32)
     /// The others notice that a node is down.
     case detected(node: UInt16, epoch: UInt32)
@@ -187,8 +187,12 @@ public struct HistoryStore: Sendable {
       calls[index].isRead
       ? readTime.draw(slowness: slowness) + calls[index].rowWork.scaled(by: slowness)
       : writeTime.draw(slowness: slowness)
+    let waiting = nodes[node].station.waitingCount
     if submit(StationJob(tag: UInt64(call), work: work), to: node, &queue) {
       calls[index].outstanding += 1
+      // A job that starts at once and ends in time needs no timer.
+      let isQueued = nodes[node].station.waitingCount > waiting
+      if isQueued || queue.now + work > calls[index].arrived + settings.timeout { expire(call, &queue) }
     } else {
       calls[index].wasRejected = true
       if !calls[index].isRead { leaveHint(for: node, &queue) }
@@ -212,14 +216,21 @@ public struct HistoryStore: Sendable {
       guard askNextReplica(call, &queue) else { break }
     }
     let state = calls[index]
-    guard !state.isOver, !state.expires, state.answered + state.outstanding < state.needed else { return }
+    guard !state.isOver, state.answered + state.outstanding < state.needed else { return }
     if state.silent == 0 {
       answer(call, state.wasRejected ? .rejected : .unavailable, at: queue.now, &queue, &replies)
     } else {
-      calls[index].expires = true
-      let deadline = max(queue.now, state.arrived + settings.timeout)
-      queue.schedule(.history(.expire(call: call, generation: state.generation)), at: deadline)
+      expire(call, &queue)
     }
+  }
+
+  /// Schedules the timeout of a call, once.
+  private mutating func expire(_ call: UInt32, _ queue: inout BackendQueue) {
+    let state = calls[Int(call)]
+    guard !state.expires else { return }
+    calls[Int(call)].expires = true
+    queue.schedule(
+      .history(.expire(call: call, generation: state.generation)), at: max(queue.now, state.arrived + settings.timeout))
   }
 
   // MARK: - Bookkeeping of calls

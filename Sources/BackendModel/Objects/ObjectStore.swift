@@ -26,8 +26,16 @@ public struct ObjectStore: Sendable {
 
   struct Prefix: BitwiseCopyable, Sendable {
     var limiter: TokenBucket
-    /// When the prefix has sent everything that was asked of it so far.
-    var busyUntil: SimTime
+    /// The latest request so far, and the time that the prefix needed then to send all that was asked of it.
+    var askedAt = SimTime.zero
+    var backlog = SimDuration.zero
+
+    /// Adds a transfer; returns the time until the prefix has sent it.
+    mutating func send(for time: SimDuration, at now: SimTime) -> SimDuration {
+      backlog = max(.zero, backlog - max(.zero, now - askedAt)) + time
+      askedAt = max(askedAt, now)
+      return backlog
+    }
   }
 
   /// The settings.
@@ -46,7 +54,7 @@ public struct ObjectStore: Sendable {
     let isLimited = settings.requestsPerPrefix > 0
     let limiter = TokenBucket(
       perSecond: isLimited ? settings.requestsPerPrefix : 1e9, burst: isLimited ? settings.requestBurst : 1e9)
-    prefixes = Array(repeating: Prefix(limiter: limiter, busyUntil: .zero), count: settings.prefixes)
+    prefixes = Array(repeating: Prefix(limiter: limiter), count: settings.prefixes)
     firstByte = ServiceSampler(settings.firstByte, streams("object first byte"))
     devices = ShardDurability(settings.durability, streams: streams)
   }
@@ -68,11 +76,8 @@ public struct ObjectStore: Sendable {
       return .throttled
     }
     let first = now + firstByte.draw(slowness: slowness.value(at: now))
-    let bits = Double(bytes) * 8
-    let share = SimDuration.seconds(bits / Double(settings.prefixBitsPerSecond))
-    prefixes[prefix].busyUntil = max(prefixes[prefix].busyUntil, first) + share
-    let own = SimDuration.seconds(bits / Double(settings.transferBitsPerSecond))
-    let last = max(first + own, prefixes[prefix].busyUntil)
+    let backlog = prefixes[prefix].send(for: prefixTime(bytes: bytes), at: now)
+    let last = max(first + transferTime(bytes: bytes), now + backlog)
     sentBytes += bytes
     record.end(.served, after: first - now)
     return .sending(firstByte: first, lastByte: last)
@@ -86,9 +91,19 @@ public struct ObjectStore: Sendable {
     if !prefixes[prefix].limiter.take(Double(times), at: now) {
       for _ in 0..<times where !prefixes[prefix].limiter.take(at: now) { refused += 1 }
     }
+    _ = prefixes[prefix].send(for: prefixTime(bytes: bytes * Int64(times)), at: now)
     sentBytes += bytes * Int64(times)
     record.count(served: times, after: latency, throttled: refused)
     return refused
+  }
+
+  /// The time of one transfer whose prefix has room.
+  package func transferTime(bytes: Int64) -> SimDuration {
+    .seconds(Double(bytes) * 8 / Double(settings.transferBitsPerSecond))
+  }
+
+  private func prefixTime(bytes: Int64) -> SimDuration {
+    .seconds(min(1e6, Double(bytes) * 8 / Double(settings.prefixBitsPerSecond)))
   }
 
   private func prefix(of key: UInt64) -> Int {

@@ -303,12 +303,16 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
     freshnessLimit = max(1_024, 2 * freshness.count)
   }
 
+  /// When a stored object expires, in nanoseconds.
+  ///
   /// Objects that were there from the start have ages of their own, spread evenly over the time to live.
-  private func isFresh(_ key: SegmentKey, now: Int64) -> Bool {
-    guard let timeToLive = equipment.timeToLive else { return true }
-    if let due = freshness.expiry(of: key) { return now < due }
-    return now < Int64(Double(timeToLive) * Double(XXH64.hash(key.rawValue, seed: 0x54_54_4C) >> 11) * 0x1p-53)
+  package func expiry(of key: SegmentKey) -> Int64 {
+    guard let timeToLive = equipment.timeToLive else { return .max }
+    return freshness.expiry(of: key)
+      ?? Int64(Double(timeToLive) * Double(XXH64.hash(key.rawValue, seed: 0x54_54_4C) >> 11) * 0x1p-53)
   }
+
+  private func isFresh(_ key: SegmentKey, now: Int64) -> Bool { now < expiry(of: key) }
 
   // MARK: - Copies
 

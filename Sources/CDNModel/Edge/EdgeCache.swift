@@ -213,6 +213,14 @@ public struct EdgeCache: ~Copyable, Sendable {
   @inlinable
   @discardableResult
   public mutating func admit(_ key: SegmentKey, bytes: Int64, now: Int64 = 0) -> Bool {
+    offer(key, bytes: bytes, through: admission, now: now)
+  }
+
+  /// Stores initial content, which the admission rule does not apply to.
+  package mutating func prefill(_ key: SegmentKey, bytes: Int64) { _ = offer(key, bytes: bytes, through: nil, now: 0) }
+
+  @inlinable @inline(__always)
+  mutating func offer(_ key: SegmentKey, bytes: Int64, through admission: EdgeAdmission?, now: Int64) -> Bool {
     if !storesOnMiss || placed.contains(key) || prefixes.contains(key) { return false }
     let key = dense(key)
     let stored: Bool

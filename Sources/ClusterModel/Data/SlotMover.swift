@@ -16,6 +16,8 @@ public struct MigrationTiming: Sendable {
   public var bytesPerSecond = 100e6
   /// Bytes of one key and its value.
   public var keyBytes = 100.0
+  /// How much longer a round trip between two nodes is than on the local network of the measurements.
+  package var extraRoundTrip = SimDuration.zero
 
   /// The measured times.
   public init() {}
@@ -51,12 +53,12 @@ public struct SlotMover: Sendable {
   public private(set) var movedKeys = 0
 
   private let moves: [SlotMove]
-  private let keysPerSlot: Int
+  /// Keys of all slots together, which share them as evenly as whole numbers allow.
+  private let keys: Int64
   private let timing: MigrationTiming
   private var stage = Stage.importing
   /// Both ends of the MIGRATE that the last step began, and how long it keeps them from other commands.
-  private(set) var busyNodes: [Int] = []
-  private(set) var busyFor = SimDuration.zero
+  private(set) var busyNodes: [(node: Int, time: SimDuration)] = []
   /// Those among them that do not hear the bus meanwhile.
   private var blocked: [Int] = []
 
@@ -80,8 +82,13 @@ public struct SlotMover: Sendable {
 
   /// A plan to be carried out from `start` on; the owners of the plan are nodes by their numbers.
   public init(_ plan: SlotPlan, keysPerSlot: Int, timing: MigrationTiming = MigrationTiming(), start: SimTime) {
+    self.init(plan, keys: Int64(keysPerSlot) * Int64(HashSlot.count), timing: timing, start: start)
+  }
+
+  /// The same for a number of keys in the whole cluster.
+  init(_ plan: SlotPlan, keys: Int64, timing: MigrationTiming, start: SimTime) {
     moves = plan.moves
-    self.keysPerSlot = keysPerSlot
+    self.keys = keys
     self.timing = timing
     nextStep = plan.moves.isEmpty ? nil : start
   }
@@ -104,6 +111,12 @@ public struct SlotMover: Sendable {
     if movedSlots == moves.count { nextStep = nil }
   }
 
+  private func keys(inSlot slot: Int) -> Int {
+    let slots = Int64(HashSlot.count)
+    let (each, rest) = keys.quotientAndRemainder(dividingBy: slots)
+    return Int(each + rest * Int64(slot + 1) / slots - rest * Int64(slot) / slots)
+  }
+
   private mutating func take(_ move: SlotMove, _ cluster: inout Cluster) throws(CommandError) -> SimDuration {
     switch stage {
     case .importing:
@@ -116,8 +129,8 @@ public struct SlotMover: Sendable {
       stage = .keys
       return timing.command
     case .keys:
-      let done = cluster.slotOnTheMove?.movedKeys ?? keysPerSlot
-      let batch = min(timing.pipeline, keysPerSlot - done)
+      let inSlot = keys(inSlot: move.slot)
+      let batch = min(timing.pipeline, inSlot - (cluster.slotOnTheMove?.movedKeys ?? inSlot))
       // GETKEYSINSLOT tells that nothing is left.
       guard batch > 0 else {
         stage = .telling(.destination)
@@ -128,13 +141,11 @@ public struct SlotMover: Sendable {
       cluster.slotOnTheMove?.movedKeys += batch
       movedKeys += batch
       let duration = timing.duration(keys: batch)
-      busyNodes = [move.source, move.destination]
-      busyFor = duration
-      if duration > Self.noticeable {
-        blocked = busyNodes
-        for node in blocked { cluster.block(node) }
-      }
-      return timing.command + duration
+      // The source also waits for the destination's reply.
+      busyNodes = [(move.source, duration + timing.extraRoundTrip), (move.destination, duration)]
+      blocked = busyNodes.filter { $0.time > Self.noticeable }.map(\.node)
+      for node in blocked { cluster.block(node) }
+      return timing.command + duration + timing.extraRoundTrip
     case .telling(.destination):
       try cluster.setSlot(move.slot, .node(move.destination), at: move.destination)
       stage = .telling(.source)

@@ -130,8 +130,7 @@ extension SessionStore {
     }
     if reshards[index].mover == nil {
       reshards[index].mover = SlotMover(
-        plan(reshards[index]), keysPerSlot: Int(settings.keys / Int64(HashSlot.count)), timing: settings.migration,
-        start: now)
+        plan(reshards[index]), keys: settings.keys, timing: settings.migration, start: now)
     }
     do throws(CommandError) {
       try reshards[index].mover?.step(&cluster)
@@ -146,7 +145,7 @@ extension SessionStore {
       return
     }
     if let mover = reshards[index].mover {
-      for node in mover.busyNodes { busyUntil[node] = max(busyUntil[node], now + mover.busyFor) }
+      for (node, time) in mover.busyNodes { busyUntil[node] = max(busyUntil[node], now + time) }
     }
     if let next = reshards[index].mover?.nextStep {
       agenda.add(.reshard(index), at: next)

@@ -71,6 +71,12 @@ package struct EdgeMetrics: MetricGroup {
   package let confirmations = Measure<SiteSpan>(
     "confirmations", "revalidations (conditional requests)", .shadows, when: { $0.totals.cache[.revalidations] > 0 }
   ) { Double($0.totals.cache[.revalidations]) }
+  package let staleHits = Measure<SiteSpan>(
+    "stale_hits", "expired segments served during a revalidation", when: { $0.totals.cache[.staleHits] > 0 }
+  ) { Double($0.totals.cache[.staleHits]) }
+  package let staleOnError = Measure<SiteSpan>(
+    "stale_on_error", "expired segments served after a failed revalidation", when: { $0.totals.staleOnError > 0 }
+  ) { Double($0.totals.staleOnError) }
   package let brokenDownloads = Measure<SiteSpan>(
     "broken_downloads", "downloads aborted by a server failure", better: .less,
     when: { $0.totals.brokenDownloads > 0 }
@@ -85,8 +91,8 @@ package struct EdgeMetrics: MetricGroup {
   package let takenOver = Measure<SiteSpan>(
     "viewers_taken_over", "viewers steered in from another site", in: [.summary, .eachSummary],
     .line(.steering, "{} viewers were steered to another site, most to {where}"),
-    when: { $0.totals.steeredHere > 0 }
-  ) { Double($0.totals.steeredHere) }
+    when: { $0.totals.steeredHere > $0.totals.returnedHere }
+  ) { Double($0.totals.steeredHere - $0.totals.returnedHere) }
   package let evictions = Measure<SiteSpan>("evictions", "edge evictions", .shadows) {
     Double($0.totals.cache[.evictions])
   }
@@ -124,8 +130,14 @@ package struct OutageMetrics: MetricGroup {
   package let steeredSessions = Measure<SiteSpan>(
     "steered_sessions", "sessions steered away from a failed site", better: .less
   ) {
-    Double($0.totals.steeredAway)
+    Double($0.totals.steeredAway - $0.totals.returnedAway)
   }
+  package let returnedSessions = Measure<SiteSpan>(
+    "returned_sessions", "sessions that returned to a recovered site", when: { $0.totals.returnedAway > 0 }
+  ) { Double($0.totals.returnedAway) }
+  package let fatalErrors = Measure<SiteSpan>(
+    "fatal_errors", "sessions whose player ran out of retries", better: .less, when: { $0.totals.fatalErrors > 0 }
+  ) { Double($0.totals.fatalErrors) }
   package let unansweredRequests = Measure<SiteSpan>(
     "unanswered_requests", "unanswered requests", better: .less
   ) {
@@ -199,6 +211,18 @@ package struct OriginMetrics: MetricGroup {
   ) { Double($0.totals.failures) }
   package let requests = Measure<OriginSpan>("origin_requests", "origin requests", better: .less, .shadows) {
     Double($0.totals.link.sent)
+  }
+  package let revalidations = Measure<OriginSpan>(
+    "origin_revalidations", "revalidations at the origin", better: .less, .shadows, when: { $0.totals.revalidations > 0 }
+  ) { Double($0.totals.revalidations) }
+  package let notFound = Measure<OriginSpan>(
+    "origin_not_found", "404 responses of the origin", better: .less, when: { $0.totals.notFound > 0 }
+  ) { Double($0.totals.notFound) }
+  package let allRequests = Measure<OriginSpan>(
+    "origin_all_requests", "origin requests with revalidations, 404s, manifests and failures", better: .less, .shadows
+  ) {
+    let totals = $0.totals
+    return Double(totals.link.sent + totals.revalidations + totals.notFound + totals.manifestRequests + totals.failures)
   }
   package let bytes = Measure<OriginSpan>(
     "origin_bytes", "origin traffic", unit: "bytes", better: .less, .comparison, .ranked(.origin), .precision, .shadows

@@ -23,7 +23,7 @@ package struct ProviderMetrics: MetricGroup {
   package let sessions = Measure<ProviderSpan>(
     "provider_sessions", "sessions sent to third-party CDNs", in: [.summary, .eachSummary],
     .line(.overflow, "{} viewers")
-  ) { Double($0.totals.steeredHere) }
+  ) { Double($0.totals.steeredHere - $0.totals.returnedHere) }
   package let traffic = Measure<ProviderSpan>(
     "provider_gbps", "third-party CDN egress rate", unit: "Gbit/s", in: [.summary, .series, .eachSummary, .eachSeries],
     .chart(.edgeTraffic, as: "third-party CDNs")

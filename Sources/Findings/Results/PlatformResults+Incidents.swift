@@ -66,6 +66,10 @@ extension PlatformResults {
       kind.which.isEmpty || kind.which.contains { type(of: kind).victims.isMeant(number, by: $0, in: scenario) }
     }
     if type(of: kind).name.hasPrefix("edge-") { return sites.indices.filter(isMeant) }
+    if kind is ProviderFailure {
+      let points = scenario.providerPoints
+      return sites.indices.filter { scenario.overflowPoint(ofSite: $0).map { isMeant(points[$0].number) } == true }
+    }
     let map = RegionalMap(scenario: scenario)
     return sites.indices.filter { !(kind is RegionalCacheFailure) || isMeant(map.regional(of: $0)) }
   }

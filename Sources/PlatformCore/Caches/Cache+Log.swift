@@ -28,10 +28,19 @@ extension Cache {
       if tracksLoads, let answer { occupyServer(with: entry, answer) }
       guard let kind = needed else { continue }
       let (key, server) = (entry.key, answer?.server ?? CacheAnswer.noServer)
+      let isBackground = answer?.isStale == true && revalidatesInBackground(key, at: entry.at)
+      if isBackground, !key.isWhole { tally[.staleHits] += 1 }
       guard pending.isEmpty || !pending.join(key, on: server) else {
-        if !key.isWhole { tally[.coalesced] += 1 }
+        guard !key.isWhole, !isBackground else { continue }
+        if controls.coalesces || kind == .revalidation {
+          tally[.coalesced] += 1
+        } else {
+          upstream.append(LoggedRequest(key, kind, at: entry.at))
+          tally.countFetch(bytes: bytes(of: key))
+        }
         continue
       }
+      if isBackground, !key.isWhole { tally[.backgroundRevalidations] += 1 }
       if passesAllOn || entry.kind != .awaitedDemand { upstream.append(LoggedRequest(key, kind, at: entry.at)) }
       if !key.isWhole { tally[kind == .revalidation ? .revalidations : .fetches] += 1 }
       let fetch = PendingFetches.Fetch(key, isRevalidation: kind == .revalidation, on: server)

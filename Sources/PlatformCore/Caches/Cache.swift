@@ -25,6 +25,7 @@ final class Cache: @unchecked Sendable {
   let isBypassable: Bool
 
   let faults: CacheFaults
+  let controls: CacheControls
   /// How its placement follows the viewers, if it does.
   @exclusivity(unchecked) var filling: SiteFilling?
   @exclusivity(unchecked) var daily: DailyPlacement?
@@ -52,6 +53,8 @@ final class Cache: @unchecked Sendable {
 
   /// Outages that each server is in.
   private var outages: [Int]
+  /// How often each server has lost its content.
+  private var contentLosses: [UInt16]
   private var writtenBeforeStart: Int64 = 0
   /// Objects offered to the policy after a fetch, and the probes among them.
   @exclusivity(unchecked) private var offered = (all: 0, probes: 0)
@@ -62,6 +65,7 @@ final class Cache: @unchecked Sendable {
   ) {
     (self.faults, self.filling) = (faults, filling)
     outages = [Int](repeating: 0, count: servers.count)
+    (contentLosses, controls) = ([UInt16](repeating: 0, count: servers.count), CacheControls(settings))
     self.servers = servers
     (diskBytes, diskLatency) = (settings.diskBytes, settings.diskLatency)
     (self.catalog, self.sample, self.parent, self.path) = (catalog, sample, parent, path)
@@ -110,7 +114,9 @@ final class Cache: @unchecked Sendable {
   ///
   /// Placed files and prefixes are looked up by the key itself.
   func peek(_ key: SegmentKey, standIn: SegmentKey, findsCause: Bool = false, at now: SimTime) -> CacheAnswer {
-    servers.peek(key, standIn: standIn, findsCause: findsCause, now: now.nanoseconds)
+    var answer = servers.peek(key, standIn: standIn, findsCause: findsCause, now: now.nanoseconds)
+    if answer.isStale, revalidatesInBackground(standIn, at: now) { answer.isStale = false }
+    return answer
   }
 
   /// What the caches above would answer.
@@ -136,6 +142,15 @@ final class Cache: @unchecked Sendable {
     workingShare >= 1 || Double(StreamKey.mixed(key.rawValue) >> 11) * 0x1p-53 < workingShare
   }
 
+  /// Names the store that holds a live segment now; `nil` if its server is down.
+  ///
+  /// A segment that was stored under another name is on another server, or has been lost.
+  func store(ofLive key: SegmentKey) -> UInt32? {
+    guard !faults.isEmpty else { return 0 }
+    guard isUp(serverOf: key), let server = servers.holder(of: key) else { return nil }
+    return UInt32(server) << 16 | UInt32(contentLosses[server])
+  }
+
   /// The numbers of all servers.
   var allServers: [Int] { Array(outages.indices) }
 
@@ -144,6 +159,7 @@ final class Cache: @unchecked Sendable {
   func fail(_ failing: [Int], losesContent: Bool) -> [Int] {
     version &+= 1
     for server in failing { outages[server] += 1 }
+    if losesContent { for server in failing { contentLosses[server] &+= 1 } }
     let failed = failing.filter { outages[$0] == 1 }
     for server in failed { servers.setUp(false, server: server, losesContent: losesContent) }
     return failed

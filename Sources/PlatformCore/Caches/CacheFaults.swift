@@ -38,6 +38,8 @@ struct CacheFaults {
     }
   }
 
+  var isEmpty: Bool { shares.isEmpty && outages.isEmpty }
+
   /// Share of the servers that works at a time.
   func workingShare(at time: SimTime) -> Double { shares.reduce(1) { $0 * $1.factor(at: time) } }
 

@@ -8,7 +8,8 @@ import SimEngine
 ///                '----- expired --> question, or join one ----+-- answered --> nextServed, nextServed, ...
 ///
 /// Its owner has the clock and the link: it asks on behalf of numbered waiters, hands in what the tier above answers, and
-/// serves whom it is told to. Requests for one segment in flight share one fetch (delayed hits).
+/// serves whom it is told to. Requests for one segment in flight share one fetch (delayed hits), as far as
+/// its `CacheControls` allow.
 ///
 /// In fast mode the answers are predicted elsewhere, and the node only makes the fetches of exact windows (`join`).
 final class CacheNode {
@@ -45,6 +46,7 @@ final class CacheNode {
   private let settings: CacheNodeSettings
   @exclusivity(unchecked) private(set) var upstream: Upstream
   @exclusivity(unchecked) private var fetches = FetchTable()
+  @exclusivity(unchecked) private var separate = SeparateFetches()
   /// The requests in flight for each segment of a file that is being placed; nobody waits for them.
   private var fillsInFlight: [SegmentKey: Int] = [:]
   /// The server that works for each waiter, where there are several.
@@ -87,7 +89,12 @@ final class CacheNode {
     }
     if cache.servers.count > 1 { assign(answer.server, to: waiter) }
     var finding = Finding(outcome: answer.outcome, server: answer.server, source: .none)
-    if answer.outcome.isHit, !answer.isStale {
+    let isBackground = answer.isStale && cache.revalidatesInBackground(key, at: now)
+    if isBackground {
+      cache.tally[.staleHits] += 1
+      prefetch(SegmentRequest(key: key, isConditional: true), at: now, &outbox)
+    }
+    if answer.outcome.isHit, !answer.isStale || isBackground {
       finding.source = answer.isInMemory ? .memory : .disk
       finding.readyAfter = answer.isInMemory || request.isConditional ? .zero : cache.diskLatency
     } else {
@@ -105,13 +112,31 @@ final class CacheNode {
   func join(
     _ request: SegmentRequest, waiter: UInt32, hasCopy: Bool = false, at now: SimTime, _ outbox: inout Outbox
   ) -> RequestRecord.Source {
-    guard case .started = fetches.join(request.key, waiter: Waiter(waiter, isConditional: hasCopy).raw) else {
+    let waiter = Waiter(waiter, isConditional: hasCopy).raw
+    if !cache.controls.coalesces {
+      separate.start(request.key, waiter: waiter)
+      return send(request, at: now, &outbox)
+    }
+    guard case .started = fetches.join(request.key, waiter: waiter) else {
       counters.tally[.coalesced] += 1
       return .coalesced
     }
+    return send(request, at: now, &outbox)
+  }
+
+  @discardableResult
+  private func send(_ request: SegmentRequest, at now: SimTime, _ outbox: inout Outbox) -> RequestRecord.Source {
     counters.tally[request.isConditional ? .revalidations : .fetches] += 1
     upstream.ask(request, at: now, &outbox)
     return request.isConditional ? .confirmation : .fetch
+  }
+
+  /// Gives a waiter who still waits for the fetch of another a fetch of its own.
+  func lockExpires(_ request: SegmentRequest, waiter: UInt32, at now: SimTime, _ outbox: inout Outbox) {
+    let (key, waiter) = (request.key, Waiter(waiter, isConditional: request.isConditional).raw)
+    guard fetches.leave(key, waiter: waiter) != nil else { return }
+    separate.start(key, waiter: waiter)
+    send(SegmentRequest(key: key, isConditional: request.isConditional || cache.servers.isStored(key)), at: now, &outbox)
   }
 
   var prefetches: Bool { settings.prefetch.depth > 0 }
@@ -120,12 +145,11 @@ final class CacheNode {
     settings.prefetch.targets(after: key, segments: catalog.segments(ofTitle: key.title))
   }
 
-  /// Fetches a segment for nobody in particular; returns `false` if it is in flight already.
+  /// Fetches or revalidates a segment for nobody in particular; returns `false` if it is in flight already.
   @discardableResult
   func prefetch(_ request: SegmentRequest, at now: SimTime, _ outbox: inout Outbox) -> Bool {
-    guard fetches.start(request.key) else { return false }
-    counters.tally[.fetches] += 1
-    upstream.ask(request, at: now, &outbox)
+    guard !separate.isInFlight(request.key), fetches.start(request.key) else { return false }
+    send(request, at: now, &outbox)
     return true
   }
 
@@ -176,6 +200,12 @@ final class CacheNode {
     case .chunks, .missing: preconditionFailure("only live segments are made while they are asked for")
     case .lost, .failed:
       counters.refused += 1
+      if reply.outcome == .failed, reply.request.isConditional, cache.servesOnError(reply.request.key, at: now) {
+        counters.refusalsPassedOn += 1
+        takeConcerned(by: reply)
+        counters.staleOnError += Int64(concerned.count)
+        return .serves
+      }
       guard let retryAfter = settings.retryAfter else {
         counters.refusalsPassedOn += 1
         takeConcerned(by: reply)
@@ -205,7 +235,8 @@ final class CacheNode {
     concerned.removeAll(keepingCapacity: true)
     handedOut = 0
     guard var waiters = fetches.complete(reply.request.key) else {
-      counters.unaskedAnswers += 1
+      guard separate.isInFlight(reply.request.key) else { return counters.unaskedAnswers += 1 }
+      if let waiter = separate.complete(reply.request.key) { concerned.append(Waiter(raw: waiter)) }
       return
     }
     while let waiter = fetches.next(&waiters) { concerned.append(Waiter(raw: waiter)) }
@@ -240,8 +271,10 @@ final class CacheNode {
   /// Asks again for what the tier above failed to give; returns `false` if nobody waits for it any more.
   @discardableResult
   func askAgain(_ request: SegmentRequest, at now: SimTime, _ outbox: inout Outbox) -> Bool {
-    guard fetches.waiters(of: request.key) > 0 else {
-      _ = fetches.complete(request.key)
+    let key = request.key
+    let isUnwanted = fetches.isInFlight(key) && fetches.waiters(of: key) == 0
+    if isUnwanted { _ = fetches.complete(key) }
+    if isUnwanted || separate.cancelUnwanted(key) {
       counters.fetchesGivenUp += 1
       return false
     }
@@ -253,7 +286,8 @@ final class CacheNode {
 
   /// A waiter does not wait for a segment any longer.
   func leave(_ key: SegmentKey, waiter: UInt32) {
-    _ = fetches.leave(key, waiter: Waiter(waiter, isConditional: false).raw)
+    let raw = Waiter(waiter, isConditional: false).raw
+    if fetches.leave(key, waiter: raw) == nil { separate.leave(key, waiter: raw) }
     finish(waiter: waiter)
   }
 
@@ -284,7 +318,7 @@ final class CacheNode {
   func observe(at now: SimTime) -> CacheObservation { cache.observe(at: now) { fetches.isInFlight($0) } }
 
   /// Fetches and questions in flight.
-  var fetchesInFlight: Int { fetches.count }
+  var fetchesInFlight: Int { fetches.count + separate.count }
 
   /// What does not hold of the cache, if anything.
   var contradiction: String? {
@@ -293,7 +327,7 @@ final class CacheNode {
     let tally = counters.tally
     let asked = tally[.fetches] + tally[.revalidations]
     let over = tally[.fetched] + tally[.revalidated] + counters.fetchesGivenUp + counters.refusalsPassedOn
-    return asked == over + Int64(fetches.count)
-      ? nil : "\(asked) fetches began, \(over) ended, \(fetches.count) are in flight"
+    return asked == over + Int64(fetchesInFlight)
+      ? nil : "\(asked) fetches began, \(over) ended, \(fetchesInFlight) are in flight"
   }
 }

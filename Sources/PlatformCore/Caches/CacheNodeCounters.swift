@@ -21,9 +21,11 @@ extension CacheNodeSettings {
 struct CacheNodeCounters {
   /// Its fetches, revalidations and coalesced requests.
   var tally = CacheTally()
-  /// Requests that the tier above refused, and those of them whose waiters were refused in turn.
+  /// Requests that the tier above refused, and those of them that were not made again.
   var refused: Int64 = 0
   var refusalsPassedOn: Int64 = 0
+  /// Waiters that got an expired copy instead.
+  var staleOnError: Int64 = 0
   /// Fetches that were not tried again because nobody waited any more.
   var fetchesGivenUp: Int64 = 0
   /// Answers to nothing that was asked: always zero.

@@ -149,7 +149,7 @@ final class CachePlan: @unchecked Sendable {
       parent.map { $0.path.extended(latency: latency, diskLatency: $0.diskLatency) }
       ?? FetchPath(
         latency: latency, rate: BitRate(bitsPerSecond: Double(scenario.network.fetchBitsPerSecond)),
-        origin: world.firstByteTimes, headerTime: scenario.cdn.origin.service)
+        originRate: scenario.originFetchRate, origin: world.firstByteTimes, headerTime: scenario.cdn.origin.service)
     return Cache(
       servers, settings: settings, catalog: catalog, sample: sample, parent: parent, path: path,
       isBypassable: isBypassable, faults: faults, filling: filling)

@@ -14,10 +14,12 @@ package struct CacheTally: Summable {
     case unsent, unsentBytes
     case evictions, writtenBytes
     case prefetchedBytes, prefetchUsedBytes, prefetchWastedBytes
+    /// Hits on an expired copy that did not wait, and the revalidations that they began.
+    case staleHits, backgroundRevalidations
   }
 
   /// Requests by outcome, bytes by outcome, fetched bytes by subsample, then the counters.
-  var values = InlineArray<39, Int64>(repeating: 0)
+  var values = InlineArray<41, Int64>(repeating: 0)
 
   package init() {}
 

@@ -43,14 +43,17 @@ struct FetchPath: Sendable {
   private var roundTrips = InlineArray<3, SimDuration>(repeating: .zero)
   private var diskLatencies = InlineArray<3, SimDuration>(repeating: .zero)
   private var caches = 0
+  /// The rate of a fetch from a cache, and of one from the origin.
   private let rate: BitRate
+  private let originRate: BitRate
   /// Unmanaged, so that the per-segment path counts no references; `Cache` keeps it alive.
   unowned(unsafe) let origin: FirstByteTimes
   /// Time that the origin takes to answer a conditional request.
   private let headerTime: SimDuration
 
   /// The path of a cache that asks the origin itself.
-  init(latency: SimDuration, rate: BitRate, origin: FirstByteTimes, headerTime: SimDuration) {
+  init(latency: SimDuration, rate: BitRate, originRate: BitRate, origin: FirstByteTimes, headerTime: SimDuration) {
+    self.originRate = originRate
     (self.rate, self.origin, self.headerTime) = (rate, origin, headerTime)
     roundTrips[0] = latency * 2
   }
@@ -79,6 +82,6 @@ struct FetchPath: Sendable {
       }
       answers = answers.rest
     }
-    return total + roundTrips[caches] + (transfer.map { $0 + origin.time(of: key) } ?? headerTime)
+    return total + roundTrips[caches] + (transfer == nil ? headerTime : originRate.time(for: bytes) + origin.time(of: key))
   }
 }

@@ -64,7 +64,7 @@ struct CacheTier: EgressTier, ~Copyable {
   /// The live segments; `nil` where nothing is live.
   var live: LiveRelay?
   /// The same where fetches are worked out and not asked.
-  var liveHoldings: LiveHoldings?
+  var liveTimetable: SharedTimetable?
   /// Requests that have not been answered.
   private var open = Slab<Open>()
   /// Requests of the tier below that were refused.
@@ -82,6 +82,10 @@ struct CacheTier: EgressTier, ~Copyable {
     switch event {
     case .answered(let reply): answered(reply, at: now, &egress, &outbox)
     case .read(let number): serve(number, at: now, &egress, &outbox)
+    case .lockExpires(let number):
+      // The number may belong to a later request by now, or to none.
+      guard let timeout = node.cache.controls.lockTimeout, open[number].arrivedAt + timeout == now else { return }
+      node.lockExpires(open[number].request, waiter: number, at: now, &outbox)
     case .cacheChanges(let change):
       if !node.cache.apply(change, at: now).isEmpty { fails(at: now, &egress, &outbox) }
     default: preconditionFailure("this does not happen at a cache")
@@ -101,8 +105,12 @@ struct CacheTier: EgressTier, ~Copyable {
       open.remove(number)
       return
     }
+    let coalesced = node.counters.tally[.coalesced]
     let (wait, isMiss) = requests.request(request, waiter: number, at: now, &outbox)
     open[number].isMiss = isMiss
+    if let timeout = node.cache.controls.lockTimeout, node.counters.tally[.coalesced] > coalesced {
+      egress.schedule(.lockExpires(number), at: now + timeout)
+    }
     guard let wait else { return }
     if wait > .zero {
       egress.schedule(.read(number), at: now + wait)

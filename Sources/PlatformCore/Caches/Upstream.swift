@@ -8,7 +8,7 @@ struct Upstream {
   /// What stands above the parent, and one way to that; `nil` where nothing does that could be asked.
   private let beyond: (address: PartitionIndex, latency: SimDuration)?
   private var parentIsLostUntil = SimTime.zero
-  /// Requests that went past the parent.
+  /// Requests for segments that went past the parent.
   private(set) var bypasses: Int64 = 0
 
   /// How long a cache does not ask a parent that was lost.
@@ -23,12 +23,12 @@ struct Upstream {
   }
 
   /// Asks the parent, or the tier above it while the parent is lost.
-  mutating func ask(_ request: SegmentRequest, at now: SimTime, _ outbox: inout Outbox) {
+  mutating func ask(_ request: SegmentRequest, isSegment: Bool = true, at now: SimTime, _ outbox: inout Outbox) {
     guard let beyond, now < parentIsLostUntil else {
       outbox.send(.ask(request), to: parent, after: latency, at: now)
       return
     }
-    bypasses += 1
+    if isSegment { bypasses += 1 }
     var request = request
     request.upstream = request.upstream.rest
     outbox.send(.ask(request), to: beyond.address, after: beyond.latency, at: now)

@@ -12,6 +12,7 @@ struct Agenda: BitwiseCopyable {
     case firstByte
     case windowOpens
     case chunkComes
+    case retry
   }
 
   var link: AccessLine
@@ -42,6 +43,7 @@ struct Agenda: BitwiseCopyable {
     case .firstByte: (step, stepAt) = (.firstByte, time)
     case .windowOpens: (step, stepAt) = (.windowOpens, time)
     case .chunkComes: (step, stepAt) = (.chunkComes, time)
+    case .retry: (step, stepAt) = (.retry, time)
     case .progress: progressAt = time
     case .jump: jumpAt = time
     case .positionIsDue: positionAt = time
@@ -70,6 +72,7 @@ struct Agenda: BitwiseCopyable {
       case .firstByte: .event(.firstByte(ref, number: number), at: first)
       case .windowOpens: .event(.windowOpens(ref, number: number), at: first)
       case .chunkComes: .event(.chunkComes(ref, number: number), at: first)
+      case .retry: .event(.retry(ref, number: number), at: first)
       }
     }
     if lookAt == first { return .event(.look(ref, number: look), at: first) }
@@ -113,7 +116,7 @@ extension Viewer {
   mutating func takeBack(_ event: SiteEvent, at time: SimTime) {
     switch event {
     case .request(_, let number), .firstByte(_, let number), .windowOpens(_, let number), .progress(_, let number),
-      .chunkComes(_, let number):
+      .chunkComes(_, let number), .retry(_, let number):
       if number == download.number, download.phase != .idle { agenda.plan(event, at: time) }
     default: agenda.plan(event, at: time)
     }

@@ -92,7 +92,7 @@ extension EdgeSiteState {
       audience.load.add(viewer.pointee.agenda.link.rate, from: start, to: viewer.pointee.agenda.link.completion)
     }
     // Live segments have a timing model of their own, and tables list every step of a sampled viewer.
-    let takesWholeSegments = !audience.isLive(slot) && !viewer.pointee.isListed && !isLost
+    let takesWholeSegments = !audience.isLive(slot) && !viewer.pointee.isListed && !failoverConcerns(viewer, at: start)
     while audience.viewers.isPresent(ref) {
       if takesWholeSegments, let count = requests.predictor?.serve(&audience, slot: slot, before: end), count > 0 {
         note(SiteEvent.segments(UInt32(count), slot: slot), at: viewer.pointee.counted.at)

@@ -30,7 +30,8 @@ struct PredictionAudit {
     for site in sites {
       guard let predictor = site.state.requests.predictor else { continue }
       let (counted, rate) = (site.state.node.cache.tally, Int64(site.state.node.cache.sample.rate))
-      upstream += rate * (counted[.fetches] + counted[.revalidations] - predictor.sampled.upstreamRequests)
+      let awaited = counted[.fetches] + counted[.revalidations] - counted[.backgroundRevalidations]
+      upstream += rate * (awaited - predictor.sampled.upstreamRequests)
       joined += rate * (counted[.coalesced] - predictor.sampled.coalesced)
       (fetches, seconds) = (fetches + predictor.sampled.upstreamRequests, seconds + predictor.sampled.fetchTime)
       requests += predictor.tally.requests + site.state.liveTally.requests
@@ -42,7 +43,7 @@ struct PredictionAudit {
     }
     last = (upstream, joined)
     weight = 1 + (seconds / Double(max(1, fetches)) / LinkLoad.leastNoticedAbove.seconds).rounded(.down)
-    waits = middle.reduce(origin.state.tier.mispredictions.requests) {
+    waits = middle.reduce(origin.state.tier.mispredictedRequests) {
       $0 + ($1.state.tier.requests.predictor?.mispredictions.requests ?? 0)
     }
   }

@@ -140,6 +140,7 @@ final class SiteVisits {
         own.possibleBytes, own.siteFailures, own.serverFailures
       )
       (all.steeredAway, all.steeredHere) = (own.steeredAway, own.steeredHere)
+      (all.returnedAway, all.returnedHere) = (own.returnedAway, own.returnedHere)
       (all.arrivals, all.alreadyThere) = (own.arrivals + visits.arrivals, own.alreadyThere + visits.alreadyThere)
       (all.sessionNs, all.requests) = (own.sessionNs + visits.sessionNs, own.requests + visits.requests)
       (all.segments, all.segmentBytes) = (own.segments + visits.segments, own.segmentBytes + visits.segmentBytes)

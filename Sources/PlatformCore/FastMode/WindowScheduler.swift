@@ -100,8 +100,10 @@ final class WindowScheduler {
 
   private func boundary(after start: SimTime) -> SimTime {
     let fault = sites.map { $0.state.node.cache.faults.nextOutage(after: start) }.min() ?? .distantFuture
+    // Every whole minute is a boundary, so that all output intervals of whole minutes give the same windows.
+    let minute = SimTime.zero + LinkLoad.longest * (start.nanoseconds / LinkLoad.longest.nanoseconds + 1)
     return min(
-      start + (mode == .exact ? Self.longestExactWindow : longestWindow), observation.next(after: start),
+      minute, platform.steering.nextChange(after: start), start + (mode == .exact ? Self.longestExactWindow : longestWindow), observation.next(after: start),
       gathering.next(after: start),
       periods.nextBoundary(after: start), platform.passages?.nextPlan ?? .distantFuture, fault)
   }
@@ -150,7 +152,7 @@ final class WindowScheduler {
       sent += tier.map { ($0.state.tier.node.cache.parent, $0.state.tier.requests.predictor?.fetches.takeAll() ?? []) }
     }
     platform.origin.state.answer(sent.map(\.fetches), in: window)
-    for cache in platform.middle { cache.state.tier.liveHoldings?.reach(window.upperBound) }
+    for cache in platform.middle { cache.state.tier.liveTimetable?.segments.reach(window.upperBound) }
   }
 
   private func runExactly(_ window: Range<SimTime>) {

@@ -17,13 +17,17 @@ extension EdgeSiteState {
       of: viewer, slot: slot, in: live.programme.object(for: viewer, audience.profile.catalog), audience.profile)
     let stream = live.programme.stream(ofTitle: key.title)
     let bytes = live.programme.bytes(of: key, audience.profile.catalog)
+    let store = node.cache.store(ofLive: key)
     let predicted = live.timetable?.ask(
-      key, by: slot, seat: live.seats.at(slot), inTurn: audience.mode != .predicted, at: now)
-    let found =
-      predicted?.found
-      ?? live.shelf.ask(
-        key, for: waiter(slot), chunks: stream.chunksPerSegment, kept: keptSegments(of: stream),
-        seat: live.seats.at(slot), at: now)
+      key, by: slot, seat: live.seats.at(slot), store: store, inTurn: audience.mode != .predicted, at: now)
+    let found: LiveLookup
+    if let predicted {
+      found = predicted.found
+    } else {
+      let answer = live.shelf.ask(key, for: waiter(slot), of: stream, store: store, at: now)
+      found = answer.found
+      if found != .missing { live.seats.at(slot).pointee.asks(answer.source, isMiss: found == .fetches, at: now) }
+    }
     audience.observer.totals.live.requests += 1
     guard found != .missing else { return refuseEarly(slot: slot, at: now, live) }
     if found == .fetches {
@@ -47,11 +51,7 @@ extension EdgeSiteState {
       audience.observer.reachesCache(&viewer.pointee, slot: slot, finding, bytes: bytes, at: now)
     }
     audience.sendChunk(slot: slot, at: now)
-    if isAtLock(slot, live) {
-      audience.clock.queue.schedule(
-        .lockExpires(audience.viewers.ref(slot), number: viewer.pointee.download.number),
-        at: now + LiveShelf.lockTimeout)
-    }
+    if isAtLock(slot, live), let timeout = live.lockTimeout { scheduleLockTimeout(slot: slot, at: now + timeout) }
   }
 
   private mutating func askForManifests(at now: SimTime, _ live: LiveEdge) {
@@ -60,27 +60,23 @@ extension EdgeSiteState {
         // The viewer who needed it may have been taken further than this one.
         requests.fetchLive(missing.key, at: course.reaches(sentAt: missing.at))
       } else {
-        live.upstream.ask(SegmentRequest(key: missing.key), at: now, &outbox)
+        live.upstream.ask(SegmentRequest(key: missing.key), isSegment: false, at: now, &outbox)
       }
     }
   }
 
-  private func waiter(_ slot: UInt32) -> LiveShelf.Waiter {
-    LiveShelf.Waiter(viewer: audience.viewers.ref(slot), request: audience.viewers.at(slot).pointee.download.number)
-  }
-
-  private func keptSegments(of stream: LiveStream) -> Int {
-    Int(stream.window.nanoseconds / stream.segmentDuration.nanoseconds) + 8
+  private func waiter(_ slot: UInt32) -> LiveEdge.Waiter {
+    LiveEdge.Waiter(viewer: audience.viewers.ref(slot), request: audience.viewers.at(slot).pointee.download.number)
   }
 
   /// Whether a request is the one that its viewer has now.
-  private func isAsking(_ waiter: LiveShelf.Waiter) -> Bool {
+  private func isAsking(_ waiter: LiveEdge.Waiter) -> Bool {
     audience.viewers.isPresent(waiter.viewer)
       && audience.viewers.at(waiter.viewer.slot).pointee.download.number == waiter.request
   }
 
   /// Whether its viewer also waits at the edge for it.
-  private func isWaiting(_ waiter: LiveShelf.Waiter) -> Bool {
+  private func isWaiting(_ waiter: LiveEdge.Waiter) -> Bool {
     isAsking(waiter) && audience.viewers.at(waiter.viewer.slot).pointee.download.phase == .atCache
   }
 
@@ -90,14 +86,13 @@ extension EdgeSiteState {
   }
 
   /// Who waits for the answer to somebody else has waited for long enough, and becomes a request of its own.
-  mutating func lockExpires(_ viewer: ViewerRef, number: UInt32, at now: SimTime) {
-    guard let live = audience.live, isWaiting(LiveShelf.Waiter(viewer: viewer, request: number)),
-      isAtLock(viewer.slot, live)
-    else { return }
-    let wanted = audience.viewers.at(viewer.slot)
+  mutating func liveLockExpires(slot: UInt32, at now: SimTime, _ live: LiveEdge) {
+    guard isAtLock(slot, live) else { return }
+    let wanted = audience.viewers.at(slot)
     let key = live.object(
-      of: wanted, slot: viewer.slot, in: live.programme.object(for: wanted, audience.profile.catalog), audience.profile)
-    live.shelf.asksAlone(key, for: waiter(viewer.slot), seat: live.seats.at(viewer.slot), at: now)
+      of: wanted, slot: slot, in: live.programme.object(for: wanted, audience.profile.catalog), audience.profile)
+    live.seats.at(slot).pointee.asks(.own, isMiss: true, at: now)
+    live.shelf.asksAlone(key, for: waiter(slot))
     live.upstream.ask(SegmentRequest(key: key), at: now, &outbox)
     audience.observer.totals.live.fetches += 1
     liveTally.countLive(
@@ -130,7 +125,7 @@ extension EdgeSiteState {
       audience.clock.queue.schedule(.askAgain(reply.request), at: now + live.retryAfter)
       return
     case .missing:
-      live.shelf.isMissing(key, at: now)
+      live.shelf.isRefused(key, at: now)
       while let waiter = live.shelf.nextToServe() {
         if isWaiting(waiter) { refuseEarly(slot: waiter.viewer.slot, at: now, live) }
       }
@@ -151,8 +146,7 @@ extension EdgeSiteState {
         liveTally.countLive(
           isFetched: false, isJoined: true, bytes: live.programme.bytes(of: key, audience.profile.catalog))
         // It looks again and again, not when the answer is complete.
-        let waited = (now - seat.pointee.askedAt).nanoseconds % LiveShelf.lockInterval.nanoseconds
-        if waited > 0 { wait = LiveShelf.lockInterval - .nanoseconds(waited) }
+        if live.lockTimeout != nil { wait = LiveEdge.nextPoll(since: seat.pointee.askedAt, from: now) - now }
         seat.pointee.source = .shelf
       }
       audience.sendChunk(slot: slot, after: wait, at: now)

@@ -9,12 +9,17 @@ package import SimEngine
 /// An object, because a site without live viewers then pays for one empty reference. Only its site uses it, a part at a time:
 /// that is not looked after at every access.
 final class LiveEdge {
+  /// A viewer who waits for something, and the number of the request.
+  struct Waiter: BitwiseCopyable {
+    var viewer: ViewerRef
+    var request: UInt32
+  }
+
   /// All that a predicted window can change, besides the seats.
   struct State {
     /// The segments in fast mode; then the shelf stays empty.
     fileprivate var timetable: LiveTimetable?
-    /// The lifetimes of playlists in which somebody has asked for them, since the last observation.
-    fileprivate var manifestLives: Set<SegmentKey> = []
+    fileprivate var manifests = LiveManifests()
     /// Manifests that the edge has to ask for, and since when.
     fileprivate var missingManifests: [PredictedFetch] = []
     /// What the viewers of each channel got.
@@ -36,7 +41,7 @@ final class LiveEdge {
   @exclusivity(unchecked)
   var seats = LiveSeats()
   @exclusivity(unchecked)
-  var shelf: LiveShelf
+  var shelf: LiveShelf<Waiter>
   @exclusivity(unchecked)
   var upstream: Upstream
   /// How long it waits before it asks again for what the origin failed to give.
@@ -44,20 +49,35 @@ final class LiveEdge {
   /// For how long the edge answers with one, at least as long as it takes to get the next.
   private let manifestLife: SimDuration
 
+  /// How long a request waits behind nginx's cache lock before it goes upstream; `nil` without that lock.
+  let lockTimeout: SimDuration?
+
+  /// The default of nginx's `proxy_cache_lock_timeout`.
+  static let standardLockTimeout = SimDuration.seconds(5)
+  /// How often nginx looks whether the answer that it waits for is complete (ngx_http_file_cache_lock_wait_handler).
+  private static let lockInterval = SimDuration.milliseconds(500)
   /// How often the latency of a viewer counts.
   private static let sampleInterval = SimDuration.milliseconds(250)
 
   /// - Parameter fetchTime: how long the edge waits for a manifest.
   init(
-    _ programme: LiveProgramme, settings: LiveEdgeSettings, upstream: Upstream, retryAfter: SimDuration,
-    fetchTime: SimDuration
+    _ programme: LiveProgramme, settings: LiveEdgeSettings, controls: CacheControls, upstream: Upstream,
+    retryAfter: SimDuration, fetchTime: SimDuration
   ) {
+    var settings = settings
+    if !controls.coalesces { settings.coalescing = .none }
+    lockTimeout = settings.coalescing == .locked ? controls.lockTimeout ?? Self.standardLockTimeout : nil
     manifestLife = max(.milliseconds(1), settings.playlistLife + fetchTime)
     self.programme = programme
     self.upstream = upstream
     self.retryAfter = retryAfter
     shelf = LiveShelf(settings)
     state = State(channels: Self.nothingFound(programme))
+  }
+
+  /// When a request that has waited behind the lock since a time first sees a response that is complete at `ready`.
+  static func nextPoll(since: SimTime, from ready: SimTime) -> SimTime {
+    since + lockInterval * max(0, ((ready - since).nanoseconds + lockInterval.nanoseconds - 1) / lockInterval.nanoseconds)
   }
 
   private static func nothingFound(_ programme: LiveProgramme) -> [LiveChannelFindings] {
@@ -165,7 +185,8 @@ final class LiveEdge {
 
   /// Counts the manifests and playlists that a viewer's player has loaded since the last time.
   ///
-  /// They are small and many: nobody waits for one by itself, and their bytes go out with the next segment.
+  /// They are small and many, so they are no events: the players compute their waits, and the bytes go out with the next
+  /// segment.
   ///
   /// - Parameter object: what the viewer watches: playlists of advertising are personal, and come from the origin.
   func countManifests(
@@ -182,28 +203,28 @@ final class LiveEdge {
     )
     totals.manifests += Int64(new)
     for number in known.count..<loaded {
-      var (time, life, representation) = (seat.pointee.manifests.first, manifestLife, object.representation)
+      var (time, representation) = (seat.pointee.manifests.first, object.representation)
+      var life = (edge: manifestLife, upstream: programme.manifestLife)
       switch settings.live?.discovery {
       case .playlist where number > 0:
         // They are loaded at about equal distances.
         time = now - SimDuration(nanoseconds: (now - known.until).nanoseconds / Int64(new) * Int64(loaded - 1 - number))
       case .blockingPlaylist:
-        // It stays good until there is a part more.
-        life = max(life, title.stream.chunkDuration)
+        // Each blocking reload has a URL of its own, so the TTL does not matter.
+        life = (title.stream.chunkDuration, title.stream.chunkDuration)
         time = time + title.stream.chunkDuration * Int64(number)
       case .clock:
         // A manifest is one for all qualities.
-        representation = 0
+        representation = SegmentKey.representationLimit - 1
         time = time + (settings.live?.manifestInterval ?? .zero) * Int64(number)
       case .playlist, nil: break
       }
-      let key = SegmentKey(
-        title: object.title, representation: representation,
-        segment: Int(max(.zero, time).nanoseconds / life.nanoseconds))
-      guard programme.isAdvertising(object) || state.manifestLives.insert(key).inserted else { continue }
+      func key(_ life: SimDuration) -> SegmentKey {
+        programme.manifest(listing: object, representation: representation, life: life, at: time)
+      }
+      guard state.manifests.asked(for: key(life.edge), programme) else { continue }
       totals.manifestFetches += 1
-      state.missingManifests.append(
-        PredictedFetch(key: programme.manifest(listing: object, representation: representation, at: time), at: now))
+      state.missingManifests.append(PredictedFetch(key: key(life.upstream), at: now))
     }
   }
 
@@ -213,9 +234,6 @@ final class LiveEdge {
     defer { state.missingManifests = [] }
     return state.missingManifests
   }
-
-  /// A window of the time series ends.
-  func observed() { state.manifestLives.removeAll(keepingCapacity: true) }
 
   /// The warm-up is over: distributions start anew.
   func endWarmup() {

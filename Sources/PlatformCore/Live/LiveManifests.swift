@@ -1,4 +1,4 @@
-// Manifests and playlists above the edge: requests of their own, of a few hundred bytes, for which nobody waits by itself.
+// Manifests and playlists above the edge: requests of their own, of a few hundred bytes, for which no event waits.
 //
 //   the edge has none that is good --with the next segment's request--> regional cache --> shield --> origin
 //                                                                        '-- asks on if its own is old, and answers
@@ -10,45 +10,58 @@ import SimEngine
 extension LiveProgramme {
   /// Whether a request is for a manifest or a playlist, which are named like titles behind the catalog's.
   @inline(__always)
-  func isManifest(_ key: SegmentKey) -> Bool { key.title >= firstManifest && key.title <= firstPersonalManifest }
+  func isManifest(_ key: SegmentKey) -> Bool { key.title >= firstManifest && key.title < firstPart }
 
   /// The manifest that lists an object, as it is when a player loads it; the playlist of a quality where `representation` is one.
   ///
-  /// Those of advertising breaks are made for one viewer: they stand behind the others.
-  func manifest(listing object: SegmentKey, representation: Int, at time: SimTime) -> SegmentKey {
+  /// - Parameter life: for how long a cache answers with the same one.
+  func manifest(listing object: SegmentKey, representation: Int, life: SimDuration, at time: SimTime) -> SegmentKey {
     SegmentKey(
-      title: isAdvertising(object) ? firstPersonalManifest : firstManifest + object.title - firstTitle,
-      representation: representation,
-      segment: Int(max(.zero, time).nanoseconds / manifestLife.nanoseconds) % SegmentKey.segmentLimit)
+      title: firstManifest + object.title - firstTitle, representation: representation,
+      segment: Int(max(.zero, time).nanoseconds / life.nanoseconds) % SegmentKey.segmentLimit)
   }
 
   /// Bytes of a manifest with its header; a link has no use for less than one.
-  func bytes(ofManifest key: SegmentKey) -> Int64 {
-    max(1, manifestBytes(SegmentKey(title: key.title - firstManifest + firstTitle, representation: 0, segment: 0)))
+  func bytes(ofManifest key: SegmentKey) -> Int64 { max(1, manifestBytes(listed(by: key))) }
+
+  /// Whether nobody else gets the same manifest, as in an ad break.
+  fileprivate func isPersonal(_ key: SegmentKey) -> Bool { isAdvertising(listed(by: key)) }
+
+  private func listed(by manifest: SegmentKey) -> SegmentKey {
+    SegmentKey(title: manifest.title - firstManifest + firstTitle, representation: 0, segment: 0)
   }
-
-  /// Whether nobody else gets the same manifest.
-  fileprivate func isPersonal(_ key: SegmentKey) -> Bool { key.title >= firstPersonalManifest }
-
-  private var firstPersonalManifest: Int { firstManifest + firstManifest - firstTitle }
 }
 
-/// The manifests that a cache between edge sites and origin has.
+/// The manifests that a cache of any tier has.
 struct LiveManifests {
-  /// Of each the latest life that was asked for, and which of the 64 up to that: they are not asked for in their order,
-  /// because what a waiting player will load is known in advance.
-  private var lives: [SegmentKey: (latest: Int, asked: UInt64)] = [:]
+  /// Which of the latest versions of one manifest have been requested.
+  ///
+  /// They are not requested in their order, because what a waiting player will load is known in advance.
+  private struct Versions {
+    private static let kept = 4_096
+    private var latest: Int
+    private var isRequested = [Bool](repeating: false, count: kept)
 
-  /// Somebody asks; answers whether the cache has to ask in turn.
+    init(latest: Int) { self.latest = latest }
+
+    /// Returns whether this is the first request for a version; one that is long past counts as requested.
+    mutating func request(_ version: Int) -> Bool {
+      // The numbers wrap around.
+      if latest - version > SegmentKey.segmentLimit / 2 { self = Versions(latest: version) }
+      if version > latest {
+        for skipped in max(latest + 1, version - Self.kept)...version { isRequested[skipped % Self.kept] = false }
+        latest = version
+      }
+      guard latest - version < Self.kept, !isRequested[version % Self.kept] else { return false }
+      isRequested[version % Self.kept] = true
+      return true
+    }
+  }
+
+  private var versions: [SegmentKey: Versions] = [:]
+
+  /// Somebody asks; returns whether the cache has to ask in turn.
   mutating func asked(for key: SegmentKey, _ programme: LiveProgramme) -> Bool {
-    if programme.isPersonal(key) { return true }
-    let name = SegmentKey(title: key.title, representation: key.representation, segment: 0)
-    var known = lives[name] ?? (key.segment, 0)
-    if key.segment > known.latest { known = (key.segment, known.asked << UInt64(key.segment - known.latest)) }
-    let life = UInt64(1) << UInt64(known.latest - key.segment)
-    // A life that is long over was asked for.
-    guard life > 0, known.asked & life == 0 else { return false }
-    lives[name] = (known.latest, known.asked | life)
-    return true
+    programme.isPersonal(key) || versions[key.at(0), default: Versions(latest: key.segment)].request(key.segment)
   }
 }

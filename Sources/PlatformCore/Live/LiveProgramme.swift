@@ -1,3 +1,4 @@
+import BackendModel
 import CDNModel
 import PlayerModel
 import Scenarios
@@ -15,7 +16,9 @@ struct LiveProgramme: Sendable {
   /// Where the names of manifests begin: behind all titles.
   let firstManifest: Int
   /// Where those of parts begin that are objects of their own: behind the manifests.
-  private let firstPart: Int
+  let firstPart: Int
+  /// The channel of each title from the first channel on: its own, or the one that its ads interrupt.
+  private let channelOfTitle: [Int]
   /// For how long caches above the edge answer with the same one: at least until they could have another.
   let manifestLife: SimDuration
   /// The advertising of each channel; empty where there is none at all.
@@ -28,17 +31,17 @@ struct LiveProgramme: Sendable {
   init?(scenario: Scenario, catalog: Catalog, identity: RunIdentity) {
     guard catalog.firstLiveTitle < catalog.titleCount else { return nil }
     let titles = scenario.liveTitles
-    // One manifest more is that of advertising breaks.
-    streams = titles + titles + [titles[0]] + titles.map(\.inChunks)
+    streams = titles + titles + titles.map(\.inChunks)
     firstTitle = catalog.firstLiveTitle
     firstManifest = catalog.titleCount
-    firstPart = firstTitle + titles.count * 2 + 1
+    firstPart = firstTitle + titles.count * 2
     manifestLife = max(
       .milliseconds(10),
       scenario.cdn.edge.live.playlistLife + scenario.network.backhaulLatency * 2 + scenario.cdn.origin.service)
     let advertising = scenario.liveAdvertising
     self.advertising = advertising.contains { $0 != nil } ? advertising : []
     channels = scenario.live
+    channelOfTitle = Array(advertising.indices) + advertising.indices.filter { advertising[$0] != nil }
     rewinds = identity.key(entity: "live", purpose: "rewinds")
   }
 
@@ -54,9 +57,7 @@ struct LiveProgramme: Sendable {
 
   /// The part of that number of a segment, or the segment where parts are ranges of it.
   func part(_ number: Int, of key: SegmentKey) -> SegmentKey {
-    // Films are cut as their channel is, and all channels' alike.
-    let channel = min(key.title - firstTitle, channels.count - 1)
-    guard channels[channel].parts == .objects else { return key }
+    guard channels[channelOfTitle[key.title - firstTitle]].parts == .objects else { return key }
     return SegmentKey(
       title: key.title - firstTitle + firstPart, representation: key.representation,
       segment: key.segment * stream(ofTitle: key.title).chunksPerSegment + number)
@@ -96,11 +97,7 @@ struct LiveProgramme: Sendable {
   }
 
   /// Size of the manifest or playlist in which a segment stands.
-  func manifestBytes(_ key: SegmentKey) -> Int64 {
-    let number = key.title - firstTitle
-    // Films stand in the playlists of their channel, and those of all channels are alike.
-    return channels[min(number, channels.count - 1)].manifestBytes
-  }
+  func manifestBytes(_ key: SegmentKey) -> Int64 { channels[channelOfTitle[key.title - firstTitle]].manifestBytes }
 
   /// Whether a segment is one of a film.
   func isAdvertising(_ key: SegmentKey) -> Bool { whole(key).title >= firstTitle + channels.count }
@@ -196,9 +193,13 @@ extension Scenario {
 
   /// The players of every channel, those of `player` in their order; they come behind those of titles on demand.
   var livePlayers: [PlayerModel.PlayerSettings] {
-    let life = cdn.edge.live.playlistLife
+    var fetch = ManifestFetch()
+    fetch.oneWay =
+      network.backhaulLatency + (cdn.regional?.tier.originLatency ?? .zero) + (cdn.shield?.originLatency ?? .zero)
+    fetch.service = services?.objectStore?.firstByte.mean ?? cdn.origin.service
+    fetch.servesStale = cdn.edge.cache.staleWhileRevalidate >= fetch.time
     // A new one takes the way to the origin.
-    let playlistLife = life > .zero ? life + network.backhaulLatency * 2 + cdn.origin.service : .zero
+    let playlistLife = cdn.edge.live.playlistLife + fetch.time
     return zip(live, liveStreams).flatMap { channel, stream in
       player.models.map { model in
         var settings = model
@@ -207,7 +208,8 @@ extension Scenario {
         if !model.abr.isProduct, player.resumeBuffer == nil { settings.resumeThreshold = .zero }
         return settings.following(
           stream, target: channel.latency, playlistLife: playlistLife, manifestInterval: channel.manifestUpdate,
-          refusesEarly: channel.tooEarly == .refused)
+          refusesEarly: channel.tooEarly == .refused
+        ).fetchingManifests(fetch)
       }
     }
   }

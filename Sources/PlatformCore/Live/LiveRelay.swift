@@ -4,48 +4,37 @@ import PlayerModel
 import Scenarios
 import SimEngine
 
-/// The live segments of a cache between edge sites and origin: each is fetched once, and passed on chunk by chunk while it
-/// comes, to everybody who has asked.
+/// How a cache between edge sites and origin serves live segments in exact mode: it passes each chunk on as it comes.
 struct LiveRelay {
-  /// One segment.
-  private struct Entry {
-    /// Chunks that are here.
-    var chunks = 0
-    /// Who gets the others as they come; an asker may be there more than once.
-    var askers: [PartitionIndex] = []
-  }
-
   let programme: LiveProgramme
   private let catalog: Catalog
   private var upstream: Upstream
-  private var entries: [SegmentKey: Entry] = [:]
+  private var shelf = LiveShelf<PartitionIndex>()
   private var manifests = LiveManifests()
+  /// Without request coalescing, every request for a segment in flight goes upstream; the first response serves all.
+  private let coalesces: Bool
 
-  init(_ programme: LiveProgramme, catalog: Catalog, upstream: Upstream) {
-    self.programme = programme
-    self.catalog = catalog
-    self.upstream = upstream
+  init(_ programme: LiveProgramme, catalog: Catalog, upstream: Upstream, coalesces: Bool) {
+    (self.programme, self.catalog, self.upstream, self.coalesces) = (programme, catalog, upstream, coalesces)
   }
 
-  /// A request of the tier below; answers whether it has to be fetched, and whether it joins a fetch.
+  /// A request of the tier below.
   mutating func asked(
     _ key: SegmentKey, by asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress,
     _ outbox: inout Outbox
-  ) -> (isFetched: Bool, isJoined: Bool) {
+  ) -> LiveLookup {
     let stream = programme.stream(ofTitle: key.title)
-    guard let entry = entries[key] else {
-      entries[key] = Entry(askers: [asker])
-      forget(before: key, stream)
-      upstream.ask(SegmentRequest(key: key), at: now, &outbox)
-      return (true, false)
+    var found = shelf.ask(key, for: asker, of: stream, at: now).found
+    if found == .joins, !coalesces { found = .fetches }
+    if found == .fetches { upstream.ask(SegmentRequest(key: key), at: now, &outbox) }
+    if found != .here { shelf.wait(for: key, asker) }
+    if let chunks = shelf.chunks(of: key), chunks > 0 {
+      send(key, after: 0, upTo: chunks, to: asker, stream, at: now, &egress)
     }
-    let isWhole = entry.chunks == stream.chunksPerSegment
-    if !isWhole { entries[key]?.askers.append(asker) }
-    if entry.chunks > 0 { send(key, after: 0, upTo: entry.chunks, to: asker, stream, at: now, &egress) }
-    return (false, !isWhole)
+    return found
   }
 
-  /// A request of the tier below for a manifest: it does not wait for the one that this cache may have to ask for.
+  /// A request of the tier below for a manifest; the players account for the time that a new one takes.
   mutating func askedManifest(
     _ key: SegmentKey, by asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress,
     _ outbox: inout Outbox
@@ -54,22 +43,15 @@ struct LiveRelay {
     egress.send(key, bytes: programme.bytes(ofManifest: key), outcome: .chunks(1), to: asker, at: now)
   }
 
-  /// Drops the segment that has left the time-shift window.
-  private mutating func forget(before key: SegmentKey, _ stream: LiveStream) {
-    let old = key.segment - Int(stream.window.nanoseconds / stream.segmentDuration.nanoseconds) - 16
-    guard old >= 0 else { return }
-    entries[SegmentKey(title: key.title, representation: key.representation, segment: old)] = nil
-  }
-
   /// The tier above has sent so many chunks; they go on to all who wait.
-  mutating func arrived(
-    _ key: SegmentKey, chunks: Int, at now: SimTime, _ egress: inout SegmentEgress
-  ) {
-    guard let entry = entries[key], chunks > entry.chunks else { return }
+  mutating func arrived(_ key: SegmentKey, chunks: Int, at now: SimTime, _ egress: inout SegmentEgress) {
+    guard let before = shelf.chunks(of: key), chunks > before else { return }
     let stream = programme.stream(ofTitle: key.title)
-    entries[key]?.chunks = chunks
-    if chunks == stream.chunksPerSegment { entries[key]?.askers = [] }
-    for asker in entry.askers { send(key, after: entry.chunks, upTo: chunks, to: asker, stream, at: now, &egress) }
+    _ = shelf.arrived(key, chunks: chunks, of: stream.chunksPerSegment)
+    while let asker = shelf.nextToServe() {
+      send(key, after: before, upTo: chunks, to: asker, stream, at: now, &egress)
+      if chunks < stream.chunksPerSegment { shelf.wait(for: key, asker) }
+    }
   }
 
   private func send(
@@ -82,15 +64,16 @@ struct LiveRelay {
       outcome: last == stream.chunksPerSegment ? .segment : .chunks(UInt8(last)), to: asker, at: now)
   }
 
-  /// The tier above has refused a request; answers who has to be refused in turn.
-  mutating func refused(_ key: SegmentKey) -> [PartitionIndex] { entries.removeValue(forKey: key)?.askers ?? [] }
-
-  /// The cache is lost, and with it its memory; answers what it was asked for and had not sent, in order.
-  mutating func fail() -> [(key: SegmentKey, asker: PartitionIndex)] {
-    let open = entries.filter { !$0.value.askers.isEmpty }.sorted { $0.key < $1.key }
-    entries = [:]
-    return open.flatMap { entry in entry.value.askers.map { (entry.key, $0) } }
+  /// The tier above has refused a request; returns who has to be refused in turn.
+  mutating func refused(_ key: SegmentKey, at now: SimTime) -> [PartitionIndex] {
+    shelf.isRefused(key, at: now)
+    var askers: [PartitionIndex] = []
+    while let asker = shelf.nextToServe() { askers.append(asker) }
+    return askers
   }
+
+  /// The cache is lost, and with it its memory; returns what it was asked for and had not sent, in order.
+  mutating func fail() -> [(key: SegmentKey, waiter: PartitionIndex)] { shelf.removeAll() }
 }
 
 extension CacheTier {
@@ -110,7 +93,7 @@ extension CacheTier {
     }
     guard let found = live?.asked(key, by: asker, at: now, &egress, &outbox) else { return }
     let bytes = live?.programme.bytes(of: key, catalog) ?? 0
-    liveTally.countLive(isFetched: found.isFetched, isJoined: found.isJoined, bytes: bytes)
+    liveTally.countLive(isFetched: found == .fetches, isJoined: found == .joins, bytes: bytes)
   }
 
   /// Sends the live segments that the tier below was foretold, and has those fetched that are not here; answers the other
@@ -118,26 +101,27 @@ extension CacheTier {
   mutating func answerLive(
     _ fetches: [[PredictedFetch]], _ egress: inout SegmentEgress
   ) -> [[PredictedFetch]] {
-    guard let liveHoldings else { return fetches }
-    let programme = liveHoldings.course.programme
+    guard let liveTimetable else { return fetches }
+    let course = liveTimetable.segments.course
+    let programme = course.programme
     // Who asked first, in whichever order the sites ran.
     let inOrder = fetches.enumerated().flatMap { asker, mine in
       mine.filter { programme.holds($0.key) }.map { (asker: asker, fetch: $0) }
     }.enumerated().sorted { ($0.element.fetch.at, $0.offset) < ($1.element.fetch.at, $1.offset) }.map(\.element)
     for (asker, fetch) in inOrder {
       if programme.isManifest(fetch.key) {
-        if liveHoldings.manifests.asked(for: fetch.key, programme) {
-          requests.fetchLive(fetch.key, at: liveHoldings.course.reaches(sentAt: fetch.at))
+        if liveTimetable.manifests.asked(for: fetch.key, programme) {
+          requests.fetchLive(fetch.key, at: course.reaches(sentAt: fetch.at))
         }
         egress.sendPredicted(bytes: programme.bytes(ofManifest: fetch.key), segments: 0, at: fetch.at)
         continue
       }
       let bytes = programme.bytes(of: fetch.key, catalog)
-      let found = liveHoldings.asked(for: fetch.key, at: fetch.at, by: asker)
+      let found = liveTimetable.segments.request(fetch.key, by: UInt32(asker), at: fetch.at)
       liveTally.countLive(
-        isFetched: found.isFetched, isJoined: !found.isFetched && found.whole > fetch.at, bytes: bytes)
-      if found.isFetched {
-        requests.fetchLive(fetch.key, at: liveHoldings.course.reaches(sentAt: fetch.at))
+        isFetched: found.isNew, isJoined: !found.isNew && found.whole > fetch.at, bytes: bytes)
+      if found.isNew {
+        requests.fetchLive(fetch.key, at: course.reaches(sentAt: fetch.at))
       }
       egress.sendPredicted(bytes: bytes, at: max(fetch.at, found.whole))
     }
@@ -156,7 +140,7 @@ extension CacheTier {
       live?.arrived(key, chunks: count, at: now, &egress)
     case .chunks(let chunks): live?.arrived(key, chunks: Int(chunks), at: now, &egress)
     case .lost, .failed, .missing:
-      for asker in live?.refused(key) ?? [] {
+      for asker in live?.refused(key, at: now) ?? [] {
         if reply.outcome != .missing { refusals += 1 }
         egress.reply(reply.outcome, to: reply.request, from: asker, at: now, &outbox)
       }
@@ -217,12 +201,13 @@ extension WorldPlan {
     let regional = scenario.cdn.regional?.tier.originLatency ?? .zero
     for (index, site) in sites.enumerated() {
       site.state.audience.live = LiveEdge(
-        programme, settings: scenario.cdn.edge.live, upstream: upstream(ofSite: index), retryAfter: retryAfter,
+        programme, settings: scenario.cdn.edge.live, controls: site.state.node.cache.controls,
+        upstream: upstream(ofSite: index), retryAfter: retryAfter,
         fetchTime: scenario.backhaulLatency(ofSite: index) * 2 + service)
     }
     for (point, provider) in zip(scenario.providerPoints, providers) {
       provider.state.audience.live = LiveEdge(
-        programme, settings: LiveEdgeSettings(),
+        programme, settings: LiveEdgeSettings(), controls: provider.state.node.cache.controls,
         upstream: Upstream(directory.origin, latency: point.provider.originLatency), retryAfter: retryAfter,
         fetchTime: point.provider.originLatency * 2 + service)
     }
@@ -232,7 +217,8 @@ extension WorldPlan {
         programme, catalog: catalog,
         upstream: isRegional
           ? Upstream(directory.shield ?? directory.origin, latency: regional)
-          : Upstream(directory.origin, latency: scenario.cdn.shield?.originLatency ?? .zero))
+          : Upstream(directory.origin, latency: scenario.cdn.shield?.originLatency ?? .zero),
+        coalesces: cache.state.tier.node.cache.controls.coalesces)
     }
     origin.state.tier.live = programme
   }
@@ -241,21 +227,22 @@ extension WorldPlan {
   private func foreseeLive(sites: [EdgeSite], providers: [EdgeSite], middle: [TierCache]) {
     guard let programme = LiveProgramme(scenario: scenario, catalog: catalog, identity: identity) else { return }
     let fromOrigin = LiveCourse.Source.origin(firstByteTimes)
-    func course(_ latency: SimDuration, _ holdings: LiveHoldings?, asker: Int = 0) -> LiveCourse {
+    func course(_ latency: SimDuration, _ holdings: SharedTimetable?, asker: Int = 0) -> LiveCourse {
       LiveCourse(
         programme, catalog: catalog, latency: latency,
-        rate: BitRate(bitsPerSecond: Double(scenario.network.fetchBitsPerSecond)),
+        rate: holdings == nil
+          ? scenario.originFetchRate : BitRate(bitsPerSecond: Double(scenario.network.fetchBitsPerSecond)),
         source: holdings.map { .cache($0) } ?? fromOrigin, asker: asker)
     }
-    var shield: LiveHoldings?
+    var shield: SharedTimetable?
     if let settings = scenario.cdn.shield {
-      shield = LiveHoldings(course(settings.originLatency, nil))
-      middle.last?.state.tier.liveHoldings = shield
+      shield = SharedTimetable(course(settings.originLatency, nil))
+      middle.last?.state.tier.liveTimetable = shield
     }
     let regionals = directory.regionals.indices.map { number in
-      let holdings = LiveHoldings(
+      let holdings = SharedTimetable(
         course(scenario.cdn.regional?.tier.originLatency ?? .zero, shield, asker: number))
-      middle[number].state.tier.liveHoldings = holdings
+      middle[number].state.tier.liveTimetable = holdings
       return holdings
     }
     for (index, site) in sites.enumerated() {

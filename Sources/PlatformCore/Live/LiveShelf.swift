@@ -3,32 +3,37 @@ import PlayerModel
 import Scenarios
 import SimEngine
 
-/// The live segments that a site has, or is getting, and who waits for them.
-///
-/// Live segments are small and wanted at once: they lie in memory beside the cache, for as long as the time-shift window.
-///
-///     ask --> .here      all of it: send it
-///         --> .joins     somebody else's answer is on its way
-///         --> .fetches   ask the tier above
-///     arrived --> nextToServe, nextToServe, ...
-struct LiveShelf {
-  /// A viewer who waits for something, and the number of the request.
-  struct Waiter: BitwiseCopyable {
-    var viewer: ViewerRef
-    var request: UInt32
-  }
+/// What a request for a live segment finds at a cache.
+enum LiveLookup {
+  /// All of it is here, another request's fetch is in flight, or it has to be fetched.
+  case here, joins, fetches
+  /// It is known not to exist yet.
+  case missing
+}
 
-  /// What a request finds.
-  enum Finding {
-    case here, joins, fetches
-    /// It is known not to exist yet.
-    case missing
+extension LiveStream {
+  /// The segment that a cache drops when it gets another one.
+  ///
+  /// In fast mode a viewer may be a minute behind the others, and then at the end of the time-shift window.
+  func dropped(with key: SegmentKey) -> SegmentKey? {
+    let kept = Int((window + LinkLoad.longest).nanoseconds / segmentDuration.nanoseconds) + 16
+    return key.segment < kept
+      ? nil : SegmentKey(title: key.title, representation: key.representation, segment: key.segment - kept)
   }
+}
 
+/// The live segments that a cache of any tier has or is fetching in exact mode, and who waits for them.
+///
+/// They lie in memory beside the cache, for as long as the time-shift window. `LiveTimetable` is the same for fast mode.
+struct LiveShelf<Waiter> {
   /// One segment.
   private struct Entry {
     /// Chunks that are here.
     var chunks: UInt8 = 0
+    /// Where it is kept, as `Cache.store(ofLive:)` names that.
+    var store: UInt32?
+    /// Whether it is being fetched again, because that store was lost.
+    var isRefetched = false
     /// Who has what is here, and waits for the next chunk.
     var waiting: [Waiter] = []
     /// Who waits for the whole segment.
@@ -38,7 +43,7 @@ struct LiveShelf {
     var own: [Waiter] = []
     var ownReached: [Int32] = []
 
-    /// An answer has come as far as `chunks`; answers whose it is, where it belongs to one viewer.
+    /// An answer has come as far as `chunks`; returns whose it is, where it belongs to one viewer.
     mutating func reached(_ chunks: Int, of count: Int) -> Waiter? {
       self.chunks = max(self.chunks, UInt8(chunks))
       guard !own.isEmpty else { return nil }
@@ -56,69 +61,61 @@ struct LiveShelf {
   private var served: [Waiter] = []
   private var handedOut = 0
 
-  /// How often nginx looks whether the answer that it waits for is complete (ngx_http_file_cache_lock_wait_handler).
-  static let lockInterval = SimDuration.milliseconds(500)
-  /// How long it waits before it asks itself (`proxy_cache_lock_timeout`).
-  static let lockTimeout = SimDuration.seconds(5)
+  init(_ settings: LiveEdgeSettings = LiveEdgeSettings()) { self.settings = settings }
 
-  init(_ settings: LiveEdgeSettings) { self.settings = settings }
-
-  /// Looks a segment up for a viewer, who gets it from the source that `seat` names then.
+  /// Looks a segment up; returns what the request found, and where it gets the segment from.
   ///
-  /// - Parameter kept: segments of the time-shift window; one that is as much older is dropped.
+  /// - Parameter store: where the cache keeps the segment now; `nil` if it cannot keep it.
   mutating func ask(
-    _ key: SegmentKey, for waiter: Waiter, chunks: Int, kept: Int, seat: UnsafeMutablePointer<LiveSeat>, at now: SimTime
-  ) -> Finding {
-    let known = entries[key]?.chunks
-    if let known, Int(known) == chunks {
-      seat.pointee.asks(.shelf, isMiss: false, at: now)
-      return .here
+    _ key: SegmentKey, for waiter: Waiter, of stream: LiveStream, store: UInt32? = 0, at now: SimTime
+  ) -> (found: LiveLookup, source: LiveSeat.Source) {
+    let place = entries.index(forKey: key)
+    if let place, Int(entries.values[place].chunks) == stream.chunksPerSegment {
+      if entries.values[place].isRefetched, settings.coalescing != .none {
+        entries.values[place].locked.append(waiter)
+        return (.joins, .lock)
+      }
+      if store != nil, entries.values[place].store == store, !entries.values[place].isRefetched { return (.here, .shelf) }
+      (entries.values[place].store, entries.values[place].isRefetched) = (store, true)
+      entries.values[place].own.append(waiter)
+      return (.fetches, .own)
     }
-    if known == nil {
+    if place == nil {
       if let end = missing[key] {
-        if now < end { return .missing }
+        if now < end { return (.missing, .shelf) }
         missing[key] = nil
       }
-      entries[key] = Entry()
-      if key.segment > kept {
-        entries[SegmentKey(title: key.title, representation: key.representation, segment: key.segment - kept - 1)] = nil
-      }
+      entries[key] = Entry(store: store)
+      if let old = stream.dropped(with: key) { entries[old] = nil }
     }
     switch settings.coalescing {
-    case .streamed:
-      seat.pointee.asks(.shelf, isMiss: known == nil, at: now)
-      return known == nil ? .fetches : .joins
-    case .locked where known != nil:
-      seat.pointee.asks(.lock, isMiss: false, at: now)
+    case .streamed: return (place == nil ? .fetches : .joins, .shelf)
+    case .locked where place != nil:
       entries[key]?.locked.append(waiter)
-      return .joins
+      return (.joins, .lock)
     case .locked, .none:
-      asksAlone(key, for: waiter, seat: seat, at: now)
-      return .fetches
+      asksAlone(key, for: waiter)
+      return (.fetches, .own)
     }
   }
 
   /// A viewer gets an answer of the tier above that is nobody else's.
-  mutating func asksAlone(
-    _ key: SegmentKey, for waiter: Waiter, seat: UnsafeMutablePointer<LiveSeat>, at now: SimTime
-  ) {
-    seat.pointee.asks(.own, isMiss: true, at: now)
-    entries[key, default: Entry()].own.append(waiter)
-  }
+  mutating func asksAlone(_ key: SegmentKey, for waiter: Waiter) { entries[key, default: Entry()].own.append(waiter) }
+
+  /// Chunks of a segment that are here; `nil` if nobody has asked for it.
+  func chunks(of key: SegmentKey) -> Int? { entries[key].map { Int($0.chunks) } }
 
   /// Chunks of a segment that can be sent to a viewer.
   func chunks(of key: SegmentKey, for seat: LiveSeat, of count: Int) -> Int {
     switch seat.source {
-    case .shelf: Int(entries[key]?.chunks ?? 0)
+    case .shelf: chunks(of: key) ?? 0
     case .own: Int(seat.ownChunks) == count ? count : max(0, Int(seat.ownChunks) - 1)
     case .lock: 0
     }
   }
 
-  /// A viewer has all that is here, and waits for the next chunk.
-  mutating func wait(for key: SegmentKey, _ waiter: Waiter, seat: LiveSeat) {
-    if case .shelf = seat.source { entries[key, default: Entry()].waiting.append(waiter) }
-  }
+  /// A request has all that is here, and waits for the next chunk.
+  mutating func wait(for key: SegmentKey, _ waiter: Waiter) { entries[key, default: Entry()].waiting.append(waiter) }
 
   /// An answer of the tier above has come as far as `chunks` of `count`; `nextToServe` names those whom it concerns.
   ///
@@ -135,12 +132,12 @@ struct LiveShelf {
     entries.values[place].waiting.removeAll(keepingCapacity: chunks < count)
     guard chunks == count else { return asker }
     served.append(contentsOf: entries.values[place].locked)
-    entries.values[place].locked = []
+    (entries.values[place].locked, entries.values[place].isRefetched) = ([], false)
     return asker
   }
 
-  /// The tier above says that a segment does not exist yet; `nextToServe` names those who get that answer too.
-  mutating func isMissing(_ key: SegmentKey, at now: SimTime) {
+  /// The tier above refuses a request; `nextToServe` names those who get that answer too.
+  mutating func isRefused(_ key: SegmentKey, at now: SimTime) {
     served.removeAll(keepingCapacity: true)
     handedOut = 0
     if settings.notFoundLife > .zero { missing[key] = now + settings.notFoundLife }
@@ -158,5 +155,12 @@ struct LiveShelf {
     guard handedOut < served.count else { return nil }
     handedOut += 1
     return served[handedOut - 1]
+  }
+
+  /// Drops everything; returns who waited for a further chunk, in order.
+  mutating func removeAll() -> [(key: SegmentKey, waiter: Waiter)] {
+    let open = entries.filter { !$0.value.waiting.isEmpty }.sorted { $0.key < $1.key }
+    entries = [:]
+    return open.flatMap { entry in entry.value.waiting.map { (entry.key, $0) } }
   }
 }

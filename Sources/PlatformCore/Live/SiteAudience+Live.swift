@@ -35,11 +35,14 @@ extension SiteAudience {
     guard let live, live.holds(viewers.at(slot).pointee.choice) else { return }
     let viewer = viewers.at(slot)
     let title = live.title(of: viewer.pointee.choice, profile)
+    let settings = profile.settings(of: viewer.pointee.choice)
+    // Who reads playlists requests only what they list.
+    let clockError = settings.pointee.abr == .hlsJs ? .zero : live.programme.clockError(of: viewer.pointee)
     let follower = LiveFollower(
-      joining: &viewer.pointee.player, from: live.programme.entry(of: viewer.pointee), at: time,
-      settings: profile.settings(of: viewer.pointee.choice).pointee, title: title)
+      joining: &viewer.pointee.player, from: live.programme.entry(of: viewer.pointee), clockError: clockError, at: time,
+      settings: settings.pointee, title: title)
     viewer.pointee.begins(at: viewer.pointee.player.segment)
-    live.seats.take(slot, LiveSeat(follower, clockError: live.programme.clockError(of: viewer.pointee)))
+    live.seats.take(slot, LiveSeat(follower, clockError: clockError))
   }
 
   /// Brings a live viewer's player to a time, through the speeds at which it has played; called before anybody looks at the
@@ -65,12 +68,13 @@ extension SiteAudience {
     let choice = viewers.at(slot).pointee.choice
     countLive(
       slot: slot, to: viewers.at(slot).pointee.clock(time), live, settings: profile.settings(of: choice),
-      title: live.title(of: choice, profile))
+      title: live.title(of: choice, profile), loadsManifests: false)
   }
 
+  /// - Parameter loadsManifests: `false` for an observation, which must not change when manifests reach the caches.
   private mutating func countLive(
     slot: UInt32, to time: SimTime, _ live: LiveEdge, settings: UnsafePointer<PlayerModel.PlayerSettings>,
-    title: LiveTitle
+    title: LiveTitle, loadsManifests: Bool = true
   ) {
     let viewer = viewers.at(slot)
     live.seats.at(slot).pointee.follower.follow(
@@ -79,6 +83,7 @@ extension SiteAudience {
     live.count(
       slot: slot, viewer.pointee.player, settings: settings.pointee, title: title,
       channel: Int(viewer.pointee.choice.title) - live.programme.firstTitle, of: &observer.totals.live, at: time)
+    guard loadsManifests else { return }
     live.countManifests(
       slot: slot, object: live.programme.object(for: viewer, profile.catalog), settings: settings.pointee,
       title: title,
@@ -181,9 +186,8 @@ extension SiteAudience {
         return
       }
     } else if live.shelf.chunks(of: object, for: seat.pointee, of: isObject ? 1 : stream.chunksPerSegment) <= piece {
-      live.shelf.wait(
-        for: object, LiveShelf.Waiter(viewer: viewers.ref(slot), request: viewer.pointee.download.number),
-        seat: seat.pointee)
+      let waiter = LiveEdge.Waiter(viewer: viewers.ref(slot), request: viewer.pointee.download.number)
+      if seat.pointee.source == .shelf { live.shelf.wait(for: object, waiter) }
       return
     }
     if next == 0 || isObject {
@@ -205,8 +209,11 @@ extension SiteAudience {
     guard live.object(of: viewer, slot: slot, in: segment, profile).title != segment.title else {
       return sendChunk(slot: slot, at: now)
     }
-    let ready = live.programme.stream(ofTitle: segment.title)
-      .ready(chunks: Int(seat.pointee.chunks) + 1, ofSegment: viewer.pointee.player.segment)
+    let stream = live.programme.stream(ofTitle: segment.title)
+    let manifests = profile.settings(of: viewer.pointee.choice).pointee.live?.manifests
+    let ready =
+      stream.ready(chunks: Int(seat.pointee.chunks) + 1, ofSegment: viewer.pointee.player.segment)
+      + (manifests?.blockingDelay(part: stream.chunkDuration) ?? .zero)
     seat.pointee.goesOn = true
     viewer.pointee.download.asksOn()
     plan(

@@ -19,7 +19,7 @@ extension EgressPartition where Tier == OriginTier {
     let capacity = BitRate(bitsPerSecond: Double(scenario.network.originBitsPerSecond) * scale.keptShare)
     let egress = SegmentEgress(
       capacity: capacity, course: LinkCourse(.constant(capacity), faults: scenario.faults(of: OriginLinkFailure.self)),
-      fetchRate: BitRate(bitsPerSecond: Double(scenario.network.fetchBitsPerSecond)),
+      fetchRate: scenario.originFetchRate,
       askers: Askers(
         latency: scenario.cdn.latencyBelowOrigin ?? scenario.network.backhaulLatency,
         sites: scenario.latenciesToOrigin(directory)), backing: run.queue)
@@ -41,7 +41,8 @@ struct OriginTier: EgressTier, ~Copyable {
   /// Requests whose first byte has not been sent.
   private var fetchesWaiting = 0
   /// Waits that the tiers below did not predict: a store over its rate, live segments slower than they play.
-  private(set) var mispredictions = Mispredictions()
+  private var mispredictions = Mispredictions()
+  var mispredictedRequests: Int64 { mispredictions.requests + service.queueing.requests }
   var requests = OriginRequests()
   private var totals = OriginCounters()
 
@@ -82,6 +83,7 @@ struct OriginTier: EgressTier, ~Copyable {
       if let live, live.holds(request.key) {
         countLive(request.key, live)
         if refusesEarly(request.key, at: now) {
+          totals.notFound += 1
           egress.reply(.missing, to: request, from: asker, after: service.headerTime, at: now, &outbox)
           return
         }

@@ -7,6 +7,8 @@ package struct OriginCounters: RunningTotals {
   package var link = EgressObservation()
   /// Conditional requests.
   package var revalidations: Int64 = 0
+  /// Requests for live segments that did not exist yet, answered with 404.
+  package var notFound: Int64 = 0
   /// Requests that failed.
   package var failures: Int64 = 0
   /// Requests for live segments, and segments that were asked for at least once.

@@ -16,6 +16,8 @@ struct OriginService: ~Copyable {
   /// Failures and repairs of the store's devices; no request sees them, so they are caught up with when observed.
   private var devices: BackendQueue
   private var objectsAtWarmup = CallTotals()
+  /// Waits for a prefix at its maximum throughput, which fast mode does not predict.
+  private(set) var queueing = Mispredictions()
 
   /// How long the origin waits when the object store tells it to slow down.
   static let slowDownPause = SimDuration.milliseconds(100)
@@ -47,7 +49,11 @@ struct OriginService: ~Copyable {
   /// When the first byte of a segment can be sent; `nil` if the store asks to come back later.
   mutating func firstByte(of key: SegmentKey, bytes: Int64, at now: SimTime) -> SimTime? {
     switch objects?.get(key: UInt64(key.title), bytes: bytes, at: now) {
-    case .sending(let firstByte, _): return firstByte
+    case .sending(let firstByte, let lastByte):
+      // The link carries the transfer at its own rate, so the wait for a full prefix comes first.
+      let start = max(firstByte, lastByte - (objects?.transferTime(bytes: bytes) ?? .zero))
+      queueing.add(requests: 0, wait: start - firstByte)
+      return start
     case .throttled: return nil
     case nil: return now + times.time(of: key)
     }

@@ -20,6 +20,8 @@ enum EgressEvent: PartitionEvent {
   case answered(SegmentReply)
   /// The first byte of a segment has been read from disk, for a request.
   case read(UInt32)
+  /// A request that arrived a lock timeout ago may still wait for the fetch of another.
+  case lockExpires(UInt32)
   /// The cache is lost, or back again.
   case cacheChanges(CacheChange)
 
@@ -42,6 +44,7 @@ enum EgressEvent: PartitionEvent {
     case .read(let request): EventMark(7, "read", target: request)
     case .cacheChanges(.fail): EventMark(8, "fails")
     case .cacheChanges: EventMark(9, "returns")
+    case .lockExpires(let request): EventMark(10, "lockExpires", target: request)
     case .firstByte(_, let asker): EventMark(6, "firstByte", target: UInt32(asker.rawValue))
     case .slowedDown(_, let asker, _): EventMark(7, "slowedDown", target: UInt32(asker.rawValue))
     case .made(_, _, let asker): EventMark(8, "made", target: UInt32(asker.rawValue))

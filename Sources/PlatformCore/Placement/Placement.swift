@@ -207,7 +207,7 @@ package struct Placement {
     for index in chosen.reversed() {
       let file = candidates[index].file
       sample.forEach(from: file.at(0), count: catalog.segments(ofTitle: file.title), entersFile: true) { key, _ in
-        if whole || share.holds(key) { cache.admit(key, bytes: key.isWhole ? 1 : catalog.bytes(of: key)) }
+        if whole || share.holds(key) { cache.prefill(key, bytes: key.isWhole ? 1 : catalog.bytes(of: key)) }
       }
     }
   }

@@ -5,6 +5,7 @@ struct NextEpisode {
   let plan: SessionPlan
   let name: RequestRecord.Session
   let at: SimTime
+  var displacedFrom = Viewer.stays
 }
 
 extension EdgeSiteState {
@@ -17,7 +18,8 @@ extension EdgeSiteState {
     let name = RequestRecord.Session(
       home: old.home, process: old.process, replication: old.replication,
       number: EpisodeChains.number(old.number, episode: plan.visit.episode))
-    unscheduledEpisodes.append(NextEpisode(plan: plan, name: name, at: now + episodes.pause))
+    unscheduledEpisodes.append(
+      NextEpisode(plan: plan, name: name, at: now + episodes.pause, displacedFrom: viewer.pointee.displacedFrom))
     if audience.mode == .exact { scheduleEpisodes() }
   }
 
@@ -35,7 +37,7 @@ extension EdgeSiteState {
   mutating func episodeBegins(_ number: UInt32, at now: SimTime) {
     let episode = scheduledEpisodes.remove(number)
     arrivals.count(draws: episode.plan.draws)
-    beginSession(episode.plan, named: episode.name, at: now)
+    beginSession(episode.plan, named: episode.name, displacedFrom: episode.displacedFrom, at: now)
   }
 }
 

@@ -3,7 +3,7 @@
 //   viewerArrives -> entrance: services, or the cluster -> audience: players ask, and are served
 //                                                              |
 //   requestReachesEdge -> cache node: ready at once, from disk, or once `answered` -> audience.answer
-//        '-- the site is lost: the next best site, or ask again in a while
+//        '-- the site has failed, or the viewer is steered away: EdgeSite+Outages.swift
 //
 //   viewerJumps, leave
 
@@ -26,13 +26,18 @@ extension EdgeSiteState {
     beginSession(plan, named: arrivals.name(number, of: process, site: index), at: now)
   }
 
-  mutating func beginSession(_ plan: SessionPlan, named name: RequestRecord.Session, at now: SimTime) {
+  /// - Parameter displacedFrom: for a next episode, the failed place that the viewer has left.
+  mutating func beginSession(
+    _ plan: SessionPlan, named name: RequestRecord.Session, displacedFrom: UInt16 = Viewer.stays, at now: SimTime
+  ) {
     let ref = audience.insert(Viewer(plan, named: name, at: now, profile: audience.profile), at: now)
     let viewer = audience.viewers.at(ref.slot)
     arrivals.count(draws: entrance.meet(&viewer.pointee))
     let isAtHome = Int(name.home) == index
-    if isAtHome, steering.sendsNewcomers, let place = steering.destination(ofNewcomer: viewer.pointee, at: index, now) {
-      viewer.pointee.goesTo = UInt16(place)
+    if !isAtHome {
+      viewer.pointee.displacedFrom = displacedFrom
+    } else if steering.sendsNewcomers {
+      steering.route(newcomer: &viewer.pointee, at: index, now)
     }
     audience.observer.arrived(viewer.pointee)
     audience.planNextLook(slot: ref.slot, at: now)
@@ -52,6 +57,7 @@ extension EdgeSiteState {
       let name = arrivals.name(visit.number, of: arrivals.all.count, site: index)
       guard let ref = audience.insertUnderway(visit, named: name) else { continue }
       arrivals.count(draws: visit.plan.draws)
+      if steering.sendsNewcomers { steering.route(newcomer: &audience.viewers.at(ref.slot).pointee, at: index, .zero) }
       arrivals.count(draws: entrance.meet(&audience.viewers.at(ref.slot).pointee))
       // Positions are written as if they had been all along.
       keepWatching(slot: ref.slot, from: .zero - entrance.sinceLastWrite(visit.ago))
@@ -81,11 +87,7 @@ extension EdgeSiteState {
 
   mutating func requestReachesEdge(slot: UInt32, at now: SimTime) {
     let viewer = audience.viewers.at(slot)
-    guard !isLost else {
-      turnAway(slot: slot, at: now)
-      return
-    }
-    if viewer.pointee.goesTo != Viewer.stays, !audience.isWithinSegment(slot), sendsOn(slot: slot, at: now) { return }
+    if steering.movesViewers || isLost || viewer.pointee.timeouts > 0, divertsRequest(slot: slot, at: now) { return }
     if let live = audience.live, live.holds(viewer.pointee.choice) {
       return liveRequestReachesEdge(slot: slot, at: now, live)
     }
@@ -95,7 +97,22 @@ extension EdgeSiteState {
     let finding = requests.request(key, bytes: bytes, of: viewer, slot: slot, at: now, &outbox)
     viewer.pointee.download.isMiss = finding.isFetched
     audience.observer.reachesCache(&viewer.pointee, slot: slot, finding, bytes: bytes, at: now)
-    if let wait = finding.readyAfter { audience.answer(slot: slot, after: wait, at: now) }
+    if let wait = finding.readyAfter { return audience.answer(slot: slot, after: wait, at: now) }
+    if finding.source == .coalesced, let timeout = node.cache.controls.lockTimeout {
+      scheduleLockTimeout(slot: slot, at: now + timeout)
+    }
+  }
+
+  mutating func scheduleLockTimeout(slot: UInt32, at time: SimTime) {
+    let number = audience.viewers.at(slot).pointee.download.number
+    audience.clock.queue.schedule(.lockExpires(audience.viewers.ref(slot), number: number), at: time)
+  }
+
+  /// A request has waited long enough for the fetch of another, and goes upstream itself.
+  mutating func lockExpires(slot: UInt32, at now: SimTime) {
+    if let live = audience.live, audience.isLive(slot) { return liveLockExpires(slot: slot, at: now, live) }
+    let key = audience.viewers.at(slot).pointee.key(audience.profile.catalog)
+    node.lockExpires(SegmentRequest(key: key), waiter: slot, at: now, &outbox)
   }
 
   /// The tier above answers the cache.

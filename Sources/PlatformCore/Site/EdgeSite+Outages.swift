@@ -1,9 +1,9 @@
-// What becomes of viewers whose site, or whose cache server, is lost, and of those whom a full site sends away: they go on
-// at another place, over a longer way; where there is none, the player keeps asking until the viewer has had enough.
+// What becomes of viewers whose site or cache server fails, and of those whom a full site sends away:
 //
-//   siteFails -> reconnect -> requestReachesEdge -> turnAway -- steering --> Message.moved ~~> viewerComesOver
-//                                   |                 '------ no steering, or no site left: ask again in a while
-//                                   '-- the viewer is to go elsewhere (Viewer.goesTo) --> Message.moved ~~> viewerComesOver
+//   siteFails -> reconnect -> requestReachesEdge -> awaitTimeout -> retry -- another place --> move ~~> viewerComesOver
+//                                   |                                |------ none, or the site is back: reconnect
+//                                   |                                '------ no retries left: a fatal error
+//                                   '-- the viewer is to go elsewhere (Viewer.goesTo), or to return --> move
 
 import CDNModel
 import PlayerModel
@@ -23,7 +23,9 @@ extension EdgeSiteState {
     var downloads: [(slot: UInt32, server: Int?)] = []
     if case .fail = change {
       downloads = audience.viewers.presentSlots.map { slot in
-        (slot, requests.server(of: slot, requesting: audience.viewers.at(slot).pointee.key(audience.profile.catalog)))
+        let key = audience.viewers.at(slot).pointee.key(audience.profile.catalog)
+        let isLive = audience.isLive(slot)
+        return (slot, isLive ? node.cache.servers.holder(of: key) : requests.server(of: slot, requesting: key))
       }
     }
     let failed = node.cache.apply(change, at: now)
@@ -56,23 +58,75 @@ extension EdgeSiteState {
     audience.reconnect(slot: slot, at: now + audience.viewers.at(slot).pointee.halfRoundTrip)
   }
 
-  /// A request finds nobody at the site.
-  mutating func turnAway(slot: UInt32, at now: SimTime) {
-    let viewer = audience.viewers.at(slot)
-    guard let place = steering.nextBest(for: viewer.pointee, from: index, at: now), let settings = steering.settings
-    else {
-      audience.observer.turnedAway(&viewer.pointee, slot: slot, .unanswered, at: now)
-      audience.reconnect(slot: slot, at: now + Steering.askAgainAfter)
-      return
-    }
-    move(slot: slot, to: place, after: max(settings.detection, entrance.latency), at: now)
+  /// Whether a viewer's next requests may fail, end a failover, or lead back to a recovered place.
+  func failoverConcerns(_ viewer: UnsafeMutablePointer<Viewer>, at now: SimTime) -> Bool {
+    let left = viewer.pointee.displacedFrom
+    return isLost || viewer.pointee.timeouts > 0 || left != Viewer.stays && !steering.isLost(Int(left), at: now)
   }
 
-  /// A request of a viewer who is to go elsewhere; answers whether they do.
-  mutating func sendsOn(slot: UInt32, at now: SimTime) -> Bool {
-    let place = Int(audience.viewers.at(slot).pointee.goesTo)
-    audience.viewers.at(slot).pointee.goesTo = Viewer.stays
-    if steering.isLost(place, at: now) { return false }
+  /// Handles a request that the site does not serve, because it has failed or the viewer goes elsewhere.
+  ///
+  /// - Returns: `false` for any other request.
+  mutating func divertsRequest(slot: UInt32, at now: SimTime) -> Bool {
+    let viewer = audience.viewers.at(slot)
+    let left = viewer.pointee.displacedFrom
+    if left != Viewer.stays, steering.hasRecovered(Int(left), for: viewer.pointee, at: now) {
+      viewer.pointee.goesTo = left
+      if Int(left) == index { (viewer.pointee.goesTo, viewer.pointee.displacedFrom) = (Viewer.stays, Viewer.stays) }
+    }
+    if viewer.pointee.goesTo != Viewer.stays, !audience.isWithinSegment(slot) {
+      move(slot: slot, to: Int(viewer.pointee.goesTo), after: entrance.latency, at: now)
+      return true
+    }
+    guard isLost else {
+      viewer.pointee.timeouts = 0
+      return false
+    }
+    if !steering.manifestDrops(index, for: viewer.pointee, at: now) || !failOver(slot: slot, at: now) {
+      awaitTimeout(slot: slot, at: now)
+    }
+    return true
+  }
+
+  /// A request gets no response.
+  ///
+  /// TCP retransmits after 1, 3, 7, ... seconds (RFC 6298), so a site that recovers may still answer before the timeout.
+  private mutating func awaitTimeout(slot: UInt32, at now: SimTime) {
+    let viewer = audience.viewers.at(slot)
+    let retries = audience.profile.settings(of: viewer.pointee.choice).pointee.retries
+    audience.observer.turnedAway(&viewer.pointee, slot: slot, .unanswered, at: now)
+    let recovery = (steering.outage(of: index, at: now)?.upperBound ?? now) - now
+    var wait = SimDuration.seconds(1)
+    while wait < min(recovery, retries.timeout) { wait = wait * 2 + .seconds(1) }
+    if wait >= retries.timeout {
+      viewer.pointee.timeouts = UInt8(clamping: Int(viewer.pointee.timeouts) + 1)
+      wait = retries.timeout + retries.delay(afterFailures: Int(viewer.pointee.timeouts))
+    }
+    audience.plan(.retry(audience.viewers.ref(slot), number: viewer.pointee.download.number), slot: slot, at: now + wait)
+  }
+
+  /// The player opens a new connection, to another place if it knows one.
+  mutating func retry(slot: UInt32, at now: SimTime) {
+    let viewer = audience.viewers.at(slot)
+    let limit = audience.profile.settings(of: viewer.pointee.choice).pointee.retries.limit
+    let isFatal = Int(viewer.pointee.timeouts) > limit ?? .max
+    if isLost || isFatal, steering.playersFailOver || !isFatal, failOver(slot: slot, at: now) { return }
+    guard isFatal else { return audience.reconnect(slot: slot, at: now) }
+    // The viewer watches what is buffered, and then has no reason to wait.
+    audience.observer.totals.fatalErrors += 1
+    viewer.pointee.download.rest()
+    viewer.pointee.patience.stall = .milliseconds(1)
+    if !viewer.pointee.player.buffer.hasStarted {
+      (viewer.pointee.failsToStart, viewer.pointee.patience.startupEnds) = (true, now)
+    }
+    if let ending = audience.look(slot: slot, at: now) { leave(slot: slot, ending, at: now) }
+  }
+
+  /// Moves a viewer to another place; returns `false` if the viewer knows none.
+  private mutating func failOver(slot: UInt32, at now: SimTime) -> Bool {
+    let viewer = audience.viewers.at(slot)
+    guard let place = steering.failover(for: viewer.pointee, from: index, at: now) else { return false }
+    if viewer.pointee.displacedFrom == Viewer.stays { viewer.pointee.displacedFrom = UInt16(index) }
     move(slot: slot, to: place, after: entrance.latency, at: now)
     return true
   }
@@ -85,6 +139,7 @@ extension EdgeSiteState {
     // What is played again frame by frame ends here.
     audience.observer.replay(&viewer.pointee, slot: slot, at: now)
     audience.observer.turnedAway(&viewer.pointee, slot: slot, .steered, at: now)
+    if place == Int(viewer.pointee.displacedFrom) { audience.observer.totals.returnedAway += 1 }
     audience.observer.forget(viewer.pointee, slot: slot)
     viewer.pointee.goesTo = Viewer.stays
     let home = Int(viewer.pointee.name.home)
@@ -117,6 +172,10 @@ extension EdgeSiteState {
     viewer.held = HeldAnswer()
     viewer.patience.forgetLook()
     audience.observer.totals.steeredHere += 1
+    if Int(viewer.displacedFrom) == index {
+      audience.observer.totals.returnedHere += 1
+      viewer.displacedFrom = Viewer.stays
+    }
     let ref = audience.insert(viewer, at: now)
     if let seat { audience.live?.seats.take(ref.slot, seat) }
     audience.keepUp(slot: ref.slot, to: now)

@@ -41,7 +41,7 @@ struct EdgeSiteState: PartitionState {
   /// How viewers jump; `nil` where nobody does.
   let jumps: JumpHabits?
   let steering: Steering
-  /// Whether the whole site is lost.
+  /// Whether the site does not respond.
   var isLost = false
   /// `nil` in exact mode.
   var windows: SiteWindows?
@@ -75,9 +75,9 @@ struct EdgeSiteState: PartitionState {
     record = EventRecord("edge", named: "site \(index)", at: outbox.address, run: run)
     audience.clock.followCourse(at: .zero, next: .linkChange)
     scheduleCacheChanges()
-    for outage in index < steering.outages.count ? steering.outages[index] : [] {
-      audience.clock.queue.schedule(.siteFails, at: outage.start)
-      audience.clock.queue.schedule(.siteReturns, at: outage.end)
+    for outage in steering.outages[index] {
+      audience.clock.queue.schedule(.siteFails, at: outage.lowerBound)
+      audience.clock.queue.schedule(.siteReturns, at: outage.upperBound)
     }
   }
 
@@ -140,6 +140,7 @@ struct EdgeSiteState: PartitionState {
     case .request(let viewer, let number):
       guard isCurrent(viewer, request: number), !audience.putsOff(firstRequestOf: viewer.slot, at: now) else { return }
       requestReachesEdge(slot: viewer.slot, at: now)
+    case .retry(let viewer, let number): if isCurrent(viewer, request: number) { retry(slot: viewer.slot, at: now) }
     case .firstByte(let viewer, let number):
       if isCurrent(viewer, request: number, .atCache) { audience.serve(slot: viewer.slot, at: now) }
     case .windowOpens(let viewer, let number):
@@ -154,7 +155,8 @@ struct EdgeSiteState: PartitionState {
       if let ending = audience.look(slot: viewer.slot, at: now) { leave(slot: viewer.slot, ending, at: now) }
     case .chunkComes(let viewer, let number):
       if isCurrent(viewer, request: number, .atCache) { audience.sendChunk(slot: viewer.slot, at: now) }
-    case .lockExpires(let viewer, let number): lockExpires(viewer, number: number, at: now)
+    case .lockExpires(let viewer, let number):
+      if isCurrent(viewer, request: number, .atCache) { lockExpires(slot: viewer.slot, at: now) }
     case .jump(let viewer): if audience.viewers.isPresent(viewer) { viewerJumps(viewer, at: now) }
 
     case .answered(let reply): answered(reply, at: now)
@@ -186,7 +188,7 @@ struct EdgeSiteState: PartitionState {
       audience.clock.followCourse(at: now, next: .linkChange)
       windows?.capacityChanged(to: audience.clock.link.capacity)
     case .siteFails: siteFails(at: now)
-    case .siteReturns: isLost = steering.isLost(index, at: now)
+    case .siteReturns: isLost = false
     case .snapshot:
       audience.clock.queue.schedule(.snapshot, at: observation.next(after: now))
       takeSnapshot(at: now)
@@ -234,7 +236,8 @@ struct EdgeSiteState: PartitionState {
     observations.append(observation)
     visits?.snapshot(at: now)
     audience.observer.totals.refused = node.counters.refused
-    audience.observer.totals.bypasses = node.upstream.bypasses
+    audience.observer.totals.bypasses = node.upstream.bypasses + (audience.live?.upstream.bypasses ?? 0)
+    audience.observer.totals.staleOnError = node.counters.staleOnError
     audience.observer.totals.fetchesGivenUp = node.counters.fetchesGivenUp
     audience.observer.snapshot(
       viewers: audience.viewers.count, at: now)

@@ -92,7 +92,10 @@ struct SiteAudience {
       planNextLook(slot: slot, at: now)
     }
     let steps = StartupSteps(of: viewer, profile)
-    let ready = now + steps.total
+    var ready = now + steps.total
+    if isLive(slot), let live = profile.settings(of: viewer.pointee.choice).pointee.live {
+      ready = ready + live.manifestWait(at: ready)
+    }
     viewer.pointee.startUp.hasManifest(after: ready - viewer.pointee.arrivedAt)
     viewer.pointee.download.connect(at: now, roundTrip: viewer.pointee.roundTrip, profile: profile.tcp)
     if let failure = steps.failure {
@@ -359,10 +362,7 @@ struct SiteAudience {
   /// Brings what is counted of everybody up to `now`.
   mutating func observe(at now: SimTime) {
     observer.count(viewers: viewers.count, at: now)
-    if let live {
-      for slot in viewers.presentSlots { countLive(slot: slot, to: now) }
-      live.observed()
-    }
+    if live != nil { for slot in viewers.presentSlots { countLive(slot: slot, to: now) } }
     // Who runs ahead was counted on reaching the border, which this moment is.
     if !isPredicting { for slot in viewers.presentSlots { observer.playback(of: &viewers.at(slot).pointee, to: now) } }
     let possible = clock.possibleBytes(at: now)

@@ -126,8 +126,15 @@ package struct SiteCounters: RunningTotals {
   package var steeredAway: Int64 = 0
   /// See `steeredAway`.
   package var steeredHere: Int64 = 0
-  /// Requests to a lost site that had nowhere else to go.
+  /// Of these, sessions that went back to a place which had recovered.
+  package var returnedAway: Int64 = 0
+  package var returnedHere: Int64 = 0
+  /// Requests that got no response, because the site had failed.
   package var unanswered: Int64 = 0
+  /// Players that ran out of retries.
+  package var fatalErrors: Int64 = 0
+  /// Requests that got an expired copy because its revalidation failed.
+  package var staleOnError: Int64 = 0
   /// Times that the whole site was lost.
   package var siteFailures: Int64 = 0
   /// Requests that the tier above refused.

@@ -15,6 +15,8 @@ enum SiteEvent: PartitionEvent {
   case moved(UnsafeMutablePointer<Traveller>)
   /// A segment request reaches the edge.
   case request(ViewerRef, number: UInt32)
+  /// A request to a failed site is sent again, because it has timed out or the site is back.
+  case retry(ViewerRef, number: UInt32)
   /// The first byte of a segment leaves: it has been read from disk, and has stood in the queue of the link.
   case firstByte(ViewerRef, number: UInt32)
   /// Acknowledgements open the window of a transfer.
@@ -28,7 +30,7 @@ enum SiteEvent: PartitionEvent {
 
   /// The edge has the next chunk of a live segment, where that was worked out.
   case chunkComes(ViewerRef, number: UInt32)
-  /// A viewer has waited long enough for the answer to somebody else's request for a live segment.
+  /// A viewer has waited long enough for the answer to somebody else's request.
   case lockExpires(ViewerRef, number: UInt32)
 
   /// The tier above answers.
@@ -95,6 +97,7 @@ enum SiteEvent: PartitionEvent {
     case .chunkComes(let viewer, _): EventMark(31, "chunkComes", target: viewer.slot)
     case .nextEpisode(let number): EventMark(32, "nextEpisode", target: number)
     case .lineSent(let viewer, _): EventMark(33, "lineSent", target: viewer.slot)
+    case .retry(let viewer, _): EventMark(34, "retry", target: viewer.slot)
     }
   }
 
@@ -117,7 +120,7 @@ enum SiteEvent: PartitionEvent {
   var watcher: ViewerRef? {
     switch self {
     case .request(let viewer, _), .firstByte(let viewer, _), .windowOpens(let viewer, _), .progress(let viewer, _),
-      .jump(let viewer), .positionIsDue(let viewer), .chunkComes(let viewer, _):
+      .jump(let viewer), .positionIsDue(let viewer), .chunkComes(let viewer, _), .retry(let viewer, _):
       viewer
     default: nil
     }

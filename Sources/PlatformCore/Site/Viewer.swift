@@ -52,6 +52,10 @@ package struct Viewer: BitwiseCopyable {
   var pauses: UInt16 = 0
   /// The place that the next request is sent on to; `stays` where the site answers it.
   var goesTo = Viewer.stays
+  /// The failed place that the viewer has left, and returns to when it recovers; `stays` if there is none.
+  var displacedFrom = Viewer.stays
+  /// Requests in a row that have timed out.
+  var timeouts: UInt8 = 0
   /// Stalls that the edge has been told of, where cmcd.csv lists the viewer's requests.
   var toldStalls: UInt32 = 0
   let name: RequestRecord.Session
@@ -101,7 +105,7 @@ package struct Viewer: BitwiseCopyable {
     player = SegmentPlayer(
       at: now, offset: offset, settings: profile.player(of: choice),
       title: profile.catalog.view(title: plan.title, codec: codec, qualities: profile.devices[plan.device].qualities),
-      remembered: plan.firstQuality)
+      remembered: plan.firstQuality ?? profile.firstQuality(of: choice))
     counted = PlaybackTally(at: now)
   }
 
@@ -156,7 +160,7 @@ struct Patience: BitwiseCopyable {
   /// Media time at which the viewer has seen enough.
   var departsAt: SimDuration
   /// The longest wait for media, in a stall or after a jump.
-  let stall: SimDuration
+  var stall: SimDuration
   /// The next look at the viewer, and its number: a look that was planned before the last one is void.
   private(set) var lookAt = SimTime.distantFuture
   private(set) var look: UInt32 = 0
@@ -270,6 +274,14 @@ final class PlayerProfile: Sendable {
     // Those of live channels come behind the others, in the same order for each.
     player.options.decisionTime = times[choice.playerIndex % times.count]
     return player
+  }
+
+  /// The quality with which a player begins because of the order of the master playlist; `nil` if that has no effect.
+  func firstQuality(of choice: Viewer.Choice) -> Int? {
+    guard let first = catalog.firstVariant, first > 0, players[choice.playerIndex].abr == .hlsJs else { return nil }
+    let ladder = title(of: choice).ladder
+    let player = players[choice.playerIndex].startingWith(firstVariantKbps: ladder.bitrateKbps(min(first, ladder.top)))
+    return ladder.highestQuality(atMostKbps: player.initialThroughputKbps)
   }
 
   /// The level of the buffer below which a download is watched.

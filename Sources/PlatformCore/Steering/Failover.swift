@@ -22,14 +22,13 @@ package struct Failover {
   ///
   /// Rates and capacities are those of the edge links, in bit/s.
   package func moves(rates: [Double], capacities: [Double]) -> [[Move]] {
-    guard let settings = steering.settings else { return rates.map { _ in [] } }
     let loads = zip(rates, capacities).map { SiteLoad(rate: $0, capacity: $1) }
     let plan = steering.board.map {
       SteeringPlan(loads, $0.rules, steering.neighbourhood, providers: steering.providers)
     }
     return rates.indices.map { site in
       guard let refuges = plan?.courses[site].afterLoss, let total = refuges.last?.upTo else {
-        let nearest = steering.neighbourhood.nearest(to: site, settings.candidates) { _ in true }
+        let nearest = steering.neighbourhood.nearest(to: site, steering.settings?.candidates ?? 0) { _ in true }
         return nearest.map { Move(site: $0, share: 1 / Double(nearest.count)) }
       }
       return zip([0] + refuges.map(\.upTo), refuges).map { from, refuge in

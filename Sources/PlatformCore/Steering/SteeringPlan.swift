@@ -32,7 +32,7 @@ struct SteeringPlan: Equatable, Sendable {
     var newcomers: [Refuge] = []
     /// Share of those who ask for the way again in this interval that has to move.
     var movingShare = 0.0
-    /// Where everybody goes if the site is lost.
+    /// Where everybody goes if the site is lost; empty if the nearest sites have room for equal parts.
     var afterLoss: [Refuge] = []
   }
 
@@ -89,20 +89,22 @@ struct SteeringPlan: Equatable, Sendable {
       let load = loads[site]
       // A lost site, and one that may be lost before the next plan.
       let before = room
-      if rules.neighboursAbove != nil || providers[site] != nil {
+      let near = neighbourhood.nearest(to: site, rules.candidates) { !loads[$0].isLost }
+      let evenly = near.enumerated().map { Refuge(place: $1, upTo: Double($0 + 1) / Double(near.count)) }
+      let part = load.rate / Double(max(1, near.count))
+      let hasRoom = !near.isEmpty && near.allSatisfy { room[$0] >= part }
+      if hasRoom {
+        for other in near { room[other] -= part }
+      } else if rules.neighboursAbove != nil || providers[site] != nil {
         let (taken, left) = spread(load.rate, of: site)
-        course.afterLoss = refuges(taken, then: providers[site])
-        if providers[site] == nil, left > 0 {
-          // Somebody has to take them.
-          let near = neighbourhood.nearest(to: site, rules.candidates) { !loads[$0].isLost }
-          course.afterLoss = near.enumerated().map { Refuge(place: $1, upTo: Double($0 + 1) / Double(near.count)) }
-        }
+        // Somebody has to take them.
+        course.afterLoss = providers[site] == nil && left > 0 ? evenly : refuges(taken, then: providers[site])
       }
       if load.isLost { return course }
       room = before
       guard load.capacity > 0 else {
         // A dead link serves nobody, so all go where they would if the site were lost.
-        course.newcomers = course.afterLoss
+        course.newcomers = hasRoom && rules.neighboursAbove != nil ? evenly : course.afterLoss
         course.movingShare = course.newcomers.isEmpty || rules.askingShare == 0 ? 0 : 1
         return course
       }

@@ -60,7 +60,7 @@ struct SiteRisks {
     zip(demand[site], capacity[site]).map { Self.peak(of: $0, inFlowsOf: Self.streamRate) - share * $1 }.max() ?? 0
   }
 
-  private func fails(_ site: Int) -> Bool { !scenario.outages(of: EdgeSiteFailure.self, at: site).isEmpty }
+  private func fails(_ site: Int) -> Bool { !scenario.downtimes(ofSite: site).isEmpty }
 
   private var sitesThatMayOverflow: [Int] {
     guard let overflow = scenario.cdn.overflow else { return [] }
@@ -70,7 +70,7 @@ struct SiteRisks {
     }
     return demand.indices.filter { site in
       scenario.overflowPoint(ofSite: site) != nil
-        && (overflow.share > 0
+        && (overflow.share > 0 || fails(site)
           || (overflow.of == .platform ? isPlatformBusy : excess(ofSite: site, above: overflow.above) > 0))
     }
   }

@@ -44,12 +44,12 @@ public struct AgainstReport: Sendable {
     if let told = log.stream, let live = options.live?.filled(from: told, of: log) {
       options.live = live
       let stream = try live.stream(of: title)
-      let settings = options.playerSettings.following(stream, target: live.target)
+      let settings = options.playerSettings(for: title).following(stream, target: live.target)
       replay = LiveSizes(title, stream).withViews(stream, audioKbps: options.audioKbps) { title, _ in
         DecisionReplay(log, settings: settings, title: title.view, chunksPerSegment: stream.chunksPerSegment)
       }
     } else {
-      replay = title.withView { DecisionReplay(log, settings: options.playerSettings, title: $0) }
+      replay = title.withView { DecisionReplay(log, settings: options.playerSettings(for: title), title: $0) }
     }
     var session: PlayedSession?
     if let network { session = try PlayedSession(playing: title, over: network.trace, options) }

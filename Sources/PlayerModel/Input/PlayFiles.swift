@@ -77,6 +77,7 @@ extension PlayTitle {
       notes.append(
         "\(other.id) has different segment boundaries from \(lowest.id), whose segments are used for all rungs")
     }
+    firstVariantKbps = ladder.firstVariant.map { bitrates[$0] }
     pixels = representations.map { Double($0.width) * Double($0.height) }
   }
 }

@@ -18,6 +18,8 @@ public struct PlayTitle: Sendable {
   public var audioKbps = 0.0
   /// Pixels of a picture of each quality; empty where nothing is known of them.
   public var pixels: [Double] = []
+  /// Bit rate of the variant that an HLS master playlist lists first, in kbit/s.
+  var firstVariantKbps: Double?
   /// What a user should know about how the file was read, one line each.
   package var notes: [String] = []
 

@@ -16,7 +16,7 @@ public import SimEngine
 
 /// Keeps a `SegmentPlayer` at its place behind the live edge.
 ///
-/// It takes 104 bytes.
+/// It takes 112 bytes.
 /// For every viewer at every moment `latency + joined + played + skipped` is the time since the first picture was taken, where
 /// `played` is the media that was shown: `playTime` of the buffer and what higher speed `gained`. What an encoder that had failed
 /// did not make (`missing`) comes on top.
@@ -33,6 +33,8 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
 
   /// Distance to the live edge that the player keeps to.
   public private(set) var target: SimDuration
+  /// How much nearer to the edge the player is than it believes, because its clock is ahead.
+  private let clockLead: SimDuration
   /// Media time at which the viewer began.
   public let joined: SimDuration
   /// Media time that was jumped over; less than zero for who went back.
@@ -65,17 +67,27 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
     joining player: inout SegmentPlayer, from entry: Entry = .edge, at now: SimTime, settings: PlayerSettings,
     title: LiveTitle
   ) {
+    self.init(joining: &player, from: entry, clockError: .zero, at: now, settings: settings, title: title)
+  }
+
+  /// The same for a player whose clock is ahead of the origin's by `clockError`.
+  package init(
+    joining player: inout SegmentPlayer, from entry: Entry, clockError: SimDuration, at now: SimTime,
+    settings: PlayerSettings, title: LiveTitle
+  ) {
     let (live, stream) = (settings.liveSettings, title.stream)
+    // No clock lets a player show what has not been made.
+    clockLead = min(clockError, max(.zero, live.target - stream.delay - stream.chunkDuration))
     let oldest = stream.start(ofSegment: stream.firstInWindow(at: now))
     let place: SimDuration
     switch entry {
-    case .edge: place = Self.place(behindEdgeAt: now - live.joinLead, playlistAt: now, live, stream)
+    case .edge: place = Self.place(behindEdgeAt: now + clockLead - live.joinLead, playlistAt: now, live, stream)
     case .beginning: place = oldest
     case .back(let span): place = stream.media(at: now - span)
     }
     joined = min(max(place, oldest, .zero), stream.start(ofSegment: stream.segmentCount) - stream.chunkDuration)
     // Who chose to be late does not hurry.
-    target = entry == .edge ? live.target : max(live.target, stream.latency(ofPlayhead: joined, at: now))
+    target = entry == .edge ? live.target : max(live.target, stream.latency(ofPlayhead: joined, at: now) + clockLead)
     player.begin(at: joined, now: now, title: title.view)
     nextLook = .distantFuture
     playlistAt = now
@@ -91,7 +103,7 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
     switch live.discovery {
     case .clock: stream.media(at: now - live.target)
     case .playlist: stream.start(ofSegment: stream.wholeSegments(at: live.written(before: playlistAt))) - live.target
-    case .blockingPlaylist: stream.readyMedia(at: playlistAt) - live.target
+    case .blockingPlaylist: stream.readyMedia(at: playlistAt - live.manifests.oneWay) - live.target
     }
   }
 
@@ -105,6 +117,8 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
     let live = settings.liveSettings
     stayInWindow(&player, at: now, live, title)
     chunks = ChunkRates()
+    let playhead = player.buffer.playhead(at: now)
+    player.rule.noteLiveEdge(title.stream.readyMedia(at: now) - playhead)
     if case .playlist = live.discovery { return nextListed(of: &player, at: now, settings, title) }
     if live.delivery == .parts { takesParts = listsParts(for: player, at: now, title.stream) }
     let missing = player.segment
@@ -134,7 +148,8 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
     let ready =
       takesParts ? stream.firstChunkReady(ofSegment: player.segment) : stream.ready(segment: player.segment)
     // The playlist that lists it has to come first.
-    return live.discovery == .blockingPlaylist ? ready + player.halfRoundTrip : ready
+    guard live.discovery == .blockingPlaylist else { return ready }
+    return ready + live.manifests.blockingDelay(part: stream.chunkDuration) + player.halfRoundTrip
   }
 
   /// Whether the playlist tells the player of the parts of its next segment: those of the last three segments stand there
@@ -167,11 +182,15 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
     }
     let ready = stream.ready(segment: segment)
     guard live.written(before: playlistAt) < ready else {
+      // The playlist before may not have listed it.
+      if live.written(before: playlistAt - stream.segmentDuration) < ready {
+        sendAt = max(sendAt, playlistAt + live.manifestWait(at: playlistAt))
+      }
       return .request(segment: segment, quality: quality, sendAt: sendAt)
     }
     var later = self
     while live.written(before: later.playlistAt) < ready { later.reload(live, stream) }
-    let listed = max(now, later.playlistAt) + player.halfRoundTrip * 2
+    let listed = max(now, later.playlistAt + live.manifestWait(at: later.playlistAt)) + player.halfRoundTrip * 2
     if stream.pause(before: segment) > .zero { return .request(segment: segment, quality: quality, sendAt: listed) }
     self = later
     return .wait(until: listed)
@@ -281,7 +300,8 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
     follow(&player, to: now, settings: settings, title: title)
     let isOutside = move(&player, to: target, at: now, title)
     self.target = max(
-      settings.liveSettings.target, title.stream.latency(ofPlayhead: player.buffer.playhead(at: now), at: now))
+      settings.liveSettings.target,
+      title.stream.latency(ofPlayhead: player.buffer.playhead(at: now), at: now) + clockLead)
     nextLook = now
     return isOutside
   }
@@ -305,7 +325,7 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
     let (live, stream) = (settings.liveSettings, title.stream)
     if case .playlist = live.discovery { while nextPlaylist <= now { reload(live, stream) } }
     let isListed = live.discovery == .playlist
-    let place = Self.place(behindEdgeAt: now, playlistAt: isListed ? playlistAt : now, live, stream)
+    let place = Self.place(behindEdgeAt: now + clockLead, playlistAt: isListed ? playlistAt : now, live, stream)
     // The end of the list has grown older since the player got it.
     return max(player.buffer.playhead(at: now), place + (isListed ? now - playlistAt : .zero))
   }
@@ -400,6 +420,7 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
       closedGain = gained(player, at: time)
       closedHurry = hurried(player, at: time)
       playTimeAtChange = player.buffer.playTime(at: time)
+      player.settle(at: time, title.view)
       player.buffer.play(at: speed, from: time)
     }
     // At normal speed the latency stays as it is, so that nothing changes before something arrives; only LoL+ watches the
@@ -418,7 +439,7 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
   private func behind(
     _ player: SegmentPlayer, at time: SimTime, _ live: LiveSettings, _ title: LiveTitle
   ) -> SimDuration {
-    let (behind, stream) = (latency(of: player, at: time, title: title) - target, title.stream)
+    let (behind, stream) = (latency(of: player, at: time, title: title) + clockLead - target, title.stream)
     // Who reads playlists does not know how old the newest segment was when it was listed.
     guard case .playlist = live.discovery else { return behind }
     return behind - (playlistAt - stream.ready(segment: stream.wholeSegments(at: playlistAt) - 1))
@@ -432,7 +453,7 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
     if let limit = live.jumpsBeyond, player.buffer.hasStarted,
       behind(player, at: now, live, title) > limit
     {
-      jump(&player, to: title.stream.media(at: now - target), at: now, title)
+      jump(&player, to: title.stream.media(at: now + clockLead - target), at: now, title)
       return Arrival(transition: transition, hasJumped: true)
     }
     if player.buffer.phase(at: now) == .playing { look(&player, at: now, live, title) }

@@ -34,6 +34,8 @@ public struct LiveSettings: Sendable, Equatable {
   public var joinLead = SimDuration.zero
   /// How old a playlist may be that the player gets; caches keep it for so long, and then ask for the next one.
   public var playlistLife = SimDuration.zero
+  /// How the cache gets a new manifest or playlist.
+  package var manifests = ManifestFetch()
   /// How often a player that goes by the clock loads the manifest again, which the manifest says (`minimumUpdatePeriod`).
   public var manifestInterval = SimDuration.seconds(60)
   /// Whether the player asks for a segment when it should be there, whatever has become of the encoder: nothing but the clock
@@ -62,6 +64,13 @@ public struct LiveSettings: Sendable, Equatable {
   /// Many ask, so that a cache has a new one as soon as the old one's life is over.
   func written(before time: SimTime) -> SimTime {
     guard playlistLife > .zero, time > .zero else { return time }
-    return time - .nanoseconds(time.nanoseconds % playlistLife.nanoseconds)
+    let age = SimDuration.nanoseconds(time.nanoseconds % playlistLife.nanoseconds)
+    return time - age - (manifests.servesStale && age < manifests.time ? playlistLife : .zero)
+  }
+
+  /// How long a request for a manifest or playlist waits at the cache, which may be fetching the next one.
+  package func manifestWait(at time: SimTime) -> SimDuration {
+    guard playlistLife > .zero, time > .zero, !manifests.servesStale else { return .zero }
+    return max(.zero, manifests.time - .nanoseconds(time.nanoseconds % playlistLife.nanoseconds))
   }
 }

@@ -42,7 +42,7 @@ extension PlayedSession {
 
   /// Follows a stream.
   init(stream: LiveStream, live options: LiveOptions, title: PlayTitle, trace: NetworkTrace, _ play: PlayOptions) {
-    let settings = play.playerSettings.following(stream, target: options.target)
+    let settings = play.playerSettings(for: title).following(stream, target: options.target)
     let sizes = LiveSizes(title, stream)
     self = sizes.withViews(stream, audioKbps: play.audioKbps) { title, chunkSizes in
       var session = LiveSession(

@@ -24,7 +24,7 @@ struct PlayedSession {
 
   /// Plays a title.
   init(title: PlayTitle, trace: NetworkTrace, options: PlayOptions) {
-    let settings = options.playerSettings
+    let settings = options.playerSettings(for: title)
     let segments = options.movieSeconds.map(title.segmentCount(reaching:))
     let network = options.network(trace)
     abr = options.abr.name
@@ -98,8 +98,8 @@ extension PlayOptions {
   }
 
   /// The player that these options describe, in the simulator's own semantics.
-  var playerSettings: PlayerSettings {
-    var settings = PlayerSettings.standard(for: abr.name)
+  func playerSettings(for title: PlayTitle) -> PlayerSettings {
+    var settings = PlayerSettings.standard(for: abr.name).startingWith(firstVariantKbps: title.firstVariantKbps)
     apply(to: &settings.options)
     if let seconds = bufferSeconds {
       settings.bufferCapacity = .seconds(seconds)

@@ -129,6 +129,13 @@ public struct PlaybackStatistics: BitwiseCopyable, Sendable, Equatable {
   ///
   /// - Complexity: O(stretches of one quality finished since the last call).
   public mutating func played(to playhead: SimDuration, segmentDuration: SimDuration, ladder: LadderView) {
+    played(to: playhead, at: .normal, segmentDuration: segmentDuration, ladder: ladder)
+  }
+
+  /// The same at a speed: the sums are weighted by the viewer's time, not by media time.
+  mutating func played(
+    to playhead: SimDuration, at speed: PlaybackSpeed, segmentDuration: SimDuration, ladder: LadderView
+  ) {
     while accounted < playhead, runCount > 0 {
       let quality = UInt8(truncatingIfNeeded: runs & 31)
       let kbps = ladder.bitrateKbps(Int(quality))
@@ -141,7 +148,7 @@ public struct PlaybackStatistics: BitwiseCopyable, Sendable, Equatable {
       }
       let segments = Int64(UInt16(truncatingIfNeeded: runs) >> 5)
       let stop = min(playhead, headEnd + segmentDuration * (segments - 1))
-      let seconds = (stop - accounted).seconds
+      let seconds = speed.time(for: stop - accounted).seconds
       playedKbit += kbps * seconds
       score += Float(ladder.score(Int(quality)) * seconds)
       accounted = stop

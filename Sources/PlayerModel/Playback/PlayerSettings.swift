@@ -87,6 +87,8 @@ public struct PlayerSettings: Sendable, Equatable {
   public var resumeThreshold = SimDuration.zero
   /// Below this level of the buffer a running download is watched, and given up for a lower quality if the rule says so.
   public var watchedLevel = SimDuration.seconds(10)
+  /// Timeout and retries of a request that gets no response.
+  package var retries = RequestRetries()
   /// How the player keeps its place in a live stream; `nil` for a title on demand.
   public internal(set) var live: LiveSettings?
   /// An upper bound on `bufferCapacity`, set by the deprecated `liveLatency`.

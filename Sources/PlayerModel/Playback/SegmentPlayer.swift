@@ -356,7 +356,7 @@ public struct SegmentPlayer: BitwiseCopyable, Sendable {
   public mutating func settle(at now: SimTime, _ title: TitleView) {
     buffer.advance(to: now)
     statistics.played(
-      to: buffer.playhead(at: now), segmentDuration: title.segmentDuration, ladder: title.ladder)
+      to: buffer.playhead(at: now), at: buffer.speed, segmentDuration: title.segmentDuration, ladder: title.ladder)
   }
 
   @inline(never)

@@ -30,6 +30,13 @@ extension PlayerSettings {
     return settings
   }
 
+  /// This live player behind a cache that takes time to get manifests.
+  package func fetchingManifests(_ fetch: ManifestFetch) -> PlayerSettings {
+    var settings = self
+    settings.live?.manifests = fetch
+    return settings
+  }
+
   private static func byPlaylist(_ stream: LiveStream, _ target: SimDuration?) -> LiveSettings {
     stream.isLowLatency
       ? LiveSettings(

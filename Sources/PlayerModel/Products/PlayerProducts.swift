@@ -21,6 +21,7 @@ extension PlayerSettings {
       settings.pageTime = DashJs.pageTime
       settings.requestDelay = DashJs.requestDelay
       settings.switchDelay = DashJs.switchDelay
+      settings.retries = .dashJs
       settings.openingRequests = 1
     case .hlsJs:
       settings.bufferCapacity = HlsJs.leastBufferTarget
@@ -32,6 +33,7 @@ extension PlayerSettings {
       settings.pageTime = HlsJs.pageTime
       settings.setupRoundTrips = 5
       settings.openingRequests = 2
+      settings.retries = .hlsJs
     case .shaka:
       settings.bufferCapacity = Shaka.bufferTarget
       settings.takesAnyRoom = true
@@ -40,6 +42,7 @@ extension PlayerSettings {
         fastSeconds: Shaka.halfLives.fastSeconds, slowSeconds: Shaka.halfLives.slowSeconds)
       settings.initialThroughputKbps = Shaka.initialKbps
       settings.trustedAfterBytes = Shaka.trustedAfterBytes
+      settings.retries = .shaka
       settings.openingRequests = 1
     case .media3:
       settings.bufferCapacity = .seconds(50)
@@ -50,6 +53,7 @@ extension PlayerSettings {
       settings.estimator = .recent(.weightedMedian, window: RecentSamples.largestWindow)
       settings.trustedAfterBytes = 512 * 1024
       settings.trustedAfterTransferMs = 2000
+      settings.retries = .media3
     case .stagefright:
       settings.bufferCapacity = .seconds(30)
       settings.startThreshold = .milliseconds(1500)
@@ -60,6 +64,16 @@ extension PlayerSettings {
       settings.estimator = .recent(.harmonicMean, window: RecentSamples.largestWindow)
     case .bola, .bolaE, .throughput, .dynamic, .dynamicDash, .bufferBased, .fixed, .neural: break
     }
+    return settings
+  }
+
+  /// This player for a master playlist whose first variant has a bit rate, which hls.js takes as its first estimate.
+  ///
+  /// - Parameter kbps: `nil` where there is no master playlist.
+  package func startingWith(firstVariantKbps kbps: Double?) -> PlayerSettings {
+    guard abr == .hlsJs, let kbps else { return self }
+    var settings = self
+    settings.initialThroughputKbps = max(initialThroughputKbps, min(kbps, HlsJs.mostInitialKbps))
     return settings
   }
 }

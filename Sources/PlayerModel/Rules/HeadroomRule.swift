@@ -7,11 +7,11 @@
 /// * kept: the last quality while `b <= keepShare * throughput`;
 /// * a rise needs `raiseBuffer` of media, a fall happens only below `fallBuffer`.
 ///
-/// State: 4 bytes; the presets are shared.
+/// State: 8 bytes; the presets are shared.
 public struct HeadroomRule: AdaptationRule {
   /// A player's numbers.
   public enum Preset: UInt8, BitwiseCopyable, Sendable, CaseIterable {
-    /// Media3: 0.7 for both; rises from 10 s on, falls below 25 s.
+    /// Media3: 0.7 for both; rises from 10 s on, or from less near a live edge; falls below 25 s.
     case media3
     /// Stagefright HLS: 0.7 for the choice, bandwidth 1.2 times the current to rise; marks at 7/4 and 9/4 of a segment.
     case stagefright
@@ -29,6 +29,8 @@ public struct HeadroomRule: AdaptationRule {
 
   private let preset: Preset
   private var lastQuality: Int16 = -1
+  /// Media from the playhead to the live edge, in milliseconds; infinite on demand.
+  var liveEdgeMs = Float.infinity
 
   /// A rule with a player's numbers.
   public init(_ preset: Preset) { self.preset = preset }
@@ -36,7 +38,10 @@ public struct HeadroomRule: AdaptationRule {
   private func numbers(segmentMs: Double) -> Numbers {
     switch preset {
     case .media3:
-      Numbers(keepShare: 0.7, raiseShare: 0.7, raiseBufferMs: 10_000, fallBufferMs: 25_000)
+      // AdaptiveTrackSelection.minDurationForQualityIncreaseUs: no buffer can reach beyond the live edge.
+      Numbers(
+        keepShare: 0.7, raiseShare: 0.7, raiseBufferMs: min(10_000, 0.75 * (Double(liveEdgeMs) - segmentMs)),
+        fallBufferMs: 25_000)
     case .stagefright:
       Numbers(
         keepShare: 1, raiseShare: 0.7, raiseHeadroom: 1.2, raiseBufferMs: min(15_000, 1.75 * segmentMs),

@@ -26,7 +26,7 @@ public struct HlsJsRule: AdaptationRule {
   public func choose(_ context: DecisionContext) -> Decision {
     let ladder = context.ladder
     guard last >= 0 else {
-      // The variant that the master playlist lists first is believed in; the lowest usually is.
+      // Unless `startingWith` has told the estimate otherwise, the master playlist lists its lowest variant first.
       let firstKbps = min(ladder.bitrateKbps(0), HlsJs.mostInitialKbps)
       return Decision(quality: ladder.highestQuality(atMostKbps: max(context.throughputKbps, firstKbps)))
     }

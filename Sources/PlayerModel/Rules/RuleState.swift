@@ -1,3 +1,5 @@
+import SimEngine
+
 /// The ABR algorithm of a session in 72 bytes, changed in place.
 ///
 /// `SessionRule` is its public form.
@@ -96,6 +98,13 @@ package struct RuleState: AdaptationRule {
   @inline(always)
   mutating func updateDashJs(_ body: (inout DashJsRule) -> Void) {
     if state.kind == .dashJs { state.update(DashJsRule.self, body) }
+  }
+
+  /// Tells a rule that depends on it how much media lies between the playhead and the live edge.
+  mutating func noteLiveEdge(_ distance: @autoclosure () -> SimDuration) {
+    guard state.kind == .headroom else { return }
+    let milliseconds = Float(distance().milliseconds)
+    state.update(HeadroomRule.self) { $0.liveEdgeMs = milliseconds }
   }
 
   /// For how long after its first byte a running download is not given up, whatever becomes of it, in milliseconds: until

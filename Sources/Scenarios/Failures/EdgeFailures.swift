@@ -24,6 +24,11 @@ package struct EdgeLinkFailure: FailureKind {
   .including(\.span).which(\.which).including(\.loss)
 }
 
+extension FailureKind {
+  /// Whether edge sites stop responding: they fail whole, or their links lose all capacity.
+  package var cutsOffSites: Bool { self is EdgeSiteFailure || self is EdgeLinkFailure && loss.remaining == 0 }
+}
+
 /// A share of an edge site's cache servers, whichever: what lies on them comes from the next tier.
 package struct EdgeCacheFailure: FailureKind {
   package static let name = "edge-cache"

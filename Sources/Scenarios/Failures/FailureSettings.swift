@@ -16,6 +16,7 @@ public struct FailureSettings: SettingsVariant, Equatable {
     EdgeLinkFailure.self, EdgeCacheFailure.self, EdgeServerFailure.self, EdgeSiteFailure.self,
     RegionalCacheFailure.self, OriginFailure.self, OriginLinkFailure.self, EncoderFailure.self, WorkersFailure.self,
     GatewayFailure.self, RelationalPrimaryFailure.self, StoreNodeFailure.self, SearchShardFailure.self,
+    ProviderFailure.self,
   ]
 
   /// The kinds as forms of one value.

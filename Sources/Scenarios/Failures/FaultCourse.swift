@@ -32,6 +32,12 @@ package struct FaultCourse: Sendable {
     return time < end ? 1 - (1 - remaining) * done : remaining + (1 - remaining) * done
   }
 
+  /// The time in which nothing is left; `nil` if something always is.
+  package var totalLoss: Range<SimTime>? {
+    let from = start + SimDuration(nanoseconds: ramp > .zero ? max(1, ramp.nanoseconds / Self.steps) * (Self.steps - 1) : 0)
+    return remaining == 0 && from < end ? from..<end : nil
+  }
+
   /// The next moment after `time` at which the factor changes; `nil` if there is none.
   package func nextChange(after time: SimTime) -> SimTime? {
     if time < start { return start }

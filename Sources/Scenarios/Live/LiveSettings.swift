@@ -1,3 +1,4 @@
+import CDNModel
 import PlayerModel
 public import SimEngine
 public import TextFormats
@@ -301,6 +302,7 @@ extension Scenario {
       if begins >= end {
         object("\(key).start", "is outside the run, which starts at 'start' and lasts 'duration'", nil)
       }
+      contradictionsOfLength(of: channel) { object("\(key).\($0)", $1, $2) }
       contradictions(of: channel.advertising, from: begins, to: min(end, ends)) { object("\(key).\($0)", $1, $2) }
       guard channel.audience.viewers > 0 else { continue }
       let kickOff = channel.audience.at.map { moment(SimDuration(nanoseconds: $0)) } ?? begins
@@ -313,6 +315,40 @@ extension Scenario {
         object("\(key).audience.half_time.at", "no viewers are present at that time", nil)
       }
     }
+  }
+
+  /// Refuses a channel or a set of ads with more segments or parts than a title can have.
+  private func contradictionsOfLength(of channel: LiveChannelSettings, _ object: (String, String, String?) -> Void) {
+    let unit = channel.isLowLatency ? "parts" : "segments"
+    let limit = SegmentKey.segmentLimit
+    // A channel begins up to a window before the run, and its players may look two windows beyond it.
+    let length = channel.length.map { SimDuration(nanoseconds: $0) } ?? duration
+    if (max(length, duration) + channel.window * 3 + channel.segment * 12) / channel.piece >= Double(limit) {
+      object(channel.isLowLatency ? "chunk" : "segment", "the channel would have more than \(limit) \(unit)", nil)
+    }
+    guard let ads = channel.advertising else { return }
+    let each = max(1, (ads.film / channel.segment).rounded()) * (channel.segment / channel.piece)
+    if each * Double(ads.films) >= Double(limit) {
+      object(
+        "advertising.films", "the ads would have more than \(limit) \(unit) together",
+        "at most \(Int(Double(limit - 1) / each)) ads of this duration")
+    }
+  }
+
+  /// The scenario without the channels that nobody watches, so that they change no result.
+  package var withoutIdleChannels: Scenario {
+    let watched = live.indices.filter { live[$0].audience.viewers > 0 }
+    guard watched.count < live.count else { return self }
+    var kept = self
+    kept.live = watched.map { live[$0] }
+    kept.failures = failures.compactMap { failure in
+      guard var encoder = failure.kind as? EncoderFailure else { return failure }
+      encoder.which = watched.filter { number in
+        encoder.which.isEmpty || encoder.which.contains { EncoderFailure.victims.isMeant(number, by: $0, in: self) }
+      }.map { .name(live[$0].name) }
+      return encoder.which.isEmpty ? nil : FailureSettings(encoder)
+    }
+    return kept
   }
 
   /// When a channel begins, or the run if it has been on before, and when it is over.

@@ -60,7 +60,7 @@ enum CompareVerb {
       + "failures, losses or writes. By default the first that applies.")
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
-    let file = try ScenarioOptions.file(invocation)
+    let file = try ScenarioOptions.file(invocation, isVaried: true)
     let study = try study(of: file, invocation)
     let thresholds = try RunVerb.thresholds(invocation)
     _ = try metrics(invocation)
@@ -81,6 +81,7 @@ enum CompareVerb {
     study.announcesCost = !invocation.flag("quiet")
     study.original = file
     try study.check()
+    ScenarioOptions.warnOfUnusedOverrides(in: study.configurations.map(\.file))
     let shown = try metrics(invocation) ?? []
     let rank = try rank(invocation)
     let asked = shown.map { ("metric", $0) } + (rank.map { [("rank-by", $0)] } ?? [])

@@ -105,7 +105,7 @@ enum RunVerb {
       throw InputError(InputPlace(source: path, line: Int(number)), "these are not arguments of 'simrun run'")
     }
     // Read once: it may stand on the standard input.
-    let file = try ScenarioOptions.file(inner)
+    let file = try ScenarioOptions.file(inner, isVaried: true)
     if SweepDesign.stands(arguments, of: file) { return .success }
     return try run(file, inner, arguments: ["run"] + arguments)
   }

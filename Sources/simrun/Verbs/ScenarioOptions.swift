@@ -40,8 +40,10 @@ enum ScenarioOptions {
 
   /// The scenario with the overrides of the command line.
   ///
-  /// - Parameter isExact: for verbs that have no `--exact`.
-  static func file(_ invocation: Invocation, isExact: Bool? = nil) throws -> ScenarioFile {
+  /// - Parameters:
+  ///   - isExact: for verbs that have no `--exact`.
+  ///   - isVaried: whether configurations are made from it, which decide whether an override has an effect.
+  static func file(_ invocation: Invocation, isExact: Bool? = nil, isVaried: Bool = false) throws -> ScenarioFile {
     let isExact = isExact ?? invocation.flag("exact")
     var overrides = try invocation.assignments("set").map {
       ScenarioOverride(path: $0.path, value: $0.value, origin: "--set \($0.path)=\($0.value)")
@@ -55,6 +57,7 @@ enum ScenarioOptions {
     }
     let file = try ScenarioFile(path: invocation.required("SCENARIO"), overrides: overrides)
     for note in file.notes { complain("simrun: \(note)") }
+    if !isVaried, file.scenario.vary.isEmpty { warnOfUnusedOverrides(in: [file]) }
     guard let until = try invocation.quantity("until", .duration, in: 1...Int64.max) else { return file }
     guard let shortened = file.ending(after: SimDuration(nanoseconds: until)) else {
       let warmup = DisplayNumber.significant(file.scenario.warmup.seconds)
@@ -66,6 +69,10 @@ enum ScenarioOptions {
         suggestion: "--set duration=... makes it longer")
     }
     return shortened
+  }
+
+  static func warnOfUnusedOverrides(in configurations: [ScenarioFile]) {
+    for warning in ScenarioFile.warningsOfUnusedOverrides(in: configurations) { complain("simrun: warning: \(warning)") }
   }
 
   /// The overrides that `--days` stands for; `--set` may change its warm-up and its history.

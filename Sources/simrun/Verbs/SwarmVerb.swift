@@ -14,7 +14,8 @@ enum SwarmVerb {
     "swarm", "Run random valid scenarios and check invariants every simulated second.",
     discussion: """
       Each seed draws a variant of the scenario and runs it on both event queues, in its own process so that crashes \
-      are caught. A failure prints the command that reproduces it, and the exit status is 1.
+      are caught. Results must stay within their ranges, and must not change with output options or unused parts. \
+      A failure prints the command that reproduces it, and the exit status is 1.
       """,
     operands: [Operand("SCENARIO", "The scenario to vary.", count: 0...1, completion: .file)],
     options: [

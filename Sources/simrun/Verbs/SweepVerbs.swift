@@ -59,12 +59,13 @@ enum SweepVerbs {
     examples: [Example("simrun sweep collect reports/disks", "Merge the sixty runs.")])
 
   @Sendable static func plan(_ invocation: Invocation) throws -> ExitStatus {
-    let file = try ScenarioOptions.file(invocation)
+    let file = try ScenarioOptions.file(invocation, isVaried: true)
     let experiment = try experiment(invocation, seed: UInt64(file.scenario.seed))
     let variations = try CompareVerb.variations(invocation, allowsRanges: experiment.drawsPoints)
     try experiment.checkSize(of: variations, replications: try ScenarioOptions.replications(invocation))
     // Every configuration is checked now: a job array is the wrong place to learn of a misspelt key.
     let configurations = try CompareStudy.configurations(of: file, varying: variations, design: experiment)
+    ScenarioOptions.warnOfUnusedOverrides(in: configurations.map(\.file))
     // The configurations of a sweep share their sampling rates, as those of a comparison do.
     let rates: [(String, KeyPath<Scenario, Int?>)] = [
       ("cdn.sample_rate", \.cdn.sampleRate), ("viewers.sample_rate", \.viewers.sampleRate),

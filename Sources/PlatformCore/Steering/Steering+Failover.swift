@@ -1,0 +1,82 @@
+// A place is a site or a provider. When one fails:
+//
+//   it stops responding --detection--> the steering service drops it --up to ttl--> a viewer's lookup says so
+//   it recovers         --detection--> it is listed again            --up to ttl--> the viewer returns
+
+import Scenarios
+import SimEngine
+
+extension Steering {
+  /// The outage of a place at a time, if there is one.
+  func outage(of place: Int, at time: SimTime) -> Range<SimTime>? { outages[place].first { $0.contains(time) } }
+
+  /// Whether a place does not respond at a time.
+  func isLost(_ place: Int, at time: SimTime) -> Bool { outage(of: place, at: time) != nil }
+
+  /// The next moment after `time` at which a place fails or recovers.
+  func nextChange(after time: SimTime) -> SimTime {
+    outages.joined().reduce(.distantFuture) { next, outage in
+      outage.upperBound <= time ? next : min(next, outage.lowerBound > time ? outage.lowerBound : outage.upperBound)
+    }
+  }
+
+  /// Whether the steering service leaves a place out of its answers; it misses outages shorter than the detection time.
+  func isDropped(_ place: Int, at time: SimTime) -> Bool {
+    guard failsOver, let outage = outage(of: place, at: time - timing.detection) else { return false }
+    return outage.upperBound - outage.lowerBound > timing.detection
+  }
+
+  /// Whether players know further places, and try the next one by themselves.
+  var playersFailOver: Bool { timing.by == .manifest }
+
+  /// Whether a viewer's steering manifest has dropped a place, so that the player does not wait for it.
+  func manifestDrops(_ place: Int, for viewer: Viewer, at now: SimTime) -> Bool {
+    playersFailOver && isDropped(place, at: lastLookup(by: viewer, at: now))
+  }
+
+  /// Where a viewer goes who gets no response from a place; `nil` if the viewer knows no other.
+  ///
+  /// That is the viewer's own site, or else the places of the load plan, the nearest sites, the provider, or any site.
+  func failover(for viewer: Viewer, from failed: Int, at now: SimTime) -> Int? {
+    guard failsOver else { return nil }
+    let (lookup, home) = (lastLookup(by: viewer, at: now), Int(viewer.name.home))
+    func isListed(_ place: Int) -> Bool {
+      let hasTried = place == failed || place == Int(viewer.displacedFrom) && isLost(place, at: now)
+      return !isDropped(place, at: lookup) && !(playersFailOver && hasTried)
+    }
+    if isListed(failed) { return nil }
+    if isListed(home) { return home }
+    let draw = draw(viewer, .loss)
+    if let planned = board?.course(ofSite: home, at: now)?.afterLoss, let last = planned.last,
+      let place = planned.place(draw: min(draw, last.upTo * 0.999_999), where: isListed)
+    {
+      return place
+    }
+    let nearest = neighbourhood.nearest(to: home, settings?.candidates ?? 0, where: isListed)
+    if !nearest.isEmpty { return nearest[Int(draw * Double(nearest.count))] }
+    if let provider = providers[home], isListed(provider) { return provider }
+    return settings == nil ? nil : (0..<siteCount).first(where: isListed)
+  }
+
+  /// Whether a viewer has learnt that a place works again.
+  func hasRecovered(_ place: Int, for viewer: Viewer, at now: SimTime) -> Bool {
+    let lookup = lastLookup(by: viewer, at: now)
+    return !outages[place].contains { $0.lowerBound <= now && $0.upperBound + timing.detection > lookup }
+  }
+}
+
+extension Scenario {
+  /// When a site does not respond: it has failed, or its link has no capacity left.
+  func downtimes(ofSite site: Int) -> [Range<SimTime>] {
+    Self.merged(faults(of: EdgeSiteFailure.self, at: site) + faults(of: EdgeLinkFailure.self, at: site))
+  }
+
+  func downtimes(ofProvider number: Int) -> [Range<SimTime>] { Self.merged(faults(of: ProviderFailure.self, at: number)) }
+
+  private static func merged(_ faults: [FaultCourse]) -> [Range<SimTime>] {
+    faults.compactMap(\.totalLoss).sorted { $0.lowerBound < $1.lowerBound }.reduce(into: []) { merged, outage in
+      guard let last = merged.last, outage.lowerBound <= last.upperBound else { return merged.append(outage) }
+      merged[merged.count - 1] = last.lowerBound..<max(last.upperBound, outage.upperBound)
+    }
+  }
+}

@@ -1,0 +1,19 @@
+import SimEngine
+package import TextFormats
+
+/// A third-party CDN stops responding; its viewers go back to the platform's own sites.
+package struct ProviderFailure: FailureKind {
+  package static let name = "provider"
+  package static let victims = FailureVictims(
+    one: "third-party CDN", key: "cdn.providers", count: { $0.cdn.providers.count },
+    name: { $0.cdn.providers[$1].name })
+  package static let refusesRequests = true
+
+  package var span = FailureSpan()
+  package var which: [NumberOrName] = []
+
+  package init() {}
+
+  package static let settings = SettingsTable<ProviderFailure>("Third-party CDNs stop responding.")
+    .including(\.span).which(\.which)
+}

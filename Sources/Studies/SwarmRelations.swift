@@ -1,0 +1,69 @@
+import Findings
+import Platform
+import PlatformCore
+import Scenarios
+import SimEngine
+import TextFormats
+
+/// What must hold between a run and one whose scenario differs only in what is observed, or in parts that are not used.
+enum SwarmRelations {
+  /// Values that must not change a result of a scenario.
+  static func neutralOverrides(for scenario: Scenario) -> [ScenarioOverride] {
+    // In fast mode an interval that is no whole number of minutes ends windows, and so changes the approximation.
+    let isWholeMinutes = scenario.output.interval.nanoseconds % 60_000_000_000 == 0
+    var values = [("output.session_sample", "0.37")]
+    if !scenario.runsFast || isWholeMinutes { values.append(("output.interval", scenario.runsFast ? "2min" : "23s")) }
+    guard scenario.kind == .platform else { return values.map(override) }
+    values += [("player.frame_sample", "0.02"), ("player.cmcd_sample", "0.3")]
+    let channels = scenario.live.map { LiveChannelSettings.settings.resolved($0) }
+    values.append(("live", JSONValue.array([["name": "idle"]] + channels).text()))
+    // A failover expects the load that it will bring, which may reach any threshold on a small link.
+    let hasSmallLinks = !scenario.cdn.edge.listed.isEmpty || scenario.failures.contains { $0.kind is EdgeLinkFailure }
+    if let steering = scenario.cdn.steering, steering.above == nil, scenario.cdn.overflow == nil, !hasSmallLinks,
+      steering.interval == SteeringSettings().interval
+    {
+      values.append(("cdn.steering.above", "10"))
+    }
+    return values.map(override)
+  }
+
+  private static func override(_ path: String, _ value: String) -> ScenarioOverride {
+    ScenarioOverride(path: path, value: value, origin: "--set \(path)=\(value)")
+  }
+
+  /// Metrics that are defined by the windows of the time series, or describe the run and not the platform.
+  private static func dependsOnObservation(_ metric: String) -> Bool {
+    ["peak", "full_s", "cost_"].contains { part in metric.split(separator: part, omittingEmptySubsequences: false).count > 1 }
+      || ["events"].contains(metric)
+  }
+
+  /// Live latency is sampled whenever a viewer is looked at, and interpolated in between.
+  private static func tolerance(of metric: String) -> Double {
+    metric.hasPrefix("latency_") || ["within_target", "time_shift_mean_s"].contains(metric) ? 0.05 : 1e-4
+  }
+
+  /// The first result in which two runs differ, in words.
+  static func difference(between first: PlatformResults, and second: PlatformResults) -> String? {
+    var values: [String: Double] = [:]
+    func name(_ row: MetricRow) -> String { "\(row.component).\(row.metric) of \(row.entity)" }
+    for row in second.summary { values[name(row)] = row.value }
+    for row in first.summary where !dependsOnObservation(row.metric) && !["engine", "frames"].contains(row.component) {
+      let other = values[name(row)] ?? .nan
+      let isEqual = abs(row.value - other) <= tolerance(of: row.metric) * max(abs(row.value), abs(other), 1e-6)
+      if !isEqual, !(row.value.isNaN && other.isNaN) { return "\(name(row)) changes from \(row.value) to \(other)" }
+    }
+    return nil
+  }
+
+  /// Runs the neutral variant of a scenario; returns the first relation that it or the given run breaks.
+  static func violation(in file: ScenarioFile, _ results: PlatformResults, identity: RunIdentity) throws -> String? {
+    let catalog = Catalog(scenario: file.scenario.withoutIdleChannels, pattern: file.pattern, identity: identity)
+    if let outside = results.valueOutOfRange(topBitrateKbps: catalog.topBitrateKbps) { return outside }
+    // Some media have no frames to replay.
+    let overrides = neutralOverrides(for: file.scenario).filter { (try? file.with([$0])) != nil }
+    let neutral = try file.with(overrides).run(identity, jobs: 1)
+    return difference(between: results, and: neutral).map { change in
+      "\(change) with " + overrides.map { "--set '\($0.path)=\($0.value)'" }.joined(separator: " ")
+    }
+  }
+}

@@ -1,0 +1,108 @@
+import Scenarios
+import SimEngine
+import Testing
+import TextFormats
+
+@testable import Findings
+@testable import PlatformCore
+
+@Suite("Failover")
+struct FailoverTests {
+  private static func run(_ fidelity: Fidelity = .exact, _ overrides: String...) throws -> PlatformResults {
+    try TestPlatform.run(
+      [
+        "duration=8min", "warmup=0s", "cdn.edge.sites=4", "viewers.premiere=null", "viewers.memberships=1500",
+        #"viewers.access=[{"share": 1, "rate": "20Mbit/s"}]"#, "network.origin_link=50Gbit/s", "cdn.edge.disk=100GB",
+        "network.edge_link=10Gbit/s", "fidelity=\(fidelity.rawValue)",
+      ] + overrides)
+  }
+
+  private static func failure(_ what: String = "edge-site", _ which: String = "0", for time: String = "3min") -> String {
+    #"failures=[{"at": "20:03", "what": "\#(what)", "which": [\#(which)], "duration": "\#(time)"}]"#
+  }
+
+  private static func abandoned(_ results: PlatformResults) -> Double {
+    results.value("left_at_startup") + results.value("left_in_stall")
+  }
+
+  @Test("with DNS, starts fail or are late until detection plus TTL, and not after", arguments: Fidelity.allCases, [10.0, 60])
+  func dns(fidelity: Fidelity, ttl: Double) throws {
+    let results = try Self.run(
+      fidelity, "viewers.memberships=6000", Self.failure(), #"cdn.steering={"detection": "15s", "ttl": "\#(Int(ttl))s"}"#)
+    let harmed = results.sessions.filter { $0.ending == .leftAtStartup || $0.startupDelay ?? .zero > .seconds(5) }
+    let arrivals = harmed.map { $0.arrivedAt.seconds - 180 }
+    #expect(try #require(arrivals.max()) <= 15 + ttl)
+    #expect(try #require(arrivals.max()) > 15 + ttl / 3)
+    #expect(harmed.allSatisfy { $0.site == 0 })
+  }
+
+  @Test("a longer TTL or outage costs viewers, and a fallback saves them", arguments: Fidelity.allCases)
+  func monotonic(fidelity: Fidelity) throws {
+    func abandoned(_ steering: String, for time: String = "3min") throws -> Double {
+      Self.abandoned(try Self.run(fidelity, Self.failure(for: time), "cdn.steering=\(steering)"))
+    }
+    let byTTL = try [#"{"ttl": "1s"}"#, #"{"ttl": "1min"}"#, #"{"ttl": "1h"}"#, "null"].map { try abandoned($0) }
+    #expect(byTTL == byTTL.sorted() && byTTL[0] * 3 < byTTL[2], "\(byTTL)")
+    let byLength = try ["2s", "20s", "1min", "3min"].map { try abandoned("null", for: $0) }
+    #expect(byLength == byLength.sorted() && byLength[0] == 0, "\(byLength)")
+    let overflow = try Self.run(
+      fidelity, Self.failure(), #"cdn.providers=[{"name": "second"}]"#, "cdn.overflow={}")
+    #expect(Self.abandoned(overflow) < byTTL[3] / 2)
+  }
+
+  @Test("an unreached load threshold changes nothing when two neighbours fail", arguments: Fidelity.allCases)
+  func threshold(fidelity: Fidelity) throws {
+    let failure = Self.failure("edge-site", "0, 1")
+    let plain = try Self.run(fidelity, failure, #"cdn.steering={"ttl": "1s"}"#)
+    let watched = try Self.run(fidelity, failure, #"cdn.steering={"ttl": "1s", "above": 0.8}"#)
+    #expect(plain.value("left_in_stall") == 0)
+    for metric in ["left_in_stall", "left_at_startup", "steered_sessions", "requests"] {
+      #expect(plain.value(metric) == watched.value(metric), "\(metric)")
+    }
+  }
+
+  @Test("content steering leaves a dead site or link in time, and returns", arguments: Fidelity.allCases, ["edge-site", "edge-link"])
+  func contentSteering(fidelity: Fidelity, what: String) throws {
+    let results = try Self.run(fidelity, Self.failure(what), #"cdn.steering={"by": "manifest", "ttl": "30s"}"#)
+    #expect(results.value("left_in_stall") == 0)
+    #expect(results.value("steered_sessions") > 30 && results.value("returned_sessions") > 20)
+    // Two minutes after the recovery the site has its own viewers again.
+    let sound = try Self.run(fidelity)
+    func traffic(_ results: PlatformResults) -> Double {
+      results.timeseries.last { $0.metric == "edge_gbps" && $0.entity == "edge-0" }?.value ?? .nan
+    }
+    #expect(abs(traffic(results) / traffic(sound) - 1) < 0.15)
+  }
+
+  @Test(
+    "a player retries as its preset does, and then fails",
+    arguments: [("shaka@5.2", 2), ("media3", 4), ("dash.js@5.1", 4), ("hls.js@1.6", 5)])
+  func retries(player: String, attempts: Double) throws {
+    // Everybody arrives during the outage, and would wait for ever.
+    let results = try Self.run(
+      .exact, "viewers.memberships=0", #"viewers.premiere={"at": "20:03", "sessions": 80, "rise": "10s", "fall": "10s"}"#,
+      "viewers.patience.startup_grace=1h", "player.abr=\(player)", Self.failure("edge-site", "0, 1, 2, 3", for: "4min"))
+    #expect(results.value("fatal_errors") == results.value("sessions") && results.value("sessions") > 50)
+    #expect(results.value("unanswered_requests") == attempts * results.value("sessions"))
+    #expect(results.value("video_start_failure_share") == 1)
+  }
+
+  @Test("the viewers of a failed third-party CDN come back to the own sites", arguments: Fidelity.allCases)
+  func provider(fidelity: Fidelity) throws {
+    let results = try Self.run(
+      fidelity, #"cdn.providers=[{"name": "second"}]"#, #"cdn.overflow={"share": 0.5}"#, #"cdn.steering={"ttl": "1s"}"#,
+      Self.failure("provider", #""second""#))
+    let traffic = results.timeseries.filter { $0.metric == "provider_gbps" && $0.entity == "all" }.map(\.value)
+    #expect(traffic[2] > 0 && traffic[3...5].allSatisfy { $0 == 0 } && traffic[7] > traffic[2])
+    #expect(results.value("left_in_stall") == 0 && results.value("unanswered_requests") > 20)
+  }
+
+  @Test("a constant share goes to the third-party CDN from the first minute", arguments: Fidelity.allCases)
+  func earlierViewers(fidelity: Fidelity) throws {
+    let results = try Self.run(
+      fidelity, "duration=2min", "viewers.earlier=30min", #"cdn.providers=[{"name": "second"}]"#,
+      #"cdn.overflow={"share": 0.5}"#)
+    let share = results.value("provider_gbps") / (results.value("provider_gbps") + results.value("edge_gbps"))
+    #expect(abs(share - 0.5) < 0.08)
+  }
+}
