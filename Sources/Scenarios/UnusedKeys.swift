@@ -63,7 +63,8 @@ package struct UnusedKeys {
     add(["interval"], in: group, "nothing is steered by load", if: !hasThreshold && !measuresLoad)
     add(["prefer"], in: group, "it needs both 'above' and cdn.overflow", if: !hasThreshold || cdn.overflow == nil)
     add(
-      ["extra_round_trip"], in: group, "the sites have coordinates", if: cdn.edge.listed.contains { $0.latitude != nil })
+      ["extra_round_trip"], in: group, "the sites have coordinates", if: cdn.edge.listed.contains { $0.latitude != nil }
+    )
     for (number, provider) in cdn.providers.enumerated() {
       let isUsed = cdn.overflow.map { $0.to.isEmpty ? number == 0 : $0.to == provider.name } ?? false
       add(
@@ -77,7 +78,8 @@ package struct UnusedKeys {
     let hasOnDemand =
       viewers.memberships > 0 || viewers.premiere != nil || !viewers.sessions.isEmpty || !viewers.like.isEmpty
     add(
-      ["policy", "admission", "prefill", "ttl", "stale_if_error", "disk_latency", "prefix_segments", "prefetch"], in: key,
+      ["policy", "admission", "prefill", "ttl", "stale_if_error", "disk_latency", "prefix_segments", "prefetch"],
+      in: key,
       "it does not apply to live segments, and nobody watches on demand", if: !hasOnDemand && hasLiveViewers)
     add(
       ["prefill", "ttl"], in: key, "the whole disk holds placed files",
@@ -121,7 +123,9 @@ package struct UnusedKeys {
     for (number, channel) in scenario.live.enumerated() {
       let key = "live[\(number)]"
       add([key], "the channel has no viewers", if: channel.audience.viewers == 0)
-      add(["parts"], in: key, "only hls.js requests parts, at low latency", if: !channel.isLowLatency || !readsPlaylists.contains(true))
+      add(
+        ["parts"], in: key, "only hls.js requests parts, at low latency",
+        if: !channel.isLowLatency || !readsPlaylists.contains(true))
       add(["chunk"], in: key, "the channel delivers whole segments", if: !channel.isLowLatency)
       add(
         ["clock_error", "manifest_update", "too_early"], in: key, "hls.js goes by its playlists, not by the clock",

@@ -7,7 +7,8 @@ enum SwarmKeys {
   private static let draws = 12
   /// Keys that say what a random run is.
   private static let fixed: Set = [
-    "kind", "seed", "start", "duration", "warmup", "fidelity", "vary", "replications", "format_version", "output.interval",
+    "kind", "seed", "start", "duration", "warmup", "fidelity", "vary", "replications", "format_version",
+    "output.interval",
   ]
   /// Keys, by the end of their path, that multiply the work of a run: only their lowest value is drawn.
   private static let sizes = [

@@ -31,15 +31,19 @@ enum SwarmRelations {
     ScenarioOverride(path: path, value: value, origin: "--set \(path)=\(value)")
   }
 
-  /// Metrics that are defined by the windows of the time series, or describe the run and not the platform.
+  /// Metrics that are defined by the windows of the time series, or extended from them to a day or a month.
   private static func dependsOnObservation(_ metric: String) -> Bool {
-    ["peak", "full_s", "cost_"].contains { part in metric.split(separator: part, omittingEmptySubsequences: false).count > 1 }
+    ["peak", "full_s", "cost_", "drive_write"].contains { part in
+      metric.split(separator: part, omittingEmptySubsequences: false).count > 1
+    }
       || ["events"].contains(metric)
   }
 
   /// Live latency is sampled whenever a viewer is looked at, and interpolated in between.
-  private static func tolerance(of metric: String) -> Double {
-    metric.hasPrefix("latency_") || ["within_target", "time_shift_mean_s"].contains(metric) ? 0.05 : 1e-4
+  private static func tolerance(of row: MetricRow) -> Double {
+    let isSampled = row.metric.hasPrefix("latency_") || ["within_target", "time_shift_mean_s"].contains(row.metric)
+    guard row.component == "live", isSampled else { return 1e-4 * max(abs(row.value), 1e-6) }
+    return max(0.05 * abs(row.value), row.metric == "within_target" ? 0.05 : 0.25)
   }
 
   /// The first result in which two runs differ, in words.
@@ -49,7 +53,7 @@ enum SwarmRelations {
     for row in second.summary { values[name(row)] = row.value }
     for row in first.summary where !dependsOnObservation(row.metric) && !["engine", "frames"].contains(row.component) {
       let other = values[name(row)] ?? .nan
-      let isEqual = abs(row.value - other) <= tolerance(of: row.metric) * max(abs(row.value), abs(other), 1e-6)
+      let isEqual = abs(row.value - other) <= tolerance(of: row)
       if !isEqual, !(row.value.isNaN && other.isNaN) { return "\(name(row)) changes from \(row.value) to \(other)" }
     }
     return nil

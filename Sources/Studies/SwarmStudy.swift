@@ -239,7 +239,8 @@ public struct SwarmStudy: Sendable {
     let audience =
       #"{"viewers":\#(pick(["30", "400"])),"at":"\#(pick(["20:00", "20:00:37"]))","rise":"30s","fall":"1min"}"#
     let extra = pick([
-      "", "", #","clock_error":"2s","too_early":"refused""#, #","advertising":{"breaks":[{"at":"20:00:40","length":"20s"}]}"#,
+      "", "", #","clock_error":"2s","too_early":"refused""#,
+      #","advertising":{"breaks":[{"at":"20:00:40","length":"20s"}]}"#,
     ])
     set("live", #"[{"name":"channel",\#(timing),"audience":\#(audience)\#(extra)}]"#)
     set("cdn.edge.live.coalescing", pick(["streamed", "locked"]))

@@ -19,23 +19,29 @@ struct CacheControlTests {
 
   private static let crowd = #"viewers.premiere={"at": "20:01", "sessions": 200, "rise": "2s", "fall": "2s"}"#
 
-  @Test("with stale-if-error, cached titles play through an origin outage", arguments: Fidelity.allCases, ["cdn.edge", "cdn.regional"])
+  @Test(
+    "with stale-if-error, cached titles play through an origin outage", arguments: Fidelity.allCases,
+    ["cdn.edge", "cdn.regional"])
   func staleIfError(fidelity: Fidelity, tier: String) throws {
     func run(_ window: String) throws -> PlatformResults {
       try Self.run(
         fidelity, #"failures=[{"at": "20:02", "what": "origin", "duration": "3min"}]"#, "cdn.edge.ttl=10s",
         tier == "cdn.edge" ? "cdn.regional=null" : #"cdn.regional={"count": 1, "ttl": "10s", "disk": "1TB"}"#,
-        tier == "cdn.edge" ? "cdn.edge.disk=200GB" : "cdn.edge.disk=0B", "\(tier).stale_if_error=\(window)")
+        tier == "cdn.edge" ? "cdn.edge.disk=200GB" : "cdn.edge.disk=0B", "\(tier).stale_if_error=\(window)",
+        "player.abr=fixed:q=2")
     }
     let (without, with, tooShort) = (try run("0s"), try run("1h"), try run("1s"))
     #expect(without.value("left_in_stall") > 30 && tooShort.value("left_in_stall") > 30)
     #expect(with.value("left_in_stall") == 0 && with.value("origin_failures") > 1_000)
   }
 
-  @Test("with stale-while-revalidate nobody waits for a revalidation, and the origin still gets it", arguments: Fidelity.allCases)
+  @Test(
+    "with stale-while-revalidate nobody waits for a revalidation, and the origin still gets it",
+    arguments: Fidelity.allCases)
   func staleWhileRevalidate(fidelity: Fidelity) throws {
     func run(_ window: String) throws -> PlatformResults {
-      try Self.run(fidelity, "cdn.edge.ttl=10s", "cdn.origin.service=300ms", "cdn.edge.stale_while_revalidate=\(window)")
+      try Self.run(
+        fidelity, "cdn.edge.ttl=10s", "cdn.origin.service=300ms", "cdn.edge.stale_while_revalidate=\(window)")
     }
     let (waiting, stale) = (try run("0s"), try run("1h"))
     #expect(waiting.value("first_byte_p50_s") > 0.3 && stale.value("first_byte_p95_s") < 0.1)
@@ -44,7 +50,9 @@ struct CacheControlTests {
     #expect(stale.value("origin_all_requests") == stale.value("origin_requests") + stale.value("origin_revalidations"))
   }
 
-  @Test("without coalescing, or after the lock timeout, each request goes upstream", arguments: ["cdn.edge", "cdn.regional"])
+  @Test(
+    "without coalescing, or after the lock timeout, each request goes upstream",
+    arguments: ["cdn.edge", "cdn.regional"])
   func coalescing(tier: String) throws {
     func run(_ setting: String) throws -> PlatformResults {
       try Self.run(
@@ -85,7 +93,9 @@ struct CacheControlTests {
   @Test("history calls time out when the replicas are slow")
   func historyTimeout() throws {
     let results = try Self.run(
-      .exact, #"services={"history": {"timeout": "20ms", "read": {"mean": "300ms", "cv": 0}, "write": {"mean": "300ms", "cv": 0}}}"#)
+      .exact,
+      #"services={"history": {"timeout": "20ms", "read": {"mean": "300ms", "cv": 0}, "write": {"mean": "300ms", "cv": 0}}}"#
+    )
     #expect(results.summary.first { $0.component == "history" && $0.metric == "failed_share" }?.value == 1)
   }
 }

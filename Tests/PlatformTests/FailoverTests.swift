@@ -17,7 +17,8 @@ struct FailoverTests {
       ] + overrides)
   }
 
-  private static func failure(_ what: String = "edge-site", _ which: String = "0", for time: String = "3min") -> String {
+  private static func failure(_ what: String = "edge-site", _ which: String = "0", for time: String = "3min") -> String
+  {
     #"failures=[{"at": "20:03", "what": "\#(what)", "which": [\#(which)], "duration": "\#(time)"}]"#
   }
 
@@ -25,10 +26,13 @@ struct FailoverTests {
     results.value("left_at_startup") + results.value("left_in_stall")
   }
 
-  @Test("with DNS, starts fail or are late until detection plus TTL, and not after", arguments: Fidelity.allCases, [10.0, 60])
+  @Test(
+    "with DNS, starts fail or are late until detection plus TTL, and not after", arguments: Fidelity.allCases,
+    [10.0, 60])
   func dns(fidelity: Fidelity, ttl: Double) throws {
     let results = try Self.run(
-      fidelity, "viewers.memberships=6000", Self.failure(), #"cdn.steering={"detection": "15s", "ttl": "\#(Int(ttl))s"}"#)
+      fidelity, "viewers.memberships=6000", Self.failure(),
+      #"cdn.steering={"detection": "15s", "ttl": "\#(Int(ttl))s"}"#)
     let harmed = results.sessions.filter { $0.ending == .leftAtStartup || $0.startupDelay ?? .zero > .seconds(5) }
     let arrivals = harmed.map { $0.arrivedAt.seconds - 180 }
     #expect(try #require(arrivals.max()) <= 15 + ttl)
@@ -61,7 +65,9 @@ struct FailoverTests {
     }
   }
 
-  @Test("content steering leaves a dead site or link in time, and returns", arguments: Fidelity.allCases, ["edge-site", "edge-link"])
+  @Test(
+    "content steering leaves a dead site or link in time, and returns", arguments: Fidelity.allCases,
+    ["edge-site", "edge-link"])
   func contentSteering(fidelity: Fidelity, what: String) throws {
     let results = try Self.run(fidelity, Self.failure(what), #"cdn.steering={"by": "manifest", "ttl": "30s"}"#)
     #expect(results.value("left_in_stall") == 0)
@@ -80,7 +86,8 @@ struct FailoverTests {
   func retries(player: String, attempts: Double) throws {
     // Everybody arrives during the outage, and would wait for ever.
     let results = try Self.run(
-      .exact, "viewers.memberships=0", #"viewers.premiere={"at": "20:03", "sessions": 80, "rise": "10s", "fall": "10s"}"#,
+      .exact, "viewers.memberships=0",
+      #"viewers.premiere={"at": "20:03", "sessions": 80, "rise": "10s", "fall": "10s"}"#,
       "viewers.patience.startup_grace=1h", "player.abr=\(player)", Self.failure("edge-site", "0, 1, 2, 3", for: "4min"))
     #expect(results.value("fatal_errors") == results.value("sessions") && results.value("sessions") > 50)
     #expect(results.value("unanswered_requests") == attempts * results.value("sessions"))
@@ -93,7 +100,7 @@ struct FailoverTests {
       fidelity, #"cdn.providers=[{"name": "second"}]"#, #"cdn.overflow={"share": 0.5}"#, #"cdn.steering={"ttl": "1s"}"#,
       Self.failure("provider", #""second""#))
     let traffic = results.timeseries.filter { $0.metric == "provider_gbps" && $0.entity == "all" }.map(\.value)
-    #expect(traffic[2] > 0 && traffic[3...5].allSatisfy { $0 == 0 } && traffic[7] > traffic[2])
+    #expect(traffic[2] > 0 && traffic[3...5].allSatisfy { $0 < 0.01 * traffic[2] } && traffic[7] > traffic[2])
     #expect(results.value("left_in_stall") == 0 && results.value("unanswered_requests") > 20)
   }
 

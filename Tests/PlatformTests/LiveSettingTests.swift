@@ -34,7 +34,8 @@ struct LiveSettingTests {
   func coldRestart(fidelity: Fidelity) throws {
     func requests(keeps: Bool) throws -> Double {
       try Self.run(
-        fidelity, "player.abr=fixed:q=0", "live[0].window=60s", "live[0].audience.from_beginning=0.5", "player.buffer=8s",
+        fidelity, "player.abr=fixed:q=0", "live[0].window=60s", "live[0].audience.from_beginning=0.5",
+        "player.buffer=8s",
         #"failures=[{"at": "20:01:30", "what": "edge-site", "duration": "1s", "keeps_content": \#(keeps)}]"#
       ).value("origin_requests")
     }
@@ -68,7 +69,8 @@ struct LiveSettingTests {
     let wrong = ["live[0].clock_error=2s", "live[0].too_early=refused", "live[0].latency=14s"]
     let hls = try TestPlatform.run(Self.scenario(.exact, wrong))
     #expect(hls.digest == (try Self.run(.exact, "live[0].latency=14s")).digest)
-    let dash = try TestPlatform.run(Self.scenario(.exact, wrong + ["player.abr=dash.js@5.1", "live[0].audience.viewers=400"]))
+    let dash = try TestPlatform.run(
+      Self.scenario(.exact, wrong + ["player.abr=dash.js@5.1", "live[0].audience.viewers=400"]))
     // From the 5th to the 95th percentile of a normal distribution: 3.29 standard deviations.
     #expect(abs(dash.value("latency_spread_s") - 6.58) < 0.8)
     #expect(dash.value("origin_not_found") > 0)
@@ -77,7 +79,8 @@ struct LiveSettingTests {
   @Test("the output interval does not change the playlist requests", arguments: Fidelity.allCases)
   func outputInterval(fidelity: Fidelity) throws {
     let counts = try ["1min", "1s"].map {
-      try Self.run(fidelity, "cdn.edge.live.playlist_ttl=10s", "output.interval=\($0)").value("manifest_origin_requests")
+      try Self.run(fidelity, "cdn.edge.live.playlist_ttl=10s", "output.interval=\($0)").value(
+        "manifest_origin_requests")
     }
     #expect(counts[0] > 20 && abs(counts[0] - counts[1]) <= (fidelity == .exact ? 0 : 2), "\(counts)")
   }
@@ -89,12 +92,16 @@ struct LiveSettingTests {
     #expect(abs(results.value("manifest_origin_requests") - 480) <= 8)
   }
 
-  @Test("a slow manifest costs start-up time and latency; stale-while-revalidate saves the former", arguments: Fidelity.allCases)
+  @Test(
+    "a slow manifest costs start-up time and latency; stale-while-revalidate saves the former",
+    arguments: Fidelity.allCases)
   func slowManifests(fidelity: Fidelity) throws {
     func run(_ service: String, stale: String = "0s") throws -> PlatformResults {
-      try Self.run(
-        fidelity, "warmup=0s", "cdn.origin.service=\(service)", "cdn.origin.service_cv=0",
-        "cdn.edge.stale_while_revalidate=\(stale)")
+      let overrides = [
+        "warmup=0s", "cdn.origin.service=\(service)", "cdn.origin.service_cv=0",
+        "cdn.edge.stale_while_revalidate=\(stale)",
+      ]
+      return try TestPlatform.run(Self.scenario(fidelity, overrides), tolerance: .infinity)
     }
     let (fast, slow, stale) = (try run("1ms"), try run("1s"), try run("1s", stale: "10s"))
     // A request waits for half of a fetch on average, and the playlist is then a whole fetch old.

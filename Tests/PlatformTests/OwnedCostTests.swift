@@ -32,4 +32,13 @@ struct OwnedCostTests {
     expect("cost_total", parts.reduce(0) { $0 + results.value("cost_\($1)") })
     expect("cost_total", results.cdn.filter { $0.entity != "all" }.reduce(0) { $0 + $1.cost })
   }
+
+  @Test("a volume commitment that is not used up is charged by time, whatever the hour")
+  func commitment() throws {
+    let results = try TestPlatform.run([
+      "viewers.premiere=null", "viewers.earlier=2h", "viewers.memberships=400", "duration=7min",
+      #"cdn.prices.owned={"peering": {"per_gb": [{"price": 0.01}], "commitment": "1000TB"}}"#,
+    ])
+    #expect(abs(results.value("cost_peering") / (10_000 / 8_640) - 1) < 1e-9)
+  }
 }

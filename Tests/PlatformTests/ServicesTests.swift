@@ -64,6 +64,17 @@ import TextFormats
     #expect(with.startupDelays.mean > without.startupDelays.mean + 0.05)
   }
 
+  @Test("a failed gateway refuses calls until its duration is over")
+  func gatewayOutage() throws {
+    let results = try summary(
+      "services={}", #"viewers.services={"retries": 1}"#,
+      #"failures=[{"at": "20:04", "what": "gateway", "duration": "2min"}]"#)
+    let retries = results.timeseries.filter { $0.metric == "service_retries_per_s" }
+    #expect(retries.filter { (241...360).contains($0.timeS ?? 0) }.allSatisfy { $0.value > 0 })
+    #expect(retries.filter { ($0.timeS ?? 0) > 420 }.allSatisfy { $0.value == 0 })
+    #expect(value(results, "viewers", "lost_to_services") > 20)
+  }
+
   @Test("a slow gateway sets off retries, then viewers leave, and afterwards all is well")
   func retryStorm() throws {
     let results = try summary(

@@ -10,7 +10,8 @@ struct OperationsTests {
       {"name": "c", "kind": "cluster", "duration": "20min", "cluster": {"masters": 3, "aggregation": "always", \(settings),
        "load": {"commands": "1/s"}, "events": [{"at": "00:00:10", "action": "scale-out", "masters": 1}]}}
       """
-    let result = try Tool.call("run", try scratch.write(scenario, to: "c.json"), "-q", "--no-html", "-o", "out", in: scratch.path)
+    let result = try Tool.call(
+      "run", try scratch.write(scenario, to: "c.json"), "-q", "--no-html", "-o", "out", in: scratch.path)
     let events = try #require(try scratch.tables("out")["cluster_events.csv"], "\(result.errors)")
     return try #require(events.firstMatch(of: /slots moved in ([0-9.]+) s/).flatMap { Double($0.1) })
   }
@@ -21,6 +22,25 @@ struct OperationsTests {
     // A quarter of the keys moves, at 100 MB/s.
     #expect(abs(try reshard(#""keys": 8192, "key_bytes": "1MB""#) - small - 2_048 * 0.01) < 1)
     #expect(abs(try reshard(#""keys": 8192, "key_bytes": "100B", "latency": "5ms""#) - small - 2_048 * 0.0098) < 2)
+  }
+
+  @Test(
+    "an idle cluster is unavailable from a crash to the election, for any output.interval",
+    arguments: ["1s", "23s", "2min"])
+  func unavailability(interval: String) throws {
+    let scratch = try Scratch()
+    let scenario = """
+      {"name": "c", "kind": "cluster", "duration": "10min", "output": {"interval": "\(interval)"}, "cluster": {"masters": 3,
+       "load": {"commands": "0/s"}, "events": [{"at": "00:05:00", "action": "kill", "masters": 1}]}}
+      """
+    _ = try Tool.call(
+      "run", try scratch.write(scenario, to: "c.json"), "-q", "--no-html", "-o", "out", in: scratch.path)
+    let tables = try scratch.tables("out")
+    let measured = try #require(
+      tables["summary.csv"]?.firstMatch(of: /cluster_unavailable_s,([0-9.]+)/).flatMap { Double($0.1) })
+    let won = try #require(tables["cluster_events.csv"]?.split(separator: "\n").first { $0.contains("election-won") })
+    let times = won.split(separator: ",").compactMap { Double($0) }.filter { $0 > 300 }
+    #expect(abs(measured - (try #require(times.first) - 300)) < 0.01 && measured > 15)
   }
 
   @Test("hls.js starts with the variant that the master playlist lists first, in play and on the platform")
@@ -35,7 +55,8 @@ struct OperationsTests {
     _ = try scratch.write("0 30\n600 30\n", to: "net.txt")
     _ = try scratch.write(
       """
-      {"name": "s", "duration": "20s", "catalog": {"manifest": "master.m3u8", "titles": 1, "complexity_cv": 0},
+      {"name": "s", "duration": "20s", "catalog": {"manifest": "master.m3u8", "titles": 1, "complexity_cv": 0,
+       "lengths": [{"share": 1, "mean": "1min"}]},
        "viewers": {"memberships": 20000}, "player": {"abr": "hls.js@1.6", "cmcd_sample": 1}}
       """, to: "s.json")
     func first(_ column: String, in file: String) throws -> String {
@@ -54,8 +75,11 @@ struct OperationsTests {
   @Test("run and compare warn of an override that matters in no configuration")
   func unusedOverrides() throws {
     let scratch = try Scratch()
-    let common = [Tool.path("scenarios/smoke.json"), "--until", "6min", "-q", "--no-html", "--set", "cdn.steering.above=0.5"]
-    let warning = "warning: cdn.steering (--set cdn.steering.above=0.5) has no effect: there is no second site to steer to"
+    let common = [
+      Tool.path("scenarios/smoke.json"), "--until", "6min", "-q", "--no-html", "--set", "cdn.steering.above=0.5",
+    ]
+    let warning =
+      "warning: cdn.steering (--set cdn.steering.above=0.5) has no effect: there is no second site to steer to"
     #expect(try Tool.call(["run"] + common + ["--set", "cdn.edge.sites=1"], in: scratch.path).errors.contains(warning))
     let varied = try Tool.call(
       ["compare"] + common + ["--vary", "cdn.edge.sites=1,2", "--replications", "1"], in: scratch.path)

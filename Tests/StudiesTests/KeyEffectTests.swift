@@ -1,5 +1,7 @@
+import CDNModel
 import Foundation
 import Platform
+import PlayerModel
 import Scenarios
 import SimEngine
 import Testing
@@ -23,6 +25,19 @@ struct KeyEffectTests {
     text.components(separatedBy: separator).map { $0.trimmingCharacters(in: .whitespaces) }
   }
 
+  /// Takes the lowest quality.
+  private final class LowestModel: BitrateModel {
+    func choose(_ features: UnsafeBufferPointer<Float>, among count: Int) -> Int { 0 }
+  }
+
+  /// Stand-ins for the learned models, of which the table changes only the inference time.
+  private static let models: Void = {
+    for precision in ["w8a8", "fp32"] {
+      _ = BitrateModels.share(LowestModel(), as: "key-effects", precision: precision)
+      LearnedForecasters.share(as: "key-effects", precision: precision) { _ in LastWindowForecaster() }
+    }
+  }()
+
   /// A line of the table.
   struct Entry: CustomTestStringConvertible, Sendable {
     let fields: [String]
@@ -39,13 +54,14 @@ struct KeyEffectTests {
       guard let sign = item.firstIndex(of: "=") else {
         return try overrides(#require(table.first { $0[0] == "setup \(item)" }, "no set-up \(item)")[1])
       }
-      let value = item[sign...].dropFirst().replacing("FOLDER", with: folder)
+      let value = item[sign...].dropFirst()
       return [ScenarioOverride(path: String(item[..<sign]), value: String(value), origin: "--set \(item)")]
     }
   }
 
   @Test("changing a key changes the result that the table names, in its direction", arguments: entries)
   func effect(entry: Entry) throws {
+    _ = Self.models
     // The first tier of a price list begins at zero.
     let path = entry.key.replacing("per_gb[].above", with: "per_gb[1].above").replacing(/\[[a-z-]*\]/, with: "[0]")
     let expectation = Self.split(entry.fields[3], at: " ")
@@ -57,7 +73,8 @@ struct KeyEffectTests {
       let unused = UnusedKeys(file.scenario).all.map(\.key)
       let results = try file.run(RunIdentity(seed: 1), jobs: 1)
       let row = results.summary.first { row in
-        [row.metric, "\(row.component).\(row.metric)"].contains(name[0]) && row.entity == (name.count > 1 ? name[1] : "all")
+        [row.metric, "\(row.component).\(row.metric)"].contains(name[0])
+          && row.entity == (name.count > 1 ? name[1] : "all")
       }
       let value = name[0] == "cmcd_rows" ? Double(results.requests?.count ?? 0) : row?.value ?? 0
       return (value: value.isNaN ? 0 : value, isUnused: unused.contains { (path + ".").hasPrefix($0 + ".") })
@@ -94,7 +111,8 @@ struct KeyEffectTests {
   func unusedOverrides() throws {
     func warnings(_ configurations: String...) throws -> [String] {
       ScenarioFile.warningsOfUnusedOverrides(
-        in: try configurations.map { try ScenarioFile(path: "\(Self.folder)/base.json", overrides: Self.overrides($0)) })
+        in: try configurations.map { try ScenarioFile(path: "\(Self.folder)/base.json", overrides: Self.overrides($0)) }
+      )
     }
     let steering = "cdn.steering.above=0.5; cdn.edge.sites="
     #expect(
@@ -108,7 +126,8 @@ struct KeyEffectTests {
 
   @Test("random scenarios break no relation", arguments: [Fidelity.exact, .fast])
   func relations(fidelity: Fidelity) throws {
-    let swarm = SwarmStudy(around: try ScenarioFile(path: "\(Self.folder)/../../../scenarios/smoke.json"), fidelity: fidelity)
+    let swarm = SwarmStudy(
+      around: try ScenarioFile(path: "\(Self.folder)/../../../scenarios/smoke.json"), fidelity: fidelity)
     for seed in Self.lines(of: "swarm-seeds.txt").compactMap({ Int($0) }) {
       let finding = swarm.finding(seed: seed)
       #expect(finding.failure == nil, "\(finding.text)")

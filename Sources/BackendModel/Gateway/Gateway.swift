@@ -67,6 +67,8 @@ public struct Gateway: Sendable {
   private var limiter: TokenBucket?
   private var service: ServiceSampler
   private var slowness = RampedLevel(1)
+  /// Failures under way, during which all calls are refused.
+  package var outages = 0
   var backoff: RandomStream
   var front = CallRecord()
   var upstreams: [Upstream]
@@ -104,6 +106,7 @@ public struct Gateway: Sendable {
   ) {
     front.arrive()
     let now = queue.now
+    guard outages == 0 else { return refuse(ticket, .unavailable, at: now, &replies) }
     if limiter?.take(at: now) == false {
       refuse(ticket, .rateLimited, at: now, &replies)
       return

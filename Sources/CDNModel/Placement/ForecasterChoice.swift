@@ -81,6 +81,11 @@ public enum LearnedForecasters {
   /// Installs the loader.
   public static func install(_ loader: @escaping Loader) { state.withLock { $0.loader = loader } }
 
+  /// Makes forecasters known under a path, without a file.
+  package static func share(as path: String, precision: String, _ factory: @escaping Factory) {
+    state.withLock { $0.loaded["\(path),\(precision)"] = factory }
+  }
+
   /// The forecasters of a file at a precision, read when they are first asked for.
   ///
   /// - Throws: `PolicyFailure` where no loader is installed, or with what the loader found wrong.

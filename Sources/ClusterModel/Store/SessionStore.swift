@@ -142,22 +142,30 @@ public struct SessionStore: ~Copyable {
     advanceCluster(through: time)
   }
 
-  /// Brings the cluster up to a moment, unless it rests; looks whether it may.
+  /// Brings the cluster up to a moment, unless it rests.
+  ///
+  /// It looks for a rest at fixed times, so the result does not depend on the steps in which the owner advances.
   mutating func advanceCluster(through time: SimTime) {
     guard time >= now else { return }
-    now = time
-    if time < restsUntil { return }
-    if restsUntil > .zero { wake() }
-    while cluster.step(through: time) {
-      if cluster.events.count > 0 { readEvents() }
+    while time >= restsUntil {
+      if restsUntil > .zero { wake() }
+      let looks = settings.leapsOverRest && restLookAt <= time
+      while cluster.step(through: looks ? restLookAt : time) {
+        guard !cluster.events.isEmpty else { continue }
+        now = max(now, cluster.now)
+        readEvents()
+      }
+      guard looks else { break }
+      now = restLookAt
+      restIfQuiet()
+      restLookAt = max(now, restsUntil) + max(.milliseconds(settings.cluster.nodeTimeoutMs), .seconds(1))
     }
-    if settings.leapsOverRest, time >= restLookAt { restIfQuiet() }
+    now = time
   }
 
   /// Skips what lies between now and the next operation, if nothing happens meanwhile.
   private mutating func restIfQuiet() {
     let timeout = SimDuration.milliseconds(settings.cluster.nodeTimeoutMs)
-    restLookAt = now + max(timeout, .seconds(1))
     let end = min(agenda.nextTime ?? horizon, horizon)
     guard end - now > timeout * 4, reshards.allSatisfy(\.isDone), cluster.isAtRest else { return }
     measures.restBegins(at: now, until: end, sent: cluster.sent)

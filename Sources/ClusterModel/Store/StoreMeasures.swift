@@ -155,11 +155,15 @@ extension SessionStore {
 
   /// Whether all agree and all slots are served, some time after the last fault or reshard; tells what does not hold.
   ///
-  /// Nothing is promised while a process is down. Otherwise twelve node timeouts are enough for suspicion, agreement,
+  /// Nothing is promised while a process is down, or on a network so bad that live nodes time out.
+  /// Otherwise twelve node timeouts are enough for suspicion, agreement,
   /// elections that are tried again, and half a minute for data to be loaded and replicas to move.
   public mutating func unconvergedClaim() -> String? {
     let bound = SimDuration.seconds(30) + .milliseconds(12 * settings.cluster.nodeTimeoutMs)
-    guard now - disturbedAt > bound, cluster.isWhole else { return nil }
+    let timing = settings.cluster.timing
+    let isReliable =
+      (timing.latency + timing.jitterMean) * 20 < .milliseconds(settings.cluster.nodeTimeoutMs) && timing.loss < 0.2
+    guard now - disturbedAt > bound, cluster.isWhole, isReliable else { return nil }
     let covered = cluster.coveredSlots()
     if covered < HashSlot.count { return "\(HashSlot.count - covered) slots are lost: nobody serves them" }
     return cluster.isConverged ? nil : "nodes do not agree \(bound.seconds) s after the last fault"

@@ -109,7 +109,7 @@ struct ContractBill: Sendable {
   /// For a month of the whole platform, and the rate in Mbit/s that it is billed by.
   private(set) var month = 0.0
   private(set) var billedMbps = 0.0
-  /// For the measured period of the simulated part: its own bytes, and its hours of the rate and of unused commitments.
+  /// For the measured period of the simulated part: its hours of the rate and the commitment, and its share of the bytes beyond.
   private(set) var period = 0.0
 
   init() {}
@@ -122,10 +122,8 @@ struct ContractBill: Sendable {
     keptShare: Double
   ) {
     let (contract, months) = (settings.contract, seconds / BillingMonth.seconds)
-    var uncommitted = contract
-    uncommitted.committedGB = 0
     let gigabytes = traffic.gigabytes + Double(offPeakBytes) / 1e9 / months * Double(settings.days) / 30
-    let used = uncommitted.volumePrice(gigabytes: gigabytes / keptShare)
+    let used = contract.volumePrice(gigabytes: gigabytes / keptShare) - contract.volumePrice(gigabytes: 0)
     billedMbps = contract.billedRate(of: traffic.samples.map { ($0.mbps / keptShare, $0.count) })
     month = contract.volumePrice(gigabytes: gigabytes / keptShare) + billedMbps * contract.perMbps
     let volumeShare = gigabytes > 0 ? Double(bytes + offPeakBytes) / 1e9 / gigabytes : 0

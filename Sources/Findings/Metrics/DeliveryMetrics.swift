@@ -213,7 +213,8 @@ package struct OriginMetrics: MetricGroup {
     Double($0.totals.link.sent)
   }
   package let revalidations = Measure<OriginSpan>(
-    "origin_revalidations", "revalidations at the origin", better: .less, .shadows, when: { $0.totals.revalidations > 0 }
+    "origin_revalidations", "revalidations at the origin", better: .less, .shadows,
+    when: { $0.totals.revalidations > 0 }
   ) { Double($0.totals.revalidations) }
   package let notFound = Measure<OriginSpan>(
     "origin_not_found", "404 responses of the origin", better: .less, when: { $0.totals.notFound > 0 }

@@ -12,9 +12,8 @@ package struct IngestSpan: Sendable {
   /// What is in the pipeline at the end.
   var last: IngestLevels { levels[levels.count - 1] }
 
-  func mean(_ level: (IngestLevels) -> Double) -> Double {
-    levels.reduce(0) { $0 + level($1) } / Double(levels.count)
-  }
+  /// The time average of a level, from its integral in nanoseconds.
+  func mean(_ integral: KeyPath<IngestTotals, Int128>) -> Double { Double(totals[keyPath: integral]) * 1e-9 / seconds }
 
   func coreHours(_ workerNs: Int128) -> Double { Double(workerNs) * Double(cores) / 3.6e12 }
   /// Worker time, whatever it went to.
@@ -40,7 +39,7 @@ package struct IngestMetrics: MetricGroup {
     Double($0.last.titlesInProgress)
   }
   package let inProgressMean = Measure<IngestSpan>("titles_in_progress_mean", "mean titles in progress") {
-    Double($0.totals.titleNs) * 1e-9 / $0.seconds
+    $0.mean(\.titleNs)
   }
   package let turnedAway = Measure<IngestSpan>(
     "uploads_turned_away", "rejected uploads", better: .less, in: [.summary, .series], .comparison,
@@ -75,20 +74,20 @@ package struct IngestMetrics: MetricGroup {
   }
 
   package let uploadQueueMean = Measure<IngestSpan>("upload_queue_mean", "mean upload queue length", better: .less) {
-    $0.mean { Double($0.waitingUploads) }
+    $0.mean(\.waitingUploadsNs)
   }
   package let uploadQueuePeak = Measure<IngestSpan>("upload_queue_peak", "peak upload queue length", better: .less) {
     Double($0.levels.map(\.waitingUploads).max() ?? 0)
   }
   package let uploadSlotsMean = Measure<IngestSpan>("upload_slots_mean", "mean active uploads") {
-    $0.mean { Double($0.heldSlots) }
+    $0.mean(\.heldSlotsNs)
   }
   package let inspectionQueueMean = Measure<IngestSpan>(
     "inspection_queue_mean", "mean inspection queue length", better: .less
-  ) { $0.mean { Double($0.waitingInspections) } }
+  ) { $0.mean(\.waitingInspectionsNs) }
   package let backlogTasksMean = Measure<IngestSpan>("backlog_tasks_mean", "mean queued encoding tasks", better: .less)
   {
-    $0.mean { Double($0.readyTasks) }
+    $0.mean(\.readyTasksNs)
   }
   package let backlogTasksPeak = Measure<IngestSpan>("backlog_tasks_peak", "peak queued encoding tasks", better: .less)
   {
@@ -96,7 +95,7 @@ package struct IngestMetrics: MetricGroup {
   }
   package let backlogMean = Measure<IngestSpan>(
     "backlog_core_h_mean", "mean encoding backlog in core-hours", unit: "h", better: .less
-  ) { span in span.mean { span.coreHours($0.readyNs) } }
+  ) { $0.mean(\.readyWorkNs2) * $0.coreHours(1) }
   package let backlogPeak = Measure<IngestSpan>(
     "backlog_core_h_peak", "peak encoding backlog in core-hours", unit: "h", better: .less
   ) { $0.coreHours($0.levels.map(\.readyNs).max() ?? 0) }

@@ -55,5 +55,9 @@ package struct StartupPartMetrics: MetricGroup {
   package let lostShare = Measure<StartupPartSpan>(
     "lost_share", "share of sessions abandoned in a start-up phase", better: .less, in: .eachSummary,
     .chart(.startupLost)
-  ) { Double($0.totals.lostIn[$0.part]) / Double($0.totals.arrivals) }
+  ) { span in
+    // Some of the lost sessions may have arrived during the warm-up.
+    let lost = span.totals.lostIn[span.part]
+    return Double(lost) / Double(max(lost, span.totals.arrivals))
+  }
 }

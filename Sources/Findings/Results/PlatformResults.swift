@@ -111,7 +111,8 @@ public final class PlatformResults: Sendable {
     ahead = AheadTally(run)
     scenarioName = scenario.name
     hasOutages =
-      scenario.failures.contains { type(of: $0.kind).refusesRequests || $0.kind.cutsOffSites } || scenario.cdn.steering?.above != nil
+      scenario.failures.contains { type(of: $0.kind).refusesRequests || $0.kind.cutsOffSites }
+      || scenario.cdn.steering?.above != nil
       || scenario.cdn.overflow != nil
     hasServices = scenario.services != nil
     startupParts = StartupPart.all(hasServices: hasServices, hasSteps: scenario.viewers.hasStartupSteps)

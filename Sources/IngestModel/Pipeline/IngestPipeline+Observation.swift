@@ -5,12 +5,24 @@ public import SimEngine
 extension IngestPipeline {
   /// Everything counted since the start of the run.
   public mutating func totals(at now: SimTime) -> IngestTotals {
-    countTitles(0, at: now)
+    integrateLevels(until: now)
     let spent = pool.spent(at: now)
     counted.busyNs = spent.busyNs
     counted.idleNs = spent.idleNs
     counted.awayNs = spent.awayNs
     return counted
+  }
+
+  /// Adds the time since the last call to the integrals of the levels; call it before any level changes.
+  mutating func integrateLevels(until now: SimTime) {
+    let elapsed = Int128((now - integratedUntil).nanoseconds)
+    integratedUntil = now
+    counted.titleNs += Int128(titlesInProgress) * elapsed
+    counted.waitingUploadsNs += Int128(frontEnd.waiting) * elapsed
+    counted.heldSlotsNs += Int128(frontEnd.held) * elapsed
+    counted.waitingInspectionsNs += Int128(inspection.waiting) * elapsed
+    counted.readyTasksNs += Int128(readyTasks) * elapsed
+    counted.readyWorkNs2 += readyNs * elapsed
   }
 
   /// How much of everything there is.

@@ -85,7 +85,7 @@ extension IngestPipeline {
     titles[title].published = now
     titles[title].ended = now
     counted.published += 1
-    countTitles(-1, at: now)
+    titlesInProgress -= 1
     publications.append(Publication(title: title, planned: titles[title].planned, at: now))
     releaseSlot(title, at: now)
   }
@@ -97,7 +97,7 @@ extension IngestPipeline {
     titles[title].failure = cause
     titles[title].ended = now
     counted.failed[Int(cause.rawValue)] += 1
-    countTitles(-1, at: now)
+    titlesInProgress -= 1
   }
 
   /// Ends all work on a title and gives back what it holds.

@@ -61,7 +61,7 @@ extension IngestPipeline {
         bitsPerSecond: max(10_000, min(link, Double(settings.transfer.slotBitsPerSecond))), arrived: now,
         deadline: deadline, isUnusable: isUnusable, identity: identity))
     counted.arrived += 1
-    countTitles(1, at: now)
+    titlesInProgress += 1
     uploaderComes(titles.count - 1, at: now)
   }
 
@@ -157,11 +157,4 @@ extension IngestPipeline {
   }
 
   func visit(of title: Int) -> TitleVisit { TitleVisit(title: UInt32(title), visit: titles[title].visits) }
-
-  /// Notes the time that titles have spent in progress, before their number changes.
-  mutating func countTitles(_ change: Int, at now: SimTime) {
-    counted.titleNs += Int128(titlesInProgress) * Int128((now - titlesChanged).nanoseconds)
-    titlesChanged = now
-    titlesInProgress += change
-  }
 }

@@ -59,7 +59,7 @@ public struct IngestPipeline: Sendable {
   /// Titles in progress, and since when their number stands.
   var titlesInProgress = 0
   var titlesEncoding = 0
-  var titlesChanged = SimTime.zero
+  var integratedUntil = SimTime.zero
 
   /// A pipeline at the start of a run, with its first timers.
   ///
@@ -126,6 +126,7 @@ public struct IngestPipeline: Sendable {
   /// - Complexity: O(log(titles in work)) for the end of an attempt; O(chunks) when a title is cut; O(workers) when one
   ///   fails.
   public mutating func handle(_ event: IngestEvent, at now: SimTime) {
+    integrateLevels(until: now)
     switch event {
     case .uploadArrives: uploadArrives(at: now)
     case .plannedUploadArrives(let planned): plannedUploadArrives(Int(planned), at: now)

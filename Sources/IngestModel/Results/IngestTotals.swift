@@ -61,6 +61,13 @@ public struct IngestTotals: RunningTotals, Equatable {
   public var awayNs: Int128 = 0
   /// Titles that came and have neither been published nor failed, times nanoseconds.
   public var titleNs: Int128 = 0
+  /// Time integrals of the `IngestLevels` of the same names, in nanoseconds.
+  package var waitingUploadsNs: Int128 = 0
+  package var heldSlotsNs: Int128 = 0
+  package var waitingInspectionsNs: Int128 = 0
+  package var readyTasksNs: Int128 = 0
+  /// The time integral of `IngestLevels.readyNs`, in square nanoseconds.
+  package var readyWorkNs2: Int128 = 0
 
   /// Nothing yet.
   public init() {}

@@ -136,7 +136,8 @@ final class CacheNode {
     let (key, waiter) = (request.key, Waiter(waiter, isConditional: request.isConditional).raw)
     guard fetches.leave(key, waiter: waiter) != nil else { return }
     separate.start(key, waiter: waiter)
-    send(SegmentRequest(key: key, isConditional: request.isConditional || cache.servers.isStored(key)), at: now, &outbox)
+    send(
+      SegmentRequest(key: key, isConditional: request.isConditional || cache.servers.isStored(key)), at: now, &outbox)
   }
 
   var prefetches: Bool { settings.prefetch.depth > 0 }

@@ -82,6 +82,7 @@ struct FetchPath: Sendable {
       }
       answers = answers.rest
     }
-    return total + roundTrips[caches] + (transfer == nil ? headerTime : originRate.time(for: bytes) + origin.time(of: key))
+    return total + roundTrips[caches]
+      + (transfer == nil ? headerTime : originRate.time(for: bytes) + origin.time(of: key))
   }
 }

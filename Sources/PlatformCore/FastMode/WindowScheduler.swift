@@ -103,7 +103,8 @@ final class WindowScheduler {
     // Every whole minute is a boundary, so that all output intervals of whole minutes give the same windows.
     let minute = SimTime.zero + LinkLoad.longest * (start.nanoseconds / LinkLoad.longest.nanoseconds + 1)
     return min(
-      minute, platform.steering.nextChange(after: start), start + (mode == .exact ? Self.longestExactWindow : longestWindow), observation.next(after: start),
+      minute, platform.steering.nextChange(after: start),
+      start + (mode == .exact ? Self.longestExactWindow : longestWindow), observation.next(after: start),
       gathering.next(after: start),
       periods.nextBoundary(after: start), platform.passages?.nextPlan ?? .distantFuture, fault)
   }

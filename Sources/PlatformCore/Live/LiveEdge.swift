@@ -77,7 +77,8 @@ final class LiveEdge {
 
   /// When a request that has waited behind the lock since a time first sees a response that is complete at `ready`.
   static func nextPoll(since: SimTime, from ready: SimTime) -> SimTime {
-    since + lockInterval * max(0, ((ready - since).nanoseconds + lockInterval.nanoseconds - 1) / lockInterval.nanoseconds)
+    since + lockInterval
+      * max(0, ((ready - since).nanoseconds + lockInterval.nanoseconds - 1) / lockInterval.nanoseconds)
   }
 
   private static func nothingFound(_ programme: LiveProgramme) -> [LiveChannelFindings] {

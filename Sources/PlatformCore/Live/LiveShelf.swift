@@ -75,7 +75,9 @@ struct LiveShelf<Waiter> {
         entries.values[place].locked.append(waiter)
         return (.joins, .lock)
       }
-      if store != nil, entries.values[place].store == store, !entries.values[place].isRefetched { return (.here, .shelf) }
+      if store != nil, entries.values[place].store == store, !entries.values[place].isRefetched {
+        return (.here, .shelf)
+      }
       (entries.values[place].store, entries.values[place].isRefetched) = (store, true)
       entries.values[place].own.append(waiter)
       return (.fetches, .own)

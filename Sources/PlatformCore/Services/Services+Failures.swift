@@ -67,11 +67,11 @@ extension ServiceFailure {
 
 extension GatewayFailure: ServiceFailure {
   func kill(in services: inout ServicesState, at now: SimTime) {
+    services.gateway.outages += 1
     services.gateway.crash(&services.timers, &services.doorReplies)
   }
 
-  /// A gateway has restarted at once; only its calls are lost.
-  func revive(in services: inout ServicesState, at now: SimTime) {}
+  func revive(in services: inout ServicesState, at now: SimTime) { services.gateway.outages -= 1 }
 
   func slowDown(in services: inout ServicesState, to factor: Double, at now: SimTime) {
     services.gateway.slowDown(to: factor, at: now, ramp: loss.ramp)

@@ -102,7 +102,8 @@ extension EdgeSiteState {
       viewer.pointee.timeouts = UInt8(clamping: Int(viewer.pointee.timeouts) + 1)
       wait = retries.timeout + retries.delay(afterFailures: Int(viewer.pointee.timeouts))
     }
-    audience.plan(.retry(audience.viewers.ref(slot), number: viewer.pointee.download.number), slot: slot, at: now + wait)
+    audience.plan(
+      .retry(audience.viewers.ref(slot), number: viewer.pointee.download.number), slot: slot, at: now + wait)
   }
 
   /// The player opens a new connection, to another place if it knows one.

@@ -71,7 +71,9 @@ extension Scenario {
     Self.merged(faults(of: EdgeSiteFailure.self, at: site) + faults(of: EdgeLinkFailure.self, at: site))
   }
 
-  func downtimes(ofProvider number: Int) -> [Range<SimTime>] { Self.merged(faults(of: ProviderFailure.self, at: number)) }
+  func downtimes(ofProvider number: Int) -> [Range<SimTime>] {
+    Self.merged(faults(of: ProviderFailure.self, at: number))
+  }
 
   private static func merged(_ faults: [FaultCourse]) -> [Range<SimTime>] {
     faults.compactMap(\.totalLoss).sorted { $0.lowerBound < $1.lowerBound }.reduce(into: []) { merged, outage in

@@ -34,7 +34,8 @@ package struct FaultCourse: Sendable {
 
   /// The time in which nothing is left; `nil` if something always is.
   package var totalLoss: Range<SimTime>? {
-    let from = start + SimDuration(nanoseconds: ramp > .zero ? max(1, ramp.nanoseconds / Self.steps) * (Self.steps - 1) : 0)
+    let from =
+      start + SimDuration(nanoseconds: ramp > .zero ? max(1, ramp.nanoseconds / Self.steps) * (Self.steps - 1) : 0)
     return remaining == 0 && from < end ? from..<end : nil
   }
 

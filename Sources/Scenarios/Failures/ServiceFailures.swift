@@ -55,7 +55,7 @@ package struct GatewayFailure: FailureKind {
   package init() {}
 
   package static let settings = SettingsTable<GatewayFailure>(
-    "The API gateway slows down, or restarts and drops its calls."
+    "The API gateway slows down, or drops its calls and refuses new ones."
   )
   .including(\.span).including(\.loss)
 

@@ -72,7 +72,9 @@ enum ScenarioOptions {
   }
 
   static func warnOfUnusedOverrides(in configurations: [ScenarioFile]) {
-    for warning in ScenarioFile.warningsOfUnusedOverrides(in: configurations) { complain("simrun: warning: \(warning)") }
+    for warning in ScenarioFile.warningsOfUnusedOverrides(in: configurations) {
+      complain("simrun: warning: \(warning)")
+    }
   }
 
   /// The overrides that `--days` stands for; `--set` may change its warm-up and its history.
