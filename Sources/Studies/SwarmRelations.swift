@@ -11,20 +11,20 @@ enum SwarmRelations {
   static func neutralOverrides(for scenario: Scenario) -> [ScenarioOverride] {
     // In fast mode an interval that is no whole number of minutes ends windows, and so changes the approximation.
     let isWholeMinutes = scenario.output.interval.nanoseconds % 60_000_000_000 == 0
-    var values = [("output.session_sample", "0.37")]
-    if !scenario.runsFast || isWholeMinutes { values.append(("output.interval", scenario.runsFast ? "2min" : "23s")) }
-    guard scenario.kind == .platform else { return values.map(override) }
-    values += [("player.frame_sample", "0.02"), ("player.cmcd_sample", "0.3")]
+    var settings = [("output.session_sample", "0.37")]
+    if !scenario.runsFast || isWholeMinutes { settings.append(("output.interval", scenario.runsFast ? "2min" : "23s")) }
+    guard scenario.kind == .platform else { return settings.map(override) }
+    settings += [("player.frame_sample", "0.02"), ("player.cmcd_sample", "0.3")]
     let channels = scenario.live.map { LiveChannelSettings.settings.resolved($0) }
-    values.append(("live", JSONValue.array([["name": "idle"]] + channels).text()))
+    settings.append(("live", JSONValue.array([["name": "idle"]] + channels).text()))
     // A failover expects the load that it will bring, which may reach any threshold on a small link.
     let hasSmallLinks = !scenario.cdn.edge.listed.isEmpty || scenario.failures.contains { $0.kind is EdgeLinkFailure }
     if let steering = scenario.cdn.steering, steering.above == nil, scenario.cdn.overflow == nil, !hasSmallLinks,
       steering.interval == SteeringSettings().interval
     {
-      values.append(("cdn.steering.above", "10"))
+      settings.append(("cdn.steering.above", "10"))
     }
-    return values.map(override)
+    return settings.map(override)
   }
 
   private static func override(_ path: String, _ value: String) -> ScenarioOverride {
@@ -33,14 +33,17 @@ enum SwarmRelations {
 
   /// Metrics that are defined by the windows of the time series, or extended from them to a day or a month.
   private static func dependsOnObservation(_ metric: String) -> Bool {
-    ["peak", "full_s", "cost_", "drive_write"].contains { part in
+    ["peak", "full_s", "cost_", "billed_", "_month", "drive_write", "cold_"].contains { part in
       metric.split(separator: part, omittingEmptySubsequences: false).count > 1
     }
       || ["events"].contains(metric)
   }
 
-  /// Live latency is sampled whenever a viewer is looked at, and interpolated in between.
+  /// The difference that rounding and interpolation may cause.
+  ///
+  /// Catch-up on live streams is interpolated between observations, and video scores are limited to their scale at each.
   private static func tolerance(of row: MetricRow) -> Double {
+    if row.metric == "mos" { return 0.01 }
     let isSampled = row.metric.hasPrefix("latency_") || ["within_target", "time_shift_mean_s"].contains(row.metric)
     guard row.component == "live", isSampled else { return 1e-4 * max(abs(row.value), 1e-6) }
     return max(0.05 * abs(row.value), row.metric == "within_target" ? 0.05 : 0.25)

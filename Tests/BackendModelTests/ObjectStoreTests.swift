@@ -48,7 +48,7 @@ import Testing
     }
     for request in 0..<5 {
       guard case .sending(_, let last) = store.get(key: UInt64(request), bytes: 1_000_000, at: .zero) else { continue }
-      #expect(last == .ms(20 + 1_000 * Int64(request + 1)))
+      #expect(last == .ms(1_000 * Int64(request + 1)))
     }
   }
 

@@ -12,7 +12,7 @@ struct BlameTests {
   private static let patientServices = #"""
     services={"gateway": {"servers": 16, "queue_timeout": "10min",
       "upstream": {"timeout": "5min", "retries": 0, "breaker": {"enabled": false}}},
-      "relational": {"cache_hit": 0}, "search": {"threads": 64}, "history": {"threads": 8}}
+      "relational": {"cache_hit": 0}, "search": {"threads": 64}, "history": {"threads": 8, "timeout": "5min"}}
     """#
   /// Everybody asks for everything, gives up after a second, and comes back once.
   private static let viewers = [

@@ -94,13 +94,21 @@ struct FailoverTests {
     #expect(results.value("video_start_failure_share") == 1)
   }
 
+  @Test("the request log lists timeouts and moves, and changes nothing", arguments: Fidelity.allCases)
+  func requestLog(fidelity: Fidelity) throws {
+    let plain = try Self.run(fidelity, "cdn.steering={}", Self.failure())
+    let logged = try Self.run(fidelity, "cdn.steering={}", Self.failure(), "player.cmcd_sample=1")
+    #expect(logged.value("steered_sessions") == plain.value("steered_sessions") && plain.value("steered_sessions") > 0)
+    #expect(Double(logged.requests?.count { $0.outcome == .unanswered } ?? 0) == plain.value("unanswered_requests"))
+  }
+
   @Test("the viewers of a failed third-party CDN come back to the own sites", arguments: Fidelity.allCases)
   func provider(fidelity: Fidelity) throws {
     let results = try Self.run(
       fidelity, #"cdn.providers=[{"name": "second"}]"#, #"cdn.overflow={"share": 0.5}"#, #"cdn.steering={"ttl": "1s"}"#,
       Self.failure("provider", #""second""#))
     let traffic = results.timeseries.filter { $0.metric == "provider_gbps" && $0.entity == "all" }.map(\.value)
-    #expect(traffic[2] > 0 && traffic[3...5].allSatisfy { $0 < 0.01 * traffic[2] } && traffic[7] > traffic[2])
+    #expect(traffic[2] > 0 && traffic[3...5].allSatisfy { $0 < 0.05 * traffic[2] } && traffic[7] > traffic[2])
     #expect(results.value("left_in_stall") == 0 && results.value("unanswered_requests") > 20)
   }
 

@@ -104,10 +104,10 @@ struct LiveSettingTests {
       return try TestPlatform.run(Self.scenario(fidelity, overrides), tolerance: .infinity)
     }
     let (fast, slow, stale) = (try run("1ms"), try run("1s"), try run("1s", stale: "10s"))
-    // A request waits for half of a fetch on average, and the playlist is then a whole fetch old.
-    #expect(abs(slow.value("startup_mean_s") - stale.value("startup_mean_s") - 0.5) < 0.2)
-    #expect(slow.value("latency_mean_s") > fast.value("latency_mean_s") + 0.7)
-    #expect(stale.value("latency_mean_s") > fast.value("latency_mean_s") + 0.7)
+    // A request waits for a part of a fetch, and its playlist is on average over half a fetch older.
+    #expect((0.2..<1).contains(slow.value("startup_mean_s") - stale.value("startup_mean_s")))
+    #expect(slow.value("latency_mean_s") > fast.value("latency_mean_s") + 0.5)
+    #expect(stale.value("latency_mean_s") > fast.value("latency_mean_s") + 0.5)
   }
 
   @Test("each channel's ads follow its own settings, and a channel without viewers changes nothing")

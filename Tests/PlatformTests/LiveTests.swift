@@ -12,6 +12,8 @@ import TextFormats
 @Suite("Live on the platform")
 struct LiveTests {
   private static let stream = #""name": "final", "segment": "2s", "chunk": "500ms", "delay": "0s""#
+  /// Players that wait for the same manifest start at the same instant, which tests of the segments' fetches must avoid.
+  private static let noManifestWait = "cdn.edge.stale_while_revalidate=1h"
 
   /// A platform on which nearly everybody watches a channel.
   private static func scenario(
@@ -142,8 +144,8 @@ struct LiveTests {
     let (requests, fetches) = (results.value("manifest_requests"), results.value("manifest_fetches"))
     // 100 viewers for 150 s; a playlist is loaded sooner again where nothing was new or the quality changes.
     #expect((0.95...1.25).contains(requests / (100 * 150 / seconds)), "\(requests)")
-    // One a second at most.
-    #expect(fetches > 0 && fetches <= 151, "\(fetches)")
+    // At most one a second, or one blocking reload for each part.
+    #expect(fetches > 0 && fetches <= 150 / min(1, seconds) + 1, "\(fetches)")
     // They cost what they weigh, with the headers of their packets.
     let more = results.value("edge_bytes") - (try run(#""manifest_bytes": "0B""#)).value("edge_bytes")
     #expect((0.9...1.2).contains(more / (requests * 1_500)), "\(more)")
@@ -306,7 +308,8 @@ struct LiveTests {
   @Test("viewers of a lost site keep their place at another one")
   func lostSite() throws {
     let results = try Self.run(
-      #""latency": "3s""#, "cdn.edge.sites=3", #"cdn.steering={ "detection": "1s" }"#,
+      #""latency": "3s""#, "cdn.edge.sites=3", #"cdn.steering={ "detection": "1s", "ttl": "1s" }"#,
+      "player.request_timeout=1s",
       #"failures=[{ "at": "20:02", "what": "edge-site", "which": [0], "duration": "1min" }]"#)
     #expect(results.value("left_in_stall") == 0 && results.value("latency_p95_s") < 8)
     #expect(results.sites[0].snapshots.last?.totals.steeredAway ?? 0 > 15)
@@ -465,7 +468,8 @@ struct LiveTests {
   func slowOriginAtLock() throws {
     let run = try Self.run(
       #""latency": "20s""#, viewers: 60, "cdn.edge.live.coalescing=locked", "cdn.origin.service=6s",
-      "cdn.origin.service_cv=0", "viewers.patience.lost_per_second=0", "viewers.patience.stall_mean=1h")
+      "cdn.origin.service_cv=0", "viewers.patience.lost_per_second=0", "viewers.patience.stall_mean=1h",
+      Self.noManifestWait)
     #expect(run.value("hit_ratio") < 0.8)
     #expect(abs(run.value("hit_ratio") + run.value("origin_requests") / run.value("requests") - 1) < 0.03)
   }
@@ -493,7 +497,7 @@ struct LiveTests {
     func run(_ fidelity: Fidelity) throws -> [PlatformResults] {
       let settings =
         Self.settings(#""latency": "8s""#, 600, #", "at": "20:01""#) + [
-          "cdn.edge.sites=8", "duration=150s",
+          "cdn.edge.sites=8", "duration=150s", Self.noManifestWait,
           "fidelity=\(fidelity.rawValue)", "network.edge_link=100Gbit/s", "network.origin_link=100Gbit/s",
           #"cdn.regional={ "disk": "1TB", "link": "1Tbit/s", "count": 1, "origin_latency": "100ms" }"#,
         ]

@@ -22,29 +22,29 @@ struct OutageTests {
   func steering() throws {
     let sound = try run([])
     let stranded = try run([Self.lostSite])
-    let steered = try run([Self.lostSite, "cdn.steering={}"])
+    let steering = #"cdn.steering={"detection": "2s", "ttl": "1s"}"#
+    let steered = try run([Self.lostSite, steering])
     func lost(_ results: PlatformResults) -> Double {
       results.value("left_at_startup") + results.value("left_in_stall")
     }
     #expect(stranded.value("steered_sessions") == 0 && stranded.value("unanswered_requests") > 0)
-    // Seeds 1 to 6, ten minutes: 151 to 169 sessions steered; 1674 to 1979 requests unanswered without steering and, because
-    // who asks just before the site is back is not sent away any more, 0 to 3 with it; 132 to 153 viewers more lost
-    // without, 11 to 30 with it.
     #expect(steered.value("steered_sessions") > 120)
-    #expect(stranded.value("unanswered_requests") > 1_500 && steered.value("unanswered_requests") <= 10)
+    // With steering, a viewer's first timeout is the last.
+    #expect(steered.value("unanswered_requests") <= steered.value("steered_sessions"))
+    #expect(stranded.value("unanswered_requests") > 3 * steered.value("unanswered_requests"))
     #expect(lost(stranded) > lost(sound) + 100)
     #expect(lost(steered) < lost(sound) + (lost(stranded) - lost(sound)) / 4)
     #expect(steered.value("sessions") == sound.value("sessions"))
     let rows = steered.cdn.filter { $0.tier == "edge" && $0.entity != "all" }
-    #expect(rows.map(\.steeredAway).enumerated().allSatisfy { ($0.offset == 1) == ($0.element > 0) })
-    // The two nearest sites share them, and nobody gets lost on the way.
+    #expect(rows[1].steeredHere == rows[0].steeredAway + rows[2].steeredAway && rows[1].steeredHere > 0)
+    // The two nearest sites share them, and nobody gets lost on the way there or back.
     #expect(rows[0].steeredHere > 0 && rows[2].steeredHere > 0 && rows[3].steeredHere == 0)
-    #expect(rows.reduce(0) { $0 + $1.steeredHere } == rows[1].steeredAway)
+    #expect(rows[0].steeredHere + rows[2].steeredHere == rows[1].steeredAway)
     #expect(rows[1].brokenDownloads > 0)
     // Who was steered is still a viewer of the site at which they arrived.
     let homes = Set(steered.sessions.map { "\($0.site) \($0.process) \($0.number)" })
     #expect(homes.count == steered.sessions.count)
-    #expect(try run([Self.lostSite, "cdn.steering={}"], jobs: 3).digest == steered.digest)
+    #expect(try run([Self.lostSite, steering], jobs: 3).digest == steered.digest)
   }
 
   @Test("where no site is left, players keep asking until the sites are back")

@@ -94,7 +94,8 @@ struct SteeringTests {
     rules.askingShare = 0.5
     let loads = [SiteLoad(rate: 0, capacity: 0), SiteLoad(rate: 1, capacity: 10), SiteLoad(rate: 1, capacity: 10)]
     let course = SteeringPlan(loads, rules, try Self.neighbourhood(3), providers: [nil, nil, nil]).courses[0]
-    #expect(course.newcomers.map(\.place) == [1, 2] && course.newcomers == course.afterLoss && course.movingShare == 1)
+    #expect(
+      course.newcomers.map(\.place) == [1, 2] && course.newcomers.map(\.upTo) == [0.5, 1] && course.movingShare == 1)
   }
 
   @Test("with a steering manifest as many move as are too many, whatever part of them asks in an interval")
@@ -182,7 +183,7 @@ struct SteeringTests {
     let run = try TestPlatform.run(
       Self.overflow + [
         "cdn.edge.sites=3", "fidelity=\(fidelity)", #"cdn.overflow={"above": 0.9}"#,
-        #"cdn.steering={"above": 0.8, "detection": "2s"}"#, "network.edge_link=1Gbit/s",
+        #"cdn.steering={"above": 0.8, "detection": "2s", "ttl": "5s"}"#, "network.edge_link=1Gbit/s",
         #"failures=[{"at": "20:15", "what": "edge-site", "which": [1], "duration": "10min"}]"#,
       ])
     #expect(run.value("steered_sessions") > 30)

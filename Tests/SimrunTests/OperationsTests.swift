@@ -37,7 +37,7 @@ struct OperationsTests {
       "run", try scratch.write(scenario, to: "c.json"), "-q", "--no-html", "-o", "out", in: scratch.path)
     let tables = try scratch.tables("out")
     let measured = try #require(
-      tables["summary.csv"]?.firstMatch(of: /cluster_unavailable_s,([0-9.]+)/).flatMap { Double($0.1) })
+      tables["summary.csv"]?.firstMatch(of: /cluster_unavailable_s,s,([0-9.]+)/).flatMap { Double($0.1) })
     let won = try #require(tables["cluster_events.csv"]?.split(separator: "\n").first { $0.contains("election-won") })
     let times = won.split(separator: ",").compactMap { Double($0) }.filter { $0 > 300 }
     #expect(abs(measured - (try #require(times.first) - 300)) < 0.01 && measured > 15)
@@ -57,7 +57,7 @@ struct OperationsTests {
       """
       {"name": "s", "duration": "20s", "catalog": {"manifest": "master.m3u8", "titles": 1, "complexity_cv": 0,
        "lengths": [{"share": 1, "mean": "1min"}]},
-       "viewers": {"memberships": 20000}, "player": {"abr": "hls.js@1.6", "cmcd_sample": 1}}
+       "viewers": {"memberships": 20000, "access": [{"share": 1, "rate": "30Mbit/s"}]}, "player": {"abr": "hls.js@1.6", "cmcd_sample": 1}}
       """, to: "s.json")
     func first(_ column: String, in file: String) throws -> String {
       let rows = try String(contentsOfFile: "\(scratch.path)/\(file)", encoding: .utf8).split(separator: "\n")

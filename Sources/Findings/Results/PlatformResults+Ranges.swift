@@ -20,7 +20,7 @@ extension PlatformResults {
     case "picture_quality": 0...100
     // The origin also sends what viewers give up, and a forecast may err either way.
     case "origin_offload": -Double.infinity...1
-    case "hit_pollution", "storage_saved_bytes": -Double.infinity...Double.infinity
+    case "hit_pollution", "storage_saved_bytes", "read_saved_s": -Double.infinity...Double.infinity
     case "download_forecast_ratio": 0...Double.infinity
     case "within_target", "edge_utilisation", "origin_utilisation": 0...1
     default: metric.hasSuffix("_share") || metric.hasSuffix("_ratio") ? 0...1 : 0...Double.infinity

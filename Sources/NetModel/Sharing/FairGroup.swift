@@ -54,7 +54,7 @@ struct FairGroup {
   /// Quanta that present members have received in sum; unambiguous below 2^43 bytes.
   @inline(__always)
   func received(at now: Int64) -> Int64 {
-    Int64(truncatingIfNeeded: members) &* clock(at: now) &- startSum
+    members == 0 ? 0 : Int64(truncatingIfNeeded: members) &* clock(at: now) &- startSum
   }
 
   // MARK: - Members
@@ -138,7 +138,8 @@ struct FairGroup {
   @inline(__always)
   mutating func setRate(_ newRate: Double, at now: Int64) {
     guard newRate != rate else { return }
-    clock = clock(at: now)
+    // The clock of an empty group stands still: at a high rate it would overflow.
+    if members > 0 { clock = clock(at: now) }
     reference = now
     rate = newRate
     isDueStale = true

@@ -56,8 +56,6 @@ final class LiveEdge {
   static let standardLockTimeout = SimDuration.seconds(5)
   /// How often nginx looks whether the answer that it waits for is complete (ngx_http_file_cache_lock_wait_handler).
   private static let lockInterval = SimDuration.milliseconds(500)
-  /// How often the latency of a viewer counts.
-  private static let sampleInterval = SimDuration.milliseconds(250)
 
   /// - Parameter fetchTime: how long the edge waits for a manifest.
   init(
@@ -131,23 +129,19 @@ final class LiveEdge {
     let latency = seat.pointee.follower.latency(of: player, at: now, title: title)
     let before = seat.pointee.counted
     if let since = before.at, now > since {
-      let seconds = (now - since).seconds
-      let mean = (latency + before.latency) / 2
-      totals.watchedS += seconds
+      let course = LatencyCourse(from: before.latency, at: since, to: latency, at: now)
+      totals.watchedS += course.seconds
       if seat.pointee.follower.isShifted(settings) {
         // Who wants to be late does not count among those who try not to be.
-        totals.shiftedS += seconds
-        totals.shiftedLatencyS2 += mean.seconds * seconds
+        totals.shiftedS += course.seconds
+        totals.shiftedLatencyS2 += course.integral
       } else {
-        totals.latencyS2 += mean.seconds * seconds
-        state.channels[channel].totals.watchedS += seconds
-        if mean <= seat.pointee.follower.target + title.stream.segmentDuration {
-          totals.inPlaceS += seconds
-          state.channels[channel].totals.inPlaceS += seconds
-        }
-        let ticks =
-          now.nanoseconds / Self.sampleInterval.nanoseconds - since.nanoseconds / Self.sampleInterval.nanoseconds
-        state.channels[channel].latencies.add(max(0, mean.seconds), times: UInt64(ticks))
+        let inPlaceS = course.seconds(atMost: seat.pointee.follower.target + title.stream.segmentDuration)
+        totals.latencyS2 += course.integral
+        totals.inPlaceS += inPlaceS
+        state.channels[channel].totals.watchedS += course.seconds
+        state.channels[channel].totals.inPlaceS += inPlaceS
+        course.addSamples(to: &state.channels[channel].latencies)
       }
     }
     let hurried = seat.pointee.follower.hurried(player, at: now)

@@ -111,6 +111,8 @@ extension EdgeSiteState {
     let viewer = audience.viewers.at(slot)
     let limit = audience.profile.settings(of: viewer.pointee.choice).pointee.retries.limit
     let isFatal = Int(viewer.pointee.timeouts) > limit ?? .max
+    // The request log lists a move as a request of its own.
+    audience.observer.sends(viewer, slot: slot, at: now)
     if isLost || isFatal, steering.playersFailOver || !isFatal, failOver(slot: slot, at: now) { return }
     guard isFatal else { return audience.reconnect(slot: slot, at: now) }
     // The viewer watches what is buffered, and then has no reason to wait.
