@@ -1,3 +1,5 @@
+internal import TextFormats
+
 /// What `simrun media inspect` prints: one JSON object with the boxes, tracks, fragments, indexes, events and findings
 /// of a file.
 public struct MediaInspection: Sendable {
@@ -23,7 +25,7 @@ public struct MediaInspection: Sendable {
 
   /// The JSON text, ending in a line feed.
   public var json: String {
-    var out = JSONTokens()
+    var out = JSONWriter()
     out.open("{")
     out.line()
     out.key("boxes")
@@ -52,7 +54,7 @@ public struct MediaInspection: Sendable {
     return out.text
   }
 
-  private func writeBoxes(_ out: inout JSONTokens) {
+  private func writeBoxes(_ out: inout JSONWriter) {
     out.open("[")
     for record in file.tree.records {
       out.open("[")
@@ -65,7 +67,7 @@ public struct MediaInspection: Sendable {
     out.close("]")
   }
 
-  private func writeTracks(_ out: inout JSONTokens) {
+  private func writeTracks(_ out: inout JSONWriter) {
     guard file.movie != nil else { return out.null() }
     out.open("[")
     for track in file.tracks where track.timescale != nil || track.sampleEntry.code != 0 {
@@ -76,7 +78,7 @@ public struct MediaInspection: Sendable {
     out.close("]")
   }
 
-  private func writeTrack(_ track: MediaTrack, _ out: inout JSONTokens) {
+  private func writeTrack(_ track: MediaTrack, _ out: inout JSONWriter) {
     let samples = hasInitialization ? SampleTable() : track.samples
     out.key("id")
     out.value(track.id)
@@ -123,7 +125,7 @@ public struct MediaInspection: Sendable {
     }
   }
 
-  private func writeEdits(_ edits: [MediaEdit], _ out: inout JSONTokens) {
+  private func writeEdits(_ edits: [MediaEdit], _ out: inout JSONWriter) {
     out.key("edits")
     out.open("[")
     for edit in edits {
@@ -139,7 +141,7 @@ public struct MediaInspection: Sendable {
     out.close("]")
   }
 
-  private func writeFragments(_ out: inout JSONTokens) {
+  private func writeFragments(_ out: inout JSONWriter) {
     out.open("[")
     for fragment in file.fragments {
       out.open("{")
@@ -162,7 +164,7 @@ public struct MediaInspection: Sendable {
     out.close("]")
   }
 
-  private func writeTrackFragment(_ fragment: TrackFragment, _ out: inout JSONTokens) {
+  private func writeTrackFragment(_ fragment: TrackFragment, _ out: inout JSONWriter) {
     out.key("track")
     out.value(fragment.trackID)
     out.key("tfhd_flags")
@@ -220,7 +222,7 @@ public struct MediaInspection: Sendable {
     out.close("]")
   }
 
-  private func writeIndexes(_ out: inout JSONTokens) {
+  private func writeIndexes(_ out: inout JSONWriter) {
     guard !file.indexes.isEmpty else { return out.null() }
     out.open("[")
     for index in file.indexes {
@@ -255,7 +257,7 @@ public struct MediaInspection: Sendable {
     out.close("]")
   }
 
-  private func writeEvents(_ out: inout JSONTokens) {
+  private func writeEvents(_ out: inout JSONWriter) {
     guard !file.events.isEmpty else { return out.null() }
     out.open("[")
     for event in file.events {
@@ -289,7 +291,7 @@ public struct MediaInspection: Sendable {
   }
 
   /// Timing boxes of a Smooth Streaming fragment, summed over its runs.
-  private func writeSmooth(_ out: inout JSONTokens) {
+  private func writeSmooth(_ out: inout JSONWriter) {
     guard let fragment = file.fragments.first?.tracks.first, let time = fragment.smoothTime else { return out.null() }
     out.open("{")
     out.key("tfxd")
@@ -317,7 +319,7 @@ public struct MediaInspection: Sendable {
     out.close("}")
   }
 
-  private func writeDiagnostics(_ out: inout JSONTokens) {
+  private func writeDiagnostics(_ out: inout JSONWriter) {
     out.open("[")
     for finding in file.diagnostics {
       out.open("{")

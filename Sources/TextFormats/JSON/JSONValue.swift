@@ -66,42 +66,9 @@ public enum JSONValue: Sendable, Equatable {
   ///   values stay on one line either way. Without it the text has no white space at all: the canonical form, whose
   ///   bytes a checksum may be taken of.
   public func text(indented: Bool = false) -> String {
-    var text = ""
-    write(into: &text, indent: indented ? 0 : nil)
-    return text
-  }
-
-  private func write(into text: inout String, indent: Int?) {
-    switch self {
-    case .null: text += "null"
-    case .flag(let flag): text += flag ? "true" : "false"
-    case .integer(let integer): text += String(integer)
-    case .number(let number): text += number.isFinite ? NumberText.shortest(number) : "null"
-    case .text(let string): Self.appendQuoted(string, to: &text)
-    case .array(let items):
-      let plain = items.allSatisfy(\.isPlain)
-      let inner = plain ? nil : indent.map { $0 + 2 }
-      text += "["
-      for (index, item) in items.enumerated() {
-        if index > 0 { text += indent != nil && plain ? ", " : "," }
-        Self.startLine(into: &text, indent: inner)
-        item.write(into: &text, indent: inner)
-      }
-      if !plain { Self.startLine(into: &text, indent: indent) }
-      text += "]"
-    case .object(let members):
-      let inner = indent.map { $0 + 2 }
-      text += "{"
-      for (index, member) in members.enumerated() {
-        if index > 0 { text += "," }
-        Self.startLine(into: &text, indent: inner)
-        Self.appendQuoted(member.key, to: &text)
-        text += indent == nil ? ":" : ": "
-        member.value.write(into: &text, indent: inner)
-      }
-      if !members.isEmpty { Self.startLine(into: &text, indent: indent) }
-      text += "}"
-    }
+    var writer = JSONWriter()
+    writer.write(self, indent: indented ? 0 : nil)
+    return writer.text
   }
 
   /// Whether the value has no parts.
@@ -113,29 +80,9 @@ public enum JSONValue: Sendable, Equatable {
     }
   }
 
-  private static func startLine(into text: inout String, indent: Int?) {
-    guard let indent else { return }
-    text += "\n"
-    text += String(repeating: " ", count: indent)
-  }
-
-  /// Appends a string in quotes with the escapes that RFC 8259 section 7 demands, and no others.
+  /// Appends a string in quotes, with the escapes of RFC 8259 section 7 for quotes, backslashes and control characters.
   public static func appendQuoted(_ string: String, to text: inout String) {
-    text += "\""
-    for scalar in string.unicodeScalars {
-      switch scalar {
-      case "\"": text += "\\\""
-      case "\\": text += "\\\\"
-      case "\n": text += "\\n"
-      case "\r": text += "\\r"
-      case "\t": text += "\\t"
-      case "\u{0}"..."\u{1F}":
-        let hex = String(scalar.value, radix: 16)
-        text += "\\u" + String(repeating: "0", count: 4 - hex.count) + hex
-      default: text.unicodeScalars.append(scalar)
-      }
-    }
-    text += "\""
+    JSONWriter.appendQuoted(string, to: &text)
   }
 }
 

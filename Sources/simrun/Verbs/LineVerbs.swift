@@ -72,11 +72,20 @@ enum LineVerbs {
     let roundTripMs = Double(try invocation.quantity("rtt", .duration) ?? 40_000_000) / 1e6
     let seed = UInt64(try invocation.integer("seed", in: 0...Int64.max) ?? 1)
     let key = StreamKey(seed: seed, replication: 0, entity: "line", purpose: "draw")
-    let periods = access.drawLine(length: length, key: key).map {
-      "{\"duration_ms\": \($0.length.milliseconds), \"bandwidth_kbps\": \($0.bitsPerSecond.rounded() / 1_000), "
-        + "\"latency_ms\": \(roundTripMs)}"
+    var writer = JSONWriter()
+    writer.open("[")
+    for period in access.drawLine(length: length, key: key) {
+      let row: JSONValue = [
+        "duration_ms": .number(period.length.milliseconds),
+        "bandwidth_kbps": .number(period.bitsPerSecond.rounded() / 1_000), "latency_ms": .number(roundTripMs),
+      ]
+      writer.separate()
+      writer.space("\n")
+      writer.write(row, indent: nil)
     }
-    print("[\n" + periods.joined(separator: ",\n") + "\n]")
+    writer.space("\n")
+    writer.close("]")
+    print(writer.text)
     return .success
   }
 }
