@@ -107,7 +107,12 @@ struct TableText {
     switch format {
     case .csv:
       if index > 0 { text.append(UInt8(ascii: ",")) }
-      CSVText.append(field, of: bytes, to: &text)
+      if case .text(let range) = field, !columns[index].ownTexts.isEmpty {
+        let isOwn = columns[index].ownTexts.contains(String(decoding: bytes[range], as: UTF8.self))
+        CSVText.append(bytes[range], guardsFormulas: !isOwn, to: &text)
+      } else {
+        CSVText.append(field, of: bytes, to: &text)
+      }
     case .json:
       text.append(contentsOf: keys[index])
       switch field {

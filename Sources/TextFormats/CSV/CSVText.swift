@@ -16,11 +16,16 @@ public enum CSVText {
   ///
   /// A text that a spreadsheet would compute, such as `=1+1`, gets an apostrophe in front, which the table reader removes.
   public static func append(_ text: ArraySlice<UInt8>, to bytes: inout [UInt8]) {
+    append(text, guardsFormulas: true, to: &bytes)
+  }
+
+  /// The same, with the apostrophe only if it is asked for.
+  package static func append(_ text: ArraySlice<UInt8>, guardsFormulas: Bool, to bytes: inout [UInt8]) {
     let needsQuotes =
       text.first == 0x20 || text.last == 0x20 || text.first == 0x09 || text.last == 0x09
       || text.contains { $0 == 0x2C || $0 == 0x22 || $0 == 0x0A || $0 == 0x0D }
     if needsQuotes { bytes.append(0x22) }
-    if text.withUnsafeBytes(needsFormulaGuard) { bytes.append(0x27) }
+    if guardsFormulas, text.withUnsafeBytes(needsFormulaGuard) { bytes.append(0x27) }
     guard needsQuotes else {
       bytes.append(contentsOf: text)
       return

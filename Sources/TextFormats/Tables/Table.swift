@@ -24,6 +24,8 @@ public struct Table: Sendable, Equatable {
     public var name: String
     /// What it holds.
     public var kind: Kind
+    /// Texts that are simrun's own words, such as protocol replies; CSV gets them without a guard against formulas.
+    package var ownTexts: Set<String> = []
 
     /// A column.
     public init(_ name: String, _ kind: Kind = .number) {

@@ -106,8 +106,9 @@ enum ClusterRunVerbs {
     if CoverageScript.isOne(file: invocation.required("FILE")) { return try coverage(invocation) }
     let script = try RedirectionScript(file: invocation.required("FILE"))
     let names = ["step", "node", "prefix_commands", "command", "reply"]
-    var table = Table(names, text: names)
-    for (step, reply) in zip(script.steps, try script.replies()) {
+    let replies = try script.replies()
+    var table = replyTable(names, replies: replies, commands: script.steps.flatMap { [$0.prefix, $0.command] })
+    for (step, reply) in zip(script.steps, replies) {
       table.append([.text(step.stage), .text(step.node), .text(step.prefix), .text(step.command), .text(reply)])
     }
     try OutputFormat.show(table, invocation)
@@ -117,14 +118,26 @@ enum ClusterRunVerbs {
   private static func coverage(_ invocation: Invocation) throws -> ExitStatus {
     let script = try CoverageScript(file: invocation.required("FILE"))
     let names = Array(CoverageScript.columns.dropLast()) + ["cluster_state", "command", "reply"]
-    var table = Table(names, text: names)
-    for (step, answer) in zip(script.steps, try script.answers()) {
+    let answers = try script.answers()
+    var table = replyTable(names, replies: answers.map(\.reply), commands: script.steps.map { $0.fields[4] })
+    for (step, answer) in zip(script.steps, answers) {
       table.append(
         step.fields.dropLast().map { .text($0) }
           + [.text(answer.state), .text(step.fields[4]), .text(answer.reply)])
     }
     try OutputFormat.show(table, invocation)
     return .success
+  }
+
+  /// An empty table whose last column holds replies.
+  ///
+  /// Errors such as `-MOVED` are printed as they are; a value that the script has stored is the user's text.
+  private static func replyTable(_ names: [String], replies: [String], commands: [String]) -> Table {
+    var columns = names.map { Table.Column($0, .text) }
+    columns[names.count - 1].ownTexts = Set(replies).filter { reply in
+      reply.prefixMatch(of: #/-[A-Z]{3,} /#) != nil && !commands.contains { $0.contains(reply) }
+    }
+    return Table(columns)
   }
 
   private static func settings(_ invocation: Invocation) throws -> ClusterSettings {
