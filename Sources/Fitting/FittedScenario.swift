@@ -255,13 +255,14 @@ struct FittedScenario {
       }
       lines.append(
         "assumed     disk sizes estimated from hits and misses: \(sizes.joined(separator: ", ")); to override: "
-          + "--disk \(log.sites[first])=500GB")
+          + ArgumentLine.text(["--disk", "\(log.sites[first])=500GB"]))
     }
     if let first = unknown.first {
       let names = unknown.map { log.sites[$0] }.joined(separator: ", ")
       lines.append(
         "assumed     a disk of \(Quantity.text(baseUnits: FittedDisks.assumed, .byteSize)) each at \(names), "
-          + "because the log does not show it full; to override: --disk \(log.sites[first])=500GB")
+          + "because the log does not show it full; to override: "
+          + ArgumentLine.text(["--disk", "\(log.sites[first])=500GB"]))
     }
     return lines
   }

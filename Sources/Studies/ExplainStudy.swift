@@ -34,7 +34,7 @@ public struct ExplainStudy {
       throw InputError(
         InputPlace(source: file.path, path: "kind"),
         "estimates are computed from the viewers, and a cluster-only scenario has none",
-        suggestion: "simrun \(file.path) simulates it")
+        suggestion: ArgumentLine.text(["simrun", ArgumentLine.operand(file.path)]) + " simulates it")
     }
     let rows = Explanation(scenario: file.scenario, pattern: file.pattern, sample: file.viewerSample).rows
     guard let folder else {

@@ -2,6 +2,7 @@ import CDNModel
 import Platform
 import Reporting
 import SimEngine
+import TextFormats
 
 /// `simrun export`: runs a scenario, and writes the requests of some sites as cache traces.
 package struct ExportStudy {
@@ -56,6 +57,11 @@ package struct ExportStudy {
   /// - Throws: `Interrupted`, `FileError`, `BrokenInvariants`.
   package func run(jobs: Int) throws -> [String] {
     let scenario = file.scenario
+    if !exporter.isReadByLibCacheSim {
+      InputWarnings.post(
+        InputPlace(source: path), "libCacheSim cannot read this compression, though simrun can",
+        suggestion: "for libCacheSim write .csv, .oracleGeneral or .oracleGeneral.zst")
+    }
     // Opened first, so that a path that cannot be written fails before the run.
     let outputs = try sites.map { site in
       let name = path.replacing("{site}", with: scenario.cdn.edge.name(ofSite: site).replacing("/", with: "-"))
@@ -83,12 +89,14 @@ package struct ExportStudy {
       let (entity, cache) = (scenario.cdn.edge.name(ofSite: site), scenario.cdn.edge.cache(ofSite: site))
       let ratio = summary.first { $0.entity == entity && $0.component == "cdn" && $0.metric == "byte_hit_ratio" }?.value
       let warmup = Int((scenario.warmup + (includesHistory ? scenario.cdn.history : .zero)).seconds)
+      var command = ["simrun", "cache", ArgumentLine.operand(name)]
+      command += ["--policy", "\(cache.policy)", "--size", "\(cache.diskBytes)"]
+      if cache.admission != "none" { command += ["--admission", "\(cache.admission)"] }
+      if warmup > 0 { command += ["--warmup", "\(warmup)s"] }
       var lines = [
         "\(name): \(count) requests of \(entity), whose byte hit ratio in the run was "
           + DisplayNumber.significant(ratio ?? .nan, digits: 4),
-        "  simrun cache \(name) --policy \(cache.policy) --size \(cache.diskBytes)"
-          + (cache.admission == "none" ? "" : " --admission \(cache.admission)")
-          + (warmup > 0 ? " --warmup \(warmup)s" : ""),
+        "  " + ArgumentLine.text(command),
       ]
       if let reason = difference(cache) { lines.append("  The replay will differ from the run: \(reason).") }
       return lines

@@ -2,6 +2,7 @@ import Findings
 import Platform
 public import Scenarios
 import SimEngine
+import TextFormats
 
 /// `simrun swarm`: random valid scenarios, invariants checked after events of every kind and every simulated second.
 ///
@@ -44,7 +45,8 @@ public struct SwarmStudy: Sendable {
 
   /// The command that runs the scenario of a seed.
   public func command(seed: Int) -> String {
-    "simrun run \(file.path) " + overrides(seed: seed).map { "--set '\($0.path)=\($0.value)'" }.joined(separator: " ")
+    let settings = overrides(seed: seed).flatMap { ["--set", "\($0.path)=\($0.value)"] }
+    return ArgumentLine.text(["simrun", "run", ArgumentLine.operand(file.path)] + settings)
   }
 
   /// Draws the scenario of a seed and runs it on both event queues.

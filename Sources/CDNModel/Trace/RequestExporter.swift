@@ -29,6 +29,9 @@ package struct RequestExporter {
     (self.format, compression) = (format, TraceCompression(fileName: fileName))
   }
 
+  /// Whether libCacheSim reads the file: it decompresses only zstd, and only in binary traces.
+  package var isReadByLibCacheSim: Bool { compression == .plain || compression == .zstd && format != .csv }
+
   /// Hands the bytes of the file to `take`; returns the number of requests.
   ///
   /// - Throws: `PolicyFailure` for more requests than oracleGeneral is written for, and what `take` throws.

@@ -87,7 +87,7 @@ struct OnnxInputs {
       }
       throw InputError(
         place(first.value.name), "extents are free that the data do not fix: \(missing.joined(separator: ", "))",
-        suggestion: "--shape \(examples.joined(separator: ","))")
+        suggestion: ArgumentLine.text(["--shape", examples.joined(separator: ",")]))
     }
     try arrange(inputs, place)
     for input in inputs { note(input) }
@@ -110,7 +110,8 @@ struct OnnxInputs {
   private static func extents(_ value: OnnxValue, _ wanted: [Int?]?, _ place: InputPlace) throws(InputError) -> [Int?] {
     guard let declared = value.extents else {
       guard let wanted else {
-        throw InputError(place, "its shape is not declared", suggestion: "--shape \(value.name)=Nx3x224x224")
+        throw InputError(
+          place, "its shape is not declared", suggestion: ArgumentLine.text(["--shape", "\(value.name)=Nx3x224x224"]))
       }
       return wanted
     }

@@ -8,9 +8,9 @@ enum ExportVerb {
     "export", "Run a scenario and write every request of some edge sites as a cache trace.",
     discussion: """
       The trace has all requests for titles on demand, not only the sample of fast mode: time in seconds, object and \
-      size. `simrun cache` and libCacheSim read it. The file name chooses the format: .csv, or .oracleGeneral or .bin, \
-      each optionally followed by .gz or .zst. For each site, the command prints the run's byte hit ratio and the \
-      `simrun cache` command that replays the trace.
+      size. The file name chooses the format: .csv, or .oracleGeneral or .bin, each optionally followed by .gz or .zst. \
+      `simrun cache` reads them all; libCacheSim reads neither .gz nor .csv.zst. For each site, the command prints the \
+      run's byte hit ratio and the `simrun cache` command that replays the trace.
       """,
     operands: [Operand("SCENARIO", "A scenario file.", completion: .file)],
     options: ScenarioOptions.options + [

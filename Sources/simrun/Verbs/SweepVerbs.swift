@@ -3,6 +3,7 @@ import Commands
 import Scenarios
 import Reporting
 import Studies
+import TextFormats
 
 /// `simrun sweep plan` and `simrun sweep collect`: runs for job arrays.
 enum SweepVerbs {
@@ -86,7 +87,8 @@ enum SweepVerbs {
     try OutputDirectory(design.folder).write(unvaried ?? "", to: SweepDesign.unvariedName)
     print("\(design.folder)/\(SweepDesign.fileName)")
     let word = design.lines.count == 1 ? "run" : "runs"
-    complain("\(design.lines.count) \(word); collect them with: simrun sweep collect \(design.folder)")
+    let command = ArgumentLine.text(["simrun", "sweep", "collect", ArgumentLine.operand(design.folder)])
+    complain("\(design.lines.count) \(word); collect them with: \(command)")
     return .success
   }
 

@@ -1,8 +1,8 @@
-// Argument lists on one line of text, quoted as the POSIX shell reads them, so that a line of a design can be pasted
-// behind `simrun run`.
+// Argument lists on one line of text, quoted as the POSIX shell reads them, so that a printed command or a line of a
+// design can be pasted.
 
 /// A list of arguments as a line.
-enum ArgumentLine {
+package enum ArgumentLine {
   /// Characters that no shell takes for its own.
   private static let plain = Set("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:=,%+@")
 
@@ -12,7 +12,7 @@ enum ArgumentLine {
   ]
 
   /// The arguments, each in single quotes where it needs them.
-  static func text(_ arguments: [String]) -> String {
+  package static func text(_ arguments: [String]) -> String {
     arguments.map { argument in
       if !argument.isEmpty, argument.allSatisfy({ plain.contains($0) }) { return argument }
       // Only the quotes `$'...'` can hold a line break within one line.
@@ -26,8 +26,11 @@ enum ArgumentLine {
     }.joined(separator: " ")
   }
 
+  /// A path as an operand, which must not look like an option.
+  package static func operand(_ path: String) -> String { path.hasPrefix("-") && path != "-" ? "./" + path : path }
+
   /// The arguments of a line; `nil` if a quote is not closed.
-  static func arguments(_ line: some StringProtocol) -> [String]? {
+  package static func arguments(_ line: some StringProtocol) -> [String]? {
     var arguments: [String] = []
     var current: String?
     var quote: Unicode.Scalar?
