@@ -56,7 +56,7 @@ public struct MediaCheck {
   ) {
     var measured: [MeasuredSegment] = []
     var initializations: [ResourceRange: MediaFile?] = [:]
-    for (index, segment) in representation.segments.enumerated() {
+    for (index, segment) in representation.segments.enumerated() where !segment.isGap {
       if let bytes = try? folder.map(segment.resource.url), bytes.isOpaque(segment, of: representation) {
         checkOpaque(segment, index, representation, in: bytes)
         continue

@@ -44,7 +44,7 @@ public enum SegmentRows {
               representation.playlist?.role ?? representation.initialization?.url ?? "", "", resource, "", "", "",
             ])
         }
-        for (index, segment) in representation.segments.enumerated() {
+        for (index, segment) in representation.segments.enumerated() where !segment.isGap {
           rows.append(
             head + [
               initialization(representation, segment, presentation.format), "\(index)", segment.resource.url,

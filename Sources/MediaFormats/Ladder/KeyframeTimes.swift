@@ -22,7 +22,9 @@ public struct KeyframeTimes: Sendable, Equatable {
     if isManifest {
       var files = SegmentFiles(manifest: path)
       for representation in try Self.lowestVideo(of: path) {
-        for segment in representation.segments { try reader.read(try files.media(segment, of: representation)) }
+        for segment in representation.segments where !segment.isGap {
+          try reader.read(try files.media(segment, of: representation))
+        }
       }
     } else {
       try reader.read(try MediaFile(path: path))

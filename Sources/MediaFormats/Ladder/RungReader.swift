@@ -40,7 +40,7 @@ struct RungReader {
       rung.segments.append(segment)
     }
     var position: RationalTime?
-    for (index, segment) in declared.segments.enumerated() {
+    for (index, segment) in declared.segments.enumerated() where !segment.isGap {
       let found = try onDisk(segment, of: declared, kind: kind)
       if let track = found?.track {
         rung.kind = track.kind

@@ -13,16 +13,22 @@ struct HLSLine {
     InputError(place, message, suggestion: suggestion)
   }
 
+  /// Most tags and URIs of a playlist.
+  private static let limit = 8 * SegmentSequence.limit
+
   /// Splits decoded text into lines and replaces its variables; comments and blank lines are dropped, unknown tags kept.
   static func lines(_ bytes: [UInt8], source: String, variables: inout HLSVariables) throws(InputError) -> [HLSLine] {
     var result: [HLSLine] = []
-    var hasHeader = false
+    var (hasHeader, uris) = (false, 0)
     let missingHeader = InputError(InputPlace(source: source, line: 1, column: 1), "the first line is not #EXTM3U")
     let input = TextInput(decoded: bytes)
     while let raw = input.bufferedLine() {
       let line = Substring(String(decoding: raw, as: UTF8.self).trimmed)
       let place = InputPlace(source: source, line: input.lineNumber, column: 1)
       if line.isEmpty { continue }
+      guard result.count <= limit else {
+        throw InputError(place, "more than \(limit) tags and URIs, which is the limit")
+      }
       if !hasHeader {
         guard line == "#EXTM3U" else { throw missingHeader }
         hasHeader = true
@@ -35,6 +41,10 @@ struct HLSLine {
         if name == "EXT-X-DEFINE" { try variables.define(HLSAttributes(value, tag), tag) }
         result.append(tag)
       } else if !line.hasPrefix("#") {
+        uris += 1
+        guard uris <= SegmentSequence.limit else {
+          throw InputError(place, "more than \(SegmentSequence.limit) segments, which is the limit")
+        }
         result.append(HLSLine(content: .uri(try variables.substituted(line, at: place)), place: place))
       }
     }

@@ -51,6 +51,7 @@ public struct HLSMediaPlaylist: Sendable {
     var range: (length: UInt64, offset: UInt64?)?
     var map: ResourceRange?
     var isDiscontinuity = false
+    var isGap = false
     var isEncrypted = false
     var bitrate: Int?
     var start = RationalTime.zero
@@ -76,6 +77,7 @@ public struct HLSMediaPlaylist: Sendable {
       case "EXT-X-INDEPENDENT-SEGMENTS": playlist.hasIndependentSegments = true
       case "EXT-X-ENDLIST": playlist.isEnded = true
       case "EXT-X-DISCONTINUITY": isDiscontinuity = true
+      case "EXT-X-GAP": isGap = true
       case "EXT-X-KEY": isEncrypted = value.contains("METHOD=AES-")
       case "EXT-X-BITRATE": bitrate = UInt32(value.trimmed).flatMap { $0 > 0 ? Int($0) * 1000 : nil }
       case "EXTINF":
@@ -102,9 +104,6 @@ public struct HLSMediaPlaylist: Sendable {
 
     private mutating func readSegment(_ uri: String, _ line: HLSLine) throws(InputError) {
       guard let duration else { throw line.error("the URI has no EXTINF before it") }
-      guard playlist.segments.count < SegmentSequence.limit else {
-        throw line.error("more than \(SegmentSequence.limit) segments, which is the limit")
-      }
       var part: Range<UInt64>?
       if let range {
         let offset: UInt64
@@ -126,6 +125,7 @@ public struct HLSMediaPlaylist: Sendable {
       var segment = Segment(resource: ResourceRange(url: uri, range: part), start: start, duration: duration)
       segment.initialization = map
       segment.isDiscontinuity = isDiscontinuity
+      segment.isGap = isGap
       segment.isEncrypted = isEncrypted
       segment.bitrate = bitrate
       playlist.segments.append(segment)
@@ -134,7 +134,7 @@ public struct HLSMediaPlaylist: Sendable {
       start = next
       self.duration = nil
       self.range = nil
-      isDiscontinuity = false
+      (isDiscontinuity, isGap) = (false, false)
     }
 
     func finish(_ source: String) throws(InputError) -> HLSMediaPlaylist {

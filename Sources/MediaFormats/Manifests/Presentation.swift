@@ -161,6 +161,8 @@ public struct Segment: Hashable, Sendable {
   public var initialization: ResourceRange?
   /// True if timestamps or encoding may jump here (HLS).
   public var isDiscontinuity = false
+  /// HLS: whether it has no media, so that players do not load it (EXT-X-GAP).
+  var isGap = false
   /// HLS: whether it is encrypted as a whole, container included.
   var isEncrypted = false
   /// HLS: approximate bits a second (EXT-X-BITRATE).

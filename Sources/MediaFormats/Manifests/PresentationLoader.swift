@@ -75,7 +75,8 @@ private enum ManifestSyntax {
     let text = bytes.prefix(isText ? 8192 : 0).filter { $0 > 0x20 && $0 < 0x80 }
     if text.first == UInt8(ascii: "<") {
       self = .xml
-    } else if text.starts(with: "#EXT".utf8) {
+    } else if text.starts(with: "#EXT".utf8) || String(decoding: text, as: UTF8.self).contains("#EXTM3U") {
+      // The parser says that the tag must come first.
       self = .playlist
     } else {
       return nil

@@ -9,6 +9,8 @@ final class XMLParser {
   static let depthLimit = 64
   /// Most attributes of one element; manifests use two dozen.
   static let attributeLimit = 256
+  /// Most elements; a manifest with the most segments has half as many.
+  static let elementLimit = 4_000_000
   /// Most entity declarations; libexpat resolves nested entities recursively.
   static let entityLimit = 64
 
@@ -23,7 +25,7 @@ final class XMLParser {
   private let skippedLines: Int
   /// Bytes of names, values and text that may still be delivered.
   private var budget: Int
-  private var entities = 0
+  private var (entities, elements) = (0, 0)
   private var open: [XMLNode] = []
   private var root: XMLNode?
   private var failure: InputError?
@@ -105,6 +107,14 @@ final class XMLParser {
   private func start(_ name: UnsafePointer<CChar>?, attributes list: UnsafeMutablePointer<UnsafePointer<CChar>?>?) {
     guard let name = name.map({ String(cString: $0) }), var list else { return }
     guard open.count < Self.depthLimit else { return stop("elements are nested deeper than \(Self.depthLimit)") }
+    elements += 1
+    guard elements <= Self.elementLimit else {
+      return stop("more than \(Self.elementLimit) elements, which is the limit")
+    }
+    // Beside its segments, a list has a few other children.
+    guard open.last?.children.count ?? 0 < SegmentSequence.limit + 100 else {
+      return stop("more than \(SegmentSequence.limit) segments or other elements in one list, which is the limit")
+    }
     var attributes: [(name: String, value: String)] = []
     while let key = list[0], let value = list[1] {
       guard attributes.count < Self.attributeLimit else {
@@ -134,7 +144,9 @@ final class XMLParser {
 
   private func declareEncoding(_ name: UnsafePointer<CChar>?) {
     guard let name = name.map({ String(cString: $0) }), !Self.encodings.contains(TableLayout.key(name)) else { return }
-    stop("the encoding \(name.prefix(40)) is not supported; save the file as UTF-8")
+    stop(
+      "the encoding \(name.prefix(40)) is not supported; save the file as UTF-8, and write encoding=\"UTF-8\" in its XML "
+        + "declaration")
   }
 
   private func declareEntity(isExternal: Bool) {

@@ -20,7 +20,7 @@ extension PlayTitle {
   package init(text bytes: [UInt8], path: String, segmentMs: Double = assumedSegmentMs) throws {
     if Presentation.isManifest(head: bytes) {
       try self.init(ladder: MediaLadder(text: bytes, manifest: path), source: path)
-    } else if bytes.first(where: { $0 != 0x20 && $0 != 0x0A && $0 != 0x0D && $0 != 0x09 }) == UInt8(ascii: "{") {
+    } else if JSONText.begins(bytes, with: "{") {
       try self.init(sabreMovie: bytes, source: path)
     } else {
       try self.init(chunkBytes: bytes, source: path, segmentMs: segmentMs)

@@ -12,7 +12,11 @@ extension PlayTitle {
   /// `{segment_duration_ms, bitrates_kbps: [...], segment_sizes_bits: [[...], ...]}`.
   /// - Throws: `InputError` with every finding.
   public init(sabreMovie bytes: [UInt8], source: String) throws(InputError) {
-    let root = try JSONText(parsing: bytes, source: source).root
+    // Each segment is an array. Counting brackets spares a title far beyond the limit the memory of its parse tree.
+    guard bytes.count(where: { $0 == UInt8(ascii: "[") }) <= 2 * Self.mostSegments else {
+      throw InputError(InputPlace(source: source), "the segments are more than \(Self.mostSegments)")
+    }
+    let root = try JSONText(lenient: bytes, source: source).root
     var findings: [InputDiagnostic] = []
     let segmentMs = root.positive("segment_duration_ms", &findings)
     let bitrates = root.items("bitrates_kbps", &findings).map { $0.nonNegative(&findings) }
@@ -69,7 +73,15 @@ extension PlayTitle {
     }
     let columns = names.count - firstColumn
     var sizes: [Double] = []
+    guard columns <= Self.largestLadder else {
+      throw InputError(header.place, "\(columns) qualities are more than \(Self.largestLadder)")
+    }
+    var segments = 0
     while let row = try reader.next() {
+      segments += 1
+      guard segments <= Self.mostSegments else {
+        throw InputError(InputPlace(source: source, line: row.line), "the segments are more than \(Self.mostSegments)")
+      }
       for column in firstColumn..<names.count {
         let bytes = try row.integer(column)
         guard bytes > 0, bytes < 1 << 40 else {

@@ -13,6 +13,9 @@ public struct ListedTitle: Sendable, Equatable {
   /// Its bit rates relative to the ladder's.
   public var rate = 1.0
 
+  /// Most titles of a catalog.
+  static let limit = 2_000_000
+
   /// Reads `name,length_s,weight` and, where they are there, `segment_s` and `rate`; `kind` is for people.
   ///
   /// The titles come out as a catalog wants them: the most popular first.
@@ -25,6 +28,9 @@ public struct ListedTitle: Sendable, Equatable {
     var titles: [ListedTitle] = []
     var names: Set<String> = []
     while let row = try reader.next() {
+      guard titles.count < limit else {
+        throw InputError(row.place(columns[0]), "more than \(limit) titles, which is the limit")
+      }
       var title = ListedTitle(
         name: row[columns[0]], lengthS: try row.double(columns[1], in: 0.1...1e6),
         weight: try row.double(columns[2], in: 0...1e15))

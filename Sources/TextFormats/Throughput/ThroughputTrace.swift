@@ -66,12 +66,12 @@ package struct ThroughputTrace: Sendable {
   }
 
   private init(_ input: TextInput, units: TraceUnits) throws {
-    // Also behind a comment, so that the JSON parser says what is wrong.
-    let head = try input.sample(bytes: 4096).text
+    // Also behind a title, so that the JSON parser says what is wrong.
+    let head = try input.sample(bytes: 1 << 16).text
     let lines = head.split { $0 == 0x0A || $0 == 0x0D }.prefix(3).compactMap { $0.first { $0 > 0x20 } }
-    if lines.contains(UInt8(ascii: "[")) || lines.contains(UInt8(ascii: "{")) {
+    if JSONText.begins(head, with: "[{") || lines.contains(where: "[{".utf8.contains) {
       try units.refuse(for: .sabre, source: input.source)
-      try self.init(sabre: JSONText(parsing: input.remainingText(), source: input.source))
+      try self.init(sabre: JSONText(lenient: input.remainingText(), source: input.source))
     } else {
       self = try TraceTable(input, units: units).read()
     }
