@@ -125,7 +125,23 @@ extension SiteSettings {
             suggestion: NameSuggestion.phrase(for: neighbour, in: sites.map(\.name))))
       }
     }
+    warnOfLetterCase(sites, places)
     return findings + contradictionsOfShares(sites, places)
+  }
+
+  /// Warns of names that differ only in letter case, since each spelling makes a site, region or cache of its own.
+  private static func warnOfLetterCase(_ sites: [SiteSettings], _ places: SettingsPlaces) {
+    let columns = [("name", sites.map(\.name)), ("region", sites.map(\.region)), ("regional", sites.map(\.regional))]
+    for (key, names) in columns {
+      var spellings: [String: String] = [:]
+      for (number, name) in names.enumerated() {
+        guard let other = spellings.updateValue(name, forKey: name.lowercased()), other != name else { continue }
+        InputWarnings.post(
+          places["sites[\(number)].\(key)"], "'\(name)' and '\(other)' differ only in letter case, and count as two",
+          suggestion: "if they are one, spell them alike")
+        break
+      }
+    }
   }
 
   /// Shares are parts of 1 or weights; parts that do not make a whole are a mistake.

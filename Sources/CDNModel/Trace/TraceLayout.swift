@@ -18,13 +18,14 @@ struct TraceLayout {
   ]
   private static let sizeNames = [
     "objsize", "objectsize", "size", "bytes", "length", "sizebytes", "objectsizebytes", "responsesize", "timesize",
-    "contentlength", "filesize",
+    "contentlength", "filesize", "valuesize", "valsize", "iosize", "requestsize",
   ]
   private static let titleNames = ["title", "titleid", "video", "videoid", "asset", "assetid"]
   private static let renditionNames = ["rendition", "representation", "bitrate", "quality"]
   /// Names that are certainly none of the three.
   private static let otherNames = [
-    "status", "statuscode", "op", "optype", "operation", "method", "ttl", "hit", "cachehit",
+    "status", "statuscode", "op", "optype", "operation", "method", "ttl", "hit", "cachehit", "keysize", "keylen",
+    "keylength",
   ]
 
   static let knownNames = timeNames + idNames + sizeNames
@@ -81,19 +82,54 @@ struct TraceLayout {
       "read as a trace: \(table.source); " + (texts + fileTexts).joined(separator: ", ")
       + (unused.isEmpty ? "" : "; not used: \(unused.prefix(12).joined(separator: ", "))")
       + (isGuess.contains(true) ? " (? marks a guess; --columns overrides it)" : "")
-    if isGuess[2] { Self.checkSizes(table, column: columns.size ?? 3) }
+    if isGuess[2] { Self.checkSizes(table, column: columns.size ?? 3, id: columns.id) }
   }
 
-  /// Warns of a column that was taken for the size by its position, and holds HTTP statuses or flags.
-  private static func checkSizes(_ table: TableReader, column: Int) {
+  /// Warns of a column that was taken for the size by its position, and is no likely one.
+  private static func checkSizes(_ table: TableReader, column: Int, id: Int) {
     let rows = table.layout.rows
-    let values = Set(rows.compactMap { column <= $0.count ? $0[column - 1] : nil })
-    guard rows.count >= 10, rows[0].count > 3, values.isSubset(of: ["0", "1", "2", "200", "206", "304", "404"]) else {
-      return
+    guard rows.count >= 10, rows[0].count > 3 else { return }
+    func cells(_ column: Int) -> [String] { rows.map { column <= $0.count ? $0[column - 1] : "" } }
+    let values = Set(cells(column))
+    var (doubt, better) = ("", "N")
+    if values.isSubset(of: ["0", "1", "2", "200", "206", "304", "404"]) {
+      doubt = "column \(column) has only \(values.sorted().joined(separator: ", ")), so it is probably not the size"
+    } else {
+      let ids = cells(id)
+      let own = SizeColumn(cells(column), ids: ids)
+      let rival = (1...rows[0].count).first { other in
+        other > column && SizeColumn(cells(other), ids: ids)?.isLikelier(than: own) == true
+      }
+      guard let rival else { return }
+      (doubt, better) = ("column \(rival) looks more like the size of the objects than column \(column)", "\(rival)")
     }
     InputWarnings.post(
-      InputPlace(source: table.source),
-      "column \(column) has only \(values.sorted().joined(separator: ", ")), so it is probably not the size",
-      suggestion: "name the right one: --columns time=1,id=2,size=N")
+      InputPlace(source: table.source), doubt, suggestion: "name the right one: --columns time=1,id=2,size=\(better)")
+  }
+
+  /// How well a column of numbers fits the sizes of objects.
+  private struct SizeColumn {
+    /// Whether nearly every object has one value, and not all have the same.
+    let isPerObject: Bool
+    let isConstant: Bool
+    let largest: Double
+
+    init?(_ cells: [String], ids: [String]) {
+      let numbers = cells.compactMap { Double($0) }
+      guard numbers.count == cells.count else { return nil }
+      var last: [String: Double] = [:]
+      let repeats = zip(ids, numbers).compactMap { id, number in
+        last.updateValue(number, forKey: id).map { $0 == number }
+      }
+      isConstant = Set(numbers).count == 1
+      isPerObject = !isConstant && repeats.count { !$0 } * 5 <= repeats.count && numbers != numbers.sorted()
+      largest = numbers.max() ?? 0
+    }
+
+    /// A key has at most 255 bytes, so a column of smaller numbers may be the keys' lengths.
+    func isLikelier(than other: SizeColumn?) -> Bool {
+      guard isPerObject, largest > 255, let other else { return false }
+      return other.largest <= 255 || !other.isPerObject && !other.isConstant
+    }
   }
 }
