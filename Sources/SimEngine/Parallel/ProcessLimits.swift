@@ -53,9 +53,12 @@ package struct ProcessLimits: Sendable, Equatable {
       guard fields.count == 3,
         fields[1].isEmpty || fields[1].split(separator: ",").contains(where: { $0 == "cpu" || $0 == "memory" })
       else { return [] }
-      let mount = fields[1].isEmpty ? "/sys/fs/cgroup" : "/sys/fs/cgroup/\(fields[1])"
+      // Controllers may be mounted in another order than they are listed in; each also has a link of its own name.
+      let names = fields[1].isEmpty ? [""] : ([fields[1]] + fields[1].split(separator: ",")).map { "/\($0)" }
       let parts = fields[2].split(separator: "/").map(String.init)
-      return (0...parts.count).map { ([mount] + parts.prefix($0)).joined(separator: "/") }
+      return names.flatMap { name in
+        (0...parts.count).map { (["/sys/fs/cgroup" + name] + parts.prefix($0)).joined(separator: "/") }
+      }
     }
   }
 
