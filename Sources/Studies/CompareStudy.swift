@@ -145,7 +145,7 @@ public struct CompareStudy {
   ///   - finished: told how many runs are done, parts of runs included; may be called from several threads.
   /// - Returns: the comparison; after an interruption over the replications that all configurations have finished, from which
   ///   the same command goes on.
-  /// - Throws: `Interrupted` where there are none, `BrokenInvariants`, `FileError`.
+  /// - Throws: `Interrupted` where there are none, or where they would replace finished results; `BrokenInvariants`, `FileError`.
   public func run(
     in directory: OutputDirectory, arguments: [String], version: ToolVersion,
     finished: @escaping @Sendable (Double) -> Void = { _ in }
@@ -179,16 +179,17 @@ public struct CompareStudy {
     if announcesCost { try announceCost(of: shared, reusing: earlier) }
     var results = try finishedRuns(reusing: earlier, finished: finished)
     results.own = original.flatMap { Self.place(of: $0, among: configurations) }
-    // A part of a comparison takes nobody else's whole results away.
-    let isOthers = earlier.isEmpty && directory.contains(ResultFiles.manifestName)
-    if results.replications == 0 || isOthers && results.replications < replications { throw Interrupted() }
-    try ResultFiles.replace(in: directory) { folder in
+    let isComplete = results.replications == replications
+    guard
+      try isComplete || results.replications > 0 && ResultFiles.admits(partial: results.configurations, in: directory)
+    else { throw Interrupted() }
+    try ResultFiles.replace(in: directory, isComplete: isComplete) { folder in
       let files = ResultFiles(directory: folder, scenario: scenario, seed: UInt64(scenario.seed))
       let tables = try files.writeTables(results.configurations)
       try folder.write(results.table(), to: "compare.csv")
       try files.writeManifest(
         results.configurations, inputs: inputs, tables: tables, version: version, arguments: arguments,
-        machine: ProcessMeasure(since: start))
+        machine: ProcessMeasure(since: start), isComplete: isComplete)
       try writePage(results, folder)
     }
     return results
@@ -209,7 +210,7 @@ public struct CompareStudy {
   private func announceCost(of shared: [Configuration], reusing earlier: FinishedReplications) throws {
     var (cost, total) = (ExpectedCost(), 0)
     for (index, configuration) in shared.enumerated() {
-      let runs = (0..<replications).count { earlier[configuration.name, $0] == nil }
+      let runs = (0..<replications).count { !earlier.contains(configuration.name, $0) }
       try cost.add(configuration.file, runs: runs, asShadows: usesShadows && index != baseline)
       total += runs
     }
@@ -231,11 +232,13 @@ public struct CompareStudy {
     reusing earlier: FinishedReplications, finished: @escaping @Sendable (Double) -> Void
   ) throws -> ComparisonResults {
     let shared = withSharedViewers
-    let results = try finishedRuns(of: shared, reusing: { earlier[$0, $1] }, finished: finished)
+    defer { earlier.warnOfFailure() }
+    let results = try finishedRuns(of: shared, reusing: { earlier[$0, $1] }, savingIn: earlier, finished: finished)
     // A full upstream link shows only in the run. Where one configuration has had to play everyone, all do.
     let runs = results.configurations.flatMap(\.replications)
     @Sendable func isSampled(_ run: Replication) -> Bool { run.value(Metrics.viewerSample.sampledSites) ?? 0 > 0 }
-    guard !Interruption.requested, runs.contains(where: { $0.value(Metrics.viewerSample.upstreamLink) != nil }),
+    guard results.replications == replications,
+      runs.contains(where: { $0.value(Metrics.viewerSample.upstreamLink) != nil }),
       runs.contains(where: isSampled)
     else { return results }
     let everyone = shared.map { configuration in
@@ -243,17 +246,18 @@ public struct CompareStudy {
       sample.playEveryone(because: .upstreamLink)
       return Configuration(name: configuration.name, file: configuration.file.playing(sample))
     }
+    let repeated = earlier.variant("everyone played")
     return try finishedRuns(
       of: everyone,
       reusing: { name, number in
         let run = results.configurations.first { $0.name == name }?.replications.first { $0.number == number }
-        return run.flatMap { isSampled($0) ? nil : $0 }
-      }, finished: finished)
+        return run.flatMap { isSampled($0) ? nil : $0 } ?? repeated[name, number]
+      }, savingIn: repeated, finished: finished)
   }
 
   private func finishedRuns(
     of configurations: [Configuration], reusing earlier: @escaping @Sendable (String, Int) -> Replication?,
-    finished: @escaping @Sendable (Double) -> Void
+    savingIn store: FinishedReplications, finished: @escaping @Sendable (Double) -> Void
   ) throws -> ComparisonResults {
     let (baseline, usesShadows) = (baseline, usesShadows)
     // With shadows, all configurations of a replication are one task.
@@ -261,32 +265,37 @@ public struct CompareStudy {
     let total = configurations.count * replications / width
     let jobsEach = max(1, jobs / total)
     let progress = TaskProgress(tasks: total) { finished($0 * Double(width)) }
+    @Sendable func simulate(_ task: Int, number: Int, first: Int) throws -> [Replication] {
+      if usesShadows, configurations[baseline].file.scenario.runsCachesOnly {
+        return try Self.cacheRuns(of: configurations.map(\.file), number: number, jobs: jobsEach) {
+          progress.update(task, $0)
+        }
+      }
+      if usesShadows {
+        return try ShadowComparison.replications(
+          of: configurations.map(\.file), baseline: baseline, number: number, jobs: jobsEach
+        ) { progress.update(task, $0) }
+      }
+      let file = configurations[first].file
+      let identity = RunIdentity(seed: UInt64(file.scenario.seed), replication: UInt64(number))
+      let results = try file.run(identity, jobs: jobsEach) { run in
+        progress.update(task, run.time.sinceStart / run.end.sinceStart)
+        return !Interruption.requested
+      }
+      guard results.isComplete else { throw Interrupted() }
+      return [Replication(results)]
+    }
     // Replication by replication, so that an early look at the progress says the same of every configuration.
     let outcomes = ReplicationPool.map(count: total, jobs: jobs) { task in
       Result { () -> [Replication] in
-        try Interruption.check()
         defer { progress.update(task, 1) }
         let (number, first) = (task * width).quotientAndRemainder(dividingBy: configurations.count)
         let known = configurations[first..<first + width].compactMap { earlier($0.name, number) }
         if known.count == width { return known }
-        if usesShadows, configurations[baseline].file.scenario.runsCachesOnly {
-          return try Self.cacheRuns(of: configurations.map(\.file), number: number, jobs: jobsEach) {
-            progress.update(task, $0)
-          }
-        }
-        if usesShadows {
-          return try ShadowComparison.replications(
-            of: configurations.map(\.file), baseline: baseline, number: number, jobs: jobsEach
-          ) { progress.update(task, $0) }
-        }
-        let file = configurations[first].file
-        let identity = RunIdentity(seed: UInt64(file.scenario.seed), replication: UInt64(number))
-        let results = try file.run(identity, jobs: jobsEach) { run in
-          progress.update(task, run.time.sinceStart / run.end.sinceStart)
-          return !Interruption.requested
-        }
         try Interruption.check()
-        return [Replication(results)]
+        let runs = try simulate(task, number: number, first: first)
+        for (run, configuration) in zip(runs, configurations[first...]) { store.save(run, of: configuration.name) }
+        return runs
       }
     }
     var runs: [Replication] = []

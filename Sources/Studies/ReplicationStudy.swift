@@ -4,6 +4,7 @@ import Reporting
 import Scenarios
 public import SimEngine
 import Synchronization
+import TextFormats
 
 /// A number of replications of one scenario: the same platform, other viewers.
 public struct ReplicationStudy: Sendable {
@@ -58,7 +59,7 @@ public struct ReplicationStudy: Sendable {
   /// made beyond the one at which the precision is reached are left out again.
   ///
   /// - Parameters:
-  ///   - finished: replications of an earlier run.
+  ///   - finished: replications of an earlier run; each new one is saved there as soon as it ends.
   ///   - progress: told the share of the work that is done and the events so far; one call at a time.
   /// - Throws: `BrokenInvariants`, `UnknownMetric`.
   func run(
@@ -66,6 +67,7 @@ public struct ReplicationStudy: Sendable {
     progress: @escaping @Sendable (Double, UInt64) -> Void = { _, _ in }
   ) throws -> Outcome {
     var outcome = Outcome(replications: [], reused: 0, eventProfile: [], precision: nil)
+    defer { finished.warnOfFailure() }
     let board = ReplicationProgress(total: replications, tell: progress)
     while outcome.replications.count < replications {
       let from = outcome.replications.count
@@ -77,6 +79,7 @@ public struct ReplicationStudy: Sendable {
         Result { try study.replication(batch[index], jobs: threadsEach, reusing: finished, board) }
       }
       for result in made {
+        if case .failure(is Interrupted) = result, !outcome.replications.isEmpty { return outcome }
         let (replication, profile, isReused) = try result.get()
         if replication.number == UInt64(first) { outcome.eventProfile = profile }
         if outcome.replications.isEmpty { try replication.check(precision?.metrics ?? []) }
@@ -106,6 +109,7 @@ public struct ReplicationStudy: Sendable {
       board.update(index, share: 1, events: 0)
       return (replication, [], true)
     }
+    if index > 0 { try Interruption.check() }
     var identity = RunIdentity(seed: seed, replication: UInt64(number), queue: queue)
     identity.profilesEvents = profilesEvents
     var borders = 0
@@ -117,7 +121,9 @@ public struct ReplicationStudy: Sendable {
       return !Interruption.requested
     }
     board.update(index, share: 1, events: results.events)
-    return (Replication(results), results.eventProfile, false)
+    let replication = Replication(results)
+    finished.save(replication, of: configuration)
+    return (replication, results.eventProfile, false)
   }
 }
 

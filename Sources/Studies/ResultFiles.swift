@@ -40,9 +40,11 @@ package struct ResultFiles {
   /// Puts the results of a run into a folder, and takes out all that is left of an earlier one: only when everything is
   /// written, so that a full disk leaves the earlier ones as they were.
   ///
-  /// - Parameter write: writes the files, run.json among them, into the folder that it is given.
+  /// - Parameters:
+  ///   - isComplete: whether the results are those of the whole study; its checkpoints then go too.
+  ///   - write: writes the files, run.json among them, into the folder that it is given.
   static func replace<Result>(
-    in output: OutputDirectory, _ write: (OutputDirectory) throws -> Result
+    in output: OutputDirectory, isComplete: Bool = true, _ write: (OutputDirectory) throws -> Result
   ) throws -> Result {
     try checkOwner(of: output)
     var outdated = ReportFiles.charts(in: output)
@@ -51,7 +53,30 @@ package struct ResultFiles {
     if case .array(let names)? = try? JSONText(readingFile: output.path(of: manifestName)).root.value["tables"] {
       outdated += names.map(\.plainText).filter { $0.hasSuffix(".csv") && !$0.contains("/") }
     }
-    return try output.replace(outdated, last: manifestName, write)
+    if isComplete { outdated += Checkpoints.files(in: output) }
+    do {
+      return try output.replace(outdated, last: manifestName, write)
+    } catch let error as FileError {
+      Checkpoints.setAside(in: output)
+      throw error
+    }
+  }
+
+  /// Whether partial results may go into a folder: it has no complete results, and no finished run that they lack.
+  static func admits(partial configurations: [Configuration], in output: OutputDirectory) throws -> Bool {
+    guard let manifest = try RunManifest.readIfIntact(in: output.path)?.root.value else {
+      return !output.contains("summary.csv")
+    }
+    guard manifest["status"]?.plainText == RunManifest.Status.incomplete.rawValue,
+      case .array(let runs)? = manifest["runs"]
+    else { return false }
+    let finished = Set(
+      configurations.flatMap { configuration in
+        configuration.replications.filter(\.isComplete).map { "\(configuration.name) \($0.number) \($0.digest)" }
+      })
+    return runs.compactMap { RunManifest.Run($0) }.allSatisfy {
+      !$0.isComplete || finished.contains("\($0.configuration) \($0.replication) \($0.digest)")
+    }
   }
 
   /// Makes sure that results take nobody else's tables away: those of a run begin with the columns that name it.
@@ -71,22 +96,13 @@ package struct ResultFiles {
   ///
   /// - Returns: the names of the files.
   func writeTables(_ configurations: [Configuration]) throws -> [String] {
-    try write("summary.csv", ["seed"] + Self.metricColumns, configurations) { configuration, replication in
-      Self.rows(replication.summary, leading: ["seed"]) { row, _ in row.append(configuration.seed ?? seed) }
+    let tables = RunTables(configurations, scenario: scenario.name, seed: seed)
+    for name in tables.names {
+      let file = try directory.file(name)
+      try tables.write(name, to: file)
+      try file.commit()
     }
-    try write("timeseries.csv", ["t_s"] + Self.metricColumns, configurations) { _, replication in
-      Self.rows(replication.timeseries, leading: ["t_s"]) { row, metric in row.append(known: metric.timeS) }
-    }
-    var names = ["summary.csv", "timeseries.csv"]
-    for table in configurations.lazy.flatMap(\.replications).flatMap(\.tables) {
-      let name = "\(table.name).csv"
-      guard !names.contains(name) else { continue }
-      names.append(name)
-      try write(name, table.rows.columns.map(\.name), configurations) { _, replication in
-        replication.tables.first { $0.name == table.name }?.rows ?? Table(table.rows.columns)
-      }
-    }
-    return names
+    return tables.names
   }
 
   /// Writes run.json.
@@ -96,7 +112,7 @@ package struct ResultFiles {
   @discardableResult
   func writeManifest(
     _ configurations: [Configuration], inputs: [String], tables: [String], version: ToolVersion,
-    arguments: [String], machine: ProcessMeasure
+    arguments: [String], machine: ProcessMeasure, isComplete: Bool = true
   ) throws -> RunManifest {
     let all = configurations.flatMap(\.replications)
     var digest = RunDigest()
@@ -106,40 +122,15 @@ package struct ResultFiles {
       scenario: Scenario.settings.resolved(scenario), seed: seed, seedScheme: StreamKey.scheme,
       replications: configurations.map(\.replications.count).max() ?? 0,
       digest: all.count == 1 ? all[0].digest : digest.value, eventCount: all.reduce(0) { $0 + $1.events },
-      status: all.allSatisfy(\.isComplete) && configurations.allSatisfy { $0.unfinished == nil }
-        ? .complete : .incomplete, machine: machine)
+      status: isComplete ? .complete : .incomplete, machine: machine)
     manifest.tables = tables
     manifest.runs = zip(configurations, inputs).flatMap { configuration, input in
-      (configuration.replications + [configuration.unfinished].compactMap(\.self)).map { replication in
-        var run = RunManifest.Run(
-          configuration: configuration.name, inputSHA256: input, replication: replication.number,
-          digest: replication.digest, events: replication.events, reachedNs: replication.reached.nanoseconds,
-          isComplete: replication.isComplete)
-        run.sampleRate = replication.value(Metrics.engine.sampleRate).map { Int($0) }
-        run.samplingError = replication.value(Metrics.engine.samplingError) ?? 0
-        run.viewerSampling = replication.viewerSampling
-        return run
+      (configuration.replications + [configuration.unfinished].compactMap(\.self)).map {
+        RunManifest.Run($0, configuration: configuration.name, input: input)
       }
     }
     try directory.write(manifest.text, to: Self.manifestName)
     return manifest
-  }
-
-  private func write(
-    _ name: String, _ columns: [String], _ configurations: [Configuration],
-    rows: (Configuration, Replication) -> Table
-  ) throws {
-    let file = try directory.file(name)
-    var writer = TableWriter(Table(Self.identityColumns + columns).columns, as: .csv, to: file)
-    for configuration in configurations {
-      for replication in configuration.replications {
-        try writer.rows(
-          of: rows(configuration, replication),
-          after: [.text(scenario.name), .text(configuration.name), .integer(Int64(replication.number))])
-      }
-    }
-    try writer.end()
-    try file.commit()
   }
 
   /// Metrics as the tables have them.
@@ -159,6 +150,18 @@ package struct ResultFiles {
       rows.endRow()
     }
     return rows
+  }
+}
+
+extension RunManifest.Run {
+  /// The entry of a replication.
+  init(_ replication: Replication, configuration: String, input: String) {
+    self.init(
+      configuration: configuration, inputSHA256: input, replication: replication.number, digest: replication.digest,
+      events: replication.events, reachedNs: replication.reached.nanoseconds, isComplete: replication.isComplete)
+    sampleRate = replication.value(Metrics.engine.sampleRate).map { Int($0) }
+    samplingError = replication.value(Metrics.engine.samplingError) ?? 0
+    viewerSampling = replication.viewerSampling
   }
 }
 

@@ -3,6 +3,7 @@ import Reporting
 import Scenarios
 import SimEngine
 import Synchronization
+import TextFormats
 
 /// `simrun run`: simulates a scenario and leaves its results in a folder.
 public struct RunStudy {
@@ -38,8 +39,11 @@ public struct RunStudy {
     public let summary: EndSummary
     /// Events and processor time by kind of event in the first replication, if that was asked for.
     public let eventProfile: [EventKindProfile]
-    /// Why the run did not reach its end, if it did not; it leaves marked, partial results then.
+    /// Why the run did not reach its end, if it did not; it leaves marked, partial results then, unless the folder has
+    /// finished ones.
     public let interruption: String?
+    /// Whether the folder has the results of this run, and not still the earlier ones.
+    package let isWritten: Bool
   }
 
   /// Runs what is not finished yet, writes every file, and sums up.
@@ -55,7 +59,7 @@ public struct RunStudy {
       in: output, configurations: [(study.configuration, input)], seed: study.seed)
     if !isQuiet {
       let least = study.precision?.rule.minimum ?? study.replications
-      let runs = (study.first..<study.first + least).count { finished[study.configuration, $0] == nil }
+      let runs = (study.first..<study.first + least).count { !finished.contains(study.configuration, $0) }
       var cost = ExpectedCost()
       try cost.add(study.file, runs: runs)
       cost.announce(scenario.name, runs: runs)
@@ -68,27 +72,33 @@ public struct RunStudy {
         name: study.configuration, replications: outcome.replications, unfinished: outcome.unfinished)
     ]
     let machine = ProcessMeasure(since: start)
-    let manifest = try ResultFiles.replace(in: output) { folder in
-      let files = ResultFiles(directory: folder, scenario: scenario, seed: study.seed)
-      let tables = try files.writeTables(configurations)
-      let manifest = try files.writeManifest(
-        configurations, inputs: [input], tables: tables, version: version, arguments: arguments, machine: machine)
-      if writesPage { try RunReport(ResultFolder(folder.path, title: output.path)).write(to: folder) }
-      return manifest
-    }
-    if appendsToDatabase {
-      try ResultsExport(folder: output, manifest: manifest).append(toDatabase: output.path(of: ResultsExport.fileName))
-    }
     let replications = outcome.replications
     let isComplete =
       replications.allSatisfy(\.isComplete)
       && (replications.count == study.replications || outcome.precision != nil)
+    let isWritten = try isComplete || ResultFiles.admits(partial: configurations, in: output)
+    if isWritten {
+      let manifest = try ResultFiles.replace(in: output, isComplete: isComplete) { folder in
+        let files = ResultFiles(directory: folder, scenario: scenario, seed: study.seed)
+        let tables = try files.writeTables(configurations)
+        let manifest = try files.writeManifest(
+          configurations, inputs: [input], tables: tables, version: version, arguments: arguments, machine: machine,
+          isComplete: isComplete)
+        if writesPage { try RunReport(ResultFolder(folder.path, title: output.path)).write(to: folder) }
+        return manifest
+      }
+      if appendsToDatabase {
+        try ResultsExport(folder: output, manifest: manifest).append(
+          toDatabase: output.path(of: ResultsExport.fileName))
+      }
+    }
     let interruption = isComplete ? nil : "interrupted"
     return Outcome(
       summary: EndSummary(
-        scenario: scenario, timeline: ScenarioTimeline(scenario: manifest.scenario), outcome: outcome,
+        scenario: scenario, timeline: ScenarioTimeline(scenario: Scenario.settings.resolved(scenario)),
+        outcome: outcome,
         interruption: interruption, machine: machine, directory: output.path),
-      eventProfile: outcome.eventProfile, interruption: interruption)
+      eventProfile: outcome.eventProfile, interruption: interruption, isWritten: isWritten)
   }
 }
 

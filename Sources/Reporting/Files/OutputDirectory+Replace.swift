@@ -28,7 +28,7 @@ extension OutputDirectory {
     Self.remove(stage)
     defer { Self.remove(stage) }
     do {
-      let directory = try OutputDirectory(stage)
+      let directory = try OutputDirectory(Self.stageName, in: self)
       let result = try write(directory)
       let staged = Self.stagedFiles(in: stage, last: last)
       let removed = ([last] + outdated).filter { !staged.contains($0) }
@@ -44,11 +44,38 @@ extension OutputDirectory {
     }
   }
 
-  /// Completes a replacement that a killed process left in a folder, if there is one.
+  /// Completes a replacement that a killed process left in a folder, or waits for the process that is still at it.
   ///
   /// Readers call it first.
   package static func recover(_ folder: String) throws(FileError) {
-    if isFolder("\(folder)/\(committedName)") { _ = try OutputDirectory(folder) }
+    var attempts = 0
+    while isFolder("\(folder)/\(committedName)") {
+      do { _ = try OutputDirectory(folder) } catch {
+        attempts += 1
+        if attempts == 250 || access(folder, W_OK) != 0 { throw error }
+        usleep(20_000)
+        continue
+      }
+      return
+    }
+  }
+
+  /// Tells one set of results in a folder from the next; `nil` while one replaces the other.
+  ///
+  /// Files that were read between two equal stamps belong together, since every replacement has a new summary.csv.
+  package static func stamp(ofResultsIn folder: String) -> [Int]? {
+    if access("\(folder)/\(committedName)/\(planName)", F_OK) == 0 { return nil }
+    var status = stat()
+    guard stat("\(folder)/summary.csv", &status) == 0 else { return [] }
+    // A replacement may have been committed since the first look.
+    if access("\(folder)/\(committedName)/\(planName)", F_OK) == 0 { return nil }
+    return [Int(truncatingIfNeeded: status.st_ino), status.st_mtim.tv_sec, status.st_mtim.tv_nsec]
+  }
+
+  /// Makes sure that a folder still has the results that it had when the stamp was taken.
+  package static func checkUnchanged(_ folder: String, since stamp: [Int]?) throws(FileError) {
+    guard stamp == nil || stamp != self.stamp(ofResultsIn: folder) else { return }
+    throw FileError(.read, path: folder, reason: "another run has replaced its results meanwhile; repeat the command")
   }
 
   /// Carries out the committed replacement, if there is one.
@@ -71,6 +98,10 @@ extension OutputDirectory {
       for name in staged {
         if name == last { AtomicFile.synchronise(folderOf: committed) }
         try Self.move("\(committed)/\(name)", to: path(of: name))
+      }
+      // Subfolders that have become empty.
+      for name in plan.dropFirst() {
+        if let slash = name.lastIndex(of: "/") { rmdir(path(of: String(name[..<slash]))) }
       }
       AtomicFile.synchronise(folderOf: committed)
     }
@@ -100,6 +131,11 @@ extension OutputDirectory {
 
   private static func move(_ source: String, to target: String) throws(FileError) {
     guard rename(source, target) != 0 else { return }
-    throw FileError(.write, path: target, reason: String(cString: strerror(errno)))
+    guard errno == EXDEV else { throw FileError(.write, path: target, reason: String(cString: strerror(errno))) }
+    // A subfolder is a link to another file system.
+    let copy = try AtomicFile(target)
+    try copy.write(InputFile.bytes(source))
+    try copy.commit()
+    unlink(source)
   }
 }

@@ -5,11 +5,13 @@ public import TextFormats
 
 /// A folder of results, locked while this object lives.
 ///
-/// The lock is an advisory lock on `.lock` inside the folder, so it ends with the process, however that ends.
-public final class OutputDirectory {
+/// The lock is an advisory lock on `.lock` inside the folder, so it ends with the process, however that ends. On a file
+/// system without locks the folder is used unlocked, with a warning.
+public final class OutputDirectory: Sendable {
   /// The path of the folder as the user gave it, without a slash at its end.
   public let path: String
-  private let descriptor: Int32
+  /// The lock file; `nil` for a hidden folder inside a locked one.
+  private let descriptor: Int32?
   static let lockName = ".lock"
   private let cleanupSlot: Int?
 
@@ -27,7 +29,15 @@ public final class OutputDirectory {
     try applyReplacement()
   }
 
+  /// Makes a hidden folder inside another one, whose lock covers it.
+  package init(_ name: String, in parent: OutputDirectory) throws(FileError) {
+    try parent.makeFolder(name)
+    (path, descriptor, cleanupSlot) = (parent.path(of: name), nil, nil)
+    removeLeftovers()
+  }
+
   deinit {
+    guard let descriptor else { return }
     TemporaryPaths.forget(cleanupSlot)
     unlink("\(path)/\(Self.lockName)")
     close(descriptor)
@@ -98,6 +108,13 @@ public final class OutputDirectory {
       let descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o666)
       guard descriptor >= 0 else { throw FileError(.write, path: folder, reason: String(cString: strerror(errno))) }
       if flock(descriptor, LOCK_EX | LOCK_NB) != 0 {
+        let code = errno
+        guard code == EWOULDBLOCK else {
+          InputWarnings.post(
+            InputPlace(source: folder), "the folder cannot be locked (flock: \(String(cString: strerror(code))))",
+            suggestion: "make sure that only one simrun writes to it at a time")
+          return descriptor
+        }
         let holder = holder(descriptor)
         close(descriptor)
         throw FileError(

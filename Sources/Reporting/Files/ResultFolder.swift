@@ -63,6 +63,8 @@ public struct ResultFolder: Sendable {
   /// run.json; `nil` where there is none, as after a comparison.
   public let manifest: JSONValue?
   private let seriesIndex: [Key: Int]
+  /// Which results the folder had when it was read.
+  private let stamp: [Int]?
 
   /// Reads a folder.
   ///
@@ -72,6 +74,7 @@ public struct ResultFolder: Sendable {
     self.path = path
     self.title = title ?? path
     try OutputDirectory.recover(path)
+    stamp = OutputDirectory.stamp(ofResultsIn: path)
     manifest = try RunManifest.read(in: path)?.root.value
     var runs = RunList()
     let keyColumns = ["configuration", "replication", "component", "entity", "metric", "unit"]
@@ -99,6 +102,7 @@ public struct ResultFolder: Sendable {
         series[place].points[run].append(ChartPoint(time, try Self.number(row, columns[6])))
       }
     }
+    try OutputDirectory.checkUnchanged(path, since: stamp)
     let count = runs.all.count
     figures.fill(runs: count)
     for place in series.indices {
@@ -143,6 +147,7 @@ public struct ResultFolder: Sendable {
     }
     path = first.path
     title = first.title
+    stamp = first.stamp
     runs = folders.flatMap(\.runs)
     self.figures = figures
     self.series = series
@@ -179,6 +184,7 @@ public struct ResultFolder: Sendable {
     let reader = try TableReader(input, columns: ["scenario", "configuration", "replication", "metric"])
     var rows: [[String]] = []
     while let row = try reader.next() { rows.append(row.texts) }
+    try OutputDirectory.checkUnchanged(path, since: stamp)
     return (reader.header.names, rows)
   }
 

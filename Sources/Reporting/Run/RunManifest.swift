@@ -99,7 +99,8 @@ public struct RunManifest: Sendable {
       self.isComplete = isComplete
     }
 
-    var json: JSONValue {
+    /// The entry of run.json.
+    package var json: JSONValue {
       [
         "configuration": .text(configuration), "input_sha256": .text(inputSHA256),
         "replication": .integer(Int64(clamping: replication)), "digest": .text(RunManifest.text(digest: digest)),

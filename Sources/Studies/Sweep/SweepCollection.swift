@@ -40,11 +40,13 @@ public struct SweepCollection {
     let directory = try OutputDirectory(design.folder)
     var finished: [(line: Int, folder: String, manifest: JSONValue)] = []
     var missing: [Int] = []
+    var stamps: [[Int]?] = []
     for (index, line) in design.lines.enumerated() {
       if let folder = SweepDesign.value(of: "out", in: line), let manifest = try SweepDesign.manifest(folder),
         SweepDesign.isResult(manifest, of: line)
       {
         finished.append((index + 1, folder, manifest))
+        stamps.append(OutputDirectory.stamp(ofResultsIn: folder))
       } else {
         missing.append(index + 1)
       }
@@ -66,6 +68,7 @@ public struct SweepCollection {
       for table in Self.tables(finished.map(\.manifest)) {
         try merge(table, finished.map(\.folder), into: folder)
       }
+      for (run, stamp) in zip(finished, stamps) { try OutputDirectory.checkUnchanged(run.folder, since: stamp) }
       let (results, unpaired) = try compare(folder, baseline: baseline)
       if let results {
         try folder.write(results.table(), to: "compare.csv")

@@ -54,6 +54,9 @@ enum CompareVerb {
         "A check for continuous integration."),
     ])
 
+  /// What to do after an interruption that wrote no tables.
+  static let resumeAdvice = "Finished runs are saved; repeat the command to resume"
+
   static let rankOption = Option.value(
     "rank-by", "M",
     "Ranking criterion: cost (per month), origin, quality, stalls or any metric; for a cluster-only scenario unavailability, "
@@ -108,7 +111,7 @@ enum CompareVerb {
         })
     } catch is Interrupted {
       progress.end()
-      complain("simrun: interrupted; nothing was written")
+      complain("simrun: interrupted; the tables in \(output.path) are unchanged. \(resumeAdvice)")
       return nil
     }
     progress.end()

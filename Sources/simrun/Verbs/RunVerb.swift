@@ -169,6 +169,11 @@ enum RunVerb {
     } catch let error as UnknownMetric {
       throw invocation.error("metric", "there is no metric '\(error.name)'", suggestion: error.suggestion)
     }
+    guard outcome.isWritten else {
+      complain(
+        "simrun: interrupted; the earlier results in \(run.directory) are unchanged. \(CompareVerb.resumeAdvice)")
+      return .interrupted
+    }
     if !isQuiet { print(outcome.summary.text, terminator: "") }
     if !outcome.eventProfile.isEmpty { showProfile(outcome.eventProfile) }
     if let interruption = outcome.interruption {
