@@ -48,6 +48,7 @@ package enum LogInspection {
     return [
       ("ladder", catalog.ladderText.shortened(to: 1000)),
       ("sessions", "\(found.sessions.count), of \(catalog.seenCount) titles, mostly in segments of \(length) s"),
+      ("", SessionChecks(log, found).evidence),
     ]
   }
 }

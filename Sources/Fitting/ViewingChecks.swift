@@ -27,6 +27,7 @@ enum ViewingChecks {
   }
 
   static func warn(_ log: ViewingLog.Content, _ found: ViewingSessions, _ catalog: FittedCatalog, source: InputPlace) {
+    SessionChecks(log, found).warn(source: source)
     let patterns = log.addresses.patterns.map(\.text).joined(separator: ", ").shortened(to: 200)
     if catalog.ladder.count > mostRungs {
       InputWarnings.post(
@@ -43,7 +44,7 @@ enum ViewingChecks {
         suggestion: "name the viewer's address with --columns client=COLUMN, or \(urlAdvice)")
     }
     let clients = Set(log.requests.lazy.filter(\.isViewer).map(\.client)).count
-    if segments.count > 100 * clients || clients <= 3 && found.sessions.count(where: { $0.jumps.count > 20 }) > 2 {
+    if segments.count > 100 * clients {
       InputWarnings.post(
         source, "\(segments.count) sessions would come from \(clients) clients, which may be proxies",
         suggestion: "name the viewer's address with --columns client=COLUMN")

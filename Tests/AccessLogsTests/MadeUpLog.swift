@@ -115,7 +115,7 @@ enum MadeUpLog {
     return log.finish()
   }
 
-  private final class Warnings: Sendable {
+  final class Warnings: Sendable {
     let texts = Mutex<[String]>([])
   }
 }

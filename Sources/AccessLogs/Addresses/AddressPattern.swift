@@ -79,6 +79,10 @@ public struct AddressPattern: Sendable, Equatable {
     if address.count > Self.longestAddress { return nil }
     return (hasQuery ? address : address.withoutQuery).withUnsafeBytes { bytes in
       var found = Match()
+      // Some logs leave out the slash that a path begins with.
+      if case .text(let text)? = parts.first, text.first == 0x2F, bytes.first != 0x2F {
+        return bytes.starts(with: text.dropFirst()) && match(bytes, 1, text.count - 1, &found) ? found : nil
+      }
       return match(bytes, 0, 0, &found) ? found : nil
     }
   }

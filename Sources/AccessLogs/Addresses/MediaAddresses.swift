@@ -32,6 +32,8 @@ public struct MediaAddresses: Sendable {
   public private(set) var titles: [String] = []
   /// Names of the renditions, in order of appearance.
   public private(set) var renditions: [String] = []
+  /// The parts of the path that name each rendition, before any are merged.
+  private var renditionParts: [[String]] = []
   /// Patterns that the addresses follow.
   public let patterns: [AddressPattern]
 
@@ -68,6 +70,7 @@ public struct MediaAddresses: Sendable {
             if isSound.count < renditionNumbers.count {
               let words = [earlier, text].filter { !$0.isEmpty }.map { String(decoding: $0, as: UTF8.self) }
               isSound.append(words.contains(where: Self.isSound))
+              renditionParts.append(words)
               renditionNames.append((words[words.count - 1], words.joined(separator: "-")))
             }
           }
@@ -99,8 +102,9 @@ public struct MediaAddresses: Sendable {
     numberSegments(numbers, objects)
   }
 
-  /// Makes one rendition of those that are the same rung under another name in each title.
+  /// Makes one rendition of copies, and of those that are the same rung under another name in each title.
   mutating func mergeRenditions(_ objects: LoggedObjects) {
+    merge(into: RungMerging.originals(entries, bytes: objects.bytes, names: renditionParts))
     var found = renditions.map { RungMerging.Rendition(name: $0, titles: [], meanBytes: 0) }
     var counts = [Double](repeating: 0, count: found.count)
     for (object, entry) in entries.enumerated() where entry.kind == .video && entry.rendition >= 0 && entry.segment >= 0
@@ -110,7 +114,11 @@ public struct MediaAddresses: Sendable {
       counts[index] += 1
       found[index].meanBytes += (Double(objects.bytes[object]) - found[index].meanBytes) / counts[index]
     }
-    let representatives = RungMerging.representatives(of: found)
+    merge(into: RungMerging.representatives(of: found))
+  }
+
+  /// - Parameter representatives: for each rendition the one that stands for it.
+  private mutating func merge(into representatives: [Int]) {
     let kept = renditions.indices.filter { representatives[$0] == $0 }
     var numbers = [Int32](repeating: 0, count: renditions.count)
     for (number, index) in kept.enumerated() { numbers[index] = Int32(number) }

@@ -31,6 +31,61 @@ enum RungMerging {
     return result
   }
 
+  /// For each rendition the first one of which it is a copy.
+  ///
+  /// A part of the path that does not change the bit rate, such as the name of a mirror, makes no rendition.
+  ///
+  /// - Parameter names: the parts of the path that name each rendition.
+  static func originals(_ entries: [MediaAddresses.Entry], bytes: [Int64], names: [[String]]) -> [Int] {
+    let count = names.count
+    var result = Array(0..<count)
+    guard count <= 200 else { return result }
+    var segments: [SIMD2<Int32>: [Int]] = [:]
+    var pairs = [SizeComparison](repeating: SizeComparison(), count: count * count)
+    for (object, entry) in entries.enumerated().prefix(100_000)
+    where entry.kind == .video && entry.rendition >= 0 && entry.segment >= 0 {
+      for distance: Int32 in -1...1 {
+        for other in segments[SIMD2(entry.title, entry.segment + distance), default: []].prefix(32) {
+          let (one, two) = entries[other].rendition < entry.rendition ? (other, object) : (object, other)
+          pairs[Int(entries[one].rendition) * count + Int(entries[two].rendition)]
+            .add(bytes[one], bytes[two], isSameSegment: distance == 0)
+        }
+      }
+      segments[SIMD2(entry.title, entry.segment), default: []].append(object)
+    }
+    for two in 0..<count {
+      let original = (0..<two).first { one in
+        let sharesPart = names[two].count > 1 && zip(names[one], names[two]).contains { $0 == $1 }
+        return pairs[one * count + two].isCopy || sharesPart && pairs[one * count + two].hasOneRate
+      }
+      if let original { result[two] = result[original] }
+    }
+    return result
+  }
+
+  /// The sizes of two renditions at the same and at neighbouring positions.
+  private struct SizeComparison {
+    private var (same, other, neighbours) = (0, 0, 0)
+    /// Whether the sizes that agreed differ from each other.
+    private var (first, varies) = (Int64(0), false)
+    private var sums = SIMD2<Double>()
+
+    mutating func add(_ one: Int64, _ two: Int64, isSameSegment: Bool) {
+      if !isSameSegment {
+        (neighbours, sums) = (neighbours + 1, sums + SIMD2(Double(one), Double(two)))
+      } else if abs(one - two) > 200 {
+        other += 1
+      } else {
+        if same == 0 { first = one }
+        (same, varies) = (same + 1, varies || abs(one - first) > 1000)
+      }
+    }
+
+    var isCopy: Bool { same >= 3 && varies && same > 9 * other }
+    /// Whether no segment can be compared, and neighbouring ones have the same mean size.
+    var hasOneRate: Bool { same + other == 0 && neighbours >= 20 && sums.max() < 1.07 * sums.min() }
+  }
+
   /// The largest number in a name that could be a bit rate or a height; nil for an identifier with many numbers.
   private static func rate(in name: String) -> Double? {
     let numbers = name.split { !$0.isASCII || !$0.isNumber }.compactMap { Double($0) }

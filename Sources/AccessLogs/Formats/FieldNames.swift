@@ -16,7 +16,7 @@ enum FieldNames {
     (
       .client,
       "remoteaddr client clientip cip ip cliip remoteip httpxrealip realipremoteaddr remote addr xrealip remotehost "
-        + "clientaddress clienthost clientaddr remoteaddress requestip sourceip srcip ipaddress"
+        + "clientaddress clienthost clientaddr remoteaddress requestip sourceip srcip ipaddress csip"
     ),
     (.forwardedFor, "httpxforwardedfor xforwardedfor csxforwardedfor xff forwardedfor"),
     (.requestLine, "request requestline httprequest req"),
@@ -34,14 +34,14 @@ enum FieldNames {
     ),
     (
       .bytes,
-      "bodybytessent responsebodysize bodybytes bytes size responsebytes bytesout length sentbytes responsesize "
+      "bodybytessent httpresponsebodybytes responsebodysize bodybytes bytes size responsebytes bytesout length sentbytes responsesize "
         + "responsebodybytes objectsize sizebytes"
     ),
-    (.bytesWithHeaders, "bytessent scbytes totalbytes"),
+    (.bytesWithHeaders, "bytessent scbytes totalbytes httpresponsebytes"),
     (.wholeBytes, "sccontentlen objsize senthttpcontentlength contentlength"),
     (.milliseconds, "durationms elapsedms timetakenms responsetimems requesttimems latencyms durationmsec"),
     (.microseconds, "durationus elapsedus timeelapsedusec timetakenus responsetimeus durationusec timeelapsed"),
-    (.nanoseconds, "durationns"),
+    (.nanoseconds, "durationns eventduration"),
     (.seconds, "requesttime durations seconds timetaken duration responsetime reqtime rt latency elapsed"),
     (
       .cache,
@@ -54,11 +54,16 @@ enum FieldNames {
     (.rangeEnd, "scrangeend rangeend"),
     (.agent, "httpuseragent useragent ua csuseragent requestuseragent agent useragentoriginal"),
     (.site, "hostname xedgelocation fastlyserver edgecolocode pop site edge server"),
+    (.isEdge, "fastlyisedge isedge isreceivedfromclient"),
+    (.isShield, "fastlyisshield isshield"),
     (.cmcdObject, "httpcmcdobject cmcdobject"),
     (.cmcdRequest, "httpcmcdrequest cmcdrequest"),
     (.cmcdSession, "httpcmcdsession cmcdsession"),
     (.cmcdStatus, "httpcmcdstatus cmcdstatus"),
   ].map { (role: FieldRole, names: String) in (role, names.split(separator: " ").map(String.init)) }
+
+  /// Words in the name of a field that holds a site.
+  static let placeWords: Set<String> = ["pop", "colo", "site", "edge", "datacenter", "dc", "location", "hostname"]
 
   /// Names of durations that do not state their unit.
   static let unitless: Set<String> = [

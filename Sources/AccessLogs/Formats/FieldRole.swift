@@ -23,6 +23,10 @@ enum FieldRole: UInt8, Sendable, CaseIterable, BitwiseCopyable {
   case contentRange
   /// HAProxy's server, which is `<CACHE>` for a hit.
   case backend
+  /// Milliseconds to add to a time in whole seconds.
+  case timeFraction
+  /// Whether the line is an edge's, or a shield's, in a log that has both.
+  case isEdge, isShield
   /// The rest of the field before it, which holds a blank.
   case continuation
 
@@ -55,6 +59,8 @@ enum FieldRole: UInt8, Sendable, CaseIterable, BitwiseCopyable {
     case .bytesWithHeaders: ("bytes", "bytes with headers")
     case .wholeBytes: ("length", "bytes of the whole response")
     case .clock: ("time", "time of day")
+    case .timeFraction: ("time", "milliseconds, added")
+    case .isEdge, .isShield: ("tier", "lines of a shield are skipped")
     case .requestLine: ("request", "")
     case .hostAndPath: ("url", "")
     case .clientWithPort: ("client", "without the port")
@@ -101,6 +107,8 @@ enum FieldRole: UInt8, Sendable, CaseIterable, BitwiseCopyable {
       return UInt64(value) != nil || DecimalMarks.isNumber(value)
     case .seconds, .milliseconds, .moreMilliseconds, .microseconds, .nanoseconds:
       return value.withBytes { LogDuration.microseconds($0, unit: .seconds) != nil } || DecimalMarks.isNumber(value)
+    case .agent: return !Self.forwardedFor.accepts(value)
+    case .isEdge, .isShield: return ["true", "false", "0", "1"].contains(value.lowercased())
     default: return true
     }
   }
@@ -116,11 +124,15 @@ enum NetworkAddress {
     return isLong && text.allSatisfy { $0.isHexDigit || $0 == ":" || $0 == "." }
   }
 
-  /// `192.0.2.1:50412` or `[2001:db8::1]:50412`.
+  /// Whether an address has had its last part zeroed: `192.0.2.0`, `2001:db8::`.
+  static func isTruncated(_ text: String) -> Bool { text.hasSuffix(".0") || text.hasSuffix("::") }
+
+  /// `192.0.2.1:50412` or `[2001:db8::1]:50412`, which needs no brackets if the port has five digits.
   static func hasPort(_ text: String) -> Bool {
     guard text.utf8.contains(0x3A), let colon = text.lastIndex(of: ":"), UInt16(text[colon...].dropFirst()) != nil
     else { return false }
     let host = text[..<colon]
-    return host.first == "[" ? isOne(host.dropFirst().dropLast()) : !host.contains(":") && isOne(host)
+    return host.first == "["
+      ? isOne(host.dropFirst().dropLast()) : isOne(host) && (!host.contains(":") || text[colon...].count == 6)
   }
 }

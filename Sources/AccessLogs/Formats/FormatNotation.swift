@@ -35,6 +35,7 @@ extension LineFormat {
     let isEnd = time.hasPrefix("$") || time.hasPrefix("%{end:")
     self.init(name: name ?? text, syntax: .pattern(start: start), sources: sources, stampsEnd: stampsEnd ?? isEnd)
     if isJSON { (syntax, self.sources) = (.json, Self.keys(start: start, sources)) }
+    for index in self.sources.indices { self.sources[index].isDeclared = true }
     if let missing { throw InputError(place, "'\(text.prefix(60))' cannot be used: \(missing)") }
   }
 
@@ -99,6 +100,9 @@ extension LineFormat {
         && (between == "." || next.variable.text.hasSuffix("{%z}t"))
       {
         last.variable.blanks += between == " " ? 1 : 0
+      } else if role == .time && next.variable.role == .timeFraction && between.isEmpty {
+        // Seconds and three more digits are milliseconds.
+        last.variable.role = .time
       } else if between.isEmpty && (role != .ignored || next.variable.role != .ignored) {
         throw InputError(place, "there is no separator between '\(next.variable.text)' and the variable before it")
       } else if !between.isEmpty {

@@ -57,6 +57,22 @@ struct FormatRecognition {
     return nil
   }
 
+  /// Why no format reads the lines, judged by the one that comes nearest.
+  var fault: String? {
+    let directive = all.first { $0.starts(with: "#Fields:".utf8) }.flatMap(w3c)
+    let formats = ([directive, json(), table(), guessed()]).compactMap { $0 }.map { format in
+      var format = format
+      try? columns?.apply(to: &format)
+      return format
+    }
+    func used(_ format: LineFormat) -> Int { format.sources.count { $0.role != .ignored } }
+    // A known format that cuts a line whole has only a wrong value in it.
+    let known = LineFormat.known.first { $0.rows(in: content.prefix(20)).count * 2 > min(20, content.count) }
+    guard let format = known ?? formats.max(by: { used($0) < used($1) }), used(format) >= 2 else { return nil }
+    let faults = content.dropFirst(format.headerLines > 0 ? 1 : 0).prefix(20).compactMap(format.fault)
+    return format.missing.map { "as \(format.name) \($0)" } ?? faults.first
+  }
+
   private func readable(_ format: LineFormat) -> Int {
     let cutter = LineCutter(format)
     var interpreter = LineInterpreter()
@@ -77,6 +93,12 @@ struct FormatRecognition {
     for (index, values) in format.values(in: rows).enumerated() {
       let role = format.sources[index].role
       guard role.fits(values) else { return nil }
+      // `%v %h %l %u` has as many fields as `%h %l %u` with a blank in the user's name.
+      if ["%l", "%u", "$remote_user"].contains(format.sources[index].name), !values.isEmpty,
+        values.mostly({ NetworkAddress.isOne($0.prefix { $0 != " " && $0 != "," }) || $0.hasPrefix("- ") })
+      {
+        return nil
+      }
       if role == .microseconds {
         guard values.allSatisfy({ Int64($0) != nil }) else { return nil }
         format.sources[index].isUnitAssumed = true
@@ -100,8 +122,9 @@ struct FormatRecognition {
       name: "w3c", syntax: hasQuotes ? .delimited(separator) : .pattern(start: []), sources: sources, stampsEnd: true)
     format.header = directive
     let isIIS = all.contains { $0.starts(with: Self.iisSoftware.utf8) }
-    NamedFormat.assignRoles(
-      &format, values: format.values(in: format.rows(in: content.prefix(200))), vendor: isIIS ? .iis : nil)
+    let rows = format.rows(in: content.prefix(200))
+    NamedFormat.assignRoles(&format, values: format.values(in: rows), vendor: isIIS ? .iis : nil)
+    if !format.sources.contains(where: \.isDeclared) { RoleGuess.completeRoles(&format, rows: rows) }
     return format
   }
 
@@ -126,6 +149,9 @@ struct FormatRecognition {
       name: "json", syntax: .json, sources: paths.map { FieldSource(.ignored, path: $0) }, stampsEnd: false)
     format.isStampGuessed = true
     NamedFormat.assignRoles(&format, values: format.values(in: format.rows(in: content)))
+    if !format.sources.contains(where: \.isDeclared) {
+      RoleGuess.completeRoles(&format, rows: format.rows(in: content))
+    }
     return format
   }
 
@@ -155,10 +181,8 @@ struct FormatRecognition {
     NamedFormat.assignRoles(&format, values: format.values(in: rows))
     let keys = layout.names.map(TableLayout.key)
     if columns == nil && !format.has([.status]) && ["objid", "objectid"].contains(where: keys.contains) { return nil }
-    if format.missing != nil || !format.has(FieldRole.sizes) {
-      RoleGuess.assignRoles(&format, rows: rows)
-      if columns == nil && !format.has([.status]) && format.sources.contains(where: \.isGuess) { return nil }
-    }
+    RoleGuess.completeRoles(&format, rows: rows)
+    if columns == nil && !format.has([.status]) && format.sources.contains(where: \.isGuess) { return nil }
     return format
   }
 

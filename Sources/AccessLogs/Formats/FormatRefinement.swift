@@ -1,6 +1,7 @@
 internal import TextFormats
 
-// What a format leaves open and the first lines settle: units, the order of day and month, and which address is the viewer's.
+// What a format leaves open and the first lines settle: units, the order of day and month, and a first guess at which
+// address is the viewer's.
 
 extension LineFormat {
   mutating func refine(lines: [[UInt8]]) {
@@ -39,11 +40,13 @@ extension LineFormat {
     let addresses = values[client]
     if !addresses.isEmpty && addresses.mostly(NetworkAddress.hasPort) {
       sources[client].role = .clientWithPort
-    } else if !has([.forwardedFor]) && addresses.contains(where: { $0.has(",") }) {
+    } else if addresses.contains(where: { $0.has(",") }) {
+      ignore([.forwardedFor])
       sources[client].role = .forwardedFor
       return
     }
     guard let forwarded = index(of: [.forwardedFor]) else { return }
+    sources[forwarded].isProxyHeader = true
     // Behind a load balancer few addresses stand for many viewers.
     let direct = Set(addresses.map { sources[client].role == .client ? $0 : String($0.reversed().drop { $0 != ":" }) })
     let isBehindProxy = values[forwarded].count * 2 > addresses.count && Set(values[forwarded]).count > direct.count
@@ -52,7 +55,7 @@ extension LineFormat {
   }
 
   /// Takes the unit in which the viewers' lines have a believable rate, where neither the name nor the vendor states one.
-  private mutating func refineUnit(_ rows: [[String]]) {
+  mutating func refineUnit(_ rows: [[String]]) {
     guard let index = index(of: FieldRole.durations), sources[index].isUnitAssumed else { return }
     let numbers = rows.compactMap { row in Double(row[index]).map { (value: $0, row: row) } }.filter { $0.value > 0 }
     // A value like `12ms` has its unit.

@@ -13,6 +13,10 @@ struct FieldSource: Sendable {
   var column = 0
   /// Whether role or unit were inferred from the values.
   var isGuess = false
+  /// Whether the format or the user states the role, so that no test changes it.
+  var isDeclared = false
+  /// Whether it is named as a list of forwarded addresses, used or not.
+  var isProxyHeader = false
   /// Whether a duration may have another unit than its role says.
   var isUnitAssumed = false
   /// Whether its role could not be guessed, because the first lines have no value for it.
@@ -64,6 +68,13 @@ public struct LineFormat: Sendable {
   var header: [UInt8]?
   /// Lines at the beginning that are titles or the header.
   var headerLines = 0
+  /// Whether fields without a known name got their roles by their values.
+  var hasGuessedRoles = false
+  /// Roles that the user has given or ruled out.
+  var settledRoles: [FieldRole] = []
+  /// What `FieldTest` has found, and in how many requests.
+  var findings: [FieldTest.Finding] = []
+  var testedRequests = 0
 
   init(name: String, syntax: Syntax, sources: [FieldSource], stampsEnd: Bool) {
     self.name = name

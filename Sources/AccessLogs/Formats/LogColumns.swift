@@ -42,6 +42,7 @@ package struct LogColumns: Sendable {
     for entry in entries {
       let isClock = entry.role == .time && entries.contains { $0.role == .date }
       format.ignore(entry.role.alternatives + (entry.role.alternatives.contains(.seconds) ? [.moreMilliseconds] : []))
+      format.settledRoles += entry.role.alternatives
       if entry.role == .time { format.ignore(isClock ? [.clock] : [.date, .clock]) }
       if entry.role == .cache { format.ignore([.route]) }
       if entry.role == .cache || entry.role == .range {
@@ -61,7 +62,7 @@ package struct LogColumns: Sendable {
             ?? "simrun logs FILE lists the columns")
       }
       format.sources[index].role = role == .time && entries.contains { $0.role == .date } ? .clock : role
-      format.sources[index].isGuess = false
+      (format.sources[index].isGuess, format.sources[index].isDeclared) = (false, true)
       format.sources[index].isUnitAssumed = key == "duration"
       if key == "start" || key == "end" { (format.stampsEnd, format.isStampGuessed) = (key == "end", false) }
       if key.hasSuffix("_dmy") || key.hasSuffix("_mdy") {

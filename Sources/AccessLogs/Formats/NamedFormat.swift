@@ -8,6 +8,8 @@ struct NamedFormat: Sendable {
   /// The log has one of these fields.
   var signature: [String]
   var stampsEnd: Bool
+  /// Whether its users choose the names, so that these are no declaration.
+  var hasFreeNames = false
   /// Fields that differ from `FieldNames` or are missing there, the best of a role first, as `TableLayout.key` spells them.
   var fields: [(String, FieldRole)] = []
   /// Keys of JSON that only some lines have, so that the first lines may lack them.
@@ -49,7 +51,8 @@ struct NamedFormat: Sendable {
       rareKeys: [(["range"], .range), (["queryStr"], .query)]),
     // Customers choose the keys; these are the names in Fastly's examples.
     NamedFormat(
-      name: "Fastly", signature: ["fastlyserver", "responsestate", "fastlyinfostate", "fastlyisedge"], stampsEnd: false),
+      name: "Fastly", signature: ["fastlyserver", "responsestate", "fastlyinfostate", "fastlyisedge"], stampsEnd: false,
+      hasFreeNames: true),
     // google.logging.type.HttpRequest, in whose JSON a flag that is false is left out.
     NamedFormat(
       name: "Google Cloud CDN", signature: ["httprequestrequesturl"], stampsEnd: false,
@@ -78,7 +81,7 @@ struct NamedFormat: Sendable {
     // nginx writes a line, and takes its time, when the response has ended.
     NamedFormat(
       name: "nginx", signature: ["msec", "timelocal", "timeiso8601", "bodybytessent", "upstreamcachestatus"],
-      stampsEnd: true),
+      stampsEnd: true, hasFreeNames: true),
   ]
 
   /// Parents in JSON whose members are not about the client's request.
@@ -116,6 +119,7 @@ struct NamedFormat: Sendable {
       }
       // `status` is a cache status only where it has words.
       if role == .cache { indices.removeAll { leaves[$0] == "status" && values[$0].allSatisfy { Double($0) != nil } } }
+      if FieldRole.sizes.contains(role) { indices.removeAll { keys[$0].hasSuffix("request" + leaves[$0]) } }
       assign(role, among: indices, isDeclared: false)
     }
     // `date` is only a part of a time where `time` has the rest.
@@ -127,6 +131,7 @@ struct NamedFormat: Sendable {
     for (path, role) in vendor.rareKeys where format.syntax == .json && !format.has([role]) {
       format.sources.append(FieldSource(role, path: path))
     }
+    for index in format.sources.indices { format.sources[index].isDeclared = !vendor.hasFreeNames }
     format.name += " (\(vendor.name))"
     format.stampsEnd = vendor.stampsEnd && !(format.index(of: [.time]).map { keys[$0].contains("start") } ?? false)
     format.isStampGuessed = false

@@ -19,10 +19,11 @@ enum NotationDialect {
   }
 
   init(of text: String) {
-    if ["%START_TIME", "%REQ(", "%RESPONSE_CODE%"].contains(where: text.has) {
+    if ["%START_TIME", "%REQ(", "%REQUEST_HEADER(", "%REQ_WITHOUT_QUERY(", "%RESPONSE_CODE%"].contains(where: text.has)
+    {
       self = .envoy
     } else {
-      self = ["%ci", "%ST", "%{+Q}", "%HU", "%HP"].contains(where: text.has) ? .haproxy : .common
+      self = ["%ci", "%ST", "%{+Q}", "%HU", "%HP", "%["].contains(where: text.has) ? .haproxy : .common
     }
   }
 
@@ -35,7 +36,9 @@ enum NotationDialect {
     case .haproxy:
       let name = String(text.dropFirst().split(separator: "}").last ?? "")
       let header = name.split { $0 == "(" || $0 == ")" }.dropFirst().first.flatMap { FieldNames.role(of: String($0)) }
-      var variable = Variable(text: text, role: Self.haproxyRoles[name] ?? header ?? .ignored)
+      // A sample fetch may have arguments and converters: `[capture.req.uri,json(utf8s)]`.
+      let fetch = name.first == "[" ? Self.haproxyFetches[String(name.dropFirst().prefix { !"(,]".contains($0) })] : nil
+      var variable = Variable(text: text, role: Self.haproxyRoles[name] ?? fetch ?? header ?? .ignored)
       if text.hasPrefix("%{+Q") { (variable.opening, variable.closing) = ("\"", "\"") }
       variable.blanks = ["T", "Tl", "trg", "trl"].contains(name) ? 1 : 0
       return variable
@@ -117,7 +120,8 @@ enum NotationDialect {
 
   private static func envoyRole(_ text: String) -> FieldRole {
     let words = text.split { "%():?".contains($0) }.map(String.init)
-    guard words.first == "REQ" || words.first == "RESP" else { return envoyRoles[words.first ?? ""] ?? .ignored }
+    let headers = ["REQ", "RESP", "REQUEST_HEADER", "RESPONSE_HEADER", "REQ_WITHOUT_QUERY"]
+    guard headers.contains(words.first ?? "") else { return envoyRoles[words.first ?? ""] ?? .ignored }
     return words.dropFirst().lazy.compactMap(FieldNames.role).first ?? .ignored
   }
 
@@ -136,6 +140,7 @@ enum NotationDialect {
 
   private static let fastlyRoles: [String: FieldRole] = [
     "time.start": .time, "time.start.sec": .time, "time.start.msec": .time, "time.start.usec": .time,
+    "time.start.msec_frac": .timeFraction,
     "time.elapsed.usec": .microseconds, "time.elapsed.msec": .milliseconds, "time.elapsed": .seconds,
     "client.ip": .client, "req.http.fastly-client-ip": .client, "req.url": .url, "req.url.path": .url,
     "req.url.qs": .query, "req.method": .method, "req.request": .method, "resp.status": .status,
@@ -146,11 +151,19 @@ enum NotationDialect {
   private static let haproxyRoles: [String: FieldRole] = [
     "ci": .client, "tr": .time, "t": .time, "T": .time, "Tl": .time, "trg": .time, "trl": .time, "Ts": .time,
     "Ta": .milliseconds, "Tt": .milliseconds, "ST": .status, "B": .bytesWithHeaders, "r": .requestLine, "HM": .method,
-    "HU": .url, "HP": .url, "HPO": .url, "HQ": .query, "s": .backend,
+    "HU": .url, "HP": .url, "HPO": .url, "HQ": .query, "s": .backend, "ms": .timeFraction,
+  ]
+
+  private static let haproxyFetches: [String: FieldRole] = [
+    "capture.req.uri": .url, "url": .url, "path": .url, "pathq": .url, "base": .hostAndPath, "baseq": .hostAndPath,
+    "query": .query, "capture.req.method": .method, "method": .method, "src": .client, "status": .status,
+    "txn.status": .status, "date": .time, "accept_date": .time, "request_date": .time, "res.cache_hit": .cache,
+    "bytes_out": .bytesWithHeaders, "res.body_size": .bytes, "txn.timer.total": .milliseconds,
   ]
 
   private static let envoyRoles: [String: FieldRole] = [
     "START_TIME": .time, "RESPONSE_CODE": .status, "BYTES_SENT": .bytes, "DURATION": .milliseconds, "PATH": .url,
     "DOWNSTREAM_REMOTE_ADDRESS": .clientWithPort, "DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT": .client,
+    "DOWNSTREAM_DIRECT_REMOTE_ADDRESS": .clientWithPort, "DOWNSTREAM_DIRECT_REMOTE_ADDRESS_WITHOUT_PORT": .client,
   ]
 }

@@ -11,9 +11,24 @@ struct RoleGuess {
     guess.assignTexts()
     guess.assignNumbers()
     format = guess.format
+    format.hasGuessedRoles = true
     for index in format.sources.indices where format.sources[index].role == .ignored {
       format.sources[index].wasEmpty = guess.values[index].isEmpty
     }
+  }
+
+  /// Guesses the roles that no name gave, if the log cannot do without them.
+  static func completeRoles(_ format: inout LineFormat, rows: [[String]]) {
+    if format.missing != nil || !format.has(FieldRole.sizes) { return assignRoles(&format, rows: rows) }
+    var guess = RoleGuess(format: format, rows: rows, values: format.values(in: rows))
+    guess.assignStatus()
+    format = guess.format
+  }
+
+  static func assignDuration(_ format: inout LineFormat, rows: [[String]]) {
+    var guess = RoleGuess(format: format, rows: rows, values: format.values(in: rows))
+    guess.assignDuration()
+    format = guess.format
   }
 
   /// Looks in later lines for what the fields hold that were empty in the first ones.
@@ -46,7 +61,9 @@ struct RoleGuess {
   }
 
   private mutating func assignTexts() {
-    assign(.requestLine, to: free.first { most($0) { $0.has(" HTTP/") || $0.hasPrefix("GET /") } })
+    assign(
+      .requestLine,
+      to: free.first { most($0) { $0.has(" HTTP/") || $0.hasPrefix("GET /") || $0.hasPrefix("GET http") } })
     if !format.has([.date]) {
       assign(.time, to: free.first { FieldRole.time.fits(values[$0]) && most($0) { $0.withBytes(LogTime.isRecent) } })
     }
@@ -61,14 +78,16 @@ struct RoleGuess {
       to: addresses.first {
         Set(values[$0]).count > 1 && !most($0, NetworkAddress.hasPort) || Set(values[$0]).count > 8
       } ?? addresses.first)
-    assign(.forwardedFor, to: free.first { addresses.contains($0) && !most($0, NetworkAddress.hasPort) })
+    if format.has([.client]) {
+      assign(.forwardedFor, to: free.first { addresses.contains($0) && !most($0, NetworkAddress.hasPort) })
+    }
     assign(.method, to: free.first { FieldRole.method.fits(values[$0]) })
     // A referrer is a URL, too, but has few values.
     let urls = free.filter { most($0) { $0.hasPrefix("/") || $0.hasPrefix("http://") || $0.hasPrefix("https://") } }
     let afterMethod = format.index(of: [.method]).flatMap { method in
       free.first { $0 == method + 1 && FieldRole.url.fits(values[$0]) }
     }
-    assign(.url, to: afterMethod ?? urls.max { Set(values[$0]).count < Set(values[$1]).count })
+    assign(.url, to: ([afterMethod].compactMap(\.self) + urls).max { Set(values[$0]).count < Set(values[$1]).count })
     assignRareTexts()
     assign(
       .agent,
@@ -101,11 +120,22 @@ struct RoleGuess {
 
   private mutating func assignNumbers() {
     guard let address = format.index(of: FieldRole.addresses) else { return }
-    let usual: Set = ["200", "204", "206", "301", "302", "304", "400", "403", "404", "416", "499", "500", "502", "503"]
-    let statuses = free.filter { most($0, usual.contains) }
-    assign(.status, to: statuses.first { $0 > address } ?? statuses.last)
+    assignStatus()
     assign(.bytes, to: sizeColumn(after: format.index(of: [.status]) ?? address, address: address))
-    if format.has(FieldRole.durations) { return }
+    assignDuration()
+  }
+
+  private mutating func assignStatus() {
+    guard let address = format.index(of: FieldRole.addresses) else { return }
+    let usual: Set = ["200", "204", "206", "301", "302", "304", "400", "403", "404", "416", "499", "500", "502", "503"]
+    // An upstream's status is missing for hits.
+    let all = free.filter { most($0, usual.contains) }
+    let statuses = all.filter { index in !all.contains { values[$0].count > values[index].count } }
+    assign(.status, to: statuses.first { $0 > address } ?? statuses.last)
+  }
+
+  private mutating func assignDuration() {
+    if format.has(FieldRole.durations + [.endTime]) || format.settledRoles.contains(.seconds) { return }
     let decimals = free.filter { index in
       most(index) { value in
         !value.allSatisfy(\.isNumber) && value.withBytes { LogDuration.microseconds($0, unit: .seconds) != nil }

@@ -47,8 +47,9 @@ struct CacheKeys: Sendable {
   /// Hosts as they are written, and their numbers in `hosts`.
   private var writtenHosts = NameTable(keepsNames: false)
   private var hostNumbers: [Int32] = []
-  /// Directories, counted from 1, that are left out where they look like a token.
+  /// Directories, counted from 1, that are left out where they look like a token or have the length of one.
   var tokenDirectories: [Int] = []
+  var tokenLengths: Set<Int> = []
   /// Whether file names have the session numbers of Wowza or of servlet containers.
   var hasSessionSuffixes = false
   /// Whether a token was taken out of a path.
@@ -144,7 +145,9 @@ struct CacheKeys: Sendable {
     while let slash = LineCutter.index(of: 0x2F, in: path, from: start) {
       let name = path[start..<slash]
       let end = ViewerTokens.endOfDirectory(at: start, in: path)
-      let isLearned = tokenDirectories.contains(directory) && (choice != nil || ViewerTokens.looksLikeOne(name))
+      let isLearned =
+        tokenDirectories.contains(directory)
+        && (choice != nil || tokenLengths.contains(name.count) || ViewerTokens.looksLikeOne(name))
       if end == nil && !isLearned { append(start..<slash + 1) }
       start = (end ?? slash) + 1
       directory += 1

@@ -1,9 +1,10 @@
-/// Finds the tokens that no list knows, from the first requests of a log.
+/// Finds the tokens that no list knows, from a sample of a log's requests.
 ///
 /// A token belongs to one viewer, and does not change the response: two addresses that differ only in it have the same size.
 struct TokenLearning {
   private struct Request {
     var client: Int32
+    var isHit: Bool
     var bytes: Int64
     var rangeStart: Int64
     var directories: [[UInt8]]
@@ -17,7 +18,8 @@ struct TokenLearning {
     guard request.status == 200 || request.status == 206 else { return }
     let parts = address.path.split(separator: 0x2F)
     var noted = Request(
-      client: request.client, bytes: request.bytes, rangeStart: request.rangeStart, directories: parts.map(Array.init))
+      client: request.client, isHit: request.cache == .hit, bytes: request.bytes, rangeStart: request.rangeStart,
+      directories: parts.map(Array.init))
     CacheKeys.forEachParameter(in: address.query) { name, whole in
       noted.parameters.append((String(decoding: name, as: UTF8.self), Array(whole)))
     }
@@ -29,14 +31,19 @@ struct TokenLearning {
     Array(Set(requests.flatMap { $0.parameters.map(\.name) }).sorted().filter(keys.isUndecided).prefix(32))
   }
 
-  /// Directories, counted from 0, that look like a token in most requests.
+  /// Directories, counted from 0, that look like a token in most requests, or that have a value for each client.
   private var suspectDirectories: [Int] {
-    (0..<8).filter { index in
-      let suspects = requests.prefix(200).count { request in
-        index < request.directories.count - 1
-          && request.directories[index].withUnsafeBytes { ViewerTokens.looksLikeOne($0[...]) }
+    let some = requests.thinned(to: 400, runs: 400)
+    // Where the look says nothing, only hits show that the cache may ignore a directory.
+    let hasHits = some.count(where: \.isHit) * 10 > some.count
+    return (0..<8).filter { index in
+      let uses = some.filter { index < $0.directories.count - 1 }
+      func most(_ test: (Slice<UnsafeRawBufferPointer>) -> Bool) -> Bool {
+        uses.count { $0.directories[index].withUnsafeBytes { test($0[...]) } } * 2 > some.count
       }
-      return suspects * 2 > min(200, requests.count)
+      if most(ViewerTokens.looksLikeOne) { return true }
+      let (values, clients) = (Set(uses.map { $0.directories[index] }).count, Set(uses.map(\.client)).count)
+      return values >= 4 && values * 10 >= clients * 9 && most { hasHits || ViewerTokens.mayBeOne($0) }
     }
   }
 
@@ -49,14 +56,24 @@ struct TokenLearning {
   func apply(to keys: inout CacheKeys, includingPaths: Bool) {
     if hasSessionSuffixes { keys.hasSessionSuffixes = true }
     guard keys.choice == nil else { return }
-    let suspects = undecidedParameters(keys).filter { name in
+    var (suspects, shortOnes) = ([String](), [String]())
+    for name in undecidedParameters(keys) {
       let uses = requests.compactMap { request in
         request.parameters.first { $0.name == name }.map {
           (request.client, Array($0.text.dropFirst(name.isEmpty ? 0 : name.utf8.count + 1)))
         }
       }
-      // Short values are numbers of segments or names of tracks.
-      return uses.count { $0.1.count >= 6 } * 2 > uses.count && Self.belongToViewers(uses)
+      guard Self.belongToViewers(uses) else { continue }
+      // Short values may be numbers of segments or names of tracks, so they need good evidence.
+      if uses.count(where: { $0.1.count >= 6 }) * 2 > uses.count {
+        suspects.append(name)
+      } else {
+        shortOnes.append(name)
+      }
+    }
+    if !shortOnes.isEmpty {
+      let (same, other) = compare(without: [], suspects + shortOnes, largerThan: 100_000)
+      if same.count >= 3 && same.count > 4 * other { suspects += shortOnes }
     }
     if includingPaths {
       let directories = suspectDirectories.filter { index in
@@ -71,6 +88,10 @@ struct TokenLearning {
         return same.count >= 3 && same.count > 4 * other
       }
       keys.tokenDirectories = (tokens ?? []).map { $0 + 1 }
+      keys.tokenLengths = Set(
+        (tokens ?? []).flatMap { index in
+          requests.filter { index < $0.directories.count - 1 }.map { $0.directories[index].count }
+        })
     }
     let directories = keys.tokenDirectories.map { $0 - 1 }
     // All suspects but one are tried, too: the one may name the title.

@@ -55,6 +55,13 @@ enum ViewerTokens {
     return text.count >= 16 && zip(text, text.dropFirst()).count { kind($0) != kind($1) } * 4 >= text.count
   }
 
+  /// Whether a text has a run of six letters and digits that is no word: `3fa9c2d41b`, `u-829381`.
+  static func mayBeOne(_ text: Slice<UnsafeRawBufferPointer>) -> Bool {
+    text.split { $0 &- 0x30 > 9 && ($0 | 0x20) &- 0x61 >= 26 }.contains { run in
+      run.count >= 6 && run.dropFirst().contains { $0 < 0x61 }
+    }
+  }
+
   static func isTime(_ text: some Collection<UInt8>) -> Bool {
     (text.count == 10 || text.count == 13) && text.first == 0x31 && text.allSatisfy { $0 &- 0x30 <= 9 }
   }

@@ -24,6 +24,9 @@ public struct AccessLogReader: ~Copyable {
   private var keys: CacheKeys
   /// What `recognises` has found.
   private var detection: LineReading.Detection?
+  private var testedFormats: [(guessed: LineFormat, tested: LineFormat)] = []
+  /// What was wrong with the first unreadable line of the present log.
+  private var firstFault: String?
 
   /// A reader that recognises the format, or takes the given one.
   public init(format: LineFormat? = nil) { self.init(LogOptions(format: format)) }
@@ -42,8 +45,8 @@ public struct AccessLogReader: ~Copyable {
   /// The first user agent that was taken for a program's.
   var firstProgram: String { interpreter.firstProgram }
 
-  /// Bytes at the beginning of a log from which tokens are learned.
-  private static let learningBytes = 4 << 20
+  /// Lines from which tokens are learned.
+  private static let learningLines = 24_000
 
   /// Whether these first bytes of a file are those of an access log.
   public static func recognises(_ start: UnsafeRawBufferPointer) -> Bool { detect(Array(start)) != nil }
@@ -76,6 +79,7 @@ public struct AccessLogReader: ~Copyable {
       return
     }
     try learn(from: reading)
+    firstFault = nil
     var request = LoggedRequest()
     var waiting = WaitingRequests()
     var sample = RequestSample()
@@ -100,7 +104,8 @@ public struct AccessLogReader: ~Copyable {
     if options.format != nil, found == 0 {
       throw InputError(
         InputPlace(source: input.source),
-        "none of its \(leftOut.lines - linesBefore) lines has the format that was given",
+        "none of its \(leftOut.lines - linesBefore) lines has the format that was given"
+          + (firstFault.map { ": \($0)" } ?? ""),
         suggestion: "without --format and --log-format, the format of each log is detected")
     }
     objects.hostNames = keys.hosts
@@ -130,9 +135,17 @@ public struct AccessLogReader: ~Copyable {
       }
       reason = try reading.reread(line, by: &interpreter, into: &request)
     }
+    if reason == .notCached {
+      report.shieldLines += 1
+      return false
+    }
     if let reason {
-      let text = String(decoding: line.prefix(320), as: UTF8.self)
-      leftOut.add(reason, example: "\(input.source):\(input.lineNumber): \(text.shortened(to: 80))")
+      if reason == .unreadable && firstFault == nil {
+        firstFault = reading.formats[0].fault(in: Array(line)) ?? "a value cannot be read"
+      }
+      let text = String(decoding: line.prefix(320), as: UTF8.self).shortened(to: 80)
+      let fault = reason == .unreadable ? firstFault.map { " (\($0))" } ?? "" : ""
+      leftOut.add(reason, example: "\(input.source):\(input.lineNumber): \(text)\(fault)")
     } else {
       waiting.add(request, from: interpreter, keys: &keys)
     }
@@ -150,27 +163,37 @@ public struct AccessLogReader: ~Copyable {
     waiting.removeAll()
   }
 
-  /// Learns from the first lines which parts of addresses are tokens, and whether ranges are objects of their own.
+  /// Tests the fields, and learns which parts of addresses are tokens and whether ranges are objects of their own.
   private mutating func learn(from reading: LineReading) throws {
+    defer { reading.releaseSpreadLines() }
+    let tested = try reading.testFields(earlier: &testedFormats)
     let isFirst = objects.count == 0
-    var (parts, answers) = (0, 0)
     var (probe, request) = (LineInterpreter(), LoggedRequest())
-    func study(bytes: Int) throws -> TokenLearning {
-      var learning = TokenLearning()
-      for line in try reading.lines.sample(bytes: bytes) {
-        line.withUnsafeBytes { line in
-          guard reading.request(in: line, by: &probe, into: &request) == nil, request.status < 400 else { return }
-          if bytes > 1 << 18 || answers < 400 { learning.note(request, probe.address) }
-          answers += 1
-          parts += request.rangeStart > 0 ? 1 : 0
-          if isFirst { report.addExample(request, probe, reading.cutter.slices) }
+    func forEachAnswer(in lines: [[UInt8]], _ body: () -> Void) {
+      for line in lines {
+        line.withUnsafeBytes {
+          if reading.request(in: $0, by: &probe, into: &request) == nil, request.status < 400 { body() }
         }
       }
+    }
+    func study(_ lines: [[UInt8]]) -> TokenLearning {
+      var learning = TokenLearning()
+      forEachAnswer(in: lines) { learning.note(request, probe.address) }
       return learning
     }
-    var learning = try study(bytes: isFirst ? 1 << 18 : 1 << 15)
-    if isFirst { objects.rangesAreObjects = parts * 3 > answers }
-    if learning.hasQuestions(for: keys, includingPaths: isFirst) { learning = try study(bytes: Self.learningBytes) }
+    let head = try reading.lines.sample(bytes: isFirst ? 1 << 18 : 1 << 15)
+    if isFirst {
+      var (parts, answers) = (0, 0)
+      forEachAnswer(in: head) {
+        (parts, answers) = (parts + (request.rangeStart > 0 ? 1 : 0), answers + 1)
+        report.addExample(request, probe, reading.cutter.slices)
+      }
+      objects.rangesAreObjects = parts * 3 > answers
+    }
+    var learning = study((tested.isEmpty ? head : tested).thinned(to: 400, runs: 400))
+    if learning.hasQuestions(for: keys, includingPaths: isFirst) {
+      learning = study(try reading.spreadLines().thinned(to: Self.learningLines, runs: 6))
+    }
     learning.apply(to: &keys, includingPaths: isFirst)
   }
 }

@@ -58,6 +58,8 @@ final class LineCutter {
   let stampsEnd: Bool
   let dateOrder: DateOrder?
   let hasSerialDates: Bool
+  /// Whether the format has a fraction of the time or a tier.
+  let hasRareFields: Bool
   /// The unit of the duration; `.endTime` or `.ignored` where it has none.
   let durationRole: FieldRole
 
@@ -116,6 +118,7 @@ final class LineCutter {
     splitter = FieldSplitter(delimiter: delimiter)
     (syntax, allowsMore, isPadded, marks) = (format.syntax, format.allowsMore, format.isPadded, format.marks)
     (stampsEnd, dateOrder, hasSerialDates) = (format.stampsEnd, format.dateOrder, format.hasSerialDates)
+    hasRareFields = format.has([.timeFraction, .isEdge, .isShield])
     durationRole = (FieldRole.durations + [.endTime]).first { format.has([$0]) } ?? .ignored
   }
 

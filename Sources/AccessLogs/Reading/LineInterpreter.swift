@@ -30,6 +30,8 @@ struct LineInterpreter {
   mutating func takeAmbiguousDate() -> String? { time.ambiguousDate.take() }
 
   /// The request of the line that was cut last but for the number of its object, or why there is none.
+  ///
+  /// The line of a shield is `.notCached`.
   @inline(__always)
   mutating func request(_ cutter: LineCutter, into request: inout LoggedRequest) -> LeftOutReason? {
     let slices = cutter.slices
@@ -38,7 +40,11 @@ struct LineInterpreter {
       stamp.isEmpty
       ? time.read(day: slices[.date], clock: slices[.clock], order: cutter.dateOrder)
       : cutter.hasSerialDates ? LogTime.serialDate(stamp) : time.read(stamp, order: cutter.dateOrder)
-    guard let moment else { return .unreadable }
+    guard var moment else { return .unreadable }
+    if cutter.hasRareFields {
+      if moment % 1_000_000 == 0 { moment += (DecimalText.whole(slices[.timeFraction]) ?? 0) % 1000 * 1000 }
+      if Self.flag(slices[.isEdge]) == false || Self.flag(slices[.isShield]) == true { return .notCached }
+    }
     var (method, url) = (slices[.method], slices[.url])
     let asked = slices[.requestLine]
     if !asked.isEmpty {
@@ -54,7 +60,7 @@ struct LineInterpreter {
     let status = slices[.status]
     let sent = slices[.bytes].isEmpty ? slices[.bytesWithHeaders] : slices[.bytes]
     guard let code = status.isEmpty ? 200 : DecimalText.count(status), code < 1000,
-      let bytes = sent.isEmpty ? 0 : DecimalText.count(sent)
+      let bytes = sent.isEmpty ? 0 : DecimalText.size(sent)
     else { return .unreadable }
     request.status = UInt16(truncatingIfNeeded: code)
     request.bytes = bytes
@@ -95,6 +101,10 @@ struct LineInterpreter {
       address = UnsafeRawBufferPointer(rebasing: text[..<(text.lastIndex(of: UInt8(ascii: ":")) ?? text.count)])
     }
     request.client = clients.number(hash: NameTable.hash(address, seed: agentHash), name: address)
+  }
+
+  private static func flag(_ text: UnsafeRawBufferPointer) -> Bool? {
+    text.first.map { $0 | 0x20 == UInt8(ascii: "t") || $0 == UInt8(ascii: "1") }
   }
 
   private mutating func addAgent(_ agent: String) {

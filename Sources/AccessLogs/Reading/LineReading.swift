@@ -11,7 +11,9 @@ final class LineReading {
   @exclusivity(unchecked) private(set) var cutter: LineCutter
   private var cutters: [LineCutter]
   private lazy var knownCutters = LineFormat.known.map { LineCutter($0) }
-  private let options: LogOptions
+  let options: LogOptions
+  /// Lines from all parts of the log, once they are needed.
+  private var spread: [[UInt8]]?
   /// The line from which on the lines ahead are searched for another format again, and how often that may still fail.
   private var (nextSearch, searchesLeft) = (0, 16)
 
@@ -34,7 +36,8 @@ final class LineReading {
       let isHeader = names.count { FieldNames.role(of: String(decoding: $0, as: UTF8.self)) != nil } >= 2
       if isWhole && (content.isEmpty || isHeader) { return nil }
       throw InputError(
-        InputPlace(source: input.source, line: 1), "these lines match no known access log format",
+        InputPlace(source: input.source, line: 1),
+        "these lines match no known access log format" + (Self.fault(in: text, options).map { ": \($0)" } ?? ""),
         suggestion: "give the server's own with --log-format '$remote_addr [$time_local] \"$request\" $status "
           + "$body_bytes_sent', or say where the fields are with --columns time=1,url=3,bytes=5")
     }
@@ -51,6 +54,45 @@ final class LineReading {
     formats = [format]
     cutter = LineCutter(format)
     cutters = [cutter]
+  }
+
+  /// Tests the fields of the first format, and takes the best reading.
+  ///
+  /// - Parameter earlier: formats before and after the test of earlier logs, whose result holds for this one too.
+  /// - Returns: the lines that it was tested on, none where the result was known.
+  func testFields(earlier: inout [(guessed: LineFormat, tested: LineFormat)]) throws -> [[UInt8]] {
+    var (guessed, sample) = (formats[0], [[UInt8]]())
+    if options.format != nil { guessed.settledRoles += FieldRole.allCases.filter { $0 != .forwardedFor } }
+    let known = earlier.first { other, tested in
+      tested.testedRequests >= 1000 && other.name == guessed.name && other.fieldTexts == guessed.fieldTexts
+        && other.sources.map(\.name) == guessed.sources.map(\.name)
+    }
+    if let known {
+      (formats[0].sources, formats[0].stampsEnd) = (known.tested.sources, known.tested.stampsEnd)
+    } else {
+      // Where nothing is left to choose, the first lines are enough to check the format for a replay.
+      let isOpen = guessed.sources.contains { !$0.isDeclared || $0.isProxyHeader }
+      sample = try isOpen || options.readsViewers ? spreadLines() : lines.sample(bytes: 1 << 19)
+      formats[0] = FieldTest.tested(guessed, lines: sample, key: options.key)
+      if earlier.count < 64 { earlier.append((guessed, formats[0])) }
+    }
+    cutter = LineCutter(formats[0])
+    cutters = [cutter]
+    return sample
+  }
+
+  /// Lines from all parts of the log; to be called before any line is read.
+  func spreadLines() throws -> [[UInt8]] {
+    let sample = try spread ?? LogSample.lines(of: lines, header: formats[0].header)
+    spread = sample
+    return sample
+  }
+
+  func releaseSpreadLines() { spread = nil }
+
+  private static func fault(in text: [UInt8], _ options: LogOptions) -> String? {
+    let lines = LogLines.messages(of: text, wrapping: LogLines.wrappings(of: text)[0], limit: 1000)
+    return FormatRecognition(lines: lines, columns: options.columns).fault
   }
 
   static func detect(_ text: [UInt8], _ options: LogOptions) throws(InputError) -> Detection? {
@@ -96,7 +138,7 @@ final class LineReading {
     let ahead = try lines.sample(bytes: 1 << 16, limit: 200).prefix { !$0.starts(with: "#Fields:".utf8) }
     let software = formats[0].name.contains("IIS") ? [Array(FormatRecognition.iisSoftware.utf8)] : []
     let recognition = FormatRecognition(lines: software + [line] + ahead, columns: options.columns)
-    if let found = try? recognition.best() { adopt(found.format) }
+    if let found = try? recognition.best(), found.format.header == line { try adopt(found.format) }
   }
 
   /// Reads a line that the present format does not: logs get mixed where a server's configuration changed.
@@ -126,7 +168,7 @@ final class LineReading {
       var format = FormatRecognition(lines: [Array(line)]).validated(LineFormat.known[index])
     {
       format.refine(lines: [Array(line)])
-      adopt(format)
+      try adopt(format)
     }
     return read(by: cutters[count...]) ?? .unreadable
   }
@@ -148,11 +190,13 @@ final class LineReading {
     guard let found = try? FormatRecognition(lines: unread, columns: options.columns).best(), found.lines >= 5,
       found.lines * 5 >= ahead.count, found.format.has(FieldRole.sizes)
     else { return }
-    adopt(found.format)
+    try adopt(found.format)
   }
 
-  private func adopt(_ format: LineFormat) {
+  private func adopt(_ guessed: LineFormat) throws {
     guard formats.count < 64 else { return }
+    let ahead = try lines.sample(bytes: 1 << 20).prefix { !$0.starts(with: "#Fields:".utf8) }
+    let format = FieldTest.tested(guessed, lines: Array(ahead), key: options.key)
     formats.append(format)
     cutter = LineCutter(format)
     cutters.append(cutter)
@@ -164,6 +208,8 @@ package struct LogOptions: Sendable {
   package var format: LineFormat?
   package var columns: LogColumns?
   package var key: CacheKeyChoice?
+  /// Whether the viewers matter, and not only the objects.
+  var readsViewers = false
 
   /// Options that leave all else to detection.
   package init(format: LineFormat? = nil) { self.format = format }

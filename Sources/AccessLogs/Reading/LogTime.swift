@@ -109,12 +109,21 @@ struct LogTime {
   /// Seconds, or by their digits before the point milliseconds (13), microseconds (16) or nanoseconds (19).
   private static func number(_ text: UnsafeRawBufferPointer) -> Int64? {
     let whole = text.firstIndex(of: UInt8(ascii: ".")) ?? text.count
+    if whole == 14, text[0] == UInt8(ascii: "2"), text[1] == UInt8(ascii: "0") { return compactDate(text) }
     if whole == 16 || whole == 19 {
       // The first 16 digits are microseconds in either case.
       guard text[16...].allSatisfy({ 0x30...0x39 ~= $0 || $0 == UInt8(ascii: ".") }) else { return nil }
       return DecimalText.whole(UnsafeRawBufferPointer(rebasing: text[..<16]))
     }
     return DecimalText.millionths(text).map { whole >= 13 ? $0 / 1000 : $0 }
+  }
+
+  /// `20261114200023`.
+  private static func compactDate(_ text: UnsafeRawBufferPointer) -> Int64? {
+    var iso = Array(text)
+    for (index, separator) in zip([12, 10, 8, 6, 4], "::T--".utf8) { iso.insert(separator, at: index) }
+    guard case .time(let value) = iso.withUnsafeBytes({ DateText.read($0) }) else { return nil }
+    return value
   }
 }
 
@@ -173,6 +182,28 @@ enum DecimalText {
       return nil
     }
     return value
+  }
+
+  /// A count of bytes, which is rounded where it has a fraction.
+  @inline(__always)
+  static func size(_ text: UnsafeRawBufferPointer) -> Int64? { count(text) ?? rounded(text) }
+
+  /// The same in a table's spelling of numbers.
+  static func size(_ text: UnsafeRawBufferPointer, marks: DecimalMarks, column: Int) -> Int64? {
+    if text.isEmpty || whole(text) != nil { return count(text) }
+    guard case .plain(let plain) = marks.read(String(decoding: text, as: UTF8.self), column: column, isWhole: true)
+    else {
+      return size(text)
+    }
+    return plain.withBytes { size($0) }
+  }
+
+  /// A number below 1 is more likely a duration in the wrong place.
+  @inline(never)
+  private static func rounded(_ text: UnsafeRawBufferPointer) -> Int64? {
+    Double(String(decoding: text.prefix(40), as: UTF8.self)).flatMap {
+      (1...0x1p48).contains($0) ? Int64($0.rounded()) : nil
+    }
   }
 
   @inline(never)

@@ -109,7 +109,8 @@ public struct LoggedObjects: Sendable {
     var copy = self
     copy.names = NameTable(keepsNames: true)
     for object in 0..<count {
-      let host = withHost ? [0x2F, 0x2F] + hostNames.name(Int(hosts[object])) : []
+      let slash: [UInt8] = names.name(object).first == 0x2F ? [] : [0x2F]
+      let host = withHost ? [0x2F, 0x2F] + Array(hostNames.name(Int(hosts[object]))) + slash : []
       let name = host + (withQuery ? names.name(object) : names.name(object).withoutQuery)
       copy.names.appendUnlisted(name)
     }

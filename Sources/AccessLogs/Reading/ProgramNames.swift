@@ -30,6 +30,14 @@ enum ProgramNames {
     }
   }
 
+  /// Whether a value is that of a known player, or begins with a product and its version: `ExampleTV/2.1`.
+  static func looksLikeProduct(_ value: String) -> Bool {
+    let parts = value.utf8.split(separator: 0x2F, maxSplits: 1)
+    guard parts.count == 2, let first = parts[0].first, let version = parts[1].first else { return false }
+    let isVersioned = (first | 0x20) &- 0x61 < 26 && version &- 0x30 <= 9 && parts[1].prefix(6).contains(0x2E)
+    return isVersioned && !["HTTP", "GET", "TLS"].contains(where: value.hasPrefix) || looksLikeAgent(value)
+  }
+
   /// Whether a field without a name holds a user agent.
   static func looksLikeAgent(_ value: String) -> Bool {
     guard let first = value.utf8.first, (first | 0x20) &- 0x61 < 26, !value.hasPrefix("http") else { return false }

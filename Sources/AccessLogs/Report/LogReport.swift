@@ -12,6 +12,8 @@ package struct LogReport: Sendable {
 
   private(set) var uses: [Use] = []
   var emptyFiles: [String] = []
+  /// Lines that a shield wrote, whose requests the edge has logged too.
+  var shieldLines = 0
   /// Further facts, such as the order of the lines.
   package var notes: [String] = []
   /// Whether most responses are parts of files, and the log does not say which.
@@ -40,6 +42,10 @@ package struct LogReport: Sendable {
       } else {
         uses.append(Use(format: format, transport: transport, paths: [input.source]))
         isNew = true
+        for finding in format.findings where reading.options.readsViewers || [.bytes, .cache].contains(finding.role) {
+          guard let doubt = finding.doubt else { continue }
+          InputWarnings.post(InputPlace(source: input.source), doubt.message, suggestion: doubt.suggestion)
+        }
       }
     }
     // Hundreds of rotated files would all get the same warnings.
@@ -91,6 +97,7 @@ package struct LogReport: Sendable {
   }
 
   private var allNotes: [String] {
+    let notes = notes + (shieldLines > 0 ? ["\(shieldLines) lines of a shield are left out"] : [])
     guard let first = emptyFiles.first else { return notes }
     return notes + [
       "\(first)\(emptyFiles.count > 1 ? " and \(emptyFiles.count - 1) more files have" : " has") no requests"
@@ -124,6 +131,9 @@ package struct LogReport: Sendable {
       }
       let unused = use.format.sources.filter { $0.role == .ignored }.map(\.place)
       if !unused.isEmpty { lines.append(("not used", unused.joined(separator: ", ").shortened(to: 600))) }
+      for (index, finding) in use.format.findings.enumerated() {
+        lines.append((index == 0 ? "evidence" : "", finding.role.label.name.padded(to: 13) + finding.evidence))
+      }
     }
     lines += examples.enumerated().map { ($0 == 0 ? "requests" : "", $1) }
     return lines + [("cache key", key)] + allNotes.map { ("note", $0) }

@@ -28,7 +28,7 @@ struct RequestChecks {
     checkRates(requests)
     checkTimes()
     checkKeys(keys)
-    if keys.choice == nil { checkDirectories() }
+    if keys.choice == nil { checkTokens(requests, keys) }
     if lacksRanges {
       warn(
         "most responses are parts of files (status 206) and the log has no byte ranges, so segments cannot be "
@@ -103,19 +103,20 @@ struct RequestChecks {
     }
   }
 
-  /// Warns of a directory that looks like a token, where the log's cache hits though no object is requested twice.
-  private func checkDirectories() {
+  /// Warns of a token in the path, where the log's cache hits though no object is requested twice.
+  private func checkTokens(_ lines: Int, _ keys: CacheKeys) {
     let requests = sample.requests
     guard requests.count >= 100, requests.count(where: { $0.cache == .hit }) * 5 > requests.count,
       Set(requests.map(\.object)).count * 100 > requests.count * 99
     else { return }
     let directories = objects.names.name(Int(requests[requests.count / 2].object)).withoutQuery.split(separator: 0x2F)
       .dropLast()
-    guard let index = directories.firstIndex(where: { $0.withUnsafeBytes { ViewerTokens.looksLikeOne($0[...]) } })
-    else { return }
-    warn(
-      "the log's cache hits though no object is requested twice, so directory \(index + 1) may be a viewer's token",
-      "if it is, give --cache-key host,skip=\(index + 1)")
+    let sign = "the log's cache hits though no object is requested twice, so "
+    if let index = directories.firstIndex(where: { $0.withUnsafeBytes { ViewerTokens.looksLikeOne($0[...]) } }) {
+      warn(sign + "directory \(index + 1) may be a viewer's token", "if it is, give --cache-key host,skip=\(index + 1)")
+    } else if lines >= 1000, objects.count * 100 > lines * 99, !keys.parameters.contains(where: \.isKept) {
+      warn(sign + "the path may hold a viewer's token", "leave out a directory with --cache-key host,skip=N")
+    }
   }
 
   /// A cache cannot hit on objects that are all different, unless it ignores a part of the key.

@@ -1,3 +1,5 @@
+internal import TextFormats
+
 /// Names for the sites of logs whose lines name none, from where these logs lie and what they are called.
 ///
 /// A site is named by what tells its logs from the others: the beginning of the file name (`muc1.access.log`), another part
@@ -49,6 +51,20 @@ enum SiteNames {
     let rest = name.replacing(time, with: "")
     return String(rest.drop { "-_".contains($0) })
   }
+
+  /// The place of a server that is named with it: Fastly's `cache-fra-eddf8230000-FRA` is one of many in FRA.
+  static func place(ofServer name: String) -> String {
+    let parts = name.split(separator: "-")
+    // Older servers are called like `cache-fra19120`.
+    if let match = name.wholeMatch(of: /cache-([a-z]{3})\d{4,}/) { return match.1.uppercased() }
+    guard parts.count >= 3, parts[0] == "cache", let place = parts.last, place.allSatisfy(\.isUppercase) else {
+      return name
+    }
+    return String(place)
+  }
+
+  /// A name that a scenario accepts: control characters are spelled out, and `all` is taken.
+  static func usable(_ name: String) -> String { name == "all" ? "site-all" : name.shortened(to: .max) }
 
   /// The name of each log's site; parts of one site's log have the same.
   static func names(of paths: [String]) -> [String] {

@@ -76,10 +76,14 @@ public struct ViewingLog: ~Copyable {
   private var beginnings = LogBeginnings()
 
   /// Nothing read yet; without a format it is recognised.
-  public init(format: LineFormat? = nil) { reader = AccessLogReader(format: format) }
+  public init(format: LineFormat? = nil) { self.init(LogOptions(format: format)) }
 
   /// Nothing read yet; what the options leave open is detected.
-  package init(_ options: LogOptions) { reader = AccessLogReader(options) }
+  package init(_ options: LogOptions) {
+    var options = options
+    options.readsViewers = true
+    reader = AccessLogReader(options)
+  }
 
   /// Told stored bytes read and stored bytes of the file.
   public var progress: (@Sendable (Int64, Int64) -> Void)? {
@@ -97,7 +101,7 @@ public struct ViewingLog: ~Copyable {
 
   /// Reads a log that is already open.
   package mutating func read(_ input: TextInput, site name: String?) throws {
-    let first = requests.count
+    let (first, name) = (requests.count, name.map(SiteNames.usable))
     let number = name.map { name in sites.firstIndex(of: name) ?? sites.count }
     var requests = self.requests
     var leftOut = self.leftOut
@@ -160,7 +164,7 @@ public struct ViewingLog: ~Copyable {
     for index in first..<requests.count {
       let said = requests[index].site
       if numbers[said] == nil {
-        let name = said < 0 ? "" : Self.place(ofServer: named.text(Int(said)))
+        let name = said < 0 ? "" : SiteNames.usable(SiteNames.place(ofServer: named.text(Int(said))))
         if said < 0 { unnamed.append((path, sites.count)) }
         if said < 0 || !sites.contains(name) { sites.append(name) }
         numbers[said] = Int16(clamping: said < 0 ? sites.count - 1 : sites.firstIndex(of: name) ?? 0)
@@ -175,21 +179,12 @@ public struct ViewingLog: ~Copyable {
     }
   }
 
-  /// The place of a server that is named with it: Fastly's `cache-fra-eddf8230000-FRA` is one of many in FRA.
-  private static func place(ofServer name: String) -> String {
-    let parts = name.split(separator: "-")
-    // Older servers are called like `cache-fra19120`.
-    if let match = name.wholeMatch(of: /cache-([a-z]{3})\d{4,}/) { return match.1.uppercased() }
-    guard parts.count >= 3, parts[0] == "cache", let place = parts.last, place.allSatisfy(\.isUppercase) else {
-      return name
-    }
-    return String(place)
-  }
-
   /// Names the sites that no line names; several logs may be parts of one site's.
   private mutating func nameUnnamed() {
     if unnamed.isEmpty { return }
-    for (log, name) in zip(unnamed, SiteNames.names(of: unnamed.map(\.path))) { sites[log.site] = name }
+    for (log, name) in zip(unnamed, SiteNames.names(of: unnamed.map(\.path))) {
+      sites[log.site] = SiteNames.usable(name)
+    }
     var names: [String] = []
     var numbers: [String: Int16] = [:]
     for name in sites where numbers[name] == nil {

@@ -1,0 +1,98 @@
+// The first request for an object is more often a miss than later ones.
+
+extension FieldTest {
+  /// Hits and misses of first and of later requests for objects.
+  struct FirstRequests {
+    private(set) var (firstHits, firstMisses, laterHits, laterMisses) = (0, 0, 0, 0)
+
+    init(_ answers: [LoggedAnswer], objects: [UInt64]) {
+      for (answer, earlier) in zip(answers, SampledSegments.previous(objects)) {
+        switch (answer, earlier < 0) {
+        case (.hit, true): firstHits += 1
+        case (.miss, true): firstMisses += 1
+        case (.hit, false): laterHits += 1
+        case (.miss, false): laterMisses += 1
+        case (.unknown, _): break
+        }
+      }
+    }
+
+    var known: Int { firstHits + firstMisses + laterHits + laterMisses }
+    var first: Double { share(firstMisses, firstHits + firstMisses) }
+    var later: Double { share(laterMisses, laterHits + laterMisses) }
+    var contrast: Double { first - later }
+    var hasRepeats: Bool { min(firstHits + firstMisses, laterHits + laterMisses) >= leastRequests }
+    var isMixed: Bool { min(firstHits + laterHits, firstMisses + laterMisses) >= leastRequests }
+    /// Whether the odds of a miss are at least twice as high for first requests.
+    var isConsistent: Bool {
+      hasRepeats && isMixed && (firstMisses + 1) * (laterHits + 1) >= 2 * (firstHits + 1) * (laterMisses + 1)
+    }
+    var text: String { "\(percent(first)) and \(percent(later))" }
+  }
+
+  private struct Reading {
+    var field: Int
+    var answers: [LoggedAnswer]
+    var first: FirstRequests
+    var isWord: Bool
+  }
+
+  /// Hit or miss for each request, as the format now reads it.
+  var answers: [LoggedAnswer] {
+    guard let field = format.index(of: [.cache]), format.sources[field].isGuess,
+      candidates.cacheWords.contains(field) || candidates.flags.contains(field)
+    else { return sample.requests.map(\.cache) }
+    return sample.column(field, converting: { CacheWords.answer($0) })
+  }
+
+  mutating func testCache() {
+    let keys = Self.joined(objects, sites)
+    func reading(_ field: Int, _ answers: [LoggedAnswer]) -> Reading {
+      Reading(
+        field: field, answers: answers, first: FirstRequests(answers, objects: keys),
+        isWord: !candidates.flags.contains(field))
+    }
+    let present = format.index(of: [.cache, .backend]).map { reading($0, sample.requests.map(\.cache)) }
+    let free =
+      isOpen(.cache) ? (candidates.cacheWords + candidates.flags).filter { format.sources[$0].role == .ignored } : []
+    let all =
+      [present].compactMap(\.self) + free.map { reading($0, sample.column($0, converting: { CacheWords.answer($0) })) }
+    // The status of an upstream cache is there only for misses. A flag needs good evidence, since it may mean anything.
+    let most = all.filter(\.isWord).map(\.first.known).max() ?? 0
+    let possible = all.filter { reading in
+      reading.first.known * 10 >= most * 9
+        && (reading.isWord || reading.field == present?.field
+          || reading.first.isConsistent && reading.first.contrast > 0.3)
+    }
+    let consistent = possible.filter(\.first.isConsistent)
+    let best =
+      consistent.first { $0.field == present?.field } ?? consistent.first(where: \.isWord)
+      ?? consistent.max { $0.first.contrast < $1.first.contrast }
+    guard let chosen = best ?? possible.first ?? present else { return }
+    if chosen.field != present?.field { assign(.cache, to: chosen.field) }
+    let rival = (best == nil && !chosen.first.hasRepeats ? possible : consistent).first { other in
+      (other.isWord || !chosen.isWord) && zip(other.answers, chosen.answers).count { $0 != $1 } * 30 > keys.count
+    }
+    report(chosen, among: all, rival: rival?.field)
+  }
+
+  private mutating func report(_ chosen: Reading, among all: [Reading], rival: Int?) {
+    let (field, first) = (chosen.field, chosen.first)
+    let misses =
+      "\(Self.percent(first.first)) of the first requests for objects miss, and \(Self.percent(first.later)) of later ones"
+    var finding = Finding(
+      role: .cache,
+      evidence: "\(place(field)): " + (first.hasRepeats ? misses : "too few repeated requests for a test")
+        + others(all.filter { $0.field != field && ($0.isWord || first.hasRepeats) }.map { ($0.field, $0.first.text) }))
+    if let rival {
+      finding.doubt = (
+        "both \(place(field)) and \(place(rival)) could be the cache status", option("cache", [field, rival])
+      )
+    } else if first.hasRepeats && !first.isConsistent
+      && (first.isMixed || format.sources[field].isGuess && first.contrast <= 0)
+    {
+      finding.doubt = ("\(misses), so \(place(field)) is probably not this cache's status", option("cache", []))
+    }
+    format.findings.append(finding)
+  }
+}

@@ -1,0 +1,102 @@
+package import TextFormats
+
+/// Tests the sessions of a whole log for signs that viewers were merged, split or logged twice.
+package struct SessionChecks {
+  private let sessions: Int
+  private let segments: Int
+  /// Sessions that go back and forth between two positions, or fetch everything twice.
+  private let interleaved: Int
+  /// Sessions that return to the title's first segment.
+  private let restarted: Int
+  private let jumps: Int
+  /// Sessions that begin where another has just ended, beyond those that do so by chance.
+  private let continuations: Int
+  /// Segments that a client got twice at the same moment.
+  private let duplicates: Int
+
+  /// Counts the signs.
+  package init(_ log: ViewingLog.Content, _ found: ViewingSessions) {
+    let all = found.sessions
+    sessions = all.count
+    segments = all.reduce(0) { $0 + $1.fetchedSegments }
+    jumps = all.reduce(0) { $0 + $1.jumps.count }
+    interleaved = all.count { session in
+      let returns = zip(session.jumps, session.jumps.dropFirst()).count { (0...1).contains($1.to - $0.from) }
+      return returns >= 4 || session.segmentsByRendition.reduce(0, +) > session.fetchedSegments * 3 / 2 + 8
+    }
+    restarted = all.count { $0.jumps.contains { $0.to <= 1 && $0.from > 5 } }
+    continuations = Self.continuations(found, behind: 1) - Self.continuations(found, behind: 4)
+    duplicates = Self.duplicates(log)
+  }
+
+  /// Sessions that begin so many segments behind the end of another, and about as much later.
+  private static func continuations(_ found: ViewingSessions, behind distance: Int32) -> Int {
+    func key(_ title: Int, _ segment: Int32) -> Int { title << 32 | Int(segment) }
+    var ends: [Int: [Int64]] = [:]
+    for session in found.sessions.sorted(by: { $0.lastNewSegment < $1.lastNewSegment }) {
+      ends[key(session.title, session.lastSegment), default: []].append(session.lastNewSegment)
+    }
+    return found.sessions.count { session in
+      guard session.firstSegment > distance, let times = ends[key(session.title, session.firstSegment - distance)]
+      else {
+        return false
+      }
+      let length = Int64(found.segmentSeconds[session.title] * 1e6)
+      let earliest = session.begin - Int64(distance + 1) * length
+      var (low, high) = (0, times.count)
+      while low < high {
+        let middle = (low + high) / 2
+        if times[middle] < earliest { low = middle + 1 } else { high = middle }
+      }
+      return low < times.count && times[low] <= earliest + 2 * length
+    }
+  }
+
+  private static func duplicates(_ log: ViewingLog.Content) -> Int {
+    var last: [SIMD2<Int32>] = []
+    var count = 0
+    for (index, request) in log.requests.enumerated() where request.isViewer && request.session < 0 {
+      let (client, object) = (Int(request.client), Int(request.object))
+      guard log.addresses.entries[object].kind == .video, request.bytes * 10 >= log.objects.bytes[object] * 9 else {
+        continue
+      }
+      while last.count <= client { last.append(SIMD2(repeating: -1)) }
+      for slot in 0..<2 where last[client][slot] >= 0 {
+        let before = log.requests[Int(last[client][slot])]
+        if before.object == request.object && request.begin - before.begin <= 1_000_002 { count += 1 }
+      }
+      last[client] = SIMD2(Int32(clamping: index), last[client][0])
+    }
+    return count
+  }
+
+  /// The counts, for `simrun logs`.
+  package var evidence: String {
+    "of \(sessions) sessions, \(interleaved) interleave two viewings, \(restarted) restart and \(max(0, continuations)) "
+      + "continue another; of \(segments) segments, \(jumps) follow a seek and \(duplicates) are logged twice"
+  }
+
+  /// Warns if a sign is too frequent for real viewers.
+  package func warn(source: InputPlace) {
+    let viewer = "name the viewer's address with --columns client=COLUMN"
+    if duplicates >= 10 && duplicates * 30 > segments {
+      InputWarnings.post(
+        source, "\(duplicates) segments are logged twice for the same client, as when a shield writes to the same log",
+        suggestion: "give the lines of the edge only, or \(viewer)")
+    } else if interleaved * 16 > sessions + 8 || restarted * 12 > sessions + 12 {
+      // Two or three in a hundred are usual: a household has several devices of one kind.
+      InputWarnings.post(
+        source,
+        "\(max(interleaved, restarted)) of \(sessions) sessions look like several viewers behind one client address",
+        suggestion: viewer)
+    } else if jumps >= 20 && jumps * 8 > segments || continuations >= 2 && continuations * 20 > sessions {
+      let sign =
+        jumps * 8 > segments
+        ? "\(jumps) of \(segments) segments do not follow the one before"
+        : "\(continuations) of \(sessions) sessions continue another"
+      InputWarnings.post(
+        source, "\(sign), so the client, user agent or site probably changes during a viewing",
+        suggestion: "\(viewer), or give agent=none or site=none")
+    }
+  }
+}
