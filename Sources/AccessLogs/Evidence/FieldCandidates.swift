@@ -50,6 +50,14 @@ struct FieldCandidates {
     }
   }
 
+  /// Whether several fields could have one role, or the lines do not show what the fields hold.
+  func leaveChoice(in format: LineFormat) -> Bool {
+    if format.sources.contains(where: \.isProxyHeader) { return true }
+    return format.sources.contains { !$0.isDeclared }
+      && (sizes.count != 1 || addresses.count > 1 || cacheWords.count + flags.count > 1
+        || format.sources.indices.contains { values[$0].isEmpty && format.sources[$0].role == .ignored })
+  }
+
   /// Whether nearly every line has a value for a field.
   func isComplete(_ field: Int) -> Bool { values[field].count * 20 >= rows.count * 19 }
 

@@ -71,8 +71,10 @@ final class LineReading {
       (formats[0].sources, formats[0].stampsEnd) = (known.tested.sources, known.tested.stampsEnd)
     } else {
       // Where nothing is left to choose, the first lines are enough to check the format for a replay.
-      let isOpen = guessed.sources.contains { !$0.isDeclared || $0.isProxyHeader }
-      sample = try isOpen || options.readsViewers ? spreadLines() : lines.sample(bytes: 1 << 19)
+      sample = try lines.sample(bytes: 1 << 19)
+      if options.readsViewers || FieldCandidates(guessed, lines: sample).leaveChoice(in: guessed) {
+        sample = try spreadLines()
+      }
       formats[0] = FieldTest.tested(guessed, lines: sample, key: options.key)
       if earlier.count < 64 { earlier.append((guessed, formats[0])) }
     }
