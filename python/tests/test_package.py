@@ -54,6 +54,25 @@ def test_a_run_leaves_the_tables_of_others_alone() -> None:
         held.table("summary")
 
 
+def test_a_replacement_that_was_killed_is_read_as_complete() -> None:
+    scenario = simrun.example("smoke")
+    old, new = (simrun.run(scenario, until=until, out=until) for until in ("6min", "7min"))
+    expected = {name: new.table(name) for name in new.names}
+    manifest = new.manifest
+    # The state after one of the new tables has moved.
+    (old.folder / "stale.csv").write_text("a\n1\n")
+    committed = new.folder.rename(old.folder / ".new.committed")
+    (committed / ".plan").write_text("run.json\0stale.csv")
+    (old.folder / "run.json").unlink()
+    (committed / "cdn.csv").rename(old.folder / "cdn.csv")
+    mixed = simrun.Results(old.folder)
+    assert mixed.names == list(expected)
+    assert all(mixed.table(name).equals(table) for name, table in expected.items())
+    assert mixed.manifest == manifest
+    with pytest.raises(RuntimeError, match="another run by now"):
+        old.table("timeseries")
+
+
 def test_the_same_scenario_is_the_same_evening_as_file_and_as_dictionary() -> None:
     scenario = simrun.example("smoke")
     file = scenario.folder / "smoke.json"

@@ -9,8 +9,10 @@ from typing import TYPE_CHECKING, Any
 
 import pandas as pd
 
+from simrun.snapshot import Snapshot
+
 if TYPE_CHECKING:
-    from io import StringIO
+    from io import BufferedReader, StringIO
 
     from matplotlib.axes import Axes
 
@@ -28,7 +30,7 @@ _NAMES = (
 _FORMULA_GUARD = r"^'(?=['\s]*[-+=@])"
 
 
-def read_table(source: Path | StringIO) -> pd.DataFrame:
+def read_table(source: Path | StringIO | BufferedReader) -> pd.DataFrame:
     """A CSV table of simrun, with its names as text."""
     table: pd.DataFrame = pd.read_csv(source, converters=dict.fromkeys(_NAMES, str), **_EXACT)
     # Empty texts are values: a unit of nothing, a session without an access class.
@@ -47,31 +49,23 @@ class Results:
 
     def __init__(self, folder: Path | str) -> None:
         self.folder = Path(folder)
-        if not (self.folder / "summary.csv").is_file():
+        self._snapshot = Snapshot(self.folder)
+        if "summary" not in self.names:
             raise FileNotFoundError(f"{self.folder} holds no results of simrun: there is no summary.csv")
         self._tables: dict[str, pd.DataFrame] = {}
-        self._state = self._written()
-
-    def _written(self) -> int | None:
-        """When the folder's run.json was written; the file comes last, and with every run."""
-        try:
-            return (self.folder / "run.json").stat().st_mtime_ns
-        except FileNotFoundError:
-            return None
 
     @property
     def names(self) -> list[str]:
         """Names of the tables."""
-        return sorted(path.stem for path in self.folder.glob("*.csv"))
+        return sorted(name.removesuffix(".csv") for name in self._snapshot.files() if name.endswith(".csv"))
 
     def table(self, name: str) -> pd.DataFrame:
         """A table by its name: ``summary``, ``timeseries``, ``sessions``, ``cdn``, ``ingest``, ..."""
         if name not in self._tables:
-            if self._written() != self._state:
-                raise RuntimeError(f"{self.folder} holds another run by now; give each a folder of its own with out=")
             if name not in self.names:
                 raise KeyError(f"there is no table '{name}'; there are {', '.join(self.names)}")
-            self._tables[name] = read_table(self.folder / f"{name}.csv")
+            with self._snapshot.open(f"{name}.csv") as file:
+                self._tables[name] = read_table(file)
         return self._tables[name]
 
     @property
@@ -97,7 +91,8 @@ class Results:
     @cached_property
     def manifest(self) -> dict[str, Any]:
         """run.json: version, arguments, seed, digest, and the scenario with all its defaults."""
-        manifest: dict[str, Any] = json.loads((self.folder / "run.json").read_text(encoding="utf-8"))
+        with self._snapshot.open("run.json") as file:
+            manifest: dict[str, Any] = json.load(file)
         if (version := manifest.get("format_version", 1)) != 1:
             raise ValueError(f"{self.folder / 'run.json'} has format version {version}; upgrade simrun to read it")
         return manifest
