@@ -35,6 +35,16 @@ struct ProcessLimitsTests {
     #expect(limits(files) == [3, 4])
   }
 
+  @Test("controllers of version 1 are found where they are mounted in another order")
+  func order() {
+    let files = [
+      "/proc/self/cgroup": "4:memory:/\n3:cpuacct,cpu:/\n",
+      "/sys/fs/cgroup/memory/memory.limit_in_bytes": "\(2 * Self.gigabyte)\n",
+      "/sys/fs/cgroup/cpu/cpu.cfs_quota_us": "50000\n", "/sys/fs/cgroup/cpu/cpu.cfs_period_us": "100000\n",
+    ]
+    #expect(limits(files) == [1, 2])
+  }
+
   @Test("a container of cgroup version 1 sees its limits at the root of the mount")
   func version1() {
     let files = [

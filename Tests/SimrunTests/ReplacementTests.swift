@@ -26,6 +26,16 @@ struct ReplacementTests {
     #expect(result.status == 0 && result.output == "74\n", "\(result.output) \(result.errors)")
   }
 
+  @Test("the finished runs survive results that cannot be written")
+  func runsSetAside() throws {
+    let result = try Scratch.withReleases().shell(
+      """
+      mkdir -p o/compare.csv; \(Self.compare); echo $?; ls o.checkpoints | wc -l; rmdir o/compare.csv
+      sed -i 's/,all,hit_ratio,/,all,hit_RATIO,/' o.checkpoints/*; \(Self.compare); grep -c hit_RATIO o/summary.csv; ls -d o*
+      """)
+    #expect(result.output == "74\n4\n4\no\n", "\(result.output) \(result.errors)")
+  }
+
   @Test("the next reader completes a replacement that was killed after its commit")
   func recovery() throws {
     // The state after one of the new files has moved.

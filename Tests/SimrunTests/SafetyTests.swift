@@ -76,12 +76,10 @@ struct SafetyTests {
   func interrupted() throws {
     let scratch = try Scratch()
     let arguments = [smoke, "--until", "6min", "--jobs", "1", "--no-html", "--out", "\(scratch.path)/a"]
-    #expect(try Tool.call(arguments).status == 0)
-    // The first replication is taken over, so that there is a finished one at whatever moment the signal comes.
     let result = try Tool.call(
       arguments + ["--replications", "40"],
       meanwhile: { process in
-        Tool.interrupt(process, onceLocked: "\(scratch.path)/a")
+        Tool.interrupt(process, once: 1, areSavedIn: "\(scratch.path)/a")
       })
     #expect(result.status == 130)
     let manifest = try #require(
@@ -89,11 +87,12 @@ struct SafetyTests {
         as? [String: Any])
     let runs = try #require(manifest["runs"] as? [[String: Any]])
     let complete = runs.map { $0["complete"] as? Bool }
-    try #require(runs.count > 1)
-    #expect(complete == Array(repeating: true, count: runs.count - 1) + [false])
+    // The signal may come between two replications.
+    let finished = complete.count { $0 == true }
+    #expect(finished >= 1 && !complete.dropLast().contains(false))
     #expect(manifest["status"] as? String == "incomplete")
     let summary = try #require(try scratch.files("a")["summary.csv"]).split(separator: "\n").dropFirst()
-    #expect(Set(summary.map { $0.split(separator: ",")[2] }) == Set((0..<runs.count - 1).map { "\($0)" }))
+    #expect(Set(summary.map { $0.split(separator: ",")[2] }) == Set((0..<finished).map { "\($0)" }))
   }
 
   @Test("an interrupted comparison keeps what all configurations have finished, and goes on from there")
@@ -103,17 +102,16 @@ struct SafetyTests {
       "compare", smoke, "--until", "6min", "--vary", "player.abr=bola,throughput", "--jobs", "1", "--no-html", "--out",
       "\(scratch.path)/a",
     ]
-    #expect(try Tool.call(arguments + ["--replications", "2"]).status == 0)
-    // Two are taken over, so that there are finished ones at whatever moment the signal comes.
     let result = try Tool.call(
       arguments + ["--replications", "400"],
       meanwhile: { process in
-        Tool.interrupt(process, onceLocked: "\(scratch.path)/a")
+        Tool.interrupt(process, once: 4, areSavedIn: "\(scratch.path)/a")
       })
     #expect(result.status == 130 && result.errors.contains("repeat the command to resume"), "\(result.errors)")
     let rows = try #require(try scratch.tables("a")["compare.csv"]).split(separator: "\n").dropFirst()
     let counts = Set(rows.compactMap { Int($0.split(separator: ",", omittingEmptySubsequences: false)[3]) })
     #expect(counts.allSatisfy { $0 < 400 } && (counts.max() ?? 0) >= 2, "\(counts)")
+    #expect(try scratch.files("a")["run.json"]?.contains("\"status\": \"incomplete\"") == true)
   }
 
   @Test("two runs into one folder do not mix: the second is told who writes there")

@@ -95,4 +95,14 @@ struct SweepTests {
     _ = try scratch.write(text.replacing("\"exponent\": 0.9", with: "\"exponent\": 0.8"), to: "smoke.json")
     #expect(try zip(run(), first).allSatisfy { $0 != $1 })
   }
+
+  @Test("the Job's memory limit is half as much again as its scenario needs, also with s3fifo")
+  func jobMemory() throws {
+    let job = try String(contentsOfFile: Tool.path("scripts/kubernetes/sweep.yaml"), encoding: .utf8)
+    let limit = try #require(job.firstMatch(of: /limits: \{ memory: (\d+)Gi/).flatMap { Double($0.1) }) * 1.073
+    let scenario = try #require(job.firstMatch(of: /sweep plan (\S+)/)).1
+    let estimates = try Tool.call("explain", Tool.path(String(scenario)), "--set", "cdn.edge.policy=s3fifo").output
+    let need = try #require(estimates.firstMatch(of: /run_memory,([\d.]+),GB/).flatMap { Double($0.1) })
+    #expect(1.5 * need <= limit)
+  }
 }

@@ -33,6 +33,16 @@ enum Tool {
     process.interrupt()
   }
 
+  /// Interrupts a study once so many of its runs have ended.
+  static func interrupt(_ process: Process, once runs: Int, areSavedIn folder: String) {
+    func saved() -> Int {
+      (try? FileManager.default.contentsOfDirectory(atPath: "\(folder)/.checkpoints"))?.count { $0.hasSuffix(".run") }
+        ?? 0
+    }
+    while process.isRunning, saved() < runs { Thread.sleep(forTimeInterval: 0.02) }
+    process.interrupt()
+  }
+
   /// Calls `simrun` and waits for it.
   static func call(_ arguments: String..., in folder: String? = nil) throws -> Result {
     try call(arguments, in: folder)
@@ -89,7 +99,7 @@ final class Scratch {
   func files(_ folder: String) throws -> [String: String] {
     var files: [String: String] = [:]
     for name in try FileManager.default.contentsOfDirectory(atPath: "\(path)/\(folder)")
-    where !["charts", "runs", "results.sqlite"].contains(name) {
+    where !["charts", "runs", "results.sqlite", ".checkpoints", ".new.partial"].contains(name) {
       var text = try String(contentsOfFile: "\(path)/\(folder)/\(name)", encoding: .utf8)
       if name == "run.json", let machine = text.range(of: "\"machine\"") { text = String(text[..<machine.lowerBound]) }
       files[name] = text
