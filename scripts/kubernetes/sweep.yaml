@@ -26,8 +26,9 @@ spec:
           workingDir: /simulations
           args: ["run", "--from", "SWEEP/design.txt", "--index", "$(JOB_COMPLETION_INDEX)"]
           resources:
-            requests: { cpu: "1", memory: 2Gi }
-            limits: { memory: 4Gi }
+            # Enough for peak.json, also with s3fifo; `simrun explain` gives run_memory for your scenario.
+            requests: { cpu: "1", memory: 4Gi }
+            limits: { memory: 8Gi }
           volumeMounts:
             - { name: simulations, mountPath: /simulations }
       volumes:
