@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import io
 import os
 from pathlib import Path
@@ -12,6 +13,8 @@ _COMMITTED = ".new.committed"
 _PLAN = ".plan"
 # Every set of results has its own copies of these.
 _MARKS = ("summary.csv", "run.json")
+# A sweep has no run.json. Collecting it again gives the same results if these have the same bytes.
+_SWEEP_TABLES = ("summary.csv", "compare.csv", "ranking.csv")
 _ATTEMPTS = 20
 
 # Inode, time of the last change and size, none of which a move changes.
@@ -53,6 +56,32 @@ class Snapshot:
         self._folder = folder
         files = self._current()
         self._marks = [files.get(name) for name in _MARKS]
+        self._sweep = self._sweep_digest(files)
+
+    def _sweep_digest(self, files: dict[str, Identity]) -> bytes | None:
+        if "run.json" in files:
+            return None
+        digest = hashlib.sha256()
+        for name in _SWEEP_TABLES:
+            if name in files:
+                file = self._find(name, files[name])
+                if file is None:
+                    return None
+                with file:
+                    digest.update(file.read())
+        return digest.digest()
+
+    def _find(self, name: str, identity: Identity) -> io.BufferedReader | None:
+        """The file, before or after its move; None if another has replaced it."""
+        for path in (self._folder / _COMMITTED / name, self._folder / name):
+            try:
+                file = path.open("rb")
+            except (FileNotFoundError, NotADirectoryError):
+                continue
+            if _identity(os.fstat(file.fileno())) == identity:
+                return file
+            file.close()
+        return None
 
     def _current(self) -> dict[str, Identity]:
         # A scan that met a commit differs from the next one.
@@ -66,8 +95,10 @@ class Snapshot:
     def files(self) -> dict[str, Identity]:
         """The tables and run.json; raises RuntimeError if other results have replaced them."""
         files = self._current()
-        if [files.get(name) for name in _MARKS] != self._marks:
+        marks = [files.get(name) for name in _MARKS]
+        if marks != self._marks and (self._sweep is None or self._sweep != self._sweep_digest(files)):
             raise RuntimeError(f"{self._folder} holds another run by now; give each a folder of its own with out=")
+        self._marks = marks
         return files
 
     def open(self, name: str) -> io.BufferedReader:
@@ -76,12 +107,6 @@ class Snapshot:
             identity = self.files().get(name)
             if identity is None:
                 break
-            for path in (self._folder / _COMMITTED / name, self._folder / name):
-                try:
-                    file = path.open("rb")
-                except (FileNotFoundError, NotADirectoryError):
-                    continue
-                if _identity(os.fstat(file.fileno())) == identity:
-                    return file
-                file.close()
+            if file := self._find(name, identity):
+                return file
         raise FileNotFoundError(f"{self._folder} has no {name}")
