@@ -32,6 +32,11 @@ struct EvidenceTests {
     Spelling("a counter is called size", [.exactBegin]) {
       #"{"ts":\#($0.begin),"who":"\#($0.ip)","url":"\#($0.url)","size":\#($0.begin % 9_000_000),"tx":\#($0.bytes)}"#
     },
+    Spelling("an unnamed size with thousands separators", [.exactBegin], header: "ts,ip,url,status,rx,tx") {
+      let digits = "\($0.bytes)"
+      let size = [digits.dropLast(6), digits.dropLast(3).suffix(3), digits.suffix(3)].filter { !$0.isEmpty }
+      return "\($0.begin),\($0.ip),\($0.url),200,380,\"\(size.joined(separator: ","))\""
+    },
     Spelling("Akamai's W3C", [], header: "#Fields: date time cs-ip cs-uri sc-status sc-bytes") {
       "2026-12-12\t\(Log.clock($0.end))\t\($0.ip)\t\($0.url)\t200\t\($0.bytes)"
     },

@@ -32,7 +32,7 @@ struct FieldCandidates {
         labels.append(index)
       }
       if isFree || FieldRole.sizes.contains(role) || source.isGuess && FieldRole.durations.contains(role) {
-        let numbers = values.compactMap { Double($0) }
+        let numbers = values.compactMap { value in value.withBytes { format.size($0, field: index) } }
         if numbers.count * 2 > rows.count && numbers.count(where: { $0 >= 2000 }) * 10 > numbers.count {
           sizes.append(index)
         }

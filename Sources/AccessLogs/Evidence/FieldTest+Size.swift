@@ -24,8 +24,7 @@ extension FieldTest {
     let present = format.index(of: FieldRole.sizes)
     let fields = (present.map { [$0] } ?? []) + (isOpen(.bytes) ? candidates.sizes.filter { $0 != present } : [])
     guard !fields.isEmpty, sample.requests.count >= Self.leastRequests else { return }
-    let marks = format.marks
-    let columns = fields.map { field in sample.column(field) { DecimalText.size($0, marks: marks, column: field) ?? -1 }
+    let columns = fields.map { field in sample.column(field) { format.size($0, field: field) ?? -1 }
     }
     let neighbours = SampledSegments.previous(sample.requests.map(\.track))
     func scores(of objects: [UInt64]) -> [SizeScore] {

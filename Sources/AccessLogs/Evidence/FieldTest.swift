@@ -71,9 +71,9 @@ struct FieldTest {
   func place(_ field: Int?) -> String { field.map { format.sources[$0].place } ?? "no field" }
 
   /// The option that gives a role to one of some fields.
-  func option(_ role: String, _ fields: [Int]) -> String {
-    let choices = fields.map { "\(role)=\(format.sources[$0].reference.shortened(to: 50))" }
-    return fields.isEmpty
+  func option(_ role: String, _ indices: [Int]) -> String {
+    let choices = indices.map { "\(role)=\(format.sources[$0].reference.shortened(to: 50))" }
+    return indices.isEmpty
       ? "name the right field with --columns \(role)=COLUMN"
       : "decide with " + choices.map { ArgumentLine.text(["--columns", $0]) }.joined(separator: " or ")
   }

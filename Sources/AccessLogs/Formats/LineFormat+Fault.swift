@@ -29,7 +29,7 @@ extension LineFormat {
         case .time, .date, .clock: value.isEmpty || !source.role.fits([value])
         case .status: !value.isEmpty && value.withBytes(DecimalText.count).map { $0 < 1000 } != true
         case .bytes, .bytesWithHeaders:
-          !value.isEmpty && value.withBytes { DecimalText.size($0, marks: marks, column: 0) } == nil
+          !value.isEmpty && value.withBytes { size($0, field: source.column - 1) } == nil
         default: false
         }
       let kind = source.role.label.name == "bytes" ? "size" : source.role.label.name

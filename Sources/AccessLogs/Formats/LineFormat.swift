@@ -110,6 +110,14 @@ public struct LineFormat: Sendable {
     }
   }
 
+  /// The text of a field as a count of bytes; a table may have thousands separators.
+  func size(_ text: UnsafeRawBufferPointer, field: Int) -> Int64? {
+    guard case .delimited = syntax, !text.isEmpty, DecimalText.whole(text) == nil,
+      case .plain(let plain) = marks.read(String(decoding: text, as: UTF8.self), column: field, isWhole: true)
+    else { return DecimalText.size(text) }
+    return plain.withBytes { DecimalText.size($0) }
+  }
+
   /// For each field its values in some rows, without the absent ones.
   func values(in rows: [[String]]) -> [[String]] {
     sources.indices.map { index in rows.map { $0[index] }.filter { !$0.isEmpty } }

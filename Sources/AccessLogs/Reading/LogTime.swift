@@ -188,16 +188,6 @@ enum DecimalText {
   @inline(__always)
   static func size(_ text: UnsafeRawBufferPointer) -> Int64? { count(text) ?? rounded(text) }
 
-  /// The same in a table's spelling of numbers.
-  static func size(_ text: UnsafeRawBufferPointer, marks: DecimalMarks, column: Int) -> Int64? {
-    if text.isEmpty || whole(text) != nil { return count(text) }
-    guard case .plain(let plain) = marks.read(String(decoding: text, as: UTF8.self), column: column, isWhole: true)
-    else {
-      return size(text)
-    }
-    return plain.withBytes { size($0) }
-  }
-
   /// A number below 1 is more likely a duration in the wrong place.
   @inline(never)
   private static func rounded(_ text: UnsafeRawBufferPointer) -> Int64? {

@@ -25,7 +25,9 @@ package struct SessionChecks {
       return returns >= 4 || session.segmentsByRendition.reduce(0, +) > session.fetchedSegments * 3 / 2 + 8
     }
     restarted = all.count { $0.jumps.contains { $0.to <= 1 && $0.from > 5 } }
-    continuations = Self.continuations(found, behind: 1) - Self.continuations(found, behind: 4)
+    // On a live stream sessions begin where others end all the time; three standard deviations are allowed for.
+    let chance = Double(Self.continuations(found, behind: 4))
+    continuations = max(0, Self.continuations(found, behind: 1) - Int(chance + 3 * (2 * chance).squareRoot()))
     duplicates = Self.duplicates(log)
   }
 
@@ -72,7 +74,7 @@ package struct SessionChecks {
 
   /// The counts, for `simrun logs`.
   package var evidence: String {
-    "of \(sessions) sessions, \(interleaved) interleave two viewings, \(restarted) restart and \(max(0, continuations)) "
+    "of \(sessions) sessions, \(interleaved) interleave two viewings, \(restarted) restart and \(continuations) "
       + "continue another; of \(segments) segments, \(jumps) follow a seek and \(duplicates) are logged twice"
   }
 
