@@ -45,8 +45,8 @@ public struct SwarmStudy: Sendable {
 
   /// The command that runs the scenario of a seed.
   public func command(seed: Int) -> String {
-    let settings = overrides(seed: seed).flatMap { ["--set", "\($0.path)=\($0.value)"] }
-    return ArgumentLine.text(["simrun", "run", ArgumentLine.operand(file.path)] + settings)
+    ArgumentLine.text(["simrun", "run", ArgumentLine.operand(file.path)]) + " "
+      + overrides(seed: seed).map { "--set '\($0.path)=\($0.value)'" }.joined(separator: " ")
   }
 
   /// Draws the scenario of a seed and runs it on both event queues.

@@ -9,9 +9,9 @@ enum LogsVerb {
   static let verb = Verb(
     "logs", "Show how access logs are read.",
     discussion: """
-      Prints the format, the role and unit of each field, three parsed requests, the cache key, the address pattern, \
-      the ladder, and the skipped lines by cause. Guesses are marked. The options that override them are the same for \
-      'simrun fit' and 'simrun cache'.
+      Prints the format, the role and unit of each field, the evidence for it, three parsed requests, the cache key, \
+      the address pattern, the ladder, and the skipped lines by cause. Guesses are marked. The options that override \
+      them are the same for 'simrun fit' and 'simrun cache'.
       """,
     operands: [
       Operand(
