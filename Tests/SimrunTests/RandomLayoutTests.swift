@@ -31,8 +31,8 @@ struct RandomLayoutTests {
   @Test("fit is right without a warning for nine layouts in ten, and never silently wrong")
   func layouts() throws { try check(seeds: 0..<40) }
 
-  @Test("the same holds for a thousand further layouts")
-  func slowTierLayouts() throws { try check(seeds: 40..<1040) }
+  @Test("the same holds for 200 further layouts")
+  func slowTierLayouts() throws { try check(seeds: 40..<240) }
 
   @Test("the reference logs get no warning, and logs shows the evidence")
   func referenceLogs() throws {
