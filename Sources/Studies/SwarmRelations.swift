@@ -33,7 +33,7 @@ enum SwarmRelations {
 
   /// Metrics that are defined by the windows of the time series, or extended from them to a day or a month.
   private static func dependsOnObservation(_ metric: String) -> Bool {
-    ["peak", "full_s", "cost_", "billed_", "_month", "drive_write", "cold_"].contains { part in
+    ["peak", "full_s", "cost_", "billed_", "_month", "drive_write", "cold_", "history_needed"].contains { part in
       metric.split(separator: part, omittingEmptySubsequences: false).count > 1
     }
       || ["events"].contains(metric)

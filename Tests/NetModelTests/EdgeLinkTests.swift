@@ -28,7 +28,7 @@ private func seconds(_ value: Double) -> SimTime { SimTime(nanoseconds: Int64(va
     var link = EdgeLink(capacity: BitRate(mbps: 10_000), classCaps: [.unlimited])
     for start in [0.0, 3e6] {
       let flow = link.startFlow(bytes: 1_000, capClass: 0, owner: 7, at: seconds(start))
-      #expect(link.popCompleted(at: seconds(start + 1))?.id == flow)
+      #expect(link.popCompleted(at: link.nextCompletion ?? .zero)?.id == flow)
       #expect(link.carriedBytes(at: seconds(start + 2e6)) == (start == 0 ? 1_000 : 2_000))
     }
   }

@@ -102,6 +102,23 @@ struct FailoverTests {
     #expect(Double(logged.requests?.count { $0.outcome == .unanswered } ?? 0) == plain.value("unanswered_requests"))
   }
 
+  @Test(
+    "viewers who have moved are not counted twice, so neighbours with room need no third-party CDN",
+    arguments: Fidelity.allCases)
+  func neighboursWithRoom(fidelity: Fidelity) throws {
+    let settings = [
+      "viewers.earlier=2h", "cdn.edge.sites=2", #"cdn.steering={"above": 0.8, "ttl": "1s", "interval": "30s"}"#,
+      #"cdn.providers=[{"name": "second"}]"#, #"cdn.overflow={"above": 0.8}"#, "duration=8min", "warmup=0s",
+      "viewers.premiere=null", "viewers.memberships=1000", "cdn.edge.disk=100GB", "network.origin_link=50Gbit/s",
+      "fidelity=\(fidelity.rawValue)",
+    ]
+    // One link can carry the viewers of both sites at 62 %, but not those of three.
+    let mbps = Int(try TestPlatform.run(settings).value("edge_gbps") * 1_000 / 0.62)
+    let results = try TestPlatform.run(settings + ["network.edge_link=\(mbps)Mbit/s", Self.failure()])
+    #expect(
+      results.value("steered_sessions") > 50 && results.value("provider_gbps") < 0.005 * results.value("edge_gbps"))
+  }
+
   @Test("the viewers of a failed third-party CDN come back to the own sites", arguments: Fidelity.allCases)
   func provider(fidelity: Fidelity) throws {
     let results = try Self.run(

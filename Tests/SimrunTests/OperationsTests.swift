@@ -25,7 +25,7 @@ struct OperationsTests {
   }
 
   @Test(
-    "an idle cluster is unavailable from a crash to the election, for any output.interval",
+    "an idle cluster is unavailable from a crash until its masters serve again, for any output.interval",
     arguments: ["1s", "23s", "2min"])
   func unavailability(interval: String) throws {
     let scratch = try Scratch()
@@ -38,9 +38,9 @@ struct OperationsTests {
     let tables = try scratch.tables("out")
     let measured = try #require(
       tables["summary.csv"]?.firstMatch(of: /cluster_unavailable_s,s,([0-9.]+)/).flatMap { Double($0.1) })
-    let won = try #require(tables["cluster_events.csv"]?.split(separator: "\n").first { $0.contains("election-won") })
-    let times = won.split(separator: ",").compactMap { Double($0) }.filter { $0 > 300 }
-    #expect(abs(measured - (try #require(times.first) - 300)) < 0.01 && measured > 15)
+    let events = try #require(tables["cluster_events.csv"])
+    let recovered = events.matches(of: /,([0-9.]+),node-[12],state-up/).compactMap { Double($0.1) }.max() ?? 0
+    #expect(abs(measured - (recovered - 300)) < 0.01 && measured > 15, "\(measured) s, \(recovered) s")
   }
 
   @Test("hls.js starts with the variant that the master playlist lists first, in play and on the platform")
@@ -69,7 +69,7 @@ struct OperationsTests {
       in: scratch.path)
     #expect(try first("quality", in: "r.csv") == "2")
     _ = try Tool.call("run", "s.json", "-q", "--no-html", "-o", "out", in: scratch.path)
-    #expect(try first("br", in: "out/cmcd.csv") == "2000")
+    #expect(try first("br_kbps", in: "out/cmcd.csv") == "2000")
   }
 
   @Test("run and compare warn of an override that matters in no configuration")

@@ -22,7 +22,9 @@ extension PlatformResults {
     case "origin_offload": -Double.infinity...1
     case "hit_pollution", "storage_saved_bytes", "read_saved_s": -Double.infinity...Double.infinity
     case "download_forecast_ratio": 0...Double.infinity
-    case "within_target", "edge_utilisation", "origin_utilisation": 0...1
+    // Fast mode counts a download that crosses the end of a window by interpolation.
+    case "edge_utilisation", "origin_utilisation": 0...1.001
+    case "within_target": 0...1
     default: metric.hasSuffix("_share") || metric.hasSuffix("_ratio") ? 0...1 : 0...Double.infinity
     }
   }

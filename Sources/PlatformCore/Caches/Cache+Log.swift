@@ -80,7 +80,7 @@ extension Cache {
       return (!answer.outcome.isHit ? .demand : answer.isStale ? .revalidation : nil, answer)
     case .prefetch:
       guard !servers.isStored(key), pending.arrival(of: key) == nil else { break }
-      prefetched.fetch(key, bytes: bytes(of: key))
+      prefetched.fetchAgain(key, bytes: bytes(of: key))
       return (.demand, nil)
     case .arrival:
       if let fetch = pending.removeAwaited(key) { complete(fetch, at: entry.at) }

@@ -84,7 +84,7 @@ final class CacheNode {
       cache.prefetched.ask(key, isThere: answer.outcome.isHit || fetches.isInFlight(key))
       for target in prefetchTargets(after: key)
       where !cache.servers.isStored(target) && prefetch(SegmentRequest(key: target), at: now, &outbox) {
-        cache.prefetched.fetch(target, bytes: catalog.bytes(of: target))
+        cache.prefetched.fetchAgain(target, bytes: catalog.bytes(of: target))
       }
     }
     if cache.servers.count > 1 { assign(answer.server, to: waiter) }

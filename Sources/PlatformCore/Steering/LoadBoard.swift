@@ -45,7 +45,23 @@ final class LoadBoard: @unchecked Sendable {
     }
     reports = new
     reportedAt = now
-    plans.append((now, SteeringPlan(loads, rules, neighbourhood, providers: providers)))
+    plans.append((now, nextPlan()))
+  }
+
+  /// A plan for the measured loads.
+  ///
+  /// The viewers of a lost site soon count in the load of the others, and must not count twice. So a single lost site keeps
+  /// the destinations that were planned before it failed. Those plans do not allow for several failures at once.
+  private func nextPlan() -> SteeringPlan {
+    var loads = loads
+    let lost = loads.indices.filter { loads[$0].isLost }
+    guard lost.count == 1, let previous = plans.last?.plan else {
+      return SteeringPlan(loads, rules, neighbourhood, providers: providers)
+    }
+    loads[lost[0]].rate = 0
+    var plan = SteeringPlan(loads, rules, neighbourhood, providers: providers)
+    plan.courses[lost[0]].afterLoss = previous.courses[lost[0]].afterLoss
+    return plan
   }
 
   /// What becomes of a site's viewers by the plan that held at a time; `nil` before the first one.
