@@ -65,10 +65,13 @@ struct WholePlatformTests {
     "a failure changes nothing before it begins, never who comes and what they want, and something after it",
     arguments: FailureSettings.kinds.map { $0.name })
   func slowTierCommonRandomNumbers(kind: String) throws {
-    // A gateway that only restarts loses but the calls of that moment, of which there may be none.
     let remaining = kind == "gateway" ? ", \"remaining\": 0.01" : ""
-    let sound = try kind == "store-node" ? Self.soundWithHistory.get() : Self.sound.get()
     let failure = #"failures=[{"at": "20:05", "what": "\#(kind)", "duration": "2min"\#(remaining)}]"#
+    guard kind != "provider" else {
+      let (provider, overflow) = (#"cdn.providers=[{"name": "second"}]"#, #"cdn.overflow={"share": 0.5}"#)
+      return try compare(try run(provider, overflow, failure), try run(provider, overflow))
+    }
+    let sound = try kind == "store-node" ? Self.soundWithHistory.get() : Self.sound.get()
     try compare(try run(history: kind == "store-node", failure), sound)
   }
 
