@@ -37,6 +37,8 @@ struct OwnedCostTests {
   func commitment() throws {
     let results = try TestPlatform.run([
       "viewers.premiere=null", "viewers.earlier=2h", "viewers.memberships=400", "duration=7min",
+      // At the peak, the period's share of the month's bytes is larger than its share of the time.
+      "viewers.diurnal=\((0..<24).map { $0 < 18 ? 0.5 : 2.5 })",
       #"cdn.prices.owned={"peering": {"per_gb": [{"price": 0.01}], "commitment": "1000TB"}}"#,
     ])
     #expect(abs(results.value("cost_peering") / (10_000 / 8_640) - 1) < 1e-9)
