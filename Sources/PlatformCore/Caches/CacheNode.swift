@@ -8,7 +8,7 @@ import SimEngine
 ///                '----- expired --> question, or join one ----+-- answered --> nextServed, nextServed, ...
 ///
 /// Its owner has the clock and the link: it asks on behalf of numbered waiters, hands in what the tier above answers, and
-/// serves whom it is told to. Requests for one segment in flight share one fetch (delayed hits), as far as
+/// serves the waiters that the cache returns. Requests for one segment in flight share one fetch (delayed hits), as far as
 /// its `CacheControls` allow.
 ///
 /// In fast mode the answers are predicted elsewhere, and the node only makes the fetches of exact windows (`join`).

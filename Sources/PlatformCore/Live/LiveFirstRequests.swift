@@ -27,7 +27,7 @@ struct FirstRequest: BitwiseCopyable {
 
 /// When others will have asked for a segment.
 ///
-/// Who runs ahead of the clock does not see that. But a crowd goes on as it did: for a segment of a quality others
+/// Fast mode plays one viewer at a time, and so has to predict that. For a segment of a quality, the others
 /// will have asked as long after it was ready as for the one a stretch before, or not at all.
 struct LiveFirstRequests {
   private var known: [SegmentKey: FirstRequest] = [:]

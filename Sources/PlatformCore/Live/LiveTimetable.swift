@@ -107,7 +107,7 @@ struct LiveTimetable {
   }
 }
 
-/// The timetable of a cache between edge sites and origin, by reference: the caches below read it while they run ahead.
+/// The timetable of a cache between edge sites and origin, by reference: the caches below read it during a predicted window.
 ///
 /// It changes at borders only, when all that was asked for since the last one is known.
 final class SharedTimetable: @unchecked Sendable {

@@ -100,7 +100,7 @@ package struct RuleState: AdaptationRule {
     if state.kind == .dashJs { state.update(DashJsRule.self, body) }
   }
 
-  /// Tells a rule that depends on it how much media lies between the playhead and the live edge.
+  /// Sets the media time between the playhead and the live edge, for rules that depend on it.
   mutating func noteLiveEdge(_ distance: @autoclosure () -> SimDuration) {
     guard state.kind == .headroom else { return }
     let milliseconds = Float(distance().milliseconds)

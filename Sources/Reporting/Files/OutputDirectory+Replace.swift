@@ -60,7 +60,7 @@ extension OutputDirectory {
     }
   }
 
-  /// Tells one set of results in a folder from the next; `nil` while one replaces the other.
+  /// Identifies the current results of a folder; `nil` while one replaces the other.
   ///
   /// Files that were read between two equal stamps belong together, since every replacement has a new summary.csv.
   package static func stamp(ofResultsIn folder: String) -> [Int]? {
