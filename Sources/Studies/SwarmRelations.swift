@@ -39,15 +39,8 @@ enum SwarmRelations {
       || ["events"].contains(metric)
   }
 
-  /// The difference that rounding and interpolation may cause.
-  ///
-  /// Catch-up on live streams is interpolated between observations, and video scores are limited to their scale at each.
-  private static func tolerance(of row: MetricRow) -> Double {
-    if row.metric == "mos" { return 0.01 }
-    let isSampled = row.metric.hasPrefix("latency_") || ["within_target", "time_shift_mean_s"].contains(row.metric)
-    guard row.component == "live", isSampled else { return 1e-4 * max(abs(row.value), 1e-6) }
-    return max(0.05 * abs(row.value), row.metric == "within_target" ? 0.05 : 0.25)
-  }
+  /// The difference that rounding may cause.
+  private static func tolerance(of row: MetricRow) -> Double { 1e-4 * max(abs(row.value), 1e-6) }
 
   /// The first result in which two runs differ, in words.
   static func difference(between first: PlatformResults, and second: PlatformResults) -> String? {

@@ -8,12 +8,7 @@ struct SwarmTests {
   @Test("the platforms that it draws are valid, and keep their invariants", arguments: ["exact", "fast"])
   func slowTierPlatforms(fidelity: String) throws {
     let swarm = try Tool.call("swarm", Self.scenario, "--fidelity", fidelity, "--seeds", "7", "--quiet")
-    let failures = swarm.output.split(separator: "\n").filter { $0.contains("FAILED") }
-    #expect(swarm.output.hasSuffix("7 scenarios, \(failures.count) failed\n"))
-    #expect(failures.allSatisfy { $0.contains(/FAILED: live\.latency_p\d+_s of all changes/) }, "\(swarm.output)")
-    withKnownIssue("percentiles of live latency depend on output.interval", isIntermittent: true) {
-      #expect(failures.isEmpty)
-    }
+    #expect(swarm.output == "7 scenarios, 0 failed\n")
     let listed = try Tool.call("swarm", Self.scenario, "--fidelity", fidelity, "--seed", "2", "--list").output
     #expect(listed.hasPrefix("simrun run ") && listed.contains("fidelity=fast") == (fidelity == "fast"))
   }

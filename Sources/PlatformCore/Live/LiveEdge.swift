@@ -120,16 +120,22 @@ final class LiveEdge {
   func isLate(by time: SimDuration) { state.lateness.add(time) }
 
   /// Counts where a viewer of a channel has been since the last time, after `player` has been brought up to `now`.
+  ///
+  /// - Parameter isEvent: `false` for an observation, which must not change the course of the latency.
   func count(
     slot: UInt32, _ player: SegmentPlayer, settings: PlayerModel.PlayerSettings, title: LiveTitle, channel: Int,
-    of totals: inout LiveCounters, at now: SimTime
+    of totals: inout LiveCounters, at now: SimTime, isEvent: Bool
   ) {
     let seat = seats.at(slot)
     guard player.buffer.hasStarted else { return }
     let latency = seat.pointee.follower.latency(of: player, at: now, title: title)
     let before = seat.pointee.counted
+    let (played, gained) = (player.buffer.playTime(at: now), seat.pointee.follower.gained(player, at: now))
+    var reached = before.at == nil ? latency : before.latency
     if let since = before.at, now > since {
-      let course = LatencyCourse(from: before.latency, at: since, to: latency, at: now)
+      let course = LatencyCourse(
+        from: before.latency, at: since, played: played - before.played, gained: gained - before.gained, until: now)
+      reached = course.last
       totals.watchedS += course.seconds
       if seat.pointee.follower.isShifted(settings) {
         // Who wants to be late does not count among those who try not to be.
@@ -149,7 +155,8 @@ final class LiveEdge {
     totals.hurriedS += (hurried - before.hurried).seconds
     totals.jumps += Int64(jumps &- before.jumps)
     seat.pointee.counted = LiveSeat.Counted(
-      at: max(now, before.at ?? now), latency: latency, hurried: hurried, jumps: jumps)
+      at: max(now, before.at ?? now), latency: isEvent ? latency : reached, played: played, gained: gained,
+      hurried: hurried, jumps: jumps)
     check(seat.pointee.follower, player, latency: latency, title: title, at: now)
   }
 

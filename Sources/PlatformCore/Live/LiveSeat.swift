@@ -55,6 +55,8 @@ struct LiveSeat: BitwiseCopyable {
     /// `nil` before the first picture.
     var at: SimTime?
     var latency = SimDuration.zero
+    var played = SimDuration.zero
+    var gained = SimDuration.zero
     var hurried = SimDuration.zero
     var jumps: UInt16 = 0
   }

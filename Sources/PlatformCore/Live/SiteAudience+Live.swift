@@ -52,38 +52,63 @@ extension SiteAudience {
     guard let live, live.holds(viewers.at(slot).pointee.choice), viewers.at(slot).pointee.stage == .watching else {
       return
     }
+    follow(slot: slot, to: viewers.at(slot).pointee.clock(time), live)
+  }
+
+  /// Applies the changes of speed up to a time, and counts the latency at each.
+  @inline(__always)
+  private mutating func follow(slot: UInt32, to time: SimTime, _ live: LiveEdge) {
     let (viewer, seat) = (viewers.at(slot), live.seats.at(slot))
-    let time = viewer.pointee.clock(time)
     guard seat.pointee.follower.changesSpeed(by: time) else { return }
-    seat.pointee.follower.follow(
-      &viewer.pointee.player, to: time, settings: profile.settings(of: viewer.pointee.choice).pointee,
-      title: live.title(of: viewer.pointee.choice, profile))
+    let (settings, title) = (
+      profile.settings(of: viewer.pointee.choice), live.title(of: viewer.pointee.choice, profile)
+    )
+    while let change = seat.pointee.follower.changeSpeed(
+      of: &viewer.pointee.player, by: time, settings: settings.pointee, title: title)
+    {
+      countLatency(slot: slot, to: change, live, settings: settings, title: title, isEvent: true)
+    }
+  }
+
+  private mutating func countLatency(
+    slot: UInt32, to time: SimTime, _ live: LiveEdge, settings: UnsafePointer<PlayerModel.PlayerSettings>,
+    title: LiveTitle, isEvent: Bool
+  ) {
+    let viewer = viewers.at(slot)
+    live.count(
+      slot: slot, viewer.pointee.player, settings: settings.pointee, title: title,
+      channel: Int(viewer.pointee.choice.title) - live.programme.firstTitle, of: &observer.totals.live, at: time,
+      isEvent: isEvent)
+  }
+
+  /// Counts a live viewer's latency up to a time; changes no later result.
+  mutating func observeLatency(slot: UInt32, to time: SimTime) {
+    guard let live, live.holds(viewers.at(slot).pointee.choice), viewers.at(slot).pointee.stage == .watching else {
+      return
+    }
+    let (choice, time) = (viewers.at(slot).pointee.choice, viewers.at(slot).pointee.clock(time))
+    follow(slot: slot, to: time, live)
+    countLatency(
+      slot: slot, to: time, live, settings: profile.settings(of: choice), title: live.title(of: choice, profile),
+      isEvent: false)
   }
 
   /// Counts what a live viewer has played and where they were, up to a time.
   mutating func countLive(slot: UInt32, to time: SimTime) {
-    guard let live, live.holds(viewers.at(slot).pointee.choice), viewers.at(slot).pointee.stage == .watching else {
-      return
-    }
-    let choice = viewers.at(slot).pointee.choice
-    countLive(
-      slot: slot, to: viewers.at(slot).pointee.clock(time), live, settings: profile.settings(of: choice),
-      title: live.title(of: choice, profile), loadsManifests: false)
+    guard isLive(slot), viewers.at(slot).pointee.stage == .watching else { return }
+    observeLatency(slot: slot, to: time)
+    observer.playback(of: &viewers.at(slot).pointee, to: viewers.at(slot).pointee.clock(time))
   }
 
-  /// - Parameter loadsManifests: `false` for an observation, which must not change when manifests reach the caches.
+  /// The same at an event of the player, which also loads its manifests.
   private mutating func countLive(
     slot: UInt32, to time: SimTime, _ live: LiveEdge, settings: UnsafePointer<PlayerModel.PlayerSettings>,
-    title: LiveTitle, loadsManifests: Bool = true
+    title: LiveTitle
   ) {
     let viewer = viewers.at(slot)
-    live.seats.at(slot).pointee.follower.follow(
-      &viewer.pointee.player, to: time, settings: settings.pointee, title: title)
+    follow(slot: slot, to: time, live)
     observer.playback(of: &viewer.pointee, to: time)
-    live.count(
-      slot: slot, viewer.pointee.player, settings: settings.pointee, title: title,
-      channel: Int(viewer.pointee.choice.title) - live.programme.firstTitle, of: &observer.totals.live, at: time)
-    guard loadsManifests else { return }
+    countLatency(slot: slot, to: time, live, settings: settings, title: title, isEvent: true)
     live.countManifests(
       slot: slot, object: live.programme.object(for: viewer, profile.catalog), settings: settings.pointee,
       title: title,
@@ -98,7 +123,7 @@ extension SiteAudience {
     )
     var time = viewer.pointee.clock(start)
     while true {
-      seat.pointee.follower.follow(&viewer.pointee.player, to: time, settings: settings.pointee, title: title)
+      follow(slot: slot, to: time, live)
       let action = seat.pointee.follower.nextRequest(
         of: &viewer.pointee.player, at: time, settings: settings.pointee, title: title)
       switch action {

@@ -193,7 +193,7 @@ extension EdgeSiteState {
     let viewer = audience.viewers.at(slot)
     let part =
       ending == .leftAtStartup && entrance.delayedAfter != nil
-      ? viewer.pointee.awaitedPart(at: now, StartupSteps(of: viewer, audience.profile)) : nil
+      ? viewer.pointee.awaitedPart(at: now, StartupSteps(takenBy: viewer, audience.profile)) : nil
     if ending == .watched { planNextEpisode(of: viewer, at: now) }
     entrance.conclude(viewer.pointee, isAdmitted: false, at: now)
     audience.countLive(slot: slot, to: now)

@@ -193,6 +193,7 @@ struct EdgeSiteState: PartitionState {
       audience.clock.queue.schedule(.snapshot, at: observation.next(after: now))
       takeSnapshot(at: now)
       if observation.endsWarmup(now) {
+        audience.countPlayback(to: now)
         audience.observer.endWarmup()
         audience.live?.endWarmup()
       }
@@ -239,8 +240,7 @@ struct EdgeSiteState: PartitionState {
     audience.observer.totals.bypasses = node.upstream.bypasses + (audience.live?.upstream.bypasses ?? 0)
     audience.observer.totals.staleOnError = node.counters.staleOnError
     audience.observer.totals.fetchesGivenUp = node.counters.fetchesGivenUp
-    audience.observer.snapshot(
-      viewers: audience.viewers.count, at: now)
+    audience.snapshot(at: now)
     checkInvariants(at: now)
   }
 
@@ -254,6 +254,7 @@ struct EdgeSiteState: PartitionState {
   /// Ends the observation: brings every viewer and total up to the end of the run.
   mutating func finish(at end: SimTime) -> SiteResults {
     audience.observe(at: end)
+    audience.countPlayback(to: end)
     if audience.observer.snapshots.last?.at != end { takeSnapshot(at: end) }
     let observer = audience.endObservation(at: end)
     if audience.isPredicting { audience.checkPlayers(&record, at: end) }

@@ -96,7 +96,7 @@ struct SiteAudience {
     if isLive(slot), let live = profile.settings(of: viewer.pointee.choice).pointee.live {
       ready = ready + live.manifestWait(at: ready)
     }
-    viewer.pointee.startUp.hasManifest(after: ready - viewer.pointee.arrivedAt)
+    viewer.pointee.startUp.hasManifest(after: ready - viewer.pointee.arrivedAt, roundTrip: viewer.pointee.roundTrip)
     viewer.pointee.download.connect(at: now, roundTrip: viewer.pointee.roundTrip, profile: profile.tcp)
     if let failure = steps.failure {
       viewer.pointee.failsToStart = now + failure.after <= viewer.pointee.patience.startupEnds
@@ -359,12 +359,30 @@ struct SiteAudience {
 
   // MARK: - Observation
 
-  /// Brings what is counted of everybody up to `now`.
+  /// Counts what everybody has played up to `now`, after `observe`.
+  ///
+  /// This splits the scores of sessions, so it is done only at times that do not depend on `output.interval`.
+  mutating func countPlayback(to now: SimTime) {
+    // In a predicted window they were counted at its end, which this moment is.
+    guard !isPredicting else { return }
+    for slot in viewers.presentSlots { observer.playback(of: &viewers.at(slot).pointee, to: now) }
+  }
+
+  /// Ends a window of the time series; what has been played since the last events is counted on copies of the viewers.
+  mutating func snapshot(at now: SimTime) {
+    var scratch = observer
+    scratch.subsamples = []
+    for slot in isPredicting ? [] : Array(viewers.presentSlots) {
+      var viewer = viewers.at(slot).pointee
+      scratch.playback(of: &viewer, to: now)
+    }
+    observer.snapshot(scratch.totals, viewers: viewers.count, at: now)
+  }
+
+  /// Brings the totals of the link, of the time at the site and of live latency up to `now`.
   mutating func observe(at now: SimTime) {
     observer.count(viewers: viewers.count, at: now)
-    if live != nil { for slot in viewers.presentSlots { countLive(slot: slot, to: now) } }
-    // Who runs ahead was counted on reaching the border, which this moment is.
-    if !isPredicting { for slot in viewers.presentSlots { observer.playback(of: &viewers.at(slot).pointee, to: now) } }
+    if live != nil { for slot in viewers.presentSlots { observeLatency(slot: slot, to: now) } }
     let possible = clock.possibleBytes(at: now)
     var carried = carriedBytes(at: now)
     if isPredicting {
@@ -385,7 +403,6 @@ struct SiteAudience {
 
   /// The run is over: lists the sessions that go on.
   mutating func endObservation(at end: SimTime) -> SiteObserver {
-
     for slot in viewers.presentSlots {
       observer.replay(&viewers.at(slot).pointee, slot: slot, at: end)
       observer.remains(viewers.at(slot).pointee)

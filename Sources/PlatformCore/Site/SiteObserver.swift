@@ -134,7 +134,7 @@ struct SiteObserver {
     if subsamplesQuantiles { subsamples[viewer.visit.subsample].startupDelays.add(delay) }
     guard let delayedAfter else { return }
     // Which part made a late start late: the one that took longest, the first of equals.
-    let parts = viewer.startUp.parts(of: delay, withUnsafePointer(to: viewer) { StartupSteps(of: $0, profile) })
+    let parts = viewer.startUp.parts(of: delay, withUnsafePointer(to: viewer) { StartupSteps(takenBy: $0, profile) })
     var longest = 0
     for part in parts.indices {
       totals.startupPartNs[part] += parts[part]
@@ -329,7 +329,7 @@ struct SiteObserver {
   }
 
   /// A window of the time series ends.
-  mutating func snapshot(viewers: Int, at now: SimTime) {
+  mutating func snapshot(_ totals: SiteCounters, viewers: Int, at now: SimTime) {
     snapshots.append(
       SiteSnapshot(
         at: now, totals: totals, active: viewers, activePeak: max(activePeak, viewers), residentBytes: 0))

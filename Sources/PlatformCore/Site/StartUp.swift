@@ -22,6 +22,8 @@ struct StartUp: BitwiseCopyable {
   private(set) var isBackingOff = false
   /// Where the last attempt failed, or where the present one is as far as anybody can tell.
   private(set) var failedAt = StartupPart.gateway
+  /// The round trip over which the connection was set up, in nanoseconds; 0 before that.
+  private var setUpRoundTripNs: UInt32 = 0
   /// From arrival until the services had answered.
   private var answeredAfter = SimDuration.zero
   /// What of it the parts behind the gateway account for: in the attempts before the last, with the waits after them,
@@ -71,7 +73,12 @@ struct StartUp: BitwiseCopyable {
   }
 
   /// Connection and manifest are there, so long after the arrival.
-  mutating func hasManifest(after: SimDuration) { manifest = after - answeredAfter }
+  mutating func hasManifest(after: SimDuration, roundTrip: SimDuration) {
+    (manifest, setUpRoundTripNs) = (after - answeredAfter, UInt32(clamping: roundTrip.nanoseconds))
+  }
+
+  /// The round trip of the set-up; a viewer who has moved since has another one now.
+  var setUpRoundTrip: SimDuration? { setUpRoundTripNs == 0 ? nil : .nanoseconds(Int64(setUpRoundTripNs)) }
 
   /// What set the connection up took longer than was thought.
   mutating func setUpTook(longer: SimDuration) { manifest += longer }

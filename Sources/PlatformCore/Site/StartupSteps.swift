@@ -15,16 +15,26 @@ struct StartupSteps {
   private(set) var failure: (part: StartupPart, after: SimDuration)?
   private(set) var total = SimDuration.zero
 
+  /// The steps of a start that begins now.
   init(of viewer: UnsafePointer<Viewer>, _ profile: PlayerProfile) {
+    self.init(of: viewer, roundTrip: viewer.pointee.roundTrip, profile)
+  }
+
+  /// The steps of a start that has begun, perhaps at another site.
+  init(takenBy viewer: UnsafePointer<Viewer>, _ profile: PlayerProfile) {
+    self.init(of: viewer, roundTrip: viewer.pointee.startUp.setUpRoundTrip ?? viewer.pointee.roundTrip, profile)
+  }
+
+  private init(of viewer: UnsafePointer<Viewer>, roundTrip: SimDuration, _ profile: PlayerProfile) {
     let player = profile.settings(of: viewer.pointee.choice)
-    let roundTripNs = Double(viewer.pointee.roundTrip.nanoseconds)
+    let roundTripNs = Double(roundTrip.nanoseconds)
     let network = SimDuration.nanoseconds(Int64((roundTripNs * player.pointee.setupRoundTrips).rounded()))
     guard !profile.startupSteps.isEmpty else {
       total = network + player.pointee.pageTime
       times = [.zero, .zero, total, .zero, .zero, .zero]
       return
     }
-    let handshakes = min(network, viewer.pointee.roundTrip * 2)
+    let handshakes = min(network, roundTrip * 2)
     times = [.zero, handshakes, network - handshakes, .zero, player.pointee.pageTime, .zero]
     let key = viewer.pointee.visit.key(.startup)
     for (index, step) in profile.startupSteps[Int(viewer.pointee.choice.device)].enumerated() {

@@ -389,15 +389,25 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
   public mutating func follow(
     _ player: inout SegmentPlayer, to now: SimTime, settings: PlayerSettings, title: LiveTitle
   ) {
+    while changeSpeed(of: &player, by: now, settings: settings, title: title) != nil {}
+  }
+
+  /// The same as far as the next change of speed; returns its time, or `nil` if there is none up to `now`.
+  package mutating func changeSpeed(
+    of player: inout SegmentPlayer, by now: SimTime, settings: PlayerSettings, title: LiveTitle
+  ) -> SimTime? {
+    let speed = player.buffer.playbackSpeed
     while nextLook <= now {
-      nextLook = max(nextLook, player.buffer.anchor)
-      guard player.buffer.phase(at: nextLook) == .playing else {
+      let time = max(nextLook, player.buffer.anchor)
+      guard player.buffer.phase(at: time) == .playing else {
         // The video tells nothing while it stands still; the next arrival is the next look.
         nextLook = .distantFuture
-        return
+        return nil
       }
-      look(&player, at: nextLook, settings.liveSettings, title)
+      look(&player, at: time, settings.liveSettings, title)
+      if player.buffer.playbackSpeed != speed { return time }
     }
+    return nil
   }
 
   /// Chooses the speed at a moment at which media plays, and when to look again.
