@@ -166,6 +166,7 @@ let package = Package(
         "NetModel", "CDNModel", "ClusterModel", "PlayerModel", "MediaFormats", "AccessLogs", "TextFormats", "SimEngine",
         "CBLASStartup",
       ],
+      resources: [.embedInCode("policy_host.py")],
       swiftSettings: executableSettings + cold),
     .executableTarget(
       name: "simbench",

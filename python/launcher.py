@@ -14,6 +14,8 @@ def main() -> None:
     # Python ignores these signals, and an executable would inherit that.
     for number in (signal.SIGPIPE, signal.SIGXFSZ):
         signal.signal(number, signal.SIG_DFL)
+    # Plug-ins run in this interpreter, so that they find its packages.
+    os.environ.setdefault("SIMRUN_PYTHON", sys.executable)
     os.execv(os.path.join(os.path.dirname(package.origin), "bin", "simrun"), ["simrun", *sys.argv[1:]])
 
 

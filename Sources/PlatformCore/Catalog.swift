@@ -1,5 +1,4 @@
 import CDNModel
-
 import MediaFormats
 package import PlayerModel
 package import Scenarios
@@ -354,5 +353,11 @@ package final class Catalog: Sendable {
   /// Media time of a whole title.
   package func length(ofTitle title: Int) -> SimDuration {
     mediaTime(segments: segments(ofTitle: title), ofTitle: title)
+  }
+}
+
+extension Catalog: TitleLengths {
+  package func length(of title: Int) -> (segments: Int32, segmentSeconds: Float) {
+    (titles[title].segments, Float(titles[title].segmentDuration.seconds))
   }
 }

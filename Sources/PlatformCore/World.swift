@@ -1,3 +1,4 @@
+import CDNModel
 public import NetModel
 public import Scenarios
 public import SimEngine
@@ -34,6 +35,7 @@ public final class World {
       (cacheRun, catalog) = (run, run.catalog)
       return
     }
+    if let objection = scenario.objectionToPlugins { throw PolicyFailure(objection) }
     catalog = Catalog(scenario: scenario, pattern: pattern, identity: identity)
     assembly = try Assembly(scenario, catalog: catalog, pattern: pattern, edgeTrace: edgeTrace, identity: identity)
   }
@@ -67,8 +69,10 @@ public final class World {
       options.phases.begin(.caches)
       defer { options.phases.begin(.output) }
       let records = cacheRun.run(jobs: options.jobs) { done in
-        keepsGoing(
-          RunProgress(time: .seconds(done * scenario.duration.seconds), end: .zero + scenario.duration, events: { 0 }))
+        cacheRun.pluginFailure == nil
+          && keepsGoing(
+            RunProgress(time: .seconds(done * scenario.duration.seconds), end: .zero + scenario.duration, events: { 0 })
+          )
       }
       return records?[0] ?? cacheRun.stoppedRecord
     }

@@ -91,8 +91,8 @@ public struct CacheSettings: SettingsGroup, Equatable {
       .marked(.variesInShadows)
       .text(
         "policy", \.policy,
-        "Eviction or placement policy: hot-title-placement, lru, s3fifo, sieve, wtinylfu, gdsf, ..., with "
-          + "parameters after a colon."
+        "Eviction or placement policy: hot-title-placement, lru, s3fifo, video-aware, wtinylfu, ..., with "
+          + "parameters after a colon; or your own, as score:FORMULA, score:FILE or plugin:NAME."
       )
       .marked(.variesInShadows)
       .text(

@@ -103,6 +103,11 @@ public struct EdgeSettings: SettingsGroup, Equatable {
           places.finding("inference.cases[\($0)].devices", "apply to viewers, not to a site")
         }
       }
+      .check { edge, places in
+        let largest = ([edge.cache.diskBytes] + edge.listed.compactMap(\.diskBytes)).max() ?? 0
+        return Double(largest) * edge.diskFactor > 1e18
+          ? [places.finding("disk_factor", "makes a disk larger than 1 EB")] : []
+      }
       .check { edge, places in edge.contradictionsOfSites(places) }
   }
 

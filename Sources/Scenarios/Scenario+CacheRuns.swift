@@ -1,3 +1,4 @@
+import CDNModel
 package import SimEngine
 
 /// What a scenario asks for, and a run with `"fidelity": "caches"` leaves out.
@@ -57,6 +58,20 @@ extension Scenario {
     kept.player.cmcdSample = 0
     if outlastsListedSessions { (kept.viewers.listed, kept.cdn.edge.content) = ([], []) }
     return kept
+  }
+
+  /// The policy of each tier.
+  package var cachePolicies: [String] {
+    [cdn.edge.cache, cdn.regional?.tier.cache, cdn.shield?.cache].compactMap { $0?.policy }
+  }
+
+  /// Why the scenario can run only as a shadow, if that is so.
+  package var objectionToPlugins: String? {
+    guard !runsCachesOnly, let plugin = cachePolicies.first(where: { $0.hasPrefix(PolicyPlugins.prefix) }) else {
+      return nil
+    }
+    return
+      "\(plugin) cannot serve played viewers; use --days, or 'compare --shadow' with another policy as the baseline"
   }
 
   /// Whether some tier places files by the true demand, and fills them free of charge.

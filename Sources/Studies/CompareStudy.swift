@@ -35,6 +35,8 @@ public struct CompareStudy {
   /// Whether only the baseline is simulated, and the others replay its requests; in runs of the caches, whether all share
   /// their visits.
   package var usesShadows = false
+  /// Whether the results get the bounds of the edge caches; only for shadows and runs of the caches.
+  package var addsBounds = false
   /// Whether a long comparison says on standard error what it is expected to take.
   package var announcesCost = false
   /// The scenario as it was given, before anything was varied.
@@ -102,7 +104,10 @@ public struct CompareStudy {
   ///
   /// - Throws: `InputError` for one that needs more memory than the machine has, or whose caches cannot be built.
   package func check() throws {
-    for configuration in withSharedViewers {
+    for (index, configuration) in withSharedViewers.enumerated() {
+      if !usesShadows || index == baseline, let objection = configuration.file.scenario.objectionToPlugins {
+        throw InputError(InputPlace(source: "configuration \(configuration.name)"), objection)
+      }
       let cdn = configuration.file.scenario.cdn
       let load = CacheLoad(sampleRate: configuration.file.sampleRate, objectCount: 0)
       do {
@@ -118,13 +123,13 @@ public struct CompareStudy {
   /// Values of a key as a list on the command line gives them; `name=value` after a comma is a further parameter of the
   /// value before it: `lru,s3fifo:small-ratio=0.1,ghost-ratio=0.9` are two.
   ///
-  /// Lists and objects are whole values.
+  /// Lists, objects and parentheses are not split.
   public static func values(_ list: String) -> [String] {
     var values: [String] = []
     var depth = 0
     for piece in list.split(separator: ",", omittingEmptySubsequences: false) {
       let isInside = depth > 0
-      depth += piece.reduce(0) { $0 + ("[{".contains($1) ? 1 : "]}".contains($1) ? -1 : 0) }
+      depth += piece.reduce(0) { $0 + ("[{(".contains($1) ? 1 : "]})".contains($1) ? -1 : 0) }
       if let last = values.last,
         isInside
           || last.contains(":") && !last.hasSuffix("]") && !last.hasSuffix("}")
@@ -167,18 +172,23 @@ public struct CompareStudy {
     let inputs = zip(shared, configurations).map { configuration, own in
       // Likewise where other configurations make this one play more viewers than it would by itself.
       let sample = configuration.file.viewerSample
-      guard let context = shadowOf.map({ "shadow of \($0)" }) ?? (sample == own.file.viewerSample ? nil : "\(sample)")
-      else { return configuration.file.inputSHA256 }
+      let context = [
+        shadowOf.map { "shadow of \($0)" } ?? (sample == own.file.viewerSample ? nil : "\(sample)"),
+        addsBounds ? "with bounds" : nil,
+      ].compactMap(\.self)
+      guard !context.isEmpty else { return configuration.file.inputSHA256 }
       var hash = SHA256()
-      hash.update("\(configuration.file.inputSHA256) \(context)".utf8)
+      hash.update(([configuration.file.inputSHA256] + context).joined(separator: " ").utf8)
       return hash.hexadecimal()
     }
     let earlier = FinishedReplications(
       in: directory, configurations: zip(configurations.map(\.name), inputs).map { ($0, $1) },
       seed: UInt64(scenario.seed))
     if announcesCost { try announceCost(of: shared, reusing: earlier) }
-    var results = try finishedRuns(reusing: earlier, finished: finished)
-    results.own = original.flatMap { Self.place(of: $0, among: configurations) }
+    let all = try finishedRuns(reusing: earlier, finished: finished)
+    let kept = configurations.indices.filter { all.failure(of: $0) == nil }
+    var results = try all.keeping(kept)
+    results.own = original.flatMap { Self.place(of: $0, among: kept.map { configurations[$0] }) }
     let isComplete = results.replications == replications
     guard
       try isComplete || results.replications > 0 && ResultFiles.admits(partial: results.configurations, in: directory)
@@ -188,7 +198,7 @@ public struct CompareStudy {
       let tables = try files.writeTables(results.configurations)
       try folder.write(results.table(), to: "compare.csv")
       try files.writeManifest(
-        results.configurations, inputs: inputs, tables: tables, version: version, arguments: arguments,
+        results.configurations, inputs: kept.map { inputs[$0] }, tables: tables, version: version, arguments: arguments,
         machine: ProcessMeasure(since: start), isComplete: isComplete)
       try writePage(results, folder)
     }
@@ -259,24 +269,25 @@ public struct CompareStudy {
     of configurations: [Configuration], reusing earlier: @escaping @Sendable (String, Int) -> Replication?,
     savingIn store: FinishedReplications, finished: @escaping @Sendable (Double) -> Void
   ) throws -> ComparisonResults {
-    let (baseline, usesShadows) = (baseline, usesShadows)
+    let (baseline, usesShadows, addsBounds) = (baseline, usesShadows, addsBounds)
     // With shadows, all configurations of a replication are one task.
     let width = usesShadows ? configurations.count : 1
     let total = configurations.count * replications / width
     let jobsEach = max(1, jobs / total)
     let progress = TaskProgress(tasks: total) { finished($0 * Double(width)) }
     @Sendable func simulate(_ task: Int, number: Int, first: Int) throws -> [Replication] {
-      if usesShadows, configurations[baseline].file.scenario.runsCachesOnly {
-        return try Self.cacheRuns(of: configurations.map(\.file), number: number, jobs: jobsEach) {
+      let files = configurations[first..<first + width].map(\.file)
+      if files[0].scenario.runsCachesOnly {
+        return try Self.cacheRuns(of: files, number: number, addsBounds: addsBounds, jobs: jobsEach) {
           progress.update(task, $0)
         }
       }
       if usesShadows {
         return try ShadowComparison.replications(
-          of: configurations.map(\.file), baseline: baseline, number: number, jobs: jobsEach
+          of: files, baseline: baseline, number: number, addsBounds: addsBounds, jobs: jobsEach
         ) { progress.update(task, $0) }
       }
-      let file = configurations[first].file
+      let file = files[0]
       let identity = RunIdentity(seed: UInt64(file.scenario.seed), replication: UInt64(number))
       let results = try file.run(identity, jobs: jobsEach) { run in
         progress.update(task, run.time.sinceStart / run.end.sinceStart)

@@ -1,3 +1,4 @@
+import CDNModel
 package import Findings
 import Reporting
 public import SimEngine
@@ -9,6 +10,8 @@ public struct ComparisonResults: Sendable {
   let baseline: Int
   /// The configuration that equals the scenario as it was given, if there is one.
   var own: Int?
+  /// The configurations that were left out because a plug-in failed, each with the reason.
+  package private(set) var failures: [String] = []
   /// Replications of each configuration.
   public var replications: Int { configurations[baseline].replications.count }
   /// One row a metric and configuration.
@@ -82,6 +85,26 @@ public struct ComparisonResults: Sendable {
     }
     self.rows = rows
     self.metrics = metrics
+  }
+
+  /// Why a plug-in of a configuration failed, if one did.
+  func failure(of configuration: Int) -> String? {
+    configurations[configuration].replications.lazy.compactMap(\.failure).first
+  }
+
+  /// The comparison of the configurations that have not failed; the first is the baseline if that has.
+  ///
+  /// - Throws: `PolicyFailure` if there are none.
+  func keeping(_ kept: [Int]) throws -> ComparisonResults {
+    let failures = configurations.indices.compactMap { index in
+      failure(of: index).map { "\(configurations[index].name): \($0)" }
+    }
+    guard !failures.isEmpty else { return self }
+    guard !kept.isEmpty else { throw PolicyFailure(failures.joined(separator: "\n")) }
+    var results = ComparisonResults(
+      configurations: kept.map { configurations[$0] }, baseline: kept.firstIndex(of: baseline) ?? 0)
+    results.failures = failures
+    return results
   }
 
   /// The deviations of a replication's subsamples from its value, by metric.

@@ -1,3 +1,4 @@
+import CDNModel
 import Reporting
 import SimEngine
 import TextFormats
@@ -21,6 +22,8 @@ struct FinishedReplications {
   ///   - configurations: name of each configuration and what it is made from.
   ///   - seed: root of the random streams.
   init(in directory: OutputDirectory, configurations: [(name: String, inputSHA256: String)], seed: UInt64) {
+    // A plug-in, or a file that it reads, may have changed.
+    guard PolicyPlugins.names.isEmpty else { return }
     let inputs = Dictionary(configurations.map { ($0.name, $0.inputSHA256) }) { first, _ in first }
     (checkpoints, self.inputs, self.seed) = (Checkpoints(in: directory), inputs, seed)
     guard directory.contains(ResultFiles.manifestName),

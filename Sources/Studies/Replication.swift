@@ -1,3 +1,4 @@
+import CDNModel
 public import Findings
 import Platform
 public import SimEngine
@@ -23,6 +24,8 @@ public struct Replication: Sendable {
   public var timeseries: [MetricRow]
   /// The other tables, in the order in which they are written.
   public var tables: [NamedTable]
+  /// Why a plug-in failed; the replication then has no results.
+  var failure: String?
 
   /// A table by its name.
   public struct NamedTable: Sendable {
@@ -39,6 +42,14 @@ public struct Replication: Sendable {
 }
 
 extension Replication {
+  /// A run in which a plug-in has failed; `nil` for any other.
+  init?(failed record: RunRecord) {
+    guard let failure = record.pluginFailure else { return nil }
+    self.init(
+      number: record.identity.replication, digest: 0, events: 0, isComplete: false, reached: .zero, summary: [],
+      timeseries: [], tables: [], failure: failure.description)
+  }
+
   /// What a run found.
   init(_ results: PlatformResults) {
     number = results.identity.replication

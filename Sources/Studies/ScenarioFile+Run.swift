@@ -1,3 +1,4 @@
+import CDNModel
 import Platform
 import Reporting
 import SimEngine
@@ -38,6 +39,8 @@ extension ScenarioFile {
     }
     let record = try World(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, identity: identity)
       .run(options, keepsGoing: keepsGoing)
+    // A signal to the whole process group ends a plug-in too.
+    if let failure = record.pluginFailure, !Interruption.requested { throw failure }
     guard let obstacle = record.obstacle else { return record }
     let found =
       switch obstacle {

@@ -1,3 +1,5 @@
+import CDNModel
+import Glibc
 import Scenarios
 import Reporting
 import SimEngine
@@ -41,6 +43,24 @@ struct ScenarioTables {
       // Listed titles have their lengths.
       try counted.set(path: "catalog.lengths", to: "[{\"share\": 1, \"mean\": \"10min\"}]", origin: source)
     }
+    for tier in ["edge", "regional", "shield"] { try inlineFormula(of: tier, in: document) }
+  }
+
+  /// Replaces the name of a formula's file by its content, so that the resolved scenario says what was run.
+  ///
+  /// A name on the command line may also be relative to the working directory.
+  private mutating func inlineFormula(of tier: String, in document: JSONText) throws {
+    guard let node = document.root["cdn"]?[tier]?["policy"], case .text(let policy) = node.content,
+      let formula = FormulaText(policy), let name = formula.fileName
+    else { return }
+    let isHere = node.place.source != document.source && access(name, F_OK) == 0
+    let source = isHere ? name : ScenarioFile.path(of: name, beside: path)
+    let bytes =
+      try texts[source]
+      ?? ScenarioFile.reading(askedForBy: node.place) { try InputFile.text(source, limit: FormulaText.largestFile) }
+    texts[source] = bytes
+    counted.root.replace(
+      ["cdn", tier, "policy"], with: JSONNode(.text(try formula.inlining(bytes, source: source)), at: node.place))
   }
 
   /// Puts the rows into the scenario that was decoded from `counted`, and reads the tables that refer to them.

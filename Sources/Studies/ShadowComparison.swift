@@ -12,9 +12,11 @@ package enum ShadowComparison {
   ///
   /// - Parameter progress: told the share of the work that is done.
   static func replications(
-    of files: [ScenarioFile], baseline: Int, number: Int, jobs: Int, progress: (Double) -> Void
+    of files: [ScenarioFile], baseline: Int, number: Int, addsBounds: Bool = false, jobs: Int,
+    progress: (Double) -> Void
   ) throws -> [Replication] {
-    let (file, others) = (files[baseline], files.indices.filter { $0 != baseline })
+    let all = BoundedComparison(files.map(\.scenario), addsBounds: addsBounds)
+    let (file, others) = (files[baseline], all.scenarios.indices.filter { $0 != baseline })
     // A replay takes about a sixth of the time of a run.
     let runShare = 6 / (6 + Double(others.count))
     return try MemoryBudget.machine.lending(try memory(of: files, baseline: baseline)) { reservation in
@@ -27,16 +29,17 @@ package enum ShadowComparison {
       }
       try Interruption.check()
       var replications: [Replication] = []
-      let replay = try ShadowReplay(record, pattern: file.pattern, scenarios: others.map { files[$0].scenario })
+      let replay = try ShadowReplay(record, pattern: file.pattern, scenarios: others.map { all.scenarios[$0] })
       let isComplete = try replay.run(jobs: jobs) { done in
         progress(runShare + (1 - runShare) * done)
         return !Interruption.requested
       } take: { shadow in
-        replications.append(Replication(shadow: try PlatformResults(shadow)))
+        replications.append(try Replication(failed: shadow) ?? Replication(shadow: PlatformResults(shadow)))
       }
       guard isComplete else { throw Interrupted() }
       replications.insert(Replication(try PlatformResults(record)), at: baseline)
-      return replications
+      return all.finish(
+        replications, misses: addsBounds ? replay.boundMisses(of: all.scenarios, jobs: jobs) : [], in: record)
     }
   }
 

@@ -139,10 +139,11 @@ struct SampledCacheTests {
     let caches = try world.cachePlan().hierarchy(sites: [0], includesProviders: false)
     let (cache, history) = (caches.edges[0], try #require(world.history))
     let source = history.visits(ofSite: 0)
-    _ = cache.consume(CacheHistory.log(of: source, until: .zero - .seconds(4 * 3_600), cache.sample), until: nil)
-
-    cache.restartCounters()
-    _ = cache.consume(CacheHistory.log(of: source, until: .zero, cache.sample), until: nil)
+    for end in [SimTime.zero - SimDuration.seconds(4 * 3_600), .zero] {
+      cache.restartCounters()
+      let log = CacheHistory.log(of: source, until: end, cache.sample, withSessions: cache.countsSessions)
+      _ = cache.consume(log, until: nil)
+    }
     let requested = Self.requestedBytes.withLock { known in
       let everything = history.visits(ofSite: 0)
       if known == 0 {

@@ -13,6 +13,14 @@ struct SwarmTests {
     #expect(listed.hasPrefix("simrun run ") && listed.contains("fidelity=fast") == (fidelity == "fast"))
   }
 
+  @Test(
+    "relations hold with catch-up, resyncs, moved and earlier viewers, and a reshard that outlasts the run",
+    arguments: [1060, 1084, 1117, 1127, 1162, 2239, 2242, 3014])
+  func slowTierRelations(seed: Int) throws {
+    let swarm = try Tool.call("swarm", Self.scenario, "--seed", "\(seed)")
+    #expect(swarm.status == 0, "\(swarm.output)")
+  }
+
   @Test("findings come in the order of their seeds, and one seed alone tells the same")
   func order() throws {
     let arguments = ["swarm", Self.scenario, "--kind", "cluster", "--from", "3", "--seeds", "3"]

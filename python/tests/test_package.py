@@ -209,6 +209,29 @@ def test_the_notebook_runs_and_prints_what_it_shows() -> None:
     assert texts(run) == texts(shown)
 
 
+def test_a_plugin_is_ranked_between_lru_and_the_bounds() -> None:
+    Path("mine.py").write_text(
+        "class LRU:\n"
+        "    def __init__(self, capacity): self.order = {}\n"
+        "    def on_miss(self, request): self.order[request.id] = None\n"
+        "    def on_hit(self, request): self.order[request.id] = self.order.pop(request.id)\n"
+        "    def evict(self, request): self.order.pop(victim := next(iter(self.order))); return victim\n"
+    )
+    choice = simrun.compare(
+        simrun.example("smoke"),
+        {"cdn.edge.policy": ["lru", "plugin:mine", "score:max(uses, title_rate)"]},
+        {"viewers.memberships": 100, "cdn.edge.disk": "5GB", "cdn.edge.prefill": "empty"},
+        days=1,
+        bounds=True,
+        plugins={"mine": "mine.py"},
+    )
+    ranking = choice.ranking.set_index("configuration")
+    ratios = ranking["byte_hit_ratio"]
+    assert ratios["cdn.edge.policy=plugin:mine"] == ratios["cdn.edge.policy=lru"] < ratios["offline bound"]
+    assert ranking["gap_closed_share"]["cdn.edge.policy=plugin:mine"] == 0
+    assert ranking["rank"].count() == 3
+
+
 def test_the_types_hold() -> None:
     pytest.importorskip("mypy")
     source = Path(__file__).parents[1]

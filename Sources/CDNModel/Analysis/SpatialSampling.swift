@@ -15,6 +15,7 @@ extension RequestTrace {
     for (number, key) in keys.enumerated() where XXH64.hash(key, seed: 0x5348_4152_4453) < threshold {
       numbers[number] = Int32(kept.keys.count)
       kept.keys.append(key)
+      if !videos.isEmpty { kept.videos.append(videos[number]) }
     }
     for (index, id) in ids.enumerated() where numbers[Int(id)] >= 0 {
       kept.ids.append(numbers[Int(id)])

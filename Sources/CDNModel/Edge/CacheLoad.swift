@@ -6,6 +6,9 @@ package struct CacheLoad: Sendable {
   package var objectBytes: Double
   /// The number of objects that exist.
   package var objectCount: Int
+  package var titles: (any TitleLengths)?
+  /// Where a plug-in reports its failure.
+  package var pluginFailure: PluginFailure?
 
   package init(sampleRate: Int = 1, objectBytes: Double = 1e6, objectCount: Int = 1 << 24) {
     (self.sampleRate, self.objectBytes, self.objectCount) = (sampleRate, objectBytes, objectCount)

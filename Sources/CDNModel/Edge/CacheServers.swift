@@ -168,6 +168,24 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
   /// Prepares for coming requests; changes nothing.
   package func prefetch(_ keys: ComingKeys) { if count == 1 { caches[0].prefetch(keys) } }
 
+  /// Whether the policy wants to be told of sessions.
+  package var readsVideo: Bool { caches[0].video != nil }
+
+  /// Tells every server that a session starts with a segment.
+  package func sessionStarts(with key: SegmentKey, now: Int64) {
+    for server in 0..<count { caches[server].video?.sessionStarts(with: key, now: now) }
+  }
+
+  package var hasPlugin: Bool { caches[0].hasPlugin }
+
+  /// See `EdgeCache.expect`; no server may have requests in flight.
+  package func expect(_ coming: [ExpectedRequest]) {
+    let servers = coming.map { takers(of: $0.key)?.taker }
+    for server in 0..<count {
+      caches[server].expect(zip(coming, servers).filter { $0.bytes == nil || $1 == server }.map(\.0))
+    }
+  }
+
   /// Prepares for a `peek` of each key, which then does not wait for memory; returns the keys that may miss.
   package func preload(_ keys: [SegmentKey]) -> [SegmentKey] { count == 1 ? caches[0].preload(keys) : keys }
 

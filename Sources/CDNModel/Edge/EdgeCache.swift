@@ -15,6 +15,10 @@ public enum EdgePolicy: Sendable {
   /// - Throws: `PolicyFailure` that names what is unknown or out of range, or a policy that needs the future.
   public init(_ text: String, admission: String = "none") throws(PolicyFailure) {
     let rule = try AdmissionRegistry.standard.choice(admission)
+    if let own = try PolicyRegistry.ownChoice(text) {
+      self = .replacement(own, admission: rule)
+      return
+    }
     let specification = try Specification(text)
     if specification.name == EdgePolicy.placement.name {
       if rule.entry != nil { throw PolicyFailure("\(EdgePolicy.placement.name) takes no admission rule") }
@@ -25,7 +29,8 @@ public enum EdgePolicy: Sendable {
     guard PolicyRegistry.standard.entry(named: specification.name) != nil else {
       let online = PolicyRegistry.standard.entries.filter { !$0.seesFuture && !$0.needsCensus }
       throw PolicyFailure.unknown(
-        "policy", specification.name, known: online.map(\.description.name) + [EdgePolicy.placement.name])
+        "policy", specification.name,
+        known: online.map(\.description.name) + [EdgePolicy.placement.name] + PolicyRegistry.ownForms)
     }
     let choice = try PolicyRegistry.standard.choice(text)
     if choice.entry.seesFuture || choice.entry.needsCensus {
@@ -96,6 +101,8 @@ public struct EdgeCache: ~Copyable, Sendable {
   /// The reactive share sees one in so many segments, with as small a part of its capacity.
   @usableFromInline let sampleRate: Int64
   @usableFromInline let prefetching: (any PrefetchingStore)?
+  /// The reactive share, if its policy reads the video.
+  @usableFromInline let video: (any VideoStore)?
 
   /// An empty cache.
   ///
@@ -128,9 +135,12 @@ public struct EdgeCache: ~Copyable, Sendable {
     var store: (any ReactiveStore)?
     var rule: EdgeAdmission?
     if case .replacement(let choice, let admission) = policy {
-      let objects = load.objects(in: reactiveBytes)
-      store = try choice.entry.makeStore(
-        PolicySetup(capacity: reactiveBytes, objects: objects, arguments: choice.arguments, seed: seed))
+      var setup = PolicySetup(
+        capacity: reactiveBytes, objects: load.objects(in: reactiveBytes), arguments: choice.arguments, seed: seed)
+      (setup.requestWeight, setup.titles, setup.pluginFailure) = (
+        Double(load.sampleRate), load.titles, load.pluginFailure
+      )
+      store = try choice.entry.makeStore(setup)
       if let entry = admission.entry {
         let setup = AdmissionSetup(capacity: reactiveBytes, arguments: admission.arguments, seed: seed)
         rule = EdgeAdmission(try entry.make(setup))
@@ -146,6 +156,7 @@ public struct EdgeCache: ~Copyable, Sendable {
     storesOnMiss = wholeBytes - prefixBytes > pinnedBytes
     other = store
     prefetching = store as? any PrefetchingStore
+    video = (store as? any VideoStore).flatMap { $0.readsVideo ? $0 : nil }
     admission = rule
     placed = PlacedTitles()
     seen = SeenSegments()
@@ -170,8 +181,8 @@ public struct EdgeCache: ~Copyable, Sendable {
   mutating func find(_ key: SegmentKey, bytes: Int64, now: Int64) -> EdgeOutcome {
     if placed.contains(key) || prefixes.contains(key) { return .pinnedHit }
     if !storesOnMiss { return .notPlacedMiss }
-    let key = dense(key)
-    let hit = other?.lookup(key, bytes: bytes, now: now) ?? reactive.lookup(key)
+    let (key, name) = (dense(key), name(of: key))
+    let hit = other?.lookup(name, bytes: bytes, now: now) ?? reactive.lookup(key)
     if let admission { admission.observe(key, bytes: bytes, hit: hit) }
     return hit ? .reactiveHit : cause(ofMissing: key, bytes: bytes)
   }
@@ -192,7 +203,7 @@ public struct EdgeCache: ~Copyable, Sendable {
   func peek(_ key: SegmentKey, standIn: SegmentKey, findsCause: Bool) -> EdgeOutcome {
     if placed.contains(key) || prefixes.contains(key) { return .pinnedHit }
     if !storesOnMiss { return .notPlacedMiss }
-    return holds(dense(standIn))
+    return holds(standIn)
       ? .reactiveHit : findsCause ? cause(ofMissing: dense(standIn), bytes: 1) : .capacityMiss
   }
 
@@ -222,11 +233,11 @@ public struct EdgeCache: ~Copyable, Sendable {
   @inlinable @inline(__always)
   mutating func offer(_ key: SegmentKey, bytes: Int64, through admission: EdgeAdmission?, now: Int64) -> Bool {
     if !storesOnMiss || placed.contains(key) || prefixes.contains(key) { return false }
-    let key = dense(key)
+    let (key, name) = (dense(key), name(of: key))
     let stored: Bool
     if let other {
-      if other.contains(key) { return true }
-      stored = (admission?.admits(key, bytes: bytes) ?? true) && other.admit(key, bytes: bytes, now: now)
+      if other.contains(name) { return true }
+      stored = (admission?.admits(key, bytes: bytes) ?? true) && other.admit(name, bytes: bytes, now: now)
     } else {
       if reactive.contains(key) { return true }
       stored = reactive.admit(key, bytes: bytes)
@@ -239,11 +250,15 @@ public struct EdgeCache: ~Copyable, Sendable {
   /// Whether a request would be a hit; counts nothing and touches nothing.
   @inlinable
   public func contains(_ key: SegmentKey) -> Bool {
-    placed.contains(key) || prefixes.contains(key) || holds(dense(key))
+    placed.contains(key) || prefixes.contains(key) || holds(key)
   }
 
   @inlinable @inline(__always)
-  func holds(_ key: SegmentKey) -> Bool { other?.contains(key) ?? reactive.contains(key) }
+  func holds(_ key: SegmentKey) -> Bool { other?.contains(name(of: key)) ?? reactive.contains(dense(key)) }
+
+  /// The name of a segment in the reactive share; a policy that reads the video needs its true position.
+  @inlinable @inline(__always)
+  func name(of key: SegmentKey) -> SegmentKey { video == nil ? dense(key) : key }
 
   /// The name of a sampled segment in the tables: the samples of a file are numbered in a row, after the file's own key.
   ///
@@ -257,14 +272,14 @@ public struct EdgeCache: ~Copyable, Sendable {
 
   @inline(__always)
   func prefetch(_ keys: ComingKeys) {
-    let (far, near, next) = (dense(keys.far), dense(keys.near), dense(keys.next))
-    seen.prefetch(later: near, sooner: next)
+    let (far, near, next) = (name(of: keys.far), name(of: keys.near), name(of: keys.next))
+    seen.prefetch(later: dense(keys.near), sooner: dense(keys.next))
     prefetching?.prefetch(far: far, near: near, next: next) ?? reactive.prefetch(far: far, near: near, next: next)
   }
 
   /// Loads what a `peek` of each key will read; returns the keys that would miss.
   func preload(_ keys: [SegmentKey]) -> [SegmentKey] {
-    let names = keys.map { dense($0) }
+    let names = keys.map { name(of: $0) }
     if let prefetching { prefetching.preload(names) } else { reactive.slab.preload(names) }
     return keys.filter { !contains($0) }
   }

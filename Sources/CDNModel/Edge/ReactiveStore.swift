@@ -46,7 +46,7 @@ private struct NumberRecord: KeyedRecord {
 /// object.
 ///
 /// Sendable by being owned by one site at a time.
-final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, PrefetchingStore, CopyableStore,
+final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, PrefetchingStore, CopyableStore, VideoStore,
   @unchecked Sendable
 {
   typealias Copy = @Sendable (inout Policy, borrowing Policy) -> Void
@@ -72,8 +72,15 @@ final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, Pref
   private func request(_ number: Int32, _ key: SegmentKey, _ bytes: Int64, _ now: Int64) -> CacheRequest {
     var request = CacheRequest(id: number, bytes: bytes, index: clock, key: key.rawValue)
     request.time = now / 1000
+    if Policy.readsVideo {
+      (request.video, request.isProbe) = (VideoSegment(key, in: setup.titles), key.isWhole && bytes == 1)
+    }
     return request
   }
+
+  var readsVideo: Bool { Policy.readsVideo }
+
+  func sessionStarts(with key: SegmentKey, now: Int64) { policy.sessionStarts(request(-1, key, 0, now)) }
 
   func lookup(_ key: SegmentKey, bytes: Int64, now: Int64) -> Bool {
     clock += 1

@@ -29,6 +29,16 @@ struct ResidentPool<Payload: BitwiseCopyable & Sendable>: ~Copyable, @unchecked 
   /// Fetches a member's entry, whose position has been fetched.
   func prefetchEntry(of id: Int32) { prefetch_line(entries + (Int(positions[id]) &- 1)) }
 
+  func prefetch(position: Int) { prefetch_line(entries + position) }
+
+  mutating func copyState(of other: borrowing Self) {
+    entries.deallocate()
+    entries = .allocate(capacity: other.capacity)
+    entries.initialize(from: other.entries, count: other.count)
+    positions = other.positions.copy()
+    (capacity, count) = (other.capacity, other.count)
+  }
+
   func contains(_ id: Int32) -> Bool { positions[id] != 0 }
 
   /// What is kept about a member.

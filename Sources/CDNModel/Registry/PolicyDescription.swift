@@ -73,6 +73,8 @@ package enum SamplingRisk: Sendable {
   case none
   /// The policy can shrink its room for new objects to a few of them, and a few do not scale with the disk.
   case onSmallDisks
+  /// The policy counts the plays of titles, for which upstream caches have only the sampled requests.
+  case aboveEdge
   /// The policy counts requests or draws candidates by constants that do not scale.
   case always
 }

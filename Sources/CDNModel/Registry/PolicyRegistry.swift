@@ -10,6 +10,8 @@ public struct PolicyEntry: Sendable {
   public let needsCensus: Bool
   /// Whether the policy needs the times of requests.
   public let readsTime: Bool
+  /// Whether the policy uses titles, where they are known.
+  package let readsVideo: Bool
   let replay: @Sendable (ReplayInput) throws(PolicyFailure) -> ReplayCounts
   let makeStore: @Sendable (PolicySetup) throws(PolicyFailure) -> any ReactiveStore
 
@@ -25,6 +27,7 @@ public struct PolicyEntry: Sendable {
     seesFuture = Policy.seesFuture
     needsCensus = Policy.needsCensus
     readsTime = Policy.readsTime
+    readsVideo = Policy.readsVideo
     replay = { (input) throws(PolicyFailure) -> ReplayCounts in
       var policy = try Policy(input.setup)
       return try CDNModel.replay(input, through: &policy)
@@ -36,11 +39,42 @@ public struct PolicyEntry: Sendable {
 
   /// The line of nightly placement, which is no eviction policy.
   fileprivate init(placement description: PolicyDescription) {
-    (self.description, seesFuture, needsCensus, readsTime) = (description, false, false, true)
+    (self.description, seesFuture, needsCensus, readsTime, readsVideo) = (description, false, false, true, true)
     replay = { (input) throws(PolicyFailure) -> ReplayCounts in try PlacementReplay.replay(input) }
     makeStore = { (_) throws(PolicyFailure) -> any ReactiveStore in
       throw PolicyFailure("\(description.name) stores nothing on a miss")
     }
+  }
+
+  /// The line of a formula, which is named by its text.
+  init(formula: ScoreFormula) {
+    let (features, plain) = (formula.features, PolicyEntry(FormulaPolicy.self))
+    let risk = [SamplingRisk.always, .aboveEdge].first { features.map(\.samplingRisk).contains($0) } ?? .none
+    let description = FormulaPolicy.describe(named: FormulaText.prefix + formula.text).with(samplingRisk: risk)
+    let readsTime = features.contains(where: \.readsTime)
+    (self.description, seesFuture, needsCensus, self.readsTime) = (description, false, false, readsTime)
+    readsVideo = features.contains(where: \.readsVideo)
+    replay = { (input) throws(PolicyFailure) -> ReplayCounts in
+      try description.check(input.trace, seesFuture: false, readsTime: readsTime)
+      var input = input
+      input.setup.formula = formula
+      return try plain.replay(input)
+    }
+    makeStore = { (setup) throws(PolicyFailure) -> any ReactiveStore in
+      var setup = setup
+      setup.formula = formula
+      return try plain.makeStore(setup)
+    }
+  }
+
+  /// The line of a program.
+  init(plugin program: PolicyPlugins.Program, named name: String) {
+    description = PolicyDescription(name, PluginPolicy.description.summary, source: PluginPolicy.description.source)
+    (seesFuture, needsCensus, readsTime, readsVideo) = (false, false, true, true)
+    replay = { (input) throws(PolicyFailure) -> ReplayCounts in
+      try PluginPolicy.replay(input, through: PluginCache(program, named: name, input.setup))
+    }
+    makeStore = { PluginStore(PluginCache(program, named: name, $0), titles: $0.titles) }
   }
 
   /// Whether the policy places whole files, and so needs to know the file of each object.
@@ -87,6 +121,7 @@ public struct PolicyRegistry: Sendable {
     PolicyEntry(LargestFirstPolicy.self),
     PolicyEntry(NginxPolicy.self),
     PolicyEntry(VarnishPolicy.self),
+    PolicyEntry(VideoAwarePolicy.self),
     PolicyEntry(BeladyPolicy.self),
     PolicyEntry(BeladySizePolicy.self),
     PolicyEntry(StaticTopPolicy.self),
@@ -102,16 +137,26 @@ public struct PolicyRegistry: Sendable {
   /// The line of a name, nil if there is none.
   public func entry(named name: String) -> PolicyEntry? { entries.first { $0.description.name == name } }
 
-  /// Reads `name` or `name:parameter=value,...`.
+  /// Reads `name`, `name:parameter=value,...`, `score:FORMULA` or `plugin:NAME`.
   ///
   /// - Throws: `PolicyFailure` that names what is unknown or out of range.
   public func choice(_ text: String) throws(PolicyFailure) -> PolicyChoice {
+    if let own = try Self.ownChoice(text) { return own }
     let specification = try Specification(text)
     guard let entry = entry(named: specification.name) else {
-      throw PolicyFailure.unknown("policy", specification.name, known: names)
+      throw PolicyFailure.unknown("policy", specification.name, known: names + Self.ownForms)
     }
     return PolicyChoice(
       entry: entry, arguments: try PolicyArguments(specification.pairs, for: entry.description))
+  }
+
+  /// How users name policies of their own.
+  package static let ownForms = ["score:FORMULA", "plugin:NAME"]
+
+  /// Reads a formula or a plug-in; `nil` for any other policy.
+  static func ownChoice(_ text: String) throws(PolicyFailure) -> PolicyChoice? {
+    if let formula = FormulaText(text) { return try formula.choice() }
+    return try PolicyPlugins.choice(text)
   }
 
   /// Reads a comma-separated list of choices; `name=value` after a comma belongs to the policy before it.
@@ -145,10 +190,19 @@ struct Specification {
     self.pairs = pairs
   }
 
+  /// The parts of a text between the commas that stand outside parentheses; at least one.
+  static func pieces(_ text: Substring) -> [Substring] {
+    var depth = 0
+    return text.split(omittingEmptySubsequences: false) { letter in
+      depth += letter == "(" ? 1 : letter == ")" ? -1 : 0
+      return letter == "," && depth <= 0
+    }
+  }
+
   /// Splits a list at commas, except where what follows is another parameter of the same entry.
   static func split(_ list: String) -> [String] {
     var entries: [String] = []
-    for piece in list.split(separator: ",", omittingEmptySubsequences: false) {
+    for piece in pieces(list[...]) {
       let head = piece.prefix { $0 != ":" }
       if head.contains("="), let last = entries.popLast() {
         entries.append(last + "," + piece)

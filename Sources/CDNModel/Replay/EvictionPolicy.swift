@@ -15,6 +15,10 @@ public struct CacheRequest: Sendable, BitwiseCopyable {
   public var key: UInt64
   /// When it arrives, in microseconds since the first request; 0 where times are not known.
   public var time: Int64 = 0
+  /// Its title, rendition and position, as far as they are known; only for policies that say `readsVideo`.
+  public var video = VideoSegment()
+  /// Whether the object is a byte that stands for the first segments of a file in a sampled cache.
+  @usableFromInline var isProbe = false
 
   /// A request.
   @inlinable
@@ -46,6 +50,8 @@ public protocol EvictionPolicy: ~Copyable, Sendable {
   static var hashesKeys: Bool { get }
   /// Whether the policy reads `CacheRequest.time`.
   static var readsTime: Bool { get }
+  /// Whether the policy reads `CacheRequest.video`, and is told of sessions.
+  static var readsVideo: Bool { get }
 
   /// An empty cache.
   ///
@@ -58,6 +64,11 @@ public protocol EvictionPolicy: ~Copyable, Sendable {
   func prefetch(_ id: Int32)
   /// Fetches what `lookup` will read beyond the object's own record, which has arrived by now: its neighbours in a list.
   func prefetchNeighbours(of id: Int32)
+
+  /// A session starts with a segment, of which the request has `video` and `time`.
+  ///
+  /// Edge caches of a scenario are told of every session, even where they see only a sample of the segments.
+  mutating func sessionStarts(_ request: CacheRequest)
 
   /// Whether the object is resident; if so the policy notes the use.
   mutating func lookup(_ request: CacheRequest) -> Bool
@@ -96,6 +107,11 @@ extension EvictionPolicy where Self: ~Copyable {
   public static var hashesKeys: Bool { false }
   /// No.
   public static var readsTime: Bool { false }
+  /// No.
+  public static var readsVideo: Bool { false }
+  /// Notes nothing.
+  @inlinable
+  public mutating func sessionStarts(_ request: CacheRequest) {}
   /// Whether the object is resident: for policies that remember nothing else.
   @inlinable
   public func remembers(_ id: Int32) -> Bool { contains(id) }
@@ -140,6 +156,11 @@ public struct PolicySetup: Sendable {
   public var countsObjects = false
   /// Requests and size of each object over the whole trace, for policies that know it.
   public var census: ObjectCensus?
+  /// The requests that each one stands for, in a sample.
+  var requestWeight = 1.0
+  var titles: (any TitleLengths)?
+  var formula: ScoreFormula?
+  var pluginFailure: PluginFailure?
 
   /// A set-up.
   public init(

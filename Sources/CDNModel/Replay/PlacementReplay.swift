@@ -34,18 +34,19 @@ final class PlacementReplay {
     if input.makeAdmission != nil { throw PolicyFailure("\(name) takes no admission rule") }
     if trace.sampleRate < 1 { throw PolicyFailure("\(name) places whole files, so it cannot replay a sample") }
     if period < 1_000_000 { throw PolicyFailure("\(name): refill should be at least 1s") }
-    guard trace.files.count == trace.objectCount else {
+    let numbers = trace.files
+    guard numbers.count == trace.objectCount else {
       throw PolicyFailure("\(name) needs titles: an access log of video, or a trace with a column called title")
     }
     guard trace.times.count == trace.count, trace.times.last ?? 0 > period else {
       throw PolicyFailure(
         "\(name) needs the times of more than one refill period: set \(name):refill=10min or the like")
     }
-    let files = Int(trace.files.max() ?? 0) + 1
+    let files = Int(numbers.max() ?? 0) + 1
     var (sizes, keys, objects) = (
       [Int64](repeating: 0, count: files), [SegmentKey](), [Int](repeating: 0, count: files)
     )
-    for (file, bytes) in zip(trace.files.lazy.map(Int.init), trace.census(ignoringSizes: input.ignoresSizes).bytes) {
+    for (file, bytes) in zip(numbers.lazy.map(Int.init), trace.census(ignoringSizes: input.ignoresSizes).bytes) {
       guard file < SegmentKey.titleLimit, objects[file] < SegmentKey.segmentLimit else {
         throw PolicyFailure("\(name) takes at most 2^28 files of 2^24 objects")
       }

@@ -37,6 +37,8 @@ public struct ReplayInput: Sendable {
   var missRecorder: MissRecorder?
   /// Told the counts of each day.
   var dayRecorder: DayRecorder?
+  /// Told the numbers of the next few thousand requests; may end the run.
+  var announce: (@Sendable (Range<Int>) throws(PolicyFailure) -> Void)?
 
   /// A run without admission rule.
   public init(trace: RequestTrace, setup: PolicySetup, ignoresSizes: Bool = false) {
@@ -72,6 +74,10 @@ func replay<Policy: EvictionPolicy & ~Copyable>(
     var end = min(trace.count, start + step)
     if start < trace.warmUpCount { end = min(end, trace.warmUpCount) }
     end = min(end, input.dayRecorder?.endOfDay ?? end)
+    if let announce = input.announce {
+      end = min(end, start + PluginCache.batch, (start / 1_000_000 + 1) * 1_000_000)
+      try announce(start..<end)
+    }
     let before = counts
     replay(trace, start..<end, input.ignoresSizes, through: &policy, admission, input.missRecorder, &counts)
     input.dayRecorder?.add(from: before, to: counts, reaching: end)
@@ -88,7 +94,7 @@ func replay<Policy: EvictionPolicy & ~Copyable>(
 // What builds a text stands apart from the generic code, which is compiled once for every policy.
 extension PolicyDescription {
   @inline(never)
-  fileprivate func check(_ trace: RequestTrace, seesFuture: Bool, readsTime: Bool) throws(PolicyFailure) {
+  func check(_ trace: RequestTrace, seesFuture: Bool, readsTime: Bool) throws(PolicyFailure) {
     if seesFuture && trace.nextRequests.count != trace.ids.count {
       throw PolicyFailure("\(name) needs the next request of each object")
     }
@@ -137,6 +143,7 @@ private func replay<Policy: EvictionPolicy & ~Copyable>(
             if Policy.seesFuture { request.next = nexts[index] == .max ? .max : Int64(nexts[index]) }
             if Policy.hashesKeys { request.key = keys[Int(id)] }
             if Policy.readsTime { request.time = times[index] }
+            if Policy.readsVideo { trace.addVideo(to: &request) }
             requestBytes += bytes
             let hit = policy.lookup(request)
             admission?.observe(request, hit: hit)

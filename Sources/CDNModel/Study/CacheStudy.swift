@@ -63,6 +63,8 @@ public struct CacheStudyRow: Sendable {
   public var status: String
   /// By how much the daily byte hit ratio was still rising at the end; `nil` if it was not, or the trace has no days.
   package var hitRatioRise: Double?
+  /// Whether the missed objects are known, besides the missed bytes.
+  var countsObjects = true
 
   /// Names of the columns; the two regret columns stand before `status` where they were asked for.
   public static func header(withRegret: Bool = false) -> [String] {
@@ -80,8 +82,8 @@ public struct CacheStudyRow: Sendable {
     let columns = [
       trace, policy, parameters, admission, capacity < 0 ? "" : "\(capacity)", ignoresSizes ? "1" : "0",
       figure("\(counts.requests)"),
-      figure("\(counts.misses)"), figure("\(counts.requestBytes)"), figure("\(counts.missBytes)"),
-      figure("\(counts.objectMissRatio)"), figure("\(counts.byteMissRatio)"),
+      figure(countsObjects ? "\(counts.misses)" : ""), figure("\(counts.requestBytes)"), figure("\(counts.missBytes)"),
+      figure(countsObjects ? "\(counts.objectMissRatio)" : ""), figure("\(counts.byteMissRatio)"),
       cpuNanosecondsPerRequest.map { "\(($0 * 10).rounded() / 10)" } ?? "",
     ]
     let regret = [objectRegret.map { "\($0)" } ?? "", byteRegret.map { "\($0)" } ?? ""]
@@ -167,7 +169,7 @@ public enum CacheStudy {
     var setup = PolicySetup(
       capacity: scaled, objects: trace.objectCount, arguments: choice.arguments,
       compatibility: options.compatibility, seed: options.seed, census: prepared.census)
-    setup.countsObjects = options.ignoresSizes
+    (setup.countsObjects, setup.requestWeight) = (options.ignoresSizes, 1 / trace.sampleRate)
     var input = ReplayInput(trace: trace, setup: setup, ignoresSizes: options.ignoresSizes)
     input.validationInterval = options.validationInterval
     input.missRecorder = options.missRecorder

@@ -23,7 +23,7 @@ public struct CacheTier: Sendable {
       throw PolicyFailure("tier '\(text)' should be written POLICY@SIZE or N*POLICY@SIZE")
     }
     var name = text[..<at]
-    if let star = name.firstIndex(of: "*") {
+    if let star = name.prefix(while: { $0 != ":" }).firstIndex(of: "*") {
       guard let count = Int(name[..<star]), count >= 1, count <= 10_000 else {
         throw PolicyFailure("'\(name[..<star])' is not a number of caches from 1 to 10000")
       }
@@ -137,6 +137,7 @@ extension RequestTrace {
       if numbers[id] < 0 {
         numbers[id] = Int32(selected.keys.count)
         selected.keys.append(keys[id])
+        if !videos.isEmpty { selected.videos.append(videos[id]) }
       }
       selected.ids.append(numbers[id])
       selected.bytes.append(bytes[Int(index)])

@@ -49,7 +49,7 @@ struct LoggedTrace {
 
   /// The trace, objects numbered by first request; requests that the cache had no part in are left out.
   ///
-  /// - Parameter addresses: if given, the trace gets the file of each object.
+  /// - Parameter addresses: if given, the trace gets the video of each object.
   mutating func finish(_ objects: LoggedObjects, addresses: MediaAddresses? = nil) throws(InputError) -> RequestTrace {
     keepEarliest()
     trace.ids = waiting.map(\.object)
@@ -96,8 +96,8 @@ struct LoggedTrace {
     trace.unsampledCount = kept
     guard addresses != nil else { return trace }
     // The manifests of a title have no rendition, and are one more file.
-    trace.numberFiles {
-      entries[$0].title < 0 ? nil : UInt64(entries[$0].title) << 32 | UInt64(entries[$0].rendition + 1)
+    trace.setVideos {
+      VideoSegment(title: entries[$0].title, rendition: entries[$0].rendition, segment: entries[$0].segment)
     }
     return trace
   }

@@ -18,8 +18,8 @@ public struct RequestTrace: Sendable {
   public internal(set) var times: [Int64] = []
   /// What the cache that wrote the log did with each request; empty where no log says so.
   public internal(set) var answers: [LoggedAnswer] = []
-  /// The file of each object, numbered from 0; empty unless asked for, or if the trace has no titles.
-  package internal(set) var files: [Int32] = []
+  /// The title, rendition and position of each object; empty unless asked for, or if the trace has no titles.
+  package internal(set) var videos: [VideoSegment] = []
   /// Requests at the beginning that fill caches and are not counted.
   public internal(set) var warmUpCount = 0
   /// Requests of size zero that were left out.

@@ -16,11 +16,12 @@ struct TextTraceParser {
 
   /// Reads rows until the trace ends or the builder is full.
   ///
-  /// - Parameter files: gets a hash of title and rendition for each object, if the layout has such columns.
-  func read(into builder: inout TraceBuilder, files: inout [UInt64: UInt64], progress: () -> Void) throws {
+  /// - Parameter videos: gets the title, rendition and position of each object, if the layout has such columns.
+  func read(into builder: inout TraceBuilder, videos: inout [UInt64: VideoSegment], progress: () -> Void) throws {
     let (timeColumn, idColumn, sizeColumn) = (layout.columns.time ?? 0, layout.columns.id, layout.columns.size ?? 0)
-    let fileColumns = layout.fileColumns
-    let lastColumn = max(timeColumn, idColumn, sizeColumn, fileColumns.max() ?? 0)
+    let videoColumns = layout.videoColumns
+    var (titles, renditions) = (NameNumbers(), NameNumbers())
+    let lastColumn = max(timeColumn, idColumn, sizeColumn, videoColumns.max() ?? 0)
     guard idColumn >= 1, min(timeColumn, sizeColumn) >= 0 else {
       throw InputError(InputPlace(source: table.source), "columns are counted from 1")
     }
@@ -45,10 +46,12 @@ struct TextTraceParser {
         size = try Self.unsigned(cell).flatMap { Int64(exactly: $0) } ?? bytes(cell, sizeColumn - 1)
       }
       let key = Self.unsigned(id) ?? NameTable.hash(id)
-      if let title = fileColumns.first, !cells[title - 1].isEmpty, files[key] == nil {
-        var hash: UInt64 = 0
-        for column in fileColumns { hash = NameTable.hash(cells[column - 1], seed: hash) }
-        files[key] = hash
+      if let title = videoColumns.first, !cells[title - 1].isEmpty, videos[key] == nil {
+        let (rendition, segment) = (videoColumns[1], videoColumns[2])
+        videos[key] = VideoSegment(
+          title: titles.number(NameTable.hash(cells[title - 1])),
+          rendition: rendition > 0 ? renditions.number(NameTable.hash(cells[rendition - 1])) : -1,
+          segment: segment > 0 ? try position(cells[segment - 1], segment - 1) : -1)
       }
       if let problem = builder.append(time: time, key: key, bytes: size) {
         throw InputError(InputPlace(source: table.source, line: table.line), problem)
@@ -91,6 +94,20 @@ struct TextTraceParser {
         String(decoding: cell, as: UTF8.self), column: column, isWhole: true),
       let value = Double(plain).flatMap({ Int64(exactly: $0) })
     else { throw wrong("size", cell, expected: "whole numbers of bytes") }
+    return value
+  }
+
+  /// The number of a segment; -1 for a cell without digits, such as `init`.
+  private func position(_ cell: UnsafeRawBufferPointer, _ column: Int) throws(InputError) -> Int32 {
+    guard cell.contains(where: { (0x30...0x39).contains($0) }) else { return -1 }
+    let text = String(decoding: cell, as: UTF8.self)
+    guard case .plain(let plain) = table.layout.marks.read(text, column: column, isWhole: true),
+      let value = Double(plain).flatMap({ Int32(exactly: $0) }), value >= -1
+    else {
+      throw InputError(
+        table.place(of: cell), "segment '\(text.shortened(to: 40))' is not the number of a segment",
+        suggestion: "rename the column if it holds something else")
+    }
     return value
   }
 

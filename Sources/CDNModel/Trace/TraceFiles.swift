@@ -1,15 +1,42 @@
 extension RequestTrace {
-  /// Gives each object the file that `name` returns for its number; one without a name is a file by itself.
-  mutating func numberFiles(by name: (Int) -> UInt64?) {
-    var (numbers, count) = ([UInt64: Int32](), Int32(0))
-    files = (0..<objectCount).map { object in
-      let name = name(object)
-      if let known = name.flatMap({ numbers[$0] }) { return known }
-      if let name { numbers[name] = count }
+  /// Gives each object the segment that `name` returns for its number; the trace gets none if no object has a title.
+  ///
+  /// A title is as long as its last requested segment. Where positions are not known, its length is the number of objects
+  /// in the file.
+  mutating func setVideos(by name: (Int) -> VideoSegment) {
+    videos = (0..<objectCount).map(name)
+    guard let lastTitle = videos.lazy.map(\.title).max(), lastTitle >= 0 else { return videos = [] }
+    let files = files
+    var lengths = [Int32](repeating: 0, count: Int(lastTitle) + 1)
+    var objects = [Int32](repeating: 0, count: Int(files.max() ?? 0) + 1)
+    for (video, file) in zip(videos, files) where video.title >= 0 {
+      lengths[Int(video.title)] = max(lengths[Int(video.title)], min(video.segment, .max - 1) + 1)
+      objects[Int(file)] += 1
+    }
+    for (object, video) in videos.enumerated() where video.title >= 0 {
+      videos[object].segments = video.segment >= 0 ? lengths[Int(video.title)] : objects[Int(files[object])]
+    }
+  }
+
+  /// The file of each object, numbered from 0; one without a title is a file by itself.
+  ///
+  /// - Complexity: O(objects).
+  package var files: [Int32] {
+    var (numbers, count) = ([SIMD2<Int32>: Int32](), Int32(0))
+    return videos.map { video in
+      let name = SIMD2(video.title, video.rendition)
+      if let known = numbers[name] { return known }
+      if video.title >= 0 { numbers[name] = count }
       count += 1
       return count - 1
     }
-    if numbers.isEmpty { files = [] }
+  }
+
+  /// Adds the time and the video of a request, as far as the trace has them.
+  @inline(__always)
+  func addVideo(to request: inout CacheRequest) {
+    if !videos.isEmpty { request.video = videos[Int(request.id)] }
+    if !times.isEmpty { request.time = times[Int(request.index)] }
   }
 
   /// Whether the object ids look like the `SegmentKey`s that `simrun export` and `simrun cache generate` write.
@@ -19,5 +46,16 @@ extension RequestTrace {
     guard keys.allSatisfy({ $0 >> 58 == 0 && $0 & 0xFF_FFFF < 100_000 }) else { return false }
     let files = Set(keys.lazy.map { $0 >> 24 }).count
     return files > 1 && 2 * files <= keys.count
+  }
+}
+
+/// Numbers names from 0, in the order of their first appearance.
+struct NameNumbers {
+  private var numbers: [UInt64: Int32] = [:]
+
+  mutating func number(_ name: UInt64) -> Int32 {
+    if let known = numbers[name] { return known }
+    numbers[name] = Int32(numbers.count)
+    return Int32(numbers.count - 1)
   }
 }

@@ -5,8 +5,8 @@ struct TraceLayout {
   private(set) var columns: TraceColumns
   private(set) var unitsPerSecond = 1.0
   private(set) var dateOrder: DateOrder?
-  /// The columns of the title and, if there is one, of the rendition; empty unless asked for.
-  private(set) var fileColumns: [Int] = []
+  /// The columns of the title, the rendition and the segment, with 0 for none; empty without a title, or unless asked for.
+  private(set) var videoColumns: [Int] = []
   /// For the user, with every guess marked.
   private(set) var summary = ""
 
@@ -22,6 +22,7 @@ struct TraceLayout {
   ]
   private static let titleNames = ["title", "titleid", "video", "videoid", "asset", "assetid"]
   private static let renditionNames = ["rendition", "representation", "bitrate", "quality"]
+  private static let segmentNames = ["segment", "segmentnumber", "segmentindex", "chunk", "chunkindex", "position"]
   /// Names that are certainly none of the three.
   private static let otherNames = [
     "status", "statuscode", "op", "optype", "operation", "method", "ttl", "hit", "cachehit", "keysize", "keylen",
@@ -69,9 +70,10 @@ struct TraceLayout {
       unit = " (\([1e3: "milliseconds", 1e6: "microseconds", 1e9: "nanoseconds"][unitsPerSecond] ?? "seconds"))"
     }
     if findsFiles, let title = find(Self.titleNames) {
-      fileColumns = [title] + (find(Self.renditionNames).map { [$0] } ?? [])
+      videoColumns = [title, find(Self.renditionNames) ?? 0, find(Self.segmentNames) ?? 0]
     }
-    let (files, fileTexts) = (fileColumns, zip(["title", "rendition"], fileColumns).map { "\($0)=\($1)" })
+    let files = videoColumns
+    let fileTexts = zip(["title", "rendition", "segment"], files).filter { $1 > 0 }.map { "\($0)=\($1)" }
     let texts = roles.indices.compactMap { index in
       chosen[index].map { "\(roles[index])=\($0)\(index == 0 ? unit : "")\(isGuess[index] ? "?" : "")" }
     }

@@ -21,7 +21,7 @@ public struct TraceReader: Sendable {
   package var summary: (@Sendable ([String]) -> Void)?
   /// Whether the trace gets the times of its requests, 8 bytes each.
   public var keepsTimes = false
-  /// Whether the trace gets the file of each object, if it has titles.
+  /// Whether the trace gets the title, rendition and position of each object, if it has titles.
   package var keepsFiles = false
   /// Stop after this many requests.
   public var limit: Int?
@@ -64,21 +64,26 @@ public struct TraceReader: Sendable {
     let expected = Int(stream.fileBytes / 24)
     var builder = TraceBuilder(
       name: Self.name(of: path), limit: limit, expectedRequests: expected, keepsTimes: keepsTimes)
-    var files: [UInt64: UInt64] = [:]
+    var videos: [UInt64: VideoSegment] = [:]
     if isBinary {
       try readBinary(stream, &builder)
       if format == .auto { summary?(["read as oracleGeneral records: \(path) (a guess, since it is not text)"]) }
     } else {
       let parser = try TextTraceParser(input, columns: givenColumns, format: format, findsFiles: keepsFiles)
-      try parser.read(into: &builder, files: &files) { progress?(stream.readBytes, stream.fileBytes) }
+      try parser.read(into: &builder, videos: &videos) { progress?(stream.readBytes, stream.fileBytes) }
       summary?([parser.layout.summary])
     }
     var trace = builder.finish()
     let keys = trace.keys
-    if !files.isEmpty {
-      trace.numberFiles { files[keys[$0]] }
+    if !videos.isEmpty {
+      trace.setVideos { videos[keys[$0]] ?? VideoSegment() }
     } else if keepsFiles, trace.hasSegmentKeys {
-      trace.numberFiles { keys[$0] >> 24 }
+      var titles = NameNumbers()
+      trace.setVideos { object in
+        var video = VideoSegment(SegmentKey(rawValue: keys[object]), in: nil)
+        video.title = titles.number(UInt64(video.title))
+        return video
+      }
       summary?(["titles and renditions are taken from the object ids, which look like those that simrun writes"])
     }
     if trace.count == 0 {

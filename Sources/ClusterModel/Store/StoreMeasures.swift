@@ -155,7 +155,7 @@ extension SessionStore {
 
   /// Whether all agree and all slots are served, some time after the last fault or reshard; tells what does not hold.
   ///
-  /// Nothing is promised while a process is down, or on a network so bad that live nodes time out.
+  /// Nothing is promised while a process is down or slots move, or on a network so bad that live nodes time out.
   /// Otherwise twelve node timeouts are enough for suspicion, agreement,
   /// elections that are tried again, and half a minute for data to be loaded and replicas to move.
   public mutating func unconvergedClaim() -> String? {
@@ -163,7 +163,7 @@ extension SessionStore {
     let timing = settings.cluster.timing
     let isReliable =
       (timing.latency + timing.jitterMean) * 20 < .milliseconds(settings.cluster.nodeTimeoutMs) && timing.loss < 0.2
-    guard now - disturbedAt > bound, cluster.isWhole, isReliable else { return nil }
+    guard now - disturbedAt > bound, cluster.isWhole, isReliable, reshards.allSatisfy(\.isDone) else { return nil }
     let covered = cluster.coveredSlots()
     if covered < HashSlot.count { return "\(HashSlot.count - covered) slots are lost: nobody serves them" }
     return cluster.isConverged ? nil : "nodes do not agree \(bound.seconds) s after the last fault"

@@ -18,6 +18,7 @@ package enum Metrics {
 
   package static let edge = MetricList("cdn", EdgeMetrics())
   package static let upstream = MetricList("cdn", UpstreamMetrics())
+  package static let bounds = MetricList("cdn", BoundMetrics())
   package static let edgeDays = MetricList("cdn", DayMetrics("edge"))
   package static let regionalDays = MetricList("regional", DayMetrics("regional"))
   package static let shieldDays = MetricList("shield", DayMetrics("shield"))
@@ -67,7 +68,8 @@ package enum Metrics {
   package static let all: [Metric] = [
     arrivals.all, viewers.all, serviceUse.all, startupParts.all, startupDelays.all, playback.all, player.all,
     live.all, forecasts.all, frames.all,
-    edge.all, upstream.all, edgeDays.all, coldCaches.all, outages.all, codecs.all, regional.all, regionalDays.all,
+    edge.all, upstream.all, bounds.all, edgeDays.all, coldCaches.all, outages.all, codecs.all, regional.all,
+    regionalDays.all,
     shield.all, shieldDays.all, origin.all, objectStore.all, edgeLinks.all,
     sharedLinks.all,
     originLink.all, hardware.all, normalPeaks.all, monthlyCost.all, cost.all,

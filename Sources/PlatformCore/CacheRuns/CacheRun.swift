@@ -14,13 +14,17 @@ package struct CacheRun {
   private let world: WorldPlan
   private let batches: CacheBatches
   private let edgeTrace: CapacityTrace?
+  private let bounds: EdgeBounds?
 
   /// A fill counts from the start of the step in which it arrives, so steps are short.
   private static let longestStep = SimDuration.seconds(900)
 
   /// - Parameter scenarios: they differ in cache settings only, and have one sampling rate.
   /// - Throws: `PolicyFailure` where a policy cannot work with its disk.
-  package init(_ scenarios: [Scenario], pattern: SegmentPattern, edgeTrace: CapacityTrace?, identity: RunIdentity)
+  package init(
+    _ scenarios: [Scenario], pattern: SegmentPattern, edgeTrace: CapacityTrace?, identity: RunIdentity,
+    addsBounds: Bool = false
+  )
     throws
   {
     let modelled = scenarios.map(\.withoutOmissions)
@@ -29,6 +33,7 @@ package struct CacheRun {
       scenario: modelled[0], scale: PlatformScale(scenario: modelled[0]), catalog: catalog, pattern: pattern,
       identity: identity)
     (self.scenarios, self.edgeTrace, batches) = (scenarios, edgeTrace, try CacheBatches(modelled, in: world))
+    bounds = addsBounds ? EdgeBounds(modelled, in: world, sample: batches.plans[0].sample) : nil
     for plan in batches.plans {
       precondition(plan.sample.rate == batches.plans[0].sample.rate, "a comparison has one sampling rate")
       let (cdn, load) = (plan.scenario.cdn, CacheLoad(sampleRate: plan.sample.rate, objectCount: 0))
@@ -40,6 +45,10 @@ package struct CacheRun {
   }
 
   var catalog: Catalog { world.catalog }
+  /// For each scenario, after the run; empty unless bounds were asked for.
+  package var boundMisses: [BoundMisses] { bounds?.misses ?? [] }
+  /// The failure of a plug-in in the first scenario.
+  var pluginFailure: PolicyFailure? { batches.plans[0].pluginFailure.value }
 
   /// The record of each scenario; `nil` if the run was stopped.
   ///
@@ -51,7 +60,12 @@ package struct CacheRun {
       run(batch, schedule, into: &records, jobs: jobs, keepsGoing: keepsGoing)
     }
     guard let isComplete else { preconditionFailure("the caches were checked") }
-    return isComplete ? records.map(\.record) : nil
+    guard isComplete else { return nil }
+    return zip(records, batches.plans).map { found, plan in
+      var record = found.record
+      record.pluginFailure = plan.pluginFailure.value
+      return record
+    }
   }
 
   /// The record of a run that was stopped; some of its sites have not begun, so nothing is observed.
@@ -59,7 +73,9 @@ package struct CacheRun {
     var record = CacheRunRecord(
       scenarios[0], world: world, edgeTrace: edgeTrace, CacheRunWindows(world.scenario, until: .zero + .nanoseconds(1)))
     record.addIdleCaches()
-    return record.record
+    var stopped = record.record
+    stopped.pluginFailure = pluginFailure
+    return stopped
   }
 
   private func run(
@@ -67,10 +83,11 @@ package struct CacheRun {
     keepsGoing: (Double) -> Bool
   ) -> Bool {
     let (hierarchies, plan) = (batch.hierarchies, batches.plans[batch.configurations.lowerBound])
-    let countsSessions = hierarchies.contains { $0.edges[0].filling != nil }
+    let countsSessions = hierarchies.contains { $0.edges[0].countsSessions }
     let sites = hierarchies[0].sites.map {
       SiteRequests(site: $0, world: world, plan: plan, logsSessionStarts: countsSessions)
     }
+    let bounded = batch.configurations.contains(0) ? bounds?.begin(sites: hierarchies[0].sites, jobs: jobs) ?? [] : []
     var ledgers = hierarchies.map { ($0.edges + $0.middle).map(CacheLedger.init) }
     let caches = hierarchies.flatMap { $0.edges + $0.middle }
     var (start, snapshots) = (SimTime.zero, schedule.snapshots[...])
@@ -78,7 +95,11 @@ package struct CacheRun {
       while start < moment {
         guard keepsGoing(batch.progress(start.sinceStart / world.scenario.duration)) else { return false }
         let end = min(moment, start + Self.longestStep, hierarchies[0].nextFault(after: start))
-        let logs = ReplicationPool.map(count: sites.count, jobs: jobs) { sites[$0].log(until: end) }
+        let logs = ReplicationPool.map(count: sites.count, jobs: jobs) { index in
+          let log = sites[index].log(until: end)
+          if !bounded.isEmpty { bounded[index].consume(log) }
+          return log
+        }
         for cache in caches { cache.applyChanges(before: end) }
         hierarchies.each(jobs: jobs) { $0.commit(logs, until: nil, jobs: max(1, jobs / hierarchies.count)) }
         for index in ledgers.indices { for cache in ledgers[index].indices { ledgers[index][cache].step(end - start) } }
@@ -91,6 +112,7 @@ package struct CacheRun {
         for cache in ledgers[index].indices { ledgers[index][cache].endWindow(at: moment, isSnapshot: isSnapshot) }
       }
     }
+    bounds?.end(bounded)
     for (index, number) in batch.configurations.enumerated() {
       records[number].add(hierarchies[index], ledgers[index], sites)
     }

@@ -24,6 +24,7 @@ final class SiteRequests: @unchecked Sendable {
     /// Nobody is served while the site is lost.
     var isLost = false
     var log: [LoggedRequest] = []
+    var starts: [LoggedRequest] = []
     var totals = Totals()
     var measuredNs: Int128 = 0
 
@@ -31,7 +32,7 @@ final class SiteRequests: @unchecked Sendable {
       if start >= .zero { totals.arrivals += 1 }
       guard let firstRun, !isLost else { return }
       measuredNs += Int128(max(0, (min(end, measured.upperBound) - max(start, measured.lowerBound)).nanoseconds))
-      if logsSessionStarts { log.append(LoggedRequest(firstRun.next, .sessionStart, at: max(.zero, start))) }
+      if logsSessionStarts { starts.append(LoggedRequest(firstRun.next, .sessionStart, at: max(.zero, start))) }
     }
 
     @inline(__always)
@@ -58,7 +59,7 @@ final class SiteRequests: @unchecked Sendable {
   /// The time that the site's viewers have watched in the measured period.
   var measuredNs: Int128 { sink.measuredNs }
 
-  /// - Parameter logsSessionStarts: for forecasters that count them.
+  /// - Parameter logsSessionStarts: for forecasters and policies that count them.
   init(site: Int, world: WorldPlan, plan: CachePlan, logsSessionStarts: Bool) {
     let (scenario, share) = (world.scenario, world.share(ofSite: site))
     (self.site, outages) = (site, scenario.outages(of: EdgeSiteFailure.self, at: site))
@@ -77,7 +78,7 @@ final class SiteRequests: @unchecked Sendable {
     stream.advance(to: end, &sink)
     reached = end
     var log = sink.log.takeAll()
-    log.sortByTime()
+    log.sortByTime(adding: sink.starts.takeAll())
     return log
   }
 

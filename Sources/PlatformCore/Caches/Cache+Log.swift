@@ -18,7 +18,9 @@ extension Cache {
     var upstream: [LoggedRequest] = []
     upstream.reserveCapacity(log.count / 2)
     let tracksLoads = end != nil && servers.count > 1
+    var announced = end == nil && servers.hasPlugin && workingShare >= 1 ? 0 : log.count
     for (index, entry) in log.enumerated() {
+      if index >= announced { announced += max(1, announce(log[index...])) }
       if index + 12 < log.count {
         servers.prefetch(ComingKeys(far: log[index + 12].key, near: log[index + 8].key, next: log[index + 4].key))
       }
@@ -55,6 +57,16 @@ extension Cache {
     return upstream
   }
 
+  /// Tells plug-ins of the first entries, as far as their effect on a store is certain; returns their number.
+  private func announce(_ entries: ArraySlice<LoggedRequest>) -> Int {
+    let certain = entries.prefix(65_536).prefix { $0.kind == .demand || $0.kind == .sessionStart }
+    servers.expect(
+      certain.map {
+        ExpectedRequest($0.key, bytes: $0.kind == .demand ? bytes(of: $0.key) : nil, now: $0.at.nanoseconds)
+      })
+    return certain.count
+  }
+
   /// Consumes the log of a window that cannot be rolled back, while its samples are still in the processor's cache.
   ///
   /// The commit goes on from there.
@@ -85,7 +97,7 @@ extension Cache {
     case .arrival:
       if let fetch = pending.removeAwaited(key) { complete(fetch, at: entry.at) }
     case .cancellation: _ = pending.removeAwaited(key)
-    case .sessionStart: countSession(of: key.title)
+    case .sessionStart: sessionStarts(with: key, at: entry.at)
     }
     return (nil, nil)
   }

@@ -107,8 +107,14 @@ final class Cache: @unchecked Sendable {
     }
   }
 
-  /// Tells the forecaster, if there is one, that a session has begun.
-  func countSession(of title: Int) { filling?.count(title: title) }
+  /// Whether its forecaster or its policy counts sessions.
+  var countsSessions: Bool { filling != nil || servers.readsVideo }
+
+  /// Tells them that a session starts with a segment; a forecaster has its own figures for the time before the run.
+  func sessionStarts(with key: SegmentKey, at now: SimTime) {
+    if now >= .zero { filling?.count(title: key.title) }
+    servers.sessionStarts(with: key, now: now.nanoseconds)
+  }
 
   /// What a request for `key` would find if it fared as `standIn` does; changes nothing.
   ///

@@ -11,6 +11,12 @@ final class CacheHistory: @unchecked Sendable {
   private struct Sink: VisitSink {
     let sample: SegmentSample
     var log: [LoggedRequest] = []
+    /// `nil` if no cache counts sessions.
+    var starts: [LoggedRequest]?
+
+    mutating func session(_ plan: SessionPlan, from start: SimTime, to end: SimTime, firstRun: VisitRun?) {
+      if let firstRun { starts?.append(LoggedRequest(firstRun.next, .sessionStart, at: start)) }
+    }
 
     @inline(__always)
     mutating func request(_ count: Int, of run: inout VisitRun) {
@@ -50,10 +56,12 @@ final class CacheHistory: @unchecked Sendable {
   }
 
   /// The sampled requests of some visits from the last call up to `end`, in time order.
-  static func log(of visits: VisitStream, until end: SimTime, _ sample: SegmentSample) -> [LoggedRequest] {
-    var sink = Sink(sample: sample)
+  static func log(of visits: VisitStream, until end: SimTime, _ sample: SegmentSample, withSessions: Bool = false)
+    -> [LoggedRequest]
+  {
+    var sink = Sink(sample: sample, starts: withSessions ? [] : nil)
     visits.advance(to: end, &sink)
-    sink.log.sortByTime()
+    sink.log.sortByTime(adding: sink.starts ?? [])
     return sink.log
   }
 
@@ -109,10 +117,11 @@ final class CacheHistory: @unchecked Sendable {
       streams.append(visits(ofSite: site))
       return streams.count - 1
     }
+    let withSessions = hierarchies.contains { $0.edges[0].servers.readsVideo }
     for end in steps(sample) {
       guard keepsGoing() else { return false }
       let logs = ReplicationPool.map(count: streams.count, jobs: jobs) { [streams] in
-        Self.log(of: streams[$0], until: end, sample)
+        Self.log(of: streams[$0], until: end, sample, withSessions: withSessions)
       }
       caches.filter { $0.nextFillTime < end }.each(jobs: jobs) { $0.fill(before: end) }
       for hierarchy in hierarchies { hierarchy.commit(streamOfSite.map { logs[$0] }, until: nil, jobs: jobs) }

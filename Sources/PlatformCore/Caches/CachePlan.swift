@@ -13,6 +13,7 @@ final class CachePlan: @unchecked Sendable {
   let map: RegionalMap
   private var filling: FillingPlan?
   let listed: ListedDemand?
+  let pluginFailure = PluginFailure()
   private let world: WorldPlan
   private var identity: RunIdentity { world.identity }
   /// What is worth keeping, and how files are used; each is computed when it is first needed, which is often never.
@@ -66,7 +67,7 @@ final class CachePlan: @unchecked Sendable {
     let placement =
       settings.needsPlacement(placesFiles: !placesDaily) ? edgePlacement(site) : Placement(emptyFor: catalog)
     let servers = try placement.makeServers(
-      settings, sample: sample, placesFiles: !placesDaily, seed: seed("edge-\(site)"))
+      settings, sample: sample, placesFiles: !placesDaily, seed: seed("edge-\(site)"), pluginFailure: pluginFailure)
     let cache = cache(
       servers, settings, parent: parent, latency: scenario.backhaulLatency(ofSite: site),
       faults: CacheFaults(scenario: scenario, site: site), filling: filling.map(SiteFilling.init))
@@ -137,7 +138,8 @@ final class CachePlan: @unchecked Sendable {
     _ tier: MidTierSettings, streams: String, below: Int64, parent: Cache?, faults: CacheFaults = CacheFaults()
   ) throws(PolicyFailure) -> Cache {
     let placement = tier.cache.needsPlacement(placesFiles: true) ? placement : Placement(emptyFor: catalog)
-    let servers = try placement.makeServers(tier.cache, below: below, sample: sample, seed: seed(streams))
+    let servers = try placement.makeServers(
+      tier.cache, below: below, sample: sample, seed: seed(streams), pluginFailure: pluginFailure)
     return cache(servers, tier.cache, parent: parent, latency: tier.originLatency, isBypassable: true, faults: faults)
   }
 

@@ -16,7 +16,7 @@ struct LoggedRequest: BitwiseCopyable, Sendable {
     case prefetch
     case arrival
     case cancellation
-    /// The first request of a session, which forecasters of placement count.
+    /// The first request of a session, which forecasters of placement and some policies count.
     case sessionStart
   }
 
@@ -83,4 +83,18 @@ extension Array where Element: BitwiseCopyable {
 
 extension [LoggedRequest] {
   mutating func sortByTime() { sort(byTime: \.at) }
+
+  /// Adds the starts of sessions to unsorted requests, and sorts all.
+  ///
+  /// The starts are moved into the span of the requests. The rounding of the sort depends on that span, so the requests
+  /// come in the same order with and without them.
+  mutating func sortByTime(adding starts: [LoggedRequest]) {
+    if !starts.isEmpty {
+      let (first, last) = (lazy.map(\.at).min(), lazy.map(\.at).max())
+      self =
+        starts.map { LoggedRequest($0.key, $0.kind, at: Swift.max(first ?? $0.at, Swift.min(last ?? $0.at, $0.at))) }
+        + self
+    }
+    sortByTime()
+  }
 }

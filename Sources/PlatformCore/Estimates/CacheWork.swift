@@ -38,7 +38,9 @@ extension CacheSettings {
   package var bytesPerStoredSample: Double {
     let isBuiltIn = policyDescription.map { $0.name == "lru" && admission == "none" } ?? true
     let policy = isBuiltIn ? 60 : 100 * (1 + (policyDescription?.ghostsPerResident ?? 0))
-    return policy + (timeToLive > .zero ? 60 : 0) + (admission == "none" ? 0 : 30)
+    // A formula keeps a longer record, and Python two dictionaries.
+    let own = self.policy.hasPrefix(PolicyPlugins.prefix) ? 300.0 : FormulaText(self.policy) == nil ? 0 : 100
+    return policy + own + (timeToLive > .zero ? 60 : 0) + (admission == "none" ? 0 : 30)
   }
 }
 

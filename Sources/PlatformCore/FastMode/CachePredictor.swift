@@ -57,7 +57,7 @@ struct CachePredictor {
 
   /// Whether answers say why they are misses, for the viewer whose turn it is: cmcd.csv lists that.
   var findsCauses = false
-  /// Whether the log gets the start of every session, which forecasters count.
+  /// Whether the log gets the start of every session, which forecasters and some policies count.
   var logsSessionStarts: Bool
   /// The sampled requests of this window, and its fetches.
   var log: [LoggedRequest] = []
@@ -75,7 +75,7 @@ struct CachePredictor {
   init(_ cache: Cache, prefetchDepth: Int) {
     (self.cache, path, diskLatency, self.prefetchDepth) = (cache, cache.path, cache.diskLatency, prefetchDepth)
     catalog = cache.catalog
-    (firstPremiere, logsSessionStarts) = (cache.catalog.regularCount, cache.filling != nil)
+    (firstPremiere, logsSessionStarts) = (cache.catalog.regularCount, cache.countsSessions)
   }
 
   /// Begins a window, after the caches have consumed the last one.

@@ -42,7 +42,7 @@ struct EdgeRequests {
       return found
     }
     if viewer.pointee.download.number == 1 {
-      node.cache.countSession(of: key.title)
+      node.cache.sessionStarts(with: key, at: now)
       exactLog?.append(LoggedRequest(key, .sessionStart, at: now))
     }
     exactLog?.append(LoggedRequest(key, at: now, transferTime: viewer.pointee.expectedTransferTime(bytes: bytes)))

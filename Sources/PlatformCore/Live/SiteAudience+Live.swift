@@ -55,7 +55,7 @@ extension SiteAudience {
     follow(slot: slot, to: viewers.at(slot).pointee.clock(time), live)
   }
 
-  /// Applies the changes of speed up to a time, and counts the latency at each.
+  /// Applies the changes of speed up to a time, and counts playback and latency at each.
   @inline(__always)
   private mutating func follow(slot: UInt32, to time: SimTime, _ live: LiveEdge) {
     let (viewer, seat) = (viewers.at(slot), live.seats.at(slot))
@@ -66,6 +66,8 @@ extension SiteAudience {
     while let change = seat.pointee.follower.changeSpeed(
       of: &viewer.pointee.player, by: time, settings: settings.pointee, title: title)
     {
+      // This also moves the viewer's clock on, which must not lag behind the player.
+      observer.playback(of: &viewer.pointee, to: change)
       countLatency(slot: slot, to: change, live, settings: settings, title: title, isEvent: true)
     }
   }

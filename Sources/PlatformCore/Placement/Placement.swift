@@ -116,12 +116,13 @@ package struct Placement {
   /// - Throws: `PolicyFailure` where the policy cannot work with the disk.
   func makeServers(
     _ settings: CacheSettings, below: Int64 = 0, sample: SegmentSample = .everything, placesFiles: Bool = true,
-    seed: UInt64
+    seed: UInt64, pluginFailure: PluginFailure? = nil
   ) throws(PolicyFailure) -> CacheServers {
     var equipment = settings.equipment
     equipment.memoryBytes /= Int64(sample.rate)
-    let load = CacheLoad(
+    var load = CacheLoad(
       sampleRate: sample.rate, objectBytes: catalog.meanSegmentBytes, objectCount: catalog.segmentCount)
+    (load.titles, load.pluginFailure) = (catalog, pluginFailure)
     let wanted = ranking(below: below, holdsPremiere: false)
     let planned = atLastFill.first ?? self
     var placeable: [PlacementCandidate] = []
@@ -204,11 +205,19 @@ package struct Placement {
     let chosen = choose(from: wanted, room: whole ? capacityBytes : capacityBytes * Int64(share.count)) {
       !placed.contains($0) && (!whole || share.holds($0))
     }
-    for index in chosen.reversed() {
-      let file = candidates[index].file
-      sample.forEach(from: file.at(0), count: catalog.segments(ofTitle: file.title), entersFile: true) { key, _ in
-        if whole || share.holds(key) { cache.prefill(key, bytes: key.isWhole ? 1 : catalog.bytes(of: key)) }
+    func forEachObject(_ body: (SegmentKey, _ bytes: Int64) -> Void) {
+      for index in chosen.reversed() {
+        let file = candidates[index].file
+        sample.forEach(from: file.at(0), count: catalog.segments(ofTitle: file.title), entersFile: true) { key, _ in
+          if whole || share.holds(key) { body(key, key.isWhole ? 1 : catalog.bytes(of: key)) }
+        }
       }
     }
+    if cache.hasPlugin {
+      var coming: [ExpectedRequest] = []
+      forEachObject { coming.append(ExpectedRequest($0, bytes: $1, now: 0)) }
+      cache.expect(coming, isPrefill: true)
+    }
+    forEachObject { cache.prefill($0, bytes: $1) }
   }
 }

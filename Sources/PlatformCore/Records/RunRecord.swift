@@ -1,3 +1,4 @@
+package import CDNModel
 package import Scenarios
 public import SimEngine
 
@@ -36,6 +37,8 @@ public struct RunRecord: Sendable {
   package var isShadow = false
   /// What a run of the caches has left out.
   package var omissions: [Omission] = []
+  /// Why a plug-in failed; the counts of the caches then mean nothing.
+  package var pluginFailure: PolicyFailure?
 }
 
 /// How a run in fast mode went.

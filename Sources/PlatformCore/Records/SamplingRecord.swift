@@ -25,7 +25,7 @@ package struct SamplingRecord: Sendable {
       ("cdn.shield", cdn.shield?.cache.samplingRisk, caches.middle.dropFirst(regionals)),
     ]
     for tier in tiers where !tier.caches.isEmpty && !unscalableTiers.contains(tier.key) {
-      if tier.risk == .always
+      if tier.risk == .always || tier.risk == .aboveEdge && tier.key != "cdn.edge"
         || tier.caches.contains(where: { $0.turnover?.isTooFast == true })
       {
         unscalableTiers.append(tier.key)

@@ -20,6 +20,7 @@ package struct ShadowReplay {
   private let record: RunRecord
   private let log: RecordedLog
   private let batches: CacheBatches
+  private let world: WorldPlan
   private var plans: [CachePlan] { batches.plans }
 
   /// - Parameter scenarios: they differ from that of the record in cache settings only.
@@ -27,7 +28,7 @@ package struct ShadowReplay {
   package init(_ record: RunRecord, pattern: SegmentPattern, scenarios: [Scenario]) throws {
     guard let log = record.recording else { preconditionFailure("the run has not recorded its request log") }
     (self.record, self.log) = (record, log)
-    let world = WorldPlan(
+    world = WorldPlan(
       scenario: record.scenario, scale: record.scale, catalog: record.catalog, pattern: pattern,
       identity: record.identity)
     let inSameMode = scenarios.map { scenario in
@@ -55,8 +56,26 @@ package struct ShadowReplay {
       return true
     }
     guard isComplete else { return false }
-    for plan in plans { try take(record(of: plan.scenario, findings.removeFirst())) }
+    for plan in plans {
+      var shadow = record(of: plan.scenario, findings.removeFirst())
+      shadow.pluginFailure = plan.pluginFailure.value
+      try take(shadow)
+    }
     return true
+  }
+
+  /// The bounds of some scenarios, which differ from that of the record in cache settings only.
+  package func boundMisses(of scenarios: [Scenario], jobs: Int) -> [BoundMisses] {
+    let (bounds, log) = (EdgeBounds(scenarios, in: world, sample: plans[0].sample), log)
+    for group in record.scenario.independentSiteGroups {
+      let sites = bounds.begin(sites: group, jobs: jobs)
+      Array(zip(group, sites)).each(jobs: jobs) { number, site in
+        var reader = log.reader(of: number)
+        site.consume(reader.entries(before: .distantFuture))
+      }
+      bounds.end(sites)
+    }
+    return bounds.misses
   }
 
   /// The places whose logs a hierarchy consumes.

@@ -96,6 +96,8 @@ struct StartUp: BitwiseCopyable {
     // What the steps leave of the time before the first request counts as the manifest's.
     var own = steps.times
     own[2] += manifest - steps.total
+    // A viewer who came before the run has taken no steps.
+    if setUpRoundTrip == nil { own = [.zero, .zero, manifest, .zero, .zero, .zero] }
     own[5] += delay - ready
     return ([answeredAfter - times.total, times.account, times.search, times.resume] + own).map(\.nanoseconds)
   }

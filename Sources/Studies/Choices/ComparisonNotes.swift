@@ -13,8 +13,11 @@ extension ComparisonResults {
       zip(configurations, values(of: metric)).filter { $1.contains { $0 > 0 } }.map(\.0.name)
     }
     let basis = BillText.basis(RunFigures(configurations[baseline].replications))
-    var notes = [basis.map { "The monthly cost is for the whole platform, \($0)." }, BillText.differences(self)]
-      .compactMap(\.self)
+    var notes = failures.map { "Left out: \($0)." }
+    notes += [
+      boundNote, basis.map { "The monthly cost is for the whole platform, \($0)." }, BillText.differences(self),
+    ]
+    .compactMap(\.self)
     if hasShadows {
       notes.append(
         "Viewers were simulated for \(configurations[baseline].name) only. The other configurations replay its requests, "

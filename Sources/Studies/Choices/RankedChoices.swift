@@ -37,6 +37,12 @@ package struct RankedChoices {
       if results.contains(Metrics.cacheRuns.cachesOnly) { columns.append(Metrics.upstream.bytes) }
       columns += Self.hitRatios.filter(results.contains)
     }
+    if results.hasBounds {
+      let ratio = Metrics.edge.byteHitRatio
+      if !columns.contains(ratio) { columns.append(ratio) }
+      columns.removeAll { $0 == Metrics.bounds.closedShare }
+      columns.insert(Metrics.bounds.closedShare, at: (columns.firstIndex(of: ratio) ?? 0) + 1)
+    }
     // Results of earlier releases have no monthly cost.
     let first =
       first == Metrics.monthlyCost.total && !results.contains(Metrics.monthlyCost.total) ? Metrics.cost.total : first
@@ -85,7 +91,7 @@ package struct RankedChoices {
 
   /// What marks in the table mean; `nil` where nothing is marked.
   func legend(_ mark: String) -> String? {
-    guard rankings.contains(where: { $0.subset != nil && $0.hasIntervals }) else { return nil }
+    guard count > 1, rankings.contains(where: { $0.subset != nil && $0.hasIntervals }) else { return nil }
     return "\(mark): best, or not significantly worse (95 %, corrected for \(count - 1) "
       + "comparison\(count == 2 ? "" : "s"))"
   }
@@ -95,6 +101,7 @@ package struct RankedChoices {
     let metric = ranking.metric
     if metric == Metrics.monthlyCost.total { return "cost per month" }
     if Self.hitRatios.contains(metric) { return metric.phrase }
+    if metric == Metrics.bounds.closedShare { return "gap closed" }
     guard !metric.name.hasPrefix(Metrics.monthlyCost.total.name), metric.component == Metrics.cost.total.component,
       metric.unit == "$", metric != Metrics.cost.perViewerHour,
       let hours = results.values(of: Metrics.cost.hours).joined().first(where: \.isFinite)
@@ -111,8 +118,10 @@ package struct RankedChoices {
     var fields: [[MarkedTable.Cell]] = order.enumerated().map { place, configuration in
       ["\(place + 1)"] + settings.values[configuration].map { MarkedTable.Cell($0) }
     }
+    var ratios: (column: Int, scale: MetricColumn)?
     for (index, ranking) in rankings.enumerated() {
       let scale = MetricColumn(ranking.metric, ranking.means)
+      if ranking.metric == Metrics.edge.byteHitRatio { ratios = (columns.count, scale) }
       columns.append(Table.Column(heading(ranking) + (scale.unit.isEmpty ? "" : " [\(scale.unit)]")))
       for (place, configuration) in order.enumerated() {
         let isMarked = ranking.hasIntervals && ranking.isContender(configuration) && !isKnownOfBaselineOnly(ranking)
@@ -131,6 +140,15 @@ package struct RankedChoices {
         results.isOracle(configuration) ? "oracle" : nil, objections[configuration],
       ]
       table.append(fields[place] + [.init(remarks.compactMap(\.self).joined(separator: "; "))])
+    }
+    for bound in results.boundRows {
+      guard let ratios else { break }
+      var cells = columns.map { _ in MarkedTable.Cell("") }
+      (cells[1], cells[ratios.column]) = (.init(bound.name), .init(ratios.scale.text(bound.byteHitRatio)))
+      if bound.configurations.count < count {
+        cells[columns.count - 1] = .init("for \(Self.list(bound.configurations.map { number($0) }))")
+      }
+      table.append(cells)
     }
     return table
   }
@@ -271,7 +289,7 @@ package struct RankedChoices {
     if shown.count > Self.rowsShown {
       shown = shown.filter { $0 < Self.rowsShown - 1 || order[$0] == results.baseline }
     }
-    text += table(.terminal).text(rows: shown)
+    text += table(.terminal).text(rows: shown + results.boundRows.indices.map { count + $0 })
     if shown.count < count { text += "... and \(count - shown.count) more on the page and in compare.csv\n" }
     if let legend = legend("*") { text += legend + "\n" }
     return text + sentences(.terminal).map { $0 + "\n" }.joined()

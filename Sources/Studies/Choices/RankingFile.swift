@@ -9,6 +9,8 @@ extension RankedChoices {
   package static let fileName = "ranking.csv"
 
   /// A row for each configuration, the best first, with the means of the table's metrics in their own units.
+  ///
+  /// Bounds follow, without a rank.
   package var file: Table {
     let texts = ["configuration", "ranked_by", "objection"]
     var table = Table(
@@ -22,6 +24,12 @@ extension RankedChoices {
         [.integer(Int64(place + 1)), .text(results.configurations[index].name)] + flags.map { .integer($0 ? 1 : 0) }
           + [.text(rankings.first?.metric.fullName ?? ""), .text(objections[index] ?? "")]
           + rankings.map { .known($0.means[index]) })
+    }
+    for bound in results.boundRows {
+      let rows = bound.configurations.count < order.count ? " for " + Self.list(bound.configurations.map(number)) : ""
+      table.append(
+        [.empty, .text(bound.name + rows), .integer(0), .integer(0), .integer(0), .text(""), .text("")]
+          + rankings.map { $0.metric == Metrics.edge.byteHitRatio ? .known(bound.byteHitRatio) : .empty })
     }
     return table
   }

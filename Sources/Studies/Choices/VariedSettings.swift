@@ -48,7 +48,7 @@ struct VariedSettings: Sendable {
   private static func settings(_ name: String) -> [(path: String, value: String)] {
     var settings: [(path: String, value: String)] = []
     for piece in name.split(separator: " ", omittingEmptySubsequences: false) {
-      if let match = piece.prefixMatch(of: /([a-z][A-Za-z0-9_.\-]*)=/) {
+      if let match = piece.prefixMatch(of: /([a-z][A-Za-z0-9_.\-]*)=(?!=)/) {
         settings.append((String(match.1), String(piece[match.range.upperBound...])))
       } else if settings.isEmpty {
         settings.append(("", String(piece)))

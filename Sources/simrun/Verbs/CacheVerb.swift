@@ -15,7 +15,8 @@ enum CacheVerb {
       per cache. Policies: \(PolicyRegistry.withPlacement.names.joined(separator: ", ")). Parameters follow a colon: \
       s3fifo:small-ratio=0.1,threshold=2. For an access log, the row "measured" shows the log's own cache results, \
       and each request has the size of the whole object. hot-title-placement needs times and titles: an access log, a \
-      trace of simrun's own, or columns called title and rendition. It adds the column fill_bytes.
+      trace of simrun's own, or columns called title and rendition. It adds the column fill_bytes. \
+      video-aware uses titles where there are any. Your own policy is score:FORMULA, score:FILE or plugin:NAME.
       """,
     operands: [
       Operand(
@@ -43,13 +44,14 @@ enum CacheVerb {
       .flag("mrc", "Print the exact LRU miss-ratio curve instead, in one pass."),
       .value("tiers", "[N*]P@S[,...]", "Simulate a hierarchy instead: the misses of one tier go to the next."),
       .flag("regret", "Add the excess misses over Belady's offline policy."),
+      .flag("bounds", "Add rows for an offline bound and an infinite cache, and the column gap_closed_share."),
       .value("sample", "R", "Keep this share of the objects (SHARDS)."),
       .value("limit", "N", "Read only the first N requests."),
       .value("seed", "S", standard: "0", "Seed of randomised policies."),
       .value("jobs", "N", short: "j", "Threads; all processors by default. Results do not depend on it."),
       .value("plot", "FILE.svg", completion: .file, "Plot miss ratio against cache size, one line per policy."),
       OutputFormat.option("print"),
-    ],
+    ] + PluginOptions.options,
     examples: [
       Example("simrun cache trace.csv --policy lru,sieve,s3fifo --size 1%,10%", "Three policies at two sizes."),
       Example("simrun cache trace.csv.zst --mrc", "The whole LRU curve."),
@@ -62,11 +64,20 @@ enum CacheVerb {
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     try refuseUnused(invocation)
-    var policies: [PolicyChoice] = []
-    if !invocation.flag("mrc") && !invocation.isGiven("tiers") { policies = try self.policies(invocation) }
-    let placesFiles = policies.contains(where: \.entry.placesFiles)
+    try PluginOptions.register(invocation)
+    let tiers = try tiers(invocation)
+    let policies = try tiers?.map(\.policy) ?? (invocation.flag("mrc") ? [] : self.policies(invocation))
+    try PluginOptions.checkUse(invocation, by: policies.map(\.entry.description.name))
     let trace = try readTrace(
-      invocation, needsTimes: policies.contains(where: \.entry.readsTime), needsFiles: placesFiles)
+      invocation, needsTimes: policies.contains(where: \.entry.readsTime),
+      needsFiles: policies.contains(where: \.entry.readsVideo))
+    // Placement fails without titles, and a plug-in may not need any.
+    for entry in policies.map(\.entry)
+    where entry.readsVideo && !entry.placesFiles && trace.videos.isEmpty
+      && !entry.description.name.hasPrefix(PolicyPlugins.prefix)
+    {
+      complain("simrun: warning: the trace has no titles, so \(entry.description.name) takes each object for one")
+    }
     if trace.skippedZeroSizes > 0 {
       complain("simrun: skipped \(trace.skippedZeroSizes) requests of size 0")
     }
@@ -88,7 +99,7 @@ enum CacheVerb {
       try OutputFormat.show(Table(MissRatioPoint.header, texts: points.map(\.fields)), invocation, option: "print")
       return .success
     }
-    if let text = invocation.text("tiers") { return try runTiers(text, trace, invocation) }
+    if let tiers { return try runTiers(tiers, trace, invocation) }
     guard !capacities.isEmpty else { throw invocation.error("--size is missing", suggestion: "--size 1%,10%") }
     var options = try options(invocation)
     options.policies = policies
@@ -114,22 +125,40 @@ enum CacheVerb {
     }
     try draw(invocation) { CachePlot.chart(trace: $0, rows: rows, ignoresSizes: ignoresSizes) }
     let measured = CacheStudy.measured(trace: trace, ignoringSizes: ignoresSizes)
-    let table = Table(
-      CacheStudyRow.header(withRegret: options.comparesWithBelady) + (placesFiles ? ["fill_bytes"] : []),
-      texts: ([measured].compactMap { $0 } + rows).map { row in
-        let fills = row.cpuNanosecondsPerRequest == nil ? "" : "\(row.counts.filledBytes)"
-        return row.fields(withRegret: options.comparesWithBelady) + (placesFiles ? [fills] : [])
-      },
-      named: ["trace"])
+    let bounds = invocation.flag("bounds") ? TraceBounds.all(trace: trace, options: options) : []
+    let table = table(
+      [measured].compactMap(\.self) + rows, bounds: bounds, withRegret: options.comparesWithBelady,
+      withFills: policies.contains(where: \.entry.placesFiles))
     try OutputFormat.show(table, invocation, option: "print")
-    return .success
+    return status(after: rows)
+  }
+
+  private static func table(_ rows: [CacheStudyRow], bounds: [TraceBounds], withRegret: Bool, withFills: Bool) -> Table
+  {
+    let header =
+      CacheStudyRow.header(withRegret: withRegret) + (withFills ? ["fill_bytes"] : [])
+      + (bounds.isEmpty ? [] : ["gap_closed_share"])
+    let texts = (rows + bounds.map(\.offline) + bounds.map(\.infinite)).map { row in
+      let isRun = row.cpuNanosecondsPerRequest != nil
+      let share = isRun ? bounds.first { $0.offline.capacity == row.capacity }?.closedShare(of: row) : nil
+      return row.fields(withRegret: withRegret) + (withFills ? [isRun ? "\(row.counts.filledBytes)" : ""] : [])
+        + (bounds.isEmpty ? [] : [share.map { "\($0)" } ?? ""])
+    }
+    return Table(header, texts: texts, named: ["trace"])
+  }
+
+  /// A plug-in that has failed makes the command fail, after all rows have been printed.
+  private static func status(after rows: [CacheStudyRow]) -> ExitStatus {
+    let failed = rows.filter { $0.status.hasPrefix("failed: " + PolicyPlugins.prefix) }
+    for row in failed { complain("simrun: \(row.status.dropFirst("failed: ".count))") }
+    return failed.isEmpty ? .success : .failure
   }
 
   /// Refuses options that would do nothing beside `--mrc` or `--tiers`.
   private static func refuseUnused(_ invocation: Invocation) throws(UsageError) {
     let unused = [
-      "mrc": ["tiers", "policy", "admission", "compat", "regret", "sample", "seed"],
-      "tiers": ["mrc", "policy", "size", "regret", "sample", "plot"],
+      "mrc": ["tiers", "policy", "admission", "compat", "regret", "bounds", "sample", "seed"],
+      "tiers": ["mrc", "policy", "size", "regret", "bounds", "sample", "plot"],
     ]
     for mode in ["mrc", "tiers"] where invocation.isGiven(mode) {
       for name in unused[mode] ?? [] where invocation.isGiven(name) {
@@ -150,16 +179,19 @@ enum CacheVerb {
     return options
   }
 
-  private static func runTiers(
-    _ text: String, _ trace: RequestTrace, _ invocation: Invocation
-  ) throws -> ExitStatus {
-    let tiers: [CacheTier]
-    do throws(PolicyFailure) { tiers = try CacheTier.list(text) } catch {
+  private static func tiers(_ invocation: Invocation) throws -> [CacheTier]? {
+    guard let text = invocation.text("tiers") else { return nil }
+    do throws(PolicyFailure) { return try CacheTier.list(text) } catch {
       throw invocation.error("tiers", error.description)
     }
+  }
+
+  private static func runTiers(_ tiers: [CacheTier], _ trace: RequestTrace, _ invocation: Invocation) throws
+    -> ExitStatus
+  {
     let rows = TierStudy.rows(trace: trace, tiers: tiers, options: try options(invocation))
     try OutputFormat.show(Table(CacheTierRow.header, texts: rows.map(\.fields)), invocation, option: "print")
-    return .success
+    return status(after: rows.map(\.run))
   }
 
   /// Sizes of a plot without `--size`: shares of the footprint, evenly on a logarithmic axis.

@@ -17,7 +17,7 @@ enum CompareVerb {
       tables of all runs, run.json and report.html. Finished replications of the same build in the output folder are reused.
       """,
     operands: [Operand("SCENARIO", "A scenario file.", completion: .file)],
-    options: ScenarioOptions.options + [
+    options: ScenarioOptions.options + PluginOptions.options + [
       .repeated("vary", "PATH=V1,V2,...", "A key and its values; several give every combination."),
       .value(
         "replications", "N",
@@ -29,6 +29,10 @@ enum CompareVerb {
         "shadow",
         "Simulate the viewers of the baseline only, and replay their requests for the other configurations. Far faster; "
           + "only for cache settings, and without viewer metrics."),
+      .flag(
+        "bounds",
+        "Add an offline bound and an infinite cache for the edge, and each policy's share of the gap between LRU and the "
+          + "bound. For --shadow and runs of the caches."),
       rankOption, .repeated("metric", "M", "Show only this metric; the main ones by default."),
       .repeated("fail-if", "EXPR", "Exit with status 3 if a configuration meets METRIC.FIELD < > <= >= NUMBER."),
       .value("out", "DIR", short: "o", completion: .folder, "Output folder; reports/NAME-compare by default."),
@@ -44,8 +48,8 @@ enum CompareVerb {
         "simrun compare scenarios/peak.json --shadow --vary cdn.edge.policy=lru,sieve,s3fifo,arc",
         "Four of them, sooner but without viewer metrics."),
       Example(
-        "simrun compare scenarios/library.json --vary cdn.edge.policy=lru,s3fifo,hot-title-placement",
-        "Two policies and nightly placement, over four weeks."),
+        "simrun compare scenarios/library.json --vary cdn.edge.policy=lru,video-aware,hot-title-placement --bounds",
+        "Two policies and nightly placement over four weeks, and how much is left to gain."),
       Example(
         "simrun compare scenarios/europe.json --days 14 --vary cdn.edge.disk_factor=1,4,16",
         "Three disk sizes, over two weeks of any platform."),
@@ -63,8 +67,10 @@ enum CompareVerb {
       + "failures, losses or writes. By default the first that applies.")
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
+    try PluginOptions.register(invocation)
     let file = try ScenarioOptions.file(invocation, isVaried: true)
     let study = try study(of: file, invocation)
+    try PluginOptions.checkUse(invocation, by: study.configurations.flatMap(\.file.scenario.cachePolicies))
     let thresholds = try RunVerb.thresholds(invocation)
     _ = try metrics(invocation)
     let directory = invocation.text("out") ?? "reports/\(file.scenario.name)-compare"
@@ -72,7 +78,8 @@ enum CompareVerb {
     guard let results = try compare(study, of: file, into: directory, format: format, invocation) else {
       return .interrupted
     }
-    return try judge(thresholds, results, invocation)
+    for failure in results.failures { complain("simrun: \(failure)") }
+    return results.failures.isEmpty ? try judge(thresholds, results, invocation) : .failure
   }
 
   /// Runs a comparison, leaves its tables in a folder and prints a verdict; `nil` if it was interrupted.
@@ -193,6 +200,10 @@ enum CompareVerb {
       configurations: configurations, baseline: baseline, replications: given ?? (isSampled ? 1 : 10),
       jobs: try ScenarioOptions.jobs(invocation))
     study.usesShadows = usesShadows || refused == nil && configurations.allSatisfy(\.file.scenario.runsCachesOnly)
+    study.addsBounds = invocation.flag("bounds")
+    guard !study.addsBounds || usesShadows || configurations.allSatisfy(\.file.scenario.runsCachesOnly) else {
+      throw invocation.error("bounds", "needs a replay of the requests", suggestion: "add --shadow or --days")
+    }
     return study
   }
 

@@ -50,7 +50,7 @@ enum RunVerb {
         "Exit with status 3 if METRIC.FIELD < > <= >= NUMBER holds, such as rebuffer_ratio.mean > 0.01, or with "
           + "--against |muc1.hit_ratio.difference| > 0.05."
       ),
-    ] + FindOptions.options + [
+    ] + FindOptions.options + PluginOptions.options + [
       CompareVerb.rankOption,
       .choice(
         "queue", QueueBacking.allCases.map(\.rawValue), standard: QueueBacking.radix.rawValue,
@@ -82,12 +82,17 @@ enum RunVerb {
     if let version = invocation.text(SweepDesign.versionOption) {
       try FormatVersion.sweepDesign.check(Int64(version), at: InputPlace(source: "--\(SweepDesign.versionOption)"))
     }
-    if let design = invocation.text("from") { return try runLine(of: design, invocation) }
+    if let design = invocation.text("from") {
+      guard !invocation.isGiven("plugin") else { throw invocation.error("plugin", "cannot be combined with --from") }
+      return try runLine(of: design, invocation)
+    }
     guard invocation.operand("SCENARIO") != nil else {
       throw invocation.error("SCENARIO is missing", suggestion: "simrun run scenarios/peak.json")
     }
-    return try run(
-      ScenarioOptions.file(invocation), invocation, arguments: Array(CommandLine.arguments.dropFirst()))
+    try PluginOptions.register(invocation)
+    let file = try ScenarioOptions.file(invocation)
+    try PluginOptions.checkUse(invocation, by: file.scenario.cachePolicies)
+    return try run(file, invocation, arguments: Array(CommandLine.arguments.dropFirst()))
   }
 
   /// Runs one line of a sweep's design, unless its result stands already.

@@ -61,6 +61,11 @@ def options(
     return words
 
 
+def plugin_options(plugins: Mapping[str, Path | str] | None) -> list[str]:
+    """The options that define plug-ins; simrun runs in the scenario's folder, so their paths are made absolute."""
+    return [f"--plugin={name}={Path(file).absolute()}" for name, file in (plugins or {}).items()]
+
+
 def value_text(value: object) -> str:
     """A value as the command line has it: texts as they are, everything else as JSON."""
     return value if isinstance(value, str) else json.dumps(value)

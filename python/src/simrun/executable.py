@@ -8,6 +8,7 @@ import re
 import shutil
 import signal
 import subprocess
+import sys
 import tempfile
 import warnings
 from collections.abc import Sequence
@@ -64,8 +65,10 @@ def call(
         source.write(text.encode())
         source.seek(0)
         terminal, line = pty.openpty() if progress else (-1, -1)
+        # Plug-ins run in this interpreter, so that they find its packages.
+        environment = {"SIMRUN_PYTHON": sys.executable, **os.environ}
         process = subprocess.Popen(
-            [path(), *arguments], stdin=source, stdout=output, stderr=line if progress else errors, cwd=folder
+            [path(), *arguments], stdin=source, stdout=output, stderr=line if progress else errors, cwd=folder, env=environment
         )
         said = ""
         try:

@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from simrun.arguments import Source, options, output_folder, value_text
+from simrun.arguments import Source, options, output_folder, plugin_options, value_text
 from simrun.executable import call
 from simrun.progress import Progress
 from simrun.results import Comparison, Results
@@ -23,6 +23,7 @@ def run(
     precision: float | None = None,
     days: int | None = None,
     against: Path | str | None = None,
+    plugins: Mapping[str, Path | str] | None = None,
     seed: int | None = None,
     until: str | None = None,
     jobs: int | None = None,
@@ -33,12 +34,12 @@ def run(
     default ``reports/NAME``, with a mark of its own behind the name for each set of changes; replications that stand there
     are not simulated again. With ``precision`` replications are added until the 95 % intervals are that narrow, relative to
     the means. ``days`` simulates only the caches. ``against`` is the folder ``measured`` of a fit; the table ``against``
-    then has the differences.
+    then has the differences. ``plugins`` gives the file of each policy ``plugin:NAME``.
     """
     source = Source(scenario)
     folder = output_folder(out, source.name, {"changes": dict(changes or {}), "seed": seed, "until": until, "days": days})
     arguments = options(changes=changes, replications=replications, precision=precision, seed=seed, until=until, jobs=jobs)
-    arguments += options(days=days, against=against and Path(against).absolute())
+    arguments += options(days=days, against=against and Path(against).absolute()) + plugin_options(plugins)
     source.call("run", "--out", str(folder), *arguments, progress=Progress.wanted())
     return Results(folder)
 
@@ -52,6 +53,8 @@ def compare(
     replications: int | None = None,
     days: int | None = None,
     shadow: bool = False,
+    bounds: bool = False,
+    plugins: Mapping[str, Path | str] | None = None,
     baseline: object | None = None,
     rank_by: str | None = None,
     metrics: Sequence[str] = (),
@@ -65,13 +68,15 @@ def compare(
     """Simulates every combination of the values with the same viewers; the options are those of ``simrun compare``.
 
     The default is ten replications, or one if viewers are sampled or only caches are simulated. If a condition of
-    ``fail_if`` is met, the results are written and ``SimrunError`` is raised, with status 3.
+    ``fail_if`` is met, the results are written and ``SimrunError`` is raised, with status 3. ``plugins`` gives the
+    file of each policy ``plugin:NAME``.
     """
     source = Source(scenario)
     differences = {"changes": dict(changes or {}), "seed": seed, "until": until, "days": days, "exact": exact}
     folder = output_folder(out, f"{source.name}-compare", differences)
     arguments = options(changes=changes, vary=vary, replications=replications, days=days, shadow=shadow, rank_by=rank_by)
     arguments += options(metric=metrics, fail_if=fail_if, seed=seed, until=until, exact=exact, no_html=not html, jobs=jobs)
+    arguments += options(bounds=bounds) + plugin_options(plugins)
     if baseline is not None:
         arguments += ["--baseline", value_text(baseline)]
     source.call("compare", "--out", str(folder), *arguments, progress=Progress.wanted())

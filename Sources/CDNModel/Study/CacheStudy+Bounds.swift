@@ -1,0 +1,56 @@
+/// LRU, the offline bound and an infinite cache, for one size of a trace's cache.
+package struct TraceBounds: Sendable {
+  private let lru: CacheStudyRow
+  package let offline: CacheStudyRow
+  package let infinite: CacheStudyRow
+
+  /// The bounds for each size of a study.
+  package static func all(trace whole: RequestTrace, options: CacheStudyOptions) -> [TraceBounds] {
+    var plain = options
+    (plain.admission, plain.comparesWithBelady, plain.progress) = (.none, false, nil)
+    plain.policies = (try? PolicyRegistry.standard.choices("lru")) ?? []
+    let trace = options.sampleRate.map { whole.sampled(rate: $0) } ?? whole
+    return CacheStudy.rows(trace: whole, options: plain).map { lru in
+      let capacity = trace.sampleRate < 1 ? Int64(Double(lru.capacity) * trace.sampleRate) : lru.capacity
+      func row(_ name: String, _ counts: ReplayCounts) -> CacheStudyRow {
+        var row = lru
+        (row.policy, row.cpuNanosecondsPerRequest, row.hitRatioRise) = (name, nil, nil)
+        row.counts = trace.sampleRate < 1 ? trace.scaledToWhole(counts, ignoringSizes: lru.ignoresSizes) : counts
+        return row
+      }
+      let counts = trace.boundCounts(capacity: capacity, ignoringSizes: lru.ignoresSizes)
+      var offline = row("offline-bound", counts.offline)
+      offline.countsObjects = lru.ignoresSizes
+      return TraceBounds(lru: lru, offline: offline, infinite: row("infinite-cache", counts.infinite))
+    }
+  }
+
+  /// The share of the gap in missed bytes between LRU and the offline bound that a run closes; `nil` if there is none.
+  package func closedShare(of row: CacheStudyRow) -> Double? {
+    let gap = lru.counts.missBytes - offline.counts.missBytes
+    guard row.status == "ok", lru.status == "ok", gap > 0 else { return nil }
+    return Double(lru.counts.missBytes - row.counts.missBytes) / Double(gap)
+  }
+}
+
+extension RequestTrace {
+  /// The counts of the offline bound and of an infinite cache; the former's object misses hold only if sizes are ignored.
+  func boundCounts(capacity: Int64, ignoringSizes: Bool) -> (offline: ReplayCounts, infinite: ReplayCounts) {
+    var (bound, infinite, missed) = (OfflineBound(capacity: capacity), ReplayCounts(), Int64(0))
+    var last = [Int32](repeating: -1, count: objectCount)
+    // An object keeps the size with which it was stored, so its smallest size may serve a larger request.
+    var smallest = [Int64](repeating: .max, count: objectCount)
+    for index in 0..<count {
+      let (id, size) = (Int(ids[index]), ignoringSizes ? 1 : bytes[index])
+      let previous = last[id] < 0 ? nil : last[id]
+      (last[id], smallest[id]) = (Int32(max(0, index - warmUpCount + 1)), min(smallest[id], size))
+      guard index >= warmUpCount else { continue }
+      (infinite.requests, infinite.requestBytes) = (infinite.requests + 1, infinite.requestBytes + size)
+      if previous == nil { (infinite.misses, infinite.missBytes) = (infinite.misses + 1, infinite.missBytes + size) }
+      missed += smallest[id] - bound.request(bytes: smallest[id], previous: previous)
+    }
+    var offline = infinite
+    (offline.misses, offline.missBytes) = (ignoringSizes ? missed : 0, missed)
+    return (offline, infinite)
+  }
+}
