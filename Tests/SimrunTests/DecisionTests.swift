@@ -40,6 +40,13 @@ struct DecisionTests {
     #expect(output.contains("Best so far: ") && output.contains("one replication is too few"), "\(output)")
   }
 
+  @Test("the only eligible configuration is not said to lead in cost")
+  func onlyEligible() throws {
+    let vary = ["--vary", "cdn.edge.server_throughput=10Mbit/s,10Gbit/s", "--replications", "2"]
+    let output = try call(["compare"] + small + vary, in: try Scratch())
+    #expect(output.contains("very other configuration is over a limit") && !output.contains("lead in"), "\(output)")
+  }
+
   @Test("a run shows a failure at the affected sites and at the others, and viewers by site")
   func incident() throws {
     let scratch = try Scratch()

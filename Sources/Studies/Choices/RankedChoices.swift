@@ -74,7 +74,7 @@ package struct RankedChoices {
   }
 
   /// What the configurations at the end of the table have in common.
-  private var objection: String {
+  var objection: String {
     let limits = results.exceededLimits
     let kinds = [(!limits.isEmpty, "over a limit"), (limits != objections, "worse for viewers")]
     return kinds.filter(\.0).map(\.1).joined(separator: " or ")

@@ -93,7 +93,13 @@ struct Recommendation {
         + "apart, so repeat with --replications \(needed)"
     }
     guard ranking.hasIntervals else { return "\(ranking.name) has no confidence intervals in this comparison" }
-    guard !rivals.isEmpty else { return "its lead in \(ranking.name) is significant at 95 %" }
+    if ranking.demoted.count == results.configurations.count - 1, !ranking.demoted.isEmpty {
+      return "every other configuration is \(choices.objection)"
+    }
+    guard !rivals.isEmpty else {
+      let among = ranking.demoted.isEmpty ? "" : " among those not \(choices.objection)"
+      return "its lead in \(ranking.name)\(among) is significant at 95 %"
+    }
     return
       "\(rivals.count == 1 ? "row" : "rows") \(RankedChoices.list(rivals.map(choices.number))) of the table may be as good"
   }
