@@ -60,7 +60,8 @@ extension EdgeSettings {
       cache.diskBytes = listed[site].diskBytes ?? cache.diskBytes
       cache.servers = listed[site].servers ?? cache.servers
     }
-    cache.diskBytes = Int64((Double(cache.diskBytes) * diskFactor).rounded())
+    // Other checks read the disk of a scenario that is refused for its size.
+    cache.diskBytes = Int64(min(2e18, (Double(cache.diskBytes) * diskFactor).rounded()))
     return cache
   }
 

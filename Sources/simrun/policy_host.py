@@ -33,7 +33,7 @@ class PolicyError(Exception):
 
 def load(path: str, name: str | None) -> Any:
     """The class that is named, or else the last one in the file that has a method `evict`."""
-    sys.path[0] = os.path.dirname(os.path.abspath(path))
+    sys.path.append(os.path.dirname(os.path.abspath(path)))
     names = runpy.run_path(path, run_name="policy")
     classes = {key: value for key, value in names.items() if isinstance(value, type) and hasattr(value, "evict")}
     own = [key for key, value in classes.items() if value.__module__ == "policy"]
@@ -51,7 +51,8 @@ def events(source: BinaryIO, count: int) -> Iterator[tuple[bytes, Request]]:
     words = b"".join(islice(source, count)).split()
     columns: list[Iterator[float]] = [map(int, words[index::8]) for index in range(1, 8)]
     columns[2] = map((1e6).__rtruediv__, columns[2])
-    return zip(words[::8], map(tuple.__new__, repeat(Request), zip(*columns)))
+    # Without `strict`, so that the Python 3.9 of older servers can run a policy.
+    return zip(words[::8], map(tuple.__new__, repeat(Request), zip(*columns)))  # noqa: B905
 
 
 def serve(policy: Any, capacity: int, source: BinaryIO, sink: BinaryIO) -> None:
@@ -94,7 +95,7 @@ def describe(error: Exception) -> str:
     """One line: the innermost place in the user's code, and the exception."""
     if isinstance(error, PolicyError):
         return str(error)
-    folder = sys.path[0] + os.sep
+    folder = os.path.dirname(os.path.abspath(sys.argv[1])) + os.sep
     frames = [frame for frame in traceback.extract_tb(error.__traceback__) if not frame.filename.startswith("<")]
     own = [frame for frame in frames if os.path.abspath(frame.filename).startswith(folder)]
     place = f"{own[-1].filename}:{own[-1].lineno}: in {own[-1].name}: " if own else ""

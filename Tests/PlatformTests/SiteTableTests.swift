@@ -88,6 +88,10 @@ struct SiteTableTests {
     #expect(
       (0..<3).map { twice.cdn.edge.cache(ofSite: $0).diskBytes } == [10_000_000_000, 2_000_000_000, 1_000_000_000])
     #expect((0..<3).map { twice.edgeBitsPerSecond(ofSite: $0) } == [1_000_000_000, 500_000_000, 250_000_000])
+    let overflow = #expect(throws: InputError.self) {
+      try Self.scenario("name,disk\nnorth,900000TB\n", "cdn.edge.disk_factor=100")
+    }
+    #expect(overflow?.description.contains("makes a disk larger than 1 EB") == true)
     // A site without a disk of its own has that of all.
     _ = try Self.scenario("name,disk\nnorth,5GB\nsouth,\n", "cdn.edge.disk=1TB")
   }

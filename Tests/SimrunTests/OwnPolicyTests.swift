@@ -143,6 +143,38 @@ struct OwnPolicyTests {
     #expect(try value("byte_hit_ratio") < 0.01)
   }
 
+  @Test("files beside a plug-in do not replace standard modules, and its extension may be in capitals")
+  func neighbours() throws {
+    for name in ["signal", "random", "pkgutil"] { _ = try scratch.write("raise SystemExit(3)", to: "\(name).py") }
+    try FileManager.default.moveItem(atPath: scratch.path + "/mine.py", toPath: scratch.path + "/mine.PY")
+    let result = try call(
+      "cache", "t.csv", "--plugin", "mine.PY", "--policy", "lru,plugin:mine", "--size", "10%", "--print", "csv")
+    #expect(result.status == 0 && Set(records(result.output).map { $0["n_miss"] }).count == 1, "\(result)")
+  }
+
+  @Test("a title is the same with a no-break space")
+  func noBreakSpace() throws {
+    let misses = try [" ", "\u{A0}"].map { space in
+      let lines = (0..<600).map {
+        "\($0),o\($0 % 7)-\($0 % 5),10,film\($0 % 5 == 4 ? space : " ")\($0 % 7),\($0 % 5)\n"
+      }
+      _ = try scratch.write("time,id,size,title,segment\n" + lines.joined(), to: "v.csv")
+      let result = try call("cache", "v.csv", "--policy", "score:length==5", "--size", "70", "--print", "csv")
+      return try #require(records(result.output).first?["n_miss"])
+    }
+    #expect(misses[0] == misses[1])
+  }
+
+  @Test("the memory estimate counts the title tables of video-aware")
+  func memory() throws {
+    let gigabytes = try ["fifo", "video-aware"].map { policy in
+      let output = try call("explain", Tool.path("scenarios/ugc.json"), "--set", "cdn.edge.policy=\(policy)").output
+      return try #require(output.firstMatch(of: /run_memory,([\d.]+),GB/).flatMap { Double($0.1) })
+    }
+    // Six sites and 600,000 titles; the measured difference is 0.2 GB.
+    #expect((0.15...0.4).contains(gigabytes[1] - gigabytes[0]))
+  }
+
   @Test("a changed plug-in is run again")
   func changed() throws {
     let arguments = Self.weeks + ["--plugin", "mine.py", "--vary", "cdn.edge.policy=fifo,plugin:mine"]

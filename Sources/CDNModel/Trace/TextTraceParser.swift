@@ -49,8 +49,8 @@ struct TextTraceParser {
       if let title = videoColumns.first, !cells[title - 1].isEmpty, videos[key] == nil {
         let (rendition, segment) = (videoColumns[1], videoColumns[2])
         videos[key] = VideoSegment(
-          title: titles.number(NameTable.hash(cells[title - 1])),
-          rendition: rendition > 0 ? renditions.number(NameTable.hash(cells[rendition - 1])) : -1,
+          title: titles.number(Self.hash(ofName: cells[title - 1])),
+          rendition: rendition > 0 ? renditions.number(Self.hash(ofName: cells[rendition - 1])) : -1,
           segment: segment > 0 ? try position(cells[segment - 1], segment - 1) : -1)
       }
       if let problem = builder.append(time: time, key: key, bytes: size) {
@@ -95,6 +95,13 @@ struct TextTraceParser {
       let value = Double(plain).flatMap({ Int64(exactly: $0) })
     else { throw wrong("size", cell, expected: "whole numbers of bytes") }
     return value
+  }
+
+  /// The hash of a title or rendition, in which a no-break space counts as a space.
+  private static func hash(ofName cell: UnsafeRawBufferPointer) -> UInt64 {
+    guard cell.contains(0xA0) else { return NameTable.hash(cell) }
+    let words = Array(cell).replacing([0xC2, 0xA0], with: [0x20]).split(separator: 0x20)
+    return Array(words.joined(separator: [0x20])).withUnsafeBytes { NameTable.hash($0) }
   }
 
   /// The number of a segment; -1 for a cell without digits, such as `init`.

@@ -51,6 +51,7 @@ package struct RunMemory {
       let viewers = concurrent * 1.3 * (played * Double(sessionBytes) + (1 - played) * Self.bytesPerVisit)
       let perSite =
         Self.bytesPerFastSite.fixed + Self.bytesPerFastSite.snapshot * (scenario.duration / scenario.output.interval)
+        + Double(demand.catalog.titleCount) * cdn.edge.cache.bytesPerCountedTitle
       gigabytes = (fixed + caches / Double(rate) + viewers + Double(scale.keptSites) * perSite) / 1e9
       row = ExplanationRow(
         "run_memory", "GB", gigabytes,

@@ -42,6 +42,11 @@ extension CacheSettings {
     let own = self.policy.hasPrefix(PolicyPlugins.prefix) ? 300.0 : FormulaText(self.policy) == nil ? 0 : 100
     return policy + own + (timeToLive > .zero ? 60 : 0) + (admission == "none" ? 0 : 30)
   }
+
+  /// The memory that a policy takes for each title that it counts; sampling does not reduce it.
+  package var bytesPerCountedTitle: Double {
+    (try? PolicyRegistry.standard.choice(policy))?.entry.readsVideo == true ? 60 : 0
+  }
 }
 
 /// The work and the memory of a run with `"fidelity": "caches"`, history included.
@@ -74,6 +79,6 @@ package struct CacheRunWork {
     let together = Double(scenario.independentSiteGroups.map(\.count).max() ?? 0) / sites
     cacheBytes =
       min(requests, sample.storedSamples(scenario: scenario, catalog: catalog)) * together
-      * edge.cache.bytesPerStoredSample
+      * edge.cache.bytesPerStoredSample + min(sessions, titles * sites) * together * edge.cache.bytesPerCountedTitle
   }
 }

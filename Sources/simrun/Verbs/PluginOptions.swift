@@ -18,7 +18,7 @@ enum PluginOptions {
     let timeout = try invocation.quantity("plugin-timeout", .duration, in: 1_000_000...Int64.max) ?? 60_000_000_000
     var names: [String] = []
     for text in invocation.texts("plugin") {
-      let match = text.wholeMatch(of: /(?:([\w\-]+)=)?(.+?(\.py)?)(?::(\w+))?/)
+      let match = text.wholeMatch(of: /(?:([\w\-]+)=)?(.+?(\.[pP][yY])?)(?::(\w+))?/)
       let isPython = match?.3 != nil
       guard let match, isPython || match.4 == nil else {
         throw invocation.error(
@@ -59,6 +59,8 @@ enum PluginOptions {
   private static var python: [String] {
     let interpreter = getenv("SIMRUN_PYTHON").map { String(cString: $0) } ?? "python3"
     let host = String(decoding: PackageResources.policy_host_py, as: UTF8.self)
-    return [interpreter, "-c", host]
+    // `-c` searches the working directory first, where a file such as signal.py would replace a standard module.
+    let start = "import sys; sys.path = list(filter(None, sys.path)); exec(sys.argv.pop(1))"
+    return [interpreter, "-c", start, host]
   }
 }
