@@ -96,6 +96,14 @@ private func seconds(_ value: Double) -> SimTime { SimTime(nanoseconds: Int64(va
     #expect(link.isActive(.none) == false)
   }
 
+  @Test("cancelling flows does not lose the fractions of bytes that the link has carried")
+  func cancelledFractions() {
+    var link = EdgeLink(capacity: BitRate(bitsPerSecond: 1_000), classCaps: [.unlimited])
+    let flows = (0..<200).map { link.startFlow(bytes: 1_000, capClass: 0, owner: $0, at: .zero) }
+    for flow in flows { #expect(link.cancel(flow, at: seconds(1)) == 0) }
+    #expect((124...125).contains(link.carriedBytesWithFractions(at: seconds(1))))
+  }
+
   @Test("a flow that is extended before it ends is as one flow of the whole size")
   func extended() {
     var link = EdgeLink(capacity: BitRate(mbps: 8), classCaps: [.unlimited])

@@ -115,6 +115,27 @@ import Testing
     #expect(link.activeFlows == 1)
   }
 
+  @Test("an object that is sent at once leaves the same window with and without a transfer")
+  func finishWithoutTransfer() {
+    let (profile, roundTrip, pipe) = (TCPProfile(), SimDuration.milliseconds(40), 50_000.0)
+    for threshold: Int64 in [55_000, 90_000, 10_000_000] {
+      for payload: Int64 in [1_000, 70_000, 3_000_000] {
+        var link = EdgeLink(capacity: BitRate(mbps: 100), classCaps: [BitRate(mbps: 10)])
+        var connection = TCPConnection()
+        connection.setWindow(60_000, threshold: threshold)
+        var direct = connection
+        var transfer = TCPTransfer(
+          payload: payload, on: connection, roundTrip: roundTrip, profile: profile, route: 0, owner: 1)
+        #expect(transfer.release(on: &link, at: .zero) == nil)
+        connection.finish(transfer, at: .seconds(3))
+        direct.finish(
+          wireBytes: transfer.wireBytes, largestWindow: Int64(pipe * profile.largestWindowPipes),
+          control: profile.congestionControl, at: .seconds(3))
+        #expect(direct == connection, "\(payload) bytes, threshold \(threshold)")
+      }
+    }
+  }
+
   @Test("the same transfer runs on either engine to the nanosecond")
   func eitherEngine() {
     func sent<Network: FlowNetwork & ~Copyable>(on network: inout Network) -> SimTime? {

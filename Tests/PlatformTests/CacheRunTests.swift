@@ -34,6 +34,14 @@ extension PlatformResults {
 
 @Suite("Runs of the caches")
 struct CacheRunTests {
+  @Test("viewers who seek back more than they play still leave, and request more than others")
+  func backwardSeeks() throws {
+    let settings = ["duration=1d", "warmup=0s", "viewers.memberships=200", "viewers.complete_share=1"]
+    let plain = try TestWeek.run(settings)
+    let seeking = try TestWeek.run(settings + [#"viewers.seeks={"per_hour": 120, "forward_share": 0}"#])
+    #expect(seeking.isComplete && seeking.value("edge_bytes") > 2 * plain.value("edge_bytes"))
+  }
+
   @Test("there are cache, link and cost metrics by day and by five minutes, and none of viewers")
   func tables() throws {
     let results = try TestWeek.lru.get()

@@ -145,6 +145,18 @@ struct FastModeTests {
     #expect(results.digest == (try TestPlatform.run(overrides + ["fidelity=exact"])).digest)
   }
 
+  @Test("viewers whose requests are listed play as the others do", arguments: ["media3", "shaka@5.2", "dash.js@5.1"])
+  func listedViewers(player: String) throws {
+    let settings = [
+      "fidelity=fast", "player.abr=\(player)", "viewers.memberships=600", "viewers.round_trip.mean=150ms",
+      #"viewers.access=[{"share": 1, "rate": "6Mbit/s", "rate_cv": 0.5, "line": "mobile"}]"#,
+    ]
+    let (unlisted, listed) = (try run(settings), try run(settings + ["player.cmcd_sample=1"]))
+    for metric in ["edge_bytes", "mean_bitrate_kbps", "rebuffer_ratio", "mos"] {
+      #expect(abs(listed.value(metric) / unlisted.value(metric) - 1) < 1e-5, "\(metric)")
+    }
+  }
+
   @Test("a setting that needs exact mode is named")
   func keptExact() throws {
     let scenario = try TestPlatform.scenario("fidelity=fast", "cluster={}", "duration=5min")

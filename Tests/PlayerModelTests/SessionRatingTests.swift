@@ -90,6 +90,18 @@ struct SessionRatingTests {
     #expect(SessionRating().score(startup: 1, audio: 5) == nil)
   }
 
+  @Test("rounding of the time played does not change the score", arguments: [40.0, 64, 128])
+  func rounding(seconds: Double) throws {
+    let scores = try [-1e-5, 0, 1e-5].map { error in
+      var rating = SessionRating()
+      for (length, score) in [(4, 1.5), (4, 3), (seconds - 8 + error, 4.5)] {
+        rating.played(seconds: length, score: length * score)
+      }
+      return try #require(rating.score(startup: 1, audio: 5))
+    }
+    #expect(abs(scores[0] - scores[1]) < 1e-4 && abs(scores[2] - scores[1]) < 1e-4, "\(scores)")
+  }
+
   @Test("a picture's score rises with its bit rate and falls with the enlargement, and VMAF's scale is linear in it")
   func pictures() {
     let scores = [200.0, 400, 900, 1_750, 3_000, 5_800, 8_000].map { PictureScore.expected(kbps: $0) }

@@ -21,6 +21,14 @@ struct SwarmTests {
     #expect(swarm.status == 0, "\(swarm.output)")
   }
 
+  @Test(
+    "relations hold in fast mode with varying lines, replaced segments, tiny links, few sampled segments and endless seeks",
+    arguments: [5062, 5187, 5208, 6130, 6295, 6327, 7421, 7438, 8453, 9001, 9238, 9284, 11436])
+  func slowTierFastRelations(seed: Int) throws {
+    let swarm = try Tool.call("swarm", Self.scenario, "--fidelity", "fast", "--seed", "\(seed)")
+    #expect(swarm.status == 0, "\(swarm.output)")
+  }
+
   @Test("findings come in the order of their seeds, and one seed alone tells the same")
   func order() throws {
     let arguments = ["swarm", Self.scenario, "--kind", "cluster", "--from", "3", "--seeds", "3"]

@@ -168,6 +168,9 @@ extension Cluster {
     network.extraDelays[node] = delay.nanoseconds
   }
 
+  /// The longest one-way delay that `slowDown` adds between any two nodes at present.
+  var longestExtraDelay: SimDuration { .nanoseconds(network.extraDelays.sorted().suffix(2).reduce(0, +)) }
+
   /// Whether a node's process runs.
   public func isRunning(_ node: Int) -> Bool { nodes[node].process == .running }
 }

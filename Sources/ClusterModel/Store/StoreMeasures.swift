@@ -161,8 +161,8 @@ extension SessionStore {
   public mutating func unconvergedClaim() -> String? {
     let bound = SimDuration.seconds(30) + .milliseconds(12 * settings.cluster.nodeTimeoutMs)
     let timing = settings.cluster.timing
-    let isReliable =
-      (timing.latency + timing.jitterMean) * 20 < .milliseconds(settings.cluster.nodeTimeoutMs) && timing.loss < 0.2
+    let delay = timing.latency + timing.jitterMean + cluster.longestExtraDelay
+    let isReliable = delay * 20 < .milliseconds(settings.cluster.nodeTimeoutMs) && timing.loss < 0.2
     guard now - disturbedAt > bound, cluster.isWhole, isReliable, reshards.allSatisfy(\.isDone) else { return nil }
     let covered = cluster.coveredSlots()
     if covered < HashSlot.count { return "\(HashSlot.count - covered) slots are lost: nobody serves them" }

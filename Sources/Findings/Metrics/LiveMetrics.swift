@@ -72,7 +72,7 @@ package struct LiveMetrics: MetricGroup {
   package let originRequests = Measure<LiveSpan>(
     "origin_requests_per_segment", "origin requests per live segment", better: .less, .comparison,
     .line(.live, "{} origin requests per segment")
-  ) { Double($0.origin.liveRequests) / Double($0.origin.liveSegments) }
+  ) { $0.origin.liveSegments > 0 ? Double($0.origin.liveRequests) / Double($0.origin.liveSegments) : .nan }
   package let advertisingRequests = Measure<LiveSpan>(
     "advertising_requests", "origin requests for ads", better: .less,
     when: { $0.origin.advertisingRequests > 0 }

@@ -192,9 +192,16 @@ public struct EdgeLink: ~Copyable {
   /// Its difference over a window, divided by that of `possibleBytes`, is the utilisation.
   ///
   /// Complexity: O(classes).
-  public mutating func carriedBytes(at time: SimTime) -> Int64 {
+  public mutating func carriedBytes(at time: SimTime) -> Int64 { carriedBytes(at: time, plus: 0) }
+
+  /// The same with the fractions of a byte that cancelled flows had received, so a cancellation does not lower it.
+  package mutating func carriedBytesWithFractions(at time: SimTime) -> Int64 {
+    carriedBytes(at: time, plus: flows.cancelledFractions)
+  }
+
+  private mutating func carriedBytes(at time: SimTime, plus extraQuanta: Int64) -> Int64 {
     advance(to: time)
-    var quanta: Int64 = 0
+    var quanta = extraQuanta
     for index in 0..<classCount { quanta &+= flows.groups[index].received(at: now) }
     return completedBytes + cancelledBytes + max(0, quanta >> Quanta.shift)
   }

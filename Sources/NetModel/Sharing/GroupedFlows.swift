@@ -17,6 +17,8 @@ struct GroupedFlows {
   private(set) var completedBytes: Int64 = 0
   /// Whole bytes that cancelled flows had received, in sum.
   private(set) var cancelledBytes: Int64 = 0
+  /// The fractions of a byte that they had received besides, in quanta.
+  private(set) var cancelledFractions: Int64 = 0
   /// Sum of the sizes of all present flows in quanta, modulo 2^64.
   private var presentQuanta: Int64 = 0
 
@@ -81,8 +83,10 @@ struct GroupedFlows {
   /// Complexity: O(1) amortised.
   mutating func cancel(_ flow: FlowID, at now: Int64) -> Int64 {
     presentQuanta &-= slab.records[Int(flow.slot)].size
-    let bytes = groups[group(of: flow)].cancel(slot: flow.slot, at: now, in: &slab) >> Quanta.shift
+    let quanta = groups[group(of: flow)].cancel(slot: flow.slot, at: now, in: &slab)
+    let bytes = quanta >> Quanta.shift
     cancelledBytes += bytes
+    cancelledFractions += quanta - bytes << Quanta.shift
     activeCount -= 1
     return bytes
   }

@@ -51,6 +51,19 @@ public struct TCPConnection: Hashable, Sendable, BitwiseCopyable {
     lastSent = time
   }
 
+  /// The same without a `TCPTransfer`, for an object that was released at once because the window covered the pipe.
+  ///
+  /// - Parameter largestWindow: `TCPProfile.largestWindowPipes` times the pipe, in bytes.
+  @inline(__always)
+  package mutating func finish(
+    wireBytes: Int64, largestWindow: Int64, control: CongestionControl, at time: SimTime
+  ) {
+    lastSent = time
+    guard window < threshold else { return }
+    let limit = max(window &+ min(window, wireBytes), largestWindow)
+    window = min(window &+ control.slowStartGain(acknowledged: wireBytes), min(limit, threshold))
+  }
+
   /// Sets the window and the slow-start threshold, after what a queue did to them; see ``DropTailQueue``.
   public mutating func setWindow(_ window: Int64, threshold: Int64) {
     precondition(window > 0 && threshold > 0, "the windows of an open connection are positive")

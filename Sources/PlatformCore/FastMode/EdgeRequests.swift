@@ -45,7 +45,8 @@ struct EdgeRequests {
       node.cache.sessionStarts(with: key, at: now)
       exactLog?.append(LoggedRequest(key, .sessionStart, at: now))
     }
-    exactLog?.append(LoggedRequest(key, at: now, transferTime: viewer.pointee.expectedTransferTime(bytes: bytes)))
+    exactLog?.append(
+      LoggedRequest(key, at: now, transferTime: viewer.pointee.expectedTransferTime(bytes: bytes, at: now)))
     exactLog? += node.prefetchTargets(after: key).map { LoggedRequest($0, .prefetch, at: now) }
     return node.ask(SegmentRequest(key: key), waiter: slot, at: now, &outbox)
   }
@@ -94,7 +95,7 @@ extension CachePredictor {
     if viewer.pointee.download.number == 1 { sessionStarts(with: key, at: now) }
     findsCauses = viewer.pointee.isListed
     defer { findsCauses = false }
-    let time = viewer.pointee.expectedTransferTime(bytes: bytes)
+    let time = viewer.pointee.expectedTransferTime(bytes: bytes, at: now)
     let (answer, wait) = request(key, bytes: bytes, transferTime: time, &viewer.pointee.held, at: now)
     var finding = CacheNode.Finding(
       outcome: answer.outcome, server: answer.server, source: answer.recordedSource, readyAfter: wait)
@@ -114,8 +115,10 @@ extension CachePredictor {
 
 extension Viewer {
   /// How long the edge will take to send a segment, if the line keeps its rate and TCP's window doubles every round trip.
-  fileprivate func expectedTransferTime(bytes: Int64) -> SimDuration {
-    let onLine = SimDuration.seconds(min(60, Double(bytes) * 8 / max(1, agenda.link.rate.bitsPerSecond)))
+  func expectedTransferTime(bytes: Int64, at now: SimTime) -> SimDuration {
+    var line = agenda.link.rate
+    line.advance(to: now)
+    let onLine = SimDuration.seconds(min(60, Double(bytes) * 8 / max(1, line.bitsPerSecond)))
     let windows = bytes / max(1, Int64(download.connection.window))
     return max(onLine, roundTrip * Int64(63 - (windows + 1).leadingZeroBitCount))
   }

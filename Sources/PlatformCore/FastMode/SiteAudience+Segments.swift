@@ -22,9 +22,12 @@ extension SiteAudience {
     guard profile.tcp.restartAfterIdle == nil else { return 0 }
     let (settings, title) = (profile.settings(of: viewer.pointee.choice), profile.title(of: viewer.pointee.choice))
     let (wireSizes, load, half) = (profile.tcp.wireSizes, self.load.steps, viewer.pointee.halfRoundTrip)
+    let (control, windowPipes) = (profile.tcp.congestionControl, profile.tcp.largestWindowPipes)
     let (roundTrip, isExported) = (viewer.pointee.roundTrip, observer.export != nil)
     /// The present period of the viewer's line.
-    var line = (capacity: BitRate.zero, wholeRate: Int64(0), until: viewer.pointee.agenda.requestAt)
+    var line = (
+      capacity: BitRate.zero, wholeRate: Int64(0), largestWindow: Int64(0), until: viewer.pointee.agenda.requestAt
+    )
     let lowest = viewer.pointee.key(profile.catalog).at(0).rawValue - UInt64(viewer.pointee.download.quality) << 24
 
     var run = SegmentRun(observer)
@@ -39,13 +42,17 @@ extension SiteAudience {
         viewer.pointee.agenda.link.rate.advance(to: atEdge)
         let rate = viewer.pointee.agenda.link.rate.bitsPerSecond
         guard rate >= 1, viewer.pointee.hasOpenWindow else { break }
-        line = (BitRate(bitsPerSecond: rate), Int64(rate.rounded(.up)), viewer.pointee.agenda.link.rate.until)
+        let largestWindow = Int64(min(rate / 8e9 * Double(roundTrip.nanoseconds) * windowPipes, 1e15))
+        line = (
+          BitRate(bitsPerSecond: rate), Int64(rate.rounded(.up)), largestWindow, viewer.pointee.agenda.link.rate.until
+        )
       }
       let segment = viewer.pointee.player.segment
       let key = SegmentKey(rawValue: lowest &+ UInt64(truncatingIfNeeded: quality &<< 24 &+ segment))
       let bytes = title.bytes(segment: segment, quality: quality)
       let (answer, wait) = predictor.request(
-        key, bytes: bytes, transferTime: line.capacity.time(for: bytes), &viewer.pointee.held, at: atEdge)
+        key, bytes: bytes, transferTime: viewer.pointee.expectedTransferTime(bytes: bytes, at: atEdge),
+        &viewer.pointee.held, at: atEdge)
       if isExported { observer.export?.add(key, at: atEdge) }
       run.requested(bytes: bytes)
 
@@ -59,7 +66,7 @@ extension SiteAudience {
         segment: segment, quality: quality, requestedAt: sentAt, firstByteAt: served + half, receivedBytes: bytes,
         serverTime: max(.zero, served + half - sentAt - roundTrip))
       let watchedFrom = dry - settings.pointee.watchedLevel
-      guard sent < limit, arrival < dry,
+      guard sent < limit, arrival < min(dry, departure), served < line.until,
         sent <= max(watchedFrom, served + SegmentPlayer.progressInterval)
           || watchedFrom < served && viewer.pointee.letsRun(transfer, title, profile.tcp)
       else {
@@ -71,6 +78,8 @@ extension SiteAudience {
       } else {
         self.load.add(viewer.pointee.agenda.link.rate, from: served, to: sent)
       }
+      viewer.pointee.download.sentAtOnce(
+        wireBytes: wireBytes, largestWindow: line.largestWindow, control: control, at: sent)
       run.arrived(transfer, at: arrival, wireBytes: wireBytes, isMiss: !answer.source.isLocal, expected: forecast)
       observer.playback(of: &viewer.pointee, playingUntil: arrival, title)
 

@@ -186,6 +186,7 @@ final class WindowScheduler {
   // MARK: - Commit
 
   private func commit(_ window: Range<SimTime>) {
+    for site in sites { site.state.audience.countCarriedBytes(at: window.upperBound) }
     let logs = sites.map { $0.state.requests.takeLog() }
     platform.recording?.append(logs)
     let upstreamLogs = platform.middle.map { $0.state.tier.requests.predictor?.log.takeAll() ?? [] }

@@ -54,7 +54,7 @@ extension RegionalResults {
       snapshots[index].totals.cache = tally
       snapshots[index].residentBytes = observations[index].residentBytes
     }
-    for (index, link) in EgressObservation.corrected(links, to: tallies, observations).enumerated() {
+    for (index, link) in EgressObservation.corrected(links, to: tallies, observations, curves).enumerated() {
       snapshots[index].totals.link = link
     }
   }
@@ -63,7 +63,7 @@ extension RegionalResults {
 extension OriginResults {
   fileprivate mutating func settle(_ curves: CacheCurves) {
     let tallies = curves.totals(observations, seesEveryRequest: false)
-    for (index, link) in EgressObservation.corrected(links, to: tallies, observations).enumerated() {
+    for (index, link) in EgressObservation.corrected(links, to: tallies, observations, curves).enumerated() {
       snapshots[index].totals.link = link
       if observations[index].isEstimated { snapshots[index].totals.revalidations = tallies[index][.revalidated] }
     }
@@ -73,21 +73,30 @@ extension OriginResults {
 extension EgressObservation {
   /// Replaces the predicted on-demand segments in what a link has sent by the counted ones.
   ///
-  /// No window carries less than nothing. One that would exceed the link's capacity leaves the excess to the next.
+  /// No window carries less than nothing, and that rule does not change the totals of the warm-up and of the run. A window
+  /// that would exceed the link's capacity leaves the excess to the next.
   fileprivate static func corrected(
-    _ links: [EgressObservation], to tallies: [CacheTally], _ observations: [CacheObservation]
+    _ links: [EgressObservation], to tallies: [CacheTally], _ observations: [CacheObservation], _ curves: CacheCurves
   ) -> [EgressObservation] {
     guard observations.contains(where: \.isEstimated) else { return links }
-    var last = EgressObservation()
-    return links.indices.map { index in
-      let (link, tally, sent) = (links[index], tallies[index], observations[index].sent)
+    let counted = links.indices.map { index in
+      var link = links[index]
+      let (tally, sent) = (tallies[index], observations[index].sent)
       // A conditional request that finds a copy is counted as a request, but sends no segment.
-      let (segments, bytes) = (tally.requests - tally[.unsent], tally.requestedBytes - tally[.unsentBytes])
-      var next = link
-      next.sent = max(last.sent, link.sent + segments - sent.segments)
-      next.sentBytes = max(last.sentBytes, link.sentBytes + bytes - sent.bytes)
-      let most = last.carriedBytes + Int64(min(link.possibleBytes - last.possibleBytes, 4e18))
-      next.carriedBytes = max(last.carriedBytes, min(most, link.carriedBytes + bytes - sent.bytes))
+      let extraBytes = tally.requestedBytes - tally[.unsentBytes] - sent.bytes
+      link.sent += tally.requests - tally[.unsent] - sent.segments
+      link.sentBytes += extraBytes
+      link.carriedBytes += extraBytes
+      return link
+    }
+    var last = EgressObservation()
+    return counted.indices.map { index in
+      let total = counted[curves.endOfWarmup.flatMap { index <= $0 ? $0 : nil } ?? counted.count - 1]
+      var next = counted[index]
+      next.sent = max(last.sent, min(next.sent, total.sent))
+      next.sentBytes = max(last.sentBytes, min(next.sentBytes, total.sentBytes))
+      let most = last.carriedBytes + Int64(min(next.possibleBytes - last.possibleBytes, 4e18))
+      next.carriedBytes = max(last.carriedBytes, min(most, next.carriedBytes, total.carriedBytes))
       last = next
       return next
     }

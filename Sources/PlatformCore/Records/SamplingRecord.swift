@@ -46,7 +46,7 @@ package struct SamplingRecord: Sendable {
     }
     let mean = ratios.reduce(0, +) / groups
     let variance = ratios.reduce(0) { $0 + ($1 - mean) * ($1 - mean) } / (groups - 1)
-    // Student's t at 97.5 % for seven degrees of freedom.
-    byteHitRatioError = 2.365 * (variance / groups).squareRoot()
+    // Student's t at 97.5 % for seven degrees of freedom. A ratio is off by 1 at most, however few segments were sampled.
+    byteHitRatioError = min(1, 2.365 * (variance / groups).squareRoot())
   }
 }

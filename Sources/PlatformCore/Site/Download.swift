@@ -150,6 +150,12 @@ struct Download: BitwiseCopyable {
     return transfer.wireBytes
   }
 
+  /// A whole segment has been sent in one step, over a connection whose window covered the pipe.
+  @inline(__always)
+  mutating func sentAtOnce(wireBytes: Int64, largestWindow: Int64, control: CongestionControl, at now: SimTime) {
+    connection.finish(wireBytes: wireBytes, largestWindow: largestWindow, control: control, at: now)
+  }
+
   /// The edge link has sent all that it was given, which the viewer's line has yet to carry.
   mutating func linkSent() { sentWindowBytes = releasedBytes }
 

@@ -383,6 +383,11 @@ struct SiteAudience {
   mutating func observe(at now: SimTime) {
     observer.count(viewers: viewers.count, at: now)
     if live != nil { for slot in viewers.presentSlots { observeLatency(slot: slot, to: now) } }
+    countCarriedBytes(at: now)
+  }
+
+  /// Brings the link's totals up to `now`. Fast mode calls it after every window, so the output interval has no effect.
+  mutating func countCarriedBytes(at now: SimTime) {
     let possible = clock.possibleBytes(at: now)
     var carried = carriedBytes(at: now)
     if isPredicting {
@@ -391,14 +396,15 @@ struct SiteAudience {
       let most = Double(observer.totals.carriedBytes) + possible - observer.totals.possibleBytes
       carried = Int64(min(Double(carried), most))
     }
-    // What a flow given up had received is rounded down to whole bytes; a running total never goes back for that.
+    // Rounding must not make a running total go back.
     observer.totals.carriedBytes = max(observer.totals.carriedBytes, carried)
     observer.totals.possibleBytes = possible
   }
 
   /// Bytes that the edge link has carried by `now`; who runs ahead has reached it.
   mutating func carriedBytes(at now: SimTime) -> Int64 {
-    isPredicting ? observer.totals.releasedWireBytes - droppedBytes - unsentBytes : clock.link.carriedBytes(at: now)
+    isPredicting
+      ? observer.totals.releasedWireBytes - droppedBytes - unsentBytes : clock.link.carriedBytesWithFractions(at: now)
   }
 
   /// The run is over: lists the sessions that go on.

@@ -69,13 +69,15 @@ final class VisitModel: Sendable {
     // Whoever watches when the run starts has neither sought nor left before, as the played ones have not.
     let undisturbed = admission == nil ? max(.zero, .zero - playback.now) : .zero
     let stallsOut = timeOfFatalStall(plan, variant: variant, after: undisturbed).map { playback.now + $0 }
+    // A viewer who wants to see the end, and seeks back more than they play, would never get there.
+    let seeksUntil = playback.now + undisturbed + max(.seconds(3_600), playback.lastStart * 3)
     var listed = (actions ?? [])[...]
     var wait = undisturbed
     while true {
       let action = listed.popFirst()
       if let action {
         wait = max(.zero, .seconds(action.atS) - playback.playhead)
-      } else if actions == nil, let seeks {
+      } else if actions == nil, let seeks, playback.now < seeksUntil {
         wait += .seconds(min(1e7, stream.exponential(mean: 3_600 / seeks.perHour)))
       } else {
         wait = playback.remaining

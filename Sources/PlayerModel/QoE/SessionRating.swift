@@ -12,6 +12,9 @@ internal import SimEngine
 public struct SessionRating: BitwiseCopyable, Sendable {
   private static let mostStretches = 16
   private static let firstStretch: Float = 4
+  /// A length counts as reached from this share on. Playback often stops exactly at the end of a stretch, where rounding
+  /// must not decide.
+  private static let fullShare: Float = 0.9999
   /// Steps between two opinion scores: the means fit 16 bits.
   private static let steps = 10_000.0
 
@@ -48,12 +51,12 @@ public struct SessionRating: BitwiseCopyable, Sendable {
       restSeconds += part
       restScore += mean * part
       left -= part
-      if restSeconds >= stretch { closeStretch() }
+      if restSeconds >= stretch * Self.fullShare { closeStretch() }
     }
   }
 
   private mutating func closeStretch() {
-    stretches[Int(fullStretches)] = UInt16(Double(restScore / stretch) * Self.steps + 0.5)
+    stretches[Int(fullStretches)] = UInt16(Double(restScore / restSeconds) * Self.steps + 0.5)
     fullStretches += 1
     (restSeconds, restScore) = (0, 0)
     guard Int(fullStretches) == Self.mostStretches else { return }
@@ -117,7 +120,7 @@ public struct SessionRating: BitwiseCopyable, Sendable {
     }
     // The tenth of the seconds that is worst, seen from the end: three stretches at most.
     var (passed, percentile) = (0.0, 0.0)
-    while passed < 0.1 * duration {
+    while passed < 0.1 * duration * Double(Self.fullShare) {
       var worst = 0
       for piece in 1..<count where values[piece] < values[worst] { worst = piece }
       passed += start(worst + 1) - start(worst)
