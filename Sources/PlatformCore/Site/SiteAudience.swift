@@ -386,7 +386,9 @@ struct SiteAudience {
     countCarriedBytes(at: now)
   }
 
-  /// Brings the link's totals up to `now`. Fast mode calls it after every window, so the output interval has no effect.
+  /// Brings the link's totals up to `now`.
+  ///
+  /// Fast mode calls it after every window, so the output interval has no effect.
   mutating func countCarriedBytes(at now: SimTime) {
     let possible = clock.possibleBytes(at: now)
     var carried = carriedBytes(at: now)

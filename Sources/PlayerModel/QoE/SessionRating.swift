@@ -12,8 +12,9 @@ internal import SimEngine
 public struct SessionRating: BitwiseCopyable, Sendable {
   private static let mostStretches = 16
   private static let firstStretch: Float = 4
-  /// A length counts as reached from this share on. Playback often stops exactly at the end of a stretch, where rounding
-  /// must not decide.
+  /// A length counts as reached from this share on.
+  ///
+  /// Playback often stops exactly at the end of a stretch, where rounding must not decide.
   private static let fullShare: Float = 0.9999
   /// Steps between two opinion scores: the means fit 16 bits.
   private static let steps = 10_000.0
