@@ -92,13 +92,15 @@ let package = Package(
     coldModule("Arguments", ["TextFormats"]),
 
     // Formats and numerics: know no clock.
-    module("MediaFormats", ["TextFormats", "CExpat"], whenTested: unoptimised),
-    module("AccessLogs", ["TextFormats"]),
+    coldModule("MediaFormats", ["TextFormats", "CExpat"]),
+    module("LogValues"),
+    module("AccessLogs", ["LogValues", "TextFormats"]),
     module("QuantEval", ["SimEngine", "TextFormats", "CBLAS", "CIntegerKernels", "CZlib"]),
 
     // Models: never import each other.
     module("NetModel", ["SimEngine", "TextFormats"]),
-    module("CDNModel", ["SimEngine", "TextFormats", "AccessLogs", "CZlib", "CZstd", "CPrefetch"]),
+    module("CDNCore", ["SimEngine", "TextFormats", "LogValues", "CZlib", "CZstd", "CPrefetch"]),
+    module("CDNModel", ["CDNCore", "TextFormats", "AccessLogs"]),
     module("ClusterModel", ["SimEngine", "TextFormats"]),
     module("PlayerModel", ["SimEngine", "TextFormats", "MediaFormats"]),
     module("BackendModel", ["SimEngine", "TextFormats"]),
@@ -108,7 +110,7 @@ let package = Package(
     coldModule(
       "Scenarios",
       [
-        "SimEngine", "TextFormats", "NetModel", "CDNModel", "ClusterModel", "PlayerModel", "BackendModel",
+        "SimEngine", "TextFormats", "NetModel", "CDNCore", "ClusterModel", "PlayerModel", "BackendModel",
         "IngestModel",
       ]),
 
@@ -116,7 +118,7 @@ let package = Package(
     module(
       "PlatformCore",
       [
-        "Scenarios", "SimEngine", "TextFormats", "MediaFormats", "NetModel", "CDNModel", "ClusterModel", "PlayerModel",
+        "Scenarios", "SimEngine", "TextFormats", "MediaFormats", "NetModel", "CDNCore", "ClusterModel", "PlayerModel",
         "BackendModel", "IngestModel", "CPrefetch",
       ], whenTested: fileByFile ?? opaque),
 
@@ -124,7 +126,7 @@ let package = Package(
     coldModule(
       "Findings",
       [
-        "PlatformCore", "Scenarios", "SimEngine", "TextFormats", "CDNModel", "ClusterModel", "PlayerModel",
+        "PlatformCore", "Scenarios", "SimEngine", "TextFormats", "CDNCore", "ClusterModel", "PlayerModel",
         "BackendModel",
         "IngestModel",
       ]),
@@ -133,21 +135,21 @@ let package = Package(
     coldModule("Platform", ["PlatformCore", "Scenarios", "Findings", "PlayerModel", "SimEngine"]),
 
     // Studies run the platform; Reporting writes what they find.
-    module("Reporting", ["SimEngine", "TextFormats", "CSQLite"], whenTested: unoptimised),
+    coldModule("Reporting", ["SimEngine", "TextFormats", "CSQLite"]),
     coldModule(
       "Studies",
       [
-        "Findings", "Platform", "Scenarios", "CDNModel", "NetModel", "PlayerModel", "AccessLogs", "Reporting",
+        "Findings", "Platform", "Scenarios", "CDNCore", "NetModel", "PlayerModel", "Reporting",
         "SimEngine", "TextFormats",
       ]),
 
     // Turns access logs into a scenario.
-    module(
+    coldModule(
       "Fitting",
       [
         "Studies", "Findings", "Platform", "Scenarios", "CDNModel", "NetModel", "AccessLogs", "Reporting", "SimEngine",
         "TextFormats",
-      ], whenTested: unoptimised),
+      ]),
 
     // What commands share, and the commands of QuantEval.
     coldModule("Commands", ["Arguments", "Reporting", "TextFormats"]),
@@ -193,8 +195,7 @@ let package = Package(
     tests("ClusterModelTests", ["ClusterModel", "ReferenceData", "SimEngine", "TextFormats"]),
     tests("BackendModelTests", ["BackendModel", "ReferenceData", "SimEngine", "TextFormats"], computesMuch: true),
     tests("PlayerModelTests", ["PlayerModel", "ReferenceData", "SimEngine", "TextFormats", "MediaFormats"]),
-    tests(
-      "IngestModelTests", ["IngestModel", "SimEngine", "TextFormats", "MediaFormats"], computesMuch: true),
+    tests("IngestModelTests", ["IngestModel", "SimEngine", "TextFormats", "MediaFormats"]),
     tests(
       "PlatformTests", ["Findings", "Platform", "PlatformCore", "Scenarios", "NetModel", "SimEngine", "TextFormats"]),
     tests("QuantEvalTests", ["QuantEval", "ReferenceData", "SimEngine", "TextFormats"]),

@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 import MediaFormats
 package import PlayerModel
 package import Scenarios

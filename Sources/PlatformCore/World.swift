@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 public import NetModel
 public import Scenarios
 public import SimEngine

@@ -1,4 +1,4 @@
-package import CDNModel
+package import CDNCore
 public import SimEngine
 public import TextFormats
 

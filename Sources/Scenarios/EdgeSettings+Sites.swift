@@ -1,6 +1,6 @@
 // What each edge site has of its own, and what it has in common with the others.
 
-import CDNModel
+import CDNCore
 package import SimEngine
 import TextFormats
 

@@ -1,4 +1,4 @@
-package import CDNModel
+package import CDNCore
 public import TextFormats
 
 /// What moving and keeping bytes costs, in dollars.

@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 package import SimEngine
 
 /// What a scenario asks for, and a run with `"fidelity": "caches"` leaves out.

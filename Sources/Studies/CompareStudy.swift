@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 import Platform
 public import Reporting
 import Scenarios

@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 package import Findings
 import Reporting
 public import SimEngine

@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 import Reporting
 import SimEngine
 import TextFormats

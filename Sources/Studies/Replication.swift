@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 public import Findings
 import Platform
 public import SimEngine

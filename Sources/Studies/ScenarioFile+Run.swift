@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 import Platform
 import Reporting
 import SimEngine

@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 import Glibc
 import Scenarios
 import Reporting

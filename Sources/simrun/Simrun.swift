@@ -9,7 +9,7 @@ import TextFormats
 /// The tool: a table of verbs, and the way from arguments to an exit status.
 enum Simrun {
   /// Version and source revision.
-  static let version = ToolVersion(number: "0.4.0", revision: SourceRevision.ofThisExecutable())
+  static let version = ToolVersion(number: "0.5.0", revision: SourceRevision.ofThisExecutable())
 
   /// The command line.
   static let table = CommandTable(

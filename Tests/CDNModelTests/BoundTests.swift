@@ -1,5 +1,6 @@
 import Testing
 
+@testable import CDNCore
 @testable import CDNModel
 
 @Suite("The offline bound and the infinite cache")

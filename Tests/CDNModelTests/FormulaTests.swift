@@ -1,5 +1,6 @@
 import Testing
 
+@testable import CDNCore
 @testable import CDNModel
 
 @Suite("A policy as a formula")

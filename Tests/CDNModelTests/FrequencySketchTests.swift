@@ -1,6 +1,7 @@
 import SimEngine
 import Testing
 
+@testable import CDNCore
 @testable import CDNModel
 
 @Suite("The frequency sketch of W-TinyLFU")

@@ -1,6 +1,7 @@
 import SimEngine
 import Testing
 
+@testable import CDNCore
 @testable import CDNModel
 
 /// Draws over hash buckets.

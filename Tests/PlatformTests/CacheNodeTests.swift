@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 import NetModel
 import Scenarios
 import SimEngine

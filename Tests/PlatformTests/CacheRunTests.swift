@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 import Scenarios
 import SimEngine
 import Testing

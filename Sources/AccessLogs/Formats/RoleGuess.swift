@@ -143,8 +143,9 @@ struct RoleGuess {
         && !most(index) { $0.withBytes(LogTime.isRecent) }
     }
     // The time of the whole request is there for hits, too, and is longer than its parts.
-    let longest = decimals.map { index in
-      (values[index].count, values[index].reduce(0) { $0 + (Double($1) ?? 0) }, -index)
+    let longest = decimals.map { (index: Int) -> (Int, Double, Int) in
+      let total: Double = values[index].compactMap { Double($0) }.reduce(0, +)
+      return (values[index].count, total, -index)
     }
     .max { $0 < $1 }.map { -$0.2 }
     guard let index = longest ?? integers.first(where: growsWithSize) else { return }

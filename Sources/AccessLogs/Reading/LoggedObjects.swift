@@ -63,7 +63,7 @@ public struct LoggedObjects: Sendable {
       let asked = request.rangeEnd - request.rangeStart + 1
       // Fewer bytes than were asked for are an aborted transfer, or the end of the file. Players know the length of a
       // segment; only a client that asks for round numbers of bytes can ask beyond the end.
-      let isRound = [asked, asked - 1].contains { $0 % 1024 == 0 || $0 % 10_000 == 0 }
+      let isRound = [asked, asked - 1].contains { $0.isMultiple(of: 1024) || $0.isMultiple(of: 10_000) }
       size =
         wholeBytes > 0
         ? min(asked, wholeBytes) : isRound && entry.fileBytes < 0 && request.status != 499 ? min(asked, size) : asked

@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 
 /// The parts of a bill.
 package enum CostPart: String, CaseIterable, Sendable {

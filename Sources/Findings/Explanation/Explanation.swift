@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 public import PlatformCore
 public import Scenarios
 import SimEngine

@@ -1,5 +1,5 @@
 import BackendModel
-import CDNModel
+import CDNCore
 import PlatformCore
 import Scenarios
 import SimEngine

@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 
 /// What a month of the whole platform costs.
 package struct MonthlyCostMetrics: MetricGroup {

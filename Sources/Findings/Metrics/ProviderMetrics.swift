@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 import PlatformCore
 
 /// What another provider carried in a stretch of time, and what it is paid for that.

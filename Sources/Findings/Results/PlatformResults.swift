@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 public import PlatformCore
 import Scenarios
 public import SimEngine

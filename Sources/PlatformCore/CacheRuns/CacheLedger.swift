@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 import SimEngine
 
 /// Some segments and their bytes.

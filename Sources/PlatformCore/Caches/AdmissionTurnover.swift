@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 
 /// Counts the admitted objects that are evicted again within the next 64 admissions.
 ///

@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 import Scenarios
 
 /// Builds and warms the caches of several configurations that have the same viewers.

@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 
 /// What is known of a cache at one moment, as running totals.
 struct CacheObservation: Sendable {

@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 import SimEngine
 
 /// The caches of a platform, or of some of its sites, tier by tier.

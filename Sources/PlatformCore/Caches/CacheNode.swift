@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 import SimEngine
 
 /// A cache and the way to fill it: the same for an edge site, a regional cache and a shield.

@@ -1,4 +1,4 @@
-package import CDNModel
+package import CDNCore
 import SimEngine
 
 /// What a cache has counted since the start of the run, in one row of numbers so that all can be scaled alike.

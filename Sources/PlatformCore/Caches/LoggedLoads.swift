@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 import SimEngine
 
 /// The requests of a log that occupy the servers of a cache, for the bounded-load limit (`load_factor`).

@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 import SimEngine
 
 /// The fetches of a request log that are in flight, by key and by arrival time.

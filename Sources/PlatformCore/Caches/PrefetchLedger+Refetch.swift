@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 
 extension PrefetchLedger {
   /// Notes the prefetch of a missing segment; an earlier prefetch of it that nobody has requested was wasted.

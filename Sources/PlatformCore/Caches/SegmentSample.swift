@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 package import Scenarios
 import SimEngine
 

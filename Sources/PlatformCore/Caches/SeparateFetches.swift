@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 
 /// Fetches that each serve one request: without request coalescing, or after a lock timeout.
 ///

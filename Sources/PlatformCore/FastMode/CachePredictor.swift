@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 import SimEngine
 
 /// Answers the requests of a site's viewers in fast mode without changing any cache, and logs the sampled ones.

@@ -6,7 +6,7 @@
 //                                                    '-- yes: roll back, and run the window exactly
 //
 // Both ways take the same steps (EdgeSite.take). They differ in who orders them: a viewer's agenda, or a shared queue.
-import CDNModel
+import CDNCore
 import NetModel
 import PlayerModel
 import SimEngine

@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 import SimEngine
 
 /// The answer that a viewer has read from the sampled caches, and keeps until the next sample of the file.

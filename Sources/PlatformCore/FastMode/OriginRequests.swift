@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 import SimEngine
 
 /// The on-demand requests that reach the origin; the counterpart of `EdgeRequests`.

@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 import SimEngine
 
 /// A fetch that a cache is predicted to make, for the links of the tiers above.

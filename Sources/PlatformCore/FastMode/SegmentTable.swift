@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 
 /// A map from segments to plain values, for the fetches of one window.
 ///

@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 import SimEngine
 
 /// Answers requests at a regional cache or the shield in fast mode, without changing the cache.

@@ -4,7 +4,7 @@
 //   asked --latency--> above: has it | fetches it, by its own course | the origin: when each chunk is made
 //                        '--> chunk 1, 2 ... n, each on its way as soon as it is there
 
-import CDNModel
+import CDNCore
 import NetModel
 import PlayerModel
 import Scenarios

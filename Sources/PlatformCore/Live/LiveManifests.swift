@@ -3,7 +3,7 @@
 //   the edge has none that is good --with the next segment's request--> regional cache --> shield --> origin
 //                                                                        '-- asks on if its own is old, and answers
 
-import CDNModel
+import CDNCore
 import PlayerModel
 import SimEngine
 

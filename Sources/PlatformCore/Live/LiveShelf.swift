@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 import PlayerModel
 import Scenarios
 import SimEngine

@@ -9,7 +9,7 @@
 // What these steps read lies in objects, or is read by methods that may change the audience: others would get a copy of all of
 // it, several times a segment.
 
-import CDNModel
+import CDNCore
 import NetModel
 import PlayerModel
 import SimEngine

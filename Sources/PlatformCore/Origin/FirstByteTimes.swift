@@ -1,5 +1,5 @@
 import BackendModel
-import CDNModel
+import CDNCore
 import Scenarios
 import SimEngine
 

@@ -1,5 +1,5 @@
 package import BackendModel
-import CDNModel
+import CDNCore
 import Scenarios
 import SimEngine
 

@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 import SimEngine
 
 /// Number of a partition in its run: sites first, then what they share.

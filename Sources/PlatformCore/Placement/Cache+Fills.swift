@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 package import SimEngine
 
 /// What placement has done at a site since the start of the run.

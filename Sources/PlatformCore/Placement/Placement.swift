@@ -1,4 +1,4 @@
-package import CDNModel
+package import CDNCore
 package import Scenarios
 import SimEngine
 

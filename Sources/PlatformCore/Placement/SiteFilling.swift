@@ -4,7 +4,7 @@
 //
 // Without a forecaster the site keeps what was placed at the start (Placement.swift); DailyPlacement.swift plans by the day.
 
-import CDNModel
+import CDNCore
 import Scenarios
 import SimEngine
 

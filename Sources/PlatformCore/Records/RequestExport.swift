@@ -1,4 +1,4 @@
-package import CDNModel
+package import CDNCore
 import SimEngine
 
 /// Every request for a title on demand that reaches the cache of one site, whether it is sampled or not.

@@ -1,4 +1,4 @@
-public import CDNModel
+public import CDNCore
 public import PlayerModel
 public import SimEngine
 

@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 import SimEngine
 
 /// The caches of some sites under a shadow configuration, with what has been observed of each at every snapshot.

@@ -7,7 +7,7 @@
 //
 //   viewerJumps, leave
 
-import CDNModel
+import CDNCore
 import NetModel
 import PlayerModel
 import SimEngine

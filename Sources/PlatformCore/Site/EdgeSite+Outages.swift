@@ -5,7 +5,7 @@
 //                                   |                                '------ no retries left: a fatal error
 //                                   '-- the viewer is to go elsewhere (Viewer.goesTo), or to return --> move
 
-import CDNModel
+import CDNCore
 import PlayerModel
 import Scenarios
 import SimEngine

@@ -8,7 +8,7 @@
 // and edge each way; what the player decides on is known when the segment is sent, so its next request is planned then,
 // for later.
 
-import CDNModel
+import CDNCore
 import NetModel
 import PlayerModel
 import SimEngine

@@ -1,4 +1,4 @@
-import CDNModel
+import CDNCore
 import SimEngine
 
 /// The playhead and the requests of one visit, while `VisitModel` steps from seek to seek.

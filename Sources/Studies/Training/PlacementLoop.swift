@@ -1,6 +1,6 @@
 // Hot-title placement hour by hour under a forecaster: what the forecaster is worth, in hits and in bytes of the origin.
 
-public import CDNModel
+public import CDNCore
 public import Platform
 import SimEngine
 

@@ -1,16 +1,16 @@
 /// Collects requests into a `RequestTrace`: checks them, gives objects their numbers.
 ///
 /// Requests are taken in batches: the names of a batch are looked up together, and the trace's arrays grow once a batch.
-struct TraceBuilder: ~Copyable, @unchecked Sendable {
+package struct TraceBuilder: ~Copyable, @unchecked Sendable {
   private static let batch = 256
   /// The sum of all sizes stays below this, so that no count of bytes overflows.
-  static let mostBytes: Int64 = 1 << 62
+  package static let mostBytes: Int64 = 1 << 62
 
   private var numbers = ObjectNumbers()
   private(set) var trace: RequestTrace
   private let limit: Int
   private var taken = 0
-  private(set) var lastTime = -Double.infinity
+  package private(set) var lastTime = -Double.infinity
   private var firstTime: Double?
   private let keepsTimes: Bool
   /// Names and sizes that are not in the trace yet, and the numbers of the names.
@@ -19,7 +19,7 @@ struct TraceBuilder: ~Copyable, @unchecked Sendable {
   private let pendingNumbers: UnsafeMutablePointer<Int32>
   private var pendingCount = 0
 
-  init(name: String, limit: Int?, expectedRequests: Int, keepsTimes: Bool = false) {
+  package init(name: String, limit: Int?, expectedRequests: Int, keepsTimes: Bool = false) {
     self.keepsTimes = keepsTimes
     trace = RequestTrace(name: name)
     self.limit = min(limit ?? .max, Int(Int32.max) - 1)
@@ -39,11 +39,11 @@ struct TraceBuilder: ~Copyable, @unchecked Sendable {
   }
 
   /// Whether as many requests as wanted have been taken.
-  var isFull: Bool { taken >= limit }
+  package var isFull: Bool { taken >= limit }
 
   /// What is wrong with a request, nil if nothing is.
   @inline(__always)
-  mutating func append(time: Double, key: UInt64, bytes: Int64) -> String? {
+  package mutating func append(time: Double, key: UInt64, bytes: Int64) -> String? {
     if time < lastTime { return "time \(time) comes after \(lastTime): requests must be in order of time" }
     lastTime = time
     if bytes <= 0 {
@@ -78,7 +78,7 @@ struct TraceBuilder: ~Copyable, @unchecked Sendable {
   }
 
   /// The trace, complete.
-  mutating func finish() -> RequestTrace {
+  package mutating func finish() -> RequestTrace {
     takePending()
     trace.keys = numbers.keys()
     trace.unsampledCount = trace.ids.count

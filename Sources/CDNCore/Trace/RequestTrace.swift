@@ -1,4 +1,4 @@
-public import AccessLogs
+public import LogValues
 
 /// A trace in memory: object names replaced by dense numbers in order of first appearance.
 ///
@@ -7,29 +7,29 @@ public struct RequestTrace: Sendable {
   /// What the trace is called in tables.
   public var name: String
   /// Object number of each request, 0-based.
-  public internal(set) var ids: [Int32] = []
+  public package(set) var ids: [Int32] = []
   /// Size of each request, in bytes, positive.
-  public internal(set) var bytes = RequestSizes()
+  public package(set) var bytes = RequestSizes()
   /// Original name of each object, by number.
-  public internal(set) var keys: [UInt64] = []
+  public package(set) var keys: [UInt64] = []
   /// Number of the next request for the same object, `.max` if none; empty until `linkRequests()`.
-  public internal(set) var nextRequests: [Int32] = []
+  public package(set) var nextRequests: [Int32] = []
   /// When each request arrived, in microseconds since the first one; empty unless asked for.
-  public internal(set) var times: [Int64] = []
+  public package(set) var times: [Int64] = []
   /// What the cache that wrote the log did with each request; empty where no log says so.
-  public internal(set) var answers: [LoggedAnswer] = []
+  public package(set) var answers: [LoggedAnswer] = []
   /// The title, rendition and position of each object; empty unless asked for, or if the trace has no titles.
-  package internal(set) var videos: [VideoSegment] = []
+  package var videos: [VideoSegment] = []
   /// Requests at the beginning that fill caches and are not counted.
-  public internal(set) var warmUpCount = 0
+  public package(set) var warmUpCount = 0
   /// Requests of size zero that were left out.
-  public internal(set) var skippedZeroSizes = 0
+  public package(set) var skippedZeroSizes = 0
   /// Requests that the trace held before sampling, equal to `count` if it was not sampled.
-  public internal(set) var unsampledCount = 0
+  public package(set) var unsampledCount = 0
   /// Bytes requested before sampling.
-  public internal(set) var unsampledBytes: Int64 = 0
+  public package(set) var unsampledBytes: Int64 = 0
   /// Share of the objects that were kept by sampling.
-  public internal(set) var sampleRate = 1.0
+  public package(set) var sampleRate = 1.0
 
   /// A trace of already dense requests, mostly for tests.
   ///
@@ -45,7 +45,7 @@ public struct RequestTrace: Sendable {
     unsampledBytes = bytes.reduce(0, +)
   }
 
-  init(name: String) { self.name = name }
+  package init(name: String) { self.name = name }
 
   /// Number of requests.
   public var count: Int { ids.count }

@@ -30,7 +30,7 @@ public struct PolicyEntry: Sendable {
     readsVideo = Policy.readsVideo
     replay = { (input) throws(PolicyFailure) -> ReplayCounts in
       var policy = try Policy(input.setup)
-      return try CDNModel.replay(input, through: &policy)
+      return try CDNCore.replay(input, through: &policy)
     }
     makeStore = { (setup) throws(PolicyFailure) -> any ReactiveStore in
       try PolicyStore<Policy>(setup, copy: copy)

@@ -58,7 +58,7 @@ enum PluginWire {
       let first = nextWord()
       func isFirst(_ word: StaticString) -> Bool { word.withUTF8Buffer { $0.elementsEqual(first) } }
       while case let word = nextWord(), !word.isEmpty {
-        guard let victim = TextTraceParser.unsigned(word) else { return (nil, end) }
+        guard let victim = DecimalDigits.unsigned(word) else { return (nil, end) }
         victims.append(victim)
       }
       return (isFirst("hit") ? .hit : isFirst("store") ? .store : isFirst("skip") ? .skip : nil, end)

@@ -36,7 +36,7 @@ package protocol TitleLengths: AnyObject, Sendable {
 extension VideoSegment {
   /// The segment that a key names; the key of a whole file stands for its first segment.
   @inline(__always)
-  init(_ key: SegmentKey, in titles: (any TitleLengths)?) {
+  package init(_ key: SegmentKey, in titles: (any TitleLengths)?) {
     let length = titles?.length(of: key.title)
     self.init(
       title: Int32(key.title), rendition: Int32(key.representation), segment: key.isWhole ? 0 : Int32(key.segment),

@@ -36,16 +36,16 @@ struct TextTraceParser {
       var (time, size) = (0.0, Int64(1))
       if timeColumn > 0 {
         let cell = cells[timeColumn - 1]
-        time = try Self.unsigned(cell).map { Double($0) / unitsPerSecond } ?? seconds(cell, timeColumn - 1)
+        time = try DecimalDigits.unsigned(cell).map { Double($0) / unitsPerSecond } ?? seconds(cell, timeColumn - 1)
       }
       // Any text names an object: numbers stand for themselves, the rest for its hash.
       let id = cells[idColumn - 1]
       if id.isEmpty { throw InputError(table.place(of: id), "the object id is empty") }
       if sizeColumn > 0 {
         let cell = cells[sizeColumn - 1]
-        size = try Self.unsigned(cell).flatMap { Int64(exactly: $0) } ?? bytes(cell, sizeColumn - 1)
+        size = try DecimalDigits.unsigned(cell).flatMap { Int64(exactly: $0) } ?? bytes(cell, sizeColumn - 1)
       }
-      let key = Self.unsigned(id) ?? NameTable.hash(id)
+      let key = DecimalDigits.unsigned(id) ?? NameTable.hash(id)
       if let title = videoColumns.first, !cells[title - 1].isEmpty, videos[key] == nil {
         let (rendition, segment) = (videoColumns[1], videoColumns[2])
         videos[key] = VideoSegment(
@@ -123,25 +123,5 @@ struct TextTraceParser {
     return InputError(
       table.place(of: cell), "\(name) '\(text)' is not a number in range",
       suggestion: "expected \(expected); --columns says where time, id and size are, --log-format reads an access log")
-  }
-
-  @inline(__always)
-  static func unsigned(_ text: UnsafeRawBufferPointer) -> UInt64? {
-    if text.isEmpty { return nil }
-    var value: UInt64 = 0
-    for byte in text {
-      let digit = byte &- 0x30
-      if digit > 9 { return nil }
-      // Nineteen digits cannot overflow.
-      if text.count <= 19 {
-        value = value &* 10 &+ UInt64(digit)
-        continue
-      }
-      let (product, overflow) = value.multipliedReportingOverflow(by: 10)
-      let (sum, carry) = product.addingReportingOverflow(UInt64(digit))
-      if overflow || carry { return nil }
-      value = sum
-    }
-    return value
   }
 }

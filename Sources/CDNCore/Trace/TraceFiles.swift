@@ -3,7 +3,7 @@ extension RequestTrace {
   ///
   /// A title is as long as its last requested segment. Where positions are not known, its length is the number of objects
   /// in the file.
-  mutating func setVideos(by name: (Int) -> VideoSegment) {
+  package mutating func setVideos(by name: (Int) -> VideoSegment) {
     videos = (0..<objectCount).map(name)
     guard let lastTitle = videos.lazy.map(\.title).max(), lastTitle >= 0 else { return videos = [] }
     let files = files
@@ -42,20 +42,9 @@ extension RequestTrace {
   /// Whether the object ids look like the `SegmentKey`s that `simrun export` and `simrun cache generate` write.
   ///
   /// They do if they fall into several files of several segments each, and no segment number is large.
-  var hasSegmentKeys: Bool {
+  package var hasSegmentKeys: Bool {
     guard keys.allSatisfy({ $0 >> 58 == 0 && $0 & 0xFF_FFFF < 100_000 }) else { return false }
     let files = Set(keys.lazy.map { $0 >> 24 }).count
     return files > 1 && 2 * files <= keys.count
-  }
-}
-
-/// Numbers names from 0, in the order of their first appearance.
-struct NameNumbers {
-  private var numbers: [UInt64: Int32] = [:]
-
-  mutating func number(_ name: UInt64) -> Int32 {
-    if let known = numbers[name] { return known }
-    numbers[name] = Int32(numbers.count)
-    return Int32(numbers.count - 1)
   }
 }

@@ -29,7 +29,7 @@ struct PluginPolicy: EvictionPolicy, ~Copyable {
           return PluginCache.Event(request: request)
         })
     }
-    let counts = try CDNModel.replay(input, through: &policy)
+    let counts = try CDNCore.replay(input, through: &policy)
     if let failure = cache.failure.value { throw failure }
     return counts
   }
