@@ -95,6 +95,8 @@ let package = Package(
     coldModule("MediaFormats", ["TextFormats", "CExpat"]),
     module("LogValues"),
     module("AccessLogs", ["LogValues", "TextFormats"]),
+    module("ViewingData", ["SimEngine", "TextFormats"]),
+    module("ViewingExports", ["ViewingData", "AccessLogs", "SimEngine", "TextFormats"]),
     module("QuantEval", ["SimEngine", "TextFormats", "CBLAS", "CIntegerKernels", "CZlib"]),
 
     // Models: never import each other.
@@ -111,7 +113,7 @@ let package = Package(
       "Scenarios",
       [
         "SimEngine", "TextFormats", "NetModel", "CDNCore", "ClusterModel", "PlayerModel", "BackendModel",
-        "IngestModel",
+        "IngestModel", "ViewingData",
       ]),
 
     // The streaming platform assembled from the models.
@@ -119,7 +121,7 @@ let package = Package(
       "PlatformCore",
       [
         "Scenarios", "SimEngine", "TextFormats", "MediaFormats", "NetModel", "CDNCore", "ClusterModel", "PlayerModel",
-        "BackendModel", "IngestModel", "CPrefetch",
+        "BackendModel", "IngestModel", "ViewingData", "CPrefetch",
       ], whenTested: fileByFile ?? opaque),
 
     // What a run found, as figures and tables; and what it should find, worked out without one.
@@ -144,12 +146,12 @@ let package = Package(
       ]),
 
     // Turns access logs into a scenario.
-    coldModule(
+    module(
       "Fitting",
       [
         "Studies", "Findings", "Platform", "Scenarios", "CDNModel", "NetModel", "AccessLogs", "Reporting", "SimEngine",
-        "TextFormats",
-      ]),
+        "TextFormats", "ViewingData", "ViewingExports",
+      ], whenTested: unoptimised),
 
     // What commands share, and the commands of QuantEval.
     coldModule("Commands", ["Arguments", "Reporting", "TextFormats"]),

@@ -23,6 +23,12 @@ struct TraceLayout {
   private static let titleNames = ["title", "titleid", "video", "videoid", "asset", "assetid"]
   private static let renditionNames = ["rendition", "representation", "bitrate", "quality"]
   private static let segmentNames = ["segment", "segmentnumber", "segmentindex", "chunk", "chunkindex", "position"]
+  /// Columns of session exports and of daily plays.
+  private static let viewingNames =
+    ["plays", "views", "playcount", "viewcount", "sessions", "streams", "viewstart"]
+    + ["watch", "watchtime", "playingtime", "playtime"].flatMap { name in
+      ["", "s", "seconds", "ms", "minutes", "hours"].map { name + $0 }
+    }
   /// Names that are certainly none of the three.
   private static let otherNames = [
     "status", "statuscode", "op", "optype", "operation", "method", "ttl", "hit", "cachehit", "keysize", "keylen",
@@ -35,6 +41,12 @@ struct TraceLayout {
     let keys = table.header.names.map(TableLayout.key)
     func find(_ names: [String]) -> Int? { names.lazy.compactMap(keys.firstIndex).first.map { $0 + 1 } }
     let named = [find(Self.timeNames), find(Self.idNames), find(Self.sizeNames)]
+    if given == nil, named[2] == nil, let column = find(Self.viewingNames) {
+      throw InputError(
+        table.header.place(column - 1),
+        "the column '\(table.header.names[column - 1].shortened(to: 40))' shows that this is viewing data, not a request trace",
+        suggestion: "simrun fit turns it into a scenario")
+    }
     let roles = ["time", "id", "size"]
     var chosen = given.map { [$0.time, $0.id, $0.size] } ?? named
     var isGuess = [false, false, false]

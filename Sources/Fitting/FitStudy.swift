@@ -3,11 +3,12 @@ import Reporting
 import Scenarios
 public import Studies
 import TextFormats
+package import ViewingExports
 
-/// Learns a scenario from access logs.
+/// Learns a scenario from access logs, session exports or tables of daily plays.
 ///
-/// Writes the scenario and beside it `titles.csv`, `sessions.csv`, `sites.csv`, `content.csv` and `ladder.json`, and the
-/// measured figures as `measured/` in the layout of a run's results.
+/// Writes the scenario and beside it `titles.csv`, `sessions.csv`, `sites.csv`, `content.csv` and `ladder.json`, and for logs
+/// the measured figures as `measured/` in the layout of a run's results.
 public struct FitStudy: Sendable {
   /// A log and the site that wrote it; without a name the log's own lines, else its file name tell the site.
   public var logs: [(site: String?, path: String)]
@@ -18,6 +19,11 @@ public struct FitStudy: Sendable {
   }
   /// What the user says about the logs.
   package var logOptions = LogOptions()
+  /// The text of `--columns`, which viewing data reads by its own roles.
+  package var columns: String?
+  /// Why that text does not suit an access log, if it does not.
+  package var logColumnsError: (any Error)?
+  package var exportOptions = ExportOptions()
   /// Told how the logs were read, in a few lines.
   package var summary: (@Sendable ([String]) -> Void)?
   /// Patterns of the addresses, empty to learn them.
@@ -29,7 +35,7 @@ public struct FitStudy: Sendable {
   /// Up to which hour viewers come of whom only the arrival is taken from the log; `nil` for a fit that foretells nothing.
   public var foretellUntil: Double?
   package var timeZone = LocalTime.utc
-  /// Told stored bytes read and stored bytes of a file.
+  /// Told the work that is done, and all of it.
   public var progress: (@Sendable (Int64, Int64) -> Void)?
 
   /// A fit of some logs.
@@ -79,9 +85,41 @@ public struct FitStudy: Sendable {
           suggestion: "use a separate folder, like '-o \(Self.name(of: file))/\(file)'")
       }
     }
+    let earlier = try? JSONText(readingFile: path).root.value
+    let outdated = earlier?["cdn"]?["edge"]?["content"] == "content.csv" ? ["content.csv"] : []
+    let first = try openFirst()
+    if let first, first.isViewingData {
+      let fitted = try fitExports(first: first.input)
+      try output.replace(outdated, last: String(file)) { folder in
+        try fitted.writeTables(to: folder) { try report(0.8 + 0.2 * $0) }
+        try folder.write(fitted.scenario(named: Self.name(of: file)).editableText() + "\n", to: String(file))
+      }
+      return fitted.findings
+    }
+    let scenario = try fitLogs(first: first?.input, name: Self.name(of: file))
+    try output.replace(outdated, last: String(file)) { folder in
+      try scenario.writeTables(to: folder)
+      try scenario.measured.write(to: folder, name: scenario.name, version: version, arguments: arguments)
+      try folder.write(scenario.json.editableText() + "\n", to: String(file))
+    }
+    return scenario.findings
+  }
+
+  private func fitLogs(first opened: TextInput?, name: String) throws -> FittedScenario {
+    if let logColumnsError { throw logColumnsError }
+    if exportOptions.dateOrder != nil || exportOptions.lengthS != nil || exportOptions.kbps != nil {
+      throw InputError(
+        InputPlace(source: opened?.source ?? ""),
+        "this is read as an access log, and --date-order, --length and --bitrate apply to viewing data only",
+        suggestion: "for viewing data, name the columns: --columns time=COLUMN,title=COLUMN")
+    }
     var reading = ViewingLog(logOptions)
-    reading.progress = progress
-    for (site, file) in logs { try reading.read(file, site: site) }
+    for (index, log) in logs.enumerated() {
+      reading.progress = { [progress, count = logs.count] read, all in
+        progress?(Int64(index) * all + min(read, all), Int64(count) * all)
+      }
+      try reading.read((index == 0 ? opened : nil) ?? TextInput(path: log.path), site: log.site)
+    }
     let whole = reading.finish(patterns: patterns)
     let source = InputPlace(source: logs.first?.path ?? "")
     let learned =
@@ -100,7 +138,9 @@ public struct FitStudy: Sendable {
         suggestion: "the logs have the sites \(whole.sites.joined(separator: ", "))")
     }
     let begin = (first + Self.ragged) / Self.window * Self.window
-    let length = Double((max(begin, last - Self.ragged) / Self.window + 1) * Self.window - begin) / 3.6e9
+    var length = Double((max(begin, last - Self.ragged) / Self.window + 1) * Self.window - begin) / 3.6e9
+    // A log of whole days lacks a few quiet minutes, or has a few more in which the last sessions end.
+    if case let days = (length / 24).rounded(), days >= 1, abs(length - 24 * days) <= 0.25 { length = 24 * days }
     let part = try self.part(of: length)
     guard min(length, foretellUntil ?? part.upperBound) - part.lowerBound <= Self.mostHours else {
       throw InputError(
@@ -133,19 +173,11 @@ public struct FitStudy: Sendable {
     }
     let measured = MeasuredFigures(
       whole, found.segmentSeconds, all, from: start, hours: run.warmup...run.length)
-    let scenario = FittedScenario(
-      name: Self.name(of: file), log: log, catalog: catalog,
+    return FittedScenario(
+      name: name, log: log, catalog: catalog,
       sessions: sessions, content: FittedContent(log, catalog, from: start),
       measured: measured, disks: FittedDisks(log, given: disks), foretold: foretold, start: start, timeZone: timeZone,
       hours: run)
-    let earlier = try? JSONText(readingFile: path).root.value
-    let outdated = earlier?["cdn"]?["edge"]?["content"] == "content.csv" ? ["content.csv"] : []
-    try output.replace(outdated, last: String(file)) { folder in
-      try scenario.writeTables(to: folder)
-      try measured.write(to: folder, name: scenario.name, version: version, arguments: arguments)
-      try folder.write(scenario.json.text(indented: true) + "\n", to: String(file))
-    }
-    return scenario.findings
   }
   /// What a scenario is called that is written to a file.
   private static func name(of file: Substring) -> String {

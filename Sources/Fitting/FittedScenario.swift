@@ -5,6 +5,7 @@ import Platform
 import Reporting
 import SimEngine
 import TextFormats
+import ViewingData
 
 /// A fit as the files of a scenario, and in words.
 struct FittedScenario {
@@ -115,10 +116,20 @@ struct FittedScenario {
     return catalog.ladder.map { rung in
       let named = rung.name.matches(of: #/(?:^|[^0-9])([0-9]{3,4})(?:[pP]|$|[^0-9kKmM.])/#).last
         .flatMap { Int64($0.output.1) }.flatMap { Self.usualHeights.map(\.lines).contains($0) ? $0 : nil }
-      let usual = Self.usualHeights.last { $0.kbps <= rung.bitsPerSecond / 1000 } ?? Self.usualHeights[0]
-      last = max(last, named ?? usual.lines)
+      last = max(last, named ?? Self.usualHeight(kbps: rung.bitsPerSecond / 1000))
       return last
     }
+  }
+
+  static func usualHeight(kbps: Double) -> Int64 { (usualHeights.last { $0.kbps <= kbps } ?? usualHeights[0]).lines }
+
+  private var record: FittedRecord {
+    let seconds = start / 1_000_000
+    var curves = ArrivalCurves(
+      localStart: Double(seconds + timeZone.offset(atUnixSeconds: seconds)),
+      lengthS: (hours.warmup > 0 ? hours.warmup : hours.length) * 3_600)
+    for fitted in sessions.all where fitted.session.arrivedS > 0 { curves.add(arrivalS: fitted.session.arrivedS) }
+    return FittedRecord(curves: curves, lengthS: max(1, (hours.length * 3_600).rounded()))
   }
 
   /// Lines of pictures, and the rate from which on they are usual (Apple, "HLS Authoring Specification", table of H.264).
@@ -129,8 +140,8 @@ struct FittedScenario {
 
   /// The scenario, with a comment on the source of each value.
   var json: JSONValue {
-    let second = timeZone.secondOfDay(atUnixSeconds: start / 1_000_000)
-    let seconds = hours.length * 3600
+    let record = record
+    let seconds = min(365 * 86_400, hours.length * 3600)
     let viewers = Set(log.requests.lazy.filter(\.isViewer).map(\.client)).count
     let perDay = Double(sessions.all.count) / Double(max(1, viewers)) * 24 / hours.length
     let access: [JSONValue] = sessions.access.map { access in
@@ -146,18 +157,18 @@ struct FittedScenario {
     }
     var edge: JSONValue = [
       "//sites": "disk sizes as given, or estimated from the hits", "sites": "sites.csv",
-      "//prefill": "the history of similar viewers warms the caches",
-      "prefill": "empty",
+      "//prefill": "nothing beyond what 'content' and viewers.like bring",
+      "prefill": "empty", "forecaster": "nightly",
     ]
     if measured.tellsHits {
       edge["//content"] = "initial cache content, inferred from the first responses in the log"
       edge["content"] = "content.csv"
     }
     var scenario: JSONValue = [
-      "name": .text(name),
+      "format_version": .integer(FormatVersion.scenario.current), "name": .text(name),
       "description": .text("Fitted to \(sessions.all.count) sessions at \(log.sites.count) sites."),
       "//start": .text("of the log, \(timeZone.name)"),
-      "start": .text(Quantity.text(baseUnits: second * 1_000_000_000, .clockTime)),
+      "start": record.start, "weekday": record.weekday,
       "duration": .text("\(Int64(seconds))s"),
     ]
     if hours.warmup > 0 {
@@ -169,19 +180,26 @@ struct FittedScenario {
       "//titles": "titles in the log, plus an estimate of unwatched ones", "titles": "titles.csv",
       "heights": .array(heights.map { .integer($0) }),
     ]
-    let table = foretold.isEmpty ? "like" : "sessions"
-    scenario["viewers"] = [
+    // Resampling would blur the changes of popularity that a log of several days shows.
+    let table = foretold.isEmpty && hours.length <= 24 ? "like" : "sessions"
+    var audience: JSONValue = [
       "//memberships": "clients in the log", "memberships": .integer(Int64(viewers)),
       "sessions_per_day": .number(rounded(min(1000, perDay))),
-      "//\(table)": foretold.isEmpty
+      "//\(table)": table == "like"
         ? "each replication draws similar sessions; use the key 'sessions' to replay them"
-        : "sessions of the fitted hours are replayed; later ones keep only their arrival times",
+        : foretold.isEmpty
+          ? "the sessions of the log are replayed"
+          : "sessions of the fitted hours are replayed; later ones keep only their arrival times",
       "\(table)": "sessions.csv",
       "//access": "transfer rates of large responses", "access": .array(access),
       "//devices": "the highest rung that players requested", "devices": .array(devices),
       "//sample_rate": "in fast mode, a large audience is played by a sample", "sample_rate": "auto",
     ]
-    if ViewerSample.automaticRate(sessions: Double(sessions.all.count)) > 1 {
+    record.addKeys(to: &audience)
+    scenario["viewers"] = audience
+    if seconds > 30 * 86_400 {
+      scenario["fidelity"] = "caches"
+    } else if ViewerSample.automaticRate(sessions: Double(sessions.all.count)) > 1 {
       scenario["//fidelity"] = "too many sessions for exact mode"
       scenario["fidelity"] = "fast"
     }
@@ -191,7 +209,7 @@ struct FittedScenario {
     ]
     scenario["network"] = ["tcp": ["//header_bytes": "logs count payload only", "header_bytes": 0]]
     scenario["cdn"] = ["edge": edge]
-    scenario["output"] = ["interval": "300s"]
+    scenario["output"] = ["interval": seconds > 300 * 86_400 ? "600s" : "300s"]
     return scenario
   }
 
@@ -236,7 +254,7 @@ struct FittedScenario {
     } else {
       lines.append("hits        not in the log")
     }
-    lines += disksInWords
+    lines += ["recorded    \(record.days)"] + record.findings + disksInWords
     lines.append(
       "assumed     latencies, ABR algorithm and patience; link capacities and prices are defaults until you set "
         + "network.edge_link (or the column link of sites.csv) and cdn.prices")

@@ -1,6 +1,7 @@
 import AccessLogs
 import Platform
 import Scenarios
+import SimEngine
 
 /// The sessions of a log in the terms of a scenario.
 struct FittedSessions: Sendable {

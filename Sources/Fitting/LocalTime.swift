@@ -29,10 +29,8 @@ package struct LocalTime: Sendable {
     }
   }
 
-  /// The second of the local day at a Unix time.
-  func secondOfDay(atUnixSeconds time: Int64) -> Int64 {
-    ((time + (fixedSeconds ?? offset(at: time))) % 86_400 + 86_400) % 86_400
-  }
+  /// The seconds by which the local time is ahead of UTC.
+  func offset(atUnixSeconds time: Int64) -> Int64 { fixedSeconds ?? offset(at: time) }
 
   private func offset(at time: Int64) -> Int64 {
     let earlier = getenv("TZ").map { String(cString: $0) }

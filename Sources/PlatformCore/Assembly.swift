@@ -39,7 +39,7 @@ final class Assembly {
     if scenario.kind == .platform {
       let cachePlan = try CachePlan(scenario, in: plan)
       caches = try cachePlan.hierarchy(sites: Array(0..<scale.keptSites), includesProviders: true)
-      sites = plan.sites(caches, cachePlan, edgeTrace: edgeTrace)
+      sites = plan.sites(caches, edgeTrace: edgeTrace)
       providers = plan.providers(caches)
       middle = plan.middleTiers(caches)
       passages = Passages(

@@ -3,6 +3,7 @@ import MediaFormats
 package import PlayerModel
 package import Scenarios
 package import SimEngine
+import ViewingData
 
 /// Every title with its length, popularity and segment sizes; shared by all sites and never changed.
 ///
@@ -16,6 +17,10 @@ package final class Catalog: Sendable {
   package let regularCount: Int
   /// How their popularity changes; `nil` where it is fixed.
   let timeline: PopularityTimeline?
+  /// The titles of a record's repetitions; `nil` where there are none.
+  let succession: TitleSuccession?
+  /// For each title beyond those of a table, the listed one that it is a copy of.
+  private let originals: [Int]
   /// The weight of each rank of popularity.
   let rankWeights: [Double]
   /// The next episode of each title that has one.
@@ -97,8 +102,15 @@ package final class Catalog: Sendable {
 
   /// Whether a title is there in a codec.
   package func isEncoded(title: Int, codec: Int) -> Bool {
-    isPremiere(title) || title < titlesInCodec[codec] || timeline?.isRelease(title) == true
+    isPremiere(title) || (succession == nil ? title : original(of: title)) < titlesInCodec[codec]
+      || timeline?.isRelease(title) == true
       || titlesInCodec[codec] == rankWeights.count
+  }
+
+  /// The title of the table that a title is a copy of, or the title itself.
+  func original(of title: Int) -> Int {
+    let index = title - (regularCount - originals.count)
+    return originals.indices.contains(index) ? originals[index] : title
   }
 
   /// The title that follows an episode of a series.
@@ -118,16 +130,27 @@ package final class Catalog: Sendable {
   ///   - live: live channels; they come last.
   ///   - replication: 0 where replications differ in their viewers only.
   ///   - period: the time for which changing popularity must be known.
+  ///   - scenario: its table of sessions, if it has one, gives the popularity.
   package init(
     settings: CatalogSettings, premiere: PremiereSettings?, own: [PremiereSettings] = [], live: [LiveStream] = [],
-    media: SegmentPattern, seed: UInt64, replication: UInt64 = 0, period: ClosedRange<SimTime> = SimTime.zero ... .zero
+    media: SegmentPattern, seed: UInt64, replication: UInt64 = 0, period: ClosedRange<SimTime> = SimTime.zero ... .zero,
+    sessionsOf scenario: Scenario? = nil
   ) {
+    let recorded = scenario.flatMap(RecordSchedule.init).map { RecordedTitles($0, titles: settings.listed) }
+    let settings = recorded?.withChangesOfPopularity(settings) ?? settings
+    let weights =
+      recorded?.weights
+      ?? (settings.listed.isEmpty ? settings.popularity.weights(ranks: settings.titles) : settings.listed.map(\.weight))
+    rankWeights = weights
+    titleSampler = AliasTable(weights: weights)
+    succession = recorded?.succession
+    var originals = succession?.originals ?? []
     var stream = RandomStream(StreamKey(seed: seed, replication: replication, entity: "catalog", purpose: "titles"))
     let timeline = PopularityTimeline(
       settings, period: period,
       key: StreamKey(seed: seed, replication: replication, entity: "catalog", purpose: "releases"))
     self.timeline = timeline
-    let regular = timeline?.titleCount ?? settings.titles
+    let regular = timeline?.titleCount ?? settings.titles + originals.count
     let premieres = (premiere.map { [$0] } ?? []) + own
     regularCount = regular
     let segmentDuration = media.segmentDuration
@@ -143,10 +166,12 @@ package final class Catalog: Sendable {
           patternStart: Int32(stream.below(UInt64(media.patternLength))), complexity: listed.rate, segment: segment,
           ladder: segmentDuration))
     }
-    // Releases are like random titles of a table.
-    while !settings.listed.isEmpty, titles.count < regular {
-      titles.append(titles[stream.below(settings.listed.count)])
+    // Releases are like random titles of a table; like played ones where sessions are recorded, to keep their traffic.
+    while !settings.listed.isEmpty, titles.count + originals.count < regular {
+      originals.append(recorded == nil ? stream.below(settings.listed.count) : titleSampler.sample(&stream))
     }
+    titles += originals.map { titles[$0] }
+    self.originals = originals
     var nextEpisodes = [Int?](repeating: nil, count: settings.titles)
     /// For each component of the lengths: its latest title, and how many it has had.
     var series = settings.lengths.map { _ in (last: 0, count: 0) }
@@ -234,12 +259,8 @@ package final class Catalog: Sendable {
       segmentDuration: segmentDuration)
     let audioKbps = Double(media.audioBytes.reduce(0, +)) * 8e-3 / (segmentDuration.seconds * Double(positions))
     audioScore = audioKbps > 0 ? P1203Curves.audio(.aaclc, kbps: audioKbps) : Self.scoreWithoutAudio
-    let weights =
-      settings.listed.isEmpty ? settings.popularity.weights(ranks: settings.titles) : settings.listed.map(\.weight)
-    rankWeights = weights
     popularity =
       (timeline?.weights(ranks: weights, at: .zero) ?? weights) + premieres.map { _ in 0 } + live.map { _ in 0 }
-    titleSampler = AliasTable(weights: weights)
   }
 
   /// The titles of a run.
@@ -250,7 +271,7 @@ package final class Catalog: Sendable {
       own: isPlatform ? scenario.ownPremieres : [],
       live: isPlatform && !scenario.runsCachesOnly ? scenario.liveTitles : [], media: pattern,
       seed: identity.seed, replication: scenario.catalog.isRedrawn ? identity.replication : 0,
-      period: (.zero - scenario.popularityLookBack)...(.zero + scenario.duration))
+      period: (.zero - scenario.popularityLookBack)...(.zero + scenario.duration), sessionsOf: scenario)
   }
 
   deinit { sizes.deallocate() }

@@ -15,7 +15,11 @@ final class WorldPlan {
   let pattern: SegmentPattern
   let identity: RunIdentity
   let directory: PartitionDirectory
-  let demand: Demand
+  let demand: any DemandSource
+  /// The same where a table lists the sessions.
+  let recorded: RecordedDemand?
+  /// What such sessions leave in the edge caches; computed when it is first needed.
+  private(set) lazy var initialContent = recorded.map(InitialContent.init)
   let map: RegionalMap
   let profile: PlayerProfile
   /// How long the origin takes to the first byte.
@@ -40,7 +44,6 @@ final class WorldPlan {
     self.catalog = catalog
     self.pattern = pattern
     self.identity = identity
-    demand = Demand(scenario: scenario)
     firstByteTimes = FirstByteTimes(scenario: scenario, run: identity)
     map = RegionalMap(scenario: scenario)
     audiences = scenario.kind == .platform ? RegionalAudience.all(scenario, catalog) : []
@@ -49,7 +52,11 @@ final class WorldPlan {
       scenario.cdn.edge.relativeShares, PlayerMix(scenario.player.mix, devices: profile.devices.map(\.name))
     )
     visits = VisitModel(scenario: scenario, profile: profile, identity: identity)
-    history = CacheHistory(scenario: scenario, model: visits, audiences: audiences, identity: identity)
+    let generator = GeneratedDemand(
+      scenario: scenario, catalog: catalog, audiences: audiences, players: players, identity: identity)
+    recorded = RecordSchedule(scenario).map { RecordedDemand($0, generator: generator) }
+    demand = recorded ?? generator
+    history = CacheHistory(scenario: scenario, model: visits, demand: demand)
     board = scale.toldSites < scale.keptSites ? StartUpBoard() : nil
     let isPlatform = scenario.kind == .platform
     steering = Steering(scenario: scenario, sites: isPlatform ? scale.keptSites : 0)
@@ -65,23 +72,12 @@ final class WorldPlan {
   /// The simulated viewers of a site, relative to all viewers of one of equal sites.
   func share(ofSite site: Int) -> Double { (shares.isEmpty ? 1 : shares[site]) * scenario.scale.viewers }
 
-  /// The arrival processes of a site's on-demand viewers.
-  func onDemandProcesses(ofSite site: Int, share: Double, listed: ListedDemand?) -> [SiteDemand] {
-    let drawn = Demand(scenario: scenario, ofSite: site, share: share).processes(
-      site: site, catalog: catalog, audience: audiences[scenario.regionNumber(ofSite: site)],
-      sessionSample: scenario.output.sessionSample, frameSample: scenario.player.frameSample,
-      cmcdSample: scenario.player.cmcdSample, players: players, identity: identity)
-    return listed?.replacing(drawn, site: site) ?? drawn
-  }
-
   func earlierViewers(ofSite site: Int, share: Double) -> EarlierViewers? {
     guard scenario.viewers.earlier > .zero else { return nil }
-    return EarlierViewers(
-      scenario: scenario, catalog: catalog, audience: audiences[scenario.regionNumber(ofSite: site)], site: site,
-      share: share, length: scenario.viewers.earlier, players: players, identity: identity)
+    return EarlierViewers(demand, site: site, share: share, length: scenario.viewers.earlier)
   }
 
-  func sites(_ caches: CacheHierarchy, _ plan: CachePlan, edgeTrace: CapacityTrace?) -> [EdgeSite] {
+  func sites(_ caches: CacheHierarchy, edgeTrace: CapacityTrace?) -> [EdgeSite] {
     let edge = scenario.cdn.edge
     return directory.sites.map { index in
       let share = share(ofSite: index)
@@ -94,7 +90,7 @@ final class WorldPlan {
           node: CacheNode(
             caches.edges[index], settings: CacheNodeSettings(scenario, prefetch: edge.prefetch),
             upstream: upstream(ofSite: index)),
-          demand: onDemandProcesses(ofSite: index, share: share, listed: plan.listed) + live,
+          demand: demand.sessions(ofSite: index, share: share) + live,
           earlier: earlierViewers(ofSite: index, share: share),
           entrance: Entrance(
             scenario: scenario, catalog: catalog, scale: scale, directory: directory, site: index, board: board,

@@ -111,9 +111,6 @@ public struct EdgeSettings: SettingsGroup, Equatable {
       .check { edge, places in edge.contradictionsOfSites(places) }
   }
 
-  /// The values of `forecaster` that place once a day at most.
-  package static let (oracle, nightly) = ("demand", "nightly")
-
   /// Whether the policy is placement, so that `forecaster` has an effect.
   package var placesFiles: Bool {
     if case .hotTitlePlacement? = try? EdgePolicy(cache.policy) { true } else { false }
@@ -122,7 +119,7 @@ public struct EdgeSettings: SettingsGroup, Equatable {
   /// The forecaster that refills a site every `refill`; `nil` for the oracle and for nightly placement.
   package var forecasterChoice: ForecasterChoice? {
     get throws(PolicyFailure) {
-      [Self.oracle, Self.nightly].contains(forecaster) ? nil : try ForecasterChoice(forecaster)
+      forecasterKind == .periodic ? try ForecasterChoice(forecaster) : nil
     }
   }
 

@@ -155,7 +155,7 @@ extension Scenario {
 
   /// The rate that one connection of each access class reaches at most.
   package var accessCaps: [BitRate] {
-    viewers.access.map { access in
+    viewers.accessClasses.map { access in
       AccessClass(
         name: "", share: access.share, cap: BitRate(bitsPerSecond: Double(access.bitsPerSecond)),
         roundTrip: access.roundTrip, lossRate: access.loss

@@ -67,10 +67,8 @@ extension Scenario {
 
   /// Checks the keys of releases, drift and episodes against the rest of the scenario.
   func checkCatalogDynamics(_ report: (String, String, String?) -> Void) {
-    let key = catalog.releases == nil ? "catalog.drift" : "catalog.releases"
     if !viewers.sessions.isEmpty || !viewers.like.isEmpty {
       let reason = "has no effect: the titles come from the table of sessions"
-      if catalog.isDynamic { report(key, reason, "remove it") }
       if viewers.nextEpisode != nil { report("viewers.next_episode", reason, "remove it") }
     } else if viewers.nextEpisode != nil, !catalog.lengths.contains(where: { $0.episodes > 1 }) {
       report("viewers.next_episode", "the catalog has no series", "set 'episodes' in one of catalog.lengths")

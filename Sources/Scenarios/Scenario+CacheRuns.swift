@@ -10,6 +10,7 @@ package enum Omission: String, CaseIterable, Sendable {
   case originFailures = "origin_failures"
   case prefetch
   case serverLoads = "server_loads"
+  /// No longer occurs; its metric name is kept for conditions that use it.
   case listedSessions = "listed_sessions"
 }
 
@@ -40,14 +41,9 @@ extension Scenario {
       case .originFailures: failures.contains { $0.kind is OriginFailure }
       case .prefetch: cdn.edge.prefetch > 0
       case .serverLoads: (edges + [cdn.regional?.tier.cache, cdn.shield?.cache]).contains { $0?.servers ?? 1 > 1 }
-      case .listedSessions: outlastsListedSessions
+      case .listedSessions: false
       }
     }
-  }
-
-  /// Whether the run lasts days, and the table of sessions ends hours before it does.
-  private var outlastsListedSessions: Bool {
-    duration >= .day && viewers.listed.lazy.map(\.arrivedS).max().map { $0 + 6 * 3_600 < duration.seconds } == true
   }
 
   /// The scenario without what a run of the caches leaves out.
@@ -56,7 +52,6 @@ extension Scenario {
     (kept.live, kept.services, kept.cluster, kept.ingest) = ([], nil, nil, nil)
     (kept.cdn.steering, kept.cdn.overflow, kept.cdn.providers) = (nil, nil, [])
     kept.player.cmcdSample = 0
-    if outlastsListedSessions { (kept.viewers.listed, kept.cdn.edge.content) = ([], []) }
     return kept
   }
 
@@ -76,7 +71,7 @@ extension Scenario {
 
   /// Whether some tier places files by the true demand, and fills them free of charge.
   package var placesByOracle: Bool {
-    cdn.edge.placesFiles && cdn.edge.forecaster == EdgeSettings.oracle
+    cdn.edge.placesFiles && cdn.edge.forecasterKind == .oracle
       || [cdn.regional?.tier.cache, cdn.shield?.cache].contains { $0?.serverBytes.pinned ?? 0 > 0 }
   }
 }

@@ -18,6 +18,7 @@ public struct Scenario: SettingsGroup, Equatable {
   public var seed = 1
   /// Local time of day at which simulated time starts, since midnight.
   public var start = SimDuration.zero
+  package var weekday = Weekday.monday
   /// Simulated time from start to end.
   public var duration = SimDuration.zero
   /// Simulated time before statistics start; the state goes on, only the observers start anew.
@@ -76,6 +77,7 @@ public struct Scenario: SettingsGroup, Equatable {
       .choice("kind", \.kind, "The whole platform, or the cluster alone under the load of cluster.load.")
       .integer("seed", \.seed, 0...Int.max, "Root seed of all random streams.")
       .clock("start", \.start.nanoseconds, "Local time of day at which the run starts.")
+      .choice("weekday", \.weekday, "Day on which the run starts, or its table of sessions; for viewers.weekly.")
       .duration("duration", \.duration.nanoseconds, 1_000_000_000...31_536_000_000_000_000, "Simulated time.")
       .duration(
         "warmup", \.warmup.nanoseconds, 0...31_536_000_000_000_000,

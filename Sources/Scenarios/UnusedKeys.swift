@@ -20,6 +20,7 @@ package struct UnusedKeys {
     addPlacement()
     addLive()
     addViewers()
+    addDemand()
   }
 
   private mutating func add(_ keys: [String], in group: String = "", _ reason: String, if isUnused: Bool = true) {
@@ -105,12 +106,35 @@ package struct UnusedKeys {
     add(
       ["forecaster", "refill", "inference", "fill_rate", "fill_start", "fill_window", "fill_payback"], in: group,
       "it applies to hot-title-placement only", if: !edge.placesFiles)
-    let refills = ![EdgeSettings.oracle, EdgeSettings.nightly].contains(edge.forecaster)
-    add(["refill"], in: group, "the forecaster \(edge.forecaster) places once a day at most", if: !refills)
+    func unread(of other: Forecaster) -> [String] { other.keys.filter { !edge.forecasterKind.keys.contains($0) } }
+    add(["fill_rate"], in: group, "the oracle's fills take no time", if: edge.forecasterKind == .oracle)
     add(["inference"], in: group, "the forecaster is not learned", if: (try? edge.forecasterChoice)?.precision == nil)
+    add(unread(of: .periodic), in: group, "the forecaster \(edge.forecaster) places once a day at most")
+    add(unread(of: .nightly), in: group, "it applies to the forecaster nightly only")
+  }
+
+  private mutating func addDemand() {
+    let viewers = scenario.viewers
+    add(["weekday"], "viewers.weekly is the same on all days", if: Set(viewers.weekly).count == 1)
+    guard let period = RecordedPeriod(scenario) else { return add(["viewers.record"], "there is no table of sessions") }
+    let arrivals = "the table of sessions gives the arrivals"
+    let scaled = "\(arrivals); viewers.record.audience scales them"
+    add(["viewers.sessions_per_day"], scaled)
+    add(["viewers.memberships"], scaled, if: scenario.services == nil && scenario.cluster == nil)
+    add(["viewers.diurnal"], arrivals, if: !period.repeated.isEmpty)
     add(
-      ["fill_start", "fill_window", "fill_payback"], in: group, "it applies to the forecaster nightly only",
-      if: refills || edge.forecaster == EdgeSettings.oracle && !scenario.runsCachesOnly)
+      ["viewers.weekly", "weekday"], arrivals,
+      if: period.lengthS >= 7 * 86_400 && scenario.duration - scenario.warmup >= .day * 7)
+    add(
+      ["complete_share", "partial", "resume_share"], in: "viewers", "the table of sessions gives the watch times",
+      if: viewers.premiere == nil && scenario.regions.allSatisfy { $0.premiere == nil })
+    add(["catalog.popularity"], "the table of sessions gives the titles")
+    add(["releases", "drift"], in: "catalog", "the run ends within the table of sessions", if: !period.isExtended)
+    add(
+      ["cdn.edge.prefill"],
+      "with cdn.edge.content or viewers.like, caches start as the table's sessions would leave them",
+      if: scenario.startsWithRecordedContent && scenario.cdn.edge.cache.prefill != .popular)
+    add(["cdn.edge.content"], "cdn.history warms the caches", if: scenario.cdn.history > .zero)
   }
 
   private mutating func addLive() {

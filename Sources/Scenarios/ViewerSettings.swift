@@ -2,6 +2,7 @@ package import NetModel
 
 public import SimEngine
 public import TextFormats
+import ViewingData
 
 /// Who watches, when and for how long; a property a key of the file.
 public struct ViewerSettings: SettingsGroup, Equatable {
@@ -33,8 +34,12 @@ public struct ViewerSettings: SettingsGroup, Equatable {
   public var sessions = ""
   /// Table of sessions like which each replication draws its own; empty for viewers by the distributions here.
   public var like = ""
-  /// What stands in the table.
-  public var listed: [ListedSession] = []
+  /// The rows of that table, where a program supplies them.
+  public var listed: [ListedSession] = [] { didSet { listedRecording = ListedRecording() } }
+  var listedRecording = ListedRecording()
+  var loadedRecording: SessionRecording?
+  package var record = RecordSettings()
+  package var weekly = [Double](repeating: 1, count: 7)
   /// Time before the run whose viewers are still there when it starts.
   public var earlier = SimDuration.zero
 
@@ -61,6 +66,10 @@ public struct ViewerSettings: SettingsGroup, Equatable {
         "diurnal", \.diurnal, count: 24...24, 0...1_000,
         "Relative arrival rate at each full hour, midnight first, linear in between."
       )
+      .numbers(
+        "weekly", \.weekly, count: 7...7, 0.001...1_000,
+        "Relative number of sessions on each day of the week, Monday first; see 'weekday'."
+      )
       .fraction("complete_share", \.completeShare, 0...1, "Share of the sessions that watch to the end.")
       .group("partial", \.partial, "Watched share of what remains, for the other sessions (beta distribution).")
       .fraction("resume_share", \.resumeShare, 0...1, "Share of the sessions that resume inside the title.")
@@ -80,6 +89,7 @@ public struct ViewerSettings: SettingsGroup, Equatable {
           + "first_rung, actions. It replaces arrivals, title choice, watch times and seeks."
       )
       .text("like", \.like, "A table of sessions, from which each replication draws similar ones.")
+      .group("record", \.record, "The period and the audience of that table.")
       .group("services", \.services, "Calls to 'services', and their retry policy.")
       .optionalGroup(
         "startup", \.startup, "The steps of a start-up; if omitted, it takes round trips only and never fails."

@@ -79,7 +79,7 @@ public struct EndSummary: Sendable {
     if scenario.viewers.access.allSatisfy({ $0.line == nil && $0.traces.isEmpty }) {
       found.append("access links of constant speed (see viewers.access[].line)")
     }
-    if !scenario.catalog.isDynamic, scenario.viewers.sessions.isEmpty {
+    if !scenario.catalog.isDynamic, scenario.viewers.recording == nil {
       found.append("fixed popularity (see catalog.releases)")
     }
     return found.isEmpty ? nil : found.joined(separator: ", ")

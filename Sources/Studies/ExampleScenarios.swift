@@ -6,6 +6,8 @@ import TextFormats
 /// The scenarios that come with simrun.
 package struct ExampleScenarios {
   private let folder: String
+  /// The one example that is no scenario, but input for `simrun fit`.
+  package static let export = (name: "views", file: "views.csv.gz")
 
   /// Finds the examples of an installation, a Python package or a checkout from the path of its executable.
   package init(near executable: String) throws {
@@ -22,10 +24,16 @@ package struct ExampleScenarios {
   /// Their names, in alphabetical order.
   package var names: [String] {
     OutputDirectory.files(at: folder).filter { $0.hasSuffix(".json") }.map { String($0.dropLast(".json".count)) }
+      + [Self.export.name]
   }
 
   /// What an example is about.
-  package func description(of name: String) throws -> String { try read(name)["description"]?.plainText ?? "" }
+  package func description(of name: String) throws -> String {
+    if name == Self.export.name {
+      return "A made-up export of player analytics for 'simrun fit': two weeks in two countries."
+    }
+    return try read(name)["description"]?.plainText ?? ""
+  }
 
   /// Copies an example and the files that it needs into a folder; files that are already there unchanged are kept.
   ///
@@ -56,6 +64,7 @@ package struct ExampleScenarios {
 
   /// The files that a scenario names, each with the rest of its subfolder, and then the scenario itself.
   private func files(of name: String) throws -> [String] {
+    if name == Self.export.name { return [Self.export.file] }
     let scenario = try read(name)
     let usesDefaultMedia = scenario["kind"] != "cluster" && scenario["catalog"]?["manifest"] == nil
     // A file may also be a parameter, as in `neural:model=learned/abr.onnx`.

@@ -107,7 +107,7 @@ package struct ExportStudy {
   private func difference(_ cache: CacheSettings) -> String? {
     let scenario = file.scenario
     if cache.serverBytes.pinned > 0 || cache.prefixSegments > 0 { return "a trace does not hold pre-positioned files" }
-    if cache.prefill == .popular || !scenario.viewers.listed.isEmpty { return "the run's cache began prefilled" }
+    if cache.prefill == .popular || scenario.startsWithRecordedContent { return "the run's cache began prefilled" }
     if scenario.cdn.history > .zero, !includesHistory { return "the run's cache began warm; add --history" }
     if scenario.cdn.edge.prefetch > 0 { return "a trace does not hold prefetches" }
     return scenario.live.isEmpty ? nil : "a trace does not hold live segments"

@@ -8,6 +8,7 @@ public import Platform
 public import Scenarios
 public import SimEngine
 import TextFormats
+import ViewingData
 
 /// A scenario ready to run: decoded, checked, its media measured.
 public struct ScenarioFile: Sendable {
@@ -26,6 +27,7 @@ public struct ScenarioFile: Sendable {
   /// SHA-256 of the tables that it names; `nil` where it names none.
   private let tableFingerprint: String?
   private let tableTexts: [String: [UInt8]]
+  private let recordings: [[String]: SessionRecording]
   /// The text with overrides, from which configurations of a comparison are made.
   let document: JSONText
 
@@ -45,7 +47,7 @@ public struct ScenarioFile: Sendable {
   public func with(_ overrides: [ScenarioOverride]) throws -> ScenarioFile {
     var document = self.document
     try document.apply(overrides, scenarioAt: path)
-    var file = try ScenarioFile(path: path, document: document, tableTexts: tableTexts)
+    var file = try ScenarioFile(path: path, document: document, tableTexts: tableTexts, recordings: recordings)
     file.scenario.duration = min(file.scenario.duration, scenario.duration)
     return file
   }
@@ -67,8 +69,11 @@ public struct ScenarioFile: Sendable {
     return file
   }
 
-  private init(path: String, document: JSONText, tableTexts: [String: [UInt8]] = [:]) throws {
-    var tables = try ScenarioTables(document, beside: path, texts: tableTexts)
+  private init(
+    path: String, document: JSONText, tableTexts: [String: [UInt8]] = [:],
+    recordings: [[String]: SessionRecording] = [:]
+  ) throws {
+    var tables = try ScenarioTables(document, beside: path, texts: tableTexts, recordings: recordings)
     var scenario = try SettingsDecoder.decode(Scenario.self, from: tables.counted)
     try tables.fill(&scenario)
     tableFingerprint = tables.fingerprint
@@ -76,6 +81,7 @@ public struct ScenarioFile: Sendable {
     edgeTrace = try Self.edgeTrace(of: scenario, beside: path, in: document, notes: &notes)
     try Self.readLines(of: &scenario, beside: path, notes: &notes)
     self.tableTexts = tables.texts
+    self.recordings = tables.recordings
     self.path = path
     self.document = document
     self.scenario = scenario

@@ -4,6 +4,7 @@ import Scenarios
 import Reporting
 import SimEngine
 import TextFormats
+import ViewingData
 
 /// The tables that a scenario names in the place of numbers and distributions: sites, titles, sessions, and what caches
 /// hold.
@@ -16,6 +17,8 @@ struct ScenarioTables {
   /// The texts of the tables by their paths, so that a variant of the scenario does not read a pipe again.
   private(set) var texts: [String: [UInt8]]
 
+  /// The same for tables of sessions, by their path and the names of the sites and titles.
+  private(set) var recordings: [[String]: SessionRecording]
   private let path: String
   private var siteTable = ""
   private var titles: (name: String, rows: [ListedTitle])?
@@ -26,7 +29,11 @@ struct ScenarioTables {
   ///
   /// - Parameter path: the scenario's; names are relative to its folder.
   /// - Throws: `FileError` for a missing table, `InputError` with its line.
-  init(_ document: JSONText, beside path: String, texts: [String: [UInt8]] = [:]) throws {
+  init(
+    _ document: JSONText, beside path: String, texts: [String: [UInt8]] = [:],
+    recordings: [[String]: SessionRecording] = [:]
+  ) throws {
+    self.recordings = recordings
     counted = document
     self.texts = texts
     self.path = path
@@ -71,7 +78,8 @@ struct ScenarioTables {
       scenario.catalog.listed = titles.rows
       scenario.catalog.lengths = []
     }
-    func place(_ keys: String...) -> InputPlace {
+    func place(_ keys: String...) -> InputPlace { place(keys) }
+    func place(_ keys: [String]) -> InputPlace {
       let node = keys.reduce(counted.root as JSONNode?) { $0?[$1] }
       return node?.place ?? InputPlace(source: path, path: keys.joined(separator: "."))
     }
@@ -90,43 +98,39 @@ struct ScenarioTables {
         place("viewers", key), "sessions name their site and title, so sites and titles need tables too",
         suggestion: "\"cdn\": {\"edge\": {\"sites\": \"sites.csv\"}}, \"catalog\": {\"titles\": \"titles.csv\"}")
     }
-    try refuseOtherViewers(scenario, key, place)
     let (siteNames, titleNames) = (
       scenario.cdn.edge.listed.indices.map { scenario.cdn.edge.name(ofSite: $0) }, titles.rows.map(\.name)
     )
-    let (source, bytes) = try read(table, askedForBy: place("viewers", key))
-    scenario.viewers.listed = try ListedSession.table(bytes, source: source, sites: siteNames, titles: titleNames)
+    let source = try source(of: table, askedForBy: place("viewers", key))
+    let name = [source] + siteNames + [""] + titleNames
+    let recording =
+      try recordings[name]
+      ?? ScenarioFile.reading(askedForBy: place("viewers", key)) {
+        try SessionTable(TextInput(path: source), sites: siteNames, titles: titleNames).read()
+      }
+    recordings[name] = recording
+    hash.update("\(recording.totals.digest)".utf8)
+    scenario.use(recording)
+    let conflicts = scenario.conflictsWithRecording.map { keys, message, suggestion in
+      InputDiagnostic(place: place(keys), message: message, suggestion: suggestion)
+    }
+    if !conflicts.isEmpty { throw InputError(conflicts) }
     if !content.isEmpty {
       let (source, bytes) = try read(content, askedForBy: place("cdn", "edge", "content"))
       scenario.cdn.edge.content = try ListedContent.table(bytes, source: source, sites: siteNames, titles: titleNames)
     }
   }
 
-  /// Settings that say something else about the viewers whom a table lists.
-  private func refuseOtherViewers(_ scenario: Scenario, _ key: String, _ place: (String...) -> InputPlace) throws {
-    let others = [
-      (place("viewers", "seeks"), scenario.viewers.seeks != nil, "a table of sessions has its own seeks"),
-      (
-        place("viewers", "earlier"), scenario.viewers.earlier > .zero,
-        "a table of sessions already includes viewers present at the start"
-      ),
-      (
-        place("cdn", "history"), scenario.cdn.history > .zero,
-        "the table of sessions determines the initial cache content"
-      ),
-    ]
-    let findings = others.filter(\.1).map {
-      InputDiagnostic(place: $0.0, message: $0.2, suggestion: "remove it when 'viewers.\(key)' is set")
-    }
-    if !findings.isEmpty { throw InputError(findings) }
-  }
-
-  private mutating func read(_ name: String, askedForBy place: InputPlace) throws -> (source: String, bytes: [UInt8]) {
+  private func source(of name: String, askedForBy place: InputPlace) throws -> String {
     guard !name.isEmpty, !name.unicodeScalars.contains(where: { $0.value < 32 }) else {
       throw InputError(
         place, "this is not a table name", suggestion: "a file beside the scenario, like \"sites.csv\"")
     }
-    let source = ScenarioFile.path(of: name, beside: path)
+    return ScenarioFile.path(of: name, beside: path)
+  }
+
+  private mutating func read(_ name: String, askedForBy place: InputPlace) throws -> (source: String, bytes: [UInt8]) {
+    let source = try source(of: name, askedForBy: place)
     let bytes = try texts[source] ?? ScenarioFile.reading(askedForBy: place) { try InputFile.text(source) }
     texts[source] = bytes
     hash.update(bytes)

@@ -34,6 +34,17 @@ extension PlatformResults {
 
 @Suite("Runs of the caches")
 struct CacheRunTests {
+  @Test("traffic that does not add up breaks an invariant")
+  func invariants() throws {
+    let plan = try TestRecord.world(TestPlatform.scenario(TestWeek.settings)).cachePlan()
+    let ledger = CacheLedger(try plan.hierarchy(sites: [0], includesProviders: false).edges[0])
+    let sound = CacheTraffic(requested: Transfers(segments: 2, bytes: 10), fetched: Transfers(segments: 1, bytes: 4))
+    let excess = CacheTraffic(requested: sound.fetched, fetched: sound.requested)
+    #expect(ledger.violations([sound], [sound.tally]).isEmpty)
+    #expect(ledger.violations([sound, sound], [sound.tally]).count == 1)
+    #expect(ledger.violations([excess], [excess.tally]).count == 1)
+  }
+
   @Test("viewers who seek back more than they play still leave, and request more than others")
   func backwardSeeks() throws {
     let settings = ["duration=1d", "warmup=0s", "viewers.memberships=200", "viewers.complete_share=1"]

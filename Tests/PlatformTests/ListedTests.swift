@@ -2,6 +2,7 @@ import PlayerModel
 import SimEngine
 import Testing
 import TextFormats
+import ViewingData
 
 @testable import Findings
 @testable import PlatformCore
@@ -103,15 +104,17 @@ struct ListedTests {
       session.watchS = 100
       return session
     }
-    let draw = try #require(SessionDraw(table, titles: titles))
-    var stream = RandomStream(StreamKey(seed: 1, replication: 0, entity: "test", purpose: "sessions"))
-    let drawn = draw.sessions(ofSite: 0, until: 600, &stream)
+    var scenario = try Self.scenario("10,north,clip,0,60,\n", isReplay: false)
+    scenario.catalog.listed = titles
+    scenario.catalog.titles = 2
+    scenario.viewers.listed = table
+    let drawn = TestRecord.simulated(scenario)
     // Three standard deviations of a Poisson number, and of a share.
     #expect(abs(drawn.count - 400) < 60)
     // Of the sessions of a Poisson variable of mean 1, one in e is not the first of its kind.
     let share = Double(drawn.count { $0.title == 1 }) / Double(drawn.count)
     #expect(abs(share - 0.368 / 3) < 0.05, "\(share)")
-    #expect(draw.sessions(ofSite: 1, until: 600, &stream).isEmpty)
+    #expect(TestRecord.simulated(scenario, site: 1).isEmpty)
   }
 
   @Test("a cache begins with what its log tells of it", arguments: [true, false])
@@ -144,6 +147,7 @@ struct ListedTests {
     func hits(_ policy: String) throws -> Double {
       var scenario = try Self.scenario(rows)
       scenario.cdn.edge.cache.policy = policy
+      scenario.viewers.like = "sessions.csv"
       return try TestPlatform.run(scenario).value("hit_ratio")
     }
     let lru = try hits("lru")
@@ -166,9 +170,10 @@ struct ListedTests {
       return session
     }
     table += (801...1600).map { ListedSession(arrivedS: Double($0), site: 0) }
-    let draw = try #require(SessionDraw(table, titles: titles))
+    let recording = try ListedSession.recording(of: table)
+    let draw = SessionDraw(recording, titles: titles, followsWeights: true)
     var stream = RandomStream(StreamKey(seed: 1, replication: 0, entity: "test", purpose: "later"))
-    let films = table.suffix(800).count { draw.completed($0, &stream).title ?? 0 >= 5 }
+    let films = (800..<1600).count { draw.completed(recording[$0], &stream).title >= 5 }
     #expect(films > 720, "\(films)")
   }
 

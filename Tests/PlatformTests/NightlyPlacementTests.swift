@@ -59,9 +59,8 @@ struct NightlyPlacementTests {
         pattern: TestPlatform.pattern,
         identity: identity)
       let forecast = DailyForecast(
-        scenario: scenario, catalog: world.catalog, audiences: world.audiences, site: 0, poolSizes: [2],
-        uses: FileUses(model: world.visits, audience: world.audiences[0], players: nil, identity: identity),
-        identity: identity)
+        scenario, in: world, site: 0, counts: world.demand.playCounts(forSite: 0),
+        uses: FileUses(model: world.visits, demand: world.demand, region: 0))
       // The oracle of 02:00 knows that day; the first night is the one before the run.
       return (0...3).map { night in
         let sessions = forecast.night(night).sessions

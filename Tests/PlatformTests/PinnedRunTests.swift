@@ -5,10 +5,10 @@ import Testing
 @testable import Findings
 @testable import PlatformCore
 
-/// One small run for each execution path of fast mode, with its event digest and a hash of its metrics.
+/// One small run for each execution path of fast mode and of cache runs, with its event digest and a hash of its metrics.
 ///
 /// A refactoring must change neither. After an intended change of the model, copy the new values from the failure.
-@Suite("Pinned fast runs")
+@Suite("Pinned runs")
 struct PinnedRunTests {
   private static let platform =
     FastModeTests.platform + [
@@ -25,6 +25,14 @@ struct PinnedRunTests {
     let results = try TestPlatform.run(Self.platform + overrides)
     #expect(results.isComplete)
     return results
+  }
+
+  @Test("cache runs with LRU, with nightly placement, and on an extended table of sessions")
+  func cacheRuns() throws {
+    #expect(Self.fingerprint(try TestWeek.lru.get()) == "PIN1")
+    #expect(Self.fingerprint(try TestWeek.nightly.get()) == "PIN2")
+    let recorded = try TestRecord.scenario(TestRecord.changing(days: 4), [TestWeek.placement, "cdn.edge.disk=4GB"])
+    #expect(Self.fingerprint(try TestPlatform.run(recorded)) == "PIN3")
   }
 
   @Test("plain")

@@ -100,7 +100,7 @@ struct VisitTests {
     )
     #expect(copied.isCopyable && history.areAlike([0, 1], [2, 3], in: world.scenario))
     #expect(history.warm(copied, jobs: 2) { true } && history.pass(through: [replayed], jobs: 1) { true })
-    let later = VisitStream(world.onDemandProcesses(ofSite: 2, share: 1, listed: nil), model: world.visits)
+    let later = VisitStream(world.demand.sessions(ofSite: 2, share: 1), model: world.visits)
     let log = CacheHistory.log(of: later, until: .seconds(600), caches.sample)
     let counts = [copied.part(sites: [2, 3]), replayed].map { hierarchy in
       hierarchy.commit([log], until: .seconds(600), jobs: 1)

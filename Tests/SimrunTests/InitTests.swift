@@ -9,7 +9,9 @@ struct InitTests {
     let names = try scratch.shell("simrun init | cut -d, -f1").output.split(separator: "\n").dropFirst()
     #expect(names.contains("peak"))
     for name in names {
-      let result = try scratch.shell("mkdir \(name); cd \(name); simrun init \(name) && simrun validate \(name).json")
+      let fit = name == "views" ? "simrun fit views.csv.gz -o views.json" : "true"
+      let result = try scratch.shell(
+        "mkdir \(name); cd \(name); simrun init \(name) && \(fit) && simrun validate \(name).json")
       #expect(result.status == 0, "\(name): \(result.errors)")
     }
   }

@@ -26,7 +26,10 @@ struct TutorialTests {
 
   @Test(
     "every command of a page succeeds, and they lead to a comparison with its page and CSV file",
-    arguments: [("README.md", "peak-compare"), ("docs/tutorial.md", "policies"), ("docs/studies.md", "disks")])
+    arguments: [
+      ("README.md", "peak-compare"), ("docs/tutorial.md", "policies"), ("docs/studies.md", "disks"),
+      ("docs/guides/own-data.md", "service-compare"),
+    ])
   func slowTierCommands(page: String, folder: String) throws {
     let files = try run(page).files("reports/\(folder)")
     #expect(files["compare.csv"]?.contains("byte_hit_ratio") == true)

@@ -1,21 +1,21 @@
 /// Walks over the members of a JSON object in one line, without building values.
-struct ObjectScanner {
-  struct Member {
-    var key: UnsafeRawBufferPointer
+package struct ObjectScanner {
+  package struct Member {
+    package var key: UnsafeRawBufferPointer
     /// Without quotes; of an array its first item; empty for `null`.
-    var value: UnsafeRawBufferPointer
-    var isObject = false
+    package var value: UnsafeRawBufferPointer
+    package var isObject = false
     /// Whether the value is a string with a backslash.
-    var hasEscapes = false
+    package var hasEscapes = false
   }
 
   private let line: UnsafeRawBufferPointer
   private var position = 0
   private var sawEscape = false
   /// Whether the object ended where it should.
-  private(set) var isWhole = false
+  package private(set) var isWhole = false
 
-  init(_ line: UnsafeRawBufferPointer) {
+  package init(_ line: UnsafeRawBufferPointer) {
     self.line = line
     if !skip("{") { position = line.count }
   }
@@ -30,7 +30,7 @@ struct ObjectScanner {
   }
 
   /// The next member; nil at the end or where the text is no object.
-  mutating func next() -> Member? {
+  package mutating func next() -> Member? {
     if skip("}") {
       isWhole = true
       return nil
@@ -97,7 +97,7 @@ struct ObjectScanner {
   }
 
   /// Writes a string without its escapes, which never makes it longer, and returns its length.
-  static func unescape(_ text: UnsafeRawBufferPointer, into target: UnsafeMutableRawBufferPointer) -> Int {
+  package static func unescape(_ text: UnsafeRawBufferPointer, into target: UnsafeMutableRawBufferPointer) -> Int {
     func unit(at start: Int) -> UInt32? {
       guard start + 6 <= text.count, text[start] == 0x5C, text[start + 1] == UInt8(ascii: "u") else { return nil }
       return UInt32(String(decoding: text[start + 2..<start + 6], as: UTF8.self), radix: 16)
@@ -129,15 +129,17 @@ struct ObjectScanner {
 }
 
 /// Memory for texts that are made from one line.
-struct LineScratch: ~Copyable {
+package struct LineScratch: ~Copyable {
   private var memory = UnsafeMutableRawBufferPointer(start: nil, count: 0)
   private var used = 0
+
+  package init() {}
 
   deinit { memory.deallocate() }
 
   /// Forgets the texts so far, and makes space for so many bytes.
   @inline(__always)
-  mutating func reset(capacity: Int) {
+  package mutating func reset(capacity: Int) {
     used = 0
     if memory.count >= capacity { return }
     memory.deallocate()
@@ -146,7 +148,7 @@ struct LineScratch: ~Copyable {
 
   /// Keeps the bytes that `write` puts into the free space; it returns their number.
   @inline(__always)
-  mutating func add(_ write: (UnsafeMutableRawBufferPointer) -> Int) -> UnsafeRawBufferPointer {
+  package mutating func add(_ write: (UnsafeMutableRawBufferPointer) -> Int) -> UnsafeRawBufferPointer {
     let start = used
     used += write(UnsafeMutableRawBufferPointer(rebasing: memory[start...]))
     return UnsafeRawBufferPointer(rebasing: memory[start..<used])

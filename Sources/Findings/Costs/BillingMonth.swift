@@ -34,6 +34,9 @@ struct BillingMonth: Sendable {
   let repeatsEvents: Bool
   /// The daily curve of the simulated sites.
   let demand: DailyDemand
+  /// The weekly curve from the scenario's weekday on, and the time from the start of that day to the first sample.
+  private let weekly: [Double]
+  private let sinceWeekdayS: Double
 
   /// Whether less than a day of normal traffic was measured.
   var isExtrapolated: Bool { normalDays == 0 }
@@ -53,9 +56,12 @@ struct BillingMonth: Sendable {
     isNormal = normal ?? starts.map { _ in leading.isEmpty }
     normalDays = isNormal.prefix { $0 }.count / Self.samplesPerDay
 
+    weekly = scenario.weeklyFactors
+    sinceWeekdayS =
+      from + (scenario.viewers.recording == nil ? scenario.start : scenario.recordStart + scenario.recordOffset).seconds
     let sessionS = max(1, scenario.regularSessionS)
     demand = DailyDemand(scenario: scenario, sites: 0..<scenario.simulatedEdgeSites, meanSessionS: sessionS)
-    let beginsFull = !scenario.viewers.listed.isEmpty || !scenario.live.isEmpty
+    let beginsFull = scenario.viewers.recording != nil && scenario.recordOffset == .zero || !scenario.live.isEmpty
     func presence(from start: Double, to end: Double) -> Double {
       let share = 1 - DeterministicMath.exp(-((start + end) / 2 + scenario.viewers.earlier.seconds) / sessionS)
       return beginsFull || share > 0.99 ? 1 : share
@@ -100,7 +106,14 @@ struct BillingMonth: Sendable {
       samples[sample % period].count -= count
       samples.append((rates[sample], count))
     }
-    return Traffic(samples: samples)
+    guard normalDays < 7, !isPeakOnly, Set(weekly).count > 1 else { return Traffic(samples: samples) }
+    // Less than a week stands for all weekdays, in proportion to the weekly curve.
+    let week = (0..<period).flatMap { sample in
+      let timeS = sinceWeekdayS + (Double(sample < rates.count ? sample : 0) + 0.5) * Self.sampleSeconds
+      let mean = samples[sample].mbps / weekly[cyclic: timeS / 86_400]
+      return weekly.map { (mbps: mean * $0, count: samples[sample].count / 7) }
+    }
+    return Traffic(samples: week + samples[period...])
   }
 }
 

@@ -2,6 +2,7 @@ import CDNCore
 public import PlatformCore
 public import Scenarios
 import SimEngine
+import ViewingData
 
 /// The back of the envelope: what a scenario should lead to, worked out without simulation, each figure with its
 /// formula.
@@ -83,7 +84,8 @@ struct Audience {
     let premiereS = (premiereLength?.length.seconds ?? 0) * watched
     let meanS = (1 - premiereShare) * regularS + premiereShare * premiereS
     sessionS = meanS
-    leavesEarly = 1 - viewers.completeShare
+    leavesEarly = scenario.recordedViewing?.leavesEarly ?? 1 - viewers.completeShare
+    let isRecorded = viewers.recording != nil
 
     // Who came before the run may still be there.
     let regulars = RegularArrivals(scenario: scenario, since: viewers.earlier)
@@ -99,11 +101,16 @@ struct Audience {
     concurrency = inside
     rows = [
       ExplanationRow(
-        "sessions", "1/s", perSecond, "memberships x sessions_per_day / 86400 s x diurnal / mean(diurnal) + premiere",
+        "sessions", "1/s", perSecond,
+        isRecorded
+          ? "the table of sessions x record.audience + premiere"
+          : "memberships x sessions_per_day / 86400 s x diurnal / mean(diurnal) + premiere",
         source: .init("viewers", "sessions", per: .shareAndTime)),
       ExplanationRow(
         "session_length", "s", meanS,
-        "E[length] x (1 - resume_share / 2) x (complete + (1 - complete) x alpha / (alpha + beta))"),
+        isRecorded
+          ? "mean watch time in the table of sessions"
+          : "E[length] x (1 - resume_share / 2) x (complete + (1 - complete) x alpha / (alpha + beta))"),
       ExplanationRow(
         "concurrency", "", inside, "arrivals during the last E[session] (Little: lambda x E[session] in steady state)",
         source: .init("viewers", "concurrency_mean", per: .share),
@@ -121,7 +128,22 @@ extension ViewerSettings {
 
 extension Scenario {
   /// Mean time that a regular session plays [s].
-  var regularSessionS: Double { catalog.meanLengthS * (1 - viewers.resumeShare / 2) * viewers.watchedShare }
+  var regularSessionS: Double {
+    recordedViewing?.watchS ?? catalog.meanLengthS * (1 - viewers.resumeShare / 2) * viewers.watchedShare
+  }
+
+  /// The mean watch time in a table of sessions, and the share of them that end before their title does.
+  fileprivate var recordedViewing: (watchS: Double, leavesEarly: Double)? {
+    guard let sessions = viewers.recording?.totals.sample(limit: 10_000) else { return nil }
+    var watched = 0.0
+    var early = 0.0
+    for session in sessions {
+      let rest = catalog.listed[Int(session.title)].lengthS - session.fromS
+      watched += max(1, min(rest, session.watchS))
+      if session.watchS < rest { early += 1 }
+    }
+    return (watched / Double(sessions.count), early / Double(sessions.count))
+  }
 }
 
 extension CatalogSettings {

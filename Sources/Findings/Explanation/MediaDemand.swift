@@ -15,7 +15,7 @@ struct MediaDemand {
   init(scenario: Scenario, pattern: SegmentPattern) {
     catalog = Catalog(
       settings: scenario.catalog, premiere: scenario.viewers.premiere, own: scenario.ownPremieres, media: pattern,
-      seed: UInt64(scenario.seed))
+      seed: UInt64(scenario.seed), sessionsOf: scenario)
     (bufferS, segmentS) = (scenario.player.bufferTarget.seconds, pattern.segmentDuration.seconds)
     audio = Double(pattern.audioBytes.reduce(0, +)) * 8 / (segmentS * Double(pattern.patternLength))
     // Each viewer plays the best file that device and access carry.

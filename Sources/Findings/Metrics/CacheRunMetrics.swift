@@ -40,7 +40,7 @@ package struct CacheRunMetrics: MetricGroup {
     case .originFailures: "failures of the origin"
     case .prefetch: "prefetching"
     case .serverLoads: "spill-over between servers (load_factor)"
-    case .listedSessions: "the table of sessions (viewers are drawn from the catalog at the scenario's rate)"
+    case .listedSessions: "the table of sessions (only in results of version 0.4)"
     }
   }
 }

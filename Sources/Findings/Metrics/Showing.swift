@@ -64,6 +64,7 @@ package enum RankedColumn: String, CaseIterable, Sendable {
 
 /// The lines of the summary at the end of a run, in their order.
 package enum SummaryLine: String, CaseIterable, Sendable {
+  case demand
   case viewers
   case startup
   case neverPlayed = "never played"

@@ -64,14 +64,27 @@ struct CacheLives: Sendable {
       if cold.neededDays > all.neededDays { (all.occupancy, all.neededDays) = (cold.occupancy, cold.neededDays) }
     }
     for tier in ["edge", "regional", "shield"] {
-      let days = dailyHitRatios(of: reactive.filter { $0.tier == tier })
-      guard let rise = HitRatioTrend.rise(ofDays: days) else { continue }
+      let lives = reactive.filter { $0.tier == tier }
+      let days = dailyHitRatios(of: lives)
+      guard !lives.allSatisfy(hasTurnedOver), let rise = HitRatioTrend.rise(ofDays: days) else { continue }
       // Nothing in the run says when the rise ends. Policies have been seen to need twice the time that fills a disk.
       let cold = ColdCaches(neededDays: 2 * Double(days.count))
       rows += Metrics.coldCaches.rows(of: cold, entity: "the \(tier) tier", in: .eachSummary)
       (all.rises[tier], all.neededDays) = (rise, max(all.neededDays, cold.neededDays))
     }
     return rows.isEmpty ? [] : Metrics.coldCaches.rows(of: all, in: .summary) + rows
+  }
+
+  /// Whether a cache had missed so many bytes by the middle of its life that its start can no longer matter.
+  ///
+  /// LRU and FIFO remember one disk of misses. Policies that count uses remember several.
+  private func hasTurnedOver(_ life: Life) -> Bool {
+    let middle = SimTime.zero + ((life.run.last?.at ?? .zero).sinceStart - history) / 2
+    let missed = [life.history, life.run].reduce(Int64(0)) { sum, marks in
+      sum + (marks.last { $0.at <= middle }.map { $0.requestedBytes - $0.hitBytes } ?? 0)
+    }
+    let forgetsSoon = ["lru", "fifo"].contains(life.settings.policy) && life.settings.admission == "none"
+    return Double(missed) > Double(life.settings.diskBytes) * (forgetsSoon ? 1.5 : 10)
   }
 
   /// `nil` unless the disk was still filling at the end of the warm-up.

@@ -34,6 +34,7 @@ extension PlatformResults {
     rows += Metrics.edgeLinks.rows(of: edge, in: .summary) + sharedLinkRows
     rows += Metrics.originLink.rows(of: origin, in: .summary)
     rows += engine + viewerSampleRows
+    if let use = RecordUse(scenario) { rows += Metrics.record.rows(of: use, in: .summary) }
     for site in sites.indices { rows += siteRows(span(of: site), of: site, in: .eachSummary) }
     let bill = bill
     rows += Metrics.monthlyCost.rows(of: bill, in: .summary) + Metrics.cost.rows(of: bill, in: .summary)

@@ -46,6 +46,8 @@ struct CacheLedger {
   /// The windows in which servers have failed or returned.
   private(set) var faults: [Int] = []
   private var version: UInt8 = 0
+  /// The invariants that the cache has broken at a snapshot.
+  private var violations: [String] = []
 
   init(_ cache: Cache) { self.cache = cache }
 
@@ -59,7 +61,26 @@ struct CacheLedger {
     version = cache.version
     windows.append((missed - before.missed, filled - before.filled, bypassed))
     (before, bypassed) = ((missed, filled), .zero)
-    if isSnapshot { observations.append(cache.observe(at: now)) }
+    guard isSnapshot else { return }
+    observations.append(cache.observe(at: now))
+    if violations.isEmpty, cache.servers.residentBytes > cache.diskBytes {
+      violations.append("at \(now) a cache held \(cache.servers.residentBytes) bytes on a disk of \(cache.diskBytes)")
+    }
+  }
+
+  /// The broken invariants of the cache and of its settled traffic.
+  func violations(_ windows: [CacheTraffic], _ totals: [CacheTally]) -> [String] {
+    var found = violations
+    if !windows.allSatisfy({ $0.fetched.bytes >= 0 && $0.fetched.bytes <= $0.requested.bytes && $0.filled.bytes >= 0 })
+    {
+      found.append("a cache missed more bytes than were requested in a window, or fewer than none")
+    }
+    let requested = windows.reduce(0) { $0 + $1.requested.bytes }
+    let fetched = windows.reduce(0) { $0 + $1.fetched.bytes }
+    if let total = totals.last, total.requestedBytes != requested || total.hitBytes + fetched != requested {
+      found.append("the hits and misses of a cache do not add up to its requests")
+    }
+    return found
   }
 
   /// The part of what the tier below sends in each window that goes past this cache, because it is down.

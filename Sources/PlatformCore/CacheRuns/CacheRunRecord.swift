@@ -57,7 +57,9 @@ struct CacheRunRecord {
         requested: site.windows.map(\.all), weights: site.windows.map(\.regularBytes), breaks: ledger.faults, schedule)
       send(traffic.map(\.fetched), from: ledger.cache)
       send(traffic.map(\.filled), from: ledger.cache)
-      addSite(site.site, site.windows, watchedNs: site.measuredNs, traffic, totals, ledger.observations)
+      addSite(
+        site.site, site.windows, watchedNs: site.measuredNs, traffic, totals, ledger.observations,
+        violations: ledger.violations(traffic, totals))
     }
     for (index, ledger) in ledgers.dropFirst(requests.count).enumerated() {
       let bypassing = ledger.bypassing(atMiddle[index], schedule)
@@ -66,7 +68,9 @@ struct CacheRunRecord {
         requested: requested, weights: requested.map(\.bytes), breaks: ledgers.flatMap(\.faults), schedule)
       send(traffic.map(\.fetched), from: ledger.cache)
       send(bypassing, from: ledger.cache)
-      addMiddle((caches.regionalNumbers + [-1])[index], traffic, totals, ledger.observations)
+      addMiddle(
+        (caches.regionalNumbers + [-1])[index], traffic, totals, ledger.observations,
+        violations: ledger.violations(traffic, totals))
     }
   }
 
@@ -85,7 +89,7 @@ struct CacheRunRecord {
   private mutating func addSite(
     _ site: Int, _ requests: [SiteRequests.Totals], watchedNs: Int128, _ traffic: [CacheTraffic],
     _ totals: [CacheTally],
-    _ observations: [CacheObservation]
+    _ observations: [CacheObservation], violations: [String] = []
   ) {
     let possible = schedule.possibleBytes(
       of: LinkCourse(scenario: scenario, site: site, trace: edgeTrace, run: world.identity))
@@ -112,11 +116,12 @@ struct CacheRunRecord {
       observations: observations, startupDelays: LogLinearHistogram(), downloadTimes: LogLinearHistogram(),
       firstByteTimes: LogLinearHistogram(), records: [], replays: FrameReplays(scenario: scenario, pattern: nil),
       requests: [],
-      violations: [], fetchesInFlight: 0, repeatedTime: nil, live: nil, traffic: windows)
+      violations: violations, fetchesInFlight: 0, repeatedTime: nil, live: nil, traffic: windows)
   }
 
   private mutating func addMiddle(
-    _ number: Int, _ traffic: [CacheTraffic], _ totals: [CacheTally], _ observations: [CacheObservation]
+    _ number: Int, _ traffic: [CacheTraffic], _ totals: [CacheTally], _ observations: [CacheObservation],
+    violations: [String] = []
   ) {
     guard let tier = number < 0 ? scenario.cdn.shield : scenario.cdn.regional?.tier else { return }
     let share = number < 0 ? world.scale.keptShare : scenario.keptShare(of: world.map.sites(of: number))
@@ -136,7 +141,7 @@ struct CacheRunRecord {
     middle[number] = RegionalResults(
       name: number < 0 ? "shield" : scenario.name(ofRegional: number), snapshots: snapshots, observations: observations,
       links: [],
-      firstByteTimes: LogLinearHistogram(), violations: [])
+      firstByteTimes: LogLinearHistogram(), violations: violations)
   }
 
   /// The running totals of a link that carries all that it is asked for, even beyond its capacity.

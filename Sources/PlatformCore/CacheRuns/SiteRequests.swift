@@ -63,7 +63,7 @@ final class SiteRequests: @unchecked Sendable {
   init(site: Int, world: WorldPlan, plan: CachePlan, logsSessionStarts: Bool) {
     let (scenario, share) = (world.scenario, world.share(ofSite: site))
     (self.site, outages) = (site, scenario.outages(of: EdgeSiteFailure.self, at: site))
-    stream = VisitStream(world.onDemandProcesses(ofSite: site, share: share, listed: plan.listed), model: world.visits)
+    stream = VisitStream(world.demand.sessions(ofSite: site, share: share), model: world.visits)
     sink = Sink(
       sample: plan.sample, firstPremiere: world.catalog.regularCount,
       measured: SimTime.zero + scenario.warmup..<SimTime.zero + scenario.duration, logsSessionStarts: logsSessionStarts)

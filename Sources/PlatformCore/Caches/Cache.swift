@@ -27,8 +27,7 @@ final class Cache: @unchecked Sendable {
   let faults: CacheFaults
   let controls: CacheControls
   /// How its placement follows the viewers, if it does.
-  @exclusivity(unchecked) var filling: SiteFilling?
-  @exclusivity(unchecked) var daily: DailyPlacement?
+  @exclusivity(unchecked) var planner: (any PlacementPlanner)?
   @exclusivity(unchecked) var fills = FillQueue()
   @exclusivity(unchecked) var schedule = CacheSchedule()
   /// Its state at the start of the history, and at the end of each of its days.
@@ -61,9 +60,9 @@ final class Cache: @unchecked Sendable {
 
   init(
     _ servers: consuming CacheServers, settings: CacheSettings, catalog: Catalog, sample: SegmentSample, parent: Cache?,
-    path: FetchPath, isBypassable: Bool = false, faults: CacheFaults = CacheFaults(), filling: SiteFilling? = nil
+    path: FetchPath, isBypassable: Bool = false, faults: CacheFaults = CacheFaults()
   ) {
-    (self.faults, self.filling) = (faults, filling)
+    self.faults = faults
     outages = [Int](repeating: 0, count: servers.count)
     (contentLosses, controls) = ([UInt16](repeating: 0, count: servers.count), CacheControls(settings))
     self.servers = servers
@@ -108,11 +107,11 @@ final class Cache: @unchecked Sendable {
   }
 
   /// Whether its forecaster or its policy counts sessions.
-  var countsSessions: Bool { filling != nil || servers.readsVideo }
+  var countsSessions: Bool { planner?.countsSessions == true || servers.readsVideo }
 
   /// Tells them that a session starts with a segment; a forecaster has its own figures for the time before the run.
   func sessionStarts(with key: SegmentKey, at now: SimTime) {
-    if now >= .zero { filling?.count(title: key.title) }
+    if now >= .zero { planner?.count(title: key.title) }
     servers.sessionStarts(with: key, now: now.nanoseconds)
   }
 
@@ -216,7 +215,7 @@ final class Cache: @unchecked Sendable {
     sampled[.prefetchUsedBytes] = prefetched.usedBytes
     sampled[.prefetchWastedBytes] = prefetched.wastedBytes
     var observation = CacheObservation(residentBytes: servers.residentBytes)
-    (observation.fills, observation.history) = (fills.totals + (filling?.totals(at: now) ?? FillTotals()), history)
+    (observation.fills, observation.history) = (fills.totals + (planner?.totals(at: now) ?? FillTotals()), history)
     observation.counted.add(sampled, times: Int64(sample.rate))
     if servers.count > 1 {
       observation.serverBytes = allServers.map { servers.requestedBytes(of: $0) * Int64(sample.rate) }

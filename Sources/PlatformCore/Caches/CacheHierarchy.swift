@@ -41,7 +41,7 @@ final class CacheHierarchy: @unchecked Sendable {
     for (cache, original) in zip(edges.prefix(sites.count) + middle, other.edges.prefix(sites.count) + other.middle) {
       cache.servers.copyState(of: original.servers)
       (cache.turnover, cache.history, cache.fills) = (original.turnover, original.history, original.fills)
-      cache.daily?.night = original.daily?.night ?? 0
+      cache.planner = original.planner
       cache.restartCounters()
     }
   }

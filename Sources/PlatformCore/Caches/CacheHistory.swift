@@ -32,14 +32,15 @@ final class CacheHistory: @unchecked Sendable {
 
   private let scenario: Scenario
   private let model: VisitModel
-  private let audiences: [RegionalAudience]
-  private let identity: RunIdentity
+  private let demand: any DemandSource
   private let twins: [Int]
 
   /// `nil` where caches begin as `prefill` says.
-  init?(scenario: Scenario, model: VisitModel, audiences: [RegionalAudience], identity: RunIdentity) {
+  init?(scenario: Scenario, model: VisitModel, demand: any DemandSource) {
     guard scenario.kind == .platform, scenario.cdn.history > .zero else { return nil }
-    (self.scenario, self.model, self.audiences, self.identity) = (scenario, model, audiences, identity)
+    self.scenario = scenario
+    self.model = model
+    self.demand = demand
     twins = Self.twins(of: scenario, sites: scenario.simulatedEdgeSites)
   }
 
@@ -47,12 +48,9 @@ final class CacheHistory: @unchecked Sendable {
 
   /// The visits of a site.
   func visits(ofSite site: Int) -> VisitStream {
-    let (twin, shares, profile) = (twins[site], scenario.cdn.edge.relativeShares, model.profile)
-    let demand = EarlierViewers.demand(
-      scenario: scenario, catalog: profile.catalog, audience: audiences[scenario.regionNumber(ofSite: twin)],
-      site: twin, share: shares.isEmpty ? 1 : shares[twin], length: length,
-      players: PlayerMix(scenario.player.mix, devices: profile.devices.map(\.name)), identity: identity)
-    return VisitStream([demand], from: .zero - length, model: model)
+    let shares = scenario.cdn.edge.relativeShares
+    let sessions = demand.sessions(ofSite: twins[site], share: shares.isEmpty ? 1 : shares[twins[site]], before: length)
+    return VisitStream([sessions], from: .zero - length, model: model)
   }
 
   /// The sampled requests of some visits from the last call up to `end`, in time order.
@@ -98,10 +96,9 @@ final class CacheHistory: @unchecked Sendable {
 
   /// Whether two groups of sites end the history with the same content, given the caches of a scenario.
   func areAlike(_ sites: [Int], _ others: [Int], in scenario: Scenario) -> Bool {
-    scenario.viewers.listed.isEmpty
-      && sites.elementsEqual(others) {
-        twins[$0] == twins[$1] && scenario.cdn.edge.cache(ofSite: $0) == scenario.cdn.edge.cache(ofSite: $1)
-      }
+    sites.elementsEqual(others) {
+      twins[$0] == twins[$1] && scenario.cdn.edge.cache(ofSite: $0) == scenario.cdn.edge.cache(ofSite: $1)
+    }
   }
 
   /// Passes the history through hierarchies of the same sites; returns whether all of it passed.
@@ -133,8 +130,8 @@ final class CacheHistory: @unchecked Sendable {
   /// For each of the first sites the one whose visits it has had: itself, or an equal one before it.
   static func twins(of scenario: Scenario, sites count: Int) -> [Int] {
     let (edge, map) = (scenario.cdn.edge, RegionalMap(scenario: scenario))
-    // All sites have a shield in common.
-    guard scenario.cdn.shield == nil else { return Array(0..<count) }
+    // All sites have a shield in common, and recorded sessions belong to one site.
+    guard scenario.cdn.shield == nil, scenario.viewers.recording == nil else { return Array(0..<count) }
     let shares = edge.relativeShares
     var first: [[Int]: Int] = [:]
     var before: [[Int]: Int] = [:]

@@ -12,7 +12,6 @@ final class CachePlan: @unchecked Sendable {
   let sample: SegmentSample
   let map: RegionalMap
   private var filling: FillingPlan?
-  let listed: ListedDemand?
   let pluginFailure = PluginFailure()
   private let world: WorldPlan
   private var identity: RunIdentity { world.identity }
@@ -20,7 +19,7 @@ final class CachePlan: @unchecked Sendable {
   private lazy var placement = Placement(scenario: scenario, catalog: catalog, demand: Demand(scenario: scenario))
   private var regionalPlacements: [Int: Placement] = [:]
   private var uses: [Int: FileUses] = [:]
-  /// By the viewers of each region that are pooled, and then the region of the site.
+  /// By the name of their counts.
   private var forecasts: [[Double]: DailyForecast] = [:]
 
   /// - Parameter scenario: it differs from that of the world in cache settings at most.
@@ -28,10 +27,7 @@ final class CachePlan: @unchecked Sendable {
     (self.scenario, self.world, catalog) = (scenario, world, world.catalog)
     sample = SegmentSample(scenario: scenario, catalog: world.catalog, identity: world.identity)
     map = RegionalMap(scenario: scenario)
-    listed = ListedDemand(scenario: scenario, catalog: world.catalog, identity: world.identity)
-    filling = try FillingPlan(
-      scenario: scenario, catalog: catalog, demand: Demand(scenario: scenario), uses: fileUses(inRegion: 0),
-      identity: identity)
+    filling = try FillingPlan(scenario: scenario, catalog: catalog, source: world.demand, uses: fileUses(inRegion: 0))
   }
 
   /// The caches of some sites with all that lie above them, and optionally those of the providers.
@@ -70,13 +66,14 @@ final class CachePlan: @unchecked Sendable {
       settings, sample: sample, placesFiles: !placesDaily, seed: seed("edge-\(site)"), pluginFailure: pluginFailure)
     let cache = cache(
       servers, settings, parent: parent, latency: scenario.backhaulLatency(ofSite: site),
-      faults: CacheFaults(scenario: scenario, site: site), filling: filling.map(SiteFilling.init))
+      faults: CacheFaults(scenario: scenario, site: site))
+    cache.planner = filling.map(SiteFilling.init)
     if placesDaily {
       let forecast = forecast(ofSite: site)
-      cache.daily = DailyPlacement(forecast, scenario: scenario, share: world.share(ofSite: site))
+      cache.planner = DailyPlacement(forecast, scenario: scenario, site: site)
       cache.fill(before: forecast.firstNight + .nanoseconds(1))
     }
-    listed?.fill(cache, site: site)
+    if scenario.startsWithRecordedContent { world.initialContent?.fill(cache, site: site, of: scenario.cdn.edge) }
     return cache
   }
 
@@ -89,7 +86,8 @@ final class CachePlan: @unchecked Sendable {
     let known =
       regionalPlacements[region]
       ?? Placement(
-        scenario: scenario, catalog: catalog, demand: Demand(scenario: scenario, ofSite: site, share: 1),
+        scenario: scenario, catalog: catalog,
+        demand: world.recorded == nil ? Demand(scenario: scenario, ofSite: site, share: 1) : Demand(scenario: scenario),
         audience: hasRegions ? world.audiences[region] : nil, uses: placesFiles ? fileUses(inRegion: region) : nil)
     regionalPlacements[region] = known
     return known
@@ -98,24 +96,16 @@ final class CachePlan: @unchecked Sendable {
   private func fileUses(inRegion region: Int) -> FileUses {
     let known =
       uses[region]
-      ?? FileUses(model: world.visits, audience: world.audiences[region], players: world.players, identity: identity)
+      ?? FileUses(model: world.visits, demand: world.demand, region: region)
     uses[region] = known
     return known
   }
 
-  /// The sites of a regional cache pool their sessions; without regional caches, all sites do.
   private func forecast(ofSite site: Int) -> DailyForecast {
-    let (shares, region) = (scenario.cdn.edge.relativeShares, scenario.regionNumber(ofSite: site))
-    var sizes = world.audiences.map { _ in 0.0 }
-    for member in map.sites(of: map.regional(of: site)) {
-      sizes[scenario.regionNumber(ofSite: member)] += shares.isEmpty ? 1 : shares[member]
-    }
-    let known =
-      forecasts[sizes + [Double(region)]]
-      ?? DailyForecast(
-        scenario: scenario, catalog: catalog, audiences: world.audiences, site: site, poolSizes: sizes,
-        uses: fileUses(inRegion: region), identity: identity)
-    forecasts[sizes + [Double(region)]] = known
+    let counts = world.demand.playCounts(forSite: site)
+    let uses = fileUses(inRegion: scenario.regionNumber(ofSite: site))
+    let known = forecasts[counts.name] ?? DailyForecast(scenario, in: world, site: site, counts: counts, uses: uses)
+    forecasts[counts.name] = known
     return known
   }
 
@@ -145,7 +135,7 @@ final class CachePlan: @unchecked Sendable {
 
   private func cache(
     _ servers: consuming CacheServers, _ settings: CacheSettings, parent: Cache?, latency: SimDuration,
-    isBypassable: Bool = false, faults: CacheFaults = CacheFaults(), filling: SiteFilling? = nil
+    isBypassable: Bool = false, faults: CacheFaults = CacheFaults()
   ) -> Cache {
     let path =
       parent.map { $0.path.extended(latency: latency, diskLatency: $0.diskLatency) }
@@ -154,7 +144,7 @@ final class CachePlan: @unchecked Sendable {
         originRate: scenario.originFetchRate, origin: world.firstByteTimes, headerTime: scenario.cdn.origin.service)
     return Cache(
       servers, settings: settings, catalog: catalog, sample: sample, parent: parent, path: path,
-      isBypassable: isBypassable, faults: faults, filling: filling)
+      isBypassable: isBypassable, faults: faults)
   }
 
   private func seed(_ entity: String) -> UInt64 { identity.key(entity: entity, purpose: "cache").bits }

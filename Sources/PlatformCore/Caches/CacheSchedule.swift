@@ -8,11 +8,7 @@ enum CacheChange: BitwiseCopyable {
   /// An outage of `CacheFaults` begins, or ends.
   case fail(outage: UInt16)
   case restore(outage: UInt16)
-  /// Placement begins to forecast the next interval.
-  case forecast
-  /// The forecast is ready, and the fills are planned.
-  case planFills
-  /// A piece of a placed file has arrived, or a night begins.
+  /// A piece of a placed file has arrived, or the planner has work to do.
   case fill
 }
 
@@ -43,7 +39,7 @@ struct CacheSchedule {
 }
 
 extension Cache {
-  /// Schedules the failures and the first forecast.
+  /// Schedules the failures.
   func startSchedule() {
     if let first = faults.workingShare(at: .zero) < 1 ? .zero : faults.nextChange(after: .zero) {
       schedule.add(.workingShare, at: first)
@@ -52,7 +48,6 @@ extension Cache {
       schedule.add(.fail(outage: UInt16(number)), at: outage.start)
       schedule.add(.restore(outage: UInt16(number)), at: outage.end)
     }
-    if let filling { schedule.add(.forecast, at: .zero + filling.plan.interval) }
   }
 
   /// Schedules the next step of the fills, unless that has been done; the history makes its own without a schedule.
@@ -78,20 +73,6 @@ extension Cache {
     case .fail(let number):
       return fail(faults.outages[Int(number)].servers, losesContent: faults.outages[Int(number)].losesContent)
     case .restore(let number): restore(faults.outages[Int(number)].servers)
-    case .forecast:
-      guard let plan = filling?.plan else { break }
-      filling?.forecast(at: now)
-      if plan.forecastTime > .zero {
-        schedule.add(.planFills, at: now + plan.forecastTime)
-      } else {
-        apply(.planFills, at: now)
-      }
-      // A core that is still busy begins the next forecast when it is done.
-      schedule.add(.forecast, at: now + max(plan.interval, plan.forecastTime))
-    case .planFills:
-      guard let filling else { break }
-      startFills(filling.replan(servers), bitsPerSecond: filling.plan.bitsPerSecond, at: now)
-      apply(.fill, at: now)
     case .fill:
       fill(before: now + .nanoseconds(1))
       scheduleFill()

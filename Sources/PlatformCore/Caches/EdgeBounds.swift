@@ -95,7 +95,7 @@ final class EdgeBounds {
     let cache = scenario.cdn.edge.cache(ofSite: site)
     return Disk(
       bytes: cache.diskBytes / Int64(sample.rate),
-      isPrefilled: cache.prefill == .popular || cache.prefixSegments > 0 || !scenario.viewers.listed.isEmpty)
+      isPrefilled: cache.prefill == .popular || cache.prefixSegments > 0 || scenario.startsWithRecordedContent)
   }
 
   /// The bounds of some sites after their history.

@@ -9,9 +9,9 @@ package struct HistoryWork {
   private let length: SimDuration
 
   package init(scenario: Scenario) {
-    let (cdn, viewers, shares) = (scenario.cdn, scenario.viewers, scenario.cdn.edge.relativeShares)
-    let perSite =
-      Double(viewers.memberships) * viewers.sessionsPerDay * cdn.history.seconds / 86_400 / Double(cdn.edge.sites)
+    let cdn = scenario.cdn
+    let shares = cdn.edge.relativeShares
+    let perSite = scenario.sessionsPerDay * cdn.history.seconds / 86_400 / Double(cdn.edge.sites)
     func sessions(at sites: [Int]) -> Double { sites.reduce(0) { $0 + perSite * (shares.isEmpty ? 1 : shares[$1]) } }
     let twins = CacheHistory.twins(of: scenario, sites: cdn.history > .zero ? scenario.simulatedEdgeSites : 0)
     drawnSessions = sessions(at: twins.indices.filter { twins[$0] == $0 })

@@ -1,5 +1,6 @@
 package import Scenarios
 import SimEngine
+import ViewingData
 
 /// How likely a session is to download each part of its title.
 ///
@@ -12,6 +13,8 @@ package struct DownloadProfile {
   /// Buffer over the length of a title.
   private let ahead: Double
   private let watched: (alpha: Double, beta: Double)
+  /// The parts of their titles that some sessions of a table download; they replace the distributions.
+  private let recorded: [Range<Double>]
 
   /// - Parameters:
   ///   - resumes: whether sessions may begin in the middle of the title.
@@ -22,10 +25,15 @@ package struct DownloadProfile {
     self.resumes = resumes ? viewers.resumeShare : 0
     ahead = scenario.player.bufferTarget.seconds / lengthS
     watched = (viewers.partial.alpha, viewers.partial.beta)
+    recorded = (resumes ? viewers.recording?.totals.sample(limit: 2_000) ?? [] : []).map { session in
+      let length = scenario.catalog.listed[Int(session.title)].lengthS
+      return session.fromS / length..<(session.fromS + session.watchS + scenario.player.bufferTarget.seconds) / length
+    }
   }
 
   /// Probability that a session downloads the position, a share of the title's length.
   package func chance(at position: Double) -> Double {
+    if !recorded.isEmpty { return Double(recorded.count { $0.contains(position) }) / Double(recorded.count) }
     let fromStart = chance(at: position, startingAt: 0)
     guard resumes > 0 else { return fromStart }
     // Those who resume start anywhere with equal chance; who starts behind the position does not need it.

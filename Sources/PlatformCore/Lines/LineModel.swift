@@ -47,7 +47,7 @@ struct AccessLines: Sendable {
     sequence(first: 500e3) { $0 * 2.0.squareRoot() }.prefix(25).map { BitRate(bitsPerSecond: $0) } + [.unlimited]
 
   init(_ scenario: Scenario) {
-    models = scenario.viewers.access.map { LineModel($0, pathRoundTrip: scenario.viewers.roundTrip.mean) }
+    models = scenario.viewers.accessClasses.map { LineModel($0, pathRoundTrip: scenario.viewers.roundTrip.mean) }
     linkCaps = scenario.accessCaps + (models.contains { $0 != nil } ? Self.grid : [])
   }
 

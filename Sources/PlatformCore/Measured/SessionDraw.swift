@@ -1,5 +1,6 @@
 import Scenarios
 import SimEngine
+import ViewingData
 
 /// Draws sessions like those of a table: titles as popular, watched for as long, at the same times.
 ///
@@ -13,15 +14,20 @@ import SimEngine
 /// not at all. So a title is kept only as often as its weight in the catalog allows, and else one of about the same length
 /// takes its place that the table has too seldom.
 struct SessionDraw {
-  private let sessions: [ListedSession]
+  private let recording: SessionRecording
+  /// Its sample; the numbers below are positions in it.
+  private let sessions: [RecordedSession]
   private let titles: [ListedTitle]
   /// Numbers of the sessions whose title and beginning are known, in the order of arrival.
   private let known: [Int]
   /// Those who were there already when the table began.
   private let underWay: [Int]
-  /// `known` by the length of their title, and where each session stands there.
+  /// `known` by the length of their title.
   private let byLength: [Int]
-  private var places: [Int]
+  /// By title: the positions in `byLength` of the sessions whose titles are as long.
+  private let places: [Range<Int>]
+  /// The titles with less than two plays a day in a record of several days, drawn in proportion to their plays.
+  private let rare: (limit: Int, titles: AliasTable)?
   /// Probability that a session keeps its title, by title.
   private var keeps: [Double]
   /// Titles of about the same length that the table has too seldom, by their class of length.
@@ -30,29 +36,38 @@ struct SessionDraw {
   private let before: AliasTable?
   private let after: AliasTable?
 
-  /// `nil` for a table without a title.
-  init?(_ sessions: [ListedSession], titles: [ListedTitle]) {
-    let titled = sessions.indices.filter { sessions[$0].title != nil }
-    let known = titled.filter { sessions[$0].arrivedS > 0 }
-    if titled.isEmpty { return nil }
+  /// - Parameter followsWeights: whether the weights of the titles correct their frequencies in the table.
+  init(_ recording: SessionRecording, titles: [ListedTitle], followsWeights: Bool) {
+    let totals = recording.totals
+    let sessions = totals.sample
+    let known = sessions.indices.filter { sessions[$0].arrivedS > 0 }
+    self.recording = recording
     self.sessions = sessions
     self.titles = titles
-    self.known = known.isEmpty ? titled : known
-    underWay = titled.filter { sessions[$0].arrivedS == 0 }
-    func title(_ number: Int) -> Int { sessions[number].title ?? 0 }
-    byLength = self.known.sorted { (titles[title($0)].lengthS, $0) < (titles[title($1)].lengthS, $1) }
-    places = [Int](repeating: 0, count: sessions.count)
-    for (place, number) in byLength.enumerated() { places[number] = place }
+    self.known = known.isEmpty ? Array(sessions.indices) : known
+    underWay = sessions.indices.filter { sessions[$0].arrivedS == 0 }
+    func title(_ number: Int) -> Int { Int(sessions[number].title) }
+    let lengths = sessions.map { titles[Int($0.title)].lengthS }
+    let byLength = self.known.sorted { lengths[$0] < lengths[$1] }
+    self.byLength = byLength
+    places = titles.map { title in
+      byLength.partitioningIndex {
+        lengths[$0] >= title.lengthS
+      }..<byLength.partitioningIndex { lengths[$0] > title.lengthS }
+    }
+    let rareLimit = 2 * Int(totals.lastS / 86_400)
+    let rarePlays = totals.byTitle.map { $0 < rareLimit ? Double($0) : 0 }
+    rare = rarePlays.contains { $0 > 0 } ? (rareLimit, AliasTable(weights: rarePlays)) : nil
 
-    var views = [Double](repeating: 0, count: titles.count)
-    var first = [Double](repeating: .infinity, count: titles.count)
-    for number in titled {
-      views[title(number)] += 1
-      first[title(number)] = min(first[title(number)], sessions[number].arrivedS)
+    let views = titles.indices.map { $0 < totals.byTitle.count ? Double(totals.byTitle[$0]) : 0 }
+    var sampled = titles.map { _ in (views: 0, firstS: Double.infinity) }
+    for number in sessions.indices.reversed() {
+      sampled[title(number)].views += 1
+      sampled[title(number)].firstS = sessions[number].arrivedS
     }
     keeps = views.map { _ in 1 }
     let classes = titles.map(Self.lengthClass)
-    for number in 0...(classes.max() ?? 0) {
+    for number in 0...(classes.max() ?? 0) where followsWeights {
       let members = titles.indices.filter { classes[$0] == number }
       let weight = members.reduce(0) { $0 + titles[$1].weight }
       guard weight > 0 else { continue }
@@ -62,8 +77,8 @@ struct SessionDraw {
       if lacking.contains(where: { $0 > 0 }) { missing[number] = (members, AliasTable(weights: lacking)) }
     }
     // Titles that came out during the table were not watched before it, and go on as they went last.
-    let end = max(1, sessions[titled[titled.count - 1]].arrivedS)
-    let isNew = zip(first, views).map { Self.cannotBeChance(first: $0 / end, views: Int($1)) }
+    let end = max(1, sessions[sessions.count - 1].arrivedS)
+    let isNew = sampled.map { Self.cannotBeChance(first: $0.firstS / end, views: $0.views) }
     func table(_ weights: [Double]) -> AliasTable? { weights.contains { $0 > 0 } ? AliasTable(weights: weights) : nil }
     before = table(self.known.map { isNew[title($0)] ? 0 : 1 })
     after = table(Self.later(self.known.map { (title($0), sessions[$0].arrivedS / end) }, isNew, classes))
@@ -116,16 +131,20 @@ struct SessionDraw {
 
   /// A viewing of the title of a session, or of one that the table has too seldom, like those of others of about the same
   /// length.
-  private func viewing(like number: Int, _ stream: inout RandomStream) -> ListedSession {
-    func length(_ number: Int) -> Double { titles[sessions[number].title ?? 0].lengthS }
-    var title = sessions[number].title ?? 0
-    var place = places[number]
+  private func viewing(like session: RecordedSession, _ stream: inout RandomStream) -> RecordedSession {
+    var title = Int(session.title)
     if stream.uniform() >= keeps[title], let others = missing[Self.lengthClass(titles[title])] {
       title = others.titles[others.table.sample(&stream)]
-      place = byLength.partitioningIndex { length($0) >= titles[title].lengthS }
     }
-    let like = byLength[neighbour(of: place, within: max(10, byLength.count / 50), count: byLength.count, &stream)]
-    return sessions[like].moved(to: title, scale: titles[title].lengthS / length(like))
+    return viewing(of: title, &stream)
+  }
+
+  /// A session of a title that is like those of titles of about the same length.
+  func viewing(of title: Int, _ stream: inout RandomStream) -> RecordedSession {
+    let place = places[title].lowerBound + stream.below(max(1, places[title].count))
+    let other = neighbour(of: place, within: max(10, byLength.count / 50), count: byLength.count, &stream)
+    let like = sessions[byLength[other]]
+    return like.moved(to: title, scale: titles[title].lengthS / titles[Int(like.title)].lengthS)
   }
 
   /// One of the places around another; those beyond an end are reflected there, so that each comes as often as any other.
@@ -136,65 +155,31 @@ struct SessionDraw {
   }
 
   /// Somebody who watched before the table began; `nil` where every title is new.
-  func earlier(_ stream: inout RandomStream) -> ListedSession? {
-    before.map { viewing(like: known[$0.sample(&stream)], &stream) }
+  func earlier(_ stream: inout RandomStream) -> RecordedSession? {
+    before.map { viewing(like: sessions[known[$0.sample(&stream)]], &stream) }
   }
 
   /// What a viewer came for of whom only the arrival is known.
-  func completed(_ session: ListedSession, _ stream: inout RandomStream) -> ListedSession {
-    guard session.title == nil, let after else { return session }
-    return viewing(like: known[after.sample(&stream)], &stream).arriving(like: session)
+  @inline(__always)
+  func completed(_ session: RecordedSession, _ stream: inout RandomStream) -> RecordedSession {
+    guard session.title < 0 else { return session }
+    return viewing(like: sessions[known[after?.sample(&stream) ?? 0]], &stream).arriving(like: session)
   }
 
-  /// Somebody who comes like the session of a number, and wants what others wanted then.
-  private func session(like number: Int, _ stream: inout RandomStream) -> ListedSession {
-    let session = sessions[number]
-    if session.title == nil { return completed(session, &stream) }
-    if session.arrivedS == 0 { return sessions[underWay[stream.below(underWay.count)]].arriving(like: session) }
-    let place = known.partitioningIndex { $0 >= number }
-    let other = neighbour(of: place, within: max(25, known.count / 25), count: known.count, &stream)
-    return viewing(like: known[other], &stream).arriving(like: session)
-  }
-
-  /// The sessions of one site in one replication, in the order of arrival.
-  ///
-  /// Everybody comes within five minutes around the time that the table has; who was watching when it begins is there from
-  /// the start.
-  func sessions(ofSite site: Int, until endS: Double, _ stream: inout RandomStream) -> [ListedSession] {
-    var drawn: [ListedSession] = []
-    for number in sessions.indices where sessions[number].site == site && sessions[number].arrivedS < endS {
-      for copy in 0..<stream.poisson(mean: 1) {
-        var session =
-          copy == 0 ? completed(sessions[number], &stream) : session(like: number, &stream)
-        if session.arrivedS > 0 {
-          session.arrivedS = max(0, min(session.arrivedS + 300 * (stream.uniform() - 0.5), endS - 1))
-        }
-        drawn.append(session)
-      }
+  /// Another viewer who arrives like a recorded one, and wants what others wanted within a few hours of then.
+  func session(like session: RecordedSession, _ stream: inout RandomStream) -> RecordedSession {
+    if session.title < 0 { return completed(session, &stream) }
+    if session.arrivedS == 0, !underWay.isEmpty {
+      return sessions[underWay[stream.below(underWay.count)]].arriving(like: session)
     }
-    let order = drawn.indices.sorted { (drawn[$0].arrivedS, $0) < (drawn[$1].arrivedS, $1) }
-    return order.map { drawn[$0] }
-  }
-}
-
-extension ListedSession {
-  /// The same viewing by somebody else.
-  fileprivate func arriving(like other: ListedSession) -> ListedSession {
-    var session = self
-    session.arrivedS = other.arrivedS
-    session.site = other.site
-    return session
-  }
-}
-
-extension Array {
-  /// The first place whose element belongs to the second part of an array that falls into two.
-  package func partitioningIndex(where isInSecond: (Element) -> Bool) -> Int {
-    var (low, high) = (0, count)
-    while low < high {
-      let middle = (low + high) / 2
-      if isInSecond(self[middle]) { high = middle } else { low = middle + 1 }
+    let count = recording.totals.count
+    let reach = max(25, Int(Double(count) * min(0.04, 6 * 3_600 / recording.totals.lastS)))
+    var other = recording[neighbour(of: Int(session.number), within: reach, count: count, &stream)]
+    if other.title < 0 || other.arrivedS == 0 { other = session }
+    // The few plays of a rare title would all be copied to the same hours, and find each other in the cache.
+    if let rare, recording.totals.byTitle[Int(other.title)] < rare.limit {
+      other.title = Int32(rare.titles.sample(&stream))
     }
-    return low
+    return viewing(like: other, &stream).arriving(like: session)
   }
 }

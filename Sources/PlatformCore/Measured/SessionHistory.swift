@@ -1,6 +1,7 @@
 import CDNCore
 import Scenarios
 import SimEngine
+import ViewingData
 
 /// What viewers like those of a table asked for in the time before the run, and what of it is still in a cache.
 ///
@@ -29,20 +30,15 @@ struct SessionHistory {
   private var footprint: [Double] = []
 
   /// `nil` where no title was there before the run.
-  ///
-  /// - Parameters:
-  ///   - sessions: how many the table has.
-  ///   - aheadS: media that players fetch before it is watched, in seconds.
-  init?(
-    _ sessions: Int, draw: SessionDraw, terms: ListedTerms, aheadS: Double, _ stream: inout RandomStream
-  ) {
+  init?(_ recording: SessionRecording, draw: SessionDraw, terms: ListedTerms, _ stream: inout RandomStream) {
+    let sessions = recording.totals.count
     self.terms = terms
     var places: [SegmentKey: Int] = [:]
     var keys: [SegmentKey] = []
     var requests: [(place: Int32, session: Int32)] = []
     var number = 0
     while number < Self.rounds * sessions, requests.count < Self.mostTouches, let session = draw.earlier(&stream) {
-      Self.forEachSegment(of: session, terms, aheadS: aheadS) { key in
+      Self.forEachSegment(of: session, recording.actions(session.actions), terms) { key in
         let place = places[key] ?? keys.count
         if place == keys.count {
           places[key] = place
@@ -89,18 +85,18 @@ struct SessionHistory {
 
   /// The segments that a session asks for; players begin with the lowest quality where nothing else is known.
   private static func forEachSegment(
-    of session: ListedSession, _ terms: ListedTerms, aheadS: Double, _ body: (SegmentKey) -> Void
+    of session: RecordedSession, _ actions: [RecordedAction], _ terms: ListedTerms, _ body: (SegmentKey) -> Void
   ) {
-    guard let title = session.title else { return }
+    let title = Int(session.title)
     let length = terms.catalog.segmentDuration(ofTitle: title).seconds
     let last = terms.catalog.segments(ofTitle: title) - 1
     let codec = terms.devices[terms.device(of: session) ?? 0].codec(title: title, catalog: terms.catalog)
-    let settled = terms.rendition(of: session, title: title)
-    let beginning = session.firstRung ?? 0
+    let settled = terms.rendition(of: session)
+    let beginning = max(0, Int(session.firstRung))
     var isFirst = true
-    for stretch in session.stretches {
+    for stretch in session.watchedRanges(actions) {
       let first = min(last, Int(stretch.lowerBound / length))
-      for segment in first...max(first, min(last, Int((stretch.upperBound + aheadS) / length) - 1)) {
+      for segment in first...max(first, min(last, Int((stretch.upperBound + terms.aheadS) / length) - 1)) {
         let representation = terms.catalog.representation(
           rendition: isFirst ? min(beginning, settled) : settled, codec: codec)
         body(SegmentKey(title: title, representation: representation, segment: segment))
@@ -121,10 +117,10 @@ struct SessionHistory {
   ///
   /// - Parameters:
   ///   - content: what a log tells of the same cache.
-  ///   - arrivals: when the site's sessions of the table began, in seconds.
+  ///   - arrivalsBefore: the number of the site's sessions in the table before a time in seconds.
   ///   - lengthS: how long the table is, in seconds.
   func requests(
-    settings: CacheSettings, knowing content: [ListedContent], arrivals: [Double],
+    settings: CacheSettings, knowing content: [ListedContent], arrivalsBefore: (Double) -> Int,
     lengthS: Double, _ stream: inout RandomStream
   ) -> [LoggedRequest] {
     var findings: [SegmentKey: Finding] = [:]
@@ -132,7 +128,7 @@ struct SessionHistory {
     for row in content {
       if window.diskBytes != row.diskBytes { window = (row.diskBytes, sessions(thatFill: row.diskBytes)) }
       // What a cache still had after some sessions had been asked for less long ago than its memory reaches.
-      let limit = max(0, window.sessions - Double(arrivals.partitioningIndex { $0 >= row.askedS }))
+      let limit = max(0, window.sessions - Double(arrivalsBefore(row.askedS)))
       let finding = Finding(limit: row.isHeld ? max(1, limit) : limit, isHeld: row.isHeld)
       forEachSegment(of: row) { findings[$0] = finding }
     }
@@ -160,7 +156,7 @@ struct SessionHistory {
     if settings.policy == "lru" && settings.admission == "none" {
       return kept.reversed().map { LoggedRequest($0.key, at: .zero) }
     }
-    let secondsEach = lengthS / Double(max(1, arrivals.count))
+    let secondsEach = lengthS / Double(max(1, arrivalsBefore(lengthS)))
     return requests(before: uses, since: min(reach, 4 * (kept.last?.age ?? 0)), secondsEach: secondsEach)
   }
 

@@ -19,6 +19,10 @@ package struct FillTotals: RunningTotals {
 struct PlannedFills {
   fileprivate var steps: [(server: Int, step: FillStep)] = []
   fileprivate var missedBytes: Int64 = 0
+  fileprivate let bitsPerSecond: Int64?
+
+  /// - Parameter bitsPerSecond: the fill rate of the site; `nil` if the fills cost nothing and take no time.
+  init(bitsPerSecond: Int64?) { self.bitsPerSecond = bitsPerSecond }
 
   mutating func add(_ steps: [FillStep], missing bytes: Int64, on server: Int) {
     self.steps += steps.map { (server, $0) }
@@ -54,11 +58,11 @@ extension Cache {
   /// A piece has at most this many segments; a `PredictedFetch` takes no more.
   private static let largestPiece = 64
 
-  /// When a piece arrives or a night begins.
-  var nextFillTime: SimTime { min(fills.freeAt, daily?.nextNight ?? .distantFuture) }
+  /// When a piece arrives or the planner has work to do.
+  var nextFillTime: SimTime { min(fills.freeAt, planner?.nextStep ?? .distantFuture) }
 
   /// Replaces the fills that are under way by those of a new plan.
-  func startFills(_ planned: PlannedFills, bitsPerSecond: Int64, at now: SimTime) {
+  private func startFills(_ planned: PlannedFills, bitsPerSecond: Int64, at now: SimTime) {
     // Servers share the rate, so their files are interleaved.
     let order = planned.steps.indices.sorted {
       (planned.steps[$0].step.arrivalNanoseconds, $0) < (planned.steps[$1].step.arrivalNanoseconds, $1)
@@ -68,20 +72,18 @@ extension Cache {
     fills.totals.missedBytes += planned.missedBytes
   }
 
-  /// Plans the nights and makes the fills that are due before a time.
+  /// Makes the plans and the fills that are due before a time.
   func fill(before end: SimTime) {
     while case let now = nextFillTime, now < end {
-      guard var placement = daily, now < fills.freeAt else {
+      guard now < fills.freeAt else {
         continueFills(at: now)
         continue
       }
-      let isFree = placement.isFree
-      let planned = placement.plan(for: servers, catalog)
-      daily = placement
-      if isFree {
-        for (server, step) in planned.steps { place(step, on: server) }
+      guard let planned = planner?.step(for: servers, catalog) else { continue }
+      if let rate = planned.bitsPerSecond {
+        startFills(planned, bitsPerSecond: rate, at: now)
       } else {
-        startFills(planned, bitsPerSecond: placement.window.bitsPerSecond, at: now)
+        for (server, step) in planned.steps { place(step, on: server) }
       }
     }
   }

@@ -1,33 +1,40 @@
 import CDNCore
-import Scenarios
-import SimEngine
+package import Scenarios
+package import SimEngine
 
 /// The placement of one site that is planned anew each day: nightly placement, or the oracle of a long run.
-struct DailyPlacement {
+struct DailyPlacement: PlacementPlanner {
   private let forecast: DailyForecast
-  let window: FillWindow
-  /// Turns the worth of a file at one of equal sites into its uses at this site within the payback period.
-  private let payback: Double
+  private let window: FillWindow
+  private let site: Int
+  private let simulatedShare: Double
+  private let paybackDays: Double
   /// The number of the next night.
-  var night = 0
+  private var night = 0
 
-  /// - Parameter share: the site's simulated viewers, relative to all viewers of one of equal sites.
-  init(_ forecast: DailyForecast, scenario: Scenario, share: Double) {
+  init(_ forecast: DailyForecast, scenario: Scenario, site: Int) {
     let edge = scenario.cdn.edge
-    (self.forecast, payback) = (forecast, share * (edge.fillPayback / .day))
+    self.forecast = forecast
+    self.site = site
+    simulatedShare = scenario.scale.viewers
+    paybackDays = edge.fillPayback / .day
     window = FillWindow(
       startSecond: 0, lengthSeconds: Int(edge.fillWindow.seconds), bitsPerSecond: scenario.simulatedFillRate)
   }
 
-  var nextNight: SimTime { forecast.firstNight + .day * Int64(night) }
+  var nextStep: SimTime { forecast.time(ofNight: night) }
 
-  /// Whether the fills of the next night cost nothing and take no time.
-  var isFree: Bool { night == 0 || forecast.isOracle }
+  /// The forecast takes its counts from the source of demand.
+  var countsSessions: Bool { false }
+  func count(title: Int) {}
+  func totals(at now: SimTime) -> FillTotals { FillTotals() }
 
   /// Plans the next night for all servers that are up.
-  mutating func plan(for servers: borrowing CacheServers, _ catalog: Catalog) -> PlannedFills {
+  mutating func step(for servers: borrowing CacheServers, _ catalog: Catalog) -> PlannedFills? {
     let (expected, uses) = (forecast.night(night), forecast.uses)
-    var window = isFree ? nil : window
+    // Turns the worth of a file at one of equal sites into its uses at this site within the payback period.
+    let payback = forecast.counts.share(ofSite: site, at: nextStep) * simulatedShare * paybackDays
+    var window = expected.isFree ? nil : window
     window?.bitsPerSecond = max(1, self.window.bitsPerSecond / Int64(servers.count))
     night += 1
     func worth(_ file: SegmentKey) -> Double {
@@ -53,7 +60,7 @@ struct DailyPlacement {
           storedBytes: size))
     }
     let copies = servers.copies(of: candidates)
-    var fills = PlannedFills()
+    var fills = PlannedFills(bitsPerSecond: expected.isFree ? nil : self.window.bitsPerSecond)
     for server in 0..<servers.count where servers.isUp(server) {
       var ranking = expected.ranking
       if servers.count > 1 {
@@ -77,7 +84,25 @@ extension Scenario {
   /// Whether the edge sites are placed anew each day.
   var placesDaily: Bool {
     cdn.edge.placesFiles
-      && (cdn.edge.forecaster == EdgeSettings.nightly || cdn.edge.forecaster == EdgeSettings.oracle && duration > .day)
+      && (cdn.edge.forecasterKind == .nightly || cdn.edge.forecasterKind == .oracle && duration > .day)
+  }
+
+  /// The last daily placement of a site before the history.
+  func firstNight(ofSite site: Int) -> SimTime {
+    let zone = SimDuration.seconds(regions.isEmpty ? 0 : regions[regionNumber(ofSite: site)].timeZone * 3_600)
+    let clock = cdn.edge.forecasterKind == .oracle ? cdn.lastFill : cdn.edge.fillStart - zone
+    let day = SimDuration.day.nanoseconds
+    return .zero - cdn.history - .nanoseconds(((start - cdn.history - clock).nanoseconds % day + day) % day)
+  }
+
+  /// When nightly placement has first counted enough of a table of sessions; `nil` if it needs no such time.
+  package var firstRecordedPlacement: SimTime? {
+    guard placesDaily, cdn.edge.forecasterKind == .nightly, RecordedPeriod(self)?.repeated.isEmpty == false else {
+      return nil
+    }
+    var night = firstNight(ofSite: 0)
+    while (night + recordOffset).seconds < RecordedDemand.leastCountedS { night = night + .day }
+    return night
   }
 
   /// The longest window of fast mode and of a shadow replay.
@@ -85,7 +110,7 @@ extension Scenario {
   /// Files come and go at the start of the window in which they are due, which shows if a minute of fills replaces more
   /// than a hundredth of a disk.
   var longestWindow: SimDuration {
-    let refills = cdn.edge.placesFiles && ![EdgeSettings.oracle, EdgeSettings.nightly].contains(cdn.edge.forecaster)
+    let refills = cdn.edge.placesFiles && cdn.edge.forecasterKind == .periodic
     let share = Double(simulatedFillRate) / 8 * LinkLoad.longest.seconds / Double(cdn.edge.typicalDiskBytes)
     return refills && share > 0.01 ? LinkLoad.longest / 4 : LinkLoad.longest
   }

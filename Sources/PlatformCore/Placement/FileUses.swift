@@ -13,7 +13,7 @@ struct FileUses: Sendable {
 
   private static let visitsPerClass = 2_048
 
-  init(model: VisitModel, audience: RegionalAudience, players: PlayerMix?, identity: RunIdentity) {
+  init(model: VisitModel, demand: any DemandSource, region: Int) {
     let catalog = model.profile.catalog
     var (numbers, members) = ([UInt64: Int32](), [[Int]]())
     classOfTitle = (0..<catalog.firstLiveTitle).map { title in
@@ -27,28 +27,21 @@ struct FileUses: Sendable {
       if members[Int(number)].count < 64 { members[Int(number)].append(title) }
       return number
     }
-    let key = identity.key(entity: "placement", purpose: "pilot")
     uses = members.map { titles in
       var (uses, runs) = ([Double](repeating: 0, count: catalog.representationCount), [VisitRun]())
-      let planners = titles.map { title in
-        SessionPlanner(
-          catalog: catalog, audience: audience, sessionSample: 0, frameSample: 0, cmcdSample: 0, fixedTitle: title,
-          players: players, key: key, cmcdKey: key)
-      }
+      let pilots = demand.pilotSessions(inRegion: region, titles: titles)
       for number in 0..<Self.visitsPerClass {
-        let plan = planners[number % planners.count].plan(arrival: UInt64(number), at: .zero)
+        let plan = pilots.plan(number)
         var stream = RandomStream(plan.visit.key(.visit))
         runs.removeAll(keepingCapacity: true)
         _ = model.visit(
-          plan, arrivedAt: .zero, admission: Admission(at: .zero, patience: plan.startupPatience), actions: nil,
-          &stream,
+          plan, arrivedAt: .zero, admission: Admission(at: .zero, patience: plan.startupPatience), &stream,
           into: &runs)
         for run in runs {
           uses[run.next.representation] += Double(run.count) / Double(catalog.segments(ofTitle: plan.title))
         }
       }
-      // The pilots begin at the start of their title, whereas a viewer who resumes has half of it left.
-      return uses.map { $0 / Double(Self.visitsPerClass) * (1 - audience.viewers.resumeShare / 2) }
+      return uses.map { $0 / Double(Self.visitsPerClass) * pilots.weight }
     }
   }
 

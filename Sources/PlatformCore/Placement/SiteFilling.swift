@@ -40,40 +40,33 @@ struct FillingPlan {
 extension FillingPlan {
   /// `nil` where a scenario's placement knows the demand, or places nothing.
   ///
-  /// What forecasters know when the run starts is the day before it, drawn as the run draws its own viewers.
+  /// What forecasters know when the run starts is the day before it.
   init?(
-    scenario: Scenario, catalog: Catalog, demand: Demand, uses: @autoclosure () -> FileUses, identity: RunIdentity
+    scenario: Scenario, catalog: Catalog, source: any DemandSource, uses: @autoclosure () -> FileUses
   ) throws(PolicyFailure) {
     let edge = scenario.cdn.edge
     guard edge.placesFiles, let choice = try edge.forecasterChoice else { return nil }
-    var yesterday = scenario
-    // The same clock a day earlier; no premiere is known yet.
-    yesterday.viewers.premiere = nil
-    for region in yesterday.regions.indices { yesterday.regions[region].premiere = nil }
-    let table = DemandTable(
-      scenario: yesterday, catalog: catalog,
-      identity: RunIdentity(seed: identity.seed, replication: identity.replication &+ 1 << 32), hours: 24,
-      from: .seconds(-86_400),
-      sessionLimit: 300_000)
+    let table = DemandTable.countedFiles(viewers: scenario.viewers, catalog: catalog)
     rendition = table.rendition
-    fileBytes = table.fileBytes
+    fileBytes = table.bytes
     interval = edge.refillInterval
     bitsPerSecond = scenario.simulatedFillRate
     forecastTime = edge.forecastTime * Int64(fileBytes.count)
     var forecaster = choice.make(fileBytes: fileBytes)
-    for hour in table.requests {
+    for hour in source.hourlyPlaysBeforeRun() {
       forecaster.observe(
         hour.enumerated().compactMap { title, count in
           count == 0
             ? nil
             : FileDemand(
               file: .wholeFile(title: title, representation: table.rendition),
-              bytes: Double(count) * Double(table.fileBytes[title]))
+              bytes: Double(count) * Double(table.bytes[title]))
         })
     }
     self.forecaster = forecaster
     let sizes = fileBytes
     let counted = table.rendition
+    let demand = Demand(scenario: scenario)
     placement = Placement(scenario: scenario, catalog: catalog, demand: demand, uses: uses()).foretold { title in
       forecaster.expectedBytes(.wholeFile(title: title, representation: counted)) / Double(max(1, sizes[title]))
     }
@@ -81,8 +74,8 @@ extension FillingPlan {
 }
 
 /// The filling of one site.
-struct SiteFilling {
-  let plan: FillingPlan
+struct SiteFilling: PlacementPlanner {
+  private let plan: FillingPlan
   private var forecaster: any PopularityForecaster
   /// Sessions that asked for each title since the last forecast.
   private var sessions: [Double]
@@ -91,18 +84,36 @@ struct SiteFilling {
   /// Without the time of the present forecast.
   private var totals = FillTotals()
   private var begunAt = SimTime.zero
+  private var isForecasting = false
+  private(set) var nextStep: SimTime
 
   init(_ plan: FillingPlan) {
     self.plan = plan
     forecaster = plan.forecaster
+    nextStep = .zero + plan.interval
     sessions = [Double](repeating: 0, count: plan.fileBytes.count)
+  }
+
+  var countsSessions: Bool { true }
+
+  /// Begins a forecast, or plans the fills when it is ready.
+  mutating func step(for servers: borrowing CacheServers, _ catalog: Catalog) -> PlannedFills? {
+    isForecasting.toggle()
+    if isForecasting {
+      forecast(at: nextStep)
+      nextStep = begunAt + plan.forecastTime
+      return nil
+    }
+    // A core that is still busy begins the next forecast when it is done.
+    nextStep = begunAt + max(plan.interval, plan.forecastTime)
+    return replan(servers)
   }
 
   /// A session has begun to watch a title.
   mutating func count(title: Int) { sessions[title] += 1 }
 
   /// An interval is over: begins to forecast the next one, which is known after the plan's `forecastTime`.
-  mutating func forecast(at now: SimTime) {
+  private mutating func forecast(at now: SimTime) {
     (totals, begunAt) = (totals(at: now), now)
     totals.forecasts += Int64(sessions.count)
     forecaster.observe(plan.demand(sessions))
@@ -117,14 +128,14 @@ struct SiteFilling {
   }
 
   /// The forecast is there: plans which files come and which go.
-  func replan(_ servers: borrowing CacheServers) -> PlannedFills {
+  private func replan(_ servers: borrowing CacheServers) -> PlannedFills {
     let expected = expected
     let candidates = plan.placement.candidates { expected[$0] }
     // Servers that share the rate are filled at once, each with its part of it.
     let window = FillWindow(
       startSecond: 0, lengthSeconds: max(1, min(86_400, Int(plan.interval.seconds))),
       bitsPerSecond: max(1, plan.bitsPerSecond / Int64(servers.count)))
-    var fills = PlannedFills()
+    var fills = PlannedFills(bitsPerSecond: plan.bitsPerSecond)
     let copies = servers.copies(of: candidates)
     for server in 0..<servers.count where servers.isUp(server) {
       let fill = FillPlan(

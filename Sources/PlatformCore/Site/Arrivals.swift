@@ -1,6 +1,7 @@
 import PlayerModel
 import Scenarios
 import SimEngine
+import ViewingData
 
 /// Who comes to a site, and when: its arrival processes with the wishes of their viewers.
 struct Arrivals {
@@ -60,9 +61,10 @@ struct Arrivals {
   /// Who has come: the viewer for whom `next` told the time last.
   mutating func plan(of process: Int, at now: SimTime) -> (number: UInt64, plan: SessionPlan) {
     let number = processes[process].count
+    let recorded = processes[process].session
     /// In its place: a copy of the planner would count references to all its tables.
     func drawn(by planner: inout SessionPlanner) -> SessionPlan {
-      var plan = planner.plan(arrival: number, at: now)
+      var plan = planner.plan(arrival: number, at: now, recorded: recorded)
       planner.live?.complete(&plan, key: planner.key, arrival: number, at: now)
       return plan
     }
@@ -102,23 +104,23 @@ struct SiteDemand {
 /// How the viewers of a site jump within their titles: as a table tells of them, or at random.
 struct JumpHabits {
   private let settings: SeekSettings
-  private let listed: ListedViewers?
+  private let recording: SessionRecording?
   private let key: StreamKey
   private let site: Int
 
   /// `nil` where nobody jumps.
-  init?(scenario: Scenario, site: Int, listed: ListedViewers? = nil, run: RunIdentity) {
-    guard scenario.viewers.seeks != nil || listed != nil else { return nil }
+  init?(scenario: Scenario, site: Int, run: RunIdentity) {
+    recording = scenario.viewers.recording
+    guard scenario.viewers.seeks != nil || recording != nil else { return nil }
     settings = scenario.viewers.seeks ?? SeekSettings()
-    self.listed = listed
     self.site = site
     key = run.key(entity: "edge-\(site)/viewers", purpose: "seeks")
   }
 
   /// Time from `time` to a viewer's next jump or pause, and the draws that it took; `nil` if there is none.
   func wait(of viewer: Viewer, at time: SimTime) -> (SimDuration, draws: UInt64)? {
-    if let listed {
-      guard Int(viewer.name.home) == site, let action = listed.action(of: viewer) else { return nil }
+    if recording != nil {
+      guard let action = action(of: viewer) else { return nil }
       return (max(.zero, .seconds(action.atS) - viewer.player.buffer.playhead(at: time)), 0)
     }
     var stream = stream(of: viewer, purpose: 0)
@@ -127,7 +129,7 @@ struct JumpHabits {
 
   /// How long a viewer pauses now; `nil` if they jump.
   func pause(of viewer: Viewer) -> SimDuration? {
-    guard case .pause(_, let seconds) = listed?.action(of: viewer) else { return nil }
+    guard case .pause(_, let seconds) = action(of: viewer) else { return nil }
     return .seconds(seconds)
   }
 
@@ -135,10 +137,15 @@ struct JumpHabits {
   ///
   /// Nobody jumps past `last`, the beginning of the last segment; who is in it already stays there.
   func target(of viewer: Viewer, from playhead: SimDuration, last: SimDuration) -> (SimDuration, draws: UInt64) {
-    if case .seek(_, let target) = listed?.action(of: viewer) { return (min(last, .seconds(target)), 0) }
+    if case .seek(_, let target) = action(of: viewer) { return (min(last, .seconds(target)), 0) }
     var stream = stream(of: viewer, purpose: 1)
     let target = settings.target(from: playhead, last: last, &stream)
     return (target, stream.draws)
+  }
+
+  /// The next pause or seek that a table lists for a viewer.
+  private func action(of viewer: Viewer) -> RecordedAction? {
+    recording?.actions(viewer.actions).dropFirst(Int(viewer.jumps) + Int(viewer.pauses)).first
   }
 
   /// The stream of one draw about a viewer's next jump: it depends on nothing that the platform does.

@@ -62,7 +62,7 @@ struct EdgeSiteState: PartitionState {
     self.entrance = entrance
     self.steering = steering
     arrivals = Arrivals(demand, earlier: earlier, run: run)
-    jumps = JumpHabits(scenario: scenario, site: index, listed: demand.first?.planner.listed, run: run)
+    jumps = JumpHabits(scenario: scenario, site: index, run: run)
     audience = SiteAudience(
       profile: profile,
       clock: LinkClock(linkCourse, caps: profile.lines.linkCaps, buffer: profile.edgeBuffer, backing: run.queue),

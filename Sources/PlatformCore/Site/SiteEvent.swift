@@ -76,7 +76,6 @@ enum SiteEvent: PartitionEvent {
     case .answered(let reply):
       EventMark(9, "answered", target: UInt32(truncatingIfNeeded: reply.request.key.rawValue))
     case .askAgain(let request): EventMark(10, "askAgain", target: UInt32(truncatingIfNeeded: request.key.rawValue))
-    case .cacheChanges(.forecast): EventMark(11, "fill")
     case .cacheChanges(.fill): EventMark(12, "fillStep")
     case .servicesAnswer(let reply): EventMark(13, "servicesAnswer", target: reply)
     case .startIsOverdue(let reply): EventMark(14, "startIsOverdue", target: reply)
@@ -93,7 +92,6 @@ enum SiteEvent: PartitionEvent {
     case .siteReturns: EventMark(25, "siteReturns")
     case .snapshot: EventMark(26, "snapshot")
     case .lockExpires(let viewer, _): EventMark(29, "lockExpires", target: viewer.slot)
-    case .cacheChanges(.planFills): EventMark(30, "foretold")
     case .chunkComes(let viewer, _): EventMark(31, "chunkComes", target: viewer.slot)
     case .nextEpisode(let number): EventMark(32, "nextEpisode", target: number)
     case .lineSent(let viewer, _): EventMark(33, "lineSent", target: viewer.slot)

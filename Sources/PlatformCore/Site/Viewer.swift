@@ -3,6 +3,7 @@ import NetModel
 import PlayerModel
 import Scenarios
 import SimEngine
+import ViewingData
 
 /// One viewer at a site: what they came for, the player, and the request in flight.
 ///
@@ -30,6 +31,8 @@ package struct Viewer: BitwiseCopyable {
     let codec: UInt8
     /// The player, as an index into those of the profile.
     let player: UInt8
+    /// The number of renditions that the player may request.
+    let qualities: UInt8
     var playerIndex: Int { Int(player) }
   }
 
@@ -81,6 +84,8 @@ package struct Viewer: BitwiseCopyable {
   var failsToStart = false
   /// What the viewer will think of it.
   var rating = SessionRating()
+  /// The pauses and seeks that a table lists.
+  let actions: ActionRange
 
   static let stays = UInt16.max
 
@@ -90,7 +95,8 @@ package struct Viewer: BitwiseCopyable {
     let codec = profile.devices[plan.device].codec(title: plan.title, catalog: profile.catalog)
     choice = Choice(
       title: UInt32(plan.title), accessClass: UInt8(plan.accessClass), device: UInt8(plan.device), codec: UInt8(codec),
-      player: UInt8(plan.player))
+      player: UInt8(plan.player), qualities: UInt8(clamping: profile.qualities(of: plan)))
+    actions = plan.actions
     samples = plan.samples
     arrivedAt = now
     visit = plan.visit
@@ -104,7 +110,7 @@ package struct Viewer: BitwiseCopyable {
       startupEnds: now + plan.startupPatience, departsAt: offset + plan.watch, stall: plan.stallPatience)
     player = SegmentPlayer(
       at: now, offset: offset, settings: profile.player(of: choice),
-      title: profile.catalog.view(title: plan.title, codec: codec, qualities: profile.devices[plan.device].qualities),
+      title: profile.title(of: choice),
       remembered: plan.firstQuality ?? profile.firstQuality(of: choice))
     counted = PlaybackTally(at: now)
   }
@@ -247,7 +253,7 @@ final class PlayerProfile: Sendable {
     decisionTimes = devices.map { scenario.player.decisionTimes(device: $0.name) }
     tcp = scenario.network.tcp.profile
     edgeBuffer = StandingQueue(length: scenario.network.edgeBuffer, control: tcp.congestionControl)
-    accessRoundTrips = scenario.viewers.access.map(\.roundTrip)
+    accessRoundTrips = scenario.viewers.accessClasses.map(\.roundTrip)
     lines = AccessLines(scenario)
     let common = (scenario.viewers.startup ?? StartupSettings()).steps
     startupSteps =
@@ -292,6 +298,6 @@ final class PlayerProfile: Sendable {
   @inline(__always)
   func title(of choice: Viewer.Choice) -> TitleView {
     catalog.view(
-      title: Int(choice.title), codec: Int(choice.codec), qualities: devices[Int(choice.device)].qualities)
+      title: Int(choice.title), codec: Int(choice.codec), qualities: Int(choice.qualities))
   }
 }

@@ -20,7 +20,7 @@ extension WorldPlan {
         EdgeSite(
           EdgeSiteState(
             index: index, name: point.name, scenario: plain, profile: profile, node: node,
-            demand: demand.scaled(by: 0).processes(
+            demand: Demand(scenario: scenario).scaled(by: 0).processes(
               site: index, catalog: catalog, audience: RegionalAudience(scenario.viewers, catalog),
               sessionSample: scenario.output.sessionSample,
               frameSample: scenario.player.frameSample, cmcdSample: scenario.player.cmcdSample, players: players,

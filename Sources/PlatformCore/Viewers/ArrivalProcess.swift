@@ -1,4 +1,5 @@
 import SimEngine
+import ViewingData
 
 /// An arrival rate over simulated time: linear between knots, zero outside them.
 package struct PiecewiseLinearRate: Sendable {
@@ -73,14 +74,9 @@ struct ArrivalProcess {
   private var timeS: Double
   /// Arrivals so far.
   private(set) var count: UInt64 = 0
-  /// Arrivals that are known beforehand; `nil` where they are drawn.
-  private var known: [SimTime]?
-
-  /// Viewers who arrive at given times, in their order.
-  init(times: [SimTime], stream: RandomStream) {
-    self.init(rate: PiecewiseLinearRate(knots: []), stream: stream)
-    known = times
-  }
+  /// The sessions of a table, which replace the drawn arrivals, and the one that arrived last.
+  var recorded: SessionCursor?
+  private(set) var session: RecordedSession?
 
   /// A process that starts at the later of the first knot and time zero.
   init(rate: PiecewiseLinearRate, stream: RandomStream) {
@@ -94,11 +90,12 @@ struct ArrivalProcess {
 
   /// The next arrival, or `nil` when the process has no more.
   mutating func next() -> SimTime? {
-    if let known {
-      guard Int(count) < known.count else { return nil }
+    if let next = recorded?.next() {
+      session = next
       count += 1
-      return known[Int(count) - 1]
+      return .seconds(next.arrivedS)
     }
+    guard recorded == nil else { return nil }
     var remaining = stream.exponential(mean: 1)
     while segment + 1 < rate.knots.count {
       let from = rate.knots[segment]

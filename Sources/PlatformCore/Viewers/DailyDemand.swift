@@ -18,6 +18,11 @@ package struct DailyDemand: Sendable {
     }
     var day = scenario
     day.duration = .day
+    day.viewers.weekly = ViewerSettings().weekly
+    // One day of a record is noisy, and a fitted scenario has the mean curve in `viewers.diurnal`.
+    if let period = RecordedPeriod(scenario), period.repeated.isEmpty || Set(day.viewers.diurnal).count > 1 {
+      day.viewers.removeRecording()
+    }
     var arrivals = [Double](repeating: 0, count: Self.slots)
     for case let region? in regions {
       let rate = Demand(scenario: day, ofSite: region.site, share: region.share).regular

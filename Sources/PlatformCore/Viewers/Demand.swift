@@ -13,14 +13,15 @@ package struct Demand: Sendable {
   /// An even share of the platform's viewers for each of its edge sites.
   package init(scenario: Scenario) {
     premiere = scenario.viewers.premiere.map { scenario.rate(of: $0, among: Double(scenario.cdn.edge.sites)) }
+    let recorded = RecordSchedule(scenario)?.rate(site: nil).scaled(by: 1 / Double(scenario.cdn.edge.sites))
     guard !scenario.regions.isEmpty else {
-      regular = scenario.regularRate(nil)
+      regular = recorded ?? scenario.regularRate(nil)
       return
     }
     // Peaks come at different hours.
     let sites = Double(scenario.cdn.edge.sites)
     let weights = scenario.regions.map { scenario.weight(of: $0) / sites }
-    regular = .sum(zip(scenario.regions, weights).map { scenario.regularRate($0).scaled(by: $1) })
+    regular = recorded ?? .sum(zip(scenario.regions, weights).map { scenario.regularRate($0).scaled(by: $1) })
     let own = zip(scenario.regions, weights).compactMap { region, weight in
       scenario.ownPremiereRate(region)?.scaled(by: weight)
     }
@@ -32,7 +33,11 @@ package struct Demand: Sendable {
   /// - Parameter share: its viewers relative to one of equal sites.
   package init(scenario: Scenario, ofSite site: Int, share: Double) {
     let region = scenario.regions.first { $0.name == scenario.region(ofSite: site) }
-    regular = scenario.regularRate(region)
+    let recorded = RecordSchedule(scenario).map { schedule in
+      let shares = scenario.cdn.edge.relativeShares
+      return schedule.rate(site: site).scaled(by: shares.isEmpty || shares[site] == 0 ? 1 : 1 / shares[site])
+    }
+    regular = recorded ?? scenario.regularRate(region)
     premiere = scenario.viewers.premiere.map { scenario.rate(of: $0, among: Double(scenario.cdn.edge.sites)) }
     ownPremiere = region.flatMap { scenario.ownPremiereRate($0) }
     self = scaled(by: share)
@@ -50,6 +55,11 @@ package struct Demand: Sendable {
 }
 
 extension Scenario {
+  /// The mean daily number of regular sessions of the whole platform.
+  var sessionsPerDay: Double {
+    RecordSchedule(self)?.sessionsPerDay ?? Double(viewers.memberships) * viewers.sessionsPerDay
+  }
+
   /// The viewers of a region, counted in those of equal sites.
   fileprivate func weight(of region: RegionSettings) -> Double {
     let shares = cdn.edge.relativeShares
@@ -63,15 +73,18 @@ extension Scenario {
     let sites = Double(cdn.edge.sites)
     let diurnal = region.map { $0.diurnal.isEmpty ? viewers.diurnal : $0.diurnal } ?? viewers.diurnal
     let mean = diurnal.reduce(0, +) / 24
-    let meanPerSecond = Double(viewers.memberships) * viewers.sessionsPerDay / 86_400 / sites
+    let meanPerSecond = sessionsPerDay / 86_400 / sites
     var startS = start.seconds + (region?.timeZone ?? 0) * 3_600
+    let weekly = weeklyFactors
+    let firstDay = startS < 0 ? 6 : 0
     if startS < 0 { startS += 86_400 }
     let endS = startS + duration.seconds
     // One knot at the start and one at each full hour of the run; the rate wraps at midnight.
     func factor(atHour hour: Double) -> Double {
       let lower = Int(hour.rounded(.down))
       let weight = hour - Double(lower)
-      return diurnal[lower % 24] * (1 - weight) + diurnal[(lower + 1) % 24] * weight
+      func level(_ hour: Int) -> Double { diurnal[hour % 24] * weekly[(firstDay + hour / 24) % 7] }
+      return level(lower) * (1 - weight) + level(lower + 1) * weight
     }
     var knots: [PiecewiseLinearRate.Knot] = []
     var hour = startS / 3_600

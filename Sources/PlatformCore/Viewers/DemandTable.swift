@@ -25,7 +25,7 @@ public struct DemandTable: Sendable {
     whole.duration = .seconds(3_600 * Double(hours))
     let catalog = Catalog(
       settings: scenario.catalog, premiere: scenario.viewers.premiere, own: scenario.ownPremieres, media: pattern,
-      seed: identity.seed, period: SimTime.zero ... .zero + whole.duration)
+      seed: identity.seed, period: SimTime.zero ... .zero + whole.duration, sessionsOf: whole)
     self.init(
       scenario: scenario, catalog: catalog, identity: identity, hours: hours, from: .zero, sessionLimit: sessionLimit)
   }
@@ -37,10 +37,11 @@ public struct DemandTable: Sendable {
   ) {
     var scenario = scenario
     scenario.duration = .seconds(3_600 * Double(hours))
-    let expected =
-      Double(scenario.viewers.memberships) * scenario.viewers.sessionsPerDay / 24 * Double(hours)
-      / Double(scenario.cdn.edge.sites)
-    if expected > sessionLimit { scenario.viewers.sessionsPerDay *= sessionLimit / expected }
+    let expected = scenario.sessionsPerDay / 24 * Double(hours) / Double(scenario.cdn.edge.sites)
+    if expected > sessionLimit {
+      scenario.viewers.sessionsPerDay *= sessionLimit / expected
+      scenario.viewers.record.audience *= sessionLimit / expected
+    }
     var requests = [[Int32]](repeating: [Int32](repeating: 0, count: catalog.titleCount), count: hours)
     let processes = zip(Demand.parts(scenario), RegionalAudience.all(scenario, catalog)).flatMap { part, audience in
       part.demand.processes(
@@ -53,15 +54,20 @@ public struct DemandTable: Sendable {
       }
     }
     self.requests = requests
-    // The rendition that the largest share of the viewers' accesses carry.
-    let viewerShares = Placement.viewerShares(viewers: scenario.viewers, catalog: catalog).shares(ofTitle: 0)
+    let files = Self.countedFiles(viewers: scenario.viewers, catalog: catalog)
+    rendition = files.rendition
+    fileBytes = files.bytes
+  }
+
+  /// The rendition that the largest share of the viewers' accesses carry, and the size of each title in it.
+  static func countedFiles(viewers: ViewerSettings, catalog: Catalog) -> (rendition: Int, bytes: [Int64]) {
+    let viewerShares = Placement.viewerShares(viewers: viewers, catalog: catalog).shares(ofTitle: 0)
     let shares = (0..<catalog.renditionCount).map { rendition in
       catalog.codecRates.indices.reduce(0) {
         $0 + viewerShares[catalog.representation(rendition: rendition, codec: $1)]
       }
     }
     let rendition = shares.indices.reduce(0) { shares[$1] > shares[$0] ? $1 : $0 }
-    self.rendition = rendition
-    fileBytes = (0..<catalog.titleCount).map { catalog.fileBytes(title: $0, representation: rendition) }
+    return (rendition, (0..<catalog.titleCount).map { catalog.fileBytes(title: $0, representation: rendition) })
   }
 }

@@ -1,5 +1,4 @@
-package import Scenarios
-import SimEngine
+import Scenarios
 
 /// A class of devices as the sites use it: what it can play of this catalog.
 struct DeviceClass: Sendable {
@@ -42,61 +41,8 @@ struct DeviceClass: Sendable {
   }
 }
 
-/// Shares of the viewers by the file of a title that suits them best: their device's codec and the highest rendition
-/// that device and access carry.
-package struct RepresentationShares {
-  private let catalog: Catalog
-  /// For every set of codecs that some title is there in, a bit a codec: shares by representation.
-  private var byCodecs: [(codecs: UInt64, shares: [Double])] = []
-
-  /// Shares by representation of each title, where titles differ in complexity.
-  private var byTitle: [[Double]] = []
-
-  /// - Parameters:
-  ///   - knowsComplexity: whether files are as large as each title's are; else as titles are on average.
-  ///   - fits: whether an access of so many bit/s carries a file of so many bit/s.
-  package init(
-    viewers: ViewerSettings, catalog: Catalog, knowsComplexity: Bool = false,
-    fits: (_ file: Double, _ access: Double) -> Bool
-  ) {
-    self.catalog = catalog
-    let devices = DeviceClass.classes(of: viewers, catalog: catalog)
-    let deviceTotal = devices.reduce(0) { $0 + $1.settings.share }
-    let accessTotal = viewers.access.reduce(0) { $0 + $1.share }
-    func shares(_ title: Int, complexity: Double) -> [Double] {
-      var shares = [Double](repeating: 0, count: catalog.representationCount)
-      for device in devices {
-        let codec = device.codec(title: title, catalog: catalog)
-        for access in viewers.access {
-          let best = (0..<device.qualities).last {
-            fits(catalog.rungBitsPerSecond[$0] * catalog.codecRates[codec] * complexity, Double(access.bitsPerSecond))
-          }
-          shares[catalog.representation(rendition: best ?? 0, codec: codec)] +=
-            access.share / accessTotal * (device.settings.share / deviceTotal)
-        }
-      }
-      return shares
-    }
-    if knowsComplexity {
-      byTitle = (0..<catalog.titleCount).map { shares($0, complexity: catalog.complexity(ofTitle: $0)) }
-      return
-    }
-    for title in 0..<catalog.titleCount where !byCodecs.contains(where: { $0.codecs == Self.codecs(title, catalog) }) {
-      byCodecs.append((Self.codecs(title, catalog), shares(title, complexity: 1)))
-    }
-  }
-
-  /// Shares of a title's viewers by representation.
-  package func shares(ofTitle title: Int) -> [Double] {
-    if !byTitle.isEmpty { return byTitle[title] }
-    let codecs = Self.codecs(title, catalog)
-    guard let found = byCodecs.first(where: { $0.codecs == codecs }) else {
-      preconditionFailure("every title's codecs have been looked at")
-    }
-    return found.shares
-  }
-
-  private static func codecs(_ title: Int, _ catalog: Catalog) -> UInt64 {
-    catalog.codecRates.indices.reduce(0) { $0 | (catalog.isEncoded(title: title, codec: $1) ? 1 << UInt64($1) : 0) }
-  }
+extension PlayerProfile {
+  /// The number of renditions that a session may request.
+  @inline(__always)
+  func qualities(of plan: SessionPlan) -> Int { plan.qualities.map(Int.init) ?? devices[plan.device].qualities }
 }

@@ -82,7 +82,8 @@ struct SessionSequence {
     guard min(nextArrival ?? .distantFuture, pending.last?.at ?? .distantFuture) < end else { return nil }
     let session: Session
     if let at = nextArrival, at <= pending.last?.at ?? .distantFuture {
-      session = Session(at: at, number: arrivals.count, plan: planner.plan(arrival: arrivals.count, at: at))
+      let plan = planner.plan(arrival: arrivals.count, at: at, recorded: arrivals.session)
+      session = Session(at: at, number: arrivals.count, plan: plan)
       nextArrival = arrivals.next().map { $0 + start }
     } else {
       session = pending.removeLast()

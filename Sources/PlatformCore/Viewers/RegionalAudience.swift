@@ -13,6 +13,8 @@ package struct RegionalAudience {
   /// Whether each title belongs to another region; empty where none does.
   private(set) var isForeign: [Bool] = []
 
+  func watches(_ title: Int) -> Bool { isForeign.isEmpty || !isForeign[title] }
+
   /// The viewers of a scenario without regions.
   init(_ viewers: ViewerSettings, _ catalog: Catalog) {
     self.viewers = viewers

@@ -1,6 +1,7 @@
 import CDNCore
 import Scenarios
 import SimEngine
+import ViewingData
 
 /// What a viewer will want, drawn once on arrival from streams that belong to this session alone.
 ///
@@ -34,6 +35,10 @@ struct SessionPlan {
   var visit: VisitIdentity
   /// Whether `roundTrip` includes the access line already.
   var isRoundTripComplete = false
+  /// The number of renditions that the player may request, where a table gives it in place of the device.
+  var qualities: UInt8?
+  /// The pauses and seeks that a table lists.
+  var actions = ActionRange()
 }
 
 /// Names the random streams of a viewer's visit, which has one session for each episode.
@@ -76,8 +81,8 @@ struct SessionPlanner {
   let cmcdKey: StreamKey
   /// Draws players, where there are several.
   let players: PlayerMix?
-  /// Viewers of whom it is known what they come for.
-  var listed: ListedViewers?
+  /// Converts the sessions of a table, if the process has them.
+  var listed: ListedTerms?
   /// What those of a live channel have on top.
   var live: LiveCrowd?
   private let titles: AliasTable
@@ -108,12 +113,12 @@ struct SessionPlanner {
   }
 
   /// The plan of the session with the given arrival number.
-  func plan(arrival: UInt64, at time: SimTime) -> SessionPlan {
+  func plan(arrival: UInt64, at time: SimTime, recorded: RecordedSession? = nil) -> SessionPlan {
     var visit = VisitIdentity(key: key.child(arrival))
     var stream = RandomStream(key.child(arrival))
     // Every session takes the same draws in the same order, whichever of them it ends up using.
     let drawnTitle = titles.sample(&stream)
-    let title = fixedTitle ?? currentTitle(of: visit, at: time) ?? drawnTitle
+    let title = recorded.map { Int($0.title) } ?? fixedTitle ?? currentTitle(of: visit, at: time) ?? drawnTitle
     let accessClass = accessSampler.sample(&stream)
     let roundTrip = Self.roundTrip(roundTrip, &stream)
     let resumes = stream.uniform() < viewers.resumeShare
@@ -122,10 +127,10 @@ struct SessionPlanner {
     let startupDraw = stream.uniform()
     let stallPatienceS = stream.exponential(mean: viewers.patience.stallMean.seconds)
     let isSampled = stream.uniform() < sessionSample
-    let partial = stream.beta(viewers.partial.alpha, viewers.partial.beta)
+    let partial = recorded == nil ? stream.beta(viewers.partial.alpha, viewers.partial.beta) : 1
     // Last, so that a platform of one device has the same viewers.
     let drawnDevice = deviceSampler?.sample(&stream) ?? 0
-    let device = listed.flatMap { $0.terms.device(of: $0.session(arrival)) } ?? drawnDevice
+    let device = recorded.flatMap { listed?.device(of: $0) } ?? drawnDevice
     let isReplayed = frameSample > 0 && stream.uniform() < frameSample
     let player = players?.player(device: device, &stream) ?? 0
 
@@ -148,7 +153,7 @@ struct SessionPlanner {
       startupPatience: viewers.patience.atStartup(startupDraw),
       stallPatience: .seconds(max(0.1, stallPatienceS)),
       draws: stream.draws, samples: samples, visit: visit)
-    listed?.complete(&plan, arrival: arrival)
+    if let recorded { listed?.complete(&plan, with: recorded) }
     return plan
   }
 

@@ -1,6 +1,7 @@
 import Scenarios
 import SimEngine
 import Synchronization
+import ViewingData
 
 /// The played sessions that visits are modelled on: a few for each access class, device, player and class of titles.
 ///
@@ -23,6 +24,8 @@ final class PlaybackTemplates: @unchecked Sendable {
   private let key: StreamKey
   private let roundTrip: LognormalShape
   private let (accesses, devices, players): (Int, Int, Int)
+  /// The values of `SessionPlan.qualities`, with 0 for none; 1 unless a table lists top rungs.
+  private let limits: Int
   /// Whether the lines of each access class differ from each other.
   private let linesVary: [Bool]
   /// For each title its class times `variants`, plus the variant whose title is most like it.
@@ -35,8 +38,9 @@ final class PlaybackTemplates: @unchecked Sendable {
     let (catalog, viewers) = (profile.catalog, scenario.viewers)
     (self.scenario, self.profile, key) = (scenario, profile, identity.key(entity: "viewers", purpose: "templates"))
     roundTrip = LognormalShape(mean: Double(viewers.roundTrip.mean.nanoseconds), cv: viewers.roundTrip.cv)
-    (accesses, devices, players) = (viewers.access.count, profile.devices.count, scenario.player.models.count)
-    linesVary = viewers.access.indices.map(profile.lines.varies)
+    (accesses, devices, players) = (viewers.accessClasses.count, profile.devices.count, scenario.player.models.count)
+    limits = viewers.recording?.totals.topRungs.isEmpty == false ? catalog.renditionCount + 1 : 1
+    linesVary = viewers.accessClasses.indices.map(profile.lines.varies)
     places = [Int32](repeating: 0, count: catalog.firstLiveTitle)
     for titles in Self.classes(of: catalog) {
       for variant in 0..<Self.variants {
@@ -46,7 +50,7 @@ final class PlaybackTemplates: @unchecked Sendable {
         playedTitles.append(part.max { catalog.segments(ofTitle: $0) < catalog.segments(ofTitle: $1) } ?? 0)
       }
     }
-    slots = .allocate(capacity: playedTitles.count * accesses * devices * players)
+    slots = .allocate(capacity: playedTitles.count * accesses * limits * devices * players)
     for index in slots.indices { slots.initializeElement(at: index, to: Atomic(nil)) }
   }
 
@@ -85,7 +89,8 @@ final class PlaybackTemplates: @unchecked Sendable {
   func template(for plan: SessionPlan, variant: Int) -> Template {
     var place = Int(places[plan.title])
     if linesVary[plan.accessClass] { place += variant & (Self.variants - 1) - place % Self.variants }
-    let number = ((plan.accessClass * devices + plan.device) * players + plan.player) * playedTitles.count + place
+    let line = plan.accessClass * limits + Int(plan.qualities ?? 0)
+    let number = ((line * devices + plan.device) * players + plan.player) * playedTitles.count + place
     return slots[number].load(ordering: .acquiring) ?? play(number)
   }
 
@@ -95,11 +100,13 @@ final class PlaybackTemplates: @unchecked Sendable {
     let player = idlePlayers.withLock { $0.popLast() } ?? TemplatePlayer(scenario: scenario, profile: profile)
     defer { idlePlayers.withLock { $0.append(player) } }
     var stream = RandomStream(key.child(UInt64(number)))
-    let plan = SessionPlan(
-      title: playedTitles[place], accessClass: kind / players / devices, device: kind / players % devices,
+    let (access, limit) = (kind / players / devices).quotientAndRemainder(dividingBy: limits)
+    var plan = SessionPlan(
+      title: playedTitles[place], accessClass: access, device: kind / players % devices,
       player: kind % players, roundTrip: SessionPlanner.roundTrip(roundTrip, &stream), firstSegment: 0,
       watch: profile.catalog.length(ofTitle: playedTitles[place]), startupPatience: Self.patience,
       stallPatience: Self.patience, draws: 0, samples: [], visit: VisitIdentity(key: key.child(UInt64(number))))
+    plan.qualities = limit > 0 ? UInt8(limit) : nil
     let new = UnsafeMutablePointer<PlaybackTemplate>.allocate(capacity: 1)
     new.initialize(to: player.template(of: plan))
     let (_, earlier) = slots[number].compareExchange(expected: nil, desired: new, ordering: .acquiringAndReleasing)

@@ -26,23 +26,22 @@ struct TrafficForecast {
 
   init(_ plan: WorldPlan) {
     let scenario = plan.scenario
-    let listed = ListedDemand(scenario: scenario, catalog: plan.catalog, identity: plan.identity)
     var pilots: [Int: (share: Double, rates: [Double])] = [:]
     rates = plan.directory.sites.map { site in
       let (region, share) = (scenario.regionNumber(ofSite: site), plan.share(ofSite: site))
-      guard listed == nil else { return Self.pilot(of: site, share: share, listed: listed, plan) }
+      guard plan.recorded == nil else { return Self.pilot(of: site, share: share, plan) }
       if pilots[region] == nil {
         let largest = plan.directory.sites.filter { scenario.regionNumber(ofSite: $0) == region }.map(plan.share).max()
         let peak = Demand(scenario: scenario, ofSite: site, share: 1).regular.knots.map(\.perSecond).max() ?? 0
         let share = min(largest ?? share, Self.pilotRate / peak)
-        pilots[region] = (share, Self.pilot(of: site, share: share, listed: nil, plan))
+        pilots[region] = (share, Self.pilot(of: site, share: share, plan))
       }
       return pilots[region].map { pilot in pilot.rates.map { pilot.share > 0 ? $0 * share / pilot.share : 0 } } ?? []
     }
   }
 
-  private static func pilot(of site: Int, share: Double, listed: ListedDemand?, _ plan: WorldPlan) -> [Double] {
-    let stream = VisitStream(plan.onDemandProcesses(ofSite: site, share: share, listed: listed), model: plan.visits)
+  private static func pilot(of site: Int, share: Double, _ plan: WorldPlan) -> [Double] {
+    let stream = VisitStream(plan.demand.sessions(ofSite: site, share: share), model: plan.visits)
     var sink = Sink()
     if var earlier = plan.earlierViewers(ofSite: site, share: share) {
       while let visit = earlier.next() { stream.add(underway: visit, &sink) }

@@ -68,11 +68,7 @@ package struct ViewerSample: Sendable, Equatable {
     let (demand, end) = (Demand(scenario: scenario), scenario.duration.seconds)
     let sites = PlatformScale(scenario: scenario).keptShare * Double(scenario.cdn.edge.sites)
     let premieres = [demand.premiere, demand.ownPremiere].reduce(0) { $0 + ($1?.expectedArrivals(until: end) ?? 0) }
-    let (listed, kept) = (scenario.viewers.listed, scenario.simulatedEdgeSites)
-    return premieres * sites
-      + (listed.isEmpty
-        ? demand.regular.expectedArrivals(until: end) * sites
-        : Double(listed.count { $0.site < kept && $0.arrivedS < end }))
+    return premieres * sites + demand.regular.expectedArrivals(until: end) * sites
   }
 
   private static func reasonToPlayEveryone(in scenario: Scenario) -> Reason? {

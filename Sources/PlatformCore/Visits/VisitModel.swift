@@ -1,6 +1,7 @@
 import CDNCore
 import Scenarios
 import SimEngine
+import ViewingData
 
 /// When the services let a session start.
 struct Admission {
@@ -29,11 +30,14 @@ final class VisitModel: Sendable {
   private let catalog: Catalog
   private let templates: PlaybackTemplates
   private let seeks: SeekSettings?
+  /// Has the pauses and seeks of the sessions, in place of `seeks`.
+  private let recording: SessionRecording?
   /// The probability that a start ends with a fatal error, by device class.
   private let startFailures: [Double]
 
   init(scenario: Scenario, profile: PlayerProfile, identity: RunIdentity) {
     (self.profile, catalog, seeks) = (profile, profile.catalog, scenario.viewers.seeks)
+    recording = scenario.viewers.recording
     templates = PlaybackTemplates(scenario: scenario, profile: profile, identity: identity)
     startFailures = profile.devices.indices.map { device in
       let steps = profile.startupSteps.isEmpty ? [] : profile.startupSteps[device].compactMap(\.self)
@@ -45,10 +49,9 @@ final class VisitModel: Sendable {
   ///
   /// - Parameters:
   ///   - admission: `nil` for a viewer who came before the run and is known to watch when it starts.
-  ///   - actions: the seeks and pauses that a table lists; `nil` where seeks are drawn.
   ///   - followsEverySwitch: for caches that prefetch, where each quality switch wastes some fetches.
   func visit(
-    _ plan: SessionPlan, arrivedAt: SimTime, admission: Admission?, actions: [ListedSession.Action]?,
+    _ plan: SessionPlan, arrivedAt: SimTime, admission: Admission?,
     followsEverySwitch: Bool = false, _ stream: inout RandomStream, into runs: inout [VisitRun]
   ) -> Outcome {
     let variant = Int(truncatingIfNeeded: stream.next() >> 40)
@@ -71,13 +74,13 @@ final class VisitModel: Sendable {
     let stallsOut = timeOfFatalStall(plan, variant: variant, after: undisturbed).map { playback.now + $0 }
     // A viewer who wants to see the end, and seeks back more than they play, would never get there.
     let seeksUntil = playback.now + undisturbed + max(.seconds(3_600), playback.lastStart * 3)
-    var listed = (actions ?? [])[...]
+    var listed = (recording?.actions(plan.actions) ?? [])[...]
     var wait = undisturbed
     while true {
       let action = listed.popFirst()
       if let action {
         wait = max(.zero, .seconds(action.atS) - playback.playhead)
-      } else if actions == nil, let seeks, playback.now < seeksUntil {
+      } else if recording == nil, let seeks, playback.now < seeksUntil {
         wait += .seconds(min(1e7, stream.exponential(mean: 3_600 / seeks.perHour)))
       } else {
         wait = playback.remaining

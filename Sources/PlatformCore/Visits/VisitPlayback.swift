@@ -40,7 +40,7 @@ struct VisitPlayback {
     drawQuality(&stream)
     guard let listed = plan.firstQuality else { return }
     ramp = InlineArray(repeating: choice.quality)
-    ramp[0] = Int8(min(listed, profile.devices[plan.device].qualities - 1))
+    ramp[0] = Int8(min(listed, profile.qualities(of: plan) - 1))
   }
 
   /// Takes the quality of a random one of the segments that follow the ramp.

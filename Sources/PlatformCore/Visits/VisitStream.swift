@@ -45,8 +45,6 @@ final class VisitStream: @unchecked Sendable {
   @exclusivity(unchecked) private var processes: [Process]
   /// The time of the run at which the processes have their time zero.
   private let start: SimDuration
-  /// Whether a table lists the viewers' seeks; then none are drawn.
-  private let isListed: Bool
   private let followsEverySwitch: Bool
   /// Later episodes, and sessions that wait for a title.
   @exclusivity(unchecked) private var pending: [(plan: SessionPlan, at: SimTime)] = []
@@ -60,7 +58,8 @@ final class VisitStream: @unchecked Sendable {
     model: VisitModel
   ) {
     followsEverySwitch = isPrefetched
-    (self.model, self.start, isListed) = (model, start, demand.first?.planner.listed != nil)
+    self.model = model
+    self.start = start
     processes = demand.map { demand in
       var process = Process(demand: demand, played: rate.map { PlayedArrivals(oneIn: $0, of: demand.planner) })
       process.demand.planner.cmcdSample = 0
@@ -75,7 +74,7 @@ final class VisitStream: @unchecked Sendable {
     var stream = RandomStream(visit.plan.visit.key(.visit))
     let first = runs.count
     let outcome = model.visit(
-      visit.plan, arrivedAt: .zero - visit.ago, admission: nil, actions: isListed ? [] : nil,
+      visit.plan, arrivedAt: .zero - visit.ago, admission: nil,
       followsEverySwitch: followsEverySwitch, &stream, into: &runs)
     for index in first..<runs.count { runs[index].advance(by: runs[index].count(before: .zero)) }
     sink.session(
@@ -118,24 +117,24 @@ final class VisitStream: @unchecked Sendable {
   private func arrive(_ process: inout Process, before end: SimTime, _ sink: inout some VisitSink) {
     while let at = process.nextArrival, at < end {
       let number = process.demand.arrivals.count
+      let recorded = process.demand.arrivals.session
       process.nextArrival = process.demand.arrivals.next().map { $0 + start }
       if process.played?.contains(number) == true { continue }
-      let plan = process.demand.planner.plan(arrival: number, at: at)
-      let actions = process.demand.planner.listed?.session(number).actions
-      if !begin(plan, at: at, actions: actions, before: end, &sink) { pending.append((plan, at)) }
+      let plan = process.demand.planner.plan(arrival: number, at: at, recorded: recorded)
+      if !begin(plan, at: at, before: end, &sink) { pending.append((plan, at)) }
     }
   }
 
   /// Returns `false` if the session has to wait beyond `end`.
   private func begin(
-    _ plan: SessionPlan, at now: SimTime, actions: [ListedSession.Action]? = nil, before end: SimTime,
+    _ plan: SessionPlan, at now: SimTime, before end: SimTime,
     _ sink: inout some VisitSink
   ) -> Bool {
     var stream = RandomStream(plan.visit.key(.visit))
     guard let admission = sink.admission(of: plan, at: now, before: end, &stream) else { return false }
     let first = runs.count
     let outcome = model.visit(
-      plan, arrivedAt: now, admission: admission, actions: isListed ? actions ?? [] : nil,
+      plan, arrivedAt: now, admission: admission,
       followsEverySwitch: followsEverySwitch, &stream, into: &runs)
     sink.session(plan, from: now, to: outcome.leavesAt, firstRun: runs[first...].first)
     planNextEpisode(after: plan, outcome)

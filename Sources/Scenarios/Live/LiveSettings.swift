@@ -280,9 +280,6 @@ public struct HalfTimeSettings: SettingsGroup, Equatable {
 extension Scenario {
   /// What speaks against the live channels.
   func contradictionsOfLive(_ object: (String, String, String?) -> Void) {
-    if scale.viewers < 1, !viewers.sessions.isEmpty {
-      object("scale.viewers", "cannot be combined with a table of sessions", nil)
-    }
     let names = live.map(\.name)
     let players = max(1, player.mix.count)
     if (live.count + 1) * players > 255 {

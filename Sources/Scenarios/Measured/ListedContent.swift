@@ -1,4 +1,5 @@
 import TextFormats
+import ViewingData
 
 /// Segments of a file that a cache was found to hold, or not to hold, when somebody first asked for them
 /// (`cdn.edge.content`).
@@ -36,10 +37,10 @@ public struct ListedContent: Sendable, Equatable {
     var rows: [ListedContent] = []
     while let row = try reader.next() {
       guard let site = siteNumbers[row[columns[0]]] else {
-        throw ListedSession.unknown("site", row, columns[0], among: sites)
+        throw SessionTable.unknown("site", row, columns[0], among: sites)
       }
       guard let title = titleNumbers[row[columns[1]]] else {
-        throw ListedSession.unknown("title", row, columns[1], among: titles)
+        throw SessionTable.unknown("title", row, columns[1], among: titles)
       }
       let disk: Int64
       let size = try row.quantity(columns[6])

@@ -1,4 +1,5 @@
 import TextFormats
+import ViewingData
 
 /// A session of a table (`viewers.sessions`, `viewers.like`): who came when, and for what.
 public struct ListedSession: Sendable, Equatable {
@@ -52,85 +53,45 @@ public struct ListedSession: Sendable, Equatable {
   public static func table(
     _ bytes: [UInt8], source: String, sites: [String], titles: [String]
   ) throws -> [ListedSession] {
-    let required = ["arrived_s", "site", "title", "from_s", "watch_s"]
-    let reader = try TableReader(TextInput(bytes: bytes, source: source), columns: required)
-    let (columns, more) = try reader.header.find(
-      required, optional: ["access_mbps", "top_rung", "first_rung", "actions"])
-    let siteNumbers = Dictionary(uniqueKeysWithValues: zip(sites, sites.indices))
-    let titleNumbers = Dictionary(uniqueKeysWithValues: zip(titles, titles.indices))
-    var sessions: [ListedSession] = []
-    while let row = try reader.next() {
-      guard let site = siteNumbers[row[columns[1]]] else { throw unknown("site", row, columns[1], among: sites) }
-      var session = ListedSession(arrivedS: try row.double(columns[0], in: 0...1e9), site: site)
-      if !row[columns[2]].isEmpty {
-        guard let title = titleNumbers[row[columns[2]]] else { throw unknown("title", row, columns[2], among: titles) }
-        session.title = title
-        session.fromS = try row.double(columns[3], in: 0...1e6)
-        session.watchS = try row.double(columns[4], in: 0...1e6)
-        if let column = more[0], !row[column].isEmpty { session.accessMbps = try row.double(column, in: 0.001...1e6) }
-        if let column = more[1], !row[column].isEmpty { session.topRung = Int(try row.double(column, in: 0...100)) }
-        if let column = more[2], !row[column].isEmpty { session.firstRung = Int(try row.double(column, in: 0...100)) }
-        if let column = more[3] { session.actions = try actions(row, column) }
-      }
-      sessions.append(session)
-    }
-    guard sessions.contains(where: { $0.title != nil }) else {
-      throw InputError(InputPlace(source: source), "the table has no session with a title")
-    }
-    let order = sessions.indices.sorted { (sessions[$0].arrivedS, $0) < (sessions[$1].arrivedS, $1) }
-    return order.map { sessions[$0] }
+    let recording = try SessionTable(TextInput(bytes: bytes, source: source), sites: sites, titles: titles).read()
+    return (0..<recording.totals.count).map { ListedSession(recording[$0], in: recording) }
   }
 
-  static func unknown(_ kind: String, _ row: CSVRow, _ column: Int, among names: [String]) -> InputError {
-    InputError(
-      row.place(column), "the table of \(kind)s has no '\(row[column].shortened(to: 200))'",
-      suggestion: NameSuggestion.phrase(for: row[column], in: names))
-  }
-
-  /// Reads `pause@120:30;seek@300:900`.
-  private static func actions(_ row: CSVRow, _ column: Int) throws -> [Action] {
-    try row[column].split(separator: ";").map { text in
-      let parts = text.split(separator: "@", maxSplits: 1)
-      let values = parts.last?.split(separator: ":").map { Double($0) } ?? []
-      if parts.count == 2, values.count == 2, let at = values[0], let value = values[1], at >= 0, value >= 0,
-        at < 1e6, value < 1e6
-      {
-        if parts[0] == "pause" { return .pause(at: at, seconds: value) }
-        if parts[0] == "seek" { return .seek(at: at, to: value) }
-      }
-      throw InputError(
-        row.place(column), "'\(String(text))' is not a viewer action",
-        suggestion: "pause@120:30 pauses at 120 s for 30 s, seek@300:900 seeks from 300 s to 900 s")
-    }
-  }
-
-  /// The parts of the title that were watched one after the other, in seconds.
-  package var stretches: [ClosedRange<Double>] {
-    var stretches: [ClosedRange<Double>] = []
-    var position = fromS
-    var left = watchS
-    for case .seek(let at, let target) in actions where left > 0 {
-      let played = min(left, max(0, at - position))
-      stretches.append(position...(position + played))
-      left -= played
-      position = target
-    }
-    if left > 0 || stretches.isEmpty { stretches.append(position...(position + max(0, left))) }
-    return stretches
-  }
-
-  /// The same viewing of another title, in proportion to the lengths of both.
-  package func moved(to title: Int, scale: Double) -> ListedSession {
-    var session = self
-    session.title = title
-    session.fromS *= scale
-    session.watchS *= scale
-    session.actions = actions.map { action in
+  private init(_ row: RecordedSession, in recording: SessionRecording) {
+    self.init(arrivedS: row.arrivedS, site: Int(row.site))
+    title = row.title < 0 ? nil : Int(row.title)
+    fromS = row.fromS
+    watchS = row.watchS
+    accessMbps = row.accessMbps
+    topRung = row.topRung < 0 ? nil : Int(row.topRung)
+    firstRung = row.firstRung < 0 ? nil : Int(row.firstRung)
+    actions = recording.actions(row.actions).map { action in
       switch action {
-      case .pause(let at, let seconds): .pause(at: at * scale, seconds: seconds)
-      case .seek(let at, let target): .seek(at: at * scale, to: target * scale)
+      case .pause(let at, let seconds): .pause(at: at, seconds: seconds)
+      case .seek(let at, let target): .seek(at: at, to: target)
       }
     }
-    return session
+  }
+
+  /// Converts sessions that are in memory; no file is used.
+  static func recording(of sessions: [ListedSession]) throws -> SessionRecording {
+    var builder = SessionRecording.Builder(memoryLimit: .max)
+    for session in sessions {
+      var row = RecordedSession(arrivedS: session.arrivedS, site: session.site)
+      row.title = Int32(session.title ?? -1)
+      row.fromS = session.fromS
+      row.watchS = session.watchS
+      row.accessMbps = session.accessMbps
+      row.topRung = Int8(clamping: session.topRung ?? -1)
+      row.firstRung = Int8(clamping: session.firstRung ?? -1)
+      let actions = session.actions.map { action -> RecordedAction in
+        switch action {
+        case .pause(let at, let seconds): .pause(at: at, seconds: seconds)
+        case .seek(let at, let target): .seek(at: at, to: target)
+        }
+      }
+      try builder.add(row, actions: actions)
+    }
+    return try SessionRecording(&builder)
   }
 }

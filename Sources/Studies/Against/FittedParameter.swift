@@ -1,6 +1,7 @@
 import Scenarios
 import Reporting
 import SimEngine
+import ViewingData
 
 /// Something that a fit may have wrong, as one number: what its values are multiplied by.
 enum FittedParameter: CaseIterable, Sendable {
@@ -42,15 +43,16 @@ enum FittedParameter: CaseIterable, Sendable {
     switch self {
     case .sessions: return nil
     case .watched:
-      for index in changed.viewers.listed.indices { changed.viewers.listed[index].watchS *= factor }
+      guard let recording = try? scenario.viewers.recording?.changed({ $0.watchS *= factor }) else { return nil }
+      changed.viewers.recording = recording
     case .access:
       for index in changed.viewers.access.indices {
         let rate = Double(changed.viewers.access[index].bitsPerSecond)
         changed.viewers.access[index].bitsPerSecond = Int64(rate * factor)
       }
-      for index in changed.viewers.listed.indices {
-        changed.viewers.listed[index].accessMbps = changed.viewers.listed[index].accessMbps.map { $0 * factor }
-      }
+      let recording = try? scenario.viewers.recording?.changed { $0.accessMbps = $0.accessMbps.map { $0 * factor } }
+      guard recording != nil else { return nil }
+      changed.viewers.recording = recording
     case .rates:
       for index in changed.catalog.listed.indices { changed.catalog.listed[index].rate *= factor }
     case .popularity:

@@ -42,7 +42,7 @@ public struct GapExplanation: Sendable {
   ///
   /// - Throws: `BrokenInvariants`; `Interrupted`, because an effect of half a run is none.
   public init?(_ study: ReplicationStudy, _ comparison: MeasuredComparison) throws {
-    guard !study.file.scenario.viewers.listed.isEmpty, comparison.events <= Self.mostEvents else { return nil }
+    guard study.file.scenario.viewers.recording != nil, comparison.events <= Self.mostEvents else { return nil }
     let rows = Self.figures.compactMap { figure in
       comparison.rows.first { $0.key == ResultFolder.Key(figure.metric) }.map { (row: $0, figure: figure) }
     }

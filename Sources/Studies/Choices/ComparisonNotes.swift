@@ -29,6 +29,10 @@ extension ComparisonResults {
       }
     }
     let figures = RunFigures(Array(configurations[baseline].replications.prefix(1)))
+    if let demand = figures.line(.demand) { notes.append("Demand: \(demand).") }
+    if !names(where: Metrics.record.assumedChanges).isEmpty {
+      notes.append("Warning: \(RecordMetrics.assumedWarning).")
+    }
     if let played = figures.line(.played) { notes.append("Played: \(played).") }
     for metric in [Metrics.viewerSample.exceededLinks, Metrics.viewerSample.steered] {
       guard case let warned = names(where: metric), !warned.isEmpty else { continue }

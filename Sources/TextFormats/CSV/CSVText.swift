@@ -38,7 +38,7 @@ public enum CSVText {
   }
 
   /// A cell without the apostrophe that `append` puts before a formula.
-  static func withoutFormulaGuard(_ cell: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer {
+  package static func withoutFormulaGuard(_ cell: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer {
     cell.first == 0x27 && needsFormulaGuard(cell) ? UnsafeRawBufferPointer(rebasing: cell.dropFirst()) : cell
   }
 

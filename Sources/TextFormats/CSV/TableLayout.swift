@@ -121,7 +121,7 @@ package struct TableLayout: Sendable {
     }
   }
 
-  static func isTotalsLabel(_ cell: String) -> Bool {
+  package static func isTotalsLabel(_ cell: String) -> Bool {
     ["total", "totals", "grandtotal", "sum", "summe", "gesamt"].contains(key(cell))
   }
 }

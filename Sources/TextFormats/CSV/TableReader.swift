@@ -63,12 +63,18 @@ package final class TableReader {
   /// - Throws: `InputError` for malformed quoting and a row that is longer than the header.
   package func next() throws -> CSVRow? {
     guard let cells = try nextCells() else { return nil }
-    var row = CSVRow(source: source, line: line, marks: layout.marks)
-    for cell in cells { row.append(CSVText.withoutFormulaGuard(cell)) }
-    row.pad(to: width)
+    let row = row(cells)
     if cells[0].first == UInt8(ascii: "T"), TableLayout.isTotalsLabel(row[0]) {
       InputWarnings.post(row.place(0), "the row '\(row[0])' is read as data", suggestion: "remove it if it is a sum")
     }
+    return row
+  }
+
+  /// A copy of the cells that `nextCells` has just returned.
+  package func row(_ cells: RowCells) -> CSVRow {
+    var row = CSVRow(source: source, line: line, marks: layout.marks)
+    for cell in cells { row.append(CSVText.withoutFormulaGuard(cell)) }
+    row.pad(to: width)
     return row
   }
 

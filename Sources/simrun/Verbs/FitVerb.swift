@@ -4,20 +4,27 @@ import Commands
 import Fitting
 import Studies
 import TextFormats
+import ViewingExports
 
-/// `simrun fit LOG...`: from access logs to a scenario.
+/// `simrun fit LOG...`: from access logs or viewing data to a scenario.
 enum FitVerb {
   static let verb = Verb(
-    "fit", "Fit a scenario to access logs.",
+    "fit", "Fit a scenario to access logs, a session export or daily plays.",
     discussion: """
-      Writes the scenario with titles.csv, sessions.csv, sites.csv, content.csv and ladder.json. The measured metrics \
-      go to measured/, laid out like a run's results. Prints what was found, assumed and skipped. A run of the \
-      scenario draws sessions like those of the logs; --set viewers.sessions=sessions.csv replays the logged ones.
+      Recognises the kind of file, and writes the scenario with titles.csv, sessions.csv, sites.csv and ladder.json. \
+      Prints what was read, assumed and skipped. A run that is longer than the record extends it.
+
+      A session export (CSV or JSON Lines) needs a start time and a title; daily plays need a date, a title and a \
+      count. Their roles for --columns are time, title, plays, watch, mean_watch, position, length, bitrate, device, \
+      viewer, site and country. A suffix gives the unit, as in watch_ms, length_min or bitrate_kbps.
+
+      Access logs also give content.csv, and their metrics in measured/. For logs of up to a day, a run draws similar \
+      sessions; --set viewers.sessions=sessions.csv replays the logged ones.
       """,
     operands: [
       Operand(
         "LOG",
-        "Access logs, plain or compressed; the site name comes from the lines, or else from the file or folder.",
+        "Files of one kind, plain or compressed. A log's site name comes from the lines, or else from the file or folder.",
         count: 0...10_000,
         completion: .file)
     ],
@@ -30,12 +37,17 @@ enum FitVerb {
       .value(
         "time-zone", "ZONE",
         "Time zone of the scenario's clock: a name such as Europe/Berlin, or an offset such as +02:00; UTC by default."),
+      .choice(
+        "date-order", ["auto", "dmy", "mdy"], "Order of day and month in viewing data with dates like 01/02/2026."),
+      .value("length", "DURATION", "Length of the titles for which viewing data gives none."),
+      .value("bitrate", "RATE", "Bit rate of all sessions, for viewing data without bit rates."),
       .value("hours", "A:B", "Use only this part of the logs, in hours from their start."),
       .value(
         "foretell", "HOUR",
         "Back-test: keep the logged arrivals up to this hour, but predict their behaviour from the part in --hours."),
     ],
     examples: [
+      Example("simrun fit views.csv.gz -o mine/service.json", "An export of player analytics."),
       Example(
         "simrun fit muc1.log.gz fra1.log.gz --disk muc1=30GB --disk fra1=110GB -o evening.json",
         "Two sites and their disks."),
@@ -58,7 +70,15 @@ enum FitVerb {
       throw invocation.error("LOG is missing", suggestion: "simrun fit access.log.gz -o evening.json")
     }
     var study = FitStudy(logs: logs)
-    study.logOptions = try LogsVerb.logOptions(invocation)
+    study.logOptions = try LogsVerb.logOptions(invocation, hasColumns: false)
+    study.columns = invocation.text("columns")
+    do { study.logOptions = try LogsVerb.logOptions(invocation) } catch { study.logColumnsError = error }
+    study.exportOptions.dateOrder = ["dmy": .dayFirst, "mdy": .monthFirst][invocation.text("date-order") ?? ""]
+    study.exportOptions.lengthS = try invocation.quantity("length", .duration, in: 1_000_000_000...86_400_000_000_000)
+      .map { Double($0) / 1e9 }
+    study.exportOptions.kbps = try invocation.quantity("bitrate", .bitRate, in: 10_000...500_000_000).map {
+      Double($0) / 1e3
+    }
     study.summary = LogsVerb.showSummary
     study.patterns = try invocation.texts("url").map { try AddressPattern($0) }
     for text in invocation.texts("disk") {
@@ -89,7 +109,7 @@ enum FitVerb {
       }
       study.foretellUntil = hour
     }
-    let reading = SharedProgress(title: "reading", total: logs.count)
+    let reading = SharedProgress(title: "fitting", total: 1)
     study.progress = { read, all in reading.finished(Double(read) / Double(max(all, 1))) }
     let findings = try study.run(
       writing: output, version: Simrun.version, arguments: Array(CommandLine.arguments.dropFirst()))

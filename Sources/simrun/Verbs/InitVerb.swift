@@ -32,9 +32,15 @@ enum InitVerb {
           ?? "the examples are \(examples.names.joined(separator: ", "))")
     }
     let count = try examples.copy(name, to: ".").count
-    print("\(name).json: \(count) file\(count == 1 ? "" : "s") written")
-    print("  estimate its size:  simrun explain \(name).json")
-    print("  run it:             simrun \(name).json")
+    let isExport = name == ExampleScenarios.export.name
+    let file = isExport ? ExampleScenarios.export.file : "\(name).json"
+    print("\(file): \(count) file\(count == 1 ? "" : "s") written")
+    if isExport {
+      print("  fit a scenario:     simrun fit \(file) -o mine/service.json")
+    } else {
+      print("  estimate its size:  simrun explain \(file)")
+      print("  run it:             simrun \(file)")
+    }
     print("  other examples:     \(examples.names.filter { $0 != name }.joined(separator: ", "))")
     return .success
   }

@@ -1,0 +1,71 @@
+import AccessLogs
+import Reporting
+import TextFormats
+import ViewingExports
+
+extension FitStudy {
+  /// Opens the first file, and finds out whether it is viewing data or an access log.
+  func openFirst() throws -> (input: TextInput, isViewingData: Bool)? {
+    guard let path = logs.first?.path else { return nil }
+    let input = try TextInput(path: path)
+    if columns.map(ExportOptions.describesViewing) == true { return (input, true) }
+    guard logOptions.format == nil else { return (input, false) }
+    let sample = try input.sample().text
+    if sample.lazy.filter({ $0 > 0x20 }).starts(with: "[{".utf8) {
+      throw InputError(
+        InputPlace(source: path), "this is a JSON array, not JSON Lines", suggestion: "convert it: jq -c '.[]' FILE")
+    }
+    return (input, ExportOptions.isViewingData(sample: sample))
+  }
+
+  /// Reads session exports or tables of daily plays; this is the first 80 % of the progress.
+  func fitExports(first: TextInput) throws -> FittedExport {
+    let source = InputPlace(source: first.source)
+    let logOnly = [
+      ("--url", !patterns.isEmpty), ("--foretell", foretellUntil != nil), ("--cache-key", logOptions.key != nil),
+      ("a log format", logOptions.format != nil),
+    ]
+    if let (option, _) = logOnly.first(where: \.1) {
+      throw InputError(source, "this is viewing data, and \(option) applies to access logs only")
+    }
+    var options = exportOptions
+    if let columns { try options.setColumns(columns) }
+    var reader = ExportReader(options)
+    for (index, log) in logs.enumerated() {
+      let input = index == 0 ? first : try TextInput(path: log.path)
+      try reader.read(input, site: log.site) { bytes in
+        let share = input.stream.fileBytes > 0 ? Double(bytes) / Double(input.stream.fileBytes) : 0
+        try report(0.5 * (Double(index) + share) / Double(logs.count))
+      }
+    }
+    let period = try ExportPeriod(reader, hours: hours) { Double(timeZone.offset(atUnixSeconds: Int64($0))) }
+    let catalog = try ExportCatalog(reader, period: period)
+    let sessions = try ExportSessions(reader, period: period, catalog: catalog) { try report(0.55 + 0.25 * $0) }
+    if let disk = disks.first(where: { !sessions.siteNames.contains($0.site) }) {
+      throw InputError(
+        InputPlace(source: "--disk \(disk.site)"), "there is no site '\(disk.site)'",
+        suggestion: "the table has the sites \(sessions.siteNames.sorted().joined(separator: ", ").shortened(to: 300))")
+    }
+    if period.emptyDays > 0 {
+      InputWarnings.post(
+        source, "\(period.emptyDays) of the days from \(period.dates) have no plays, and are simulated without any",
+        suggestion: "check for missing files and wrong dates, or choose a part with --hours")
+    }
+    if options.kbps != nil, catalog.ladder.isMeasured {
+      InputWarnings.post(
+        source, "--bitrate has no effect: the table has bit rates", suggestion: "--columns bitrate=none")
+    }
+    if options.lengthS != nil, catalog.assumedLengths == 0 {
+      InputWarnings.post(
+        source, "--length has no effect: every title has a length", suggestion: "--columns length=none")
+    }
+    return FittedExport(
+      reader: reader, period: period, catalog: catalog, sessions: sessions, options: options, disks: disks)
+  }
+
+  /// Reports the share of the work that is done.
+  func report(_ share: Double) throws {
+    progress?(Int64(share * 1e6), 1_000_000)
+    try Interruption.check()
+  }
+}

@@ -1,0 +1,93 @@
+package import Scenarios
+import ViewingData
+
+/// Shares of the viewers by the file of a title that suits them best: their device's codec and the highest rendition
+/// that device and access carry.
+package struct RepresentationShares {
+  private let catalog: Catalog
+  /// For every set of codecs that some title is there in, a bit a codec: shares by representation.
+  private var byCodecs: [(codecs: UInt64, shares: [Double])] = []
+
+  /// Shares by representation of each title, where titles differ in complexity.
+  private var byTitle: [[Double]] = []
+
+  /// - Parameters:
+  ///   - knowsComplexity: whether files are as large as each title's are; else as titles are on average.
+  ///   - fits: whether an access of so many bit/s carries a file of so many bit/s.
+  package init(
+    viewers: ViewerSettings, catalog: Catalog, knowsComplexity: Bool = false,
+    fits: (_ file: Double, _ access: Double) -> Bool
+  ) {
+    self.catalog = catalog
+    let devices = DeviceClass.classes(of: viewers, catalog: catalog)
+    let groups = Self.groups(of: viewers, devices: devices, renditions: catalog.renditionCount)
+    func shares(_ title: Int, complexity: Double) -> [Double] {
+      var shares = [Double](repeating: 0, count: catalog.representationCount)
+      for group in groups {
+        let codec = devices[group.device].codec(title: title, catalog: catalog)
+        let best = (0..<group.qualities).last {
+          fits(catalog.rungBitsPerSecond[$0] * catalog.codecRates[codec] * complexity, group.bitsPerSecond)
+        }
+        shares[catalog.representation(rendition: best ?? 0, codec: codec)] += group.share
+      }
+      return shares
+    }
+    if knowsComplexity {
+      byTitle = (0..<catalog.titleCount).map { shares($0, complexity: catalog.complexity(ofTitle: $0)) }
+      return
+    }
+    for title in 0..<catalog.titleCount where !byCodecs.contains(where: { $0.codecs == Self.codecs(title, catalog) }) {
+      byCodecs.append((Self.codecs(title, catalog), shares(title, complexity: 1)))
+    }
+  }
+
+  /// Viewers with the same device, highest rendition and access rate.
+  private struct Group {
+    let device: Int
+    let qualities: Int
+    let bitsPerSecond: Double
+    var share = 0.0
+  }
+
+  /// The scenario's mixtures, with the top rungs and access rates of a table of sessions where it has them.
+  private static func groups(of viewers: ViewerSettings, devices: [DeviceClass], renditions: Int) -> [Group] {
+    let deviceTotal = devices.reduce(0) { $0 + $1.settings.share }
+    let accessTotal = viewers.access.reduce(0) { $0 + $1.share }
+    let rates = viewers.accessClasses.map { Double($0.bitsPerSecond) }
+    let sessions = viewers.recording?.totals.sample(limit: 2_000) ?? [RecordedSession(arrivedS: 0, site: 0)]
+    var groups: [Group] = []
+    var numbers: [SIMD3<Int>: Int] = [:]
+    for session in sessions {
+      let listed = session.accessMbps.flatMap { mbps in
+        rates.indices.min { abs(rates[$0] - mbps * 1e6) < abs(rates[$1] - mbps * 1e6) }
+      }
+      for (number, device) in devices.enumerated() {
+        let qualities = session.topRung < 0 ? device.qualities : min(renditions, Int(session.topRung) + 1)
+        for access in listed.map({ $0..<$0 + 1 }) ?? viewers.access.indices {
+          let index = numbers[SIMD3(number, qualities, access)] ?? groups.count
+          if index == groups.count {
+            numbers[SIMD3(number, qualities, access)] = index
+            groups.append(Group(device: number, qualities: qualities, bitsPerSecond: rates[access]))
+          }
+          let share = listed == nil ? viewers.access[access].share / accessTotal : 1
+          groups[index].share += share * (device.settings.share / deviceTotal) / Double(sessions.count)
+        }
+      }
+    }
+    return groups
+  }
+
+  /// Shares of a title's viewers by representation.
+  package func shares(ofTitle title: Int) -> [Double] {
+    if !byTitle.isEmpty { return byTitle[title] }
+    let codecs = Self.codecs(title, catalog)
+    guard let found = byCodecs.first(where: { $0.codecs == codecs }) else {
+      preconditionFailure("every title's codecs have been looked at")
+    }
+    return found.shares
+  }
+
+  private static func codecs(_ title: Int, _ catalog: Catalog) -> UInt64 {
+    catalog.codecRates.indices.reduce(0) { $0 | (catalog.isEncoded(title: title, codec: $1) ? 1 << UInt64($1) : 0) }
+  }
+}

@@ -1,0 +1,34 @@
+import SimEngine
+package import TextFormats
+
+/// How a table of sessions is laid onto a run (`viewers.record`).
+package struct RecordSettings: SettingsGroup, Equatable {
+  /// In nanoseconds; `nil` to infer it from the arrivals.
+  package var length: Int64?
+  /// The time of day of `arrived_s` 0, in nanoseconds; `nil` for the scenario's `start`.
+  package var start: Int64?
+  package var skipDays = 0
+  package var audience = 1.0
+
+  package init() {}
+
+  package static var settings: SettingsTable<RecordSettings> {
+    let day = SimDuration.day.nanoseconds
+    return SettingsTable<RecordSettings>("How the table of 'sessions' or 'like' is used (docs/models/demand.md).")
+      .value(
+        "length", \.length, .optional(.quantity(.duration, 1_000_000_000...(3_660 * day)), initial: day),
+        "Period that the table covers; a longer run extends it. If omitted, it is inferred from the arrivals."
+      )
+      .value(
+        "start", \.start, .optional(.quantity(.clockTime, 0...(day - 1)), initial: 0),
+        "Time of day at which the table starts; if omitted, the scenario's 'start'."
+      )
+      .integer(
+        "skip_days", \.skipDays, 0...730,
+        "Whole days of the table that lie before the run; cdn.history and viewers.earlier can use them."
+      )
+      .number(
+        "audience", \.audience, 0.000_1...100_000,
+        "Factor on the number of sessions: 10 for an export of every tenth session, 1.3 for growth of 30 %.")
+  }
+}

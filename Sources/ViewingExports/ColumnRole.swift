@@ -1,0 +1,112 @@
+/// What a column of a session export or of a table of daily plays means; the raw values are those of `--columns`.
+package enum ColumnRole: String, CaseIterable, Sendable {
+  case time, title, plays, watch
+  case meanWatch = "mean_watch"
+  case position, length, bitrate, device, viewer, site, country
+
+  /// Column names as `TableLayout.key` spells them, without a unit, the preferred ones first.
+  private var names: String {
+    switch self {
+    case .time:
+      """
+      viewstart starttime starttimeunixtime starttimeunix sessionstart sessionstarttime starttimestamp startedat started \
+      start playstart playbackstart inittime initat playedat viewedat watchedat eventtimestamp eventtime timestamp datetime \
+      time ts startdate date day eventdate viewdate reportdate
+      """
+    case .title:
+      """
+      videoid contentid titleid assetid mediaid movieid episodeid itemid video content asset title videotitle assetname \
+      contenttitle contentname videoname titlename mediatitle movie film programme program
+      """
+    case .plays:
+      "plays views playcount viewcount videoviews videoplays totalplays totalviews streams starts sessions count"
+    case .watch:
+      """
+      viewtotalcontentplaybacktime viewplayingtime playingtime effectiveplaytime effectivetime playtime \
+      viewcontentwatchtime watchtime watch watched watchedtime watchduration timewatched viewingtime viewing viewed viewtime \
+      viewduration played playduration totalwatchtime sessionduration
+      """
+    case .meanWatch: "averageviewduration avgviewduration averagewatchtime avgwatchtime meanwatchtime meanwatch"
+    case .position: "startposition resumeposition initialposition startplayhead startoffset from position offset"
+    case .length:
+      """
+      videoduration playersourceduration contentduration mediaduration assetduration titleduration contentlength \
+      videolength titlelength runtime length
+      """
+    case .bitrate: "weightedaveragebitrate averagebitrate avgbitrate meanbitrate videobitrate bitrate"
+    case .device:
+      "viewerdevicecategory devicecategory devicetype devicehardwaretype deviceclass device deviceos platform"
+    case .viewer: "vieweruserid viewerid userid muxviewerid subscriberid accountid customerid viewer user"
+    case .site: "site siteid sitename viewcdnedgepop edgepop pop edge edgesite"
+    case .country: "country countrycode viewercountry geocountry countryname geography"
+    }
+  }
+
+  /// The units that its numbers may have.
+  var units: [ColumnUnit] {
+    switch self {
+    case .time: [.seconds, .milliseconds]
+    case .watch, .meanWatch, .position, .length: [.seconds, .milliseconds, .minutes, .hours]
+    case .bitrate: [.bps, .kbps, .mbps]
+    default: []
+    }
+  }
+
+  /// The role, the unit and the preference of every known column name.
+  static let meanings: [String: (role: ColumnRole, unit: ColumnUnit?, rank: Int)] = {
+    var meanings: [String: (role: ColumnRole, unit: ColumnUnit?, rank: Int)] = [:]
+    for role in allCases {
+      // "duration" may also be the length of the title; `ExportColumns` decides.
+      let names = role.names.split(separator: " ").map(String.init) + (role == .watch ? ["duration"] : [])
+      for (rank, name) in names.enumerated() {
+        meanings[name] = (role, nil, rank)
+        if role == .time { meanings[name + "utc"] = (role, nil, rank) }
+        for unit in role.units {
+          for word in unit.words {
+            for key in [name + word, name + "in" + word] + (word.count > 3 ? [word + name] : [])
+            where meanings[key] == nil {
+              meanings[key] = (role, unit, rank)
+            }
+          }
+        }
+      }
+    }
+    meanings["estimatedminuteswatched"] = (.watch, .minutes, 0)
+    meanings["averageviewduration"] = (.meanWatch, .seconds, 0)
+    for unit in bitrate.units { meanings[unit.rawValue] = (.bitrate, unit, 99) }
+    return meanings
+  }()
+}
+
+/// The unit of a column; the raw values are the suffixes of `--columns`.
+enum ColumnUnit: String, CaseIterable, Sendable {
+  case seconds = "s"
+  case milliseconds = "ms"
+  case minutes = "min"
+  case hours = "h"
+  case bps, kbps, mbps
+
+  /// In seconds, or in kbit/s.
+  var factor: Double {
+    switch self {
+    case .seconds, .kbps: 1
+    case .milliseconds, .bps: 0.001
+    case .minutes: 60
+    case .hours: 3_600
+    case .mbps: 1_000
+    }
+  }
+
+  /// How column names spell it; messages use the first.
+  var words: [String] {
+    switch self {
+    case .seconds: ["seconds", "s", "sec", "secs"]
+    case .milliseconds: ["milliseconds", "ms", "msec", "millis"]
+    case .minutes: ["minutes", "min", "mins"]
+    case .hours: ["hours", "h", "hrs"]
+    case .bps: ["bps"]
+    case .kbps: ["kbps", "kbits"]
+    case .mbps: ["mbps", "mbits"]
+    }
+  }
+}

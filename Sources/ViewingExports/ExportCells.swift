@@ -1,0 +1,59 @@
+import TextFormats
+
+/// The values in one row of an export.
+struct ExportCells {
+  let cells: RowCells
+  let rows: any ExportRows
+  let hasPlainNumbers: Bool
+  let source: String
+
+  /// What exports write for a missing number.
+  private static let missing: Set = ["null", "na", "n/a", "nan", "none", "-", "\\n", "#n/a", "unknown"]
+
+  /// `nil` for an empty cell, and for no column.
+  subscript(column: Int?) -> UnsafeRawBufferPointer? {
+    guard let column, column < cells.count, !cells[column].isEmpty else { return nil }
+    return CSVText.withoutFormulaGuard(cells[column])
+  }
+
+  func text(_ column: Int?) -> String? { self[column].map { String(decoding: $0, as: UTF8.self) } }
+
+  func place(_ column: Int) -> InputPlace { InputPlace(source: source, line: rows.line, path: "column \(column + 1)") }
+
+  func error(_ column: Int, isNo wanted: String, suggestion: String? = nil) -> InputError {
+    InputError(
+      place(column),
+      "'\((text(column) ?? "").shortened(to: 40))' in the column '\(rows.names[column].shortened(to: 60))' is not \(wanted)",
+      suggestion: suggestion)
+  }
+
+  /// A number in any spelling; `nil` for any other cell.
+  func number(_ column: Int, isWhole: Bool = false) throws(InputError) -> Double? {
+    guard let cell = self[column] else { return nil }
+    if let value = PlainNumber.read(cell, allowsPoint: hasPlainNumbers && !isWhole) { return value }
+    if cell.contains(UInt8(ascii: ":")) { return nil }
+    let text = String(decoding: cell, as: UTF8.self)
+    guard case .plain(let plain) = rows.marks.read(text, column: column, isWhole: isWhole) else {
+      throw DecimalMarks.ambiguity(text, at: place(column))
+    }
+    return Double(plain).flatMap { $0.isFinite ? $0 : nil }
+  }
+
+  /// A quantity in the unit of its column; NaN if it is missing, which some vendors write as -1.
+  ///
+  /// - Parameter isClock: whether the column has durations such as `1:02:03`, which are returned in seconds.
+  func quantity(_ column: Int?, isClock: Bool = false, isWhole: Bool = false) throws(InputError) -> Float {
+    guard let column, self[column] != nil else { return .nan }
+    let value = isClock ? text(column).flatMap(Self.seconds) : try number(column, isWhole: isWhole)
+    if let value, 0...1e15 ~= value { return Float(value) }
+    if value == -1 || Self.missing.contains(text(column)?.lowercased() ?? "") { return .nan }
+    throw error(column, isNo: isClock ? "a duration like the others, such as 1:02:03" : "a number from 0 to 1e15")
+  }
+
+  /// Reads `h:mm:ss` and `m:ss`.
+  static func seconds(ofClock text: String) -> Double? {
+    let parts = text.split(separator: ":", omittingEmptySubsequences: false).map { Double($0) ?? .nan }
+    let seconds = parts.reduce(0) { $0 * 60 + $1 }
+    return 2...3 ~= parts.count && seconds.isFinite ? seconds : nil
+  }
+}

@@ -1,0 +1,96 @@
+import SimEngine
+import TextFormats
+
+/// Infers the units that column names do not state, from the size of the values.
+///
+/// A unit is accepted only if no other one is plausible.
+struct UnitInference {
+  /// A histogram of positive values in eighths of an octave.
+  private struct Histogram {
+    private var weights = [Double](repeating: 0, count: 1 << 11)
+
+    mutating func add(_ value: Float, weight: Float) {
+      if value > 0 { weights[Int(value.bitPattern >> 20)] += Double(weight) }
+    }
+
+    /// The upper quartile, which neither brief views nor a few wild values move; `nil` without values.
+    var typical: Double? {
+      var left = weights.reduce(0, +) * 0.75
+      guard left > 0 else { return nil }
+      let index = weights.firstIndex { weight in
+        left -= weight
+        return left <= 0
+      }
+      return index.map { Double(Float(bitPattern: UInt32($0) << 20)) }
+    }
+  }
+
+  private var watch = Histogram()
+  private var length = Histogram()
+  private var position = Histogram()
+  private var bitrate = Histogram()
+
+  mutating func add(_ row: ExportRow) {
+    watch.add(row.watch, weight: row.plays)
+    length.add(row.length, weight: row.plays)
+    position.add(row.position, weight: row.plays)
+    bitrate.add(row.bitrate, weight: row.plays)
+  }
+
+  /// Gives every column with values its unit.
+  ///
+  /// - Throws: `InputError` if several units are plausible, or none is.
+  func resolve(_ columns: inout ExportColumns, source: String) throws(InputError) {
+    let watchRole: ColumnRole = columns[.watch] == nil ? .meanWatch : .watch
+    func units(_ role: ColumnRole, _ value: Double?, in plausible: ClosedRange<Double>) -> [ColumnUnit] {
+      guard let value, let column = columns[role] else { return [] }
+      guard let unit = column.unit else { return role.units.filter { plausible ~= value * $0.factor } }
+      if !(plausible.lowerBound / 3...plausible.upperBound * 3).contains(value * unit.factor) {
+        InputWarnings.post(
+          InputPlace(source: source),
+          "the column '\(column.name)' is read as \(unit.words[0]), but its values of about \(Self.text(value)) are unlikely",
+          suggestion: Self.options(role, role.units.filter { $0 != unit }, column))
+      }
+      return [unit]
+    }
+    func choose(_ role: ColumnRole, _ value: Double?, among units: [ColumnUnit]) throws(InputError) {
+      guard let value, var column = columns[role], column.unit == nil else { return }
+      guard units.count == 1 else {
+        let cause = units.isEmpty ? "fit no unit" : "may be \(units.map { $0.words[0] }.joined(separator: " or "))"
+        throw InputError(
+          InputPlace(source: source, path: "column \(column.index + 1)"),
+          "the unit of '\(column.name)' is ambiguous: its values of about \(Self.text(value)) \(cause)",
+          suggestion: Self.options(role, units.isEmpty ? role.units : units, column))
+      }
+      column.unit = units[0]
+      column.isGuess = true
+      columns[role] = column
+    }
+
+    var watchUnits = units(watchRole, watch.typical, in: 10...14_400)
+    var lengthUnits = units(.length, length.typical, in: 10...21_600)
+    if let watched = watch.typical, let whole = length.typical, !watchUnits.isEmpty, !lengthUnits.isEmpty {
+      func fit(_ watch: ColumnUnit, _ length: ColumnUnit) -> Bool {
+        0.03...1.5 ~= watched * watch.factor / (whole * length.factor)
+      }
+      watchUnits = watchUnits.filter { unit in columns[watchRole]?.unit != nil || lengthUnits.contains { fit(unit, $0) }
+      }
+      lengthUnits = lengthUnits.filter { unit in watchUnits.contains { fit($0, unit) } }
+    }
+    try choose(watchRole, watch.typical, among: watchUnits)
+    try choose(.length, length.typical, among: lengthUnits)
+    try choose(.bitrate, bitrate.typical, among: units(.bitrate, bitrate.typical, in: 90...80_000))
+    guard columns[.position]?.unit == nil else { return }
+    let lengthS = length.typical.map { $0 * (columns[.length]?.unit?.factor ?? 1) }
+    let positions = lengthS.map { 0.03 * $0...1.5 * $0 } ?? 10...14_400
+    try choose(.position, position.typical, among: units(.position, position.typical, in: positions))
+  }
+
+  private static func text(_ value: Double) -> String {
+    NumberText.shortest(value < 10 ? (value * 1_000).rounded() / 1_000 : value.rounded())
+  }
+
+  private static func options(_ role: ColumnRole, _ units: [ColumnUnit], _ column: ExportColumns.Column) -> String {
+    units.map { "--columns \(role.rawValue)_\($0.rawValue)=\(column.index + 1)" }.joined(separator: " or ")
+  }
+}
