@@ -72,7 +72,7 @@ public struct FitStudy: Sendable {
     let file = slash.map { path[path.index(after: $0)...] } ?? path[...]
     // Tables have the same names for every scenario; better to hear of it before hours of logs are read than afterwards.
     for other in output.files(in: ".") where other.hasSuffix(".json") && other != file {
-      let viewers = try? JSONText(readingFile: output.path(of: other)).root.value["viewers"]
+      let viewers = OpenedFiles.ignoring { try? JSONText(readingFile: output.path(of: other)).root.value["viewers"] }
       if ["sessions", "like"].contains(where: { viewers?[$0]?.plainText == "sessions.csv" }) {
         throw InputError(
           InputPlace(source: path), "the tables in this folder belong to \(other)",
@@ -138,7 +138,7 @@ public struct FitStudy: Sendable {
       sessions: sessions, content: FittedContent(log, catalog, from: start),
       measured: measured, disks: FittedDisks(log, given: disks), foretold: foretold, start: start, timeZone: timeZone,
       hours: run)
-    let earlier = try? JSONText(readingFile: path).root.value
+    let earlier = OpenedFiles.ignoring { try? JSONText(readingFile: path).root.value }
     let outdated = earlier?["cdn"]?["edge"]?["content"] == "content.csv" ? ["content.csv"] : []
     try output.replace(outdated, last: String(file)) { folder in
       try scenario.writeTables(to: folder)

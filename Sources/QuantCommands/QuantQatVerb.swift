@@ -51,7 +51,9 @@ enum QuantQatVerb {
     var training = try QuantizationAwareTraining(network, settings: settings(invocation))
     var table = Table(["epoch", "stage", "loss", "correct", "total", "accuracy"], text: ["stage"])
     let checkpoint = invocation.text("checkpoint")
-    if let checkpoint, access(checkpoint, F_OK) == 0 { try training.restore(JSONText(readingFile: checkpoint)) }
+    if let checkpoint, access(checkpoint, F_OK) == 0 {
+      try training.restore(OpenedFiles.ignoring { try JSONText(readingFile: checkpoint) })
+    }
     let result = try training.run(
       train: train, calibration: calibration, test: test,
       progress: { epoch in

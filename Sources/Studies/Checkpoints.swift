@@ -97,7 +97,8 @@ final class Checkpoints: Sendable {
   /// A saved run; `nil` if there is none, or if its file is damaged.
   func load(_ run: Run) -> Replication? {
     let path = output.path(of: "\(Self.folderName)/\(name(run))")
-    guard let bytes = try? InputFile.bytes(path), let end = bytes.dropLast().lastIndex(of: 0x0A),
+    guard let bytes = OpenedFiles.ignoring({ try? InputFile.bytes(path) }),
+      let end = bytes.dropLast().lastIndex(of: 0x0A),
       let index = try? JSONText(parsing: Array(bytes[end...]), source: path).root.value,
       let entry = index["run"].flatMap(RunManifest.Run.init), case .object(let sizes)? = index["tables"]
     else { return nil }

@@ -164,8 +164,8 @@ public struct CompareStudy {
     finished: @escaping @Sendable (Double) -> Void, writePage: (ComparisonResults, OutputDirectory) throws -> Void
   ) throws -> ComparisonResults {
     let start = ProcessMeasure.start()
-    try ResultFiles.checkOwner(of: directory)
     let scenario = configurations[baseline].file.scenario
+    try ResultFiles.checkOwner(of: directory, for: scenario)
     // Results with shadows are reused only by a comparison with shadows of the same baseline.
     let shadowOf = usesShadows && !scenario.runsCachesOnly ? configurations[baseline].file.inputSHA256 : nil
     let shared = withSharedViewers

@@ -54,7 +54,7 @@ public struct Fingerprint: Equatable, Sendable {
     }
     self.tables = try names.map { name in
       var hash = SHA256()
-      hash.update(try InputFile.bytes(tables.path(of: name)))
+      hash.update(try OpenedFiles.ignoring { try InputFile.bytes(tables.path(of: name)) })
       return "\(name) \(hash.hexadecimal())"
     }
     trace = results.tracedEvents.map(\.description)

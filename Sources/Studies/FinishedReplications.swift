@@ -26,8 +26,7 @@ struct FinishedReplications {
     guard PolicyPlugins.names.isEmpty else { return }
     let inputs = Dictionary(configurations.map { ($0.name, $0.inputSHA256) }) { first, _ in first }
     (checkpoints, self.inputs, self.seed) = (Checkpoints(in: directory), inputs, seed)
-    guard directory.contains(ResultFiles.manifestName),
-      let json = try? JSONText(readingFile: directory.path(of: ResultFiles.manifestName)).root.value,
+    guard let json = try? RunManifest.readIfIntact(in: directory.path)?.root.value,
       json["seed"] == (Int64(exactly: seed).map { .integer($0) } ?? .text("\(seed)")),
       json["seed_scheme"] == .text(StreamKey.scheme), json["machine"]?["program"] == .text(ProcessMeasure.program()),
       case .array(let entries) = json["runs"], case .array(let names) = json["tables"]
@@ -38,7 +37,9 @@ struct FinishedReplications {
     guard !runs.isEmpty else { return }
     tables = StoredReplications(runs)
     do {
-      for case .text(let name) in names { try tables.read(name, TextInput(path: directory.path(of: name))) }
+      for case .text(let name) in names {
+        try tables.read(name, OpenedFiles.ignoring { try TextInput(path: directory.path(of: name)) })
+      }
     } catch {
       tables = StoredReplications()
     }

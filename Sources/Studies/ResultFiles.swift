@@ -50,9 +50,10 @@ package struct ResultFiles {
     var outdated = ReportFiles.charts(in: output)
     // Tables that a killed run left have no run.json beside them.
     if output.contains(manifestName) || output.contains("summary.csv") { outdated += besides }
-    if case .array(let names)? = try? JSONText(readingFile: output.path(of: manifestName)).root.value["tables"] {
+    if case .array(let names)? = try RunManifest.readIfIntact(in: output.path)?.root.value["tables"] {
       outdated += names.map(\.plainText).filter { $0.hasSuffix(".csv") && !$0.contains("/") }
     }
+    outdated.removeAll { !EarlierResult.recognises(output.path(of: $0)) }
     if isComplete { outdated += Checkpoints.files(in: output) }
     do {
       return try output.replace(outdated, last: manifestName, write)
@@ -79,17 +80,16 @@ package struct ResultFiles {
     }
   }
 
-  /// Makes sure that results take nobody else's tables away: those of a run begin with the columns that name it.
-  /// - Throws: `FileError` for a table that no run has written, `InputError` for results in a newer format.
-  static func checkOwner(of output: OutputDirectory) throws {
+  /// Refuses a folder before anything is simulated, if the usual results would replace an input or a user's file.
+  ///
+  /// Every file is checked again when it is replaced.
+  /// - Throws: `FileError`; `InputError` for results in a newer format.
+  static func checkOwner(of output: OutputDirectory, for scenario: Scenario? = nil, hasPage: Bool = false) throws {
     _ = try RunManifest.readIfIntact(in: output.path)
-    for name in ["summary.csv", "timeseries.csv"] where output.contains(name) {
-      let head = (try? InputFile.bytes(output.path(of: name)).prefix(200)) ?? []
-      guard String(decoding: head, as: UTF8.self).hasPrefix(identityColumns.joined(separator: ",")) else {
-        throw FileError(
-          .write, path: output.path(of: name), reason: "it exists and was not written by simrun; choose another --out")
-      }
-    }
+    var names = ["summary.csv", "timeseries.csv", "cdn.csv", "sessions.csv", manifestName]
+    if scenario?.cdn.edge.listed.isEmpty == false { names.append("sites.csv") }
+    if hasPage { names.append(ReportFiles.pageName) }
+    for name in names { try EarlierResult.checkReplaceable(output.path(of: name)) }
   }
 
   /// Writes summary.csv, timeseries.csv, cdn.csv, sessions.csv, and a table of its own for each component that has one.

@@ -53,7 +53,7 @@ public struct RunStudy {
     let start = ProcessMeasure.start()
     let scenario = study.file.scenario
     let output = try OutputDirectory(directory)
-    try ResultFiles.checkOwner(of: output)
+    try ResultFiles.checkOwner(of: output, for: scenario, hasPage: writesPage)
     let input = study.file.inputSHA256
     let finished = FinishedReplications(
       in: output, configurations: [(study.configuration, input)], seed: study.seed)

@@ -4,8 +4,10 @@ import Arguments
 import Glibc
 import QuantCommands
 import Reporting
+import TextFormats
 
 Interruption.install()
+OpenedFiles.startProtecting()
 QuantVerbs.installModels()
 let arguments = Array(CommandLine.arguments.dropFirst())
 exit(Simrun.run(arguments).rawValue)

@@ -59,6 +59,7 @@ struct ExternalData {
         suggestion: "keep the files of a model together")
     }
     defer { close(descriptor) }
+    OpenedFiles.note(descriptor, path: folder + location)
     var status = stat()
     guard fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG else {
       throw InputError(place, "its data should be in '\(location)', which is not a regular file")

@@ -15,6 +15,8 @@ public final class AtomicFile {
   /// The path under which the file will appear.
   public let path: String
   let temporaryPath: String
+  /// Whether it belongs to an output folder, where it may replace only an earlier result.
+  var isResult = false
   private let cleanupSlot: Int?
   private var descriptor: Int32
   private var buffer: [UInt8] = []
@@ -29,6 +31,7 @@ public final class AtomicFile {
     let folder = slash.map { path[...$0] } ?? ""
     let name = slash.map { path[path.index(after: $0)...] } ?? path[...]
     guard !name.isEmpty else { throw FileError(.write, path: path, reason: "the name of the file is empty") }
+    try OpenedFiles.checkWritable(path)
     var number = 0
     while true {
       let candidate = "\(folder).\(name).\(getpid()).\(number)\(Self.temporarySuffix)"
@@ -70,6 +73,11 @@ public final class AtomicFile {
   public func commit() throws(FileError) {
     precondition(descriptor >= 0, "the file was committed or discarded before")
     try flush()
+    if isResult {
+      try EarlierResult.checkReplaceable(path, by: temporaryPath)
+    } else {
+      try OpenedFiles.checkWritable(path)
+    }
     guard fsync(descriptor) == 0 else { throw failed() }
     let closed = close(descriptor)
     descriptor = -1

@@ -16,7 +16,7 @@ extension OutputDirectory {
   /// Replaces old files with new ones: all of them, or none if one cannot be written.
   ///
   /// - Parameters:
-  ///   - outdated: files to remove, unless a new file has the same name.
+  ///   - outdated: files to remove, unless a new file has the same name or the command has read them.
   ///   - last: the file that describes the others; it is absent while they move.
   ///   - write: writes the new files into the folder that it is given.
   /// - Throws: what `write` throws, and `FileError`.
@@ -29,9 +29,12 @@ extension OutputDirectory {
     defer { Self.remove(stage) }
     do {
       let directory = try OutputDirectory(Self.stageName, in: self)
-      let result = try write(directory)
+      let result = try OpenedFiles.ignoring { try write(directory) }
       let staged = Self.stagedFiles(in: stage, last: last)
-      let removed = ([last] + outdated).filter { !staged.contains($0) }
+      let removed = ([last] + outdated).filter { !staged.contains($0) && !OpenedFiles.isInput(path(of: $0)) }
+      for name in staged where OpenedFiles.isProtecting {
+        try EarlierResult.checkReplaceable(path(of: name), by: directory.path(of: name))
+      }
       try prepare(for: staged + removed.filter(contains))
       try directory.write(([last] + removed).joined(separator: "\0"), to: Self.planName)
       try Self.move(stage, to: path(of: Self.committedName))

@@ -47,11 +47,17 @@ public final class OutputDirectory: Sendable {
   public func path(of name: String) -> String { "\(path)/\(name)" }
 
   /// Opens a file of the folder; it appears with its `commit()`.
-  public func file(_ name: String) throws(FileError) -> AtomicFile { try AtomicFile(path(of: name)) }
+  public func file(_ name: String) throws(FileError) -> AtomicFile {
+    let file = try AtomicFile(path(of: name))
+    file.isResult = OpenedFiles.isProtecting
+    return file
+  }
 
   /// Writes a whole file of the folder.
   public func write(_ text: String, to name: String) throws(FileError) {
-    try AtomicFile.write(text, to: path(of: name))
+    let file = try file(name)
+    try file.write(text)
+    try file.commit()
   }
 
   /// Removes a file of the folder, if it is there.

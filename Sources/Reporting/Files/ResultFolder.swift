@@ -179,7 +179,7 @@ public struct ResultFolder: Sendable {
   /// Any table of the folder as text, its header first; `nil` where there is no such file.
   public func table(_ name: String) throws -> (columns: [String], rows: [[String]])? {
     guard Self.exists("\(path)/\(name)") else { return nil }
-    let input = try TextInput(path: "\(path)/\(name)")
+    let input = try OpenedFiles.ignoring { try TextInput(path: "\(path)/\(name)") }
     if try input.sample().text.isEmpty { return nil }
     let reader = try TableReader(input, columns: ["scenario", "configuration", "replication", "metric"])
     var rows: [[String]] = []
@@ -196,7 +196,7 @@ public struct ResultFolder: Sendable {
   private static func read(
     _ path: String, _ names: [String], row: (CSVRow, [Int]) throws -> Void
   ) throws {
-    let reader = try TableReader(TextInput(path: path), columns: names)
+    let reader = try TableReader(OpenedFiles.ignoring { try TextInput(path: path) }, columns: names)
     let columns = try reader.header.find(names, others: .ignore).required
     let widest = columns.max() ?? 0
     while let next = try reader.next() {

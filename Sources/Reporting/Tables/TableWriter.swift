@@ -100,17 +100,20 @@ public struct TableWriter {
 extension AtomicFile {
   /// Writes a whole table as CSV.
   public static func write(_ table: Table, to path: String) throws(FileError) {
-    let file = try AtomicFile(path)
-    var writer = TableWriter(table.columns, as: .csv, to: file)
+    try AtomicFile(path).commit(table)
+  }
+
+  fileprivate func commit(_ table: Table) throws(FileError) {
+    var writer = TableWriter(table.columns, as: .csv, to: self)
     try writer.rows(of: table)
     try writer.end()
-    try file.commit()
+    try commit()
   }
 }
 
 extension OutputDirectory {
   /// Writes a whole table of the folder as CSV.
   public func write(_ table: Table, to name: String) throws(FileError) {
-    try AtomicFile.write(table, to: path(of: name))
+    try file(name).commit(table)
   }
 }

@@ -131,7 +131,8 @@ package struct HeadroomStudy {
 
   /// Writes the tables, the overrides and the page.
   package func write(to directory: OutputDirectory, hasPage: Bool) throws {
-    try directory.replace(ReportFiles.charts(in: directory) + [ReportFiles.pageName], last: Self.linksName) { folder in
+    let page = [ReportFiles.pageName].filter { EarlierResult.recognises(directory.path(of: $0)) }
+    try directory.replace(ReportFiles.charts(in: directory) + page, last: Self.linksName) { folder in
       try folder.write(failureTable, to: Self.failuresName)
       try folder.write(overrides.map { "--set \($0)\n" }.joined(), to: Self.overridesName)
       if hasPage { try HeadroomReport(self).write(to: folder) }

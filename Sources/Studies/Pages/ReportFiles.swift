@@ -18,16 +18,18 @@ enum ReportFiles {
 
   /// The charts that the page in a folder links to; other pictures beside them are somebody else's.
   static func charts(in directory: OutputDirectory) -> [String] {
-    let page = (try? InputFile.bytes(directory.path(of: pageName))) ?? []
+    let page = OpenedFiles.ignoring { try? InputFile.bytes(directory.path(of: pageName)) } ?? []
     let start = "\(chartFolder)/"
     let links = Set(
       page.split(separator: UInt8(ascii: "\"")).filter { $0.starts(with: start.utf8) }
         .map { String(decoding: $0, as: UTF8.self) })
     return directory.files(in: chartFolder).map { start + $0 }.filter(links.contains)
+      .filter { EarlierResult.recognises(directory.path(of: $0)) }
   }
 
   /// Writes the charts, then the page that links to them; charts of an earlier page that this one lacks are removed.
   static func write(_ page: ReportPage, _ charts: [NamedChart], to directory: OutputDirectory) throws {
+    try EarlierResult.checkReplaceable(directory.path(of: pageName))
     let names = charts.map { "\($0.name).svg" }
     try directory.makeFolder(chartFolder)
     let outdated = Self.charts(in: directory)

@@ -21,6 +21,8 @@ public final class ByteStream {
 
   /// Negative for bytes in memory.
   private let descriptor: Int32
+  /// The record of a pipe whose checksum is needed.
+  private let record: OpenedFile?
   private let stored: UnsafeMutableRawBufferPointer
   /// The part of `stored` that is not used yet.
   private var unused = 0..<0
@@ -41,6 +43,7 @@ public final class ByteStream {
     let kind = fstat(descriptor, &status) == 0 ? status.st_mode & S_IFMT : 0
     self.path = path
     self.descriptor = descriptor
+    record = OpenedFiles.note(descriptor, path: path)
     fileBytes = kind == S_IFREG ? Int64(status.st_size) : 0
     stored = .allocate(byteCount: Self.chunkBytes, alignment: 16)
     if kind == S_IFDIR { throw FileError(.read, path: path, reason: "it is a directory") }
@@ -51,6 +54,7 @@ public final class ByteStream {
   package init(bytes: [UInt8], source: String) {
     path = source
     descriptor = -1
+    record = nil
     fileBytes = Int64(bytes.count)
     readBytes = fileBytes
     isAtEnd = true
@@ -112,6 +116,7 @@ public final class ByteStream {
     var count: Int
     repeat { count = Glibc.read(descriptor, buffer.baseAddress, buffer.count) } while count < 0 && errno == EINTR
     if count < 0 { throw InputFile.failure(path) }
+    record?.add(UnsafeRawBufferPointer(rebasing: buffer[..<count]))
     readBytes += Int64(count)
     isAtEnd = count == 0
     return count

@@ -11,6 +11,7 @@ public enum InputFile {
     let descriptor = standardInput ? STDIN_FILENO : open(path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { throw failure(path) }
     defer { if !standardInput { close(descriptor) } }
+    let record = OpenedFiles.note(descriptor, path: path)
     var status = stat()
     var bytes: [UInt8] = []
     if fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG {
@@ -23,7 +24,10 @@ public enum InputFile {
         if errno == EINTR { continue }
         throw failure(path)
       }
-      if count == 0 { return bytes }
+      if count == 0 {
+        bytes.withUnsafeBytes { record?.add($0) }
+        return bytes
+      }
       bytes.append(contentsOf: buffer[..<count])
     }
   }

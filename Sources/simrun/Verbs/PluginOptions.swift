@@ -35,6 +35,7 @@ enum PluginOptions {
       guard isPython || access(path, X_OK) == 0 else {
         throw invocation.error("plugin", "\(path) is not executable, and its name does not end in .py")
       }
+      OpenedFiles.protect(path)
       names.append(name)
       let file = path.contains("/") ? path : "./" + path
       let arguments = isPython ? python + [file] + (match.4.map { [String($0)] } ?? []) : [file]

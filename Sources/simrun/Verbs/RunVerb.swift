@@ -147,6 +147,7 @@ enum RunVerb {
     }
     // Read before the run, which may write into the same folder.
     let measured = try invocation.text("against").map { try ResultFolder($0) }
+    if let measured { OpenedFiles.protect("\(measured.path)/summary.csv") }
     let baseline = try invocation.text("baseline-dir").map { try ResultFolder($0) }
     var study = ReplicationStudy(
       file, replications: try precision?.rule.maximum ?? ScenarioOptions.replications(invocation, file),
