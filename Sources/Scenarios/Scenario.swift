@@ -132,6 +132,16 @@ public struct Scenario: SettingsGroup, Equatable {
         "network.edge_link", "has no effect: every site has its own link capacity",
         suggestion: "'network.edge_link_factor' scales all of them")
     }
+    // The rules of a group are not checked where the whole group is omitted.
+    if kind == .platform, !places.has("catalog") {
+      object(
+        "catalog", "the key 'catalog' is missing", suggestion: #""catalog": {"lengths": [{"share": 1, "mean": "42min"}]}"#)
+    }
+    if kind == .platform, !places.has("viewers") {
+      object(
+        "viewers", "the key 'viewers' is missing",
+        suggestion: #""viewers": {"memberships": 1000, "access": [{"share": 1, "rate": "25Mbit/s"}]}"#)
+    }
     if warmup >= duration { object("warmup", "must end before the run does, or nothing is measured") }
     if mode == .caches, kind == .cluster {
       object("fidelity", "a cluster-only scenario has no caches", suggestion: "remove the key")
