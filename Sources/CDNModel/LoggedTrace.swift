@@ -11,6 +11,7 @@ struct LoggedTrace {
     var begin: Int64
     var object: Int32
     var answer: LoggedAnswer
+    var missesIfCached: Bool
   }
 
   private(set) var leftOut = LeftOutLines()
@@ -33,8 +34,14 @@ struct LoggedTrace {
       leftOut.add(.failed, example: "status \(request.status)")
       return
     }
-    waiting.append(Waiting(begin: request.begin, object: request.object, answer: request.cache))
+    waiting.append(
+      Waiting(begin: request.begin, object: request.object, answer: request.cache, missesIfCached: request.missesIfCached))
     if waiting.count == 2 * limit + 1 << 16 { keepEarliest() }
+  }
+
+  /// Counts the requests before the first hit of a HAProxy log as misses.
+  mutating func confirmCache() {
+    for index in waiting.indices where waiting[index].missesIfCached { waiting[index].answer = .miss }
   }
 
   /// Sorts the requests, and drops those beyond the limit.

@@ -122,6 +122,7 @@ public struct TraceReader: Sendable {
       }
       try beginnings.end(path)
     }
+    if reader.hasCacheServer { requests.confirmCache() }
     let trace = try requests.finish(reader.objects, addresses: keepsFiles ? learner.addresses(of: reader.objects) : nil)
     let skipped = reader.leftOut.adding(requests.leftOut)
     summary?(reader.report.summary + [requests.order.note].compactMap { $0 })

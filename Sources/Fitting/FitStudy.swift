@@ -87,6 +87,11 @@ public struct FitStudy: Sendable {
     let learned =
       patterns.isEmpty ? whole.addresses.patterns.map { "addresses: \($0.text) (guess; --url overrides it)" } : []
     summary?(whole.report.summary + learned)
+    if whole.report.lacksTimeZone, timeZone.name != LocalTime.utc.name {
+      InputWarnings.post(
+        source, "the times have no zone, so they were read as UTC and converted to \(timeZone.name)",
+        suggestion: "omit --time-zone if they are local times")
+    }
     whole.skipped.warnOfLargeShares(source: source.source)
     try ViewingChecks.refuseUnusable(whole, source: source)
     guard let first = whole.requests.first?.begin, let last = whole.requests.last?.begin else {

@@ -20,7 +20,7 @@ package struct LocalTime: Sendable {
       self.init(name: "UTC\(text.trimmingPrefix("UTC"))", fixedSeconds: match.1 == "-" ? -seconds : seconds)
     } else {
       // The C library takes an unknown name for UTC without a word.
-      guard text.wholeMatch(of: /[A-Za-z]+(\/[A-Za-z0-9_+-]+)+/) != nil,
+      guard text.wholeMatch(of: /[A-Za-z][A-Za-z0-9_+-]*(\/[A-Za-z0-9_+-]+)*/) != nil,
         let file = fopen("/usr/share/zoneinfo/\(text)", "r")
       else { return nil }
       defer { fclose(file) }

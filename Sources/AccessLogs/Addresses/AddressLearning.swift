@@ -108,6 +108,16 @@ struct AddressLearning {
     var requests = 0
     /// Tracks that a player changed to by another last directory.
     var switches = 0
+
+    /// The same tracks with several directories as one part.
+    func joining(_ parts: ClosedRange<Int>) -> Group {
+      var joined = self
+      joined.separators.removeSubrange(parts.lowerBound..<parts.upperBound)
+      for (index, track) in tracks.enumerated() {
+        joined.tracks[index].replaceSubrange(parts, with: [Array(track[parts].joined(separator: "/".utf8))])
+      }
+      return joined
+    }
   }
 
   /// The patterns that the addresses follow, most used first.
@@ -168,6 +178,8 @@ struct AddressLearning {
     let most = named.map { distinct[$0] }.max() ?? 1
     let title = most > 1 ? named.first { distinct[$0] == most } : named.last { !tracks[0][$0].isEmpty }
     guard let title, hasQuery || directories.contains(where: { distinct[$0] > 1 }) else { return flat(tracks) }
+    let span = EpisodeDirectories(tracks: tracks, isRung: isRungPart).span(around: title)
+    if span.count > 1 && !hasQuery { return patterns(of: written.joining(span)) }
     // What differs between the tracks of a title.
     var varies = [Int](repeating: 0, count: count)
     var seen: [[UInt8]: Track] = [:]

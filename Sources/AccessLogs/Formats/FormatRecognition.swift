@@ -29,7 +29,7 @@ struct FormatRecognition {
   /// Declared formats come before those that name their fields, and these before a guess.
   /// - Throws: `InputError` where `--columns` fits no way of splitting the lines.
   func best(given: LineFormat? = nil) throws(InputError) -> (format: LineFormat, lines: Int)? {
-    let detected = LineFormat.known.map { format in { validated(format) } } + [json, table, guessed]
+    let detected = LineFormat.known.map { format in { validated(format) } } + [json, ltsv, table, guessed]
     let directive = { all.firstIndex { $0.starts(with: "#Fields:".utf8) }.flatMap { w3c(directive: all[$0]) } }
     var best: (format: LineFormat, lines: Int)?
     var failure: InputError?
@@ -60,7 +60,7 @@ struct FormatRecognition {
   /// Why no format reads the lines, judged by the one that comes nearest.
   var fault: String? {
     let directive = all.first { $0.starts(with: "#Fields:".utf8) }.flatMap(w3c)
-    let formats = ([directive, json(), table(), guessed()]).compactMap { $0 }.map { format in
+    let formats = ([directive, json(), ltsv(), table(), guessed()]).compactMap { $0 }.map { format in
       var format = format
       try? columns?.apply(to: &format)
       return format
@@ -154,6 +154,8 @@ struct FormatRecognition {
     }
     return format
   }
+
+  private func ltsv() -> LineFormat? { LineFormat(labelledLines: content) }
 
   /// A table, whose header names its columns or which has none.
   private func table() -> LineFormat? {

@@ -20,7 +20,10 @@ extension LineFormat {
       }
     }
     // Without a cache every request goes to a server, and none is a miss.
-    if let backend = index(of: [.backend]), !values[backend].contains("<CACHE>") { ignore([.backend]) }
+    if let backend = index(of: [.backend]), !values[backend].contains("<CACHE>") {
+      ignore([.backend])
+      undecidedBackend = backend
+    }
     if dateOrder == nil {
       dateOrder = dates(in: lines).lazy.filter(LogTime.dependsOnOrder).compactMap { $0.withBytes(DateOrder.init) }.first
     }

@@ -4,6 +4,7 @@ extension LineFormat {
   /// Which field keeps a line from being read; nil if none does.
   func fault(in line: [UInt8]) -> String? {
     if let row = rows(in: [line]).first { return wrongValue(in: row) }
+    if syntax == .labelled { return "the line does not consist of label:value fields" }
     guard case .pattern = syntax else {
       return syntax == .json ? "the line is no whole JSON object" : "the row does not have \(sources.count) fields"
     }

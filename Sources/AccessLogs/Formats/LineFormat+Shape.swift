@@ -30,7 +30,8 @@ extension LineFormat {
             Piece(field: $1.role.field, end: $0 + 1 < sources.count ? [delimiter] : [])
           },
           quotes: true)
-      case .json: .keyed(sources.filter { $0.role.field != .ignored }.map { (Array($0.name.utf8), $0.role.field) })
+      case .json, .labelled:
+        .keyed(sources.filter { $0.role.field != .ignored }.map { (Array($0.name.utf8), $0.role.field) })
       }
     }
     set {

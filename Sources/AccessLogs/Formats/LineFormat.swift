@@ -46,6 +46,8 @@ public struct LineFormat: Sendable {
     /// A row of a table.
     case delimited(UInt8)
     case json
+    /// LTSV: `label:value` between tabs, in any order.
+    case labelled
   }
 
   /// What it is called.
@@ -75,6 +77,8 @@ public struct LineFormat: Sendable {
   /// What `FieldTest` has found, and in how many requests.
   var findings: [FieldTest.Finding] = []
   var testedRequests = 0
+  /// HAProxy's field for the server, where the first lines do not show whether there is a cache.
+  var undecidedBackend: Int?
 
   init(name: String, syntax: Syntax, sources: [FieldSource], stampsEnd: Bool) {
     self.name = name
@@ -92,6 +96,9 @@ public struct LineFormat: Sendable {
   mutating func ignore(_ roles: [FieldRole]) {
     for index in sources.indices where roles.contains(sources[index].role) { sources[index].role = .ignored }
   }
+
+  /// Whether a request to a server is a miss only if some line of the logs turns out to be a hit.
+  var awaitsCache: Bool { undecidedBackend != nil && !has([.cache]) }
 
   /// What is missing for a log of requests, nil if nothing is.
   var missing: String? {

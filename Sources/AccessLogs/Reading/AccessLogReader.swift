@@ -42,6 +42,8 @@ public struct AccessLogReader: ~Copyable {
   public private(set) var objects = LoggedObjects()
   /// The sites that lines named so far.
   public var sites: NameTable { interpreter.sites }
+  /// Whether a line of HAProxy has shown that there is a cache.
+  package var hasCacheServer: Bool { interpreter.hasCacheServer }
   /// The first user agent that was taken for a program's.
   var firstProgram: String { interpreter.firstProgram }
 
@@ -109,6 +111,7 @@ public struct AccessLogReader: ~Copyable {
         suggestion: "without --format and --log-format, the format of each log is detected")
     }
     objects.hostNames = keys.hosts
+    if hasCacheServer { reading.confirmCache() }
     format = reading.formats.last
     sample.unreadableDurations = interpreter.unreadableDurations - durationsBefore
     report.add(input, reading, sample: sample, requests: found, objects: objects, keys: keys)

@@ -58,6 +58,8 @@ final class LineCutter {
   let stampsEnd: Bool
   let dateOrder: DateOrder?
   let hasSerialDates: Bool
+  /// See `LineFormat.awaitsCache`.
+  let awaitsCache: Bool
   /// Whether the format has a fraction of the time or a tier.
   let hasRareFields: Bool
   /// The unit of the duration; `.endTime` or `.ignored` where it has none.
@@ -87,9 +89,12 @@ final class LineCutter {
     if case .pattern(let start) = format.syntax { texts = start }
     if case .delimited(let byte) = format.syntax { delimiter = byte }
     startCount = texts.count
+    let awaitsCache = format.awaitsCache
+    self.awaitsCache = awaitsCache
     var objects: [[String]: Int32] = [[]: -1]
     for (index, source) in format.sources.enumerated() {
-      let (role, continues) = (source.role, source.role == .continuation)
+      let role = index == format.undecidedBackend && source.role == .ignored && awaitsCache ? .backend : source.role
+      let continues = role == .continuation
       let slot = continues ? steps.last?.slot ?? 0 : Int32(slotsBySource ? index : Int(role.rawValue))
       let isWhole = (FieldRole.sizes + [.wholeBytes, .rangeStart, .rangeEnd, .status]).contains(role)
       steps.append(
@@ -136,6 +141,7 @@ final class LineCutter {
     switch syntax {
     case .pattern: return cutPattern(line)
     case .delimited: return cutRow(line)
+    case .labelled: return cutLabelled(line)
     case .json:
       slices.clear()
       scratch.reset(capacity: line.count)
@@ -276,6 +282,26 @@ final class LineCutter {
       free.copyBytes(from: text.utf8)
       return text.utf8.count
     }
+  }
+
+  private func cutLabelled(_ line: UnsafeRawBufferPointer) -> Bool {
+    guard let base = line.baseAddress, let names = texts.baseAddress else { return false }
+    slices.clear()
+    var start = 0
+    while start < line.count {
+      var end = Self.index(of: 0x09, in: line, from: start) ?? line.count
+      let next = end + 1
+      defer { start = next }
+      while start < end && line[start] == 0x20 { start += 1 }
+      while start < end && line[end - 1] == 0x20 { end -= 1 }
+      if start == end { continue }
+      guard let colon = Self.index(of: 0x3A, in: line, from: start), colon < end else { return false }
+      let key = keys.first { $0.nameCount == colon - start && memcmp(base + start, names + Int($0.nameAt), colon - start) == 0 }
+      guard let key else { continue }
+      let quotes = end - colon > 2 && line[colon + 1] == 0x22 && line[end - 1] == 0x22 ? 1 : 0
+      slices.slots[Int(key.slot)] = UnsafeRawBufferPointer(rebasing: line[(colon + 1 + quotes)..<(end - quotes)])
+    }
+    return true
   }
 
   private func cutObject(_ object: UnsafeRawBufferPointer, parent: Int32) -> Bool {

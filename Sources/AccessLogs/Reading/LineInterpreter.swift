@@ -19,6 +19,8 @@ struct LineInterpreter {
   var sites = NameTable(keepsNames: true)
   /// The first user agent that was taken for a program's.
   private(set) var firstProgram = ""
+  /// Whether a line of HAProxy has had the server `<CACHE>`.
+  private(set) var hasCacheServer = false
   /// Durations that were there and could not be read.
   private(set) var unreadableDurations = 0
   /// The parts of the last request's address, valid as long as its line.
@@ -73,6 +75,8 @@ struct LineInterpreter {
     let site = slices[.site].isEmpty ? slices[.virtualHost] : slices[.site]
     request.site = site.isEmpty ? -1 : sites.number(hash: NameTable.hash(site), name: site)
     request.cache = answer(slices)
+    request.missesIfCached = cutter.awaitsCache && request.cache == .miss && !hasCacheServer
+    if request.missesIfCached { request.cache = .unknown }
     address = RequestAddress(url, startsWithHost: startsWithHost)
     if address.host.isEmpty { address.host = slices[.host].isEmpty ? slices[.virtualHost] : slices[.host] }
     if address.query.isEmpty { address.query = slices[.query] }
@@ -119,7 +123,9 @@ struct LineInterpreter {
     if word.count == 3 && word[0] == UInt8(ascii: "H") { return .hit }
     if word.count == 4 && word[0] == UInt8(ascii: "M") { return .miss }
     if word.isEmpty && route.isEmpty {
-      return slices[.backend].isEmpty ? .unknown : slices[.backend].elementsEqual("<CACHE>".utf8) ? .hit : .miss
+      guard slices[.backend].elementsEqual("<CACHE>".utf8) else { return slices[.backend].isEmpty ? .unknown : .miss }
+      hasCacheServer = true
+      return .hit
     }
     let number = Int(cacheWords.number(hash: NameTable.hash(word, seed: NameTable.hash(route)), name: word))
     if number == answers.count {

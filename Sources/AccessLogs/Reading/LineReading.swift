@@ -90,6 +90,13 @@ final class LineReading {
     return sample
   }
 
+  /// Shows HAProxy's server as the cache status, after a late hit.
+  func confirmCache() {
+    for (index, format) in formats.enumerated() where format.awaitsCache {
+      if let backend = format.undecidedBackend { formats[index].sources[backend].role = .backend }
+    }
+  }
+
   func releaseSpreadLines() { spread = nil }
 
   private static func fault(in text: [UInt8], _ options: LogOptions) -> String? {

@@ -47,6 +47,17 @@ struct LogTime {
     return parts.count >= 2 && parts.prefix(2).allSatisfy { $0.count <= 2 && $0.allSatisfy { $0 &- 0x30 <= 9 } }
   }
 
+  /// Whether a time is a date and a time of day to which a zone could be added.
+  static func lacksZone(_ time: String) -> Bool {
+    let bare = time.filter { $0 != "[" && $0 != "]" }
+    let isCompact = bare.utf8.count == 14 && bare.hasPrefix("20") && bare.allSatisfy(\.isNumber)
+    // Only a time without a zone changes with the zone that is appended.
+    let reading = bare.withBytes { DateText.read($0, order: .dayFirst) }
+    let order: DateOrder = reading == .invalid ? .monthFirst : .dayFirst
+    let zoned = [" UTC", " UTC+1"].map { zone in (bare + zone).withBytes { DateText.read($0, order: order) } }
+    return isCompact || bare.withBytes { serialDate($0) != nil } || zoned[0] != zoned[1]
+  }
+
   /// Whether a text is a time in some order of day and month.
   static func isTime(_ text: UnsafeRawBufferPointer) -> Bool {
     var time = LogTime()

@@ -26,6 +26,8 @@ public struct LoggedRequest: Sendable, BitwiseCopyable {
   public var isProgram: Bool
   /// What the player said about itself (CTA-5004).
   public var player: PlayerReport
+  /// Whether `cache` is unknown so far, and becomes a miss if the reader finds `hasCacheServer` later.
+  package var missesIfCached = false
 
   /// Whether the transfer was broken off by the client (nginx notes 499).
   public var isAborted: Bool { status == 499 || status == 0 }

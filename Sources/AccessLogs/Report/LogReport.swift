@@ -18,6 +18,8 @@ package struct LogReport: Sendable {
   package var notes: [String] = []
   /// Whether most responses are parts of files, and the log does not say which.
   package private(set) var lacksRanges = false
+  /// Whether some times are dates without a zone, which were read as UTC.
+  package private(set) var lacksTimeZone = false
   private var examples: [String] = []
   private var key = "path"
 
@@ -32,6 +34,8 @@ package struct LogReport: Sendable {
       input.stream.compression?.rawValue, input.encoding == .utf8 ? nil : input.encoding.rawValue,
       reading.lines.wrapping.text.map { "behind \($0)" },
     ].compactMap { $0 }
+    // W3C logs are in UTC by definition.
+    if uses.isEmpty, reading.formats[0].name.hasPrefix("w3c") { lacksTimeZone = false }
     var isNew = false
     for format in reading.formats {
       if let index = uses.firstIndex(where: {
@@ -59,6 +63,8 @@ package struct LogReport: Sendable {
   mutating func addExample(_ request: LoggedRequest, _ interpreter: LineInterpreter, _ slices: LineSlices) {
     func text(_ bytes: UnsafeRawBufferPointer) -> String { String(decoding: bytes, as: UTF8.self).shortened(to: 120) }
     guard examples.count < 3 else { return }
+    let time = slices[.time].isEmpty ? text(slices[.date]) + " " + text(slices[.clock]) : text(slices[.time])
+    if LogTime.lacksZone(time) { lacksTimeZone = true }
     let client = [.forwardedFor, .client, .clientWithPort].map { slices[$0] }.first { !$0.isEmpty }
     let address = interpreter.address
     let parts: [String?] = [

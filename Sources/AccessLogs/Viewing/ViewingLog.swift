@@ -33,6 +33,7 @@ public struct ViewingLog: ~Copyable {
     /// What the player said it asked for.
     var type = PlayerReport.ObjectType.unknown
     var isAborted = false
+    var missesIfCached = false
   }
 
   /// What was read.
@@ -119,7 +120,7 @@ public struct ViewingLog: ~Copyable {
           client: request.client, object: request.object, session: request.player.session,
           segmentMilliseconds: request.player.segmentMilliseconds,
           site: Int16(clamping: number ?? Int(request.site)), answer: request.cache, isViewer: !request.isProgram,
-          type: request.player.object, isAborted: request.status >= 400))
+          type: request.player.object, isAborted: request.status >= 400, missesIfCached: request.missesIfCached))
     }
     swap(&self.requests, &requests)
     self.leftOut = leftOut
@@ -227,6 +228,9 @@ public struct ViewingLog: ~Copyable {
   public mutating func finish(patterns: [AddressPattern] = []) -> Content {
     let objects = reader.objects
     nameUnnamed()
+    if reader.hasCacheServer {
+      for index in requests.indices where requests[index].missesIfCached { requests[index].answer = .miss }
+    }
     requests.sort { $0.begin < $1.begin }
     leaveOutWrongTimes()
     let wholes = objects.wholes()
