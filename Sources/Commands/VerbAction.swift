@@ -2,7 +2,6 @@
 
 public import Arguments
 import Glibc
-import Synchronization
 import TextFormats
 
 /// A verb with what it does.
@@ -32,11 +31,8 @@ package func print(_ text: String, terminator: String = "\n") {
   Swift.print(text.safeForTerminal, terminator: terminator)
 }
 
-/// Runs `body` and shows each warning of a reader once, however often its file is read.
+/// Runs `body` and shows each warning once, however often it is raised.
 package func showingInputWarnings<Result>(_ body: () throws -> Result) rethrows -> Result {
-  let shown = Mutex<Set<InputDiagnostic>>([])
-  return try InputWarnings.handling(
-    with: { warning in
-      if shown.withLock({ $0.insert(warning).inserted }) { complain("simrun: warning: \(warning)") }
-    }, body)
+  WarningLog.open { complain("simrun: warning: \($0.text)") }
+  return try InputWarnings.handling(with: { WarningLog.post(RunWarning("input", $0.description)) }, body)
 }

@@ -8,12 +8,14 @@ from __future__ import annotations
 
 import os
 import random
-import runpy
 import signal
 import sys
 import traceback
 from collections.abc import Iterator
+from importlib.machinery import SourceFileLoader
+from importlib.util import module_from_spec, spec_from_file_location
 from itertools import islice, repeat
+from types import ModuleType
 from typing import Any, BinaryIO, NamedTuple
 
 
@@ -31,12 +33,34 @@ class PolicyError(Exception):
     """The user's file or class breaks a rule."""
 
 
+def import_file(path: str) -> ModuleType:
+    """Imports a file under its own name, with its folder first on the search path."""
+    name = os.path.splitext(os.path.basename(path))[0].replace(".", "_")
+    while name in sys.modules:
+        name += "_"
+    sys.path.insert(0, os.path.dirname(os.path.realpath(path)))
+    loader = SourceFileLoader(name, path)
+    spec = spec_from_file_location(name, path, loader=loader)
+    assert spec
+    module = sys.modules[name] = module_from_spec(spec)
+
+    def find(attribute: str) -> Any:
+        if attribute.startswith("__"):
+            raise AttributeError(attribute)
+        return getattr(module, attribute)
+
+    # What the file has pickled when it ran as a script refers to its classes in __main__.
+    globals()["__getattr__"] = find
+    # Cached bytecode would miss an edit within the same second.
+    exec(loader.source_to_code(loader.get_data(path), path), vars(module))
+    return module
+
+
 def load(path: str, name: str | None) -> Any:
     """The class that is named, or else the last one in the file that has a method `evict`."""
-    sys.path.append(os.path.dirname(os.path.abspath(path)))
-    names = runpy.run_path(path, run_name="policy")
-    classes = {key: value for key, value in names.items() if isinstance(value, type) and hasattr(value, "evict")}
-    own = [key for key, value in classes.items() if value.__module__ == "policy"]
+    module = import_file(path)
+    classes = {key: value for key, value in vars(module).items() if isinstance(value, type) and hasattr(value, "evict")}
+    own = [key for key, value in classes.items() if value.__module__ == module.__name__]
     name = name or (own[-1] if own else None)
     if name not in classes:
         raise PolicyError(f"{path} has no class {name + ' ' if name else ''}with a method evict")
@@ -91,13 +115,13 @@ def serve(policy: Any, capacity: int, source: BinaryIO, sink: BinaryIO) -> None:
         sink.flush()
 
 
-def describe(error: Exception) -> str:
+def describe(error: Exception, path: str) -> str:
     """One line: the innermost place in the user's code, and the exception."""
     if isinstance(error, PolicyError):
         return str(error)
-    folder = os.path.dirname(os.path.abspath(sys.argv[1])) + os.sep
+    folder = os.path.dirname(os.path.realpath(path)) + os.sep
     frames = [frame for frame in traceback.extract_tb(error.__traceback__) if not frame.filename.startswith("<")]
-    own = [frame for frame in frames if os.path.abspath(frame.filename).startswith(folder)]
+    own = [frame for frame in frames if os.path.realpath(frame.filename).startswith(folder)]
     place = f"{own[-1].filename}:{own[-1].lineno}: in {own[-1].name}: " if own else ""
     return f"{place}{type(error).__name__}: {error}"
 
@@ -108,13 +132,18 @@ def main() -> None:
     sink = os.fdopen(os.dup(1), "wb")
     os.dup2(2, 1)
     sys.stdout = sys.stderr
-    _, _, capacity, seed = sys.stdin.buffer.readline().split()
+    # Nor may it, or a program that it starts, read the requests.
+    source = os.fdopen(os.dup(0), "rb")
+    os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
+    path = sys.argv[1]
+    name = sys.argv[2] if len(sys.argv) > 2 else None
+    sys.argv = [path]
+    _, _, capacity, seed = source.readline().split()
     random.seed(int(seed))
     try:
-        policy = load(sys.argv[1], sys.argv[2] if len(sys.argv) > 2 else None)(int(capacity))
-        serve(policy, int(capacity), sys.stdin.buffer, sink)
+        serve(load(path, name)(int(capacity)), int(capacity), source, sink)
     except Exception as error:
-        sink.write(f"error {' '.join(describe(error).split())}\n".encode(errors="replace"))
+        sink.write(f"error {' '.join(describe(error, path).split())}\n".encode(errors="replace"))
         sink.flush()
 
 

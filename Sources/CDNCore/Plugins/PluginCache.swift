@@ -49,6 +49,12 @@ final class PluginCache: @unchecked Sendable {
     failure = setup.pluginFailure ?? PluginFailure()
   }
 
+  /// Delivers the last hits, which a program that saves its state needs too.
+  deinit {
+    guard process != nil, !unsent.isEmpty, answers.isEmpty, failure.value == nil else { return }
+    do { _ = try ask([]) } catch { WarningLog.post(RunWarning("plugin-exit", "\(name) \(error)")) }
+  }
+
   var residentCount: Int { sizes.count }
   func contains(_ key: UInt64) -> Bool { sizes[key] != nil }
 
@@ -135,7 +141,7 @@ final class PluginCache: @unchecked Sendable {
   // MARK: - Protocol
 
   private func start() throws(PolicyFailure) -> PluginProcess {
-    let started = try PluginProcess(program)
+    let started = try PluginProcess(program, named: name)
     process = started
     let greeting = try started.exchange(Array("simrun-policy 1 \(capacity) \(seed)\n".utf8), lines: 1)
     let words = greeting.split { $0 <= UInt8(ascii: " ") }.map { String(decoding: $0, as: UTF8.self) }

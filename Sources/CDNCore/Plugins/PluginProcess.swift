@@ -1,47 +1,46 @@
 internal import Glibc
+internal import Synchronization
 internal import TextFormats
 
-/// A child process that answers lines of text with lines of text.
-///
-/// Its standard input and output are one socket, because writing to a closed pipe would end this process too.
+/// A child process that answers lines of text with lines of text, over two pipes.
 final class PluginProcess {
-  private let socket: Int32
+  private let name: String
+  /// Our ends of its standard input and output.
+  private let input: Int32
+  private let output: Int32
   private var child: pid_t?
   private let timeout: Double
 
   /// Bytes that an answer may have: a cache can hardly evict more in one batch.
   private static let longestAnswer = 256 << 20
+  /// The plug-ins that have had to be killed at the end; their other processes are not waited for.
+  private static let overdue = Mutex<Set<String>>([])
 
-  init(_ program: PolicyPlugins.Program) throws(PolicyFailure) {
-    var ends: [Int32] = [0, 0]
-    guard socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0, &ends) == 0 else {
-      throw PolicyFailure("cannot be started: \(String(cString: strerror(errno))); each cache server needs a process")
-    }
-    defer { close(ends[1]) }
-    var actions = posix_spawn_file_actions_t()
-    posix_spawn_file_actions_init(&actions)
-    defer { posix_spawn_file_actions_destroy(&actions) }
-    posix_spawn_file_actions_adddup2(&actions, ends[1], STDIN_FILENO)
-    posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO)
-    let arguments = program.arguments.map { strdup($0) } + [nil]
-    defer { for argument in arguments { free(argument) } }
-    // A fixed hash seed gives the sets of a Python policy the same order in every run.
-    let inherited = sequence(first: environ) { $0 + 1 }.prefix { $0.pointee != nil }.map(\.pointee)
-    let seed = strdup("PYTHONHASHSEED=0")
-    defer { free(seed) }
-    var child = pid_t()
-    let status = posix_spawnp(&child, program.arguments[0], &actions, nil, arguments, [seed] + inherited + [nil])
-    guard status == 0 else {
-      close(ends[0])
-      throw PolicyFailure("cannot start \(program.arguments[0]): \(String(cString: strerror(status)))")
-    }
-    (socket, self.child, timeout) = (ends[0], child, program.timeout)
+  init(_ program: PolicyPlugins.Program, named name: String) throws(PolicyFailure) {
+    let started = try PluginSpawn.start(program.arguments)
+    self.name = name
+    child = started.child
+    input = started.input
+    output = started.output
+    timeout = program.timeout
   }
 
+  /// Ends the program's input, and gives it time to finish.
   deinit {
-    close(socket)
-    _ = end(within: 2)
+    close(input)
+    defer { close(output) }
+    guard child != nil else { return }
+    if let status = end(within: Self.overdue.withLock { $0.contains(name) } ? 0 : timeout) {
+      if status != 0 { warn("ended \(Self.words(status)) after its last request") }
+    } else {
+      Self.overdue.withLock { _ = $0.insert(name) }
+      warn("did not exit within \(timeoutText) of its last request, and was killed")
+    }
   }
+
+  private func warn(_ text: String) { WarningLog.post(RunWarning("plugin-exit", "\(name) \(text)")) }
+
+  private var timeoutText: String { "\(NumberText.shortest(timeout)) s (--plugin-timeout)" }
 
   /// Sends a text, and returns the answer once it has so many lines.
   ///
@@ -50,21 +49,25 @@ final class PluginProcess {
     var (sent, answer, seen, lastLine) = (0, [UInt8](), 0, 0)
     var buffer = [UInt8](repeating: 0, count: lines > 1 ? 65_536 : 256)
     while sent < text.count || seen < lines {
-      var state = pollfd(fd: socket, events: Int16(POLLIN | (sent < text.count ? POLLOUT : 0)), revents: 0)
-      let ready = poll(&state, 1, Int32(min(timeout * 1_000, 2e9)))
+      var states = [
+        pollfd(fd: output, events: Int16(POLLIN), revents: 0),
+        pollfd(fd: sent < text.count ? input : -1, events: Int16(POLLOUT), revents: 0),
+      ]
+      let ready = poll(&states, 2, Int32(min(timeout * 1_000, 2e9)))
       if ready < 0 { continue }
       guard ready > 0 else {
         _ = end(within: 0)
-        throw PolicyFailure("did not answer within \(NumberText.shortest(timeout)) s (--plugin-timeout)")
+        throw PolicyFailure("did not answer within \(timeoutText)")
       }
-      guard state.revents != Int16(POLLOUT) else {
-        let flags = Int32(MSG_NOSIGNAL | MSG_DONTWAIT)
-        sent += max(0, text[sent...].withUnsafeBytes { send(socket, $0.baseAddress, $0.count, flags) })
+      guard states[0].revents != 0 else {
+        sent += send(text[sent...])
         continue
       }
-      let count = recv(socket, &buffer, buffer.count, 0)
-      if count < 0, errno == EINTR { continue }
-      guard count > 0 else { throw PolicyFailure("ended before it had answered, \(end(within: 1))") }
+      let count = read(output, &buffer, buffer.count)
+      if count < 0, errno == EINTR || errno == EAGAIN { continue }
+      guard count > 0 else {
+        throw PolicyFailure("ended before it had answered, \(end(within: 1).map(Self.words) ?? "by closing its output")")
+      }
       let start = answer.count
       answer += buffer[..<count]
       for index in start..<answer.count where answer[index] == UInt8(ascii: "\n") {
@@ -77,18 +80,40 @@ final class PluginProcess {
     return answer
   }
 
-  /// Waits for the process to end, and kills it after so many seconds; returns how it ended, in words.
-  func end(within seconds: Int) -> String {
-    guard let child = child.take() else { return "" }
+  /// Writes without raising SIGPIPE, and returns the number of bytes that are done with.
+  ///
+  /// If the program has closed its input they are all dropped, and its output shows what went wrong.
+  private func send(_ bytes: ArraySlice<UInt8>) -> Int {
+    var blocked = sigset_t()
+    var earlier = sigset_t()
+    sigemptyset(&blocked)
+    sigaddset(&blocked, SIGPIPE)
+    pthread_sigmask(SIG_BLOCK, &blocked, &earlier)
+    defer { pthread_sigmask(SIG_SETMASK, &earlier, nil) }
+    let count = bytes.withUnsafeBytes { write(input, $0.baseAddress, $0.count) }
+    guard count < 0, errno == EPIPE else { return max(0, count) }
+    var noWait = timespec()
+    sigtimedwait(&blocked, nil, &noWait)
+    return bytes.count
+  }
+
+  /// Waits for the process to end and returns its wait status; after so many seconds, kills it and returns `nil`.
+  func end(within seconds: Double) -> Int32? {
+    guard let child = child.take() else { return nil }
     var status: Int32 = 0
-    for _ in 0..<seconds * 1_000 {
-      guard waitpid(child, &status, WNOHANG) == 0 else {
-        return status & 0x7f == 0 ? "with exit status \(status >> 8 & 0xff)" : "by signal \(status & 0x7f)"
-      }
+    var discarded = [UInt8](repeating: 0, count: 65_536)
+    for _ in 0..<Int(seconds * 1_000) {
+      guard waitpid(child, &status, WNOHANG) == 0 else { return status }
+      // A program that prints on its way out must not block on a full pipe.
+      _ = read(output, &discarded, discarded.count)
       usleep(1_000)
     }
     kill(child, SIGKILL)
     while waitpid(child, &status, 0) < 0 && errno == EINTR {}
-    return "by closing its output"
+    return nil
+  }
+
+  private static func words(_ status: Int32) -> String {
+    status & 0x7f == 0 ? "with exit status \(status >> 8 & 0xff)" : "by signal \(status & 0x7f)"
   }
 }
