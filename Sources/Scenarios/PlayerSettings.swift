@@ -78,7 +78,7 @@ public struct PlayerSettings: SettingsGroup, Equatable {
       )
       .value(
         "request_retries", \.requestRetries, .optional(.integer(0...100), initial: 3),
-        "Retries of such a request before a fatal error; if omitted, the preset's value, or no limit."
+        "Retries of such a request before a fatal error; if omitted, the preset's own logic, or no limit."
       )
       .value(
         "inference", \.inference, InferenceSettings.codec,
@@ -165,8 +165,8 @@ extension PlayerSettings {
     if let resumeBuffer { model.resumeThreshold = SimDuration(nanoseconds: resumeBuffer) }
     if let setupRoundTrips { model.setupRoundTrips = setupRoundTrips }
     if let watchedLevel { model.watchedLevel = SimDuration(nanoseconds: watchedLevel) }
-    if let requestTimeout { model.retries.timeout = SimDuration(nanoseconds: requestTimeout) }
-    if let requestRetries { model.retries.limit = requestRetries }
+    if let requestTimeout { model.retries.fix(timeout: SimDuration(nanoseconds: requestTimeout)) }
+    if let requestRetries { model.retries.fix(limit: requestRetries) }
     return model
   }
 }

@@ -47,7 +47,11 @@ extension EdgeSiteState {
   mutating func siteFails(at now: SimTime) {
     isLost = true
     audience.observer.totals.siteFailures += 1
-    for slot in audience.viewers.presentSlots { reconnect(slot: slot, at: now) }
+    for slot in audience.viewers.presentSlots {
+      let viewer = audience.viewers.at(slot)
+      viewer.pointee.isCutOff = viewer.pointee.download.phase == .onLink
+      reconnect(slot: slot, at: now)
+    }
   }
 
   /// A download broke off, or the wait for it: half a round trip later the player knows, and asks for the segment over a
@@ -69,6 +73,12 @@ extension EdgeSiteState {
   /// - Returns: `false` for any other request.
   mutating func divertsRequest(slot: UInt32, at now: SimTime) -> Bool {
     let viewer = audience.viewers.at(slot)
+    let isCutOff = viewer.pointee.isCutOff
+    viewer.pointee.isCutOff = false
+    if isLost, steering.playersFailOver, viewer.pointee.timeouts > 0, retries(of: viewer).repeatsURL {
+      awaitTimeout(slot: slot, isCutOff: false, at: now)
+      return true
+    }
     let left = viewer.pointee.displacedFrom
     if left != Viewer.stays, steering.hasRecovered(Int(left), for: viewer.pointee, at: now) {
       viewer.pointee.goesTo = left
@@ -83,50 +93,13 @@ extension EdgeSiteState {
       return false
     }
     if !steering.manifestDrops(index, for: viewer.pointee, at: now) || !failOver(slot: slot, at: now) {
-      awaitTimeout(slot: slot, at: now)
+      awaitTimeout(slot: slot, isCutOff: isCutOff, at: now)
     }
     return true
   }
 
-  /// A request gets no response.
-  ///
-  /// TCP retransmits after 1, 3, 7, ... seconds (RFC 6298), so a site that recovers may still answer before the timeout.
-  private mutating func awaitTimeout(slot: UInt32, at now: SimTime) {
-    let viewer = audience.viewers.at(slot)
-    let retries = audience.profile.settings(of: viewer.pointee.choice).pointee.retries
-    audience.observer.turnedAway(&viewer.pointee, slot: slot, .unanswered, at: now)
-    let recovery = (steering.outage(of: index, at: now)?.upperBound ?? now) - now
-    var wait = SimDuration.seconds(1)
-    while wait < min(recovery, retries.timeout) { wait = wait * 2 + .seconds(1) }
-    if wait >= retries.timeout {
-      viewer.pointee.timeouts = UInt8(clamping: Int(viewer.pointee.timeouts) + 1)
-      wait = retries.timeout + retries.delay(afterFailures: Int(viewer.pointee.timeouts))
-    }
-    audience.plan(
-      .retry(audience.viewers.ref(slot), number: viewer.pointee.download.number), slot: slot, at: now + wait)
-  }
-
-  /// The player opens a new connection, to another place if it knows one.
-  mutating func retry(slot: UInt32, at now: SimTime) {
-    let viewer = audience.viewers.at(slot)
-    let limit = audience.profile.settings(of: viewer.pointee.choice).pointee.retries.limit
-    let isFatal = Int(viewer.pointee.timeouts) > limit ?? .max
-    // The request log lists a move as a request of its own.
-    audience.observer.sends(viewer, slot: slot, at: now)
-    if isLost || isFatal, steering.playersFailOver || !isFatal, failOver(slot: slot, at: now) { return }
-    guard isFatal else { return audience.reconnect(slot: slot, at: now) }
-    // The viewer watches what is buffered, and then has no reason to wait.
-    audience.observer.totals.fatalErrors += 1
-    viewer.pointee.download.rest()
-    viewer.pointee.patience.stall = .milliseconds(1)
-    if !viewer.pointee.player.buffer.hasStarted {
-      (viewer.pointee.failsToStart, viewer.pointee.patience.startupEnds) = (true, now)
-    }
-    if let ending = audience.look(slot: slot, at: now) { leave(slot: slot, ending, at: now) }
-  }
-
   /// Moves a viewer to another place; returns `false` if the viewer knows none.
-  private mutating func failOver(slot: UInt32, at now: SimTime) -> Bool {
+  mutating func failOver(slot: UInt32, at now: SimTime) -> Bool {
     let viewer = audience.viewers.at(slot)
     guard let place = steering.failover(for: viewer.pointee, from: index, at: now) else { return false }
     if viewer.pointee.displacedFrom == Viewer.stays { viewer.pointee.displacedFrom = UInt16(index) }

@@ -56,6 +56,10 @@ package struct Viewer: BitwiseCopyable {
   var displacedFrom = Viewer.stays
   /// Requests in a row that have timed out.
   var timeouts: UInt8 = 0
+  /// Whether the site fell silent in the middle of the present download.
+  var isCutOff = false
+  /// The second of the run before which the player does not return to the place that it has left.
+  var returnsFromS: UInt32 = 0
   /// Stalls that the edge has been told of, where cmcd.csv lists the viewer's requests.
   var toldStalls: UInt32 = 0
   let name: RequestRecord.Session

@@ -26,7 +26,7 @@ extension Steering {
     return outage.upperBound - outage.lowerBound > timing.detection
   }
 
-  /// Whether players know further places, and try the next one by themselves.
+  /// Whether players know further places, which they may try by themselves.
   var playersFailOver: Bool { timing.by == .manifest }
 
   /// Whether a viewer's steering manifest has dropped a place, so that the player does not wait for it.
@@ -61,6 +61,7 @@ extension Steering {
   /// Whether a viewer has learnt that a place works again.
   func hasRecovered(_ place: Int, for viewer: Viewer, at now: SimTime) -> Bool {
     let lookup = lastLookup(by: viewer, at: now)
+    if viewer.returnsFromS > 0, lookup.seconds < Double(viewer.returnsFromS) { return false }
     return !outages[place].contains { $0.lowerBound <= now && $0.upperBound + timing.detection > lookup }
   }
 }

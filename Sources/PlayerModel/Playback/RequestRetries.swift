@@ -2,27 +2,95 @@ package import SimEngine
 
 /// What a player does about a segment request that gets no response.
 package struct RequestRetries: Sendable, Equatable {
+  /// What follows the last retry.
+  package enum Exhaustion: Sendable {
+    case fails
+    /// The player goes on retrying, and fails when its buffer is empty.
+    case failsWhenStarved
+    /// The player tries each of its other renditions once.
+    case triesOtherRenditions
+    /// The player begins a new round of attempts.
+    case startsOver
+  }
+
+  /// When a player with content steering leaves a silent pathway by itself.
+  package enum PathwayChange: Sendable {
+    case afterTimeout, afterLastAttempt, never
+  }
+
   /// Time until the player gives an attempt up.
-  package var timeout = SimDuration.seconds(10)
-  /// Retries before a fatal error; `nil` for as many as the viewer has patience for.
-  package var limit: Int?
+  package private(set) var timeout = SimDuration.seconds(10)
+  /// The same for a download that had begun, where the player watches its progress.
+  package private(set) var stallTimeout: SimDuration?
+  /// Retries of one request; `nil` for as many as the viewer has patience for.
+  private(set) var limit: Int?
   /// The delay before the first retry, and how much longer each further one is.
   var delay = SimDuration.zero
   var delayStep = SimDuration.zero
+  package private(set) var exhaustion = Exhaustion.fails
+  package private(set) var pathwayChange = PathwayChange.afterTimeout
+  /// Whether a retry has the URL of the first attempt, even if the steering manifest has changed.
+  package private(set) var repeatsURL = false
+  /// How long the player avoids a pathway that it has left by itself.
+  package private(set) var pathwayPenalty = SimDuration.zero
+  /// Whether the scenario has set the limit.
+  private(set) var isLimitFixed = false
 
   private static let longestDelay = SimDuration.seconds(5)
+  private static let delayOfNewRound = SimDuration.milliseconds(100)
 
-  /// The delay before the retry that follows so many failed attempts.
-  package func delay(afterFailures failures: Int) -> SimDuration {
-    min(Self.longestDelay, delay + delayStep * Int64(failures - 1))
+  /// Replaces both timeouts.
+  package mutating func fix(timeout: SimDuration) {
+    self.timeout = timeout
+    stallTimeout = nil
   }
 
-  /// dash.js: `fragmentRequestTimeout`, `retryAttempts` and `retryIntervals` in core/Settings.js.
-  static let dashJs = RequestRetries(timeout: .seconds(20), limit: 3, delay: .seconds(1))
-  /// hls.js: `maxTimeToFirstByteMs` and `timeoutRetry` of `fragLoadPolicy` in config.ts.
-  static let hlsJs = RequestRetries(timeout: .seconds(10), limit: 4)
-  /// Shaka Player: `connectionTimeout`, `maxAttempts` and `baseDelay` in net/backoff.js.
-  static let shaka = RequestRetries(timeout: .seconds(10), limit: 1, delay: .seconds(1))
-  /// Media3: the timeouts of DefaultHttpDataSource, and DefaultLoadErrorHandlingPolicy.
-  static let media3 = RequestRetries(timeout: .seconds(8), limit: 3, delayStep: .seconds(1))
+  /// Makes the player give up after exactly so many retries, on any stream.
+  package mutating func fix(limit: Int) {
+    self.limit = limit
+    exhaustion = .fails
+    isLimitFixed = true
+  }
+
+  /// Whether so many failures in a row have used up the player's attempts.
+  package func isExhausted(afterFailures failures: Int, renditions: Int) -> Bool {
+    guard let limit, exhaustion != .startsOver else { return false }
+    return failures > limit + (exhaustion == .triesOtherRenditions ? renditions - 1 : 0)
+  }
+
+  /// The delay before whatever follows so many failed attempts.
+  package func delay(afterFailures failures: Int) -> SimDuration {
+    if let limit {
+      if exhaustion == .fails, failures > limit { return .zero }
+      if exhaustion == .startsOver, failures.isMultiple(of: limit + 1) { return Self.delayOfNewRound }
+    }
+    return min(Self.longestDelay, delay + delayStep * Int64(failures - 1))
+  }
+
+  /// The behaviour of a player on a live stream.
+  func live(for abr: AbrName, isLowLatency: Bool) -> RequestRetries {
+    var live = self
+    // Shaka Player: `defaultStreamingFailureCallback_` in player.js.
+    if abr == .shaka, !isLimitFixed { live.exhaustion = .startsOver }
+    // dash.js: `lowLatencyMultiplyFactor` and `lowLatencyReductionFactor` in core/Settings.js.
+    if [.dashJs, .lolPlus, .l2a].contains(abr), isLowLatency {
+      if !isLimitFixed { live.limit = limit.map { $0 * 5 } }
+      live.delay = SimDuration(nanoseconds: delay.nanoseconds / 10)
+    }
+    return live
+  }
+
+  /// dash.js: `fragmentRequestTimeout`, `retryAttempts` and `retryIntervals` in core/Settings.js, and net/HTTPLoader.js.
+  static let dashJs = RequestRetries(
+    timeout: .seconds(20), limit: 3, delay: .seconds(1), pathwayChange: .afterLastAttempt, repeatsURL: true)
+  /// hls.js: `fragLoadPolicy` in config.ts, error-controller.ts and content-steering-controller.ts.
+  static let hlsJs = RequestRetries(
+    timeout: .seconds(10), limit: 4, exhaustion: .triesOtherRenditions, pathwayChange: .afterLastAttempt,
+    pathwayPenalty: .seconds(300))
+  /// Shaka Player: `connectionTimeout`, `stallTimeout`, `maxAttempts` and `baseDelay` in net/backoff.js.
+  static let shaka = RequestRetries(timeout: .seconds(10), stallTimeout: .seconds(5), limit: 1, delay: .seconds(1))
+  /// Media3: the timeouts of DefaultHttpDataSource, Loader, and DefaultLoadErrorHandlingPolicy.
+  static let media3 = RequestRetries(
+    timeout: .seconds(8), limit: 3, delayStep: .seconds(1), exhaustion: .failsWhenStarved, pathwayChange: .never,
+    repeatsURL: true)
 }

@@ -25,6 +25,7 @@ extension PlayerSettings {
     live.manifestInterval = manifestInterval
     live.asksInVain = refusesEarly && abr != .hlsJs
     settings.live = live
+    settings.retries = retries.live(for: abr, isLowLatency: stream.isLowLatency)
     settings.options.live = live.delivery
     settings.options.liveTarget = live.target
     return settings

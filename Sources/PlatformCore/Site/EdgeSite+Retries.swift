@@ -1,0 +1,89 @@
+// Timeouts and retries of requests to a site that has failed, by the logic of each player.
+
+import PlayerModel
+import Scenarios
+import SimEngine
+
+extension EdgeSiteState {
+  func retries(of viewer: UnsafeMutablePointer<Viewer>) -> RequestRetries {
+    audience.profile.settings(of: viewer.pointee.choice).pointee.retries
+  }
+
+  private func hasUsedAllAttempts(_ viewer: UnsafeMutablePointer<Viewer>) -> Bool {
+    let renditions = audience.profile.title(of: viewer.pointee.choice).ladder.top + 1
+    return retries(of: viewer).isExhausted(afterFailures: Int(viewer.pointee.timeouts), renditions: renditions)
+  }
+
+  /// How much longer a player can go on without another segment; `nil` while it is paused.
+  private func timeToStarve(_ viewer: UnsafeMutablePointer<Viewer>, at now: SimTime) -> SimDuration? {
+    let buffer = viewer.pointee.player.buffer
+    guard buffer.hasStarted, buffer.waitingSince == nil else { return .zero }
+    return buffer.dryTime.map { max(.zero, $0 - now) }
+  }
+
+  /// A request gets no response.
+  ///
+  /// TCP retransmits after 1, 3, 7, ... seconds (RFC 6298), so a site that recovers may still answer before the timeout.
+  ///
+  /// - Parameter isCutOff: whether part of the response had arrived.
+  mutating func awaitTimeout(slot: UInt32, isCutOff: Bool, at now: SimTime) {
+    let viewer = audience.viewers.at(slot)
+    let retries = retries(of: viewer)
+    let timeout = (isCutOff ? retries.stallTimeout : nil) ?? retries.timeout
+    audience.observer.turnedAway(&viewer.pointee, slot: slot, .unanswered, at: now)
+    let recovery = (steering.outage(of: index, at: now)?.upperBound ?? now) - now
+    let earliestError = hasUsedAllAttempts(viewer) ? .zero : timeout
+    var wait = SimDuration.seconds(1)
+    while wait < min(recovery, timeout) { wait = wait * 2 + .seconds(1) }
+    if wait >= timeout {
+      viewer.pointee.timeouts = UInt8(clamping: Int(viewer.pointee.timeouts) + 1)
+      wait = timeout + retries.delay(afterFailures: Int(viewer.pointee.timeouts))
+    }
+    if retries.exhaustion == .failsWhenStarved, hasUsedAllAttempts(viewer), let left = timeToStarve(viewer, at: now) {
+      wait = min(wait, max(earliestError, left))
+    }
+    audience.plan(
+      .retry(audience.viewers.ref(slot), number: viewer.pointee.download.number), slot: slot, at: now + wait)
+  }
+
+  /// The player opens a new connection, to another place if it knows one, or gives up.
+  mutating func retry(slot: UInt32, at now: SimTime) {
+    let viewer = audience.viewers.at(slot)
+    let givesUp =
+      hasUsedAllAttempts(viewer)
+      && (retries(of: viewer).exhaustion != .failsWhenStarved || timeToStarve(viewer, at: now) == .zero)
+    // The request log lists a move as a request of its own.
+    audience.observer.sends(viewer, slot: slot, at: now)
+    if steering.playersFailOver {
+      if changePathway(slot: slot, givesUp: givesUp, at: now) { return }
+    } else if isLost, !givesUp, failOver(slot: slot, at: now) {
+      return
+    }
+    guard givesUp else { return audience.reconnect(slot: slot, at: now) }
+    // The viewer watches what is buffered, and then has no reason to wait.
+    audience.observer.totals.fatalErrors += 1
+    viewer.pointee.download.rest()
+    viewer.pointee.patience.stall = .milliseconds(1)
+    if !viewer.pointee.player.buffer.hasStarted {
+      viewer.pointee.failsToStart = true
+      viewer.pointee.patience.startupEnds = now
+    }
+    if let ending = audience.look(slot: slot, at: now) { leave(slot: slot, ending, at: now) }
+  }
+
+  /// Moves a player with content steering to its next pathway; returns `false` if it stays.
+  private mutating func changePathway(slot: UInt32, givesUp: Bool, at now: SimTime) -> Bool {
+    let viewer = audience.viewers.at(slot)
+    let retries = retries(of: viewer)
+    switch retries.pathwayChange {
+    case .never: return false
+    case .afterTimeout: return (isLost || givesUp) && failOver(slot: slot, at: now)
+    case .afterLastAttempt:
+      guard givesUp, steering.failover(for: viewer.pointee, from: index, at: now) != nil else { return false }
+      // The request to the next pathway has retries of its own.
+      viewer.pointee.timeouts = 0
+      viewer.pointee.returnsFromS = UInt32(clamping: Int((now + retries.pathwayPenalty).seconds))
+      return failOver(slot: slot, at: now)
+    }
+  }
+}
