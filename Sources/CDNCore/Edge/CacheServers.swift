@@ -321,6 +321,12 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
     freshnessLimit = max(1_024, 2 * freshness.count)
   }
 
+  /// Makes a stored object expire no later than a time, because the tier above has served it stale.
+  package mutating func expire(_ key: SegmentKey, at time: Int64) {
+    guard equipment.timeToLive != nil, isStored(key), time < expiry(of: key) else { return }
+    freshness.store(key, now: time, timeToLive: 0)
+  }
+
   /// When a stored object expires, in nanoseconds.
   ///
   /// Objects that were there from the start have ages of their own, spread evenly over the time to live.

@@ -32,13 +32,19 @@ extension Cache {
       let (key, server) = (entry.key, answer?.server ?? CacheAnswer.noServer)
       let isBackground = answer?.isStale == true && revalidatesInBackground(key, at: entry.at)
       if isBackground, !key.isWhole { tally[.staleHits] += 1 }
+      if isBackground, isBypassable { servedStale[StaleRequest(entry)] = servers.expiry(of: key) }
       guard pending.isEmpty || !pending.join(key, on: server) else {
         guard !key.isWhole, !isBackground else { continue }
-        if controls.coalesces || kind == .revalidation {
+        if controls.coalesces(revalidation: kind == .revalidation) {
           tally[.coalesced] += 1
         } else {
           upstream.append(LoggedRequest(key, kind, at: entry.at))
-          tally.countFetch(bytes: bytes(of: key))
+          if kind == .revalidation {
+            tally[.revalidations] += 1
+            tally[.revalidated] += 1
+          } else {
+            tally.countFetch(bytes: bytes(of: key))
+          }
         }
         continue
       }
@@ -128,14 +134,16 @@ extension Cache {
   @inline(__always)
   private func complete(_ fetch: PendingFetches.Fetch, at now: SimTime) {
     let key = fetch.key
+    let expiry = originOutages.isEmpty ? nil : upstreamExpiry(of: key, at: now)
     if fetch.isRevalidation {
-      if servers.isStored(key) { servers.confirm(key, now: now.nanoseconds) }
+      if expiry == nil, servers.isStored(key) { servers.confirm(key, now: now.nanoseconds) }
       if !key.isWhole { tally[.revalidated] += 1 }
       return
     }
     let bytes = bytes(of: key)
     store(key, bytes: bytes, on: fetch.server == CacheAnswer.noServer ? nil : Int(fetch.server), at: now)
     if fetch.secondServer != CacheAnswer.noServer { store(key, bytes: bytes, on: Int(fetch.secondServer), at: now) }
+    if let expiry { servers.expire(key, at: expiry) }
     guard !key.isWhole else { return }
     tally[.fetched] += 1
     tally[.fetchedBytes] += bytes

@@ -26,6 +26,10 @@ final class Cache: @unchecked Sendable {
 
   let faults: CacheFaults
   let controls: CacheControls
+  /// The periods in which the origin answers nothing.
+  @exclusivity(unchecked) var originOutages: [Range<SimTime>] = []
+  /// The requests of the present log that a middle tier has answered with a stale copy, and when that expired.
+  var servedStale: [StaleRequest: Int64] = [:]
   /// How its placement follows the viewers, if it does.
   @exclusivity(unchecked) var filling: SiteFilling?
   @exclusivity(unchecked) var daily: DailyPlacement?

@@ -13,6 +13,9 @@ struct CacheControls {
     (staleWhileRevalidate, staleIfError) = (settings.staleWhileRevalidate, settings.staleIfError)
     (coalesces, lockTimeout) = (settings.coalesces, settings.lockTimeout.map { SimDuration(nanoseconds: $0) })
   }
+
+  /// Whether a request waits for one that is in flight; a lock covers only missing segments, as that of nginx does.
+  func coalesces(revalidation: Bool) -> Bool { coalesces && !(revalidation && lockTimeout != nil) }
 }
 
 extension Cache {

@@ -53,6 +53,7 @@ final class CacheHierarchy: @unchecked Sendable {
   ///   - end: as for `Cache.consume`.
   ///   - upstreamLogs: what the middle tiers have logged of exact fetches; `nil` in a replay, where they log nothing.
   func commit(_ logs: [[LoggedRequest]], upstreamLogs: [[LoggedRequest]]? = nil, until end: SimTime?, jobs: Int) {
+    var senders: [(cache: Cache, log: [LoggedRequest])] = []
     func consume(_ logs: [[LoggedRequest]], by caches: [Cache]) -> [(to: Cache?, log: [LoggedRequest])] {
       let misses = ReplicationPool.map(count: logs.count, jobs: jobs) { index in
         let (consumed, misses) = caches[index].consumedEarly
@@ -62,6 +63,7 @@ final class CacheHierarchy: @unchecked Sendable {
         return misses + caches[index].consume(log, until: end, passesAllOn: upstreamLogs == nil)
           + caches[index].takeFillLog()
       }
+      senders += zip(caches, misses).filter { $0.0.parent?.passesStaleContent == true }.map { ($0, $1) }
       return zip(caches, misses).map { ($0.parent, $1) }
     }
     var sent = consume(logs, by: edges) + zip(middle, upstreamLogs ?? []).map { ($0, $1) }
@@ -70,6 +72,8 @@ final class CacheHierarchy: @unchecked Sendable {
       sent = sent.filter { sender in !tier.contains { $0 === sender.to } }
       sent += consume(logs, by: Array(tier))
     }
+    for (cache, log) in senders.reversed() { cache.inheritStaleness(of: log) }
+    for cache in middle { cache.servedStale = [:] }
     if end != nil { for (_, log) in sent { countAtOrigin(log) } }
   }
 

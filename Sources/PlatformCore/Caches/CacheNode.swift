@@ -113,7 +113,7 @@ final class CacheNode {
     _ request: SegmentRequest, waiter: UInt32, hasCopy: Bool = false, at now: SimTime, _ outbox: inout Outbox
   ) -> RequestRecord.Source {
     let waiter = Waiter(waiter, isConditional: hasCopy).raw
-    if !cache.controls.coalesces {
+    if !cache.controls.coalesces(revalidation: request.isConditional) {
       separate.start(request.key, waiter: waiter)
       return send(request, at: now, &outbox)
     }
@@ -222,7 +222,9 @@ final class CacheNode {
   /// Stores the segment of the last answer, or renews its copy; before the waiters are served.
   func keep(_ reply: SegmentReply, at now: SimTime, _ outbox: inout Outbox) {
     if reply.outcome == .segment { store(reply.request.key, at: now) }
-    if reply.outcome == .unchanged { confirm(reply.request.key, at: now, &outbox) }
+    if reply.outcome == .unchanged { confirm(reply, at: now, &outbox) }
+    guard reply.outcome == .segment, let stale = reply.staleness.duration else { return }
+    cache.servers.expire(reply.request.key, at: (now - stale).nanoseconds)
   }
 
   /// The next of those whom the last answer concerns.
@@ -251,9 +253,10 @@ final class CacheNode {
   }
 
   /// What has not changed is served from here; if it was evicted meanwhile, those who need the bytes fetch it.
-  private func confirm(_ key: SegmentKey, at now: SimTime, _ outbox: inout Outbox) {
+  private func confirm(_ reply: SegmentReply, at now: SimTime, _ outbox: inout Outbox) {
+    let key = reply.request.key
     guard !cache.servers.isStored(key) else {
-      cache.servers.confirm(key, now: now.nanoseconds)
+      if reply.staleness.duration == nil { cache.servers.confirm(key, now: now.nanoseconds) }
       return
     }
     var served = 0

@@ -152,9 +152,11 @@ final class CachePlan: @unchecked Sendable {
       ?? FetchPath(
         latency: latency, rate: BitRate(bitsPerSecond: Double(scenario.network.fetchBitsPerSecond)),
         originRate: scenario.originFetchRate, origin: world.firstByteTimes, headerTime: scenario.cdn.origin.service)
-    return Cache(
+    let cache = Cache(
       servers, settings: settings, catalog: catalog, sample: sample, parent: parent, path: path,
       isBypassable: isBypassable, faults: faults, filling: filling)
+    if !scenario.runsCachesOnly { cache.originOutages = scenario.faults(of: OriginFailure.self).compactMap(\.totalLoss) }
+    return cache
   }
 
   private func seed(_ entity: String) -> UInt64 { identity.key(entity: entity, purpose: "cache").bits }

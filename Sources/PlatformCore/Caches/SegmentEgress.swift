@@ -27,6 +27,7 @@ struct SegmentEgress: ~Copyable {
     var bytes: Int64
     /// What the asker has when it arrives: the segment, or so many chunks of it.
     var outcome: SegmentReply.Outcome
+    var staleness: Staleness
     fileprivate var flow: FlowID
   }
 
@@ -84,9 +85,10 @@ struct SegmentEgress: ~Copyable {
 
   /// Begins to send a segment, or chunks of it.
   mutating func send(
-    _ key: SegmentKey, bytes: Int64, outcome: SegmentReply.Outcome = .segment, to asker: PartitionIndex, at now: SimTime
+    _ key: SegmentKey, bytes: Int64, outcome: SegmentReply.Outcome = .segment, staleness: Staleness = .fresh,
+    to asker: PartitionIndex, at now: SimTime
   ) {
-    let owner = sending.insert(Sending(key: key, asker: asker, bytes: bytes, outcome: outcome, flow: .none))
+    let owner = sending.insert(Sending(key: key, asker: asker, bytes: bytes, outcome: outcome, staleness: staleness, flow: .none))
     sending[owner].flow = clock.link.startFlow(bytes: bytes, capClass: 0, owner: owner, at: now)
     startedBytes += bytes
   }
@@ -96,7 +98,7 @@ struct SegmentEgress: ~Copyable {
     let segment = sending.remove(owner)
     if case .segment = segment.outcome { delivered.segments += 1 }
     delivered.bytes += segment.bytes
-    reply(segment.outcome, to: SegmentRequest(key: segment.key), from: segment.asker, at: now, &outbox)
+    reply(segment.outcome, to: SegmentRequest(key: segment.key), from: segment.asker, staleness: segment.staleness, at: now, &outbox)
     return segment.asker
   }
 
@@ -173,10 +175,10 @@ struct SegmentEgress: ~Copyable {
   /// Answers a request.
   func reply(
     _ outcome: SegmentReply.Outcome, to request: SegmentRequest, from asker: PartitionIndex,
-    after delay: SimDuration = .zero, at now: SimTime, _ outbox: inout Outbox
+    staleness: Staleness = .fresh, after delay: SimDuration = .zero, at now: SimTime, _ outbox: inout Outbox
   ) {
     outbox.send(
-      .answer(SegmentReply(request: request, outcome: outcome)), to: asker, after: askers.latency(to: asker) + delay,
+      .answer(SegmentReply(request: request, outcome: outcome, staleness: staleness)), to: asker, after: askers.latency(to: asker) + delay,
       at: now)
   }
 

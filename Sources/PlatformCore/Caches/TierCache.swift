@@ -126,7 +126,8 @@ struct CacheTier: EgressTier, ~Copyable {
     let consequence = node.answered(reply, at: now, &outbox)
     requests.fetchEnded(reply, at: now, &outbox)
     switch consequence {
-    case .serves: while let number = node.nextServed() { serve(number, at: now, &egress, &outbox) }
+    case .serves:
+      while let number = node.nextServed() { serve(number, received: reply.staleness, at: now, &egress, &outbox) }
     case .refuses:
       while let number = node.nextServed() {
         refuse(number, reply.outcome, at: now, &egress, &outbox)
@@ -138,20 +139,23 @@ struct CacheTier: EgressTier, ~Copyable {
   }
 
   /// Answers a request: with the segment, or with the word that it has not changed.
+  ///
+  /// - Parameter received: the staleness of the response from upstream that it has waited for.
   private mutating func serve(
-    _ number: UInt32, at now: SimTime, _ egress: inout SegmentEgress, _ outbox: inout Outbox
+    _ number: UInt32, received: Staleness = .fresh, at now: SimTime, _ egress: inout SegmentEgress, _ outbox: inout Outbox
   ) {
     node.finish(waiter: number)
     let answered = open.remove(number)
     if answered.isRefused { return }
     egress.firstByteTimes.counts.add(now - answered.arrivedAt)
+    let staleness = node.cache.staleness(of: answered.request.key, at: now) ?? received
     if answered.request.isConditional {
-      egress.reply(.unchanged, to: answered.request, from: answered.asker, at: now, &outbox)
+      egress.reply(.unchanged, to: answered.request, from: answered.asker, staleness: staleness, at: now, &outbox)
     } else {
       let key = answered.request.key
       let bytes = catalog.bytes(of: key)
       requests.countSent(bytes: bytes, isMiss: answered.isMiss)
-      egress.send(key, bytes: bytes, to: answered.asker, at: now)
+      egress.send(key, bytes: bytes, staleness: staleness, to: answered.asker, at: now)
     }
   }
 

@@ -242,7 +242,8 @@ struct CachePredictor {
 
   private mutating func remember(_ key: SegmentKey, isRevalidation: Bool, from begins: SimTime, to ends: SimTime) {
     let misses = fetched[key]?.misses ?? 0
-    let isStored = isRevalidation || cache.wouldStore(key, earlierMisses: misses)
+    let isStored =
+      isRevalidation ? cache.upstreamExpiry(of: key, at: ends) == nil : cache.wouldStore(key, earlierMisses: misses)
     fetched.set(Fetch(begins: begins, ends: ends, misses: misses + 1, isStored: isStored), for: key)
   }
 

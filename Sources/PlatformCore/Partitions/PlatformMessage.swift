@@ -126,4 +126,5 @@ struct SegmentReply: BitwiseCopyable {
 
   var request: SegmentRequest
   var outcome: Outcome
+  var staleness = Staleness.fresh
 }

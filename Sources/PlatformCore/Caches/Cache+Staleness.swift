@@ -1,0 +1,70 @@
+// A response that is served stale stays stale in the caches below (RFC 5861, sections 3 and 4).
+
+import CDNCore
+import SimEngine
+
+/// How long ago a response expired, in two bytes so that events stay small.
+struct Staleness: BitwiseCopyable {
+  /// Negative for a fresh response.
+  private var minutes: Float16
+
+  static let fresh = Staleness(minutes: -1)
+
+  /// `nil` for a fresh response.
+  var duration: SimDuration? { minutes < 0 ? nil : .seconds(Double(minutes) * 60) }
+}
+
+extension Staleness {
+  init(_ duration: SimDuration) { minutes = Float16(min(duration.seconds / 60, 65_000)) }
+}
+
+/// A request of a log, as each tier that passes it on knows it.
+struct StaleRequest: Hashable {
+  let key: SegmentKey
+  let nanoseconds: Int64
+
+  init(_ entry: LoggedRequest) {
+    key = entry.key
+    nanoseconds = entry.at.nanoseconds
+  }
+}
+
+extension Cache {
+  /// Whether this cache or one above it may serve expired copies.
+  var passesStaleContent: Bool {
+    controls.staleWhileRevalidate > .zero || controls.staleIfError > .zero || parent?.passesStaleContent == true
+  }
+
+  /// The staleness of the copy that is served now.
+  func staleness(of key: SegmentKey, at now: SimTime) -> Staleness? {
+    guard passesStaleContent, servers.peek(key, standIn: key, findsCause: false, now: now.nanoseconds).isStale else {
+      return nil
+    }
+    return Staleness(.nanoseconds(now.nanoseconds - servers.expiry(of: key)))
+  }
+
+  /// When a response from upstream has expired, if the origin is down and no cache above has a fresh copy.
+  ///
+  /// Request logs have no failed responses, so they ask this before they renew a copy.
+  func upstreamExpiry(of key: SegmentKey, at now: SimTime) -> Int64? {
+    guard originOutages.contains(where: { $0.contains(now) }) else { return nil }
+    guard let parent else { return now.nanoseconds }
+    let answer = parent.servers.peek(key, standIn: key, findsCause: false, now: now.nanoseconds)
+    guard !answer.outcome.isHit || answer.isStale, let above = parent.upstreamExpiry(of: key, at: now) else { return nil }
+    return answer.isStale ? parent.servers.expiry(of: key) : above
+  }
+
+  /// Takes back the renewals for which the parent, whose log is consumed later, turns out to have served a stale copy.
+  ///
+  /// - Parameter sent: the log that this cache sent upstream.
+  func inheritStaleness(of sent: [LoggedRequest]) {
+    guard let stale = parent?.servedStale, !stale.isEmpty else { return }
+    var latest: [SegmentKey: SimTime] = [:]
+    for entry in sent { latest[entry.key] = entry.at }
+    for entry in sent {
+      guard let expiry = stale[StaleRequest(entry)] else { continue }
+      if isBypassable { servedStale[StaleRequest(entry)] = expiry }
+      if latest[entry.key] == entry.at { servers.expire(entry.key, at: expiry) }
+    }
+  }
+}
