@@ -38,9 +38,7 @@ package struct ExampleScenarios {
       guard lstat(path, &status) == 0 else { return true }
       let bytes = try InputFile.bytes("\(folder)/\(file)")
       let isFile = stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
-      if isFile, status.st_size == bytes.count, try OpenedFiles.ignoring({ try InputFile.bytes(path) }) == bytes {
-        return false
-      }
+      if isFile, status.st_size == bytes.count, try InputFile.bytes(path) == bytes { return false }
       throw FileError(.write, path: file, reason: "it exists and differs from the example; nothing was written")
     }
     for file in missing {

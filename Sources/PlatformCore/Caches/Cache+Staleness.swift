@@ -5,17 +5,22 @@ import SimEngine
 
 /// How long ago a response expired, in two bytes so that events stay small.
 struct Staleness: BitwiseCopyable {
-  /// Negative for a fresh response.
-  private var minutes: Float16
+  /// The bits of a `Float16` of minutes, which is negative for a fresh response. As bytes they need no padding.
+  private let high: UInt8
+  private let low: UInt8
 
-  static let fresh = Staleness(minutes: -1)
+  static var fresh: Staleness { Staleness(.seconds(-60)) }
+
+  init(_ duration: SimDuration) {
+    let bits = Float16(Float(min(duration.seconds / 60, 65_000))).bitPattern
+    high = UInt8(bits >> 8)
+    low = UInt8(bits & 0xFF)
+  }
 
   /// `nil` for a fresh response.
-  var duration: SimDuration? { minutes < 0 ? nil : .seconds(Double(minutes) * 60) }
-}
-
-extension Staleness {
-  init(_ duration: SimDuration) { minutes = Float16(min(duration.seconds / 60, 65_000)) }
+  var duration: SimDuration? {
+    high & 0x80 != 0 ? nil : .seconds(Double(Float(Float16(bitPattern: UInt16(high) << 8 | UInt16(low)))) * 60)
+  }
 }
 
 /// A request of a log, as each tier that passes it on knows it.
@@ -50,7 +55,9 @@ extension Cache {
     guard originOutages.contains(where: { $0.contains(now) }) else { return nil }
     guard let parent else { return now.nanoseconds }
     let answer = parent.servers.peek(key, standIn: key, findsCause: false, now: now.nanoseconds)
-    guard !answer.outcome.isHit || answer.isStale, let above = parent.upstreamExpiry(of: key, at: now) else { return nil }
+    guard !answer.outcome.isHit || answer.isStale, let above = parent.upstreamExpiry(of: key, at: now) else {
+      return nil
+    }
     return answer.isStale ? parent.servers.expiry(of: key) : above
   }
 

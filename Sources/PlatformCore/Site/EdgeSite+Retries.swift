@@ -82,7 +82,8 @@ extension EdgeSiteState {
       guard givesUp, steering.failover(for: viewer.pointee, from: index, at: now) != nil else { return false }
       // The request to the next pathway has retries of its own.
       viewer.pointee.timeouts = 0
-      viewer.pointee.returnsFromS = UInt32(clamping: Int((now + retries.pathwayPenalty).seconds))
+      viewer.pointee.returnsFromS = UInt16(
+        clamping: Int((now + retries.pathwayPenalty - viewer.pointee.arrivedAt).seconds))
       return failOver(slot: slot, at: now)
     }
   }

@@ -9,7 +9,7 @@ struct RequestLog: Sendable {
   /// What a viewer has on its way to the edge, and the row of its request at the edge.
   private struct Open {
     var state: PlayerTelemetry?
-    var stalls: UInt32 = 0
+    var stalls: UInt16 = 0
     var format: CMCD.Format?
     var place: RequestRecord.Place?
     var row: Int?
@@ -23,7 +23,7 @@ struct RequestLog: Sendable {
   /// - Parameter format: the only packaging that the player knows, if it is so.
   mutating func sends(_ viewer: Viewer, slot: UInt32, _ title: TitleView, _ format: CMCD.Format?, at time: SimTime) {
     let time = viewer.clock(time)
-    let stalls = UInt32(viewer.player.buffer.stallCount(at: time))
+    let stalls = UInt16(clamping: viewer.player.buffer.stallCount(at: time))
     open[slot, default: Open()].stalls = stalls
     open[slot, default: Open()].format = format
     open[slot, default: Open()].state = PlayerTelemetry(
@@ -39,7 +39,7 @@ struct RequestLog: Sendable {
   mutating func reaches(
     _ viewer: Viewer, slot: UInt32, site: Int, _ outcome: RequestRecord.Outcome, server: UInt8? = nil,
     source: RequestRecord.Source = .none, catalog: Catalog, at now: SimTime
-  ) -> UInt32 {
+  ) -> UInt16 {
     guard let request = open[slot], let state = request.state else {
       preconditionFailure("a request tells the state of its player")
     }

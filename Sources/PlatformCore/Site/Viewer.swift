@@ -58,10 +58,10 @@ package struct Viewer: BitwiseCopyable {
   var timeouts: UInt8 = 0
   /// Whether the site fell silent in the middle of the present download.
   var isCutOff = false
-  /// The second of the run before which the player does not return to the place that it has left.
-  var returnsFromS: UInt32 = 0
+  /// Seconds into the session before which the player does not return to the place that it has left.
+  var returnsFromS: UInt16 = 0
   /// Stalls that the edge has been told of, where cmcd.csv lists the viewer's requests.
-  var toldStalls: UInt32 = 0
+  var toldStalls: UInt16 = 0
   let name: RequestRecord.Session
   let choice: Choice
   let visit: VisitIdentity

@@ -61,7 +61,7 @@ extension Steering {
   /// Whether a viewer has learnt that a place works again.
   func hasRecovered(_ place: Int, for viewer: Viewer, at now: SimTime) -> Bool {
     let lookup = lastLookup(by: viewer, at: now)
-    if viewer.returnsFromS > 0, lookup.seconds < Double(viewer.returnsFromS) { return false }
+    if viewer.returnsFromS > 0, (lookup - viewer.arrivedAt).seconds < Double(viewer.returnsFromS) { return false }
     return !outages[place].contains { $0.lowerBound <= now && $0.upperBound + timing.detection > lookup }
   }
 }
