@@ -248,7 +248,7 @@ public struct CompareStudy {
     let runs = results.configurations.flatMap(\.replications)
     @Sendable func isSampled(_ run: Replication) -> Bool { run.value(Metrics.viewerSample.sampledSites) ?? 0 > 0 }
     guard results.replications == replications,
-      runs.contains(where: { $0.value(Metrics.viewerSample.upstreamLink) != nil }),
+      runs.contains(where: { $0.value(Metrics.viewerSample.upstreamLink) ?? 0 > 0 }),
       runs.contains(where: isSampled)
     else { return results }
     let everyone = shared.map { configuration in

@@ -159,7 +159,7 @@ extension RunManifest.Run {
     self.init(
       configuration: configuration, inputSHA256: input, replication: replication.number, digest: replication.digest,
       events: replication.events, reachedNs: replication.reached.nanoseconds, isComplete: replication.isComplete)
-    sampleRate = replication.value(Metrics.engine.sampleRate).map { Int($0) }
+    sampleRate = replication.value(Metrics.engine.sampleRate).flatMap { Int(exactly: $0) }
     samplingError = replication.value(Metrics.engine.samplingError) ?? 0
     viewerSampling = replication.viewerSampling
   }
@@ -171,7 +171,7 @@ extension Replication {
     guard let rate = value(Metrics.viewerSample.rate) else { return .null }
     func count(_ metric: Metric) -> JSONValue { value(metric).map { .integer(Int64($0)) } ?? .null }
     let errors = SamplingErrorMetrics.metrics.compactMap { metric in
-      SamplingErrorMetrics.error(of: metric).flatMap(value).map { JSONValue.Member(metric.name, .number($0)) }
+      SamplingErrorMetrics.error(of: metric).flatMap(value).flatMap { $0.isNaN ? nil : JSONValue.Member(metric.name, .number($0)) }
     }
     return [
       "rate": .integer(Int64(rate)), "sampled_sites": count(Metrics.viewerSample.sampledSites),

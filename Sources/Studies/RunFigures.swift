@@ -71,15 +71,20 @@ struct RunFigures {
   // MARK: - Words
 
   /// A line of the summary, from the metrics that are declared for it; `nil` if the runs have none of them.
-  func line(_ line: SummaryLine) -> String? {
+  func line(_ line: SummaryLine, of metrics: [Metric] = Metrics.all) -> String? {
     var parts: [String] = []
-    for metric in Metrics.all {
+    for metric in metrics {
       for case .line(line, let words) in metric.shown {
-        guard let value = text(metric) else { continue }
+        guard !isQuiet(metric), let value = text(metric) else { continue }
         parts.append(placed(words, metric).replacing("{s}", with: value == "1" ? "" : "s").replacing("{}", with: value))
       }
     }
-    return parts.isEmpty ? nil : (line == .coldCache ? "warning: " : "") + parts.joined(separator: ", ")
+    return parts.isEmpty ? nil : parts.joined(separator: ", ")
+  }
+
+  private func isQuiet(_ metric: Metric) -> Bool {
+    for case .quiet(let limit) in metric.shown { return values(metric, "all").allSatisfy { $0 <= limit } }
+    return false
   }
 
   /// A text with `{where}` replaced by the part that has the greatest value of a metric, and `{period}` by the time that costs

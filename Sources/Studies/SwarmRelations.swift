@@ -55,10 +55,23 @@ enum SwarmRelations {
     return nil
   }
 
-  /// Runs the neutral variant of a scenario; returns the first relation that it or the given run breaks.
+  /// The first row of summary.csv that only one of two runs has.
+  static func unsharedRow(of first: [MetricRow], and second: [MetricRow]) -> String? {
+    func names(_ rows: [MetricRow]) -> Set<String> {
+      let fixed = rows.filter { $0.entity == "all" || Metrics.metric($0.component, $0.metric)?.shown.contains(.namesParts) != true }
+      return Set(fixed.map { "\($0.component).\($0.metric) of \($0.entity)" })
+    }
+    return names(first).symmetricDifference(names(second)).min()
+  }
+
+  /// Runs the neutral variant of a scenario, and another seed; returns the first relation that is broken.
   static func violation(in file: ScenarioFile, _ results: PlatformResults, identity: RunIdentity) throws -> String? {
     let catalog = Catalog(scenario: file.scenario.withoutIdleChannels, pattern: file.pattern, identity: identity)
     if let outside = results.valueOutOfRange(topBitrateKbps: catalog.topBitrateKbps) { return outside }
+    let reseeded = try file.run(RunIdentity(seed: identity.seed + 1), jobs: 1)
+    if let row = unsharedRow(of: results.summary, and: reseeded.summary) {
+      return "\(row) is written for only one of the seeds \(identity.seed) and \(identity.seed + 1)"
+    }
     // Some media have no frames to replay.
     let overrides = neutralOverrides(for: file.scenario).filter { (try? file.with([$0])) != nil }
     let neutral = try file.with(overrides).run(identity, jobs: 1)

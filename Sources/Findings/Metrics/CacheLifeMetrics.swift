@@ -75,29 +75,29 @@ package struct ColdCaches: Sendable {
   var neededDays = 0.0
 }
 
-/// The warning of cold caches; only where there are some.
+/// The warning of cold caches.
 package struct ColdCacheMetrics: MetricGroup {
   package typealias Subject = ColdCaches
 
   package let unfilled = Measure<ColdCaches>(
     "cold_caches", "caches whose disks were still filling when the measured period began",
-    .line(.coldCache, "{} disk{s} had not filled when the measured period began"), .shadows, when: { $0.unfilled > 0 }
+    .line(.coldCache, "{} disk{s} had not filled when the measured period began"), .shadows, .quietAtZero
   ) { Double($0.unfilled) }
   package let occupancy = Measure<ColdCaches>(
     "cold_disk_occupancy", "occupancy at that time of the disk that needs the most history",
     in: [.summary, .eachSummary],
-    .line(.coldCache, "the slowest was {} full"), .shadows, when: { $0.unfilled > 0 }
+    .line(.coldCache, "the slowest was {} full"), .shadows, .namesParts
   ) { $0.occupancy }
   package let rises = ["edge", "regional", "shield"].map { tier in
     Measure<ColdCaches>(
       "\(tier)_hit_ratio_rise", "rise of the daily \(tier) byte hit ratio, from one quarter of the days to the last",
       unit: "points",
-      .line(.coldCache, "the daily \(tier) hit ratio still rose by {}"), .shadows, when: { $0.rises[tier] != nil }
+      .line(.coldCache, "the daily \(tier) hit ratio still rose by {}"), .shadows
     ) { ($0.rises[tier] ?? .nan) * 100 }
   }
   package let neededDays = Measure<ColdCaches>(
     "history_needed_days", "estimate of the history and warm-up that the caches need", unit: "d",
     in: [.summary, .eachSummary],
-    .line(.coldCache, "{where} needs about {} of history or warm-up (cdn.history, --days)"), .shadows
+    .line(.coldCache, "{where} needs about {} of history or warm-up (cdn.history, --days)"), .shadows, .quietAtZero, .namesParts
   ) { $0.neededDays }
 }

@@ -23,12 +23,11 @@ package struct CacheRunMetrics: MetricGroup {
   }
   package let overloadedLinks = Measure<CacheRunExtent>(
     "overloaded_links", "links that were loaded beyond their capacity",
-    .line(.warning, "the traffic exceeded the capacity of {} link{s}"), when: { !$0.overloads.isEmpty }
+    .line(.warning, "the traffic exceeded the capacity of {} link{s}"), .quietAtZero
   ) { Double($0.overloads.count) }
   package let overload = Measure<CacheRunExtent>(
     "overload_utilisation", "peak utilisation of the most overloaded link", in: [.summary, .eachSummary],
-    .line(.warning, "up to {} at {where}; real viewers would get lower bit rates, which only fast mode shows"),
-    when: { !$0.overloads.isEmpty }
+    .line(.warning, "up to {} at {where}; real viewers would get lower bit rates, which only fast mode shows"), .namesParts
   ) { $0.overloads.max() ?? .nan }
 
   private static func words(_ omission: Omission) -> String {

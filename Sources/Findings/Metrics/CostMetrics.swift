@@ -68,7 +68,7 @@ package struct CostMetrics: MetricGroup {
   package let earlierFillBytes = Measure<DeliveryBill>(
     "earlier_fill_bytes", "bytes of the last night's fill that a run of less than a day pays for", unit: "bytes",
     better: .less,
-    .line(.placement, "billed with {} of the last night's fill"), .shadows, when: { $0.earlierFillBytes > 0 }
+    .line(.placement, "billed with {} of the last night's fill"), .shadows, .quietAtZero
   ) { Double($0.earlierFillBytes) }
   package let diskWrittenBytes = Measure<DeliveryBill>(
     "disk_written_bytes", "bytes written to disk", unit: "bytes", better: .less, .shadows

@@ -29,57 +29,48 @@ package struct EdgeMetrics: MetricGroup {
     "first_byte_p99_s", "p99 time to first byte (TTFB)", unit: "s", better: .less
   ) { $0.firstByteTimes.quantile(0.99) }
   package let serverImbalance = Measure<SiteSpan>(
-    "server_imbalance", "load of the busiest server relative to its site's mean", better: .less, .shadows,
-    when: { $0.serverImbalance > 1 }
+    "server_imbalance", "load of the busiest server relative to its site's mean", better: .less, .shadows
   ) { $0.serverImbalance }
   package let memoryHitRatio = Measure<SiteSpan>(
-    "memory_hit_ratio", "share of requests served from memory", better: .more, .shadows,
-    when: { $0.totals.cache[.memoryHits] > 0 }
+    "memory_hit_ratio", "share of requests served from memory", better: .more, .shadows
   ) { Double($0.totals.cache[.memoryHits]) / Double($0.totals.requests) }
   package let fillBytes = Measure<SiteSpan>(
-    "fill_bytes", "bytes pre-positioned", unit: "bytes", .line(.placement, "{} filled"), .shadows,
-    when: { $0.totals.fills.bytes > 0 }
+    "fill_bytes", "bytes pre-positioned", unit: "bytes", .line(.placement, "{} filled"), .shadows, .quietAtZero
   ) { Double($0.totals.fills.bytes) }
   package let missedFillBytes = Measure<SiteSpan>(
-    "fill_missed_bytes", "bytes not pre-positioned for lack of time", unit: "bytes", better: .less, .shadows,
-    when: { $0.totals.fills.bytes > 0 }
+    "fill_missed_bytes", "bytes not pre-positioned for lack of time", unit: "bytes", better: .less, .shadows, .quietAtZero
   ) { Double($0.totals.fills.missedBytes) }
   package let forecastRate = Measure<SiteSpan>(
-    "forecasts_per_s", "rate of popularity forecasts", unit: "1/s", .shadows, when: { $0.totals.fills.forecastNs > 0 }
+    "forecasts_per_s", "rate of popularity forecasts", unit: "1/s", .shadows, .quietAtZero, when: { $0.placesFiles }
   ) { Double($0.totals.fills.forecasts) / $0.seconds }
   package let forecastLoad = Measure<SiteSpan>(
     "forecast_load", "share of a core used for forecasts", better: .less, in: [.summary, .eachSummary],
-    .line(.forecasts, "{} of a core at {where}"), .use(of: "the forecasting core of {where}"), .shadows,
-    when: { $0.totals.fills.forecastNs > 0 }
+    .line(.forecasts, "{} of a core at {where}"), .use(of: "the forecasting core of {where}"), .shadows, .quietAtZero, when: { $0.placesFiles }
   ) { $0.core.peak }
   package let forecastFullTime = Measure<SiteSpan>(
     "forecast_full_s", "time with a saturated forecasting core", unit: "s", better: .less,
-    in: [.summary, .eachSummary], .full("the forecasting core{s} of {where}"), when: { $0.totals.fills.forecastNs > 0 }
+    in: [.summary, .eachSummary], .full("the forecasting core{s} of {where}"), .quietAtZero, when: { $0.placesFiles }
   ) { $0.core.fullSeconds }
   package let prefetchedBytes = Measure<SiteSpan>(
-    "prefetched_bytes", "prefetched bytes", unit: "bytes", .shadows,
-    when: { $0.totals.cache[.prefetchedBytes] > 0 }
+    "prefetched_bytes", "prefetched bytes", unit: "bytes", .shadows
   ) { Double($0.totals.cache[.prefetchedBytes]) }
   package let prefetchUsedBytes = Measure<SiteSpan>(
-    "prefetch_used_bytes", "prefetched bytes that were used", unit: "bytes", better: .more, .shadows,
-    when: { $0.totals.cache[.prefetchedBytes] > 0 }
+    "prefetch_used_bytes", "prefetched bytes that were used", unit: "bytes", better: .more, .shadows
   ) { Double($0.totals.cache[.prefetchUsedBytes]) }
   package let prefetchWastedBytes = Measure<SiteSpan>(
-    "prefetch_wasted_bytes", "prefetched bytes evicted unused", unit: "bytes", better: .less, .shadows,
-    when: { $0.totals.cache[.prefetchedBytes] > 0 }
+    "prefetch_wasted_bytes", "prefetched bytes evicted unused", unit: "bytes", better: .less, .shadows
   ) { Double($0.totals.cache[.prefetchWastedBytes]) }
   package let confirmations = Measure<SiteSpan>(
-    "confirmations", "revalidations (conditional requests)", .shadows, when: { $0.totals.cache[.revalidations] > 0 }
+    "confirmations", "revalidations (conditional requests)", .shadows
   ) { Double($0.totals.cache[.revalidations]) }
   package let staleHits = Measure<SiteSpan>(
-    "stale_hits", "expired segments served during a revalidation", when: { $0.totals.cache[.staleHits] > 0 }
+    "stale_hits", "expired segments served during a revalidation"
   ) { Double($0.totals.cache[.staleHits]) }
   package let staleOnError = Measure<SiteSpan>(
-    "stale_on_error", "expired segments served after a failed revalidation", when: { $0.totals.staleOnError > 0 }
+    "stale_on_error", "expired segments served after a failed revalidation"
   ) { Double($0.totals.staleOnError) }
   package let brokenDownloads = Measure<SiteSpan>(
-    "broken_downloads", "downloads aborted by a server failure", better: .less,
-    when: { $0.totals.brokenDownloads > 0 }
+    "broken_downloads", "downloads aborted by a server failure", better: .less
   ) { Double($0.totals.brokenDownloads) }
   package let edgeBytes = Measure<SiteSpan>("edge_bytes", "edge traffic", unit: "bytes", .shadows) {
     Double($0.totals.carriedBytes)
@@ -90,8 +81,7 @@ package struct EdgeMetrics: MetricGroup {
   ) { Double($0.totals.cache[.fetchedBytes]) * 8e-9 / $0.seconds }
   package let takenOver = Measure<SiteSpan>(
     "viewers_taken_over", "viewers steered in from another site", in: [.summary, .eachSummary],
-    .line(.steering, "{} viewers were steered to another site, most to {where}"),
-    when: { $0.totals.steeredHere > $0.totals.returnedHere }
+    .line(.steering, "{} viewers were steered to another site, most to {where}"), .quietAtZero
   ) { Double($0.totals.steeredHere - $0.totals.returnedHere) }
   package let evictions = Measure<SiteSpan>("evictions", "edge evictions", .shadows) {
     Double($0.totals.cache[.evictions])
@@ -123,7 +113,7 @@ package struct UpstreamMetrics: MetricGroup {
   ) { $0.upstreamPeakGbps }
 }
 
-/// What became of requests while servers, sites, caches or the origin were lost; for scenarios with such failures.
+/// What became of requests while servers, sites, caches or the origin were lost.
 package struct OutageMetrics: MetricGroup {
   package typealias Subject = SiteSpan
 
@@ -133,10 +123,10 @@ package struct OutageMetrics: MetricGroup {
     Double($0.totals.steeredAway - $0.totals.returnedAway)
   }
   package let returnedSessions = Measure<SiteSpan>(
-    "returned_sessions", "sessions that returned to a recovered site", when: { $0.totals.returnedAway > 0 }
+    "returned_sessions", "sessions that returned to a recovered site"
   ) { Double($0.totals.returnedAway) }
   package let fatalErrors = Measure<SiteSpan>(
-    "fatal_errors", "sessions whose player ran out of retries", better: .less, when: { $0.totals.fatalErrors > 0 }
+    "fatal_errors", "sessions whose player ran out of retries", better: .less
   ) { Double($0.totals.fatalErrors) }
   package let unansweredRequests = Measure<SiteSpan>(
     "unanswered_requests", "unanswered requests", better: .less
@@ -191,8 +181,6 @@ package struct OriginSpan: Sendable {
   var peakGbps = Double.nan
   /// The use of the egress link.
   var link = ResourceUse()
-  /// Whether the scenario has outages.
-  var hasOutages = false
 
   init(_ totals: OriginCounters, seconds: Double) {
     self.totals = totals
@@ -207,17 +195,16 @@ package struct OriginMetrics: MetricGroup {
   package typealias Subject = OriginSpan
 
   package let failures = Measure<OriginSpan>(
-    "origin_failures", "failed origin requests", better: .less, when: { $0.hasOutages }
+    "origin_failures", "failed origin requests", better: .less
   ) { Double($0.totals.failures) }
   package let requests = Measure<OriginSpan>("origin_requests", "origin requests", better: .less, .shadows) {
     Double($0.totals.link.sent)
   }
   package let revalidations = Measure<OriginSpan>(
-    "origin_revalidations", "revalidations at the origin", better: .less, .shadows,
-    when: { $0.totals.revalidations > 0 }
+    "origin_revalidations", "revalidations at the origin", better: .less, .shadows
   ) { Double($0.totals.revalidations) }
   package let notFound = Measure<OriginSpan>(
-    "origin_not_found", "404 responses of the origin", better: .less, when: { $0.totals.notFound > 0 }
+    "origin_not_found", "404 responses of the origin", better: .less
   ) { Double($0.totals.notFound) }
   package let allRequests = Measure<OriginSpan>(
     "origin_all_requests", "origin requests with revalidations, 404s, manifests and failures", better: .less, .shadows
@@ -289,8 +276,7 @@ package struct TierMetrics: MetricGroup {
     .chart(.hitRatio, as: "{component}, bytes"), .shadows
   ) { Double($0.totals.cache.hitBytes) / Double($0.totals.cache.requestedBytes) }
   package let refusals = Measure<TierSpan>(
-    "{component}_refusals", "requests refused by the {component} tier", better: .less,
-    when: { $0.totals.refusals > 0 }
+    "{component}_refusals", "requests refused by the {component} tier", better: .less
   ) { Double($0.totals.refusals) }
   package let coalesced = Measure<TierSpan>(
     "{component}_coalesced", "coalesced {component} requests", .shadows

@@ -18,6 +18,14 @@ package struct RunExtent: Sendable {
   var isShadow = false
   /// Whether some tier places files by the true demand.
   var hasOracle = false
+
+  /// Whether the run sampled its caches, at least until a restart in exact mode.
+  var beganFast: Bool { ahead != nil || beganAgain != nil }
+
+  /// When the run was restarted, if the cause matches.
+  func restartS(_ matches: (AheadObstacle) -> Bool) -> Double {
+    beganAgain.flatMap { matches($0.because) ? $0.at.sinceStart.seconds : nil } ?? .nan
+  }
 }
 
 /// How a run in fast mode went.
@@ -60,71 +68,61 @@ package struct EngineMetrics: MetricGroup {
   }
   package let repeatedShare = Measure<RunExtent>(
     "repeated_share", "share of site-minutes that ran in exact mode",
-    .line(.fidelity, "fast; {} of site-minutes ran in exact mode"),
-    when: { $0.ahead != nil }
-  ) { $0.ahead.map { $0.minutes > 0 ? $0.exactMinutes / $0.minutes : 0 } ?? 0 }
+    .line(.fidelity, "fast; {} of site-minutes ran in exact mode"), when: { $0.beganFast }
+  ) { $0.ahead.map { $0.minutes > 0 ? $0.exactMinutes / $0.minutes : 0 } ?? .nan }
   package let exactMinutes = Measure<RunExtent>(
-    "exact_minutes", "site-minutes that ran in exact mode", when: { $0.ahead != nil }
-  ) { $0.ahead?.exactMinutes ?? 0 }
+    "exact_minutes", "site-minutes that ran in exact mode", when: { $0.beganFast }
+  ) { $0.ahead?.exactMinutes ?? .nan }
   package let turnsFrom = Measure<RunExtent>(
     "turns_from_s", "time at which a full upstream link first put all sites in exact mode", unit: "s",
-    .line(.fidelity, "all sites ran in exact mode while an upstream link was full, first {} after the start"),
-    when: { $0.ahead?.run.exactFrom != nil }
-  ) { $0.ahead?.run.exactFrom?.sinceStart.seconds ?? 0 }
+    .line(.fidelity, "all sites ran in exact mode while an upstream link was full, first {} after the start"), when: { $0.beganFast }
+  ) { $0.ahead?.run.exactFrom?.sinceStart.seconds ?? .nan }
   package let toldSites = Measure<RunExtent>(
-    "told_sites", "sites at which the back end is sampled", .line(.fidelity, "back end sampled at {} sites"),
-    when: { $0.ahead != nil }
-  ) { Double($0.ahead?.backEndSites ?? 0) }
+    "told_sites", "sites at which the back end is sampled", .line(.fidelity, "back end sampled at {} sites"), when: { $0.beganFast }
+  ) { $0.ahead.map { Double($0.backEndSites) } ?? .nan }
   package let hastyEvictions = Measure<RunExtent>(
     "hasty_evictions", "share of requests predicted as hits whose segment was evicted within the window",
-    .line(.fidelity, "{} of the requests were mispredicted as hits (check with --exact)"),
-    when: { ($0.ahead?.run.evictedShare ?? 0) > Self.noticedShare }
+    .line(.fidelity, "{} of the requests were mispredicted as hits (check with --exact)"), .quiet(upTo: Self.noticedShare), when: { $0.beganFast }
   ) { $0.ahead?.run.evictedShare ?? 0 }
   package let fullLinkFoundAt = Measure<RunExtent>(
     "full_link_found_s", "time of a restart in exact mode, caused by a full upstream link", unit: "s",
-    .line(.fidelity, "exact, because an upstream link was full {} after the start"),
-    when: { if case .fullLink? = $0.beganAgain?.because { true } else { false } }
-  ) { $0.beganAgain?.at.sinceStart.seconds ?? 0 }
+    .line(.fidelity, "exact, because an upstream link was full {} after the start"), when: { $0.beganFast }
+  ) { $0.restartS { if case .fullLink = $0 { true } else { false } } }
   package let restlessCacheFoundAt = Measure<RunExtent>(
     "restless_cache_found_s", "time of a restart in exact mode, caused by a cache that turns over within minutes",
-    unit: "s", .line(.fidelity, "exact, because a cache turned over within minutes, found {} after the start"),
-    when: { $0.beganAgain?.because == .restlessCache }
-  ) { $0.beganAgain?.at.sinceStart.seconds ?? 0 }
+    unit: "s", .line(.fidelity, "exact, because a cache turned over within minutes, found {} after the start"), when: { $0.beganFast }
+  ) { $0.restartS { $0 == .restlessCache } }
   package let waitingFetchesFoundAt = Measure<RunExtent>(
     "waiting_fetches_found_s", "time of a restart in exact mode, caused by mispredicted waits for coalesced fetches",
-    unit: "s", .line(.fidelity, "exact, because many requests were coalesced, found {} after the start"),
-    when: { $0.beganAgain?.because == .waitingFetches }
-  ) { $0.beganAgain?.at.sinceStart.seconds ?? 0 }
+    unit: "s", .line(.fidelity, "exact, because many requests were coalesced, found {} after the start"), when: { $0.beganFast }
+  ) { $0.restartS { $0 == .waitingFetches } }
   package let failingServicesFoundAt = Measure<RunExtent>(
     "failing_services_found_s", "time of a restart in exact mode, caused by failing services",
-    unit: "s", .line(.fidelity, "exact, because the services failed many requests, found {} after the start"),
-    when: { $0.beganAgain?.because == .failingServices }
-  ) { $0.beganAgain?.at.sinceStart.seconds ?? 0 }
+    unit: "s", .line(.fidelity, "exact, because the services failed many requests, found {} after the start"), when: { $0.beganFast }
+  ) { $0.restartS { $0 == .failingServices } }
   package let misjudgedShare = Measure<RunExtent>(
     "misjudged_share", "share of requests whose wait for a fetch was mispredicted",
-    .line(.fidelity, "the waits of {} of the requests were mispredicted (check with --exact)"),
-    when: { ($0.ahead?.run.waitingShare ?? 0) > World.unnoticedShare }
+    .line(.fidelity, "the waits of {} of the requests were mispredicted (check with --exact)"), .quiet(upTo: World.unnoticedShare), when: { $0.beganFast }
   ) { $0.ahead?.run.waitingShare ?? 0 }
   package let keptExact = Measure<RunExtent>(
     "kept_exact", "whether a setting kept the run in exact mode", when: { $0.isKeptExact }
   ) { _ in 1 }
   package let sampleRate = Measure<RunExtent>(
     "sample_rate", "cache sampling rate: caches see one in this many segments",
-    .line(.sampling, "caches see 1 in {} segments"), .shadows, when: { $0.ahead != nil }
-  ) { Double($0.ahead?.run.sampling.rate ?? 1) }
+    .line(.sampling, "caches see 1 in {} segments"), .shadows, when: { $0.beganFast }
+  ) { $0.ahead.map { Double($0.run.sampling.rate) } ?? .nan }
   package let samplingError = Measure<RunExtent>(
     "sampling_error_share",
     "sampling error of the edge byte hit ratio: 95 % half-width, as a share of the bytes",
-    .line(.sampling, "error of the edge byte hit ratio within {} of the bytes"), .shadows,
-    when: { ($0.ahead?.run.sampling.rate ?? 1) > 1 }
-  ) { $0.ahead?.run.sampling.byteHitRatioError ?? 0 }
+    .line(.sampling, "error of the edge byte hit ratio within {} of the bytes"), .shadows, .quietAtZero, when: { $0.beganFast }
+  ) { $0.ahead.map { $0.run.sampling.rate > 1 ? $0.run.sampling.byteHitRatioError : 0 } ?? 0 }
   package let loadsEstimated = Measure<RunExtent>(
     "server_loads_estimated", "whether fast mode applied load_factor to estimated requests in flight",
-    .line(.sampling, "load_factor applies to estimated server loads"), when: { $0.ahead?.estimatesLoads == true }
-  ) { _ in 1 }
+    .line(.sampling, "load_factor applies to estimated server loads"), .quietAtZero, when: { $0.beganFast }
+  ) { $0.ahead?.estimatesLoads == true ? 1 : 0 }
   package let unscalablePolicy = Measure<RunExtent>(
     "unscalable_policy", "tiers whose cache policy does not scale at this sampling rate",
-    .line(.warning, Self.unscalableWarning), .shadows, when: { $0.ahead?.run.sampling.unscalableTiers.isEmpty == false }
+    .line(.warning, Self.unscalableWarning), .shadows, .quietAtZero, when: { $0.beganFast }
   ) { Double($0.ahead?.run.sampling.unscalableTiers.count ?? 0) }
   package let shadow = Measure<RunExtent>(
     "shadow", "whether the results replay the requests of another configuration", .shadows, when: { $0.isShadow }

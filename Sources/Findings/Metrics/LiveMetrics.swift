@@ -57,11 +57,10 @@ package struct LiveMetrics: MetricGroup {
   ) { Double($0.sites.jumps) / ($0.sites.watchedS / 3_600) }
   package let shifted = Measure<LiveSpan>(
     "time_shifted_share", "share of time watched time-shifted",
-    in: [.summary, .series], when: { $0.sites.shiftedS > 0 }
+    in: [.summary, .series]
   ) { $0.sites.shiftedS / $0.sites.watchedS }
   package let shift = Measure<LiveSpan>(
-    "time_shift_mean_s", "mean time shift of time-shifted viewers", unit: "s",
-    when: { $0.sites.shiftedS > 0 }
+    "time_shift_mean_s", "mean time shift of time-shifted viewers", unit: "s"
   ) { $0.sites.shiftedLatencyS2 / $0.sites.shiftedS }
   package let newest = Measure<LiveSpan>(
     "newest_late_p50_s", "median delivery delay of the newest media", unit: "s", better: .less
@@ -74,8 +73,7 @@ package struct LiveMetrics: MetricGroup {
     .line(.live, "{} origin requests per segment")
   ) { $0.origin.liveSegments > 0 ? Double($0.origin.liveRequests) / Double($0.origin.liveSegments) : .nan }
   package let advertisingRequests = Measure<LiveSpan>(
-    "advertising_requests", "origin requests for ads", better: .less,
-    when: { $0.origin.advertisingRequests > 0 }
+    "advertising_requests", "origin requests for ads", better: .less
   ) { Double($0.origin.advertisingRequests) }
   package let manifests = Measure<LiveSpan>(
     "manifest_requests", "edge requests for manifests and playlists", better: .less
@@ -87,8 +85,7 @@ package struct LiveMetrics: MetricGroup {
     "manifest_origin_requests", "origin requests for manifests and playlists", better: .less
   ) { Double($0.origin.manifestRequests) }
   package let refusals = Measure<LiveSpan>(
-    "too_early_share", "share of requests for live segments that did not exist yet", better: .less,
-    when: { $0.sites.refusals > 0 }
+    "too_early_share", "share of requests for live segments that did not exist yet", better: .less
   ) { Double($0.sites.refusals) / Double($0.sites.requests) }
 }
 

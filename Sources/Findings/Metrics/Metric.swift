@@ -63,7 +63,7 @@ package struct Measure<Subject>: Sendable {
   /// `{component}` in a name or phrase stands for the component, for groups that several components share.
   ///
   /// - Parameters:
-  ///   - condition: whether there is anything to tell; there is no row where it does not hold.
+  ///   - condition: whether the scenario has the metric. It must not depend on the outcome: a count of zero is a value.
   ///   - value: the figure; NaN where nothing was observed.
   init(
     _ name: String, _ phrase: String, unit: String = "", better: Better? = nil, in tables: MetricTables = .summary,
@@ -129,9 +129,11 @@ package struct MetricList<Group: MetricGroup>: Sendable {
     var rows: [MetricRow] = []
     for place in places[Int(tables.rawValue)] where measures[place].isPresent(subject) {
       let (metric, measure) = (all[place], measures[place])
+      let value = measure.value(subject)
+      if !(value > 0), tables == .eachSummary, metric.shown.contains(.namesParts) { continue }
       rows.append(
         MetricRow(
-          component: component, entity: entity, metric: metric.name, unit: metric.unit, value: measure.value(subject),
+          component: component, entity: entity, metric: metric.name, unit: metric.unit, value: value,
           timeS: time?.seconds))
     }
     return rows

@@ -37,7 +37,7 @@ package struct StationMetrics: MetricGroup {
   package let failures = CallOutcome.allCases.filter { $0 != .served }.map { outcome in
     let words = outcome.name.replacing("_", with: " ")
     return Measure<StationSpan>(
-      outcome.name, "{component} requests that ended as \(words)", when: { $0.calls[outcome] > 0 }
+      outcome.name, "{component} requests that ended as \(words)"
     ) { Double($0.calls[outcome]) }
   }
   package let use = Measure<StationSpan>(
@@ -71,18 +71,17 @@ package struct LatencyMetrics: MetricGroup {
 
   package let median = Measure<LogLinearHistogram>(
     "latency_p50_s", "median {component} latency", unit: "s", better: .less,
-    .chart(.serviceQuantiles),
-    when: { $0.count > 0 }
+    .chart(.serviceQuantiles)
   ) { $0.quantile(0.5) }
   package let late = Measure<LogLinearHistogram>(
     "latency_p95_s", "p95 {component} latency", unit: "s",
     better: .less,
-    .chart(.serviceQuantiles), when: { $0.count > 0 }
+    .chart(.serviceQuantiles)
   ) { $0.quantile(0.95) }
   package let latest = Measure<LogLinearHistogram>(
     "latency_p99_s", "p99 {component} latency", unit: "s",
     better: .less,
-    .chart(.serviceQuantiles), when: { $0.count > 0 }
+    .chart(.serviceQuantiles)
   ) { $0.quantile(0.99) }
 }
 
@@ -219,15 +218,12 @@ package struct ObjectStoreMetrics: MetricGroup {
     "first_byte_mean_s", "mean object store time to first byte", unit: "s", better: .less
   ) { $0.calls.meanLatencySeconds }
   package let firstByteMedian = Measure<ObjectStoreSpan>(
-    "first_byte_p50_s", "median object store time to first byte", unit: "s", better: .less,
-    when: { $0.store.latencies.count > 0 }
+    "first_byte_p50_s", "median object store time to first byte", unit: "s", better: .less
   ) { $0.store.latencies.quantile(0.5) }
   package let firstByteLate = Measure<ObjectStoreSpan>(
-    "first_byte_p95_s", "p95 object store time to first byte", unit: "s", better: .less,
-    when: { $0.store.latencies.count > 0 }
+    "first_byte_p95_s", "p95 object store time to first byte", unit: "s", better: .less
   ) { $0.store.latencies.quantile(0.95) }
   package let firstByteLatest = Measure<ObjectStoreSpan>(
-    "first_byte_p99_s", "p99 object store time to first byte", unit: "s", better: .less,
-    when: { $0.store.latencies.count > 0 }
+    "first_byte_p99_s", "p99 object store time to first byte", unit: "s", better: .less
   ) { $0.store.latencies.quantile(0.99) }
 }

@@ -17,6 +17,10 @@ package enum Showing: Hashable, Sendable {
   /// In a line of the summary at the end of a run: `{}` stands for the value, `{where}` for the site or cache that has
   /// the greatest; `{s}` is left out where the value is 1.
   case line(SummaryLine, String)
+  /// Its line is left out unless the value is greater.
+  case quiet(upTo: Double)
+  /// Its rows for single sites, caches or links only name those that it concerns.
+  case namesParts
   /// Large at the top of a run's report, with these words; `{where}` as above, `{period}` for the time that costs are for.
   case tile(String)
   /// In a chart of a run's report; the name in its legend is the metric's own, or the entity's, if none is given.
@@ -27,11 +31,13 @@ package enum Showing: Hashable, Sendable {
   /// one: `the edge link{s} of {where}`.
   case full(String)
 
+  static let quietAtZero = Showing.quiet(upTo: 0)
+
   /// With the name of the component put in.
   func filled(component: String) -> Showing {
     func filled(_ text: String) -> String { text.replacing("{component}", with: component) }
     return switch self {
-    case .comparison, .ranked, .comparedOverTime, .shadows, .cacheRuns, .samplingError, .precision: self
+    case .comparison, .ranked, .comparedOverTime, .shadows, .cacheRuns, .samplingError, .precision, .quiet, .namesParts: self
     case .line(let line, let text): .line(line, filled(text))
     case .tile(let text): .tile(filled(text))
     case .chart(let chart, let name): .chart(chart, as: name.map(filled))

@@ -8,6 +8,9 @@ package struct SiteSpan: Sendable {
   var totals: SiteCounters
   /// Length of the stretch.
   let seconds: Double
+  /// Whether the scenario has placement, and a store for resume positions.
+  var placesFiles = false
+  var storesPositions = false
   /// Sessions that had begun before.
   var earlierSessions = 0
   /// The most sessions at once.

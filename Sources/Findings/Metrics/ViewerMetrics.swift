@@ -42,8 +42,7 @@ package struct ViewerMetrics: MetricGroup {
   ) { Double($0.totals.lostInStall) }
   package let leftAfterJump = Measure<SiteSpan>(
     "left_after_jump", "sessions abandoned after a seek", better: .less, .line(.lostViewers, "{} after a seek"),
-    .samplingError,
-    when: { $0.totals.seeks > 0 }
+    .samplingError, .quietAtZero
   ) { Double($0.totals.lostAfterJump) }
   package let concurrencyMean = Measure<SiteSpan>(
     "concurrency_mean", "mean concurrent viewers", in: [.summary, .eachSummary]
@@ -69,16 +68,13 @@ package struct ViewerMetrics: MetricGroup {
 
   package let offsetReadTime = Measure<SiteSpan>(
     "offset_read_mean_ms", "mean time to read a resume position", unit: "ms", better: .less,
-    in: [.summary, .series],
-    when: { $0.totals.offsetReads > 0 }
+    in: [.summary, .series], when: { $0.storesPositions }
   ) { Double($0.totals.offsetReadNs) / 1e6 / Double($0.totals.offsetReads) }
   package let failedOffsetReads = Measure<SiteSpan>(
-    "offset_reads_failed", "failed reads of resume positions", better: .less, in: [.summary, .series],
-    when: { $0.totals.offsetReads > 0 }
+    "offset_reads_failed", "failed reads of resume positions", better: .less, in: [.summary, .series], when: { $0.storesPositions }
   ) { Double($0.totals.failedOffsetReads) }
   package let failedOffsetWrites = Measure<SiteSpan>(
-    "offset_writes_failed", "failed writes of resume positions", better: .less,
-    when: { $0.totals.offsetReads > 0 }
+    "offset_writes_failed", "failed writes of resume positions", better: .less, when: { $0.storesPositions }
   ) { Double($0.totals.failedOffsetWrites) }
 }
 
@@ -186,12 +182,10 @@ package struct PlayerMetrics: MetricGroup {
     $0.hitForecast.ratio / $0.missForecast.ratio
   }
   package let seeks = Measure<SiteSpan>(
-    "seeks_per_hour", "seeks per hour", unit: "1/h", .chart(.seeks, as: ""), .samplingError,
-    when: { $0.totals.seeks > 0 }
+    "seeks_per_hour", "seeks per hour", unit: "1/h", .chart(.seeks, as: ""), .samplingError, .quietAtZero
   ) { Double($0.totals.seeks) / $0.hoursPlayed }
   package let seekWait = Measure<SiteSpan>(
-    "seek_wait_mean_s", "mean wait after a seek", unit: "s", better: .less, .chart(.seekWait, as: ""), .samplingError,
-    when: { $0.totals.seeks > 0 }
+    "seek_wait_mean_s", "mean wait after a seek", unit: "s", better: .less, .chart(.seekWait, as: ""), .samplingError, .quietAtZero
   ) { Double($0.totals.seekNs) / 1e9 / Double($0.totals.awaitedSeeks) }
 }
 

@@ -53,7 +53,7 @@ struct CacheLives: Sendable {
     }
   }
 
-  /// The rows of summary.csv that warn of cold caches; none if all were warm.
+  /// The rows of summary.csv that warn of cold caches.
   var warningRows: [MetricRow] {
     var (all, rows) = (ColdCaches(), [MetricRow]())
     let reactive = caches.filter { $0.settings.reactiveBytes > 0 }
@@ -71,7 +71,7 @@ struct CacheLives: Sendable {
       rows += Metrics.coldCaches.rows(of: cold, entity: "the \(tier) tier", in: .eachSummary)
       (all.rises[tier], all.neededDays) = (rise, max(all.neededDays, cold.neededDays))
     }
-    return rows.isEmpty ? [] : Metrics.coldCaches.rows(of: all, in: .summary) + rows
+    return Metrics.coldCaches.rows(of: all, in: .summary) + rows
   }
 
   /// `nil` unless the disk was still filling at the end of the warm-up.

@@ -21,7 +21,6 @@ extension IngestRecord {
     rows += Metrics.publication.rows(of: publication(of: titles, since: since), in: .summary)
     for priority in TitlePriority.allCases {
       let mine = titles.filter { $0.priority == priority }
-      guard !mine.isEmpty else { continue }
       rows += Metrics.publication.rows(
         of: publication(of: mine, since: since), entity: priority.rawValue, in: .eachSummary)
     }

@@ -1,5 +1,6 @@
 import PlatformCore
 import PlayerModel
+import Scenarios
 import SimEngine
 
 // Sessions at frame level: what the decoder and the renderer made of the segments.
@@ -7,15 +8,15 @@ import SimEngine
 extension PlatformResults {
   private var frameRecords: [FrameRecord] { sites.flatMap(\.replays.records) }
 
-  /// Rows of summary.csv about the sessions that were played again; none where there are none.
+  /// Rows of summary.csv about the sessions that were played again.
   var frameRows: [MetricRow] {
     let records = frameRecords
-    guard !records.isEmpty else { return [] }
+    guard scenario.player.frameSample > 0 else { return [] }
     var rows = Metrics.frames.rows(of: records, in: .summary)
     if deviceNames.count > 1 {
       for device in deviceNames {
         let mine = records.filter { $0.device == device }
-        if !mine.isEmpty { rows += Metrics.frames.rows(of: mine, entity: "device-\(device)", in: .devices) }
+        rows += Metrics.frames.rows(of: mine, entity: "device-\(device)", in: .devices)
       }
     }
     return rows

@@ -19,7 +19,7 @@ extension PlatformResults {
       rows += Metrics.viewerSample.rows(
         of: ViewerSampleSpan(rate: found.sampling.rate, sites: [found]), entity: site.name, in: .eachSummary)
     }
-    guard viewerSample.sampledSites > 0 else { return rows }
+    guard viewerSample.sampledSites > 0 else { return rows + Metrics.samplingErrors.rows(of: [:], in: .summary) }
     var errors: [String: Double] = [:]
     for (metric, values) in viewerMetrics(of: viewerSubsamples(of: sites + providers)) {
       errors[metric.name] = Self.standardError(of: values)

@@ -1,4 +1,5 @@
 import PlatformCore
+import Scenarios
 import SimEngine
 
 // The rows of summary.csv and timeseries.csv: what Metrics declares, for the whole platform and for its parts.
@@ -29,7 +30,7 @@ extension PlatformResults {
     rows += Metrics.forecasts.rows(of: whole.missForecast, entity: "misses", in: .eachSummary)
     rows += deviceRows + frameRows
     rows += Metrics.edge.rows(of: edge, in: .summary)
-    if hasOutages { rows += Metrics.outages.rows(of: whole, in: .summary) }
+    rows += Metrics.outages.rows(of: whole, in: .summary)
     rows += Metrics.origin.rows(of: origin, in: .summary)
     rows += Metrics.edgeLinks.rows(of: edge, in: .summary) + sharedLinkRows
     rows += Metrics.originLink.rows(of: origin, in: .summary)
@@ -52,7 +53,7 @@ extension PlatformResults {
   private var playedSeries: [MetricRow] {
     var rows: [MetricRow] = []
     for window in windows where window.seconds > 0 && !sites.isEmpty {
-      let whole = SiteSpan(window.everyone, seconds: window.seconds)
+      let whole = siteSpan(window.everyone, seconds: window.seconds)
       let edge = SiteSpan(window.total, seconds: window.seconds)
       let origin = OriginSpan(window.origin, seconds: window.seconds)
       let at = window.to
@@ -130,6 +131,13 @@ extension PlatformResults {
   /// Windows after the warm-up.
   var observedWindows: [ObservedWindow] { windows.filter { $0.from >= observed.from && $0.seconds > 0 } }
 
+  private func siteSpan(_ totals: SiteCounters, seconds: Double) -> SiteSpan {
+    var span = SiteSpan(totals, seconds: seconds)
+    span.placesFiles = placesFiles
+    span.storesPositions = hasServices || scenario.cluster != nil
+    return span
+  }
+
   /// The own sites over the observed time, where others carry viewers too.
   private var edgeSpan: SiteSpan {
     var span = whole
@@ -139,7 +147,7 @@ extension PlatformResults {
 
   /// All viewers over the observed time, wherever they were.
   private var whole: SiteSpan {
-    var span = SiteSpan(observed.everyone, seconds: observed.seconds)
+    var span = siteSpan(observed.everyone, seconds: observed.seconds)
     span.earlierSessions = observed.earlier
     for window in observedWindows {
       // Everybody is counted at the end of a window, as the peaks of the sites need not come together; but never were there
@@ -162,7 +170,7 @@ extension PlatformResults {
 
   /// One site over the observed time.
   private func span(of site: Int) -> SiteSpan {
-    var span = SiteSpan(observed.sites[site], seconds: observed.seconds)
+    var span = siteSpan(observed.sites[site], seconds: observed.seconds)
     span.concurrencyPeak = observed.sitePeaks[site]
     for window in observedWindows { span.link.add(window.sites[site].linkUse, seconds: window.seconds) }
     span.core.add(coreUse(observed.sites[site]), seconds: observed.seconds)
@@ -177,7 +185,6 @@ extension PlatformResults {
   /// The origin over the observed time.
   private var originSpan: OriginSpan {
     var span = OriginSpan(observed.origin, seconds: observed.seconds)
-    span.hasOutages = hasOutages
     for window in observedWindows {
       let gbps = OriginSpan(window.origin, seconds: window.seconds).gbps
       span.peakGbps = span.peakGbps.isNaN ? gbps : max(span.peakGbps, gbps)

@@ -68,8 +68,8 @@ public final class PlatformResults: Sendable {
   let hasServices: Bool
   /// The parts into which start-up time is split.
   let startupParts: [StartupPart]
-  /// Whether the scenario has outages of sites, caches or the origin.
-  let hasOutages: Bool
+  /// Whether the edge places files.
+  let placesFiles: Bool
   /// Names of the device classes and of the codecs.
   let deviceNames: [String]
   let codecNames: [String]
@@ -110,10 +110,7 @@ public final class PlatformResults: Sendable {
     let (sites, providers, origin) = (run.sites, run.providers, run.origin)
     ahead = AheadTally(run)
     scenarioName = scenario.name
-    hasOutages =
-      scenario.failures.contains { type(of: $0.kind).refusesRequests || $0.kind.cutsOffSites }
-      || scenario.cdn.steering?.above != nil
-      || scenario.cdn.overflow != nil
+    placesFiles = scenario.cdn.edge.placesFiles
     hasServices = scenario.services != nil
     startupParts = StartupPart.all(hasServices: hasServices, hasSteps: scenario.viewers.hasStartupSteps)
     deviceNames = scenario.viewers.devices.map(\.name)

@@ -70,7 +70,7 @@ extension ComparisonResults {
   private var wasLinkFull: Bool {
     configurations[baseline].replications.lazy.flatMap(\.summary).contains { row in
       row.metric.hasSuffix("_full_s") && row.metric != "forecast_full_s" && row.value > 0
-        || row.component == "engine" && ["turns_from_s", "full_link_found_s"].contains(row.metric)
+        || row.component == "engine" && ["turns_from_s", "full_link_found_s"].contains(row.metric) && !row.value.isNaN
     }
   }
 }
