@@ -90,11 +90,10 @@ extension EdgeSettings {
     }
     guard findings.isEmpty else { return findings }
     // Sites with the same cache have the same faults.
-    var known = [cache]
+    var known: Set = [[cache.diskBytes, Int64(cache.servers)]]
     for site in listed.indices {
       let cache = cache(ofSite: site)
-      if known.contains(cache) { continue }
-      known.append(cache)
+      guard known.insert([cache.diskBytes, Int64(cache.servers)]).inserted else { continue }
       let found = cache.contradictions(places)
       if !found.isEmpty {
         return found.map { fault in

@@ -135,7 +135,8 @@ public struct Scenario: SettingsGroup, Equatable {
     // The rules of a group are not checked where the whole group is omitted.
     if kind == .platform, !places.has("catalog") {
       object(
-        "catalog", "the key 'catalog' is missing", suggestion: #""catalog": {"lengths": [{"share": 1, "mean": "42min"}]}"#)
+        "catalog", "the key 'catalog' is missing",
+        suggestion: #""catalog": {"lengths": [{"share": 1, "mean": "42min"}]}"#)
     }
     if kind == .platform, !places.has("viewers") {
       object(
@@ -149,7 +150,8 @@ public struct Scenario: SettingsGroup, Equatable {
     if mode != .caches, duration > .day * 30 {
       object("duration", "only a run of the caches may last more than 30 days", suggestion: "\"fidelity\": \"caches\"")
     }
-    if (runsCachesOnly ? duration - warmup : duration) / windowLength > 100_000 {
+    // A run of the caches has at most a year of five-minute windows, and 30 days have 43200 minutes.
+    if !runsCachesOnly, duration <= .day * 30, duration / windowLength > 100_000 {
       object(
         "output.interval", "cuts the run into more than 100000 windows", suggestion: "a longer interval, like \"60s\"")
     }

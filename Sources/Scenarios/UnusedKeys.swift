@@ -135,6 +135,7 @@ package struct UnusedKeys {
 
   private mutating func addViewers() {
     let isLearned = scenario.player.models.contains { $0.abr == .neural }
+    add(["player.abr"], "player.mix replaces it", if: !scenario.player.mix.isEmpty)
     add(["player.inference"], "no player has a learned ABR algorithm", if: !isLearned)
     add(["request_timeout", "request_retries"], in: "player", "no site or third-party CDN fails", if: !hasDowntime)
     add(["viewers.services"], "there are no 'services'", if: scenario.services == nil)

@@ -63,9 +63,9 @@ public struct CompareStudy {
     of file: ScenarioFile, varying variations: [ExperimentDesign.Variation], design: ExperimentDesign = .grid
   ) throws -> [Configuration] {
     for (path, _) in variations {
-      guard let place = file.document.place(of: path), place.source != file.document.source else { continue }
+      guard let lost = file.overrides.first(where: { !$0.isDefault && $0.isReplaced(by: path) }) else { continue }
       throw InputError(
-        InputPlace(source: place.source), "it has no effect, because '\(path)' is varied",
+        InputPlace(source: lost.origin), "it has no effect, because '\(path)' is varied",
         suggestion: "remove it, or add its value to the list")
     }
     let configurations = try design.combinations(of: variations).map { settings in
@@ -207,6 +207,7 @@ public struct CompareStudy {
 
   /// The configuration that differs from the original scenario in the comparison's sampling rates at most.
   package static func place(of file: ScenarioFile, among configurations: [Configuration]) -> Int? {
+    if file.overrides.contains(where: { $0.origin.hasPrefix("--vary") }) { return nil }
     let original = file.scenario
     return configurations.firstIndex { configuration in
       var scenario = configuration.file.scenario

@@ -7,7 +7,7 @@ import Reporting
 public import Platform
 public import Scenarios
 public import SimEngine
-import TextFormats
+package import TextFormats
 
 /// A scenario ready to run: decoded, checked, its media measured.
 public struct ScenarioFile: Sendable {
@@ -23,8 +23,14 @@ public struct ScenarioFile: Sendable {
   public let edgeTrace: CapacityTrace?
   /// How its trace was read, for the user.
   package let notes: [String]
-  /// SHA-256 of the tables that it names; `nil` where it names none.
-  private let tableFingerprint: String?
+  /// Every file that was opened to make it, apart from the scenario itself.
+  private(set) var openedFiles: [OpenedFile] = []
+  /// The checksum of the scenario's own text, before any override.
+  private(set) var textChecksum = ""
+  /// The overrides that have been applied, in order.
+  private(set) var overrides: [ScenarioOverride] = []
+  /// The simulated time after which it and all its variants stop.
+  private var cutoff: SimDuration?
   private let tableTexts: [String: [UInt8]]
   /// The text with overrides, from which configurations of a comparison are made.
   let document: JSONText
@@ -34,19 +40,47 @@ public struct ScenarioFile: Sendable {
   /// - Parameter overrides: values to replace, each with the words that asked for it, for messages.
   /// - Throws: `FileError` where a file is missing, `InputError` with every finding about the scenario or its media.
   public init(path: String, overrides: [ScenarioOverride] = []) throws {
+    try self.init(Self.document(at: path), overrides: overrides)
+  }
+
+  /// The text of a scenario file.
+  package static func document(at path: String) throws -> JSONText {
     try OutputDirectory.recover(Self.path(of: ".", beside: path))
-    var document = try JSONText(readingFile: path, limit: InputLimits.scenarioBytes)
+    let document = try JSONText(readingFile: path, limit: InputLimits.scenarioBytes)
     try FormatVersion.scenario.check(document)
-    try document.apply(overrides, scenarioAt: path)
-    try self.init(path: path, document: document)
+    return document
+  }
+
+  /// The scenario of a text that has been read.
+  package init(_ document: JSONText, overrides: [ScenarioOverride]) throws {
+    self = try Self.load(document, overrides, variantOf: nil)
   }
 
   /// The same scenario with further overrides.
   public func with(_ overrides: [ScenarioOverride]) throws -> ScenarioFile {
-    var document = self.document
-    try document.apply(overrides, scenarioAt: path)
-    var file = try ScenarioFile(path: path, document: document, tableTexts: tableTexts)
-    file.scenario.duration = min(file.scenario.duration, scenario.duration)
+    let file = try Self.load(document, overrides, variantOf: self)
+    guard let cutoff else { return file }
+    guard let shortened = file.ending(after: cutoff) else {
+      throw InputError(
+        file.document.place(of: "warmup") ?? InputPlace(source: path), "must end before --until, or nothing is measured")
+    }
+    return shortened
+  }
+
+  private static func load(_ text: JSONText, _ overrides: [ScenarioOverride], variantOf base: ScenarioFile?) throws
+    -> ScenarioFile
+  {
+    let loaded = try OpenedFiles.recording {
+      // A variant takes some tables from memory.
+      OpenedFiles.note(base?.openedFiles ?? [])
+      var document = text
+      try document.apply(overrides, scenarioAt: text.source)
+      return try ScenarioFile(path: text.source, document: document, tableTexts: base?.tableTexts ?? [:])
+    }
+    var file = loaded.value
+    file.openedFiles = loaded.files
+    file.textChecksum = base?.textChecksum ?? RunInput.checksum(ofScenario: text)
+    file.overrides = (base?.overrides ?? []) + overrides
     return file
   }
 
@@ -56,6 +90,7 @@ public struct ScenarioFile: Sendable {
   public func ending(after duration: SimDuration) -> ScenarioFile? {
     guard duration > scenario.warmup else { return nil }
     var file = self
+    file.cutoff = min(duration, cutoff ?? duration)
     file.scenario.duration = min(duration, scenario.duration)
     return file
   }
@@ -71,7 +106,6 @@ public struct ScenarioFile: Sendable {
     var tables = try ScenarioTables(document, beside: path, texts: tableTexts)
     var scenario = try SettingsDecoder.decode(Scenario.self, from: tables.counted)
     try tables.fill(&scenario)
-    tableFingerprint = tables.fingerprint
     var notes: [String] = []
     edgeTrace = try Self.edgeTrace(of: scenario, beside: path, in: document, notes: &notes)
     try Self.readLines(of: &scenario, beside: path, notes: &notes)
@@ -178,14 +212,12 @@ public struct ScenarioFile: Sendable {
 }
 
 extension ScenarioFile {
-  /// SHA-256 of all that a run is made from, besides its seed: the resolved scenario and the sizes of the media.
+  /// SHA-256 of all that a run is made from, besides its seed: the resolved scenario and the files that it has read.
   var inputSHA256: String {
     var hash = SHA256()
     hash.update(Scenario.settings.resolved(scenario).text().utf8)
-    for period in (edgeTrace?.periods ?? []) + scenario.viewers.access.flatMap(\.recorded).flatMap(\.periods) {
-      hash.update("\(period.end.nanoseconds) \(period.capacity.bitsPerSecond) ".utf8)
-    }
-    if let tableFingerprint { hash.update(tableFingerprint.utf8) }
+    for file in openedFiles { hash.update(" \(file.checksum)".utf8) }
+    // The checksum of a media file covers only its ends.
     hash.update("\(pattern.segmentDuration.nanoseconds) \(pattern.videoBytes) \(pattern.audioBytes)".utf8)
     if let keyframes = pattern.keyframes { hash.update("\(keyframes)".utf8) }
     return hash.hexadecimal()

@@ -1,7 +1,6 @@
 import CDNCore
 import Glibc
 import Scenarios
-import Reporting
 import SimEngine
 import TextFormats
 
@@ -10,8 +9,6 @@ import TextFormats
 struct ScenarioTables {
   /// The scenario's text with what tables list in the place of their names, so that every rule about it holds.
   private(set) var counted: JSONText
-  /// SHA-256 of all tables; `nil` where there are none.
-  var fingerprint: String? { hasTables ? hash.hexadecimal() : nil }
 
   /// The texts of the tables by their paths, so that a variant of the scenario does not read a pipe again.
   private(set) var texts: [String: [UInt8]]
@@ -19,8 +16,6 @@ struct ScenarioTables {
   private let path: String
   private var siteTable = ""
   private var titles: (name: String, rows: [ListedTitle])?
-  private var hash = SHA256()
-  private var hasTables = false
 
   /// Reads the tables that have numbers.
   ///
@@ -129,8 +124,6 @@ struct ScenarioTables {
     let source = ScenarioFile.path(of: name, beside: path)
     let bytes = try texts[source] ?? ScenarioFile.reading(askedForBy: place) { try InputFile.text(source) }
     texts[source] = bytes
-    hash.update(bytes)
-    hasTables = true
     return (source, bytes)
   }
 }

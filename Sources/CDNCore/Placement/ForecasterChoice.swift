@@ -1,4 +1,5 @@
 internal import Synchronization
+internal import TextFormats
 
 /// A forecaster as scenarios name it: `last-window`, `average:weight=0.1`, `learned:model=FILE,precision=w8a8`.
 public struct ForecasterChoice: Sendable {
@@ -74,6 +75,7 @@ public enum LearnedForecasters {
   private struct State {
     var loader: Loader?
     var loaded: [String: Factory] = [:]
+    var files: [String: [OpenedFile]] = [:]
   }
 
   private static let state = Mutex(State())
@@ -92,12 +94,18 @@ public enum LearnedForecasters {
   public static func factory(path: String, precision: String) throws(PolicyFailure) -> Factory {
     let key = "\(path),\(precision)"
     let (known, loader) = state.withLock { ($0.loaded[key], $0.loader) }
-    if let known { return known }
+    if let known {
+      OpenedFiles.note(state.withLock { $0.files[key] ?? [] })
+      return known
+    }
     guard let loader else { throw PolicyFailure("learned forecasters are not available here") }
     do {
-      let factory = try loader(path, precision)
-      state.withLock { $0.loaded[key] = factory }
-      return factory
+      let read = try OpenedFiles.recording { try loader(path, precision) }
+      state.withLock {
+        $0.loaded[key] = read.value
+        $0.files[key] = read.files
+      }
+      return read.value
     } catch { throw PolicyFailure("\(error)") }
   }
 }

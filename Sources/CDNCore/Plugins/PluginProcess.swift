@@ -66,7 +66,8 @@ final class PluginProcess {
       let count = read(output, &buffer, buffer.count)
       if count < 0, errno == EINTR || errno == EAGAIN { continue }
       guard count > 0 else {
-        throw PolicyFailure("ended before it had answered, \(end(within: 1).map(Self.words) ?? "by closing its output")")
+        throw PolicyFailure(
+          "ended before it had answered, \(end(within: 1).map(Self.words) ?? "by closing its output")")
       }
       let start = answer.count
       answer += buffer[..<count]

@@ -12,6 +12,7 @@ public enum BitrateModels {
   private struct State {
     var loader: Loader?
     var loaded: [String: SharedBitrateModel] = [:]
+    var files: [String: [OpenedFile]] = [:]
   }
 
   private static let state = Mutex(State())
@@ -31,12 +32,17 @@ public enum BitrateModels {
   public static func model(path: String, precision: String, at place: InputPlace) throws -> SharedBitrateModel {
     let key = "\(path),\(precision)"
     let (known, loader) = state.withLock { ($0.loaded[key], $0.loader) }
-    if let known { return known }
+    if let known {
+      OpenedFiles.note(state.withLock { $0.files[key] ?? [] })
+      return known
+    }
     guard let loader else { throw InputError(place, "learned ABR algorithms are not available here") }
-    let shared = SharedBitrateModel(try loader(path, precision))
+    let read = try OpenedFiles.recording { try loader(path, precision) }
+    let shared = SharedBitrateModel(read.value)
     return state.withLock {
       if let earlier = $0.loaded[key] { return earlier }
       $0.loaded[key] = shared
+      $0.files[key] = read.files
       return shared
     }
   }

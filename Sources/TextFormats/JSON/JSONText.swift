@@ -62,7 +62,7 @@ public struct JSONText: Sendable {
 
   /// Lays one value over the text, as `--set cdn.edge.policy=lru` does.
   ///
-  /// Objects on the way that the text leaves out are made. Whether the keys mean anything is for the settings table
+  /// Objects on the way that the text leaves out, or has as `null`, are made. Whether the keys mean anything is for the settings table
   /// to say; its messages then carry `origin`.
   /// - Parameters:
   ///   - path: Keys separated by dots; items of arrays by `regions[2].share` or `regions.2.share`.
@@ -70,6 +70,11 @@ public struct JSONText: Sendable {
   ///   - origin: What the user wrote, the source of the places of the new value.
   /// - Throws: A path that is malformed, leads through a value that has no members, or beyond the end of an array.
   public mutating func set(path: String, to text: String, origin: String) throws(InputError) {
+    try set(path: path, to: text, origin: origin, guide: nil)
+  }
+
+  /// The same for a text of settings, where the path may lead through a default list or the short form of a group.
+  package mutating func set(path: String, to text: String, origin: String, guide: SettingsGuide?) throws(InputError) {
     let place = InputPlace(source: origin, path: path)
     let steps = try Self.steps(of: path, place: place)
     let value: JSONNode
@@ -82,7 +87,31 @@ public struct JSONText: Sendable {
     } else {
       value = JSONNode(.text(text), at: place)
     }
-    try Self.set(value, at: steps[...], in: &root, origin: origin)
+    let expansion = guide.flatMap { self.expansion(along: steps, $0, origin: origin) }
+    guard let expansion else { return try Self.set(value, at: steps[...], in: &root, origin: origin) }
+    try Self.set(expansion.node, at: steps[..<expansion.depth], in: &root, origin: origin)
+    try set(path: path, to: text, origin: origin, guide: guide)
+  }
+
+  /// The first value on the way to a key that has to be written out, and the number of steps to it.
+  private func expansion(along steps: [String], _ guide: SettingsGuide, origin: String) -> (depth: Int, node: JSONNode)?
+  {
+    var nodes = [root]
+    for step in steps.dropLast() {
+      let parent = nodes[nodes.count - 1]
+      let absent = JSONNode(.null, at: InputPlace(source: origin, path: Self.joined(parent.place.path, step)))
+      nodes.append(parent[step] ?? Int(step).flatMap(parent.item) ?? absent)
+    }
+    // Following the guide builds tables, which is too slow for thousands of overrides that do not need it.
+    if nodes.allSatisfy(\.isContainer) { return nil }
+    var guide: SettingsGuide? = guide
+    for (depth, node) in nodes.enumerated() {
+      if !node.isContainer, let full = guide?.expansion(of: node, origin: origin), full.isContainer {
+        return (depth, full)
+      }
+      guide = guide?.following(steps[depth], in: node)
+    }
+    return nil
   }
 
   /// Where the value at a path comes from; `nil` where there is none.
@@ -136,7 +165,13 @@ public struct JSONText: Sendable {
     let here = node.place.path.flatMap { $0.isEmpty ? nil : $0 }
     let position = InputPlace(source: origin, path: joined(here, step))
     switch node.content {
+    case .null:
+      node = JSONNode(.object([]), at: InputPlace(source: origin, path: node.place.path))
+      try set(value, at: steps, in: &node, origin: origin)
     case .object(var members):
+      // Releasing the node's reference lets the members change without a copy.
+      node.content = .null
+      defer { node.content = .object(members) }
       let index: Int
       if let present = members.firstIndex(where: { $0.key == step }) {
         index = present
@@ -146,15 +181,15 @@ public struct JSONText: Sendable {
         index = members.count - 1
       }
       try set(value, at: rest, in: &members[index].value, origin: origin)
-      node.content = .object(members)
     case .array(var items):
       guard let index = Int(step), items.indices.contains(index) else {
         let range = items.isEmpty ? "the array is empty" : "its items are 0 to \(items.count - 1)"
         throw InputError(position, "\(here ?? "the text") has no item '\(step.shortened(to: 40))': \(range)")
       }
+      node.content = .null
+      defer { node.content = .array(items) }
       try set(value, at: rest, in: &items[index], origin: origin)
-      node.content = .array(items)
-    case .null, .flag, .number, .text:
+    case .flag, .number, .text:
       throw InputError(
         position,
         "'\(step.shortened(to: 40))' cannot be set: \(here ?? "the text") is \(node.kindPhrase), not an object")
@@ -169,6 +204,13 @@ public struct JSONText: Sendable {
 }
 
 extension JSONNode {
+  fileprivate var isContainer: Bool {
+    switch content {
+    case .array, .object: true
+    case .null, .flag, .number, .text: false
+    }
+  }
+
   /// Puts another value, with places of its own, where a path of keys leads; nothing happens where it leads nowhere.
   public mutating func replace(_ keys: [String], with node: JSONNode) {
     guard let key = keys.first else {

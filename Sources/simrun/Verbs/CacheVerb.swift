@@ -79,7 +79,8 @@ enum CacheVerb {
       complain("simrun: warning: the trace has no titles, so \(entry.description.name) takes each object for one")
     }
     if trace.count > 1, trace.times.last == 0 {
-      for entry in policies.map(\.entry) where entry.readsTime && !entry.description.name.hasPrefix(PolicyPlugins.prefix) {
+      for entry in policies.map(\.entry)
+      where entry.readsTime && !entry.description.name.hasPrefix(PolicyPlugins.prefix) {
         complain(
           "simrun: warning: \(entry.description.name) needs the times of the requests, and no time passes in this "
             + "trace; give --rate N for N a second")

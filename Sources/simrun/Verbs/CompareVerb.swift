@@ -68,7 +68,7 @@ enum CompareVerb {
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     try PluginOptions.register(invocation)
-    let file = try ScenarioOptions.file(invocation, isVaried: true)
+    let file = try ScenarioOptions.file(invocation, isVaried: true, varying: variations(invocation, allowsRanges: true))
     let study = try study(of: file, invocation)
     try PluginOptions.checkUse(invocation, by: study.configurations.flatMap(\.file.scenario.cachePolicies))
     let thresholds = try RunVerb.thresholds(invocation)

@@ -10,7 +10,9 @@ enum PluginOptions {
       "plugin", "[NAME=]FILE",
       "Make a Python file (FILE.py or FILE.py:CLASS) or an executable the cache policy plugin:NAME. NAME is the file's "
         + "name without its extension by default."),
-    .value("plugin-timeout", "DURATION", standard: "60s", "Time that a plug-in may take for a batch of requests, or to exit."),
+    .value(
+      "plugin-timeout", "DURATION", standard: "60s", "Time that a plug-in may take for a batch of requests, or to exit."
+    ),
   ]
 
   /// Defines the plug-ins of a command line; call it before any policy is read.

@@ -43,7 +43,8 @@ enum ScenarioOptions {
   /// - Parameters:
   ///   - isExact: for verbs that have no `--exact`.
   ///   - isVaried: whether configurations are made from it, which decide whether an override has an effect.
-  static func file(_ invocation: Invocation, isExact: Bool? = nil, isVaried: Bool = false) throws -> ScenarioFile {
+  ///   - variations: those of `--vary`, whose values the scenario may need in order to be valid.
+  static func file(_ invocation: Invocation, isExact: Bool? = nil, isVaried: Bool = false, varying variations: [ExperimentDesign.Variation] = []) throws -> ScenarioFile {
     let isExact = isExact ?? invocation.flag("exact")
     var overrides = try invocation.assignments("set").map {
       ScenarioOverride(path: $0.path, value: $0.value, origin: "--set \($0.path)=\($0.value)")
@@ -55,7 +56,7 @@ enum ScenarioOptions {
     if isExact {
       overrides.append(ScenarioOverride(path: "fidelity", value: "exact", origin: "--exact"))
     }
-    let file = try ScenarioFile(path: invocation.required("SCENARIO"), overrides: overrides)
+    let file = try read(invocation.required("SCENARIO"), overrides, varying: variations)
     for note in file.notes { complain("simrun: \(note)") }
     if !isVaried, file.scenario.vary.isEmpty { warnOfUnusedOverrides(in: [file]) }
     guard let until = try invocation.quantity("until", .duration, in: 1...Int64.max) else { return file }
@@ -63,7 +64,7 @@ enum ScenarioOptions {
       let warmup = DisplayNumber.significant(file.scenario.warmup.seconds)
       throw invocation.error("until", "nothing would be measured: the warm-up lasts \(warmup) s")
     }
-    if until > file.scenario.duration.nanoseconds {
+    if until > file.scenario.duration.nanoseconds, !variations.contains(where: { $0.path == "duration" }) {
       throw invocation.error(
         "until", "the scenario ends after \(DisplayNumber.significant(file.scenario.duration.seconds / 60)) min",
         suggestion: "--set duration=... makes it longer")
@@ -71,9 +72,26 @@ enum ScenarioOptions {
     return shortened
   }
 
+  private static func read(_ path: String, _ overrides: [ScenarioOverride], varying variations: [ExperimentDesign.Variation])
+    throws -> ScenarioFile
+  {
+    let document = try ScenarioFile.document(at: path)
+    do {
+      return try ScenarioFile(document, overrides: overrides)
+    } catch {
+      let first = variations.map { key, values in
+        var override = ScenarioOverride(path: key, value: values[0], origin: "--vary \(key)=\(values[0])")
+        override.isDefault = true
+        return override
+      }
+      guard !first.isEmpty, let file = try? ScenarioFile(document, overrides: overrides + first) else { throw error }
+      return file
+    }
+  }
+
   static func warnOfUnusedOverrides(in configurations: [ScenarioFile]) {
     for warning in ScenarioFile.warningsOfUnusedOverrides(in: configurations) {
-      complain("simrun: warning: \(warning)")
+      WarningLog.post(RunWarning("unused-key", warning))
     }
   }
 
@@ -90,7 +108,9 @@ enum ScenarioOptions {
     let warmupHours = days * 24 - min(7 * 24, days * 12)
     return [("fidelity", "caches"), ("duration", "\(days)d"), ("warmup", "\(warmupHours)h"), ("cdn.history", "0s")].map
     {
-      ScenarioOverride(path: $0, value: $1, origin: "--days \(days)")
+      var override = ScenarioOverride(path: $0, value: $1, origin: "--days \(days)")
+      override.isDefault = !["fidelity", "duration"].contains($0)
+      return override
     }
   }
 

@@ -60,7 +60,7 @@ enum SweepVerbs {
     examples: [Example("simrun sweep collect reports/disks", "Merge the sixty runs.")])
 
   @Sendable static func plan(_ invocation: Invocation) throws -> ExitStatus {
-    let file = try ScenarioOptions.file(invocation, isVaried: true)
+    let file = try ScenarioOptions.file(invocation, isVaried: true, varying: CompareVerb.variations(invocation, allowsRanges: true))
     let experiment = try experiment(invocation, seed: UInt64(file.scenario.seed))
     let variations = try CompareVerb.variations(invocation, allowsRanges: experiment.drawsPoints)
     try experiment.checkSize(of: variations, replications: try ScenarioOptions.replications(invocation))
