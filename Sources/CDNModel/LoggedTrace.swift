@@ -35,7 +35,8 @@ struct LoggedTrace {
       return
     }
     waiting.append(
-      Waiting(begin: request.begin, object: request.object, answer: request.cache, missesIfCached: request.missesIfCached))
+      Waiting(
+        begin: request.begin, object: request.object, answer: request.cache, missesIfCached: request.missesIfCached))
     if waiting.count == 2 * limit + 1 << 16 { keepEarliest() }
   }
 

@@ -91,7 +91,7 @@ final class Checkpoints: Sendable {
   /// Warns if a run could not be saved.
   func warnOfFailure() {
     guard let error = failure.withLock({ $0.take() }) else { return }
-    InputWarnings.post(InputPlace(source: output.path), "a finished run could not be saved: \(error.reason)")
+    WarningLog.post(RunWarning("output", "\(output.path): a finished run could not be saved: \(error.reason)"))
   }
 
   /// A saved run; `nil` if there is none, or if its file is damaged.

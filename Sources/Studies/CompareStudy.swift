@@ -118,6 +118,7 @@ public struct CompareStudy {
         throw InputError(InputPlace(source: "configuration \(configuration.name)"), "\(error)")
       }
     }
+    _ = try memoryBudget()
   }
 
   /// Values of a key as a list on the command line gives them; `name=value` after a comma is a further parameter of the
@@ -155,13 +156,18 @@ public struct CompareStudy {
     in directory: OutputDirectory, arguments: [String], version: ToolVersion,
     finished: @escaping @Sendable (Double) -> Void = { _ in }
   ) throws -> ComparisonResults {
-    try run(in: directory, arguments: arguments, version: version, finished: finished, writePage: { _, _ in })
+    try run(
+      in: directory, arguments: arguments, version: version, finished: finished, interrupted: { _ in },
+      writePage: { _, _ in })
   }
 
   /// The same; `writePage` adds files to the new tables, and they all replace the earlier results together.
+  ///
+  /// - Parameter interrupted: told how many runs a repeated command would reuse.
   package func run(
     in directory: OutputDirectory, arguments: [String], version: ToolVersion,
-    finished: @escaping @Sendable (Double) -> Void, writePage: (ComparisonResults, OutputDirectory) throws -> Void
+    finished: @escaping @Sendable (Double) -> Void, interrupted: (Int) -> Void,
+    writePage: (ComparisonResults, OutputDirectory) throws -> Void
   ) throws -> ComparisonResults {
     let start = ProcessMeasure.start()
     let scenario = configurations[baseline].file.scenario
@@ -190,6 +196,7 @@ public struct CompareStudy {
     var results = try all.keeping(kept)
     results.own = original.flatMap { Self.place(of: $0, among: kept.map { configurations[$0] }) }
     let isComplete = results.replications == replications
+    if !isComplete { interrupted(earlier.count(of: configurations.map(\.name), 0..<replications)) }
     guard
       try isComplete || results.replications > 0 && ResultFiles.admits(partial: results.configurations, in: directory)
     else { throw Interrupted() }
@@ -198,7 +205,8 @@ public struct CompareStudy {
       let tables = try files.writeTables(results.configurations)
       try folder.write(results.table(), to: "compare.csv")
       try files.writeManifest(
-        results.configurations, inputs: kept.map { inputs[$0] }, tables: tables, version: version, arguments: arguments,
+        results.configurations, inputs: kept.map { inputs[$0] }, files: configurations.flatMap(\.file.inputs),
+        warnings: results.warnings, tables: tables, version: version, arguments: arguments,
         machine: ProcessMeasure(since: start), isComplete: isComplete)
       try writePage(results, folder)
     }
@@ -276,13 +284,9 @@ public struct CompareStudy {
     let total = configurations.count * replications / width
     let jobsEach = max(1, jobs / total)
     let progress = TaskProgress(tasks: total) { finished($0 * Double(width)) }
+    let budget = try memoryBudget()
     @Sendable func simulate(_ task: Int, number: Int, first: Int) throws -> [Replication] {
       let files = configurations[first..<first + width].map(\.file)
-      if files[0].scenario.runsCachesOnly {
-        return try Self.cacheRuns(of: files, number: number, addsBounds: addsBounds, jobs: jobsEach) {
-          progress.update(task, $0)
-        }
-      }
       if usesShadows {
         return try ShadowComparison.replications(
           of: files, baseline: baseline, number: number, addsBounds: addsBounds, jobs: jobsEach
@@ -302,10 +306,18 @@ public struct CompareStudy {
       Result { () -> [Replication] in
         defer { progress.update(task, 1) }
         let (number, first) = (task * width).quotientAndRemainder(dividingBy: configurations.count)
+        if configurations[first].file.scenario.runsCachesOnly {
+          let batches = CacheRunBatches(number: number, addsBounds: addsBounds, jobs: jobsEach, budget: budget)
+          return try batches.run(Array(configurations[first..<first + width]), reusing: earlier, savingIn: store) {
+            progress.update(task, $0)
+          }
+        }
         let known = configurations[first..<first + width].compactMap { earlier($0.name, number) }
         if known.count == width { return known }
         try Interruption.check()
-        let runs = try simulate(task, number: number, first: first)
+        let files = configurations[first..<first + width].map(\.file)
+        let need = try usesShadows ? ShadowComparison.memory(of: files, baseline: baseline) : files[0].memory()
+        let runs = try budget.lending(need) { _ in try simulate(task, number: number, first: first) }
         for (run, configuration) in zip(runs, configurations[first...]) { store.save(run, of: configuration.name) }
         return runs
       }

@@ -11,7 +11,7 @@ public struct ComparisonResults: Sendable {
   /// The configuration that equals the scenario as it was given, if there is one.
   var own: Int?
   /// The configurations that were left out because a plug-in failed, each with the reason.
-  package private(set) var failures: [String] = []
+  package private(set) var failures: [RunWarning] = []
   /// Replications of each configuration.
   public var replications: Int { configurations[baseline].replications.count }
   /// One row a metric and configuration.
@@ -97,13 +97,17 @@ public struct ComparisonResults: Sendable {
   /// - Throws: `PolicyFailure` if there are none.
   func keeping(_ kept: [Int]) throws -> ComparisonResults {
     let failures = configurations.indices.compactMap { index in
-      failure(of: index).map { "\(configurations[index].name): \($0)" }
+      failure(of: index).map { (name: configurations[index].name, reason: $0) }
     }
     guard !failures.isEmpty else { return self }
-    guard !kept.isEmpty else { throw PolicyFailure(failures.joined(separator: "\n")) }
+    guard !kept.isEmpty else {
+      throw PolicyFailure(failures.map { "\($0.name): \($0.reason)" }.joined(separator: "\n"))
+    }
     var results = ComparisonResults(
       configurations: kept.map { configurations[$0] }, baseline: kept.firstIndex(of: baseline) ?? 0)
-    results.failures = failures
+    results.failures = failures.map {
+      RunWarning(RunWarning.failedPlugin, configuration: $0.name, "left out, because \($0.reason)")
+    }
     return results
   }
 

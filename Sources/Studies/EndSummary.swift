@@ -3,6 +3,7 @@ import Platform
 import Reporting
 import Scenarios
 import SimEngine
+import TextFormats
 
 /// The lines that end a run: the figures that a reader looks for first, with their intervals over the replications.
 public struct EndSummary: Sendable {
@@ -10,7 +11,8 @@ public struct EndSummary: Sendable {
   public let text: String
 
   init(
-    scenario: Scenario, timeline: ScenarioTimeline, outcome: ReplicationStudy.Outcome, interruption: String?,
+    scenario: Scenario, timeline: ScenarioTimeline, outcome: ReplicationStudy.Outcome, warnings: [RunWarning],
+    interruption: String?,
     machine: ProcessMeasure, directory: String
   ) {
     let replications = outcome.replications
@@ -31,6 +33,10 @@ public struct EndSummary: Sendable {
             : figures.hasSamplingErrors ? " (+- 95 % sampling errors)" : "")
       ))
     lines += Self.figures(figures)
+    lines += warnings.map {
+      $0.code == RunWarning.coldCache
+        ? (SummaryLine.coldCache.rawValue, "warning: " + $0.text) : (SummaryLine.warning.rawValue, $0.text)
+    }
     if let bill = BillText.month(figures) { lines.append(("cost", bill)) }
     if let parts = BillText.split(figures) { lines.append(("cost parts", parts)) }
     if let text = Self.simplifications(of: scenario) { lines.append(("assumes", text)) }
@@ -87,6 +93,8 @@ public struct EndSummary: Sendable {
 
   /// The lines that metrics are declared for, those of which the run has any.
   private static func figures(_ figures: RunFigures) -> [(String, String)] {
-    SummaryLine.allCases.compactMap { line in figures.line(line).map { (line.rawValue, $0) } }
+    SummaryLine.allCases.filter { $0 != .warning && $0 != .coldCache }.compactMap { line in
+      figures.line(line).map { (line.rawValue, $0) }
+    }
   }
 }

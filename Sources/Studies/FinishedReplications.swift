@@ -5,7 +5,7 @@ import TextFormats
 
 /// The finished replications in a folder: those in its tables, and those that were saved as checkpoints.
 ///
-/// They are taken over only if they were made by the very same build from the same scenario, media and seed. Whatever
+/// They are taken over only if they were made by the very same build from the same scenario, files and seed. Whatever
 /// does not fit, or cannot be read, is simulated again.
 struct FinishedReplications {
   private var tables = StoredReplications()
@@ -29,7 +29,9 @@ struct FinishedReplications {
     guard let json = try? RunManifest.readIfIntact(in: directory.path)?.root.value,
       json["seed"] == (Int64(exactly: seed).map { .integer($0) } ?? .text("\(seed)")),
       json["seed_scheme"] == .text(StreamKey.scheme), json["machine"]?["program"] == .text(ProcessMeasure.program()),
-      case .array(let entries) = json["runs"], case .array(let names) = json["tables"]
+      case .array(let entries) = json["runs"], case .array(let names) = json["tables"],
+      // `headroom` lists its run, but keeps no tables of it.
+      names.contains("summary.csv")
     else { return }
     let runs = entries.compactMap { RunManifest.Run($0) }.filter {
       $0.isComplete && inputs[$0.configuration] == $0.inputSHA256
@@ -60,6 +62,19 @@ struct FinishedReplications {
   /// Whether a replication of a configuration is there.
   func contains(_ configuration: String, _ number: Int) -> Bool {
     tables[configuration, number] != nil || checkpoints?.contains(run(configuration, number)) == true
+  }
+
+  /// How many of some replications are there.
+  func count(of configurations: [String], _ numbers: Range<Int>) -> Int {
+    // Replications begin in order, so a gap wider than the most threads is the end.
+    var count = 0
+    var lastFound = numbers.lowerBound
+    for number in numbers where number <= lastFound + 1_024 {
+      let found = configurations.count { contains($0, number) }
+      count += found
+      if found > 0 { lastFound = number }
+    }
+    return count
   }
 
   /// A replication of a configuration, if it need not be simulated again.

@@ -107,11 +107,14 @@ package struct ResultFiles {
 
   /// Writes run.json.
   ///
-  /// - Parameter inputs: what each configuration was made from, as `ScenarioFile.inputSHA256` has it.
+  /// - Parameters:
+  ///   - inputs: what each configuration was made from, as `ScenarioFile.inputSHA256` has it.
+  ///   - warnings: those of the results; the warnings that the command has raised come before them.
   /// - Returns: what it says.
   @discardableResult
   func writeManifest(
-    _ configurations: [Configuration], inputs: [String], tables: [String], version: ToolVersion,
+    _ configurations: [Configuration], inputs: [String], files: [RunInput], warnings: [RunWarning],
+    tables: [String], version: ToolVersion,
     arguments: [String], machine: ProcessMeasure, isComplete: Bool = true
   ) throws -> RunManifest {
     let all = configurations.flatMap(\.replications)
@@ -124,6 +127,8 @@ package struct ResultFiles {
       digest: all.count == 1 ? all[0].digest : digest.value, eventCount: all.reduce(0) { $0 + $1.events },
       status: isComplete ? .complete : .incomplete, machine: machine)
     manifest.tables = tables
+    manifest.inputs = files.withoutRepeats.map(\.json)
+    manifest.warnings = WarningLog.all + warnings
     manifest.runs = zip(configurations, inputs).flatMap { configuration, input in
       (configuration.replications + [configuration.unfinished].compactMap(\.self)).map {
         RunManifest.Run($0, configuration: configuration.name, input: input)
@@ -171,7 +176,9 @@ extension Replication {
     guard let rate = value(Metrics.viewerSample.rate) else { return .null }
     func count(_ metric: Metric) -> JSONValue { value(metric).map { .integer(Int64($0)) } ?? .null }
     let errors = SamplingErrorMetrics.metrics.compactMap { metric in
-      SamplingErrorMetrics.error(of: metric).flatMap(value).flatMap { $0.isNaN ? nil : JSONValue.Member(metric.name, .number($0)) }
+      SamplingErrorMetrics.error(of: metric).flatMap(value).flatMap {
+        $0.isNaN ? nil : JSONValue.Member(metric.name, .number($0))
+      }
     }
     return [
       "rate": .integer(Int64(rate)), "sampled_sites": count(Metrics.viewerSample.sampledSites),

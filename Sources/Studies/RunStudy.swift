@@ -3,7 +3,7 @@ import Reporting
 import Scenarios
 import SimEngine
 import Synchronization
-import TextFormats
+package import TextFormats
 
 /// `simrun run`: simulates a scenario and leaves its results in a folder.
 public struct RunStudy {
@@ -44,6 +44,10 @@ public struct RunStudy {
     public let interruption: String?
     /// Whether the folder has the results of this run, and not still the earlier ones.
     package let isWritten: Bool
+    /// The finished runs that a repeated command would reuse.
+    package let savedRuns: Int
+    /// The warnings that follow from the results.
+    package let warnings: [RunWarning]
   }
 
   /// Runs what is not finished yet, writes every file, and sums up.
@@ -71,18 +75,22 @@ public struct RunStudy {
       ResultFiles.Configuration(
         name: study.configuration, replications: outcome.replications, unfinished: outcome.unfinished)
     ]
+    let warnings = configurations[0].warnings
     let machine = ProcessMeasure(since: start)
     let replications = outcome.replications
     let isComplete =
       replications.allSatisfy(\.isComplete)
       && (replications.count == study.replications || outcome.precision != nil)
+    let savedRuns = finished.count(
+      of: [study.configuration], study.first..<study.first + (isComplete ? 0 : study.replications))
     let isWritten = try isComplete || ResultFiles.admits(partial: configurations, in: output)
     if isWritten {
       let manifest = try ResultFiles.replace(in: output, isComplete: isComplete) { folder in
         let files = ResultFiles(directory: folder, scenario: scenario, seed: study.seed)
         let tables = try files.writeTables(configurations)
         let manifest = try files.writeManifest(
-          configurations, inputs: [input], tables: tables, version: version, arguments: arguments, machine: machine,
+          configurations, inputs: [input], files: study.file.inputs, warnings: warnings, tables: tables,
+          version: version, arguments: arguments, machine: machine,
           isComplete: isComplete)
         if writesPage { try RunReport(ResultFolder(folder.path, title: output.path)).write(to: folder) }
         return manifest
@@ -96,9 +104,10 @@ public struct RunStudy {
     return Outcome(
       summary: EndSummary(
         scenario: scenario, timeline: ScenarioTimeline(scenario: Scenario.settings.resolved(scenario)),
-        outcome: outcome,
+        outcome: outcome, warnings: warnings,
         interruption: interruption, machine: machine, directory: output.path),
-      eventProfile: outcome.eventProfile, interruption: interruption, isWritten: isWritten)
+      eventProfile: outcome.eventProfile, interruption: interruption, isWritten: isWritten, savedRuns: savedRuns,
+      warnings: warnings)
   }
 }
 

@@ -62,7 +62,8 @@ public struct ScenarioFile: Sendable {
     guard let cutoff else { return file }
     guard let shortened = file.ending(after: cutoff) else {
       throw InputError(
-        file.document.place(of: "warmup") ?? InputPlace(source: path), "must end before --until, or nothing is measured")
+        file.document.place(of: "warmup") ?? InputPlace(source: path), "must end before --until, or nothing is measured"
+      )
     }
     return shortened
   }

@@ -58,7 +58,9 @@ enum SwarmRelations {
   /// The first row of summary.csv that only one of two runs has.
   static func unsharedRow(of first: [MetricRow], and second: [MetricRow]) -> String? {
     func names(_ rows: [MetricRow]) -> Set<String> {
-      let fixed = rows.filter { $0.entity == "all" || Metrics.metric($0.component, $0.metric)?.shown.contains(.namesParts) != true }
+      let fixed = rows.filter {
+        $0.entity == "all" || Metrics.metric($0.component, $0.metric)?.shown.contains(.namesParts) != true
+      }
       return Set(fixed.map { "\($0.component).\($0.metric) of \($0.entity)" })
     }
     return names(first).symmetricDifference(names(second)).min()

@@ -33,7 +33,9 @@ struct EpisodeDirectories {
   private func isNumbered(_ part: Int) -> Bool {
     let names = values(part)
     let words: Set<Substring> = ["s", "e", "x", "ep", "season", "series", "episode", "part", "staffel", "folge"]
-    let numbered = names.count { $0.contains(where: \.isNumber) && $0.split { !$0.isLetter }.allSatisfy(words.contains) }
+    let numbered = names.count {
+      $0.contains(where: \.isNumber) && $0.split { !$0.isLetter }.allSatisfy(words.contains)
+    }
     return numbered * 2 > names.count
   }
 
@@ -47,7 +49,8 @@ struct EpisodeDirectories {
   /// Whether a directory names a packaging, a codec or a server, under which the same titles are repeated.
   private static func namesCopy(_ name: String) -> Bool {
     let words: Set<Substring> = [
-      "hls", "dash", "cmaf", "mss", "smooth", "h", "avc", "hevc", "av", "vp", "sdr", "hdr", "drm", "clear", "cenc", "cbcs",
+      "hls", "dash", "cmaf", "mss", "smooth", "h", "avc", "hevc", "av", "vp", "sdr", "hdr", "drm", "clear", "cenc",
+      "cbcs",
       "cdn", "edge", "origin", "mirror", "v",
     ]
     return name.split { !$0.isLetter }.first.map(words.contains) ?? false

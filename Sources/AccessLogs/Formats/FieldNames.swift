@@ -40,7 +40,10 @@ enum FieldNames {
     (.bytesWithHeaders, "bytessent scbytes totalbytes httpresponsebytes"),
     (.wholeBytes, "sccontentlen objsize senthttpcontentlength contentlength"),
     (.milliseconds, "durationms elapsedms timetakenms responsetimems requesttimems latencyms durationmsec"),
-    (.microseconds, "durationus elapsedus timeelapsedusec timetakenus responsetimeus durationusec timeelapsed reqtimemicrosec"),
+    (
+      .microseconds,
+      "durationus elapsedus timeelapsedusec timetakenus responsetimeus durationusec timeelapsed reqtimemicrosec"
+    ),
     (.nanoseconds, "durationns eventduration"),
     (.seconds, "requesttime durations seconds timetaken duration responsetime reqtime rt latency elapsed"),
     (

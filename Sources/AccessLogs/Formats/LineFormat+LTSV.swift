@@ -7,7 +7,8 @@ extension LineFormat {
     guard labelled.count * 2 > lines.count else { return nil }
     var seen: Set<String> = []
     let labels = Array(labelled.joined().filter { seen.insert($0).inserted }.prefix(1000))
-    self.init(name: "ltsv", syntax: .labelled, sources: labels.map { FieldSource(.ignored, path: [$0]) }, stampsEnd: false)
+    self.init(
+      name: "ltsv", syntax: .labelled, sources: labels.map { FieldSource(.ignored, path: [$0]) }, stampsEnd: false)
     isStampGuessed = true
     let rows = rows(in: lines)
     let values = values(in: rows)

@@ -296,7 +296,9 @@ final class LineCutter {
       while start < end && line[end - 1] == 0x20 { end -= 1 }
       if start == end { continue }
       guard let colon = Self.index(of: 0x3A, in: line, from: start), colon < end else { return false }
-      let key = keys.first { $0.nameCount == colon - start && memcmp(base + start, names + Int($0.nameAt), colon - start) == 0 }
+      let key = keys.first {
+        $0.nameCount == colon - start && memcmp(base + start, names + Int($0.nameAt), colon - start) == 0
+      }
       guard let key else { continue }
       let quotes = end - colon > 2 && line[colon + 1] == 0x22 && line[end - 1] == 0x22 ? 1 : 0
       slices.slots[Int(key.slot)] = UnsafeRawBufferPointer(rebasing: line[(colon + 1 + quotes)..<(end - quotes)])

@@ -98,6 +98,7 @@ package struct ColdCacheMetrics: MetricGroup {
   package let neededDays = Measure<ColdCaches>(
     "history_needed_days", "estimate of the history and warm-up that the caches need", unit: "d",
     in: [.summary, .eachSummary],
-    .line(.coldCache, "{where} needs about {} of history or warm-up (cdn.history, --days)"), .shadows, .quietAtZero, .namesParts
+    .line(.coldCache, "{where} needs about {} of history or warm-up (cdn.history, --days)"), .shadows, .quietAtZero,
+    .namesParts
   ) { $0.neededDays }
 }

@@ -27,7 +27,8 @@ package struct CacheRunMetrics: MetricGroup {
   ) { Double($0.overloads.count) }
   package let overload = Measure<CacheRunExtent>(
     "overload_utilisation", "peak utilisation of the most overloaded link", in: [.summary, .eachSummary],
-    .line(.warning, "up to {} at {where}; real viewers would get lower bit rates, which only fast mode shows"), .namesParts
+    .line(.warning, "up to {} at {where}; real viewers would get lower bit rates, which only fast mode shows"),
+    .namesParts
   ) { $0.overloads.max() ?? .nan }
 
   private static func words(_ omission: Omission) -> String {

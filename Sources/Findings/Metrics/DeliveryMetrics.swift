@@ -38,14 +38,16 @@ package struct EdgeMetrics: MetricGroup {
     "fill_bytes", "bytes pre-positioned", unit: "bytes", .line(.placement, "{} filled"), .shadows, .quietAtZero
   ) { Double($0.totals.fills.bytes) }
   package let missedFillBytes = Measure<SiteSpan>(
-    "fill_missed_bytes", "bytes not pre-positioned for lack of time", unit: "bytes", better: .less, .shadows, .quietAtZero
+    "fill_missed_bytes", "bytes not pre-positioned for lack of time", unit: "bytes", better: .less, .shadows,
+    .quietAtZero
   ) { Double($0.totals.fills.missedBytes) }
   package let forecastRate = Measure<SiteSpan>(
     "forecasts_per_s", "rate of popularity forecasts", unit: "1/s", .shadows, .quietAtZero, when: { $0.placesFiles }
   ) { Double($0.totals.fills.forecasts) / $0.seconds }
   package let forecastLoad = Measure<SiteSpan>(
     "forecast_load", "share of a core used for forecasts", better: .less, in: [.summary, .eachSummary],
-    .line(.forecasts, "{} of a core at {where}"), .use(of: "the forecasting core of {where}"), .shadows, .quietAtZero, when: { $0.placesFiles }
+    .line(.forecasts, "{} of a core at {where}"), .use(of: "the forecasting core of {where}"), .shadows, .quietAtZero,
+    when: { $0.placesFiles }
   ) { $0.core.peak }
   package let forecastFullTime = Measure<SiteSpan>(
     "forecast_full_s", "time with a saturated forecasting core", unit: "s", better: .less,

@@ -75,14 +75,17 @@ package struct EngineMetrics: MetricGroup {
   ) { $0.ahead?.exactMinutes ?? .nan }
   package let turnsFrom = Measure<RunExtent>(
     "turns_from_s", "time at which a full upstream link first put all sites in exact mode", unit: "s",
-    .line(.fidelity, "all sites ran in exact mode while an upstream link was full, first {} after the start"), when: { $0.beganFast }
+    .line(.fidelity, "all sites ran in exact mode while an upstream link was full, first {} after the start"),
+    when: { $0.beganFast }
   ) { $0.ahead?.run.exactFrom?.sinceStart.seconds ?? .nan }
   package let toldSites = Measure<RunExtent>(
-    "told_sites", "sites at which the back end is sampled", .line(.fidelity, "back end sampled at {} sites"), when: { $0.beganFast }
+    "told_sites", "sites at which the back end is sampled", .line(.fidelity, "back end sampled at {} sites"),
+    when: { $0.beganFast }
   ) { $0.ahead.map { Double($0.backEndSites) } ?? .nan }
   package let hastyEvictions = Measure<RunExtent>(
     "hasty_evictions", "share of requests predicted as hits whose segment was evicted within the window",
-    .line(.fidelity, "{} of the requests were mispredicted as hits (check with --exact)"), .quiet(upTo: Self.noticedShare), when: { $0.beganFast }
+    .line(.warning, "{} of the requests were mispredicted as hits (check with --exact)"),
+    .quiet(upTo: Self.noticedShare), when: { $0.beganFast }
   ) { $0.ahead?.run.evictedShare ?? 0 }
   package let fullLinkFoundAt = Measure<RunExtent>(
     "full_link_found_s", "time of a restart in exact mode, caused by a full upstream link", unit: "s",
@@ -90,19 +93,23 @@ package struct EngineMetrics: MetricGroup {
   ) { $0.restartS { if case .fullLink = $0 { true } else { false } } }
   package let restlessCacheFoundAt = Measure<RunExtent>(
     "restless_cache_found_s", "time of a restart in exact mode, caused by a cache that turns over within minutes",
-    unit: "s", .line(.fidelity, "exact, because a cache turned over within minutes, found {} after the start"), when: { $0.beganFast }
+    unit: "s", .line(.fidelity, "exact, because a cache turned over within minutes, found {} after the start"),
+    when: { $0.beganFast }
   ) { $0.restartS { $0 == .restlessCache } }
   package let waitingFetchesFoundAt = Measure<RunExtent>(
     "waiting_fetches_found_s", "time of a restart in exact mode, caused by mispredicted waits for coalesced fetches",
-    unit: "s", .line(.fidelity, "exact, because many requests were coalesced, found {} after the start"), when: { $0.beganFast }
+    unit: "s", .line(.fidelity, "exact, because many requests were coalesced, found {} after the start"),
+    when: { $0.beganFast }
   ) { $0.restartS { $0 == .waitingFetches } }
   package let failingServicesFoundAt = Measure<RunExtent>(
     "failing_services_found_s", "time of a restart in exact mode, caused by failing services",
-    unit: "s", .line(.fidelity, "exact, because the services failed many requests, found {} after the start"), when: { $0.beganFast }
+    unit: "s", .line(.fidelity, "exact, because the services failed many requests, found {} after the start"),
+    when: { $0.beganFast }
   ) { $0.restartS { $0 == .failingServices } }
   package let misjudgedShare = Measure<RunExtent>(
     "misjudged_share", "share of requests whose wait for a fetch was mispredicted",
-    .line(.fidelity, "the waits of {} of the requests were mispredicted (check with --exact)"), .quiet(upTo: World.unnoticedShare), when: { $0.beganFast }
+    .line(.warning, "the waits of {} of the requests were mispredicted (check with --exact)"),
+    .quiet(upTo: World.unnoticedShare), when: { $0.beganFast }
   ) { $0.ahead?.run.waitingShare ?? 0 }
   package let keptExact = Measure<RunExtent>(
     "kept_exact", "whether a setting kept the run in exact mode", when: { $0.isKeptExact }
@@ -114,7 +121,8 @@ package struct EngineMetrics: MetricGroup {
   package let samplingError = Measure<RunExtent>(
     "sampling_error_share",
     "sampling error of the edge byte hit ratio: 95 % half-width, as a share of the bytes",
-    .line(.sampling, "error of the edge byte hit ratio within {} of the bytes"), .shadows, .quietAtZero, when: { $0.beganFast }
+    .line(.sampling, "error of the edge byte hit ratio within {} of the bytes"), .shadows, .quietAtZero,
+    when: { $0.beganFast }
   ) { $0.ahead.map { $0.run.sampling.rate > 1 ? $0.run.sampling.byteHitRatioError : 0 } ?? 0 }
   package let loadsEstimated = Measure<RunExtent>(
     "server_loads_estimated", "whether fast mode applied load_factor to estimated requests in flight",

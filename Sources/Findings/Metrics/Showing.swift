@@ -37,7 +37,8 @@ package enum Showing: Hashable, Sendable {
   func filled(component: String) -> Showing {
     func filled(_ text: String) -> String { text.replacing("{component}", with: component) }
     return switch self {
-    case .comparison, .ranked, .comparedOverTime, .shadows, .cacheRuns, .samplingError, .precision, .quiet, .namesParts: self
+    case .comparison, .ranked, .comparedOverTime, .shadows, .cacheRuns, .samplingError, .precision, .quiet, .namesParts:
+      self
     case .line(let line, let text): .line(line, filled(text))
     case .tile(let text): .tile(filled(text))
     case .chart(let chart, let name): .chart(chart, as: name.map(filled))

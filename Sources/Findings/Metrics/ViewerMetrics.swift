@@ -71,7 +71,8 @@ package struct ViewerMetrics: MetricGroup {
     in: [.summary, .series], when: { $0.storesPositions }
   ) { Double($0.totals.offsetReadNs) / 1e6 / Double($0.totals.offsetReads) }
   package let failedOffsetReads = Measure<SiteSpan>(
-    "offset_reads_failed", "failed reads of resume positions", better: .less, in: [.summary, .series], when: { $0.storesPositions }
+    "offset_reads_failed", "failed reads of resume positions", better: .less, in: [.summary, .series],
+    when: { $0.storesPositions }
   ) { Double($0.totals.failedOffsetReads) }
   package let failedOffsetWrites = Measure<SiteSpan>(
     "offset_writes_failed", "failed writes of resume positions", better: .less, when: { $0.storesPositions }
@@ -185,7 +186,8 @@ package struct PlayerMetrics: MetricGroup {
     "seeks_per_hour", "seeks per hour", unit: "1/h", .chart(.seeks, as: ""), .samplingError, .quietAtZero
   ) { Double($0.totals.seeks) / $0.hoursPlayed }
   package let seekWait = Measure<SiteSpan>(
-    "seek_wait_mean_s", "mean wait after a seek", unit: "s", better: .less, .chart(.seekWait, as: ""), .samplingError, .quietAtZero
+    "seek_wait_mean_s", "mean wait after a seek", unit: "s", better: .less, .chart(.seekWait, as: ""), .samplingError,
+    .quietAtZero
   ) { Double($0.totals.seekNs) / 1e9 / Double($0.totals.awaitedSeeks) }
 }
 

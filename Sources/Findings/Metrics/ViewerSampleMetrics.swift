@@ -35,11 +35,13 @@ package struct ViewerSampleMetrics: MetricGroup {
   package let exceededLinks = Measure<ViewerSampleSpan>(
     "sampled_sites_over_link", "sampled sites whose traffic reached the capacity of their link",
     in: [.summary, .eachSummary],
-    .line(.warning, "{} sampled site{s} filled the edge link, such as {where}, and " + Self.remedy), .quietAtZero, .namesParts
+    .line(.warning, "{} sampled site{s} filled the edge link, such as {where}, and " + Self.remedy), .quietAtZero,
+    .namesParts
   ) { $0.count(where: \.exceededLink) }
   package let steered = Measure<ViewerSampleSpan>(
     "sampled_sites_steered", "sampled sites to or from which viewers were steered", in: [.summary, .eachSummary],
-    .line(.warning, "viewers were steered at {} sampled site{s}, such as {where}, and " + Self.remedy), .quietAtZero, .namesParts
+    .line(.warning, "viewers were steered at {} sampled site{s}, such as {where}, and " + Self.remedy), .quietAtZero,
+    .namesParts
   ) { $0.count(where: \.wasSteered) }
 
   package static let remedy = "the results do not show the effect; repeat with --set viewers.sample_rate=1"
@@ -49,7 +51,8 @@ package struct ViewerSampleMetrics: MetricGroup {
   {
     Measure(
       "fully_played_\(name)", "fully played sites \(words)", in: [.summary, .eachSummary],
-      .line(.played, "everyone at {} site{s} \(words)" + (isNamed ? " (first {where})" : "")), .shadows, .quietAtZero, .namesParts
+      .line(.played, "everyone at {} site{s} \(words)" + (isNamed ? " (first {where})" : "")), .shadows, .quietAtZero,
+      .namesParts
     ) { $0.count(reason) }
   }
 }

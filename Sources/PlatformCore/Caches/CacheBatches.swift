@@ -1,5 +1,6 @@
 import CDNCore
 import Scenarios
+import SimEngine
 
 /// Builds and warms the caches of several configurations that have the same viewers.
 ///
@@ -22,7 +23,7 @@ struct CacheBatches {
   private let history: CacheHistory?
 
   /// Bytes that the caches of the configurations which run side by side may take.
-  private static let memoryBudget = 2.5e9
+  private static let memoryBudget = min(2.5e9, Double(ProcessLimits.current.memoryBytes) / 4)
 
   /// - Parameter scenarios: they differ from that of the world in cache settings only.
   init(_ scenarios: [Scenario], in world: WorldPlan) throws {

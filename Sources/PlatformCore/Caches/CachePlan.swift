@@ -155,7 +155,9 @@ final class CachePlan: @unchecked Sendable {
     let cache = Cache(
       servers, settings: settings, catalog: catalog, sample: sample, parent: parent, path: path,
       isBypassable: isBypassable, faults: faults, filling: filling)
-    if !scenario.runsCachesOnly { cache.originOutages = scenario.faults(of: OriginFailure.self).compactMap(\.totalLoss) }
+    if !scenario.runsCachesOnly {
+      cache.originOutages = scenario.faults(of: OriginFailure.self).compactMap(\.totalLoss)
+    }
     return cache
   }
 

@@ -88,7 +88,8 @@ struct SegmentEgress: ~Copyable {
     _ key: SegmentKey, bytes: Int64, outcome: SegmentReply.Outcome = .segment, staleness: Staleness = .fresh,
     to asker: PartitionIndex, at now: SimTime
   ) {
-    let owner = sending.insert(Sending(key: key, asker: asker, bytes: bytes, outcome: outcome, staleness: staleness, flow: .none))
+    let owner = sending.insert(
+      Sending(key: key, asker: asker, bytes: bytes, outcome: outcome, staleness: staleness, flow: .none))
     sending[owner].flow = clock.link.startFlow(bytes: bytes, capClass: 0, owner: owner, at: now)
     startedBytes += bytes
   }
@@ -98,7 +99,9 @@ struct SegmentEgress: ~Copyable {
     let segment = sending.remove(owner)
     if case .segment = segment.outcome { delivered.segments += 1 }
     delivered.bytes += segment.bytes
-    reply(segment.outcome, to: SegmentRequest(key: segment.key), from: segment.asker, staleness: segment.staleness, at: now, &outbox)
+    reply(
+      segment.outcome, to: SegmentRequest(key: segment.key), from: segment.asker, staleness: segment.staleness, at: now,
+      &outbox)
     return segment.asker
   }
 
@@ -178,7 +181,8 @@ struct SegmentEgress: ~Copyable {
     staleness: Staleness = .fresh, after delay: SimDuration = .zero, at now: SimTime, _ outbox: inout Outbox
   ) {
     outbox.send(
-      .answer(SegmentReply(request: request, outcome: outcome, staleness: staleness)), to: asker, after: askers.latency(to: asker) + delay,
+      .answer(SegmentReply(request: request, outcome: outcome, staleness: staleness)), to: asker,
+      after: askers.latency(to: asker) + delay,
       at: now)
   }
 

@@ -142,7 +142,8 @@ struct CacheTier: EgressTier, ~Copyable {
   ///
   /// - Parameter received: the staleness of the response from upstream that it has waited for.
   private mutating func serve(
-    _ number: UInt32, received: Staleness = .fresh, at now: SimTime, _ egress: inout SegmentEgress, _ outbox: inout Outbox
+    _ number: UInt32, received: Staleness = .fresh, at now: SimTime, _ egress: inout SegmentEgress,
+    _ outbox: inout Outbox
   ) {
     node.finish(waiter: number)
     let answered = open.remove(number)

@@ -116,9 +116,11 @@ public final class OutputDirectory: Sendable {
       if flock(descriptor, LOCK_EX | LOCK_NB) != 0 {
         let code = errno
         guard code == EWOULDBLOCK else {
-          InputWarnings.post(
-            InputPlace(source: folder), "the folder cannot be locked (flock: \(String(cString: strerror(code))))",
-            suggestion: "make sure that only one simrun writes to it at a time")
+          WarningLog.post(
+            RunWarning(
+              "output",
+              "\(folder): the folder cannot be locked (flock: \(String(cString: strerror(code)))); make sure that only "
+                + "one simrun writes to it at a time"))
           return descriptor
         }
         let holder = holder(descriptor)

@@ -40,6 +40,9 @@ public struct RunManifest: Sendable {
   public var tables: [String] = []
   /// Every replication of every configuration, in the order of the tables.
   public var runs: [Run] = []
+  /// The files that were read, each with its checksum.
+  package var inputs: [JSONValue] = []
+  package var warnings: [RunWarning] = []
   /// Clock, processor time and memory; differs between runs.
   public var machine: ProcessMeasure
 
@@ -67,7 +70,7 @@ public struct RunManifest: Sendable {
   public struct Run: Sendable, Equatable {
     /// `base`, or the varied values.
     public var configuration: String
-    /// SHA-256 of all that it was made from: its resolved scenario and the sizes of its media.
+    /// SHA-256 of all that it was made from: its resolved scenario and the files that it read.
     public var inputSHA256: String
     /// Number of the replication.
     public var replication: UInt64
@@ -123,6 +126,9 @@ public struct RunManifest: Sendable {
       self.init(
         configuration: configuration, inputSHA256: hash, replication: number, digest: digest, events: events,
         reachedNs: reached, isComplete: isComplete)
+      sampleRate = value["sampling"]?["rate"].flatMap { Int($0.plainText) }
+      samplingError = value["sampling"]?["byte_hit_ratio_error"].flatMap { Double($0.plainText) } ?? 0
+      viewerSampling = value["viewer_sampling"] ?? .null
     }
   }
 
@@ -147,6 +153,7 @@ public struct RunManifest: Sendable {
       "digest": .text(Self.text(digest: digest)), "event_count": .integer(Int64(clamping: eventCount)),
       "scenario_sha256": .text(scenarioSHA256), "scenario": scenario,
       "tables": .array(tables.map { .text($0) }), "runs": .array(runs.map(\.json)),
+      "inputs": .array(inputs), "warnings": .array(warnings.map(\.json)),
       "machine": [
         "started_at": .text(machine.startedAt), "wall_s": .number(machine.wallSeconds),
         "cpu_s": .number(machine.cpuSeconds), "peak_memory_bytes": .integer(machine.peakMemoryBytes),

@@ -126,6 +126,7 @@ extension FindStudy {
   ) throws -> Answer {
     let start = ProcessMeasure.start()
     let values = range.values()
+    try ResultFiles.checkOwner(of: directory)
     // Both ends are checked before anything is simulated.
     for value in [values[0], values[values.count - 1]] { _ = try file(value) }
     var runs: [String: (input: String, replications: [Replication])] = [:]
@@ -161,7 +162,8 @@ extension FindStudy {
       let tables = try files.writeTables(configurations)
       try folder.write(table(answer), to: "find.csv")
       try files.writeManifest(
-        configurations, inputs: tried.map(\.1.input), tables: tables, version: version, arguments: arguments,
+        configurations, inputs: tried.map(\.1.input), files: file.inputs, warnings: configurations.flatMap(\.warnings),
+        tables: tables, version: version, arguments: arguments,
         machine: ProcessMeasure(since: start))
     }
     return answer

@@ -92,7 +92,7 @@ package struct HeadroomReport {
       scenario.live.isEmpty
         ? nil : "Live audiences count in full and at their highest bit rate, on edge and shared links.",
       study.portPrice == nil ? "Set cdn.prices.owned.port_per_gbps to price the additions." : nil,
-      study.coldCaches.map { "Upstream loads may be too high. Cold cache \($0)." },
+      study.warnings.contains { $0.code == RunWarning.coldCache } ? "Cold caches make upstream loads too high." : nil,
     ].compactMap(\.self)
   }
 
@@ -140,7 +140,7 @@ package struct HeadroomReport {
     let more = study.links.count - Self.terminalRows
     return sentences(.terminal).map { $0 + "\n" }.joined() + "\n" + table(study.links.prefix(Self.terminalRows)).text()
       + (more > 0 ? "... and \(more) more on the page and in \(HeadroomStudy.linksName)\n" : "")
-      + notes.map { $0 + "\n" }.joined()
+      + (notes + study.warnings.sentences).map { $0 + "\n" }.joined()
   }
 
   // MARK: - Page
@@ -171,8 +171,8 @@ package struct HeadroomReport {
       sections: [
         .init(
           "",
-          [
-            .sentences(sentences(.page)), .keyFigures(figures),
+          [.sentences(sentences(.page))] + (WarningLog.all + study.warnings).pageItems + [
+            .keyFigures(figures),
             .figure(chart, dataFile: HeadroomStudy.linksName, chartFile: "charts/headroom.svg"),
           ] + notes.map { .remark($0) }),
         .init("Links", [.markedTable(table(study.links.prefix(Self.pageRows)))]),

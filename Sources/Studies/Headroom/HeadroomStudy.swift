@@ -11,8 +11,11 @@ package struct HeadroomStudy {
   /// The utilisation that no link should exceed in any failure.
   let target: Double
   let headroom: Headroom
-  /// The warning of the run of the caches, if they were cold.
-  let coldCaches: String?
+  /// The warnings of the run of the caches.
+  package let warnings: [RunWarning]
+  private let run: ResultFiles.Configuration
+  private let input: String
+  private let start = ProcessMeasure.start()
 
   static let (linksName, failuresName, overridesName) = ("headroom.csv", "failures.csv", "additions.txt")
 
@@ -27,6 +30,7 @@ package struct HeadroomStudy {
       scenario.failures = []
       scenario.mode = .caches
     }
+    input = caches.inputSHA256
     let results = try caches.run(RunIdentity(seed: UInt64(file.scenario.seed)), jobs: jobs) { run in
       progress(run.time.sinceStart / run.end.sinceStart)
       return !Interruption.requested
@@ -34,7 +38,8 @@ package struct HeadroomStudy {
     try Interruption.check()
     (self.file, self.target) = (file, target)
     headroom = Headroom(results, scenario: file.scenario, pattern: file.pattern)
-    coldCaches = RunFigures([Replication(results)]).line(.coldCache)
+    run = ResultFiles.Configuration(name: ResultFiles.baseName, replications: [Replication(results)])
+    warnings = run.warnings
   }
 
   /// The capacity to add to a link, in Gbit/s: whole ones, or two digits of a smaller link.
@@ -125,17 +130,22 @@ package struct HeadroomStudy {
 
   /// Refuses a folder whose page belongs to a run.
   package static func checkOwner(of directory: OutputDirectory) throws {
-    guard directory.contains(ResultFiles.manifestName) || directory.contains("summary.csv") else { return }
+    try EarlierResult.checkReplaceable(directory.path(of: ResultFiles.manifestName))
+    guard directory.contains("summary.csv") else { return }
     throw FileError(.write, path: directory.path, reason: "it holds the results of a run; choose another --out")
   }
 
-  /// Writes the tables, the overrides and the page.
-  package func write(to directory: OutputDirectory, hasPage: Bool) throws {
+  /// Writes the tables, the overrides, run.json and the page.
+  package func write(to directory: OutputDirectory, hasPage: Bool, arguments: [String], version: ToolVersion) throws {
     let page = [ReportFiles.pageName].filter { EarlierResult.recognises(directory.path(of: $0)) }
     try directory.replace(ReportFiles.charts(in: directory) + page, last: Self.linksName) { folder in
       try folder.write(failureTable, to: Self.failuresName)
       try folder.write(overrides.map { "--set \($0)\n" }.joined(), to: Self.overridesName)
       if hasPage { try HeadroomReport(self).write(to: folder) }
+      try ResultFiles(directory: folder, scenario: file.scenario, seed: UInt64(file.scenario.seed)).writeManifest(
+        [run], inputs: [input], files: file.inputs, warnings: warnings, tables: [], version: version,
+        arguments: arguments,
+        machine: ProcessMeasure(since: start))
       try folder.write(linkTable, to: Self.linksName)
     }
   }

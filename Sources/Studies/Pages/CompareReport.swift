@@ -53,6 +53,7 @@ public struct CompareReport {
     }
     let recommendation = Recommendation(choices).sentences(.page)
     var answer: [ReportPage.Item] = recommendation.isEmpty ? [] : [.sentences(recommendation)]
+    answer += folder.warnings.pageItems
     answer.append(.markedTable(choices.table(.page)))
     if let legend = choices.legend("Bold") { answer.append(.remark(legend + ".")) }
     let sentences = ReportPage.Item.sentences(choices.sentences(.page))

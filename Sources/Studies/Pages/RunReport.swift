@@ -53,8 +53,8 @@ public struct RunReport {
     var sections = [
       ReportPage.Section(
         "",
-        [
-          .sentences(verdict.sentences), .keyFigures(verdict.keyFigures), .curves(try curves(&plotter)),
+        [.sentences(verdict.sentences)] + folder.warnings.pageItems + [
+          .keyFigures(verdict.keyFigures), .curves(try curves(&plotter)),
         ] + eventRemarks + samplingRemarks)
     ]
     let viewers = ViewerSections(folder: folder, configuration: folder.configurations.first ?? "", timeline: timeline)
@@ -96,7 +96,7 @@ public struct RunReport {
     return events.isEmpty ? [] : [.remark("Bands: \(events.joined(separator: "; ")).")]
   }
 
-  /// Who was played, what was left out, and the warnings of the summary.
+  /// Who was played, and what was left out.
   private var samplingRemarks: [ReportPage.Item] {
     let figures = RunFigures(folder: folder, runs: group.runs)
     let errors = figures.hasSamplingErrors ? " Intervals are 95 % sampling errors." : ""
@@ -104,7 +104,6 @@ public struct RunReport {
       figures.line(.played).map { "Played: \($0).\(errors)" },
       figures.line(.notModelled).map { "Only the caches were simulated. Not modelled: \($0)." },
       figures.mean(Metrics.engine.oracle).map { _ in "Placement is an oracle: \(EngineMetrics.oracleNote)." },
-      figures.line(.warning).map { "Warning: \($0)." }, figures.line(.coldCache).map { "\($0.capitalisedFirst)." },
     ]
     return remarks.compactMap { $0.map { .remark($0) } }
   }

@@ -3,7 +3,7 @@
 package import Findings
 import Glibc
 import Reporting
-import TextFormats
+package import TextFormats
 
 /// Collects the finished runs of a sweep.
 public struct SweepCollection {
@@ -23,6 +23,9 @@ public struct SweepCollection {
     public let results: ComparisonResults?
     /// Replications that compare.csv leaves out because some configuration lacks them.
     public let unpaired: Int
+    package var warnings: [RunWarning] = []
+    /// Whether the complete tables of an earlier collection were kept, because lines are missing now.
+    package var keptEarlier = false
   }
 
   private let design: SweepDesign
@@ -38,38 +41,24 @@ public struct SweepCollection {
   /// - Throws: `Mismatch` for runs of different versions or an unknown baseline, `FileError`, `InputError`.
   package func collect(baseline: String?, rankedBy metric: Metric?, writesPage: Bool) throws -> Outcome {
     let directory = try OutputDirectory(design.folder)
-    var finished: [(line: Int, folder: String, manifest: JSONValue)] = []
-    var missing: [Int] = []
-    var stamps: [[Int]?] = []
-    for (index, line) in design.lines.enumerated() {
-      if let folder = SweepDesign.value(of: "out", in: line), let manifest = try SweepDesign.manifest(folder),
-        SweepDesign.isResult(manifest, of: line)
-      {
-        finished.append((index + 1, folder, manifest))
-        stamps.append(OutputDirectory.stamp(ofResultsIn: folder))
-      } else {
-        missing.append(index + 1)
-      }
-    }
-    guard let first = finished.first else {
-      return Outcome(missing: missing, finished: 0, results: nil, unpaired: 0)
-    }
-    let variesSeed = SweepDesign.value(of: "configuration", in: design.lines[0])?.split(separator: " ")
-      .contains { $0.hasPrefix("seed=") }
-    for key in ["tool_version", "git_revision", "seed_scheme"] + (variesSeed == true ? [] : ["seed"]) {
-      if let other = finished.first(where: { $0.manifest[key] != first.manifest[key] }) {
-        throw Mismatch(
-          description:
-            "the runs are inconsistent: \(key) is \(first.manifest[key]?.plainText ?? "?") in line \(first.line) "
-            + "and \(other.manifest[key]?.plainText ?? "?") in line \(other.line)")
-      }
+    let start = ProcessMeasure.start()
+    let runs = try SweepRuns(design)
+    let finished = runs.finished
+    let missing = runs.missing
+    let keepsEarlier = try !missing.isEmpty && holdsCompleteTables(directory, finished: finished.count)
+    guard let first = finished.first, !keepsEarlier else {
+      return Outcome(
+        missing: missing, finished: finished.count, results: nil, unpaired: 0, warnings: runs.warnings,
+        keptEarlier: keepsEarlier)
     }
     return try ResultFiles.replace(in: directory) { folder in
-      for table in Self.tables(finished.map(\.manifest)) {
-        try merge(table, finished.map(\.folder), into: folder)
-      }
-      for (run, stamp) in zip(finished, stamps) { try OutputDirectory.checkUnchanged(run.folder, since: stamp) }
+      var manifest = runs.manifest(since: start)
+      manifest.tables = Self.tables(finished.map(\.manifest))
+      for table in manifest.tables { try merge(table, finished.map(\.folder), into: folder) }
+      for run in finished { try OutputDirectory.checkUnchanged(run.folder, since: run.stamp) }
       let (results, unpaired) = try compare(folder, baseline: baseline)
+      manifest.warnings = try commandWarnings(of: runs) + (results?.warnings ?? ResultFolder(folder.path).warnings)
+      try folder.write(manifest.text, to: ResultFiles.manifestName)
       if let results {
         try folder.write(results.table(), to: "compare.csv")
         let choices = RankedChoices(results, rankedBy: metric)
@@ -82,8 +71,26 @@ public struct SweepCollection {
           ).write(to: folder)
         }
       }
-      return Outcome(missing: missing, finished: finished.count, results: results, unpaired: unpaired)
+      return Outcome(
+        missing: missing, finished: finished.count, results: results, unpaired: unpaired, warnings: manifest.warnings)
     }
+  }
+
+  /// Earlier releases wrote no run.json, so their tables count as complete if they have more runs than are finished now.
+  private func holdsCompleteTables(_ directory: OutputDirectory, finished: Int) throws -> Bool {
+    guard directory.contains("summary.csv") else { return false }
+    guard let manifest = try SweepDesign.manifest(directory.path) else {
+      return (try? ResultFolder(directory.path))?.runs.count ?? 0 > finished
+    }
+    return manifest["status"]?.plainText == RunManifest.Status.complete.rawValue
+  }
+
+  /// The warnings that planning, running and collecting have raised.
+  private func commandWarnings(of runs: SweepRuns) -> [RunWarning] {
+    let planned = try? JSONText(readingFile: "\(design.folder)/\(SweepDesign.warningsName)").root.value
+    let lists = ([planned] + runs.finished.map { $0.manifest["warnings"] }).compactMap(RunWarning.list)
+    let ofMetrics = RunFigures.warningKinds.map(\.code)
+    return (runs.warnings + lists.joined().filter { !ofMetrics.contains($0.code) }).withoutRepeats
   }
 
   /// Names of all tables, in the order in which they are first met.

@@ -13,6 +13,8 @@ public struct SweepDesign: Sendable {
   public static let fileName = "design.txt"
   /// The file beside it that names the configuration which equals the scenario; it is empty if none does.
   package static let unvariedName = "unvaried.txt"
+  /// The file beside it with the warnings of planning, if there were any.
+  static let warningsName = ".warnings.json"
   /// The option of `simrun run` that states the format version.
   ///
   /// Every line has it, because a header would break scripts that count the lines.
@@ -84,6 +86,10 @@ public struct SweepDesign: Sendable {
   public func write() throws {
     let directory = try OutputDirectory(folder)
     try directory.write(text, to: Self.fileName)
+    // Each run raises the warnings about its inputs again.
+    let warnings = WarningLog.all.filter { $0.code != "input" }
+    try directory.remove(Self.warningsName)
+    if !warnings.isEmpty { try directory.write(JSONValue.array(warnings.map(\.json)).text(), to: Self.warningsName) }
   }
 
   /// The value of an option in a line.
@@ -100,6 +106,7 @@ public struct SweepDesign: Sendable {
       manifest["machine"]?["program"]?.plainText == ProcessMeasure.program(), case .array(let runs) = manifest["runs"]
     else { return false }
     return runs.allSatisfy { $0["input_sha256"] == .text(file.inputSHA256) }
+      && RunInput.list(in: manifest) == file.inputs
   }
 
   /// run.json of a folder; `nil` if there is none that can be read.

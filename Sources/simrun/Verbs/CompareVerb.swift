@@ -59,7 +59,11 @@ enum CompareVerb {
     ])
 
   /// What to do after an interruption that wrote no tables.
-  static let resumeAdvice = "Finished runs are saved; repeat the command to resume"
+  static func resumeAdvice(savedRuns: Int) -> String {
+    savedRuns == 0
+      ? "Nothing was kept, so the command would start from the beginning"
+      : "\(savedRuns) finished \(savedRuns == 1 ? "run is" : "runs are") saved; repeat the command to resume"
+  }
 
   static let rankOption = Option.value(
     "rank-by", "M",
@@ -78,8 +82,7 @@ enum CompareVerb {
     guard let results = try compare(study, of: file, into: directory, format: format, invocation) else {
       return .interrupted
     }
-    for failure in results.failures { complain("simrun: \(failure)") }
-    return results.failures.isEmpty ? try judge(thresholds, results, invocation) : .failure
+    return try judge(thresholds, results, invocation)
   }
 
   /// Runs a comparison, leaves its tables in a folder and prints a verdict; `nil` if it was interrupted.
@@ -101,10 +104,12 @@ enum CompareVerb {
     let total = study.configurations.count * study.replications
     let progress = SharedProgress(title: "\(file.scenario.name), \(total) runs", total: total, isQuiet: isQuiet)
     let results: ComparisonResults
+    var savedRuns = 0
     do {
       results = try study.run(
         in: output, arguments: Array(CommandLine.arguments.dropFirst()), version: Simrun.version,
         finished: { progress.finished($0) },
+        interrupted: { savedRuns = $0 },
         writePage: { results, folder in
           // With a wrong metric the tables are kept, so that the corrected command reuses the runs.
           guard asked.allSatisfy({ results.contains($0.1) }) else { return }
@@ -119,7 +124,7 @@ enum CompareVerb {
         })
     } catch is Interrupted {
       progress.end()
-      complain("simrun: interrupted; the tables in \(output.path) are unchanged. \(resumeAdvice)")
+      complain("simrun: interrupted; the tables in \(output.path) are unchanged. \(resumeAdvice(savedRuns: savedRuns))")
       return nil
     }
     progress.end()
@@ -127,21 +132,22 @@ enum CompareVerb {
     for (option, metric) in asked where !results.contains(metric) {
       throw invocation.error(option, "this scenario has no \(metric.fullName)")
     }
+    let warnings = results.warnings.filter { $0.code != RunWarning.failedPlugin }
     let metrics = shown.isEmpty ? results.firstMetrics : shown
     if let format {
       print(results.table(metrics: metrics).text(format), terminator: "")
     } else if !isQuiet {
       print("\(file.scenario.name): \(RankedChoices(results, metrics: shown, rankedBy: rank).text)", terminator: "")
       for note in results.notes { print(note) }
+      warnings.show(inSummary: true)
       print("results: \(output.path)")
     }
-    if format != nil || isQuiet {
-      for note in results.notes where note.hasPrefix("Warning") { complain("simrun: \(note)") }
-    }
+    if format != nil || isQuiet { warnings.show(inSummary: false) }
+    results.failures.show(inSummary: false)
     if results.replications < study.replications {
       complain(
-        "simrun: interrupted after \(results.replications) of \(study.replications) replications; repeat the "
-          + "command to resume")
+        "simrun: interrupted after \(results.replications) of \(study.replications) replications. "
+          + resumeAdvice(savedRuns: savedRuns))
       return nil
     }
     return results
@@ -164,7 +170,8 @@ enum CompareVerb {
     let given = invocation.isGiven("replications") ? try ScenarioOptions.replications(invocation) : nil
     try ExperimentDesign.grid.checkSize(of: variations, replications: given ?? (file.needsOneReplication ? 1 : 10))
     if variations.contains(where: { $0.path == "seed" }) {
-      complain("simrun: warning: differences between seeds are noise; --replications N averages over it")
+      WarningLog.post(
+        RunWarning("varied-seed", "differences between seeds are noise; --replications N averages over it"))
     }
     if let key = variations.map(\.path).first(where: { $0 == "replications" }) {
       throw invocation.error(
@@ -235,9 +242,11 @@ enum CompareVerb {
     return metric
   }
 
-  private static func judge(
+  /// The exit status of a finished comparison.
+  static func judge(
     _ thresholds: [Threshold], _ results: ComparisonResults, _ invocation: Invocation
   ) throws -> ExitStatus {
+    guard results.failures.isEmpty else { return .failure }
     var status = ExitStatus.success
     for threshold in thresholds {
       let rows: [ComparisonResults.Row]

@@ -50,6 +50,7 @@ enum FindOptions {
     }
     progress.end()
     if !isQuiet { print(study.text(answer) + "  results in \(output.path)") }
+    try ResultFolder(output.path).warnings.filter { $0.configuration != nil }.show(inSummary: false)
     return answer.value == nil ? .thresholdNotMet : .success
   }
 

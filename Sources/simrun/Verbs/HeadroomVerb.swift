@@ -12,7 +12,7 @@ enum HeadroomVerb {
     discussion: """
       Simulates the caches of the scenario, without playing viewers. Then each site and each regional cache fails in turn \
       at its worst time, and its traffic moves as cdn.steering says. Writes headroom.csv (links), failures.csv, \
-      additions.txt (the advice as --set options) and report.html.
+      additions.txt (the advice as --set options), run.json and report.html.
       """,
     operands: [Operand("SCENARIO", "A scenario file.", completion: .file)],
     options: ScenarioOptions.options.filter { $0.name != ScenarioOptions.exact.name } + [
@@ -40,12 +40,15 @@ enum HeadroomVerb {
     defer { progress.end() }
     let study = try HeadroomStudy(file, target: target, jobs: jobs, progress: progress.finished)
     progress.end()
-    try study.write(to: output, hasPage: !invocation.flag("no-html"))
+    try study.write(
+      to: output, hasPage: !invocation.flag("no-html"), arguments: Array(CommandLine.arguments.dropFirst()),
+      version: Simrun.version)
     if let format = invocation.text("format").flatMap(TableFormat.init(rawValue:)) {
       print(study.linkTable.text(format), terminator: "")
     } else if !isQuiet {
       print("\(file.scenario.name): \(HeadroomReport(study).text)results: \(output.path)")
     }
+    if isQuiet || invocation.isGiven("format") { study.warnings.show(inSummary: false) }
     return .success
   }
 }

@@ -30,6 +30,7 @@ enum ReportVerb {
     } else {
       try RunReport(folders[0], below: Array(folders.dropFirst())).write(to: directory)
     }
+    folders[0].warnings.show(inSummary: false)
     print(directory.path(of: "report.html"))
     return .success
   }
@@ -44,7 +45,7 @@ enum ReportVerb {
       shown = try (CompareVerb.metrics(invocation) ?? []).filter(results.contains)
       rank = try CompareVerb.rank(invocation)
     }
-    // A collected sweep has its scenario in the folders of its runs.
+    // A sweep that an earlier release collected has its scenario only in the folders of its runs.
     let manifest = try folder.manifest ?? SweepDesign.firstManifest(in: folder.path)
     return CompareReport(
       results, choices: RankedChoices(results, metrics: shown, rankedBy: rank),

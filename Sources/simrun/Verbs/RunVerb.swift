@@ -136,9 +136,10 @@ enum RunVerb {
       let study = CompareStudy(
         configurations: try CompareStudy.configurations(of: file, varying: variations), replications: replications,
         jobs: try ScenarioOptions.jobs(invocation))
+      let thresholds = try thresholds(invocation)
       let results = try CompareVerb.compare(
         study, of: file, into: invocation.text("out") ?? "reports/\(file.scenario.name)", invocation)
-      return results == nil ? .interrupted : .success
+      return try results.map { try CompareVerb.judge(thresholds, $0, invocation) } ?? .interrupted
     }
     let precision = try precision(invocation)
     let thresholds = try thresholds(invocation)
@@ -177,10 +178,16 @@ enum RunVerb {
     }
     guard outcome.isWritten else {
       complain(
-        "simrun: interrupted; the earlier results in \(run.directory) are unchanged. \(CompareVerb.resumeAdvice)")
+        "simrun: interrupted; the earlier results in \(run.directory) are unchanged. "
+          + CompareVerb.resumeAdvice(savedRuns: outcome.savedRuns))
       return .interrupted
     }
-    if !isQuiet { print(outcome.summary.text, terminator: "") }
+    if !isQuiet {
+      print(outcome.summary.text, terminator: "")
+    } else if !invocation.isGiven("replication") {
+      // Those of a sweep's lines are shown when they are collected.
+      outcome.warnings.show(inSummary: false)
+    }
     if !outcome.eventProfile.isEmpty { showProfile(outcome.eventProfile) }
     if let interruption = outcome.interruption {
       complain("simrun: \(interruption); the results are partial, as run.json records")

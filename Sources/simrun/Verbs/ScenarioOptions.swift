@@ -44,7 +44,10 @@ enum ScenarioOptions {
   ///   - isExact: for verbs that have no `--exact`.
   ///   - isVaried: whether configurations are made from it, which decide whether an override has an effect.
   ///   - variations: those of `--vary`, whose values the scenario may need in order to be valid.
-  static func file(_ invocation: Invocation, isExact: Bool? = nil, isVaried: Bool = false, varying variations: [ExperimentDesign.Variation] = []) throws -> ScenarioFile {
+  static func file(
+    _ invocation: Invocation, isExact: Bool? = nil, isVaried: Bool = false,
+    varying variations: [ExperimentDesign.Variation] = []
+  ) throws -> ScenarioFile {
     let isExact = isExact ?? invocation.flag("exact")
     var overrides = try invocation.assignments("set").map {
       ScenarioOverride(path: $0.path, value: $0.value, origin: "--set \($0.path)=\($0.value)")
@@ -72,7 +75,9 @@ enum ScenarioOptions {
     return shortened
   }
 
-  private static func read(_ path: String, _ overrides: [ScenarioOverride], varying variations: [ExperimentDesign.Variation])
+  private static func read(
+    _ path: String, _ overrides: [ScenarioOverride], varying variations: [ExperimentDesign.Variation]
+  )
     throws -> ScenarioFile
   {
     let document = try ScenarioFile.document(at: path)

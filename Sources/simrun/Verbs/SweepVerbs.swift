@@ -47,8 +47,8 @@ enum SweepVerbs {
     "collect", "Merge the results of a sweep.",
     discussion: """
       Writes summary.csv and the other tables of all finished lines, compare.csv and report.html into DIR, the same \
-      bytes as 'simrun compare' would. Lines without a result are named, and the exit status is 1 as long as there are \
-      any.
+      bytes as 'simrun compare' would. Lines without a result, or from before an input was edited, are named. As long as \
+      there are any, the exit status is 1 and complete tables are not replaced.
       """,
     operands: [Operand("DIR", "The folder of a sweep.", completion: .folder)],
     options: [
@@ -60,7 +60,8 @@ enum SweepVerbs {
     examples: [Example("simrun sweep collect reports/disks", "Merge the sixty runs.")])
 
   @Sendable static func plan(_ invocation: Invocation) throws -> ExitStatus {
-    let file = try ScenarioOptions.file(invocation, isVaried: true, varying: CompareVerb.variations(invocation, allowsRanges: true))
+    let file = try ScenarioOptions.file(
+      invocation, isVaried: true, varying: CompareVerb.variations(invocation, allowsRanges: true))
     let experiment = try experiment(invocation, seed: UInt64(file.scenario.seed))
     let variations = try CompareVerb.variations(invocation, allowsRanges: experiment.drawsPoints)
     try experiment.checkSize(of: variations, replications: try ScenarioOptions.replications(invocation))
@@ -108,8 +109,17 @@ enum SweepVerbs {
     let rank = try CompareVerb.rank(invocation)
     let outcome = try SweepCollection(design).collect(
       baseline: invocation.text("baseline"), rankedBy: rank, writesPage: !invocation.flag("no-html"))
-    if !invocation.flag("quiet") {
+    if outcome.keptEarlier {
+      outcome.warnings.show(inSummary: false)
+      complain(
+        "simrun: only \(outcome.finished) of \(design.lines.count) runs are finished, so the complete tables in "
+          + "\(design.folder) are unchanged")
+    } else if invocation.flag("quiet") {
+      outcome.warnings.show(inSummary: false)
+    } else {
       if let results = outcome.results { print(RankedChoices(results, rankedBy: rank).text, terminator: "") }
+      for note in outcome.results?.notes ?? [] { print(note) }
+      outcome.warnings.show(inSummary: true)
       print("results: \(design.folder), \(outcome.finished) of \(design.lines.count) runs")
     }
     if outcome.unpaired > 0 {

@@ -12,6 +12,7 @@ Everything is simulated by the executable that comes with the package; this modu
 
 from simrun.executable import BadInput, SimrunError, version
 from simrun.logs import Fit, cache, fit
+from simrun.notices import SimrunWarning
 from simrun.results import Comparison, Results
 from simrun.scenario import Scenario, example, load
 from simrun.sizing import Headroom, Search, find, headroom
@@ -26,6 +27,7 @@ __all__ = [
     "Scenario",
     "Search",
     "SimrunError",
+    "SimrunWarning",
     "cache",
     "compare",
     "example",

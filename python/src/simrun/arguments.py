@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+import os
+import re
 from collections.abc import Mapping, Sequence
 from hashlib import sha256
 from pathlib import Path
@@ -10,6 +12,9 @@ from pathlib import Path
 from simrun.executable import call
 from simrun.progress import Progress
 from simrun.scenario import Scenario, load
+
+# The file of a formula or of a model, inside a value.
+_NAMED_FILE = re.compile(r'(?<=\bscore:)[^,"]*[./][^,"]*|(?<=[:,]model=)[^,"]+')
 
 
 class Source:
@@ -30,7 +35,13 @@ class Source:
 
     def call(self, verb: str, *arguments: str, progress: Progress | None = None) -> str:
         """Calls a verb on the scenario."""
-        return call([*verb.split(), self.operand, *arguments], text=self.text, folder=self.folder, progress=progress)
+        words = [_NAMED_FILE.sub(self._locate, argument) for argument in arguments]
+        return call([*verb.split(), self.operand, *words], text=self.text, folder=self.folder, progress=progress)
+
+    def _locate(self, name: re.Match[str]) -> str:
+        """A file of the working folder comes first, as on the command line, although simrun runs in the scenario's."""
+        is_elsewhere = os.path.realpath(self.folder or ".") != os.getcwd()
+        return os.path.abspath(name[0]) if is_elsewhere and os.path.isfile(name[0]) else name[0]
 
 
 def output_folder(out: Path | str | None, name: str, differences: Mapping[str, object] | None = None) -> Path:

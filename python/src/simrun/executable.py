@@ -16,6 +16,9 @@ from pathlib import Path
 
 from simrun.progress import Progress
 
+# The exit status of a command that has written its results, but whose condition failed.
+CONDITION_NOT_MET = 3
+
 
 class SimrunError(Exception):
     """simrun ended with a failure; the message is its own."""

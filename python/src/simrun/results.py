@@ -97,6 +97,12 @@ class Results:
             raise ValueError(f"{self.folder / 'run.json'} has format version {version}; upgrade simrun to read it")
         return manifest
 
+    @property
+    def warnings(self) -> pd.DataFrame:
+        """The warnings of run.json: code, configuration and text."""
+        entries = self.manifest.get("warnings", []) if "run.json" in self._snapshot.files() else []
+        return pd.DataFrame(entries, columns=["code", "configuration", "text"])
+
     @cached_property
     def figures(self) -> pd.DataFrame:
         """The figures of the whole platform: a row a metric, a column a configuration, means over replications."""

@@ -9,12 +9,11 @@ from pathlib import Path
 import pandas as pd
 
 from simrun.arguments import Source, options, output_folder, value_text
-from simrun.executable import SimrunError
+from simrun.executable import CONDITION_NOT_MET, SimrunError
+from simrun.notices import pass_on
 from simrun.progress import Progress
 from simrun.results import read_table
 from simrun.scenario import Scenario
-
-_CONDITION_NOT_MET = 3
 
 
 @dataclass(frozen=True)
@@ -44,6 +43,7 @@ def headroom(
     folder = output_folder(out, f"{source.name}-headroom", differences)
     arguments = options(changes=changes, target=target, days=days, seed=seed, until=until, jobs=jobs)
     source.call("headroom", "--out", str(folder), *arguments, progress=Progress.wanted())
+    pass_on(folder)
     additions = [line.split()[1].split("=") for line in (folder / "additions.txt").read_text("utf-8").splitlines()]
     links, failures = read_table(folder / "headroom.csv"), read_table(folder / "failures.csv")
     return Headroom(links, failures, {path: value for path, value in additions}, folder / "report.html")
@@ -80,7 +80,9 @@ def find(
     try:
         answer = source.call("run", "--out", str(folder), *arguments, progress=Progress.wanted())
     except SimrunError as error:
-        if error.status != _CONDITION_NOT_MET:
+        if error.status != CONDITION_NOT_MET:
             raise
+        pass_on(folder)
         return Search(None, read_table(folder / "find.csv"))
+    pass_on(folder)
     return Search(answer.removeprefix(f"{key}=").split()[0], read_table(folder / "find.csv"))

@@ -13,7 +13,7 @@ _COMMITTED = ".new.committed"
 _PLAN = ".plan"
 # Every set of results has its own copies of these.
 _MARKS = ("summary.csv", "run.json")
-# A sweep has no run.json. Collecting it again gives the same results if these have the same bytes.
+# Collecting a sweep again gives the same results if these have the same bytes.
 _SWEEP_TABLES = ("summary.csv", "compare.csv", "ranking.csv")
 _ATTEMPTS = 20
 
@@ -59,7 +59,7 @@ class Snapshot:
         self._sweep = self._sweep_digest(files)
 
     def _sweep_digest(self, files: dict[str, Identity]) -> bytes | None:
-        if "run.json" in files:
+        if "run.json" in files and not (self._folder / "design.txt").exists():
             return None
         digest = hashlib.sha256()
         for name in _SWEEP_TABLES:

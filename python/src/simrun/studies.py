@@ -8,7 +8,8 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from simrun.arguments import Source, options, output_folder, plugin_options, value_text
-from simrun.executable import call
+from simrun.executable import CONDITION_NOT_MET, SimrunError, call
+from simrun.notices import pass_on
 from simrun.progress import Progress
 from simrun.results import Comparison, Results
 from simrun.scenario import Scenario
@@ -41,6 +42,7 @@ def run(
     arguments = options(changes=changes, replications=replications, precision=precision, seed=seed, until=until, jobs=jobs)
     arguments += options(days=days, against=against and Path(against).absolute()) + plugin_options(plugins)
     source.call("run", "--out", str(folder), *arguments, progress=Progress.wanted())
+    pass_on(folder)
     return Results(folder)
 
 
@@ -79,7 +81,13 @@ def compare(
     arguments += options(bounds=bounds) + plugin_options(plugins)
     if baseline is not None:
         arguments += ["--baseline", value_text(baseline)]
-    source.call("compare", "--out", str(folder), *arguments, progress=Progress.wanted())
+    try:
+        source.call("compare", "--out", str(folder), *arguments, progress=Progress.wanted())
+    except SimrunError as error:
+        if error.status == CONDITION_NOT_MET:
+            pass_on(folder)
+        raise
+    pass_on(folder)
     return Comparison(folder)
 
 
@@ -115,5 +123,6 @@ def sweep(
                 progress.show(f"{source.name}  {100 * finished // count}%  {finished} of {count} runs")
     if progress:
         progress.show("")
-    call(["sweep", "collect", str(folder), "--quiet"])
+    call(["sweep", "collect", str(folder), "--quiet"], folder=source.folder)
+    pass_on(folder)
     return Results(folder)

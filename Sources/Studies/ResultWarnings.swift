@@ -1,0 +1,72 @@
+import Findings
+package import Reporting
+package import TextFormats
+
+extension RunFigures {
+  /// The warnings that follow from metrics, by code; their texts are the metrics' lines of the summary.
+  static let warningKinds: [(code: String, metrics: [Metric])] = [
+    ("overloaded-link", [Metrics.cacheRuns.overloadedLinks, Metrics.cacheRuns.overload]),
+    ("sampled-link-full", [Metrics.viewerSample.exceededLinks]),
+    ("sampled-steering", [Metrics.viewerSample.steered]),
+    ("unscalable-policy", [Metrics.engine.unscalablePolicy]),
+    ("mispredicted", [Metrics.engine.hastyEvictions, Metrics.engine.misjudgedShare]),
+    (RunWarning.coldCache, Metrics.coldCaches.all),
+  ]
+
+  func warnings(of configuration: String) -> [RunWarning] {
+    Self.warningKinds.compactMap { code, metrics in
+      (line(.warning, of: metrics) ?? line(.coldCache, of: metrics)).map {
+        RunWarning(code, configuration: configuration, $0)
+      }
+    }
+  }
+}
+
+extension ResultFiles.Configuration {
+  var warnings: [RunWarning] { RunFigures(replications).warnings(of: name) }
+}
+
+extension ResultFolder {
+  /// The warnings in run.json; for the results of earlier releases, those that the metrics show.
+  package var warnings: [RunWarning] {
+    RunWarning.list(manifest?["warnings"]) ?? (try? ComparisonResults.stored(in: self))?.results.warnings
+      ?? configurations.flatMap { RunFigures(folder: self, runs: runs(of: $0)).warnings(of: $0) }
+  }
+}
+
+extension RunWarning {
+  static let coldCache = "cold-cache"
+  package static let failedPlugin = "plugin-failed"
+}
+
+extension [RunWarning] {
+  /// Different texts of one code that are spelled out, in a terminal and at the top of a page.
+  private static let mostTexts = 4
+
+  /// The warnings as sentences; configurations with the same text share one.
+  package var sentences: [String] {
+    let byCode = Dictionary(grouping: self, by: \.code)
+    return map(\.code).withoutRepeats.flatMap { code in
+      let warnings = byCode[code] ?? []
+      let texts = warnings.map(\.text).withoutRepeats
+      let limit = warnings[0].configuration == nil ? texts.count : Self.mostTexts
+      let shown = texts.prefix(limit).map { text in Self.sentence(text, for: warnings.filter { $0.text == text }) }
+      let rest = warnings.filter { !texts.prefix(limit).contains($0.text) }
+      return shown + (rest.isEmpty ? [] : [Self.sentence("likewise; see \(code) in run.json", for: rest)])
+    }
+  }
+
+  private static func sentence(_ text: String, for warnings: [RunWarning]) -> String {
+    let names = warnings.compactMap(\.configuration).filter { $0 != ResultFiles.baseName }
+    return "Warning\(names.isEmpty ? "" : " for " + ComparisonResults.list(names)): \(text)."
+  }
+
+  /// The sentences, and the whole list where they abbreviate it.
+  var pageItems: [ReportPage.Item] {
+    let paragraphs = sentences.map { ReportPage.Item.paragraph($0) }
+    guard count(where: { $0.configuration != nil }) > 3 else { return paragraphs }
+    let columns = ["code", "configuration", "text"]
+    let table = Table(columns, texts: map { [$0.code, $0.configuration ?? "all", $0.text] }, named: columns)
+    return paragraphs + [.foldedTable("All \(count) warnings", table)]
+  }
+}
