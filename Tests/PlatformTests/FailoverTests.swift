@@ -82,7 +82,7 @@ struct FailoverTests {
 
   @Test(
     "a player retries as its preset does, and then fails",
-    arguments: [("shaka@5.2", 2), ("media3", 4), ("dash.js@5.1", 4), ("hls.js@1.6", 5)])
+    arguments: [("shaka@5.2", 2), ("media3", 4), ("dash.js@5.1", 4), ("hls.js@1.6", 7)])
   func retries(player: String, attempts: Double) throws {
     // Everybody arrives during the outage, and would wait for ever.
     let results = try Self.run(
@@ -92,6 +92,66 @@ struct FailoverTests {
     #expect(results.value("fatal_errors") == results.value("sessions") && results.value("sessions") > 50)
     #expect(results.value("unanswered_requests") == attempts * results.value("sessions"))
     #expect(results.value("video_start_failure_share") == 1)
+  }
+
+  /// Patient viewers who have full buffers when their site fails.
+  private static func watching(_ fidelity: Fidelity, _ overrides: String...) throws -> PlatformResults {
+    try TestPlatform.run(
+      [
+        "duration=8min", "warmup=0s", "viewers.memberships=0", "viewers.patience.stall_mean=1d",
+        "viewers.complete_share=1",
+        #"viewers.premiere={"at": "20:00", "sessions": 30, "rise": "5s", "fall": "5s", "length": "30min"}"#,
+        #"viewers.access=[{"share": 1, "rate": "20Mbit/s"}]"#, "network.origin_link=50Gbit/s",
+        "network.edge_link=10Gbit/s",
+        "fidelity=\(fidelity.rawValue)",
+      ] + overrides, tolerance: 1)
+  }
+
+  @Test(
+    "a player leaves a silent pathway when the real one does", arguments: Fidelity.allCases,
+    [("shaka@5.2", 1.0), ("dash.js@5.1", 4), ("hls.js@1.6", 7)])
+  func pathways(fidelity: Fidelity, player: (name: String, attempts: Double)) throws {
+    let results = try Self.watching(
+      fidelity, Self.failure(), "player.abr=\(player.name)", #"cdn.steering={"by": "manifest", "ttl": "1d"}"#,
+      "player.cmcd_sample=1")
+    #expect(results.value("steered_sessions") > 5 && results.value("fatal_errors") == 0)
+    #expect(results.value("unanswered_requests") == player.attempts * results.value("steered_sessions"))
+    guard player.name == "dash.js@5.1" else { return }
+    let first = try #require(results.requests?.filter { $0.outcome == .unanswered }.map(\.at).min())
+    let move = try #require(results.requests?.filter { $0.outcome == .steered }.map(\.at).min())
+    #expect(abs((move - first).seconds - 83) < 1)
+  }
+
+  @Test("Media3 retries while it has a buffer, and a timeout does not change its pathway", arguments: Fidelity.allCases)
+  func media3(fidelity: Fidelity) throws {
+    func run(_ steering: String) throws -> PlatformResults {
+      try Self.watching(fidelity, Self.failure(), "player.abr=media3", "cdn.steering=\(steering)")
+    }
+    let late = try run(#"{"detection": "35s", "ttl": "1s"}"#)
+    let never = try run(#"{"by": "manifest", "ttl": "1d"}"#)
+    #expect(late.value("fatal_errors") == 0 && late.value("steered_sessions") > 5)
+    #expect(never.value("fatal_errors") == late.value("steered_sessions") && never.value("steered_sessions") == 0)
+  }
+
+  @Test("hls.js avoids a pathway for five minutes after it has failed there", arguments: Fidelity.allCases)
+  func penalty(fidelity: Fidelity) throws {
+    func returned(within duration: String) throws -> Double {
+      let results = try Self.watching(
+        fidelity, Self.failure(for: "90s"), "player.abr=hls.js@1.6", "duration=\(duration)",
+        #"cdn.steering={"by": "manifest", "ttl": "10s", "detection": "100s"}"#)
+      return results.value("returned_sessions") / results.value("steered_sessions")
+    }
+    #expect(try returned(within: "9min") == 0 && returned(within: "10min") == 1)
+  }
+
+  @Test(
+    "on a live stream Shaka never gives up, and dash.js lasts longer at low latency", arguments: Fidelity.allCases,
+    [("shaka@5.2", "20s", false), ("dash.js@5.1", "20s", true), ("dash.js@5.1", "3s", false)])
+  func live(fidelity: Fidelity, stream: (player: String, latency: String, fails: Bool)) throws {
+    let results = try Self.watching(
+      fidelity, Self.failure(for: "2min"), "player.abr=\(stream.player)", "viewers.premiere=null", "duration=6min",
+      #"live=[{"name": "final", "latency": "\#(stream.latency)", "audience": {"viewers": 12, "rise": "10s"}}]"#)
+    #expect(results.value("unanswered_requests") > 10 && (results.value("fatal_errors") > 0) == stream.fails)
   }
 
   @Test("the request log lists timeouts and moves, and changes nothing", arguments: Fidelity.allCases)

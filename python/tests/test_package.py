@@ -244,3 +244,18 @@ def test_the_demo_ends_with_its_pages() -> None:
     assert result.returncode == 0, result.stderr
     assert "hot-title-placement" in result.stdout
     assert json.loads(Path("reports/smoke-compare/run.json").read_text())["status"] == "complete"
+
+
+def test_a_comparison_passes_its_warnings_on() -> None:
+    cold = {"cdn.edge.disk": "100TB", "cdn.edge.prefill": "empty"}
+    with pytest.warns(simrun.SimrunWarning, match="had not filled") as caught:
+        choice = simrun.compare(simrun.example("smoke"), {"cdn.edge.policy": ["lru", "fifo"]}, cold, until="7min", replications=1)
+    assert list(choice.warnings.code) == ["cold-cache", "cold-cache"]
+    assert list(choice.warnings.configuration) == ["cdn.edge.policy=lru", "cdn.edge.policy=fifo"]
+    assert [warning.filename for warning in caught] == [__file__, __file__]
+
+
+def test_a_formula_is_found_in_the_working_folder() -> None:
+    Path("mine.score").write_text("uses")
+    result = simrun.run(simrun.example("smoke"), {"cdn.edge.policy": "score:mine.score"}, until="7min")
+    assert result.manifest["scenario"]["cdn"]["edge"]["policy"] == "score:uses"

@@ -126,8 +126,8 @@ public struct RunManifest: Sendable {
       self.init(
         configuration: configuration, inputSHA256: hash, replication: number, digest: digest, events: events,
         reachedNs: reached, isComplete: isComplete)
-      sampleRate = value["sampling"]?["rate"].flatMap { Int($0.plainText) }
-      samplingError = value["sampling"]?["byte_hit_ratio_error"].flatMap { Double($0.plainText) } ?? 0
+      if case .integer(let rate)? = value["sampling"]?["rate"] { sampleRate = Int(rate) }
+      if case .number(let error)? = value["sampling"]?["byte_hit_ratio_error"] { samplingError = error }
       viewerSampling = value["viewer_sampling"] ?? .null
     }
   }
