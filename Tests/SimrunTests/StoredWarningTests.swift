@@ -1,0 +1,64 @@
+import Foundation
+import Testing
+
+@Suite("Stored warnings and counts of zero")
+struct StoredWarningTests {
+  private static let cold =
+    "base.json --set cdn.edge.prefill=empty --set cdn.edge.disk=1TB --set player.request_retries=1 -o o"
+  private static let varied = "--vary cdn.edge.policy=lru,fifo --replications 1"
+
+  @Test(
+    "run.json, the terminal and the page have the same warnings",
+    arguments: [
+      "simrun run \(cold)", "simrun run \(cold) -q", "simrun compare \(cold) \(varied)", "simrun headroom \(cold)",
+      "simrun compare \(cold) \(varied) --no-html > said 2>&1; simrun report o",
+      "simrun sweep plan \(cold) \(varied) 2> said; for k in 1 2; do simrun run --from o/design.txt --line $k; done; simrun sweep collect o",
+    ])
+  func oneList(command: String) throws {
+    let scratch = try Scratch.withInputs()
+    let result = try scratch.shell(command)
+    let manifest = try JSONSerialization.jsonObject(with: Data(contentsOf: URL(filePath: "\(scratch.path)/o/run.json")))
+    let warnings = try #require((manifest as? [String: Any])?["warnings"] as? [[String: Any]])
+    #expect(Set(warnings.map { $0["code"] as? String }) == ["unused-key", "cold-cache"])
+    #expect(warnings.last?["configuration"] as? String == (command.contains("vary") ? "cdn.edge.policy=fifo" : "base"))
+    let page = try #require(scratch.files("o")["report.html"])
+    for case let text as String in warnings.map({ $0["text"] }) {
+      #expect((result.output + result.errors).contains(text) && page.contains(text), "\(text)")
+    }
+  }
+
+  @Test("a count of zero ranks first and passes a check", arguments: ["exact", "fast"])
+  func zero(fidelity: String) throws {
+    let scratch = try Scratch.withInputs()
+    let common = "base.json --set fidelity=\(fidelity) -q --no-html"
+    let conditions = ["fatal_errors", "broken_downloads", "origin_failures", "cold_caches"].map {
+      "--fail-if '\($0) > 0'"
+    }
+    #expect(try scratch.shell("simrun run \(common) \(conditions.joined(separator: " "))").status == 0)
+    let ranking = try scratch.shell(
+      """
+      simrun compare \(common) -o o --replications 1 --rank-by fatal_errors --vary player.request_retries=0,100 \
+        --set 'failures=[{"at": "20:03", "what": "edge-site", "which": [0], "duration": "20s"}]' && cat o/ranking.csv
+      """)
+    #expect(ranking.output.contains("\n1,player.request_retries=100,"), "\(ranking.errors)")
+  }
+
+  @Test("a formula that needs times says so on a trace without them")
+  func noTimes() throws {
+    let scratch = try Scratch()
+    let command = "seq 9 > ids; simrun cache ids --columns id=1 --policy score:-idle --size 3"
+    #expect(try scratch.shell(command).errors.contains("needs the times"))
+    #expect(try !scratch.shell(command + " --rate 1").errors.contains("needs the times"))
+  }
+
+  @Test("fit says when it converts times that have no zone", arguments: [("", true), ("Z", false), ("+00:00", false)])
+  func localTimes(zone: String, warns: Bool) throws {
+    let scratch = try Scratch()
+    let lines = (3...14).map {
+      "2026-07-03T20:00:\(4 * $0)\(zone),198.51.100.1,/vod/film/720p/seg-\($0).m4s,200,900000\n"
+    }
+    _ = try scratch.write("timestamp,client_ip,url,status,bytes\n" + lines.joined(), to: "log.csv")
+    let result = try scratch.shell("simrun fit log.csv --time-zone +02:00 -o f/x.json && cat f/x.json")
+    #expect(result.output.contains(#""start": "22:00""#) && result.errors.contains("read as UTC") == warns)
+  }
+}
