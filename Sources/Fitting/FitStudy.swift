@@ -78,14 +78,14 @@ public struct FitStudy: Sendable {
     let file = slash.map { path[path.index(after: $0)...] } ?? path[...]
     // Tables have the same names for every scenario; better to hear of it before hours of logs are read than afterwards.
     for other in output.files(in: ".") where other.hasSuffix(".json") && other != file {
-      let viewers = try? JSONText(readingFile: output.path(of: other)).root.value["viewers"]
+      let viewers = OpenedFiles.ignoring { try? JSONText(readingFile: output.path(of: other)).root.value["viewers"] }
       if ["sessions", "like"].contains(where: { viewers?[$0]?.plainText == "sessions.csv" }) {
         throw InputError(
           InputPlace(source: path), "the tables in this folder belong to \(other)",
           suggestion: "use a separate folder, like '-o \(Self.name(of: file))/\(file)'")
       }
     }
-    let earlier = try? JSONText(readingFile: path).root.value
+    let earlier = OpenedFiles.ignoring { try? JSONText(readingFile: path).root.value }
     let outdated = earlier?["cdn"]?["edge"]?["content"] == "content.csv" ? ["content.csv"] : []
     let first = try openFirst()
     if let first, first.isViewingData {
@@ -125,6 +125,11 @@ public struct FitStudy: Sendable {
     let learned =
       patterns.isEmpty ? whole.addresses.patterns.map { "addresses: \($0.text) (guess; --url overrides it)" } : []
     summary?(whole.report.summary + learned)
+    if whole.report.lacksTimeZone, timeZone.name != LocalTime.utc.name {
+      InputWarnings.post(
+        source, "the times have no zone, so they were read as UTC and converted to \(timeZone.name)",
+        suggestion: "omit --time-zone if they are local times")
+    }
     whole.skipped.warnOfLargeShares(source: source.source)
     try ViewingChecks.refuseUnusable(whole, source: source)
     guard let first = whole.requests.first?.begin, let last = whole.requests.last?.begin else {

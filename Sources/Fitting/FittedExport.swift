@@ -47,17 +47,20 @@ struct FittedExport {
   // MARK: - Files
 
   func writeTables(to output: OutputDirectory, progress: (Double) throws -> Void) throws {
-    var titles = Table(["name", "length_s", "weight", "rate"], text: ["name"])
+    var titles = Table(["name", "length_s", "weight", "kind", "segment_s", "rate"], text: ["name", "kind"])
     let played = zip(catalog.titles, catalog.ladder.rates).filter { $0.0.plays > 0 }
     for (title, rate) in played.sorted(by: { ($1.0.plays, $0.0.name) < ($0.0.plays, $1.0.name) }) {
-      titles.append([.text(title.name), .number(title.lengthS), .number(title.plays), .number(rate)])
+      titles.append([.text(title.name), .number(title.lengthS), .number(title.plays), .empty, .empty, .number(rate)])
     }
     try output.write(titles, to: "titles.csv")
 
-    var table = Table(["name", "region", "disk"], text: ["name", "region", "disk"])
-    for name in sites.map({ sessions.siteNames[$0] }) {
+    let region = reader.has(.country) ? ["region"] : []
+    var table = Table(["name", "share", "disk"] + region, text: ["name", "disk", "region"])
+    for site in sites {
+      let name = sessions.siteNames[site]
+      let share = (Double(sessions.sites[site].sessions) / Double(sessions.count) * 1e4).rounded(.up) / 1e4
       let disk = disks.last { $0.site == name }.map { Table.Cell.text(Quantity.text(baseUnits: $0.bytes, .byteSize)) }
-      table.append([.text(name), reader.has(.country) ? .text(name) : .empty, disk ?? .empty])
+      table.append([.text(name), .number(share), disk ?? .empty] + region.map { _ in .text(name) })
     }
     try output.write(table, to: "sites.csv")
 
@@ -66,7 +69,7 @@ struct FittedExport {
       "bitrates_kbps": .array(catalog.ladder.kbps.map { .number($0) }),
       "segment_sizes_bits": [.array(catalog.ladder.kbps.map { .integer(Int64($0 * 1_000 * Self.segmentS)) })],
     ]
-    try output.write(ladder.editableText() + "\n", to: "ladder.json")
+    try output.write(ladder.text() + "\n", to: "ladder.json")
 
     let file = try output.file("sessions.csv")
     try sessions.writeTable { bytes, done in

@@ -50,9 +50,10 @@ package struct ResultFiles {
     var outdated = ReportFiles.charts(in: output)
     // Tables that a killed run left have no run.json beside them.
     if output.contains(manifestName) || output.contains("summary.csv") { outdated += besides }
-    if case .array(let names)? = try? JSONText(readingFile: output.path(of: manifestName)).root.value["tables"] {
+    if case .array(let names)? = try RunManifest.readIfIntact(in: output.path)?.root.value["tables"] {
       outdated += names.map(\.plainText).filter { $0.hasSuffix(".csv") && !$0.contains("/") }
     }
+    outdated.removeAll { !EarlierResult.recognises(output.path(of: $0)) }
     if isComplete { outdated += Checkpoints.files(in: output) }
     do {
       return try output.replace(outdated, last: manifestName, write)
@@ -79,17 +80,16 @@ package struct ResultFiles {
     }
   }
 
-  /// Makes sure that results take nobody else's tables away: those of a run begin with the columns that name it.
-  /// - Throws: `FileError` for a table that no run has written, `InputError` for results in a newer format.
-  static func checkOwner(of output: OutputDirectory) throws {
+  /// Refuses a folder before anything is simulated, if the usual results would replace an input or a user's file.
+  ///
+  /// Every file is checked again when it is replaced.
+  /// - Throws: `FileError`; `InputError` for results in a newer format.
+  static func checkOwner(of output: OutputDirectory, for scenario: Scenario? = nil, hasPage: Bool = false) throws {
     _ = try RunManifest.readIfIntact(in: output.path)
-    for name in ["summary.csv", "timeseries.csv"] where output.contains(name) {
-      let head = (try? InputFile.bytes(output.path(of: name)).prefix(200)) ?? []
-      guard String(decoding: head, as: UTF8.self).hasPrefix(identityColumns.joined(separator: ",")) else {
-        throw FileError(
-          .write, path: output.path(of: name), reason: "it exists and was not written by simrun; choose another --out")
-      }
-    }
+    var names = ["summary.csv", "timeseries.csv", "cdn.csv", "sessions.csv", manifestName]
+    if scenario?.cdn.edge.listed.isEmpty == false { names.append("sites.csv") }
+    if hasPage { names.append(ReportFiles.pageName) }
+    for name in names { try EarlierResult.checkReplaceable(output.path(of: name)) }
   }
 
   /// Writes summary.csv, timeseries.csv, cdn.csv, sessions.csv, and a table of its own for each component that has one.
@@ -107,11 +107,14 @@ package struct ResultFiles {
 
   /// Writes run.json.
   ///
-  /// - Parameter inputs: what each configuration was made from, as `ScenarioFile.inputSHA256` has it.
+  /// - Parameters:
+  ///   - inputs: what each configuration was made from, as `ScenarioFile.inputSHA256` has it.
+  ///   - warnings: those of the results; the warnings that the command has raised come before them.
   /// - Returns: what it says.
   @discardableResult
   func writeManifest(
-    _ configurations: [Configuration], inputs: [String], tables: [String], version: ToolVersion,
+    _ configurations: [Configuration], inputs: [String], files: [RunInput], warnings: [RunWarning],
+    tables: [String], version: ToolVersion,
     arguments: [String], machine: ProcessMeasure, isComplete: Bool = true
   ) throws -> RunManifest {
     let all = configurations.flatMap(\.replications)
@@ -124,6 +127,8 @@ package struct ResultFiles {
       digest: all.count == 1 ? all[0].digest : digest.value, eventCount: all.reduce(0) { $0 + $1.events },
       status: isComplete ? .complete : .incomplete, machine: machine)
     manifest.tables = tables
+    manifest.inputs = files.withoutRepeats.map(\.json)
+    manifest.warnings = WarningLog.all + warnings
     manifest.runs = zip(configurations, inputs).flatMap { configuration, input in
       (configuration.replications + [configuration.unfinished].compactMap(\.self)).map {
         RunManifest.Run($0, configuration: configuration.name, input: input)
@@ -159,7 +164,7 @@ extension RunManifest.Run {
     self.init(
       configuration: configuration, inputSHA256: input, replication: replication.number, digest: replication.digest,
       events: replication.events, reachedNs: replication.reached.nanoseconds, isComplete: replication.isComplete)
-    sampleRate = replication.value(Metrics.engine.sampleRate).map { Int($0) }
+    sampleRate = replication.value(Metrics.engine.sampleRate).flatMap { Int(exactly: $0) }
     samplingError = replication.value(Metrics.engine.samplingError) ?? 0
     viewerSampling = replication.viewerSampling
   }
@@ -171,7 +176,9 @@ extension Replication {
     guard let rate = value(Metrics.viewerSample.rate) else { return .null }
     func count(_ metric: Metric) -> JSONValue { value(metric).map { .integer(Int64($0)) } ?? .null }
     let errors = SamplingErrorMetrics.metrics.compactMap { metric in
-      SamplingErrorMetrics.error(of: metric).flatMap(value).map { JSONValue.Member(metric.name, .number($0)) }
+      SamplingErrorMetrics.error(of: metric).flatMap(value).flatMap {
+        $0.isNaN ? nil : JSONValue.Member(metric.name, .number($0))
+      }
     }
     return [
       "rate": .integer(Int64(rate)), "sampled_sites": count(Metrics.viewerSample.sampledSites),

@@ -1,7 +1,6 @@
 import CDNCore
 import Glibc
 import Scenarios
-import Reporting
 import SimEngine
 import TextFormats
 import ViewingData
@@ -11,8 +10,6 @@ import ViewingData
 struct ScenarioTables {
   /// The scenario's text with what tables list in the place of their names, so that every rule about it holds.
   private(set) var counted: JSONText
-  /// SHA-256 of all tables; `nil` where there are none.
-  var fingerprint: String? { hasTables ? hash.hexadecimal() : nil }
 
   /// The texts of the tables by their paths, so that a variant of the scenario does not read a pipe again.
   private(set) var texts: [String: [UInt8]]
@@ -22,8 +19,6 @@ struct ScenarioTables {
   private let path: String
   private var siteTable = ""
   private var titles: (name: String, rows: [ListedTitle])?
-  private var hash = SHA256()
-  private var hasTables = false
 
   /// Reads the tables that have numbers.
   ///
@@ -109,7 +104,6 @@ struct ScenarioTables {
         try SessionTable(TextInput(path: source), sites: siteNames, titles: titleNames).read()
       }
     recordings[name] = recording
-    hash.update("\(recording.totals.digest)".utf8)
     scenario.use(recording)
     let conflicts = scenario.conflictsWithRecording.map { keys, message, suggestion in
       InputDiagnostic(place: place(keys), message: message, suggestion: suggestion)
@@ -133,8 +127,6 @@ struct ScenarioTables {
     let source = try source(of: name, askedForBy: place)
     let bytes = try texts[source] ?? ScenarioFile.reading(askedForBy: place) { try InputFile.text(source) }
     texts[source] = bytes
-    hash.update(bytes)
-    hasTables = true
     return (source, bytes)
   }
 }

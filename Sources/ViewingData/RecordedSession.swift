@@ -75,12 +75,16 @@ package struct RecordedSession: BitwiseCopyable, Sendable {
 
 /// Refers to the pauses and seeks of one session in its `SessionRecording`.
 package struct ActionRange: BitwiseCopyable, Sendable {
-  var first: UInt32 = 0
+  package var first: UInt32
   /// The factor on their positions in the title.
-  var scale: Float = 1
-  package internal(set) var count: UInt16 = 0
+  package var scale: Float
+  package var count: UInt16
 
-  package init() {}
+  package init(first: UInt32 = 0, scale: Float = 1, count: UInt16 = 0) {
+    self.first = first
+    self.scale = scale
+    self.count = count
+  }
 }
 
 /// A pause or a seek, at a position in the title in seconds.

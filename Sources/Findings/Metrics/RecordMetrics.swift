@@ -52,10 +52,10 @@ package struct RecordMetrics: MetricGroup {
     .line(.warning, Self.unplacedWarning), .shadows, when: { $0.unplaced > .zero }
   ) { $0.unplaced.seconds }
 
-  package static let assumedWarning =
+  private static let assumedWarning =
     "a record of less than three days does not show how popularity changes, so that is assumed (catalog.releases); it "
     + "decides between placement and eviction"
-  package static let unplacedWarning =
+  private static let unplacedWarning =
     "the measured period begins before nightly placement has sessions to count, so nothing is placed yet; use a warm-up "
     + "of two days, or viewers.record.skip_days"
 }

@@ -26,9 +26,11 @@ package struct Viewer: BitwiseCopyable {
   struct Choice: BitwiseCopyable {
     let title: UInt32
     let accessClass: UInt8
-    let device: UInt8
+    /// There are at most 32 devices and 8 codecs.
+    fileprivate let deviceAndCodec: UInt8
+    var device: UInt8 { deviceAndCodec >> 3 }
     /// The codec that device and title have in common.
-    let codec: UInt8
+    var codec: UInt8 { deviceAndCodec & 7 }
     /// The player, as an index into those of the profile.
     let player: UInt8
     /// The number of renditions that the player may request.
@@ -59,8 +61,12 @@ package struct Viewer: BitwiseCopyable {
   var displacedFrom = Viewer.stays
   /// Requests in a row that have timed out.
   var timeouts: UInt8 = 0
+  /// Whether the site fell silent in the middle of the present download.
+  var isCutOff = false
+  /// Seconds into the session before which the player does not return to the place that it has left.
+  var returnsFromS: UInt16 = 0
   /// Stalls that the edge has been told of, where cmcd.csv lists the viewer's requests.
-  var toldStalls: UInt32 = 0
+  var toldStalls: UInt16 = 0
   let name: RequestRecord.Session
   let choice: Choice
   let visit: VisitIdentity
@@ -69,6 +75,7 @@ package struct Viewer: BitwiseCopyable {
   let arrivedAt: SimTime
   var roundTrip: SimDuration
   var patience: Patience
+  private let firstAction: UInt32
   var player: SegmentPlayer
   var download = Download()
   var startUp = StartUp()
@@ -82,10 +89,13 @@ package struct Viewer: BitwiseCopyable {
   var playsOn = false
   /// Whether the start ends with a fatal error before the viewer would give up.
   var failsToStart = false
+  private let actionCount: UInt16
   /// What the viewer will think of it.
   var rating = SessionRating()
-  /// The pauses and seeks that a table lists.
-  let actions: ActionRange
+  private let actionScale: Float
+
+  /// The pauses and seeks that a table lists; its parts are stored in the padding between other fields.
+  var actions: ActionRange { ActionRange(first: firstAction, scale: actionScale, count: actionCount) }
 
   static let stays = UInt16.max
 
@@ -94,9 +104,11 @@ package struct Viewer: BitwiseCopyable {
     self.name = name
     let codec = profile.devices[plan.device].codec(title: plan.title, catalog: profile.catalog)
     choice = Choice(
-      title: UInt32(plan.title), accessClass: UInt8(plan.accessClass), device: UInt8(plan.device), codec: UInt8(codec),
+      title: UInt32(plan.title), accessClass: UInt8(plan.accessClass), deviceAndCodec: UInt8(plan.device << 3 | codec),
       player: UInt8(plan.player), qualities: UInt8(clamping: profile.qualities(of: plan)))
-    actions = plan.actions
+    firstAction = plan.actions.first
+    actionCount = plan.actions.count
+    actionScale = plan.actions.scale
     samples = plan.samples
     arrivedAt = now
     visit = plan.visit

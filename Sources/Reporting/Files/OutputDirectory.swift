@@ -47,11 +47,17 @@ public final class OutputDirectory: Sendable {
   public func path(of name: String) -> String { "\(path)/\(name)" }
 
   /// Opens a file of the folder; it appears with its `commit()`.
-  public func file(_ name: String) throws(FileError) -> AtomicFile { try AtomicFile(path(of: name)) }
+  public func file(_ name: String) throws(FileError) -> AtomicFile {
+    let file = try AtomicFile(path(of: name))
+    file.isResult = OpenedFiles.isProtecting
+    return file
+  }
 
   /// Writes a whole file of the folder.
   public func write(_ text: String, to name: String) throws(FileError) {
-    try AtomicFile.write(text, to: path(of: name))
+    let file = try file(name)
+    try file.write(text)
+    try file.commit()
   }
 
   /// Removes a file of the folder, if it is there.
@@ -110,9 +116,11 @@ public final class OutputDirectory: Sendable {
       if flock(descriptor, LOCK_EX | LOCK_NB) != 0 {
         let code = errno
         guard code == EWOULDBLOCK else {
-          InputWarnings.post(
-            InputPlace(source: folder), "the folder cannot be locked (flock: \(String(cString: strerror(code))))",
-            suggestion: "make sure that only one simrun writes to it at a time")
+          WarningLog.post(
+            RunWarning(
+              "output",
+              "\(folder): the folder cannot be locked (flock: \(String(cString: strerror(code)))); make sure that only "
+                + "one simrun writes to it at a time"))
           return descriptor
         }
         let holder = holder(descriptor)
