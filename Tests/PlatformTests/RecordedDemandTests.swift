@@ -92,7 +92,10 @@ struct RecordedDemandTests {
 
   @Test("a short record keeps its rate and watch times, and gets assumed releases", arguments: [0.25, 2])
   func shortRecord(days: Double) throws {
-    let scenario = try TestRecord.scenario(TestRecord.steady(days: days), ["duration=20d", "warmup=10d"])
+    // Those who were watching when the record began are no arrivals.
+    var underWay = TestRecord.steady(days: 0.1)
+    for index in underWay.indices { underWay[index].arrivedS = 0 }
+    let scenario = try TestRecord.scenario(underWay + TestRecord.steady(days: days), ["duration=20d", "warmup=10d"])
     let later = TestRecord.simulated(scenario).filter { $0.arrivedS >= 10 * day }
     #expect(abs(later.count - 3_600) < 200 && later.allSatisfy { $0.watchS == 300 })
     #expect(later.contains { $0.title >= 200 })

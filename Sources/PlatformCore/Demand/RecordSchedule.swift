@@ -61,8 +61,7 @@ struct RecordSchedule: Sendable {
   func unrecorded(_ times: Range<Double>, site: Int?) -> (times: Range<Double>, arrivals: Double)? {
     guard period.isExtended, period.repeated.isEmpty, times.upperBound > period.lengthS else { return nil }
     let later = max(times.lowerBound, period.lengthS)..<times.upperBound
-    let recorded = Double(period.recording.count(ofSite: site, before: period.lengthS))
-    return (later, recorded * audience * level(over: later) / recordedLevel)
+    return (later, recordedArrivals(site: site) * audience * level(over: later) / recordedLevel)
   }
 
   /// The expected arrivals of a period, at one site or at all.
@@ -90,7 +89,14 @@ struct RecordSchedule: Sendable {
   /// The mean daily sessions of all sites.
   var sessionsPerDay: Double {
     let days = period.repeated.isEmpty ? recordedLevel / (3_600 * diurnal.reduce(0, +)) : period.lengthS / 86_400
-    return Double(period.recording.count(before: period.lengthS)) * audience / days
+    return recordedArrivals(site: nil) * audience / days
+  }
+
+  /// Without the viewers who were watching when the record began, unless it has no others.
+  private func recordedArrivals(site: Int?) -> Double {
+    let recording = period.recording
+    let underWay = recording.totals.lastS > 0 ? recording.count(ofSite: site, before: .leastNonzeroMagnitude) : 0
+    return Double(recording.count(ofSite: site, before: period.lengthS) - underWay)
   }
 
   /// The integral of the daily curve times the weekly one.
