@@ -4,16 +4,23 @@ import Scenarios
 import TextFormats
 
 extension CompareStudy {
-  /// The memory that is left for simulating, beside the results of all runs, which are held until they are written.
+  /// GB that the results of all runs take; they are held until they are written.
+  private var resultGigabytes: Double {
+    configurations.reduce(0) { $0 + ResultMemory.gigabytes(of: $1.file.scenario) } * Double(replications)
+  }
+
+  /// The memory that is left for simulating.
+  var memoryBudget: MemoryBudget { MemoryBudget(gigabytes: MemoryBudget.machine.gigabytes - resultGigabytes) }
+
+  /// Refuses a comparison whose largest run does not fit beside the results.
   ///
-  /// - Throws: `InputError` if the largest run does not fit into it.
-  func memoryBudget(of machine: MemoryBudget = .machine) throws -> MemoryBudget {
-    let files = withSharedViewers.map(\.file)
-    let results = files.reduce(0) { $0 + ResultMemory.gigabytes(of: $1.scenario) } * Double(replications)
-    let largest =
-      try usesShadows && !files[baseline].scenario.runsCachesOnly
-      ? ShadowComparison.memory(of: files, baseline: baseline) : files.map { try $0.memory() }.max() ?? 0
-    guard results + largest > machine.gigabytes else { return MemoryBudget(gigabytes: machine.gigabytes - results) }
+  /// - Parameter needs: GB that a run of each configuration takes.
+  func checkMemory(needs: [Double], of machine: MemoryBudget = .machine) throws {
+    let files = configurations.map(\.file)
+    let results = resultGigabytes
+    let recordsLog = usesShadows && !files[baseline].scenario.runsCachesOnly
+    let largest = try recordsLog ? ShadowComparison.memory(of: files, baseline: baseline) : needs.max() ?? 0
+    guard results + largest > machine.gigabytes else { return }
     func rounded(_ value: Double) -> String { DisplayNumber.significant(value, digits: 2) }
     throw InputError(
       InputPlace(source: files[baseline].path),

@@ -104,6 +104,7 @@ public struct CompareStudy {
   ///
   /// - Throws: `InputError` for one that needs more memory than the machine has, or whose caches cannot be built.
   package func check() throws {
+    var needs: [Double] = []
     for (index, configuration) in withSharedViewers.enumerated() {
       if !usesShadows || index == baseline, let objection = configuration.file.scenario.objectionToPlugins {
         throw InputError(InputPlace(source: "configuration \(configuration.name)"), objection)
@@ -113,12 +114,12 @@ public struct CompareStudy {
       do {
         let caches: [CacheSettings?] = [cdn.edge.cache, cdn.regional?.tier.cache, cdn.shield?.cache]
         for cache in caches { _ = try cache?.makeCache(for: load, seed: 0) }
-        _ = try configuration.file.memory()
+        needs.append(try configuration.file.memory())
       } catch {
         throw InputError(InputPlace(source: "configuration \(configuration.name)"), "\(error)")
       }
     }
-    _ = try memoryBudget()
+    try checkMemory(needs: needs)
   }
 
   /// Values of a key as a list on the command line gives them; `name=value` after a comma is a further parameter of the
@@ -284,7 +285,7 @@ public struct CompareStudy {
     let total = configurations.count * replications / width
     let jobsEach = max(1, jobs / total)
     let progress = TaskProgress(tasks: total) { finished($0 * Double(width)) }
-    let budget = try memoryBudget()
+    let budget = memoryBudget
     @Sendable func simulate(_ task: Int, number: Int, first: Int) throws -> [Replication] {
       let files = configurations[first..<first + width].map(\.file)
       if usesShadows {

@@ -15,7 +15,8 @@ extension RunFigures {
 
   func warnings(of configuration: String) -> [RunWarning] {
     Self.warningKinds.compactMap { code, metrics in
-      (line(.warning, of: metrics) ?? line(.coldCache, of: metrics)).map {
+      let affected = ofRuns(showing: metrics)
+      return (affected.line(.warning, of: metrics) ?? affected.line(.coldCache, of: metrics)).map {
         RunWarning(code, configuration: configuration, $0)
       }
     }

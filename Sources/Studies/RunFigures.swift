@@ -18,7 +18,7 @@ struct RunFigures {
   }
 
   private let table: FigureTable
-  private let runs: [Int]
+  private var runs: [Int]
   private let style: Style
 
   /// The figures of some runs of a folder.
@@ -38,6 +38,13 @@ struct RunFigures {
     self.table = table
     runs = Array(replications.indices)
     style = .terminal
+  }
+
+  /// The figures of those runs in which any of some metrics is above zero.
+  func ofRuns(showing metrics: [Metric]) -> RunFigures {
+    var figures = self
+    figures.runs = runs.filter { run in metrics.contains { table[ResultFolder.Key($0)]?.values[run] ?? 0 > 0 } }
+    return figures
   }
 
   // MARK: - Values

@@ -74,33 +74,36 @@ struct CacheControlTests {
 
   @Test("stale content does not outlive its limit in a lower tier", arguments: Fidelity.allCases)
   func staleLimit(fidelity: Fidelity) throws {
-    // No regional copy may be served after 20:05, and no edge copy is fresh after 20:04.
+    // The copies are fetched in the first seconds, so the regional ones may be served until about 20:05.
     let results = try Self.run(
-      fidelity, Self.hotTitle, "player.abr=fixed:q=2", "cdn.edge.ttl=2min", "cdn.sample_rate=1", "cdn.edge.sites=1",
-      #"cdn.regional={"count": 1, "ttl": "1s", "stale_if_error": "3min", "disk": "1TB"}"#, "duration=7min",
+      fidelity, Self.hotTitle, "player.abr=fixed:q=2", "cdn.edge.ttl=2min", "cdn.edge.prefill=empty",
+      "cdn.sample_rate=1", "cdn.edge.sites=1",
+      #"cdn.regional={"count": 1, "ttl": "1s", "stale_if_error": "290s", "disk": "1TB"}"#, "duration=7min",
       #"failures=[{"at": "20:02", "what": "origin", "duration": "5min"}]"#)
     let traffic = results.timeseries.filter { $0.metric == "edge_gbps" && $0.entity == "all" }.map(\.value)
-    #expect(traffic[2] > 0.5 * traffic[1] && traffic[5] < 0.01 * traffic[1], "\(traffic)")
+    #expect(traffic[4] > 0.5 * traffic[1] && traffic[5] < 0.01 * traffic[1], "\(traffic)")
   }
 
   @Test("a stale answer during a revalidation makes the edge ask again", arguments: ["exact", "fast", "caches"])
   func staleAnswer(fidelity: String) throws {
     func revalidations(_ window: String) throws -> Double {
       try Self.run(
-        .exact, "fidelity=\(fidelity)", Self.hotTitle, "player.abr=fixed:q=2", "cdn.edge.ttl=1h", "cdn.sample_rate=1",
+        .exact, "fidelity=\(fidelity)", Self.hotTitle, "player.abr=fixed:q=2", "cdn.edge.ttl=1h",
+        "cdn.edge.prefill=empty", "cdn.sample_rate=1",
         "cdn.edge.sites=1", "duration=8h", "viewers.memberships=30",
         #"cdn.regional={"count": 1, "ttl": "30min", "stale_while_revalidate": "\#(window)", "disk": "1TB"}"#
       ).value("confirmations")
     }
     let ratio = try revalidations("1d") / revalidations("0s")
-    #expect((1.6...2.1).contains(ratio))
+    #expect((1.9...2.1).contains(ratio))
   }
 
   @Test("a lock does not cover revalidations")
   func lockedRevalidations() throws {
     func run(_ timeout: String) throws -> PlatformResults {
       try Self.run(
-        .exact, Self.hotTitle, "cdn.edge.ttl=1s", "cdn.origin.service=2s", "cdn.edge.lock_timeout=\(timeout)")
+        .exact, Self.hotTitle, "cdn.edge.ttl=1s", "player.abr=fixed:q=2", "cdn.origin.service=2s",
+        "cdn.edge.lock_timeout=\(timeout)")
     }
     let shared = try run("null")
     let locked = try run("10s")

@@ -142,7 +142,7 @@ struct CacheRunTests {
     #expect(
       results.value("omits_steering") == 1 && results.value("omits_back_end") == 1 && results.value("omits_live").isNaN)
     #expect(results.value("overloaded_links") == 4 && results.value("overload_utilisation") > 1)
-    #expect(try TestWeek.lru.get().value("overloaded_links").isNaN)
+    #expect(try TestWeek.lru.get().value("overloaded_links") == 0)
   }
 
   @Test("the automatic sampling rate goes up to 997")
@@ -176,7 +176,7 @@ struct CacheRunTests {
 
   @Test("a disk that is still filling gets a warning with its occupancy and the history that it needs")
   func coldDisks() throws {
-    #expect(try TestWeek.lru.get().value("history_needed_days").isNaN)
+    #expect(try TestWeek.lru.get().value("history_needed_days") == 0)
     let large = ["cdn.edge.disk=700GB", "cdn.regional=null"]
     let cold = try TestWeek.run(large + ["duration=2d", "warmup=1d"])
     let occupancies = (0..<4).map { cold.curve("disk_occupancy", entity: "edge-\($0)")[0] }

@@ -98,7 +98,7 @@ struct FailoverTests {
   private static func watching(_ fidelity: Fidelity, _ overrides: String...) throws -> PlatformResults {
     try TestPlatform.run(
       [
-        "duration=8min", "warmup=0s", "viewers.memberships=0", "viewers.patience.stall_mean=1d",
+        "duration=8min", "warmup=0s", "viewers.memberships=0", "viewers.patience.stall_mean=1h",
         "viewers.complete_share=1",
         #"viewers.premiere={"at": "20:00", "sessions": 30, "rise": "5s", "fall": "5s", "length": "30min"}"#,
         #"viewers.access=[{"share": 1, "rate": "20Mbit/s"}]"#, "network.origin_link=50Gbit/s",

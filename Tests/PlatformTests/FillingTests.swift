@@ -28,7 +28,7 @@ struct FillingTests {
   func refill() throws {
     let known = try run([])
     let average = try run(["cdn.edge.forecaster=average:weight=0.2"])
-    #expect(known.value("fill_bytes").isNaN)
+    #expect(known.value("fill_bytes") == 0)
     #expect(average.value("fill_bytes") > 0)
     #expect(average.value("sessions") == known.value("sessions"))
     // Who knows the rates places better than who learns them, but not by far.
@@ -58,7 +58,7 @@ struct FillingTests {
       try run(["cdn.edge.forecaster=learned:model=echo.onnx"] + overrides)
     }
     let free = try learned()
-    #expect(free.value("forecast_load").isNaN && free.value("fill_bytes") > 0)
+    #expect(free.value("forecast_load") == 0 && free.value("fill_bytes") > 0)
     // 200 titles and a premiere: 100.5 s of every two minutes, the first after two.
     let busy = try learned("cdn.edge.inference=500ms")
     #expect(abs(busy.value("forecasts_per_s") * 600 - 2 * 4 * 201) < 1e-6)
@@ -66,13 +66,13 @@ struct FillingTests {
     #expect(busy.value("fill_bytes") < free.value("fill_bytes"))
     #expect(try learned("viewers.premiere=null", "duration=3min").value("fill_bytes") > 0)
     #expect(
-      try learned("viewers.premiere=null", "duration=3min", "cdn.edge.inference=500ms").value("fill_bytes").isNaN,
+      try learned("viewers.premiere=null", "duration=3min", "cdn.edge.inference=500ms").value("fill_bytes") == 0,
       "nothing is foretold yet")
     // 201 s: at 2 min, 5 min 21 s and 8 min 42 s.
     let full = try learned(#"cdn.edge.inference={ "cases": [{ "precision": "fp32", "time": "1s" }] }"#, "warmup=2min")
     #expect(abs(full.value("forecast_load") - 1) < 1e-9 && full.value("forecast_full_s") == 480)
     #expect(full.digest != busy.digest)
-    #expect(try run(["cdn.edge.forecaster=last-window", "cdn.edge.inference=1s"]).value("forecast_load").isNaN)
+    #expect(try run(["cdn.edge.forecaster=last-window", "cdn.edge.inference=1s"]).value("forecast_load") == 0)
   }
 
   @Test("a learned forecaster gets the same observations as any other")

@@ -248,7 +248,7 @@ struct LiveTests {
     let clock = try run("fixed:q=0")
     // Once a second for half a minute, beside a segment every other second in the three minutes for which all are there.
     #expect((0.23...0.3).contains(clock.value("too_early_share")), "\(clock.value("too_early_share"))")
-    #expect(try run("hls.js@1.6").value("too_early_share").isNaN, "playlists do not list what is not there")
+    #expect(try run("hls.js@1.6").value("too_early_share") == 0, "playlists do not list what is not there")
     let asked = clock.value("origin_requests_per_segment")
     let remembered = try run("fixed:q=0", remembers: "3s").value("origin_requests_per_segment")
     #expect(remembered < 1.3 && asked > 3, "\(remembered), \(asked) where the edge forgets it at once")

@@ -18,7 +18,7 @@ struct NightlyPlacementTests {
     let gap = oracle.value("byte_hit_ratio") - nightly.value("byte_hit_ratio")
     #expect(gap > 0 && gap < 0.04, "\(gap)")
     #expect(nightly.value("fill_bytes") > 0 && nightly.value("upstream_bytes") < lru.value("upstream_bytes"))
-    #expect(oracle.value("oracle_placement") == 1 && oracle.value("fill_bytes").isNaN)
+    #expect(oracle.value("oracle_placement") == 1 && oracle.value("fill_bytes") == 0)
     #expect(nightly.value("oracle_placement").isNaN && lru.value("oracle_placement").isNaN)
   }
 
@@ -105,7 +105,7 @@ struct NightlyPlacementTests {
     let results = try run(
       "fidelity=\(fidelity)", "start=20:00", "duration=15min", "warmup=0s", "cdn.history=1d", "cdn.edge.sites=2")
     let night = Double(results.lives.lastNightFills.reduce(0, +))
-    #expect(night > 1e9 && results.value("fill_bytes").isNaN)
+    #expect(night > 1e9 && results.value("fill_bytes") == 0)
     #expect(abs(results.value("earlier_fill_bytes") - night / 96) < 3)
     #expect(abs(results.value("cost_fill") / (night / 96 / 1e9 * 0.005) - 1) < 1e-6)
     #expect(

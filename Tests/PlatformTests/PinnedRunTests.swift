@@ -31,35 +31,35 @@ struct PinnedRunTests {
   func plain() throws {
     let results = try run()
     #expect(results.value("exact_minutes") == 0)
-    #expect(Self.fingerprint(results) == "08210d621fa6c67b c3e45acef8879ed")
+    #expect(Self.fingerprint(results) == "08210d621fa6c67b d90aece5e1001859")
   }
 
   @Test("sampled viewers, after a history")
   func sampledViewers() throws {
     let results = try run("viewers.sample_rate=5", "cdn.history=20min", "viewers.seeks={}")
     #expect(results.value("viewer_sampled_sites") == 2)
-    #expect(Self.fingerprint(results) == "e13f7946f1c05534 7997956c6a7038c")
+    #expect(Self.fingerprint(results) == "e13f7946f1c05534 ae4c1ea2e98c90d6")
   }
 
   @Test("a full edge link")
   func fullEdgeLink() throws {
     let results = try run("network.edge_link=1500Mbit/s")
     #expect(results.value("exact_minutes") > 0 && results.value("edge_full_s") > 0)
-    #expect(Self.fingerprint(results) == "4c12c2472b670961 7094dc1216a07ad7")
+    #expect(Self.fingerprint(results) == "4c12c2472b670961 edc2bfb5b15e7893")
   }
 
   @Test("a regional outage")
   func regionalOutage() throws {
     let results = try run(#"failures=[{"at": "20:03", "what": "regional-cache", "which": [0], "duration": "1min"}]"#)
     #expect(results.value("bypassed_fetches") > 0)
-    #expect(Self.fingerprint(results) == "c103e169cb4b260d 4e6e90ef1097e674")
+    #expect(Self.fingerprint(results) == "c103e169cb4b260d 20236565dd9749eb")
   }
 
   @Test("a live channel")
   func live() throws {
     let results = try run(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#)
     #expect(results.observed.total.live.fetches > 0)
-    #expect(Self.fingerprint(results) == "a0b5a55f0ec2c1af f505e6e953ab9db4")
+    #expect(Self.fingerprint(results) == "a0b5a55f0ec2c1af 12b8903067e435a1")
   }
 
   @Test("a shadow with placement and failed caches")
@@ -84,6 +84,6 @@ struct PinnedRunTests {
     #expect(try replay.run(jobs: 1, keepsGoing: { _ in true }, take: { shadows.append(try PlatformResults($0)) }))
     let shadow = try #require(shadows.first)
     #expect(shadow.value("fill_bytes") > 0)
-    #expect(Self.fingerprint(shadow) == "ad48c3ae6d7670d1 110fea141c8b3d5f")
+    #expect(Self.fingerprint(shadow) == "ad48c3ae6d7670d1 3f0f3e845be59d46")
   }
 }

@@ -23,7 +23,7 @@ struct SeekTests {
       run.sessions.map { "\($0.site) \($0.process) \($0.number) \($0.arrivedAt) \($0.title) \($0.offset)" }.sorted()
     }
     #expect(viewers(jumping) == viewers(still))
-    #expect(still.value("seeks_per_hour").isNaN)
+    #expect(still.value("seeks_per_hour") == 0)
     #expect(jumping.sessions.reduce(0) { $0 + $1.seeks } > 100)
   }
 

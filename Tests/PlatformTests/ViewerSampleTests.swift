@@ -158,7 +158,7 @@ struct ViewerSampleTests {
   func trouble(overrides: [String], site: String) throws {
     let (calm, whole, sampled) = (try run(rate: 1), try run(rate: 1, overrides), try run(rate: 31, overrides))
     #expect(sampled.value("viewer_sampled_sites") > 0 && sampled.value("viewer_sample_rate", entity: site) == 1)
-    #expect(sampled.value("sampled_sites_over_link").isNaN && sampled.value("sampled_sites_steered").isNaN)
+    #expect(sampled.value("sampled_sites_over_link") == 0 && sampled.value("sampled_sites_steered") == 0)
     func harm(_ results: PlatformResults) -> Double {
       abs(results.value("edge_gbps", entity: site) / calm.value("edge_gbps", entity: site) - 1)
     }

@@ -126,8 +126,8 @@ struct FitTests {
     // What an earlier run left would pass for an answer.
     let table = "\(scratch.path)/run/against_parameters.csv"
     try FileManager.default.createDirectory(atPath: "\(scratch.path)/run", withIntermediateDirectories: true)
-    try "parameter\n".write(toFile: table, atomically: true, encoding: .utf8)
-    _ = try scratch.write(#"{"tables": []}"#, to: "run/run.json")
+    try "parameter,factor,explained_share\n".write(toFile: table, atomically: true, encoding: .utf8)
+    _ = try scratch.write(#"{"tool_version": "0.4.0", "tables": []}"#, to: "run/run.json")
     let run = try Tool.call(
       ["run", "evening.json", "--against", "measured", "--out", "run", "--no-html", "--jobs", "1"], in: scratch.path,
       meanwhile: { process in

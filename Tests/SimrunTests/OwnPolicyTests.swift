@@ -94,7 +94,7 @@ struct OwnPolicyTests {
       Self.weeks, "--plugin", "bad.py", "--plugin-timeout", timeout, "--vary", "cdn.edge.policy=plugin:bad,lru,fifo")
     #expect(result.status == 1 && result.errors.contains(words), "\(result.errors)")
     #expect(try Set(cacheCounts().keys) == ["cdn.edge.policy=lru", "cdn.edge.policy=fifo"])
-    #expect(try scratch.files("out")["report.html"]?.contains("Left out: cdn.edge.policy=plugin:bad") == true)
+    #expect(try scratch.files("out")["report.html"]?.contains("cdn.edge.policy=plugin:bad: left out") == true)
   }
 
   @Test(

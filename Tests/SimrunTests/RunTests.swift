@@ -80,7 +80,7 @@ struct RunTests {
       for line in lines.dropLast() {
         #expect(line.split(separator: ",", omittingEmptySubsequences: false).count == columns.count)
       }
-      #expect(!text.contains("nan"))
+      #expect(!text.contains(/\bnan\b/.wordBoundaryKind(.simple)))
     }
   }
 

@@ -10,7 +10,8 @@ struct StoredWarningTests {
   @Test(
     "run.json, the terminal and the page have the same warnings",
     arguments: [
-      "simrun run \(cold)", "simrun run \(cold) -q", "simrun compare \(cold) \(varied)", "simrun headroom \(cold)",
+      "simrun run \(cold)", "simrun run \(cold) -q", "simrun compare \(cold) \(varied)",
+      "simrun headroom \(cold) --set warmup=1min",
       "simrun compare \(cold) \(varied) --no-html > said 2>&1; simrun report o",
       "simrun sweep plan \(cold) \(varied) 2> said; for k in 1 2; do simrun run --from o/design.txt --line $k; done; simrun sweep collect o",
     ])

@@ -157,9 +157,10 @@ struct OverrideTests {
     }
     #expect(try summaries(gigabytes: 0.001) == summaries(gigabytes: 100))
     let machine = MemoryBudget(gigabytes: 0.1)
-    _ = try CompareStudy(configurations: configurations, replications: 1, jobs: 1).memoryBudget(of: machine)
+    try CompareStudy(configurations: configurations, replications: 1, jobs: 1).checkMemory(needs: [0.05], of: machine)
     #expect(throws: InputError.self) {
-      try CompareStudy(configurations: configurations, replications: 1_000, jobs: 1).memoryBudget(of: machine)
+      try CompareStudy(configurations: configurations, replications: 1_000, jobs: 1).checkMemory(
+        needs: [0.05], of: machine)
     }
   }
 }

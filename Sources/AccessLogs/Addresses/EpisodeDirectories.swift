@@ -9,11 +9,9 @@ struct EpisodeDirectories {
   func span(around title: Int) -> ClosedRange<Int> {
     var first = title
     var last = title
-    while last + 2 < isRung.count, !isRung[last + 1], isNumbered(last + 1), isFollowedByRenditions(last + 1) {
-      last += 1
-    }
+    while last + 2 < isRung.count, !isRung[last + 1], isNumbered(last + 1) { last += 1 }
     // A number that never changes within a title, such as a version, adds nothing.
-    while last > title, count(title...last) == count(title...last - 1) { last -= 1 }
+    while last > title, !isFollowedByRenditions(last) || count(title...last) == count(title...last - 1) { last -= 1 }
     guard isNumbered(title) else { return first...last }
     for part in (0..<title).reversed() where count(part...last) > count(first...last) {
       if isRung[part] || values(part).allSatisfy(Self.namesCopy) { break }
@@ -42,7 +40,7 @@ struct EpisodeDirectories {
   /// Whether later parts name the rendition, so that a number is not a bit rate or a height.
   private func isFollowedByRenditions(_ part: Int) -> Bool {
     let end = isRung.count - 1
-    let isIndependent = count(part...end) >= 2 * count(part + 1...end)
+    let isIndependent = 2 * count(part...end) >= 3 * count(part + 1...end)
     return isIndependent && (isRung[(part + 1)...].contains(true) || part + 1 < end && count(part + 1...end - 1) > 1)
   }
 

@@ -29,7 +29,7 @@ package enum ResultMemory {
     let components = [
       scenario.services != nil, scenario.cluster != nil, scenario.ingest != nil, !scenario.live.isEmpty,
     ]
-    let perWindow = 25 + shared + 25 * Double(components.count { $0 }) + 6 * sites
+    let perWindow = 20 + shared + 25 * Double(components.count { $0 }) + 6 * sites
     return perWindow * (scenario.duration / scenario.windowLength) + 20 * sites
   }
 

@@ -34,7 +34,9 @@ package enum EarlierResult {
     case _ where name.hasSuffix(".html"): return old.contains("</title>\n<style>\n:root{color-scheme:")
     case _ where name.hasSuffix(".svg"): return old.contains("<svg class=\"chart\" role=\"img\"")
     case _ where name.hasSuffix(".csv"):
-      return headers.contains(where: old.hasPrefix) || isSameTable(old, successor.flatMap(start) ?? "")
+      let header = old.prefix { !$0.isNewline }
+      let isCutOff = header.contains(",") && headers[0].hasPrefix(header)
+      return isCutOff || headers.contains(where: old.hasPrefix) || isSameTable(old, successor.flatMap(start) ?? "")
     default: return true
     }
   }

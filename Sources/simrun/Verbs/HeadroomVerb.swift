@@ -30,7 +30,10 @@ enum HeadroomVerb {
     ])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
-    let file = try ScenarioOptions.file(invocation, isExact: false)
+    let file = try ScenarioOptions.file(invocation, isExact: false, isVaried: true)
+    // The analysis uses these keys even where a run of the scenario would not.
+    ScenarioOptions.warnOfUnusedOverrides(
+      in: [file], except: ["cdn.steering", "cdn.overflow", "cdn.providers", "live"])
     let (target, isQuiet) = (try invocation.number("target", in: 0.01...1) ?? 0.8, invocation.flag("quiet"))
     let jobs = try ScenarioOptions.jobs(invocation)
     let output = try OutputDirectory(invocation.text("out") ?? "reports/\(file.scenario.name)-headroom")

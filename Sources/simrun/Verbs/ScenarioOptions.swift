@@ -94,8 +94,9 @@ enum ScenarioOptions {
     }
   }
 
-  static func warnOfUnusedOverrides(in configurations: [ScenarioFile]) {
-    for warning in ScenarioFile.warningsOfUnusedOverrides(in: configurations) {
+  static func warnOfUnusedOverrides(in configurations: [ScenarioFile], except used: [String] = []) {
+    for warning in ScenarioFile.warningsOfUnusedOverrides(in: configurations)
+    where !used.contains(where: { warning.hasPrefix($0 + " ") }) {
       WarningLog.post(RunWarning("unused-key", warning))
     }
   }
