@@ -2,6 +2,7 @@ import CDNCore
 import Scenarios
 import SimEngine
 import Testing
+import ViewingData
 
 @testable import Findings
 @testable import PlatformCore
@@ -20,16 +21,27 @@ struct VisitTests {
   private func visit(_ overrides: [String] = [], actions: [ListedSession.Action]?, patience: Double = 60) throws -> (
     runs: [VisitRun], outcome: VisitModel.Outcome
   ) {
-    let world = try plan(["catalog.lengths=[{\"share\": 1, \"mean\": \"1h\", \"cv\": 0}]"] + overrides)
+    var world = try plan(["catalog.lengths=[{\"share\": 1, \"mean\": \"1h\", \"cv\": 0}]"] + overrides)
+    if let actions {
+      var scenario = world.scenario
+      var row = ListedSession(arrivedS: 0, site: 0)
+      row.title = 0
+      row.actions = actions
+      scenario.viewers.listed = [row]
+      scenario.catalog.titles = 1
+      scenario.catalog.listed = try ListedTitle.table(
+        Array("name,length_s,weight\nfilm,3600,1\n".utf8), source: "titles.csv")
+      world = TestRecord.world(scenario)
+    }
     let key = StreamKey(seed: 1, replication: 0, entity: "test", purpose: "visit")
     let session = SessionPlan(
       title: 0, accessClass: 1, device: 0, player: 0, roundTrip: .milliseconds(20), firstSegment: 10,
       watch: .seconds(400),
       startupPatience: .seconds(patience), stallPatience: .seconds(60), draws: 0, samples: [],
-      visit: VisitIdentity(key: key))
+      visit: VisitIdentity(key: key), actions: world.scenario.viewers.recording?[0].actions ?? ActionRange())
     var (stream, runs) = (RandomStream(key), [VisitRun]())
     let outcome = world.visits.visit(
-      session, arrivedAt: .zero, admission: Admission(at: .zero, patience: session.startupPatience), actions: actions,
+      session, arrivedAt: .zero, admission: Admission(at: .zero, patience: session.startupPatience),
       &stream, into: &runs)
     return (runs, outcome)
   }
