@@ -41,19 +41,21 @@ extension RunWarning {
 }
 
 extension [RunWarning] {
-  /// Different texts of one code that are spelled out, in a terminal and at the top of a page.
-  private static let mostTexts = 4
+  /// The warnings as sentences for a terminal; configurations with the same text share one.
+  package var sentences: [String] { sentences(mostTexts: 4) { "see \($0) in run.json" } }
 
-  /// The warnings as sentences; configurations with the same text share one.
-  package var sentences: [String] {
+  /// - Parameters:
+  ///   - mostTexts: the different texts of one code that are spelled out.
+  ///   - reference: where to find the other texts of a code.
+  private func sentences(mostTexts: Int, reference: (String) -> String) -> [String] {
     let byCode = Dictionary(grouping: self, by: \.code)
     return map(\.code).withoutRepeats.flatMap { code in
       let warnings = byCode[code] ?? []
       let texts = warnings.map(\.text).withoutRepeats
-      let limit = warnings[0].configuration == nil ? texts.count : Self.mostTexts
+      let limit = warnings[0].configuration == nil ? texts.count : mostTexts
       let shown = texts.prefix(limit).map { text in Self.sentence(text, for: warnings.filter { $0.text == text }) }
       let rest = warnings.filter { !texts.prefix(limit).contains($0.text) }
-      return shown + (rest.isEmpty ? [] : [Self.sentence("likewise; see \(code) in run.json", for: rest)])
+      return shown + (rest.isEmpty ? [] : [Self.sentence("likewise; \(reference(code))", for: rest)])
     }
   }
 
@@ -64,8 +66,8 @@ extension [RunWarning] {
 
   /// The sentences, and the whole list where they abbreviate it.
   var pageItems: [ReportPage.Item] {
-    let paragraphs = sentences.map { ReportPage.Item.paragraph($0) }
-    guard count(where: { $0.configuration != nil }) > 3 else { return paragraphs }
+    let paragraphs = sentences(mostTexts: 1) { _ in "see the list below" }.map { ReportPage.Item.paragraph($0) }
+    guard count(where: { $0.configuration != nil }) > 1 else { return paragraphs }
     let columns = ["code", "configuration", "text"]
     let table = Table(columns, texts: map { [$0.code, $0.configuration ?? "all", $0.text] }, named: columns)
     return paragraphs + [.foldedTable("All \(count) warnings", table)]

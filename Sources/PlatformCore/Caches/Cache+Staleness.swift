@@ -5,7 +5,7 @@ import SimEngine
 
 /// How long ago a response expired, in two bytes so that events stay small.
 struct Staleness: BitwiseCopyable {
-  /// The bits of a `Float16` of minutes, which is negative for a fresh response. As bytes they need no padding.
+  /// The bits of a `Float16` of minutes, which is negative for a fresh response; as bytes they need no padding.
   private let high: UInt8
   private let low: UInt8
 
