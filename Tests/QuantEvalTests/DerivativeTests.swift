@@ -34,6 +34,14 @@ struct DerivativeTests {
     ("hard swish", Operation(Pointwise.hardSwish), [[2, 5]]),
     ("sum", Operation(Reduction(kind: .sum, axes: [1], keepsAxes: false)), [[2, 3, 2]]),
     ("largest", Operation(Reduction(kind: .maximum, axes: [-1], keepsAxes: true)), [[2, 3, 2]]),
+    ("layer normalization", Operation(LayerNormalization(axis: 1, epsilon: 1e-5)), [[2, 3, 2], [3, 2], [3, 2]]),
+    ("group normalization", Operation(GroupNormalization(groups: 2, epsilon: 1e-5)), [[2, 4, 3], [4], [4]]),
+    ("erf", Operation(Pointwise.erf), [[2, 5]]), ("where", Operation(Selection()), [[2, 3], [3], [2, 3]]),
+    ("reflection", Operation(Padding(amounts: [2, 1], axes: [1], value: 0, mode: .reflect)), [[2, 3]]),
+    ("L1 norm", Operation(Reduction(kind: .absolutes, axes: [1], keepsAxes: false)), [[2, 3]]),
+    ("L2 norm", Operation(Reduction(kind: .norm, axes: [1], keepsAxes: false)), [[2, 3]]),
+    ("product", Operation(Reduction(kind: .product, axes: [1], keepsAxes: false)), [[2, 3]]),
+    ("log-sum-exp", Operation(Reduction(kind: .logarithmOfPowers, axes: [1], keepsAxes: false)), [[2, 3]]),
   ]
 
   @Test("a derivative is what a small change of an input does to the output", arguments: cases)
@@ -62,6 +70,16 @@ struct DerivativeTests {
         #expect(abs(slope - Double(gradient.values[index])) < 2e-2 * max(1, abs(slope)), "input \(side)[\(index)]")
       }
     }
+  }
+
+  @Test("a gather adds up the gradients of an element that it picks twice")
+  func gather() {
+    let x = Tensor(shape: [1, 3])
+    let gradient = Tensor(shape: [1, 3], values: [1, 2, 4])
+    var indices = Tensor(shape: [3], values: [2, 0, -1])
+    #expect(Gathering(axis: 1).gradients(gradient, [x, indices], output: x)[0].values == [2, 0, 5])
+    indices.shape = [1, 3]
+    #expect(ElementGathering(axis: 1).gradients(gradient, [x, indices], output: x)[0].values == [2, 0, 5])
   }
 
   @Test("scale and shift of a batch normalisation have their derivatives")

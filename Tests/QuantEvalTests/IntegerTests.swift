@@ -173,7 +173,9 @@ struct IntegerTests {
       network, calibration: calibration, weightBits: 8, granularity: .perChannel, inputBits: 8, method: .minMax)
     let deployed = try DeployedNetwork(network, plan: plan, method: .minMax, rows: rows)
     // The rectifier between two layers disappears.
-    #expect(Set(deployed.tensors.keys) == ["table", "words", "seen", "normal", "cut"])
+    #expect(Set(deployed.tensors.keys) == ["table", "seen", "cut"])
+    // Tensors that also continue in float are quantized only for the dense layers.
+    #expect(Set(deployed.layerInputs.keys.map { deployed.network.nodes[$0].inputs[0] }) == ["words", "normal"])
     #expect(deployed.absorbed == ["wide": "cut"])
     let expected = deployed.outputs(rows)
     #expect(SignalComparison(Forward(network).outputs(rows), expected).signalToNoise_dB > 30)

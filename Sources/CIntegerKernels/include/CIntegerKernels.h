@@ -58,4 +58,18 @@ void integer_round_line(integer_path path, const integer_rounding *rounding, con
 void integer_scale_lines(integer_path path, const int32_t *sums, size_t distance, size_t lines, size_t width,
                          int32_t addend, float scale, float *values);
 
+/// Output channels of one panel in the search for scales. A panel is [depth / 2][channels][2].
+#define SEARCH_PANEL_CHANNELS 16
+
+/// levels[i] = round(values[i] * multipliers[i % 32]), limited to +-limit. The count is a multiple of 32.
+void search_round(integer_path path, const float *values, size_t count, const double *multipliers, double limit,
+                  int16_t *levels);
+
+/// With y = (input x weights) * scales + bias, adds y * target to `products` and y * y to `squares`, by channel.
+///
+/// `input` is [rows][depth] and `target` [rows][channels]. The depth is even, and the channels fill whole panels.
+void search_cosine_sums(integer_path path, const int16_t *input, size_t rows, size_t depth, const int16_t *panels,
+                        size_t channels, const double *scales, const double *bias, const float *target,
+                        double *products, double *squares);
+
 #endif

@@ -83,6 +83,16 @@ struct ExternalData {
     return bytes
   }
 
+  /// The size of the distinct files at locations that have been read.
+  static func totalSize(of locations: [String], source: String) -> Int {
+    let folder = source.lastIndex(of: "/").map { source[...$0] } ?? ""
+    // determinism: a sum of integers does not depend on the order.
+    return Set(locations.compactMap { resolved(folder + $0) }).reduce(0) { sum, file in
+      var status = stat()
+      return stat(file, &status) == 0 ? sum + Int(status.st_size) : sum
+    }
+  }
+
   /// Whether a resolved path lies below the model's folder, or right beside the file that the model is a link to.
   ///
   /// The second is the layout of a Hugging Face cache, where the model and its data are both links into `blobs`.

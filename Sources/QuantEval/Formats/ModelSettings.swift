@@ -10,6 +10,12 @@ public struct ModelSettings: Sendable {
   public var dataShapes: [String: [Int]] = [:]
   /// Whether it is worked out which extents can stay free in what is written of the model: it is read several times for that.
   public var findsFreeExtents = true
+  /// Whether 16-bit results and the inputs of quantized LSTMs are rounded.
+  ///
+  /// Off for a model that will be transformed.
+  package var roundsActivations = true
+  /// The inputs of the model that this one is compared with, which it must share.
+  package var originalInputs: [String]?
 
   /// Nothing said.
   public init() {}

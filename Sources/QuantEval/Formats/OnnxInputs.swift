@@ -32,6 +32,9 @@ struct OnnxInputs {
     func place(_ name: String) -> InputPlace { InputPlace(source: source, path: "input '\(name)'") }
     let names = values.map(\.name)
     let open = values.filter { settings.values[$0.name] == nil }
+    if let expected = settings.originalInputs {
+      try ModelPair.checkNames("input", expected, open.map(\.name), source: source)
+    }
     for name in Array(settings.shapes.keys).sorted() + settings.values.keys.sorted()
     where !names.contains(name) && !(name.isEmpty && open.count == 1) {
       throw InputError(

@@ -89,6 +89,12 @@ struct OnnxNode {
     }
   }
 
+  /// The node's name, or that of its first output if it has none.
+  var label: String { name.isEmpty ? outputs.first ?? "" : name }
+
+  /// The name of an input; empty if it is not given.
+  func input(_ index: Int) -> String { index < inputs.count ? inputs[index] : "" }
+
   /// The attribute of a name.
   func attribute(_ name: String) -> OnnxAttribute? { attributes.first { $0.name == name } }
 

@@ -20,7 +20,7 @@ extension OnnxReader {
   mutating func alias(_ node: OnnxNode, isWhole: Bool? = nil) throws(InputError) {
     guard let input = node.inputs.first, let output = node.outputs.first else { throw error(node, "it has no input") }
     try alias(input, as: output, node)
-    if let isWhole, isWhole != self.isWhole(input) { edges[output]?.type = isWhole ? .int64 : .float }
+    if let isWhole, !(isWhole && self.isWhole(input)) { edges[output]?.type = isWhole ? .int64 : .float }
   }
 
   mutating func alias(_ input: String, as output: String, _ node: OnnxNode) throws(InputError) {

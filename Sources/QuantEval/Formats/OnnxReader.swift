@@ -28,6 +28,7 @@ public struct OnnxReader {
   var batchInput = ""
   var takenNames: Set<String> = []
   private var depth = 0
+  private var format = StoredFormat()
 
   /// The network in a file.
   /// - Throws: `FileError` when it cannot be read, `InputError` with byte offset or node for all that is wrong with it.
@@ -59,6 +60,9 @@ public struct OnnxReader {
       network.freeExtents = freeExtents(graph, network, inputs, read: { try read($0).network }, settings: settings)
     }
     network.metadata = model.metadata
+    let tensors = graph.initializers + graph.nodes.flatMap(\.attributes).compactMap(\.tensor)
+    network.storedFormat.fileBytes =
+      bytes.count + ExternalData.totalSize(of: tensors.compactMap(\.externalFile), source: source)
     return network
   }
 
@@ -87,10 +91,11 @@ public struct OnnxReader {
     for node in try ordered(graph.nodes) { try lower(node) }
     let outputs = try nameOutputs(graph.outputs)
     fuseBiases(keeping: outputs)
-    dropUnusedNodes(outputs)
-    let network = try Network(
+    dropUnusedNodes(outputs + inputs.parts.map(\.name))
+    var network = try Network(
       name: graph.name, inputName: inputs.name, inputShape: inputs.rowShape, fixedBatch: inputs.fixedBatch,
       outputName: scored(outputs), outputNames: outputs, nodes: nodes, parameters: parameters, source: source)
+    network.storedFormat = format
     return (network, inputs)
   }
 
@@ -126,7 +131,12 @@ public struct OnnxReader {
   private mutating func lower(_ node: OnnxNode) throws(InputError) {
     guard let form = OnnxRegistry.form(node) else { throw error(node, "the operator \(node.type) is not supported") }
     guard node.inputs.first != nil || form is ConstantForm.Type else { throw error(node, "it has no input") }
-    try form.read(node, &self)
+    if let precision = halfPrecision(of: node) {
+      try read(node, as: form, in: precision)
+    } else {
+      try form.read(node, &self)
+    }
+    format.record(node, self)
   }
 
   /// Puts the nodes of a branch in the place of the node that chose it.
@@ -206,9 +216,8 @@ public struct OnnxReader {
 
   /// A finding at a node.
   func error(_ node: OnnxNode, _ message: String, suggestion: String? = nil) -> InputError {
-    let label = node.name.isEmpty ? node.outputs.first ?? "" : node.name
-    return InputError(
-      InputPlace(source: source, byteOffset: UInt64(node.offset), path: "node '\(label)' (\(node.type))"), message,
+    InputError(
+      InputPlace(source: source, byteOffset: UInt64(node.offset), path: "node '\(node.label)' (\(node.type))"), message,
       suggestion: suggestion)
   }
 }

@@ -4,8 +4,14 @@ internal import TextFormats
 protocol OnnxForm: SendableMetatype {
   /// Names in files.
   static var types: [String] { get }
+  /// Names in onnxruntime's domain, `com.microsoft`.
+  static var microsoftTypes: [String] { get }
   /// Adds what a node of the file does.
   static func read(_ node: OnnxNode, _ reader: inout OnnxReader) throws(InputError)
+}
+
+extension OnnxForm {
+  static var microsoftTypes: [String] { [] }
 }
 
 /// An operator that can be read from a file and written to one.
@@ -30,7 +36,7 @@ enum OnnxRegistry {
     IntegerLayerForm.self, LayerNormalization.self, MatrixMultiplication.self, Padding.self, Pairwise.self,
     Pointwise.self, Pooling.self,
     Quantizing.self, Recurrence.self, Reduction.self, Reshaping.self, Resizing.self, Selection.self, Slicing.self,
-    Softmax.self, Transposition.self, TransposedConvolution.self,
+    Softmax.self, Transposition.self, TransposedConvolution.self, BlockQuantizationForm.self, QOperatorForm.self,
   ]
 
   private static let byType: [String: any OnnxForm.Type] = {
@@ -44,6 +50,7 @@ enum OnnxRegistry {
 
   /// How an operator is read.
   static func form(_ node: OnnxNode) -> (any OnnxForm.Type)? {
-    node.domain.isEmpty || node.domain == "ai.onnx" ? byType[node.type] : nil
+    if node.domain == "com.microsoft" { return forms.first { $0.microsoftTypes.contains(node.type) } }
+    return node.domain.isEmpty || node.domain == "ai.onnx" ? byType[node.type] : nil
   }
 }

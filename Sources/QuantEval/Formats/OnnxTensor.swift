@@ -54,6 +54,8 @@ struct OnnxTensor {
   var floats: [Float] = []
   /// Elements of an integer type.
   var integers: [Int64] = []
+  /// The file that holds the elements, if that is not the model.
+  var externalFile: String?
 
   /// Decodes a tensor and checks that it has as many elements as its shape says.
   init(_ message: WireReader) throws(InputError) {
@@ -96,6 +98,7 @@ struct OnnxTensor {
     }
     shape = extents.map { Int($0) }
     if let external {
+      externalFile = external.location
       let bytes = (count * type.bits + 7) / 8
       raw = try external.bytes(bytes, source: reader.source, tensor: name)[...]
     }

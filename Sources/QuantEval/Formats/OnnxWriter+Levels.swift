@@ -8,7 +8,9 @@ extension OnnxWriter {
     let isTaken = quantizedInputs.values.contains("\(tensor)/dequantized")
     let name = isTaken ? "\(tensor)/\(quantizedInputs.count)" : tensor
     var source = read(tensor)
-    if quantizer.maximum < 127 || quantizer.minimum > -128 && !nonnegative.contains(tensor) {
+    if quantizer.maximum < 127
+      || quantizer.levelCount < 256 && quantizer.minimum > -128 && !nonnegative.contains(tensor)
+    {
       // The integers of int8 beyond the range must not be reached: those of fewer bits, and -128 of a symmetric range.
       let (low, high) = (Float(quantizer.minimum - quantizer.zeroPoint), Float(quantizer.maximum - quantizer.zeroPoint))
       let minimum = add(OnnxConstant("\(name)/lowest", Tensor(shape: [], values: [low * quantizer.scale])))
@@ -51,7 +53,9 @@ extension OnnxWriter {
   /// The bias of a layer: floats, or 32-bit integers of the accumulator's scale.
   mutating func bias(_ index: Int) -> String? {
     guard let name = network.nodes[index].bias, let tensor = network.parameters[name] else { return nil }
-    guard let input = deployed?.tensors[network.nodes[index].inputs[0]], let weights = weights[index] else {
+    guard let input = deployed?.layerInputs[index]?.input ?? deployed?.tensors[network.nodes[index].inputs[0]],
+      let weights = weights[index]
+    else {
       return add(OnnxConstant(name, tensor))
     }
     let scales = weights.map { input.scale * $0.scale }

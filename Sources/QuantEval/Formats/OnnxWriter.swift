@@ -44,7 +44,7 @@ public struct OnnxWriter {
   /// The bytes of a model that runtimes run in integers.
   public static func bytes(_ deployed: DeployedNetwork, packsInt4: Bool = false) -> [UInt8] {
     var writer = OnnxWriter(
-      deployed.network, plan: deployed.dynamic, weights: deployed.weights, deployed: deployed, packsInt4: packsInt4)
+      deployed.network, plan: deployed.layerInputs, weights: deployed.weights, deployed: deployed, packsInt4: packsInt4)
     return writer.model()
   }
 

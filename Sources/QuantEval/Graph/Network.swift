@@ -86,6 +86,8 @@ public struct Network: Sendable {
   public var parameters: ParameterTable
   /// Extents of inputs and outputs that its file leaves free.
   public internal(set) var freeExtents = FreeExtents()
+  /// How its file is quantized.
+  package internal(set) var storedFormat = StoredFormat()
   /// Texts that the model carries beside its graph.
   public var metadata: [String: String] = [:]
 

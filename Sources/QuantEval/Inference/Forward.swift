@@ -46,7 +46,7 @@ public struct Forward: Sendable {
 
   /// Makes the outputs of places zero that only fill up a text, where the model is told them by an `attention_mask`: nobody reads
   /// them, and they would be most of what a comparison sees.
-  private func clearPadding(_ y: inout Tensor, _ batch: Tensor) {
+  func clearPadding(_ y: inout Tensor, _ batch: Tensor) {
     guard y.shape.count > 2,
       let mask = network.nodes.first(where: { $0.output == "attention_mask" })?.operation.as(InputPart.self),
       mask.batchAxis == 0, mask.rowShape == [y.shape[1]], y.shape[0] == batch.shape[0]
@@ -88,7 +88,20 @@ public struct Forward: Sendable {
   ) -> Tensor {
     var tensors = [network.inputName: round?(network.inputName, input) ?? input]
     observe(-1, input)
-    for (index, node) in network.nodes.enumerated() {
+    run(network.nodes.indices, on: &tensors, layer: layer, round: round, observe: observe)
+    guard let output = tensors[network.outputName] else { preconditionFailure("the network was checked") }
+    return rows(output)
+  }
+
+  /// Computes a range of nodes.
+  ///
+  /// `tensors` holds what the remaining nodes read.
+  func run(
+    _ nodes: Range<Int>, on tensors: inout [String: Tensor], layer: ((Int, Tensor) -> Tensor)?,
+    round: ((String, Tensor) -> Tensor)? = nil, observe: (Int, Tensor) -> Void = { _, _ in }
+  ) {
+    for index in nodes {
+      let node = network.nodes[index]
       var inputs: [Tensor] = []
       for name in node.inputs {
         guard let tensor = tensors[name] ?? network.parameters[name] else {
@@ -107,12 +120,10 @@ public struct Forward: Sendable {
       observe(index, result)
       tensors[node.output] = result
     }
-    guard let output = tensors[network.outputName] else { preconditionFailure("the network was checked") }
-    return rows(output)
   }
 
   /// The scored output with the batch in front.
-  private func rows(_ output: Tensor) -> Tensor {
+  func rows(_ output: Tensor) -> Tensor {
     guard let axis = network.outputBatchAxis else { return Tensor(shape: [1] + output.shape, values: output.values) }
     guard axis > 0 else { return output }
     return Rearrangement.transpose(output, [axis] + output.shape.indices.filter { $0 != axis })

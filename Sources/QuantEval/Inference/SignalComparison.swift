@@ -40,13 +40,16 @@ public struct SignalComparison: Sendable {
   /// Sum of squared errors over the sum of squares; infinite where only the reference is zero.
   public var noiseShare: Double { error == 0 ? 0 : error / reference }
 
+  /// Whether all values were finite.
+  package var isFinite: Bool { error.isFinite }
+
   /// The mean of squared errors.
   public var meanSquaredError: Double { error / Double(max(1, count)) }
 
   /// 10 log10 (sum of squares / sum of squared errors) in dB; infinite where there is no error.
   public var signalToNoise_dB: Double {
     if error == 0 { return .infinity }
-    return reference == 0 ? -.infinity : 10 * log10(reference / error)
+    return reference == 0 || !isFinite ? -.infinity : 10 * log10(reference / error)
   }
 }
 
@@ -58,19 +61,31 @@ public struct ModelScore: Sendable {
   public let correctInFive: Int
   /// Rows with a label.
   public let total: Int
-  /// Share of rows whose largest logit is that of the float model.
+  /// Share of rows, or of unmasked tokens, whose best class is that of the float model; NaN if there are no classes.
   public let agreement: Double
   /// Logits beside those of the float model.
   public let logits: SignalComparison
+  /// Present if the outputs are embeddings.
+  package let embedding: EmbeddingScore?
 
   /// Scores logits.
   public init(_ found: Tensor, float expected: Tensor, labels: [Int]) {
-    let (classes, floatClasses) = (found.rowMaxima, expected.rowMaxima)
-    correct = zip(classes, labels).count { $0 == $1 }
+    self.init(found, float: expected, labels: labels, kind: .classes)
+  }
+
+  /// Scores outputs with the metrics that apply to their kind.
+  package init(_ found: Tensor, float expected: Tensor, labels: [Int], kind: OutputKind) {
+    correct = zip(found.rowMaxima, labels).count { $0 == $1 }
     correctInFive = labels.isEmpty ? 0 : found.rowRanks(of: labels).count { $0 < 5 }
     total = labels.count
-    let same = zip(classes, floatClasses).count { $0 == $1 }
-    agreement = classes.isEmpty ? 0 : Double(same) / Double(classes.count)
+    if kind == .classes, expected.rowCount > 1 {
+      let predictions = expected.predictions
+      let same = zip(found.answers, predictions).count { $0 == $1 }
+      agreement = Double(same) / Double(predictions.count { $0 != nil })
+    } else {
+      agreement = .nan
+    }
+    embedding = kind == .embeddings ? EmbeddingScore(found, reference: expected) : nil
     logits = SignalComparison(expected, found)
   }
 

@@ -38,9 +38,22 @@ public struct SimulatedNetwork: Sendable {
       guard let quantizers = plan[index]?.weight, let name = network.nodes[index].weight else { continue }
       quantized.parameters[name] = QuantizedWeight(network.weight(of: index), quantizers: quantizers).tensor
     }
-    self.network = quantized
+    self.init(quantized: quantized, plan: plan)
+  }
+
+  private init(quantized: Network, plan: QuantizationPlan) {
+    network = quantized
     self.plan = plan
     forward = Forward(quantized)
+  }
+
+  /// A copy in which one layer of the float network `original` is quantized differently.
+  func replacing(_ index: Int, of original: Network, with quantization: LayerQuantization) -> SimulatedNetwork {
+    var changed = network
+    if let name = network.nodes[index].weight { changed.parameters[name] = original.parameters[name] }
+    return SimulatedNetwork(
+      quantized: SimulatedNetwork(changed, plan: [index: quantization]).network,
+      plan: plan.merging([index: quantization]) { $1 })
   }
 
   /// What a layer computes from its input.

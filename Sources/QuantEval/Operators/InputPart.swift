@@ -12,6 +12,7 @@ struct InputPart: Operator {
   /// The element type that the file declares, by its number there.
   var elementType: Int64
 
+  var type: OnnxTensor.ElementType? { OnnxTensor.ElementType(rawValue: elementType) }
   var name: String { "input" }
   var quantization: QuantizationRule { .float }
 
@@ -30,6 +31,9 @@ struct InputPart: Operator {
     var values: [Float] = []
     values.reserveCapacity(rows * count)
     for row in 0..<rows { values += inputs[0].values[row * width + offset..<row * width + offset + count] }
+    if let precision = HalfPrecision(type) {
+      values = precision.rounded(Tensor(shape: [values.count], values: values)).values
+    }
     guard let batchAxis, batchAxis > 0 else {
       return Tensor(shape: (batchAxis == nil ? [] : [rows]) + rowShape, values: values)
     }

@@ -41,6 +41,8 @@ enum Pointwise: Operator {
   case isNonzero
   /// 1 where x is not a number, else 0.
   case isNaN
+  /// The nearest 16-bit float.
+  case narrow(HalfPrecision)
 
   var name: String {
     switch self {
@@ -70,7 +72,7 @@ enum Pointwise: Operator {
     case .floor: "Floor"
     case .ceiling: "Ceil"
     case .round: "Round"
-    case .truncate: "Cast"
+    case .truncate, .narrow: "Cast"
     case .not: "Not"
     case .isNonzero: "Cast"
     case .isNaN: "IsNaN"
@@ -95,7 +97,7 @@ enum Pointwise: Operator {
     func map(_ body: (Float) -> Float) -> Tensor { ElementwiseKernel.map(x, body) }
     switch self {
     case .identity: return x
-    case .relu: return ElementwiseKernel.map(x) { $0 > 0 ? $0 : 0 }
+    case .relu: return ElementwiseKernel.map(x) { $0 <= 0 ? 0 : $0 }
     case .leakyRelu(let alpha): return ElementwiseKernel.map(x) { $0 >= 0 ? $0 : alpha * $0 }
     case .clip(let minimum, let maximum):
       return ElementwiseKernel.map(x) { Swift.min(Swift.max($0, minimum), maximum) }
@@ -124,6 +126,7 @@ enum Pointwise: Operator {
     case .ceiling: return map { $0.rounded(.up) }
     case .round: return map { $0.rounded(.toNearestOrEven) }
     case .truncate: return map { $0.rounded(.towardZero) }
+    case .narrow(let precision): return precision.rounded(x)
     case .not: return map { $0 == 0 ? 1 : 0 }
     case .isNonzero: return map { $0 == 0 ? 0 : 1 }
     case .isNaN: return ElementwiseKernel.map(x) { $0.isNaN ? 1 : 0 }
@@ -237,6 +240,9 @@ extension Pointwise: OnnxOperator {
       draft.insert("Cast", [.integer("to", 9)])
       if self == .not { draft.insert("Not", []) }
       draft.type = "Cast"
+      draft.attributes = [.integer("to", 1)]
+    case .narrow(let precision):
+      draft.insert("Cast", [.integer("to", Int(precision.elementType.rawValue))])
       draft.attributes = [.integer("to", 1)]
     case .isNaN: draft.follow("Cast", [.integer("to", 1)])
     default: break

@@ -40,6 +40,21 @@ enum DynamicQuantizationForm: OnnxForm {
       try reader.append(node, result.own, inputs: [result.source], output: output, type: result.type)
     }
   }
+
+  /// Reads a DequantizeLinear whose scale and zero point were computed for each row.
+  static func readDequantization(_ node: OnnxNode, _ reader: inout OnnxReader) throws(InputError) {
+    let shapes = try reader.shapes(node, input: 0)
+    let batch = reader.batchAxis(shapes)
+    // A transpose since the quantization may have moved the batch axis.
+    let alongBatch = Reshaping(target: shapes[0].indices.map { $0 == batch ? -1 : 1 }, allowsZero: false)
+    var levels = node.inputs[0]
+    if !node.input(2).isEmpty {
+      let zero = try reader.appendPart(node, "zero_point", alongBatch, inputs: [node.inputs[2]])
+      levels = try reader.appendPart(node, "centered", Pairwise.subtract, inputs: [levels, zero])
+    }
+    let scale = try reader.appendPart(node, "scale", alongBatch, inputs: [node.inputs[1]])
+    try reader.append(node, Pairwise.multiply, inputs: [levels, scale], type: .float)
+  }
 }
 
 /// MatMulInteger and ConvInteger: layers of what lies above the zero points.

@@ -18,6 +18,8 @@ struct Recurrence: Operator {
   var hasBias: Bool
   var hasState: Bool
   var hasMemory: Bool
+  /// Whether the sequence and each state are quantized dynamically before they meet the weights, row by row.
+  var quantizesInputs = false
 
   var name: String { cell.rawValue }
   var quantization: QuantizationRule { .float }
@@ -38,7 +40,8 @@ struct Recurrence: Operator {
   }
 
   func compute(_ inputs: [Tensor]) -> Tensor {
-    let x = inputs[0]
+    var x = inputs[0]
+    if quantizesInputs { x = Rearrangement.transpose(quantized(Rearrangement.transpose(x, [1, 0, 2])), [1, 0, 2]) }
     let (steps, batch) = (x.shape[0], x.shape[1])
     guard let shape = try? shape(of: inputs.map(\.shape)) else { preconditionFailure("the network was checked") }
     var output = Tensor(shape: shape)
@@ -77,12 +80,16 @@ struct Recurrence: Operator {
     return output
   }
 
+  private func quantized(_ rows: Tensor) -> Tensor {
+    quantizesInputs ? DynamicRange(bits: 8, rowSize: rows.rowCount).quantized(rows) : rows
+  }
+
   /// Gates i, o, f, c: C = f C + i tanh(c), H = o tanh(C).
   private func advance(
     _ driven: [Float], _ recurrent: Tensor, _ biases: [Float], _ state: inout Tensor, _ memory: inout Tensor
   ) {
     let width = 4 * hidden
-    let fed = DenseKernel.forward(state, weight: recurrent, bias: Array(biases[width...])).values
+    let fed = DenseKernel.forward(quantized(state), weight: recurrent, bias: Array(biases[width...])).values
     for row in 0..<state.shape[0] {
       for unit in 0..<hidden {
         func gate(_ index: Int) -> Float {
@@ -130,6 +137,7 @@ struct Recurrence: Operator {
 
 extension Recurrence: OnnxOperator {
   static let types = ["LSTM", "GRU"]
+  static let microsoftTypes = ["DynamicQuantizeLSTM"]
 
   static func read(_ node: OnnxNode, _ reader: inout OnnxReader) throws(InputError) {
     let cell = Cell(rawValue: node.type) ?? .lstm
@@ -150,14 +158,32 @@ extension Recurrence: OnnxOperator {
         throw reader.error(node, "sequences of several lengths are not supported")
       }
     }
-    let inputs = [0, 1, 2, 3, 5, 6].filter(has).map { node.inputs[$0] }
+    var inputs = [0, 1, 2, 3, 5, 6].filter(has).map { node.inputs[$0] }
+    let isQuantized = microsoftTypes.contains(node.type)
+    for input in 1...2 where isQuantized { inputs[input] = try dequantizedWeight(node, input: input, &reader) }
     for (index, result) in [Result.sequence, .state, .memory].enumerated() {
       guard node.outputs.count > index, !node.outputs[index].isEmpty else { continue }
       let own = Recurrence(
         cell: cell, hidden: node.integer("hidden_size", 0), direction: direction, result: result,
-        resetsAfter: node.integer("linear_before_reset", 0) != 0, hasBias: has(3), hasState: has(5), hasMemory: has(6))
+        resetsAfter: node.integer("linear_before_reset", 0) != 0, hasBias: has(3), hasState: has(5), hasMemory: has(6),
+        quantizesInputs: isQuantized && reader.settings.roundsActivations)
       try reader.append(node, own, inputs: inputs, output: index)
     }
+  }
+
+  /// DynamicQuantizeLSTM stores its weights transposed, with one scale for each direction or each gate unit.
+  private static func dequantizedWeight(
+    _ node: OnnxNode, input: Int, _ reader: inout OnnxReader
+  ) throws(InputError) -> String {
+    let levels = try reader.required(node, input: input, "weight")
+    let stored = try reader.quantization(node, scale: 6 + 2 * input, axis: 0, type: .int8)
+    let count = stored.scales.count
+    guard levels.shape.count == 3, [1, levels.shape[0], levels.shape[0] * levels.shape[2]].contains(count) else {
+      throw reader.error(node, "\(count) scales do not fit a weight of shape \(levels.shape)")
+    }
+    var weight = Rearrangement.transpose(levels, [0, 2, 1])
+    weight.values = stored.dequantized(Tensor(shape: [count, weight.count / count], values: weight.values)).values
+    return reader.constant(of: node, "\(node.inputs[input])/float", weight)
   }
 
   func write(_ draft: inout OnnxDraft) {

@@ -49,7 +49,7 @@ public struct StoredQuantization: Sendable, Hashable {
   /// round(x / scale) + zero point, saturated.
   func quantized(_ x: Tensor) -> Tensor {
     perElement(x) { value, scale, zero in
-      let level = (value / scale).rounded(.toNearestOrEven) + zero
+      let level = AffineQuantizer.rounded(value / scale) + zero
       return min(max(level, Float(minimum)), Float(maximum))
     }
   }
@@ -59,7 +59,9 @@ public struct StoredQuantization: Sendable, Hashable {
 
   private func perElement(_ x: Tensor, _ body: (_ value: Float, _ scale: Float, _ zero: Float) -> Float) -> Tensor {
     guard scales.count > 1 else {
-      return ElementwiseKernel.map(x) { body($0, scales[0], Float(zeroPoints[0])) }
+      let scale = scales[0]
+      let zero = Float(zeroPoints[0])
+      return ElementwiseKernel.map(x) { body($0, scale, zero) }
     }
     var result = x
     let axis = axis < 0 ? axis + x.shape.count : axis
@@ -72,19 +74,42 @@ public struct StoredQuantization: Sendable, Hashable {
   }
 }
 
+extension OnnxReader {
+  /// Reads the scale at an input of a node, and the optional zero point after it.
+  func quantization(
+    _ node: OnnxNode, scale input: Int, axis: Int, type: OnnxTensor.ElementType
+  ) throws(InputError) -> StoredQuantization {
+    let scales = try required(node, input: input, "scale").values
+    guard scales.allSatisfy({ $0.isFinite && $0 > 0 }), !scales.isEmpty else {
+      throw error(node, "a scale is not a positive number")
+    }
+    var zeroPoints = try constant(node, input: input + 1, "zero point")?.values ?? [0]
+    if zeroPoints.count == 1 { zeroPoints = Array(repeating: zeroPoints[0], count: scales.count) }
+    guard zeroPoints.count == scales.count, zeroPoints.allSatisfy({ $0.magnitude < 0x1p24 }) else {
+      throw error(node, "there are \(scales.count) scales and \(zeroPoints.count) zero points")
+    }
+    let range = type.range ?? (.min, .max)
+    return StoredQuantization(
+      scales: scales, zeroPoints: zeroPoints.map { Int32($0) }, axis: axis, minimum: range.0, maximum: range.1)
+  }
+
+  /// Dequantizes an input of a node, and returns the name of the result.
+  mutating func appendDequantized(_ node: OnnxNode, input: Int, scale: Int, axis: Int) throws(InputError) -> String {
+    let stored = try quantization(node, scale: scale, axis: axis, type: type(of: node.input(input)) ?? .uint8)
+    let name = try appendPart(node, "input\(input)", Dequantizing(stored: stored), inputs: [node.input(input)])
+    edges[name]?.type = .float
+    return name
+  }
+}
+
 extension Quantizing: OnnxOperator {
   static let types = ["QuantizeLinear", "DequantizeLinear"]
+  static let microsoftTypes = types
 
   static func read(_ node: OnnxNode, _ reader: inout OnnxReader) throws(InputError) {
-    guard node.integer("block_size", 0) == 0 else { throw reader.error(node, "blocks are not supported") }
-    let scales = try reader.required(node, input: 1, "scale").values
-    guard scales.allSatisfy({ $0.isFinite && $0 > 0 }), !scales.isEmpty else {
-      throw reader.error(node, "a scale is not a positive number")
-    }
-    let zeroPoints = try reader.constant(node, input: 2, "zero point")
-    let stored = zeroPoints?.values ?? [Float](repeating: 0, count: scales.count)
-    guard stored.count == scales.count, stored.allSatisfy({ $0.magnitude < 0x1p24 }) else {
-      throw reader.error(node, "there are \(scales.count) scales and \(stored.count) zero points")
+    guard node.integer("block_size", 0) == 0 else { return try BlockQuantizationForm.read(node, &reader) }
+    if node.type == "DequantizeLinear", !node.input(1).isEmpty, reader.values(node.input(1)) == nil {
+      return try DynamicQuantizationForm.readDequantization(node, &reader)
     }
     // Without a zero point the type is uint8, or since opset 21 what output_dtype says.
     let isQuantizing = node.type == "QuantizeLinear"
@@ -93,14 +118,11 @@ extension Quantizing: OnnxOperator {
       isQuantizing
       ? reader.type(of: node.inputs.count > 2 ? node.inputs[2] : "") ?? declared ?? .uint8
       : reader.type(of: node.inputs[0]) ?? .uint8
-    let range = type.range ?? (.min, .max)
-    let own = StoredQuantization(
-      scales: scales, zeroPoints: stored.map { Int32($0) }, axis: node.integer("axis", 1), minimum: range.0,
-      maximum: range.1)
+    let own = try reader.quantization(node, scale: 1, axis: node.integer("axis", 1), type: type)
     if isQuantizing {
       try reader.append(node, Quantizing(stored: own), inputs: [node.inputs[0]], type: type)
     } else {
-      try reader.append(node, Dequantizing(stored: own), inputs: [node.inputs[0]])
+      try reader.append(node, Dequantizing(stored: own), inputs: [node.inputs[0]], type: .float)
     }
   }
 

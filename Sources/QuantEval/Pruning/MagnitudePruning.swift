@@ -89,6 +89,14 @@ public enum MagnitudePruning {
     }
   }
 
+  /// Layers that keep at most 15 % of their weights, and less than half the share that the whole network keeps.
+  package static func nearlyEmptyLayers(_ network: Network) -> [(layer: Int, sparsity: Double)] {
+    let layers = zeros(network)
+    let overall = Double(layers.reduce(0) { $0 + $1.zeros }) / Double(max(1, layers.reduce(0) { $0 + $1.count }))
+    return layers.map { (layer: $0.layer, sparsity: Double($0.zeros) / Double(max(1, $0.count))) }
+      .filter { $0.sparsity >= 0.85 && 1 - $0.sparsity < (1 - overall) / 2 }
+  }
+
   /// Weights at zero in each layer.
   public static func zeros(_ network: Network) -> [(layer: Int, zeros: Int, count: Int)] {
     network.quantizableNodes.map { layer in

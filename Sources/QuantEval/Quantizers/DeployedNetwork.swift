@@ -14,8 +14,8 @@ public struct DeployedNetwork: Sendable {
   public let tensors: [String: AffineQuantizer]
   /// Rectifiers and clips that the range of their output replaces, by the tensor that they read.
   let absorbed: [String: String]
-  /// Layers whose inputs get their levels as they come.
-  let dynamic: QuantizationPlan
+  /// Layers that quantize their own copy of the input: dynamically, or because its other readers keep the floats.
+  let layerInputs: QuantizationPlan
   private let forward: Forward
 
   /// Quantizes a network.
@@ -26,11 +26,18 @@ public struct DeployedNetwork: Sendable {
   /// - Throws: `InputError` for a tensor that overflows.
   public init(_ network: Network, plan: QuantizationPlan, method: RangeMethod, rows: Tensor) throws {
     let layers = Set(network.quantizableNodes.filter { plan[$0]?.weight != nil })
-    let (wanted, absorbed) = Self.choose(network, layers: layers)
+    let (wanted, absorbed, branches) = Self.choose(network, layers: layers)
     let calibration = try Calibration(
-      network, rows: rows, tensors: wanted, binnings: method.binnings, keepsMagnitudes: method.keepsMagnitudes)
+      network, rows: rows, tensors: wanted.union(branches), binnings: method.binnings,
+      keepsMagnitudes: method.keepsMagnitudes)
     var tensors: [String: AffineQuantizer] = [:]
     for tensor in calibration.tensors { tensors[tensor.name] = method.byteRange(for: tensor) }
+    var layerInputs: QuantizationPlan = [:]
+    for index in layers.sorted() where branches.contains(network.nodes[index].inputs[0]) {
+      layerInputs[index] = LayerQuantization(weight: nil, input: tensors[network.nodes[index].inputs[0]])
+    }
+    // determinism: filtering does not depend on the order.
+    tensors = tensors.filter { !branches.contains($0.key) }
     // determinism: each gets a range of its own.
     for name in wanted where tensors[name] == nil {
       guard let (low, high) = network.parameters[name]?.extremes else { continue }
@@ -47,7 +54,7 @@ public struct DeployedNetwork: Sendable {
     var weights: [Int: [AffineQuantizer]] = [:]
     for index in layers.sorted() {
       guard let quantizers = plan[index]?.weight, let name = network.nodes[index].weight,
-        let input = tensors[network.nodes[index].inputs[0]]
+        let input = layerInputs[index]?.input ?? tensors[network.nodes[index].inputs[0]]
       else { continue }
       let fitted = Self.fitted(
         quantizers, network.weight(of: index), bias: network.bias(of: index), input: input)
@@ -65,7 +72,7 @@ public struct DeployedNetwork: Sendable {
       if let tensor = quantized.parameters[name] { quantized.parameters[name] = quantizer.quantized(tensor) }
     }
     (self.network, self.weights, self.tensors, self.absorbed) = (quantized, weights, tensors, absorbed)
-    dynamic = [:]
+    self.layerInputs = layerInputs
     forward = Forward(quantized)
   }
 
@@ -82,7 +89,7 @@ public struct DeployedNetwork: Sendable {
       quantized.parameters[name] = levels.quantized(table)
     }
     (self.network, weights, tensors) = (quantized, plan.compactMapValues(\.weight), tables)
-    (absorbed, dynamic, forward) = ([:], plan, Forward(quantized))
+    (absorbed, layerInputs, forward) = ([:], plan, Forward(quantized))
   }
 
   /// Constants that rows are picked from: tables of embeddings are often most of the file.
@@ -92,12 +99,13 @@ public struct DeployedNetwork: Sendable {
     }
   }
 
-  /// The tensors that get levels, and the rectifiers that disappear.
+  /// The tensors that get levels, the rectifiers that disappear, and the tensors that only dense layers read quantized.
   private static func choose(
     _ network: Network, layers: Set<Int>
-  ) -> (tensors: Set<String>, absorbed: [String: String]) {
+  ) -> (tensors: Set<String>, absorbed: [String: String], branches: Set<String>) {
     let kernels = IntegerKernels(network, layers: layers)
-    var wanted = kernels.inputs.union(tables(of: network))
+    let branches = kernels.branchPoints
+    var wanted = kernels.inputs.subtracting(branches).union(tables(of: network))
     var absorbed: [String: String] = [:]
     let constants = Set(network.parameters.names)
     func readers(_ name: String) -> [Int] { network.outputNames.contains(name) ? [] : network.consumers(of: name) }
@@ -118,7 +126,7 @@ public struct DeployedNetwork: Sendable {
         wanted.insert(node.output)
       }
     }
-    return (wanted, absorbed)
+    return (wanted, absorbed, branches.subtracting(wanted))
   }
 
   /// Quantizers whose steps are large enough for the bias to fit into 32 bits, and small enough to keep it where all weights
@@ -140,7 +148,7 @@ public struct DeployedNetwork: Sendable {
   public func outputs(_ rows: Tensor) -> Tensor { forward.outputs(rows, layer: layer, round: round) }
 
   private func layer(_ index: Int, _ input: Tensor) -> Tensor {
-    forward.compute(network.nodes[index], [dynamic[index]?.quantized(input) ?? input])
+    forward.compute(network.nodes[index], [layerInputs[index]?.quantized(input) ?? input])
   }
 
   private func round(_ name: String, _ tensor: Tensor) -> Tensor {
@@ -151,7 +159,7 @@ public struct DeployedNetwork: Sendable {
 
 extension Operation {
   /// The limits of a rectifier or clip.
-  fileprivate var limits: (minimum: Float, maximum: Float)? {
+  var limits: (minimum: Float, maximum: Float)? {
     switch self.as(Pointwise.self) {
     case .relu: (0, .infinity)
     case .clip(let minimum, let maximum): (minimum, maximum)

@@ -38,7 +38,7 @@ struct IntegerKernels {
       }
       for (index, node) in network.nodes.enumerated().reversed() {
         let isMoved = if case .sharedRange = node.operation.quantization { true } else { false }
-        if nodes.contains(index) || isMoved && areWanted.contains(node.output) { areWanted.formUnion(node.inputs) }
+        if givesLevels(index) || isMoved && areWanted.contains(node.output) { areWanted.formUnion(node.inputs) }
       }
       func hasLevels(_ name: String) -> Bool {
         name == network.inputName || network.parameters[name] != nil || haveLevels.contains(name)
@@ -55,6 +55,17 @@ struct IntegerKernels {
 
   /// Whether what a step computes has levels, wanted or not.
   func givesLevels(_ index: Int) -> Bool { nodes.contains(index) && !givingFloats.contains(index) }
+
+  /// Inputs of dense layers that also continue in float, such as the residual path of a transformer.
+  var branchPoints: Set<String> {
+    // determinism: each is judged by itself.
+    inputs.filter { name in
+      let consumers = network.consumers(of: name)
+      let kernels = consumers.filter(nodes.contains)
+      return network.parameters[name] == nil && kernels.allSatisfy { network.nodes[$0].operation.isDense }
+        && (kernels.count < consumers.count || network.outputNames.contains(name))
+    }
+  }
 
   /// Names of the tensors that the steps read.
   // determinism: the order of insertion into a set does not matter.

@@ -12,11 +12,13 @@ public enum ActivationMethod: Sendable, Hashable {
   case dynamic
 
   /// Names as the command line has them, without parameters.
-  public static let names = RangeMethod.names + ["easyquant", "dynamic"]
+  public static let names = RangeMethod.names + ["easyquant", guardedEasyQuantName, "dynamic"]
+  /// As the ``EvaluationConfiguration/methodName`` of ``easyQuant``, this selects the guarded variant.
+  static let guardedEasyQuantName = "easyquant:guarded"
 
   /// The method of a name; `nil` for an unknown one.
   public init?(name: String) {
-    if name == "easyquant" {
+    if name == "easyquant" || name == Self.guardedEasyQuantName {
       self = .easyQuant
     } else if name == "dynamic" {
       self = .dynamic
@@ -56,6 +58,8 @@ public struct EvaluationConfiguration: Sendable {
     self.layerBits = layerBits
   }
 
+  var isGuardedEasyQuant: Bool { method == .easyQuant && methodName == ActivationMethod.guardedEasyQuantName }
+
   /// The precision in short: `w8a8`, or `8-4-6` layer by layer.
   public var precision: String {
     layerBits.isEmpty ? "w\(weightBits)a\(inputBits)" : layerBits.map(String.init).joined(separator: "-")
@@ -82,6 +86,8 @@ public struct EvaluationStudy: Sendable {
   public var easyQuant = EasyQuant()
   /// Names of layers that stay in float.
   public var floatLayers: Set<String> = []
+  /// What the scored output means.
+  package var outputKind: OutputKind
 
   /// Prepares a study: float outputs and calibration.
   /// - Throws: `InputError` for empty rows.
@@ -91,6 +97,7 @@ public struct EvaluationStudy: Sendable {
   ) throws {
     guard rows.count > 0 else { throw InputError(InputPlace(source: "data"), "there are no rows") }
     original = network
+    outputKind = network.outputKind(hasLabels: !rows.labels.isEmpty)
     var prepared = network.foldingBatchNormalization()
     if equalizes { prepared = CrossLayerEqualization.equalized(prepared).network }
     self.network = prepared
@@ -135,7 +142,7 @@ public struct EvaluationStudy: Sendable {
     let found = SimulatedNetwork(quantized, plan: plan).outputs(rows.inputs)
     return Outcome(
       configuration: configuration, network: quantized, plan: plan,
-      score: ModelScore(found, float: logits, labels: rows.labels))
+      score: ModelScore(found, float: logits, labels: rows.labels, kind: outputKind))
   }
 
   private func plan(_ configuration: EvaluationConfiguration) -> QuantizationPlan {
@@ -160,6 +167,10 @@ public struct EvaluationStudy: Sendable {
       return QuantizationPlan(
         network, weightBits: configuration.weightBits, granularity: configuration.granularity,
         dynamicInputBits: configuration.inputBits)
+    case .easyQuant where configuration.isGuardedEasyQuant:
+      return easyQuant.guardedPlan(
+        network, rows: calibrationRows, calibration: calibration, bits: configuration.weightBits,
+        inputBits: configuration.inputBits, granularity: configuration.granularity)
     case .easyQuant:
       return easyQuant.search(
         network, rows: calibrationRows, bits: configuration.weightBits, inputBits: configuration.inputBits,
@@ -183,17 +194,27 @@ public struct EvaluationStudy: Sendable {
       if case .range(let own) = outcome.configuration.method { method = own }
       deployed = try DeployedNetwork(outcome.network, plan: outcome.plan, method: method, rows: calibrationRows)
     }
-    return (deployed, ModelScore(deployed.outputs(rows.inputs), float: logits, labels: rows.labels))
+    return (deployed, ModelScore(deployed.outputs(rows.inputs), float: logits, labels: rows.labels, kind: outputKind))
   }
 
   /// The float model's own score.
-  public var floatScore: ModelScore { ModelScore(logits, float: logits, labels: rows.labels) }
+  public var floatScore: ModelScore { ModelScore(logits, float: logits, labels: rows.labels, kind: outputKind) }
 
   /// What to be careful of: layers that stay in float, few-valued and all-zero inputs, depthwise layers with one scale,
   /// outlier channels.
   public func warnings(_ configurations: [EvaluationConfiguration]) -> [String] {
     var warnings = network.floatLayerWarning.map { [$0] } ?? []
     func add(_ text: String) { if !warnings.contains(text) { warnings.append(text) } }
+    for configuration in configurations where configuration.method == .easyQuant {
+      if configuration.isGuardedEasyQuant {
+        guard calibration.rowCount < EasyQuant.minimumGuardedRows else { continue }
+        add(
+          "easyquant:guarded needs \(EasyQuant.minimumGuardedRows) calibration rows to hold some back; it keeps min-max"
+        )
+      } else if configuration.granularity == .perChannel, network.nodes.contains(where: \.operation.isDense) {
+        add("easyquant gives each dense layer one scale, even with per-channel weights; easyquant:guarded does not")
+      }
+    }
     for configuration in configurations {
       guard case .range(let method) = configuration.method, configuration.inputBits <= 8 else { continue }
       for index in network.quantizableNodes {

@@ -35,6 +35,7 @@ public struct FixProposal: Sendable {
         study.original, rows: study.rows, calibrationRows: study.calibrationRows, equalizes: true,
         methods: [configuration.method])
       equalised.easyQuant = study.easyQuant
+      equalised.outputKind = study.outputKind
       add("channels equalised", equalised)
       if isPerTensor { add("channels equalised, weights per channel", equalised) { $0.granularity = .perChannel } }
     }
@@ -43,7 +44,7 @@ public struct FixProposal: Sendable {
       let simulated = SimulatedNetwork(start.network, plan: start.plan.filter { $0.key != layer })
       return FixProposal(
         fix: "\(study.network.nodes[layer].name) in float",
-        score: ModelScore(simulated.outputs(study.rows.inputs), float: study.logits, labels: study.rows.labels))
+        score: study.score(simulated))
     }
     if layers.count > 1, let best = spared.max(by: { isWorse($0, $1) }) { found.append(best) }
     return [FixProposal(fix: "as it is", score: start.score)] + found.sorted { isWorse($1, $0) }

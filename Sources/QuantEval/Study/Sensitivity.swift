@@ -32,7 +32,13 @@ public struct LayerSensitivity: Sendable {
 extension EvaluationStudy {
   /// How the network does under a plan.
   public func score(_ plan: QuantizationPlan) -> ModelScore {
+    score(SimulatedNetwork(network, plan: plan))
+  }
+
+  /// Scores one of many trials, without the costly neighbour search for embeddings.
+  func score(_ simulated: SimulatedNetwork) -> ModelScore {
     ModelScore(
-      SimulatedNetwork(network, plan: plan).outputs(rows.inputs), float: logits, labels: rows.labels)
+      simulated.outputs(rows.inputs), float: logits, labels: rows.labels,
+      kind: outputKind == .classes ? .classes : .values)
   }
 }

@@ -63,10 +63,16 @@ struct GradientTape {
   /// A tensor computed on the way.
   subscript(name: String) -> Tensor? { tensors[name] }
 
-  /// - Throws: `InputError` naming an operator that has no derivative here.
+  /// - Throws: `InputError` naming an operator without a derivative between a trained layer and the scored output.
   static func check(_ network: Network) throws(InputError) {
-    for node in network.nodes where !node.operation.isQuantizable && !(node.operation.own is any DifferentiableOperator)
-    {
+    var trained: Set<String> = []
+    for node in network.nodes where !node.parameters.isEmpty || node.inputs.contains(where: trained.contains) {
+      trained.insert(node.output)
+    }
+    var scored: Set = [network.outputName]
+    for node in network.nodes.reversed() where scored.contains(node.output) { scored.formUnion(node.inputs) }
+    for node in network.nodes where trained.contains(node.output) && scored.contains(node.output) {
+      guard !node.operation.isQuantizable, !(node.operation.own is any DifferentiableOperator) else { continue }
       throw InputError(
         InputPlace(source: network.name, path: "node '\(node.name)' (\(node.operation.name))"),
         "this operation cannot be trained",
@@ -87,6 +93,8 @@ struct GradientTape {
     }
     for (index, node) in network.nodes.enumerated().reversed() {
       guard let gradient = flowing.removeValue(forKey: node.output), let y = tensors[node.output] else { continue }
+      // Embedding tables stay frozen.
+      if node.operation.own is Gathering, tensors[node.inputs[0]] == nil { continue }
       let inputs = node.inputs.compactMap { tensors[$0] ?? network.parameters[$0] }
       let passed: [Tensor]
       if node.operation.isQuantizable {
@@ -127,7 +135,9 @@ struct GradientTape {
     result.parameters[weightName] = weights
     if let bias = node.bias {
       var sums = [Float](repeating: 0, count: channels)
-      for place in gradient.values.indices { sums[place / inner % channels] += gradient.values[place] }
+      for run in 0..<gradient.count / max(1, inner) {
+        sums[run % channels] = gradient.values[run * inner..<(run + 1) * inner].reduce(sums[run % channels], +)
+      }
       result.parameters[bias] = sums
     }
     if let passes = layer.passes {
@@ -150,7 +160,7 @@ extension AffineQuantizer {
   /// Whether the straight-through derivative of a value is 1: its integer lies in the range before it is limited.
   public func passesGradient(_ value: Float) -> Bool {
     let quotient = multiplier == 0 ? value / scale : Float(Double(value) * multiplier)
-    let level = quotient.rounded(.toNearestOrEven) + Float(zeroPoint)
+    let level = Self.rounded(quotient) + Float(zeroPoint)
     return level >= Float(minimum) && level <= Float(maximum)
   }
 }

@@ -49,6 +49,8 @@ public struct GateTraining: Sendable {
     public var batch = 32
     /// Rate of Adam for weights.
     public var rate: Float = 3e-3
+    /// Whether the rate for weights is lowered as far as the model needs.
+    package var choosesRate = false
     /// Rate of Adam for log alpha.
     public var gateRate: Float = 2e-2
     /// Where log alpha starts.
@@ -75,7 +77,12 @@ public struct GateTraining: Sendable {
     for layer in layers {
       logAlphas[layer] = [Float](repeating: settings.logAlpha, count: network.weight(of: layer).shape[1])
     }
-    var weightOptimizer = Optimizer(.adam(rate: settings.rate))
+    let objective = TrainingObjective(.classes(rows.labels))
+    let rate =
+      settings.choosesRate
+      ? LearningRate.largest(upTo: settings.rate, changing: start, by: 0.25, inputs: rows.inputs, objective: objective)
+      : settings.rate
+    var weightOptimizer = Optimizer(.adam(rate: rate))
     var gateOptimizer = Optimizer(.adam(rate: settings.gateRate))
     var random = RandomStream(
       StreamKey(seed: settings.seed, replication: 0, entity: "gate training", purpose: "order and gates"))
@@ -83,20 +90,20 @@ public struct GateTraining: Sendable {
       var order = Array(0..<rows.count)
       random.shuffle(&order)
       for first in stride(from: 0, to: order.count, by: settings.batch) {
-        let batch = rows.rows(Array(order[first..<min(order.count, first + settings.batch)]))
+        let batch = Array(order[first..<min(order.count, first + settings.batch)])
         var slopes: [Int: [Float]] = [:]
-        let tape = GradientTape(network, batch.inputs) { index, _ in
-          guard let alphas = logAlphas[index] else { return GradientTape.LayerChange() }
-          let samples = alphas.map { HardConcrete.sample(logAlpha: Double($0), uniform: random.uniformOpen()) }
-          slopes[index] = samples.map { Float($0.slope) }
-          return GradientTape.LayerChange(gates: samples.map { Float($0.gate) })
+        var gates: [Int: [Float]] = [:]
+        for layer in layers {
+          let samples = logAlphas[layer]?.map {
+            HardConcrete.sample(logAlpha: Double($0), uniform: random.uniformOpen())
+          }
+          slopes[layer] = samples?.map { Float($0.slope) }
+          gates[layer] = samples?.map { Float($0.gate) }
         }
-        let gradients = tape.gradients(of: Loss.crossEntropy(labels: batch.labels).value(tape.output).gradient)
-        for name in network.parameters.names {
-          guard let own = gradients.parameters[name], var tensor = network.parameters[name] else { continue }
-          weightOptimizer.step(&tensor.values, own, name: name)
-          network.parameters[name] = tensor
+        let gradients = network.gradients(rows: batch, of: rows.inputs, objective: objective) { index, _ in
+          GradientTape.LayerChange(gates: gates[index])
         }
+        weightOptimizer.step(&network, gradients.parameters)
         for layer in layers {
           guard var alphas = logAlphas[layer], let slopes = slopes[layer],
             let own = gradients.parameters["gates of \(layer)"]

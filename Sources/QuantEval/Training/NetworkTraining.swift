@@ -51,6 +51,16 @@ public struct NetworkTraining: Sendable {
         throw InputError(place, "targets of shape \(values.shape) for \(count) rows")
       }
     }
+    return train(start, inputs: inputs, objective: TrainingObjective(targets)) { epoch, loss, _ in progress(epoch, loss)
+    }
+  }
+
+  /// Trains a checked network, and shows it after each epoch.
+  func train(
+    _ start: Network, inputs: Tensor, objective: TrainingObjective,
+    progress: (_ epoch: Int, _ loss: Double, Network) -> Void
+  ) -> (network: Network, losses: [Double]) {
+    let count = inputs.shape[0]
     var network = start
     var optimizer = Optimizer(.adam(rate: rate))
     var zeros: [String: [Int]] = [:]
@@ -68,17 +78,8 @@ public struct NetworkTraining: Sendable {
       var sum = 0.0
       for first in stride(from: 0, to: count, by: max(1, batch)) {
         let rows = Array(order[first..<min(count, first + max(1, batch))])
-        let tape = GradientTape(network, inputs.rows(rows))
-        let loss: Loss
-        switch targets {
-        case .classes(let labels): loss = .crossEntropy(labels: rows.map { labels[$0] })
-        case .values(let values): loss = .squaredError(targets: values.rows(rows))
-        case .costs(let values, let smoothing):
-          loss = .expectedCost(values.rows(rows), smoothing: smoothing)
-        }
-        let (value, gradient) = loss.value(tape.output)
-        sum += value * Double(rows.count)
-        let gradients = tape.gradients(of: gradient)
+        let gradients = network.gradients(rows: rows, of: inputs, objective: objective)
+        sum += gradients.loss * Double(rows.count)
         for name in network.parameters.names {
           guard let own = gradients.parameters[name], var tensor = network.parameters[name] else { continue }
           optimizer.step(&tensor.values, own, name: name)
@@ -87,7 +88,7 @@ public struct NetworkTraining: Sendable {
         }
       }
       losses.append(sum / Double(count))
-      progress(epoch + 1, sum / Double(count))
+      progress(epoch + 1, sum / Double(count), network)
     }
     return (network, losses)
   }

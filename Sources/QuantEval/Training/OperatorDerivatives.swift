@@ -1,5 +1,7 @@
 // Derivatives of operators that are no convolution or dense layer: what reaches their inputs for what reaches the output.
 
+internal import Glibc
+
 /// An operator that a gradient can pass.
 protocol DifferentiableOperator: Operator {
   /// Gradients of the inputs and then the parameters, in their order; those at the end that nobody trains may be left out.
@@ -51,7 +53,10 @@ extension Pointwise: DifferentiableOperator {
       [ElementwiseKernel.combine(gradient, other) { $0 * slope($1) }]
     }
     switch self {
-    case .identity: return [gradient]
+    case .identity, .narrow: return [gradient]
+    case .erf: return times(x) { 1.128_379_2 * expf(-$0 * $0) }
+    case .gelu(false):
+      return times(x) { (x: Float) in 0.5 * erfcf(x * -0.707_106_77) + 0.398_942_3 * x * expf(x * x / -2) }
     case .relu: return [ElementwiseKernel.combine(gradient, x) { $1 > 0 ? $0 : 0 }]
     case .leakyRelu(let alpha): return [ElementwiseKernel.combine(gradient, x) { $1 >= 0 ? $0 : alpha * $0 }]
     case .clip(let minimum, let maximum):
@@ -141,6 +146,10 @@ extension Reduction: DifferentiableOperator {
     let axes = axes.isEmpty ? Array(x.shape.indices) : axes.map { $0 < 0 ? $0 + x.shape.count : $0 }
     let kept = x.shape.indices.map { axes.contains($0) ? 1 : x.shape[$0] }
     let spread = Rearrangement.expand(Tensor(shape: kept, values: gradient.values), x.shape)
+    func times(_ slope: (_ input: Float, _ output: Float) -> Float) -> [Tensor] {
+      let slopes = ElementwiseKernel.combine(x, Tensor(shape: kept, values: output.values), slope)
+      return [Pairwise.multiply.compute([spread, slopes])]
+    }
     switch kind {
     case .mean:
       let share = Float(gradient.count) / Float(max(1, x.count))
@@ -151,7 +160,11 @@ extension Reduction: DifferentiableOperator {
       let best = Rearrangement.expand(Tensor(shape: kept, values: output.values), x.shape)
       let mask = ElementwiseKernel.combine(x, best) { $0 == $1 ? 1 : 0 }
       return [ElementwiseKernel.combine(spread, mask) { $0 * $1 }]
-    default: return []
+    case .absolutes: return times { x, _ in x < 0 ? -1 : 1 }
+    case .norm: return times { x, y in y == 0 ? 0 : x / y }
+    case .product: return times { x, y in x == 0 ? 0 : y / x }
+    case .logarithm: return times { _, y in expf(-y) }
+    case .logarithmOfPowers: return times { x, y in expf(x - y) }
     }
   }
 }
@@ -238,7 +251,8 @@ extension Slicing: DifferentiableOperator {
 extension Padding: DifferentiableOperator {
   /// A border of a constant taken off.
   func gradients(_ gradient: Tensor, _ inputs: [Tensor], output: Tensor) -> [Tensor] {
-    guard mode == .constant, let border = try? Shapes.border(amounts, axes, of: inputs[0].shape) else { return [] }
+    guard mode == .constant else { return [scattered(gradient, inputs)] }
+    guard let border = try? Shapes.border(amounts, axes, of: inputs[0].shape) else { return [] }
     return [Rearrangement.pad(gradient, border.map { -$0 }, value: 0)]
   }
 }
@@ -249,7 +263,7 @@ extension InputPart: DifferentiableOperator {
 
 extension Tensor {
   /// Sums over the axes along which a tensor of a shape was repeated.
-  fileprivate func gathered(onto shape: [Int]) -> Tensor {
+  func gathered(onto shape: [Int]) -> Tensor {
     guard self.shape != shape else { return self }
     var sums = [Double](repeating: 0, count: shape.reduce(1, *))
     Rearrangement.walk(self.shape, StridedLoop.steps(shape, rank: self.shape.count)) { index, target in

@@ -29,7 +29,10 @@ public struct QuantizationAwareTraining: Sendable {
     /// Rows of a step.
     public var batch = 32
     /// The rate of Adam.
-    public var rate: Float = 1e-3
+    ///
+    /// Unless it is set, training lowers it as far as the model needs.
+    public var rate: Float = 1e-3 { didSet { choosesRate = false } }
+    fileprivate var choosesRate = true
     /// beta of the moving ranges.
     public var rangeDecay = 0.99
     /// Decides the order of the rows.
@@ -51,6 +54,10 @@ public struct QuantizationAwareTraining: Sendable {
     public let correct: Int
     /// Test rows.
     public let total: Int
+    /// SQNR of the test rows' outputs against those of the float model.
+    package let sqnr_dB: Double
+    /// Whether this is the model that training returns.
+    package fileprivate(set) var isKept = false
   }
 
   /// The trained network.
@@ -59,21 +66,28 @@ public struct QuantizationAwareTraining: Sendable {
   public private(set) var ranges: [Int: MovingRange] = [:]
   /// Passes with quantization so far.
   public internal(set) var passes = 0
+  /// The learning rate of the last run.
+  package var rate: Float { settings.rate * optimizer.share }
   private let settings: Settings
+  /// The network before any training.
+  private let original: Network
   var optimizer: Optimizer
 
   /// Prepares training.
   /// - Throws: `InputError` naming an operation that has no derivative here.
   public init(_ network: Network, settings: Settings) throws {
     self.network = network.foldingBatchNormalization()
+    original = self.network
     self.settings = settings
     optimizer = Optimizer(.adam(rate: settings.rate))
     try GradientTape.check(self.network)
   }
 
-  /// Trains, and keeps the best network that was met; ties go to the later one.
+  /// Trains, and keeps the network that does best on the test rows.
+  ///
+  /// That may be the calibrated, untrained one.
   /// - Parameters:
-  ///   - train: Rows with labels.
+  ///   - train: Rows with labels. Without them, the outputs of the float model are the targets.
   ///   - calibration: Rows that set the first ranges.
   ///   - test: Rows that are scored after each pass.
   ///   - progress: Told of each pass.
@@ -83,41 +97,82 @@ public struct QuantizationAwareTraining: Sendable {
     train: DataRows, calibration: Tensor, test: DataRows, progress: (Epoch) -> Void = { _ in },
     checkpoint save: (JSONValue) throws -> Void = { _ in }
   ) throws -> (network: Network, plan: QuantizationPlan, epochs: [Epoch]) {
+    try self.train(train, calibration: calibration, test: test, progress: progress) { try save($0.checkpoint) }
+  }
+
+  /// As ``run(train:calibration:test:progress:checkpoint:)``, but leaves it to `save` to build the large checkpoint.
+  package mutating func train(
+    _ train: DataRows, calibration: Tensor, test: DataRows, progress: (Epoch) -> Void, save: (Self) throws -> Void
+  ) throws -> (network: Network, plan: QuantizationPlan, epochs: [Epoch]) {
     let classes = Forward(network).outputs(test.inputs.rows(0..<min(1, test.count))).rowCount
     try train.checkLabels(classes: classes, source: "training labels")
-    guard train.labels.count == train.count, train.count > 0 else {
+    try test.checkLabels(classes: classes, source: "test labels")
+    guard [0, train.count].contains(train.labels.count), train.count > 0 else {
       throw InputError(
         InputPlace(source: "training rows"), "there are \(train.labels.count) labels for \(train.count) rows")
     }
+    // Float epochs are meant to move the model away from the original, which then is no teacher.
+    let learnsLabels = settings.floatEpochs > 0 && !train.labels.isEmpty
+    let objective =
+      learnsLabels
+      ? TrainingObjective(.classes(train.labels)) : TrainingObjective(train, teacher: original, temperature: 3)
+    let heldBack = HeldBackRows(test, original: original)
     var epochs: [Epoch] = []
-    func note(_ number: Int, _ stage: String, _ loss: Double, _ correct: Int) {
-      epochs.append(Epoch(number: number, stage: stage, loss: loss, correct: correct, total: test.labels.count))
+    func note(_ number: Int, _ stage: String, _ loss: Double, _ score: HeldBackScore) {
+      epochs.append(
+        Epoch(
+          number: number, stage: stage, loss: loss, correct: score.correct, total: test.labels.count,
+          sqnr_dB: score.sqnr_dB))
       progress(epochs[epochs.count - 1])
     }
-    note(0, "float", .nan, correct([:], test))
-    for epoch in 0..<(passes == 0 ? settings.floatEpochs : 0) {
-      let loss = pass(train, isQuantized: false, number: epoch)
-      note(epoch + 1, "float", loss, correct([:], test))
+    note(0, "float", .nan, heldBack.score(original))
+    var start = self
+    start.network = original
+    try start.calibrate(calibration)
+    var best = (network: original, plan: start.plan, score: heldBack.score(original, plan: start.plan), row: 1)
+    note(0, "ptq", .nan, best.score)
+    func check(_ number: Int, _ stage: String, _ loss: Double) {
+      let score = heldBack.score(network, plan: plan)
+      // Without test rows, nothing speaks against the latest model.
+      if score.isBetter(than: best.score) || test.count == 0 { best = (network, plan, score, epochs.count) }
+      note(number, stage, loss, score)
     }
-    if passes == 0 {
-      let collected = try Calibration(network, rows: calibration, binnings: [], keepsMagnitudes: false)
-      for index in network.quantizableNodes {
-        guard let statistics = collected[network.nodes[index].inputs[0]]?.statistics else { continue }
-        let range = range(statistics.minimum, statistics.maximum)
-        setRange(index, range.minimum, range.maximum)
+    if settings.choosesRate {
+      let rate = LearningRate.choose(
+        for: original, plan: best.plan, original: original, inputs: train.inputs, objective: objective)
+      optimizer.share = rate / settings.rate
+    }
+    if passes > 0 {
+      check(passes, "restored", .nan)
+    } else if settings.floatEpochs > 0 {
+      for epoch in 0..<settings.floatEpochs {
+        let loss = pass(train.inputs, objective, isQuantized: false, number: epoch)
+        note(epoch + 1, "float", loss, heldBack.score(network))
       }
+      try calibrate(calibration)
+      check(settings.floatEpochs, "ptq", .nan)
+    } else {
+      ranges = start.ranges
     }
-    var best = (network: network, plan: plan, correct: correct(plan, test))
-    note(passes, passes == 0 ? "ptq" : "restored", .nan, best.correct)
     while passes < settings.epochs {
-      let loss = pass(train, isQuantized: true, number: passes)
+      let loss = pass(train.inputs, objective, isQuantized: true, number: passes)
       passes += 1
-      let right = correct(plan, test)
-      note(passes, "qat", loss, right)
-      try save(checkpoint)
-      if right >= best.correct { best = (network, plan, right) }
+      check(passes, "qat", loss)
+      try save(self)
     }
+    epochs[best.row].isKept = true
     return (best.network, best.plan, epochs)
+  }
+
+  /// Sets the ranges of all inputs by min-max.
+  private mutating func calibrate(_ rows: Tensor) throws {
+    let inputs = Set(network.quantizableNodes.map { network.nodes[$0].inputs[0] })
+    let collected = try Calibration(network, rows: rows, tensors: inputs, binnings: [], keepsMagnitudes: false)
+    for index in network.quantizableNodes {
+      guard let statistics = collected[network.nodes[index].inputs[0]]?.statistics else { continue }
+      let range = range(statistics.minimum, statistics.maximum)
+      setRange(index, range.minimum, range.maximum)
+    }
   }
 
   /// Sets the range of a layer's input.
@@ -153,23 +208,20 @@ public struct QuantizationAwareTraining: Sendable {
     return LayerQuantization(weight: weight, input: input)
   }
 
-  private func correct(_ plan: QuantizationPlan, _ rows: DataRows) -> Int {
-    let found = SimulatedNetwork(network, plan: plan).outputs(rows.inputs).rowMaxima
-    return zip(found, rows.labels).count { $0 == $1 }
-  }
-
   /// One pass over the rows in a random order; the mean loss.
-  private mutating func pass(_ rows: DataRows, isQuantized: Bool, number: Int) -> Double {
+  private mutating func pass(_ inputs: Tensor, _ objective: TrainingObjective, isQuantized: Bool, number: Int)
+    -> Double
+  {
     var random = RandomStream(
       StreamKey(
         seed: settings.seed, replication: UInt64(number), entity: "training",
         purpose: isQuantized ? "order of rows" : "order of rows in float"))
-    var order = Array(0..<rows.count)
+    var order = Array(0..<inputs.shape[0])
     random.shuffle(&order)
     var sum = 0.0
     for start in stride(from: 0, to: order.count, by: settings.batch) {
-      let batch = rows.rows(Array(order[start..<min(order.count, start + settings.batch)]))
-      let tape = GradientTape(network, batch.inputs) { index, input in
+      let batch = Array(order[start..<min(order.count, start + settings.batch)])
+      let gradients = network.gradients(rows: batch, of: inputs, objective: objective) { index, input in
         guard isQuantized else { return GradientTape.LayerChange() }
         let extremes = input.extremes
         let range = range(extremes.minimum, extremes.maximum)
@@ -177,15 +229,9 @@ public struct QuantizationAwareTraining: Sendable {
         let quantization = quantization(index)
         return GradientTape.LayerChange(weight: quantization.weight, input: quantization.input, gates: nil)
       }
-      let (loss, gradient) = Loss.crossEntropy(labels: batch.labels).value(tape.output)
-      sum += loss * Double(batch.count)
-      let gradients = tape.gradients(of: gradient)
-      for name in network.parameters.names {
-        guard let own = gradients.parameters[name], var tensor = network.parameters[name] else { continue }
-        optimizer.step(&tensor.values, own, name: name)
-        network.parameters[name] = tensor
-      }
+      sum += gradients.loss * Double(batch.count)
+      optimizer.step(&network, gradients.parameters)
     }
-    return sum / Double(max(1, rows.count))
+    return sum / Double(max(1, order.count))
   }
 }

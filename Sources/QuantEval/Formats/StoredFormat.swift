@@ -1,0 +1,76 @@
+/// How a model's file is quantized, and how large it is.
+package struct StoredFormat: Sendable {
+  /// The size of the file and of its external data.
+  package internal(set) var fileBytes = 0
+  private var kinds: Set<String> = []
+  /// Number of weights by their bit width.
+  private var weightCounts: [Int: Int] = [:]
+  /// Number of weights by the bit width of their layer's input.
+  private var inputCounts: [Int: Int] = [:]
+  /// Stored bit width of each tensor that was converted to a wider type.
+  private var narrowBits: [String: Int] = [:]
+  private var hasLinearQuantizer = false
+
+  /// Whether anything is stored or computed in integers or 16-bit floats.
+  package var isQuantized: Bool { !kinds.isEmpty || hasLinearQuantizer }
+
+  /// For example `float`, `QDQ` or `MatMulNBits+float16`.
+  package var name: String {
+    // determinism: the names are sorted.
+    kinds.isEmpty ? (hasLinearQuantizer ? "QDQ" : "float") : kinds.sorted().joined(separator: "+")
+  }
+
+  /// The bit width of most quantized weights; 32 if there are none.
+  package var weightBits: Int { Self.mostCommon(weightCounts) }
+
+  /// The bit width of most quantized layer inputs; 32 if there are none.
+  package var activationBits: Int { Self.mostCommon(inputCounts) }
+
+  private static func mostCommon(_ counts: [Int: Int]) -> Int {
+    // determinism: the order is total.
+    counts.filter { $0.key < 32 }.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key ?? 32
+  }
+
+  /// Takes note of a node that has been read.
+  mutating func record(_ node: OnnxNode, _ reader: OnnxReader) {
+    func bits(_ input: Int) -> Int {
+      narrowBits[node.input(input)] ?? reader.type(of: node.input(input))?.bits ?? 32
+    }
+    func addLayer(weight: Int, weightBits: Int? = nil, inputBits: Int? = nil) {
+      guard let count = reader.known(node.input(weight))?.count else { return }
+      let widths = (weight: weightBits ?? bits(weight), input: inputBits ?? bits(0))
+      weightCounts[widths.weight, default: 0] += count
+      inputCounts[widths.input, default: 0] += count
+    }
+    let output = node.outputs.first ?? ""
+    if let precision = HalfPrecision(reader.type(of: output)) ?? HalfPrecision(reader.type(of: node.input(0))) {
+      kinds.insert(precision.rawValue)
+    }
+    switch node.type {
+    case "QuantizeLinear", "DequantizeLinear":
+      hasLinearQuantizer = true
+      if node.type == "DequantizeLinear" { narrowBits[output] = bits(0) }
+    case "Cast" where bits(0) == 16: narrowBits[output] = 16
+    case "Transpose", "Reshape", "Flatten": narrowBits[output] = narrowBits[node.input(0)]
+    case "Conv", "ConvTranspose", "Gemm", "MatMul":
+      if reader.known(node.input(1)) != nil, bits(1) <= 8 { kinds.insert("QDQ") }
+      addLayer(weight: 1)
+    case "DynamicQuantizeLinear": kinds.insert("dynamic")
+    case "DynamicQuantizeLSTM":
+      kinds.insert("dynamic")
+      addLayer(weight: 1, inputBits: 8)
+    case "MatMulInteger", "ConvInteger":
+      if !kinds.contains("dynamic") { kinds.insert("QOperator") }
+      addLayer(weight: 1)
+    case "MatMulNBits":
+      kinds.insert(node.type)
+      addLayer(
+        weight: 1, weightBits: node.integer("bits", 4), inputBits: node.integer("accuracy_level", 0) == 4 ? 8 : nil)
+    case "GatherBlockQuantized": kinds.insert(node.type)
+    case "QLinearConv", "QLinearMatMul", "QGemm":
+      kinds.insert("QOperator")
+      addLayer(weight: 3)
+    default: if QOperatorForm.microsoftTypes.contains(node.type) { kinds.insert("QOperator") }
+    }
+  }
+}

@@ -1,0 +1,154 @@
+internal import TextFormats
+
+/// Weights with one scale and zero point for each block along an axis.
+///
+/// They are dequantized when the model is read.
+enum BlockQuantizationForm: OnnxForm {
+  static let types: [String] = []
+  static let microsoftTypes = ["GatherBlockQuantized", "MatMulNBits"]
+
+  static func read(_ node: OnnxNode, _ reader: inout OnnxReader) throws(InputError) {
+    let size = node.integer("block_size", 128)
+    guard (1...1 << 24).contains(size) else { throw reader.error(node, "the block size \(size) is out of range") }
+    let bits = node.integer("bits", 4)
+    guard [2, 4, 8].contains(bits) else {
+      throw reader.error(node, "weights of \(bits) bits are not supported", suggestion: "2, 4 or 8 bits")
+    }
+    switch node.type {
+    case "MatMulNBits": try readMatMul(node, size: size, bits: bits, &reader)
+    case "GatherBlockQuantized": try readGather(node, size: size, bits: bits, &reader)
+    case "DequantizeLinear":
+      let blocks = Blocks(
+        size: size, axis: node.integer("axis", 1), scales: try reader.required(node, input: 1, "scale"),
+        zeroPoints: try reader.constant(node, input: 2, "zero point")?.values)
+      let weight = try blocks.dequantized(reader.required(node, input: 0, "blocked input"), node, reader)
+      try reader.setConstant(node, [weight])
+    default: throw reader.error(node, "blocks are supported for stored weights only")
+    }
+  }
+
+  private static func readMatMul(
+    _ node: OnnxNode, size: Int, bits: Int, _ reader: inout OnnxReader
+  ) throws(InputError) {
+    guard node.input(4).isEmpty else { throw reader.error(node, "group indices (g_idx) are not supported") }
+    let depth = node.integer("K", 0)
+    let outputs = node.integer("N", 0)
+    guard (1...1 << 24).contains(depth), (1...1 << 24).contains(outputs) else {
+      throw reader.error(node, "K = \(depth) or N = \(outputs) is out of range")
+    }
+    let count = (depth + size - 1) / size
+    let scales = try reader.required(node, input: 2, "scale").values
+    guard scales.count == outputs * count else {
+      throw reader.error(node, "it has \(scales.count) scales for \(outputs * count) blocks")
+    }
+    var blocks = Blocks(size: size, axis: 1, scales: Tensor(shape: [outputs, count], values: scales))
+    blocks.zeroPoints = try zeroPoints(node, shape: blocks.scales.shape, bits: bits, reader)
+    let padded = try unpacked(node, input: 1, "weight", shape: [outputs, count * size], bits: bits, reader)
+    let levels = Rearrangement.slice(padded, [.init(axis: 1, start: 0, count: depth, step: 1)])
+    var parameters = [(node.inputs[1], try blocks.dequantized(levels, node, reader))]
+    if let bias = try reader.constant(node, input: 5, "bias") { parameters.append((node.inputs[5], bias)) }
+    let input = node.integer("accuracy_level", 0) == 4 ? try roundedInput(node, size: size, &reader) : node.inputs[0]
+    try reader.append(node, Dense(isGemm: false), inputs: [input], parameters: parameters)
+  }
+
+  /// At accuracy level 4, onnxruntime also rounds each block of the input to symmetric int8.
+  private static func roundedInput(_ node: OnnxNode, size: Int, _ reader: inout OnnxReader) throws(InputError) -> String
+  {
+    func part(_ name: String, _ operation: any Operator, _ inputs: String...) throws(InputError) -> String {
+      try reader.appendPart(node, name, operation, inputs: inputs)
+    }
+    func number(_ value: Float) -> String { reader.constant(of: node, "\(value)", Tensor(shape: [], values: [value])) }
+    let shape = try reader.shape(node, input: 0)
+    let depth = shape.last ?? 0
+    let leading = shape.dropLast().map { _ in 0 }
+    let border = Padding(amounts: [0, (size - depth % size) % size], axes: [-1], value: 0)
+    let padded = try part("padded", border, node.inputs[0])
+    let blocks = try part("blocks", Reshaping(target: leading + [-1, size], allowsZero: false), padded)
+    let magnitudes = try part("magnitudes", Pointwise.absolute, blocks)
+    let largest = try part("largest", Reduction(kind: .maximum, axes: [-1], keepsAxes: true), magnitudes)
+    let scale = try part(
+      "scale", Pairwise.maximum, part("step", Pairwise.divide, largest, number(127)), number(0x1p-100))
+    let levels = try part("levels", Pointwise.round, part("scaled", Pairwise.divide, blocks, scale))
+    let rounded = try part("rounded", Pairwise.multiply, levels, scale)
+    let joined = try part("joined", Reshaping(target: leading + [-1], allowsZero: false), rounded)
+    return try part("input", Slicing(parts: [.init(axis: leading.count, start: 0, count: depth, step: 1)]), joined)
+  }
+
+  private static func readGather(
+    _ node: OnnxNode, size: Int, bits: Int, _ reader: inout OnnxReader
+  ) throws(InputError) {
+    var levels = try reader.required(node, input: 0, "table")
+    var blocks = Blocks(
+      size: size, axis: node.integer("quantize_axis", 1), scales: try reader.required(node, input: 2, "scale"),
+      zeroPoints: try reader.constant(node, input: 3, "zero point")?.values)
+    if reader.type(of: node.inputs[0]) == .uint8, let width = levels.shape.last, levels.count > 0 {
+      let shape = levels.shape.dropLast() + [width * 8 / bits]
+      levels = try unpacked(node, input: 0, "table", shape: Array(shape), bits: bits, reader)
+      blocks.zeroPoints = try zeroPoints(node, shape: blocks.scales.shape, bits: bits, reader)
+    }
+    let values = try blocks.dequantized(levels, node, reader)
+    let table = reader.constant(of: node, "table", values)
+    try reader.append(node, Gathering(axis: node.integer("gather_axis", 0)), inputs: [table, node.inputs[1]])
+  }
+
+  /// Zero points of packed weights: packed likewise, in floats, or by default the middle of the range.
+  private static func zeroPoints(
+    _ node: OnnxNode, shape: [Int], bits: Int, _ reader: OnnxReader
+  ) throws(InputError) -> [Float] {
+    guard let stored = try reader.constant(node, input: 3, "zero point") else {
+      return Tensor(shape: shape, repeating: Float(1 << (bits - 1))).values
+    }
+    guard reader.isWhole(node.inputs[3]) else { return stored.values }
+    return try unpacked(node, input: 3, "zero point", shape: shape, bits: bits, reader).values
+  }
+
+  /// Splits bytes into integers, low bits first.
+  ///
+  /// Each run of the last axis starts at a whole byte.
+  private static func unpacked(
+    _ node: OnnxNode, input: Int, _ what: String, shape: [Int], bits: Int, _ reader: OnnxReader
+  ) throws(InputError) -> Tensor {
+    try reader.checkConstant(node, shape)
+    let bytes = try reader.required(node, input: input, what).values.compactMap { UInt8(exactly: $0) }
+    let width = shape.last ?? 1
+    let rows = shape.dropLast().reduce(1, *)
+    let rowBytes = (width * bits + 7) / 8
+    guard bytes.count == rows * rowBytes, !bytes.isEmpty else {
+      throw reader.error(node, "its \(what) has \(bytes.count) bytes, \(rows * rowBytes) are expected")
+    }
+    var result = Tensor(shape: shape)
+    for row in 0..<rows {
+      for column in 0..<width {
+        let byte = Int(bytes[row * rowBytes + column * bits / 8])
+        result.values[row * width + column] = Float(byte >> (column * bits % 8) & (1 << bits - 1))
+      }
+    }
+    return result
+  }
+}
+
+/// The scales and zero points of one weight.
+private struct Blocks {
+  let size: Int
+  let axis: Int
+  let scales: Tensor
+  var zeroPoints: [Float]?
+
+  func dequantized(_ levels: Tensor, _ node: OnnxNode, _ reader: OnnxReader) throws(InputError) -> Tensor {
+    guard let axis = try? Shapes.axis(axis, of: levels.shape.count), levels.count > 0 else {
+      throw reader.error(node, "a weight of shape \(levels.shape) has no blocks along axis \(axis)")
+    }
+    var shape = levels.shape
+    shape[axis] = (shape[axis] + size - 1) / size
+    guard scales.shape == shape, zeroPoints?.count ?? scales.count == scales.count else {
+      throw reader.error(node, "blocks of \(size) need scales and zero points of shape \(shape)")
+    }
+    guard scales.values.allSatisfy(\.isFinite) else { throw reader.error(node, "a scale is not finite") }
+    let blocks = (0..<levels.shape[axis]).map { $0 / size }
+    func expanded(_ values: [Float]) -> Tensor {
+      Rearrangement.pick(Tensor(shape: shape, values: values), axis: axis, blocks)
+    }
+    let centered = zeroPoints.map { Pairwise.subtract.compute([levels, expanded($0)]) } ?? levels
+    return Pairwise.multiply.compute([centered, expanded(scales.values)])
+  }
+}

@@ -1,0 +1,117 @@
+// Scales searched for the output that points in the same direction as that of the float layer.
+
+/// EasyQuant's search.
+///
+/// Di Wu, Qi Tang, Yongle Zhao, Ming Zhang, Ying Fu, Debing Zhang, "EasyQuant: Post-training quantization via scale
+/// optimization", 2020: layer by layer, with the input that the already quantized layers give, first the scale of the
+/// weight and then that of the input is chosen from a grid around largest integer / largest magnitude so that the mean
+/// cosine of quantized and float outputs (bias included, before the activation) is largest. S multiplies:
+/// q = clip(round(x S)).
+public struct EasyQuant: Sendable {
+  /// Lower end of the grid as a multiple of the first scale.
+  public var alpha = 0.5
+  /// Upper end.
+  public var beta = 2.0
+  /// Points of the grid, both ends among them.
+  public var steps = 100
+  /// How often each layer alternates between weight and input.
+  public var rounds = 1
+  /// Calibration rows that are looked at, from the first.
+  public var rowLimit = 50
+  /// Receives the progress of each search.
+  package var observer: (@Sendable (Event) -> Void)?
+
+  /// A step of a search.
+  package enum Event: Sendable {
+    case started(layers: Int)
+    /// `fraction` is the share of all multiplications that is done.
+    case advanced(layer: Int, layers: Int, fraction: Double)
+    /// The result of the guarded variant.
+    case guarded(accepted: Int, layers: Int, heldBackRows: Int, gain_dB: Double)
+  }
+
+  /// The paper's settings, section 3.2.
+  public init() {}
+
+  /// A grid of its own; 0.2 and 3 is a wider one that is also met.
+  public init(alpha: Double, beta: Double, steps: Int = 100, rounds: Int = 1) {
+    self.alpha = alpha
+    self.beta = beta
+    self.steps = steps
+    self.rounds = rounds
+  }
+
+  /// What was found for a layer.
+  public struct Layer: Sendable {
+    /// Index of its node.
+    public let node: Int
+    /// Multiplying scale of the weight, one or one a channel.
+    public let weightScales: [Double]
+    /// Where on the grid each is: 0 is the first scale, k the k-th point.
+    public let weightIndices: [Int]
+    /// Multiplying scale of the input.
+    public let inputScale: Double
+    /// Where on the grid it is.
+    public let inputIndex: Int
+    /// Mean cosine with the first scales and with the chosen ones.
+    public let cosine: (before: Double, after: Double)
+  }
+
+  /// Scales of all layers.
+  /// - Parameters:
+  ///   - rows: Calibration rows; the first scale of an input is that of the largest float magnitude in them.
+  ///   - bits: Bits of the weights, and of the inputs unless `inputBits` says otherwise; 32 leaves them in float.
+  ///   - granularity: Per channel concerns convolutions; dense layers keep one scale.
+  public func search(
+    _ network: Network, rows: Tensor, bits: Int, inputBits: Int? = nil, granularity: Granularity
+  ) -> (plan: QuantizationPlan, layers: [Layer]) {
+    var model = SimulatedNetwork(network, plan: [:])
+    var layers: [Layer] = []
+    let count = min(rowLimit, rows.shape[0])
+    guard count > 0 else { return ([:], []) }
+    var float = PartialRun(Forward(network), rows: rows.rows(0..<count))
+    var quantized = float
+    forEachLayer(of: network) { index, progress in
+      float.advance(to: index)
+      quantized.advance(to: index, layer: model.layer)
+      let floatInput = float.layerInput
+      let sample = LayerSample(
+        network, node: index, input: quantized.layerInput, floatInput: floatInput, rows: count, weightBits: bits,
+        inputBits: inputBits ?? bits)
+      let search = LayerSearch(
+        settings: self, sample: sample,
+        weightRanges: QuantizedWeight.thresholds(sample.weight, sample.operation.isDense ? .perTensor : granularity),
+        inputRange: Double(floatInput.absoluteMaximum))
+      let found = search.run(index, progress: progress)
+      model = model.replacing(index, of: network, with: found.quantization)
+      layers.append(found.layer)
+    }
+    return (model.plan, layers)
+  }
+
+  /// Calls `body` for each layer, with a function that reports what share of that layer is done.
+  func forEachLayer(of network: Network, _ body: (_ node: Int, _ progress: (Double) -> Void) -> Void) {
+    let nodes = network.quantizableNodes
+    let shapes = (try? NetworkCheck.shapes(of: network, batch: network.fixedBatch ?? 1, source: network.name)) ?? [:]
+    let work = nodes.map { Double(shapes[network.nodes[$0].output]?.reduce(network.weight(of: $0).rowCount, *) ?? 0) }
+    let total = max(1, work.reduce(0, +))
+    var done = 0.0
+    observer?(.started(layers: nodes.count))
+    for (position, index) in nodes.enumerated() {
+      body(index) { share in
+        observer?(
+          .advanced(layer: position + 1, layers: nodes.count, fraction: (done + share * work[position]) / total))
+      }
+      done += work[position]
+    }
+  }
+
+  /// The first scale S and then the grid: S times equidistant factors from alpha to beta.
+  ///
+  /// The factors are computed before S is multiplied: at 7 bits one of them is 5/6, where the largest weight lies exactly
+  /// between two integers (63 * 5/6 = 52.5), and the last bit of the product decides which one it gets.
+  func candidates(_ scale: Double) -> [Double] {
+    let step = steps > 1 ? (beta - alpha) / Double(steps - 1) : 0
+    return [scale] + (0..<steps).map { scale * ($0 > 0 && $0 == steps - 1 ? beta : Double($0) * step + alpha) }
+  }
+}

@@ -1,0 +1,39 @@
+package import TextFormats
+
+/// Trains a pruned model without reviving its zeros, and keeps the epoch that does best on held-back rows.
+package struct FineTuning {
+  /// Adam's learning rate; `nil` chooses it for each model.
+  package var rate: Float?
+  private var training = NetworkTraining()
+  private let original: Network
+  private let inputs: Tensor
+  private let objective: TrainingObjective
+  private let heldBack: HeldBackRows
+
+  /// Rows without labels are trained towards the outputs of the original.
+  /// - Throws: `InputError` for an operator without a derivative.
+  package init(original: Network, train: DataRows, heldBack: DataRows, epochs: Int, seed: UInt64) throws(InputError) {
+    try GradientTape.check(original)
+    self.original = original
+    self.heldBack = HeldBackRows(heldBack, original: original)
+    inputs = train.inputs
+    objective = TrainingObjective(train, teacher: original)
+    training.epochs = epochs
+    training.seed = seed
+    training.keepsZeros = true
+  }
+
+  /// Returns the best model, its epoch and the rate that was used.
+  ///
+  /// Epoch 0 is the model as it was given.
+  package func tuned(_ pruned: Network) -> (network: Network, epoch: Int, rate: Float) {
+    var training = training
+    training.rate = rate ?? LearningRate.choose(for: pruned, original: original, inputs: inputs, objective: objective)
+    var best = (network: pruned, epoch: 0, score: heldBack.score(pruned))
+    _ = training.train(pruned, inputs: inputs, objective: objective) { epoch, _, network in
+      let score = heldBack.score(network)
+      if score.isBetter(than: best.score) { best = (network, epoch, score) }
+    }
+    return (best.network, best.epoch, training.rate)
+  }
+}

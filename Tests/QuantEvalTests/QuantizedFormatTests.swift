@@ -1,0 +1,101 @@
+import Testing
+import TextFormats
+
+@testable import QuantEval
+
+/// The tiny models that onnxruntime quantized.
+enum FormatFixtures {
+  static let folder = ReferenceFiles.fixtures + "formats/"
+
+  static func model(_ name: String) throws -> Network { try ReferenceFiles.model("formats/" + name) }
+
+  static func rows(_ name: String) throws -> DataRows {
+    try DataRows(NumpyArray.members("\(folder)\(name).npz"), for: model(name), source: name)
+  }
+}
+
+@Suite("Quantized formats")
+struct QuantizedFormatTests {
+  typealias Step = OnnxText.Step
+
+  @Test(
+    "a quantized file computes what onnxruntime does, and all its layers are matched",
+    arguments: [
+      ("image-qdq", "QDQ 8 8"), ("image-qoperator", "QOperator 8 8"), ("image-dynamic", "dynamic 8 8"),
+      ("lstm-dynamic", "dynamic 8 8"), ("text-qdq", "QDQ 8 8"), ("text-qoperator", "QOperator 8 8"),
+      ("text-dynamic", "dynamic 8 8"), ("text-float16", "float16 16 16"), ("text-blocks-2", "MatMulNBits 2 32"),
+      ("text-blocks-4", "GatherBlockQuantized+MatMulNBits 4 32"), ("text-blocks-8", "MatMulNBits 8 8"),
+      ("text-blocks-qdq", "QDQ 4 32"),
+    ])
+  func formats(name: String, description: String) throws {
+    let base = String(name.prefix { $0 != "-" })
+    let original = try FormatFixtures.model(base)
+    let other = try FormatFixtures.model(name)
+    let format = other.storedFormat
+    #expect("\(format.name) \(format.weightBits) \(format.activationBits)" == description)
+    #expect(format.isQuantized && !original.storedFormat.isQuantized)
+    #expect(try format.fileBytes == InputFile.bytes("\(FormatFixtures.folder)\(name).onnx").count)
+    let rows = try FormatFixtures.rows(base).inputs
+    let expected = try NumpyArray.read("\(FormatFixtures.folder)onnxruntime.npz:\(name)").tensor
+    let pair = try ModelPair(original: original, other: other, rows: 8, source: name)
+    let loss = SignalComparison(Forward(original).outputs(rows), expected).signalToNoise_dB
+    #expect(SignalComparison(expected, pair.otherOutputs(rows)).signalToNoise_dB > loss + 15)
+    for layer in pair.layerErrors(rows) where layer.hasWeights {
+      #expect(layer.match?.isByName == true, "\(layer.layer)")
+      #expect(layer.layerwise.signalToNoise_dB > (format.weightBits < 8 ? 5 : 25), "\(layer.layer)")
+    }
+  }
+
+  @Test("every float16 is kept, and every tie between two goes to the even one")
+  func halfRounding() {
+    let values = (0...0x7C00).map { OnnxTensor.half(UInt16($0)) }
+    #expect(HalfPrecision.float16.rounded(Tensor(shape: [values.count], values: values)).values == values)
+    let ties = Tensor(shape: [0x7BFF], values: (0..<0x7BFF).map { -(values[$0] + values[$0 + 1]) / 2 })
+    #expect(HalfPrecision.float16.rounded(ties).values == (0..<0x7BFF).map { -values[$0 + $0 % 2] })
+    #expect(HalfPrecision.float16.rounded(Tensor(shape: [2], values: [65_519, 65_520])).values == [65_504, .infinity])
+    #expect(HalfPrecision.bfloat16.rounded(Tensor(shape: [2], values: [257, 259])).values == [256, 260])
+  }
+
+  @Test("float16 operators round and overflow until a cast returns to float32")
+  func halfOperators() throws {
+    let model = OnnxText(
+      opset: 17, input: [0, 2],
+      steps: [
+        Step("Cast", ["x"], "h", [("to", .integer(10))]), Step("Mul", ["h", "h"], "square"),
+        Step("Cast", ["square"], "f", [("to", .integer(1))]), Step("Add", ["f", "x"], "y"),
+      ])
+    #expect(try model.output(Tensor(shape: [1, 2], values: [47, 300])).values == [2208 + 47, .infinity])
+  }
+
+  @Test("a damaged quantized file is refused or runs", arguments: ["image-qoperator", "text-blocks-4", "lstm-dynamic"])
+  func damage(name: String) throws {
+    let bytes = try InputFile.bytes("\(FormatFixtures.folder)\(name).onnx")
+    var refused = 0
+    for position in stride(from: 0, to: bytes.count, by: 3) {
+      var damaged = bytes
+      damaged[position] ^= UInt8(1 << (position % 5))
+      do {
+        let network = try OnnxReader.network(bytes: damaged, source: name)
+        _ = Forward(network).outputs(Tensor(shape: [1] + network.inputShape, repeating: 1))
+      } catch is InputError { refused += 1 }
+    }
+    #expect(refused > 50)
+  }
+
+  @Test("an export quantizes the input of a dense layer, but not the residual path beside it")
+  func residualExport() throws {
+    let network = try FormatFixtures.model("text")
+    let rows = try FormatFixtures.rows("text").inputs
+    let plan = try QuantizationPlan(
+      network, calibration: Calibration(network, rows: rows), weightBits: 8, granularity: .perChannel, inputBits: 8,
+      method: .minMax)
+    let deployed = try DeployedNetwork(network, plan: plan, method: .minMax, rows: rows)
+    let written = try OnnxReader.network(bytes: OnnxWriter.bytes(deployed), source: "export")
+    func sources(_ output: String) -> [String] {
+      written.nodes.filter { $0.output == output }.flatMap(\.inputs).compactMap(written.producer)
+        .map { written.nodes[$0].operation.name }
+    }
+    #expect(sources("a") == ["MatMul", "LayerNormalization"] && sources("q") == ["DequantizeLinear"])
+    #expect(SignalComparison(deployed.outputs(rows), Forward(written).outputs(rows)).signalToNoise_dB > 80)
+  }
+}
