@@ -39,6 +39,19 @@ enum QuantData {
     .value("calibration-rows", "VALUE", "Rows of a CSV to calibrate with, by their value in the column 'split'."),
   ]
 
+  static let outputKindOption = Option.choice(
+    "output-kind", OutputKind.allCases.map(\.rawValue),
+    "What the scored output holds, which decides its metrics; by default inferred from the model.")
+
+  /// The kind of output that the user names, or else the inferred one.
+  static func outputKind(_ invocation: Invocation, _ network: Network, hasLabels: Bool) throws -> OutputKind {
+    guard let kind = invocation.text("output-kind").flatMap(OutputKind.init(rawValue:)) else {
+      return network.outputKind(hasLabels: hasLabels)
+    }
+    guard kind == .classes || !hasLabels else { throw invocation.error("output-kind", "labels need 'classes'") }
+    return kind
+  }
+
   /// From now on a signal ends the process at once: only whole files are written here, and there is no place to poll.
   static func endAtOnce() {
     signal(SIGINT, SIG_DFL)
@@ -46,13 +59,18 @@ enum QuantData {
   }
 
   /// The network of the operand.
-  /// - Parameter isWritten: Whether something of it is written as ONNX.
-  static func network(_ invocation: Invocation, isWritten: Bool = false) throws -> Network {
+  /// - Parameters:
+  ///   - isWritten: Whether something of it is written as ONNX.
+  ///   - runsAsStored: False for commands that transform a float model; they warn of one that is already quantized.
+  static func network(_ invocation: Invocation, isWritten: Bool = false, runsAsStored: Bool = false) throws -> Network {
     let path = invocation.required("MODEL")
     guard path.hasSuffix(".json") else {
       var settings = try settings(invocation)
       settings.findsFreeExtents = isWritten
-      return try OnnxReader.network(file: path, settings: settings)
+      settings.roundsActivations = runsAsStored
+      let network = try OnnxReader.network(file: path, settings: settings)
+      if !runsAsStored, let warning = quantizedWarning(network, path: path) { complain("warning: \(warning)") }
+      return network
     }
     let shape = invocation.list("input-shape").compactMap { Int($0) }
     guard !shape.isEmpty, shape.allSatisfy({ $0 > 0 }) else {
@@ -62,8 +80,17 @@ enum QuantData {
     return try ModelJSON.network(file: path, inputShape: shape)
   }
 
-  private static func settings(_ invocation: Invocation) throws -> ModelSettings {
+  /// Says that a model is not the float model that a command expects; `nil` if it is.
+  static func quantizedWarning(_ network: Network, path: String) -> String? {
+    guard network.storedFormat.isQuantized else { return nil }
+    return "\(path) is already quantized (\(network.storedFormat.name)). These results take it as the reference "
+      + "and do not show its own loss. To measure that, run: simrun quant compare ORIGINAL.onnx "
+      + ArgumentLine.text([path]) + " --data ..."
+  }
+
+  static func settings(_ invocation: Invocation) throws -> ModelSettings {
     var settings = ModelSettings()
+    settings.findsFreeExtents = false
     for text in invocation.list("shape") {
       let split = text.lastIndex(of: "=")
       let name = split.map { String(text[..<$0]) } ?? ""
@@ -87,18 +114,32 @@ enum QuantData {
     return settings
   }
 
-  /// The rows of `--data` with their labels.
-  static func rows(_ invocation: Invocation, for network: Network, split: String? = nil) throws -> DataRows {
+  /// The rows of `--data`, without `--labels` and without a check of a CSV's labels.
+  static func uncheckedRows(_ invocation: Invocation, for network: Network, split: String? = nil) throws -> DataRows {
     guard let path = invocation.text("data") else {
       throw invocation.error("data", "is required", suggestion: "--data digits.csv --features p0:p63")
     }
-    var rows = try read(path, invocation, network, split: split ?? invocation.text("rows"))
+    return try read(path, invocation, network, split: split ?? invocation.text("rows"))
+  }
+
+  /// Refuses the options of CSV files for arrays, and the reverse.
+  static func refuseOtherFormatOptions(_ invocation: Invocation) throws {
+    guard let path = invocation.text("data") else { return }
+    let isTable = isTable(path, invocation)
+    try refuse(invocation, ["features", "label", "scale", "rows"], unless: isTable, "unless --data is a CSV")
+    try refuse(invocation, ["layout"], unless: !isTable, "on a CSV")
+    try refuse(invocation, ["label"], unless: !invocation.isGiven("labels"), "with --labels")
+  }
+
+  /// The rows of `--data` with their labels.
+  static func rows(_ invocation: Invocation, for network: Network, split: String? = nil) throws -> DataRows {
+    var rows = try uncheckedRows(invocation, for: network, split: split)
     if let labels = invocation.text("labels") {
       try rows.setLabels(NumpyArray.read(labels), source: labels)
     }
     if !rows.labels.isEmpty {
       let classes = Forward(network).outputs(rows.inputs.rows(0..<1)).rowCount
-      try rows.checkLabels(classes: classes, source: invocation.text("labels") ?? path)
+      try rows.checkLabels(classes: classes, source: invocation.text("labels") ?? invocation.required(option: "data"))
     }
     return rows
   }

@@ -14,7 +14,8 @@ enum QuantEvalVerb {
       integers: sums, pooled and joined tensors and the output are quantized too, as runtimes require. Its row comes \
       last ("exported"), with its size and, where python3 has onnxruntime, milliseconds per row. Divergence rules \
       (kl-...) leave tensors with few distinct values on min-max and say so; kl-...:unguarded applies them as the \
-      tools do.
+      tools do. easyquant:guarded keeps min-max where EasyQuant's search does not help on held-back calibration rows. \
+      For a file that is already quantized, use quant compare.
 
       With --task abr or popularity and --scenario the network is evaluated in the simulator, against the float model \
       on the same sessions, with 95 % intervals of the paired differences; --sparsity prunes it too.
@@ -27,6 +28,7 @@ enum QuantEvalVerb {
       .value(
         "bits", "B,...", standard: "8",
         "Precisions: 8 for weights and inputs, 4:8 for each, 8/4/6 layer by layer (the column bits of mixed.csv)."),
+      QuantData.outputKindOption,
       .value("keep-float", "LAYER,...", "Layers that are not quantized."),
       .value("weights", "G,...", standard: "per-tensor,per-channel", "Scales of weights: per-tensor, per-channel."),
       .value(
@@ -47,7 +49,7 @@ enum QuantEvalVerb {
         "layers-only", "Export only what the table scores: weights and inputs of layers, all else in float."),
       .value("outputs", "DIR", completion: .folder, "Write the outputs of each configuration as .npy."),
       .flag("int4", "Store exported weights of at most 4 bits as int4, two in a byte (opset 21)."),
-      OutputFormat.option, .flag("quiet", short: "q", "No warnings."),
+      OutputFormat.option, .flag("quiet", short: "q", "No progress, and no warnings about layers."),
     ],
     examples: [
       Example(
@@ -77,6 +79,8 @@ enum QuantEvalVerb {
       beta: try invocation.number("beta", in: 1...100) ?? 2,
       steps: Int(try invocation.integer("steps", in: 1...10_000) ?? 100),
       rounds: Int(try invocation.integer("rounds", in: 1...100) ?? 1))
+    if !invocation.flag("quiet") { study.easyQuant.observer = EasyQuantProgress().report }
+    study.outputKind = try QuantData.outputKind(invocation, network, hasLabels: !rows.labels.isEmpty)
     let warnings = study.warnings(configurations)
     let outcomes = configurations.map { study.outcome($0) }
     let export = try QuantExport(study, outcomes, invocation)
@@ -88,8 +92,9 @@ enum QuantEvalVerb {
     if let folder = invocation.text("out") {
       let model = invocation.required("MODEL").split(separator: "/").last.map(String.init) ?? study.original.name
       let deepRows = try invocation.integer("deep-rows", in: 2...Int64(Int32.max)).map { Int($0) }
+      let stored = QuantData.quantizedWarning(network, path: model).map { [$0] } ?? []
       try QuantPage.write(
-        study, outcomes, model: model, warnings: warnings, deepRows: deepRows, to: OutputDirectory(folder))
+        study, outcomes, model: model, warnings: stored + warnings, deepRows: deepRows, to: OutputDirectory(folder))
     }
     return .success
   }
@@ -101,10 +106,11 @@ enum QuantEvalVerb {
       invocation,
       [
         "data", "labels", "out", "export-qdq", "outputs", "keep-float", "calibration", "calibration-rows",
-        "bias-correction", "equalize",
+        "bias-correction", "equalize", "output-kind",
       ], unless: !hasTask, "with --task")
     try QuantData.refuse(
-      invocation, ["alpha", "beta", "steps", "rounds"], unless: invocation.list("activations").contains("easyquant"),
+      invocation, ["alpha", "beta", "steps", "rounds"],
+      unless: invocation.list("activations").contains { ActivationMethod(name: $0) == .easyQuant },
       "without --activations easyquant")
     try QuantData.refuse(
       invocation, ["int4", "layers-only"], unless: invocation.isGiven("export-qdq"), "without --export-qdq")

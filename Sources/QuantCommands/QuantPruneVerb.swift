@@ -24,7 +24,8 @@ enum QuantPruneVerb {
 
       --apply writes the network that is scored: filter pruning also removes dependent channels (residual additions, \
       depthwise convolutions, concatenations) and prints the plan on standard error; l0 removes unused neurons. \
-      Training needs --train-rows or --train; without them it uses four fifths of the rows, and the others are scored.
+      Training needs --train-rows or --train; without them it uses four fifths of the rows, and the others are scored. \
+      Fine-tuning keeps the epoch that does best on the scored rows, or the untrained model if none does better.
       """,
     operands: [QuantData.model],
     options: QuantData.options + [
@@ -37,6 +38,8 @@ enum QuantPruneVerb {
       .value(
         "max-drop", "D", "magnitude: search the largest share that costs at most this accuracy, for example 0.01."),
       .value("fine-tune", "N", standard: "0", "Fine-tuning epochs after pruning."),
+      .value(
+        "learning-rate", "R", "Adam learning rate of the weights; by default chosen for the model by a trial step."),
       .value("lambda", "L", standard: "0.5", "l0: penalty for an open gate."),
       .value("epochs", "N", standard: "60", "l0: training epochs."),
       .value("seed", "S", standard: "1", "Order of the rows in training, and gates."),
@@ -44,7 +47,7 @@ enum QuantPruneVerb {
       .value("train", "X", completion: .file, "Rows to train with."),
       .value("train-labels", "Y", completion: .file, "Their labels."),
       .value("apply", "OUT", completion: .file, "Write the smaller network (filters) or the sparse one (magnitude)."),
-      OutputFormat.option,
+      QuantData.outputKindOption, OutputFormat.option,
     ],
     examples: [
       Example("simrun quant prune cnn.onnx --method fpgm --rate 0.25", "Which filters are nearest to the median.")
@@ -71,8 +74,8 @@ enum QuantPruneVerb {
     if !network.nodes.contains(where: \.operation.isConvolution) {
       complain("simrun: the model has no convolution, so no filter is pruned; --method magnitude prunes weights")
     }
-    let tune = try tuning(rows, invocation)
-    let judge = PruningJudge(network, rows.scored)
+    let tune = try tuning(network, rows, invocation)
+    let judge = try PruningJudge(network, rows.scored, invocation)
     var table = Table(["layer", "sparsity", "accuracy", "filter"], text: ["layer"])
     for rate in rates {
       let (removals, pruned): ([FilterPruning.Removal], Network)
@@ -102,6 +105,7 @@ enum QuantPruneVerb {
     let method = invocation.text("method") ?? ""
     let (isMagnitude, isGates) = (method == "magnitude", method == "l0")
     let trains = isGates || invocation.isGiven("fine-tune")
+    try QuantData.refuse(invocation, ["output-kind"], unless: invocation.isGiven("data"), "without --data")
     try QuantData.refuse(invocation, ["scope", "max-drop"], unless: isMagnitude, "with --method \(method)")
     try QuantData.refuse(invocation, ["lambda", "epochs"], unless: isGates, "with --method \(method)")
     try QuantData.refuse(invocation, ["layer"], unless: !isMagnitude && !isGates, "with --method \(method)")
@@ -109,7 +113,8 @@ enum QuantPruneVerb {
     try QuantData.refuse(invocation, ["rate", "fine-tune"], unless: !isGates, "with --method l0")
     try QuantData.refuse(invocation, ["rate"], unless: !invocation.isGiven("max-drop"), "with --max-drop")
     try QuantData.refuse(
-      invocation, ["train-rows", "train", "train-labels", "seed"], unless: trains, "without --fine-tune")
+      invocation, ["train-rows", "train", "train-labels", "seed", "learning-rate"], unless: trains,
+      "without --fine-tune")
   }
 
   private static func tell(_ plan: PruningPlan) {
@@ -125,7 +130,7 @@ enum QuantPruneVerb {
     let rows = all.scored
     let scope = invocation.text("scope").flatMap(MagnitudePruning.Scope.init(rawValue:)) ?? .global
     var table = Table(["layer", "sparsity", "accuracy", "zeros"], text: ["layer"])
-    let tune = try tuning(all, invocation)
+    let tune = try tuning(network, all, invocation)
     var candidates: [(what: String, network: Network)] = []
     if let drop = try invocation.number("max-drop", in: 0...1) {
       guard let rows, !rows.labels.isEmpty else { throw invocation.error("max-drop", "needs --data with labels") }
@@ -141,9 +146,10 @@ enum QuantPruneVerb {
         ("\($0) of all weights", try tune(MagnitudePruning.pruned(network, rate: $0, scope: scope)))
       }
     }
-    let judge = PruningJudge(network, rows)
+    let judge = try PruningJudge(network, rows, invocation)
     for (what, pruned) in candidates {
       let accuracy = judge.accuracy(pruned, what)
+      if scope == .global { warnOfEmptiedLayers(pruned, what) }
       for row in MagnitudePruning.zeros(pruned) {
         table.append([
           .text(network.nodes[row.layer].name), .number(Double(row.zeros) / Double(max(1, row.count))), accuracy,
@@ -156,15 +162,39 @@ enum QuantPruneVerb {
     return .success
   }
 
+  private static func warnOfEmptiedLayers(_ pruned: Network, _ what: String) {
+    let layers = MagnitudePruning.nearlyEmptyLayers(pruned).map {
+      "\(pruned.nodes[$0.layer].name) (\(DisplayNumber.fixed(100 * $0.sparsity, decimals: 1)) % zeros)"
+    }
+    guard !layers.isEmpty else { return }
+    complain(
+      "warning: pruning \(what) globally nearly empties \(layers.joined(separator: ", ")); "
+        + "--scope layer prunes the same share of every layer")
+  }
+
   /// Fine-tuning that leaves zeros alone; nothing where no passes are asked for.
-  private static func tuning(_ rows: PruningRows, _ invocation: Invocation) throws -> (Network) throws -> Network {
-    var training = NetworkTraining()
-    training.epochs = Int(try invocation.integer("fine-tune", in: 0...100_000) ?? 0)
-    training.seed = UInt64(try invocation.integer("seed", in: 0...Int64.max) ?? 1)
-    training.keepsZeros = true
-    guard training.epochs > 0 else { return { $0 } }
-    let train = try rows.training(invocation)
-    return { try training.trained($0, inputs: train.inputs, targets: .classes(train.labels)).network }
+  private static func tuning(
+    _ original: Network, _ rows: PruningRows, _ invocation: Invocation
+  ) throws -> (Network) throws -> Network {
+    let epochs = Int(try invocation.integer("fine-tune", in: 0...100_000) ?? 0)
+    let seed = UInt64(try invocation.integer("seed", in: 0...Int64.max) ?? 1)
+    try QuantData.refuse(invocation, ["learning-rate"], unless: epochs > 0, "with --fine-tune 0")
+    guard epochs > 0 else { return { $0 } }
+    guard let train = rows.train, let scored = rows.scored else {
+      throw invocation.error("data", "fine-tuning needs at least 10 rows, or other rows in --train or --train-rows")
+    }
+    if train.labels.isEmpty { complain("simrun: no labels: the unpruned model's outputs are the training targets") }
+    var tuning = try FineTuning(original: original, train: train, heldBack: scored, epochs: epochs, seed: seed)
+    tuning.rate = try invocation.number("learning-rate", in: 0...10).map { Float($0) }
+    return { pruned in
+      let result = tuning.tuned(pruned)
+      let subject = "fine-tuning (learning rate \(DisplayNumber.significant(Double(result.rate), digits: 2)))"
+      complain(
+        result.epoch == 0
+          ? "warning: \(subject) was worse or no better on the held-back rows; the untrained model is kept"
+          : "simrun: \(subject) kept epoch \(result.epoch) of \(epochs), the best on the held-back rows")
+      return result.network
+    }
   }
 
   private static func gates(_ network: Network, _ rows: PruningRows, _ invocation: Invocation) throws -> ExitStatus {
@@ -172,9 +202,21 @@ enum QuantPruneVerb {
     settings.lambda = try invocation.number("lambda", in: 0...1_000) ?? 0.5
     settings.epochs = Int(try invocation.integer("epochs", in: 1...100_000) ?? 60)
     settings.seed = UInt64(try invocation.integer("seed", in: 0...Int64.max) ?? 1)
+    settings.choosesRate = !invocation.isGiven("learning-rate")
+    if let rate = try invocation.number("learning-rate", in: 0...10) { settings.rate = Float(rate) }
     let trained = try GateTraining(network, rows: rows.training(invocation), settings: settings)
+    if let scored = rows.scored {
+      let before = correct(network, scored)
+      let after = correct(trained.network, scored)
+      if after < before {
+        complain(
+          "warning: the trained model is worse on the held-back rows: \(after) of \(scored.count) correct, "
+            + "\(before) before; a smaller --lambda prunes less")
+      }
+    }
     var table = Table(["layer", "sparsity", "accuracy", "zeros"], text: ["layer"])
-    let accuracy = PruningJudge(network, rows.scored).accuracy(trained.network, "what closed gates read")
+    let accuracy = try PruningJudge(network, rows.scored, invocation).accuracy(
+      trained.network, "what closed gates read")
     let layers = network.quantizableNodes.filter { network.nodes[$0].operation.isDense }
     for (layer, open) in zip(layers, trained.openGates) {
       let gates = network.weight(of: layer).shape[1]
@@ -194,62 +236,5 @@ enum QuantPruneVerb {
 
   private static func correct(_ network: Network, _ rows: DataRows) -> Int {
     zip(Forward(network).outputs(rows.inputs).rowMaxima, rows.labels).count { $0 == $1 }
-  }
-}
-
-/// What pruning does to the outputs: without labels that is all there is to judge by.
-private struct PruningJudge {
-  private let rows: DataRows?
-  private let outputs: Tensor?
-
-  /// Runs the whole network; nothing without rows.
-  init(_ network: Network, _ rows: DataRows?) {
-    self.rows = rows
-    outputs = rows.map { Forward(network).outputs($0.inputs) }
-  }
-
-  /// The accuracy of a pruned network, empty without labels; how close its outputs stay is told at once.
-  func accuracy(_ pruned: Network, _ what: String) -> Table.Cell {
-    guard let rows, let outputs else { return .empty }
-    let score = ModelScore(Forward(pruned).outputs(rows.inputs), float: outputs, labels: rows.labels)
-    func short(_ value: Double) -> String { DisplayNumber.significant(value, digits: 3) }
-    complain(
-      "simrun: without \(what) the outputs have a cosine of \(short(score.logits.cosine)) with those of the whole "
-        + "network (\(short(score.logits.signalToNoise_dB)) dB), and \(short(100 * score.agreement)) % top-1 "
-        + "agreement")
-    return score.total == 0 ? .empty : .number(score.accuracy)
-  }
-}
-
-/// The rows that a pruned network is scored on, and those that it may be trained on: never the same.
-private struct PruningRows {
-  /// The rows that are scored; `nil` without data.
-  let scored: DataRows?
-  private let train: DataRows?
-
-  init(_ invocation: Invocation, _ network: Network) throws {
-    guard invocation.text("data") != nil else {
-      (scored, train) = (nil, nil)
-      return
-    }
-    let rows = try QuantData.rows(invocation, for: network)
-    if let split = invocation.text("train-rows") {
-      (scored, train) = (rows, try QuantData.rows(invocation, for: network, split: split))
-    } else if let path = invocation.text("train") {
-      (scored, train) = (rows, try QuantData.rows(path, labels: invocation.text("train-labels"), invocation, network))
-    } else if invocation.isGiven("fine-tune") || invocation.text("method") == "l0", rows.count >= 10 {
-      complain("simrun: no --train-rows: every fifth row is scored, the others are trained on")
-      (scored, train) = (rows.parted.test, rows.parted.training)
-    } else {
-      (scored, train) = (rows, nil)
-    }
-  }
-
-  /// The rows to train on.
-  func training(_ invocation: Invocation) throws -> DataRows {
-    guard let train, train.labels.count == train.count else {
-      throw invocation.error("data", "training needs rows with labels")
-    }
-    return train
   }
 }

@@ -12,7 +12,9 @@ enum QuantQatVerb {
     discussion: """
       Prints one row per epoch: the float model, the model quantized without training (ptq), and after each epoch of \
       training (qat). Rows are scored on --test-rows of the CSV, or on --test and --test-labels; without them every \
-      fifth row is kept from training and scored.
+      fifth row is kept from training and scored. The model that does best on these rows is kept, even if that is the \
+      untrained one; the column kept marks it. Training distils the float model, mixed with the labels; without \
+      labels it is judged by sqnr_db. Embedding tables stay frozen.
       """,
     operands: [QuantData.model],
     options: QuantData.options + QuantData.calibration + [
@@ -21,7 +23,7 @@ enum QuantQatVerb {
       .value("float-epochs", "N", standard: "0", "Float epochs before them."),
       .value("seed", "S", standard: "1", "Seed of the row order."),
       .value("ema", "BETA", standard: "0.99", "Momentum of the moving range."),
-      .value("rate", "R", standard: "0.001", "Adam learning rate."),
+      .value("rate", "R", "Adam learning rate; by default chosen for the model by a trial step, at most 0.001."),
       .value("batch", "N", standard: "32", "Batch size."),
       .choice(
         "activations", ["minmax", "minmax-asym"], standard: "minmax",
@@ -49,26 +51,45 @@ enum QuantQatVerb {
     let (train, test) = try rows(invocation, network)
     let calibration = try QuantData.calibrationRows(invocation, for: network, standard: train)
     var training = try QuantizationAwareTraining(network, settings: settings(invocation))
-    var table = Table(["epoch", "stage", "loss", "correct", "total", "accuracy"], text: ["stage"])
+    if train.labels.isEmpty { complain("simrun: no labels: the float model's outputs are the training targets") }
     let checkpoint = invocation.text("checkpoint")
     if let checkpoint, access(checkpoint, F_OK) == 0 {
       try training.restore(OpenedFiles.ignoring { try JSONText(readingFile: checkpoint) })
     }
-    let result = try training.run(
-      train: train, calibration: calibration, test: test,
-      progress: { epoch in
-        complain("\(epoch.stage) \(epoch.number): \(epoch.correct) of \(epoch.total) correct")
-        table.append([
-          .integer(Int64(epoch.number)), .text(epoch.stage), epoch.loss.isNaN ? .empty : .number(epoch.loss),
-          .integer(Int64(epoch.correct)), .integer(Int64(epoch.total)),
-          .number(Double(epoch.correct) / Double(max(1, epoch.total))),
-        ])
-      }, checkpoint: { state in if let checkpoint { try AtomicFile.write(state.text(), to: checkpoint) } })
-    try OutputFormat.show(table, invocation)
+    let result = try training.train(
+      train, calibration: calibration, test: test, progress: { complain(describe($0)) },
+      save: { state in if let checkpoint { try AtomicFile.write(state.checkpoint.text(), to: checkpoint) } })
+    try OutputFormat.show(table(result.epochs), invocation)
+    if let kept = result.epochs.first(where: \.isKept), training.passes > 0 || result.epochs.count > 2 {
+      let rate = "learning rate \(DisplayNumber.significant(Double(training.rate), digits: 2))"
+      complain(
+        kept.number == 0
+          ? "warning: training (\(rate)) was worse or no better on the held-back rows; the untrained model (ptq 0) is kept"
+          : "simrun: \(rate); kept the best model on the held-back rows, \(describe(kept))")
+    }
     if let path = invocation.text("export-qdq") {
       try QuantData.write(result.network, OnnxWriter.bytes(result.network, plan: result.plan), to: path)
     }
     return .success
+  }
+
+  private static func describe(_ epoch: QuantizationAwareTraining.Epoch) -> String {
+    "\(epoch.stage) \(epoch.number): "
+      + (epoch.total > 0
+        ? "\(epoch.correct) of \(epoch.total) correct" : "\(DisplayNumber.fixed(epoch.sqnr_dB, decimals: 1)) dB SQNR")
+  }
+
+  private static func table(_ epochs: [QuantizationAwareTraining.Epoch]) -> Table {
+    var table = Table(
+      ["epoch", "stage", "loss", "correct", "total", "accuracy", "sqnr_db", "kept"], text: ["stage", "kept"])
+    for epoch in epochs {
+      table.append([
+        .integer(Int64(epoch.number)), .text(epoch.stage), .metric(epoch.loss),
+        epoch.total == 0 ? .empty : .integer(Int64(epoch.correct)), .integer(Int64(epoch.total)),
+        .metric(Double(epoch.correct) / Double(epoch.total)), .number(epoch.sqnr_dB), epoch.isKept ? "yes" : "no",
+      ])
+    }
+    return table
   }
 
   private static func settings(_ invocation: Invocation) throws -> QuantizationAwareTraining.Settings {
@@ -86,7 +107,7 @@ enum QuantQatVerb {
     settings.batch = Int(try invocation.integer("batch", in: 1...65_536) ?? 32)
     settings.seed = UInt64(try invocation.integer("seed", in: 0...Int64.max) ?? 1)
     settings.rangeDecay = try invocation.number("ema", in: 0...1) ?? 0.99
-    settings.rate = Float(try invocation.number("rate", in: 0...10) ?? 0.001)
+    if let rate = try invocation.number("rate", in: 0...10) { settings.rate = Float(rate) }
     return settings
   }
 

@@ -22,7 +22,7 @@ enum QuantRunVerb {
     ])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
-    let network = try QuantData.network(invocation)
+    let network = try QuantData.network(invocation, runsAsStored: true)
     let rows = try QuantData.rows(invocation, for: network)
     let results = Forward(network).results(rows.inputs)
     var table = Table(["output", "shape", "minimum", "maximum", "mean"], text: ["output", "shape"])

@@ -2,6 +2,11 @@ import QuantEval
 import Reporting
 import TextFormats
 
+extension Table.Cell {
+  /// A number, or an empty cell for a metric that is missing or undefined.
+  static func metric(_ value: Double?) -> Table.Cell { value.flatMap { $0.isNaN ? nil : .number($0) } ?? .empty }
+}
+
 /// The tables of `quant eval`.
 enum QuantTables {
   /// The outcome with the most rows right; of equals the one with the least noise.
@@ -18,17 +23,23 @@ enum QuantTables {
     var table = Table(
       [
         "wbits", "abits", "weights", "activation", "correct", "total", "accuracy", "agree_with_fp32", "logit_cosine",
-        "logit_sqnr_db", "top5_accuracy", "logit_mse", "size_bytes", "runtime_ms",
+        "logit_sqnr_db", "top5_accuracy", "logit_mse", "size_bytes", "runtime_ms", "pooled_cosine", "neighbour_overlap",
       ], text: ["wbits", "abits", "weights", "activation"])
     func append(_ names: [Table.Cell], _ score: ModelScore, bytes: Int, milliseconds: Double? = nil) {
       table.append(
         names + cells(score) + [
           score.total == 0 ? .empty : .number(Double(score.correctInFive) / Double(score.total)),
-          .number(score.logits.meanSquaredError), .integer(Int64(bytes)), milliseconds.map { .number($0) } ?? .empty,
+          .number(score.logits.meanSquaredError), .integer(Int64(bytes)), .metric(milliseconds),
+          .metric(score.embedding?.pooledCosine), .metric(score.embedding?.neighbourOverlap),
         ])
     }
+    let stored = study.original.storedFormat
     append(
-      [32, 32, "float", "float"], study.floatScore, bytes: study.network.parameterBytes([:]),
+      [
+        .integer(Int64(stored.weightBits)), .integer(Int64(stored.activationBits)), .text(stored.name),
+        .text(stored.name),
+      ],
+      study.floatScore, bytes: stored.isQuantized ? stored.fileBytes : study.network.parameterBytes([:]),
       milliseconds: export?.floatMilliseconds)
     for outcome in outcomes {
       append(
@@ -54,7 +65,7 @@ enum QuantTables {
   private static func cells(_ score: ModelScore) -> [Table.Cell] {
     [
       score.total == 0 ? .empty : .integer(Int64(score.correct)), .integer(Int64(score.total)),
-      score.total == 0 ? .empty : .number(score.accuracy), .number(score.agreement), .number(score.logits.cosine),
+      score.total == 0 ? .empty : .number(score.accuracy), .metric(score.agreement), .number(score.logits.cosine),
       .number(score.logits.signalToNoise_dB),
     ]
   }
@@ -93,7 +104,7 @@ enum QuantTables {
       ["bits", "layer", "correct", "agree_with_fp32", "logit_sqnr_db", "parameters"], text: ["layer"])
     for row in ranking {
       table.append([
-        .integer(Int64(row.bits)), .text(row.layer), .integer(Int64(row.score.correct)), .number(row.score.agreement),
+        .integer(Int64(row.bits)), .text(row.layer), .integer(Int64(row.score.correct)), .metric(row.score.agreement),
         .number(row.score.logits.signalToNoise_dB), .integer(Int64(row.parameters)),
       ])
     }
@@ -105,7 +116,7 @@ enum QuantTables {
     var table = Table(["fix", "correct", "agree_with_fp32", "logit_sqnr_db"], text: ["fix"])
     for row in fixes {
       table.append([
-        .text(row.fix), .integer(Int64(row.score.correct)), .number(row.score.agreement),
+        .text(row.fix), .integer(Int64(row.score.correct)), .metric(row.score.agreement),
         .number(row.score.logits.signalToNoise_dB),
       ])
     }

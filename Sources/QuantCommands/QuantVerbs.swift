@@ -10,12 +10,14 @@ public enum QuantVerbs {
   public static let verb = Verb(
     "quant", "Measure the effect of quantizing or pruning a neural network, layer by layer.",
     verbs: [
-      QuantEvalVerb.verb, QuantRunVerb.verb, QuantCalibrateVerb.verb, QuantPruneVerb.verb, QuantQatVerb.verb,
+      QuantCompareVerb.verb, QuantEvalVerb.verb, QuantRunVerb.verb, QuantCalibrateVerb.verb, QuantPruneVerb.verb,
+      QuantQatVerb.verb,
       QuantTrainVerb.verb,
     ])
 
   /// What each of them does.
   public static let actions = [
+    VerbAction(path: ["quant", "compare"], run: QuantCompareVerb.run),
     VerbAction(path: ["quant", "eval"], run: QuantEvalVerb.run),
     VerbAction(path: ["quant", "run"], run: QuantRunVerb.run),
     VerbAction(path: ["quant", "calibrate"], run: QuantCalibrateVerb.run),

@@ -5,12 +5,14 @@ import TextFormats
 /// What a page of configurations comes to, in sentences.
 struct QuantVerdict {
   private let floatScore: ModelScore
+  private let format: String
   private let outcomes: [EvaluationStudy.Outcome]
   private let remedy: (tried: FixProposal, before: FixProposal)?
 
   /// `fixes` are the remedies of the worst configuration: that itself first, then the best.
   init(_ study: EvaluationStudy, _ outcomes: [EvaluationStudy.Outcome], fixes: [FixProposal]) {
     floatScore = study.floatScore
+    format = study.original.storedFormat.name
     self.outcomes = outcomes
     remedy = fixes.count > 1 ? (fixes[1], fixes[0]) : nil
   }
@@ -19,7 +21,7 @@ struct QuantVerdict {
   var sentences: [String] {
     var found: [String] = []
     if floatScore.total > 0 {
-      found.append("The float model gets \(floatScore.correct) of \(floatScore.total) correct.")
+      found.append("The \(format) model gets \(floatScore.correct) of \(floatScore.total) correct.")
     }
     for precision in precisions {
       let ranked = outcomes.filter { self.precision($0) == precision }.sorted { isBetter($0.score, $1.score) }
@@ -51,11 +53,12 @@ struct QuantVerdict {
   /// By right answers where classes are known, else by agreement with the float network; ties by noise.
   private func isBetter(_ one: ModelScore, _ other: ModelScore) -> Bool {
     if one.total > 0, one.correct != other.correct { return one.correct > other.correct }
-    if one.agreement != other.agreement { return one.agreement > other.agreement }
+    if !one.agreement.isNaN, one.agreement != other.agreement { return one.agreement > other.agreement }
     return one.logits.signalToNoise_dB > other.logits.signalToNoise_dB
   }
 
   private func told(_ score: ModelScore) -> String {
+    if score.agreement.isNaN { return "\(DisplayNumber.fixed(score.logits.signalToNoise_dB, decimals: 1)) dB SQNR" }
     let agreement = "\(DisplayNumber.significant(score.agreement * 100, digits: 3)) % agreement with float"
     guard score.total > 0 else { return agreement }
     return "\(score.correct) correct, \(agreement)"

@@ -1,0 +1,143 @@
+import QuantEval
+import Reporting
+import TextFormats
+
+/// The files of `quant compare --out`.
+struct ComparePage {
+  let original: ComparedModel
+  let models: [ComparedModel]
+  let reference: ReferenceOutputs
+  let warnings: [String]
+
+  /// Above this SQNR, a difference is only the rounding of 32-bit floats.
+  private static let exact_dB = 100.0
+
+  func write(to folder: OutputDirectory) throws {
+    try folder.write(CompareTables.summary(models), to: "compare.csv")
+    try folder.write(CompareTables.layers(models), to: "layers.csv")
+    var sections: [ReportPage.Section] = []
+    if !warnings.isEmpty { sections.append(.init("Warnings", [.sentences(warnings)])) }
+    if models.count > 1 { sections.append(.init("Overview", [.table(overview)])) }
+    sections += models.map { .init(name($0), [.keyFigures(figures($0)), .sentences(findings($0))] + layers($0)) }
+    sections.append(
+      .init("Files", [.links([("compare.csv", "one row for each model"), ("layers.csv", "the error at every node")])]))
+    let page = ReportPage(
+      title: "Quantization loss against \(name(original))",
+      subtitle: "\(reference.outputs.shape[0]) rows; the output is scored as \(reference.kind.rawValue)",
+      sections: sections)
+    try folder.write(page.html, to: "report.html")
+  }
+
+  /// The file's name, or its path if another file has the same name.
+  private func name(_ model: ComparedModel) -> String {
+    let name = model.path.split(separator: "/").last ?? ""
+    return ([original] + models).count { $0.path.split(separator: "/").last == name } > 1 ? model.path : String(name)
+  }
+
+  private var overview: Table {
+    let texts = ["model", "quantization"]
+    var table = Table(texts + figures(original).map(\.meaning), text: texts)
+    for model in models {
+      table.append(([name(model), model.format.name] + figures(model).map(\.value)).map { .text($0) })
+    }
+    return table
+  }
+
+  private func figures(_ model: ComparedModel) -> [(value: String, meaning: String)] {
+    func cosine(_ value: Double) -> String { value.isNaN ? "undefined" : DisplayNumber.fixed(value, decimals: 4) }
+    var figures = [
+      (size(model), "size"), (decibels(model.score.logits), "output SQNR"),
+      (cosine(model.score.logits.cosine), "cosine"),
+    ]
+    if !model.score.agreement.isNaN {
+      figures.append(("\(percent(model.score.agreement)) %", "top-1 agreement by \(unit)"))
+    }
+    if let embedding = model.score.embedding {
+      figures.append((cosine(embedding.pooledCosine), "cosine of pooled vectors"))
+      if let overlap = embedding.neighbourOverlap {
+        figures.append(("\(percent(overlap)) %", "top-\(embedding.neighbours) neighbour overlap"))
+      }
+    }
+    if let accuracy = model.accuracy { figures.append(("\(percent(accuracy.loss)) points", "accuracy loss")) }
+    return figures
+  }
+
+  private func findings(_ model: ComparedModel) -> [String] {
+    let format = model.format
+    var sentences = [
+      "Format: \(format.name), stored with \(format.weightBits)-bit weights and \(format.activationBits)-bit layer inputs. "
+        + "Its size is \(percent(model.sizeRatio)) % of the original's \(size(original))."
+    ]
+    if let accuracy = model.accuracy {
+      let interval = accuracy.interval
+      sentences.append(
+        "It gets \(accuracy.correct) of \(accuracy.total) \(unit)s right, the original \(accuracy.originalCorrect). "
+          + "The paired 95 % interval of the loss is \(percent(interval.lowerBound)) to \(percent(interval.upperBound)) "
+          + "points" + (interval.contains(0) ? ", which includes zero." : "."))
+    }
+    if let worst = sources(model).first {
+      sentences.append("The largest error of a single node arises at \(worst.layer): \(decibels(worst.layerwise)).")
+    }
+    return sentences
+  }
+
+  /// The nodes that add an error of their own, the worst first.
+  private func sources(_ model: ComparedModel) -> [LayerError] {
+    model.layers.filter { $0.layerwise.signalToNoise_dB < Self.exact_dB }
+      .sorted { $0.layerwise.signalToNoise_dB < $1.layerwise.signalToNoise_dB }
+  }
+
+  private func layers(_ model: ComparedModel) -> [ReportPage.Item] {
+    let matched = model.layers.filter { $0.match != nil }
+    let coverage = ReportPage.Item.remark(
+      "\(matched.count) of \(model.layers.count) nodes of the original were matched, and compared on \(model.layerRows) "
+        + "rows."
+        + (matched.count < model.layers.count ? " The error of the others counts at the next matched node." : ""))
+    let worst = sources(model).prefix(10)
+    guard !worst.isEmpty else { return [.paragraph("No matched node differs from the original."), coverage] }
+    let shown = matched.filter { layer in layer.hasWeights || worst.contains { $0.layer == layer.layer } }
+    func bars(_ signal: (LayerError) -> SignalComparison) -> [BarChart.Value] {
+      shown.map { signal($0).signalToNoise_dB }.map { .init($0 < Self.exact_dB ? $0 : .nan) }
+    }
+    let chart = BarChart(
+      "Where the error arises", x: "layer, in execution order", y: ChartAxis("SQNR", unit: "dB"),
+      categories: shown.map(label),
+      series: [.init("this node alone", bars(\.layerwise)), .init("accumulated", bars(\.graphwise))])
+    let texts = ["nodes with the largest error", "operator"]
+    var table = Table(texts + ["this node alone", "accumulated"], text: texts)
+    for layer in worst {
+      table.append(
+        [layer.layer, layer.operation, decibels(layer.layerwise), decibels(layer.graphwise)].map { .text($0) })
+    }
+    let remark =
+      "Lower is worse: each 6 dB less doubles the error. A node alone gets the original's inputs, and exact or overflowing nodes have no bar."
+    guard bars(\.layerwise).contains(where: \.value.isFinite) else { return [.table(table), coverage] }
+    return [.figure(chart, remark: remark, dataFile: "layers.csv"), .table(table), coverage]
+  }
+
+  /// Shortens a name like `/encoder/layer.3/attention/self/key/MatMul` for the chart, to `3/atte/self/key`.
+  private func label(_ layer: LayerError) -> String {
+    var parts = layer.layer.split(separator: "/")
+    if parts.count > 1, layer.hasWeights, parts.last == layer.operation[...] { parts.removeLast() }
+    guard let block = parts.dropLast().lastIndex(where: { $0.last?.isNumber == true }) else {
+      return parts.joined(separator: "/")
+    }
+    let rest = parts[(block + 1)...]
+    let path = rest.count > 2 ? rest.dropLast().map { $0.prefix(4) } + rest.suffix(1) : Array(rest)
+    return ([parts[block].drop { !$0.isNumber }] + path).joined(separator: "/")
+  }
+
+  private var unit: String { reference.hasTokens ? "token" : "row" }
+
+  private func percent(_ share: Double) -> String { DisplayNumber.fixed(100 * share, decimals: 1) }
+
+  private func size(_ model: ComparedModel) -> String {
+    let text = DisplayNumber.scaled(Double(model.format.fileBytes))
+    return "\(text.filter { !$0.isLetter }) \(text.filter(\.isLetter))B"
+  }
+
+  private func decibels(_ signal: SignalComparison) -> String {
+    guard signal.isFinite else { return "overflow" }
+    return signal.noiseShare == 0 ? "exact" : "\(DisplayNumber.fixed(signal.signalToNoise_dB, decimals: 1)) dB"
+  }
+}

@@ -1,0 +1,36 @@
+import QuantEval
+import TextFormats
+
+/// The tables of `quant compare`.
+enum CompareTables {
+  static func summary(_ models: [ComparedModel]) -> Table {
+    let texts = ["model", "quantization"]
+    var table = Table(texts + CompareColumn.allCases.map(\.rawValue), text: texts)
+    for model in models {
+      let numbers = CompareColumn.allCases.map { column -> Table.Cell in
+        column.value(of: model).map { column.isCount ? .integer(Int64($0)) : .number($0) } ?? .empty
+      }
+      table.append([.text(model.path), .text(model.format.name)] + numbers)
+    }
+    return table
+  }
+
+  static func layers(_ models: [ComparedModel]) -> Table {
+    let texts = ["model", "layer", "operator", "matched_tensor", "matched_by"]
+    var table = Table(
+      texts + ["graphwise_sqnr_db", "graphwise_cosine", "layerwise_sqnr_db", "layerwise_cosine"], text: texts)
+    for model in models {
+      for layer in model.layers {
+        var row: [Table.Cell] = [.text(model.path), .text(layer.layer), .text(layer.operation)]
+        if let match = layer.match {
+          row += [.text(match.tensor), .text(match.isByName ? "name" : "values")]
+          for signal in [layer.graphwise, layer.layerwise] {
+            row += [.number(signal.signalToNoise_dB), .metric(signal.cosine)]
+          }
+        }
+        table.append(row + Array(repeating: .empty, count: table.columns.count - row.count))
+      }
+    }
+    return table
+  }
+}

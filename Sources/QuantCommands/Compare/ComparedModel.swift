@@ -1,0 +1,82 @@
+import QuantEval
+
+/// What `quant compare` measured for one file.
+struct ComparedModel {
+  let path: String
+  let format: StoredFormat
+  /// Its size over that of the original.
+  let sizeRatio: Double
+  let score: ModelScore
+  let accuracy: AccuracyLoss?
+  /// Output values that are infinite or NaN.
+  let nonFinite: Int
+  var layers: [LayerError] = []
+  /// The rows on which the layers were compared.
+  var layerRows = 0
+
+  init(_ path: String, _ network: Network, outputs: Tensor, _ reference: ReferenceOutputs, original: Network) {
+    self.path = path
+    format = network.storedFormat
+    sizeRatio = Double(format.fileBytes) / Double(original.storedFormat.fileBytes)
+    let result = reference.score(outputs)
+    score = result.score
+    accuracy = result.accuracy
+    nonFinite = result.nonFinite
+  }
+}
+
+/// The numeric columns of `quant compare`, in their order.
+enum CompareColumn: String, CaseIterable {
+  case weightBits = "wbits"
+  case activationBits = "abits"
+  case size = "size_bytes"
+  case sizeRatio = "size_ratio"
+  case sqnr = "sqnr_db"
+  case cosine
+  case agreement
+  case pooledCosine = "pooled_cosine"
+  case neighbourOverlap = "neighbour_overlap"
+  case total
+  case originalAccuracy = "original_accuracy"
+  case accuracy
+  case accuracyLoss = "accuracy_loss"
+  case accuracyLossLow = "accuracy_loss_low_95"
+  case accuracyLossHigh = "accuracy_loss_high_95"
+  case nonFinite = "non_finite"
+
+  var isCount: Bool { [.weightBits, .activationBits, .size, .total, .nonFinite].contains(self) }
+
+  /// What a run needs for the column to have values.
+  var requirement: String {
+    switch self {
+    case .agreement: "an output of class scores (see --output-kind)"
+    case .pooledCosine: "an output of embeddings (see --output-kind)"
+    case .neighbourOverlap: "an output of embeddings (see --output-kind) and at least four rows"
+    default: "labels"
+    }
+  }
+
+  /// Returns `nil` if the metric does not apply or cannot be computed.
+  func value(of model: ComparedModel) -> Double? {
+    let value: Double? =
+      switch self {
+      case .weightBits: Double(model.format.weightBits)
+      case .activationBits: Double(model.format.activationBits)
+      case .size: Double(model.format.fileBytes)
+      case .sizeRatio: model.sizeRatio
+      case .sqnr: model.score.logits.signalToNoise_dB
+      case .cosine: model.score.logits.cosine
+      case .agreement: model.score.agreement
+      case .pooledCosine: model.score.embedding?.pooledCosine
+      case .neighbourOverlap: model.score.embedding?.neighbourOverlap
+      case .total: model.accuracy.map { Double($0.total) }
+      case .originalAccuracy: model.accuracy.map { Double($0.originalCorrect) / Double($0.total) }
+      case .accuracy: model.accuracy.map { Double($0.correct) / Double($0.total) }
+      case .accuracyLoss: model.accuracy?.loss
+      case .accuracyLossLow: model.accuracy?.interval.lowerBound
+      case .accuracyLossHigh: model.accuracy?.interval.upperBound
+      case .nonFinite: Double(model.nonFinite)
+      }
+    return value?.isNaN == true ? nil : value
+  }
+}
