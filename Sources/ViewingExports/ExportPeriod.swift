@@ -36,9 +36,11 @@ package struct ExportPeriod {
       throw InputError(reader.source, "the table has no row with a play", suggestion: reader.skippedRows.first)
     }
     let hasOnlyDates = step >= 86_400 && earliest.truncatingRemainder(dividingBy: 86_400) == 0
-    stepS =
-      step < 60 ? 0 : hasOnlyDates || reader.has(.plays) ? (slots.count < 3 ? min(86_400, step) : step) : min(60, step)
-    if step == 3_600, reader.rowCount > 10 * slots.count { stepS = step }
+    // Sessions whose times were rounded to minutes or hours would arrive in bursts.
+    let isRounded = step <= 3_600 && reader.rowCount > 10 * slots.count
+    if step >= 60, hasOnlyDates || reader.has(.plays) || isRounded {
+      stepS = slots.count < 3 ? min(86_400, step) : step
+    }
     zoneS = reader.isUTC && !hasOnlyDates ? zone(earliest) : 0
     let gap = zip(slots, slots.dropFirst()).map { $1 - $0 }.max() ?? 0
     let midnight = ((earliest + zoneS) / 86_400).rounded(.down) * 86_400 - zoneS

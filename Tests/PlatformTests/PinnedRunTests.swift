@@ -29,10 +29,9 @@ struct PinnedRunTests {
 
   @Test("cache runs with LRU, with nightly placement, and on an extended table of sessions")
   func cacheRuns() throws {
-    #expect(Self.fingerprint(try TestWeek.lru.get()) == "PIN1")
-    #expect(Self.fingerprint(try TestWeek.nightly.get()) == "PIN2")
     let recorded = try TestRecord.scenario(TestRecord.changing(days: 4), [TestWeek.placement, "cdn.edge.disk=4GB"])
-    #expect(Self.fingerprint(try TestPlatform.run(recorded)) == "PIN3")
+    let found = try [TestWeek.lru.get(), TestWeek.nightly.get(), TestPlatform.run(recorded)].map(Self.fingerprint)
+    #expect(found == ["PIN"])
   }
 
   @Test("plain")

@@ -52,7 +52,9 @@ struct RecordedDemandTests {
       other.accessMbps = 1
       return session.arrivedS < 3 * day ? session : other
     }
-    let runs = try [sessions, changed].map { try run($0, [TestWeek.placement, "cdn.edge.disk=5GB"]) }
+    let runs = try [sessions, changed].map {
+      try run($0, [TestWeek.placement, "cdn.edge.disk=5GB", "cdn.sample_rate=1"])
+    }
     for metric in ["daily_fill_bytes", "daily_byte_hit_ratio"] {
       #expect(runs[0].curve(metric).prefix(3) == runs[1].curve(metric).prefix(3))
       #expect(runs[0].curve(metric)[2] > 0 && runs[0].curve(metric)[4] != runs[1].curve(metric)[4])
@@ -69,13 +71,13 @@ struct RecordedDemandTests {
   @Test("a week predicts the third week of a changing demand", arguments: ["lru", "hot-title-placement"])
   func succession(policy: String) throws {
     let settings = ["duration=21d", "warmup=14d", "cdn.edge.disk=2GB", "cdn.edge.policy=\(policy)"]
-    let real = try run(TestRecord.changing(days: 21), settings)
-    let extended = try run(TestRecord.changing(days: 7), settings)
+    let real = try run(TestRecord.changing(days: 21, releaseHour: 12), settings)
+    let extended = try run(TestRecord.changing(days: 7, releaseHour: 12), settings)
     #expect(extended.value("recorded_days") == 7 && extended.value("extended_days") == 14)
     #expect(extended.value("sessions") == 7 * 720 && !(extended.value("assumes_popularity_changes") > 0))
     #expect(abs(extended.value("edge_bytes") / real.value("edge_bytes") - 1) < 0.01)
     #expect(abs(extended.value("byte_hit_ratio") - real.value("byte_hit_ratio")) < 0.03)
-    #expect(try run(TestRecord.changing(days: 7), settings, jobs: 3).digest == extended.digest)
+    #expect(try run(TestRecord.changing(days: 7, releaseHour: 12), settings, jobs: 3).digest == extended.digest)
   }
 
   @Test("releases are new titles in each repetition, and ten days repeat their last week")
@@ -119,7 +121,7 @@ struct RecordedDemandTests {
     let cold = try run(sessions, settings)
     #expect(cold.value("sessions") == 60 && cold.value("byte_hit_ratio") < 0.7)
     #expect(try run(sessions, settings + ["cdn.history=1d"]).value("byte_hit_ratio") > 0.97)
-    // The releases of that day are half of the demand, and the night before has counted two hours of them.
+    // The releases of that day are half of the demand, and placement at midnight has not seen them.
     let placed = try run(sessions, settings + [TestWeek.placement, "cdn.edge.fill_start=00:00"])
     #expect(abs(placed.value("byte_hit_ratio") - 0.5) < 0.15)
   }

@@ -23,8 +23,8 @@ enum TestRecord {
   static func steady(days: Double) -> [ListedSession] { sessions(days: days) { 180 + $1.below(20) } }
 
   /// Half of the sessions watch ten lasting titles, and the others the five releases of their day.
-  static func changing(days: Double) -> [ListedSession] {
-    sessions(days: days) { $1.chance(0.5) ? $1.below(10) : 10 + 5 * Int($0) + $1.below(5) }
+  static func changing(days: Double, releaseHour: Double = 24) -> [ListedSession] {
+    sessions(days: days) { $1.chance(0.5) ? $1.below(10) : 10 + 5 * Int($0 + 1 - releaseHour / 24) + $1.below(5) }
   }
 
   static func scenario(_ sessions: [ListedSession], _ overrides: [String] = []) throws -> Scenario {

@@ -33,6 +33,12 @@ struct WeeklyCurveTests {
     #expect(abs(runs[1].value("cost_per_month") / runs[0].value("cost_per_month") - 1) < 0.06)
   }
 
+  @Test("a disk that grows only by releases is cold only if it will fill", arguments: [("5TB", 0.0), ("50GB", 2)])
+  func growth(disk: String, cold: Double) throws {
+    let scenario = try TestRecord.scenario(TestRecord.changing(days: 12), ["duration=12d", "cdn.edge.disk=\(disk)"])
+    #expect(try TestPlatform.run(scenario).value("cold_caches") == cold)
+  }
+
   @Test("a large release is not taken for warming")
   func release() throws {
     #expect(HitRatioTrend.rise(ofDays: [0.5, 0.6, 0.61, 0.6, 0.6, 0.61, 0.66, 0.67]) == nil)

@@ -87,6 +87,20 @@ struct CacheLives: Sendable {
     return Double(missed) > Double(life.settings.diskBytes) * (forgetsSoon ? 1.5 : 10)
   }
 
+  /// Whether a disk that no run could fill has stopped warming: it stores a steady share of the requested bytes.
+  private func growsOnlyByNewTitles(_ life: Life) -> Bool {
+    guard let last = life.run.last, last.at >= .zero + .day * 8,
+      let quarter = life.run.last(where: { $0.at.sinceStart <= last.at.sinceStart / 4 }),
+      let middle = life.run.last(where: { $0.at.sinceStart <= last.at.sinceStart / 2 })
+    else { return false }
+    func storedShare(from start: CacheMark, to end: CacheMark) -> Double {
+      Double(end.residentBytes - start.residentBytes) / Double(max(1, end.requestedBytes - start.requestedBytes))
+    }
+    let daily = Double(last.residentBytes - middle.residentBytes) / ((last.at - middle.at) / .day)
+    return storedShare(from: quarter, to: middle) - storedShare(from: middle, to: last) < Self.leastGrowth
+      && Double(last.residentBytes) + 365 * daily < Double(life.settings.diskBytes)
+  }
+
   /// `nil` unless the disk was still filling at the end of the warm-up.
   private func unfilled(_ life: Life) -> ColdCaches? {
     guard let last = life.run.last else { return nil }
@@ -95,7 +109,8 @@ struct CacheLives: Sendable {
     let start = measuredFrom ?? life.history.last ?? life.run[0]
     let (disk, requested) = (Double(life.settings.diskBytes), last.requestedBytes - (measuredFrom?.requestedBytes ?? 0))
     guard Double(start.residentBytes) < Self.full * disk, requested > 0,
-      Double(last.residentBytes - start.residentBytes) > Self.leastGrowth * Double(requested)
+      Double(last.residentBytes - start.residentBytes) > Self.leastGrowth * Double(requested),
+      !growsOnlyByNewTitles(life)
     else { return nil }
     let points = (life.history + life.run).map {
       (days: ($0.at.sinceStart + history) / .day, occupancy: Double($0.residentBytes) / disk)
