@@ -47,7 +47,15 @@ package struct ExportOptions: Sendable {
     let roles = Set(keys.filter { !$0.hasPrefix("duration") }.compactMap { ColumnRole.meanings[$0]?.role })
     let hasViewing = !roles.isDisjoint(with: [.watch, .meanWatch, .plays])
     let hasRequests =
-      keys.contains { key in ["url", "uri", "uristem", "path", "request", "objid"].contains(where: key.hasSuffix) }
+      keys.contains { ["objid", "bytes", "bytessent", "bodybytessent", "scbytes"].contains($0) }
+      || rows.sample.prefix(100).count(where: isRequest) * 2 > min(100, rows.sample.count)
     return hasRequests ? hasViewing && roles.contains(.title) : hasViewing || roles.contains(.title)
+  }
+
+  /// Whether a row has the URL of a media segment, or any URL and the status of a successful response.
+  private static func isRequest(_ cells: [String]) -> Bool {
+    let urls = cells.filter { $0.hasPrefix("/") || $0.hasPrefix("http") || $0.hasPrefix("GET ") }
+    return !urls.isEmpty && cells.contains { $0 == "200" || $0 == "206" }
+      || urls.contains { url in [".m4s", ".m4v", ".m4a", ".ts", ".cmf"].contains { url.contains($0) } }
   }
 }

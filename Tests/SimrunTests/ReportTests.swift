@@ -66,7 +66,9 @@ struct ReportPageTests {
     #expect(try Tool.call(smoke, "--until", "6min", "--quiet", "--out", "\(scratch.path)/a").status == 0)
     let first = try scratch.files("a")["report.html"]
     // A chart of an earlier page goes with it, a picture that no page shows is somebody else's.
-    for name in ["stale", "own"] { _ = try scratch.write("old", to: "a/charts/\(name).svg") }
+    for name in ["stale", "own"] {
+      _ = try scratch.write(#"<svg class="chart" role="img"/>"#, to: "a/charts/\(name).svg")
+    }
     _ = try scratch.write(try #require(first) + #"<a href="charts/stale.svg">"#, to: "a/report.html")
     #expect(try Tool.call("report", "\(scratch.path)/a").status == 0)
     #expect(try scratch.files("a")["report.html"] == first)

@@ -24,4 +24,12 @@ public struct MetricRow: Sendable, Equatable {
     self.value = value
     self.timeS = timeS
   }
+
+  /// Two rows without a value are equal, so that the tables of equal runs are.
+  public static func == (left: MetricRow, right: MetricRow) -> Bool {
+    (left.component, left.entity, left.metric, left.unit, left.timeS) == (
+      right.component, right.entity, right.metric, right.unit, right.timeS
+    )
+      && (left.value == right.value || left.value.isNaN && right.value.isNaN)
+  }
 }
