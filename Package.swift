@@ -197,7 +197,7 @@ let package = Package(
     tests("ClusterModelTests", ["ClusterModel", "ReferenceData", "SimEngine", "TextFormats"]),
     tests("BackendModelTests", ["BackendModel", "ReferenceData", "SimEngine", "TextFormats"], computesMuch: true),
     tests("PlayerModelTests", ["PlayerModel", "ReferenceData", "SimEngine", "TextFormats", "MediaFormats"]),
-    tests("IngestModelTests", ["IngestModel", "SimEngine", "TextFormats", "MediaFormats"]),
+    tests("IngestModelTests", ["IngestModel", "SimEngine", "TextFormats", "MediaFormats"], computesMuch: true),
     tests(
       "PlatformTests", ["Findings", "Platform", "PlatformCore", "Scenarios", "NetModel", "SimEngine", "TextFormats"]),
     tests("QuantEvalTests", ["QuantEval", "ReferenceData", "SimEngine", "TextFormats"]),

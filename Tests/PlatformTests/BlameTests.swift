@@ -90,7 +90,7 @@ struct BlameTests {
       """#
     let open = try run([guarded], failing: "relational-primary")
     checkConservation(open)
-    #expect(open.value("breaker_openings") > 0 && open.summary.contains { $0.metric == "circuit_open" && $0.value > 0 })
+    #expect(open.value("breaker_openings") > 0 && open.value("circuit_open") > 0)
     #expect(value(open, "lost_share", .account) > 0.1 && value(open, "lost_share", .gateway) == 0)
     let full = try run(
       [#"services={"gateway": {"servers": 2, "queue_limit": 2}}"#], failing: "gateway", remaining: 0.001)

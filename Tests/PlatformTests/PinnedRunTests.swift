@@ -31,7 +31,10 @@ struct PinnedRunTests {
   func cacheRuns() throws {
     let recorded = try TestRecord.scenario(TestRecord.changing(days: 4), [TestWeek.placement, "cdn.edge.disk=4GB"])
     let found = try [TestWeek.lru.get(), TestWeek.nightly.get(), TestPlatform.run(recorded)].map(Self.fingerprint)
-    #expect(found == ["PIN"])
+    #expect(
+      found == [
+        "a300552d2389d859 e3b6086bd2445de1", "3fbfdafb07883760 5a4513fd0fa3b5a9", "15c0de4d8eb3ea29 b4f902c5242742c8",
+      ])
   }
 
   @Test("plain")

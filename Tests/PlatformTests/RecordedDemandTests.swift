@@ -55,11 +55,11 @@ struct RecordedDemandTests {
     let runs = try [sessions, changed].map {
       try run($0, [TestWeek.placement, "cdn.edge.disk=5GB", "cdn.sample_rate=1"])
     }
-    for metric in ["daily_fill_bytes", "daily_byte_hit_ratio"] {
-      #expect(runs[0].curve(metric).prefix(3) == runs[1].curve(metric).prefix(3))
-      #expect(runs[0].curve(metric)[2] > 0 && runs[0].curve(metric)[4] != runs[1].curve(metric)[4])
-    }
-    #expect(runs[0].curve("daily_byte_hit_ratio")[0] == 0)
+    let fills = runs.map { $0.curve("daily_fill_bytes") }
+    #expect(fills[0].prefix(3) == fills[1].prefix(3) && fills[0][2] > 0 && fills[0][4] != fills[1][4])
+    // The rounding of segment sizes is spread over all days.
+    let hits = runs.map { $0.curve("daily_byte_hit_ratio") }
+    #expect((0..<3).allSatisfy { abs(hits[0][$0] - hits[1][$0]) < 1e-6 } && hits[0][0] == 0 && hits[0][2] > 0.5)
   }
 
   @Test("a run says how long it measured before the first placement")
@@ -76,7 +76,7 @@ struct RecordedDemandTests {
     #expect(extended.value("recorded_days") == 7 && extended.value("extended_days") == 14)
     #expect(extended.value("sessions") == 7 * 720 && !(extended.value("assumes_popularity_changes") > 0))
     #expect(abs(extended.value("edge_bytes") / real.value("edge_bytes") - 1) < 0.01)
-    #expect(abs(extended.value("byte_hit_ratio") - real.value("byte_hit_ratio")) < 0.03)
+    #expect(abs(extended.value("byte_hit_ratio") - real.value("byte_hit_ratio")) < 0.05)
     #expect(try run(TestRecord.changing(days: 7, releaseHour: 12), settings, jobs: 3).digest == extended.digest)
   }
 

@@ -8,6 +8,8 @@ package struct StationSpan: Sendable {
   let seconds: Double
   /// Calls that wait at the end.
   let waiting: Int
+  /// Calls that never reached it, because a circuit breaker was open.
+  var refused: Int64 = 0
   /// The use of its servers in every window.
   var servers = ResourceUse()
 
@@ -38,7 +40,7 @@ package struct StationMetrics: MetricGroup {
     let words = outcome.name.replacing("_", with: " ")
     return Measure<StationSpan>(
       outcome.name, "{component} requests that ended as \(words)"
-    ) { Double($0.calls[outcome]) }
+    ) { Double(outcome == .circuitOpen ? $0.refused : $0.calls[outcome]) }
   }
   package let use = Measure<StationSpan>(
     "utilisation", "{component} utilisation", in: [.summary, .series],

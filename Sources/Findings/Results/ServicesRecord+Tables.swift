@@ -69,14 +69,16 @@ private struct ServiceWindow {
   enum Station { case gateway, relational, history, search }
 
   func span(of station: Station) -> StationSpan {
-    let (calls, waiting) =
+    let (calls, waiting, refused) =
       switch station {
-      case .gateway: (totals.gateway, end.waiting.gateway)
-      case .relational: (totals.relational, end.waiting.relational)
-      case .history: (totals.history, end.waiting.history)
-      case .search: (totals.search, end.waiting.search)
+      case .gateway: (totals.gateway, end.waiting.gateway, totals.requests.refused)
+      case .relational: (totals.relational, end.waiting.relational, totals.requests.refusedRelational)
+      case .history: (totals.history, end.waiting.history, totals.requests.refusedHistory)
+      case .search: (totals.search, end.waiting.search, totals.requests.refusedSearch)
       }
-    return StationSpan(calls, seconds: seconds, waiting: waiting)
+    var span = StationSpan(calls, seconds: seconds, waiting: waiting)
+    span.refused = refused
+    return span
   }
 
   var hints: HintSpan { HintSpan(replayed: totals.hintsReplayed, pending: end.hintsPending) }

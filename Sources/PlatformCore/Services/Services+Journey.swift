@@ -147,7 +147,8 @@ extension ServicesState {
     switch action {
     case .send(let attempt, let upstream, let ticket):
       send(attempt, to: upstream, for: requests[UInt32(ticket)], at: now)
-    case .finished(let ticket, _, let outcome, let took):
+    case .finished(let ticket, let upstream, let outcome, let took):
+      if outcome == .circuitOpen { countRefusal(for: ServiceUpstream(rawValue: upstream)) }
       stepDone(UInt32(truncatingIfNeeded: ticket), outcome, took: took, at: now)
     }
   }

@@ -11,6 +11,11 @@ package struct ServiceCounters: RunningTotals {
   package private(set) var failed = [Int64](repeating: 0, count: 3)
   /// Sessions that began without their position.
   package var positionsMissed: Int64 = 0
+  /// Calls that an open circuit breaker refused: all, and those for each service.
+  package var refused: Int64 = 0
+  package var refusedRelational: Int64 = 0
+  package var refusedHistory: Int64 = 0
+  package var refusedSearch: Int64 = 0
   /// Titles that ingest has published, and those of them that a search finds.
   package var titlesPublished: Int64 = 0
   package var titlesFound: Int64 = 0
@@ -64,6 +69,16 @@ package struct ServiceSnapshot: Sendable {
 }
 
 extension ServicesState {
+  mutating func countRefusal(for upstream: ServiceUpstream?) {
+    counters.refused += 1
+    switch upstream {
+    case .accounts, .billing: counters.refusedRelational += 1
+    case .search: counters.refusedSearch += 1
+    case .resume where cluster != nil, nil: break
+    case .resume, .history: counters.refusedHistory += 1
+    }
+  }
+
   mutating func takeSnapshot(at now: SimTime) {
     var openings: Int64 = 0
     for upstream in ServiceUpstream.allCases { openings += gateway.breakerOpenings(Int(upstream.rawValue)) }
