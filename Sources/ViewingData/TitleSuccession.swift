@@ -85,7 +85,7 @@ package struct TitleSuccession: Sendable {
     let atEnd = zip(trends, next).map { trend, next in
       next == nil ? max(trend.late, (trend.late - 1) / max(0.02, 1 - trend.lateBeforeFirst / lateTotal)) : trend.late
     }
-    // The groups are disjoint, so their order does not matter.
+    // determinism: the groups are disjoint, so their order does not matter.
     for titles in groups.values {
       let atStart = titles.filter { next[$0] != nil }.sorted { trends[$0].early > trends[$1].early }
       for (title, successor) in zip(atStart, titles.sorted { atEnd[$0] > atEnd[$1] }) {

@@ -41,7 +41,7 @@ struct ExportColumns {
       chosen.unit = given.unit ?? chosen.unit.flatMap { role.units.contains($0) ? $0 : nil }
       columns[role] = chosen
     }
-    let taken = columns.values.map(\.index)
+    let taken = columns.values.map(\.index).sorted()
     func candidates(_ role: ColumnRole) -> [Int] {
       // Vendors export every column, including those that a customer leaves empty.
       func rank(_ index: Int) -> Int {
@@ -120,6 +120,7 @@ struct ExportColumns {
       "playersourceduration": .milliseconds, "weightedaveragebitrate": .bps,
     ]
     isUTC = true
+    // determinism: each entry changes only itself.
     for (role, column) in columns where column.unit == nil { columns[role]?.unit = units[keys[column.index]] }
   }
 

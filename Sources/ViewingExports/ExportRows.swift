@@ -45,7 +45,9 @@ private final class CSVRows: ExportRows {
   func next() throws -> RowCells? { try reader.nextCells() }
 }
 
-/// One JSON object on each line. The columns are the members of the first lines; nested ones are named `video.id`.
+/// One JSON object on each line.
+///
+/// The columns are the members of the first lines; nested ones are named `video.id`.
 private final class JSONLinesRows: ExportRows {
   private(set) var names: [String] = []
   private(set) var sample: [[String]] = []

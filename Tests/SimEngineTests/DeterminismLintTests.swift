@@ -11,7 +11,9 @@ import Testing
     #expect(modules.contains("SimEngine"))
     var files = 0
     for module in modules where module != "Reporting" {
-      let simulates = ["SimEngine", "Scenarios", "PlatformCore"].contains(module) || module.hasSuffix("Model")
+      let simulates =
+        ["SimEngine", "Scenarios", "PlatformCore", "CDNCore", "ViewingData", "ViewingExports"].contains(module)
+        || module.hasSuffix("Model")
       let folder = root.appendingPathComponent(module)
       for path in try FileManager.default.subpathsOfDirectory(atPath: folder.path).sorted()
       where path.hasSuffix(".swift") {

@@ -65,7 +65,9 @@ public struct RequestSizes: Sendable, RandomAccessCollection, ExpressibleByArray
     count += sizes.count
   }
 
-  package mutating func append(_ size: Int64) { withUnsafePointer(to: size) { append(contentsOf: .init(start: $0, count: 1)) } }
+  package mutating func append(_ size: Int64) {
+    withUnsafePointer(to: size) { append(contentsOf: .init(start: $0, count: 1)) }
+  }
 
   private mutating func spread() {
     if common >> 32 != 0 {
