@@ -17,7 +17,7 @@ struct PruningJudge {
     outputs = rows.map { Forward(network).outputs($0.inputs) }
   }
 
-  /// The accuracy of a pruned network, empty without labels; how close its outputs stay is told at once.
+  /// The accuracy of a pruned network, empty without labels; the error of its outputs is reported at once.
   func accuracy(_ pruned: Network, _ what: String) -> Table.Cell {
     guard let rows, let outputs else { return .empty }
     let score = ModelScore(Forward(pruned).outputs(rows.inputs), float: outputs, labels: rows.labels, kind: kind)

@@ -48,7 +48,7 @@ package struct ExportSessions {
     let siteHashes = siteNames.map(hash)
     let root = StreamKey(seed: 1, replication: 0, entity: "fit", purpose: "sessions")
     let hours = AliasTable(weights: ArrivalCurves.typicalDay)
-    // Equal rows of one day are different viewers. A table of counters tells them apart in bounded memory.
+    // Equal rows of one day are different viewers. A table of counters distinguishes them in bounded memory.
     var repeats = [UInt32](repeating: 0, count: period.stepS >= 3_600 ? 1 << 24 : 0)
     var sorter = SessionSorter()
     try reader.forEach { time, row in
