@@ -73,5 +73,7 @@ extension Scenario {
 
 extension FailureKind {
   /// The viewers of a lost site go elsewhere, and fetch there as others do.
-  fileprivate var divertsFetches: Bool { Self.refusesRequests && !(self is EdgeSiteFailure || self is ProviderFailure) }
+  fileprivate var divertsFetches: Bool {
+    cutsOffOrigin || Self.refusesRequests && !(self is EdgeSiteFailure || self is ProviderFailure)
+  }
 }

@@ -54,6 +54,19 @@ struct ViewerSampleTests {
 
   // MARK: - Who is played
 
+  @Test("the visits of a premiere have the lines of its viewers", arguments: 1...4)
+  func premiereLines(seed: Int) throws {
+    func egress(rate: Int) throws -> Double {
+      try TestPlatform.run(
+        [
+          "fidelity=fast", "viewers.memberships=0", "viewers.premiere.sessions=4000", "network.edge_link=100Gbit/s",
+          #"viewers.access=[{"share": 1, "rate": "3Mbit/s", "rate_cv": 0.7}]"#, "viewers.sample_rate=\(rate)",
+        ], identity: RunIdentity(seed: UInt64(seed))
+      ).value("edge_gbps")
+    }
+    #expect(try abs(egress(rate: 20) / egress(rate: 1) - 1) < 0.04)
+  }
+
   @Test("\"auto\" plays everyone on a small platform, and a few hundred thousand sessions on a large one")
   func automatic() throws {
     func played(members: Int) throws -> (rate: Int, sessions: Double) {

@@ -167,11 +167,14 @@ final class Cache: @unchecked Sendable {
   @discardableResult
   func fail(_ failing: [Int], losesContent: Bool) -> [Int] {
     version &+= 1
-    for server in failing { outages[server] += 1 }
-    if losesContent { for server in failing { contentLosses[server] &+= 1 } }
-    let failed = failing.filter { outages[$0] == 1 }
-    for server in failed { servers.setUp(false, server: server, losesContent: losesContent) }
-    return failed
+    for server in failing {
+      outages[server] += 1
+      servers.setUp(false, server: server, losesContent: losesContent)
+      guard losesContent else { continue }
+      contentLosses[server] &+= 1
+      fills.discardPieces(on: server)
+    }
+    return failing.filter { outages[$0] == 1 }
   }
 
   /// Ends an outage of some servers.

@@ -164,21 +164,22 @@ final class CacheNode {
     }
   }
 
-  /// Takes the answer to such a request; returns `false` for any other.
+  /// Takes the answer to such a request; returns `nil` for any other.
   ///
   /// If a viewer has missed the same segment meanwhile, the two answers are alike, and the first is taken for the fill.
-  private func takeFill(_ reply: SegmentReply, at now: SimTime, _ outbox: inout Outbox) -> Bool {
+  private func takeFill(_ reply: SegmentReply, at now: SimTime, _ outbox: inout Outbox) -> Consequence? {
     let key = reply.request.key
     guard !fillsInFlight.isEmpty, !reply.request.isConditional, reply.outcome != .unchanged,
       let count = fillsInFlight[key]
-    else { return false }
+    else { return nil }
+    if reply.outcome == .failed, let delay = settings.retryAfter { return .asksAgain(after: delay) }
     if reply.outcome == .lost {
       upstream.parentIsLost(at: now)
       upstream.ask(reply.request, at: now, &outbox)
     } else {
       fillsInFlight[key] = count > 1 ? count - 1 : nil
     }
-    return true
+    return .waits
   }
 
   func isInFlight(_ key: SegmentKey) -> Bool { fetches.count > 0 && fetches.isInFlight(key) }
@@ -187,7 +188,7 @@ final class CacheNode {
 
   /// Takes what the tier above answers.
   func answered(_ reply: SegmentReply, at now: SimTime, _ outbox: inout Outbox) -> Consequence {
-    if takeFill(reply, at: now, &outbox) { return .waits }
+    if let consequence = takeFill(reply, at: now, &outbox) { return consequence }
     switch reply.outcome {
     case .segment:
       counters.tally[.fetched] += 1

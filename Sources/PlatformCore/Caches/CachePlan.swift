@@ -145,9 +145,7 @@ final class CachePlan: @unchecked Sendable {
     let cache = Cache(
       servers, settings: settings, catalog: catalog, sample: sample, parent: parent, path: path,
       isBypassable: isBypassable, faults: faults)
-    if !scenario.runsCachesOnly {
-      cache.originOutages = scenario.faults(of: OriginFailure.self).compactMap(\.totalLoss)
-    }
+    cache.originOutages = scenario.originOutages
     return cache
   }
 

@@ -72,11 +72,12 @@ struct OriginTier: EgressTier, ~Copyable {
     _ request: SegmentRequest, by asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress,
     _ outbox: inout Outbox
   ) {
-    if service.fails(at: now) {
+    // Segments wait for a dead link. An answer without a body takes no capacity, so it has to fail here.
+    if service.fails(at: now) || egress.isDead && hasNoBody(request, at: now) {
       totals.failures += 1
       egress.reply(.failed, to: request, from: asker, at: now, &outbox)
     } else if request.isConditional {
-      // Segments never change once they are published. The answer is a header, so no link is in its way.
+      // Segments never change once they are published.
       totals.revalidations += 1
       egress.reply(.unchanged, to: request, from: asker, after: service.headerTime, at: now, &outbox)
     } else {
@@ -92,6 +93,10 @@ struct OriginTier: EgressTier, ~Copyable {
       fetchesWaiting += 1
       find(request.key, for: asker, askedAt: now, at: now, &egress)
     }
+  }
+
+  private func hasNoBody(_ request: SegmentRequest, at now: SimTime) -> Bool {
+    request.isConditional || live?.holds(request.key) == true && refusesEarly(request.key, at: now)
   }
 
   private mutating func countLive(_ key: SegmentKey, _ live: LiveProgramme) {

@@ -8,24 +8,37 @@ package struct FillTotals: RunningTotals {
   /// Bytes and segments that were requested for placed files.
   package var bytes: Int64 = 0
   package var segments: Int64 = 0
-  /// Bytes that a forecast wanted but the fill rate did not allow.
+  /// Bytes that a forecast wanted but the fill rate or an outage did not allow.
   package var missedBytes: Int64 = 0
   /// Titles that were forecast, and the time that this took a core, in nanoseconds.
   package var forecasts: Int64 = 0
   package var forecastNs: Int64 = 0
 }
 
+/// A file on its way to a server.
+private struct FileFill {
+  let server: Int
+  let step: FillStep
+  var requested = (segments: 0, bytes: Int64(0))
+}
+
 /// The fills that a forecast leads to, for all servers of a site.
 struct PlannedFills {
-  fileprivate var steps: [(server: Int, step: FillStep)] = []
+  fileprivate var files: [FileFill] = []
   fileprivate var missedBytes: Int64 = 0
   fileprivate let bitsPerSecond: Int64?
+  fileprivate let window: SimDuration
 
-  /// - Parameter bitsPerSecond: the fill rate of the site; `nil` if the fills cost nothing and take no time.
-  init(bitsPerSecond: Int64?) { self.bitsPerSecond = bitsPerSecond }
+  /// - Parameters:
+  ///   - bitsPerSecond: the fill rate of the site; `nil` if the fills cost nothing and take no time.
+  ///   - window: the time that they may take.
+  init(bitsPerSecond: Int64?, within window: SimDuration) {
+    self.bitsPerSecond = bitsPerSecond
+    self.window = window
+  }
 
   mutating func add(_ steps: [FillStep], missing bytes: Int64, on server: Int) {
-    self.steps += steps.map { (server, $0) }
+    files += steps.map { FileFill(server: server, step: $0) }
     missedBytes += bytes
   }
 }
@@ -41,17 +54,35 @@ struct FillTransfer {
 
 /// The files on their way to a site: one after another, in pieces, at the fill rate.
 ///
-/// They keep that rate whatever happens upstream.
+/// They pause while their server or the origin is down, and what is left at the end of the window counts as missed.
+/// A full upstream link does not slow them down.
 struct FillQueue {
-  fileprivate var steps: ArraySlice<(server: Int, step: FillStep)> = []
-  /// What has been requested of the first file.
-  fileprivate var requested = (segments: 0, bytes: Int64(0))
+  fileprivate var files: ArraySlice<FileFill> = []
+  /// Files whose server is down, and the next moment at which one may return.
+  fileprivate var suspended: [FileFill] = []
+  fileprivate var retryAt = SimTime.distantFuture
+  fileprivate var windowEnd = SimTime.distantFuture
   fileprivate var bitsPerSecond = 1.0
-  /// When the last piece has arrived.
+  /// When the last piece has arrived, or a pause ends.
   fileprivate var freeAt = SimTime.distantFuture
   var totals = FillTotals()
   /// The pieces that the owner of the cache has yet to request upstream.
   var transfers: [FillTransfer] = []
+
+  /// A server that loses its content needs its unfinished file from the start.
+  mutating func discardPieces(on server: Int) {
+    for index in files.indices where files[index].server == server { files[index].requested = (0, 0) }
+    for index in suspended.indices where suspended[index].server == server { suspended[index].requested = (0, 0) }
+  }
+
+  /// Counts all that has not been requested as missed.
+  fileprivate mutating func cancel() {
+    for file in suspended + files { totals.missedBytes += file.step.bytes - file.requested.bytes }
+    files = []
+    suspended = []
+    retryAt = .distantFuture
+    freeAt = .distantFuture
+  }
 }
 
 extension Cache {
@@ -63,12 +94,15 @@ extension Cache {
 
   /// Replaces the fills that are under way by those of a new plan.
   private func startFills(_ planned: PlannedFills, bitsPerSecond: Int64, at now: SimTime) {
+    fills.cancel()
     // Servers share the rate, so their files are interleaved.
-    let order = planned.steps.indices.sorted {
-      (planned.steps[$0].step.arrivalNanoseconds, $0) < (planned.steps[$1].step.arrivalNanoseconds, $1)
+    let order = planned.files.indices.sorted {
+      (planned.files[$0].step.arrivalNanoseconds, $0) < (planned.files[$1].step.arrivalNanoseconds, $1)
     }
-    (fills.steps, fills.requested) = (order.map { planned.steps[$0] }[...], (0, 0))
-    (fills.bitsPerSecond, fills.freeAt) = (Double(bitsPerSecond), now)
+    fills.files = order.map { planned.files[$0] }[...]
+    fills.bitsPerSecond = Double(bitsPerSecond)
+    fills.freeAt = now
+    fills.windowEnd = now + planned.window
     fills.totals.missedBytes += planned.missedBytes
   }
 
@@ -83,30 +117,50 @@ extension Cache {
       if let rate = planned.bitsPerSecond {
         startFills(planned, bitsPerSecond: rate, at: now)
       } else {
-        for (server, step) in planned.steps { place(step, on: server) }
+        for file in planned.files { place(file.step, on: file.server) }
       }
     }
   }
 
   /// Places the file that has arrived, if any, and requests the next piece.
   private func continueFills(at now: SimTime) {
-    while let (server, step) = fills.steps.first {
-      let left = catalog.segments(ofTitle: step.file.title) - fills.requested.segments
-      guard left > 0, servers.isUp(server) else {
-        if servers.isUp(server) { place(step, on: server) }
-        (fills.steps, fills.requested) = (fills.steps.dropFirst(), (0, 0))
-        continue
-      }
-      let (key, count) = (step.file.at(fills.requested.segments), min(left, sample.rate, Self.largestPiece))
-      let bytes = count == left ? step.bytes - fills.requested.bytes : catalog.bytes(from: key, count: count)
-      let duration = SimDuration.seconds(min(1e8, Double(bytes) * 8 / fills.bitsPerSecond))
-      fills.transfers.append(FillTransfer(key: key, count: count, bytes: bytes, at: now, duration: duration))
-      fills.requested = (fills.requested.segments + count, fills.requested.bytes + bytes)
-      (fills.totals.bytes, fills.totals.segments) = (fills.totals.bytes + bytes, fills.totals.segments + Int64(count))
-      fills.freeAt = now + duration
-      return
+    if fills.retryAt <= now {
+      fills.files = fills.suspended.takeAll()[...] + fills.files
+      fills.retryAt = .distantFuture
     }
-    fills.freeAt = .distantFuture
+    while let file = fills.files.first {
+      if !servers.isUp(file.server) {
+        fills.suspended.append(file)
+        fills.retryAt = faults.nextOutage(after: now)
+      } else if file.requested.segments == catalog.segments(ofTitle: file.step.file.title) {
+        place(file.step, on: file.server)
+      } else {
+        break
+      }
+      fills.files.removeFirst()
+    }
+    if now >= fills.windowEnd || fills.files.isEmpty && fills.suspended.isEmpty {
+      fills.cancel()
+    } else if let pauseEnd = fills.files.isEmpty ? fills.retryAt : originOutages.first(where: { $0 ~= now })?.upperBound
+    {
+      fills.freeAt = min(pauseEnd, fills.windowEnd)
+    } else {
+      requestPiece(at: now)
+    }
+  }
+
+  private func requestPiece(at now: SimTime) {
+    let file = fills.files[fills.files.startIndex]
+    let key = file.step.file.at(file.requested.segments)
+    let left = catalog.segments(ofTitle: key.title) - key.segment
+    let count = min(left, sample.rate, Self.largestPiece)
+    let bytes = count == left ? file.step.bytes - file.requested.bytes : catalog.bytes(from: key, count: count)
+    let duration = SimDuration.seconds(min(1e8, Double(bytes) * 8 / fills.bitsPerSecond))
+    fills.transfers.append(FillTransfer(key: key, count: count, bytes: bytes, at: now, duration: duration))
+    fills.files[fills.files.startIndex].requested = (key.segment + count, file.requested.bytes + bytes)
+    fills.totals.bytes += bytes
+    fills.totals.segments += Int64(count)
+    fills.freeAt = now + duration
   }
 
   private func place(_ step: FillStep, on server: Int) {
@@ -114,7 +168,6 @@ extension Cache {
       servers.withdraw(
         file, bytes: catalog.fileBytes(title: file.title, representation: file.representation), from: server)
     }
-    // A file that was skipped while the server was down has made no room.
     guard servers.placed(on: server).storedBytes + step.bytes <= servers.pinnedCapacityBytes(of: server) else { return }
     _ = servers.place(step.file, bytes: step.bytes, on: server)
   }

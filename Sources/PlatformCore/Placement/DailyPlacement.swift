@@ -29,7 +29,7 @@ struct DailyPlacement: PlacementPlanner {
   func count(title: Int) {}
   func totals(at now: SimTime) -> FillTotals { FillTotals() }
 
-  /// Plans the next night for all servers that are up.
+  /// Plans the next night for all servers; one that is down may return within the window.
   mutating func step(for servers: borrowing CacheServers, _ catalog: Catalog) -> PlannedFills? {
     let (expected, uses) = (forecast.night(night), forecast.uses)
     // Turns the worth of a file at one of equal sites into its uses at this site within the payback period.
@@ -60,8 +60,10 @@ struct DailyPlacement: PlacementPlanner {
           storedBytes: size))
     }
     let copies = servers.copies(of: candidates)
-    var fills = PlannedFills(bitsPerSecond: expected.isFree ? nil : self.window.bitsPerSecond)
-    for server in 0..<servers.count where servers.isUp(server) {
+    var fills = PlannedFills(
+      bitsPerSecond: expected.isFree ? nil : self.window.bitsPerSecond,
+      within: .seconds(Double(self.window.lengthSeconds)))
+    for server in 0..<servers.count {
       var ranking = expected.ranking
       if servers.count > 1 {
         ranking = servers.share(of: server).placeable(candidates, copies: copies).map {

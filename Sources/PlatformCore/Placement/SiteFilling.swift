@@ -135,9 +135,9 @@ struct SiteFilling: PlacementPlanner {
     let window = FillWindow(
       startSecond: 0, lengthSeconds: max(1, min(86_400, Int(plan.interval.seconds))),
       bitsPerSecond: max(1, plan.bitsPerSecond / Int64(servers.count)))
-    var fills = PlannedFills(bitsPerSecond: plan.bitsPerSecond)
+    var fills = PlannedFills(bitsPerSecond: plan.bitsPerSecond, within: plan.interval)
     let copies = servers.copies(of: candidates)
-    for server in 0..<servers.count where servers.isUp(server) {
+    for server in 0..<servers.count {
       let fill = FillPlan(
         from: servers.placed(on: server), candidates: servers.share(of: server).placeable(candidates, copies: copies),
         capacityBytes: servers.pinnedCapacityBytes(of: server), window: window)

@@ -40,7 +40,7 @@ package struct RegionalAudience {
     var owners = (0..<regular).map { _ -> Int? in
       var draw = stream.uniform()
       for (number, region) in scenario.regions.enumerated() {
-        if draw < region.ownTitles { return number }
+        if draw < region.ownTitles, scenario.viewers.recording == nil { return number }
         draw -= region.ownTitles
       }
       return nil

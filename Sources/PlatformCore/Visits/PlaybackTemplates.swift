@@ -3,15 +3,28 @@ import SimEngine
 import Synchronization
 import ViewingData
 
-/// The played sessions that visits are modelled on: a few for each access class, device, player and class of titles.
+/// The played sessions that visits are modelled on: a group for each access class, device, player and class of titles.
+///
+/// The lines and round-trip times of a group are a Latin hypercube sample (McKay, Beckman and Conover, 1979): each
+/// comes from another of equally likely strata. The more viewers a group stands for, the more templates it has.
 ///
 /// A template is played when a visit first needs it. It depends on its number alone, so it does not matter which site or
 /// thread that is.
 final class PlaybackTemplates: @unchecked Sendable {
   typealias Template = UnsafePointer<PlaybackTemplate>
 
-  /// Templates of one kind: they differ in their line, and in the title within its class.
-  private static let variants = 8
+  private struct Group {
+    let firstSlot: Int32
+    /// A power of two, and at least `parts`.
+    let count: Int16
+    /// Whether a visit takes any of the templates, or the one whose title is most like its own.
+    let isDrawn: Bool
+  }
+
+  /// A class of titles is divided into so many parts, of which one title each is played.
+  private static let parts = 8
+  /// The templates of a group that stands for all viewers, if their lines vary.
+  private static let mostVariants = 256.0
   /// The most popular titles have a class each, because their own bit rates weigh on the total.
   private static let singleTitles = 8
 
@@ -23,12 +36,14 @@ final class PlaybackTemplates: @unchecked Sendable {
   private let idlePlayers = Mutex<[TemplatePlayer]>([])
   private let key: StreamKey
   private let roundTrip: LognormalShape
-  private let (accesses, devices, players): (Int, Int, Int)
+  private let devices: Int
+  private let players: Int
   /// The values of `SessionPlan.qualities`, with 0 for none; 1 unless a table lists top rungs.
   private let limits: Int
-  /// Whether the lines of each access class differ from each other.
-  private let linesVary: [Bool]
-  /// For each title its class times `variants`, plus the variant whose title is most like it.
+  /// By kind of viewer, and then by class of titles.
+  private var groups: [Group] = []
+  private let classCount: Int
+  /// For each title its class times `parts`, plus its part.
   private var places: [Int32]
   /// The title that is played for each place.
   private var playedTitles: [Int] = []
@@ -38,19 +53,41 @@ final class PlaybackTemplates: @unchecked Sendable {
     let (catalog, viewers) = (profile.catalog, scenario.viewers)
     (self.scenario, self.profile, key) = (scenario, profile, identity.key(entity: "viewers", purpose: "templates"))
     roundTrip = LognormalShape(mean: Double(viewers.roundTrip.mean.nanoseconds), cv: viewers.roundTrip.cv)
-    (accesses, devices, players) = (viewers.accessClasses.count, profile.devices.count, scenario.player.models.count)
+    devices = profile.devices.count
+    players = scenario.player.models.count
     limits = viewers.recording?.totals.topRungs.isEmpty == false ? catalog.renditionCount + 1 : 1
-    linesVary = viewers.accessClasses.indices.map(profile.lines.varies)
     places = [Int32](repeating: 0, count: catalog.firstLiveTitle)
-    for titles in Self.classes(of: catalog) {
-      for variant in 0..<Self.variants {
-        let first = variant * titles.count / Self.variants
-        let part = titles[first..<max(first + 1, (variant + 1) * titles.count / Self.variants)]
+    let classes = Self.classes(of: catalog)
+    classCount = classes.count
+    for titles in classes {
+      for number in 0..<Self.parts {
+        let first = number * titles.count / Self.parts
+        let part = titles[first..<max(first + 1, (number + 1) * titles.count / Self.parts)]
         for title in part { places[title] = Int32(playedTitles.count) }
         playedTitles.append(part.max { catalog.segments(ofTitle: $0) < catalog.segments(ofTitle: $1) } ?? 0)
       }
     }
-    slots = .allocate(capacity: playedTitles.count * accesses * limits * devices * players)
+    let popularity = catalog.popularity.reduce(0, +)
+    let titleShares = classes.map { titles in
+      catalog.isPremiere(titles[0]) ? 1 : titles.reduce(0) { $0 + catalog.popularity[$1] } / popularity
+    }
+    let accessWeights = [viewers.accessClasses.map(\.share)] + scenario.regions.map(\.access)
+    let deviceWeights = [viewers.devices.map(\.share)] + scenario.regions.map(\.devices)
+    var slotCount = 0
+    for kind in 0..<viewers.accessClasses.count * limits * devices * players {
+      let access = kind / players / devices / limits
+      let varies = profile.lines.varies(access)
+      let share =
+        Self.largestShare(of: access, in: accessWeights)
+        * Self.largestShare(of: kind / players % devices, in: deviceWeights) / Double(players)
+      for (titles, titleShare) in zip(classes, titleShares) {
+        var count = Self.parts
+        while varies, Double(count) < share * titleShare * Self.mostVariants { count *= 2 }
+        groups.append(Group(firstSlot: Int32(slotCount), count: Int16(count), isDrawn: varies || titles.count == 1))
+        slotCount += count
+      }
+    }
+    slots = .allocate(capacity: slotCount)
     for index in slots.indices { slots.initializeElement(at: index, to: Atomic(nil)) }
   }
 
@@ -62,6 +99,11 @@ final class PlaybackTemplates: @unchecked Sendable {
   private static func release(_ template: Template) {
     template.pointee.choices.deallocate()
     template.deallocate()
+  }
+
+  /// The largest share that a class has in any list of weights; 1 if none lists it.
+  private static func largestShare(of index: Int, in lists: [[Double]]) -> Double {
+    lists.filter { index < $0.count }.map { $0[index] / $0.reduce(0, +) }.max() ?? 1
   }
 
   /// Titles with the same codecs and segment length whose bit rates are within a quarter of an octave, by bit rate.
@@ -84,28 +126,52 @@ final class PlaybackTemplates: @unchecked Sendable {
 
   /// The template of a session.
   ///
-  /// - Parameter variant: any number; where lines vary, successive ones give different lines.
+  /// - Parameter variant: any number; where lines vary, successive ones give lines of neighbouring strata.
   @inline(__always)
   func template(for plan: SessionPlan, variant: Int) -> Template {
-    var place = Int(places[plan.title])
-    if linesVary[plan.accessClass] { place += variant & (Self.variants - 1) - place % Self.variants }
+    let (titles, part) = Int(places[plan.title]).quotientAndRemainder(dividingBy: Self.parts)
     let line = plan.accessClass * limits + Int(plan.qualities ?? 0)
-    let number = ((line * devices + plan.device) * players + plan.player) * playedTitles.count + place
-    return slots[number].load(ordering: .acquiring) ?? play(number)
+    let number = ((line * devices + plan.device) * players + plan.player) * classCount + titles
+    let group = groups[number]
+    let member = group.isDrawn ? variant & Int(group.count - 1) : part
+    return slots[Int(group.firstSlot) + member].load(ordering: .acquiring) ?? play(member, ofGroup: number)
+  }
+
+  /// The first child of a key whose stream begins in one of `count` strata.
+  private static func child(of key: StreamKey, inStratum stratum: Int, of count: Int, stream: (StreamKey) -> StreamKey)
+    -> StreamKey
+  {
+    var number: UInt64 = 0
+    while true {
+      // Rates, traces and round-trip times are drawn by inversion, from the first number of their stream.
+      var draws = RandomStream(stream(key.child(number)))
+      if draws.below(count) == stratum % count { return key.child(number) }
+      number += 1
+    }
   }
 
   @inline(never)
-  private func play(_ number: Int) -> Template {
-    let (kind, place) = number.quotientAndRemainder(dividingBy: playedTitles.count)
+  private func play(_ member: Int, ofGroup group: Int) -> Template {
+    let (kind, titles) = group.quotientAndRemainder(dividingBy: classCount)
+    let place = titles * Self.parts + member % Self.parts
+    let number = Int(groups[group].firstSlot) + member
+    let count = Int(groups[group].count)
     let player = idlePlayers.withLock { $0.popLast() } ?? TemplatePlayer(scenario: scenario, profile: profile)
     defer { idlePlayers.withLock { $0.append(player) } }
-    var stream = RandomStream(key.child(UInt64(number)))
+    // Random shifts, and an odd stride, keep title, line and round-trip time independent of each other.
+    let groupKey = key.child(UInt64(group))
+    var shifts = RandomStream(groupKey)
+    let visit = Self.child(of: groupKey.child(0), inStratum: member + shifts.below(count), of: count) {
+      VisitIdentity(key: $0).firstKey(.line)
+    }
+    let stratum = member * (count * 3 / 8 | 1) + shifts.below(count)
+    var stream = RandomStream(Self.child(of: groupKey.child(1), inStratum: stratum, of: count) { $0 })
     let (access, limit) = (kind / players / devices).quotientAndRemainder(dividingBy: limits)
     var plan = SessionPlan(
       title: playedTitles[place], accessClass: access, device: kind / players % devices,
       player: kind % players, roundTrip: SessionPlanner.roundTrip(roundTrip, &stream), firstSegment: 0,
       watch: profile.catalog.length(ofTitle: playedTitles[place]), startupPatience: Self.patience,
-      stallPatience: Self.patience, draws: 0, samples: [], visit: VisitIdentity(key: key.child(UInt64(number))))
+      stallPatience: Self.patience, draws: 0, samples: [], visit: VisitIdentity(key: visit))
     plan.qualities = limit > 0 ? UInt8(limit) : nil
     let new = UnsafeMutablePointer<PlaybackTemplate>.allocate(capacity: 1)
     new.initialize(to: player.template(of: plan))
