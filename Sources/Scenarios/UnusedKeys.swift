@@ -1,11 +1,14 @@
 import CDNCore
 import PlayerModel
 import SimEngine
+import ViewingData
 
 /// The keys of a scenario that cannot change a result, given its other values.
 package struct UnusedKeys {
   /// Each key or group with the reason; a group comes before its keys, and hides them.
   package private(set) var all: [(key: String, reason: String)] = []
+  /// Those among them that a table of sessions contradicts; they are reported even if no option sets them.
+  package private(set) var contradicted: [String] = []
   private let scenario: Scenario
 
   package init(_ scenario: Scenario) {
@@ -32,7 +35,9 @@ package struct UnusedKeys {
   }
 
   private var hasLiveViewers: Bool { scenario.live.contains { $0.audience.viewers > 0 } }
-  private var hasOriginFailure: Bool { scenario.failures.contains { $0.kind is OriginFailure } }
+  private var hasOriginFailure: Bool {
+    scenario.failures.contains { $0.kind is OriginFailure || $0.kind.cutsOffOrigin }
+  }
   private var hasDowntime: Bool { scenario.failures.contains { $0.kind.cutsOffSites || $0.kind is ProviderFailure } }
 
   private mutating func addModes() {
@@ -135,6 +140,28 @@ package struct UnusedKeys {
       "with cdn.edge.content or viewers.like, caches start as the table's sessions would leave them",
       if: scenario.startsWithRecordedContent && scenario.cdn.edge.cache.prefill != .popular)
     add(["cdn.edge.content"], "cdn.history warms the caches", if: scenario.cdn.history > .zero)
+    addSites(recorded: period.recording.totals)
+  }
+
+  private mutating func addSites(recorded totals: RecordTotals) {
+    for (number, region) in scenario.regions.enumerated() {
+      let key = "regions[\(number)].own_titles"
+      add([key], "the table of sessions gives the titles")
+      if region.ownTitles > 0 { contradicted.append(key) }
+    }
+    // Shares still divide premieres and live audiences, and scale a slice.
+    guard scenario.viewers.premiere == nil, scenario.regions.allSatisfy({ $0.premiere == nil }), !hasLiveViewers,
+      scenario.simulatedEdgeSites == scenario.cdn.edge.sites
+    else { return }
+    let shares = scenario.cdn.edge.listed.compactMap(\.share)
+    let keys = shares.indices.map { "cdn.edge.sites[\($0)].share" }
+    all += keys.map { ($0, "the table of sessions gives the viewers of each site") }
+    let sum = shares.reduce(0, +)
+    let excess = shares.enumerated().map { site, share in
+      share / sum - Double(site < totals.bySite.count ? totals.bySite[site] : 0) / Double(totals.count)
+    }
+    // `simrun fit` writes the table's own shares, rounded.
+    if let most = zip(excess, keys).max(by: <), most.0 > 0.02 { contradicted.append(most.1) }
   }
 
   private mutating func addLive() {

@@ -2,12 +2,18 @@ import Scenarios
 import TextFormats
 
 extension ScenarioFile {
-  /// A warning for each overridden key that has no effect in any of the configurations.
+  /// A warning for each overridden or contradicted key that has no effect in any of the configurations.
   package static func warningsOfUnusedOverrides(in configurations: [ScenarioFile]) -> [String] {
     let unused = configurations.map { file in
-      UnusedKeys(file.scenario).all.compactMap { key, reason in
-        file.document.override(within: key).map { (key: key, reason: reason, option: $0.source) }
+      let keys = UnusedKeys(file.scenario)
+      let overridden = keys.all.compactMap { key, reason in
+        let source = file.document.override(within: key)?.source
+        return file.overrides.first { $0.origin == source }.map { (key: key, reason: reason, option: $0.origin) }
       }
+      let written = keys.all.filter { key, reason in
+        keys.contradicted.contains(key) && !overridden.contains { $0.reason == reason }
+      }
+      return overridden + written.map { (key: $0.key, reason: $0.reason, option: file.path) }
     }
     func contains(_ group: String, _ key: String) -> Bool { [".", "["].contains { (key + ".").hasPrefix(group + $0) } }
     var warnings: [(key: String, text: String)] = []

@@ -16,6 +16,23 @@ struct RecordedDemandTests {
     try TestPlatform.run(TestRecord.scenario(sessions, overrides), jobs: jobs)
   }
 
+  @Test("shares and own titles that the table contradicts are reported, and change nothing")
+  func contradictedKeys() throws {
+    func scenario(share: Int, own: Double) throws -> Scenario {
+      try TestRecord.scenario(
+        TestRecord.steady(days: 6),
+        [
+          #"cdn.edge.sites=[{"region": "x", "share": 2}, {"region": "y", "share": \#(share)}]"#,
+          #"regions=[{"name": "x", "own_titles": \#(own)}, {"name": "y"}]"#, "cdn.edge.policy=hot-title-placement",
+        ])
+    }
+    let plain = try scenario(share: 2, own: 0)
+    let changed = try scenario(share: 6, own: 0.5)
+    #expect(UnusedKeys(plain).contradicted.isEmpty)
+    #expect(UnusedKeys(changed).contradicted == ["regions[0].own_titles", "cdn.edge.sites[1].share"])
+    #expect(try TestPlatform.run(changed).value("byte_hit_ratio") == TestPlatform.run(plain).value("byte_hit_ratio"))
+  }
+
   @Test("a table that is sorted and stored in files has the same rows as one in memory")
   func files() throws {
     var stream = RandomStream(StreamKey(seed: 1, replication: 0, entity: "test", purpose: "rows"))

@@ -99,6 +99,7 @@ enum ScenarioOptions {
     where !used.contains(where: { warning.hasPrefix($0 + " ") }) {
       WarningLog.post(RunWarning("unused-key", warning))
     }
+    ScenarioFile.warningsOfShortcuts(in: configurations).forEach(WarningLog.post)
   }
 
   /// The overrides that `--days` stands for; `--set` may change its warm-up and its history.

@@ -1,0 +1,76 @@
+import Foundation
+import Scenarios
+import Testing
+import TextFormats
+
+@testable import Studies
+
+@Suite("Warnings about slices and visits")
+struct ShortcutWarningTests {
+  private static let slice = [
+    #"cdn.edge.sites=[{"name": "east", "region": "x"}, {"name": "west", "region": "y"}]"#,
+    #"regions=[{"name": "x"}, {"name": "y"}]"#, "scale.fraction=0.5",
+  ]
+
+  private func file(_ settings: [String]) throws -> ScenarioFile {
+    try ScenarioFile(
+      path: URL(filePath: #filePath).appending(path: "../../../scenarios/smoke.json").standardized.path,
+      overrides: settings.map { setting in
+        let parts = setting.split(separator: "=", maxSplits: 1).map(String.init)
+        return ScenarioOverride(path: parts[0], value: parts[1], origin: "--set \(setting)")
+      })
+  }
+
+  private func warnings(_ settings: [String]) throws -> [RunWarning] {
+    ScenarioFile.warningsOfShortcuts(in: [try file(settings)])
+  }
+
+  @Test(
+    "a slice of equal sites has no warning",
+    arguments: [
+      "cdn.edge.sites.west.disk=40GB", "regions.1.access=[2, 5, 3]", #"cdn.regional={"count": 2}"#,
+      #"network.shared_links=[{"name": "port", "capacity": "9Gbit/s", "regions": ["x", "y"], "contract": {"per_mbps": 1}}]"#,
+      #"failures=[{"at": "20:10", "what": "edge-site", "duration": "1min"}]"#,
+    ])
+  func alike(setting: String) throws { #expect(try warnings(Self.slice + [setting]).isEmpty) }
+
+  @Test(
+    "a slice names what it leaves out",
+    arguments: [
+      ("cdn.edge.sites.west.disk=1GB", "unlike-sites", "west, but the sites differ in disk"),
+      ("regions.1.time_zone=-9", "unlike-sites", "time_zone"),
+      (
+        #"network.shared_links=[{"name": "port", "capacity": "9Gbit/s", "sites": ["west"], "contract": {"per_mbps": 1}}]"#,
+        "unlike-sites", "contract of port"
+      ),
+      (#"cdn.regional={"count": 1}"#, "partial-slice", "cdn.regional"),
+      (
+        #"failures=[{"at": "20:10", "what": "edge-site", "which": [0], "duration": "1min"}]"#, "partial-slice",
+        "failures[0]"
+      ),
+    ])
+  func unlike(setting: String, code: String, words: String) throws {
+    let found = try warnings(Self.slice + [setting])
+    #expect(found.map(\.code) == [code] && found[0].text.contains(words))
+    #expect(try warnings(Self.slice + [setting, "scale.fraction=1"]).isEmpty)
+  }
+
+  @Test("only what is simulated may be varied")
+  func varied() throws {
+    func vary(_ setting: String) throws {
+      try SliceCheck.refuseVaryingWhatIsLeftOut([file(Self.slice).scenario, file(Self.slice + [setting]).scenario])
+    }
+    for setting in ["cdn.edge.sites.east.disk=1GB", "cdn.edge.disk=1GB", "scale.fraction=1"] { try vary(setting) }
+    for setting in ["cdn.edge.sites.west.disk=1GB", "regions.1.time_zone=3"] {
+      #expect(throws: InputError.self) { try vary(setting) }
+    }
+  }
+
+  @Test(
+    "slow misses are reported with their cause",
+    arguments: ["cdn.origin.service=1s", "network.fetch_rate=10Mbit/s", "network.backhaul_latency=400ms"])
+  func slowMisses(setting: String) throws {
+    let found = try warnings(["fidelity=caches", setting])
+    #expect(found.map(\.code) == ["slow-misses"] && found[0].text.contains(setting.prefix { $0 != "=" }))
+  }
+}
