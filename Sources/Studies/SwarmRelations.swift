@@ -31,9 +31,9 @@ enum SwarmRelations {
     ScenarioOverride(path: path, value: value, origin: "--set \(path)=\(value)")
   }
 
-  /// Metrics that are defined by the windows of the time series, or extended from them to a day or a month.
+  /// Metrics that are defined by the windows of the time series.
   private static func dependsOnObservation(_ metric: String) -> Bool {
-    ["peak", "full_s", "cost_", "billed_", "_month", "drive_write", "cold_", "history_needed"].contains { part in
+    ["full_s", "cold_", "history_needed"].contains { part in
       metric.split(separator: part, omittingEmptySubsequences: false).count > 1
     }
       || ["events"].contains(metric)

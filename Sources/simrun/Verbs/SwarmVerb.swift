@@ -15,7 +15,9 @@ enum SwarmVerb {
     discussion: """
       Each seed draws a variant of the scenario and runs it on both event queues, in its own process so that crashes \
       are caught. Results must stay within their ranges, and must not change with output options or unused parts. \
-      A failure prints the command that reproduces it, and the exit status is 1.
+      A failure prints the command that reproduces it, and the exit status is 1. With --agree, each seed instead draws an \
+      ordinary platform with the scenario's media, and compares a shortcut with its reference: sampled viewers, a cache \
+      run, a shadow, a slice, an evening's bill or headroom. It fails if they differ and no warning says why.
       """,
     operands: [Operand("SCENARIO", "The scenario to vary.", count: 0...1, completion: .file)],
     options: [
@@ -26,6 +28,7 @@ enum SwarmVerb {
       .choice(
         "fidelity", Fidelity.allCases.map(\.rawValue),
         "With fast, draw scenarios that run in fast mode; exact by default."),
+      .flag("agree", "Check the shortcuts against their references."),
       .flag("list", "Print the command of each scenario, and run none."),
       .value("jobs", "N", short: "j", "Parallel processes; one per processor by default."),
       .flag("quiet", short: "q", "Only failures."),
@@ -34,6 +37,7 @@ enum SwarmVerb {
       Example("simrun swarm --seeds 50", "Around scenarios/smoke.json."),
       Example("simrun swarm --seeds 200 --kind cluster", "Clusters alone: faults, partitions, reshards, restarts."),
       Example("simrun swarm --seeds 200 --fidelity fast", "Scenarios in fast mode."),
+      Example("simrun swarm --agree --seeds 12", "Each of the six shortcuts on two platforms."),
       Example("simrun swarm --seed 85 --kind cluster", "Reproduce one seed."),
     ])
 
@@ -42,8 +46,12 @@ enum SwarmVerb {
     let kind = invocation.text("kind").flatMap { Scenario.Kind(rawValue: $0) }
     let fidelity = invocation.text("fidelity").flatMap { Fidelity(rawValue: $0) } ?? .exact
     let swarm = SwarmStudy(around: try ScenarioFile(path: path), kind: kind, fidelity: fidelity)
+    let agreement = invocation.flag("agree") ? AgreementStudy(around: swarm.file) : nil
+    for option in ["kind", "fidelity"] where agreement != nil && invocation.isGiven(option) {
+      throw invocation.error(option, "cannot be combined with --agree")
+    }
     func list(_ seeds: Range<Int>) -> ExitStatus {
-      for seed in seeds { print(swarm.command(seed: seed)) }
+      for seed in seeds { print(agreement?.commands(seed: seed).joined(separator: "\n") ?? swarm.command(seed: seed)) }
       return .success
     }
     let seeds: ClosedRange<Int64> = 1...1_000_000_000
@@ -52,27 +60,33 @@ enum SwarmVerb {
         throw invocation.error(option, "cannot be combined with --seed")
       }
       if invocation.flag("list") { return list(Int(seed)..<Int(seed) + 1) }
-      let finding = swarm.finding(seed: Int(seed))
+      func invariants() -> (text: String, hasFailed: Bool) {
+        let finding = swarm.finding(seed: Int(seed))
+        return (finding.text, finding.failure != nil)
+      }
+      let finding = agreement?.finding(seed: Int(seed)) ?? invariants()
       try Interruption.check()
       print(finding.text)
-      return finding.failure == nil ? .success : .failure
+      return finding.hasFailed ? .failure : .success
     }
     let first = Int(try invocation.integer("from", in: seeds) ?? 1)
     let count = Int(try invocation.integer("seeds", in: 1...1_000_000) ?? 50)
     if invocation.flag("list") { return list(first..<first + count) }
     let arguments =
       ["swarm", path] + (fidelity == .fast ? ["--fidelity", "fast"] : [])
-      + (kind.map { ["--kind", $0.rawValue] } ?? [])
+      + (kind.map { ["--kind", $0.rawValue] } ?? []) + (agreement == nil ? [] : ["--agree"])
     let isQuiet = invocation.flag("quiet")
     let printer = InOrder()
     Interruption.startPolling()
-    let failures = ReplicationPool.map(count: count, jobs: try ScenarioOptions.jobs(invocation)) { index in
+    let outcomes = ReplicationPool.map(count: count, jobs: try ScenarioOptions.jobs(invocation)) { index in
       let outcome = trial(arguments + ["--seed", "\(first + index)"], seed: first + index)
       printer.add(index, isQuiet && !outcome.hasFailed ? "" : outcome.text)
-      return outcome.hasFailed
-    }.count { $0 }
+      return outcome
+    }
+    let failures = outcomes.count(where: \.hasFailed)
+    let excused = agreement == nil ? "" : ", " + AgreementStudy.summary(of: outcomes.map(\.text))
     try Interruption.check()
-    print("\(count) scenarios, \(failures) failed")
+    print("\(count) scenarios, \(failures) failed\(excused)")
     return failures == 0 ? .success : .failure
   }
 

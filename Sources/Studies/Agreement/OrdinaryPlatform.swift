@@ -1,0 +1,191 @@
+import SimEngine
+
+/// A random platform such as a user might describe: four sites with some two thousand viewers in the evening.
+///
+/// Each optional setting is drawn with a small probability, so that the seeds try different combinations.
+struct OrdinaryPlatform {
+  /// Values for `--set`, in order.
+  private(set) var settings: [String] = []
+  /// Another configuration of the caches, for a shadow.
+  private(set) var otherCaches = ""
+  private var stream: RandomStream
+  private var failures = [
+    #""edge-site","which":[1]"#, #""edge-site","which":[0],"keeps_content":true"#, #""edge-link","which":[2]"#,
+    #""edge-link","remaining":0.7,"ramp":"1min""#, #""edge-cache","which":[0],"remaining":0.5"#,
+    #""edge-server","servers":[0]"#, #""origin""#, #""origin","remaining":0.95"#, #""origin-link""#,
+    #""origin-link","remaining":0.5"#,
+  ]
+
+  private static let policies = ["lru", "s3fifo", "arc", "fifo", "wtinylfu", "slru"]
+
+  init(seed: Int) {
+    stream = RandomStream(StreamKey(seed: UInt64(seed), replication: 0, entity: "swarm", purpose: "agreement"))
+    settings = [
+      "kind=platform", "fidelity=fast", "start=20:00", "duration=35min", "warmup=5min", "output.interval=5min",
+      "scale={}",
+      "live=[]", "services=null", "cluster=null", "ingest=null", "regions=[]", "failures=[]",
+    ]
+    drawViewers()
+    drawCatalog()
+    drawNetwork()
+    drawCaches()
+    drawSites()
+    drawRouting()
+    drawPrices()
+    if stream.chance(0.4) {
+      set("failures", #"[{"at":"20:12","duration":"\#(pick(["2min", "6min"]))","what":\#(pick(failures))}]"#)
+    }
+    let policy = settings.contains("cdn.edge.admission=second-hit") ? "gdsf" : "hot-title-placement:pinned-share=0.8"
+    otherCaches = "cdn.edge." + pick(["disk_factor=2", "disk_factor=0.5", "policy=clock", "policy=\(policy)", "ttl=30min"])
+  }
+
+  private mutating func pick(_ values: [String]) -> String { values[stream.below(values.count)] }
+
+  private mutating func set(_ path: String, _ values: String...) { settings.append("\(path)=\(pick(values))") }
+
+  /// Returns whether the key was set.
+  @discardableResult
+  private mutating func maybe(_ path: String, _ values: String..., chance: Double = 0.2) -> Bool {
+    guard stream.chance(chance) else { return false }
+    set(path, pick(values))
+    return true
+  }
+
+  private mutating func drawViewers() {
+    set("viewers", #"{"memberships":20000,"sessions_per_day":6,"earlier":"1h"}"#)
+    set("viewers.diurnal", "[6,4,3,2,1,1,2,3,4,4,5,6,7,7,8,8,9,11,14,18,20,20,17,11]")
+    set("viewers.access", #"[{"share":1,"rate":"5Mbit/s"},{"share":3,"rate":"40Mbit/s"}]"#)
+    maybe("viewers.access.0.rate_cv", "0.3", "0.7", chance: 0.4)
+    maybe("viewers.access.1.line", "fixed", "mobile")
+    maybe("viewers.seeks", #"{"per_hour":3}"#)
+    maybe("viewers.premiere", #"{"at":"20:10","sessions":600,"length":"20min"}"#)
+    if maybe("viewers.weekly", "[0.9,0.9,0.85,0.85,1,1.2,1.3]") { set("weekday", "tuesday", "friday", "sunday") }
+    set("player.abr", "bola", "throughput", "media3", "shaka@5.2", "hls.js@1.6")
+  }
+
+  private mutating func drawCatalog() {
+    set("catalog.titles", "1500", "4000")
+    set(
+      "catalog.lengths", #"[{"share":1,"mean":"20min"}]"#,
+      #"[{"share":3,"mean":"12min","episodes":8},{"share":1,"mean":"40min","cv":0.2}]"#)
+    set(
+      "catalog.popularity", #"{"exponent":0.8}"#, #"{"exponent":1.1,"shift":5}"#,
+      #"{"curve":[{"top":0.01,"share":0.3},{"top":0.2,"share":0.8}]}"#)
+    maybe("catalog.complexity_cv", "0", "0.5")
+    maybe("catalog.drift", "0.01", "0.05")
+    maybe(
+      "catalog.releases", #"{"per_day":20}"#,
+      #"{"per_day":10,"boost":10,"boost_cv":1,"rise":"6h","half_life":"5d","announced":0.5}"#)
+    if maybe("catalog.codecs", #"[{"name":"h264"},{"name":"hevc","rate":0.65,"titles":0.3}]"#) {
+      set(
+        "viewers.devices",
+        #"[{"name":"tv","share":1,"codecs":["hevc","h264"]},{"name":"pc","share":1,"codecs":["h264"]}]"#)
+    }
+  }
+
+  private mutating func drawNetwork() {
+    set("network", #"{"edge_link":"10Gbit/s","origin_link":"40Gbit/s"}"#)
+    maybe("network.edge_link_factor", "0.25", "2", "2", chance: 0.15)
+    maybe("network.edge_buffer", "20ms")
+    maybe("network.fetch_rate", "400Mbit/s", "5Gbit/s")
+    maybe("network.backhaul_latency", "3ms", "40ms")
+    maybe("network.tcp", #"{"initial_window":32}"#, #"{"header_bytes":0}"#, #"{"restart_after_idle":"1s"}"#)
+    maybe("network.cross_traffic", #"{"share":0.2}"#, chance: 0.1)
+  }
+
+  private mutating func drawCaches() {
+    set("cdn", #"{"history":"1d","sample_rate":61}"#)
+    maybe("cdn.origin", #"{"service":"5ms"}"#, #"{"service":"60ms","service_cv":0.5}"#, #"{"retry_after":"3s"}"#)
+    maybe("cdn.origin.service", "1500ms", chance: 0.03)
+    set("cdn.edge.disk", "300GB", "600GB")
+    drawCache("cdn.edge")
+    maybe("cdn.edge.prefetch", "2", chance: 0.05)
+    set("cdn.edge.forecaster", "nightly", "nightly", "demand", "average")
+    if maybe("cdn.edge.policy", "hot-title-placement", "hot-title-placement:pinned-share=0.5") {
+      set("cdn.edge.admission", "none")
+      maybe("cdn.edge.fill_rate", "100Mbit/s")
+      maybe("cdn.edge.fill_start", "20:05")
+      maybe("cdn.edge.fill_window", "4h")
+      maybe("cdn.edge.fill_payback", "2d")
+      maybe("cdn.edge.refill", "6h")
+      maybe("cdn.edge.replica_share", "0.1")
+      maybe("cdn.last_fill", "12:00")
+    }
+    guard maybe("cdn.regional", #"{"count":2,"disk":"800GB","link":"40Gbit/s"}"#, chance: 0.4) else { return }
+    failures.append(#""regional-cache","which":[0]"#)
+    maybe("cdn.regional.count", "1")
+    maybe("cdn.regional.origin_latency", "5ms")
+    drawCache("cdn.regional")
+    if maybe("cdn.shield", #"{"disk":"1TB","link":"40Gbit/s"}"#) { drawCache("cdn.shield") }
+  }
+
+  private mutating func drawCache(_ tier: String) {
+    maybe("\(tier).policy", pick(Self.policies), chance: 0.5)
+    maybe("\(tier).admission", "second-hit", chance: 0.1)
+    maybe("\(tier).prefill", "empty")
+    if maybe("\(tier).servers", "2", "4") {
+      maybe("\(tier).spread", "segment", "title")
+      maybe("\(tier).load_factor", "2", "100", chance: 0.5)
+    }
+    if maybe("\(tier).memory", "20GB") { maybe("\(tier).promotion_hits", "2") }
+    maybe("\(tier).disk_latency", "5ms")
+    if maybe("\(tier).ttl", "10min", "6h") {
+      maybe("\(tier).stale_while_revalidate", "1h", chance: 0.4)
+      maybe("\(tier).stale_if_error", "1d", chance: 0.4)
+    }
+    if maybe("\(tier).prefix_segments", "3", chance: 0.1) { maybe("\(tier).prefix_share", "0.03") }
+  }
+
+  private mutating func drawSites() {
+    set(
+      "cdn.edge.sites",
+      #"[{"name":"a","region":"x"},{"name":"b","region":"x"},{"name":"c","region":"y"},{"name":"d","region":"y"}]"#)
+    guard stream.chance(0.6) else { return }
+    let columns = [["share": [4, 2, 3, 1]], ["latitude": [52, 48, 45, 40], "longitude": [13, 2, 9, -3]]]
+    for group in columns where stream.chance(0.5) {
+      for (key, values) in group.sorted(by: { $0.key < $1.key }) {
+        settings += values.enumerated().map { "cdn.edge.sites.\($0).\(key)=\($1)" }
+      }
+    }
+    maybe("cdn.edge.sites.d.disk", "200GB")
+    maybe("cdn.edge.sites.c.link", "20Gbit/s")
+    maybe("cdn.edge.sites.b.latency", "30ms")
+    maybe("cdn.edge.sites.b.neighbours", #"["d","c"]"#)
+    maybe(
+      "network.shared_links",
+      #"[{"name":"ring","regions":["\#(pick(["x", "y"]))"],"capacity":"30Gbit/s","contract":{"per_mbps":1}}]"#)
+    guard maybe("regions", #"[{"name":"x"},{"name":"y"}]"#, chance: 0.6) else { return }
+    maybe("regions.1.time_zone", "1", "-6", chance: 0.5)
+    maybe("regions.1.diurnal", "[2,1,1,1,1,1,2,4,6,8,8,9,9,9,8,8,8,9,9,9,9,8,6,4]")
+    maybe("regions.1.access", "[3,1]", chance: 0.3)
+    maybe("regions.0.own_titles", "0.3", chance: 0.3)
+    maybe("regions.0.premiere", #"{"at":"20:15","sessions":300,"length":"20min"}"#)
+  }
+
+  private mutating func drawRouting() {
+    if maybe("cdn.steering", "{}", #"{"by":"manifest","ttl":"20s"}"#, #"{"ttl":"5s","detection":"1s"}"#, chance: 0.5) {
+      maybe("cdn.steering.above", "0.25", "0.8", chance: 0.4)
+      maybe("cdn.steering.candidates", "1", "3")
+      maybe("cdn.steering.interval", "30s")
+      maybe("cdn.steering.prefer", "cost")
+    }
+    guard maybe("cdn.providers", #"[{"name":"vendor"}]"#, #"[{"name":"vendor","hit_ratio":0.8}]"#, chance: 0.35) else {
+      return
+    }
+    failures.append(#""provider""#)
+    set(
+      "cdn.providers.0.contracts", #"[{"per_gb":[{"price":0.02},{"above":"50TB","price":0.01}]}]"#,
+      #"[{"per_gb":[{"price":0.01}],"commitment":"100TB"}]"#, #"[{"per_mbps":1,"committed_rate":"500Mbit/s"}]"#)
+    set("cdn.overflow", #"{"share":0.2}"#, #"{"above":0.15}"#, #"{"above":0.15,"of":"platform"}"#, "{}")
+    maybe("cdn.overflow.regions", #"["x"]"#)
+  }
+
+  private mutating func drawPrices() {
+    guard maybe("cdn.prices", #"{"egress_per_gb":0.005}"#, #"{"egress_per_gb":0,"midgress_per_gb":0}"#, chance: 0.6)
+    else { return }
+    set("cdn.prices.owned", #"{"peering":{"per_mbps":0.1},"backbone":{"per_mbps":0.2},"transit":{"per_mbps":0.3}}"#)
+    maybe("cdn.prices.owned.disk_per_tb", "150")
+    maybe("cdn.prices.owned.server_month", "100")
+    maybe("cdn.prices.owned.port_per_gbps", "10")
+  }
+}
