@@ -26,20 +26,24 @@ final class Assembly {
   /// The request log, if it is kept for shadow replays.
   private(set) var recording: RecordedLog?
   private let catalog: Catalog
-  private let history: CacheHistory?
-  private let visits: VisitModel
+  private let plan: WorldPlan
+  private let historyTraffic: PlatformTraffic?
+  private var history: CacheHistory? { plan.history }
 
   init(
     _ scenario: Scenario, catalog: Catalog, pattern: SegmentPattern, edgeTrace: CapacityTrace?, identity: RunIdentity
   ) throws {
     (self.scenario, self.catalog, self.identity) = (scenario, catalog, identity)
     scale = PlatformScale(scenario: scenario)
-    let plan = WorldPlan(scenario: scenario, scale: scale, catalog: catalog, pattern: pattern, identity: identity)
-    (history, board, visits, steering) = (plan.history, plan.board, plan.visits, plan.steering)
+    plan = WorldPlan(
+      scenario: scenario, scale: scale, catalog: catalog, pattern: pattern, identity: identity, edgeTrace: edgeTrace)
+    board = plan.board
+    steering = plan.steering
     if scenario.kind == .platform {
       let cachePlan = try CachePlan(scenario, in: plan)
       caches = try cachePlan.hierarchy(sites: Array(0..<scale.keptSites), includesProviders: true)
-      sites = plan.sites(caches, edgeTrace: edgeTrace)
+      historyTraffic = cachePlan.historyTraffic
+      sites = plan.sites(caches)
       providers = plan.providers(caches)
       middle = plan.middleTiers(caches)
       passages = Passages(
@@ -47,6 +51,7 @@ final class Assembly {
     } else {
       caches = CacheHierarchy(sites: [], edges: [], regionalNumbers: [], middle: [])
       (sites, providers, middle, passages) = ([], [], [], nil)
+      historyTraffic = nil
     }
     origin = Origin(
       EgressPartition(
@@ -73,11 +78,11 @@ final class Assembly {
     }
     options.phases.begin(.history)
     // Caches that have seen only a part of their history are not observed.
-    if history?.warm(caches, jobs: options.jobs, keepsGoing: { goesOn(at: .zero) }) == false {
+    if history?.warm(caches, into: historyTraffic, jobs: options.jobs, keepsGoing: { goesOn(at: .zero) }) == false {
       end = .zero + .nanoseconds(1)
     }
     options.phases.begin(.setUp)
-    (sites + providers).each(jobs: options.jobs) { $0.state.open(playing: sample, model: visits) }
+    (sites + providers).each(jobs: options.jobs) { $0.state.open(playing: sample, model: plan.visits) }
     options.phases.begin(.players)
     let scheduler = scenario.runsFast ? WindowScheduler(self, options: options) : nil
     let (reached, obstacle) =
@@ -100,6 +105,14 @@ final class Assembly {
         waitingShare: audit.waitingShare, evictedShare: audit.evictedShare)
     }
     record.settleCaches(usesPredictions: !options.recordsLog)
+    if obstacle == nil, reached == .zero + scenario.duration {
+      options.phases.begin(.history)
+      // Without these days the bill is labelled as a rough estimate.
+      record.billedDays = try? BilledDays.of([scenario], histories: [historyTraffic], in: plan, jobs: options.jobs) {
+        goesOn(at: reached)
+      }[0]
+      options.phases.begin(.output)
+    }
     return record
   }
 

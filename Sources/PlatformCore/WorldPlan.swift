@@ -27,19 +27,26 @@ final class WorldPlan {
   /// How the sessions that are not played request their segments.
   let visits: VisitModel
   /// What the caches have seen before the run, if anything.
-  let history: CacheHistory?
+  private(set) lazy var history =
+    scenario.kind == .platform && scenario.cdn.history > .zero ? CacheHistory(visitPlan) : nil
+  private(set) lazy var visitPlan = VisitPlan(self)
   /// The viewers of each region.
   let audiences: [RegionalAudience]
-  /// The viewers of each site relative to one of equal sites; empty where all are equal.
-  private let shares: [Double]
+  let topology: Topology
+  let edgeTrace: CapacityTrace?
   let players: PlayerMix?
   /// Where start-ups are copied from, if services hear of some sites only.
   let board: StartUpBoard?
   /// Where viewers go whose site is lost or too full.
   let steering: Steering
 
-  init(scenario: Scenario, scale: PlatformScale, catalog: Catalog, pattern: SegmentPattern, identity: RunIdentity) {
+  init(
+    scenario: Scenario, scale: PlatformScale, catalog: Catalog, pattern: SegmentPattern, identity: RunIdentity,
+    edgeTrace: CapacityTrace? = nil
+  ) {
     self.scenario = scenario
+    self.edgeTrace = edgeTrace
+    topology = Topology(scenario)
     self.scale = scale
     self.catalog = catalog
     self.pattern = pattern
@@ -48,15 +55,12 @@ final class WorldPlan {
     map = RegionalMap(scenario: scenario)
     audiences = scenario.kind == .platform ? RegionalAudience.all(scenario, catalog) : []
     profile = PlayerProfile(scenario: scenario, catalog: catalog)
-    (shares, players) = (
-      scenario.cdn.edge.relativeShares, PlayerMix(scenario.player.mix, devices: profile.devices.map(\.name))
-    )
+    players = PlayerMix(scenario.player.mix, devices: profile.devices.map(\.name))
     visits = VisitModel(scenario: scenario, profile: profile, identity: identity)
     let generator = GeneratedDemand(
       scenario: scenario, catalog: catalog, audiences: audiences, players: players, identity: identity)
     recorded = RecordSchedule(scenario).map { RecordedDemand($0, generator: generator) }
     demand = recorded ?? generator
-    history = CacheHistory(scenario: scenario, model: visits, demand: demand)
     board = scale.toldSites < scale.keptSites ? StartUpBoard() : nil
     let isPlatform = scenario.kind == .platform
     steering = Steering(scenario: scenario, sites: isPlatform ? scale.keptSites : 0)
@@ -70,14 +74,14 @@ final class WorldPlan {
   // MARK: - Sites
 
   /// The simulated viewers of a site, relative to all viewers of one of equal sites.
-  func share(ofSite site: Int) -> Double { (shares.isEmpty ? 1 : shares[site]) * scenario.scale.viewers }
+  func share(ofSite site: Int) -> Double { topology.shares[site] * scenario.scale.viewers }
 
   func earlierViewers(ofSite site: Int, share: Double) -> EarlierViewers? {
     guard scenario.viewers.earlier > .zero else { return nil }
     return EarlierViewers(demand, site: site, share: share, length: scenario.viewers.earlier)
   }
 
-  func sites(_ caches: CacheHierarchy, edgeTrace: CapacityTrace?) -> [EdgeSite] {
+  func sites(_ caches: CacheHierarchy) -> [EdgeSite] {
     let edge = scenario.cdn.edge
     return directory.sites.map { index in
       let share = share(ofSite: index)
@@ -103,35 +107,30 @@ final class WorldPlan {
 
   /// Where a site fetches what it does not have: its regional cache, or past that while it is lost; or the origin.
   func upstream(ofSite site: Int) -> Upstream {
-    let backhaul = scenario.backhaulLatency(ofSite: site)
-    guard !directory.regionals.isEmpty else { return Upstream(directory.origin, latency: backhaul) }
+    let beyond = topology.links[site].parent.flatMap { topology.links[$0].parent }
     return Upstream(
-      directory.regionals[map.regional(of: site)], latency: backhaul,
-      beyond: (directory.shield ?? directory.origin, scenario.latencyPastRegional(ofSite: site)))
+      parent(of: site), latency: scenario.backhaulLatency(ofSite: site),
+      beyond: beyond.map { (PartitionIndex($0), scenario.latencyPastRegional(ofSite: site)) })
   }
+
+  /// The partition from which a site, a provider or a cache fetches.
+  func parent(of link: Int) -> PartitionIndex { PartitionIndex(topology.links[link].parent ?? topology.origin) }
 
   // MARK: - Tiers above the edge
 
   /// Regional caches, then the shield.
   func middleTiers(_ caches: CacheHierarchy) -> [TierCache] {
     let regional = scenario.cdn.regional?.tier ?? MidTierSettings()
-    var tiers = directory.regionals.enumerated().map { index, address in
+    return zip(topology.middle, caches.middle).map { link, cache in
+      let shield = topology.regionals.contains(link) ? nil : scenario.cdn.shield
       let position = TierPosition(
-        name: scenario.name(ofRegional: index), address: address,
-        upstream: Upstream(directory.shield ?? directory.origin, latency: regional.originLatency),
-        askers: askersOfServices,
-        keptShare: scenario.keptShare(of: map.sites(of: index)))
-      return (position, regional)
-    }
-    if let shield = scenario.cdn.shield, let address = directory.shield {
-      let position = TierPosition(
-        name: "shield", address: address, upstream: Upstream(directory.origin, latency: shield.originLatency),
-        askers: .init(latency: regional.originLatency, sites: scenario.latenciesToOrigin(directory)),
-        keptShare: scale.keptShare)
-      tiers.append((position, shield))
-    }
-    return zip(tiers, caches.middle).map { tier, cache in
-      TierCache(EgressPartition(tier.0, scenario: scenario, settings: tier.1, cache: cache, run: identity))
+        name: topology.links[link].name, address: PartitionIndex(link),
+        upstream: Upstream(parent(of: link), latency: (shield ?? regional).originLatency),
+        askers: shield == nil
+          ? askersOfServices : Askers(latency: regional.originLatency, sites: scenario.latenciesToOrigin(directory)),
+        keptShare: topology.links[link].keptShare)
+      return TierCache(
+        EgressPartition(position, scenario: scenario, settings: shield ?? regional, cache: cache, run: identity))
     }
   }
 

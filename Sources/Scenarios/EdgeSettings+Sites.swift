@@ -12,8 +12,8 @@ extension Scenario {
 
   /// Share of the viewers of some sites who are simulated: the factor on what only these sites use.
   package func keptShare(of sites: [Int]) -> Double {
-    let shares = cdn.edge.relativeShares
-    func sum(_ sites: [Int]) -> Double { sites.reduce(0) { $0 + (shares.isEmpty ? 1 : shares[$1]) } }
+    let shares = cdn.edge.siteShares
+    func sum(_ sites: [Int]) -> Double { sites.reduce(0) { $0 + shares[$1] } }
     let whole = sum(sites)
     return whole > 0 ? sum(sites.filter { $0 < simulatedEdgeSites }) / whole * scale.viewers : scale.viewers
   }
@@ -53,6 +53,12 @@ extension EdgeSettings {
     return shares.map { $0 * Double(shares.count) / sum }
   }
 
+  /// The same with a 1 for each of equal sites.
+  package var siteShares: [Double] {
+    let shares = relativeShares
+    return shares.isEmpty ? Array(repeating: 1, count: sites) : shares
+  }
+
   /// The cache of a site.
   package func cache(ofSite site: Int) -> CacheSettings {
     var cache = self.cache
@@ -68,9 +74,9 @@ extension EdgeSettings {
   /// The disk of a site as its viewers find it on average.
   package var typicalDiskBytes: Int64 {
     guard listed.contains(where: { $0.diskBytes != nil }) else { return cache(ofSite: 0).diskBytes }
-    let shares = relativeShares
+    let shares = siteShares
     let sum = listed.indices.reduce(0.0) { sum, site in
-      sum + (shares.isEmpty ? 1 : shares[site]) * Double(cache(ofSite: site).diskBytes)
+      sum + shares[site] * Double(cache(ofSite: site).diskBytes)
     }
     return Int64(sum / Double(listed.count))
   }

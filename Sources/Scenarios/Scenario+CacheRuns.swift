@@ -10,7 +10,7 @@ package enum Omission: String, CaseIterable, Sendable {
   case originFailures = "origin_failures"
   case prefetch
   case serverLoads = "server_loads"
-  /// No longer occurs; its metric name is kept for conditions that use it.
+  /// This, `steering` and `originFailures` no longer occur; their metric names are kept for conditions that use them.
   case listedSessions = "listed_sessions"
 }
 
@@ -25,8 +25,13 @@ extension Scenario {
   /// Whether the caches see a sample of the segments.
   package var samplesCaches: Bool { runsFast || runsCachesOnly }
 
-  /// The width of the windows of the time series; shorter ones would show the sampling noise of a run of the caches.
-  package var windowLength: SimDuration { runsCachesOnly ? max(output.interval, .seconds(300)) : output.interval }
+  /// The interval at which a run is observed whatever `output.interval` is.
+  package var observationStep: SimDuration { .seconds(runsCachesOnly || duration > .day ? 300 : 60) }
+
+  /// The width of the windows of the time series; a cache run rounds it up to a multiple of five minutes.
+  package var windowLength: SimDuration {
+    runsCachesOnly ? observationStep * Int64((output.interval / observationStep).rounded(.up)) : output.interval
+  }
 
   /// What a run of the caches leaves out of this scenario; empty for other runs.
   package var omissions: [Omission] {
@@ -35,13 +40,11 @@ extension Scenario {
     return Omission.allCases.filter { omission in
       switch omission {
       case .viewers: true
-      case .steering: cdn.steering != nil || cdn.overflow != nil || failures.contains { $0.kind is EdgeSiteFailure }
       case .live: !live.isEmpty
       case .backEnd: services != nil || cluster != nil || ingest != nil
-      case .originFailures: failures.contains { $0.kind is OriginFailure }
       case .prefetch: cdn.edge.prefetch > 0
       case .serverLoads: (edges + [cdn.regional?.tier.cache, cdn.shield?.cache]).contains { $0?.servers ?? 1 > 1 }
-      case .listedSessions: false
+      case .steering, .originFailures, .listedSessions: false
       }
     }
   }
@@ -50,7 +53,6 @@ extension Scenario {
   package var withoutOmissions: Scenario {
     var kept = self
     (kept.live, kept.services, kept.cluster, kept.ingest) = ([], nil, nil, nil)
-    (kept.cdn.steering, kept.cdn.overflow, kept.cdn.providers) = (nil, nil, [])
     kept.player.cmcdSample = 0
     return kept
   }

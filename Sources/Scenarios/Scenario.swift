@@ -55,6 +55,8 @@ public struct Scenario: SettingsGroup, Equatable {
   public var vary: [VariationSettings] = []
   /// Replications that a run makes unless it is told otherwise.
   public var replications = 1
+  /// Whether `--until` has shortened the run; it is not a key.
+  package var isCutShort = false
   /// Version of the file format.
   package var formatVersion = FormatVersion.scenario.current
 
@@ -310,7 +312,7 @@ public struct OutputSettings: SettingsGroup, Equatable {
     SettingsTable<OutputSettings>("Output options.")
       .duration(
         "interval", \.interval.nanoseconds, 1_000_000_000...86_400_000_000_000,
-        "Width of the windows of timeseries.csv; at least five minutes with \"fidelity\": \"caches\"."
+        "Width of the windows of timeseries.csv; rounded up to a multiple of five minutes with \"fidelity\": \"caches\"."
       )
       .fraction("session_sample", \.sessionSample, 0...1, "Share of the sessions that sessions.csv lists.")
   }

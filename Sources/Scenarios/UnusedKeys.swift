@@ -37,11 +37,11 @@ package struct UnusedKeys {
 
   private mutating func addModes() {
     let tierKeys = scenario.cdn.tiers.flatMap { tier in
-      ["coalescing", "lock_timeout", "stale_if_error"].map { "\(tier.key).\($0)" }
+      ["coalescing", "lock_timeout"].map { "\(tier.key).\($0)" }
     }
     add(
       tierKeys + [
-        "cdn.steering", "cdn.overflow", "cdn.providers", "cdn.origin", "cdn.edge.prefetch", "live", "services",
+        "cdn.origin", "cdn.edge.prefetch", "live", "services",
         "cluster", "ingest", "viewers.sample_rate",
       ], "a run of the caches does not model it", if: scenario.runsCachesOnly)
     add(["cdn.sample_rate", "viewers.sample_rate"], "exact mode samples nothing", if: !scenario.samplesCaches)
@@ -58,6 +58,9 @@ package struct UnusedKeys {
     let (isAlone, hasThreshold) = (scenario.simulatedEdgeSites < 2, cdn.steering?.above != nil)
     add([group], "there is no second site to steer to", if: isAlone && !measuresLoad)
     add([group], "no site fails, and 'above' is not set", if: !hasDowntime && !hasThreshold && !measuresLoad)
+    add(
+      ["detection", "by", "ttl", "interval", "extra_round_trip"], in: group, "in a cache run, viewers move at once",
+      if: scenario.runsCachesOnly)
     add(["above", "candidates", "extra_round_trip"], in: group, "there is no second site to steer to", if: isAlone)
     add(["candidates"], in: group, "there is only one other site", if: scenario.simulatedEdgeSites == 2)
     add(["detection"], in: group, "no site or third-party CDN fails", if: !hasDowntime)
@@ -71,6 +74,9 @@ package struct UnusedKeys {
       add(
         ["hit_ratio", "extra_round_trip", "origin_latency"], in: "cdn.providers[\(number)]",
         "cdn.overflow sends nobody there", if: !isUsed)
+      add(
+        ["extra_round_trip", "origin_latency"], in: "cdn.providers[\(number)]", "a cache run has no latencies",
+        if: scenario.runsCachesOnly)
     }
   }
 

@@ -26,10 +26,20 @@ enum BillText {
     let metrics = Metrics.monthlyCost
     guard let share = figures.mean(metrics.simulatedShare) else { return nil }
     func percent(_ share: Double) -> String { "\(DisplayNumber.significant(100 * share, digits: 3)) %" }
-    let (isPart, isShort) = (share < 0.9999, figures.mean(metrics.isExtrapolated) == 1)
-    var text = figures.placed(isPart || isShort ? "estimated from {period}" : "measured over {period}", metrics.total)
+    let isPart = share < 0.9999
+    let isRough = figures.mean(metrics.isExtrapolated) == 1
+    // The results of earlier releases do not have this metric.
+    let days = Int(figures.mean(metrics.simulatedDays) ?? 0)
+    var text = isRough && days == 0 ? "a rough estimate from " : isPart ? "estimated from " : "measured over "
+    if figures.mean(metrics.usesOtherDays) == 1 {
+      text = "estimated from \(days) simulated day\(days == 1 ? "" : "s")"
+    } else {
+      text += days > 0 ? "\(days) d" : figures.placed("{period}", metrics.total)
+    }
     if isPart { text += " of \(percent(share)) of the viewers" }
-    if isShort { text += " and the daily curve" }
+    if isRough {
+      text += days == 0 ? " and the daily curve" : "; live channels are a rough estimate from the daily curve"
+    }
     if figures.mean(metrics.repeatsEvents) != nil {
       text += "; the run's events last throughout, so they count every day"
     }

@@ -96,6 +96,7 @@ public struct ScenarioFile: Sendable {
     var file = self
     file.cutoff = min(duration, cutoff ?? duration)
     file.scenario.duration = min(duration, scenario.duration)
+    if duration < scenario.duration { file.scenario.isCutShort = true }
     return file
   }
 

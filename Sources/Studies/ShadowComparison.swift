@@ -29,7 +29,8 @@ package enum ShadowComparison {
       }
       try Interruption.check()
       var replications: [Replication] = []
-      let replay = try ShadowReplay(record, pattern: file.pattern, scenarios: others.map { all.scenarios[$0] })
+      let replay = try ShadowReplay(
+        record, pattern: file.pattern, edgeTrace: file.edgeTrace, scenarios: others.map { all.scenarios[$0] })
       let isComplete = try replay.run(jobs: jobs) { done in
         progress(runShare + (1 - runShare) * done)
         return !Interruption.requested

@@ -87,7 +87,7 @@ struct EarlierTests {
   @Test("no cache has seen the same visits twice: only equal sites that have none in common share a history")
   func twins() throws {
     func twins(_ overrides: String...) throws -> [Int] {
-      CacheHistory.twins(of: try TestPlatform.scenario(Self.steady + Self.sixSites + overrides), sites: 6)
+      SiteGroups.twins(of: try TestPlatform.scenario(Self.steady + Self.sixSites + overrides), sites: 6)
     }
     #expect(try twins() == [0, 1, 2, 0, 1, 2])
     #expect(try twins("cdn.regional=null") == [0, 1, 2, 3, 4, 5])

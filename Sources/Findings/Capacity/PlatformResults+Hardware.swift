@@ -5,10 +5,10 @@ import SimEngine
 
 extension HardwareLoad {
   /// - Parameter peakBitsPerSecond: the egress of the whole cache, as if all servers were as busy as the busiest.
-  fileprivate init(_ cache: CacheSettings, peakBitsPerSecond: @autoclosure () -> Double, writtenPerDay: Double) {
+  fileprivate init(_ cache: CacheSettings, peakBitsPerSecond: Double, writtenPerDay: Double) {
     let writes = cache.diskBytes > 0 ? writtenPerDay / Double(cache.diskBytes) : nil
     self.init(
-      serverUse: cache.serverBitsPerSecond.map { peakBitsPerSecond() / Double(cache.servers) / Double($0) },
+      serverUse: cache.serverBitsPerSecond.map { peakBitsPerSecond / Double(cache.servers) / Double($0) },
       writeUse: cache.driveWritesPerDay.flatMap { limit in writes.map { $0 / limit } }, driveWritesPerDay: writes)
   }
 }
@@ -16,7 +16,7 @@ extension HardwareLoad {
 extension PlatformResults {
   /// Rows of summary.csv: the load on servers and disks, with the writes of an average day.
   var hardwareRows: [MetricRow] {
-    let loads = edgeLoads + upstreamLoads
+    let loads = topology.caches.compactMap(hardwareLoad)
     func highest(_ value: (HardwareLoad) -> Double?) -> Double? { loads.compactMap { value($0.load) }.max() }
     let all = HardwareLoad(
       serverUse: highest(\.serverUse), writeUse: highest(\.writeUse), driveWritesPerDay: highest(\.driveWritesPerDay))
@@ -24,51 +24,48 @@ extension PlatformResults {
       + loads.flatMap { Metrics.hardware.rows(of: $0.load, entity: $0.name, in: .eachSummary) }
   }
 
-  private var edgeLoads: [(name: String, load: HardwareLoad)] {
-    let (perDay, windows, earlierFills) = (
-      monthlyFactor { $0.total.cache[.fetchedBytes] } / 30, observedWindows, earlierFillBytes
+  private func hardwareLoad(of number: Int) -> (name: String, load: HardwareLoad)? {
+    let link = topology.links[number]
+    guard let cache = link.cache else { return nil }
+    let peak = max(accounts.peak(.sent, of: [number]), billingMonth.week.peak(.sent, of: [number]))
+    let imbalance = link.kind == .edge ? observed.sites[number].serverImbalance : 1
+    let written = billingMonth.traffic(.written, of: [number]).gigabytes * 1e9 / 30
+    return (
+      link.name,
+      HardwareLoad(cache, peakBitsPerSecond: peak * imbalance / link.keptShare, writtenPerDay: written / link.keptShare)
     )
-    return sites.indices.map { site in
-      let totals = observed.sites[site]
-      let fills = Double(totals.fills.bytes + earlierFills[site]) * 86_400 / observed.seconds
-      var peak: Double { windows.reduce(0) { max($0, Double($1.sites[site].carriedBytes) * 8 / $1.seconds) } }
-      let load = HardwareLoad(
-        scenario.cdn.edge.cache(ofSite: site),
-        peakBitsPerSecond: peak * totals.serverImbalance / scenario.scale.viewers,
-        writtenPerDay: Double(totals.cache[.writtenBytes]) * perDay / scenario.scale.viewers + fills)
-      return (sites[site].name, load)
-    }
   }
 
-  private var upstreamLoads: [(name: String, load: HardwareLoad)] {
-    let (perDay, map) = (monthlyFactor(\.origin.link.sentBytes) / 30, RegionalMap(scenario: scenario))
-    return [(regional, scenario.cdn.regional?.tier), (shield, scenario.cdn.shield)].flatMap { tier, settings in
-      guard let tier, let settings else { return [(name: String, load: HardwareLoad)]() }
-      return tier.caches.enumerated().map { number, cache in
-        let share = tier.tier == "shield" ? scale.keptShare : scenario.keptShare(of: map.sites(of: number))
-        let windows = tier.observedWindows(of: cache)
-        let peak = windows.reduce(0) { max($0, Double($1.totals.link.carriedBytes) * 8 / $1.seconds) }
-        let written = windows.reduce(0) { $0 + Double($1.totals.cache[.writtenBytes]) }
-        return (
-          cache.name,
-          HardwareLoad(settings.cache, peakBitsPerSecond: peak / share, writtenPerDay: written * perDay / share)
-        )
+  /// Rows of summary.csv: the links whose demand exceeds their capacity. Played viewers slow down instead.
+  var overloadRows: [MetricRow] {
+    let demands =
+      [billingMonth.week].filter { _ in billingMonth.basis != .run || isCachesOnly }
+      + (isCachesOnly || isShadow ? [accounts] : [])
+    let overloads = topology.links.enumerated().map { number, link in
+      (name: link.name, use: demands.reduce(0) { max($0, $1.peakUtilisation(of: [number])) })
+    }.filter { $0.use > 1.0001 }
+    return Metrics.cacheRuns.rows(of: CacheRunExtent(overloads: overloads.map(\.use)), in: .summary)
+      + overloads.flatMap {
+        Metrics.cacheRuns.rows(of: CacheRunExtent(overloads: [$0.use]), entity: $0.name, in: .eachSummary)
       }
-    }
   }
 
   /// Rows of summary.csv: peaks outside the failures, each of which is taken to need its duration again to recover.
   var normalPeakRows: [MetricRow] {
     let failures = scenario.failureSpans.map(\.during)
-    let windows = observedWindows.filter { window in
-      !failures.contains { $0.lowerBound < window.to && window.from < $0.upperBound + ($0.upperBound - $0.lowerBound) }
+    let normal = accounts.filter { period in
+      !failures.contains {
+        $0.lowerBound < period.upperBound && period.lowerBound < $0.upperBound + ($0.upperBound - $0.lowerBound)
+      }
     }
-    guard !failures.isEmpty, !windows.isEmpty else { return [] }
-    func peak(_ value: (ObservedWindow) -> Double) -> Double { windows.reduce(0) { max($0, value($1)) } }
+    guard !failures.isEmpty else { return [] }
+    // If the failures cover the run, the billed days are all that is known of normal traffic.
+    let known = normal.periods.isEmpty ? billingMonth.week : normal
+    guard !known.periods.isEmpty else { return [] }
     let peaks = NormalPeaks(
-      originGbps: peak { OriginSpan($0.origin, seconds: $0.seconds).gbps },
-      upstreamGbps: peak { Double($0.total.upstreamBytes) * 8e-9 / $0.seconds },
-      edgeUse: peak { $0.sites.reduce(0) { max($0, $1.linkUse) } })
+      originGbps: known.peak(.sent, of: [topology.origin]) / 1e9,
+      upstreamGbps: known.peak(.upstream, of: Array(topology.sites)) / 1e9,
+      edgeUse: known.peakUtilisation(of: Array(topology.sites)))
     return Metrics.normalPeaks.rows(of: peaks, in: .summary)
   }
 }

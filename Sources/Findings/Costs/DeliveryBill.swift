@@ -1,4 +1,5 @@
 import CDNCore
+import PlatformCore
 
 /// The parts of a bill.
 package enum CostPart: String, CaseIterable, Sendable {

@@ -4,45 +4,17 @@ import Scenarios
 import SimEngine
 
 extension PlatformResults {
-  /// Mean rates of five minutes each over the observed time, in Mbit/s; what a window carried is spread evenly over it.
+  /// The bill for the traffic of some links under a contract.
   ///
-  /// What is left at the end belongs to the last sample, so that no peak is that of a few seconds, or below the mean.
-  func samples(_ carriedBytes: (ObservedWindow) -> Int64) -> [Double] {
-    let width = BillingMonth.sampleSeconds
-    let start = observed.from.seconds
-    var bits = [Double](repeating: 0, count: max(1, Int(observed.seconds / width)))
-    for window in observedWindows {
-      let carried = Double(carriedBytes(window)) * 8
-      var from = window.from.seconds - start
-      let end = window.to.seconds - start
-      while from < end {
-        let sample = min(bits.count - 1, Int(from / width))
-        let to = sample == bits.count - 1 ? end : min(end, Double(sample + 1) * width)
-        bits[sample] += carried * (to - from) / window.seconds
-        from = to
-      }
-    }
-    let last = observed.seconds - Double(bits.count - 1) * width
-    return bits.indices.map { bits[$0] / ($0 == bits.count - 1 ? last : width) / 1e6 }
-  }
-
-  /// The bill for one kind of traffic under a contract; see `BillingMonth.traffic` and `ContractBill` for the options.
+  /// - Parameter bytes: that traffic in the measured period.
   func contractBill(
-    _ contract: ContractSettings, keptShare: Double? = nil, curve: DailyDemand? = nil, isPeakOnly: Bool = false,
-    offPeakBytes: Int64 = 0, _ bytes: (ObservedWindow) -> Int64
+    _ contract: ContractSettings, _ flow: TrafficAccounts.Flow = .sent, of links: [Int], bytes: Int64,
+    keptShare: Double? = nil
   ) -> ContractBill {
     ContractBill(
-      contract,
-      traffic: billingMonth.traffic(
-        samples(bytes), days: contract.days, curve: curve, isPeakOnly: isPeakOnly, bytes: bytes),
-      bytes: bytes(observed), offPeakBytes: offPeakBytes, seconds: observed.seconds,
+      contract, traffic: billingMonth.traffic(flow, of: links, days: contract.days), bytes: bytes,
+      seconds: observed.seconds,
       keptShare: keptShare ?? scale.keptShare)
-  }
-
-  /// The bytes of some traffic in a month, over its bytes in the measured period.
-  func monthlyFactor(_ bytes: (ObservedWindow) -> Int64) -> Double {
-    bytes(observed) > 0
-      ? billingMonth.traffic(samples(bytes), bytes: bytes).gigabytes * 1e9 / Double(bytes(observed)) : 0
   }
 
   /// By site: the bytes of the last night's fill that the measured period pays for, besides its own fills.
@@ -58,10 +30,13 @@ extension PlatformResults {
       var cost = OwnedCDNCost(scenario, keptShare: scale.keptShare, seconds: observed.seconds)
     else { return nil }
     let fills = earlierFillBytes.reduce(0, +)
-    cost.peering = prices.peering.map { contractBill($0) { $0.total.carriedBytes } }
-    cost.backbone = prices.backbone.map { contractBill($0, offPeakBytes: fills) { $0.total.upstreamBytes } }
+    let edge = Array(topology.sites)
+    cost.peering = prices.peering.map { contractBill($0, of: edge, bytes: observed.total.carriedBytes) }
+    cost.backbone = prices.backbone.map {
+      contractBill($0, .upstream, of: edge, bytes: observed.total.upstreamBytes + fills)
+    }
     cost.transit = prices.transit.map {
-      contractBill($0, offPeakBytes: regional == nil ? fills : 0) { $0.origin.link.sentBytes }
+      contractBill($0, of: [topology.origin], bytes: observed.origin.link.sentBytes + (regional == nil ? fills : 0))
     }
     return cost
   }
@@ -69,7 +44,7 @@ extension PlatformResults {
   /// The bill of the measured period and of a month, at the prices of the scenario.
   var bill: DeliveryBill {
     let volume = periodVolume
-    var (period, month) = (Costs(DeliveryCost(volume, prices: prices)), monthlyCosts(of: volume))
+    var (period, month) = (Costs(DeliveryCost(volume, prices: prices)), monthlyCosts)
     ownedCost?.add(toPeriod: &period, month: &month)
     for (part, bills) in [(CostPart.sharedLinks, sharedLinkBills.map(\.bill)), (.overflow, providerSpans.map(\.bill))]
     where !bills.isEmpty {
@@ -96,7 +71,7 @@ extension PlatformResults {
     var volume = DeliveryVolume()
     let (total, middle, earlierFills) = (observed.total, middleTiers, earlierFillBytes.reduce(0, +))
     volume.egressBytes = total.carriedBytes
-    volume.mediaBytes = total.segmentBytes + total.abandonedBytes
+    volume.mediaBytes = observed.everyone.segmentBytes + observed.everyone.abandonedBytes
     volume.originBytes = observed.origin.link.sentBytes
     volume.midgressBytes = middle.reduce(total.cache[.fetchedBytes]) { $0 + $1.cache[.fetchedBytes] }
     volume.fillBytes = total.fills.bytes + earlierFills
@@ -108,21 +83,15 @@ extension PlatformResults {
   }
 
   /// The parts that are priced per GB, for a month of the whole platform.
-  ///
-  /// Disk writes follow the fetches of their tier, and fills recur at their mean rate.
-  private func monthlyCosts(of volume: DeliveryVolume) -> Costs {
-    let (edge, middle) = (observed.total.cache, middleTiers)
-    let (ofEdge, ofOrigin) = (monthlyFactor { $0.total.cache[.fetchedBytes] }, monthlyFactor(\.origin.link.sentBytes))
-    func fromUpstream(_ bytes: (CacheTally) -> Int64) -> Double {
-      Double(bytes(edge)) * ofEdge + Double(middle.reduce(0) { $0 + bytes($1.cache) }) * ofOrigin
+  private var monthlyCosts: Costs {
+    func gigabytes(_ flow: TrafficAccounts.Flow, of links: some Sequence<Int>) -> Double {
+      billingMonth.traffic(flow, of: Array(links)).gigabytes / scale.keptShare
     }
-    let fills = Double(volume.fillBytes) * BillingMonth.seconds / observed.seconds
-    let whole = 1e-9 / scale.keptShare
     var costs = Costs(DeliveryCost(DeliveryVolume()))
-    costs[.egress] = Double(volume.egressBytes) * monthlyFactor(\.total.carriedBytes) * whole * prices.egressPerGB
-    costs[.midgress] = fromUpstream { $0[.fetchedBytes] } * whole * prices.midgressPerGB
-    costs[.fill] = fills * whole * prices.fillPerGB
-    costs[.diskWrites] = (fromUpstream { $0[.writtenBytes] } + fills) * whole * prices.diskWritePerGB
+    costs[.egress] = gigabytes(.sent, of: topology.sites) * prices.egressPerGB
+    costs[.midgress] = gigabytes(.fetched, of: topology.caches) * prices.midgressPerGB
+    costs[.fill] = gigabytes(.filled, of: topology.sites) * prices.fillPerGB
+    costs[.diskWrites] = gigabytes(.written, of: topology.caches) * prices.diskWritePerGB
     costs[.storage] = Equipment(platformOf: scenario).diskBytes / 1e9 * prices.storagePerGBMonth
     return costs
   }

@@ -81,11 +81,11 @@ struct Delivery {
   /// The site whose link is fullest, where sites are unlike.
   private static func fullestLink(_ scenario: Scenario, egress: Double) -> ExplanationRow? {
     let edge = scenario.cdn.edge
-    let shares = edge.relativeShares
+    let shares = edge.siteShares
     // Viewers of a site come by the clock of its region.
     let (from, to) = (scenario.warmup.seconds, scenario.duration.seconds)
     let arrivals = edge.listed.indices.map { site in
-      let regular = Demand(scenario: scenario, ofSite: site, share: shares.isEmpty ? 1 : shares[site]).regular
+      let regular = Demand(scenario: scenario, ofSite: site, share: shares[site]).regular
       return regular.expectedArrivals(until: to) - regular.expectedArrivals(until: from)
     }
     let all = arrivals.reduce(0, +)
@@ -103,10 +103,10 @@ struct Delivery {
   private static func overflow(_ scenario: Scenario, egress: Double) -> ExplanationRow? {
     guard let overflow = scenario.cdn.overflow else { return nil }
     let sites = scenario.cdn.edge.sites
-    let shares = scenario.cdn.edge.relativeShares
+    let shares = scenario.cdn.edge.siteShares
     let loads = (0..<min(sites, 100_000)).map { site in
       (
-        rate: (shares.isEmpty ? 1 : shares[site]) * egress / Double(sites),
+        rate: shares[site] * egress / Double(sites),
         limit: overflow.above * Double(scenario.edgeBitsPerSecond(ofSite: site)),
         mayGo: scenario.overflowPoint(ofSite: site) != nil
       )

@@ -73,6 +73,8 @@ package struct ColdCaches: Sendable {
   var rises: [String: Double] = [:]
   /// The history and warm-up that would be enough.
   var neededDays = 0.0
+  /// The share of the requested bytes that went into empty disk space on the days of the bill.
+  var billedGrowth = Double.nan
 }
 
 /// The warning of cold caches.
@@ -101,4 +103,10 @@ package struct ColdCacheMetrics: MetricGroup {
     .line(.coldCache, "{where} needs about {} of history or warm-up (cdn.history, --days)"), .shadows, .quietAtZero,
     .namesParts
   ) { $0.neededDays }
+  package let billedGrowth = Measure<ColdCaches>(
+    "cold_billed_share", "share of a tier's requested bytes that filled empty disk space on the billed days",
+    .line(
+      .coldCache,
+      "the bill rests on days on which {} of a tier's requested bytes still filled empty disks (cdn.history)"), .shadows
+  ) { $0.billedGrowth }
 }

@@ -4,15 +4,16 @@ import Scenarios
 package struct CacheRunExtent: Sendable {
   var omissions: [Omission] = []
   /// The peak utilisation of each such link.
-  var overloads: [Double] = []
+  var overloads: [Double]?
 }
 
-/// Only in runs with `"fidelity": "caches"`.
+/// The extent of a cache run, and the links that are too small for the demand of any run.
 package struct CacheRunMetrics: MetricGroup {
   package typealias Subject = CacheRunExtent
 
   package let cachesOnly = Measure<CacheRunExtent>(
-    "caches_only", "whether only the caches were simulated", .line(.fidelity, "caches only; nobody is played")
+    "caches_only", "whether only the caches were simulated", .line(.fidelity, "caches only; nobody is played"),
+    when: { !$0.omissions.isEmpty }
   ) { _ in 1 }
   package let omissions = Omission.allCases.map { omission in
     Measure<CacheRunExtent>(
@@ -22,14 +23,15 @@ package struct CacheRunMetrics: MetricGroup {
     ) { _ in 1 }
   }
   package let overloadedLinks = Measure<CacheRunExtent>(
-    "overloaded_links", "links that were loaded beyond their capacity",
-    .line(.warning, "the traffic exceeded the capacity of {} link{s}"), .quietAtZero
-  ) { Double($0.overloads.count) }
+    "overloaded_links", "links whose demand exceeds their capacity, in the run or on the week's busiest day",
+    .line(.warning, "the traffic exceeded the capacity of {} link{s} on the busiest day"), .quietAtZero, .shadows,
+    when: { $0.overloads != nil }
+  ) { Double($0.overloads?.count ?? 0) }
   package let overload = Measure<CacheRunExtent>(
     "overload_utilisation", "peak utilisation of the most overloaded link", in: [.summary, .eachSummary],
-    .line(.warning, "up to {} at {where}; real viewers would get lower bit rates, which only fast mode shows"),
-    .namesParts
-  ) { $0.overloads.max() ?? .nan }
+    .line(.warning, "up to {} at {where}; viewers then get lower bit rates than the bill assumes"),
+    .namesParts, .shadows, when: { $0.overloads != nil }
+  ) { $0.overloads?.max() ?? .nan }
 
   private static func words(_ omission: Omission) -> String {
     switch omission {

@@ -1,3 +1,4 @@
+import PlatformCore
 import CDNCore
 
 /// What a month of the whole platform costs.
@@ -15,9 +16,16 @@ package struct MonthlyCostMetrics: MetricGroup {
     ) { $0.month[part] ?? 0 }
   }
   package let isExtrapolated = Measure<DeliveryBill>(
-    "cost_month_extrapolated", "whether the monthly cost is estimated from less than a day, by the daily curve",
+    "cost_month_extrapolated",
+    "whether the monthly cost is a rough estimate: a continuous live channel or a run that was cut short, extended by the daily curve",
     .shadows
-  ) { $0.billingMonth.isExtrapolated ? 1 : 0 }
+  ) { $0.billingMonth.basis == .dailyCurve || $0.billingMonth.extendsLive ? 1 : 0 }
+  package let simulatedDays = Measure<DeliveryBill>(
+    "cost_simulated_days", "whole simulated days that the monthly cost rests on", .shadows
+  ) { Double($0.billingMonth.simulatedDays) }
+  package let usesOtherDays = Measure<DeliveryBill>(
+    "cost_days_outside_run", "whether those days are of the history, or simulated beside the run", .shadows
+  ) { [.history, .separateDay].contains($0.billingMonth.basis) ? 1 : 0 }
   package let repeatsEvents = Measure<DeliveryBill>(
     "cost_month_repeats_events", "whether one-off events cover the whole run, and so count on every day",
     .shadows, when: { $0.billingMonth.repeatsEvents }

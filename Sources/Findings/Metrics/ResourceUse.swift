@@ -19,7 +19,9 @@ extension EgressObservation: LinkTotals {}
 /// How near a link or a station came to its limit, from its use in every window of the observed time.
 struct ResourceUse: Sendable {
   /// The greatest use in any window, as a share of what the resource could do; NaN before the first window.
-  private(set) var peak = Double.nan
+  ///
+  /// Links and servers replace it by that of windows which do not depend on `output.interval`.
+  var peak = Double.nan
   /// Time in windows in which it was full, in seconds.
   private(set) var fullSeconds = 0.0
 

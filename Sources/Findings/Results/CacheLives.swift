@@ -54,7 +54,9 @@ struct CacheLives: Sendable {
   }
 
   /// The rows of summary.csv that warn of cold caches.
-  var warningRows: [MetricRow] {
+  ///
+  /// - Parameter billedGrowth: see `BillingMonth.cacheGrowth`.
+  func warningRows(billedGrowth: Double) -> [MetricRow] {
     var (all, rows) = (ColdCaches(), [MetricRow]())
     let reactive = caches.filter { $0.settings.reactiveBytes > 0 }
     for life in reactive {
@@ -72,6 +74,7 @@ struct CacheLives: Sendable {
       rows += Metrics.coldCaches.rows(of: cold, entity: "the \(tier) tier", in: .eachSummary)
       (all.rises[tier], all.neededDays) = (rise, max(all.neededDays, cold.neededDays))
     }
+    if billedGrowth > Self.leastGrowth { all.billedGrowth = billedGrowth }
     return Metrics.coldCaches.rows(of: all, in: .summary) + rows
   }
 

@@ -1,5 +1,6 @@
 import ClusterModel
 import PlatformCore
+import Scenarios
 import SimEngine
 
 // What the cluster did, as rows of the tables.
@@ -8,46 +9,55 @@ extension ClusterRecord {
   /// Clusters larger than this have no time series of single nodes.
   private static let mostNodesListed = 64
 
-  var results: ComponentResults {
-    ComponentResults(summary: summary, timeseries: timeseries, tables: [table])
+  /// The numbers of two observations.
+  private typealias Window = (start: Int, end: Int)
+
+  func results(of scenario: Scenario) -> ComponentResults {
+    // The first observation is that of the start.
+    let grid = ObservationGrid(totals.dropFirst().map { .zero + $0.elapsed }, of: scenario)
+    func window(_ span: ObservationGrid.Span) -> Window { ((span.start ?? -1) + 1, span.end + 1) }
+    let series = grid.series.map(window)
+    return ComponentResults(
+      summary: summary(series, steps: grid.steps.map(window)), timeseries: timeseries(series), tables: [table])
   }
 
   // MARK: Tables
 
-  private var summary: [MetricRow] {
+  private func summary(_ series: [Window], steps: [Window]) -> [MetricRow] {
     var span = ClusterSpan(totals[totals.count - 1] - totals[cut], nodes: nodes)
     span.readLatencies = readLatencies
     span.writeLatencies = writeLatencies
-    for position in totals.indices.dropFirst(cut + 1) {
+    for window in series where window.end > cut {
       span.busiestNode.add(
-        busiestNode(in: position), seconds: (totals[position] - totals[position - 1]).elapsed.seconds)
+        busiestNode(in: window), seconds: (totals[window.end] - totals[window.start]).elapsed.seconds)
     }
+    span.busiestNode.peak = steps.map(busiestNode).max() ?? .nan
     return Metrics.cluster.rows(of: span, in: .summary)
   }
 
-  private var timeseries: [MetricRow] {
+  private func timeseries(_ series: [Window]) -> [MetricRow] {
     var rows: [MetricRow] = []
-    for position in totals.indices.dropFirst() {
-      var span = ClusterSpan(totals[position] - totals[position - 1], nodes: nodes)
-      let time = SimTime.zero + totals[position].elapsed
+    for window in series {
+      var span = ClusterSpan(totals[window.end] - totals[window.start], nodes: nodes)
+      let time = SimTime.zero + totals[window.end].elapsed
       guard span.seconds > 0 else { continue }
-      span.busiestNode.add(busiestNode(in: position), seconds: span.seconds)
+      span.busiestNode.add(busiestNode(in: window), seconds: span.seconds)
       rows += Metrics.cluster.rows(of: span, in: .series, at: time)
       guard nodes <= Self.mostNodesListed else { continue }
-      for (node, slots) in served[position].enumerated() where everServed(node) {
+      for (node, slots) in served[window.end].enumerated() where everServed(node) {
         rows += Metrics.nodes.rows(of: slots, entity: "node-\(node)", in: .eachSeries, at: time)
       }
     }
     return rows
   }
 
-  /// The share of the time up to an observation, since the one before, that the busiest node worked on commands.
-  private func busiestNode(in position: Int) -> Double {
-    let before = worked[position - 1]
-    let longest = worked[position].indices.reduce(SimDuration.zero) { longest, node in
-      max(longest, worked[position][node] - (node < before.count ? before[node] : .zero))
+  /// The share of a window for which the busiest node worked on commands.
+  private func busiestNode(in window: Window) -> Double {
+    let before = worked[window.start]
+    let longest = worked[window.end].indices.reduce(SimDuration.zero) { longest, node in
+      max(longest, worked[window.end][node] - (node < before.count ? before[node] : .zero))
     }
-    return longest / (totals[position].elapsed - totals[position - 1].elapsed)
+    return longest / (totals[window.end].elapsed - totals[window.start].elapsed)
   }
 
   /// Whether a node served slots at any moment: replicas that never did are left out.

@@ -1,4 +1,5 @@
 import PlatformCore
+import Scenarios
 
 /// What a partition beside the sites and the origin found, as rows ready for the tables.
 struct ComponentResults: Sendable {
@@ -12,11 +13,11 @@ struct ComponentResults: Sendable {
 
 extension ComponentRecord {
   /// Its rows and tables.
-  var results: ComponentResults {
+  func results(of scenario: Scenario) -> ComponentResults {
     switch self {
-    case .ingest(let record): record.results
-    case .services(let record): record.results
-    case .cluster(let record): record.results
+    case .ingest(let record): record.results(of: scenario)
+    case .services(let record): record.results(of: scenario)
+    case .cluster(let record): record.results(of: scenario)
     }
   }
 }

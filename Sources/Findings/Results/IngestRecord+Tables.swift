@@ -1,19 +1,23 @@
 import IngestModel
 import PlatformCore
+import Scenarios
 import SimEngine
 
 // What ingest did, as rows of the tables.
 
 extension IngestRecord {
-  var results: ComponentResults { ComponentResults(summary: summary, timeseries: timeseries, tables: [table]) }
+  func results(of scenario: Scenario) -> ComponentResults {
+    let grid = ObservationGrid(snapshots.map(\.at), of: scenario)
+    return ComponentResults(summary: summary(grid), timeseries: timeseries(grid), tables: [table])
+  }
 
   // MARK: - Summary
 
-  private var summary: [MetricRow] {
+  private func summary(_ grid: ObservationGrid) -> [MetricRow] {
     let cut = snapshots.map(\.at).endOfWarmup(warmup)
     let since = cut.map { snapshots[$0].at } ?? .zero
     guard let last = snapshots.last else { return [] }
-    let levels = snapshots.filter { $0.at > since }.map(\.levels)
+    let levels = grid.steps.map { snapshots[$0.end].levels }
     let observed = IngestSpan(
       totals: last.totals - (cut.map { snapshots[$0].totals } ?? IngestTotals()),
       levels: levels.isEmpty ? [last.levels] : levels, seconds: (last.at - since).seconds, cores: cores)
@@ -52,7 +56,8 @@ extension IngestRecord {
 
   // MARK: - Time series
 
-  private var timeseries: [MetricRow] {
+  private func timeseries(_ grid: ObservationGrid) -> [MetricRow] {
+    let snapshots = grid.series.map { self.snapshots[$0.end] }
     var rows: [MetricRow] = []
     var before = IngestTotals()
     var since = SimTime.zero

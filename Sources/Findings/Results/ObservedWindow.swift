@@ -70,11 +70,15 @@ struct ObservedWindow: Sendable {
   }
 
   /// One window of a run of the caches.
-  init(trafficIn window: Int, sites results: [SiteResults], origin: OriginResults) {
-    (from, to, self.origin) = origin.window((window == 0 ? nil : window - 1, window))
-    sites = SiteWindows(count: results.count) { results[$0].traffic[window].counters }
+  init(
+    trafficIn span: ObservationGrid.Span, sites results: [SiteResults], providers others: [SiteResults],
+    origin: OriginResults
+  ) {
+    (from, to, self.origin) = origin.window(span)
+    sites = SiteWindows(count: results.count) { results[$0].counters(in: span) }
     total = sites.reduce(SiteCounters(), +)
-    everyone = total
+    providers = others.map { $0.counters(in: span) }
+    everyone = providers.reduce(total, +)
   }
 
   var seconds: Double { (to - from).seconds }

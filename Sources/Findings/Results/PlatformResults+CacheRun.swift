@@ -8,27 +8,17 @@ extension PlatformResults {
   /// The summary, from the rows that any run would have.
   func cacheRunSummary(from rows: [MetricRow]) -> [MetricRow] {
     var kept = rows.filter(\.isOfCacheRuns) + Metrics.arrivals.rows(of: observed.total.playback, in: .summary)
-    let windows = observedWindows
-    func upstream(_ counters: (ObservedWindow) -> SiteCounters) -> SiteSpan {
-      var span = SiteSpan(counters(observed), seconds: observed.seconds)
-      span.upstreamPeakGbps = windows.map { Double(counters($0).upstreamBytes) * 8e-9 / $0.seconds }.max() ?? .nan
+    func upstream(_ counters: SiteCounters, of sites: [Int]) -> SiteSpan {
+      var span = SiteSpan(counters, seconds: observed.seconds)
+      span.upstreamPeakGbps = accounts.peak(.upstream, of: sites) / 1e9
       return span
     }
-    kept += Metrics.upstream.rows(of: upstream(\.total), in: .summary)
+    kept += Metrics.upstream.rows(of: upstream(observed.total, of: Array(topology.sites)), in: .summary)
     for (index, site) in sites.enumerated() {
-      kept += Metrics.upstream.rows(of: upstream { $0.sites[index] }, entity: site.name, in: .eachSummary)
+      kept += Metrics.upstream.rows(
+        of: upstream(observed.sites[index], of: [index]), entity: site.name, in: .eachSummary)
     }
-    let peaks = [Metrics.edgeLinks.peakUse, Metrics.sharedLinks.peakUse, Metrics.regional.peakUse]
-    let singlePeaks = [Metrics.shield.peakUse, Metrics.originLink.peakUse]
-    let overloads = kept.filter { row in
-      row.value > 1 && (row.entity == "all" ? singlePeaks : peaks).contains { $0.name == row.metric }
-    }
-    kept += Metrics.cacheRuns.rows(
-      of: CacheRunExtent(omissions: omissions, overloads: overloads.map(\.value)), in: .summary)
-    for link in overloads {
-      let name = link.entity == "all" ? String(link.metric.prefix { $0 != "_" }) : link.entity
-      kept += Metrics.cacheRuns.rows(of: CacheRunExtent(overloads: [link.value]), entity: name, in: .eachSummary)
-    }
+    kept += Metrics.cacheRuns.rows(of: CacheRunExtent(omissions: omissions), in: .summary)
     return kept
   }
 
@@ -42,7 +32,7 @@ extension PlatformResults {
       rows += Metrics.edge.rows(of: edge, in: .series, at: at) + Metrics.upstream.rows(of: edge, in: .series, at: at)
       rows +=
         Metrics.origin.rows(of: origin, in: .series, at: at) + Metrics.originLink.rows(of: origin, in: .series, at: at)
-      rows += Metrics.edgeLinks.rows(of: edge, in: .series, at: at) + sharedLinkRows(window)
+      rows += Metrics.edgeLinks.rows(of: edge, in: .series, at: at) + sharedLinkRows(window) + providerRows(window)
       guard window.from >= observed.from else { continue }
       for (site, counters) in zip(siteNames, window.sites) {
         let span = SiteSpan(counters, seconds: window.seconds)

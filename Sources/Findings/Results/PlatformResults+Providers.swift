@@ -9,10 +9,9 @@ extension PlatformResults {
   var providerSpans: [ProviderSpan] {
     zip(providers.indices, scenario.providerPoints).map { number, point in
       var span = ProviderSpan(observed.providers[number], seconds: observed.seconds)
-      span.samples = samples { $0.providers[number].carriedBytes }
-      span.bill = contractBill(point.contract, isPeakOnly: scenario.cdn.overflow?.share ?? 0 == 0) {
-        $0.providers[number].carriedBytes
-      }
+      let link = [topology.providers.lowerBound + number]
+      span.samples = accounts.rates(.sent, of: link).map { $0 / 1e6 }
+      span.bill = contractBill(point.contract, of: link, bytes: observed.providers[number].carriedBytes)
       return span
     }
   }

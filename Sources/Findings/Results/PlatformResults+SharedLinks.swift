@@ -11,13 +11,14 @@ extension SimulatedLink {
 extension PlatformResults {
   /// Rows of summary.csv.
   var sharedLinkRows: [MetricRow] {
-    sharedLinks.flatMap { link in
+    zip(sharedLinks, topology.shared).flatMap { link, number in
       var span = SharedLinkSpan(
         carriedBytes: link.carriedBytes(in: observed), seconds: observed.seconds, capacity: link.capacity)
       for window in observedWindows {
         let use = Double(link.carriedBytes(in: window)) * 8 / window.seconds / link.capacity
         span.link.add(use, seconds: window.seconds)
       }
+      span.link.peak = accounts.peakUtilisation(of: [number])
       return Metrics.sharedLinks.rows(of: span, entity: link.settings.name, in: .eachSummary)
     }
   }
@@ -36,8 +37,9 @@ extension PlatformResults {
   var sharedLinkBills: [(name: String, bill: ContractBill)] {
     sharedLinks.compactMap { link in
       link.settings.contract.map { contract in
-        let curve = DailyDemand(scenario: scenario, sites: link.members, meanSessionS: scenario.regularSessionS)
-        return (link.settings.name, contractBill(contract, keptShare: link.keptShare, curve: curve, link.carriedBytes))
+        let bill = contractBill(
+          contract, of: link.members, bytes: link.carriedBytes(in: observed), keptShare: link.keptShare)
+        return (link.settings.name, bill)
       }
     }
   }

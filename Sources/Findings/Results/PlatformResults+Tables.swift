@@ -39,9 +39,10 @@ extension PlatformResults {
     for site in sites.indices { rows += siteRows(span(of: site), of: site, in: .eachSummary) }
     let bill = bill
     rows += Metrics.monthlyCost.rows(of: bill, in: .summary) + Metrics.cost.rows(of: bill, in: .summary)
-    rows += providerRows(bill) + hardwareRows + normalPeakRows
+    rows += providerRows(bill) + hardwareRows + normalPeakRows + overloadRows
     if let store = self.origin.objectStore { rows += Metrics.objectStore.rows(of: store, in: .summary) }
-    rows += components.flatMap(\.summary) + (isComplete ? lives.warningRows : [])
+    rows +=
+      components.flatMap(\.summary) + (isComplete ? lives.warningRows(billedGrowth: billingMonth.cacheGrowth) : [])
     return isCachesOnly ? cacheRunSummary(from: rows) : rows
   }
 
@@ -150,13 +151,21 @@ extension PlatformResults {
   private var whole: SiteSpan {
     var span = siteSpan(observed.everyone, seconds: observed.seconds)
     span.earlierSessions = observed.earlier
-    for window in observedWindows {
+    let places = (sites + providers).map(\.snapshots)
+    for (start, end) in isCachesOnly ? [] : grid.steps {
       // Everybody is counted at the end of a window, as the peaks of the sites need not come together; but never were there
       // fewer at some moment than on average.
-      let mean = window.everyone.sessionNs / 1e9 / window.seconds
-      span.concurrencyPeak = max(span.concurrencyPeak, max(window.active, Int(mean.rounded(.up))))
+      let sessionNs = places.reduce(0) { sum, seen in
+        sum + seen[end].totals.sessionNs - (start.map { seen[$0].totals.sessionNs } ?? 0)
+      }
+      let mean = sessionNs / Double(max(1, (places[0][end].at - (start.map { places[0][$0].at } ?? .zero)).nanoseconds))
+      span.concurrencyPeak = max(
+        span.concurrencyPeak, places.reduce(0) { $0 + $1[end].active }, Int((mean - 1e-6).rounded(.up)))
+    }
+    for window in observedWindows {
       span.link.add(window.sites.reduce(0) { max($0, $1.linkUse) }, seconds: window.seconds)
     }
+    span.link.peak = accounts.peakUtilisation(of: Array(topology.sites))
     // Shares of sites in a table add up to 1 but for rounding.
     if scale.keptShare < 0.9999, isLikeTheRest {
       span.wholeConcurrencyPeak = Double(span.concurrencyPeak) / scale.keptShare
@@ -174,6 +183,7 @@ extension PlatformResults {
     var span = siteSpan(observed.sites[site], seconds: observed.seconds)
     span.concurrencyPeak = observed.sitePeaks[site]
     for window in observedWindows { span.link.add(window.sites[site].linkUse, seconds: window.seconds) }
+    span.link.peak = accounts.peakUtilisation(of: [site])
     span.core.add(coreUse(observed.sites[site]), seconds: observed.seconds)
     return span
   }
@@ -186,11 +196,9 @@ extension PlatformResults {
   /// The origin over the observed time.
   private var originSpan: OriginSpan {
     var span = OriginSpan(observed.origin, seconds: observed.seconds)
-    for window in observedWindows {
-      let gbps = OriginSpan(window.origin, seconds: window.seconds).gbps
-      span.peakGbps = span.peakGbps.isNaN ? gbps : max(span.peakGbps, gbps)
-      span.link.add(window.origin.link.linkUse, seconds: window.seconds)
-    }
+    for window in observedWindows { span.link.add(window.origin.link.linkUse, seconds: window.seconds) }
+    span.peakGbps = accounts.peak(.sent, of: [topology.origin]) / 1e9
+    span.link.peak = accounts.peakUtilisation(of: [topology.origin])
     return span
   }
 }

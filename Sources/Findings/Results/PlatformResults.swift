@@ -46,6 +46,10 @@ public final class PlatformResults: Sendable {
 
   let scenario: Scenario
   let billingMonth: BillingMonth
+  /// The accounts of the measured period.
+  let accounts: TrafficAccounts
+  var topology: Topology { accounts.topology }
+  let grid: ObservationGrid
   /// Whether the scenario is to run ahead of the clock, and one of its settings does not allow that.
   let isKeptExact: Bool
   /// Who was played.
@@ -133,9 +137,17 @@ public final class PlatformResults: Sendable {
     channelNames = scenario.live.map(\.name)
     liveFindings = live.isEmpty ? nil : live.reduce(into: LiveFindings()) { $0.merge($1) }
     self.origin = origin
-    regional = RegionalTier(tier: "regional", caches: run.regionals, warmup: scenario.warmup)
-    shield = RegionalTier(tier: "shield", caches: run.shield.map { [$0] } ?? [], warmup: scenario.warmup)
-    components = [regional, shield].compactMap { $0?.results } + run.components.map(\.results)
+    let moments = origin.snapshots.map(\.at)
+    let measuredFrom = moments.endOfWarmup(scenario.warmup).map { moments[$0] } ?? .zero
+    grid = ObservationGrid(moments, of: scenario)
+    let wholeRun = run.accounts(in: grid)
+    let accounts = wholeRun.filter { $0.lowerBound >= measuredFrom }
+    self.accounts = accounts
+    billingMonth = BillingMonth(run, accounts: wholeRun)
+    regional = RegionalTier(tier: "regional", caches: run.regionals, warmup: scenario.warmup, grid: grid)
+    shield = RegionalTier(tier: "shield", caches: run.shield.map { [$0] } ?? [], warmup: scenario.warmup, grid: grid)
+    components =
+      [regional, shield].compactMap { $0?.results(accounts) } + run.components.map { $0.results(of: scenario) }
     prices = scenario.cdn.prices.prices
     let map = RegionalMap(scenario: scenario)
     edgeDiskBytes = sites.map {
@@ -168,7 +180,6 @@ public final class PlatformResults: Sendable {
     downloadTimes = downloads
     firstByteTimes = firstBytes
 
-    let moments = origin.snapshots.map(\.at)
     var violations = places.flatMap(\.violations) + origin.violations
     violations += (run.regionals + [run.shield].compactMap(\.self)).flatMap(\.violations)
     violations += run.components.flatMap(\.violations)
@@ -176,16 +187,16 @@ public final class PlatformResults: Sendable {
       violations.append("sites and origin were not observed at the same moments")
     }
     var windows: [ObservedWindow] = []
-    for index in moments.indices {
+    for span in grid.series {
       windows.append(
         isCachesOnly
-          ? ObservedWindow(trafficIn: index, sites: sites, origin: origin)
+          ? ObservedWindow(trafficIn: span, sites: sites, providers: providers, origin: origin)
           : ObservedWindow(
-            from: index == 0 ? nil : index - 1, to: index, sites: sites, providers: providers, origin: origin))
+            from: span.start, to: span.end, sites: sites, providers: providers, origin: origin))
     }
     self.windows = windows
     observed = ObservedWindow(after: scenario.warmup, sites: sites, providers: providers, origin: origin)
-    (self.scenario, billingMonth) = (scenario, BillingMonth(scenario, observed: observed, windows: windows))
+    self.scenario = scenario
     if observed.everyone.steeredHere > observed.everyone.steeredAway, scenario.warmup == .zero {
       violations.append("more viewers came from other sites than went there")
     }

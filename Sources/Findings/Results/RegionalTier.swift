@@ -1,5 +1,6 @@
 import CDNCore
 import PlatformCore
+import Scenarios
 import SimEngine
 
 /// The caches of one middle tier together, as rows of the tables.
@@ -8,13 +9,15 @@ struct RegionalTier: Sendable {
   let tier: String
   let caches: [RegionalResults]
   private let warmup: SimDuration
+  private let grid: ObservationGrid
 
   /// `nil` where there are no such caches.
-  init?(tier: String, caches: [RegionalResults], warmup: SimDuration) {
+  init?(tier: String, caches: [RegionalResults], warmup: SimDuration, grid: ObservationGrid) {
     if caches.isEmpty { return nil }
     self.tier = tier
     self.caches = caches
     self.warmup = warmup
+    self.grid = grid
   }
 
   /// Totals between two snapshots of all caches; `nil` stands for the start of the run.
@@ -32,7 +35,7 @@ struct RegionalTier: Sendable {
     caches.reduce(RegionalCounters()) { $0 + totals(from: cut, to: moments.count - 1, of: $1) }
   }
 
-  var results: ComponentResults {
+  func results(_ accounts: TrafficAccounts) -> ComponentResults {
     var results = ComponentResults()
     let metrics = tier == "shield" ? Metrics.shield : Metrics.regional
     let (moments, cut) = (moments, cut)
@@ -40,8 +43,7 @@ struct RegionalTier: Sendable {
     let seconds = (moments[last] - (cut.map { moments[$0] } ?? .zero)).seconds
     var whole = TierSpan(observed, seconds: seconds)
     var each = caches.map { TierSpan(totals(from: cut, to: last, of: $0), seconds: seconds) }
-    for index in moments.indices {
-      let start = index == 0 ? nil : index - 1
+    for (start, index) in grid.series {
       let length = (moments[index] - (start.map { moments[$0] } ?? .zero)).seconds
       guard length > 0 else { continue }
       let windows = caches.map { totals(from: start, to: index, of: $0) }
@@ -51,6 +53,9 @@ struct RegionalTier: Sendable {
       for (place, window) in windows.enumerated() { each[place].link.add(window.link.linkUse, seconds: length) }
       whole.link.add(windows.reduce(0) { max($0, $1.link.linkUse) }, seconds: length)
     }
+    let links = accounts.topology.middle.filter { accounts.topology.links[$0].kind.rawValue == tier }
+    whole.link.peak = accounts.peakUtilisation(of: links)
+    for (place, link) in links.enumerated() { each[place].link.peak = accounts.peakUtilisation(of: [link]) }
     results.summary = metrics.rows(of: whole, in: .summary)
     for (cache, span) in zip(caches, each) where cache.name != tier {
       results.summary += metrics.rows(of: span, entity: cache.name, in: .eachSummary)
@@ -61,10 +66,10 @@ struct RegionalTier: Sendable {
   /// What one cache did in each window of the measured period.
   func observedWindows(of cache: RegionalResults) -> [(end: SimTime, seconds: Double, totals: RegionalCounters)] {
     let moments = moments
-    return ((cut ?? -1) + 1..<moments.count).compactMap { index in
-      let seconds = (moments[index] - (index == 0 ? .zero : moments[index - 1])).seconds
-      return seconds > 0
-        ? (moments[index], seconds, totals(from: index == 0 ? nil : index - 1, to: index, of: cache)) : nil
+    let cut = cut ?? -1
+    return grid.series.compactMap { start, end in
+      let seconds = (moments[end] - (start.map { moments[$0] } ?? .zero)).seconds
+      return end > cut && seconds > 0 ? (moments[end], seconds, totals(from: start, to: end, of: cache)) : nil
     }
   }
 

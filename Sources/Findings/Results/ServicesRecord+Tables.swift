@@ -1,20 +1,24 @@
 import BackendModel
 import PlatformCore
+import Scenarios
 import SimEngine
 
 // What the services did, as rows of the tables.
 
 extension ServicesRecord {
-  var results: ComponentResults {
+  func results(of scenario: Scenario) -> ComponentResults {
     var results = ComponentResults()
     let cut = snapshots.map(\.at).endOfWarmup(warmup).map { snapshots[$0] }
-    var windows: [ServiceWindow] = []
-    for snapshot in snapshots { windows.append(ServiceWindow(from: windows.last?.end, to: snapshot)) }
-    windows.removeAll { $0.seconds <= 0 }
+    let grid = ObservationGrid(snapshots.map(\.at), of: scenario)
+    func window(_ span: ObservationGrid.Span) -> ServiceWindow {
+      ServiceWindow(from: span.start.map { snapshots[$0] }, to: snapshots[span.end])
+    }
+    let windows = grid.series.map(window).filter { $0.seconds > 0 }
     results.timeseries = windows.flatMap(\.rows)
     if let last = snapshots.last {
       let observed = windows.filter { $0.end.at > cut?.at ?? .zero }
-      results.summary = summary(of: ServiceWindow(from: cut, to: last), windows: observed)
+      results.summary = summary(
+        of: ServiceWindow(from: cut, to: last), windows: observed, steps: grid.steps.map(window))
     }
     if !incidents.isEmpty {
       results.tables.append(
@@ -25,10 +29,11 @@ extension ServicesRecord {
     return results
   }
 
-  private func summary(of observed: ServiceWindow, windows: [ServiceWindow]) -> [MetricRow] {
+  private func summary(of observed: ServiceWindow, windows: [ServiceWindow], steps: [ServiceWindow]) -> [MetricRow] {
     func station(_ metrics: MetricList<StationMetrics>, _ station: ServiceWindow.Station) -> [MetricRow] {
       var span = observed.span(of: station)
       for window in windows { span.servers.add(window.span(of: station).calls.utilisation, seconds: window.seconds) }
+      span.servers.peak = steps.map { $0.span(of: station).calls.utilisation }.filter(\.isFinite).max() ?? .nan
       return metrics.rows(of: span, in: .summary)
     }
     var rows = station(Metrics.gatewayCalls, .gateway)

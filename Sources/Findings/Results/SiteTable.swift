@@ -5,7 +5,7 @@ extension Scenario {
   /// The table; none where all sites are equal.
   func siteTables(simulated: Int) -> [ComponentTable] {
     guard !cdn.edge.listed.isEmpty else { return [] }
-    let shares = cdn.edge.relativeShares
+    let shares = cdn.edge.siteShares
     var table = ComponentTable(
       name: "sites",
       columns: [
@@ -15,7 +15,7 @@ extension Scenario {
       let cache = cdn.edge.cache(ofSite: number)
       table.rows.append([
         .text(cdn.edge.name(ofSite: number)), .text(site.region),
-        .number((shares.isEmpty ? 1 : shares[number]) / Double(cdn.edge.sites)), .number(site.latitude),
+        .number(shares[number] / Double(cdn.edge.sites)), .number(site.latitude),
         .number(site.longitude), .number(Double(edgeBitsPerSecond(ofSite: number)) / 1e9), .integer(cache.diskBytes),
         .integer(Int64(cache.servers)), .text(site.regional),
       ])

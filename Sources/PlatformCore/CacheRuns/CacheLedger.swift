@@ -1,75 +1,86 @@
 import CDNCore
 import SimEngine
 
-/// Some segments and their bytes.
-package struct Transfers: Sendable {
-  package var segments: Int64 = 0
-  package var bytes: Int64 = 0
-
-  @inline(__always)
-  mutating func add(_ other: Transfers) { (segments, bytes) = (segments + other.segments, bytes + other.bytes) }
-
-  static func - (later: Transfers, earlier: Transfers) -> Transfers {
-    Transfers(segments: later.segments - earlier.segments, bytes: later.bytes - earlier.bytes)
-  }
-}
-
-/// What passed through one cache in one window of a run of the caches.
-package struct CacheTraffic: Sendable {
-  package var requested = Transfers()
-  /// The misses.
-  package var fetched = Transfers()
-  package var filled = Transfers()
-
-  /// The same as a cache counts it, without the causes of hits and misses.
-  package var tally: CacheTally {
-    var tally = CacheTally()
-    tally.count(.reactiveHit, bytes: requested.bytes - fetched.bytes, requests: requested.segments - fetched.segments)
-    tally.count(.capacityMiss, bytes: fetched.bytes, requests: fetched.segments)
-    tally.countFetch(bytes: fetched.bytes, segments: fetched.segments)
-    return tally
-  }
-}
-
 /// What is observed of one cache in a run of the caches, and how that becomes its traffic.
 ///
 /// The requests of a cache are known exactly: those of the visits, or what the tier below has fetched and filled. Its misses
 /// are counted on the sample. Each day keeps its counted total, which `MissCurve` spreads over the windows.
-struct CacheLedger {
-  let cache: Cache
-  /// At each snapshot.
-  private(set) var observations: [CacheObservation] = []
-  /// In each window: the misses of the sample, not scaled, the fills, and the time for which the cache was bypassed.
-  private var windows: [(missed: Transfers, filled: Transfers, bypassed: SimDuration)] = []
-  private var before = (missed: Transfers(), filled: Transfers())
-  private var bypassed = SimDuration.zero
-  /// The windows in which servers have failed or returned.
+///
+/// Used by one thread at a time.
+final class CacheLedger: @unchecked Sendable {
+  /// The misses and revalidations of the sample, not scaled; the fills; and the time for which the cache was bypassed.
+  private struct Window {
+    var missed = Transfers()
+    var revalidations: Int64 = 0
+    var filled = Transfers()
+    var bypassedS = 0.0
+  }
+
+  /// The windows whose miss ratio may have nothing to do with that of the window before, because of a failure.
   private(set) var faults: [Int] = []
-  private var version: UInt8 = 0
+  /// The share of each window's requests that failed because the origin could not be reached.
+  private(set) var failedShares: [Double]
+  private let cache: Cache
+  private let schedule: CacheRunWindows
+  @exclusivity(unchecked) private var windows: [Window]
+  /// At the start, and at each snapshot with the counts since the start.
+  private let first: CacheObservation
+  private var observations: [CacheObservation] = []
+  private var version: UInt8
   /// The invariants that the cache has broken at a snapshot.
   private var violations: [String] = []
 
-  init(_ cache: Cache) { self.cache = cache }
-
-  /// Notes a step within a window, during which the cache neither fails nor returns.
-  mutating func step(_ length: SimDuration) { if cache.isBypassable, !cache.isUp { bypassed += length } }
-
-  mutating func endWindow(at now: SimTime, isSnapshot: Bool) {
-    let missed = Transfers(segments: cache.tally[.fetched], bytes: cache.tally[.fetchedBytes])
-    let filled = Transfers(segments: cache.fills.totals.segments, bytes: cache.fills.totals.bytes)
-    if cache.version != version { faults.append(windows.count) }
+  init(_ cache: Cache, _ schedule: CacheRunWindows) {
+    self.cache = cache
+    self.schedule = schedule
+    windows = schedule.ends.map { _ in Window() }
+    failedShares = schedule.ends.map { _ in 0 }
+    first = cache.observe(at: schedule.start)
     version = cache.version
-    windows.append((missed - before.missed, filled - before.filled, bypassed))
-    (before, bypassed) = ((missed, filled), .zero)
-    guard isSnapshot else { return }
-    observations.append(cache.observe(at: now))
+  }
+
+  /// Counts what the cache has asked upstream in a step, during which it neither fails nor returns.
+  func note(_ upstream: [LoggedRequest], in step: Range<SimTime>) {
+    guard let start = schedule.index(at: step.lowerBound) else { return }
+    let isBypassed = cache.isBypassable && !cache.isUp
+    if isBypassed { windows[start].bypassedS += step.seconds }
+    if cache.version != version { faults.append(start) }
+    version = cache.version
+    var window = start
+    for entry in upstream where !entry.key.isWhole {
+      while schedule.ends[window] <= entry.at, schedule.ends[window] < step.upperBound { window += 1 }
+      if entry.kind == .revalidation {
+        windows[window].revalidations += 1
+      } else if !isBypassed {
+        windows[window].missed.add(Transfers(segments: 1, bytes: cache.bytes(of: entry.key)))
+      }
+    }
+    for fill in cache.fills.transfers {
+      windows[max(start, schedule.index(at: fill.at) ?? start)].filled.add(
+        Transfers(segments: Int64(fill.count), bytes: fill.bytes))
+    }
+  }
+
+  /// Notes that only some requests of a step were served.
+  func note(serving served: [LoggedRequest], of all: [LoggedRequest], in step: Range<SimTime>) {
+    guard let window = schedule.index(at: step.lowerBound) else { return }
+    let wanted = cache.requestedBytes(in: all)
+    let failed = (wanted - cache.requestedBytes(in: served)) / max(1, wanted)
+    failedShares[window] += failed * step.seconds / schedule[window].seconds
+    faults += [window, window + 1]
+  }
+
+  func snapshot(at now: SimTime) {
+    var observation = cache.observe(at: now)
+    observation.counted.subtract(first.counted)
+    observations.append(observation)
     if violations.isEmpty, cache.servers.residentBytes > cache.diskBytes {
       violations.append("at \(now) a cache held \(cache.servers.residentBytes) bytes on a disk of \(cache.diskBytes)")
     }
   }
 
   /// The broken invariants of the cache and of its settled traffic.
-  func violations(_ windows: [CacheTraffic], _ totals: [CacheTally]) -> [String] {
+  private func violations(_ windows: [CacheTraffic], _ totals: [CacheTally]) -> [String] {
     var found = violations
     if !windows.allSatisfy({ $0.fetched.bytes >= 0 && $0.fetched.bytes <= $0.requested.bytes && $0.filled.bytes >= 0 })
     {
@@ -83,29 +94,42 @@ struct CacheLedger {
     return found
   }
 
-  /// The part of what the tier below sends in each window that goes past this cache, because it is down.
-  func bypassing(_ sent: [Transfers], _ schedule: CacheRunWindows) -> [Transfers] {
-    sent.indices.map { window in
-      let share = windows[window].bypassed / (schedule[window].upperBound - schedule[window].lowerBound)
-      return Transfers(
-        segments: Int64(Double(sent[window].segments) * share), bytes: Int64(Double(sent[window].bytes) * share))
+  /// The traffic of the cache.
+  ///
+  /// - Parameters:
+  ///   - sent: what viewers or the tier below ask of it in each window; while it is down, this goes past it.
+  ///   - weights: the bytes of each window to which its misses are proportional; by default the requested ones.
+  ///   - breaks: the `faults` that concern it.
+  func settle(_ sent: [Transfers], weights: [Int64]?, breaks: [Int]) -> CacheFlow {
+    let bypassing = sent.indices.map { sent[$0] * min(1, windows[$0].bypassedS / schedule[$0].seconds) }
+    let requested = zip(sent, bypassing).map(-)
+    let (traffic, totals) = spreadMisses(over: requested, weights: weights ?? requested.map(\.bytes), breaks: breaks)
+    var flow = CacheFlow(traffic, in: schedule)
+    flow.totals = totals
+    flow.observations = observations
+    flow.violations = violations(traffic, totals)
+    for window in windows.indices {
+      flow.upstream.transfers[window].add(bypassing[window])
+      flow.upstream.revalidations[window] = windows[window].revalidations * Int64(cache.sample.rate)
+      if schedule.ends[window] > schedule.detailedFrom { flow.detailedBytes += Double(requested[window].bytes) }
     }
+    let warm =
+      schedule.snapshots.lastIndex { schedule.ends[$0] <= schedule.detailedFrom }.map { observations[$0] } ?? first
+    flow.growthBytes = Double((observations.last ?? warm).residentBytes - warm.residentBytes)
+    return flow
   }
 
   /// The traffic of each window, and the running totals at each snapshot.
-  ///
-  /// - Parameters:
-  ///   - weights: the bytes of each window to which its misses are proportional.
-  ///   - breaks: windows whose miss ratio may have nothing to do with that of the window before.
-  func settle(requested: [Transfers], weights: [Int64], breaks: [Int], _ schedule: CacheRunWindows) -> (
-    windows: [CacheTraffic], totals: [CacheTally]
+  private func spreadMisses(over requested: [Transfers], weights: [Int64], breaks: [Int]) -> (
+    [CacheTraffic], [CacheTally]
   ) {
     var (observations, all) = (observations, CacheTally())
     for (index, span) in schedule.spans.enumerated() {
       for window in requested[span] { all.count(.reactiveHit, bytes: window.bytes, requests: window.segments) }
       observations[index].predicted = all
     }
-    var totals = CacheCurves(usesPredictions: false, endOfWarmup: nil).totals(observations, seesEveryRequest: true)
+    var totals = CacheCurves(usesPredictions: false, endOfWarmup: nil, correctsMisses: true).totals(
+      observations, seesEveryRequest: true)
     let curve =
       cache.sample.rate > 1
       ? MissCurve.smoothed(windows.map(\.missed), weights: weights, breaks: breaks) : windows.map(\.missed.bytes)

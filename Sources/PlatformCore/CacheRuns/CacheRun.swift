@@ -1,19 +1,18 @@
-import CDNCore
+package import CDNCore
 package import NetModel
 package import Scenarios
 import SimEngine
 
 /// Runs scenarios with `"fidelity": "caches"`: nobody is played, and all sessions reach the caches as visits.
 ///
-///     visits of each site --request log--> edge caches --misses and fills--> regional cache --> shield --> origin
+///     visits --routing--> edge caches --misses and fills--> regional cache --> shield --> origin
 ///
 /// This is the history of other runs, observed window by window. Configurations that differ in cache settings only share
 /// the visits, and each has the results that it would have alone.
 package struct CacheRun {
   private let scenarios: [Scenario]
-  private let world: WorldPlan
-  private let batches: CacheBatches
-  private let edgeTrace: CapacityTrace?
+  let world: WorldPlan
+  let batches: CacheBatches
   private let bounds: EdgeBounds?
 
   /// A fill counts from the start of the step in which it arrives, so steps are short.
@@ -24,15 +23,14 @@ package struct CacheRun {
   package init(
     _ scenarios: [Scenario], pattern: SegmentPattern, edgeTrace: CapacityTrace?, identity: RunIdentity,
     addsBounds: Bool = false
-  )
-    throws
-  {
+  ) throws(PolicyFailure) {
     let modelled = scenarios.map(\.withoutOmissions)
     let catalog = Catalog(scenario: modelled[0], pattern: pattern, identity: identity)
     world = WorldPlan(
       scenario: modelled[0], scale: PlatformScale(scenario: modelled[0]), catalog: catalog, pattern: pattern,
-      identity: identity)
-    (self.scenarios, self.edgeTrace, batches) = (scenarios, edgeTrace, try CacheBatches(modelled, in: world))
+      identity: identity, edgeTrace: edgeTrace)
+    self.scenarios = scenarios
+    batches = try CacheBatches(modelled, in: world)
     bounds = addsBounds ? EdgeBounds(modelled, in: world, sample: batches.plans[0].sample) : nil
     for plan in batches.plans {
       precondition(plan.sample.rate == batches.plans[0].sample.rate, "a comparison has one sampling rate")
@@ -54,67 +52,85 @@ package struct CacheRun {
   ///
   /// - Parameter keepsGoing: told the share of the work that is done.
   package func run(jobs: Int, keepsGoing: (Double) -> Bool) -> [RunRecord]? {
-    let schedule = CacheRunWindows(world.scenario, until: .zero + world.scenario.duration)
-    var records = scenarios.map { CacheRunRecord($0, world: world, edgeTrace: edgeTrace, schedule) }
-    let isComplete = try? batches.forEach(jobs: jobs, keepsGoing: keepsGoing) { batch in
-      run(batch, schedule, into: &records, jobs: jobs, keepsGoing: keepsGoing)
+    guard let found = traffic(jobs: jobs, keepsGoing: keepsGoing) else { return nil }
+    var records = found.indices.map { record(of: $0, found[$0]) }
+    do {
+      let days = try BilledDays.of(
+        batches.plans.map(\.scenario), histories: batches.plans.map(\.historyTraffic), in: world, jobs: jobs
+      ) { keepsGoing(1) }
+      for index in records.indices { records[index].billedDays = days[index] }
+    } catch {
+      for index in records.indices { records[index].pluginFailure = records[index].pluginFailure ?? error }
     }
-    guard let isComplete else { preconditionFailure("the caches were checked") }
-    guard isComplete else { return nil }
-    return zip(records, batches.plans).map { found, plan in
-      var record = found.record
-      record.pluginFailure = plan.pluginFailure.value
-      return record
-    }
+    return keepsGoing(1) ? records : nil
   }
 
   /// The record of a run that was stopped; some of its sites have not begun, so nothing is observed.
   var stoppedRecord: RunRecord {
-    var record = CacheRunRecord(
-      scenarios[0], world: world, edgeTrace: edgeTrace, CacheRunWindows(world.scenario, until: .zero + .nanoseconds(1)))
-    record.addIdleCaches()
-    var stopped = record.record
-    stopped.pluginFailure = pluginFailure
-    return stopped
+    let windows = CacheRunWindows(world.scenario, until: .zero + .nanoseconds(1))
+    let traffic = PlatformTraffic(world.scenario, world.visitPlan, windows: windows)
+    traffic.finish()
+    return record(of: 0, (traffic, nil))
+  }
+
+  private func record(of number: Int, _ found: Findings) -> RunRecord {
+    var record = CacheRunRecord(world: world, traffic: found.traffic).record(sampling: found.sampling)
+    record.omissions = scenarios[number].omissions
+    record.pluginFailure = batches.plans[number].pluginFailure.value
+    return record
+  }
+
+  typealias Findings = (traffic: PlatformTraffic, sampling: SamplingRecord?)
+
+  /// The traffic of each scenario; `nil` if the run was stopped.
+  ///
+  /// - Parameter skipsEqualGroups: whether equal groups of sites copy the traffic of the first, as they do in the history.
+  func traffic(skipsEqualGroups: Bool = false, jobs: Int, keepsGoing: (Double) -> Bool) -> [Findings]? {
+    let windows = CacheRunWindows(world.scenario, until: .zero + world.scenario.duration)
+    var found: [Findings] = batches.plans.map { (PlatformTraffic($0.scenario, world.visitPlan, windows: windows), nil) }
+    let isComplete = try? batches.forEach(skipsEqualGroups: skipsEqualGroups, jobs: jobs, keepsGoing: keepsGoing) {
+      batch in
+      run(batch, windows, into: &found, jobs: jobs, keepsGoing: keepsGoing)
+    }
+    guard let isComplete else { preconditionFailure("the caches were checked") }
+    guard isComplete else { return nil }
+    for (traffic, _) in found { traffic.finish() }
+    return found
+  }
+
+  /// The replay of some visits from the start of the run.
+  func replay(_ visits: RoutedVisits, through hierarchies: [CacheHierarchy], jobs: Int) -> CacheReplay {
+    let replay = CacheReplay(
+      visits, through: hierarchies, from: .zero, longestStep: Self.longestStep, fetches: .instant, jobs: jobs)
+    replay.originDowntimes = world.scenario.originDowntimes
+    return replay
   }
 
   private func run(
-    _ batch: CacheBatches.Batch, _ schedule: CacheRunWindows, into records: inout [CacheRunRecord], jobs: Int,
+    _ batch: CacheBatches.Batch, _ windows: CacheRunWindows, into found: inout [Findings], jobs: Int,
     keepsGoing: (Double) -> Bool
   ) -> Bool {
-    let (hierarchies, plan) = (batch.hierarchies, batches.plans[batch.configurations.lowerBound])
-    let countsSessions = hierarchies.contains { $0.edges[0].countsSessions }
-    let sites = hierarchies[0].sites.map {
-      SiteRequests(site: $0, world: world, plan: plan, logsSessionStarts: countsSessions)
-    }
-    let bounded = batch.configurations.contains(0) ? bounds?.begin(sites: hierarchies[0].sites, jobs: jobs) ?? [] : []
-    var ledgers = hierarchies.map { ($0.edges + $0.middle).map(CacheLedger.init) }
-    let caches = hierarchies.flatMap { $0.edges + $0.middle }
-    var (start, snapshots) = (SimTime.zero, schedule.snapshots[...])
-    for (window, moment) in schedule.ends.enumerated() {
-      while start < moment {
-        guard keepsGoing(batch.progress(start.sinceStart / world.scenario.duration)) else { return false }
-        let end = min(moment, start + Self.longestStep, hierarchies[0].nextFault(after: start))
-        let logs = ReplicationPool.map(count: sites.count, jobs: jobs) { index in
-          let log = sites[index].log(until: end)
-          if !bounded.isEmpty { bounded[index].consume(log) }
-          return log
+    let sites = batch.hierarchies[0].sites
+    let bounded = batch.configurations.contains(0) ? bounds?.begin(sites: sites, jobs: jobs) ?? [] : []
+    let visits = RoutedVisits(world.visitPlan, for: batch.hierarchies, windows: windows, isHistory: false)
+    let replay = replay(visits, through: batch.hierarchies, jobs: jobs)
+    replay.observe(in: windows)
+    for span in windows.spans {
+      for end in windows.ends[span] {
+        let isReached = replay.advance(to: end) {
+          if !bounded.isEmpty { Array(zip(bounded, visits.served)).each(jobs: jobs) { $0.consume($1) } }
+          return keepsGoing(batch.progress(replay.now.sinceStart / world.scenario.duration))
         }
-        for cache in caches { cache.applyChanges(before: end) }
-        hierarchies.each(jobs: jobs) { $0.commit(logs, until: nil, jobs: max(1, jobs / hierarchies.count)) }
-        for index in ledgers.indices { for cache in ledgers[index].indices { ledgers[index][cache].step(end - start) } }
-        start = end
+        guard isReached else { return false }
       }
-      let isSnapshot = snapshots.first == window
-      if isSnapshot { snapshots.removeFirst() }
-      for site in sites { site.endWindow() }
-      for index in ledgers.indices {
-        for cache in ledgers[index].indices { ledgers[index][cache].endWindow(at: moment, isSnapshot: isSnapshot) }
-      }
+      replay.snapshot()
     }
     bounds?.end(bounded)
     for (index, number) in batch.configurations.enumerated() {
-      records[number].add(hierarchies[index], ledgers[index], sites)
+      found[number].traffic.add(sites: sites, visits.totals, replay.ledgers[index])
+      if found[number].sampling?.add(batch.hierarchies[index], scenario: scenarios[number]) == nil {
+        found[number].sampling = SamplingRecord(batch.hierarchies[index], scenario: scenarios[number])
+      }
     }
     return true
   }

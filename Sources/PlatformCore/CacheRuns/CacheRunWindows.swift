@@ -1,32 +1,52 @@
 import Scenarios
 import SimEngine
 
-/// The windows in which a run of the caches is observed.
+/// The windows in which a replay of visits is observed; they do not depend on `output.interval`.
 ///
-/// The measured period has those of the time series, and the warm-up has hours. Only a few numbers are kept of each. All
-/// counters are kept at the *snapshots*: the end of each day, of the warm-up and of the run.
-struct CacheRunWindows {
+/// What is measured or billed has windows of five minutes, and the rest of a warm-up has hours. Only a few numbers are kept
+/// of each. All counters are kept at the *snapshots*: the end of each day, of the warm-up and of the run.
+struct CacheRunWindows: Sendable {
+  let start: SimTime
+  /// The time from which on windows have five minutes.
+  let detailedFrom: SimTime
   /// The end of each window.
-  let ends: [SimTime]
+  private(set) var ends: [SimTime] = []
   /// The numbers of the windows that end with a snapshot.
-  let snapshots: [Int]
+  private(set) var snapshots: [Int] = []
 
+  /// Those of a cache run.
   init(_ scenario: Scenario, until end: SimTime) {
-    let (cut, length) = (SimTime.zero + scenario.warmup, scenario.windowLength)
-    func next(_ step: SimDuration, after time: SimTime) -> SimTime {
-      .zero + step * (time.nanoseconds / step.nanoseconds + 1)
-    }
-    var (ends, snapshots, time) = ([SimTime](), [Int](), SimTime.zero)
-    while time < end {
-      let snapshot = min(end, next(.day, after: time), time < cut ? cut : end)
-      time = min(snapshot, next(time < cut ? max(length, .seconds(3_600)) : length, after: time))
+    let cut = SimTime.zero + scenario.warmup
+    self.init(
+      .zero..<end, cut: cut, detailedFrom: min(cut, scenario.billedDaysOfRun?.lowerBound ?? scenario.firstEvent))
+  }
+
+  /// Those of the last days of a history.
+  init(lastDays days: Int) {
+    let start = SimTime.zero - .day * Int64(days)
+    self.init(start..<SimTime.zero, cut: start, detailedFrom: start)
+  }
+
+  private init(_ period: Range<SimTime>, cut: SimTime, detailedFrom: SimTime) {
+    self.detailedFrom = detailedFrom
+    start = period.lowerBound
+    var time = start
+    while time < period.upperBound {
+      let snapshot = min(period.upperBound, time.next(.day), time < cut ? cut : period.upperBound)
+      let hour = time.next(.seconds(3_600))
+      time = min(snapshot, hour <= detailedFrom ? hour : time.next(TrafficAccounts.interval))
       if time == snapshot { snapshots.append(ends.count) }
       ends.append(time)
     }
-    (self.ends, self.snapshots) = (ends, snapshots)
   }
 
-  subscript(window: Int) -> Range<SimTime> { (window == 0 ? .zero : ends[window - 1])..<ends[window] }
+  subscript(window: Int) -> Range<SimTime> { (window == 0 ? start : ends[window - 1])..<ends[window] }
+
+  /// The number of the window that contains a time.
+  func index(at time: SimTime) -> Int? {
+    let index = ends.partitioningIndex { $0 > time }
+    return time >= start && index < ends.count ? index : nil
+  }
 
   /// The windows from each snapshot to the next.
   var spans: [Range<Int>] { zip([-1] + snapshots, snapshots).map { $0 + 1..<$1 + 1 } }

@@ -29,6 +29,12 @@ struct CacheCurves {
   let usesPredictions: Bool
   /// Index of the observation that ends the warm-up.
   let endOfWarmup: Int?
+  /// Whether the misses of a cache that misses most requests are corrected by the known error of the sampled requests.
+  ///
+  /// The correction grows from none at a miss ratio of a half to all of it at 1, so that a cache without hits shows none.
+  var correctsMisses = false
+  /// Whether links carry no more than their capacity; a shadow shows its demand, because its viewers cannot react.
+  var limitsLinks = true
 
   /// Running totals of the on-demand requests at each observation.
   ///
@@ -85,7 +91,11 @@ struct CacheCurves {
       let all = EdgeOutcome.allCases.map(index)
       let (hitIndices, missIndices) = (Array(all.prefix(2)), Array(all.dropFirst(2)))
       let requested = seesEveryRequest ? curve(predicted, all) : spread(all)
-      let misses = spread(missIndices, atMost: requested)
+      var missed = curve(counted, missIndices).reduce(0, +)
+      if correctsMisses, case let sampled = curve(counted, all).reduce(0, +), 2 * missed > sampled {
+        missed += Int64((2 * Double(missed) / Double(sampled) - 1) * Double(requested.reduce(0, +) - sampled))
+      }
+      let misses = Self.spread(missed, like: curve(shape, missIndices), atMost: requested)
       let hits = zip(requested, misses).map(-)
       // Health misses first: they belong to the windows of a failure.
       divide(misses, among: missIndices.reversed())

@@ -18,6 +18,8 @@ final class CacheHierarchy: @unchecked Sendable {
     (self.sites, self.edges, self.regionalNumbers, self.middle) = (sites, edges, regionalNumbers, middle)
   }
 
+  var all: [Cache] { edges + middle }
+
   /// The caches of some of the sites, with all that lie above them.
   func part(sites chosen: [Int]) -> CacheHierarchy {
     let places = Dictionary(uniqueKeysWithValues: zip(sites, edges))
@@ -30,11 +32,11 @@ final class CacheHierarchy: @unchecked Sendable {
 
   /// The next moment at which a cache fails or returns; windows end there.
   func nextFault(after time: SimTime) -> SimTime {
-    (edges + middle).map { $0.faults.nextOutage(after: time) }.min() ?? .distantFuture
+    all.map { $0.faults.nextOutage(after: time) }.min() ?? .distantFuture
   }
 
   /// Whether all policies and admission rules can be copied.
-  var isCopyable: Bool { (edges + middle).allSatisfy { $0.servers.isCopyable } }
+  var isCopyable: Bool { all.allSatisfy { $0.servers.isCopyable } }
 
   /// Takes over the content of a hierarchy of equal sites, before the run.
   func copyContent(of other: CacheHierarchy) {
@@ -52,25 +54,31 @@ final class CacheHierarchy: @unchecked Sendable {
   ///   - logs: one for each of the first edge caches, in time order.
   ///   - end: as for `Cache.consume`.
   ///   - upstreamLogs: what the middle tiers have logged of exact fetches; `nil` in a replay, where they log nothing.
-  func commit(_ logs: [[LoggedRequest]], upstreamLogs: [[LoggedRequest]]? = nil, until end: SimTime?, jobs: Int) {
+  ///   - observe: called with the place of each cache in `all` and what it asks upstream, on any thread.
+  func commit(
+    _ logs: [[LoggedRequest]], upstreamLogs: [[LoggedRequest]]? = nil, until end: SimTime?, jobs: Int,
+    observe: (@Sendable (Int, [LoggedRequest]) -> Void)? = nil
+  ) {
     var senders: [(cache: Cache, log: [LoggedRequest])] = []
-    func consume(_ logs: [[LoggedRequest]], by caches: [Cache]) -> [(to: Cache?, log: [LoggedRequest])] {
+    func consume(_ logs: [[LoggedRequest]], by caches: [Cache], from first: Int) -> [(to: Cache?, log: [LoggedRequest])]
+    {
       let misses = ReplicationPool.map(count: logs.count, jobs: jobs) { index in
         let (consumed, misses) = caches[index].consumedEarly
         caches[index].consumedEarly = (0, [])
         var log = consumed == 0 ? logs[index] : Array(logs[index].dropFirst(consumed))
         log.sortByTime()
-        return misses + caches[index].consume(log, until: end, passesAllOn: upstreamLogs == nil)
-          + caches[index].takeFillLog()
+        let upstream = misses + caches[index].consume(log, until: end, passesAllOn: upstreamLogs == nil)
+        observe?(first + index, upstream)
+        return upstream + caches[index].takeFillLog()
       }
       senders += zip(caches, misses).filter { $0.0.parent?.passesStaleContent == true }.map { ($0, $1) }
       return zip(caches, misses).map { ($0.parent, $1) }
     }
-    var sent = consume(logs, by: edges) + zip(middle, upstreamLogs ?? []).map { ($0, $1) }
+    var sent = consume(logs, by: edges, from: 0) + zip(middle, upstreamLogs ?? []).map { ($0, $1) }
     for tier in [middle.prefix(regionalNumbers.count), middle.dropFirst(regionalNumbers.count)] where !tier.isEmpty {
       let logs = tier.map { cache in sent.filter { $0.to === cache }.flatMap(\.log) }
       sent = sent.filter { sender in !tier.contains { $0 === sender.to } }
-      sent += consume(logs, by: Array(tier))
+      sent += consume(logs, by: Array(tier), from: edges.count + tier.startIndex)
     }
     for (cache, log) in senders.reversed() { cache.inheritStaleness(of: log) }
     for cache in middle { cache.servedStale = [:] }

@@ -10,7 +10,8 @@ final class CachePlan: @unchecked Sendable {
   let scenario: Scenario
   let catalog: Catalog
   let sample: SegmentSample
-  let map: RegionalMap
+  /// The traffic of the last days of the history.
+  private(set) lazy var historyTraffic = world.history.map { PlatformTraffic(scenario, $0.plan, windows: $0.windows) }
   private var filling: FillingPlan?
   let pluginFailure = PluginFailure()
   private let world: WorldPlan
@@ -26,35 +27,37 @@ final class CachePlan: @unchecked Sendable {
   init(_ scenario: Scenario, in world: WorldPlan) throws(PolicyFailure) {
     (self.scenario, self.world, catalog) = (scenario, world, world.catalog)
     sample = SegmentSample(scenario: scenario, catalog: world.catalog, identity: world.identity)
-    map = RegionalMap(scenario: scenario)
     filling = try FillingPlan(scenario: scenario, catalog: catalog, source: world.demand, uses: fileUses(inRegion: 0))
   }
 
   /// The caches of some sites with all that lie above them, and optionally those of the providers.
   func hierarchy(sites: [Int], includesProviders: Bool) throws(PolicyFailure) -> CacheHierarchy {
-    let cdn = scenario.cdn
-    let edgeBytes = cdn.edge.typicalDiskBytes
-    var (numbers, regionals, shield) = ([Int](), [Cache](), Cache?.none)
-    if let regional = cdn.regional?.tier {
-      if let settings = cdn.shield {
-        shield = try middleCache(settings, streams: "shield", below: edgeBytes + regional.cache.diskBytes, parent: nil)
-      }
-      numbers = (0..<map.kept).filter { number in sites.contains { map.regional(of: $0) == number } }
-      for number in numbers {
-        let faults = CacheFaults(scenario: scenario, regional: number)
-        regionals.append(
-          try middleCache(regional, streams: "regional-\(number)", below: edgeBytes, parent: shield, faults: faults))
+    let topology = world.topology
+    let edgeBytes = scenario.cdn.edge.typicalDiskBytes
+    let regional = scenario.cdn.regional?.tier ?? MidTierSettings()
+    let links = topology.caches(above: sites)
+    var middle: [Int: Cache] = [:]
+    func parent(of link: Int) -> Cache? { topology.links[link].parent.flatMap { middle[$0] } }
+    for link in links.reversed() {
+      let number = topology.links[link].number
+      if let shield = scenario.cdn.shield, !topology.regionals.contains(link) {
+        middle[link] = try middleCache(
+          shield, streams: "shield", below: edgeBytes + regional.cache.diskBytes, parent: nil)
+      } else {
+        middle[link] = try middleCache(
+          regional, streams: "regional-\(number)", below: edgeBytes, parent: parent(of: link),
+          faults: CacheFaults(scenario: scenario, regional: number))
       }
     }
     var edges: [Cache] = []
-    for site in sites {
-      edges.append(try edgeCache(site, parent: numbers.firstIndex(of: map.regional(of: site)).map { regionals[$0] }))
-    }
+    for site in sites { edges.append(try edgeCache(site, parent: parent(of: site))) }
     for point in includesProviders ? scenario.providerPoints : [] {
       edges.append(try providerCache(point.provider, named: point.name))
     }
     return CacheHierarchy(
-      sites: sites, edges: edges, regionalNumbers: numbers, middle: regionals + (shield.map { [$0] } ?? []))
+      sites: sites, edges: edges,
+      regionalNumbers: links.filter(topology.regionals.contains).map { topology.links[$0].number },
+      middle: links.compactMap { middle[$0] })
   }
 
   private func edgeCache(_ site: Int, parent: Cache?) throws(PolicyFailure) -> Cache {

@@ -88,7 +88,7 @@ final class EdgeBounds {
 
   init(_ scenarios: [Scenario], in world: WorldPlan, sample: SegmentSample) {
     (self.scenarios, self.world, self.sample, misses) = (scenarios, world, sample, scenarios.map { _ in BoundMisses() })
-    twins = CacheHistory.twins(of: world.scenario, sites: world.scenario.simulatedEdgeSites)
+    twins = world.visitPlan.groups.twins
   }
 
   private func disk(of scenario: Scenario, site: Int) -> Disk {

@@ -37,10 +37,13 @@ package struct SegmentSample: Sendable {
     guard scenario.samplesCaches else { return 1 }
     if let chosen = scenario.cdn.sampleRate { return chosen }
     let room = residentSegments(scenario: scenario, catalog: catalog)
-    // Rates are prime, so that they do not alias with the pattern that segment sizes repeat.
-    return (2...(scenario.runsCachesOnly ? highestRates.cachesOnly : highestRates.fast)).last { rate in
-      room / Double(rate) >= leastResident && !(2..<rate).contains(where: rate.isMultiple)
-    } ?? 1
+    let highest = scenario.runsCachesOnly ? highestRates.cachesOnly : highestRates.fast
+    return prime(atMost: min(Double(highest), room / leastResident))
+  }
+
+  /// Rates are prime, or 1, so that they do not alias with the pattern that segment sizes repeat.
+  static func prime(atMost limit: Double) -> Int {
+    (2..<max(2, Int(limit) + 1)).last { !(2..<$0).contains(where: $0.isMultiple) } ?? 1
   }
 
   /// Segments that the smallest cache holds under its eviction policy, or of placed files if it holds nothing else; no

@@ -18,11 +18,11 @@ final class GeneratedDemand: DemandSource, @unchecked Sendable {
     self.audiences = audiences
     self.players = players
     self.identity = identity
-    shares = scenario.cdn.edge.relativeShares
+    shares = scenario.cdn.edge.siteShares
   }
 
   /// The viewers of a site relative to those of one of equal sites.
-  func share(ofSite site: Int) -> Double { shares.isEmpty ? 1 : shares[site] }
+  func share(ofSite site: Int) -> Double { shares[site] }
 
   func sessions(ofSite site: Int, share: Double) -> [SiteDemand] {
     Demand(scenario: scenario, ofSite: site, share: share).processes(

@@ -10,10 +10,10 @@ package struct HistoryWork {
 
   package init(scenario: Scenario) {
     let cdn = scenario.cdn
-    let shares = cdn.edge.relativeShares
+    let shares = cdn.edge.siteShares
     let perSite = scenario.sessionsPerDay * cdn.history.seconds / 86_400 / Double(cdn.edge.sites)
-    func sessions(at sites: [Int]) -> Double { sites.reduce(0) { $0 + perSite * (shares.isEmpty ? 1 : shares[$1]) } }
-    let twins = CacheHistory.twins(of: scenario, sites: cdn.history > .zero ? scenario.simulatedEdgeSites : 0)
+    func sessions(at sites: [Int]) -> Double { sites.reduce(0) { $0 + perSite * shares[$1] } }
+    let twins = SiteGroups.twins(of: scenario, sites: cdn.history > .zero ? scenario.simulatedEdgeSites : 0)
     drawnSessions = sessions(at: twins.indices.filter { twins[$0] == $0 })
     let isCopyable = [cdn.edge.cache, cdn.regional?.tier.cache].allSatisfy {
       (try? $0?.makeCache(seed: 0).isCopyable) ?? true

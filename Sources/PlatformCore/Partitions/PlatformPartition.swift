@@ -58,15 +58,18 @@ struct ObservationSchedule: Sendable {
   let interval: SimDuration
   let warmup: SimDuration
 
+  /// Peaks are taken at these steps, so that they do not depend on the interval; see `ObservationGrid`.
+  private let step: SimDuration
+
   init(scenario: Scenario) {
     interval = scenario.output.interval
     warmup = scenario.warmup
+    step = scenario.observationStep
   }
 
   /// The first moment after `time`.
   func next(after time: SimTime) -> SimTime {
-    let intervals = time.nanoseconds / interval.nanoseconds + 1
-    let regular = SimTime.zero + SimDuration(nanoseconds: intervals * interval.nanoseconds)
+    let regular = min(time.next(interval), time.next(step))
     let cut = SimTime.zero + warmup
     return cut > time ? min(regular, cut) : regular
   }

@@ -11,7 +11,8 @@ extension RunRecord {
   mutating func settleCaches(usesPredictions: Bool) {
     let endOfWarmup = origin.snapshots.map(\.at).endOfWarmup(scenario.warmup)
     let curves = CacheCurves(
-      usesPredictions: usesPredictions && (fastMode?.sampling.rate ?? 1) > 1, endOfWarmup: endOfWarmup)
+      usesPredictions: usesPredictions && (fastMode?.sampling.rate ?? 1) > 1, endOfWarmup: endOfWarmup,
+      limitsLinks: !isShadow)
     for index in sites.indices { sites[index].settle(curves) }
     for index in providers.indices { providers[index].settle(curves) }
     for index in regionals.indices { regionals[index].settle(curves) }
@@ -95,7 +96,8 @@ extension EgressObservation {
       var next = counted[index]
       next.sent = max(last.sent, min(next.sent, total.sent))
       next.sentBytes = max(last.sentBytes, min(next.sentBytes, total.sentBytes))
-      let most = last.carriedBytes + Int64(min(next.possibleBytes - last.possibleBytes, 4e18))
+      let most =
+        !curves.limitsLinks ? .max : last.carriedBytes + Int64(min(next.possibleBytes - last.possibleBytes, 4e18))
       next.carriedBytes = max(last.carriedBytes, min(most, next.carriedBytes, total.carriedBytes))
       last = next
       return next

@@ -39,6 +39,10 @@ public struct RunRecord: Sendable {
   package var omissions: [Omission] = []
   /// Why a plug-in failed; the counts of the caches then mean nothing.
   package var pluginFailure: PolicyFailure?
+  /// The accounts of a cache run; those of a played run follow from its snapshots.
+  var visitAccounts: TrafficAccounts?
+  /// The days that the bill of a short run rests on.
+  var billedDays: BilledDays?
 }
 
 /// How a run in fast mode went.

@@ -35,5 +35,18 @@ final class RecordedLog: @unchecked Sendable {
     }
   }
 
+  /// The logs of some places, for a replay.
+  final class Source: RequestSource {
+    private var readers: [Reader]
+
+    init(_ readers: [Reader]) { self.readers = readers }
+
+    func nextChange(after time: SimTime) -> SimTime { .distantFuture }
+
+    func logs(in step: Range<SimTime>, jobs: Int) -> [[LoggedRequest]] {
+      readers.indices.map { readers[$0].entries(before: step.upperBound) }
+    }
+  }
+
   func reader(of place: Int) -> Reader { Reader(pieces: place < pieces.count ? pieces[place][...] : []) }
 }

@@ -1,4 +1,5 @@
 import CDNCore
+package import NetModel
 package import Scenarios
 import SimEngine
 
@@ -25,12 +26,14 @@ package struct ShadowReplay {
 
   /// - Parameter scenarios: they differ from that of the record in cache settings only.
   /// - Precondition: the run has recorded its log.
-  package init(_ record: RunRecord, pattern: SegmentPattern, scenarios: [Scenario]) throws {
+  package init(_ record: RunRecord, pattern: SegmentPattern, edgeTrace: CapacityTrace? = nil, scenarios: [Scenario])
+    throws
+  {
     guard let log = record.recording else { preconditionFailure("the run has not recorded its request log") }
     (self.record, self.log) = (record, log)
     world = WorldPlan(
       scenario: record.scenario, scale: record.scale, catalog: record.catalog, pattern: pattern,
-      identity: record.identity)
+      identity: record.identity, edgeTrace: edgeTrace)
     let inSameMode = scenarios.map { scenario in
       var scenario = scenario
       // The run may have restarted in exact mode.
@@ -48,16 +51,19 @@ package struct ShadowReplay {
   package func run(jobs: Int, keepsGoing: (Double) -> Bool, take: (RunRecord) throws -> Void) throws -> Bool {
     var findings = plans.map { _ in Findings() }
     let isComplete = try batches.forEach(jobs: jobs, keepsGoing: keepsGoing) { batch in
-      let shadows = batch.hierarchies.map(ShadowCaches.init)
-      guard replay(through: shadows, jobs: jobs, keepsGoing: { keepsGoing(batch.progress($0)) }) else { return false }
-      for (index, shadow) in zip(batch.configurations, shadows) {
-        collect(shadow, of: plans[index].scenario, into: &findings[index])
-      }
-      return true
+      replay(batch, into: &findings, jobs: jobs) { keepsGoing(batch.progress($0)) }
     }
     guard isComplete else { return false }
+    let working = plans.filter { $0.pluginFailure.value == nil }
+    var days = try BilledDays.of(
+      working.map(\.scenario), histories: working.map(\.historyTraffic), in: world, jobs: jobs
+    ) {
+      keepsGoing(1)
+    }
+    guard keepsGoing(1) else { return false }
     for plan in plans {
       var shadow = record(of: plan.scenario, findings.removeFirst())
+      shadow.billedDays = working.contains { $0 === plan } ? days.removeFirst() : nil
       shadow.pluginFailure = plan.pluginFailure.value
       try take(shadow)
     }
@@ -83,32 +89,34 @@ package struct ShadowReplay {
     caches.sites + (0..<caches.edges.count - caches.sites.count).map { record.sites.count + $0 }
   }
 
-  private func replay(through shadows: [ShadowCaches], jobs: Int, keepsGoing: (Double) -> Bool) -> Bool {
-    var readers = places(of: shadows[0].caches).map(log.reader)
-    let longestWindow = plans.map(\.scenario.longestWindow).min() ?? LinkLoad.longest
-    var start = SimTime.zero
-    for moment in record.origin.snapshots.map(\.at) {
-      while start < moment {
-        guard keepsGoing(start.sinceStart / record.reached.sinceStart) else { return false }
-        let end = min(moment, start + longestWindow, shadows[0].caches.nextFault(after: start))
-        let logs = readers.indices.map { readers[$0].entries(before: end) }
-        for shadow in shadows { shadow.replay(logs, until: end, jobs: jobs) }
-        start = end
+  private func replay(
+    _ batch: CacheBatches.Batch, into findings: inout [Findings], jobs: Int, keepsGoing: (Double) -> Bool
+  ) -> Bool {
+    let places = places(of: batch.hierarchies[0])
+    let replay = CacheReplay(
+      RecordedLog.Source(places.map(log.reader)), through: batch.hierarchies, from: .zero,
+      longestStep: plans.map(\.scenario.longestWindow).min() ?? LinkLoad.longest, fetches: .timed, jobs: jobs)
+    for (snapshot, now) in record.origin.snapshots.map(\.at).enumerated() {
+      guard replay.advance(to: now, keepsGoing: { keepsGoing(replay.now.sinceStart / record.reached.sinceStart) })
+      else {
+        return false
       }
-      for shadow in shadows { shadow.observe(at: moment) }
+      for (index, caches) in zip(batch.configurations, batch.hierarchies) {
+        for (place, cache) in zip(places, caches.edges) {
+          findings[index].edges[place, default: []].append(cache.observe(at: now))
+        }
+        for (number, cache) in zip(caches.regionalNumbers + [-1], caches.middle) {
+          findings[index].middle[number, default: []].append(cache.observe(at: now))
+        }
+        if findings[index].origin.count == snapshot { findings[index].origin.append(CacheObservation()) }
+        findings[index].origin[snapshot].counted.add(caches.originTally)
+      }
+    }
+    for (index, caches) in zip(batch.configurations, batch.hierarchies)
+    where findings[index].sampling?.add(caches, scenario: plans[index].scenario) == nil {
+      findings[index].sampling = SamplingRecord(caches, scenario: plans[index].scenario)
     }
     return true
-  }
-
-  private func collect(_ shadow: ShadowCaches, of scenario: Scenario, into findings: inout Findings) {
-    for (place, found) in zip(places(of: shadow.caches), shadow.edges) { findings.edges[place] = found }
-    for (number, found) in zip(shadow.caches.regionalNumbers + [-1], shadow.middle) { findings.middle[number] = found }
-    if findings.origin.isEmpty {
-      (findings.origin, findings.sampling) = (shadow.origin, SamplingRecord(shadow.caches, scenario: scenario))
-    } else {
-      for (index, more) in shadow.origin.enumerated() { findings.origin[index].counted.add(more.counted) }
-      findings.sampling?.add(shadow.caches, scenario: scenario)
-    }
   }
 
   /// The record of the run with the caches of a shadow in place of its own.

@@ -52,10 +52,16 @@ extension Steering {
     {
       return place
     }
+    let places = fallbacks(of: home, where: isListed)
+    return places.isEmpty ? nil : places[Int(draw * Double(places.count))]
+  }
+
+  /// The places that take equal parts of a failed site's viewers, unless the load plan names others.
+  func fallbacks(of home: Int, where isListed: (Int) -> Bool) -> [Int] {
     let nearest = neighbourhood.nearest(to: home, settings?.candidates ?? 0, where: isListed)
-    if !nearest.isEmpty { return nearest[Int(draw * Double(nearest.count))] }
-    if let provider = providers[home], isListed(provider) { return provider }
-    return settings == nil ? nil : (0..<siteCount).first(where: isListed)
+    if !nearest.isEmpty { return nearest }
+    if let provider = providers[home], isListed(provider) { return [provider] }
+    return settings == nil ? [] : (0..<siteCount).first(where: isListed).map { [$0] } ?? []
   }
 
   /// Whether a viewer has learnt that a place works again.
@@ -74,6 +80,11 @@ extension Scenario {
 
   func downtimes(ofProvider number: Int) -> [Range<SimTime>] {
     Self.merged(faults(of: ProviderFailure.self, at: number))
+  }
+
+  /// When the origin does not respond, or its link has no capacity left.
+  var originDowntimes: [Range<SimTime>] {
+    Self.merged(faults(of: OriginFailure.self) + faults(of: OriginLinkFailure.self))
   }
 
   private static func merged(_ faults: [FaultCourse]) -> [Range<SimTime>] {

@@ -14,6 +14,12 @@ struct SiteLoad: Equatable, Sendable {
 
   /// Use of the link.
   var use: Double { capacity > 0 ? rate / capacity : 0 }
+
+  /// The utilisation of all working sites together.
+  static func use(ofWorking loads: [SiteLoad]) -> Double {
+    let working = loads.filter { !$0.isLost }
+    return working.reduce(0) { $0 + $1.rate } / max(1, working.reduce(0) { $0 + $1.capacity })
+  }
 }
 
 /// Where the viewers of each site go for one interval.
@@ -53,13 +59,27 @@ struct SteeringPlan: Equatable, Sendable {
     var providerFirst: Set<Int> = []
     /// Share of those who watch who ask for the way again within an interval; 0 where they never do.
     var askingShare = 0.0
+
+    /// The load that a site can take from its neighbours.
+    func room(at load: SiteLoad) -> Double {
+      load.isLost ? 0 : max(0, (neighboursAbove ?? 1) * load.capacity - load.rate)
+    }
+
+    /// The utilisation of a site beyond the thresholds for steering and for overflow.
+    func excess(of load: SiteLoad, platformUse: Double, hasProvider: Bool) -> (toNeighbours: Double, toProvider: Double)
+    {
+      let providerLimit = providerAbove.map { followsPlatform ? $0 * load.use / max(1e-9, platformUse) : $0 }
+      return (
+        max(0, load.use - (neighboursAbove ?? .infinity)),
+        hasProvider ? max(0, load.use - (providerLimit ?? .infinity)) : 0
+      )
+    }
   }
 
   /// - Parameters:
   ///   - providers: the partition of the provider for each site's viewers; `nil` where they may not go there.
   init(_ loads: [SiteLoad], _ rules: Rules, _ neighbourhood: Neighbourhood, providers: [Int?]) {
-    let limit = rules.neighboursAbove ?? 1
-    var room = loads.map { $0.isLost ? 0 : max(0, limit * $0.capacity - $0.rate) }
+    var room = loads.map(rules.room)
     /// Near sites take what they have room for.
     func spread(_ demand: Double, of site: Int) -> (taken: [(site: Int, share: Double)], left: Double) {
       guard demand > 0 else { return ([], 1) }
@@ -82,8 +102,7 @@ struct SteeringPlan: Equatable, Sendable {
       if let place, sum < 1 { refuges.append(Refuge(place: place, upTo: 1)) }
       return refuges
     }
-    let working = loads.filter { !$0.isLost }
-    let platform = working.reduce(0) { $0 + $1.rate } / max(1, working.reduce(0) { $0 + $1.capacity })
+    let platform = SiteLoad.use(ofWorking: loads)
     courses = loads.indices.map { site in
       var course = Course()
       let load = loads[site]
@@ -108,9 +127,8 @@ struct SteeringPlan: Equatable, Sendable {
         course.movingShare = course.newcomers.isEmpty || rules.askingShare == 0 ? 0 : 1
         return course
       }
-      let providerLimit = rules.providerAbove.map { rules.followsPlatform ? $0 * load.use / max(1e-9, platform) : $0 }
-      let toProvider = providers[site] != nil ? max(0, load.use - (providerLimit ?? .infinity)) : 0
-      let toNeighbours = max(0, load.use - (rules.neighboursAbove ?? .infinity))
+      let (toNeighbours, toProvider) = rules.excess(
+        of: load, platformUse: platform, hasProvider: providers[site] != nil)
       let provider = toProvider > 0 ? providers[site] : nil
       if toNeighbours > 0, provider == nil || !rules.providerFirst.contains(site) {
         course.newcomers = refuges(spread(toNeighbours * load.capacity, of: site).taken, then: provider)

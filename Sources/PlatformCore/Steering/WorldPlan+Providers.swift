@@ -15,7 +15,7 @@ extension WorldPlan {
     for (index, point) in zip(directory.providers, scenario.providerPoints) {
       let node = CacheNode(
         caches.edges[index], settings: CacheNodeSettings(scenario, prefetch: 0),
-        upstream: Upstream(directory.origin, latency: point.provider.originLatency))
+        upstream: Upstream(parent(of: index), latency: point.provider.originLatency))
       sites.append(
         EdgeSite(
           EdgeSiteState(

@@ -34,8 +34,8 @@ package struct Demand: Sendable {
   package init(scenario: Scenario, ofSite site: Int, share: Double) {
     let region = scenario.regions.first { $0.name == scenario.region(ofSite: site) }
     let recorded = RecordSchedule(scenario).map { schedule in
-      let shares = scenario.cdn.edge.relativeShares
-      return schedule.rate(site: site).scaled(by: shares.isEmpty || shares[site] == 0 ? 1 : 1 / shares[site])
+      let shares = scenario.cdn.edge.siteShares
+      return schedule.rate(site: site).scaled(by: shares[site] == 0 ? 1 : 1 / shares[site])
     }
     regular = recorded ?? scenario.regularRate(region)
     premiere = scenario.viewers.premiere.map { scenario.rate(of: $0, among: Double(scenario.cdn.edge.sites)) }
@@ -62,9 +62,9 @@ extension Scenario {
 
   /// The viewers of a region, counted in those of equal sites.
   fileprivate func weight(of region: RegionSettings) -> Double {
-    let shares = cdn.edge.relativeShares
+    let shares = cdn.edge.siteShares
     return cdn.edge.listed.indices.reduce(0) { sum, site in
-      cdn.edge.listed[site].region == region.name ? sum + (shares.isEmpty ? 1 : shares[site]) : sum
+      cdn.edge.listed[site].region == region.name ? sum + shares[site] : sum
     }
   }
 

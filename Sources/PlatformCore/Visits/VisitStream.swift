@@ -85,6 +85,12 @@ final class VisitStream: @unchecked Sendable {
   /// Adds the next episode of a viewer who is between two when the run starts.
   func add(pausing session: SessionSequence.Session) { pending.append((session.plan, session.at)) }
 
+  /// Ends the visits that are under way.
+  func endVisits() {
+    runs = []
+    pending = []
+  }
+
   /// Hands over all sessions and requests from the last call up to `end`; they are not in time order.
   func advance(to end: SimTime, _ sink: inout some VisitSink) {
     for index in processes.indices { arrive(&processes[index], before: end, &sink) }

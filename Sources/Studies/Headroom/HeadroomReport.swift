@@ -1,4 +1,5 @@
 import Findings
+import Platform
 import Reporting
 import Scenarios
 import SimEngine
@@ -14,7 +15,7 @@ package struct HeadroomReport {
 
   package init(_ study: HeadroomStudy) {
     self.study = study
-    timeline = ScenarioTimeline(scenario: Scenario.settings.resolved(study.file.scenario))
+    timeline = ScenarioTimeline(scenario: Scenario.settings.resolved(study.simulated))
   }
 
   private static func number(_ value: Double) -> String { DisplayNumber.significant(value, digits: 3) }
@@ -61,20 +62,16 @@ package struct HeadroomReport {
   }
 
   private var noSteering: String? {
-    scenario.cdn.steering == nil
-      ? "The scenario has no cdn.steering, so the viewers of a failed site go unserved whatever the links are." : nil
+    let stranded = (0..<scenario.simulatedEdgeSites).count { scenario.overflowPoint(ofSite: $0) == nil }
+    guard scenario.cdn.steering == nil, stranded > 0 else { return nil }
+    return "The scenario has no cdn.steering, so the viewers of a failed site "
+      + (scenario.cdn.overflow == nil ? "" : "outside cdn.overflow.regions ") + "go unserved whatever the links are."
   }
 
   /// Sites whose servers could not send the worst peak.
   private var servers: String? {
     let names = study.links.filter { need in
-      let cache: CacheSettings? =
-        switch need.link.kind {
-        case .edge: scenario.cdn.edge.cache(ofSite: need.link.number)
-        case .regional: scenario.cdn.regional?.tier.cache
-        case .shield: scenario.cdn.shield?.cache
-        case .shared, .origin: nil
-        }
+      let cache = need.link.cache
       return cache?.serverBitsPerSecond.map { need.worstPeak > Double($0) * Double(cache?.servers ?? 1) } ?? false
     }.map(\.link.name)
     guard !names.isEmpty else { return nil }
@@ -85,8 +82,11 @@ package struct HeadroomReport {
   private var notes: [String] {
     let (kept, all) = (scenario.simulatedEdgeSites, scenario.cdn.edge.sites)
     return [
-      "Peaks are five-minute means between \(timeline.text(scenario.warmup.seconds)) and "
-        + "\(timeline.text(scenario.duration.seconds)). A worst peak is the demand if no link were too small.",
+      "Peaks are five-minute means between \(timeline.text(study.simulated.warmup.seconds)) and "
+        + "\(timeline.text(study.simulated.duration.seconds)). A worst peak is the demand if no link were too small.",
+      study.simulated.weekday == scenario.weekday
+        ? nil
+        : "The run and its events were moved to start on \(study.simulated.weekday.rawValue), so that it has the week's peak.",
       kept < all ? "Only \(kept) of \(all) sites were analysed, because of scale.fraction." : nil,
       scenario.failures.isEmpty ? nil : "The scenario's own failures were left out.",
       scenario.live.isEmpty
@@ -103,14 +103,16 @@ package struct HeadroomReport {
       [
         .init("link", .text), .init("kind", .text), .init("capacity [Gbit/s]"), .init("normal peak [Gbit/s]"),
         .init("worst peak [Gbit/s]"), .init("of capacity [%]"), .init("if this fails", .text), .init("add [Gbit/s]"),
+        .init("as ports", .text),
       ] + (study.portPrice == nil ? [] : [.init("per month [$]")]))
     for need in links {
       let added = study.addition(need)
       let rates = [need.link.capacity, need.normalPeak, need.worstPeak].map { Self.number($0 / 1e9) }
       let texts =
         [need.link.name, need.link.kind.rawValue] + rates + [
-          DisplayNumber.fixed(100 * need.worstPeak / need.link.capacity, decimals: 0), need.cause ?? "",
-          added > 0 ? DisplayNumber.significant(added) : "",
+          DisplayNumber.fixed(100 * need.worstPeak / need.link.capacity, decimals: 0),
+          (need.cause ?? "") + (need.isAtReturn ? " (return)" : ""),
+          added > 0 ? DisplayNumber.significant(added) : "", study.ports(need).text,
         ] + (study.portPrice.map { [added > 0 ? Self.number($0 * added) : ""] } ?? [])
       table.append(texts.map { .init($0) })
     }

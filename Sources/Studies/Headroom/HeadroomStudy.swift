@@ -11,6 +11,10 @@ package struct HeadroomStudy {
   /// The utilisation that no link should exceed in any failure.
   let target: Double
   let headroom: Headroom
+  /// The cache run that the failures start from.
+  let simulated: Scenario
+  /// The sizes of the ports that can be bought, in Gbit/s.
+  private let portSizes: [Double]
   /// The warnings of the run of the caches.
   package let warnings: [RunWarning]
   private let run: ResultFiles.Configuration
@@ -19,25 +23,34 @@ package struct HeadroomStudy {
 
   static let (linksName, failuresName, overridesName) = ("headroom.csv", "failures.csv", "additions.txt")
 
-  /// Simulates the caches of the scenario without its failures, and analyses their traffic.
+  /// Simulates the caches of the scenario without its failures, and then each failure in turn.
   ///
   /// - Throws: `InputError` for a scenario without a platform, `Interrupted`.
-  package init(_ file: ScenarioFile, target: Double, jobs: Int, progress: (Double) -> Void = { _ in }) throws {
+  package init(
+    _ file: ScenarioFile, target: Double, portSizes: [Double] = [], jobs: Int, progress: (Double) -> Void = { _ in }
+  ) throws {
     guard file.scenario.kind == .platform else {
       throw InputError(InputPlace(source: file.path, path: "kind"), "a cluster-only scenario has no links to size")
     }
-    let caches = file.changed { scenario in
-      scenario.failures = []
-      scenario.mode = .caches
-    }
+    let caches = file.changed { $0 = $0.headroomRun }
+    simulated = caches.scenario
+    self.portSizes = portSizes.isEmpty ? PortOrder.defaultSizes : portSizes
     input = caches.inputSHA256
     let results = try caches.run(RunIdentity(seed: UInt64(file.scenario.seed)), jobs: jobs) { run in
-      progress(run.time.sinceStart / run.end.sinceStart)
+      progress(run.time.sinceStart / run.end.sinceStart / 2)
       return !Interruption.requested
     }
     try Interruption.check()
     (self.file, self.target) = (file, target)
-    headroom = Headroom(results, scenario: file.scenario, pattern: file.pattern)
+    let found = try Headroom(
+      results.normalLoad(of: file.scenario, pattern: file.pattern), pattern: file.pattern, edgeTrace: file.edgeTrace,
+      identity: results.identity, jobs: jobs
+    ) { done in
+      progress((1 + done) / 2)
+      return !Interruption.requested
+    }
+    guard let found else { throw Interrupted() }
+    headroom = found
     run = ResultFiles.Configuration(name: ResultFiles.baseName, replications: [Replication(results)])
     warnings = run.warnings
   }
@@ -48,6 +61,9 @@ package struct HeadroomStudy {
     while need.worstPeak / target / 1e9 * parts < 10, parts < 1e6 { parts *= 10 }
     return max(0, ((need.worstPeak / target - need.link.capacity) / 1e9 * parts).rounded(.up) / parts)
   }
+
+  /// The same in whole ports.
+  func ports(_ need: Headroom.LinkNeed) -> PortOrder { PortOrder(atLeast: addition(need), sizes: portSizes) }
 
   /// The monthly price of a Gbit/s; `nil` where ports are free.
   var portPrice: Double? { file.scenario.cdn.prices.owned.flatMap { $0.portPerGbps > 0 ? $0.portPerGbps : nil } }
@@ -85,12 +101,15 @@ package struct HeadroomStudy {
     case .edge:
       guard !file.scenario.cdn.edge.listed.isEmpty else { return "network.edge_link" }
       // The list is pasted into a shell, so a site with an unusual name goes by its number.
-      let isPlain = link.name.wholeMatch(of: /[A-Za-z][A-Za-z0-9_-]*/) != nil
-      return "cdn.edge.sites.\(isPlain ? link.name : "\(link.number)").link"
+      if link.name.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9_-]*/) != nil { return "cdn.edge.sites.\(link.name).link" }
+      // Names take precedence over numbers.
+      var number = "\(link.number)"
+      while file.scenario.cdn.edge.listed.contains(where: { $0.name == number }) { number = "0" + number }
+      return "cdn.edge.sites.\(number).link"
     case .shared: return "network.shared_links.\(link.number).capacity"
     case .regional: return "cdn.regional.link"
     case .shield: return "cdn.shield.link"
-    case .origin: return "network.origin_link"
+    case .origin, .provider: return "network.origin_link"
     }
   }
 
@@ -99,8 +118,8 @@ package struct HeadroomStudy {
     var table = Table(
       [
         "link", "kind", "capacity_gbps", "normal_peak_gbps", "worst_peak_gbps", "worst_utilisation", "worst_failure",
-        "worst_t_s", "add_gbps", "add_cost_per_month",
-      ], text: ["link", "kind", "worst_failure"])
+        "worst_t_s", "add_gbps", "add_cost_per_month", "add_ports_gbps", "add_ports", "worst_phase",
+      ], text: ["link", "kind", "worst_failure", "add_ports", "worst_phase"])
     for need in links {
       let rates = [
         need.link.capacity / 1e9, need.normalPeak / 1e9, need.worstPeak / 1e9, need.worstPeak / need.link.capacity,
@@ -108,7 +127,8 @@ package struct HeadroomStudy {
       table.append(
         [.text(need.link.name), .text(need.link.kind.rawValue)] + rates.map { .number($0) } + [
           .text(need.cause ?? ""), .number(need.worstAt.seconds), .number(addition(need)),
-          .known(portPrice.map { $0 * addition(need) }),
+          .known(portPrice.map { $0 * addition(need) }), .number(ports(need).gbps), .text(ports(need).text),
+          .text(need.cause == nil ? "" : need.isAtReturn ? "return" : "outage"),
         ])
     }
     return table

@@ -11,12 +11,15 @@ enum HeadroomVerb {
     "headroom", "Size the links for the failure of any one site or regional cache.",
     discussion: """
       Simulates the caches of the scenario, without playing viewers. Then each site and each regional cache fails in turn \
-      at its worst time, and its traffic moves as cdn.steering says. Writes headroom.csv (links), failures.csv, \
+      at the week's peak, its traffic moves as cdn.steering says, and a site returns with an empty disk. \
+      Writes headroom.csv (links), failures.csv, \
       additions.txt (the advice as --set options), run.json and report.html.
       """,
     operands: [Operand("SCENARIO", "A scenario file.", completion: .file)],
     options: ScenarioOptions.options.filter { $0.name != ScenarioOptions.exact.name } + [
       .value("target", "SHARE", "Utilisation that no link should exceed in a failure; 0.8 by default."),
+      .value(
+        "port-sizes", "GBPS,...", "Port sizes in Gbit/s to which additions are rounded up; 1,10,100,400 by default."),
       .value("out", "DIR", short: "o", completion: .folder, "Output folder; reports/NAME-headroom by default."),
       .choice("format", TableFormat.allCases.map(\.rawValue), short: "f", "Print the table of links in this format."),
       .flag("no-html", "No report.html and no chart."),
@@ -35,13 +38,14 @@ enum HeadroomVerb {
     ScenarioOptions.warnOfUnusedOverrides(
       in: [file], except: ["cdn.steering", "cdn.overflow", "cdn.providers", "live"])
     let (target, isQuiet) = (try invocation.number("target", in: 0.01...1) ?? 0.8, invocation.flag("quiet"))
+    let portSizes = try invocation.numbers("port-sizes", in: 0.001...1e6)
     let jobs = try ScenarioOptions.jobs(invocation)
     let output = try OutputDirectory(invocation.text("out") ?? "reports/\(file.scenario.name)-headroom")
     try HeadroomStudy.checkOwner(of: output)
     Interruption.startPolling()
     let progress = SharedProgress(title: file.scenario.name, total: 1, isQuiet: isQuiet)
     defer { progress.end() }
-    let study = try HeadroomStudy(file, target: target, jobs: jobs, progress: progress.finished)
+    let study = try HeadroomStudy(file, target: target, portSizes: portSizes, jobs: jobs, progress: progress.finished)
     progress.end()
     try study.write(
       to: output, hasPage: !invocation.flag("no-html"), arguments: Array(CommandLine.arguments.dropFirst()),

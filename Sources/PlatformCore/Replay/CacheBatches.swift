@@ -21,29 +21,40 @@ struct CacheBatches {
 
   let plans: [CachePlan]
   private let history: CacheHistory?
+  private let groups: SiteGroups
 
   /// Bytes that the caches of the configurations which run side by side may take.
   private static let memoryBudget = min(2.5e9, Double(ProcessLimits.current.memoryBytes) / 4)
 
   /// - Parameter scenarios: they differ from that of the world in cache settings only.
-  init(_ scenarios: [Scenario], in world: WorldPlan) throws {
-    (plans, history) = (try scenarios.map { try CachePlan($0, in: world) }, world.history)
+  init(_ scenarios: [Scenario], in world: WorldPlan) throws(PolicyFailure) {
+    plans = try scenarios.map { scenario throws(PolicyFailure) in try CachePlan(scenario, in: world) }
+    history = world.history
+    groups = world.visitPlan.groups
   }
 
   /// Calls `body` with every batch after its history; returns `false` if it was stopped.
   ///
   /// - Parameters:
+  ///   - skipsEqualGroups: whether only the first of equal groups is taken.
   ///   - keepsGoing: told the share of the work that is done.
   ///   - body: returns `false` if it was stopped.
-  func forEach(jobs: Int, keepsGoing: (Double) -> Bool, _ body: (Batch) -> Bool) throws -> Bool {
+  func forEach(skipsEqualGroups: Bool = false, jobs: Int, keepsGoing: (Double) -> Bool, _ body: (Batch) -> Bool) throws
+    -> Bool
+  {
     guard let scenario = plans.first?.scenario else { return true }
-    let (groups, all) = (scenario.independentSiteGroups, Double(scenario.simulatedEdgeSites * plans.count))
+    let groups = groups.all.filter {
+      !skipsEqualGroups || self.groups.original(of: $0, in: plans.map(\.scenario)) == $0
+    }
+    let all = Double(scenario.simulatedEdgeSites * plans.count)
     var (first, done) = (0, 0.0)
     while first < plans.count {
       let batch = first..<endOfBatch(from: first, groups: groups)
       var warmed: [CacheHierarchy] = []
       for (number, sites) in groups.enumerated() {
-        let hierarchies = try batch.map { try plans[$0].hierarchy(sites: sites, includesProviders: number == 0) }
+        let hierarchies = try batch.map {
+          try plans[$0].hierarchy(sites: sites, includesProviders: number == 0 && !scenario.runsCachesOnly)
+        }
         let (next, share) = (
           number + 1 < groups.count ? groups[number + 1] : [], Double(batch.count * sites.count) / all
         )
@@ -67,9 +78,12 @@ struct CacheBatches {
     guard let history else { return true }
     let (copyable, sites) = (all.indices.filter { all[$0].isCopyable }, all[0].sites)
     for (index, original) in zip(copyable, warmed) { all[index].copyContent(of: original) }
-    let cold = warmed.isEmpty ? all : all.filter { !$0.isCopyable }
-    guard history.pass(through: cold, jobs: jobs, keepsGoing: keepsGoing) else { return false }
-    if !batch.allSatisfy({ history.areAlike(sites, next, in: plans[$0].scenario) }) {
+    let cold = all.indices.filter { warmed.isEmpty || !copyable.contains($0) }
+    let traffic = cold.map { plans[batch.lowerBound + $0].historyTraffic }
+    guard history.pass(through: cold.map { all[$0] }, into: traffic, jobs: jobs, keepsGoing: keepsGoing) else {
+      return false
+    }
+    if !batch.allSatisfy({ groups.areAlike(sites, next, in: plans[$0].scenario) }) {
       warmed = []
     } else if warmed.isEmpty {
       warmed = try copyable.map { index in

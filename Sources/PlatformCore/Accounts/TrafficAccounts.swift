@@ -1,0 +1,143 @@
+package import SimEngine
+
+/// The bytes of one link, and of the cache behind it, in one period.
+package struct LinkTraffic: Sendable {
+  /// What the viewers who belong here request, wherever they are served.
+  package var demand = 0.0
+  /// What the link carries, with headers if it goes to viewers, and what it could carry.
+  package var sent = 0.0
+  package var possible = 0.0
+  /// Misses, the part of them that is written to disk, and fills.
+  package var fetched = 0.0
+  package var stored = 0.0
+  package var filled = 0.0
+
+  package var missRatio: Double { sent > 0 ? fetched / sent : 0 }
+  /// 0 while the link can carry nothing.
+  package var utilisation: Double { possible > 0 ? sent / possible : 0 }
+
+  mutating func add(_ other: LinkTraffic, times factor: Double) {
+    demand += other.demand * factor
+    sent += other.sent * factor
+    possible += other.possible * factor
+    fetched += other.fetched * factor
+    stored += other.stored * factor
+    filled += other.filled * factor
+  }
+}
+
+/// The traffic of the simulated viewers by link and five minutes; bills, limits, peaks and headroom read nothing else.
+package struct TrafficAccounts: Sendable {
+  package enum Flow: Sendable {
+    case sent, fetched, filled
+    /// Misses and fills.
+    case upstream
+    /// Stored misses and fills.
+    case written
+  }
+
+  package static var interval: SimDuration { .seconds(300) }
+  static let periodsPerDay = 288
+
+  package let topology: Topology
+  /// In time order.
+  package var periods: [Range<SimTime>]
+  /// By period and link.
+  package var rows: [[LinkTraffic]]
+
+  /// The mean rate of some links together in each period, in bit/s.
+  package func rates(_ flow: Flow, of links: [Int]) -> [Double] {
+    zip(rows, periods).map { row, period in
+      let bytes = links.reduce(0.0) { sum, link in
+        switch flow {
+        case .sent: sum + row[link].sent
+        case .fetched: sum + row[link].fetched
+        case .filled: sum + row[link].filled
+        case .upstream: sum + row[link].fetched + row[link].filled
+        case .written: sum + row[link].stored + row[link].filled
+        }
+      }
+      return bytes * 8 / period.seconds
+    }
+  }
+
+  /// The highest of these rates; 0 without periods.
+  package func peak(_ flow: Flow, of links: [Int]) -> Double { rates(flow, of: links).max() ?? 0 }
+
+  /// The highest utilisation of any of some links.
+  package func peakUtilisation(of links: [Int]) -> Double {
+    rows.reduce(0) { peak, row in links.reduce(peak) { max($0, row[$1].utilisation) } }
+  }
+
+  /// The accounts of some of the periods.
+  package func filter(_ isIncluded: (Range<SimTime>) -> Bool) -> TrafficAccounts {
+    let kept = periods.indices.filter { isIncluded(periods[$0]) }
+    return TrafficAccounts(topology: topology, periods: kept.map { periods[$0] }, rows: kept.map { rows[$0] })
+  }
+
+  /// The same traffic in other periods; that of a period is spread evenly over it.
+  func resampled(to others: [Range<SimTime>]) -> TrafficAccounts {
+    let resampled = others.map { other in
+      let first = periods.partitioningIndex { $0.upperBound > other.lowerBound }
+      if first < periods.count, periods[first] == other { return rows[first] }
+      var row = [LinkTraffic](repeating: LinkTraffic(), count: topology.links.count)
+      for index in periods.indices.dropFirst(first).prefix(while: { periods[$0].lowerBound < other.upperBound }) {
+        let share = periods[index].clamped(to: other).seconds / periods[index].seconds
+        for link in row.indices { row[link].add(rows[index][link], times: share) }
+      }
+      return row
+    }
+    return TrafficAccounts(topology: topology, periods: others, rows: resampled)
+  }
+
+  /// The five-minute periods of some days.
+  static func periods(from start: SimTime, days: Int) -> [Range<SimTime>] {
+    (0..<Int64(days * periodsPerDay)).map { start + interval * $0..<start + interval * ($0 + 1) }
+  }
+}
+
+extension TrafficAccounts {
+  /// - Parameter column: the traffic of a link in each period; shared links are the sums of their sites.
+  init(_ topology: Topology, periods: [Range<SimTime>], column: (_ link: Int) -> [LinkTraffic]) {
+    var rows = periods.map { _ in [LinkTraffic](repeating: LinkTraffic(), count: topology.links.count) }
+    for link in 0...topology.origin {
+      for (period, entry) in column(link).enumerated() { rows[period][link] = entry }
+    }
+    for (number, period) in periods.enumerated() {
+      for link in topology.shared {
+        rows[number][link].possible = topology.possibleBytes(of: link, seconds: period.seconds)
+      }
+      topology.sumSharedLinks(in: &rows[number])
+    }
+    self.init(topology: topology, periods: periods, rows: rows)
+  }
+}
+
+extension Topology {
+  fileprivate func sumSharedLinks(in row: inout [LinkTraffic]) {
+    for link in shared { row[link].sent = links[link].members.reduce(0) { $0 + row[$1].sent } }
+  }
+
+  /// The bytes that each place serves if the demand of a period takes some routes.
+  func served(_ row: [LinkTraffic], by routes: [VisitRouting.Route]) -> [Double] {
+    var served = places.map { sites.contains($0) ? 0 : row[$0].demand }
+    for site in sites {
+      for (place, share) in routes[site] { served[place] += row[site].demand * share }
+    }
+    return served
+  }
+
+  /// A period in which the places serve other bytes. Caches keep their miss ratios, except those that are given.
+  func traffic(like row: [LinkTraffic], serving served: [Double], missRatios: [Int: Double] = [:]) -> [LinkTraffic] {
+    var result = row
+    for link in 0...origin { result[link].sent = link < served.count ? served[link] : 0 }
+    for link in 0..<origin {
+      let fetched = result[link].sent * (missRatios[link] ?? links[link].providerMissRatio ?? row[link].missRatio)
+      result[link].stored *= row[link].fetched > 0 ? fetched / row[link].fetched : 0
+      result[link].fetched = fetched
+      result[links[link].parent ?? origin].sent += fetched + result[link].filled
+    }
+    sumSharedLinks(in: &result)
+    return result
+  }
+}

@@ -1,0 +1,168 @@
+package import NetModel
+import Scenarios
+package import SimEngine
+
+/// The load on every link if any one site or regional cache fails at the worst time (N-1 analysis).
+///
+/// A failure moves the traffic of a cache run as steering would. The caches that it touches are simulated at the peak of the
+/// failed part, both when the outage begins and when a site returns with an empty disk.
+package struct Headroom: Sendable {
+  /// One link; rates are in bit/s.
+  package struct LinkNeed: Sendable {
+    package let link: PlatformLink
+    package var normalPeak = 0.0
+    /// The highest demand in any failure, if no link were too small.
+    package var worstPeak = 0.0
+    /// The site or regional cache whose failure causes it; `nil` if none raises the peak.
+    package var cause: String?
+    /// Whether the peak comes when that site returns.
+    package var isAtReturn = false
+    package var worstAt = SimTime.zero
+  }
+
+  /// What one failure does with the links as they are; rates are peaks in bit/s.
+  package struct FailureEffect: Sendable {
+    /// `nil` for normal operation.
+    package let failed: PlatformLink?
+    package var displaced = 0.0
+    package var overflow = 0.0
+    package var unserved = 0.0
+    /// The busiest of the links whose load the failure raises, and its demand over its capacity.
+    package var busiest: (name: String, use: Double)?
+  }
+
+  package private(set) var links: [LinkNeed]
+  /// Normal operation first.
+  package private(set) var failures: [FailureEffect]
+
+  /// - Parameter keepsGoing: told the share of the work that is done; `false` stops it, and gives `nil`.
+  package init?(
+    _ load: NormalLoad, pattern: SegmentPattern, edgeTrace: CapacityTrace?, identity: RunIdentity, jobs: Int,
+    keepsGoing: (Double) -> Bool
+  ) throws {
+    let topology = load.topology
+    let periods = load.accounts.periods.indices
+    let normal = periods.map { load.outcome(in: $0, by: load.routes(in: $0, isAmple: true)).rates }
+    let trials = Self.trials(of: load)
+    let run = try CacheRun([load.scenario.headroomRun], pattern: pattern, edgeTrace: edgeTrace, identity: identity)
+    guard let ratios = try FailureTrials(run: run, jobs: jobs).missRatios(of: trials, keepsGoing: keepsGoing) else {
+      return nil
+    }
+    links = topology.links.map { LinkNeed(link: $0) }
+    failures = [FailureEffect(failed: nil)]
+    for period in periods {
+      for link in links.indices {
+        links[link].note(normal[period][link], at: load.accounts.periods[period], in: nil, topology)
+      }
+      failures[0].note(load.outcome(in: period, by: load.routes(in: period, isAmple: false)), normal: nil, topology)
+    }
+    for link in links.indices { links[link].normalPeak = links[link].worstPeak }
+    for failed in Array(topology.sites) + topology.regionals {
+      failures.append(FailureEffect(failed: topology.links[failed]))
+      for (trial, found) in zip(trials, ratios) where trial.failed == failed {
+        add(trial, found, to: load, normal: normal)
+      }
+    }
+    links.removeAll { $0.link.kind == .provider }
+  }
+
+  /// Each site fails at the peak of its region, and each regional cache at its own; also at the peak before a premiere.
+  private static func trials(of load: NormalLoad) -> [FailureTrial] {
+    let accounts = load.accounts
+    let topology = load.topology
+    let firstEvent = load.scenario.headroomRun.firstEvent
+    let candidates = [
+      Array(accounts.periods.indices),
+      accounts.periods.indices.filter { accounts.periods[$0].upperBound <= firstEvent },
+    ]
+    let regions = topology.sites.map {
+      load.scenario.viewers.recording == nil ? load.scenario.regionNumber(ofSite: $0) : $0
+    }
+    var peaks: [[Int]: [Int]] = [:]
+    return (Array(topology.sites) + topology.regionals).flatMap { failed in
+      let isSite = topology.sites.contains(failed)
+      let peers =
+        isSite
+        ? topology.sites.filter { regions[$0] == regions[failed] }
+        : load.scenario.cdn.edge.listed.isEmpty ? Array(topology.regionals) : [failed]
+      if peaks[peers] == nil {
+        let rates = accounts.rates(.sent, of: peers)
+        peaks[peers] = Set(candidates.compactMap { $0.max { rates[$0] < rates[$1] } }).sorted()
+      }
+      return peaks[peers, default: []].flatMap { number in
+        let period = accounts.periods[number]
+        let route = isSite ? load.routes(in: number, without: [failed], isAmple: true)[failed] : []
+        // An empty regional cache asks for less than a bypassed one.
+        return [FailureTrial(.outage, of: failed, in: period, route: route, topology)]
+          + (isSite ? [FailureTrial(.coldReturn, of: failed, in: period, route: [], topology)] : [])
+      }
+    }
+  }
+
+  /// - Parameter normal: the rates without a failure, by period and link.
+  private mutating func add(_ trial: FailureTrial, _ ratios: [Double?], to load: NormalLoad, normal: [[Double]]) {
+    let topology = load.topology
+    let lost: Set<Int> = trial.phase == .outage ? [trial.failed] : []
+    var missRatios: [Int: Double] = [:]
+    for (link, ratio) in zip(trial.touched, ratios) {
+      missRatios[link] = ratio.map { topology.sites.contains(link) ? $0 / topology.wireFactor : $0 }
+    }
+    // The links to viewers do not depend on the caches, so each is also taken at its own worst time.
+    let share = 1 / Double(max(1, trial.route.count { topology.sites.contains($0.place) }))
+    let viewerLinks =
+      trial.phase == .outage && topology.sites.contains(trial.failed)
+      ? trial.touched.filter(topology.sites.contains) : []
+    let worst = viewerLinks.compactMap { link in
+      normal.indices.max {
+        normal[$0][link] + share * normal[$0][trial.failed] < normal[$1][link] + share * normal[$1][trial.failed]
+      }
+    }
+    for period in normal.indices where worst.contains(period) || load.accounts.periods[period] == trial.period {
+      let time = load.accounts.periods[period]
+      let simulated = time == trial.period ? missRatios : [:]
+      let ample = load.outcome(
+        in: period, by: load.routes(in: period, without: lost, isAmple: true), missRatios: simulated)
+      for link in links.indices where !lost.contains(link) {
+        links[link].note(ample.rates[link], at: time, in: trial, topology)
+      }
+      var asBuilt = load.outcome(
+        in: period, by: load.routes(in: period, without: lost, isAmple: false), missRatios: simulated)
+      if trial.phase == .outage { asBuilt.rates[trial.failed] = 0 }
+      failures[failures.count - 1].note(asBuilt, normal: normal[period], topology)
+    }
+    failures[failures.count - 1].displaced =
+      normal.reduce(0) { max($0, $1[trial.failed]) } / load.scenario.scale.viewers
+  }
+}
+
+/// Less than a kilobit a second is the rounding of sums.
+private let negligibleRate = 1_000.0
+
+extension Headroom.LinkNeed {
+  fileprivate mutating func note(
+    _ rate: Double, at period: Range<SimTime>, in trial: FailureTrial?, _ topology: Topology
+  ) {
+    guard rate / link.keptShare > worstPeak + (trial == nil ? 0 : negligibleRate) else { return }
+    worstPeak = rate / link.keptShare
+    worstAt = period.upperBound
+    cause = trial.map { topology.links[$0.failed].name }
+    isAtReturn = trial?.phase == .coldReturn
+  }
+}
+
+extension Headroom.FailureEffect {
+  fileprivate mutating func note(_ outcome: NormalLoad.Outcome, normal: [Double]?, _ topology: Topology) {
+    // One viewer may be behind several full links, so the excesses of different kinds do not add up.
+    var excess: [PlatformLink.Kind: Double] = [:]
+    for (number, (link, rate)) in zip(topology.links, outcome.rates).enumerated() {
+      let capacity = link.capacity * link.keptShare
+      excess[link.kind, default: 0] += max(0, rate - capacity)
+      if rate > (normal?[number] ?? 0) + negligibleRate, rate / capacity > busiest?.use ?? 0 {
+        busiest = (link.name, rate / capacity)
+      }
+    }
+    func whole(_ rate: Double) -> Double { rate > negligibleRate ? rate / topology.links[0].keptShare : 0 }
+    overflow = max(overflow, whole(outcome.rates[topology.providers].reduce(0, +)))
+    unserved = max(unserved, whole(outcome.stranded + (excess.values.max() ?? 0)))
+  }
+}

@@ -1,0 +1,116 @@
+import NetModel
+package import Scenarios
+
+/// A link of the platform.
+package struct PlatformLink: Sendable {
+  package enum Kind: String, Sendable {
+    case edge, provider, regional, shield, origin, shared
+  }
+
+  package let kind: Kind
+  /// Its number among those of its kind in the scenario.
+  package let number: Int
+  package let name: String
+  /// In bit/s, on the whole platform.
+  package let capacity: Double
+  /// The share of its viewers that is simulated.
+  package let keptShare: Double
+  /// The cache that sends over this link, and the link that carries its misses.
+  package var cache: CacheSettings?
+  package var parent: Int?
+  /// The simulated sites behind a shared link.
+  package var members: [Int] = []
+  /// The bytes that a provider fetches for each byte that it sends.
+  var providerMissRatio: Double?
+}
+
+/// The simulated sites, providers, tiers and links of a scenario, with the route from each to the origin.
+///
+/// Links are numbered like the partitions that send over them, so each comes before its parent. Shared links come last.
+package final class Topology: Sendable {
+  package let links: [PlatformLink]
+  package let sites: Range<Int>
+  package let providers: Range<Int>
+  package let regionals: Range<Int>
+  package let origin: Int
+  /// The viewers of each site, relative to those of one of equal sites.
+  package let shares: [Double]
+  /// The bytes on the wire for each byte that a viewer gets.
+  let wireFactor: Double
+
+  /// Sites and providers: whatever serves viewers.
+  package var places: Range<Int> { 0..<providers.upperBound }
+  /// Regional caches and the shield.
+  package var middle: Range<Int> { regionals.lowerBound..<origin }
+  package var shared: Range<Int> { origin + 1..<links.count }
+  /// The platform's own caches.
+  package var caches: [Int] { Array(sites) + middle }
+
+  package init(_ scenario: Scenario) {
+    let map = RegionalMap(scenario: scenario)
+    let points = scenario.providerPoints
+    let all = PlatformScale(scenario: scenario).keptShare
+    sites = 0..<scenario.simulatedEdgeSites
+    providers = sites.count..<sites.count + points.count
+    regionals = providers.upperBound..<providers.upperBound + map.kept
+    origin = regionals.upperBound + (scenario.cdn.shield == nil ? 0 : 1)
+    shares = scenario.cdn.edge.siteShares
+    wireFactor = Double(scenario.network.tcp.profile.wireBytes(payload: 1_000_000_000)) / 1e9
+
+    var links: [PlatformLink] = []
+    for site in sites {
+      links.append(
+        PlatformLink(
+          kind: .edge, number: site, name: scenario.cdn.edge.name(ofSite: site),
+          capacity: Double(scenario.edgeBitsPerSecond(ofSite: site)), keptShare: scenario.scale.viewers,
+          cache: scenario.cdn.edge.cache(ofSite: site),
+          parent: regionals.isEmpty ? origin : regionals.lowerBound + map.regional(of: site)))
+    }
+    for (number, point) in points.enumerated() {
+      links.append(
+        PlatformLink(
+          kind: .provider, number: number, name: point.name, capacity: .infinity, keptShare: all, parent: origin,
+          providerMissRatio: (1 - point.provider.hitRatio) / wireFactor))
+    }
+    for number in 0..<map.kept {
+      links.append(
+        PlatformLink(
+          kind: .regional, number: number, name: scenario.name(ofRegional: number),
+          capacity: Double(scenario.cdn.regional?.tier.linkBitsPerSecond ?? 0),
+          keptShare: scenario.keptShare(of: map.sites(of: number)), cache: scenario.cdn.regional?.tier.cache,
+          parent: regionals.upperBound))
+    }
+    if let shield = scenario.cdn.shield {
+      links.append(
+        PlatformLink(
+          kind: .shield, number: 0, name: "shield", capacity: Double(shield.linkBitsPerSecond), keptShare: all,
+          cache: shield.cache, parent: origin))
+    }
+    links.append(
+      PlatformLink(
+        kind: .origin, number: 0, name: "origin", capacity: Double(scenario.network.originBitsPerSecond), keptShare: all
+      ))
+    for link in scenario.simulatedLinks {
+      links.append(
+        PlatformLink(
+          kind: .shared, number: scenario.network.sharedLinks.firstIndex(of: link.settings) ?? 0,
+          name: link.settings.name, capacity: Double(link.settings.bitsPerSecond), keptShare: link.keptShare,
+          members: link.members))
+    }
+    self.links = links
+  }
+
+  /// The caches between some links and the origin, in the order of their numbers.
+  func caches(above lower: [Int]) -> [Int] {
+    var found: Set<Int> = []
+    for var link in lower {
+      while let parent = links[link].parent, parent != origin, found.insert(parent).inserted { link = parent }
+    }
+    return found.sorted()
+  }
+
+  /// The bytes that a link can carry for the simulated viewers, if nothing fails.
+  func possibleBytes(of link: Int, seconds: Double) -> Double {
+    links[link].capacity * links[link].keptShare / 8 * seconds
+  }
+}
