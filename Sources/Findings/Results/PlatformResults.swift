@@ -47,7 +47,7 @@ public final class PlatformResults: Sendable {
   let scenario: Scenario
   let billingMonth: BillingMonth
   /// The accounts of the measured period.
-  let accounts: TrafficAccounts
+  package let accounts: TrafficAccounts
   var topology: Topology { accounts.topology }
   let grid: ObservationGrid
   /// Whether the scenario is to run ahead of the clock, and one of its settings does not allow that.

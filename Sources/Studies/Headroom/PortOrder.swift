@@ -1,3 +1,4 @@
+import Reporting
 import TextFormats
 
 /// Ports of one size that add some capacity to a link; the members of a link aggregation group have the same speed.
