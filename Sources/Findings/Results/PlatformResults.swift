@@ -197,7 +197,7 @@ public final class PlatformResults: Sendable {
     self.windows = windows
     observed = ObservedWindow(after: scenario.warmup, sites: sites, providers: providers, origin: origin)
     self.scenario = scenario
-    if observed.everyone.steeredHere > observed.everyone.steeredAway, scenario.warmup == .zero {
+    if observed.everyone.steeredHere > observed.everyone.steeredAway, scenario.warmup == .zero, !isCachesOnly {
       violations.append("more viewers came from other sites than went there")
     }
     if !violations.isEmpty { throw BrokenInvariants(claims: violations) }

@@ -18,7 +18,7 @@ struct ShortcutPair {
     fileprivate var excuses: [String] {
       switch self {
       case .sampledViewers: ["slow-misses", "sampled-link-full", "sampled-steering"]
-      case .cacheRun, .headroom: ["slow-misses", "overloaded-link", "omits_prefetch"]
+      case .cacheRun, .headroom: ["slow-misses", "overloaded-link", "omits_prefetch", "omits_server_loads"]
       case .shadow: ["slow-misses", "shadow-link-full"]
       case .slice: [RunWarning.unlikeSites, "partial-slice"]
       case .bill: [RunWarning.coldCache]
@@ -91,7 +91,8 @@ struct ShortcutPair {
   mutating func run(seed: Int) throws -> (values: [ComparedValue], warnings: [String]) {
     let own = try file(shortcut, seed: seed)
     let (values, warnings) = try kind == .headroom ? compareHeadroom(own, seed: seed) : compareRuns(own, seed: seed)
-    let codes = (warnings + ScenarioFile.warningsOfShortcuts(in: [own])).map(\.code)
+    let codes =
+      (warnings + ScenarioFile.warningsOfShortcuts(in: [own])).map(\.code)
       + own.scenario.omissions.map { "omits_" + $0.rawValue }
     return (values, kind.excuses.filter(codes.contains))
   }
@@ -130,7 +131,9 @@ struct ShortcutPair {
     checkedLink = checkedLink ?? chosen.link.name
     let played = try file(settings, seed: seed).run(RunIdentity(seed: UInt64(seed)), jobs: 1).accounts
       .filter { $0.lowerBound >= .zero + Self.lead - .seconds(900) }
-    let values = raised.filter { $0.cause == chosen.cause && $0.worstAt == chosen.worstAt && $0.isAtReturn == chosen.isAtReturn }.map { need in
+    let values = raised.filter {
+      $0.cause == chosen.cause && $0.worstAt == chosen.worstAt && $0.isAtReturn == chosen.isAtReturn
+    }.map { need in
       let links = played.topology.links.indices.filter { played.topology.links[$0].name == need.link.name }
       return ComparedValue(
         name: "worst_peak_gbps of \(need.link.name)", bound: .peak,
@@ -152,7 +155,8 @@ struct ShortcutPair {
       "at": .text(clock(peakEnd - .seconds(need.isAtReturn ? 900 : 300))), "duration": "10min",
     ]
     return [
-      "start=\(clock(peakEnd - lead))", "weekday=\(study.simulated.weekday.adding(days: Int((peakEnd - lead) / .day)).rawValue)",
+      "start=\(clock(peakEnd - lead))",
+      "weekday=\(study.simulated.weekday.adding(days: Int((peakEnd - lead) / .day)).rawValue)",
       "duration=\(Int(lead.seconds) + 900)s", "failures=[\(failure.text())]",
     ]
   }
