@@ -8,6 +8,8 @@ extension RunFigures {
     ("overloaded-link", [Metrics.cacheRuns.overloadedLinks, Metrics.cacheRuns.overload]),
     ("sampled-link-full", [Metrics.viewerSample.exceededLinks]),
     ("sampled-steering", [Metrics.viewerSample.steered]),
+    ("viewers-would-leave", [Metrics.visitLimits.lostViewers]),
+    ("instant-overflow", [Metrics.visitLimits.overflowSwing]),
     ("unscalable-policy", [Metrics.engine.unscalablePolicy]),
     ("mispredicted", [Metrics.engine.hastyEvictions, Metrics.engine.misjudgedShare]),
     ("assumed-popularity", [Metrics.record.assumedChanges]),

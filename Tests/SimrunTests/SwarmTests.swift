@@ -29,6 +29,13 @@ struct SwarmTests {
     #expect(swarm.status == 0, "\(swarm.output)")
   }
 
+  @Test("each shortcut agrees with its reference", arguments: 1...6)
+  func slowTierAgreement(seed: Int) throws {
+    let swarm = try Tool.call("swarm", Self.scenario, "--agree", "--from", "\(seed)", "--seeds", "1")
+    #expect(swarm.output.hasSuffix("0 failed, 0 excused by a warning (0 of them slices)\n"), "\(swarm.output)")
+    #expect(swarm.output.contains("% (bound ") && swarm.output.contains("--agree --seed \(seed)\n"))
+  }
+
   @Test("findings come in the order of their seeds, and one seed alone tells the same")
   func order() throws {
     let arguments = ["swarm", Self.scenario, "--kind", "cluster", "--from", "3", "--seeds", "3"]

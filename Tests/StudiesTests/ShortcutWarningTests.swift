@@ -1,5 +1,7 @@
 import Foundation
+import Platform
 import Scenarios
+import SimEngine
 import Testing
 import TextFormats
 
@@ -53,6 +55,38 @@ struct ShortcutWarningTests {
     let found = try warnings(Self.slice + [setting])
     #expect(found.map(\.code) == [code] && found[0].text.contains(words))
     #expect(try warnings(Self.slice + [setting, "scale.fraction=1"]).isEmpty)
+  }
+
+  @Test("a difference must lie within its bound and three standard errors")
+  func bounds() {
+    func agrees(_ bound: ComparedValue.Bound, _ values: Double...) -> Bool {
+      ComparedValue(name: "", bound: bound, runs: values.map { ($0, 0.5) }).agrees
+    }
+    #expect(agrees(.hitRatio, 0.514) && !agrees(.hitRatio, 0.484) && !agrees(.total, .nan))
+    #expect(agrees(.total, 0.524) && !agrees(.total, 0.526) && agrees(.peak, 0.43) && !agrees(.peak, 0.42))
+    #expect(agrees(.total, 0.54, 0.56) && !agrees(.total, 0.55, 0.57))
+  }
+
+  @Test("the platforms of swarm --agree are valid")
+  func slowTierOrdinaryPlatforms() throws {
+    for seed in 1..<500 {
+      let platform = OrdinaryPlatform(seed: seed)
+      #expect(throws: Never.self) { try [file(platform.settings), file(platform.settings + [platform.otherCaches])] }
+    }
+  }
+
+  @Test(
+    "a cache run warns where viewers would leave, or overflow late",
+    arguments: [
+      (#"failures=[{"at": "20:10", "what": "origin", "duration": "2min"}]"#, ["viewers-would-leave"]),
+      (#"failures=[{"at": "20:10", "what": "origin", "duration": "5s"}]"#, []),
+      ("cdn.overflow.above=0.1", ["instant-overflow"]), ("cdn.overflow.above=5", []),
+    ])
+  func visitLimits(setting: String, codes: [String]) throws {
+    let results = try file(["fidelity=caches", #"cdn.providers=[{"name": "vendor"}]"#, setting]).run(
+      RunIdentity(seed: 1), jobs: 1)
+    let found = RunFigures([Replication(results)]).warnings(of: "").map(\.code)
+    #expect(found.filter(["viewers-would-leave", "instant-overflow"].contains) == codes)
   }
 
   @Test("only what is simulated may be varied")

@@ -62,6 +62,7 @@ package enum Metrics {
   package static let premiere = MetricList("ingest", PremiereMetrics())
   package static let engine = MetricList("engine", EngineMetrics())
   package static let cacheRuns = MetricList("engine", CacheRunMetrics())
+  package static let visitLimits = MetricList("engine", VisitLimitMetrics())
   package static let viewerSample = MetricList("engine", ViewerSampleMetrics())
   package static let samplingErrors = MetricList("engine", SamplingErrorMetrics())
 
@@ -78,7 +79,7 @@ package enum Metrics {
     relationalCalls.all,
     relationalLatency.all, relational.all, historyCalls.all, historyLatency.all, hints.all, history.all,
     searchCalls.all, searchLatency.all, search.all, searchIndex.all, cluster.all, nodes.all, ingest.all,
-    publication.all, premiere.all, engine.all, cacheRuns.all, viewerSample.all, samplingErrors.all,
+    publication.all, premiere.all, engine.all, cacheRuns.all, visitLimits.all, viewerSample.all, samplingErrors.all,
   ].flatMap { $0 }
 }
 

@@ -19,7 +19,8 @@ extension PlatformResults {
         of: upstream(observed.sites[index], of: [index]), entity: site.name, in: .eachSummary)
     }
     kept += Metrics.cacheRuns.rows(of: CacheRunExtent(omissions: omissions), in: .summary)
-    return kept
+    let limits = VisitLimits(scenario: scenario, edgeUse: accounts.peakUtilisation(of: Array(topology.sites)))
+    return kept + Metrics.visitLimits.rows(of: limits, in: .summary)
   }
 
   /// The time series: the platform in every window, each site in those of the measured period, and each cache by day.

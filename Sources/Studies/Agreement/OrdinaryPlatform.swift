@@ -36,7 +36,8 @@ struct OrdinaryPlatform {
       set("failures", #"[{"at":"20:12","duration":"\#(pick(["2min", "6min"]))","what":\#(pick(failures))}]"#)
     }
     let policy = settings.contains("cdn.edge.admission=second-hit") ? "gdsf" : "hot-title-placement:pinned-share=0.8"
-    otherCaches = "cdn.edge." + pick(["disk_factor=2", "disk_factor=0.5", "policy=clock", "policy=\(policy)", "ttl=30min"])
+    otherCaches =
+      "cdn.edge." + pick(["disk_factor=2", "disk_factor=0.5", "policy=clock", "policy=\(policy)", "ttl=30min"])
   }
 
   private mutating func pick(_ values: [String]) -> String { values[stream.below(values.count)] }
@@ -99,7 +100,12 @@ struct OrdinaryPlatform {
     maybe("cdn.origin.service", "1500ms", chance: 0.03)
     set("cdn.edge.disk", "300GB", "600GB")
     drawCache("cdn.edge")
-    maybe("cdn.edge.prefetch", "2", chance: 0.05)
+    if stream.chance(0.05) {
+      // These may need exact mode, whose history is not sampled.
+      settings += [
+        "cdn.edge." + pick(["prefetch=2", "coalescing=false", "lock_timeout=1s"]), "viewers.memberships=4000",
+      ]
+    }
     set("cdn.edge.forecaster", "nightly", "nightly", "demand", "average")
     if maybe("cdn.edge.policy", "hot-title-placement", "hot-title-placement:pinned-share=0.5") {
       set("cdn.edge.admission", "none")
@@ -108,7 +114,7 @@ struct OrdinaryPlatform {
       maybe("cdn.edge.fill_window", "4h")
       maybe("cdn.edge.fill_payback", "2d")
       maybe("cdn.edge.refill", "6h")
-      maybe("cdn.edge.replica_share", "0.1")
+      if maybe("cdn.edge.replica_share", "0.1") { set("cdn.edge.servers", "4") }
       maybe("cdn.last_fill", "12:00")
     }
     guard maybe("cdn.regional", #"{"count":2,"disk":"800GB","link":"40Gbit/s"}"#, chance: 0.4) else { return }

@@ -18,7 +18,12 @@ struct ShortcutPair {
     fileprivate var excuses: [String] {
       switch self {
       case .sampledViewers: ["slow-misses", "sampled-link-full", "sampled-steering"]
-      case .cacheRun, .headroom: ["slow-misses", "overloaded-link", "omits_prefetch", "omits_server_loads"]
+      case .headroom: ["slow-misses"]
+      case .cacheRun:
+        [
+          "slow-misses", "overloaded-link", "viewers-would-leave", "instant-overflow", "omits_prefetch",
+          "omits_server_loads",
+        ]
       case .shadow: ["slow-misses", "shadow-link-full"]
       case .slice: [RunWarning.unlikeSites, "partial-slice"]
       case .bill: [RunWarning.coldCache]

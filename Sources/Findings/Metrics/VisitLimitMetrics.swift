@@ -1,0 +1,66 @@
+import Scenarios
+import SimEngine
+
+/// What played viewers would do in the measured period of a cache run, and visits do not.
+package struct VisitLimits: Sendable {
+  let scenario: Scenario
+  /// The peak utilisation of the busiest edge link.
+  let edgeUse: Double
+
+  /// Viewers sit out an outage that is shorter than a typical buffer.
+  private static let bridged = SimDuration.seconds(20)
+
+  private var steering: SteeringSettings { scenario.cdn.steering ?? SteeringSettings() }
+
+  /// The share of the watch time that is lost if all viewers leave whom a dead origin or a slow failover stalls.
+  var lostShare: Double {
+    let measured = SimTime.zero + scenario.warmup..<SimTime.zero + scenario.duration
+    let failsOverSlowly =
+      (scenario.cdn.steering != nil || scenario.cdn.overflow != nil) && steering.by == .dns
+      && steering.detection + steering.timeToLive > Self.bridged
+    let lostS = scenario.failures.map(\.kind).reduce(0.0) { sum, failure in
+      let stalls =
+        failure is OriginFailure || failure is OriginLinkFailure
+        ? failure.loss.remaining < (failure is OriginFailure ? 0.5 : .ulpOfOne)
+        : failsOverSlowly && (failure.cutsOffSites || failure is ProviderFailure)
+      guard stalls, failure.span.duration > Self.bridged else { return sum }
+      let start = scenario.moment(failure.span.at)
+      let missing = (start..<start + failure.span.duration + .seconds(scenario.regularSessionS)).clamped(to: measured)
+      let share =
+        failure.which.isEmpty ? 1 : Double(failure.which.count) / Double(type(of: failure).victims.count(scenario))
+      return sum + share * (missing.upperBound - missing.lowerBound).seconds
+    }
+    return min(1, lostS / (scenario.duration - scenario.warmup).seconds)
+  }
+
+  /// The share of a site's load that arrives or leaves before overflow reacts; 0 if no site comes that near its threshold.
+  var overflowSwing: Double {
+    let swing = min(1, (steering.interval + steering.timeToLive / 2).seconds / max(1, scenario.regularSessionS))
+    let crossTraffic = scenario.network.crossTraffic?.share ?? 0
+    guard let overflow = scenario.cdn.overflow, edgeUse > overflow.above * (1 - swing) * (1 - crossTraffic) else {
+      return 0
+    }
+    return swing
+  }
+}
+
+/// Only in runs with `"fidelity": "caches"`.
+package struct VisitLimitMetrics: MetricGroup {
+  package typealias Subject = VisitLimits
+
+  package let lostViewers = Measure<VisitLimits>(
+    "outage_exposed_share", "share of the watch time that viewers who leave in an outage could take with them",
+    .line(
+      .warning,
+      "visits outlast the outages in 'failures', whereas viewers leave, so up to {} of the traffic may not occur "
+        + "(check with fidelity=fast)"), .quiet(upTo: 0.03), when: { !$0.scenario.failures.isEmpty }
+  ) { $0.lostShare }
+  package let overflowSwing = Measure<VisitLimits>(
+    "overflow_swing_share", "share of a site's load that changes before overflow reacts",
+    .line(
+      .warning,
+      "visits overflow exactly at cdn.overflow.above, whereas the load of viewers swings by about {} before steering "
+        + "reacts, so the provider may get more (check with fidelity=fast)"), .quiet(upTo: 0.03),
+    when: { $0.scenario.cdn.overflow != nil }
+  ) { $0.overflowSwing }
+}
