@@ -19,6 +19,15 @@ struct CacheControlTests {
 
   private static let crowd = #"viewers.premiere={"at": "20:01", "sessions": 200, "rise": "2s", "fall": "2s"}"#
 
+  @Test("a provider serves its viewers where a setting of the edge needs exact mode")
+  func providerInExactMode() throws {
+    let bytes = try Fidelity.allCases.map {
+      try Self.run($0, "cdn.edge.coalescing=false", #"cdn.providers=[{"name": "vendor"}]"#, "cdn.overflow.share=0.5")
+        .value("provider_bytes")
+    }
+    #expect(bytes[0] > 0 && bytes[0] == bytes[1])
+  }
+
   @Test(
     "with stale-if-error, cached titles play through an origin outage", arguments: Fidelity.allCases,
     ["cdn.edge", "cdn.regional"])

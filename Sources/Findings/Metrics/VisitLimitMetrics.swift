@@ -1,3 +1,4 @@
+import PlayerModel
 import Scenarios
 import SimEngine
 
@@ -15,9 +16,11 @@ package struct VisitLimits: Sendable {
   /// The share of the watch time that is lost if all viewers leave whom a dead origin or a slow failover stalls.
   var lostShare: Double {
     let measured = SimTime.zero + scenario.warmup..<SimTime.zero + scenario.duration
-    let failsOverSlowly =
-      (scenario.cdn.steering != nil || scenario.cdn.overflow != nil) && steering.by == .dns
-      && steering.detection + steering.timeToLive > Self.bridged
+    let isLate =
+      steering.by == .dns
+      ? steering.detection + steering.timeToLive > Self.bridged
+      : scenario.player.models.contains { $0.retries.repeatsURL }
+    let failsOverSlowly = isLate && (scenario.cdn.steering != nil || scenario.cdn.overflow != nil)
     let lostS = scenario.failures.map(\.kind).reduce(0.0) { sum, failure in
       let stalls =
         failure is OriginFailure || failure is OriginLinkFailure

@@ -90,7 +90,7 @@ final class CacheHierarchy: @unchecked Sendable {
     guard let catalog = edges.first?.catalog else { return }
     for entry in log where !entry.key.isWhole {
       if entry.kind == .revalidation {
-        sampledAtOrigin[.revalidated] += 1
+        if !edges[0].originOutages.contains(where: { $0 ~= entry.at }) { sampledAtOrigin[.revalidated] += 1 }
       } else {
         sampledAtOrigin.count(.reactiveHit, bytes: catalog.bytes(of: entry.key))
       }

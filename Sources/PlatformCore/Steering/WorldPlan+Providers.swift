@@ -6,6 +6,8 @@ extension WorldPlan {
   /// The providers: sites with room for everybody and without viewers of their own.
   func providers(_ caches: CacheHierarchy) -> [EdgeSite] {
     var plain = scenario
+    // The settings that are removed here may be what keeps the run in exact mode.
+    if !scenario.runsFast { plain.fidelity = .exact }
     // What fails is ours, and so are the tables.
     plain.failures = []
     plain.cdn.edge = EdgeSettings()

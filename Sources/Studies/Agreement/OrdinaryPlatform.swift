@@ -17,6 +17,7 @@ struct OrdinaryPlatform {
   ]
 
   private static let policies = ["lru", "s3fifo", "arc", "fifo", "wtinylfu", "slru"]
+  private static let excludePlacement = ["cdn.edge.admission=second-hit", "cdn.edge.spread=segment"]
 
   init(seed: Int) {
     stream = RandomStream(StreamKey(seed: UInt64(seed), replication: 0, entity: "swarm", purpose: "agreement"))
@@ -35,9 +36,12 @@ struct OrdinaryPlatform {
     if stream.chance(0.4) {
       set("failures", #"[{"at":"20:12","duration":"\#(pick(["2min", "6min"]))","what":\#(pick(failures))}]"#)
     }
-    let policy = settings.contains("cdn.edge.admission=second-hit") ? "gdsf" : "hot-title-placement:pinned-share=0.8"
-    otherCaches =
-      "cdn.edge." + pick(["disk_factor=2", "disk_factor=0.5", "policy=clock", "policy=\(policy)", "ttl=30min"])
+    var changes = ["disk_factor=2", "disk_factor=0.5", "ttl=30min"]
+    if !settings.contains("cdn.edge.replica_share=0.1") { changes.append("policy=clock") }
+    if !settings.contains(where: Self.excludePlacement.contains) {
+      changes.append("policy=hot-title-placement:pinned-share=0.8")
+    }
+    otherCaches = "cdn.edge." + pick(changes)
   }
 
   private mutating func pick(_ values: [String]) -> String { values[stream.below(values.count)] }
@@ -108,7 +112,7 @@ struct OrdinaryPlatform {
     }
     set("cdn.edge.forecaster", "nightly", "nightly", "demand", "average")
     if maybe("cdn.edge.policy", "hot-title-placement", "hot-title-placement:pinned-share=0.5") {
-      set("cdn.edge.admission", "none")
+      settings.removeAll(where: Self.excludePlacement.contains)
       maybe("cdn.edge.fill_rate", "100Mbit/s")
       maybe("cdn.edge.fill_start", "20:05")
       maybe("cdn.edge.fill_window", "4h")

@@ -69,7 +69,10 @@ struct ShortcutPair {
       reference = ["fidelity=caches", "duration=7d", "warmup=0s"]
     case .headroom:
       // The prediction is the whole demand, so neither a full link nor a slow failover may drive viewers away.
-      common += ["network.edge_link_factor=20", "network.cross_traffic=null", "cdn.steering.ttl=5s", "failures=[]"]
+      common += [
+        "network.edge_link_factor=20", "network.cross_traffic=null", "cdn.steering.by=dns", "cdn.steering.ttl=5s",
+        "failures=[]",
+      ]
     }
   }
 
@@ -159,7 +162,14 @@ struct ShortcutPair {
       "what": failed?.kind == .edge ? "edge-site" : "regional-cache", "which": [.text(need.cause ?? "")],
       "at": .text(clock(peakEnd - .seconds(need.isAtReturn ? 900 : 300))), "duration": "10min",
     ]
-    return [
+    let period = need.worstAt - lead..<need.worstAt + .seconds(900)
+    let premieres =
+      [("viewers", study.simulated.viewers.premiere)]
+      + study.simulated.regions.enumerated().map { ("regions.\($0)", $1.premiere) }
+    let outside = premieres.filter { _, premiere in
+      premiere.map { !period.contains(study.simulated.moment($0.at)) } ?? false
+    }
+    return outside.map { "\($0.0).premiere=null" } + [
       "start=\(clock(peakEnd - lead))",
       "weekday=\(study.simulated.weekday.adding(days: Int((peakEnd - lead) / .day)).rawValue)",
       "duration=\(Int(lead.seconds) + 900)s", "failures=[\(failure.text())]",
