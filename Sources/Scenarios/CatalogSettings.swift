@@ -40,6 +40,9 @@ public struct CatalogSettings: SettingsGroup, Equatable {
     }
   }
 
+  /// Whether a file gives the segment sizes.
+  package var hasManifest: Bool { manifest != "none" }
+
   /// 1000 titles with the ladder's own rates.
   public init() {}
 
@@ -57,7 +60,8 @@ public struct CatalogSettings: SettingsGroup, Equatable {
       .text(
         "manifest", \.manifest,
         "DASH, HLS or Smooth manifest, or a title file (segment_duration_ms, bitrates_kbps, segment_sizes_bits), "
-          + "relative to the scenario file. It gives the segment sizes of every title."
+          + "relative to the scenario file. It gives the segment sizes of every title. With \"none\", 'rungs' gives "
+          + "constant bit rates, in segments of 4 s."
       )
       .countOrTable(
         "titles", \.titles, \.titleTable, 1...2_000_000,
@@ -85,6 +89,14 @@ public struct CatalogSettings: SettingsGroup, Equatable {
       )
       .optionalGroup("releases", \.releases, "New titles, before and during the run; if omitted, there are none.")
       .fraction("drift", \.drift, "Share of the titles that swap their rank with a random other one each day.")
+      .check { catalog, places in
+        guard !catalog.hasManifest, catalog.rungs.isEmpty else { return [] }
+        return [
+          places.finding(
+            "manifest", "without a manifest, 'rungs' must give the bit rates",
+            suggestion: #""rungs": ["1Mbit/s", "3Mbit/s", "6Mbit/s"]"#)
+        ]
+      }
       .check { catalog, places in
         guard catalog.lengths.isEmpty, catalog.titleTable.isEmpty else { return [] }
         return [

@@ -11,6 +11,9 @@ package struct OwnedCDNSettings: SettingsGroup, Equatable {
   package var peering: ContractSettings?
   package var backbone: ContractSettings?
   package var transit: ContractSettings?
+  package var fixedMonth = 0.0
+  package var setup = 0.0
+  package var encodingPerHour = 0.0
 
   package init() {}
 
@@ -31,6 +34,13 @@ package struct OwnedCDNSettings: SettingsGroup, Equatable {
       .optionalGroup("peering", \.peering, "Contract for the traffic from edge sites to viewers.")
       .optionalGroup("backbone", \.backbone, "Contract for the traffic into edge sites: misses and fills.")
       .optionalGroup("transit", \.transit, "Contract for the traffic from the origin.")
+      .number("fixed_month", \.fixedMonth, 0...1e12, "Fixed costs per month, such as staff and licences.")
+      .number("setup", \.setup, 0...1e12, "One-off cost of building the platform, written off like its hardware.")
+      .number(
+        "encoding_per_hour", \.encodingPerHour, 0...1e6,
+        "Price of encoding an hour of a title in one codec, and of keeping it at the origin. The catalog is written off "
+          + "like hardware; releases are paid as they come."
+      )
       .check { owned, places in
         [("peering", owned.peering), ("backbone", owned.backbone), ("transit", owned.transit)].compactMap {
           $1?.regions.isEmpty == false ? places.finding("\($0).regions", "this contract covers all regions") : nil

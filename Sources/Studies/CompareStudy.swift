@@ -1,4 +1,5 @@
 import CDNCore
+package import Findings
 import Platform
 public import Reporting
 import Scenarios
@@ -41,6 +42,20 @@ public struct CompareStudy {
   package var announcesCost = false
   /// The scenario as it was given, before anything was varied.
   package var original: ScenarioFile?
+  /// The columns and the criterion of the ranking, which select the finalists.
+  package var metrics: [Metric] = []
+  package var rankedBy: Metric?
+  /// Whether the number of replications is a default, so that finalists may get more.
+  package var mayRepeat = false
+  /// Whether the finalists are also run under other assumptions.
+  package var stresses = false
+  /// Told the purpose and the number of some extra runs; returns what is told their progress.
+  package var beginPhase: (String, Int) -> @Sendable (Double) -> Void = { _, _ in { _ in } }
+  var firstReplication = 0
+
+  var repeatsFinalists: Bool {
+    mayRepeat && replications == 1 && configurations.allSatisfy(\.file.scenario.runsCachesOnly)
+  }
 
   /// A comparison.
   ///
@@ -62,6 +77,12 @@ public struct CompareStudy {
   public static func configurations(
     of file: ScenarioFile, varying variations: [ExperimentDesign.Variation], design: ExperimentDesign = .grid
   ) throws -> [Configuration] {
+    try sharingRates(variants(of: file, varying: variations, design: design))
+  }
+
+  static func variants(
+    of file: ScenarioFile, varying variations: [ExperimentDesign.Variation], design: ExperimentDesign
+  ) throws -> [Configuration] {
     for (path, _) in variations {
       guard let lost = file.overrides.first(where: { !$0.isDefault && $0.isReplaced(by: path) }) else { continue }
       throw InputError(
@@ -76,13 +97,14 @@ public struct CompareStudy {
             ScenarioOverride(path: path, value: value, origin: "--vary \(path)=\(value)")
           }))
     }
-    // One sampling rate for all, so that they meet the same segments and play the same viewers.
-    let sameSegments = try sharingLowest("cdn.sample_rate", among: configurations) {
-      $0.scenario.samplesCaches && $0.scenario.cdn.sampleRate == nil ? $0.sampleRate : nil
-    }
-    return try sharingLowest("viewers.sample_rate", among: sameSegments) {
-      $0.scenario.runsFast && $0.scenario.viewers.sampleRate == nil ? $0.viewerSampleRate : nil
-    }
+    try SliceCheck.refuseVaryingWhatIsLeftOut(configurations.map(\.file.scenario))
+    return configurations
+  }
+
+  /// One sampling rate for all, so that they meet the same segments and play the same viewers.
+  static func sharingRates(_ configurations: [Configuration]) throws -> [Configuration] {
+    let sameSegments = try sharingLowest("cdn.sample_rate", among: configurations, automatic: \.automaticSampleRate)
+    return try sharingLowest("viewers.sample_rate", among: sameSegments, automatic: \.automaticViewerSampleRate)
   }
 
   /// Sets a key to its lowest automatic value, in the configurations that choose it automatically.
@@ -93,7 +115,7 @@ public struct CompareStudy {
     guard let rate = rates.compactMap(\.self).min(), rates.contains(where: { $0 ?? rate != rate }) else {
       return configurations
     }
-    let common = ScenarioOverride(path: path, value: "\(rate)", origin: "the comparison's sampling rate")
+    let common = ScenarioOverride.commonRate(rate, at: path)
     return try zip(configurations, rates).map { configuration, own in
       Configuration(
         name: configuration.name, file: own == nil ? configuration.file : try configuration.file.with([common]))
@@ -173,25 +195,11 @@ public struct CompareStudy {
     let start = ProcessMeasure.start()
     let scenario = configurations[baseline].file.scenario
     try ResultFiles.checkOwner(of: directory, for: scenario)
-    // Results with shadows are reused only by a comparison with shadows of the same baseline.
-    let shadowOf = usesShadows && !scenario.runsCachesOnly ? configurations[baseline].file.inputSHA256 : nil
-    let shared = withSharedViewers
-    let inputs = zip(shared, configurations).map { configuration, own in
-      // Likewise where other configurations make this one play more viewers than it would by itself.
-      let sample = configuration.file.viewerSample
-      let context = [
-        shadowOf.map { "shadow of \($0)" } ?? (sample == own.file.viewerSample ? nil : "\(sample)"),
-        addsBounds ? "with bounds" : nil,
-      ].compactMap(\.self)
-      guard !context.isEmpty else { return configuration.file.inputSHA256 }
-      var hash = SHA256()
-      hash.update(([configuration.file.inputSHA256] + context).joined(separator: " ").utf8)
-      return hash.hexadecimal()
-    }
+    let inputs = inputs
     let earlier = FinishedReplications(
       in: directory, configurations: zip(configurations.map(\.name), inputs).map { ($0, $1) },
       seed: UInt64(scenario.seed))
-    if announcesCost { try announceCost(of: shared, reusing: earlier) }
+    if announcesCost { try announceCost(of: withSharedViewers, reusing: earlier) }
     let all = try finishedRuns(reusing: earlier, finished: finished)
     let kept = configurations.indices.filter { all.failure(of: $0) == nil }
     var results = try all.keeping(kept)
@@ -201,10 +209,27 @@ public struct CompareStudy {
     guard
       try isComplete || results.replications > 0 && ResultFiles.admits(partial: results.configurations, in: directory)
     else { throw Interrupted() }
+    let references = original.map { UnchangedScenario.all($0, among: configurations) } ?? []
+    results.unchanged = references.map(\.configuration.name)
+    results.redrawsTitles = scenario.catalog.isRedrawn
+    results.hasUnlikeSites = configurations.contains { SliceCheck.warning(for: $0.file.scenario) != nil }
+    if isComplete {
+      var followUp = FollowUpStudy(self, results: results, in: directory)
+      do {
+        try followUp.run(references: references.filter { !$0.isCompared }.map(\.configuration))
+      } catch let error as Interrupted {
+        interrupted(earlier.count(of: configurations.map(\.name), 0..<replications))
+        throw error
+      }
+      results = followUp.results
+    }
     try ResultFiles.replace(in: directory, isComplete: isComplete) { folder in
       let files = ResultFiles(directory: folder, scenario: scenario, seed: UInt64(scenario.seed))
       let tables = try files.writeTables(results.configurations)
       try folder.write(results.table(), to: "compare.csv")
+      if !results.extra.runs.isEmpty {
+        try folder.write(results.extra.table(scenario: scenario.name), to: ExtraRuns.fileName)
+      }
       try files.writeManifest(
         results.configurations, inputs: kept.map { inputs[$0] }, files: configurations.flatMap(\.file.inputs),
         warnings: results.warnings, tables: tables, version: version, arguments: arguments,
@@ -216,14 +241,25 @@ public struct CompareStudy {
 
   /// The configuration that differs from the original scenario in the comparison's sampling rates at most.
   package static func place(of file: ScenarioFile, among configurations: [Configuration]) -> Int? {
-    if file.overrides.contains(where: { $0.origin.hasPrefix("--vary") }) { return nil }
-    let original = file.scenario
-    return configurations.firstIndex { configuration in
-      var scenario = configuration.file.scenario
-      if original.cdn.sampleRate == nil { scenario.cdn.chosenSampleRate = original.cdn.chosenSampleRate }
-      if original.viewers.sampleRate == nil { scenario.viewers.chosenSampleRate = original.viewers.chosenSampleRate }
-      scenario.cdn.edge.siteTable = original.cdn.edge.siteTable
-      return scenario == original
+    file.varied.isEmpty ? configurations.firstIndex { $0.file.equals(file) } : nil
+  }
+
+  /// What the runs of each configuration are made from.
+  var inputs: [String] {
+    let scenario = configurations[baseline].file.scenario
+    // Results with shadows are reused only by a comparison with shadows of the same baseline.
+    let shadowOf = usesShadows && !scenario.runsCachesOnly ? configurations[baseline].file.inputSHA256 : nil
+    return zip(withSharedViewers, configurations).map { configuration, own in
+      // Likewise where other configurations make this one play more viewers than it would by itself.
+      let sample = configuration.file.viewerSample
+      let context = [
+        shadowOf.map { "shadow of \($0)" } ?? (sample == own.file.viewerSample ? nil : "\(sample)"),
+        addsBounds ? "with bounds" : nil,
+      ].compactMap(\.self)
+      guard !context.isEmpty else { return configuration.file.inputSHA256 }
+      var hash = SHA256()
+      hash.update(([configuration.file.inputSHA256] + context).joined(separator: " ").utf8)
+      return hash.hexadecimal()
     }
   }
 
@@ -233,6 +269,12 @@ public struct CompareStudy {
       let runs = (0..<replications).count { !earlier.contains(configuration.name, $0) }
       try cost.add(configuration.file, runs: runs, asShadows: usesShadows && index != baseline)
       total += runs
+      // Which configurations become finalists is not known yet, so the first ones stand for them.
+      guard index < Decision.mostFinalists else { continue }
+      let extra =
+        runs * ((repeatsFinalists ? FollowUpStudy.replications - 1 : 0) + (stresses ? Stress.allCases.count : 0))
+      try cost.add(configuration.file, runs: extra, asShadows: usesShadows && index > 0)
+      total += extra
     }
     cost.announce(configurations[baseline].file.scenario.name, runs: total)
   }
@@ -286,6 +328,7 @@ public struct CompareStudy {
     let jobsEach = max(1, jobs / total)
     let progress = TaskProgress(tasks: total) { finished($0 * Double(width)) }
     let budget = memoryBudget
+    let firstReplication = firstReplication
     @Sendable func simulate(_ task: Int, number: Int, first: Int) throws -> [Replication] {
       let files = configurations[first..<first + width].map(\.file)
       if usesShadows {
@@ -306,7 +349,8 @@ public struct CompareStudy {
     let outcomes = ReplicationPool.map(count: total, jobs: jobs) { task in
       Result { () -> [Replication] in
         defer { progress.update(task, 1) }
-        let (number, first) = (task * width).quotientAndRemainder(dividingBy: configurations.count)
+        let number = firstReplication + task * width / configurations.count
+        let first = task * width % configurations.count
         if configurations[first].file.scenario.runsCachesOnly {
           let batches = CacheRunBatches(number: number, addsBounds: addsBounds, jobs: jobsEach, budget: budget)
           return try batches.run(Array(configurations[first..<first + width]), reusing: earlier, savingIn: store) {

@@ -10,6 +10,13 @@ public struct ComparisonResults: Sendable {
   let baseline: Int
   /// The configuration that equals the scenario as it was given, if there is one.
   var own: Int?
+  /// The name of the unchanged scenario under each varied assumption: that of a configuration, or of extra runs.
+  var unchanged: [String] = []
+  var extra = ExtraRuns()
+  /// Whether each replication has its own catalog.
+  var redrawsTitles = false
+  /// Whether a slice leaves out sites that are unlike the simulated ones, so that no interval holds for the platform.
+  var hasUnlikeSites = false
   /// The configurations that were left out because a plug-in failed, each with the reason.
   package private(set) var failures: [RunWarning] = []
   /// Replications of each configuration.

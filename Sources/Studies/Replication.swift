@@ -57,7 +57,7 @@ extension Replication {
     events = results.events
     isComplete = results.isComplete
     reached = results.reached
-    summary = results.summary
+    summary = results.summary + results.priceRows
     timeseries = results.timeseries
     tables = [
       NamedTable(name: "cdn", rows: Self.rows(results.cdn)),

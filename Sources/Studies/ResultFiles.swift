@@ -33,7 +33,8 @@ package struct ResultFiles {
   /// Files that stand beside the tables of a run and are about these.
   private static let besides = [
     MeasuredComparison.tableName, MeasuredComparison.seriesName, GapExplanation.tableName, "baseline.csv",
-    "compare.csv", RankedChoices.fileName, "find.csv", ReportFiles.pageName,
+    "compare.csv", RankedChoices.fileName, "find.csv", ReportFiles.pageName, ExtraRuns.fileName,
+    AdviceFiles.recommendation, AdviceFiles.breakEven, AdviceFiles.stress,
   ]
   package static let metricColumns = ["component", "entity", "metric", "unit", "value"]
 

@@ -23,6 +23,12 @@ extension ScenarioFile {
   /// The value of `viewers.sample_rate`, with `"auto"` resolved; 1 in exact mode, which ignores it.
   package var viewerSampleRate: Int { scenario.runsFast ? ViewerSample.rate(of: scenario) : 1 }
 
+  /// The sampling rates that the scenario leaves to simrun; `nil` where it sets them, or samples nothing.
+  var automaticSampleRate: Int? { scenario.samplesCaches && scenario.cdn.sampleRate == nil ? sampleRate : nil }
+  var automaticViewerSampleRate: Int? {
+    scenario.runsFast && scenario.viewers.sampleRate == nil ? viewerSampleRate : nil
+  }
+
   /// Whether a run is so large that its subsamples give the intervals of a comparison.
   package var needsOneReplication: Bool { viewerSampleRate > 1 || scenario.runsCachesOnly }
 
@@ -44,5 +50,11 @@ extension CompareStudy {
       for other in own where shared.rate > 1 { shared.include(fullSitesOf: other) }
       return Configuration(name: configuration.name, file: configuration.file.playing(shared))
     }
+  }
+}
+
+extension ScenarioOverride {
+  static func commonRate(_ rate: Int, at path: String) -> ScenarioOverride {
+    ScenarioOverride(path: path, value: "\(rate)", origin: "the comparison's sampling rate")
   }
 }

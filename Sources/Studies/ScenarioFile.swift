@@ -130,6 +130,11 @@ public struct ScenarioFile: Sendable {
     let manifest = Self.path(of: scenario.catalog.manifest, beside: path)
     let place = document.root["catalog"]?["manifest"]?.place ?? InputPlace(source: path, path: "catalog.manifest")
     var pattern = try reading(askedForBy: place) {
+      guard scenario.catalog.hasManifest else {
+        return SegmentPattern(
+          segmentDuration: .seconds(4), videoBytes: scenario.catalog.rungsBitsPerSecond.map { [$0 * 4 / 8] },
+          audioBytes: [0])
+      }
       let text = try InputFile.text(manifest)
       guard Presentation.isManifest(head: text) else {
         return try SegmentPattern(title: try PlayTitle(text: text, path: manifest))
@@ -148,6 +153,9 @@ public struct ScenarioFile: Sendable {
       pattern.keyframes = source
     }
     if scenario.player.frameSample > 0 {
+      guard scenario.catalog.hasManifest else {
+        throw InputError(place, "player.frame_sample needs the frames of real media")
+      }
       pattern.frames = try FramePattern(manifest: manifest, segmentDuration: pattern.segmentDuration)
     }
     if let message = pattern.objection(toRungs: scenario.catalog.rungsBitsPerSecond) {

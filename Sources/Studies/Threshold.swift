@@ -7,7 +7,7 @@ import SimEngine
 /// Lines around the left side take its size, whatever its sign: `|edge_gbps.relative_difference| > 0.05`. Beside measured
 /// figures a site may stand in front: `muc1.hit_ratio.difference < -0.05`.
 ///
-/// It holds if any configuration other than the baseline meets it.
+/// It holds if any configuration meets it. The baseline has no differences, so only its own values count.
 public struct Threshold: Sendable, Equatable {
   /// A text that is no condition.
   public struct Malformed: Error, Equatable, CustomStringConvertible {
@@ -101,7 +101,7 @@ public struct Threshold: Sendable, Equatable {
     let candidates = results.rows(metrics: [metric])
     if candidates.isEmpty { throw Malformed(description: "the scenario has no \(metric.fullName)") }
     return candidates.filter { row in
-      guard row.comparison != nil, let value = value(of: row) else { return false }
+      guard let value = value(of: row) else { return false }
       return holds(for: value)
     }
   }

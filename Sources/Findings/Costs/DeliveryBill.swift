@@ -7,7 +7,7 @@ package enum CostPart: String, CaseIterable, Sendable {
   case servers, ports, peering, backbone
   case originTransit = "origin_transit"
   case sharedLinks = "transit"
-  case overflow
+  case overflow, fixed, encoding
 
   /// What people call it.
   package var words: String {
@@ -17,6 +17,7 @@ package enum CostPart: String, CaseIterable, Sendable {
     case .originTransit: "origin transit"
     case .sharedLinks: "shared links"
     case .overflow: "third-party CDNs"
+    case .fixed: "fixed costs"
     default: rawValue
     }
   }

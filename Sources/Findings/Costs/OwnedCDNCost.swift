@@ -68,6 +68,8 @@ struct OwnedCDNCost: Sendable {
   private let sharedLinks: Equipment
   private let originLink: Equipment
   private let platform: Equipment
+  private let encoded: EncodedHours
+  private let keptShare: Double
   var peering: ContractBill?
   var backbone: ContractBill?
   var transit: ContractBill?
@@ -76,6 +78,8 @@ struct OwnedCDNCost: Sendable {
     guard let prices = scenario.cdn.prices.owned else { return nil }
     let (cdn, map) = (scenario.cdn, RegionalMap(scenario: scenario))
     (self.prices, months, platform) = (prices, seconds / BillingMonth.seconds, Equipment(platformOf: scenario))
+    self.keptShare = keptShare
+    encoded = EncodedHours(scenario.catalog)
     tiers = [
       ("edge", (0..<scenario.simulatedEdgeSites).map { Equipment(site: $0, of: scenario) * scenario.scale.viewers }),
       ("regional", (0..<map.kept).map { Equipment(cdn.regional?.tier) * scenario.keptShare(of: map.sites(of: $0)) }),
@@ -85,11 +89,24 @@ struct OwnedCDNCost: Sendable {
     originLink = Equipment(portGbps: Double(scenario.network.originBitsPerSecond) / 1e9 * keptShare)
   }
 
+  /// Dollars a month that belong to no cache or link.
+  private var overheads: [(part: CostPart, dollars: Double)] {
+    let lifetime = Double(prices.lifetimeMonths)
+    return [
+      (.fixed, prices.fixedMonth + prices.setup / lifetime),
+      (.encoding, prices.encodingPerHour * (encoded.catalog / lifetime + encoded.releasedPerMonth)),
+    ]
+  }
+
   func add(toPeriod period: inout Costs, month: inout Costs) {
     let simulated = tiers.flatMap(\.caches).reduce(sharedLinks + originLink, +) * months
     (period[.servers], month[.servers]) = (simulated.serverCost(prices), platform.serverCost(prices))
     if prices.portPerGbps > 0 {
       (period[.ports], month[.ports]) = (simulated.portCost(prices), platform.portCost(prices))
+    }
+    for (part, dollars) in overheads where dollars > 0 {
+      month[part] = dollars
+      period[part] = dollars * months * keptShare
     }
     for (part, bill) in [(CostPart.peering, peering), (.backbone, backbone), (.originTransit, transit)] {
       (period[part], month[part]) = (bill?.period, bill?.month)
@@ -115,6 +132,7 @@ struct OwnedCDNCost: Sendable {
         if tier == top { cost += part(of: (transit?.period ?? 0) + dollars(originLink), by: \.fetchedBytes) }
         if tier == "edge" {
           cost += part(of: (peering?.period ?? 0) + dollars(sharedLinks), by: \.sentBytes)
+          cost += part(of: overheads.reduce(0) { $0 + $1.dollars } * months * keptShare, by: \.sentBytes)
           cost += part(of: backbone?.period ?? 0) { $0.fetchedBytes + $0.fillBytes }
         }
         rows[index].cost += cost

@@ -55,7 +55,7 @@ package struct CostMetrics: MetricGroup {
   ) { $0.period.total }
   package let perViewerHour = Measure<DeliveryBill>(
     "cost_per_viewer_hour", "cost per viewer-hour", unit: "$", better: .less, .comparison,
-    .tile("cost per viewer-hour"), .shadows
+    .tile("cost per viewer-hour, in the measured period only"), .shadows
   ) { $0.volume.deliveredHours > 0 ? $0.period.total / $0.volume.deliveredHours : .nan }
   package let originOffload = Measure<DeliveryBill>(
     "origin_offload", "origin offload: share of the traffic not served by the origin", better: .more, .shadows

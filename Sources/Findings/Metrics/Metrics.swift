@@ -37,6 +37,8 @@ package enum Metrics {
   package static let normalPeaks = MetricList("network", NormalPeakMetrics())
   package static let monthlyCost = MetricList("cost", MonthlyCostMetrics())
   package static let cost = MetricList("cost", CostMetrics())
+  package static let investment = MetricList("cost", InvestmentMetrics())
+  package static let prices = MetricList("cost", PriceMetrics())
   package static let providers = MetricList("cdn", ProviderMetrics())
   package static let providerCost = MetricList("cost", ProviderCostMetrics())
 
@@ -73,7 +75,7 @@ package enum Metrics {
     regionalDays.all,
     shield.all, shieldDays.all, origin.all, objectStore.all, edgeLinks.all,
     sharedLinks.all,
-    originLink.all, hardware.all, normalPeaks.all, monthlyCost.all, cost.all,
+    originLink.all, hardware.all, normalPeaks.all, monthlyCost.all, cost.all, investment.all, prices.all,
     providers.all, providerCost.all, gatewayCalls.all, gatewayLatency.all, gateway.all,
     relationalCalls.all,
     relationalLatency.all, relational.all, historyCalls.all, historyLatency.all, hints.all, history.all,

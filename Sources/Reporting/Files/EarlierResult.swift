@@ -6,7 +6,8 @@ package enum EarlierResult {
   private static let headers = [
     "scenario,configuration,replication,", "metric,unit,configuration,n,", "rank,configuration,is_baseline,",
     "path,value,metric,n,", "component,entity,metric,unit,measured,", "t_s,component,entity,metric,unit,measured,",
-    "parameter,factor,explained_share",
+    "parameter,factor,explained_share", "assumption,configuration,reference,saving_per_year,",
+    "assumption,configuration,price,value,", "assumption,stress,configuration,",
   ]
 
   /// Refuses to replace a file of an output folder that is an input of the command, or not an earlier result.

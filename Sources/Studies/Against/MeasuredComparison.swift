@@ -164,6 +164,11 @@ public struct MeasuredComparison: Sendable {
     }
   }
 
+  /// The metrics that are over 10 % off, which only a wide interval keeps from differing.
+  private var undecided: [Row] {
+    rows.filter { $0.key.entity == "all" && abs($0.relativeDifference ?? 0) > 0.1 }
+  }
+
   /// Whether any metric differs beyond its interval, so that advice is due.
   package var hasDifferences: Bool { !differing.isEmpty }
 
@@ -173,16 +178,21 @@ public struct MeasuredComparison: Sendable {
     guard !whole.isEmpty else { return "Verdict: none; the run and the measurement have no metric in common.\n" }
     let limit = runs.count > 1 ? "their 95 % intervals" : "10 %"
     let caution = runs.count < 4 ? " Use --replications 10 for \(runs.count > 1 ? "narrower " : "")intervals." : ""
-    guard hasDifferences else {
+    guard hasDifferences || !undecided.isEmpty else {
       return
         "Verdict: the run matches the measurement; all \(whole.count) metrics of the platform agree within \(limit)."
         + caution + "\n"
     }
-    let names = differing.map { row in
+    let names = (hasDifferences ? differing : undecided).map { row in
       let share = row.relativeDifference.map {
         " \($0 < 0 ? "" : "+")\(DisplayNumber.significant(100 * $0, digits: 2)) %"
       }
       return row.key.metric + (share ?? "")
+    }
+    guard hasDifferences else {
+      return "Verdict: undecided; \(runs.count) replications cannot tell these differences from chance: "
+        + names.joined(separator: ", ")
+        + (runs.count < 10 ? ". Use --replications 10.\n" : ". Measure a longer period.\n")
     }
     return "Verdict: \(names.count) of \(whole.count) metrics of the platform differ beyond \(limit): "
       + names.joined(separator: ", ") + "." + caution + "\n"

@@ -8,16 +8,19 @@ extension ComparisonResults {
   /// Whether a configuration places files by the true demand.
   func isOracle(_ configuration: Int) -> Bool { values(of: Metrics.engine.oracle)[configuration].contains { $0 > 0 } }
 
+  /// What the monthly cost rests on; `nil` without a bill.
+  var basisNote: String? {
+    BillText.basis(RunFigures(configurations[baseline].replications)).map {
+      "The monthly cost is for the whole platform, \($0)."
+    }
+  }
+
   /// What a reader of the comparison has to know about how it was simulated, a sentence or two each.
   package var notes: [String] {
     func names(where metric: Metric) -> [String] {
       zip(configurations, values(of: metric)).filter { $1.contains { $0 > 0 } }.map(\.0.name)
     }
-    let basis = BillText.basis(RunFigures(configurations[baseline].replications))
-    var notes = [
-      boundNote, basis.map { "The monthly cost is for the whole platform, \($0)." }, BillText.differences(self),
-    ]
-    .compactMap(\.self)
+    var notes = [boundNote, basisNote, BillText.differences(self)].compactMap(\.self)
     if hasShadows {
       notes.append(
         "Viewers were simulated for \(configurations[baseline].name) only. The other configurations replay its requests, "

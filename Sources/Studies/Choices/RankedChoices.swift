@@ -12,8 +12,12 @@ package struct RankedChoices {
   let settings: VariedSettings
   /// The columns of the table; the first decides on the order.
   let rankings: [Ranking]
-  /// Why a configuration is not eligible: it exceeds a limit, or is worse for viewers.
-  let objections: [Int: String]
+  /// One for each combination of the varied assumptions.
+  let decisions: [Decision]
+  /// Why a configuration is not eligible.
+  let objections: [Int: Objection]
+  /// Whether the table ranks the configurations of each decision by themselves.
+  private let isGrouped: Bool
   /// Configurations in the order of the table.
   let order: [Int]
 
@@ -54,9 +58,23 @@ package struct RankedChoices {
     // Viewers who get fewer bytes cost less, which must not pass for a saving.
     let guardsViewers =
       isDefaultOrder && columns.first?.component == Metrics.cost.total.component && columns.first?.unit == "$"
-    objections = results.exceededLimits.merging(guardsViewers ? results.harmToViewers : [:]) { "\($0), \($1)" }
-    let demoted = objections.count < results.configurations.count ? objections : [:]
-    rankings = columns.enumerated().map { Ranking($1, of: results, demoting: $0 == 0 ? demoted : [:]) }
+    let decisions =
+      columns.first.map { Decision.all(of: results, by: .init(metric: $0, guardsViewers: guardsViewers)) } ?? []
+    var objections: [Int: Objection] = [:]
+    for decision in decisions {
+      for (candidate, member) in decision.members.enumerated() { objections[member] = decision.objections[candidate] }
+    }
+    let hasChoices = decisions.contains { $0.members.count > 1 }
+    let groups = hasChoices ? decisions.map(\.members) : [Array(results.configurations.indices)]
+    // An order that was asked for keeps oracles in their place, although they are not recommended.
+    let demoted = groups.flatMap { group -> [Int] in
+      let last = group.filter { isDefaultOrder ? objections[$0] != nil : objections[$0]?.limit != nil }
+      return last.count < group.count ? last : []
+    }
+    self.decisions = decisions
+    self.objections = objections
+    isGrouped = groups.count > 1
+    rankings = columns.enumerated().map { Ranking($1, of: results, demoting: $0 == 0 ? Set(demoted) : [], in: groups) }
     order = rankings.first?.order ?? Array(results.configurations.indices)
   }
 
@@ -70,14 +88,56 @@ package struct RankedChoices {
   package var title: String {
     guard let first = rankings.first, first.subset != nil else { return "\(count) configurations" }
     return "\(count) configurations ranked by \(first.name), best first"
+      + (isGrouped ? " under each assumption" : "")
       + (first.demoted.isEmpty ? "" : "; those \(objection) last")
   }
 
   /// What the configurations at the end of the table have in common.
-  var objection: String {
-    let limits = results.exceededLimits
-    let kinds = [(!limits.isEmpty, "over a limit"), (limits != objections, "worse for viewers")]
-    return kinds.filter(\.0).map(\.1).joined(separator: " or ")
+  private var objection: String { Objection.kinds(of: rankings.first?.demoted.compactMap { objections[$0] } ?? []) }
+
+  /// The decisions that have a choice to make.
+  var recommendations: [Recommendation] {
+    decisions.filter { $0.runs.count > 1 }.map { Recommendation(decision: $0, rows: $0.members.map(number)) }
+  }
+
+  /// The opening lines for a terminal.
+  var opening: [String] {
+    guard decisions.isEmpty || !recommendations.isEmpty else {
+      return ["No recommendation: these configurations differ in assumptions, which cannot be chosen."]
+    }
+    return byAssumption(\.sentences)
+  }
+
+  /// The last lines for a terminal: whether the warnings concern the winner, and the result of the stress test.
+  package var closing: [String] { byAssumption { [$0.concern, $0.stress].compactMap(\.self) } }
+
+  private func byAssumption(_ lines: (Recommendation) -> [String]) -> [String] {
+    let all = recommendations
+    let shown = all.prefix(Self.rowsShown).flatMap { advice -> [String] in
+      let own = lines(advice)
+      return own.isEmpty || decisions.count == 1 ? own : ["With \(advice.decision.assumption):"] + own.map { "  " + $0 }
+    }
+    guard all.count > Self.rowsShown, !shown.isEmpty else { return shown }
+    return shown + ["... and \(all.count - Self.rowsShown) more in \(AdviceFiles.recommendation)"]
+  }
+
+  /// The period and the part of the platform that measured values cover; `nil` without a platform.
+  var extent: String? {
+    func distinct(_ metric: Metric) -> [Double] {
+      results.values(of: metric).joined().filter(\.isFinite).withoutRepeats
+    }
+    let periods = distinct(Metrics.cost.hours).map { RunFigures.duration($0 * 3_600) }
+    let parts = distinct(Metrics.monthlyCost.simulatedShare).map {
+      $0 > 0.9999 ? "whole platform" : "\(Recommendation.percent($0)) of the platform"
+    }
+    return parts.isEmpty
+      ? nil : [periods, parts].map { $0.withoutRepeats.joined(separator: " or ") }.joined(separator: ", ")
+  }
+
+  /// What a column covers, for its heading.
+  private func extent(of metric: Metric) -> String {
+    let isOfBill = Metrics.monthlyCost.all.contains(metric) || Metrics.investment.all.contains(metric)
+    return isOfBill ? ", whole platform" : extent.map { ", \($0)" } ?? ""
   }
 
   /// How the configurations were compared.
@@ -91,6 +151,7 @@ package struct RankedChoices {
 
   /// What marks in the table mean; `nil` where nothing is marked.
   func legend(_ mark: String) -> String? {
+    let count = isGrouped ? decisions.map(\.members.count).max() ?? 0 : count
     guard count > 1, rankings.contains(where: { $0.subset != nil && $0.hasIntervals }) else { return nil }
     return "\(mark): best, or not significantly worse (95 %, corrected for \(count - 1) "
       + "comparison\(count == 2 ? "" : "s"))"
@@ -122,10 +183,14 @@ package struct RankedChoices {
     for (index, ranking) in rankings.enumerated() {
       let scale = MetricColumn(ranking.metric, ranking.means)
       if ranking.metric == Metrics.edge.byteHitRatio { ratios = (columns.count, scale) }
-      columns.append(Table.Column(heading(ranking) + (scale.unit.isEmpty ? "" : " [\(scale.unit)]")))
+      let isMoney = style == .page && ranking.metric == Metrics.monthlyCost.total
+      let unit = scale.unit.isEmpty || isMoney ? "" : " [\(scale.unit)]"
+      columns.append(Table.Column(heading(ranking) + unit + (style == .page ? extent(of: ranking.metric) : "")))
       for (place, configuration) in order.enumerated() {
         let isMarked = ranking.hasIntervals && ranking.isContender(configuration) && !isKnownOfBaselineOnly(ranking)
-        fields[place].append(.init(scale.text(ranking.means[configuration]), isMarked: isMarked))
+        let mean = ranking.means[configuration]
+        fields[place].append(
+          .init(isMoney && mean.isFinite ? Money.text(mean, digits: 4) : scale.text(mean), isMarked: isMarked))
       }
       if index == 0, let behind = deficits(ranking, scale, style) {
         columns.append(behind.column)
@@ -137,7 +202,8 @@ package struct RankedChoices {
     for (place, configuration) in order.enumerated() {
       let remarks = [
         configuration == results.baseline ? "baseline" : nil, configuration == results.own ? "scenario" : nil,
-        results.isOracle(configuration) ? "oracle" : nil, objections[configuration],
+        results.isOracle(configuration) && objections[configuration]?.isOracle != true ? "oracle" : nil,
+        objections[configuration]?.text,
       ]
       table.append(fields[place] + [.init(remarks.compactMap(\.self).joined(separator: "; "))])
     }
@@ -157,23 +223,28 @@ package struct RankedChoices {
   private func deficits(
     _ ranking: Ranking, _ scale: MetricColumn, _ style: RunFigures.Style
   ) -> (column: Table.Column, texts: [String])? {
-    guard let members = ranking.subset?.ranked, let best = members.first else { return nil }
-    let mean = ranking.means[best.alternative].magnitude
-    let factor = mean > 0 ? 100 / mean : scale.factor
+    guard ranking.subset?.ranked.isEmpty == false else { return nil }
+    let gaps = ranking.gaps
+    let isRelative = gaps.values.allSatisfy { $0.best > 0 }
     let texts = order.map { configuration -> String in
-      guard let deficit = members.first(where: { $0.alternative == configuration })?.deficit else { return "" }
+      guard let (deficit, best) = gaps[configuration] else { return "" }
+      let factor = isRelative ? 100 / best : scale.factor
       let half = deficit.halfWidth.map { " \(style.plusMinus) \(DisplayNumber.significant($0 * factor, digits: 2))" }
       return DisplayNumber.significant(deficit.mean * factor, digits: 3) + (half ?? "")
     }
-    return (Table.Column("gap to best [\(mean > 0 ? "%" : scale.unit)]"), texts)
+    return (Table.Column("gap to best [\(isRelative ? "%" : scale.unit)]"), texts)
   }
 
   // MARK: - Sentences
 
   /// One sentence for each metric of which more or less is better, four at most, and one for money against quality.
   func sentences(_ style: RunFigures.Style) -> [String] {
+    // The best of different assumptions is no finding.
+    guard decisions.count < 2 else { return [] }
     var told = rankings.enumerated().filter { $0 == 0 || !Self.hitRatios.contains($1.metric) }.map(\.element)
       .filter { $0.subset != nil && !isKnownOfBaselineOnly($0) }
+    // The recommendation has the one saving.
+    if decisions.first?.isByCost == true { told.removeAll { $0.metric == Metrics.monthlyCost.total } }
     // Where there is more to tell, viewers come before the origin.
     if told.count > 4 { told.removeAll { $0.metric.shown.contains(.ranked(.origin)) } }
     return told.prefix(4).map { sentence($0, style) } + [frontSentence].compactMap { $0 }
@@ -207,7 +278,7 @@ package struct RankedChoices {
     var text = "\(name): best with \(settings.label(best))" + (results.isOracle(best) ? " (an oracle)" : "")
     if best == results.baseline {
       text += ", the baseline"
-    } else if let change, let gain = gain(change, style) {
+    } else if ranking.metric != Metrics.monthlyCost.total, let change, let gain = gain(change, style) {
       text += ", \(gain)"
     }
     let rivals = contenders.dropFirst()
@@ -221,7 +292,9 @@ package struct RankedChoices {
   /// What a configuration changes against the baseline: `12 % +- 2 % less than the baseline`.
   private func gain(_ row: ComparisonResults.Row, _ style: RunFigures.Style) -> String? {
     guard let size = row.size(plusMinus: style.plusMinus) else { return nil }
-    if row.halfWidth != nil, !row.isSignificant { return "not significantly different from the baseline" }
+    if row.halfWidth != nil, !results.hasUnlikeSites, !row.isSignificant {
+      return "not significantly different from the baseline"
+    }
     return "\(size) \((row.comparison?.difference.mean ?? 0) < 0 ? "less" : "more") than the baseline"
   }
 
@@ -239,7 +312,7 @@ package struct RankedChoices {
 
   private var front: (cost: Ranking, quality: Ranking, front: ParetoFront)? {
     guard let cost = ranking(.cost), let quality = ranking(.quality), !cost.isSame, !results.hasShadows,
-      !Recommendation(self).lacksReplications
+      decisions.count == 1, !results.hasUnlikeSites, !recommendations.contains(where: \.lacksReplications)
     else { return nil }
     let front = ParetoFront(
       (cost.values, cost.metric.better == .less), (quality.values, quality.metric.better == .less))
@@ -284,7 +357,7 @@ package struct RankedChoices {
 
   /// Title, table and sentences for a terminal.
   package var text: String {
-    var text = "\(title) (\(method))\n" + Recommendation(self).sentences(.terminal).map { $0 + "\n" }.joined() + "\n"
+    var text = "\(title) (\(method))\n" + opening.map { $0 + "\n" }.joined() + "\n"
     var shown = Array(order.indices)
     if shown.count > Self.rowsShown {
       shown = shown.filter { $0 < Self.rowsShown - 1 || order[$0] == results.baseline }
@@ -292,6 +365,7 @@ package struct RankedChoices {
     text += table(.terminal).text(rows: shown + results.boundRows.indices.map { count + $0 })
     if shown.count < count { text += "... and \(count - shown.count) more on the page and in compare.csv\n" }
     if let legend = legend("*") { text += legend + "\n" }
-    return text + sentences(.terminal).map { $0 + "\n" }.joined()
+    if let extent { text += "Columns other than monthly costs cover: \(extent).\n" }
+    return text + (sentences(.terminal) + byAssumption(\.details)).map { $0 + "\n" }.joined()
   }
 }

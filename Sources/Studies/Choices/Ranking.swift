@@ -12,14 +12,21 @@ struct Ranking {
   let values: [[Double]]
   /// The means of the configurations.
   let means: [Double]
-  /// The configurations from the best on; `nil` for a metric of which neither more nor less is better.
-  let subset: BestSubset?
+  /// The configurations of each group from the best on; none for a metric of which neither more nor less is better.
+  private let subsets: [BestSubset]
+  private let groups: [[Int]]
+  /// Configurations that follow the others of their group whatever their value.
+  let demoted: Set<Int>
+  /// Whether differences have confidence intervals that hold for the platform.
+  let hasIntervals: Bool
 
-  /// Configurations that follow all others whatever their value, each with the reason.
-  let demoted: [Int: String]
+  /// That of the first group.
+  var subset: BestSubset? { subsets.first }
 
-  init(_ metric: Metric, of results: ComparisonResults, demoting demoted: [Int: String] = [:]) {
+  /// - Parameter groups: the configurations that compete with each other; all by default.
+  init(_ metric: Metric, of results: ComparisonResults, demoting demoted: Set<Int> = [], in groups: [[Int]]? = nil) {
     self.demoted = demoted
+    self.groups = groups ?? [Array(results.configurations.indices)]
     self.metric = metric
     let column = metric.shown.lazy.compactMap { if case .ranked(let column) = $0 { column.rawValue } else { nil } }
       .first
@@ -27,21 +34,37 @@ struct Ranking {
     // What was not observed in every replication has no rank.
     values = results.values(of: metric).map { $0.allSatisfy(\.isFinite) ? $0 : [] }
     means = values.map { Estimate(known: $0).mean }
-    let competing = values.enumerated().map { demoted[$0] == nil ? $1 : [] }
-    subset = metric.better.map { BestSubset(competing, wantsLess: $0 == .less) }
+    hasIntervals = !results.hasUnlikeSites && values.contains { $0.count > 1 }
+    subsets = self.groups.compactMap { [values] group in
+      let competing = Set(group).subtracting(demoted)
+      return metric.better.map {
+        BestSubset(values.indices.map { competing.contains($0) ? values[$0] : [] }, wantsLess: $0 == .less)
+      }
+    }
   }
 
-  /// The configurations in the order of the ranking, those without a value last.
+  /// The configurations in the order of the ranking, group by group, those without a value last.
   var order: [Int] {
-    let ranked = (subset?.ranked.map(\.alternative) ?? []) + demoted.keys.sorted { (means[$0], $0) < (means[$1], $1) }
-    return ranked + values.indices.filter { !ranked.contains($0) }
+    groups.enumerated().flatMap { number, group -> [Int] in
+      let ranked = subsets.isEmpty ? [] : subsets[number].ranked.map(\.alternative)
+      let last = group.filter(demoted.contains).sorted { (means[$0], $0) < (means[$1], $1) }
+      return (ranked + last + group).withoutRepeats
+    }
   }
 
-  /// Whether a configuration is the best, or not measurably worse.
-  func isContender(_ configuration: Int) -> Bool { subset?.contenders.contains(configuration) ?? false }
+  /// Whether a configuration is the best of its group, or not measurably worse.
+  func isContender(_ configuration: Int) -> Bool { subsets.contains { $0.contenders.contains(configuration) } }
 
-  /// Whether differences have confidence intervals.
-  var hasIntervals: Bool { values.contains { $0.count > 1 } }
+  /// For the ranked configurations other than the best of each group: their deficit, and the size of the best value.
+  var gaps: [Int: (deficit: Estimate, best: Double)] {
+    var gaps: [Int: (deficit: Estimate, best: Double)] = [:]
+    for subset in subsets {
+      for member in subset.ranked {
+        gaps[member.alternative] = member.deficit.map { ($0, means[subset.ranked[0].alternative].magnitude) }
+      }
+    }
+    return gaps
+  }
 
   /// Whether all configurations come to the same.
   var isSame: Bool {

@@ -22,7 +22,7 @@ extension RankedChoices {
       let flags = [index == results.baseline, index == results.own, rankings.first?.isContender(index) == true]
       table.append(
         [.integer(Int64(place + 1)), .text(results.configurations[index].name)] + flags.map { .integer($0 ? 1 : 0) }
-          + [.text(rankings.first?.metric.fullName ?? ""), .text(objections[index] ?? "")]
+          + [.text(rankings.first?.metric.fullName ?? ""), .text(objections[index]?.text ?? "")]
           + rankings.map { .known($0.means[index]) })
     }
     for bound in results.boundRows {
@@ -64,6 +64,12 @@ extension ComparisonResults {
     self.init(configurations: configurations, baseline: baseline)
   }
 
+  /// Learns from stored results what their intervals hold for.
+  mutating func takeScope(scenario: JSONValue?, warnings: [RunWarning]) {
+    redrawsTitles = scenario?["catalog"]?["redrawn"] == .flag(true)
+    hasUnlikeSites = warnings.contains { $0.code == RunWarning.unlikeSites }
+  }
+
   /// The comparison that was written to a folder, and what it was ranked by; `nil` for the folder of anything else.
   package static func stored(in folder: ResultFolder) throws -> (results: ComparisonResults, rankedBy: Metric?)? {
     let names = folder.configurations
@@ -74,6 +80,11 @@ extension ComparisonResults {
     let baseline = names.firstIndex { !compared.contains($0) } ?? 0
     guard var results = try ComparisonResults(folder, configurations: names, baseline: baseline) else { return nil }
     results.own = ranking.first { $0["is_scenario"] == "1" }.flatMap { names.firstIndex(of: $0["configuration"]) }
+    results.unchanged = try folder.records(AdviceFiles.recommendation).filter { $0["reference_is_scenario"] == "1" }
+      .map { $0["reference"] }
+    results.extra = try ExtraRuns(folder)
+    results.takeScope(
+      scenario: folder.manifest?["scenario"], warnings: RunWarning.list(folder.manifest?["warnings"]) ?? [])
     let metric = Metrics.all.first { $0.fullName == ranking.first?["ranked_by"] }
     return (results, metric == results.rankedMetrics.first ? nil : metric)
   }

@@ -45,10 +45,10 @@ struct VariedSettings: Sendable {
   }
 
   /// The settings of a name; a piece that begins with no key belongs to the value before it.
-  private static func settings(_ name: String) -> [(path: String, value: String)] {
+  static func settings(_ name: String) -> [(path: String, value: String)] {
     var settings: [(path: String, value: String)] = []
     for piece in name.split(separator: " ", omittingEmptySubsequences: false) {
-      if let match = piece.prefixMatch(of: /([a-z][A-Za-z0-9_.\-]*)=(?!=)/) {
+      if let match = piece.prefixMatch(of: /([a-z][\w.\-\[\]]*)=(?!=)/) {
         settings.append((String(match.1), String(piece[match.range.upperBound...])))
       } else if settings.isEmpty {
         settings.append(("", String(piece)))

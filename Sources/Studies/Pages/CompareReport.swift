@@ -19,6 +19,8 @@ public struct CompareReport {
   private static let forestsByConfiguration = 3
   /// Configurations that are drawn over time; more lines nobody tells apart.
   private static let lineLimit = 7
+  /// The assumptions whose decisions get a section each; the overview has all.
+  private static let detailedDecisions = 12
 
   /// The report of a comparison whose files stand in a folder.
   ///
@@ -51,10 +53,34 @@ public struct CompareReport {
       charts.append(.init(name: name, chart: chart))
       return .figure(chart, remark: remark, dataFile: data, chartFile: "charts/\(name).svg")
     }
-    let recommendation = Recommendation(choices).sentences(.page)
-    var answer: [ReportPage.Item] = recommendation.isEmpty ? [] : [.sentences(recommendation)]
-    answer += folder.warnings.pageItems
-    answer.append(.markedTable(choices.table(.page)))
+    let recommendations = choices.recommendations
+    var title = "\(name): \(choices.title)"
+    var subtitle = ""
+    // A warning without a configuration concerns all of them.
+    let general = folder.warnings.filter { $0.configuration == nil }.pageItems
+    var sections: [ReportPage.Section]
+    if choices.decisions.count > 1, !recommendations.isEmpty {
+      title = "\(name): the decision under each assumption"
+      sections = [.init("", [.markedTable(DecisionSections.overview(recommendations))] + general)]
+      for (number, advice) in recommendations.prefix(Self.detailedDecisions).enumerated() {
+        guard let decision = DecisionSections(advice) else { continue }
+        let details = decision.sections { figure($0, "stress-\(number + 1)", data: AdviceFiles.stress) }
+        let items = [.paragraph(decision.headline + ".")] + decision.summary + details.flatMap(\.items)
+        sections.append(.init("With \(advice.assumptionWords)", items, isFolded: true))
+      }
+    } else if let decision = recommendations.first.flatMap(DecisionSections.init) {
+      title = decision.headline
+      subtitle = "\(name): \(results.configurations.count) configurations compared. " + (results.basisNote ?? "")
+      sections = [.init("", decision.summary + general)]
+      sections += decision.sections { figure($0, "stress", data: AdviceFiles.stress) }
+    } else {
+      sections = [.init("", [.sentences(choices.opening)] + general)]
+    }
+    let repeats =
+      choices.decisions.contains(where: \.isRepeated) ? " The figures above also include the repetitions." : ""
+    var answer: [ReportPage.Item] = [
+      .remark(choices.method.capitalisedFirst + "." + repeats), .markedTable(choices.table(.page)),
+    ]
     if let legend = choices.legend("Bold") { answer.append(.remark(legend + ".")) }
     let sentences = ReportPage.Item.sentences(choices.sentences(.page))
     if let front = choices.frontChart {
@@ -65,8 +91,9 @@ public struct CompareReport {
     } else {
       answer.append(sentences)
     }
+    answer += folder.warnings.filter { $0.configuration != nil }.pageItems
     answer += results.notes.map { .remark($0) }
-    var sections = [ReportPage.Section("", answer)]
+    sections.append(.init(choices.title, answer))
     if let peaks { sections.append(.init("Peaks with and without the scenario's failures", [.markedTable(peaks)])) }
     let bySize = DiskSizeCharts(results).charts.map { figure($0.chart, $0.name, data: "compare.csv") }
     if !bySize.isEmpty { sections.append(.init("By disk size", bySize)) }
@@ -94,16 +121,16 @@ public struct CompareReport {
           .links(
             [
               (RankedChoices.fileName, "the ranking"),
+              (AdviceFiles.recommendation, "the winner, its saving and its investment"),
+              (AdviceFiles.breakEven, "the prices at which the winner changes"),
+              (AdviceFiles.stress, "the winner under other assumptions"),
+              (ExtraRuns.fileName, "summary metrics of the extra runs for the recommendation"),
               ("compare.csv", "every metric of every configuration against the baseline"),
               ("summary.csv", "summary metrics of every run"), ("timeseries.csv", "metrics of every time window"),
               ("cdn.csv", "cache statistics of every run, by tier and site"), ("sessions.csv", "sessions of every run"),
             ].filter { folder.contains($0.0) }.map { (file: $0.0, meaning: $0.1) }), .table(results.table()),
         ], isFolded: true))
-    return (
-      ReportPage(
-        title: "\(name): \(choices.title)", subtitle: choices.method.capitalisedFirst + ".", sections: sections),
-      charts
-    )
+    return (ReportPage(title: title, subtitle: subtitle, sections: sections), charts)
   }
 
   /// `nil` where nothing fails.
@@ -116,8 +143,9 @@ public struct CompareReport {
     ]
     let columns = metrics.map { ($1, $0, results.values(of: $0).map { Estimate(known: $0).mean }) }
       .filter { $2.allSatisfy(\.isFinite) }.map { (heading: $0, scale: MetricColumn($1, $2), means: $2) }
+    let extent = choices.extent.map { ", \($0)" } ?? ""
     var table = MarkedTable(
-      [.init(""), .init("configuration", .text)] + columns.map { .init("\($0.heading) [\($0.scale.unit)]") })
+      [.init(""), .init("configuration", .text)] + columns.map { .init("\($0.heading) [\($0.scale.unit)]" + extent) })
     for index in choices.order {
       table.append(
         ["\(choices.number(index))", .init(settings.brief(index))]
@@ -152,7 +180,7 @@ public struct CompareReport {
       }
       // What is only the rounding of sums is no difference.
       if row.isRounding { return .init(name, 0, interval: 0...0) }
-      let half = row.correctedHalfWidth.map { $0 / abs(row.baseline) }
+      let half = results.hasUnlikeSites ? nil : row.correctedHalfWidth.map { $0 / abs(row.baseline) }
       return .init(
         name, relative * 100, interval: half.map { ((relative - $0) * 100)...((relative + $0) * 100) })
     }

@@ -56,13 +56,13 @@ public struct SweepCollection {
       manifest.tables = Self.tables(finished.map(\.manifest))
       for table in manifest.tables { try merge(table, finished.map(\.folder), into: folder) }
       for run in finished { try OutputDirectory.checkUnchanged(run.folder, since: run.stamp) }
-      let (results, unpaired) = try compare(folder, baseline: baseline)
+      let (results, unpaired) = try compare(folder, baseline: baseline, of: runs)
       manifest.warnings = try commandWarnings(of: runs) + (results?.warnings ?? ResultFolder(folder.path).warnings)
       try folder.write(manifest.text, to: ResultFiles.manifestName)
       if let results {
         try folder.write(results.table(), to: "compare.csv")
         let choices = RankedChoices(results, rankedBy: metric)
-        try folder.write(choices.file, to: RankedChoices.fileName)
+        try choices.write(to: folder)
         if writesPage {
           try CompareReport(
             results, choices: choices,
@@ -126,7 +126,9 @@ public struct SweepCollection {
   }
 
   /// Compares the configurations over the replications that all of them have.
-  private func compare(_ directory: OutputDirectory, baseline: String?) throws -> (ComparisonResults?, unpaired: Int) {
+  private func compare(_ directory: OutputDirectory, baseline: String?, of runs: SweepRuns) throws -> (
+    ComparisonResults?, unpaired: Int
+  ) {
     let folder = try ResultFolder(directory.path)
     var seen: Set<String> = []
     let planned = design.lines.map { SweepDesign.value(of: "configuration", in: $0) ?? ResultFiles.baseName }
@@ -146,7 +148,12 @@ public struct SweepCollection {
     }
     guard var results = try ComparisonResults(folder, configurations: planned, baseline: place) else { return (nil, 0) }
     let unvaried = try? InputFile.bytes("\(design.folder)/\(SweepDesign.unvariedName)")
-    results.own = planned.firstIndex(of: String(decoding: unvaried ?? [], as: UTF8.self))
+    let names = (unvaried ?? []).split(separator: 0x0A, omittingEmptySubsequences: false).map {
+      String(decoding: $0, as: UTF8.self)
+    }
+    results.own = planned.firstIndex(of: names[0])
+    results.unchanged = Array(names.dropFirst())
+    results.takeScope(scenario: runs.finished.first?.manifest["scenario"], warnings: commandWarnings(of: runs))
     return (results, folder.runs.count - planned.count * results.replications)
   }
 }

@@ -11,7 +11,9 @@ package import TextFormats
 public struct SweepDesign: Sendable {
   /// Name of the design in a sweep's folder.
   public static let fileName = "design.txt"
-  /// The file beside it that names the configuration which equals the scenario; it is empty if none does.
+  /// The file beside it whose first line names the configuration that equals the scenario, if one does.
+  ///
+  /// Further lines name those that differ from it in assumptions only.
   package static let unvariedName = "unvaried.txt"
   /// The file beside it with the warnings of planning, if there were any.
   static let warningsName = ".warnings.json"

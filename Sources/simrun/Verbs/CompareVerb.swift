@@ -9,19 +9,23 @@ import TextFormats
 /// `simrun compare SCENARIO --vary ...`: configurations over the same viewers.
 enum CompareVerb {
   static let verb = Verb(
-    "compare", "Compare configurations of a scenario with the same viewers.",
+    "compare", "Compare configurations or whole scenarios with the same viewers, and recommend one.",
     discussion: """
       Every configuration gets the same viewers (common random numbers). Differences from the baseline are paired by \
       replication, with 95 % Student intervals and Holm-corrected p-values. Where viewers.sample_rate is above 1, a \
-      single replication is enough: the intervals then come from its subsamples. Writes ranking.csv, compare.csv, the \
+      single replication is enough: the intervals then come from its subsamples. The saving is against the unchanged \
+      scenario. Writes recommendation.csv, break_even.csv, ranking.csv, compare.csv, the \
       tables of all runs, run.json and report.html. Finished replications of the same build in the output folder are reused.
       """,
-    operands: [Operand("SCENARIO", "A scenario file.", completion: .file)],
+    operands: [
+      Operand("SCENARIO", "A scenario file; of several, the first is the reference.", count: 1...100, completion: .file)
+    ],
     options: ScenarioOptions.options + PluginOptions.options + [
       .repeated("vary", "PATH=V1,V2,...", "A key and its values; several give every combination."),
       .value(
         "replications", "N",
-        "Replications of each configuration; 10 by default, or 1 where viewers are sampled or only caches are simulated."
+        "Replications of each configuration; 10 by default, or 1 where viewers are sampled or only caches are simulated. "
+          + "Without this option, the finalists of a run of the caches are repeated with three other catalogs."
       ),
       .value(
         "baseline", "V", "The baseline configuration, by its value; the first by default."),
@@ -33,6 +37,10 @@ enum CompareVerb {
         "bounds",
         "Add an offline bound and an infinite cache for the edge, and each policy's share of the gap between LRU and the "
           + "bound. For --shadow and runs of the caches."),
+      .flag(
+        "stress",
+        "Repeat the finalists with half and twice the audience and the catalog, and with slower and faster changes of "
+          + "popularity. Writes stress.csv."),
       rankOption, .repeated("metric", "M", "Show only this metric; the main ones by default."),
       .repeated("fail-if", "EXPR", "Exit with status 3 if a configuration meets METRIC.FIELD < > <= >= NUMBER."),
       .value("out", "DIR", short: "o", completion: .folder, "Output folder; reports/NAME-compare by default."),
@@ -72,8 +80,14 @@ enum CompareVerb {
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     try PluginOptions.register(invocation)
-    let file = try ScenarioOptions.file(invocation, isVaried: true, varying: variations(invocation, allowsRanges: true))
-    let study = try study(of: file, invocation)
+    let paths = invocation.operands("SCENARIO")
+    guard Set(paths).count == paths.count else { throw invocation.error("the same scenario is given twice") }
+    let files = try paths.map {
+      try ScenarioOptions.file(
+        invocation, path: $0, isVaried: true, varying: variations(invocation, allowsRanges: true))
+    }
+    let study = try study(of: files, invocation)
+    let file = files.first { $0.path == study.configurations[study.baseline].file.path } ?? files[0]
     try PluginOptions.checkUse(invocation, by: study.configurations.flatMap(\.file.scenario.cachePolicies))
     let thresholds = try RunVerb.thresholds(invocation)
     _ = try metrics(invocation)
@@ -97,24 +111,32 @@ enum CompareVerb {
     ScenarioOptions.warnOfUnusedOverrides(in: study.configurations.map(\.file))
     let shown = try metrics(invocation) ?? []
     let rank = try rank(invocation)
+    study.metrics = shown
+    study.rankedBy = rank
+    study.mayRepeat = !invocation.isGiven("replications")
     let asked = shown.map { ("metric", $0) } + (rank.map { [("rank-by", $0)] } ?? [])
     Interruption.startPolling()
     let output = try OutputDirectory(directory)
     let isQuiet = invocation.flag("quiet")
     let total = study.configurations.count * study.replications
-    let progress = SharedProgress(title: "\(file.scenario.name), \(total) runs", total: total, isQuiet: isQuiet)
+    var progress = SharedProgress(title: "\(file.scenario.name), \(total) runs", total: total, isQuiet: isQuiet)
+    study.beginPhase = { purpose, runs in
+      progress.end()
+      progress = SharedProgress(title: "\(purpose), \(runs) runs", total: runs, isQuiet: isQuiet)
+      return { [progress] in progress.finished($0) }
+    }
     let results: ComparisonResults
     var savedRuns = 0
     do {
       results = try study.run(
         in: output, arguments: Array(CommandLine.arguments.dropFirst()), version: Simrun.version,
-        finished: { progress.finished($0) },
+        finished: { [progress] in progress.finished($0) },
         interrupted: { savedRuns = $0 },
         writePage: { results, folder in
           // With a wrong metric the tables are kept, so that the corrected command reuses the runs.
           guard asked.allSatisfy({ results.contains($0.1) }) else { return }
           let choices = RankedChoices(results, metrics: shown, rankedBy: rank)
-          try folder.write(choices.file, to: RankedChoices.fileName)
+          try choices.write(to: folder)
           guard !invocation.flag("no-html") else { return }
           try CompareReport(
             results, choices: choices, name: file.scenario.name,
@@ -137,9 +159,11 @@ enum CompareVerb {
     if let format {
       print(results.table(metrics: metrics).text(format), terminator: "")
     } else if !isQuiet {
-      print("\(file.scenario.name): \(RankedChoices(results, metrics: shown, rankedBy: rank).text)", terminator: "")
+      let choices = RankedChoices(results, metrics: shown, rankedBy: rank)
+      print("\(file.scenario.name): \(choices.text)", terminator: "")
       for note in results.notes { print(note) }
       warnings.show(inSummary: true)
+      for line in choices.closing { print(line) }
       print("results: \(output.path)")
     }
     if format != nil || isQuiet { warnings.show(inSummary: false) }
@@ -165,8 +189,16 @@ enum CompareVerb {
     return variations
   }
 
-  private static func study(of file: ScenarioFile, _ invocation: Invocation) throws -> CompareStudy {
-    let variations = try variations(invocation)
+  private static func study(of files: [ScenarioFile], _ invocation: Invocation) throws -> CompareStudy {
+    let file = files[0]
+    let isOneScenario = files.count == 1
+    let variations = try variations(invocation, allowsRanges: !isOneScenario)
+    if !isOneScenario, invocation.flag("shadow") {
+      throw invocation.error("shadow", "each scenario needs its own simulation", suggestion: "remove --shadow")
+    }
+    if file.scenario.kind == .cluster, invocation.flag("stress") {
+      throw invocation.error("stress", "a cluster-only scenario has no audience or catalog")
+    }
     let given = invocation.isGiven("replications") ? try ScenarioOptions.replications(invocation) : nil
     try ExperimentDesign.grid.checkSize(of: variations, replications: given ?? (file.needsOneReplication ? 1 : 10))
     if variations.contains(where: { $0.path == "seed" }) {
@@ -185,16 +217,18 @@ enum CompareVerb {
         "shadow", "'\(refused.path)' is not a cache content setting, so it needs its own simulation",
         suggestion: "remove --shadow, or vary only keys such as cdn.edge.policy and cdn.edge.disk")
     }
-    let configurations = try CompareStudy.configurations(of: file, varying: variations)
+    let configurations = try CompareStudy.configurations(of: files, varying: variations)
     let isSampled = configurations.allSatisfy { $0.file.needsOneReplication }
-    if !usesShadows, !isSampled, refused == nil, file.scenario.runsFast, !invocation.flag("quiet") {
+    let variesCachesOnly = isOneScenario && refused == nil
+    if !usesShadows, !isSampled, variesCachesOnly, file.scenario.runsFast, !invocation.flag("quiet") {
       complain("simrun: only cache settings are varied: --shadow gives hit ratios, origin traffic and cost much sooner")
     }
     var baseline = 0
     if let name = invocation.text("baseline") {
       let matches = configurations.indices.filter { index in
         let configuration = configurations[index].name
-        return configuration == name || configuration.split(separator: " ").contains { $0.hasSuffix("=\(name)") }
+        return configuration == name || configurations[index].file.path == name
+          || configuration.split(separator: " ").contains { $0.hasSuffix("=\(name)") }
       }
       guard let match = matches.first else {
         throw invocation.error(
@@ -206,7 +240,8 @@ enum CompareVerb {
     var study = CompareStudy(
       configurations: configurations, baseline: baseline, replications: given ?? (isSampled ? 1 : 10),
       jobs: try ScenarioOptions.jobs(invocation))
-    study.usesShadows = usesShadows || refused == nil && configurations.allSatisfy(\.file.scenario.runsCachesOnly)
+    study.usesShadows = usesShadows || variesCachesOnly && configurations.allSatisfy(\.file.scenario.runsCachesOnly)
+    study.stresses = invocation.flag("stress")
     study.addsBounds = invocation.flag("bounds")
     guard !study.addsBounds || usesShadows || configurations.allSatisfy(\.file.scenario.runsCachesOnly) else {
       throw invocation.error("bounds", "needs a replay of the requests", suggestion: "add --shadow or --days")

@@ -41,11 +41,12 @@ enum ScenarioOptions {
   /// The scenario with the overrides of the command line.
   ///
   /// - Parameters:
+  ///   - path: for verbs that take several scenarios.
   ///   - isExact: for verbs that have no `--exact`.
   ///   - isVaried: whether configurations are made from it, which decide whether an override has an effect.
   ///   - variations: those of `--vary`, whose values the scenario may need in order to be valid.
   static func file(
-    _ invocation: Invocation, isExact: Bool? = nil, isVaried: Bool = false,
+    _ invocation: Invocation, path: String? = nil, isExact: Bool? = nil, isVaried: Bool = false,
     varying variations: [ExperimentDesign.Variation] = []
   ) throws -> ScenarioFile {
     let isExact = isExact ?? invocation.flag("exact")
@@ -59,7 +60,7 @@ enum ScenarioOptions {
     if isExact {
       overrides.append(ScenarioOverride(path: "fidelity", value: "exact", origin: "--exact"))
     }
-    let file = try read(invocation.required("SCENARIO"), overrides, varying: variations)
+    let file = try read(path ?? invocation.required("SCENARIO"), overrides, varying: variations)
     for note in file.notes { complain("simrun: \(note)") }
     if !isVaried, file.scenario.vary.isEmpty { warnOfUnusedOverrides(in: [file]) }
     guard let until = try invocation.quantity("until", .duration, in: 1...Int64.max) else { return file }

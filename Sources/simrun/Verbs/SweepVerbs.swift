@@ -86,7 +86,9 @@ enum SweepVerbs {
       jobs: try ScenarioOptions.jobs(invocation))
     try design.write()
     let unvaried = CompareStudy.place(of: file, among: configurations).map { configurations[$0].name }
-    try OutputDirectory(design.folder).write(unvaried ?? "", to: SweepDesign.unvariedName)
+    let references = UnchangedScenario.all(file, among: configurations).filter(\.isCompared).map(\.configuration.name)
+    let names = [unvaried ?? ""] + references.filter { $0 != unvaried }
+    try OutputDirectory(design.folder).write(names.joined(separator: "\n"), to: SweepDesign.unvariedName)
     print("\(design.folder)/\(SweepDesign.fileName)")
     let word = design.lines.count == 1 ? "run" : "runs"
     let command = ArgumentLine.text(["simrun", "sweep", "collect", ArgumentLine.operand(design.folder)])
@@ -117,9 +119,11 @@ enum SweepVerbs {
     } else if invocation.flag("quiet") {
       outcome.warnings.show(inSummary: false)
     } else {
-      if let results = outcome.results { print(RankedChoices(results, rankedBy: rank).text, terminator: "") }
+      let choices = outcome.results.map { RankedChoices($0, rankedBy: rank) }
+      print(choices?.text ?? "", terminator: "")
       for note in outcome.results?.notes ?? [] { print(note) }
       outcome.warnings.show(inSummary: true)
+      for line in choices?.closing ?? [] { print(line) }
       print("results: \(design.folder), \(outcome.finished) of \(design.lines.count) runs")
     }
     if outcome.unpaired > 0 {

@@ -1,0 +1,76 @@
+import Findings
+import SimEngine
+
+/// A price of a scenario. The same key with another value, in another scenario, is another price.
+struct Price: Hashable {
+  /// The entity of the metric `price`: the key, and after a space the name of a provider or link.
+  let name: String
+  let value: Double
+  let isAssumed: Bool
+
+  static func == (one: Price, other: Price) -> Bool { one.name == other.name && one.value == other.value }
+  func hash(into hasher: inout Hasher) { hasher.combine(name) }
+
+  var key: String { String(name.prefix { $0 != " " }) }
+
+  /// What is paid for, and by what unit.
+  var words: (subject: String, unit: String) {
+    let parts = key.split(separator: ".").map(String.init)
+    if let known = Self.terms[parts.last ?? ""] { return known }
+    let owner = name.dropFirst(key.count + 1)
+    let subject = !owner.isEmpty ? "traffic at \(owner)" : parts.dropFirst(3).first ?? key
+    let unit = ["per_mbps": "per Mbit/s a month", "per_gb": "per GB in the dearest tier"][parts.last ?? ""]
+    return (subject == "transit" ? "origin transit" : subject, unit ?? "per GB")
+  }
+
+  private static let terms: [String: (subject: String, unit: String)] = [
+    "egress_per_gb": ("traffic to viewers", "per GB"), "midgress_per_gb": ("traffic between tiers", "per GB"),
+    "fill_per_gb": ("pre-positioning", "per GB"), "storage_per_gb_month": ("disk space", "per GB a month"),
+    "disk_write_per_gb": ("disk wear", "per GB written"), "edge_server": ("an edge server", "to buy"),
+    "regional_server": ("a regional server", "to buy"), "server_month": ("running a server", "a month"),
+    "disk_per_tb": ("disk space", "per TB"), "port_per_gbps": ("port capacity", "per Gbit/s a month"),
+    "fixed_month": ("fixed overhead", "a month"), "setup": ("the set-up", "once"),
+    "encoding_per_hour": ("encoding", "per hour and codec"),
+  ]
+}
+
+/// The mean monthly bill of some replications, by price.
+struct PricedBill {
+  /// In the order of their names.
+  let prices: [Price]
+  private var monthlyByPrice: [Price: Double] = [:]
+  private var purchases: [String: Double] = [:]
+  private let runs: ArraySlice<Replication>
+
+  init(_ runs: ArraySlice<Replication>) {
+    self.runs = runs
+    func byEntity(_ metric: Metric) -> [String: [Double]] {
+      let rows = runs.lazy.flatMap(\.summary).filter { $0.metric == metric.name && $0.value.isFinite }
+      return Dictionary(grouping: rows, by: \.entity).mapValues { $0.map(\.value) }
+    }
+    let assumed = byEntity(Metrics.prices.isAssumed)
+    let monthly = byEntity(Metrics.prices.monthly)
+    prices = byEntity(Metrics.prices.price).map { Price(name: $0, value: $1[0], isAssumed: assumed[$0] != nil) }
+      .sorted { $0.name < $1.name }
+    for price in prices { monthlyByPrice[price] = Estimate(known: monthly[price.name] ?? [0]).mean }
+    purchases = byEntity(Metrics.prices.purchase).mapValues { $0[0] }
+  }
+
+  /// NaN where the runs lack the metric.
+  func mean(_ metric: Metric) -> Double { Estimate(known: runs.compactMap { $0.value(metric) }).mean }
+  var total: Double { mean(Metrics.monthlyCost.total) }
+  func monthly(_ price: Price) -> Double { monthlyByPrice[price] ?? 0 }
+
+  /// What has to be bought to get here from another platform. Equipment that is no longer needed is not sold.
+  func investment(from other: PricedBill) -> Double {
+    prices.reduce(0) { $0 + max(0, purchases[$1.name, default: 0] - other.purchases[$1.name, default: 0]) }
+  }
+
+  /// The months until lower running costs have repaid that investment; `nil` if there is none, or if they never do.
+  func paybackMonths(from other: PricedBill) -> Double? {
+    let writeOff = Metrics.investment.writeOff
+    let saved = (other.total - other.mean(writeOff)) - (total - mean(writeOff))
+    let dollars = investment(from: other)
+    return saved > 0 && dollars > 0 ? dollars / saved : nil
+  }
+}

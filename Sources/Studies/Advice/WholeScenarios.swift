@@ -1,0 +1,53 @@
+import Scenarios
+import TextFormats
+
+extension CompareStudy {
+  /// Every combination of the variations in each scenario; with several scenarios, a name begins with that of the file.
+  ///
+  /// It warns if the scenarios differ in assumptions other than prices, since a smaller audience is no saving.
+  package static func configurations(
+    of files: [ScenarioFile], varying variations: [ExperimentDesign.Variation]
+  ) throws -> [Configuration] {
+    guard files.count > 1 else { return try configurations(of: files[0], varying: variations) }
+    let short = files.map { String($0.path.split(separator: "/").last ?? "") }
+    let names = Set(short).count == files.count ? short : files.map(\.path)
+    let variants = try files.map { try variants(of: $0, varying: variations, design: .grid) }
+    let first = variants[0][0].file.scenario
+    for (name, file) in zip(names, variants.map(\.[0].file)).dropFirst() {
+      guard file.scenario.kind == first.kind else {
+        throw InputError(InputPlace(source: file.path, path: "kind"), "a cluster cannot be compared with a platform")
+      }
+      let keys = differences(Scenario.settings.resolved(first), Scenario.settings.resolved(file.scenario), at: "")
+      guard !keys.isEmpty else { continue }
+      WarningLog.post(
+        RunWarning(
+          RunWarning.unlikeAssumptions,
+          "\(name) and \(names[0]) assume different \(keys.joined(separator: ", ")), so the saving is not only that of "
+            + "the design"))
+    }
+    return try sharingRates(
+      zip(names, variants).flatMap { name, variants in
+        variants.map { Configuration(name: $0.name.isEmpty ? name : "\(name) \($0.name)", file: $0.file) }
+      })
+  }
+
+  /// The assumptions about demand and about the run in which two resolved scenarios differ.
+  private static func differences(_ one: JSONValue, _ other: JSONValue, at path: String) -> [String] {
+    guard one != other, !["name", "description", "output", "cdn", "vary", "replications"].contains(path) else {
+      return []
+    }
+    switch (one, other) {
+    case (.object(let members), .object):
+      return members.flatMap {
+        differences($0.value, other[$0.key] ?? .null, at: path.isEmpty ? $0.key : "\(path).\($0.key)")
+      }
+    case (.array(let items), .array(let others)) where path == "live":
+      return items.count == others.count ? zip(items, others).flatMap { differences($0, $1, at: path) } : [path]
+    default: return KeyRole(of: path) == .assumption ? [path] : []
+    }
+  }
+}
+
+extension RunWarning {
+  static let unlikeAssumptions = "unlike-assumptions"
+}

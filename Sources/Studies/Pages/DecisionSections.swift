@@ -1,0 +1,163 @@
+import Findings
+import Reporting
+import SimEngine
+import TextFormats
+
+/// The top of a comparison's page: the decision in words, for a reader who has to approve it.
+struct DecisionSections {
+  private let advice: Recommendation
+  private let decision: Decision
+  private let winner: Int
+  private let new: PricedBill
+  private let old: PricedBill
+
+  /// `nil` where nothing is recommended.
+  init?(_ advice: Recommendation) {
+    guard advice.hasWinner, let winner = advice.decision.winner else { return nil }
+    self.advice = advice
+    self.winner = winner
+    decision = advice.decision
+    (new, old) = advice.decision.bills(winner, advice.decision.reference)
+  }
+
+  private var isChange: Bool { winner != decision.reference }
+
+  /// What to do.
+  var headline: String {
+    let action = isChange ? decision.steps(from: decision.reference, to: winner) : "keep \(decision.words(winner))"
+    return advice.isTentative ? "Best so far: \(action)" : action.capitalisedFirst
+  }
+
+  /// The figures, and how far they can be trusted.
+  var summary: [ReportPage.Item] {
+    var figures: [(value: String, meaning: String)] = []
+    var sentences: [String?] = [decision.isByCost ? nil : "The choice is by \(decision.firstRanking.name)."]
+    if isChange, let saving = decision.saving(of: winner) {
+      let interval = saving.halfWidth.map { ", ± \(Money.text($0, digits: 2))" } ?? ""
+      figures.append((Money.text(abs(saving.mean)), (saving.mean < 0 ? "more" : "saved") + " a year" + interval))
+      let share = old.total > 0 ? " by \(Recommendation.percent(abs(saving.mean) / 12 / old.total))" : ""
+      sentences.append(
+        "Against \(decision.words(decision.reference)), the bill \(saving.mean < 0 ? "rises" : "falls")\(share).")
+      if case let dollars = new.investment(from: old), dollars > 0 {
+        figures.append((Money.text(dollars), "to invest; the saving is net of its write-off"))
+        figures.append((new.paybackMonths(from: old).map(Recommendation.months) ?? "never", "to pay it back"))
+      }
+    }
+    for (metric, unit) in [(Metrics.monthlyCost.total, "a month"), (Metrics.investment.perGB, "per GB delivered")]
+    where new.mean(metric).isFinite {
+      figures.append(
+        (Money.text(new.mean(metric)), unit + (isChange ? ", instead of \(Money.text(old.mean(metric)))" : "")))
+    }
+    sentences += advice.caveats(.page)
+    return (figures.isEmpty ? [] : [.keyFigures(figures)]) + [.sentences(sentences.compactMap(\.self))]
+  }
+
+  /// - Parameter figure: adds the chart of the stress test to the page.
+  func sections(figure: (BarChart) -> ReportPage.Item) -> [ReportPage.Section] {
+    [
+      .init("What would overturn it", risks(figure: figure)), .init("Where the difference comes from", sources),
+      .init("Prices", prices),
+    ].filter { !$0.items.isEmpty }
+  }
+
+  private func risks(figure: (BarChart) -> ReportPage.Item) -> [ReportPage.Item] {
+    let outcomes = StressOutcome.all(of: decision)
+    let untested = new.total.isFinite ? "Another audience or catalog was not tested; compare --stress does that." : nil
+    let sentences =
+      advice.breakEvens.map { $0.capitalisedFirst + "." }
+      + [advice.stress ?? untested, advice.unpriced, advice.oracle, advice.concern].compactMap(\.self)
+    var items: [ReportPage.Item] = sentences.isEmpty ? [] : [.sentences(sentences)]
+    items += decision.candidates.configurations[winner].warnings.map {
+      .remark("For the winner, \($0.code): \($0.text).")
+    }
+    guard !outcomes.isEmpty else { return items }
+    var table = MarkedTable([
+      .init("if", .text), .init("saving a year, whole platform"), .init("the recommendation", .text),
+    ])
+    for outcome in outcomes {
+      var result = outcome.result.rawValue
+      if outcome.result != .wins {
+        result += " \(outcome.result == .ties ? "with" : "to") \(decision.words(outcome.best))"
+        if let regret = outcome.regret, regret > 0 { result += ", which saves \(Money.text(regret, digits: 2)) more" }
+      }
+      if let objection = outcome.objection { result += "; \(objection.text)" }
+      table.append([
+        .init(outcome.stress.words.condition), .init(outcome.saving.map { Money.text($0.mean) } ?? ""), .init(result),
+      ])
+    }
+    return items + [.sideBySide([.markedTable(table)], [figure(chart(outcomes))])]
+  }
+
+  private func chart(_ outcomes: [StressOutcome]) -> BarChart {
+    let own = outcomes.map { $0.saving?.mean ?? .nan }
+    let best = zip(own, outcomes).map { $0 + ($1.regret ?? .nan) }
+    return BarChart(
+      "Saving under other assumptions", x: "audience, catalog, and change of popularity",
+      y: ChartAxis("saving a year", unit: "$"), categories: outcomes.map(\.stress.words.label),
+      series: [.init("recommendation", own.map { .init($0) }), .init("best finalist", best.map { .init($0) })])
+  }
+
+  private var sources: [ReportPage.Item] {
+    guard isChange, let saving = decision.saving(of: winner) else { return [] }
+    var bill = MarkedTable([
+      .init("whole platform", .text), .init("a month, before"), .init("a month, after"), .init("saving a year"),
+    ])
+    let parts = CostPart.allCases.compactMap { part in MonthlyCostMetrics.metric(of: part).map { (part.words, $0) } }
+    for (name, metric) in parts + [("total", Metrics.monthlyCost.total)] {
+      let costs = [old, new].map { $0.mean(metric) }.map { $0.isFinite ? $0 : 0 }
+      guard costs != [0, 0] else { continue }
+      let saved = (1_200 * (costs[0] - costs[1])).rounded() / 100
+      let texts = [name] + (costs + [saved]).map { Money.text($0) }
+      bill.append(texts.map { .init($0, isMarked: metric == Metrics.monthlyCost.total) })
+    }
+    let contributions = decision.contributions
+    guard contributions.count > 1 else { return [.markedTable(bill)] }
+    var changes = MarkedTable([
+      .init("step, after those above", .text), .init("saving a year, whole platform"), .init("share"),
+    ])
+    for (words, share) in contributions {
+      let texts = [
+        words.capitalisedFirst, Money.text(share * saving.mean, digits: 2), Recommendation.percent(share, digits: 2),
+      ]
+      changes.append(texts.map { .init($0) })
+    }
+    return [.sideBySide([.markedTable(changes)], [.markedTable(bill)])]
+  }
+
+  private var prices: [ReportPage.Item] {
+    let ranges = BreakEven.all(of: decision)
+    let paid = (new.prices + old.prices).filter { new.monthly($0) > 0 || old.monthly($0) > 0 }
+    let headings = ["for", "price", "source"] + (decision.isByCost ? ["what another price would change"] : [])
+    var table = MarkedTable(headings.map { .init($0, .text) })
+    for price in (paid + ranges.map(\.price)).withoutRepeats {
+      let range = ranges.first { $0.price == price }
+      var effects = [("below", range?.lower), ("above", range?.upper)].compactMap { side, limit in
+        limit.map { "\(side) \(Money.text(price.value * $0.factor)), \(decision.words($0.winner)) wins" }
+      }
+      if let factor = range?.noSaving, factor != range?.lower?.factor, factor != range?.upper?.factor {
+        effects.append("no saving at \(Money.text(price.value * factor))")
+      }
+      let cells: [MarkedTable.Cell] = [
+        .init(price.words.subject), "\(Money.text(price.value, digits: 6)) \(price.words.unit)",
+        .init(price.isAssumed ? "assumed" : "given", isMarked: price.isAssumed),
+        .init(effects.isEmpty ? "same winner at any price" : effects.joined(separator: "; ")),
+      ]
+      table.append(Array(cells.prefix(headings.count)))
+    }
+    return table.rows.isEmpty ? [] : [.markedTable(table)]
+  }
+
+  /// A row for each combination of the varied assumptions.
+  static func overview(_ recommendations: [Recommendation]) -> MarkedTable {
+    var table = MarkedTable([.init("with", .text), .init("decision", .text), .init("saving a year, whole platform")])
+    for advice in recommendations {
+      let saving = advice.decision.winner.flatMap(advice.decision.saving)
+      let interval = saving?.halfWidth.flatMap { $0 > 0 ? " ± \(Money.text($0, digits: 2))" : nil } ?? ""
+      table.append([
+        .init(advice.assumptionWords), .init(DecisionSections(advice)?.headline ?? advice.sentences.joined()),
+        .init(saving.map { Money.text($0.mean) + interval } ?? ""),
+      ])
+    }
+    return table
+  }
+}
