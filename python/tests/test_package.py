@@ -108,6 +108,27 @@ def test_a_comparison_takes_the_options_of_the_command() -> None:
         simrun.compare(smoke, disks, replications=1, until="6min", fail_if=["origin_bytes.mean > 0"])
 
 
+def test_whole_scenarios_are_compared_and_stressed(tmp_path: Path) -> None:
+    files = [tmp_path / "buy.json", tmp_path / "own.json"]
+    for file, sites in zip(files, [0, [{"name": "east", "link": "1Gbit/s"}]]):
+        scenario = {
+            "name": file.stem,
+            "fidelity": "caches",
+            "duration": "1d",
+            "catalog": {"manifest": "none", "rungs": ["4Mbit/s"], "titles": 100, "lengths": [{"share": 1, "mean": "40min"}]},
+            "viewers": {"memberships": 5000, "access": [{"share": 1, "rate": "20Mbit/s"}]},
+            "cdn": {"edge": {"sites": sites}, "providers": [{"name": "vendor", "contracts": [{"per_gb": [{"price": 0.5}]}]}]},
+        }
+        file.write_text(json.dumps(scenario))
+    choice = simrun.compare(files, stress=True, out=tmp_path / "choice")
+    assert choice.recommendation[["assumption", "configuration", "reference"]].values.tolist() == [["", "own.json", "buy.json"]]
+    assert "buy.json" in set(choice.break_even.winner_below) and "double-catalog" in set(choice.stress.stress)
+    growth = simrun.headroom(files[1], growth=0.5, out=tmp_path / "growth").growth
+    assert growth is not None and growth.month.is_monotonic_increasing and growth.entity[0] == "east"
+    with pytest.raises(TypeError, match="list of files"):
+        simrun.compare([])
+
+
 def test_the_advice_of_headroom_can_be_applied() -> None:
     smoke, steering = simrun.example("smoke"), {"cdn.steering": {}}
     advice = simrun.headroom(smoke, steering, target=0.5)

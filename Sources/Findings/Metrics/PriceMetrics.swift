@@ -9,7 +9,7 @@ package struct PriceLine: Sendable {
   var isAssumed = false
 }
 
-/// The monthly bill by price. The lines add up to `cost_per_month`, so other prices need no new run.
+/// The monthly bill by price; the lines add up to `cost_per_month`, so other prices need no new run.
 package struct PriceMetrics: MetricGroup {
   package typealias Subject = PriceLine
 

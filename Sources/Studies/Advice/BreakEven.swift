@@ -46,9 +46,9 @@ struct BreakEven {
     return ranges.values.sorted { ($0.price.name, $0.price.value) < ($1.price.name, $1.price.value) }
   }
 
-  /// The limits within a factor of ten, the nearest first.
-  static func nearest(in ranges: [BreakEven]) -> [(price: Price, limit: Limit)] {
+  /// The limits within a factor of the present prices, the nearest first.
+  static func nearest(in ranges: [BreakEven], within factor: Double) -> [(price: Price, limit: Limit)] {
     ranges.flatMap { range in [range.lower, range.upper].compactMap(\.self).map { (price: range.price, limit: $0) } }
-      .filter { $0.limit.distance <= 10 }.sorted { $0.limit.distance < $1.limit.distance }
+      .filter { $0.limit.distance <= factor }.sorted { $0.limit.distance < $1.limit.distance }
   }
 }

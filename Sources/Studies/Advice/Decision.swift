@@ -12,7 +12,7 @@ struct Decision {
 
   /// The varied assumptions, as in the names of the configurations; empty if there are none.
   let assumption: String
-  /// The first runs of the candidates. Their baseline is the reference, which comes last unless it was among those compared.
+  /// The first runs of the candidates; their baseline is the reference, which comes last unless it was among those compared.
   let candidates: ComparisonResults
   /// The place of each compared candidate in the whole comparison.
   let members: [Int]
@@ -38,6 +38,10 @@ struct Decision {
   var eligible: [Int] { firstRanking.subset?.ranked.map(\.alternative) ?? [] }
 
   func name(_ candidate: Int) -> String { candidates.configurations[candidate].name }
+
+  func keys(thatDiffer one: Int, _ other: Int) -> [Int] {
+    settings.paths.indices.filter { settings.values[one][$0] != settings.values[other][$0] }
+  }
 
   /// One decision for each combination of the varied assumptions.
   static func all(of results: ComparisonResults, by criterion: Criterion) -> [Decision] {
@@ -102,14 +106,14 @@ struct Decision {
   private mutating func pickWinner() {
     let values = values(of: criterion.metric).enumerated().map { objections[$0] == nil ? $1 : [] }
     let subset = BestSubset(values, wantsLess: criterion.metric.better == .less)
-    guard criterion.metric.better != nil, var best = subset.ranked.first?.alternative else { return }
+    guard criterion.metric.better != nil, let first = subset.ranked.first?.alternative else { return }
     // A change that gains nothing is not worth making.
-    if let gap = subset.ranked.first(where: { $0.alternative == reference })?.deficit?.mean,
-      gap <= 1e-9 * abs(values[reference][0])
-    {
-      best = reference
-    }
-    let unrepeated = (firstRanking.subset?.contenders ?? []).filter { values[$0].isEmpty }
+    let equals = subset.ranked.filter { $0.deficit?.mean ?? 0 <= 1e-9 * abs(values[first][0]) }.map(\.alternative)
+    let best = equals.min { keys(thatDiffer: reference, $0).count < keys(thatDiffer: reference, $1).count } ?? first
+    // A candidate that was not repeated is taken to be as uncertain as the runner-up.
+    let margin = subset.ranked.dropFirst().first?.deficit?.halfWidth ?? 0
+    let unrepeated = (firstRanking.subset?.ranked ?? []).filter { $0.isContender || $0.deficit?.mean ?? 0 < margin }
+      .map(\.alternative).filter { values[$0].isEmpty }
     winner = best
     rivals = (subset.contenders + unrepeated).filter { $0 != best }
   }
@@ -143,10 +147,10 @@ struct Decision {
   /// prices, and further rivals.
   var finalists: [Int] {
     guard let winner else { return [] }
-    let successors = BreakEven.nearest(in: BreakEven.all(of: self)).map(\.limit.winner)
+    let successors = BreakEven.nearest(in: BreakEven.all(of: self), within: .infinity).map(\.limit.winner)
     let wanted: [[Int]] = [[reference, winner], Array(eligible.prefix(2)), successors, rivals]
     return wanted.joined().withoutRepeats.prefix(Self.mostFinalists).sorted()
   }
 
-  static let mostFinalists = 6
+  static let mostFinalists = 5
 }

@@ -4,7 +4,9 @@ import SimEngine
 import TextFormats
 
 /// The runs that a recommendation needs besides those of its comparison: the unchanged scenario, repetitions with other
-/// catalogs, and stress tests. Only their summaries and subsamples are kept.
+/// catalogs, and stress tests.
+///
+/// Only their summaries and subsamples are kept.
 struct ExtraRuns: Sendable {
   static let fileName = "recommendation_runs.csv"
 

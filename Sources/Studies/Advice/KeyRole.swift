@@ -4,7 +4,7 @@ enum KeyRole {
   /// Prices, audience, popularity, failures, and how the platform is simulated.
   case assumption
 
-  /// Keys and groups, without list indices. A key has the role of the longest entry that contains it.
+  /// Keys and groups, without list indices; a key has the role of the longest entry that contains it.
   static let declared: [String: KeyRole] = {
     let choices = """
       player network cdn services ingest cluster live catalog.manifest catalog.rungs catalog.heights catalog.codecs \
@@ -29,7 +29,7 @@ enum KeyRole {
       })
   }()
 
-  /// The role of a path as `--vary` takes it. What is no key, such as a whole scenario, is a choice.
+  /// The role of a path as `--vary` takes it; what is no key, such as a whole scenario, is a choice.
   init(of path: String) {
     var words = path.split(whereSeparator: ".[]".contains).filter { Int($0) == nil }
     // A site may be given by its name.

@@ -1,7 +1,7 @@
 import Findings
 import SimEngine
 
-/// A price of a scenario. The same key with another value, in another scenario, is another price.
+/// A price of a scenario; the same key with another value, in another scenario, is another price.
 struct Price: Hashable {
   /// The entity of the metric `price`: the key, and after a space the name of a provider or link.
   let name: String
@@ -61,7 +61,7 @@ struct PricedBill {
   var total: Double { mean(Metrics.monthlyCost.total) }
   func monthly(_ price: Price) -> Double { monthlyByPrice[price] ?? 0 }
 
-  /// What has to be bought to get here from another platform. Equipment that is no longer needed is not sold.
+  /// What has to be bought to get here from another platform; equipment that is no longer needed is not sold.
   func investment(from other: PricedBill) -> Double {
     prices.reduce(0) { $0 + max(0, purchases[$1.name, default: 0] - other.purchases[$1.name, default: 0]) }
   }

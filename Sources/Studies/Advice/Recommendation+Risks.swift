@@ -40,7 +40,7 @@ extension Recommendation {
   var breakEvens: [String] {
     let ranges = BreakEven.all(of: decision)
     var named: Set<Int> = []
-    let nearest = BreakEven.nearest(in: ranges)
+    let nearest = BreakEven.nearest(in: ranges, within: 10)
     guard !nearest.isEmpty else {
       return ranges.isEmpty ? [] : ["no single price changes the winner, from a tenth to ten times its value"]
     }
@@ -124,6 +124,9 @@ extension Recommendation {
     ]
     for (verb, stresses) in cases where !stresses.isEmpty {
       clauses.append("\(verb) \(stresses.map(\.words.condition).joined(separator: " or "))")
+    }
+    if let regret = outcomes.filter({ $0.result == .loses }).compactMap(\.regret).max(), regret > 0 {
+      clauses.append("costs at most \(Money.text(regret, digits: 2)) a year more than the best finalist")
     }
     let skipped = Stress.allCases.filter { !outcomes.map(\.stress).contains($0) }.map(\.rawValue)
     if !skipped.isEmpty { clauses.append("not tested for this demand: \(skipped.joined(separator: ", "))") }

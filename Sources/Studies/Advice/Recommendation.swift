@@ -62,7 +62,7 @@ struct Recommendation {
       lines.append("The reference, \(decision.words(reference)), is not eligible: \(objection.text).")
     }
     if !decision.isAgainstScenario { lines.append("The unchanged scenario was not run, and may be better.") }
-    if decision.isRepeated, best != decision.eligible.first {
+    if decision.isRepeated, ranking.gaps[best].map({ $0.deficit.mean > 1e-9 * $0.best }) == true {
       lines.append("The ranking shows the first run only; the repetitions with other catalogs have changed the winner.")
     }
     return lines

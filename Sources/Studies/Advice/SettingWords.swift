@@ -44,10 +44,6 @@ enum SettingWords {
 }
 
 extension Decision {
-  private func keys(thatDiffer one: Int, _ other: Int) -> [Int] {
-    settings.paths.indices.filter { settings.values[one][$0] != settings.values[other][$0] }
-  }
-
   /// A candidate, by what sets it apart from the winner.
   func words(_ candidate: Int) -> String {
     if candidate == reference, isAgainstScenario, !settings.paths.contains("") { return "the unchanged scenario" }

@@ -11,7 +11,7 @@ extension CompareStudy {
     guard files.count > 1 else { return try configurations(of: files[0], varying: variations) }
     let short = files.map { String($0.path.split(separator: "/").last ?? "") }
     let names = Set(short).count == files.count ? short : files.map(\.path)
-    let variants = try files.map { try variants(of: $0, varying: variations, design: .grid) }
+    let variants = try files.map { try Self.variants(of: $0, varying: variations, design: .grid) }
     let first = variants[0][0].file.scenario
     for (name, file) in zip(names, variants.map(\.[0].file)).dropFirst() {
       guard file.scenario.kind == first.kind else {

@@ -117,7 +117,7 @@ struct DecisionSections {
     ])
     for (words, share) in contributions {
       let texts = [
-        words.capitalisedFirst, Money.text(share * saving.mean, digits: 2), Recommendation.percent(share, digits: 2),
+        words.capitalisedFirst, Money.text(share * saving.mean), "\(DisplayNumber.fixed(100 * share, decimals: 0)) %",
       ]
       changes.append(texts.map { .init($0) })
     }

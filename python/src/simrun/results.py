@@ -25,6 +25,7 @@ _EXACT: dict[str, Any] = (
 _NAMES = (
     *("scenario", "configuration", "entity", "site", "home", "region", "device", "names", "objection"),
     *("link", "worst_failure", "failure", "busiest_link"),
+    *("assumption", "reference", "stress", "winner", "winner_below", "winner_above"),
 )
 # The apostrophe that simrun puts before a text which a spreadsheet would compute.
 _FORMULA_GUARD = r"^'(?=['\s]*[-+=@])"
@@ -155,6 +156,21 @@ class Comparison(Results):
     def ranking(self) -> pd.DataFrame:
         """ranking.csv: the configurations, the best first, with their main metrics."""
         return self.table("ranking")
+
+    @property
+    def recommendation(self) -> pd.DataFrame:
+        """recommendation.csv: the winner, its yearly saving and its investment, for each varied assumption."""
+        return self.table("recommendation")
+
+    @property
+    def break_even(self) -> pd.DataFrame:
+        """break_even.csv: the range of each price in which the winner stays the winner."""
+        return self.table("break_even")
+
+    @property
+    def stress(self) -> pd.DataFrame:
+        """stress.csv: the winner under other assumptions; it needs ``compare(..., stress=True)``."""
+        return self.table("stress")
 
     def plot_differences(self, metric: str, ax: Axes | None = None) -> Axes:
         """Draws how far each configuration is from the baseline, with its interval."""

@@ -47,8 +47,8 @@ def run(
 
 
 def compare(
-    scenario: Scenario | Path | str,
-    vary: Mapping[str, Sequence[object]],
+    scenario: Scenario | Path | str | Sequence[Path | str],
+    vary: Mapping[str, Sequence[object]] | None = None,
     changes: Mapping[str, object] | None = None,
     *,
     out: Path | str | None = None,
@@ -56,6 +56,7 @@ def compare(
     days: int | None = None,
     shadow: bool = False,
     bounds: bool = False,
+    stress: bool = False,
     plugins: Mapping[str, Path | str] | None = None,
     baseline: object | None = None,
     rank_by: str | None = None,
@@ -69,20 +70,28 @@ def compare(
 ) -> Comparison:
     """Simulates every combination of the values with the same viewers; the options are those of ``simrun compare``.
 
+    A list of files compares whole scenarios against the first. ``stress`` repeats the finalists under other assumptions.
     The default is ten replications, or one if viewers are sampled or only caches are simulated. If a condition of
     ``fail_if`` is met, the results are written and ``SimrunError`` is raised, with status 3. ``plugins`` gives the
     file of each policy ``plugin:NAME``.
     """
+    others: list[str] = []
+    if not isinstance(scenario, (Scenario, os.PathLike, str)):
+        if not scenario or not all(isinstance(each, (os.PathLike, str)) for each in scenario):
+            raise TypeError("several scenarios are a list of files; write a Scenario's text to a file first")
+        scenario, *others = [str(Path(each).absolute()) for each in scenario]
+        if isinstance(baseline, (os.PathLike, str)) and (file := str(Path(baseline).absolute())) in [scenario, *others]:
+            baseline = file
     source = Source(scenario)
     differences = {"changes": dict(changes or {}), "seed": seed, "until": until, "days": days, "exact": exact}
     folder = output_folder(out, f"{source.name}-compare", differences)
     arguments = options(changes=changes, vary=vary, replications=replications, days=days, shadow=shadow, rank_by=rank_by)
     arguments += options(metric=metrics, fail_if=fail_if, seed=seed, until=until, exact=exact, no_html=not html, jobs=jobs)
-    arguments += options(bounds=bounds) + plugin_options(plugins)
+    arguments += options(bounds=bounds, stress=stress) + plugin_options(plugins)
     if baseline is not None:
         arguments += ["--baseline", value_text(baseline)]
     try:
-        source.call("compare", "--out", str(folder), *arguments, progress=Progress.wanted())
+        source.call("compare", *others, "--out", str(folder), *arguments, progress=Progress.wanted())
     except SimrunError as error:
         if error.status == CONDITION_NOT_MET:
             pass_on(folder)
