@@ -96,6 +96,8 @@ struct DecisionTests {
       try call(check, in: scratch), try call(check + ["--set", "player.abr=fixed:q=0"], in: scratch)
     )
     #expect(right.contains("Verdict: the run matches") && !right.contains("because of"), "\(right)")
+    let few = try call(check.dropLast(2) + ["2", "--set", "cdn.edge.disk=1GB"], in: scratch)
+    #expect(few.contains("Verdict: undecided"), "\(few)")
     #expect(wrong.contains("metrics of the platform differ") && wrong.contains("because of"), "\(wrong)")
   }
 }

@@ -23,7 +23,7 @@ struct ShadowTests {
         + ["--vary", "cdn.edge.policy=lru,s3fifo", "--vary", "cdn.edge.disk=20GB,40GB"], in: scratch.path)
     #expect(result.status == 0, "\(result.errors)")
     #expect(result.output.contains("effect on viewers is not known") && !result.output.contains("Warning"))
-    #expect(result.output.contains("Cost: best") && !result.output.contains("Quality: best"))
+    #expect(result.output.contains("Origin traffic: best") && !result.output.contains("Quality: best"))
     let files = try scratch.files("out")
     func means(_ metric: String) -> [Double?] {
       rows(files["compare.csv"]).filter { $0[0] == metric }.map { Double($0[4]) }

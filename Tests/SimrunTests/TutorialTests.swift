@@ -28,7 +28,7 @@ struct TutorialTests {
     "every command of a page succeeds, and they lead to a comparison with its page and CSV file",
     arguments: [
       ("README.md", "peak-compare"), ("docs/tutorial.md", "policies"), ("docs/studies.md", "disks"),
-      ("docs/guides/own-data.md", "service-compare"),
+      ("docs/guides/own-data.md", "service-compare"), ("docs/guides/build-or-buy.md", "build-compare"),
     ])
   func slowTierCommands(page: String, folder: String) throws {
     let files = try run(page).files("reports/\(folder)")

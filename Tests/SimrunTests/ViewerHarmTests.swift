@@ -6,18 +6,18 @@ import Testing
 struct ViewerHarmTests {
   private let same: ViewerHarm.Pair = ([1], [1])
 
-  @Test("the bit rate must be over 1 % lower, beyond its interval")
-  func bitrate() {
-    #expect(ViewerHarm.reason(bitrate: ([4_000], [3_970]), rebuffering: same) == nil)
-    #expect(ViewerHarm.reason(bitrate: ([4_000], [3_900]), rebuffering: same) == "bit rate 2.5 % lower")
-    #expect(ViewerHarm.reason(bitrate: ([4_000, 4_000, 4_000], [3_500, 4_100, 4_000]), rebuffering: same) == nil)
-    #expect(ViewerHarm.reason(bitrate: ([4_000], [.nan]), rebuffering: ([0.001], [.nan])) == nil)
+  @Test("video quality must be over 0.1 points lower, beyond its interval")
+  func quality() {
+    #expect(ViewerHarm.reason(quality: ([85], [84.95]), rebuffering: same) == nil)
+    #expect(ViewerHarm.reason(quality: ([85], [84.5]), rebuffering: same) == "video quality 0.5 points lower")
+    #expect(ViewerHarm.reason(quality: ([85, 85, 85], [80, 86, 85]), rebuffering: same) == nil)
+    #expect(ViewerHarm.reason(quality: ([85], [.nan]), rebuffering: ([0.001], [.nan])) == nil)
   }
 
   @Test("rebuffering must be both 10 % and 0.01 points higher")
   func rebuffering() {
-    #expect(ViewerHarm.reason(bitrate: same, rebuffering: ([0.00001], [0.00009])) == nil)
-    #expect(ViewerHarm.reason(bitrate: same, rebuffering: ([0.01], [0.0105])) == nil)
-    #expect(ViewerHarm.reason(bitrate: same, rebuffering: ([0.001], [0.00125])) == "rebuffering 0.025 points higher")
+    #expect(ViewerHarm.reason(quality: same, rebuffering: ([0.00001], [0.00009])) == nil)
+    #expect(ViewerHarm.reason(quality: same, rebuffering: ([0.01], [0.0105])) == nil)
+    #expect(ViewerHarm.reason(quality: same, rebuffering: ([0.001], [0.00125])) == "rebuffering 0.025 points higher")
   }
 }

@@ -42,7 +42,8 @@ struct ChoiceTests {
         }))
     var lines = choices.text.split(separator: "\n").map(String.init)
     #expect(lines[1] == "Best so far: edge.disk=40GB, by cost." && lines[2].hasPrefix("4 replications are too few"))
-    lines.removeSubrange(1...2)
+    #expect(lines[3].hasPrefix("The unchanged scenario was not run"))
+    lines.removeSubrange(1...3)
     #expect(lines[0] == "3 configurations ranked by cost, best first (4 replications with the same viewers)")
     #expect(lines[1].hasPrefix("   edge.disk  cost of 3.5 h [$]"))
     #expect(lines[2].hasPrefix("1  40GB") && lines[2].contains("11.50*"))
@@ -97,7 +98,7 @@ struct ChoiceTests {
     }
     var lines = RankedChoices(results(hasViewers: false)).text.split(separator: "\n").map(String.init)
     #expect(lines[3].hasPrefix("1s is the smallest cluster.node_timeout that was tested"))
-    lines.removeSubrange(1...3)
+    lines.removeSubrange(1...4)
     #expect(lines[0].hasPrefix("2 configurations ranked by unavailability, best first"))
     #expect(
       lines[1].contains(
