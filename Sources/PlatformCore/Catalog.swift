@@ -15,6 +15,8 @@ package final class Catalog: Sendable {
   package var titleCount: Int { titles.count }
   /// Titles that viewers choose among at some time; premieres and live channels follow.
   package let regularCount: Int
+  /// The replication that the titles were drawn for; 0 unless they are redrawn.
+  let replication: UInt64
   /// How their popularity changes; `nil` where it is fixed.
   let timeline: PopularityTimeline?
   /// The titles of a record's repetitions; `nil` where there are none.
@@ -100,6 +102,11 @@ package final class Catalog: Sendable {
   @inline(__always)
   func representation(rendition: Int, codec: Int) -> Int { codec * renditionCount + rendition }
 
+  /// The opinion score of a representation's video, which is the same in every codec.
+  func score(of representation: Int) -> Double {
+    view(title: 0, codec: 0, qualities: renditionCount).ladder.score(representation % renditionCount)
+  }
+
   /// Whether a title is there in a codec.
   package func isEncoded(title: Int, codec: Int) -> Bool {
     isPremiere(title) || (succession == nil ? title : original(of: title)) < titlesInCodec[codec]
@@ -141,6 +148,7 @@ package final class Catalog: Sendable {
     let weights =
       recorded?.weights
       ?? (settings.listed.isEmpty ? settings.popularity.weights(ranks: settings.titles) : settings.listed.map(\.weight))
+    self.replication = replication
     rankWeights = weights
     titleSampler = AliasTable(weights: weights)
     succession = recorded?.succession

@@ -14,7 +14,17 @@ public struct CDNSettings: SettingsGroup, Equatable {
   /// Networks of others that carry viewers for money.
   public var providers: [ProviderSettings] = []
   /// Which viewers go there; `nil` where none do.
-  public var overflow: OverflowSettings?
+  public var overflow: OverflowSettings? {
+    get {
+      guard !edge.ownsSites, !providers.isEmpty else { return givenOverflow }
+      var everyone = OverflowSettings()
+      everyone.to = givenOverflow?.to ?? ""
+      everyone.share = 1
+      return everyone
+    }
+    set { givenOverflow = newValue }
+  }
+  private var givenOverflow: OverflowSettings?
   /// The origin that holds every title.
   public var origin = OriginSettings()
   /// Time before the run whose viewers have left their titles in the caches, on top of what these are filled with.
@@ -45,7 +55,7 @@ public struct CDNSettings: SettingsGroup, Equatable {
         "Steering of viewers away from failed or overloaded edge sites; if omitted, there is no failover."
       )
       .list("providers", \.providers, 0...20, "Third-party CDNs.")
-      .optionalGroup("overflow", \.overflow, "Which viewers overflow to one of 'providers'; if omitted, none do.")
+      .optionalGroup("overflow", \.givenOverflow, "Which viewers overflow to one of 'providers'; if omitted, none do.")
       .group("origin", \.origin, "The origin that holds every title.")
       .duration(
         "history", \.history.nanoseconds, 0...2_592_000_000_000_000,

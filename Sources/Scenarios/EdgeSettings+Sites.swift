@@ -62,6 +62,7 @@ extension EdgeSettings {
   /// The cache of a site.
   package func cache(ofSite site: Int) -> CacheSettings {
     var cache = self.cache
+    if !ownsSites { cache.diskBytes = 0 }
     if listed.indices.contains(site) {
       cache.diskBytes = listed[site].diskBytes ?? cache.diskBytes
       cache.servers = listed[site].servers ?? cache.servers

@@ -6,6 +6,16 @@ public import TextFormats
 public struct EdgeSettings: SettingsGroup, Equatable {
   /// Edge sites of the whole platform.
   public var sites = 1
+  /// Without sites of its own, a platform has one that costs nothing and sends all viewers to a provider.
+  package private(set) var ownsSites = true
+  /// The key `sites`.
+  private var ownedSites: Int {
+    get { ownsSites ? sites : 0 }
+    set {
+      ownsSites = newValue > 0
+      sites = max(1, newValue)
+    }
+  }
   /// Table of the sites, relative to the scenario file; empty for equal ones.
   public var siteTable = ""
   /// The sites one by one, from the table or from a list in the scenario; empty for equal ones.
@@ -42,9 +52,9 @@ public struct EdgeSettings: SettingsGroup, Equatable {
   public static var settings: SettingsTable<EdgeSettings> {
     SettingsTable<EdgeSettings>("Edge sites: each serves its share of the viewers from its own cache.")
       .countTableOrList(
-        "sites", \.sites, \.siteTable, \.listed, 1...1_000_000,
+        "sites", \.ownedSites, \.siteTable, \.listed, 0...1_000_000,
         "Edge sites of the whole platform: a number of equal sites, a list of sites, or a table with the keys of "
-          + "such a list as columns."
+          + "such a list as columns. With 0, a provider serves all viewers."
       )
       .text(
         "content", \.contentTable,

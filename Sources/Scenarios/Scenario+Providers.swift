@@ -51,8 +51,22 @@ extension Scenario {
     return (point.contract.perGB.first?.price ?? 0) < cdn.prices.egressPerGB
   }
 
+  private func contradictionsWithoutSites(_ object: (String, String, String?) -> Void) {
+    if cdn.providers.isEmpty {
+      object("cdn.edge.sites", "must be at least 1, unless a provider serves the viewers", "add 'cdn.providers'")
+    }
+    var keys = failures.indices.filter { index in
+      let kind = failures[index].kind
+      return kind.cutsOffSites || kind is EdgeLinkFailure || kind is ProviderFailure
+    }.map { "failures[\($0)]" }
+    if cdn.regional != nil { keys.append("cdn.regional") }
+    if !network.sharedLinks.isEmpty { keys.append("network.shared_links") }
+    for key in keys { object(key, "needs edge sites, and 'cdn.edge.sites' is 0", "remove it") }
+  }
+
   /// What speaks against providers and overflow.
   func contradictionsOfProviders(_ object: (String, String, String?) -> Void) {
+    if !cdn.edge.ownsSites { contradictionsWithoutSites(object) }
     let names = cdn.providers.map(\.name)
     let regions = cdn.edge.listed.map(\.region).filter { !$0.isEmpty }
     func check(_ wanted: [String], at key: String) {

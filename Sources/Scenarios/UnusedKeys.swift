@@ -1,6 +1,7 @@
 import CDNCore
 import PlayerModel
 import SimEngine
+import TextFormats
 import ViewingData
 
 /// The keys of a scenario that cannot change a result, given its other values.
@@ -18,6 +19,7 @@ package struct UnusedKeys {
       return
     }
     addModes()
+    if !scenario.cdn.edge.ownsSites { addEdge() }
     addSteering()
     for (key, cache) in scenario.cdn.tiers { addCache(cache, at: key) }
     addPlacement()
@@ -55,6 +57,14 @@ package struct UnusedKeys {
       ["cdn.origin.service_cv"], "services.object_store.first_byte replaces it",
       if: scenario.services?.objectStore != nil)
     add(["network.edge_trace_units"], "there is no network.edge_trace", if: scenario.network.edgeTrace.isEmpty)
+  }
+
+  private mutating func addEdge() {
+    let reason = "the platform has no sites"
+    let edge = EdgeSettings.settings.leafPaths.filter { !$0.hasPrefix("sites") && !$0.hasPrefix("live") }
+    add(edge, in: "cdn.edge", reason)
+    add(["above", "of", "share", "regions"], in: "cdn.overflow", reason)
+    add(["edge_link", "edge_link_factor"], in: "network", reason)
   }
 
   private mutating func addSteering() {

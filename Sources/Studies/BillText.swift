@@ -10,9 +10,7 @@ enum BillText {
 
   /// Dollars to three digits.
   static func dollars(_ value: Double, _ style: RunFigures.Style) -> String {
-    let isGrouped = style == .page && value >= 1_000
-    return (isGrouped ? DisplayNumber.grouped(value.rounded(toDigits: 3)) : DisplayNumber.significant(value, digits: 3))
-      + " $"
+    Money.text(value)
   }
 
   /// A run's monthly cost with its basis; `nil` without a bill.
@@ -72,7 +70,7 @@ enum BillText {
     let common = ranges.dropFirst(differing.count).reduce(0) { $0 + $1.low }
     return "The monthly bill differs in "
       + differing.map {
-        "\($0.name) (\(DisplayNumber.significant($0.low, digits: 3)) to \(dollars($0.low + $0.spread, .terminal)))"
+        "\($0.name) (\(Money.text($0.low)) to \(dollars($0.low + $0.spread, .terminal)))"
       }.joined(separator: ", ") + (common > 0 ? "; the other \(dollars(common, .terminal)) hardly change." : ".")
   }
 }

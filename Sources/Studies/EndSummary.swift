@@ -39,6 +39,11 @@ public struct EndSummary: Sendable {
     }
     if let bill = BillText.month(figures) { lines.append(("cost", bill)) }
     if let parts = BillText.split(figures) { lines.append(("cost parts", parts)) }
+    if let investment = figures.mean(Metrics.investment.total), investment > 0,
+      let perGB = figures.mean(Metrics.investment.perGB)
+    {
+      lines.append(("investment", "\(Money.text(investment)); with its write-off, a GB costs \(Money.text(perGB))"))
+    }
     if let text = Self.simplifications(of: scenario) { lines.append(("assumes", text)) }
     if let setting = scenario.settingThatNeedsExactMode {
       lines.append((SummaryLine.fidelity.rawValue, "exact: fast mode does not support \(setting)"))

@@ -57,7 +57,7 @@ extension Replication {
     events = results.events
     isComplete = results.isComplete
     reached = results.reached
-    summary = results.summary + results.priceRows
+    summary = results.summary
     timeseries = results.timeseries
     tables = [
       NamedTable(name: "cdn", rows: Self.rows(results.cdn)),

@@ -32,6 +32,10 @@ struct Equipment: Sendable {
 
 extension Equipment {
   init(site: Int, of scenario: Scenario) {
+    guard scenario.cdn.edge.ownsSites else {
+      self.init()
+      return
+    }
     let cache = scenario.cdn.edge.cache(ofSite: site)
     self.init(
       edgeServers: Double(cache.servers), diskBytes: Double(cache.diskBytes),

@@ -4,11 +4,9 @@ import Scenarios
 
 extension PlatformResults {
   /// Rows of summary.csv: the investment, the cost per GB, and the monthly bill by price.
-  package var priceRows: [MetricRow] {
-    guard scenario.kind == .platform else { return [] }
-    let bill = bill
+  func priceRows(_ bill: DeliveryBill) -> [MetricRow] {
     let lines = (volumeLines(bill.month) + ownedLines + contractLines).filter { $0.price > 0 }
-    let gigabytes = deliveredGigabytes
+    let gigabytes = billingMonth.traffic(.sent, of: Array(topology.places)).gigabytes / scale.keptShare
     let investment = Investment(
       dollars: lines.reduce(0) { $0 + $1.purchase },
       lifetimeMonths: Double(scenario.cdn.prices.owned?.lifetimeMonths ?? 1),
@@ -19,14 +17,6 @@ extension PlatformResults {
       rows += Metrics.prices.rows(of: line, entity: line.name, in: .eachSummary)
     }
     return rows
-  }
-
-  /// What viewers get in a month, from the whole platform and its providers.
-  private var deliveredGigabytes: Double {
-    func bytes(_ window: ObservedWindow) -> Int64 {
-      window.providers.reduce(window.total.carriedBytes) { $0 + $1.carriedBytes }
-    }
-    return Double(bytes(observed)) * monthlyFactor(bytes) / 1e9 / scale.keptShare
   }
 
   private func volumeLines(_ month: Costs) -> [PriceLine] {

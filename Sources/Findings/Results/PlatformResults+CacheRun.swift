@@ -18,6 +18,8 @@ extension PlatformResults {
       kept += Metrics.upstream.rows(
         of: upstream(observed.sites[index], of: [index]), entity: site.name, in: .eachSummary)
     }
+    kept += Metrics.playback.rows(of: observed.total.playback, in: .summary)
+      .filter { $0.metric == Metrics.playback.pictureQuality.name }
     kept += Metrics.cacheRuns.rows(of: CacheRunExtent(omissions: omissions), in: .summary)
     let limits = VisitLimits(scenario: scenario, edgeUse: accounts.peakUtilisation(of: Array(topology.sites)))
     return kept + Metrics.visitLimits.rows(of: limits, in: .summary)

@@ -39,6 +39,7 @@ extension PlatformResults {
     for site in sites.indices { rows += siteRows(span(of: site), of: site, in: .eachSummary) }
     let bill = bill
     rows += Metrics.monthlyCost.rows(of: bill, in: .summary) + Metrics.cost.rows(of: bill, in: .summary)
+    rows += priceRows(bill)
     rows += providerRows(bill) + hardwareRows + normalPeakRows + overloadRows
     if let store = self.origin.objectStore { rows += Metrics.objectStore.rows(of: store, in: .summary) }
     rows +=

@@ -86,6 +86,8 @@ struct CacheRunRecord {
         residentBytes: flow.observations[index].residentBytes)
     }
     snapshots[snapshots.count - 1].totals.playNs = visits.measuredNs
+    snapshots[snapshots.count - 1].totals.playedScore =
+      Double(visits.measuredNs) / 1e9 * visits.measuredScores / max(1, visits.measuredSegments)
     return SiteResults(
       index: link, name: topology.links[link].name, sampling: SiteSampling(), snapshots: snapshots,
       observations: flow.observations, startupDelays: LogLinearHistogram(), downloadTimes: LogLinearHistogram(),

@@ -14,6 +14,9 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
     var possibleBytes: [Double]
     /// The time that its viewers watch in the measured period.
     var measuredNs: Int128 = 0
+    /// The segments that they get in that period, and the sum of their opinion scores.
+    var measuredSegments = 0.0
+    var measuredScores = 0.0
 
     init(windows: Int) {
       demand = Array(repeating: VisitTotals(), count: windows)
@@ -90,6 +93,10 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
     }
     for (index, parts) in parts.enumerated() {
       totals[index].measuredNs += requested[index].measuredNs
+      for (representation, count) in requested[index].measuredSegments.enumerated() {
+        totals[index].measuredSegments += Double(count)
+        totals[index].measuredScores += Double(count) * plan.model.profile.catalog.score(of: representation)
+      }
       for place in parts.keys.sorted() {
         guard let position = positions[place], let part = parts[place] else { continue }
         let isFirst = served[position].isEmpty
@@ -104,6 +111,9 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
     let isStranded = drawn.map { plan.routing.isStranded($0, without: lost) }
     var empty = VisitLog(from: step.lowerBound, ends: ends, sample, withSessions: withSessions)
     empty.firstPremiere = plan.model.profile.catalog.regularCount
+    if !isHistory {
+      empty.measuredSegments = Array(repeating: 0, count: plan.model.profile.catalog.representationCount)
+    }
     requested = []
     let results = ReplicationPool.map(count: drawn.count, jobs: jobs) { [self, empty] index in
       var log = empty

@@ -26,6 +26,8 @@ struct VisitLog: VisitSink, Sendable {
   /// The period in which watch time is counted, and that time.
   var measured = SimTime.zero..<SimTime.zero
   private(set) var measuredNs: Int128 = 0
+  /// The segments that were delivered in that period, by representation; empty if they are not counted.
+  var measuredSegments: [Int] = []
   /// The number of the first title that is a premiere.
   var firstPremiere = Int.max
 
@@ -67,6 +69,9 @@ struct VisitLog: VisitSink, Sendable {
   mutating func request(_ count: Int, of run: inout VisitRun) {
     sample.forEach(from: run.next, count: count, entersFile: run.entersFile) { key, position in
       entries.append(LoggedRequest(key, at: run.time(ofSegment: position)))
+    }
+    if !run.isAbandoned, !measuredSegments.isEmpty, measured.contains(run.time(ofSegment: 0)) {
+      measuredSegments[run.next.representation] += count
     }
     var period = period(at: run.time(ofSegment: 0))
     var counted = 0

@@ -36,7 +36,7 @@ package struct RegionalAudience {
     let regular = catalog.regularCount
     // Titles that one region has to itself, by its number; the same whatever else the scenario says.
     var stream = RandomStream(
-      StreamKey(seed: UInt64(scenario.seed), replication: 0, entity: "catalog", purpose: "regions"))
+      StreamKey(seed: UInt64(scenario.seed), replication: catalog.replication, entity: "catalog", purpose: "regions"))
     var owners = (0..<regular).map { _ -> Int? in
       var draw = stream.uniform()
       for (number, region) in scenario.regions.enumerated() {

@@ -8,6 +8,7 @@ package enum EarlierResult {
     "path,value,metric,n,", "component,entity,metric,unit,measured,", "t_s,component,entity,metric,unit,measured,",
     "parameter,factor,explained_share", "assumption,configuration,reference,saving_per_year,",
     "assumption,configuration,price,value,", "assumption,stress,configuration,",
+    "month,resource,entity,audience_factor,",
   ]
 
   /// Refuses to replace a file of an output folder that is an input of the command, or not an earlier result.

@@ -115,7 +115,8 @@ extension Recommendation {
     var clauses = ["wins in \(outcomes.count { $0.result == .wins }) of \(outcomes.count)"]
     let savings = outcomes.compactMap(\.saving?.mean)
     if decision.winner != decision.reference, let low = savings.min(), let high = savings.max() {
-      clauses.append("saves \(Money.text(low, digits: 2)) to \(Money.text(high, digits: 2)) a year")
+      let ends = [low, high].map { Money.text($0, digits: 2) }.withoutRepeats
+      clauses.append("saves \(ends.joined(separator: " to ")) a year")
     }
     let cases: [(String, [Stress])] = [
       ("ties if", outcomes.filter { $0.result == .ties }.map(\.stress)),

@@ -140,7 +140,8 @@ package struct HeadroomReport {
   /// The answer, and the links that need most.
   package var text: String {
     let more = study.links.count - Self.terminalRows
-    return sentences(.terminal).map { $0 + "\n" }.joined() + "\n" + table(study.links.prefix(Self.terminalRows)).text()
+    let opening = (study.growth?.text ?? "") + sentences(.terminal).map { $0 + "\n" }.joined()
+    return opening + "\n" + table(study.links.prefix(Self.terminalRows)).text()
       + (more > 0 ? "... and \(more) more on the page and in \(HeadroomStudy.linksName)\n" : "")
       + (notes + study.warnings.sentences).map { $0 + "\n" }.joined()
   }
@@ -168,7 +169,7 @@ package struct HeadroomReport {
       (HeadroomStudy.linksName, "every link"), (HeadroomStudy.failuresName, "every failure"),
       (HeadroomStudy.overridesName, "the additions as --set options, to try them in a run"),
     ]
-    let page = ReportPage(
+    var page = ReportPage(
       title: "\(scenario.name): headroom for failures", subtitle: "Each site and each regional cache fails in turn.",
       sections: [
         .init(
@@ -180,6 +181,12 @@ package struct HeadroomReport {
         .init("Links", [.markedTable(table(study.links.prefix(Self.pageRows)))]),
         .init("Failures, with today's links", [.markedTable(failureTable)]), .init("Files", [.links(files)]),
       ])
+    if let growth = study.growth {
+      page.title = "\(scenario.name): headroom for growth and failures"
+      page.subtitle = ""
+      page.sections[0].title = "Failures, with today's audience"
+      page.sections.insert(growth.section, at: 0)
+    }
     try ReportFiles.write(page, [.init(name: "headroom", chart: chart)], to: directory)
   }
 }

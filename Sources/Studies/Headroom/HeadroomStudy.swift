@@ -15,6 +15,8 @@ package struct HeadroomStudy {
   let simulated: Scenario
   /// The sizes of the ports that can be bought, in Gbit/s.
   private let portSizes: [Double]
+  /// `nil` unless a growth rate was given.
+  private(set) var growth: GrowthReport?
   /// The warnings of the run of the caches.
   package let warnings: [RunWarning]
   private let run: ResultFiles.Configuration
@@ -27,17 +29,24 @@ package struct HeadroomStudy {
   ///
   /// - Throws: `InputError` for a scenario without a platform, `Interrupted`.
   package init(
-    _ file: ScenarioFile, target: Double, portSizes: [Double] = [], jobs: Int, progress: (Double) -> Void = { _ in }
+    _ file: ScenarioFile, target: Double, portSizes: [Double] = [], growth rate: Double? = nil, jobs: Int,
+    progress: (Double) -> Void = { _ in }
   ) throws {
     guard file.scenario.kind == .platform else {
       throw InputError(InputPlace(source: file.path, path: "kind"), "a cluster-only scenario has no links to size")
     }
+    if rate != nil, Stress.audience(of: file.scenario, times: 1).isEmpty {
+      throw InputError(
+        InputPlace(source: file.path, path: "viewers.memberships"), "there is no audience that could grow")
+    }
+    // The run and its failures are one step each, and the runs of larger audiences take the rest.
+    let steps = rate == nil ? 2.0 : 10
     let caches = file.changed { $0 = $0.headroomRun }
     simulated = caches.scenario
     self.portSizes = portSizes.isEmpty ? PortOrder.defaultSizes : portSizes
     input = caches.inputSHA256
     let results = try caches.run(RunIdentity(seed: UInt64(file.scenario.seed)), jobs: jobs) { run in
-      progress(run.time.sinceStart / run.end.sinceStart / 2)
+      progress(run.time.sinceStart / run.end.sinceStart / steps)
       return !Interruption.requested
     }
     try Interruption.check()
@@ -46,13 +55,18 @@ package struct HeadroomStudy {
       results.normalLoad(of: file.scenario, pattern: file.pattern), pattern: file.pattern, edgeTrace: file.edgeTrace,
       identity: results.identity, jobs: jobs
     ) { done in
-      progress((1 + done) / 2)
+      progress((1 + done) / steps)
       return !Interruption.requested
     }
     guard let found else { throw Interrupted() }
     headroom = found
     run = ResultFiles.Configuration(name: ResultFiles.baseName, replications: [Replication(results)])
     warnings = run.warnings
+    guard let rate else { return }
+    let study = try GrowthStudy(file, rate: rate, links: links, today: RunFigures(run.replications), jobs: jobs) {
+      progress((2 + (steps - 2) * $0) / steps)
+    }
+    growth = GrowthReport(study: study, prices: file.scenario.cdn.prices, portSizes: self.portSizes)
   }
 
   /// The capacity to add to a link, in Gbit/s: whole ones, or two digits of a smaller link.
@@ -70,13 +84,15 @@ package struct HeadroomStudy {
 
   /// The links, the one with the highest utilisation in a failure first.
   var links: [Headroom.LinkNeed] {
-    headroom.links.sorted { $0.worstPeak / $0.link.capacity > $1.worstPeak / $1.link.capacity }
+    headroom.links.filter { $0.link.kind != .edge || file.scenario.cdn.edge.ownsSites }.sorted {
+      $0.worstPeak / $0.link.capacity > $1.worstPeak / $1.link.capacity
+    }
   }
 
   /// Normal operation, and then the failures, the worst first.
   var failures: [Headroom.FailureEffect] {
     headroom.failures.prefix(1)
-      + headroom.failures.dropFirst().sorted {
+      + headroom.failures.dropFirst().filter { _ in file.scenario.cdn.edge.ownsSites }.sorted {
         ($0.unserved, $0.overflow, $0.displaced) > ($1.unserved, $1.overflow, $1.displaced)
       }
   }
@@ -157,10 +173,13 @@ package struct HeadroomStudy {
 
   /// Writes the tables, the overrides, run.json and the page.
   package func write(to directory: OutputDirectory, hasPage: Bool, arguments: [String], version: ToolVersion) throws {
-    let page = [ReportFiles.pageName].filter { EarlierResult.recognises(directory.path(of: $0)) }
-    try directory.replace(ReportFiles.charts(in: directory) + page, last: Self.linksName) { folder in
+    let optional = [ReportFiles.pageName, GrowthReport.fileName].filter {
+      EarlierResult.recognises(directory.path(of: $0))
+    }
+    try directory.replace(ReportFiles.charts(in: directory) + optional, last: Self.linksName) { folder in
       try folder.write(failureTable, to: Self.failuresName)
       try folder.write(overrides.map { "--set \($0)\n" }.joined(), to: Self.overridesName)
+      if let growth { try folder.write(growth.file, to: GrowthReport.fileName) }
       if hasPage { try HeadroomReport(self).write(to: folder) }
       try ResultFiles(directory: folder, scenario: file.scenario, seed: UInt64(file.scenario.seed)).writeManifest(
         [run], inputs: [input], files: file.inputs, warnings: warnings, tables: [], version: version,

@@ -20,6 +20,10 @@ enum HeadroomVerb {
       .value("target", "SHARE", "Utilisation that no link should exceed in a failure; 0.8 by default."),
       .value(
         "port-sizes", "GBPS,...", "Port sizes in Gbit/s to which additions are rounded up; 1,10,100,400 by default."),
+      .value(
+        "growth", "RATE",
+        "Yearly growth of the audience, such as 30%. Lists the month in which each link, server and disk reaches its limit "
+          + "within three years, and what its upgrade costs (growth.csv)."),
       .value("out", "DIR", short: "o", completion: .folder, "Output folder; reports/NAME-headroom by default."),
       .choice("format", TableFormat.allCases.map(\.rawValue), short: "f", "Print the table of links in this format."),
       .flag("no-html", "No report.html and no chart."),
@@ -39,13 +43,15 @@ enum HeadroomVerb {
       in: [file], except: ["cdn.steering", "cdn.overflow", "cdn.providers", "live"])
     let (target, isQuiet) = (try invocation.number("target", in: 0.01...1) ?? 0.8, invocation.flag("quiet"))
     let portSizes = try invocation.numbers("port-sizes", in: 0.001...1e6)
+    let growth = try invocation.measure("growth", .fraction, in: 0.001...4)
     let jobs = try ScenarioOptions.jobs(invocation)
     let output = try OutputDirectory(invocation.text("out") ?? "reports/\(file.scenario.name)-headroom")
     try HeadroomStudy.checkOwner(of: output)
     Interruption.startPolling()
     let progress = SharedProgress(title: file.scenario.name, total: 1, isQuiet: isQuiet)
     defer { progress.end() }
-    let study = try HeadroomStudy(file, target: target, portSizes: portSizes, jobs: jobs, progress: progress.finished)
+    let study = try HeadroomStudy(
+      file, target: target, portSizes: portSizes, growth: growth, jobs: jobs, progress: progress.finished)
     progress.end()
     try study.write(
       to: output, hasPage: !invocation.flag("no-html"), arguments: Array(CommandLine.arguments.dropFirst()),

@@ -24,6 +24,7 @@ class Headroom:
     failures: pd.DataFrame
     changes: dict[str, str]
     page: Path
+    growth: pd.DataFrame | None = None
 
 
 def headroom(
@@ -31,22 +32,27 @@ def headroom(
     changes: Mapping[str, object] | None = None,
     *,
     target: float | None = None,
+    growth: float | str | None = None,
     out: Path | str | None = None,
     days: int | None = None,
     seed: int | None = None,
     until: str | None = None,
     jobs: int | None = None,
 ) -> Headroom:
-    """The capacity that each link needs to stay within ``target`` if any one site or regional cache fails."""
+    """The capacity that each link needs to stay within ``target`` if any one site or regional cache fails.
+
+    With a yearly ``growth``, such as 0.3 or ``"30%"``, the table ``growth`` says when each resource reaches its limit.
+    """
     source = Source(scenario)
     differences = {"changes": dict(changes or {}), "target": target, "days": days, "seed": seed, "until": until}
-    folder = output_folder(out, f"{source.name}-headroom", differences)
-    arguments = options(changes=changes, target=target, days=days, seed=seed, until=until, jobs=jobs)
+    folder = output_folder(out, f"{source.name}-headroom", {**differences, "growth": growth})
+    arguments = options(changes=changes, target=target, growth=growth, days=days, seed=seed, until=until, jobs=jobs)
     source.call("headroom", "--out", str(folder), *arguments, progress=Progress.wanted())
     pass_on(folder)
     additions = [line.split()[1].split("=") for line in (folder / "additions.txt").read_text("utf-8").splitlines()]
     links, failures = read_table(folder / "headroom.csv"), read_table(folder / "failures.csv")
-    return Headroom(links, failures, {path: value for path, value in additions}, folder / "report.html")
+    limits = None if growth is None else read_table(folder / "growth.csv")
+    return Headroom(links, failures, {path: value for path, value in additions}, folder / "report.html", limits)
 
 
 @dataclass(frozen=True)
