@@ -120,13 +120,13 @@ extension Recommendation {
     }
     let cases: [(String, [Stress])] = [
       ("ties if", outcomes.filter { $0.result == .ties }.map(\.stress)),
-      ("loses if", outcomes.filter { $0.result == .loses }.map(\.stress)),
+      ("loses if", outcomes.filter { $0.result == .loses && $0.objection?.limit == nil }.map(\.stress)),
       ("exceeds a limit if", outcomes.filter { $0.objection?.limit != nil }.map(\.stress)),
     ]
     for (verb, stresses) in cases where !stresses.isEmpty {
       clauses.append("\(verb) \(stresses.map(\.words.condition).joined(separator: " or "))")
     }
-    if let regret = outcomes.filter({ $0.result == .loses }).compactMap(\.regret).max(), regret > 0 {
+    if let regret = outcomes.filter({ $0.result != .wins }).compactMap(\.regret).max(), regret > 0 {
       clauses.append("costs at most \(Money.text(regret, digits: 2)) a year more than the best finalist")
     }
     let skipped = Stress.allCases.filter { !outcomes.map(\.stress).contains($0) }.map(\.rawValue)
