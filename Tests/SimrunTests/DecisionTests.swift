@@ -91,7 +91,9 @@ struct DecisionTests {
     }
     #expect(try (minutes("+05:30") + 1_440 - minutes("UTC")) % 1_440 == 330)
     #expect(try Tool.call("fit", "x.log", "--time-zone", "Mars/Olympus", "-o", "e.json", in: scratch.path).status == 2)
-    let check = ["run", "e.json", "--against", "measured", "--replications", "4", "--no-html"]
+    let logs = ["muc1", "ber2"].map { Tool.path("Tests/Fixtures/logs/\($0).log.gz") }
+    _ = try call(["fit"] + logs + ["-o", "e.json"], in: scratch)
+    let check = ["run", "e.json", "--against", "measured", "--replications", "10", "--no-html"]
     let (right, wrong) = (
       try call(check, in: scratch), try call(check + ["--set", "player.abr=fixed:q=0"], in: scratch)
     )

@@ -30,6 +30,8 @@ struct Decision {
   private(set) var winner: Int?
   /// The candidates that are not significantly worse than the winner.
   private(set) var rivals: [Int] = []
+  /// The rivals with exactly the winner's result, which no further run would tell apart.
+  private(set) var twins: [Int] = []
 
   var reference: Int { candidates.baseline }
   /// Whether the reference is the unchanged scenario, and not merely the baseline.
@@ -115,6 +117,7 @@ struct Decision {
     let unrepeated = (firstRanking.subset?.ranked ?? []).filter { $0.isContender || $0.deficit?.mean ?? 0 < margin }
       .map(\.alternative).filter { values[$0].isEmpty }
     winner = best
+    twins = equals.filter { $0 != best }
     rivals = (subset.contenders + unrepeated).filter { $0 != best }
   }
 

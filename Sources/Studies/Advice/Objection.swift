@@ -16,7 +16,7 @@ struct Objection {
   }
 
   var text: String {
-    [limit, harm, isOracle ? "oracle: only a bound" : nil].compactMap(\.self).joined(separator: ", ")
+    [limit, harm, isOracle ? "oracle" : nil].compactMap(\.self).joined(separator: ", ")
   }
 
   /// What some objections are about: `over a limit or worse for viewers`.

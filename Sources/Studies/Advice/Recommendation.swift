@@ -27,7 +27,7 @@ struct Recommendation {
   /// Whether the winner is in doubt, and more replications are the obvious remedy.
   var lacksReplications: Bool {
     hasWinner && !decision.isRepeated && !results.usesSubsamples && !results.hasUnlikeSites
-      && results.replications < Self.fewReplications && (!ranking.hasIntervals || !decision.rivals.isEmpty)
+      && results.replications < Self.fewReplications && (!ranking.hasIntervals || decision.rivals.count > decision.twins.count)
   }
 
   /// Whether the runs do not show that the winner is better than the reference.
@@ -70,7 +70,7 @@ struct Recommendation {
 
   private func choice(_ best: Int) -> String {
     var text = isTentative ? "Best so far: " : "Recommendation: "
-    text += (best == results.own ? "keep " : "") + decision.settings.label(best)
+    text += (best == results.own && !isTentative ? "keep " : "") + decision.settings.label(best)
     if !decision.isByCost { text += ", by \(ranking.name)" }
     guard let change = decision.change(Metrics.monthlyCost.total, to: best), let saving = decision.saving(of: best)
     else { return text + "." }
@@ -122,7 +122,9 @@ struct Recommendation {
       return "\(ranking.name) has no confidence intervals in this comparison"
     }
     let kinds = Objection.kinds(of: decision.objections.values)
-    if decision.objections.count == decision.runs.count - 1 { return "every other configuration is \(kinds)" }
+    if decision.objections.count + decision.twins.count == decision.runs.count - 1 {
+      return "every other configuration is \(kinds)" + (decision.twins.isEmpty ? "" : ", or gives the same result")
+    }
     let rivals = decision.rivals.filter { $0 != reference || !hasClearGain }
     guard !rivals.isEmpty else {
       return "its lead in \(ranking.name)\(kinds.isEmpty ? "" : " among those not \(kinds)") is significant at 95 %"

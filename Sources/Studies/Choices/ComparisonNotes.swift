@@ -33,7 +33,7 @@ extension ComparisonResults {
       notes.append("Only the caches were simulated. Not modelled: \(omitted).")
     }
     if case let oracles = names(where: Metrics.engine.oracle), !oracles.isEmpty {
-      notes.append("Placement is an oracle in \(Self.list(oracles)): \(EngineMetrics.oracleNote).")
+      notes.append("Placement is an oracle in \(Self.list(oracles)), and so only a bound: \(EngineMetrics.oracleNote).")
     }
     if !names(where: Metrics.engine.loadsEstimated).isEmpty {
       notes.append("Fast mode applies load_factor to estimated server loads.")

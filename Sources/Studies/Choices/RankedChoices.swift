@@ -364,8 +364,8 @@ package struct RankedChoices {
     }
     text += table(.terminal).text(rows: shown + results.boundRows.indices.map { count + $0 })
     if shown.count < count { text += "... and \(count - shown.count) more on the page and in compare.csv\n" }
-    if let legend = legend("*") { text += legend + "\n" }
-    if let extent { text += "Columns other than monthly costs cover: \(extent).\n" }
+    let legends = [legend("*"), extent.map { "Columns other than monthly costs: \($0)." }].compactMap(\.self)
+    if !legends.isEmpty { text += legends.joined(separator: ". ") + "\n" }
     return text + (sentences(.terminal) + byAssumption(\.details)).map { $0 + "\n" }.joined()
   }
 }

@@ -19,6 +19,8 @@ public struct CompareReport {
   private static let forestsByConfiguration = 3
   /// Configurations that are drawn over time; more lines nobody tells apart.
   private static let lineLimit = 7
+  /// Two labels of so many characters fit into the title of a chart.
+  private static let longestLabel = 32
   /// The assumptions whose decisions get a section each; the overview has all.
   private static let detailedDecisions = 12
 
@@ -187,7 +189,11 @@ public struct CompareReport {
     func chart(_ title: String, _ rows: [ForestChart.Row]) -> ForestChart {
       ForestChart(title, axis: ChartAxis("relative difference", unit: "%", range: Self.range(rows)), rows: rows)
     }
-    let baseline = settings.label(results.baseline)
+    func label(_ configuration: Int) -> String {
+      let text = settings.label(configuration)
+      return text.count <= Self.longestLabel ? text : "row \(choices.number(configuration))"
+    }
+    let baseline = label(results.baseline)
     let alternatives = choices.order.filter { $0 != results.baseline }
     func rows(_ configuration: Int, _ metrics: [Metric]) -> [ComparisonResults.Row] {
       results.rows(metrics: metrics).filter { $0.configuration == results.configurations[configuration].name }
@@ -196,7 +202,7 @@ public struct CompareReport {
       return alternatives.enumerated().compactMap { index, configuration in
         let rows = rows(configuration, metrics).compactMap { row($0, name: MetricText($0.metric, unit: $0.unit).name) }
         return rows.isEmpty
-          ? nil : ("difference-\(index + 1)", chart("\(settings.label(configuration)) against \(baseline)", rows))
+          ? nil : ("difference-\(index + 1)", chart("\(label(configuration)) against \(baseline)", rows))
       }
     }
     return metrics.compactMap { metric in
