@@ -33,7 +33,8 @@ struct ReplacementTests {
       mkdir -p o/compare.csv; \(Self.compare); echo $?; ls o.checkpoints | wc -l; rmdir o/compare.csv
       sed -i 's/,all,hit_ratio,/,all,hit_RATIO,/' o.checkpoints/*; \(Self.compare); grep -c hit_RATIO o/summary.csv; ls -d o*
       """)
-    #expect(result.output == "74\n4\n4\no\n", "\(result.output) \(result.errors)")
+    // Two of the six saved runs are those of the unchanged scenario.
+    #expect(result.output == "74\n6\n4\no\n", "\(result.output) \(result.errors)")
   }
 
   @Test("the next reader completes a replacement that was killed after its commit")

@@ -62,7 +62,7 @@ extension ReportPage {
        .choices tbody td{padding:0;border:0;text-align:left;white-space:normal;overflow-wrap:anywhere;min-width:0}
        .choices td::before{content:attr(data-label);display:block;font-size:12px;font-weight:400;color:var(--soft)}}
       @media screen and (max-width:640px){body{padding:16px 12px}h1{font-size:22px}
-       .figures figure{overflow-x:auto}.figures svg{min-width:600px}}
+       .figures figure,.beside figure{overflow-x:auto}.figures svg,.beside svg{min-width:600px}}
       @media print{input{display:none}body{padding:0;max-width:none;font-size:12px}nav,summary,details:not([open]){display:none}
        h1{font-size:22px}h2{break-after:avoid}.sentences{font-size:12px}.figures{grid-template-columns:1fr 1fr}
        .curves{grid-template-columns:repeat(3,1fr)}.key-figures{grid-template-columns:repeat(5,1fr);gap:6px;margin:8px 0}

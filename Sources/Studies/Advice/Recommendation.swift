@@ -27,7 +27,8 @@ struct Recommendation {
   /// Whether the winner is in doubt, and more replications are the obvious remedy.
   var lacksReplications: Bool {
     hasWinner && !decision.isRepeated && !results.usesSubsamples && !results.hasUnlikeSites
-      && results.replications < Self.fewReplications && (!ranking.hasIntervals || decision.rivals.count > decision.twins.count)
+      && results.replications < Self.fewReplications
+      && (!ranking.hasIntervals || decision.rivals.count > decision.twins.count)
   }
 
   /// Whether the runs do not show that the winner is better than the reference.
