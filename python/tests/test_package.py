@@ -114,7 +114,8 @@ def test_whole_scenarios_are_compared_and_stressed(tmp_path: Path) -> None:
         scenario = {
             "name": file.stem,
             "fidelity": "caches",
-            "duration": "1d",
+            "duration": "2d",
+            "warmup": "1d",
             "catalog": {"manifest": "none", "rungs": ["4Mbit/s"], "titles": 100, "lengths": [{"share": 1, "mean": "40min"}]},
             "viewers": {"memberships": 5000, "access": [{"share": 1, "rate": "20Mbit/s"}]},
             "cdn": {"edge": {"sites": sites}, "providers": [{"name": "vendor", "contracts": [{"per_gb": [{"price": 0.5}]}]}]},
