@@ -34,6 +34,9 @@ _FORMULA_GUARD = r"^'(?=['\s]*[-+=@])"
 def read_table(source: Path | StringIO | BufferedReader) -> pd.DataFrame:
     """A CSV table of simrun, with its names as text."""
     table: pd.DataFrame = pd.read_csv(source, converters=dict.fromkeys(_NAMES, str), **_EXACT)
+    for name in table.columns.intersection(list(_NAMES)):
+        if table[name].isna().all():
+            table[name] = ""
     # Empty texts are values: a unit of nothing, a session without an access class.
     texts = table.select_dtypes(["object", "string"]).columns
     table[texts] = table[texts].fillna("")
