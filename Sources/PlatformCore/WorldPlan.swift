@@ -20,6 +20,10 @@ final class WorldPlan {
   let recorded: RecordedDemand?
   /// What such sessions leave in the edge caches; computed when it is first needed.
   private(set) lazy var initialContent = recorded.map(InitialContent.init)
+  let ingest: IngestPlan?
+  /// `nil` unless viewers depend on ingest.
+  let publications: Publications?
+  private(set) lazy var ingestRecords = makeIngestRecords()
   let map: RegionalMap
   let profile: PlayerProfile
   /// How long the origin takes to the first byte.
@@ -57,8 +61,13 @@ final class WorldPlan {
     profile = PlayerProfile(scenario: scenario, catalog: catalog)
     players = PlayerMix(scenario.player.mix, devices: profile.devices.map(\.name))
     visits = VisitModel(scenario: scenario, profile: profile, identity: identity)
+    ingest = IngestPlan(scenario, catalog: catalog, keyframes: pattern.keyframes, run: identity)
+    let premiere = scenario.viewers.premiere.map { scenario.moment($0.at) }
+    publications =
+      scenario.publishesIntoCatalog ? ingest.map { Publications($0, catalog: catalog, premiere: premiere) } : nil
     let generator = GeneratedDemand(
-      scenario: scenario, catalog: catalog, audiences: audiences, players: players, identity: identity)
+      scenario: scenario, catalog: catalog, audiences: audiences, players: players, publications: publications,
+      identity: identity)
     recorded = RecordSchedule(scenario).map { RecordedDemand($0, generator: generator) }
     demand = recorded ?? generator
     board = scale.toldSites < scale.keptSites ? StartUpBoard() : nil
@@ -97,7 +106,8 @@ final class WorldPlan {
           demand: demand.sessions(ofSite: index, share: share) + live,
           earlier: earlierViewers(ofSite: index, share: share),
           entrance: Entrance(
-            scenario: scenario, catalog: catalog, scale: scale, directory: directory, site: index, board: board,
+            scenario: scenario, publications: publications, scale: scale, directory: directory, site: index,
+            board: board,
             run: identity),
           steering: steering,
           linkCourse: LinkCourse(scenario: scenario, site: index, trace: edgeTrace, run: identity),
@@ -145,12 +155,12 @@ final class WorldPlan {
   /// Partitions beside sites, caches and origin, in their order in the directory.
   func components() throws -> [any PlatformComponent] {
     var components: [any PlatformComponent] = []
-    if let ingest = scenario.ingest, let address = directory.ingest {
+    if let ingest, let address = directory.ingest {
+      let search = directory.services.map { (address: $0, latency: askersOfServices.latency(to: $0)) }
       components.append(
         IngestCenter(
-          IngestCenterState(
-            scenario: scenario, settings: ingest, catalog: catalog, keyframes: pattern.keyframes, address: address,
-            directory: directory, askers: askersOfServices, run: identity)))
+          IngestCenterState(ingest, address: address, search: search, run: identity) { EarlyPlays(in: self, until: $0) }
+        ))
     }
     if let services = scenario.services, let address = directory.services {
       components.append(

@@ -14,6 +14,8 @@ package struct OwnedCDNSettings: SettingsGroup, Equatable {
   package var fixedMonth = 0.0
   package var setup = 0.0
   package var encodingPerHour = 0.0
+  package var encodingFactors: [EncodingFactor] = []
+  package var originStoragePerGBMonth = 0.0
 
   package init() {}
 
@@ -38,16 +40,42 @@ package struct OwnedCDNSettings: SettingsGroup, Equatable {
       .number("setup", \.setup, 0...1e12, "One-off cost of building the platform, written off like its hardware.")
       .number(
         "encoding_per_hour", \.encodingPerHour, 0...1e6,
-        "Price of encoding an hour of a title in one codec, and of keeping it at the origin. The catalog is written off "
+        "Price of encoding an hour of a title in one codec, with all its rungs. The catalog is written off "
           + "like hardware; releases are paid as they come."
       )
+      .list("encoding_factors", \.encodingFactors, 0...16, "Codecs whose encoding costs more or less than that.")
+      .number(
+        "origin_storage_per_gb_month", \.originStoragePerGBMonth, 0...1_000,
+        "Price of keeping the catalog's encoded files at the origin, per GB and 30 days."
+      )
       .check { owned, places in
-        [("peering", owned.peering), ("backbone", owned.backbone), ("transit", owned.transit)].compactMap {
+        var findings: [InputDiagnostic] = [
+          ("peering", owned.peering), ("backbone", owned.backbone), ("transit", owned.transit),
+        ].compactMap {
           $1?.regions.isEmpty == false ? places.finding("\($0).regions", "this contract covers all regions") : nil
         }
+        if Set(owned.encodingFactors.map(\.codec)).count < owned.encodingFactors.count {
+          findings.append(places.finding("encoding_factors", "a codec is listed twice"))
+        }
+        return findings
       }
   }
 
   /// What a server of a purchase price costs per month.
   package func monthlyCost(ofServer price: Double) -> Double { price / Double(lifetimeMonths) + serverMonth }
+}
+
+/// What encoding costs in one codec, relative to `encoding_per_hour`.
+package struct EncodingFactor: SettingsGroup, Equatable {
+  package var codec = ""
+  package var factor = 1.0
+
+  package init() {}
+
+  package static var settings: SettingsTable<EncodingFactor> {
+    SettingsTable<EncodingFactor>("The relative price of encoding in one codec.")
+      .text("codec", \.codec, "Its name in catalog.codecs.")
+      .number("factor", \.factor, 0...1_000, "Factor on encoding_per_hour.")
+      .required("codec", "factor")
+  }
 }

@@ -41,7 +41,7 @@ extension Scenario {
       switch omission {
       case .viewers: true
       case .live: !live.isEmpty
-      case .backEnd: services != nil || cluster != nil || ingest != nil
+      case .backEnd: services != nil || cluster != nil || ingest != nil && !publishesIntoCatalog
       case .prefetch: cdn.edge.prefetch > 0
       case .serverLoads: (edges + [cdn.regional?.tier.cache, cdn.shield?.cache]).contains { $0?.servers ?? 1 > 1 }
       case .steering, .originFailures, .listedSessions: false
@@ -52,7 +52,10 @@ extension Scenario {
   /// The scenario without what a run of the caches leaves out.
   package var withoutOmissions: Scenario {
     var kept = self
-    (kept.live, kept.services, kept.cluster, kept.ingest) = ([], nil, nil, nil)
+    kept.live = []
+    kept.services = nil
+    kept.cluster = nil
+    if !publishesIntoCatalog { kept.ingest = nil }
     kept.player.cmcdSample = 0
     return kept
   }

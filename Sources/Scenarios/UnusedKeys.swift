@@ -19,6 +19,7 @@ package struct UnusedKeys {
       return
     }
     addModes()
+    for (key, reason) in scenario.unusedIngestKeys { add([key], reason) }
     if !scenario.cdn.edge.ownsSites { addEdge() }
     addSteering()
     for (key, cache) in scenario.cdn.tiers { addCache(cache, at: key) }
@@ -49,7 +50,7 @@ package struct UnusedKeys {
     add(
       tierKeys + [
         "cdn.origin", "cdn.edge.prefetch", "live", "services",
-        "cluster", "ingest", "viewers.sample_rate",
+        "cluster", "viewers.sample_rate",
       ], "a run of the caches does not model it", if: scenario.runsCachesOnly)
     add(["cdn.sample_rate", "viewers.sample_rate"], "exact mode samples nothing", if: !scenario.samplesCaches)
     add(["cdn.origin.retry_after"], "the origin does not fail", if: !hasOriginFailure)

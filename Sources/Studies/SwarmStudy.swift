@@ -333,5 +333,8 @@ public struct SwarmStudy: Sendable {
     set("ingest.scheduler.speculate_after", pick(["0", "1", "2"]))
     let premiere = #"[{ "name": "p", "at": "20:00", "deadline": "20:01", "length": "15min", "premiere": true }]"#
     set("ingest.planned", pick(["[]", premiere]))
+    set("ingest.chunks.highlights", pick(["0", "0.01", "0.05", "1"]))
+    set("ingest.publishing.watch_highlights", pick(["0", "0.5", "1"]))
+    set("ingest.releases", pick(["null", #"{"lead":"0s"}"#, #"{"lead":"1h","priority":"premiere"}"#]))
   }
 }

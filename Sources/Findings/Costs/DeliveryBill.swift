@@ -9,6 +9,7 @@ package enum CostPart: String, CaseIterable, Sendable {
   case originTransit = "origin_transit"
   case sharedLinks = "transit"
   case overflow, fixed, encoding
+  case originStorage = "origin_storage"
 
   /// What people call it.
   package var words: String {
@@ -19,6 +20,7 @@ package enum CostPart: String, CaseIterable, Sendable {
     case .sharedLinks: "shared links"
     case .overflow: "third-party CDNs"
     case .fixed: "fixed costs"
+    case .originStorage: "origin storage"
     default: rawValue
     }
   }

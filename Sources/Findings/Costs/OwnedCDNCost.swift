@@ -72,18 +72,18 @@ struct OwnedCDNCost: Sendable {
   private let sharedLinks: Equipment
   private let originLink: Equipment
   private let platform: Equipment
-  private let encoded: EncodedHours
+  private let media: BilledMedia
   private let keptShare: Double
   var peering: ContractBill?
   var backbone: ContractBill?
   var transit: ContractBill?
 
-  init?(_ scenario: Scenario, keptShare: Double, seconds: Double) {
+  init?(_ scenario: Scenario, media: BilledMedia, keptShare: Double, seconds: Double) {
     guard let prices = scenario.cdn.prices.owned else { return nil }
     let (cdn, map) = (scenario.cdn, RegionalMap(scenario: scenario))
     (self.prices, months, platform) = (prices, seconds / BillingMonth.seconds, Equipment(platformOf: scenario))
     self.keptShare = keptShare
-    encoded = EncodedHours(scenario.catalog)
+    self.media = media
     tiers = [
       ("edge", (0..<scenario.simulatedEdgeSites).map { Equipment(site: $0, of: scenario) * scenario.scale.viewers }),
       ("regional", (0..<map.kept).map { Equipment(cdn.regional?.tier) * scenario.keptShare(of: map.sites(of: $0)) }),
@@ -98,7 +98,8 @@ struct OwnedCDNCost: Sendable {
     let lifetime = Double(prices.lifetimeMonths)
     return [
       (.fixed, prices.fixedMonth + prices.setup / lifetime),
-      (.encoding, prices.encodingPerHour * (encoded.catalog / lifetime + encoded.releasedPerMonth)),
+      (.encoding, prices.encodingPerHour * (media.catalogHours / lifetime + media.releasedHoursPerMonth)),
+      (.originStorage, prices.originStoragePerGBMonth * media.originGB),
     ]
   }
 

@@ -27,7 +27,7 @@ extension PlatformResults {
 
   var ownedCost: OwnedCDNCost? {
     guard let prices = scenario.cdn.prices.owned,
-      var cost = OwnedCDNCost(scenario, keptShare: scale.keptShare, seconds: observed.seconds)
+      var cost = OwnedCDNCost(scenario, media: media, keptShare: scale.keptShare, seconds: observed.seconds)
     else { return nil }
     let fills = earlierFillBytes.reduce(0, +)
     let edge = Array(topology.sites)

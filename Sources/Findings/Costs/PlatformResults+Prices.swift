@@ -44,7 +44,6 @@ extension PlatformResults {
         monthly: price * (bought / Double(owned.lifetimeMonths) + monthly), purchase: price * bought)
     }
     let equipment = Equipment(platformOf: scenario)
-    let encoded = EncodedHours(scenario.catalog)
     return [
       line("edge_server", owned.edgeServer, bought: equipment.edgeServers),
       line("regional_server", owned.regionalServer, bought: equipment.upstreamServers),
@@ -53,7 +52,9 @@ extension PlatformResults {
       line("port_per_gbps", owned.portPerGbps, monthly: equipment.portGbps),
       line("fixed_month", owned.fixedMonth, monthly: 1),
       line("setup", owned.setup, bought: 1),
-      line("encoding_per_hour", owned.encodingPerHour, bought: encoded.catalog, monthly: encoded.releasedPerMonth),
+      line(
+        "encoding_per_hour", owned.encodingPerHour, bought: media.catalogHours, monthly: media.releasedHoursPerMonth),
+      line("origin_storage_per_gb_month", owned.originStoragePerGBMonth, monthly: media.originGB),
     ]
   }
 

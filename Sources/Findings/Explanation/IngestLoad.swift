@@ -18,7 +18,12 @@ struct IngestLoad {
       }
       return uploads
     }
-    let uploads = arrivals(from, to) / (to - from)
+    /// The same for the releases of the run.
+    func releases(_ from: Double, _ until: Double) -> Double {
+      guard let lead = ingest.releases?.lead, let perDay = scenario.catalog.releases?.perDay else { return 0 }
+      return perDay / 86_400 * max(0, min(until, to - lead.seconds) - max(0, from))
+    }
+    let uploads = (arrivals(from, to) + releases(from, to)) / (to - from)
     var weights = 0.0
     var weighted = 0.0
     for length in ingest.source.lengths {
@@ -33,6 +38,8 @@ struct IngestLoad {
     let delayS = transferS + lengthS * (ingest.inspection.timePerMedia + ingest.inspection.cutTimePerMedia)
     let titles = arrivals(from - delayS, to - delayS)
     var mediaPerSecond = titles * lengthS / (to - from)
+    let releaseS = BilledMedia.meanHours(of: scenario.catalog) * 3_600
+    mediaPerSecond += releases(from - delayS, to - delayS) * releaseS / (to - from)
     for planned in ingest.planned {
       let begins = scenario.moment(planned.at).seconds + delayS
       if begins >= from, begins < to { mediaPerSecond += planned.length.seconds / (to - from) }
@@ -51,7 +58,7 @@ struct IngestLoad {
     rows = [
       ExplanationRow(
         "uploads", "1/h", uploads * 3_600,
-        "uploads + bursts over the observed time; ingest is simulated whole at every scale.fraction"),
+        "uploads + bursts + releases over the observed time; ingest is simulated whole at every scale.fraction"),
       ExplanationRow(
         "upload_connections", "", uploads * transferS,
         "uploads x E[length] x source rate x (1 + cv^2) / link rate (Little), asynchronous",

@@ -38,7 +38,7 @@ package struct CacheRunMetrics: MetricGroup {
     case .viewers: "viewer metrics and the effects of full links"
     case .steering: "steering and overflow (a failed site serves nobody)"
     case .live: "live channels"
-    case .backEnd: "the back end (services, session cluster and ingest)"
+    case .backEnd: "the back end (services, session cluster, and ingest that no viewer waits for)"
     case .originFailures: "failures of the origin"
     case .prefetch: "prefetching"
     case .serverLoads: "spill-over between servers (load_factor)"

@@ -1,4 +1,5 @@
 import IngestModel
+package import PlatformCore
 
 /// What ingest did in a stretch of time.
 package struct IngestSpan: Sendable {
@@ -220,6 +221,20 @@ package struct PublicationMetrics: MetricGroup {
   package let missShare = Measure<PublicationSpan>(
     "deadline_miss_share", "share of missed deadlines", better: .less, in: [.summary, .eachSummary]
   ) { Double($0.missed) / Double($0.decided) }
+}
+
+/// Viewers who asked for a title before ingest had published it.
+package struct EarlyPlayMetrics: MetricGroup {
+  package typealias Subject = EarlyPlays
+
+  package let lost = Measure<EarlyPlays>(
+    "plays_lost_to_late_publication", "plays lost to late publication", better: .less, .comparison, .cacheRuns,
+    .line(.ingest, "{} play{s} lost to late publication")
+  ) { Double($0.lost) }
+  package let highlights = Measure<EarlyPlays>(
+    "highlight_plays", "plays of highlights", .comparison, .cacheRuns, .line(.ingest, "{} play{s} of highlights"),
+    .quietAtZero
+  ) { Double($0.highlights) }
 }
 
 /// The planned title that viewers wait for.

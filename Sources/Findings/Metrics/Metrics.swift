@@ -62,6 +62,7 @@ package enum Metrics {
   package static let ingest = MetricList("ingest", IngestMetrics())
   package static let publication = MetricList("ingest", PublicationMetrics())
   package static let premiere = MetricList("ingest", PremiereMetrics())
+  package static let earlyPlays = MetricList("viewers", EarlyPlayMetrics())
   package static let engine = MetricList("engine", EngineMetrics())
   package static let cacheRuns = MetricList("engine", CacheRunMetrics())
   package static let visitLimits = MetricList("engine", VisitLimitMetrics())
@@ -81,7 +82,8 @@ package enum Metrics {
     relationalCalls.all,
     relationalLatency.all, relational.all, historyCalls.all, historyLatency.all, hints.all, history.all,
     searchCalls.all, searchLatency.all, search.all, searchIndex.all, cluster.all, nodes.all, ingest.all,
-    publication.all, premiere.all, engine.all, cacheRuns.all, visitLimits.all, viewerSample.all, samplingErrors.all,
+    publication.all, premiere.all, earlyPlays.all, engine.all, cacheRuns.all, visitLimits.all, viewerSample.all,
+    samplingErrors.all,
   ].flatMap { $0 }
 }
 

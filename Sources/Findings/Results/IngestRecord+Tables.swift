@@ -28,6 +28,7 @@ extension IngestRecord {
       rows += Metrics.publication.rows(
         of: publication(of: mine, since: since), entity: priority.rawValue, in: .eachSummary)
     }
+    if let earlyPlays { rows += Metrics.earlyPlays.rows(of: earlyPlays, in: .summary) }
     if let premiere {
       // A title that is not there yet is at least as late as the run is long.
       let title = titles.first { $0.planned == premiere }
@@ -81,7 +82,7 @@ extension IngestRecord {
       columns: [
         "title", "name", "priority", "stage", "failure", "length_s", "source_bytes", "visits", "arrived_s",
         "uploaded_s", "inspected_s", "cut_s", "chunks", "tasks", "first_chunk_s", "first_highlight_s", "highlights_s",
-        "published_s", "deadline_s", "missed", "core_s",
+        "published_s", "deadline_s", "missed", "core_s", "catalog_title",
       ])
     for title in titles {
       func time(_ time: SimTime?) -> ComponentTable.Field { .number(time?.seconds) }
@@ -93,6 +94,7 @@ extension IngestRecord {
         time(title.firstChunk), time(title.firstHighlight), time(title.highlights), time(title.published),
         time(title.deadline), .text(title.missed(at: end).map { $0 ? "yes" : "no" } ?? ""),
         .number(Double(title.workerNs) * 1e-9 * Double(cores)),
+        title.catalogTitle.map { .integer(Int64($0)) } ?? .number(nil),
       ])
     }
     return table

@@ -88,6 +88,7 @@ extension PlatformResults {
 
 extension MetricRow {
   fileprivate var isOfCacheRuns: Bool {
-    Metrics.metric(component, metric)?.shown.contains { $0 == .shadows || $0 == .cacheRuns } == true
+    component == "ingest"
+      || Metrics.metric(component, metric)?.shown.contains { $0 == .shadows || $0 == .cacheRuns } == true
   }
 }

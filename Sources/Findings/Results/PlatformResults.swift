@@ -90,6 +90,7 @@ public final class PlatformResults: Sendable {
   let regional: RegionalTier?
   let shield: RegionalTier?
   let prices: DeliveryPrices
+  let media: BilledMedia
   /// Disks that the simulated sites pay for, in bytes: of each edge site, and their part of each regional cache and of
   /// the shield.
   let edgeDiskBytes: [Int64]
@@ -149,6 +150,7 @@ public final class PlatformResults: Sendable {
     components =
       [regional, shield].compactMap { $0?.results(accounts) } + run.components.map { $0.results(of: scenario) }
     prices = scenario.cdn.prices.prices
+    media = BilledMedia(scenario, catalog: catalog)
     let map = RegionalMap(scenario: scenario)
     edgeDiskBytes = sites.map {
       Int64(Double(scenario.cdn.edge.cache(ofSite: $0.index).diskBytes) * scenario.scale.viewers)

@@ -7,7 +7,7 @@ public import SimEngine
 public enum IngestEvent: BitwiseCopyable, Hashable, Sendable {
   /// The next title that nobody planned begins to be uploaded.
   case uploadArrives
-  /// A planned title begins to be uploaded.
+  /// A planned title or a release begins to be uploaded.
   case plannedUploadArrives(planned: UInt32)
   /// A refused uploader comes back.
   case uploaderReturns(title: UInt32, visit: UInt32)

@@ -33,12 +33,12 @@ extension IngestPipeline {
   }
 
   mutating func plannedUploadArrives(_ index: Int, at now: SimTime) {
-    let planned = settings.planned[index]
-    var stream = RandomStream(keys.planned.child(UInt64(index)))
-    let wait = IngestClock.sinceStart(planned.deadline, start: startOfDay + (now - .zero))
+    let upload = scheduled[index]
+    var stream = RandomStream(keys.planned.child(upload.key))
     admit(
-      planned: index, priority: planned.priority, length: planned.length, deadline: now + wait,
-      identity: 1 << 32 | UInt64(index), isTrusted: true, stream: &stream, at: now)
+      planned: upload.planned, priority: upload.priority, length: upload.length, deadline: now + upload.lead,
+      identity: 1 << 32 | upload.key, isTrusted: true, stream: &stream, at: now)
+    titles[titles.count - 1].catalogTitle = upload.catalogTitle
   }
 
   /// A title comes for the first time.

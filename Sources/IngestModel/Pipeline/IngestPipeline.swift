@@ -32,7 +32,7 @@ public struct IngestPipeline: Sendable {
   let cutter: ChunkCutter
   let spread: LognormalShape
   let retryPolicy: RetryPolicy
-  let startOfDay: SimDuration
+  let scheduled: [UploadSchedule.Upload]
   let outages: [WorkerOutage]
   var arrivals: UploadArrivals
   /// Titles that nobody planned, so far.
@@ -75,6 +75,16 @@ public struct IngestPipeline: Sendable {
     _ settings: IngestSettings, start: SimDuration, duration: SimDuration, keyframes: KeyframeSource? = nil,
     outages: [WorkerOutage] = [], seed: UInt64, replication: UInt64
   ) {
+    self.init(
+      settings, schedule: UploadSchedule(settings, start: start), duration: duration, keyframes: keyframes,
+      outages: outages, seed: seed, replication: replication)
+  }
+
+  /// The same with given times for the bursts and the known titles.
+  package init(
+    _ settings: IngestSettings, schedule: UploadSchedule, duration: SimDuration, keyframes: KeyframeSource?,
+    outages: [WorkerOutage], seed: UInt64, replication: UInt64
+  ) {
     self.settings = settings
     keys = IngestKeys(seed: seed, replication: replication)
     self.keyframes =
@@ -83,9 +93,10 @@ public struct IngestPipeline: Sendable {
     cutter = ChunkCutter(shortest: settings.chunks.shortest, longest: settings.chunks.longest)
     spread = LognormalShape(mean: 1, cv: settings.scheduler.timeCV)
     retryPolicy = settings.frontEnd.retryPolicy
-    startOfDay = start
+    scheduled = schedule.uploads
     self.outages = outages
-    arrivals = UploadArrivals(settings, start: start, duration: duration, stream: RandomStream(keys.arrivals))
+    arrivals = UploadArrivals(
+      settings, starts: schedule.bursts, duration: duration, stream: RandomStream(keys.arrivals))
     frontEnd = WaitingLine(places: settings.frontEnd.slots)
     inspection = WaitingLine(places: settings.inspection.servers)
     pool = WorkerPool(settings.workers)
@@ -96,9 +107,8 @@ public struct IngestPipeline: Sendable {
 
   private mutating func begin(duration: SimDuration) {
     scheduleArrival()
-    for (index, planned) in settings.planned.enumerated() {
-      let at = IngestClock.sinceStart(planned.at, start: startOfDay)
-      if at < duration { schedule(.plannedUploadArrives(planned: UInt32(index)), at: .zero + at) }
+    for (index, upload) in scheduled.enumerated() where upload.at < .zero + duration {
+      schedule(.plannedUploadArrives(planned: UInt32(index)), at: upload.at)
     }
     for worker in pool.workers.indices {
       schedulePreemption(worker, at: .zero)

@@ -75,6 +75,8 @@ public struct TitleRecord: Sendable {
   /// Names its random streams: planned titles and others count for themselves, so that one more moves no other.
   let identity: UInt64
 
+  /// Its number in the catalog, if viewers watch it.
+  package internal(set) var catalogTitle: Int?
   /// How far it has come.
   public internal(set) var stage = TitleStage.waiting
   /// Why it failed.

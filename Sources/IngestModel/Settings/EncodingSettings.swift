@@ -147,6 +147,8 @@ public struct CodecSettings: SettingsGroup, Equatable {
 public struct PublishingSettings: SettingsGroup, Equatable {
   /// Checks and the entry into catalog and search.
   public var delay = SimDuration.milliseconds(30_000)
+  /// Share of the viewers of an unpublished title who watch its highlights instead.
+  package var watchHighlights = 0.0
 
   /// Half a minute.
   public init() {}
@@ -156,6 +158,10 @@ public struct PublishingSettings: SettingsGroup, Equatable {
     SettingsTable<PublishingSettings>("Publication after the last task.")
       .duration(
         "delay", \.delay.nanoseconds, 0...86_400_000_000_000,
-        "Time for final checks and for the entry into catalog and search.")
+        "Time for final checks and for the entry into catalog and search."
+      )
+      .fraction(
+        "watch_highlights", \.watchHighlights,
+        "Share of the viewers who watch a title's highlights if these are encoded and the title is not yet published.")
   }
 }

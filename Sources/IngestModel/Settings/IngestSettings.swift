@@ -9,6 +9,8 @@ public struct IngestSettings: SettingsGroup, Equatable {
   public var bursts: [UploadBurstSettings] = []
   /// Titles that are known beforehand, each with its own deadline.
   public var planned: [PlannedTitleSettings] = []
+  /// `nil` if the releases of the catalog do not go through ingest.
+  package var releases: ReleaseUploadSettings?
   /// Mixture of the urgencies of the other titles.
   public var classes: [TitleClassSettings] = [TitleClassSettings()]
   /// Length, size and complexity of what is uploaded.
@@ -41,6 +43,10 @@ public struct IngestSettings: SettingsGroup, Equatable {
       .rate("uploads", \.uploadsPerSecond, 0...1_000, "Base upload rate of the whole platform (Poisson).")
       .list("bursts", \.bursts, 0...64, "Periods with extra uploads.")
       .list("planned", \.planned, 0...1_000, "Scheduled titles, each with its own deadline.")
+      .optionalGroup(
+        "releases", \.releases,
+        "Uploads each of catalog.releases, which is placed and watched only once it is published."
+      )
       .list("classes", \.classes, 1...16, "Priority classes of the other titles.")
       .group("source", \.source, "Length, size and complexity of what is uploaded.")
       .choice("upload", \.upload, "Whether an uploader waits for processing (synchronous) or only for the transfer.")

@@ -18,13 +18,13 @@ struct UploadArrivals: Sendable {
   private var timeS = 0.0
 
   /// - Parameters:
-  ///   - start: Time of day at which the run starts.
+  ///   - starts: When each burst begins.
   ///   - duration: Length of the run.
-  init(_ settings: IngestSettings, start: SimDuration, duration: SimDuration, stream: RandomStream) {
+  init(_ settings: IngestSettings, starts: [SimTime], duration: SimDuration, stream: RandomStream) {
     self.stream = stream
     let endS = duration.seconds
-    let bursts = settings.bursts.map { burst in
-      let from = IngestClock.sinceStart(burst.at, start: start).seconds
+    let bursts = zip(settings.bursts, starts).map { burst, start in
+      let from = start.seconds
       return (from: from, to: from + burst.lasts.seconds, perSecond: burst.uploadsPerSecond)
     }
     var edges = [0.0, endS]

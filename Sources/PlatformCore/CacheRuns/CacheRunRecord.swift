@@ -48,7 +48,7 @@ struct CacheRunRecord {
       sites: sites, providers: topology.providers.compactMap(place), origin: origin,
       regionals: Array(middle.prefix(topology.regionals.count)),
       shield: middle.dropFirst(topology.regionals.count).first,
-      components: [], obstacle: nil,
+      components: schedule.ends.last == .zero + scenario.duration ? world.ingestRecords : [], obstacle: nil,
       logs: sites.map { log("edge", $0.index, $0.traffic.map(\.cache.fetched)) } + [
         log("origin", sites.count, traffic.atOrigin.transfers)
       ],

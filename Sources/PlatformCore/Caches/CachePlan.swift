@@ -70,6 +70,7 @@ final class CachePlan: @unchecked Sendable {
     let cache = cache(
       servers, settings, parent: parent, latency: scenario.backhaulLatency(ofSite: site),
       faults: CacheFaults(scenario: scenario, site: site))
+    cache.fills.publications = world.publications
     cache.planner = filling.map(SiteFilling.init)
     if placesDaily {
       let forecast = forecast(ofSite: site)

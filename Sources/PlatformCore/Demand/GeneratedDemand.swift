@@ -10,9 +10,13 @@ final class GeneratedDemand: DemandSource, @unchecked Sendable {
   let identity: RunIdentity
   private let players: PlayerMix?
   private let shares: [Double]
+  private let publications: Publications?
 
-  init(scenario: Scenario, catalog: Catalog, audiences: [RegionalAudience], players: PlayerMix?, identity: RunIdentity)
-  {
+  init(
+    scenario: Scenario, catalog: Catalog, audiences: [RegionalAudience], players: PlayerMix?,
+    publications: Publications?, identity: RunIdentity
+  ) {
+    self.publications = publications
     self.scenario = scenario
     self.catalog = catalog
     self.audiences = audiences
@@ -25,10 +29,12 @@ final class GeneratedDemand: DemandSource, @unchecked Sendable {
   func share(ofSite site: Int) -> Double { shares[site] }
 
   func sessions(ofSite site: Int, share: Double) -> [SiteDemand] {
-    Demand(scenario: scenario, ofSite: site, share: share).processes(
+    var processes = Demand(scenario: scenario, ofSite: site, share: share).processes(
       site: site, catalog: catalog, audience: audiences[scenario.regionNumber(ofSite: site)],
       sessionSample: scenario.output.sessionSample, frameSample: scenario.player.frameSample,
       cmcdSample: scenario.player.cmcdSample, players: players, identity: identity)
+    for index in processes.indices { processes[index].planner.publications = publications }
+    return processes
   }
 
   func sessions(ofSite site: Int, share: Double, before length: SimDuration) -> SiteDemand {

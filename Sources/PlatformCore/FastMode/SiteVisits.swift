@@ -27,10 +27,8 @@ final class SiteVisits {
     var totals: Totals
     var departures: [SimTime]
 
-    func admission(of plan: SessionPlan, at now: SimTime, before end: SimTime, _ stream: inout RandomStream)
-      -> Admission?
-    {
-      entrance.admission(of: plan, at: now, before: end, &stream)
+    func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> Admission {
+      entrance.admission(of: plan, at: now, &stream)
     }
 
     mutating func session(_ plan: SessionPlan, from start: SimTime, to end: SimTime, firstRun: VisitRun?) {

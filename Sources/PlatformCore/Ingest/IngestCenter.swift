@@ -5,9 +5,9 @@ package import SimEngine
 /// Where titles come into the platform: the ingest pipeline as a partition of its own.
 ///
 ///     uploads -> [pipeline] -> published titles --published--> search
-///                                               '--released--> every edge site, for the one that viewers wait for
 ///
 /// It is always simulated whole: its load comes from uploaders, not from viewers, and a title cannot be thinned.
+/// Sites and caches need no messages from it, because they read the same times from `Publications`.
 typealias IngestCenter = StatePartition<IngestCenterState>
 
 /// What happens in the ingest partition.
@@ -29,10 +29,11 @@ enum IngestCenterEvent: PartitionEvent {
 struct IngestCenterState: PartitionState, ~Copyable {
   private var queue: EventQueue<IngestCenterEvent>
   private var pipeline: IngestPipeline
-  private let directory: PartitionDirectory
-  private let askers: Askers
-  /// Number in the catalog of the title that viewers wait for, and its position among the planned ones.
-  private let premiere: (title: UInt32, planned: Int)?
+  /// The services whose search lists new titles.
+  private let search: (address: PartitionIndex, latency: SimDuration)?
+  private let earlyPlays: (_ end: SimTime) -> EarlyPlays?
+  /// The position of the premiere among the planned titles.
+  private let premiere: Int?
   private let observation: ObservationSchedule
   private let cores: Int
   private let names: [String]
@@ -42,25 +43,18 @@ struct IngestCenterState: PartitionState, ~Copyable {
 
   /// - Parameter address: Number of the partition in the directory.
   init(
-    scenario: Scenario, settings: IngestSettings, catalog: Catalog, keyframes: KeyframeSource?, address: PartitionIndex,
-    directory: PartitionDirectory, askers: Askers, run: RunIdentity
+    _ plan: IngestPlan, address: PartitionIndex, search: (address: PartitionIndex, latency: SimDuration)? = nil,
+    run: RunIdentity, earlyPlays: @escaping (_ end: SimTime) -> EarlyPlays? = { _ in nil }
   ) {
     queue = EventQueue(backing: run.queue)
-    pipeline = IngestPipeline(
-      settings, start: scenario.start, duration: scenario.duration, keyframes: keyframes,
-      outages: scenario.failures(of: WorkersFailure.self).map { failure in
-        WorkerOutage(
-          at: scenario.moment(failure.span.at), share: failure.share, duration: failure.span.duration,
-          ramp: failure.ramp)
-      }, seed: run.seed, replication: run.replication)
-    self.directory = directory
+    pipeline = plan.makePipeline()
     outbox = Outbox(of: address)
-    self.askers = askers
-    let planned = settings.planned.firstIndex { $0.isPremiere }
-    premiere = planned.flatMap { planned in catalog.premiereTitle.map { (UInt32($0), planned) } }
-    observation = ObservationSchedule(scenario: scenario)
-    cores = settings.workers.cores
-    names = settings.planned.map(\.name)
+    self.search = search
+    self.earlyPlays = earlyPlays
+    premiere = plan.settings.planned.firstIndex { $0.isPremiere }
+    observation = plan.observation
+    cores = plan.settings.workers.cores
+    names = plan.settings.planned.map(\.name)
     record = EventRecord("ingest", named: "ingest", at: address, run: run)
     queue.schedule(.snapshot, at: observation.next(after: .zero))
     scheduleTimers()
@@ -89,24 +83,12 @@ struct IngestCenterState: PartitionState, ~Copyable {
     pipeline.takeTimers { event, at in queue.schedule(.pipeline(event), at: at) }
   }
 
-  /// Tells the search of new titles, and the sites of the one that their viewers wait for.
+  /// Notifies the search of new titles.
   private mutating func announce(at now: SimTime) {
     var published = 0
-    var isPremiereThere = false
-    pipeline.takePublications { [premiere] publication in
-      published += 1
-      if let premiere, publication.planned == premiere.planned { isPremiereThere = true }
-    }
-    if let services = directory.services {
-      for _ in 0..<published { send(.published, to: services, at: now) }
-    }
-    guard isPremiereThere, let premiere else { return }
-    for site in directory.sites { send(.released(title: premiere.title), to: PartitionIndex(site), at: now) }
-  }
-
-  /// Sends a message, which takes as long as one from there.
-  private mutating func send(_ body: PlatformMessage.Body, to: PartitionIndex, at now: SimTime) {
-    outbox.send(body, to: to, after: askers.latency(to: to), at: now)
+    pipeline.takePublications { _ in published += 1 }
+    guard let search else { return }
+    for _ in 0..<published { outbox.send(.published, to: search.address, after: search.latency, at: now) }
   }
 
   mutating func receive(_: PlatformMessage) { preconditionFailure("nobody sends anything to ingest") }
@@ -120,12 +102,13 @@ struct IngestCenterState: PartitionState, ~Copyable {
     checkInvariants(at: now)
   }
 
-  mutating func finish(at end: SimTime) -> ComponentRecord {
+  mutating func finish(at end: SimTime) -> ComponentRecord { .ingest(results(at: end)) }
+
+  mutating func results(at end: SimTime) -> IngestRecord {
     if snapshots.last?.at != end { takeSnapshot(at: end) }
-    return .ingest(
-      IngestRecord(
-        snapshots: snapshots, titles: pipeline.titles, cores: cores, names: names, premiere: premiere?.planned,
-        warmup: observation.warmup, end: end, violations: record.violations))
+    return IngestRecord(
+      snapshots: snapshots, titles: pipeline.titles, cores: cores, names: names, premiere: premiere,
+      warmup: observation.warmup, end: end, violations: record.violations, earlyPlays: earlyPlays(end))
   }
 }
 
@@ -143,6 +126,8 @@ package struct IngestRecord: Sendable {
   package let end: SimTime
   /// Invariants that broke, in order.
   package let violations: [String]
+  /// `nil` unless viewers depend on ingest.
+  package var earlyPlays: EarlyPlays?
 }
 
 /// What the pipeline had counted, and what was in it, at one moment.

@@ -75,8 +75,6 @@ struct PlatformMessage: BitwiseCopyable {
     case moved(UnsafeMutablePointer<Traveller>)
     /// A title has entered the catalog; the search learns of it.
     case published
-    /// A title that was announced can be watched from now on.
-    case released(title: UInt32)
     /// A viewer wants to watch.
     case startSession(StartRequest)
     /// The services' answer.

@@ -54,7 +54,7 @@ extension [any PlatformPartition] {
 }
 
 /// The moments at which a partition looks at its totals: the end of each interval, and the end of the warm-up.
-struct ObservationSchedule: Sendable {
+struct ObservationSchedule: Sendable, Equatable {
   let interval: SimDuration
   let warmup: SimDuration
 

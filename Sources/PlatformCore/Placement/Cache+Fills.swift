@@ -18,7 +18,7 @@ package struct FillTotals: RunningTotals {
 /// A file on its way to a server.
 private struct FileFill {
   let server: Int
-  let step: FillStep
+  var step: FillStep
   var requested = (segments: 0, bytes: Int64(0))
 }
 
@@ -56,11 +56,18 @@ struct FillTransfer {
 ///
 /// They pause while their server or the origin is down, and what is left at the end of the window counts as missed.
 /// A full upstream link does not slow them down.
+/// Room is kept for a title that is not yet published, and its fill begins at publication, even outside the window.
 struct FillQueue {
   fileprivate var files: ArraySlice<FileFill> = []
   /// Files whose server is down, and the next moment at which one may return.
   fileprivate var suspended: [FileFill] = []
   fileprivate var retryAt = SimTime.distantFuture
+  /// Files that wait for their title, and the earliest of their publications.
+  fileprivate var unpublished: [FileFill] = []
+  fileprivate var nextPublication = SimTime.distantFuture
+  /// `nil` if all titles are available.
+  var publications: Publications?
+  fileprivate var window = SimDuration.zero
   fileprivate var windowEnd = SimTime.distantFuture
   fileprivate var bitsPerSecond = 1.0
   /// When the last piece has arrived, or a pause ends.
@@ -73,6 +80,25 @@ struct FillQueue {
   mutating func discardPieces(on server: Int) {
     for index in files.indices where files[index].server == server { files[index].requested = (0, 0) }
     for index in suspended.indices where suspended[index].server == server { suspended[index].requested = (0, 0) }
+  }
+
+  /// Sets a file aside if its title is not yet published; returns whether it did.
+  fileprivate mutating func postpone(_ file: FileFill, at now: SimTime) -> Bool {
+    guard let time = publications?.time(of: file.step.file.title), time > now else { return false }
+    unpublished.append(file)
+    unpublished[unpublished.count - 1].step.withdrawals = []
+    nextPublication = min(nextPublication, time)
+    return true
+  }
+
+  /// Queues the files that have just been published, behind the one that is under way.
+  fileprivate mutating func queuePublished(at now: SimTime) {
+    nextPublication = .distantFuture
+    var published: [FileFill] = []
+    for file in unpublished.takeAll() where !postpone(file, at: now) { published.append(file) }
+    if freeAt == .distantFuture { windowEnd = now + window }
+    if files.isEmpty { freeAt = now }
+    files.insert(contentsOf: published, at: min(files.startIndex + 1, files.endIndex))
   }
 
   /// Counts all that has not been requested as missed.
@@ -90,11 +116,14 @@ extension Cache {
   private static let largestPiece = 64
 
   /// When a piece arrives or the planner has work to do.
-  var nextFillTime: SimTime { min(fills.freeAt, planner?.nextStep ?? .distantFuture) }
+  var nextFillTime: SimTime { min(fills.freeAt, fills.nextPublication, planner?.nextStep ?? .distantFuture) }
 
   /// Replaces the fills that are under way by those of a new plan.
   private func startFills(_ planned: PlannedFills, bitsPerSecond: Int64, at now: SimTime) {
     fills.cancel()
+    fills.unpublished = []
+    fills.nextPublication = .distantFuture
+    fills.window = planned.window
     // Servers share the rate, so their files are interleaved.
     let order = planned.files.indices.sorted {
       (planned.files[$0].step.arrivalNanoseconds, $0) < (planned.files[$1].step.arrivalNanoseconds, $1)
@@ -109,6 +138,10 @@ extension Cache {
   /// Makes the plans and the fills that are due before a time.
   func fill(before end: SimTime) {
     while case let now = nextFillTime, now < end {
+      if now == fills.nextPublication {
+        fills.queuePublished(at: now)
+        continue
+      }
       guard now < fills.freeAt else {
         continueFills(at: now)
         continue
@@ -132,6 +165,9 @@ extension Cache {
       if !servers.isUp(file.server) {
         fills.suspended.append(file)
         fills.retryAt = faults.nextOutage(after: now)
+      } else if fills.postpone(file, at: now) {
+        // Later files of the plan count on the room that is left over.
+        makeRoom(for: file.step, on: file.server)
       } else if file.requested.segments == catalog.segments(ofTitle: file.step.file.title) {
         place(file.step, on: file.server)
       } else {
@@ -163,11 +199,15 @@ extension Cache {
     fills.freeAt = now + duration
   }
 
-  private func place(_ step: FillStep, on server: Int) {
+  private func makeRoom(for step: FillStep, on server: Int) {
     for file in step.withdrawals {
       servers.withdraw(
         file, bytes: catalog.fileBytes(title: file.title, representation: file.representation), from: server)
     }
+  }
+
+  private func place(_ step: FillStep, on server: Int) {
+    makeRoom(for: step, on: server)
     guard servers.placed(on: server).storedBytes + step.bytes <= servers.pinnedCapacityBytes(of: server) else { return }
     _ = servers.place(step.file, bytes: step.bytes, on: server)
   }

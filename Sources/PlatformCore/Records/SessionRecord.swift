@@ -19,7 +19,7 @@ public struct SessionRecord: Sendable {
 
   /// Edge site at which the viewer arrived.
   public var site: Int
-  /// `regular`, `premiere` or `live`.
+  /// `regular`, `premiere`, `highlights` or `live`.
   public var process: String
   /// Number of the session within its arrival process at its site, from 1.
   public var number: UInt64
@@ -65,6 +65,7 @@ public struct SessionRecord: Sendable {
     arrivedAt = viewer.arrivedAt
     title = Int(viewer.choice.title)
     process = title >= catalog.firstLiveTitle ? "live" : catalog.isPremiere(title) ? "premiere" : "regular"
+    if viewer.visit.watchesHighlights { process = "highlights" }
     accessClass = Int(viewer.choice.accessClass)
     device = devices[Int(viewer.choice.device)].name
     codec = catalog.codecNames[Int(viewer.choice.codec)]

@@ -119,6 +119,7 @@ struct JumpHabits {
 
   /// Time from `time` to a viewer's next jump or pause, and the draws that it took; `nil` if there is none.
   func wait(of viewer: Viewer, at time: SimTime) -> (SimDuration, draws: UInt64)? {
+    if viewer.visit.watchesHighlights { return nil }
     if recording != nil {
       guard let action = action(of: viewer) else { return nil }
       return (max(.zero, .seconds(action.atS) - viewer.player.buffer.playhead(at: time)), 0)

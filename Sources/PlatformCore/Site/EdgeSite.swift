@@ -214,7 +214,6 @@ struct EdgeSiteState: PartitionState {
     switch message.body {
     case .answer(let reply): event = .answered(reply)
     case .moved(let viewer): event = .moved(viewer)
-    case .released: event = .released
     case .sessionStarted(let reply): event = .servicesAnswer(reply: entrance.keep(reply))
     case .startOverdue(let reply): event = .startIsOverdue(reply: entrance.keep(reply))
     case .positionReply(let reply):

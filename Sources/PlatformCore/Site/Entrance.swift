@@ -6,18 +6,19 @@
 //           -> or the cluster, where there are no services: positionReply --> mayWatch
 
 import BackendModel
-import IngestModel
 import PlayerModel
 import Scenarios
 import SimEngine
 
 /// The way into a site: what its viewers say to the services and to the cluster that keeps their positions, and the
-/// title that is not there yet.
+/// titles that are not yet published.
 struct Entrance {
   /// What viewers do at the services' door; `nil` in a platform without services.
   private var desk: StartUpDesk?
-  /// The title that ingest has yet to publish, if viewers wait for one.
-  private var awaited: AwaitedTitle?
+  /// `nil` if all titles are available.
+  private let publications: Publications?
+  /// The viewers of unpublished titles in order of arrival, by the time of publication.
+  private var waiting: [SimTime: [ViewerRef]] = [:]
   /// Answers of the services that are on their way, by the number that their events carry.
   private var replies = Slab<StartReply>()
   private let services: PartitionIndex?
@@ -36,7 +37,7 @@ struct Entrance {
   private var concluded: [StartUpBoard.Course] = []
 
   init(
-    scenario: Scenario, catalog: Catalog, scale: PlatformScale, directory: PartitionDirectory, site: Int,
+    scenario: Scenario, publications: Publications?, scale: PlatformScale, directory: PartitionDirectory, site: Int,
     board: StartUpBoard?, run: RunIdentity
   ) {
     asksServices = scale.asksServices(site)
@@ -45,8 +46,7 @@ struct Entrance {
     delayedAfter = hasParts ? scenario.viewers.patience.startupGrace : nil
     copies = run.key(entity: "edge-\(site)/services", purpose: "copies")
     desk = StartUpDesk(scenario: scenario, scale: scale, site: site, run: run)
-    let isAwaited = scenario.ingest?.planned.contains { $0.isPremiere } ?? false
-    awaited = isAwaited ? catalog.premiereTitle.map { AwaitedTitle(title: UInt32($0)) } : nil
+    self.publications = publications
     services = directory.services
     positions = directory.services == nil ? directory.cluster : nil
     latency = scenario.backhaulLatency(ofSite: site)
@@ -83,7 +83,7 @@ struct Entrance {
   private mutating func startLikeOthers(_ ref: ViewerRef, _ audience: inout SiteAudience, at now: SimTime) {
     let viewer = audience.viewers.at(ref.slot)
     var stream = RandomStream(copies.child(UInt64(viewer.pointee.name.process)).child(viewer.pointee.name.number))
-    guard let course = board?.course(at: now, resumes: viewer.pointee.firstSegment > 0, &stream) else {
+    guard let course = board?.course(at: now, resumes: viewer.pointee.resumes, &stream) else {
       mayWatch(ref, &audience, at: now)
       return
     }
@@ -92,7 +92,9 @@ struct Entrance {
     if course.startUp.isGivenUp { audience.observer.totals.lostToServices += 1 }
     if course.isAdmitted {
       viewer.pointee.patience.startupEnds = now + max(course.patience, course.length)
-      if course.startUp.hasNoPosition { viewer.pointee.startFromBeginning(audience.profile) }
+      if course.startUp.hasNoPosition, !viewer.pointee.visit.watchesHighlights {
+        viewer.pointee.startFromBeginning(audience.profile)
+      }
       mayWatch(ref, &audience, at: now + course.length)
     } else {
       viewer.pointee.patience.startupEnds = now + course.length
@@ -101,20 +103,16 @@ struct Entrance {
     }
   }
 
-  /// The same for a visit; `nil` if it waits for its title beyond `end`.
-  func admission(of plan: SessionPlan, at now: SimTime, before end: SimTime, _ stream: inout RandomStream)
-    -> Admission?
-  {
-    var admission = Admission(at: now, patience: plan.startupPatience)
-    if let course = board?.course(at: now, resumes: plan.firstSegment > 0, &stream) {
-      guard course.isAdmitted else { return Admission(at: .distantFuture, patience: course.length) }
-      admission = Admission(
-        at: now + course.length, patience: max(course.patience, course.length),
-        startsFromBeginning: course.startUp.hasNoPosition)
+  /// The same for a visit.
+  func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> Admission {
+    let mayResume = !plan.visit.watchesHighlights
+    guard let course = board?.course(at: now, resumes: mayResume && plan.firstSegment > 0, &stream) else {
+      return Admission(at: now, patience: plan.startupPatience)
     }
-    guard awaited?.title == UInt32(plan.title) else { return admission }
-    admission.at = max(admission.at, awaited?.releasedAt ?? .distantFuture)
-    return admission.at == .distantFuture && now + admission.patience >= end ? nil : admission
+    guard course.isAdmitted else { return Admission(at: .distantFuture, patience: course.length) }
+    return Admission(
+      at: now + course.length, patience: max(course.patience, course.length),
+      startsFromBeginning: mayResume && course.startUp.hasNoPosition)
   }
 
   /// A start-up has ended, one way or the other: others may go like it.
@@ -122,7 +120,7 @@ struct Entrance {
     guard asksServices, board != nil, viewer.stage == .arriving else { return }
     concluded.append(
       StartUpBoard.Course(
-        arrivedAt: viewer.arrivedAt, resumes: viewer.firstSegment > 0 || viewer.startUp.hasNoPosition,
+        arrivedAt: viewer.arrivedAt, resumes: viewer.resumes || viewer.startUp.hasNoPosition,
         length: time - viewer.arrivedAt, isAdmitted: isAdmitted,
         patience: viewer.patience.startupEnds - viewer.arrivedAt, startUp: viewer.startUp))
   }
@@ -137,18 +135,19 @@ struct Entrance {
   private mutating func mayWatch(_ viewer: ViewerRef, _ audience: inout SiteAudience, at time: SimTime) {
     conclude(audience.viewers.at(viewer.slot).pointee, isAdmitted: true, at: time)
     audience.viewers.at(viewer.slot).pointee.stage = .admitted
-    if awaited?.holds(viewer, for: Int(audience.viewers.at(viewer.slot).pointee.choice.title)) == true {
-      audience.observer.totals.arrivedEarly += 1
-    } else {
-      audience.begin(slot: viewer.slot, at: time)
-    }
+    let record = audience.viewers.at(viewer.slot)
+    guard let start = publications?.start(of: Int(record.pointee.choice.title), for: record.pointee.visit), start > time
+    else { return audience.begin(slot: viewer.slot, at: time) }
+    audience.observer.totals.arrivedEarly += 1
+    guard start < record.pointee.patience.startupEnds else { return }
+    if waiting[start] == nil { audience.clock.queue.schedule(.released, at: start) }
+    waiting[start, default: []].append(viewer)
   }
 
-  /// The title that viewers wait for is there.
+  /// A title that viewers wait for is published.
   mutating func release(_ audience: inout SiteAudience, at now: SimTime) {
-    for ref in awaited?.release(at: now) ?? [] where audience.viewers.isPresent(ref) {
-      let viewer = audience.viewers.at(ref.slot).pointee
-      audience.begin(slot: ref.slot, at: max(now, viewer.arrivedAt + viewer.startUp.answered))
+    for ref in waiting.removeValue(forKey: now) ?? [] where audience.viewers.isPresent(ref) {
+      audience.begin(slot: ref.slot, at: now)
     }
   }
 
@@ -165,7 +164,7 @@ struct Entrance {
     let viewer = audience.viewers.at(ref.slot)
     let timeout = now + desk.use.timeout
     let request = viewer.pointee.startUp.ask(
-      as: ref, resumes: viewer.pointee.firstSegment > 0, deadline: min(timeout, viewer.pointee.patience.startupEnds))
+      as: ref, resumes: viewer.pointee.resumes, deadline: min(timeout, viewer.pointee.patience.startupEnds))
     outbox.send(.startSession(request), to: services, after: latency, at: now + viewer.pointee.halfRoundTrip)
     audience.clock.queue.schedule(.servicesTimeOut(ref, attempt: request.attempt), at: timeout)
   }
@@ -208,7 +207,7 @@ struct Entrance {
     }
     let atPlayer = now + viewer.pointee.halfRoundTrip
     viewer.pointee.startUp.succeeded(reply, after: atPlayer - viewer.pointee.arrivedAt)
-    if !reply.foundPosition {
+    if !reply.foundPosition, !viewer.pointee.visit.watchesHighlights {
       viewer.pointee.startFromBeginning(audience.profile)
       viewer.pointee.startUp.hasNoPosition = true
     }
@@ -298,4 +297,9 @@ struct Entrance {
     guard let services, asksServices, viewer.player.buffer.hasStarted else { return }
     outbox.send(.endSession(member: viewer.startUp.member), to: services, after: latency, at: now)
   }
+}
+
+extension Viewer {
+  /// Whether the session starts at a stored position.
+  fileprivate var resumes: Bool { firstSegment > 0 && !visit.watchesHighlights }
 }

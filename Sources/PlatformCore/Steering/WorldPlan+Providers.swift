@@ -28,7 +28,7 @@ extension WorldPlan {
               frameSample: scenario.player.frameSample, cmcdSample: scenario.player.cmcdSample, players: players,
               identity: identity), earlier: nil,
             entrance: Entrance(
-              scenario: scenario, catalog: catalog, scale: scale, directory: directory, site: index, board: board,
+              scenario: scenario, publications: nil, scale: scale, directory: directory, site: index, board: board,
               run: identity),
             steering: steering,
             linkCourse: LinkCourse(scenario: plain, site: index, trace: nil, run: identity),

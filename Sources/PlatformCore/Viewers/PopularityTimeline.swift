@@ -160,6 +160,11 @@ struct PopularityTimeline: Sendable {
   /// Whether a title is a release, and not one from which the model began.
   func isRelease(_ title: Int) -> Bool { releaseHours[title] != .min }
 
+  /// All releases in time order, those before the run included.
+  var releaseTimes: [(title: Int, time: SimTime)] {
+    releases.map { ($0.title, SimTime.seconds(Double(releaseHours[$0.title]) * 3_600)) }
+  }
+
   func isAvailable(_ title: Int, at time: SimTime) -> Bool { releaseHours[title] <= Self.hour(of: time) }
 
   private func isAnnounced(_ title: Int) -> Bool {

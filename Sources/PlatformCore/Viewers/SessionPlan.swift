@@ -43,13 +43,15 @@ struct SessionPlan {
 
 /// Names the random streams of a viewer's visit, which has one session for each episode.
 struct VisitIdentity: BitwiseCopyable, Sendable {
-  enum Purpose: UInt64 { case title, line, lineStart, lineChanges, startup, nextEpisode, visit }
+  enum Purpose: UInt64 { case title, line, lineStart, lineChanges, startup, nextEpisode, visit, highlights }
 
   private let key: StreamKey
   /// Sessions of the visit before this one.
   var episode: UInt16 = 0
   /// Whether the viewer means to watch this session's title to the end.
   var seesEnd = false
+  /// Whether the session shows only the highlights of an unpublished title.
+  var watchesHighlights = false
 
   init(key: StreamKey) { self.key = key }
 
@@ -85,6 +87,8 @@ struct SessionPlanner {
   var listed: ListedTerms?
   /// What those of a live channel have on top.
   var live: LiveCrowd?
+  /// `nil` if all titles are available.
+  var publications: Publications?
   private let titles: AliasTable
   private let isForeign: [Bool]
   private let accessSampler: AliasTable
@@ -154,6 +158,7 @@ struct SessionPlanner {
       stallPatience: .seconds(max(0.1, stallPatienceS)),
       draws: stream.draws, samples: samples, visit: visit)
     if let recorded { listed?.complete(&plan, with: recorded) }
+    publications?.offerHighlights(to: &plan, at: time)
     return plan
   }
 

@@ -80,7 +80,7 @@ final class VisitModel: Sendable {
       let action = listed.popFirst()
       if let action {
         wait = max(.zero, .seconds(action.atS) - playback.playhead)
-      } else if recording == nil, let seeks, playback.now < seeksUntil {
+      } else if recording == nil, let seeks, playback.now < seeksUntil, !plan.visit.watchesHighlights {
         wait += .seconds(min(1e7, stream.exponential(mean: 3_600 / seeks.perHour)))
       } else {
         wait = playback.remaining

@@ -4,9 +4,8 @@ import SimEngine
 
 /// What takes the visits of a `VisitStream`: the history, a site of a fast run, or the forecast of a site's traffic.
 protocol VisitSink {
-  /// When a session may start; `nil` if that is not known before `end`.
-  func admission(of plan: SessionPlan, at now: SimTime, before end: SimTime, _ stream: inout RandomStream)
-    -> Admission?
+  /// When the services let a session start.
+  func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> Admission
   /// A session has arrived; `firstRun` is `nil` if it requests nothing.
   mutating func session(_ plan: SessionPlan, from start: SimTime, to end: SimTime, firstRun: VisitRun?)
   /// The runs whose requests before `end` are about to be made.
@@ -16,9 +15,7 @@ protocol VisitSink {
 }
 
 extension VisitSink {
-  func admission(of plan: SessionPlan, at now: SimTime, before end: SimTime, _ stream: inout RandomStream)
-    -> Admission?
-  {
+  func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> Admission {
     Admission(at: now, patience: plan.startupPatience)
   }
 
@@ -46,7 +43,8 @@ final class VisitStream: @unchecked Sendable {
   /// The time of the run at which the processes have their time zero.
   private let start: SimDuration
   private let followsEverySwitch: Bool
-  /// Later episodes, and sessions that wait for a title.
+  private let publications: Publications?
+  /// Later episodes.
   @exclusivity(unchecked) private var pending: [(plan: SessionPlan, at: SimTime)] = []
   @exclusivity(unchecked) private var runs: [VisitRun] = []
 
@@ -60,6 +58,7 @@ final class VisitStream: @unchecked Sendable {
     followsEverySwitch = isPrefetched
     self.model = model
     self.start = start
+    publications = demand.first?.planner.publications
     processes = demand.map { demand in
       var process = Process(demand: demand, played: rate.map { PlayedArrivals(oneIn: $0, of: demand.planner) })
       process.demand.planner.cmcdSample = 0
@@ -97,7 +96,9 @@ final class VisitStream: @unchecked Sendable {
     // Episodes that these sessions lead to are appended, and looked at in the same pass.
     var (index, kept) = (0, 0)
     while index < pending.count {
-      if pending[index].at >= end || !begin(pending[index].plan, at: pending[index].at, before: end, &sink) {
+      if pending[index].at < end {
+        begin(pending[index].plan, at: pending[index].at, &sink)
+      } else {
         pending.swapAt(kept, index)
         kept += 1
       }
@@ -127,24 +128,20 @@ final class VisitStream: @unchecked Sendable {
       process.nextArrival = process.demand.arrivals.next().map { $0 + start }
       if process.played?.contains(number) == true { continue }
       let plan = process.demand.planner.plan(arrival: number, at: at, recorded: recorded)
-      if !begin(plan, at: at, before: end, &sink) { pending.append((plan, at)) }
+      begin(plan, at: at, &sink)
     }
   }
 
-  /// Returns `false` if the session has to wait beyond `end`.
-  private func begin(
-    _ plan: SessionPlan, at now: SimTime, before end: SimTime,
-    _ sink: inout some VisitSink
-  ) -> Bool {
+  private func begin(_ plan: SessionPlan, at now: SimTime, _ sink: inout some VisitSink) {
     var stream = RandomStream(plan.visit.key(.visit))
-    guard let admission = sink.admission(of: plan, at: now, before: end, &stream) else { return false }
+    var admission = sink.admission(of: plan, at: now, &stream)
+    if let publications { admission.at = max(admission.at, publications.start(of: plan.title, for: plan.visit)) }
     let first = runs.count
     let outcome = model.visit(
       plan, arrivedAt: now, admission: admission,
       followsEverySwitch: followsEverySwitch, &stream, into: &runs)
     sink.session(plan, from: now, to: outcome.leavesAt, firstRun: runs[first...].first)
     planNextEpisode(after: plan, outcome)
-    return true
   }
 
   @inline(__always)

@@ -21,6 +21,7 @@ enum KeyRole {
       services.relational.cache_hit services.object_store.durability.annual_failures \
       ingest.uploads ingest.bursts ingest.planned ingest.source ingest.transfer.part_failure ingest.inspection.rejected \
       ingest.workers.fails_after ingest.workers.preempted_after ingest.scheduler.failure ingest.scheduler.stragglers \
+      ingest.publishing.watch_highlights \
       cluster.load cluster.events cluster.keys cluster.latency cluster.jitter cluster.loss
       """
     return Dictionary(

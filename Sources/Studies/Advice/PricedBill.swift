@@ -31,6 +31,7 @@ struct Price: Hashable {
     "disk_per_tb": ("disk space", "per TB"), "port_per_gbps": ("port capacity", "per Gbit/s a month"),
     "fixed_month": ("fixed overhead", "a month"), "setup": ("the set-up", "once"),
     "encoding_per_hour": ("encoding", "per hour and codec"),
+    "origin_storage_per_gb_month": ("origin storage", "per GB a month"),
   ]
 }
 

@@ -60,7 +60,10 @@ extension Recommendation {
     func lacks(_ words: String...) -> Bool { !keys.contains { key in words.contains { key.contains($0) } } }
     func varies(_ prefix: String) -> Bool { decision.settings.paths.contains { $0.hasPrefix(prefix) } }
     var missing: [String] = []
-    if varies("catalog.codecs"), lacks("encoding") { missing.append("encoding and origin storage (encoding_per_hour)") }
+    if varies("catalog.codecs"), lacks("encoding") { missing.append("encoding (encoding_per_hour)") }
+    if varies("catalog.codecs") || varies("catalog.rungs"), lacks("origin_storage") {
+      missing.append("origin storage (origin_storage_per_gb_month)")
+    }
     if decision.candidates.contains(Metrics.regional.byteHitRatio), lacks("backbone", "midgress") {
       missing.append("traffic between the tiers (backbone)")
     }

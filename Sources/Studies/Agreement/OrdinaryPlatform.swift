@@ -42,6 +42,7 @@ struct OrdinaryPlatform {
       changes.append("policy=hot-title-placement:pinned-share=0.8")
     }
     otherCaches = "cdn.edge." + pick(changes)
+    drawIngest()
   }
 
   private mutating func pick(_ values: [String]) -> String { values[stream.below(values.count)] }
@@ -188,6 +189,26 @@ struct OrdinaryPlatform {
       #"[{"per_gb":[{"price":0.01}],"commitment":"100TB"}]"#, #"[{"per_mbps":1,"committed_rate":"500Mbit/s"}]"#)
     set("cdn.overflow", #"{"share":0.2}"#, #"{"above":0.15}"#, #"{"above":0.15,"of":"platform"}"#, "{}")
     maybe("cdn.overflow.regions", #"["x"]"#)
+  }
+
+  /// Ingest that publishes the premiere some minutes late, and its prices.
+  private mutating func drawIngest() {
+    let keys = Set(settings.map { $0.prefix { $0 != "=" } })
+    if keys.contains("cdn.prices.owned") {
+      maybe("cdn.prices.owned.origin_storage_per_gb_month", "0.02")
+      if maybe("cdn.prices.owned.encoding_per_hour", "1") {
+        maybe("cdn.prices.owned.encoding_factors", #"[{"codec":"h264","factor":2}]"#, chance: 0.5)
+      }
+    }
+    guard keys.contains("catalog.releases") || keys.contains("viewers.premiere"),
+      maybe("ingest", #"{"uploads":"2/h","source":{"rate":"20Mbit/s"},"workers":{"count":6}}"#, chance: 0.6)
+    else { return }
+    maybe("ingest.publishing.watch_highlights", "0.5", chance: 0.6)
+    maybe("ingest.scheduler.order", "fifo")
+    if keys.contains("catalog.releases") { set("ingest.releases.lead", "0s", "10min", "6h") }
+    if keys.contains("viewers.premiere") {
+      set("ingest.planned", #"[{"name":"p","at":"20:01","deadline":"20:10","length":"20min","premiere":true}]"#)
+    }
   }
 
   private mutating func drawPrices() {

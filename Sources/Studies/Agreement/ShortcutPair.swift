@@ -73,6 +73,8 @@ struct ShortcutPair {
         "network.edge_link_factor=20", "network.cross_traffic=null", "cdn.steering.by=dns", "cdn.steering.ttl=5s",
         "failures=[]",
       ]
+      // The played run starts at another time of day, and may not contain the premiere's upload.
+      common.removeAll { $0.hasPrefix("ingest.planned=") }
     }
   }
 

@@ -21,6 +21,14 @@ extension ComparisonResults {
       reasons[index] = ViewerHarm.reason(
         quality: (qualities[own ?? best], qualities[index]), rebuffering: (stalls[best], stalls[index]))
     }
+    // Lost plays lower the traffic, and so would look like a saving.
+    let lost = values(of: Metrics.earlyPlays.lost)
+    guard let punctual = Ranking(Metrics.earlyPlays.lost, of: self, demoting: oracles).subset?.ranked.first?.alternative
+    else { return reasons }
+    let sessions = Estimate(known: values(of: Metrics.arrivals.sessions)[punctual]).mean
+    for index in configurations.indices {
+      reasons[index] = ViewerHarm.reason(lostPlays: (lost[punctual], lost[index]), of: sessions) ?? reasons[index]
+    }
     return reasons
   }
 }
@@ -40,6 +48,12 @@ enum ViewerHarm {
       faults.append("rebuffering \(DisplayNumber.significant(100 * change, digits: 2)) points higher")
     }
     return faults.isEmpty ? nil : faults.joined(separator: ", ")
+  }
+
+  /// `nil` unless late publication loses more plays, by over 0.1 % of the sessions.
+  static func reason(lostPlays: Pair, of sessions: Double) -> String? {
+    guard let (_, change) = certainChange(lostPlays), change > 0.001 * sessions else { return nil }
+    return "\(DisplayNumber.significant(change, digits: 2)) more plays lost to late publication"
   }
 
   /// The best configuration's mean and the paired difference; `nil` if its 95 % interval includes zero.

@@ -1,0 +1,99 @@
+import IngestModel
+import Scenarios
+import SimEngine
+import Synchronization
+
+/// Everything that the ingest of a run depends on.
+///
+/// Ingest takes no messages, so it can be simulated before the run, once for all configurations with an equal plan.
+struct IngestPlan: Equatable, Sendable {
+  let settings: IngestSettings
+  let observation: ObservationSchedule
+  private(set) var schedule: UploadSchedule
+  private let duration: SimDuration
+  private let keyframes: KeyframeSource?
+  private let outages: [WorkerOutage]
+  private let seed: UInt64
+  private let replication: UInt64
+
+  /// `nil` without ingest.
+  init?(_ scenario: Scenario, catalog: Catalog, keyframes: KeyframeSource?, run: RunIdentity) {
+    guard scenario.kind == .platform, let settings = scenario.ingest else { return nil }
+    var observed = scenario
+    observed.output.interval = scenario.windowLength
+    self.settings = settings
+    self.keyframes = keyframes
+    observation = ObservationSchedule(scenario: observed)
+    duration = scenario.duration
+    seed = run.seed
+    replication = run.replication
+    outages = scenario.failures(of: WorkersFailure.self).map {
+      WorkerOutage(at: scenario.moment($0.span.at), share: $0.share, duration: $0.span.duration, ramp: $0.ramp)
+    }
+    schedule = UploadSchedule(settings, start: scenario.start)
+    schedule.bursts = settings.bursts.map { scenario.moment($0.at) }
+    for (index, planned) in settings.planned.enumerated() {
+      // A cache run has its events on the last day. An upload must stay before its deadline, even across that day's start.
+      let beforeDeadline = scenario.moment(planned.deadline) - schedule.uploads[index].lead
+      schedule.uploads[index].at = max(schedule.uploads[index].at, beforeDeadline)
+      if planned.isPremiere { schedule.uploads[index].catalogTitle = catalog.premiereTitle }
+    }
+    guard let releases = settings.releases else { return }
+    for (title, time) in catalog.timeline?.releaseTimes ?? [] where time > .zero && time - releases.lead >= .zero {
+      schedule.add(release: title, at: time, length: catalog.length(ofTitle: title), releases)
+    }
+  }
+
+  /// The pipeline at the start of the run.
+  func makePipeline() -> IngestPipeline {
+    IngestPipeline(
+      settings, schedule: schedule, duration: duration, keyframes: keyframes, outages: outages, seed: seed,
+      replication: replication)
+  }
+
+  /// The outcome of a plan; the first thread that needs it simulates it, and others wait.
+  final class Outcome: Sendable {
+    fileprivate let plan: IngestPlan
+    private let known = Mutex<IngestRecord?>(nil)
+
+    fileprivate init(_ plan: IngestPlan) { self.plan = plan }
+
+    var record: IngestRecord {
+      known.withLock { known in
+        let record = known ?? plan.simulate()
+        known = record
+        return record
+      }
+    }
+  }
+
+  private static let recent = Mutex<[Outcome]>([])
+  /// Limits on the outcomes that are kept, and on their titles and snapshots together.
+  private static let mostKept = (outcomes: 64, rows: 100_000.0)
+
+  private var expectedRows: Double {
+    Double(schedule.uploads.count) + settings.uploadsPerSecond * duration.seconds + duration / observation.interval
+  }
+
+  /// The same object for equal plans, unless many others were used between them.
+  var outcome: Outcome {
+    Self.recent.withLock { recent in
+      if let known = recent.last(where: { $0.plan == self }) { return known }
+      while recent.count >= Self.mostKept.outcomes
+        || recent.reduce(0, { $0 + $1.plan.expectedRows }) > Self.mostKept.rows
+      {
+        recent.removeFirst()
+      }
+      let outcome = Outcome(self)
+      recent.append(outcome)
+      return outcome
+    }
+  }
+
+  private func simulate() -> IngestRecord {
+    var center = IngestCenterState(
+      self, address: PartitionIndex(0), run: RunIdentity(seed: seed, replication: replication))
+    center.run(before: .zero + duration)
+    return center.results(at: .zero + duration)
+  }
+}
