@@ -154,7 +154,7 @@ struct QueueingTests {
     settings.uploadsPerSecond = 0.05
     func arrivals(_ settings: IngestSettings) -> [SimTime] {
       var process = UploadArrivals(
-        settings, start: .seconds(3_600), duration: .seconds(20_000),
+        settings, starts: UploadSchedule(settings, start: .seconds(3_600)).bursts, duration: .seconds(20_000),
         stream: RandomStream(StreamKey(seed: 9, replication: 0, entity: "test", purpose: "arrivals")))
       var list: [SimTime] = []
       while let at = process.next() { list.append(at) }

@@ -6,6 +6,12 @@ import Testing
 struct ViewerHarmTests {
   private let same: ViewerHarm.Pair = ([1], [1])
 
+  @Test("plays that are lost to late publication count from 0.1 % of the sessions on")
+  func lostPlays() {
+    #expect(ViewerHarm.reason(lostPlays: ([5], [14]), of: 10_000) == nil)
+    #expect(ViewerHarm.reason(lostPlays: ([5], [25]), of: 10_000) == "20 more plays lost to late publication")
+  }
+
   @Test("video quality must be over 0.1 points lower, beyond its interval")
   func quality() {
     #expect(ViewerHarm.reason(quality: ([85], [84.95]), rebuffering: same) == nil)
