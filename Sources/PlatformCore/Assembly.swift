@@ -82,7 +82,8 @@ final class Assembly {
       end = .zero + .nanoseconds(1)
     }
     options.phases.begin(.setUp)
-    (sites + providers).each(jobs: options.jobs) { $0.state.open(playing: sample, model: plan.visits) }
+    let ranks = sites.isEmpty ? nil : plan.ranks
+    (sites + providers).each(jobs: options.jobs) { $0.state.open(playing: sample, model: plan.visits, ranks: ranks) }
     options.phases.begin(.players)
     let scheduler = scenario.runsFast ? WindowScheduler(self, options: options) : nil
     let (reached, obstacle) =
@@ -104,13 +105,18 @@ final class Assembly {
         sampling: SamplingRecord(caches, scenario: scenario), exactFrom: options.fullLinks.min(),
         waitingShare: audit.waitingShare, evictedShare: audit.evictedShare)
     }
+    record.ranks = ranks
+    record.hotSetChanges = plan.titleRouting?.changes ?? []
     record.settleCaches(usesPredictions: !options.recordsLog)
     if obstacle == nil, reached == .zero + scenario.duration {
       options.phases.begin(.history)
+      var wasInterrupted = false
       // Without these days the bill is labelled as a rough estimate.
       record.billedDays = try? BilledDays.of([scenario], histories: [historyTraffic], in: plan, jobs: options.jobs) {
-        goesOn(at: reached)
+        wasInterrupted = wasInterrupted || !goesOn(at: reached)
+        return !wasInterrupted
       }[0]
+      record.wasInterrupted = wasInterrupted
       options.phases.begin(.output)
     }
     return record

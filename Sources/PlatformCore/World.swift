@@ -175,7 +175,7 @@ extension Scenario {
   /// The least time that a message between partitions takes.
   var lookahead: SimDuration {
     ([cdn.regional?.tier.originLatency, cdn.shield?.originLatency] + cdn.edge.listed.map(\.latency)
-      + cdn.providers.map(\.originLatency))
+      + providerPoints.map(\.provider.originLatency))
       .reduce(network.backhaulLatency) { min($0, $1 ?? $0) }
   }
 }

@@ -15,6 +15,7 @@ final class WorldPlan {
   let pattern: SegmentPattern
   let identity: RunIdentity
   let directory: PartitionDirectory
+  let generator: GeneratedDemand
   let demand: any DemandSource
   /// The same where a table lists the sessions.
   let recorded: RecordedDemand?
@@ -39,6 +40,8 @@ final class WorldPlan {
   let board: StartUpBoard?
   /// Where viewers go whose site is lost or too full.
   let steering: Steering
+  let titleRouting: TitleRouting?
+  private(set) lazy var ranks = PopularityRanks(self)
 
   init(
     scenario: Scenario, scale: PlatformScale, catalog: Catalog, pattern: SegmentPattern, identity: RunIdentity,
@@ -60,10 +63,12 @@ final class WorldPlan {
     let generator = GeneratedDemand(
       scenario: scenario, catalog: catalog, audiences: audiences, players: players, identity: identity)
     recorded = RecordSchedule(scenario).map { RecordedDemand($0, generator: generator) }
+    self.generator = generator
     demand = recorded ?? generator
+    titleRouting = TitleRouting(generator, demand: demand)
     board = scale.toldSites < scale.keptSites ? StartUpBoard() : nil
     let isPlatform = scenario.kind == .platform
-    steering = Steering(scenario: scenario, sites: isPlatform ? scale.keptSites : 0)
+    steering = Steering(scenario: scenario, sites: isPlatform ? scale.keptSites : 0, titles: titleRouting)
     directory = PartitionDirectory(
       sites: isPlatform ? scale.keptSites : 0, providers: isPlatform ? scenario.providerPoints.count : 0,
       regionals: isPlatform ? map.kept : 0,

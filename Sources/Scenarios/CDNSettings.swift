@@ -25,6 +25,8 @@ public struct CDNSettings: SettingsGroup, Equatable {
     set { givenOverflow = newValue }
   }
   private var givenOverflow: OverflowSettings?
+  /// `nil` if the title does not decide where a viewer is served.
+  package var hotTitles: HotTitleSettings?
   /// The origin that holds every title.
   public var origin = OriginSettings()
   /// Time before the run whose viewers have left their titles in the caches, on top of what these are filled with.
@@ -56,6 +58,9 @@ public struct CDNSettings: SettingsGroup, Equatable {
       )
       .list("providers", \.providers, 0...20, "Third-party CDNs.")
       .optionalGroup("overflow", \.givenOverflow, "Which viewers overflow to one of 'providers'; if omitted, none do.")
+      .optionalGroup(
+        "hot_titles", \.hotTitles, "Serves the popular titles and the long tail from different places; optional."
+      )
       .group("origin", \.origin, "The origin that holds every title.")
       .duration(
         "history", \.history.nanoseconds, 0...2_592_000_000_000_000,
@@ -114,6 +119,9 @@ public struct OriginSettings: SettingsGroup, Equatable {
   public var serviceCV = 1.0
   /// How long an edge site waits before it asks again for what the origin failed to give.
   public var retryAfter = SimDuration.seconds(1)
+  /// These two apply to the viewers whom `cdn.hot_titles` sends to the origin.
+  package var extraRoundTrip = SimDuration.milliseconds(40)
+  package var contract: ContractSettings?
 
   /// 20 ms on average.
   public init() {}
@@ -127,6 +135,13 @@ public struct OriginSettings: SettingsGroup, Equatable {
       .number("service_cv", \.serviceCV, 0...10, "Coefficient of variation of that time (lognormal).")
       .duration(
         "retry_after", \.retryAfter.nanoseconds, 1_000_000...600_000_000_000,
-        "Delay before a failed origin request is retried.")
+        "Delay before a failed origin request is retried."
+      )
+      .duration(
+        "extra_round_trip", \.extraRoundTrip.nanoseconds, 0...10_000_000_000,
+        "Round-trip time added to that of their own site for the viewers whom 'cdn.hot_titles' sends to the origin."
+      )
+      .optionalGroup(
+        "contract", \.contract, "Price of the traffic to those viewers; if omitted, 'cdn.prices.egress_per_gb'.")
   }
 }

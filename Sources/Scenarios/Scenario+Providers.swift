@@ -12,18 +12,20 @@ package struct ProviderPoint: Sendable {
   package let contract: ContractSettings
   /// Its name in results: that of the provider and, where it has several contracts, that of their first region.
   package let name: String
+  /// Whether this is the origin, serving viewers itself.
+  package let isOrigin: Bool
 }
 
 extension Scenario {
   /// Every provider with each of its contracts.
   package var providerPoints: [ProviderPoint] {
-    cdn.providers.enumerated().flatMap { number, provider in
+    (cdn.providers + [originProvider].compactMap(\.self)).enumerated().flatMap { number, provider in
       let contracts = provider.contracts.isEmpty ? [ContractSettings()] : provider.contracts
       return contracts.map { contract in
         let region = contracts.count > 1 ? contract.regions.first ?? "elsewhere" : ""
         return ProviderPoint(
           number: number, provider: provider, contract: contract,
-          name: region.isEmpty ? provider.name : "\(provider.name) \(region)")
+          name: region.isEmpty ? provider.name : "\(provider.name) \(region)", isOrigin: number == cdn.providers.count)
       }
     }
   }
@@ -38,9 +40,14 @@ extension Scenario {
     guard let overflow = cdn.overflow else { return nil }
     let region = region(ofSite: site)
     guard overflow.regions.isEmpty || overflow.regions.contains(region) else { return nil }
-    let wanted = overflow.to.isEmpty ? 0 : cdn.providers.firstIndex { $0.name == overflow.to }
+    return providerPoint(named: overflow.to.isEmpty ? cdn.providers.first?.name : overflow.to, site: site)
+  }
+
+  /// The place among `providerPoints` of the provider's contract that covers a site.
+  func providerPoint(named name: String?, site: Int) -> Int? {
+    let region = region(ofSite: site)
     let points = providerPoints
-    let mine = points.indices.filter { points[$0].number == wanted }
+    let mine = points.indices.filter { points[$0].provider.name == name }
     return mine.first { points[$0].contract.regions.contains(region) }
       ?? mine.first { points[$0].contract.regions.isEmpty } ?? mine.first
   }
@@ -67,6 +74,7 @@ extension Scenario {
   /// What speaks against providers and overflow.
   func contradictionsOfProviders(_ object: (String, String, String?) -> Void) {
     if !cdn.edge.ownsSites { contradictionsWithoutSites(object) }
+    checkHotTitles(object)
     let names = cdn.providers.map(\.name)
     let regions = cdn.edge.listed.map(\.region).filter { !$0.isEmpty }
     func check(_ wanted: [String], at key: String) {

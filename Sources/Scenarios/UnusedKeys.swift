@@ -43,15 +43,25 @@ package struct UnusedKeys {
   private var hasDowntime: Bool { scenario.failures.contains { $0.kind.cutsOffSites || $0.kind is ProviderFailure } }
 
   private mutating func addModes() {
+    let servesViewers = scenario.originProvider != nil
+    let originKeys =
+      servesViewers
+      ? ["service", "service_cv", "retry_after", "extra_round_trip"].map { "cdn.origin.\($0)" } : ["cdn.origin"]
     let tierKeys = scenario.cdn.tiers.flatMap { tier in
       ["coalescing", "lock_timeout"].map { "\(tier.key).\($0)" }
     }
     add(
-      tierKeys + [
-        "cdn.origin", "cdn.edge.prefetch", "live", "services",
+      tierKeys + originKeys + [
+        "cdn.edge.prefetch", "live", "services",
         "cluster", "ingest", "viewers.sample_rate",
       ], "a run of the caches does not model it", if: scenario.runsCachesOnly)
     add(["cdn.sample_rate", "viewers.sample_rate"], "exact mode samples nothing", if: !scenario.samplesCaches)
+    add(
+      ["extra_round_trip", "contract"], in: "cdn.origin", "cdn.hot_titles sends nobody to the origin",
+      if: !servesViewers)
+    if let titles = scenario.cdn.hotTitles, titles.usedSides.count == 1 {
+      add(["at", titles.share == 0 ? "hot" : "rest"], in: "cdn.hot_titles", "all titles are on one side")
+    }
     add(["cdn.origin.retry_after"], "the origin does not fail", if: !hasOriginFailure)
     add(
       ["cdn.origin.service_cv"], "services.object_store.first_byte replaces it",
@@ -88,7 +98,7 @@ package struct UnusedKeys {
       let isUsed = cdn.overflow.map { $0.to.isEmpty ? number == 0 : $0.to == provider.name } ?? false
       add(
         ["hit_ratio", "extra_round_trip", "origin_latency"], in: "cdn.providers[\(number)]",
-        "cdn.overflow sends nobody there", if: !isUsed)
+        "cdn.overflow sends nobody there", if: !isUsed && cdn.hotTitles?.uses(provider.name) != true)
       add(
         ["extra_round_trip", "origin_latency"], in: "cdn.providers[\(number)]", "a cache run has no latencies",
         if: scenario.runsCachesOnly)

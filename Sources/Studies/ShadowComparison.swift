@@ -63,7 +63,10 @@ extension Replication {
     (summary, timeseries) = (summary.filter(followsFromCaches), timeseries.filter(followsFromCaches))
     let cdn = Self.rows(results.cdn, leavingEmpty: ["refused", "broken_downloads", "steered_", "first_byte_"])
     tables = tables.map { table in
-      if table.name == PlatformResults.subsampleTableName { return table }
+      let kept = [
+        PlatformResults.subsampleTableName, PlatformResults.popularityTableName, PlatformResults.hotTitleTableName,
+      ]
+      if kept.contains(table.name) { return table }
       return NamedTable(name: table.name, rows: table.name == "cdn" ? cdn : Table(table.rows.columns))
     }
     events = 0

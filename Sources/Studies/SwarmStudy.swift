@@ -259,6 +259,11 @@ public struct SwarmStudy: Sendable {
     set("cdn.edge.sites", sites)
     set("cdn.providers", #"[{"name":"second","hit_ratio":0.8,"contracts":[{"per_gb":[{"price":0.01}]}]}]"#)
     set("cdn.overflow", pick(["null", "null", #"{"above":0.3,"share":0.1}"#, #"{"above":0.5,"of":"platform"}"#]))
+    let routes = [
+      #"{"share":0.2}"#, #"{"share":0.3,"rest":"second","at":"20:01"}"#, #"{"share":0.1,"hot":"second"}"#,
+      #"{"share":0.5,"hot":"origin","rest":"edge"}"#, #"{"share":0}"#,
+    ]
+    set("cdn.hot_titles", pick(["null", "null", pick(routes)]))
     if sites.hasPrefix("[") {
       set("regions", pick(["[]", #"[{"name":"x","own_titles":0.4},{"name":"y","time_zone":5.5}]"#]))
       set(

@@ -37,7 +37,8 @@ struct CacheRunTests {
   @Test("traffic that does not add up breaks an invariant")
   func invariants() throws {
     let plan = try TestRecord.world(TestPlatform.scenario(TestWeek.settings)).cachePlan()
-    let ledger = CacheLedger(try plan.hierarchy(sites: [0], includesProviders: false).edges[0])
+    let ledger = CacheLedger(
+      try plan.hierarchy(sites: [0], includesProviders: false).edges[0], CacheRunWindows(lastDays: 1))
     let sound = CacheTraffic(requested: Transfers(segments: 2, bytes: 10), fetched: Transfers(segments: 1, bytes: 4))
     let excess = CacheTraffic(requested: sound.fetched, fetched: sound.requested)
     #expect(ledger.violations([sound], [sound.tally]).isEmpty)

@@ -42,7 +42,7 @@ struct MetricTests {
   @Test("a link that fails to a tenth is full at a tenth, and tells so beside a mean that is far from it")
   func fullLink() throws {
     let failure =
-      #"failures=[{ "at": "20:04", "what": "edge-link", "which": [1], "remaining": 0.1, "duration": "3min" }]"#
+      #"failures=[{ "at": "20:05", "what": "edge-link", "which": [1], "remaining": 0.1, "duration": "5min" }]"#
     let results = try TestPlatform.run([failure, "output.interval=20s"])
     #expect(results.value("edge_full_s", entity: "edge-1") >= 120)
     #expect(results.value("edge_full_s", entity: "edge-0") == 0)

@@ -110,7 +110,7 @@ struct VisitTests {
       try caches.hierarchy(sites: [0, 1, 2, 3], includesProviders: false),
       try caches.hierarchy(sites: [2, 3], includesProviders: false)
     )
-    #expect(copied.isCopyable && history.areAlike([0, 1], [2, 3], in: world.scenario))
+    #expect(copied.isCopyable && history.plan.groups.areAlike([0, 1], [2, 3], in: world.scenario))
     #expect(history.warm(copied, jobs: 2) { true } && history.pass(through: [replayed], jobs: 1) { true })
     let later = VisitStream(world.demand.sessions(ofSite: 2, share: 1), model: world.visits)
     let log = CacheHistory.log(of: later, until: .seconds(600), caches.sample)

@@ -43,6 +43,22 @@ struct HeadroomTests {
     #expect(after.values.allSatisfy { number($0, "worst_utilisation") <= 0.8 && number($0, "add_gbps") == 0 })
   }
 
+  @Test("a site that returns empty loads its regional cache, and additions are rounded to ports")
+  func coldReturn() throws {
+    let scratch = try Scratch()
+    let needs = try links(platform(in: scratch) + ["--set", "cdn.edge.disk=400GB", "--port-sizes", "25"], in: scratch)
+    #expect(needs["west"]?["worst_failure"] == "a" && needs["west"]?["worst_phase"] == "return")
+    #expect(number(needs["west"], "worst_peak_gbps") > 2 * number(needs["west"], "normal_peak_gbps"))
+    #expect(number(needs["b"], "add_gbps") < 25 && number(needs["b"], "add_ports_gbps") == 25)
+  }
+
+  @Test("the origin's link carries the titles that are routed there")
+  func hotTitles() throws {
+    let scratch = try Scratch()
+    let needs = try links(platform(in: scratch) + ["--set", "cdn.hot_titles.share=0"], in: scratch)
+    #expect(number(needs["b"], "worst_peak_gbps") == 0 && number(needs["origin"], "normal_peak_gbps") > 4)
+  }
+
   @Test("--set names one site of a table, and a wrong name is told")
   func oneSite() throws {
     let scratch = try Scratch()

@@ -133,7 +133,8 @@ struct OwnPolicyTests {
     _ = try scratch.write(code, to: "counting.py")
     let result = try Tool.call(
       ["run"] + Self.weeks + ["--plugin", "counting.py", "--set", "cdn.edge.policy=plugin:counting", "-o", "out"]
-        + ["--set", "warmup=0s", "--set", "viewers.earlier=0s", "-j", "1"], in: scratch.path)
+        + ["--set", "warmup=0s", "--set", "viewers.earlier=0s", "--set", "viewers.premiere=null", "-j", "1"],
+      in: scratch.path)
     let summary = records(try scratch.files("out")["summary.csv"]).filter { $0["entity"] == "all" }
     func value(_ metric: String) throws -> Double {
       try #require(summary.first { $0["metric"] == metric }?["value"].flatMap(Double.init))

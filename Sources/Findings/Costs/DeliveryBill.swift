@@ -8,6 +8,7 @@ package enum CostPart: String, CaseIterable, Sendable {
   case servers, ports, peering, backbone
   case originTransit = "origin_transit"
   case sharedLinks = "transit"
+  case originDelivery = "origin_delivery"
   case overflow, fixed, encoding
 
   /// What people call it.
@@ -17,6 +18,7 @@ package enum CostPart: String, CaseIterable, Sendable {
     case .diskWrites: "disk wear"
     case .originTransit: "origin transit"
     case .sharedLinks: "shared links"
+    case .originDelivery: "delivery from the origin"
     case .overflow: "third-party CDNs"
     case .fixed: "fixed costs"
     default: rawValue

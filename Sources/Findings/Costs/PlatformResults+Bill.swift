@@ -46,7 +46,13 @@ extension PlatformResults {
     let volume = periodVolume
     var (period, month) = (Costs(DeliveryCost(volume, prices: prices)), monthlyCosts)
     ownedCost?.add(toPeriod: &period, month: &month)
-    for (part, bills) in [(CostPart.sharedLinks, sharedLinkBills.map(\.bill)), (.overflow, providerSpans.map(\.bill))]
+    let providerBills = providerSpans.map(\.bill)
+    let vendors = scenario.providerPoints.count { !$0.isOrigin }
+    let contracts: [(CostPart, [ContractBill])] = [
+      (.sharedLinks, sharedLinkBills.map(\.bill)), (.overflow, Array(providerBills.prefix(vendors))),
+      (.originDelivery, Array(providerBills.dropFirst(vendors))),
+    ]
+    for (part, bills) in contracts
     where !bills.isEmpty {
       let sum = bills.reduce(ContractBill(), +)
       (period[part], month[part]) = (sum.period, sum.month)

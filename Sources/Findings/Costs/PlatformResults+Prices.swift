@@ -20,6 +20,9 @@ extension PlatformResults {
   }
 
   private func volumeLines(_ month: Costs) -> [PriceLine] {
+    var month = month
+    // Without a contract, the origin's viewers cost the price of egress.
+    if scenario.cdn.origin.contract == nil { month[.egress] = month.sum(of: [.egress, .originDelivery]) }
     let settings = scenario.cdn.prices
     var keys: [(String, CostPart, KeyPath<PriceSettings, Double>)] = [
       ("egress_per_gb", .egress, \.egressPerGB), ("midgress_per_gb", .midgress, \.midgressPerGB),
@@ -82,6 +85,10 @@ extension PlatformResults {
     let points = scenario.providerPoints
     for (index, span) in providerSpans.enumerated() {
       let point = points[index]
+      if point.isOrigin {
+        add("cdn.origin.contract", scenario.cdn.origin.contract, span.bill)
+        continue
+      }
       let contract = points[..<index].count { $0.number == point.number }
       add("cdn.providers.\(point.number).contracts.\(contract)", of: point.name, point.contract, span.bill)
     }

@@ -69,6 +69,11 @@ struct Delivery {
     rows.insert(
       contentsOf: Self.tierRows(scenario, scale, egress: egress, slice: slice, pieces: pieces, edge: edge),
       at: rows.count - 1)
+    guard scenario.titleRouting != nil else { return }
+    for index in rows.indices where !["bitrate", "storage"].contains(rows[index].quantity) {
+      rows[index].formula += "; with every title on the edge, without cdn.hot_titles"
+      rows[index].source = nil
+    }
   }
 
   /// Capacity of an edge link, on average [bit/s].

@@ -40,6 +40,8 @@ package enum Metrics {
   package static let investment = MetricList("cost", InvestmentMetrics())
   package static let prices = MetricList("cost", PriceMetrics())
   package static let providers = MetricList("cdn", ProviderMetrics())
+  package static let hotTitles = MetricList("hot_titles", HotTitleMetrics())
+  package static let titleSides = MetricList("hot_titles", TitleSideMetrics())
   package static let providerCost = MetricList("cost", ProviderCostMetrics())
 
   package static let gatewayCalls = MetricList("gateway", StationMetrics())
@@ -77,7 +79,7 @@ package enum Metrics {
     shield.all, shieldDays.all, origin.all, objectStore.all, edgeLinks.all,
     sharedLinks.all,
     originLink.all, hardware.all, normalPeaks.all, monthlyCost.all, cost.all, investment.all, prices.all,
-    providers.all, providerCost.all, gatewayCalls.all, gatewayLatency.all, gateway.all,
+    providers.all, providerCost.all, hotTitles.all, titleSides.all, gatewayCalls.all, gatewayLatency.all, gateway.all,
     relationalCalls.all,
     relationalLatency.all, relational.all, historyCalls.all, historyLatency.all, hints.all, history.all,
     searchCalls.all, searchLatency.all, search.all, searchIndex.all, cluster.all, nodes.all, ingest.all,

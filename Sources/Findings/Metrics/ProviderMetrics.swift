@@ -21,29 +21,30 @@ package struct ProviderMetrics: MetricGroup {
   package typealias Subject = ProviderSpan
 
   package let sessions = Measure<ProviderSpan>(
-    "provider_sessions", "sessions sent to third-party CDNs", in: [.summary, .eachSummary],
+    "provider_sessions", "sessions sent to providers: third-party CDNs, and the origin where it serves viewers",
+    in: [.summary, .eachSummary],
     .line(.overflow, "{} viewers"), .cacheRuns
   ) { Double($0.totals.steeredHere - $0.totals.returnedHere) }
   package let traffic = Measure<ProviderSpan>(
-    "provider_gbps", "third-party CDN egress rate", unit: "Gbit/s", in: [.summary, .series, .eachSummary, .eachSeries],
-    .chart(.edgeTraffic, as: "third-party CDNs"), .cacheRuns
+    "provider_gbps", "provider egress rate", unit: "Gbit/s", in: [.summary, .series, .eachSummary, .eachSeries],
+    .chart(.edgeTraffic, as: "providers"), .cacheRuns
   ) { Double($0.totals.carriedBytes) * 8e-9 / $0.seconds }
   package let peakTraffic = Measure<ProviderSpan>(
-    "provider_peak_gbps", "peak third-party CDN egress rate", unit: "Gbit/s", in: [.summary, .eachSummary],
+    "provider_peak_gbps", "peak provider egress rate", unit: "Gbit/s", in: [.summary, .eachSummary],
     .line(.overflow, "peak {}"), .cacheRuns
   ) { ($0.samples.max() ?? 0) / 1_000 }
   package let bytes = Measure<ProviderSpan>(
-    "provider_bytes", "third-party CDN traffic", unit: "bytes", better: .less, in: [.summary, .eachSummary],
+    "provider_bytes", "provider traffic", unit: "bytes", better: .less, in: [.summary, .eachSummary],
     .comparison, .cacheRuns
   ) { Double($0.totals.carriedBytes) }
   package let hitRatio = Measure<ProviderSpan>(
-    "provider_byte_hit_ratio", "third-party CDN byte hit ratio", in: [.summary, .eachSummary], .cacheRuns
+    "provider_byte_hit_ratio", "provider byte hit ratio", in: [.summary, .eachSummary], .cacheRuns
   ) { Double($0.totals.cache.hitBytes) / Double($0.totals.cache.requestedBytes) }
   package let billedRate = Measure<ProviderSpan>(
-    "provider_billed_mbps", "rate billed by third-party CDNs", unit: "Mbit/s", in: [.summary, .eachSummary], .cacheRuns
+    "provider_billed_mbps", "rate billed by providers", unit: "Mbit/s", in: [.summary, .eachSummary], .cacheRuns
   ) { $0.bill.billedMbps }
   package let monthlyBill = Measure<ProviderSpan>(
-    "provider_month", "monthly bill of third-party CDNs", unit: "$", in: [.summary, .eachSummary],
+    "provider_month", "monthly bill of providers", unit: "$", in: [.summary, .eachSummary],
     .line(.overflow, "{} per month"), .cacheRuns
   ) { $0.bill.month }
 }

@@ -19,7 +19,9 @@ package struct RecordUse: Sendable {
     audience = scenario.viewers.record.audience
     startsWarm = scenario.startsWithRecordedContent
     assumesPast =
-      period.repeated.isEmpty && scenario.cdn.edge.placesFiles && scenario.cdn.edge.forecasterKind != .oracle
+      period.repeated.isEmpty
+      && (scenario.cdn.edge.placesFiles && scenario.cdn.edge.forecasterKind != .oracle
+        || scenario.titleRouting?.usedSides.count == 2)
     unplaced = min(scenario.duration, scenario.firstRecordedPlacement?.sinceStart ?? .zero) - scenario.warmup
   }
 }
@@ -56,6 +58,6 @@ package struct RecordMetrics: MetricGroup {
     "a record of less than three days does not show how popularity changes, so that is assumed (catalog.releases); it "
     + "decides between placement and eviction"
   private static let unplacedWarning =
-    "the measured period begins before nightly placement has sessions to count, so nothing is placed yet; use a warm-up "
-    + "of two days, or viewers.record.skip_days"
+    "the measured period begins before the nightly forecast has sessions to count, so nothing is placed yet and no "
+    + "title is hot; use a warm-up of two days, or viewers.record.skip_days"
 }

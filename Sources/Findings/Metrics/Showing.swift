@@ -87,7 +87,8 @@ package enum SummaryLine: String, CaseIterable, Sendable {
   case placement
   case steering
   case forecasts
-  case overflow
+  case hotTitles = "hot titles"
+  case overflow = "providers"
   case origin
   case ingest
   case cluster

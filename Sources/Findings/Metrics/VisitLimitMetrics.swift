@@ -20,7 +20,8 @@ package struct VisitLimits: Sendable {
       steering.by == .dns
       ? steering.detection + steering.timeToLive > Self.bridged
       : scenario.player.models.contains { $0.retries.repeatsURL }
-    let failsOverSlowly = isLate && (scenario.cdn.steering != nil || scenario.cdn.overflow != nil)
+    let failsOverSlowly =
+      isLate && (scenario.cdn.steering != nil || scenario.cdn.overflow != nil || scenario.titleRouting != nil)
     let lostS = scenario.failures.map(\.kind).reduce(0.0) { sum, failure in
       let stalls =
         failure is OriginFailure || failure is OriginLinkFailure
@@ -47,7 +48,7 @@ package struct VisitLimits: Sendable {
   }
 }
 
-/// Only in runs with `"fidelity": "caches"`.
+/// The limits of cache runs, and of bills that rest on visits.
 package struct VisitLimitMetrics: MetricGroup {
   package typealias Subject = VisitLimits
 
@@ -56,14 +57,16 @@ package struct VisitLimitMetrics: MetricGroup {
     .line(
       .warning,
       "visits outlast the outages in 'failures', whereas viewers leave, so up to {} of the traffic may not occur "
-        + "(check with fidelity=fast)"), .quiet(upTo: 0.03), when: { !$0.scenario.failures.isEmpty }
+        + "(check with fidelity=fast)"), .quiet(upTo: 0.03),
+    when: { $0.scenario.runsCachesOnly && !$0.scenario.failures.isEmpty }
   ) { $0.lostShare }
   package let overflowSwing = Measure<VisitLimits>(
     "overflow_swing_share", "share of a site's load that changes before overflow reacts",
     .line(
       .warning,
       "visits overflow exactly at cdn.overflow.above, whereas the load of viewers swings by about {} before steering "
-        + "reacts, so the provider may get more (check with fidelity=fast)"), .quiet(upTo: 0.03),
+        + "reacts, so the provider may get more than the monthly bill says (check by playing a whole day)"),
+    .quiet(upTo: 0.03),
     when: { $0.scenario.cdn.overflow != nil }
   ) { $0.overflowSwing }
 }

@@ -42,10 +42,7 @@ extension PlatformResults {
       return name.isEmpty && map.kept > 1 ? scenario.name(ofRegional: map.regional(of: site)) : name
     }
     let members = Dictionary(grouping: sites.indices) { regions[$0] }
-    var peaks = [Double](repeating: 0, count: sites.count)
-    for window in observedWindows {
-      for site in sites.indices { peaks[site] = max(peaks[site], window.sites[site].linkUse) }
-    }
+    let peaks = sites.indices.map { accounts.peakUtilisation(of: [$0]) }
     func row(_ level: String, _ name: String, region: String = "", _ group: [Int]) -> [ComponentTable.Field] {
       let totals = group.reduce(SiteCounters()) { $0 + observed.sites[$1] }
       let subsamples = viewerSubsamples(of: group.map { sites[$0] })

@@ -21,8 +21,16 @@ extension PlatformResults {
     kept += Metrics.playback.rows(of: observed.total.playback, in: .summary)
       .filter { $0.metric == Metrics.playback.pictureQuality.name }
     kept += Metrics.cacheRuns.rows(of: CacheRunExtent(omissions: omissions), in: .summary)
-    let limits = VisitLimits(scenario: scenario, edgeUse: accounts.peakUtilisation(of: Array(topology.sites)))
-    return kept + Metrics.visitLimits.rows(of: limits, in: .summary)
+    return kept + visitLimitRows
+  }
+
+  /// Rows of summary.csv on what visits cannot do; they concern a played run if its bill rests on visits.
+  var visitLimitRows: [MetricRow] {
+    let visited =
+      (isCachesOnly ? [accounts] : [])
+      + ([.history, .separateDay].contains(billingMonth.basis) ? [billingMonth.week] : [])
+    let edgeUse = visited.reduce(0) { max($0, $1.peakUtilisation(of: Array(topology.sites))) }
+    return Metrics.visitLimits.rows(of: VisitLimits(scenario: scenario, edgeUse: edgeUse), in: .summary)
   }
 
   /// The time series: the platform in every window, each site in those of the measured period, and each cache by day.

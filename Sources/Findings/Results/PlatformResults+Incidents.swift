@@ -68,6 +68,11 @@ extension PlatformResults {
     if type(of: kind).name.hasPrefix("edge-") { return sites.indices.filter(isMeant) }
     if kind is ProviderFailure {
       let points = scenario.providerPoints
+      if points.contains(where: {
+        !$0.isOrigin && isMeant($0.number) && scenario.titleRouting?.uses($0.provider.name) == true
+      }) {
+        return Array(sites.indices)
+      }
       return sites.indices.filter { scenario.overflowPoint(ofSite: $0).map { isMeant(points[$0].number) } == true }
     }
     let map = RegionalMap(scenario: scenario)

@@ -33,7 +33,8 @@ extension PlatformResults {
     for (provider, span) in zip(providers, spans) {
       rows += Metrics.providers.rows(of: span, entity: provider.name, in: .eachSummary)
     }
-    let own = bill.period.sum(of: CostPart.allCases.filter { $0 != .sharedLinks && $0 != .overflow })
+    let own = bill.period.sum(
+      of: CostPart.allCases.filter { ![.sharedLinks, .overflow, .originDelivery].contains($0) })
     rows += Metrics.providerCost.rows(of: own, entity: "own sites", in: .eachSummary)
     for link in links { rows += Metrics.providerCost.rows(of: link.bill.period, entity: link.name, in: .eachSummary) }
     for (provider, span) in zip(providers, spans) {

@@ -40,11 +40,12 @@ extension PlatformResults {
     let bill = bill
     rows += Metrics.monthlyCost.rows(of: bill, in: .summary) + Metrics.cost.rows(of: bill, in: .summary)
     rows += priceRows(bill)
+    rows += hotTitleRows(bill)
     rows += providerRows(bill) + hardwareRows + normalPeakRows + overloadRows
     if let store = self.origin.objectStore { rows += Metrics.objectStore.rows(of: store, in: .summary) }
     rows +=
       components.flatMap(\.summary) + (isComplete ? lives.warningRows(billedGrowth: billingMonth.cacheGrowth) : [])
-    return isCachesOnly ? cacheRunSummary(from: rows) : rows
+    return isCachesOnly ? cacheRunSummary(from: rows) : rows + visitLimitRows
   }
 
   /// The time series: one value a window and metric, warm-up included, by time.
@@ -79,7 +80,11 @@ extension PlatformResults {
 
   /// Tables of single components, in the order of the partitions.
   public var componentTables: [ComponentTable] {
-    siteTables + audienceTables + incidentTables + frameTables + components.flatMap(\.tables) + subsampleTables
+    Array(
+      [
+        siteTables, audienceTables, incidentTables, frameTables, components.flatMap(\.tables), subsampleTables,
+        popularityTables,
+      ].joined())
   }
 
   // MARK: - Parts

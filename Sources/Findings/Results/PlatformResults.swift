@@ -50,6 +50,8 @@ public final class PlatformResults: Sendable {
   package let accounts: TrafficAccounts
   var topology: Topology { accounts.topology }
   let grid: ObservationGrid
+  let ranks: PopularityRanks?
+  let hotSetChanges: [HotSetChange]
   /// Whether the scenario is to run ahead of the clock, and one of its settings does not allow that.
   let isKeptExact: Bool
   /// Who was played.
@@ -122,7 +124,9 @@ public final class PlatformResults: Sendable {
     self.scale = scale
     identity = run.identity
     self.reached = reached
-    isComplete = reached >= .zero + scenario.duration
+    isComplete = reached >= .zero + scenario.duration && !run.wasInterrupted
+    ranks = run.ranks
+    hotSetChanges = run.hotSetChanges
     self.sites = sites
     self.providers = providers
     sharedLinks = scenario.simulatedLinks

@@ -61,6 +61,10 @@ final class PlatformTraffic {
     var own = RoutedVisits.Site(windows: windows.ends.count)
     for site in topology.sites {
       for (window, totals) in (sites[site]?.offloaded[provider] ?? []).enumerated() { own.served[window].add(totals) }
+      for (window, totals) in (sites[site]?.routedByTitle[provider] ?? []).enumerated() {
+        own.served[window].add(totals)
+        own.demand[window].deliveredBytes += totals.deliveredBytes
+      }
     }
     var traffic: [CacheTraffic] = []
     for (window, wanted) in own.served.enumerated() {

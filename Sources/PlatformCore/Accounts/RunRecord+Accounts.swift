@@ -21,7 +21,8 @@ extension RunRecord {
       }
     }
     // Players are counted where they are served, so overflow is attributed to its sites by their shares.
-    for provider in topology.providers {
+    for (provider, point) in zip(topology.providers, scenario.providerPoints)
+    where scenario.titleRouting?.uses(point.provider.name) != true {
       let clients = topology.sites.filter { scenario.overflowPoint(ofSite: $0) == topology.links[provider].number }
       let shares = clients.reduce(0) { $0 + topology.shares[$1] }
       for period in periods.indices where shares > 0 {

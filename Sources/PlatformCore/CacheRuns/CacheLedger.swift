@@ -80,7 +80,7 @@ final class CacheLedger: @unchecked Sendable {
   }
 
   /// The broken invariants of the cache and of its settled traffic.
-  private func violations(_ windows: [CacheTraffic], _ totals: [CacheTally]) -> [String] {
+  func violations(_ windows: [CacheTraffic], _ totals: [CacheTally]) -> [String] {
     var found = violations
     if !windows.allSatisfy({ $0.fetched.bytes >= 0 && $0.fetched.bytes <= $0.requested.bytes && $0.filled.bytes >= 0 })
     {

@@ -54,6 +54,8 @@ struct CacheRunRecord {
       ],
       recording: nil, exports: [])
     record.fastMode = sampling.map { FastModeRecord(sampling: $0, exactFrom: nil, waitingShare: 0, evictedShare: 0) }
+    record.ranks = world.ranks
+    record.hotSetChanges = world.titleRouting?.changes ?? []
     record.visitAccounts = traffic.accounts
     record.estimateSamplingError()
     return record
@@ -92,7 +94,8 @@ struct CacheRunRecord {
       index: link, name: topology.links[link].name, sampling: SiteSampling(), snapshots: snapshots,
       observations: flow.observations, startupDelays: LogLinearHistogram(), downloadTimes: LogLinearHistogram(),
       firstByteTimes: LogLinearHistogram(), records: [], replays: FrameReplays(scenario: scenario, pattern: nil),
-      requests: [], violations: flow.violations, fetchesInFlight: 0, repeatedTime: nil, live: nil, traffic: windows)
+      requests: [], violations: flow.violations, fetchesInFlight: 0, repeatedTime: nil, live: nil, traffic: windows,
+      titles: visits.titles)
   }
 
   /// A regional cache or the shield.

@@ -38,7 +38,7 @@ extension Cache {
         if controls.coalesces(revalidation: kind == .revalidation) {
           tally[.coalesced] += 1
         } else {
-          upstream.append(LoggedRequest(key, kind, at: entry.at))
+          if passesAllOn || entry.kind != .awaitedDemand { upstream.append(LoggedRequest(key, kind, at: entry.at)) }
           if kind == .revalidation {
             tally[.revalidations] += 1
             tally[.revalidated] += 1

@@ -39,6 +39,8 @@ final class Cache: @unchecked Sendable {
 
   /// Counts of the sample, not scaled.
   @exclusivity(unchecked) var tally = CacheTally()
+  /// `nil` except at the edge.
+  @exclusivity(unchecked) var hitsByRank: RankedHits?
   @exclusivity(unchecked) var prefetched = PrefetchLedger()
   /// Fetches of the log that have not arrived yet.
   @exclusivity(unchecked) var pending = PendingFetches()
@@ -90,6 +92,7 @@ final class Cache: @unchecked Sendable {
     let answer = isUp(serverOf: key) ? servers.lookup(key, bytes: bytes, now: now.nanoseconds) : .unserved
     guard !key.isWhole else { return answer }
     tally.count(answer.outcome, bytes: bytes)
+    if now >= .zero { hitsByRank?.count(bytes: bytes, of: key.title, isHit: answer.outcome.isHit, at: now) }
     if answer.isInMemory {
       tally[.memoryHits] += 1
       tally[.memoryHitBytes] += bytes
@@ -223,6 +226,7 @@ final class Cache: @unchecked Sendable {
     sampled[.prefetchWastedBytes] = prefetched.wastedBytes
     var observation = CacheObservation(residentBytes: servers.residentBytes)
     (observation.fills, observation.history) = (fills.totals + (planner?.totals(at: now) ?? FillTotals()), history)
+    observation.hitsByRank = hitsByRank
     observation.counted.add(sampled, times: Int64(sample.rate))
     if servers.count > 1 {
       observation.serverBytes = allServers.map { servers.requestedBytes(of: $0) * Int64(sample.rate) }

@@ -17,6 +17,8 @@ struct CacheObservation: Sendable {
   /// Bytes asked of each server, where there are several.
   var serverBytes: [Int64] = []
   var history: [CacheMark] = []
+  /// Shared by all observations of a cache, and complete at the end of the run.
+  var hitsByRank: RankedHits?
 }
 
 /// Turns the observations of a sampled cache into curves that add up to its counted totals.

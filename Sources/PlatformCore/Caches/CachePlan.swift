@@ -52,7 +52,7 @@ final class CachePlan: @unchecked Sendable {
     var edges: [Cache] = []
     for site in sites { edges.append(try edgeCache(site, parent: parent(of: site))) }
     for point in includesProviders ? scenario.providerPoints : [] {
-      edges.append(try providerCache(point.provider, named: point.name))
+      edges.append(try providerCache(point))
     }
     return CacheHierarchy(
       sites: sites, edges: edges,
@@ -64,12 +64,14 @@ final class CachePlan: @unchecked Sendable {
     let settings = scenario.cdn.edge.cache(ofSite: site)
     let placesDaily = scenario.placesDaily && settings.serverBytes.pinned > 0
     let placement =
-      settings.needsPlacement(placesFiles: !placesDaily) ? edgePlacement(site) : Placement(emptyFor: catalog)
+      settings.needsPlacement(placesFiles: !placesDaily)
+      ? onEdge(edgePlacement(site), at: site) : Placement(emptyFor: catalog)
     let servers = try placement.makeServers(
       settings, sample: sample, placesFiles: !placesDaily, seed: seed("edge-\(site)"), pluginFailure: pluginFailure)
     let cache = cache(
       servers, settings, parent: parent, latency: scenario.backhaulLatency(ofSite: site),
       faults: CacheFaults(scenario: scenario, site: site))
+    cache.hitsByRank = RankedHits(world.ranks)
     cache.planner = filling.map(SiteFilling.init)
     if placesDaily {
       let forecast = forecast(ofSite: site)
@@ -96,6 +98,12 @@ final class CachePlan: @unchecked Sendable {
     return known
   }
 
+  /// Leaves out the titles that `cdn.hot_titles` keeps off the edge when the run starts.
+  private func onEdge(_ placement: Placement, at site: Int) -> Placement {
+    guard let hotSets = world.titleRouting?.hotSets[site] else { return placement }
+    return placement.keeping { hotSets.isOnEdge($0, at: .zero) }
+  }
+
   private func fileUses(inRegion region: Int) -> FileUses {
     let known =
       uses[region]
@@ -113,24 +121,33 @@ final class CachePlan: @unchecked Sendable {
   }
 
   /// A provider holds the most popular titles that make its hit ratio, and stores nothing else.
-  private func providerCache(_ provider: ProviderSettings, named name: String) throws(PolicyFailure) -> Cache {
-    let placed = placement.titles(serving: provider.hitRatio)
+  ///
+  /// One that gets only some titles holds that share of the segments of every title instead.
+  private func providerCache(_ point: ProviderPoint) throws(PolicyFailure) -> Cache {
+    let provider = point.provider
+    let missesAtRandom = provider.hitRatio > 0 && scenario.titleRouting?.uses(provider.name) == true
+    let placed =
+      provider.hitRatio == 0 ? PlacedTitles() : placement.titles(serving: missesAtRandom ? 2 : provider.hitRatio)
     var settings = CacheSettings(diskBytes: placed.storedBytes)
     (settings.policy, settings.diskLatency) = ("hot-title-placement", .zero)
-    let seed = seed("provider-\(name)")
+    settings.coalesces = !point.isOrigin
+    let seed = seed("provider-\(point.name)")
     let servers = try CacheServers(settings.equipment, seed: seed) { _ throws(PolicyFailure) in
       var cache = try settings.makeCache(seed: seed)
       cache.placed = placed
       return cache
     }
-    return cache(servers, settings, parent: nil, latency: provider.originLatency)
+    let cache = cache(servers, settings, parent: nil, latency: provider.originLatency)
+    if missesAtRandom { cache.workingShare = provider.hitRatio }
+    return cache
   }
 
   /// - Parameter below: bytes of the best files that the tiers below hold already.
   private func middleCache(
     _ tier: MidTierSettings, streams: String, below: Int64, parent: Cache?, faults: CacheFaults = CacheFaults()
   ) throws(PolicyFailure) -> Cache {
-    let placement = tier.cache.needsPlacement(placesFiles: true) ? placement : Placement(emptyFor: catalog)
+    let placement =
+      tier.cache.needsPlacement(placesFiles: true) ? onEdge(placement, at: 0) : Placement(emptyFor: catalog)
     let servers = try placement.makeServers(
       tier.cache, below: below, sample: sample, seed: seed(streams), pluginFailure: pluginFailure)
     return cache(servers, tier.cache, parent: parent, latency: tier.originLatency, isBypassable: true, faults: faults)
@@ -148,7 +165,7 @@ final class CachePlan: @unchecked Sendable {
     let cache = Cache(
       servers, settings: settings, catalog: catalog, sample: sample, parent: parent, path: path,
       isBypassable: isBypassable, faults: faults)
-    cache.originOutages = scenario.originOutages
+    cache.originOutages = scenario.originDowntimes
     return cache
   }
 

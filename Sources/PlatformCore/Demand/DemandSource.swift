@@ -14,6 +14,9 @@ protocol DemandSource: Sendable {
   func sessions(ofSite site: Int, share: Double) -> [SiteDemand]
   /// The regular viewers of a period that ends when the run starts; time zero of the process is the start of the period.
   func sessions(ofSite site: Int, share: Double, before length: SimDuration) -> SiteDemand
+  /// The regular sessions of some sites of one region by title: expected, or as recorded. No forecast may read them.
+  func plays(atSites sites: [Int], in period: Range<SimTime>) -> [Double]
+
   /// What the nightly forecast of a site can count.
   func playCounts(forSite site: Int) -> any PlayCounts
   /// The sessions of an average site on the day before the run, by hour and title.

@@ -37,6 +37,15 @@ final class GeneratedDemand: DemandSource, @unchecked Sendable {
       players: players, identity: RunIdentity(seed: identity.seed, replication: identity.replication &+ 2 << 32))[0]
   }
 
+  func plays(atSites sites: [Int], in period: Range<SimTime>) -> [Double] {
+    let rate = Demand(scenario: scenario, ofSite: sites[0], share: sites.reduce(0) { $0 + shares[$1] }).regular
+    let sessions =
+      rate.expectedArrivals(until: period.upperBound.seconds) - rate.expectedArrivals(until: period.lowerBound.seconds)
+    let daily = GeneratedPlays(self, site: sites[0]).dailyPlays(in: period)
+    let sum = daily.reduce(0, +)
+    return daily.map { sum > 0 ? $0 / sum * sessions : 0 }
+  }
+
   func playCounts(forSite site: Int) -> any PlayCounts { GeneratedPlays(self, site: site) }
 
   func hourlyPlaysBeforeRun() -> [[Int32]] { hourlyPlays(of: scenario.before(.day)) }

@@ -34,7 +34,7 @@ final class GeneratedPlays: PlayCounts, @unchecked Sendable {
 
   /// All of the days are like the last one.
   func plays(beforeNight number: Int, at time: SimTime, days: Int) -> (plays: [Double], days: Int)? {
-    let weights = weights(ofDayFrom: time - .day)
+    let weights = weights(in: time - .day..<time)
     let level = days == 1 ? weeklyFactor(ofDayFrom: time - .day) : 1
     var means = weights.map { _ in 0.0 }
     for (audience, sites) in pool {
@@ -61,18 +61,23 @@ final class GeneratedPlays: PlayCounts, @unchecked Sendable {
 
   func share(ofSite site: Int, at time: SimTime) -> Double { source.share(ofSite: site) }
 
-  func futurePlays(onDayFrom time: SimTime) -> [Double] { sessions(weights(ofDayFrom: time), of: audience) }
+  func futurePlays(onDayFrom time: SimTime) -> [Double] { dailyPlays(in: time..<time + .day) }
+
+  /// The plays a day of one of equal sites, at the true popularity of a period.
+  func dailyPlays(in period: Range<SimTime>) -> [Double] { sessions(weights(in: period), of: audience) }
 
   private func weeklyFactor(ofDayFrom start: SimTime) -> Double {
     source.scenario.weeklyFactors[cyclic: (source.scenario.start + start.sinceStart) / .day + 0.5]
   }
 
-  /// The relative demand for each title, as first sessions of a visit, on the day from a time on.
-  private func weights(ofDayFrom start: SimTime) -> [Double] {
+  /// The relative demand for each title, as first sessions of a visit, in a period.
+  private func weights(in period: Range<SimTime>) -> [Double] {
     guard let timeline = catalog.timeline else { return Array(catalog.popularity.prefix(catalog.regularCount)) }
     var day = [Double](repeating: 0, count: catalog.regularCount)
-    for hour in stride(from: 3.0, to: 24, by: 6) {
-      let weights = timeline.weights(ranks: catalog.rankWeights, at: start + .seconds(hour * 3_600))
+    let points = max(4, min(56, (period.seconds / 21_600).rounded()))
+    for point in stride(from: 0.5, to: points, by: 1) {
+      let weights = timeline.weights(
+        ranks: catalog.rankWeights, at: period.lowerBound + .seconds(point * period.seconds / points))
       let total = weights.reduce(0, +)
       for title in day.indices { day[title] += weights[title] / total }
     }

@@ -50,6 +50,14 @@ final class RecordedDemand: DemandSource {
     process.planner.listed = terms
   }
 
+  func plays(atSites sites: [Int], in period: Range<SimTime>) -> [Double] {
+    var plays = [Double](repeating: 0, count: generator.catalog.regularCount)
+    for site in sites {
+      for session in SessionCursor(sessions, site: site, period: period) { plays[Int(session.title)] += 1 }
+    }
+    return plays
+  }
+
   func playCounts(forSite site: Int) -> any PlayCounts { RecordedPlays(self, site: site) }
 
   func hourlyPlaysBeforeRun() -> [[Int32]] {

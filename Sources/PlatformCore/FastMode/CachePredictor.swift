@@ -223,6 +223,7 @@ struct CachePredictor {
   ///
   /// - Returns: the remaining time of the fetch that the request joins.
   private mutating func share(_ key: SegmentKey, _ answer: inout Answer, at now: SimTime) -> SimDuration? {
+    guard cache.controls.coalesces else { return nil }
     var rest: SimDuration
     let isStored: Bool
     if let fetch = fetched[key] {

@@ -55,8 +55,9 @@ struct SegmentRun {
 
 extension SiteObserver {
   @inline(always)
-  mutating func count(_ run: inout SegmentRun, codec: Int) {
+  mutating func count(_ run: inout SegmentRun, title: Int, codec: Int) {
     run.flushFirstBytes()
+    titles.count(bytes: run.requestedBytes, of: title)
     totals.requests += run.requests
     if !totals.codecBytes.isEmpty { totals.codecBytes[codec] += run.requestedBytes }
     totals.segments += run.segments

@@ -91,7 +91,7 @@ extension SiteAudience {
     }
     guard run.requests > 0 else { return 0 }
 
-    observer.count(&run, codec: Int(viewer.pointee.choice.codec))
+    observer.count(&run, title: Int(viewer.pointee.choice.title), codec: Int(viewer.pointee.choice.codec))
     viewer.pointee.agenda.requestIsOver()
     if run.segments > 0 {
       viewer.pointee.download.rest()

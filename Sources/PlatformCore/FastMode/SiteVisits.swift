@@ -26,6 +26,7 @@ final class SiteVisits {
     var predictor: CachePredictor
     var totals: Totals
     var departures: [SimTime]
+    var titles: RankedPlays
 
     func admission(of plan: SessionPlan, at now: SimTime, before end: SimTime, _ stream: inout RandomStream)
       -> Admission?
@@ -38,6 +39,7 @@ final class SiteVisits {
         totals.alreadyThere += 1
       } else {
         totals.arrivals += 1
+        titles.countPlay(of: plan.title, side: nil)
         totals.deviceArrivals[plan.device] += 1
       }
       totals.sessionNs += Double((max(.zero, end) - max(.zero, start)).nanoseconds)
@@ -53,6 +55,7 @@ final class SiteVisits {
     mutating func request(_ count: Int, of run: inout VisitRun) {
       totals.requests += Int64(count)
       let bytes = Int64(run.segmentBytes) * Int64(count)
+      titles.count(bytes: bytes, of: run.next.title)
       predictor.request(count, of: &run)
       totals.codecBytes[Int(run.codec)] += bytes
       if !run.isAbandoned {
@@ -105,9 +108,10 @@ final class SiteVisits {
     guard let predictor = site.requests.predictor.take() else { preconditionFailure("only fast mode has visits") }
     var sink = Sink(
       entrance: site.entrance, window: window, predictor: predictor,
-      totals: totals, departures: departures)
+      totals: totals, departures: departures, titles: site.audience.observer.titles)
     departures = []
     body(&sink)
+    site.audience.observer.titles = sink.titles
     (site.requests.predictor, totals, departures) = (sink.predictor, sink.totals, sink.departures)
   }
 

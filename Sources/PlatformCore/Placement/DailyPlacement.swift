@@ -91,18 +91,27 @@ extension Scenario {
 
   /// The last daily placement of a site before the history.
   func firstNight(ofSite site: Int) -> SimTime {
-    let zone = SimDuration.seconds(regions.isEmpty ? 0 : regions[regionNumber(ofSite: site)].timeZone * 3_600)
-    let clock = cdn.edge.forecasterKind == .oracle ? cdn.lastFill : cdn.edge.fillStart - zone
+    lastTimeBeforeHistory(
+      at: cdn.edge.forecasterKind == .oracle ? cdn.lastFill : cdn.edge.fillStart - timeZone(ofSite: site))
+  }
+
+  func timeZone(ofSite site: Int) -> SimDuration {
+    .seconds(regions.isEmpty ? 0 : regions[regionNumber(ofSite: site)].timeZone * 3_600)
+  }
+
+  /// The last moment up to the start of the history at which the scenario's clock shows a time of day.
+  func lastTimeBeforeHistory(at clock: SimDuration) -> SimTime {
     let day = SimDuration.day.nanoseconds
     return .zero - cdn.history - .nanoseconds(((start - cdn.history - clock).nanoseconds % day + day) % day)
   }
 
-  /// When nightly placement has first counted enough of a table of sessions; `nil` if it needs no such time.
+  /// When the nightly forecast has first counted enough of a table of sessions; `nil` if nothing needs it.
   package var firstRecordedPlacement: SimTime? {
-    guard placesDaily, cdn.edge.forecasterKind == .nightly, RecordedPeriod(self)?.repeated.isEmpty == false else {
+    let placesNightly = placesDaily && cdn.edge.forecasterKind == .nightly
+    guard placesNightly || titleRouting?.usedSides.count == 2, RecordedPeriod(self)?.repeated.isEmpty == false else {
       return nil
     }
-    var night = firstNight(ofSite: 0)
+    var night = placesNightly ? firstNight(ofSite: 0) : firstHotSet(ofSite: 0)
     while (night + recordOffset).seconds < RecordedDemand.leastCountedS { night = night + .day }
     return night
   }

@@ -36,6 +36,15 @@ package struct Placement {
     }
   }
 
+  /// The same placement if nobody asks for some titles.
+  func keeping(_ isWanted: (_ title: Int) -> Bool) -> Placement {
+    var wanted = candidates
+    for index in wanted.indices where !isWanted(wanted[index].file.title) { wanted[index].expectedBytesServed = 0 }
+    var kept = Placement(wanted, shares: shares, catalog: catalog)
+    kept.atLastFill = atLastFill.map { $0.keeping(isWanted) }
+    return kept
+  }
+
   /// The placement that other expectations lead to.
   func foretold(sessions: (Int) -> Double) -> Placement {
     Placement(candidates(sessions: sessions), shares: shares, catalog: catalog)

@@ -31,6 +31,9 @@ package struct SiteResults: Sendable {
   package var live: LiveFindings?
   /// In a run of the caches: each window of the origin's snapshots; the site's own are those of whole days.
   package var traffic: [SiteTraffic] = []
+  package var titles = RankedPlays()
+
+  package var hitsByRank: RankedHits? { observations.last?.hitsByRank }
 }
 
 /// What the origin found.

@@ -14,7 +14,11 @@ extension RunRecord {
       usesPredictions: usesPredictions && (fastMode?.sampling.rate ?? 1) > 1, endOfWarmup: endOfWarmup,
       limitsLinks: !isShadow)
     for index in sites.indices { sites[index].settle(curves) }
-    for index in providers.indices { providers[index].settle(curves) }
+    for (index, point) in zip(providers.indices, scenario.providerPoints) {
+      var own = curves
+      own.correctsMisses = point.isOrigin
+      providers[index].settle(own)
+    }
     for index in regionals.indices { regionals[index].settle(curves) }
     shield?.settle(curves)
     origin.settle(curves)

@@ -43,6 +43,11 @@ public struct RunRecord: Sendable {
   var visitAccounts: TrafficAccounts?
   /// The days that the bill of a short run rests on.
   var billedDays: BilledDays?
+  /// Whether the run reached its end, but was interrupted while those days were simulated.
+  package var wasInterrupted = false
+  /// What the tables by popularity need to know of the titles.
+  package var ranks: PopularityRanks?
+  package var hotSetChanges: [HotSetChange] = []
 }
 
 /// How a run in fast mode went.

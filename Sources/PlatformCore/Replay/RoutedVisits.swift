@@ -9,8 +9,11 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
     /// What its own viewers request, and what it serves to anyone.
     var demand: [VisitTotals]
     var served: [VisitTotals]
-    /// What each provider serves to its viewers.
+    /// What overflows to each provider.
     var offloaded: [Int: [VisitTotals]] = [:]
+    /// What `cdn.hot_titles` sends to each provider; it is no part of `demand`.
+    var routedByTitle: [Int: [VisitTotals]] = [:]
+    var titles = RankedPlays()
     var possibleBytes: [Double]
     /// The time that its viewers watch in the measured period.
     var measuredNs: Int128 = 0
@@ -92,6 +95,7 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
       requested[$0].divided(by: routes[$0])
     }
     for (index, parts) in parts.enumerated() {
+      totals[index].titles.add(requested[index].titles)
       totals[index].measuredNs += requested[index].measuredNs
       for (representation, count) in requested[index].measuredSegments.enumerated() {
         totals[index].measuredSegments += Double(count)
@@ -111,16 +115,21 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
     let isStranded = drawn.map { plan.routing.isStranded($0, without: lost) }
     var empty = VisitLog(from: step.lowerBound, ends: ends, sample, withSessions: withSessions)
     empty.firstPremiere = plan.model.profile.catalog.regularCount
+    empty.measured = SimTime.zero + plan.scenario.warmup..<SimTime.zero + plan.scenario.duration
     if !isHistory {
+      empty.titles = RankedPlays(plan.ranks)
       empty.measuredSegments = Array(repeating: 0, count: plan.model.profile.catalog.representationCount)
     }
     requested = []
     let results = ReplicationPool.map(count: drawn.count, jobs: jobs) { [self, empty] index in
       var log = empty
-      if !isStranded[index] {
-        log.measured = SimTime.zero + plan.scenario.warmup..<SimTime.zero + plan.scenario.duration
-      }
       let site = drawn[index]
+      log.isStranded = isStranded[index]
+      if !lost.isEmpty {
+        log.failedSides = TitleSide.allCases.filter {
+          plan.titleRouting?.provider(of: $0, site: site).map(lost.contains) == true
+        }
+      }
       let stream =
         !streams.isEmpty
         ? streams[index] : isHistory ? plan.historyVisits(ofSite: site) : plan.runVisits(ofSite: site, &log)
@@ -154,6 +163,14 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
       let own = requested[index].totals[number]
       totals[index].demand[window].add(own)
       totals[index].possibleBytes[window] += loads[sites[index]]?.capacity ?? 0
+      if let titles = plan.titleRouting {
+        for side in TitleSide.allCases {
+          guard let provider = titles.provider(of: side, site: sites[index]) else { continue }
+          let sent = requested[index].totals(of: side, in: number)
+          totals[index].demand[window].arrivals += sent.arrivals
+          totals[index].routedByTitle[provider, default: windows.ends.map { _ in VisitTotals() }][window].add(sent)
+        }
+      }
       for (place, share) in found[sites[index]] {
         if let position = positions[place] {
           totals[position].served[window].add(own, times: share)

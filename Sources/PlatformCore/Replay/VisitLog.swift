@@ -1,4 +1,5 @@
 import CDNCore
+import Scenarios
 import SimEngine
 
 /// What some visits have requested in a period.
@@ -21,8 +22,13 @@ struct VisitTotals: Sendable {
 /// The requests of one site's visits in one step of a replay: the log of the sampled ones, and the totals of all.
 struct VisitLog: VisitSink, Sendable {
   var entries: [LoggedRequest] = []
-  /// For each period of the step.
-  private(set) var totals: [VisitTotals]
+  /// For each period of the step: what goes to the edge.
+  var totals: ArraySlice<VisitTotals> { allTotals[..<ends.count] }
+  /// The sides whose provider has failed, so that their sessions go to the edge too.
+  var failedSides: [TitleSide] = []
+  /// Whether the sessions that go to the edge are served nowhere.
+  var isStranded = false
+  var titles = RankedPlays()
   /// The period in which watch time is counted, and that time.
   var measured = SimTime.zero..<SimTime.zero
   private(set) var measuredNs: Int128 = 0
@@ -31,6 +37,9 @@ struct VisitLog: VisitSink, Sendable {
   /// The number of the first title that is a premiere.
   var firstPremiere = Int.max
 
+  /// The periods of the edge, then those of each side's provider.
+  private var allTotals: [VisitTotals]
+  private var hotSets: HotSets?
   private let sample: SegmentSample
   private let start: SimTime
   private let ends: [SimTime]
@@ -43,11 +52,24 @@ struct VisitLog: VisitSink, Sendable {
     self.ends = ends
     self.sample = sample
     starts = withSessions ? [] : nil
-    totals = ends.map { _ in VisitTotals() }
+    allTotals = Array(repeating: VisitTotals(), count: ends.count * (1 + TitleSide.allCases.count))
+  }
+
+  /// What goes to the provider of a side in a period.
+  func totals(of side: TitleSide, in period: Int) -> VisitTotals {
+    allTotals[(1 + side.rawValue) * ends.count + period]
+  }
+
+  /// Where the totals of a run begin in `allTotals`; 0 for the edge.
+  @inline(__always)
+  private func offset(of side: TitleSide?) -> Int {
+    guard let side, !failedSides.contains(side) else { return 0 }
+    return (1 + side.rawValue) * ends.count
   }
 
   /// Takes the requests up to the end of the step, and puts them in time order.
   mutating func read(_ visits: VisitStream) {
+    hotSets = visits.hotSets
     visits.advance(to: ends[ends.count - 1], &self)
     entries.sortByTime(adding: starts.take() ?? [])
   }
@@ -59,28 +81,35 @@ struct VisitLog: VisitSink, Sendable {
   }
 
   mutating func session(_ plan: SessionPlan, from arrival: SimTime, to end: SimTime, firstRun: VisitRun?) {
-    if arrival >= .zero { totals[period(at: arrival)].arrivals += 1 }
-    guard let firstRun else { return }
+    let offset = offset(of: firstRun?.sideOffEdge)
+    if arrival >= .zero { allTotals[offset + period(at: arrival)].arrivals += 1 }
+    if measured.contains(arrival) { titles.countPlay(of: plan.title, side: hotSets?.side(of: plan.title, at: arrival)) }
+    guard let firstRun, offset > 0 || !isStranded else { return }
     measuredNs += Int128(max(0, (min(end, measured.upperBound) - max(arrival, measured.lowerBound)).nanoseconds))
+    guard offset == 0 else { return }
     starts?.append(LoggedRequest(firstRun.next, .sessionStart, at: max(start, arrival)))
   }
 
   @inline(__always)
   mutating func request(_ count: Int, of run: inout VisitRun) {
-    sample.forEach(from: run.next, count: count, entersFile: run.entersFile) { key, position in
-      entries.append(LoggedRequest(key, at: run.time(ofSegment: position)))
+    let offset = offset(of: run.sideOffEdge)
+    if offset == 0 {
+      sample.forEach(from: run.next, count: count, entersFile: run.entersFile) { key, position in
+        entries.append(LoggedRequest(key, at: run.time(ofSegment: position)))
+      }
     }
-    if !run.isAbandoned, !measuredSegments.isEmpty, measured.contains(run.time(ofSegment: 0)) {
-      measuredSegments[run.next.representation] += count
+    if !measuredSegments.isEmpty, measured.contains(run.time(ofSegment: 0)), offset > 0 || !isStranded {
+      titles.count(bytes: Int64(run.segmentBytes) * Int64(count), of: run.next.title)
+      if !run.isAbandoned { measuredSegments[run.next.representation] += count }
     }
     var period = period(at: run.time(ofSegment: 0))
     var counted = 0
     while counted < count {
       let reached = period == ends.count - 1 ? count : min(count, run.count(before: ends[period]))
       let bytes = Int64(run.segmentBytes) * Int64(reached - counted)
-      totals[period].all.add(Transfers(segments: Int64(reached - counted), bytes: bytes))
-      if run.next.title < firstPremiere { totals[period].regularBytes += bytes }
-      if !run.isAbandoned { totals[period].deliveredBytes += bytes }
+      allTotals[offset + period].all.add(Transfers(segments: Int64(reached - counted), bytes: bytes))
+      if run.next.title < firstPremiere { allTotals[offset + period].regularBytes += bytes }
+      if !run.isAbandoned { allTotals[offset + period].deliveredBytes += bytes }
       counted = reached
       period += 1
     }

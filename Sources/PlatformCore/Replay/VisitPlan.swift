@@ -10,6 +10,8 @@ final class VisitPlan: @unchecked Sendable {
   let demand: any DemandSource
   let routing: VisitRouting
   let groups: SiteGroups
+  let titleRouting: TitleRouting?
+  let ranks: PopularityRanks
   private let edgeTrace: CapacityTrace?
   private let identity: RunIdentity
 
@@ -20,6 +22,8 @@ final class VisitPlan: @unchecked Sendable {
     demand = world.demand
     routing = VisitRouting(world.scenario)
     groups = SiteGroups(world, routing: routing)
+    titleRouting = world.titleRouting
+    ranks = world.ranks
     edgeTrace = world.edgeTrace
     identity = world.identity
   }
@@ -28,13 +32,15 @@ final class VisitPlan: @unchecked Sendable {
   func historyVisits(ofSite site: Int) -> VisitStream {
     let twin = groups.twins[site]
     let sessions = demand.sessions(ofSite: twin, share: topology.shares[twin], before: scenario.cdn.history)
-    return VisitStream([sessions], from: .zero - scenario.cdn.history, model: model)
+    return VisitStream(
+      [sessions], from: .zero - scenario.cdn.history, hotSets: titleRouting?.hotSets[twin], model: model)
   }
 
   /// The visits of a site in the run, with those that began before it.
   func runVisits(ofSite site: Int, _ log: inout VisitLog) -> VisitStream {
     let share = topology.shares[site] * scenario.scale.viewers
-    let stream = VisitStream(demand.sessions(ofSite: site, share: share), model: model)
+    let stream = VisitStream(
+      demand.sessions(ofSite: site, share: share), hotSets: titleRouting?.hotSets[site], model: model)
     guard scenario.viewers.earlier > .zero else { return stream }
     var earlier = EarlierViewers(demand, site: site, share: share, length: scenario.viewers.earlier)
     while let visit = earlier.next() { stream.add(underway: visit, &log) }

@@ -67,11 +67,14 @@ struct SiteGroups {
 
   /// Whether two groups have the same traffic while nothing fails, given the caches of a scenario.
   func areAlike(_ sites: [Int], _ others: [Int], in scenario: Scenario) -> Bool {
-    sites.elementsEqual(others) {
+    func providers(_ site: Int) -> [Int?] {
+      [scenario.overflowPoint(ofSite: site)] + TitleSide.allCases.map { scenario.providerPoint(of: $0, site: site) }
+    }
+    return sites.elementsEqual(others) {
       twins[$0] == twins[$1] && !exchanging.contains($0) && !exchanging.contains($1)
         && scenario.cdn.edge.cache(ofSite: $0) == scenario.cdn.edge.cache(ofSite: $1)
         && scenario.edgeBitsPerSecond(ofSite: $0) == scenario.edgeBitsPerSecond(ofSite: $1)
-        && scenario.overflowPoint(ofSite: $0) == scenario.overflowPoint(ofSite: $1)
+        && providers($0) == providers($1)
     }
   }
 

@@ -126,6 +126,7 @@ package struct ShadowReplay {
         (observations[index].counted, observations[index].isEstimated) = (new.counted, true)
         (observations[index].residentBytes, observations[index].serverBytes) = (new.residentBytes, new.serverBytes)
         (observations[index].fills, observations[index].history) = (new.fills, new.history)
+        observations[index].hitsByRank = new.hitsByRank
       }
     }
     var shadow = record

@@ -34,12 +34,14 @@ extension EdgeSiteState {
     let viewer = audience.viewers.at(ref.slot)
     arrivals.count(draws: entrance.meet(&viewer.pointee))
     let isAtHome = Int(name.home) == index
-    if !isAtHome {
+    if !isAtHome, !steering.reroutes(episodeOf: viewer.pointee, at: index, displacedFrom: Int(displacedFrom), now) {
       viewer.pointee.displacedFrom = displacedFrom
     } else if steering.sendsNewcomers {
       steering.route(newcomer: &viewer.pointee, at: index, now)
     }
     audience.observer.arrived(viewer.pointee)
+    audience.observer.titles.countPlay(
+      of: plan.title, side: steering.titles?.hotSets[Int(name.home)].side(of: plan.title, at: now))
     audience.planNextLook(slot: ref.slot, at: now)
     // A viewer who was steered here goes on with the next episode directly.
     guard isAtHome else { return audience.begin(slot: ref.slot, at: now) }
@@ -57,7 +59,9 @@ extension EdgeSiteState {
       let name = arrivals.name(visit.number, of: arrivals.all.count, site: index)
       guard let ref = audience.insertUnderway(visit, named: name) else { continue }
       arrivals.count(draws: visit.plan.draws)
-      if steering.sendsNewcomers { steering.route(newcomer: &audience.viewers.at(ref.slot).pointee, at: index, .zero) }
+      if steering.sendsNewcomers {
+        steering.route(newcomer: &audience.viewers.at(ref.slot).pointee, at: index, .zero, since: .zero - visit.ago)
+      }
       arrivals.count(draws: entrance.meet(&audience.viewers.at(ref.slot).pointee))
       // Positions are written as if they had been all along.
       keepWatching(slot: ref.slot, from: .zero - entrance.sinceLastWrite(visit.ago))

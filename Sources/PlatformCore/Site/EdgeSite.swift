@@ -82,7 +82,8 @@ struct EdgeSiteState: PartitionState {
   }
 
   /// The run begins: who came before it is there, and others come from now on.
-  mutating func open(playing sample: ViewerSample, model: VisitModel) {
+  mutating func open(playing sample: ViewerSample, model: VisitModel, ranks: PopularityRanks? = nil) {
+    audience.observer.titles = RankedPlays(ranks)
     if sample.rate > 1 || sample.reasons.count <= ViewerSubsample.mostUnsampledSites {
       audience.observer.subsamples = Array(repeating: ViewerSubsample(), count: ViewerSubsample.count)
       audience.observer.subsamplesQuantiles = sample.rate > 1
@@ -271,6 +272,6 @@ struct EdgeSiteState: PartitionState {
       replays: observer.replays, requests: observer.requests.records,
       violations: record.violations + observer.replays.contradictions.map { "site \(index): \($0)" },
       fetchesInFlight: node.fetchesInFlight, repeatedTime: windows?.exactTime,
-      live: audience.live?.findings)
+      live: audience.live?.findings, titles: observer.titles)
   }
 }

@@ -9,6 +9,7 @@ struct SiteObserver {
   private let site: Int
   private let profile: PlayerProfile
   var totals: SiteCounters
+  var titles = RankedPlays()
   private(set) var startupDelays = LogLinearHistogram()
   let downloadTimes = SpanHistogram()
   /// From request to first byte, as players see it.
@@ -228,6 +229,7 @@ struct SiteObserver {
     _ viewer: inout Viewer, slot: UInt32, _ finding: CacheNode.Finding, bytes: Int64, at now: SimTime
   ) {
     totals.requests += 1
+    titles.count(bytes: bytes, of: Int(viewer.choice.title))
     if !totals.codecBytes.isEmpty { totals.codecBytes[Int(viewer.choice.codec)] += bytes }
     if viewer.choice.title < profile.catalog.firstLiveTitle { export?.add(viewer.key(profile.catalog), at: now) }
     guard viewer.samples.contains(.requests), let outcome = finding.outcome else { return }
@@ -328,6 +330,7 @@ struct SiteObserver {
   mutating func endWarmup() {
     startupDelays = LogLinearHistogram()
     subsamples = subsamples.map { _ in ViewerSubsample() }
+    titles.reset()
     downloadTimes.reset()
     firstByteTimes.reset()
   }

@@ -2,7 +2,7 @@
 //
 //   failed site  see Steering+Failover.swift
 //   full site    by DNS new sessions, by manifest also playing ones: with the next request (`Viewer.goesTo`)
-//   provider     a share at all times, and what sites have no room for
+//   provider     the titles of `cdn.hot_titles`, a share at all times, and what sites have no room for
 
 import Scenarios
 import SimEngine
@@ -24,20 +24,26 @@ struct Steering {
   /// The provider for the viewers of each site, and the share of them who go there at all times.
   let providers: [Int?]
   let constantShare: Double
+  let titles: TitleRouting?
   /// How much longer the round trip to each provider is.
   private let providerRoundTrips: [SimDuration]
 
   /// - Parameter sites: how many of them are simulated; providers come behind them.
-  init(scenario: Scenario, sites: Int) {
+  init(scenario: Scenario, sites: Int, titles: TitleRouting? = nil) {
+    self.titles = titles
     settings = scenario.cdn.steering
     (timing, siteCount) = (settings ?? SteeringSettings(), sites)
     neighbourhood = Neighbourhood(scenario: scenario, sites: sites)
     let points = scenario.providerPoints
     providers = (0..<sites).map { site in scenario.overflowPoint(ofSite: site).map { sites + $0 } }
     providerRoundTrips = points.map(\.provider.extraRoundTrip)
-    outages = (0..<sites).map(scenario.downtimes(ofSite:)) + points.map { scenario.downtimes(ofProvider: $0.number) }
+    outages =
+      (0..<sites).map(scenario.downtimes(ofSite:))
+      + points.map { $0.isOrigin ? [] : scenario.downtimes(ofProvider: $0.number) }
     let overflow = scenario.cdn.overflow
-    failsOver = (settings != nil || overflow != nil) && outages.contains { !$0.isEmpty }
+    let sitesFailOver = (settings != nil || overflow != nil) && outages.contains { !$0.isEmpty }
+    let titlesFailOver = titles != nil && outages[sites...].contains { !$0.isEmpty }
+    failsOver = sitesFailOver || titlesFailOver
     constantShare = overflow?.share ?? 0
     guard settings?.above != nil || overflow != nil || !scenario.network.sharedLinks.isEmpty else {
       board = nil
@@ -80,13 +86,20 @@ struct Steering {
   }
 
   /// Whether anybody may be sent elsewhere on coming.
-  var sendsNewcomers: Bool { constantShare > 0 || board != nil || failsOver }
+  var sendsNewcomers: Bool { constantShare > 0 || movesViewers }
 
   /// Sends a new session to the place that its lookup names, with its first request.
-  func route(newcomer viewer: inout Viewer, at site: Int, _ now: SimTime) {
+  ///
+  /// - Parameters:
+  ///   - current: where the viewer is; only a next episode can begin away from home.
+  ///   - start: when the session began, if that was before the run.
+  func route(newcomer viewer: inout Viewer, at current: Int, _ now: SimTime, since start: SimTime? = nil) {
+    let site = Int(viewer.name.home)
     let lookup = lastLookup(by: viewer, at: now)
     var place = site
-    if constantShare > 0, let provider = providers[site], draw(viewer, .always) < constantShare {
+    if let provider = titles?.provider(ofTitle: Int(viewer.choice.title), site: site, at: start ?? now) {
+      place = provider
+    } else if constantShare > 0, let provider = providers[site], draw(viewer, .always) < constantShare {
       place = provider
     } else if let course = board?.course(ofSite: site, at: lookup) {
       place = course.newcomers.place(draw: draw(viewer, .refuge)) { !isDropped($0, at: lookup) } ?? site
@@ -94,7 +107,15 @@ struct Steering {
     if isDropped(place, at: lookup), let other = failover(for: viewer, from: place, at: now) {
       (viewer.displacedFrom, place) = (UInt16(place), other)
     }
-    if place != site { viewer.goesTo = UInt16(place) }
+    if place != current { viewer.goesTo = UInt16(place) }
+  }
+
+  /// Whether a next episode that begins away from home is routed anew, because its title or the last one has a provider.
+  func reroutes(episodeOf viewer: Viewer, at current: Int, displacedFrom: Int, _ now: SimTime) -> Bool {
+    guard let titles else { return false }
+    let site = Int(viewer.name.home)
+    return titles.isProvider(current, ofSite: site) || titles.isProvider(displacedFrom, ofSite: site)
+      || !titles.hotSets[site].isOnEdge(Int(viewer.choice.title), at: now)
   }
 
   /// Where a viewer is sent who watches at a site, asks for the way again in the interval that begins now, and has to move;
@@ -121,5 +142,5 @@ struct Steering {
   }
 
   /// Whether viewers ever go from one site to another, or to a provider.
-  var movesViewers: Bool { failsOver || board != nil }
+  var movesViewers: Bool { failsOver || board != nil || titles != nil }
 }

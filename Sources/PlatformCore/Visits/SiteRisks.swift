@@ -53,7 +53,9 @@ struct SiteRisks {
   }
 
   /// The sites from which or to which viewers may be steered.
-  var sitesThatMaySteer: Set<Int> { sitesThatMayExchangeViewers.union(sitesThatMayOverflow) }
+  var sitesThatMaySteer: Set<Int> {
+    scenario.titleRouting == nil ? sitesThatMayExchangeViewers.union(sitesThatMayOverflow) : Set(demand.indices)
+  }
 
   /// By how much a site's mean traffic of a minute may exceed a share of its capacity, at most.
   private func excess(ofSite site: Int, above share: Double) -> Double {

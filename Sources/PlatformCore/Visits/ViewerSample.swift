@@ -86,8 +86,8 @@ package struct ViewerSample: Sendable, Equatable {
 
   /// The share of the simulated viewers that is played.
   package func playedShare(of scenario: Scenario) -> Double {
-    let shares = scenario.cdn.edge.relativeShares
-    let weights = reasons.indices.map { shares.isEmpty ? 1 : shares[$0] }
+    let shares = scenario.cdn.edge.siteShares
+    let weights = reasons.indices.map { shares[$0] }
     let all = weights.reduce(0, +)
     return all > 0 ? weights.enumerated().reduce(0) { $0 + $1.element / Double(rate(ofSite: $1.offset)) } / all : 1
   }

@@ -1,4 +1,5 @@
 import CDNCore
+import Scenarios
 import SimEngine
 
 /// Successive segments of one file that a visit has yet to request.
@@ -27,6 +28,8 @@ struct VisitRun: BitwiseCopyable {
   /// The mean size of the run's segments, in bytes.
   var segmentBytes: Int32 = 0
   var codec: UInt8 = 0
+  /// The side of its session, if `cdn.hot_titles` sends that to a provider.
+  var sideOffEdge: TitleSide?
   /// When the line is free for the next request, and when the buffer has room for it.
   var download: Pace
   var playback: Pace

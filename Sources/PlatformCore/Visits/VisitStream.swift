@@ -41,6 +41,7 @@ final class VisitStream: @unchecked Sendable {
   /// Runs that are prepared together: so few that what is loaded for them stays in the first-level cache.
   private static let batch = 256
 
+  let hotSets: HotSets?
   private let model: VisitModel
   @exclusivity(unchecked) private var processes: [Process]
   /// The time of the run at which the processes have their time zero.
@@ -55,8 +56,9 @@ final class VisitStream: @unchecked Sendable {
   ///   - isPrefetched: whether the cache prefetches for these visits.
   init(
     _ demand: [SiteDemand], from start: SimDuration = .zero, playedOneIn rate: Int? = nil, isPrefetched: Bool = false,
-    model: VisitModel
+    hotSets: HotSets? = nil, model: VisitModel
   ) {
+    self.hotSets = hotSets
     followsEverySwitch = isPrefetched
     self.model = model
     self.start = start
@@ -77,6 +79,7 @@ final class VisitStream: @unchecked Sendable {
       visit.plan, arrivedAt: .zero - visit.ago, admission: nil,
       followsEverySwitch: followsEverySwitch, &stream, into: &runs)
     for index in first..<runs.count { runs[index].advance(by: runs[index].count(before: .zero)) }
+    route(from: first, title: visit.plan.title, at: .zero - visit.ago)
     sink.session(
       visit.plan, from: .zero - visit.ago, to: outcome.leavesAt, firstRun: runs[first...].first { $0.count > 0 })
     planNextEpisode(after: visit.plan, outcome)
@@ -85,10 +88,17 @@ final class VisitStream: @unchecked Sendable {
   /// Adds the next episode of a viewer who is between two when the run starts.
   func add(pausing session: SessionSequence.Session) { pending.append((session.plan, session.at)) }
 
-  /// Ends the visits that are under way.
+  /// Ends the visits that the edge serves.
   func endVisits() {
-    runs = []
-    pending = []
+    runs.removeAll { $0.sideOffEdge == nil }
+    pending.removeAll { hotSets?.isOnEdge($0.plan.title, at: $0.at) != false }
+  }
+
+  /// Marks the runs of a new session, which keeps its route to its end.
+  @inline(__always)
+  private func route(from first: Int, title: Int, at start: SimTime) {
+    guard let side = hotSets?.sideOffEdge(of: title, at: start) else { return }
+    for index in first..<runs.count { runs[index].sideOffEdge = side }
   }
 
   /// Hands over all sessions and requests from the last call up to `end`; they are not in time order.
@@ -142,6 +152,7 @@ final class VisitStream: @unchecked Sendable {
     let outcome = model.visit(
       plan, arrivedAt: now, admission: admission,
       followsEverySwitch: followsEverySwitch, &stream, into: &runs)
+    route(from: first, title: plan.title, at: now)
     sink.session(plan, from: now, to: outcome.leavesAt, firstRun: runs[first...].first)
     planNextEpisode(after: plan, outcome)
     return true

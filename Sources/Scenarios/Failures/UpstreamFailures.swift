@@ -58,13 +58,6 @@ extension FailureKind {
   var cutsOffOrigin: Bool { self is OriginLinkFailure && loss.remaining == 0 }
 }
 
-extension Scenario {
-  /// The periods in which nothing comes from the origin, because it or its link is down; they may overlap.
-  package var originOutages: [Range<SimTime>] {
-    (faults(of: OriginFailure.self) + faults(of: OriginLinkFailure.self)).compactMap(\.totalLoss)
-  }
-}
-
 /// The encoder of a live channel, or what it depends on: the feed before it, the packager behind it.
 package struct EncoderFailure: FailureKind {
   package static let name = "encoder"

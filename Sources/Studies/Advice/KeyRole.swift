@@ -17,7 +17,7 @@ enum KeyRole {
       live.audience live.start live.length live.clock_error player.frame_sample player.cmcd_sample \
       network.cross_traffic network.edge_trace network.edge_trace_units network.shared_links.contract \
       cdn.prices cdn.history cdn.sample_rate cdn.providers.contracts cdn.providers.hit_ratio cdn.edge.content \
-      cdn.edge.sites.share cdn.edge.prefill cdn.regional.prefill cdn.shield.prefill \
+      cdn.origin.contract cdn.edge.sites.share cdn.edge.prefill cdn.regional.prefill cdn.shield.prefill \
       services.relational.cache_hit services.object_store.durability.annual_failures \
       ingest.uploads ingest.bursts ingest.planned ingest.source ingest.transfer.part_failure ingest.inspection.rejected \
       ingest.workers.fails_after ingest.workers.preempted_after ingest.scheduler.failure ingest.scheduler.stragglers \

@@ -42,6 +42,20 @@ struct OrdinaryPlatform {
       changes.append("policy=hot-title-placement:pinned-share=0.8")
     }
     otherCaches = "cdn.edge." + pick(changes)
+    drawHotTitles()
+  }
+
+  private mutating func drawHotTitles() {
+    guard maybe("cdn.hot_titles.share", "0.1", "0.4") else { return }
+    maybe("cdn.hot_titles.at", "20:10")
+    maybe("cdn.origin.extra_round_trip", "10ms", "60ms")
+    maybe("cdn.origin.contract", #"{"per_gb":[{"price":0.002}]}"#, #"{"per_mbps":0.4}"#, chance: 0.6)
+    guard settings.contains(where: { $0.hasPrefix("cdn.providers=") }) else { return }
+    if maybe("cdn.hot_titles.hot", "vendor", chance: 0.3) {
+      set("cdn.hot_titles.rest", "edge")
+    } else {
+      maybe("cdn.hot_titles.rest", "vendor", chance: 0.7)
+    }
   }
 
   private mutating func pick(_ values: [String]) -> String { values[stream.below(values.count)] }

@@ -128,7 +128,7 @@ extension FindStudy {
     let values = range.values()
     try ResultFiles.checkOwner(of: directory)
     // Both ends are checked before anything is simulated.
-    for value in [values[0], values[values.count - 1]] { _ = try file(value) }
+    try SliceCheck.refuseVaryingWhatIsLeftOut([values[0], values[values.count - 1]].map { try file($0).scenario })
     var runs: [String: (input: String, replications: [Replication])] = [:]
     let answer = try Self.search(values, promise: promise) { value in
       tried(value)

@@ -100,6 +100,15 @@ public struct CompareReport {
     let bySize = DiskSizeCharts(results).charts.map { figure($0.chart, $0.name, data: "compare.csv") }
     if !bySize.isEmpty { sections.append(.init("By disk size", bySize)) }
 
+    let tradeOffs = HotTitleCharts(results, choices: choices).charts.map {
+      figure($0.chart, $0.name, data: "compare.csv")
+    }
+    if !tradeOffs.isEmpty {
+      sections.append(
+        .init(
+          "Cost against viewers and the origin",
+          [.remark("Lower left is better. Numbers refer to the table.")] + tradeOffs))
+    }
     let forests = forests.map { figure($0.chart, $0.name, data: "compare.csv") }
     if !forests.isEmpty {
       let introduction =

@@ -59,6 +59,8 @@ public struct RunReport {
     ]
     let viewers = ViewerSections(folder: folder, configuration: folder.configurations.first ?? "", timeline: timeline)
     if let incidents = try viewers.incidents() { sections.append(incidents) }
+    let popularity = PopularitySections(folder: folder, configuration: viewers.configuration)
+    if let sides = popularity.sides { sections.append(sides) }
     if let against = try AgainstSection.section(of: folder, timeAxis: timeline.axis) {
       sections.append(against.section)
       charts += against.charts
@@ -77,6 +79,7 @@ public struct RunReport {
           ]))
     }
     sections += try viewers.places()
+    if let ranks = try popularity.ranks(addingTo: &charts) { sections.append(ranks) }
     for layout in ReportSections.all {
       if let section = try section(layout, &plotter, &charts) { sections.append(section) }
     }
@@ -340,6 +343,8 @@ public struct RunReport {
       ("sites.csv", "one row per edge site: location and capacity"),
       ("audience.csv", "viewer metrics by region and site, with their standard errors"),
       ("incidents.csv", "affected and other sites before, during and after each failure"),
+      ("popularity.csv", "plays, bytes and hit ratio by popularity rank"),
+      ("hot_titles.csv", "titles that entered and left the hot set each night"),
       ("cdn.csv", "tiers and sites: requests, hits, causes of misses, evictions"),
       ("sessions.csv", "one row per session: what was requested, and the outcome"),
       ("cmcd.csv", "requests of sampled sessions: CMCD keys (CTA-5004) and cache status"),

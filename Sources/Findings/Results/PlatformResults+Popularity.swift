@@ -1,0 +1,79 @@
+import PlatformCore
+import Scenarios
+import SimEngine
+
+extension PlatformResults {
+  package static let popularityTableName = "popularity"
+  package static let hotTitleTableName = "hot_titles"
+
+  private var rankedPlays: RankedPlays { (sites + providers).reduce(into: RankedPlays()) { $0.add($1.titles) } }
+
+  /// The sum over the on-demand titles.
+  private func total(_ counts: PopularityRanks.Counts) -> Int64 {
+    (ranks?.bands ?? []).indices.reduce(0) { $0 + counts[$1] }
+  }
+
+  /// popularity.csv, and with routing by title hot_titles.csv.
+  var popularityTables: [ComponentTable] {
+    guard let ranks else { return [] }
+    let counts = rankedPlays
+    let caches = sites.compactMap(\.hitsByRank)
+    func ratio(_ part: Int64, _ whole: Int64) -> ComponentTable.Field {
+      .number(whole > 0 ? Double(part) / Double(whole) : nil)
+    }
+    let bands = ranks.bands.enumerated().map { band, range -> [ComponentTable.Field] in
+      let hitBytes = caches.reduce(0) { $0 + $1.hitBytes[band] }
+      let requestedBytes = caches.reduce(0) { $0 + $1.requestedBytes[band] }
+      return [
+        .integer(Int64(range.lowerBound)), .integer(Int64(range.upperBound)),
+        .integer(counts.plays[band]), ratio(counts.plays[band], total(counts.plays)),
+        .integer(counts.bytes[band]), ratio(counts.bytes[band], total(counts.bytes)), ratio(hitBytes, requestedBytes),
+        scenario.titleRouting == nil ? .number(nil) : ratio(counts.hotPlays[band], counts.plays[band]),
+      ]
+    }
+    let popularity = ComponentTable(
+      name: Self.popularityTableName,
+      columns: [
+        "first_rank", "last_rank", "plays", "play_share", "requested_bytes", "byte_share", "byte_hit_ratio",
+        "hot_play_share",
+      ], rows: bands)
+    let nights = hotSetChanges.map { night -> [ComponentTable.Field] in
+      [
+        .number(night.at.seconds), .text(siteNames[night.site]), .integer(Int64(night.hotTitles)),
+        .integer(Int64(night.promoted)), .integer(Int64(night.demoted)),
+      ]
+    }
+    let changes = ComponentTable(
+      name: Self.hotTitleTableName, columns: ["t_s", "site", "hot_titles", "promoted", "demoted"], rows: nights)
+    return nights.isEmpty ? [popularity] : [popularity, changes]
+  }
+
+  /// Rows of summary.csv on routing by title.
+  func hotTitleRows(_ bill: DeliveryBill) -> [MetricRow] {
+    guard let settings = scenario.titleRouting else { return [] }
+    let plays = total(rankedPlays.plays)
+    let hotPlays = total(rankedPlays.hotPlays)
+    let nights = hotSetChanges.filter { $0.at >= min(observed.from, reached - .day) }
+    var rows = Metrics.hotTitles.rows(
+      of: HotTitleSpan(playShare: Double(hotPlays) / Double(plays), changes: nights), in: .summary)
+    let spans = Array(zip(scenario.providerPoints.map(\.provider.name), providerSpans))
+    for side in TitleSide.allCases where settings.hot != settings.rest {
+      let isEdge = settings[side] == HotTitleSettings.edge
+      // The overflow of the edge belongs to its side.
+      let own = spans.filter { name, _ in
+        isEdge ? name != settings.hot && name != settings.rest : name == settings[side]
+      }.map(\.1)
+      let span = TitleSideSpan(
+        plays: side == .hot ? hotPlays : plays - hotPlays,
+        totals: own.reduce(isEdge ? observed.total : SiteCounters()) { $0 + $1.totals },
+        monthlyCost: own.reduce(isEdge ? bill.month.sum(of: Self.edgeParts) : 0) { $0 + $1.bill.month })
+      rows += Metrics.titleSides.rows(of: span, entity: side.name, in: .eachSummary)
+    }
+    return rows
+  }
+
+  /// The parts of the bill that the platform's own CDN causes.
+  private static let edgeParts: [CostPart] = [
+    .egress, .midgress, .fill, .storage, .diskWrites, .servers, .ports, .peering, .backbone, .sharedLinks,
+  ]
+}
