@@ -18,7 +18,7 @@ extension Scenario {
   /// The keys of ingest and of its prices that cannot change a result, each with the reason.
   var unusedIngestKeys: [(key: String, reason: String)] {
     var unused: [(key: String, reason: String)] = []
-    if !hasReleases { unused.append(("ingest.releases", "the run has no catalog.releases")) }
+    if ingest?.releases != nil, !hasReleases { unused.append(("ingest.releases", "the run has no catalog.releases")) }
     // Titles are released at whole hours of the run.
     let lastRelease = SimDuration.seconds((duration.seconds / 3_600).rounded(.down) * 3_600)
     let uploadsReleases = hasReleases && lastRelease > .zero && ingest?.releases.map { $0.lead <= lastRelease } == true
@@ -31,11 +31,13 @@ extension Scenario {
           "no title is both uploaded and released in the run"
         ))
     }
-    if runsCachesOnly, !publishesIntoCatalog {
+    if runsCachesOnly, ingest != nil, !publishesIntoCatalog {
       unused.append(("ingest", "a run of the caches does not model it unless it publishes releases or the premiere"))
     }
     let highlights = "ingest.publishing.watch_highlights"
-    if !ingestsPremiere, !uploadsReleases { unused.append((highlights, "no viewer waits for a title from ingest")) }
+    if ingest != nil, !ingestsPremiere, !uploadsReleases {
+      unused.append((highlights, "no viewer waits for a title from ingest"))
+    }
     if ingest?.chunks.highlights == 0 { unused.append((highlights, "ingest.chunks.highlights is 0")) }
     guard let owned = cdn.prices.owned else { return unused }
     let factors = "cdn.prices.owned.encoding_factors"

@@ -9,7 +9,7 @@ struct ViewerHarmTests {
   @Test("plays that are lost to late publication count from 0.1 % of the sessions on")
   func lostPlays() {
     #expect(ViewerHarm.reason(lostPlays: ([5], [14]), of: 10_000) == nil)
-    #expect(ViewerHarm.reason(lostPlays: ([5], [25]), of: 10_000) == "20 more plays lost to late publication")
+    #expect(ViewerHarm.reason(lostPlays: ([5, 5], [5, 45]), of: 10_000) == "20 more plays lost to late publication")
   }
 
   @Test("video quality must be over 0.1 points lower, beyond its interval")

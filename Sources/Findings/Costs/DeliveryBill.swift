@@ -8,6 +8,7 @@ package enum CostPart: String, CaseIterable, Sendable {
   case servers, ports, peering, backbone
   case originTransit = "origin_transit"
   case sharedLinks = "transit"
+  case originDelivery = "origin_delivery"
   case overflow, fixed, encoding
   case originStorage = "origin_storage"
 
@@ -18,6 +19,7 @@ package enum CostPart: String, CaseIterable, Sendable {
     case .diskWrites: "disk wear"
     case .originTransit: "origin transit"
     case .sharedLinks: "shared links"
+    case .originDelivery: "delivery from the origin"
     case .overflow: "third-party CDNs"
     case .fixed: "fixed costs"
     case .originStorage: "origin storage"

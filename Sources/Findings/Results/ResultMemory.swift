@@ -19,12 +19,13 @@ package enum ResultMemory {
     let sites = scenario.kind == .platform ? Double(scenario.simulatedEdgeSites) : 0
     let regionals = Double(RegionalMap(scenario: scenario).kept)
     let tiers = Double(scenario.cdn.tiers.count - 1)
-    let links = Double(scenario.network.sharedLinks.count + scenario.cdn.providers.count)
+    let links = Double(scenario.network.sharedLinks.count + scenario.providerPoints.count)
     let shared = 5 * tiers + 2 * links
     if scenario.runsCachesOnly {
       let measured = (scenario.duration - scenario.warmup) / scenario.windowLength
       let all = measured + scenario.warmup / max(scenario.windowLength, .seconds(3_600))
-      return all * (9 + shared + 2 * regionals) + sites * (3 * measured + 4 * (scenario.duration / .day) + 20)
+      let ingest = scenario.publishesIntoCatalog ? 10.0 : 0
+      return all * (9 + ingest + shared + 2 * regionals) + sites * (3 * measured + 4 * (scenario.duration / .day) + 20)
     }
     let components = [
       scenario.services != nil, scenario.cluster != nil, scenario.ingest != nil, !scenario.live.isEmpty,

@@ -26,6 +26,7 @@ final class SiteVisits {
     var predictor: CachePredictor
     var totals: Totals
     var departures: [SimTime]
+    var titles: RankedPlays
 
     func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> Admission {
       entrance.admission(of: plan, at: now, &stream)
@@ -36,6 +37,7 @@ final class SiteVisits {
         totals.alreadyThere += 1
       } else {
         totals.arrivals += 1
+        titles.countPlay(of: plan.title, side: nil)
         totals.deviceArrivals[plan.device] += 1
       }
       totals.sessionNs += Double((max(.zero, end) - max(.zero, start)).nanoseconds)
@@ -51,6 +53,7 @@ final class SiteVisits {
     mutating func request(_ count: Int, of run: inout VisitRun) {
       totals.requests += Int64(count)
       let bytes = Int64(run.segmentBytes) * Int64(count)
+      titles.count(bytes: bytes, of: run.next.title)
       predictor.request(count, of: &run)
       totals.codecBytes[Int(run.codec)] += bytes
       if !run.isAbandoned {
@@ -103,9 +106,10 @@ final class SiteVisits {
     guard let predictor = site.requests.predictor.take() else { preconditionFailure("only fast mode has visits") }
     var sink = Sink(
       entrance: site.entrance, window: window, predictor: predictor,
-      totals: totals, departures: departures)
+      totals: totals, departures: departures, titles: site.audience.observer.titles)
     departures = []
     body(&sink)
+    site.audience.observer.titles = sink.titles
     (site.requests.predictor, totals, departures) = (sink.predictor, sink.totals, sink.departures)
   }
 

@@ -39,6 +39,9 @@ package struct RankedChoices {
       // Shadows have no viewer metrics.
       if results.hasShadows { columns.removeAll { !$0.shown.contains(.shadows) } }
       if results.contains(Metrics.cacheRuns.cachesOnly) { columns.append(Metrics.upstream.bytes) }
+      columns += [Metrics.earlyPlays.lost, Metrics.earlyPlays.highlights].filter { metric in
+        results.values(of: metric).joined().contains { $0 > 0 }
+      }
       columns += Self.hitRatios.filter(results.contains)
     }
     if results.hasBounds {

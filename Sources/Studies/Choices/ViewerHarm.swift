@@ -51,8 +51,11 @@ enum ViewerHarm {
   }
 
   /// `nil` unless late publication loses more plays, by over 0.1 % of the sessions.
+  ///
+  /// Late titles are rare and lose many plays at once, so the mean counts even if its interval includes zero.
   static func reason(lostPlays: Pair, of sessions: Double) -> String? {
-    guard let (_, change) = certainChange(lostPlays), change > 0.001 * sessions else { return nil }
+    let change = Estimate(known: lostPlays.other).mean - Estimate(known: lostPlays.best).mean
+    guard change > 0.001 * sessions else { return nil }
     return "\(DisplayNumber.significant(change, digits: 2)) more plays lost to late publication"
   }
 

@@ -131,7 +131,13 @@ struct PlatformLimit {
   }
 
   private var deadlines: String? {
-    figures.mean(Metrics.publication.missShare).flatMap(notable).map { share in
+    guard let missed = figures.mean(Metrics.publication.missed),
+      let decided = figures.mean(Metrics.publication.decided),
+      decided > 0
+    else { return nil }
+    // A source that inspection rejects misses its deadline however many workers there are.
+    let rejected = Metrics.metric("ingest", "failed_rejected").flatMap { figures.mean($0) } ?? 0
+    return notable((missed - rejected) / decided).map { share in
       let backlog = figures.mean(Metrics.ingest.backlogPeak).map {
         ", with a backlog of up to \(number($0)) core-hours"
       }
