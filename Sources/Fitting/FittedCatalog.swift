@@ -21,7 +21,7 @@ struct FittedCatalog: Sendable {
     /// Number in the log's addresses.
     var rendition: Int
     var name: String
-    /// Mean rate, sound included.
+    /// Mean rate, without separate audio.
     var bitsPerSecond: Double
   }
 
@@ -38,6 +38,7 @@ struct FittedCatalog: Sendable {
   /// The lowest number of a segment in addresses: 0 or 1.
   let firstSegment: Int32
   let popularity: PopularityEstimate
+  let audio: FittedAudio?
 
   /// The rungs with their rates.
   var ladderText: String {
@@ -58,6 +59,7 @@ struct FittedCatalog: Sendable {
       views[session.title] += 1
     }
     segmentS = requests.max { ($0.value, $1.key) < ($1.value, $0.key) }?.key ?? 6
+    audio = FittedAudio(log, found, videoS: segmentS)
 
     let watched = names.indices.filter { views[$0] > 0 }
     popularity = PopularityEstimate(views: watched.map { views[$0] })
@@ -88,7 +90,7 @@ struct FittedCatalog: Sendable {
   private static func lengths(_ log: ViewingLog.Content, _ found: ViewingSessions, firstSegment: Int32) -> [Double] {
     let count = log.addresses.titles.count
     var last = [Int32](repeating: firstSegment, count: count)
-    for entry in log.addresses.entries where entry.title >= 0 && entry.segment >= 0 {
+    for entry in log.addresses.entries where entry.title >= 0 && found.givesPosition(entry) {
       last[Int(entry.title)] = max(last[Int(entry.title)], entry.segment)
     }
     var reached = [[Double]](repeating: [], count: count)
@@ -125,23 +127,11 @@ struct FittedCatalog: Sendable {
     let renditions = max(1, log.addresses.renditions.count)
     var bits = [[Double]](repeating: [Double](repeating: 0, count: renditions), count: seenCount)
     var seconds = bits
-    var sound = (bits: 0.0, seconds: 0.0)
     for (object, entry) in log.addresses.entries.enumerated()
-    where entry.title >= 0 && entry.segment >= 0 && log.objects.bytes[object] > 0 {
+    where entry.kind == .video && entry.title >= 0 && entry.segment >= 0 && log.objects.bytes[object] > 0 {
       let title = Int(entry.title)
-      let size = Double(log.objects.bytes[object]) * 8
-      if entry.kind == .audio {
-        sound.bits += size
-        sound.seconds += found.segmentSeconds[title]
-      } else if entry.kind == .video {
-        bits[title][Int(max(entry.rendition, 0))] += size
-        seconds[title][Int(max(entry.rendition, 0))] += found.segmentSeconds[title]
-      }
-    }
-    // A simulated player fetches sound and pictures as one.
-    let soundRate = sound.seconds > 0 ? sound.bits / sound.seconds : 0
-    for title in 0..<seenCount {
-      for rendition in 0..<renditions { bits[title][rendition] += soundRate * seconds[title][rendition] }
+      bits[title][Int(max(entry.rendition, 0))] += Double(log.objects.bytes[object]) * 8
+      seconds[title][Int(max(entry.rendition, 0))] += found.segmentSeconds[title]
     }
     var rates = [Double](repeating: 0, count: renditions)
     var scales = [Double](repeating: 1, count: seenCount)

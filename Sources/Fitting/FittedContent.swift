@@ -12,6 +12,8 @@ struct FittedContent: Sendable {
     var toS: Double
     var askedS: Double
     var isHeld: Bool
+    /// If so, `rung` is the language.
+    var isAudio: Bool
   }
 
   private(set) var rows: [Row] = []
@@ -26,24 +28,26 @@ struct FittedContent: Sendable {
     var segments: [(key: [Int32], row: Row)] = []
     for request in log.requests where request.answer != .unknown {
       let entry = log.addresses.entries[Int(request.object)]
-      guard entry.kind == .video, entry.segment >= catalog.firstSegment, entry.title >= 0,
+      let isAudio = entry.kind == .audio
+      guard entry.kind == .video || isAudio, entry.segment >= catalog.firstSegment, entry.title >= 0,
         isKnown[Int(request.site)].insert(request.object).inserted
       else { continue }
-      let rung = rungs[Int(max(0, entry.rendition))]
-      let length = catalog.titles[Int(entry.title)].segmentS
+      let rung = isAudio ? catalog.audio?.language(of: entry) ?? -1 : rungs[Int(max(0, entry.rendition))]
+      let length = catalog.titles[Int(entry.title)].segmentS * (isAudio ? catalog.audio?.relativeLength ?? 1 : 1)
       let from = Double(entry.segment - catalog.firstSegment) * length
       if rung < 0 { continue }
       segments.append(
         (
-          [Int32(request.site), entry.title, Int32(rung), entry.segment],
+          [Int32(request.site), entry.title, isAudio ? 1 : 0, Int32(rung), entry.segment],
           Row(
             site: Int(request.site), title: Int(entry.title), rung: rung, fromS: from, toS: from + length,
-            askedS: max(0, Double(request.begin - start) / 1e6), isHeld: request.answer == .hit)
+            askedS: max(0, Double(request.begin - start) / 1e6), isHeld: request.answer == .hit, isAudio: isAudio)
         ))
     }
     segments.sort { $0.key.lexicographicallyPrecedes($1.key) }
     for (_, row) in segments {
       if let last = rows.last, last.site == row.site, last.title == row.title, last.rung == row.rung,
+        last.isAudio == row.isAudio,
         abs(last.toS - row.fromS) < 0.001, last.isHeld == row.isHeld, abs(last.askedS - row.askedS) < Self.sameTimeS
       {
         rows[rows.count - 1].toS = row.toS

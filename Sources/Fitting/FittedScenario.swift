@@ -92,13 +92,13 @@ struct FittedScenario {
 
   private func writeContent(to output: OutputDirectory) throws {
     var table = Table(
-      ["site", "title", "rung", "from_s", "to_s", "asked_s", "disk", "held"], text: ["site", "title", "disk"])
+      ["site", "title", "rung", "from_s", "to_s", "asked_s", "disk", "held", "audio"], text: ["site", "title", "disk"])
     for row in content.rows {
       let disk = disks.known(ofSite: row.site) ?? FittedDisks.assumed
       table.append([
         .text(log.sites[row.site]), .text(catalog.titles[row.title].name), .integer(Int64(row.rung)),
         .number(rounded(row.fromS)), .number(rounded(row.toS)), .number(row.askedS.rounded()),
-        .text(Quantity.text(baseUnits: disk, .byteSize)), .integer(row.isHeld ? 1 : 0),
+        .text(Quantity.text(baseUnits: disk, .byteSize)), .integer(row.isHeld ? 1 : 0), .integer(row.isAudio ? 1 : 0),
       ])
     }
     try output.write(table, to: "content.csv")
@@ -180,6 +180,7 @@ struct FittedScenario {
       "//titles": "titles in the log, plus an estimate of unwatched ones", "titles": "titles.csv",
       "heights": .array(heights.map { .integer($0) }),
     ]
+    if let audio = catalog.audio { scenario["catalog"]?["audio"] = audio.json }
     // Resampling would blur the changes of popularity that a log of several days shows.
     let table = foretold.isEmpty && hours.length <= 24 ? "like" : "sessions"
     var audience: JSONValue = [
@@ -247,6 +248,7 @@ struct FittedScenario {
         + DisplayNumber.significant(popularity.exponent, digits: 3) + range(popularity.exponents),
       "ladder      " + catalog.ladderText,
     ]
+    if let audio = catalog.audio { lines.append("audio       " + audio.text) }
     if measured.tellsHits {
       lines.append(
         "hits        \(share(total.hits, total.requests)) of video requests, \(share(total.hitBytes, total.bytes)) "

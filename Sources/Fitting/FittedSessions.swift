@@ -46,7 +46,8 @@ struct FittedSessions: Sendable {
       fitted.session.firstRung = rungs[Int(session.firstRendition)]
       // An access carries what the player asked for.
       let title = catalog.titles[session.title]
-      let asked = fitted.session.topRung.map { catalog.ladder[$0].bitsPerSecond * title.rate / 1e6 } ?? 0
+      let audio = catalog.audio?.bitsPerSecond ?? 0
+      let asked = fitted.session.topRung.map { (catalog.ladder[$0].bitsPerSecond * title.rate + audio) / 1e6 } ?? 0
       fitted.session.accessMbps = Self.accessMbps(session).map { max($0, asked / Self.usedShare) }
       all.append(fitted)
     }

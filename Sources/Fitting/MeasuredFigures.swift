@@ -8,12 +8,18 @@ import TextFormats
 
 /// What logs say themselves, under the names that a run has for it: by site and for all, in sum and by five minutes.
 ///
-/// Requests are those for pictures, since a simulated player fetches sound with them; bytes are all.
+/// Requests for video and for audio are counted apart; bytes are all.
 struct MeasuredFigures: Sendable {
   /// Counts of a site in a window.
   struct Window: Sendable {
+    /// Requests for segments.
+    var videoSegments = 0.0
+    var audioSegments = 0.0
+    /// Those of them that the log calls hits or misses, and the hits.
     var requests = 0.0
     var hits = 0.0
+    var audioRequests = 0.0
+    var audioHits = 0.0
     var bytes = 0.0
     /// Bytes of answers that the log calls hits or misses.
     var toldBytes = 0.0
@@ -22,13 +28,17 @@ struct MeasuredFigures: Sendable {
     /// Seconds of sessions under way.
     var sessionSeconds = 0.0
     var arrivals = 0.0
-    /// Bits of segments that were asked for, and how long they play.
+    /// Bits of video segments that were asked for, and how long they play.
     var mediaBits = 0.0
     var mediaSeconds = 0.0
 
     static func += (left: inout Window, right: Window) {
       left.requests += right.requests
       left.hits += right.hits
+      left.videoSegments += right.videoSegments
+      left.audioSegments += right.audioSegments
+      left.audioRequests += right.audioRequests
+      left.audioHits += right.audioHits
       left.bytes += right.bytes
       left.toldBytes += right.toldBytes
       left.hitBytes += right.hitBytes
@@ -75,8 +85,14 @@ struct MeasuredFigures: Sendable {
       if request.answer != .unknown { window.toldBytes = bytes }
       if request.answer == .hit { window.hitBytes = bytes }
       if request.answer == .miss { window.fetchedBytes = whole }
-      if entry.segment >= 0 && (entry.kind == .video || entry.kind == .audio) { window.mediaBits = whole * 8 }
+      if entry.kind == .audio && entry.segment >= 0 {
+        window.audioSegments = 1
+        window.audioRequests = request.answer == .unknown ? 0 : 1
+        window.audioHits = request.answer == .hit ? 1 : 0
+      }
       if entry.kind == .video && entry.segment >= 0 {
+        window.videoSegments = 1
+        window.mediaBits = whole * 8
         window.mediaSeconds = entry.title < 0 ? 0 : segmentSeconds[Int(entry.title)]
         if request.answer != .unknown {
           window.requests = 1
@@ -130,6 +146,11 @@ struct MeasuredFigures: Sendable {
       rows.append(row(Metrics.edge.fetchedTraffic, fetched))
       if entity == "all" { rows.append(row(Metrics.origin.traffic, fetched)) }
     }
+    guard time == nil else { return rows }
+    if entity == "all" { rows.append(row(Metrics.edge.requests, window.videoSegments)) }
+    guard window.audioSegments > 0 else { return rows }
+    if entity == "all" { rows.append(row(Metrics.edge.audioRequests, window.audioSegments)) }
+    if tellsHits { rows.append(row(Metrics.edge.audioHitRatio, window.audioHits / window.audioRequests)) }
     return rows
   }
 

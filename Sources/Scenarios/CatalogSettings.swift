@@ -5,6 +5,11 @@ public import TextFormats
 public struct CatalogSettings: SettingsGroup, Equatable {
   /// DASH manifest of the real ladder whose segment sizes every title scales, relative to the scenario file.
   public var manifest = "media/manifest.mpd"
+  /// The manifests of packaged titles, in place of `manifest`.
+  package var manifests: [String] = []
+  /// Whether short samples take their variation from the scene model.
+  package var hasScenes = false
+  package var audio = AudioSettings()
   /// Number of titles, besides a premiere.
   public var titles = 1_000
   /// Table of the titles, relative to the scenario file; empty for drawn ones.
@@ -41,7 +46,7 @@ public struct CatalogSettings: SettingsGroup, Equatable {
   }
 
   /// Whether a file gives the segment sizes.
-  package var hasManifest: Bool { manifest != "none" }
+  package var hasManifest: Bool { manifest != "none" || !manifests.isEmpty }
 
   /// 1000 titles with the ladder's own rates.
   public init() {}
@@ -57,19 +62,26 @@ public struct CatalogSettings: SettingsGroup, Equatable {
   /// The table of `catalog`.
   public static var settings: SettingsTable<CatalogSettings> {
     SettingsTable<CatalogSettings>("Titles, their popularity and their media.")
-      .text(
-        "manifest", \.manifest,
+      .textOrList(
+        "manifest", \.manifest, \.manifests, 1...100_000,
         "DASH, HLS or Smooth manifest, or a title file (segment_duration_ms, bitrates_kbps, segment_sizes_bits), "
-          + "relative to the scenario file. It gives the segment sizes of every title. With \"none\", 'rungs' gives "
-          + "constant bit rates, in segments of 4 s."
+          + "relative to the scenario file. It gives the segment sizes of every title. A list or a folder gives titles "
+          + "their own. With \"none\", 'rungs' gives constant bit rates, in segments of 4 s."
       )
+      .flag(
+        "scenes", \.hasScenes,
+        "Whether media shorter than ten minutes vary like a film instead of repeating; each rung keeps its mean rate."
+      )
+      .group("audio", \.audio, "Separate audio tracks; if omitted, everyone plays the manifest's default track.")
       .countOrTable(
         "titles", \.titles, \.titleTable, 1...2_000_000,
         "Number of titles, excluding a premiere, or a table with the columns name, length_s, weight and optionally "
-          + "segment_s, rate."
+          + "segment_s, rate, manifest."
       )
       .group("popularity", \.popularity, "Popularity distribution of the titles.")
-      .list("lengths", \.lengths, 0...16, "Mixture of title lengths; required unless a table of titles gives them.")
+      .list(
+        "lengths", \.lengths, 0...16, "Mixture of title lengths; required unless a table or packaged titles give them."
+      )
       .value(
         "rungs", \.rungs,
         .list(
@@ -98,7 +110,7 @@ public struct CatalogSettings: SettingsGroup, Equatable {
         ]
       }
       .check { catalog, places in
-        guard catalog.lengths.isEmpty, catalog.titleTable.isEmpty else { return [] }
+        guard catalog.lengths.isEmpty, catalog.titleTable.isEmpty, catalog.manifests.isEmpty else { return [] }
         return [
           places.finding(
             "lengths", "the key 'lengths' is missing", suggestion: "\"lengths\": [{\"share\": 1, \"mean\": \"42min\"}]")

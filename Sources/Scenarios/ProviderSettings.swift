@@ -56,6 +56,7 @@ public struct ContractSettings: SettingsGroup, Equatable {
   public var percentile = 0.95
   /// Days of a month that are like the run.
   public var days = 30
+  package var perMillionRequests = 0.0
 
   /// Nothing costs anything.
   public init() {}
@@ -69,6 +70,10 @@ public struct ContractSettings: SettingsGroup, Equatable {
         "commitment", \.committedBytes, 0...Int64.max, "Committed monthly volume, billed even if unused."
       )
       .number("per_mbps", \.perMbps, 0...1_000_000, "Monthly price per Mbit/s of the billed rate.")
+      .number(
+        "per_million_requests", \.perMillionRequests, 0...1_000_000,
+        "Price per million segment requests, video and audio."
+      )
       .bitRate(
         "committed_rate", \.committedBitsPerSecond, 0...1_000_000_000_000_000,
         "Committed rate, billed even if unused."

@@ -213,6 +213,9 @@ package struct UnusedKeys {
 
   private mutating func addViewers() {
     let isLearned = scenario.player.models.contains { $0.abr == .neural }
+    add(
+      ["catalog.complexity_cv"], "listed and packaged titles have their own rates", if: !scenario.catalog.listed.isEmpty
+    )
     add(["player.abr"], "player.mix replaces it", if: !scenario.player.mix.isEmpty)
     add(["player.inference"], "no player has a learned ABR algorithm", if: !isLearned)
     add(["request_timeout", "request_retries"], in: "player", "no site or third-party CDN fails", if: !hasDowntime)

@@ -113,6 +113,8 @@ public struct ScenarioFile: Sendable {
   ) throws {
     var tables = try ScenarioTables(document, beside: path, texts: tableTexts, recordings: recordings)
     var scenario = try SettingsDecoder.decode(Scenario.self, from: tables.counted)
+    tables.fillTitles(&scenario)
+    pattern = try scenario.kind == .platform ? Self.pattern(of: &scenario, document, path: path) : .none
     try tables.fill(&scenario)
     var notes: [String] = []
     edgeTrace = try Self.edgeTrace(of: scenario, beside: path, in: document, notes: &notes)
@@ -122,29 +124,17 @@ public struct ScenarioFile: Sendable {
     self.path = path
     self.document = document
     self.scenario = scenario
-    pattern = try scenario.kind == .platform ? Self.pattern(of: scenario, document, path: path) : .none
     self.notes = notes
   }
 
-  /// Measures the ladder that a scenario names.
-  private static func pattern(of scenario: Scenario, _ document: JSONText, path: String) throws -> SegmentPattern {
-    let manifest = Self.path(of: scenario.catalog.manifest, beside: path)
-    let place = document.root["catalog"]?["manifest"]?.place ?? InputPlace(source: path, path: "catalog.manifest")
-    var pattern = try reading(askedForBy: place) {
-      guard scenario.catalog.hasManifest else {
-        return SegmentPattern(
-          segmentDuration: .seconds(4), videoBytes: scenario.catalog.rungsBitsPerSecond.map { [$0 * 4 / 8] },
-          audioBytes: [0])
-      }
-      let text = try InputFile.text(manifest)
-      guard Presentation.isManifest(head: text) else {
-        return try SegmentPattern(title: try PlayTitle(text: text, path: manifest))
-      }
-      let ladder = try MediaLadder(text: text, manifest: manifest)
-      let own = [ladder.isMeasured ? nil : ladder.sizeNote, P1203Session.codecNote(for: ladder)].compactMap(\.self)
-      for note in own + ladder.notes { InputWarnings.post(InputPlace(source: manifest), note) }
-      return try SegmentPattern(ladder: ladder, source: manifest, keepsOrder: !scenario.catalog.rungs.isEmpty)
-    }
+  /// Measures the media that a scenario names, and gives packaged titles their lengths.
+  private static func pattern(of scenario: inout Scenario, _ document: JSONText, path: String) throws -> SegmentPattern
+  {
+    let media = try CatalogMedia(&scenario.catalog, in: document, beside: path)
+    media.warnOfUnusedSettings(in: scenario)
+    let manifest = media.paths[0]
+    let place = media.place(of: "manifest")
+    var pattern = media.pattern
     if let media = scenario.ingest?.chunks.media, !media.isEmpty {
       let place = document.root["ingest"]?["chunks"]?["media"]?.place ?? InputPlace(source: path)
       let keyframes = try KeyframeTimes(path: Self.path(of: media, beside: path))
@@ -172,12 +162,13 @@ public struct ScenarioFile: Sendable {
       throw InputError(place, message, suggestion: "\(manifest) has \(pattern.videoBytes.count) video renditions")
     }
     try checkRules(of: scenario, document, path: path, qualities: pattern.videoBytes.count)
-    let files = max(1, scenario.catalog.codecs.count) * pattern.videoBytes.count
+    let files = max(1, scenario.catalog.codecs.count) * pattern.videoBytes.count + media.audioFiles
     if files > SegmentPattern.mostRepresentations {
       let place = document.root["catalog"]?["codecs"]?.place ?? InputPlace(source: path, path: "catalog.codecs")
       throw InputError(
         place,
-        "\(scenario.catalog.codecs.count) codecs of \(pattern.videoBytes.count) renditions are \(files) files per "
+        "\(scenario.catalog.codecs.count) codecs of \(pattern.videoBytes.count) renditions"
+          + (media.audioFiles > 0 ? " and the audio" : "") + " are \(files) files per "
           + "title, more than \(SegmentPattern.mostRepresentations)")
     }
     return pattern
@@ -235,7 +226,12 @@ extension ScenarioFile {
     hash.update(Scenario.settings.resolved(scenario).text().utf8)
     for file in openedFiles { hash.update(" \(file.checksum)".utf8) }
     // The checksum of a media file covers only its ends.
-    hash.update("\(pattern.segmentDuration.nanoseconds) \(pattern.videoBytes) \(pattern.audioBytes)".utf8)
+    for media in [pattern] + pattern.others {
+      hash.update("\(media.segmentDuration.nanoseconds) \(media.videoBytes) \(media.audioBytes)".utf8)
+      for language in scenario.catalog.audio.languages {
+        hash.update("\(media.separateAudio?.byLanguage[language.name]?.bytes ?? [])".utf8)
+      }
+    }
     if let keyframes = pattern.keyframes { hash.update("\(keyframes)".utf8) }
     return hash.hexadecimal()
   }

@@ -18,6 +18,8 @@ struct ScenarioTables {
   private(set) var recordings: [[String]: SessionRecording]
   private let path: String
   private var siteTable = ""
+  /// Whether a table or packaged titles give the lengths; `counted` then has a placeholder for them.
+  private var hasOwnLengths = false
   private var titles: (name: String, rows: [ListedTitle])?
 
   /// Reads the tables that have numbers.
@@ -42,8 +44,14 @@ struct ScenarioTables {
       let (source, bytes) = try read(name, askedForBy: node.place)
       titles = (name, try ListedTitle.table(bytes, source: source))
       try counted.set(path: "catalog.titles", to: "\(titles?.rows.count ?? 0)", origin: source)
-      // Listed titles have their lengths.
-      try counted.set(path: "catalog.lengths", to: "[{\"share\": 1, \"mean\": \"10min\"}]", origin: source)
+    }
+    let packaged = try CatalogMedia.expandFolders(in: &counted, beside: path)
+    if packaged > 0, document.root["catalog"]?["titles"] == nil {
+      try counted.set(path: "catalog.titles", to: "\(packaged)", origin: path)
+    }
+    hasOwnLengths = titles != nil || packaged > 0 && (document.root["catalog"]?["lengths"]?.value ?? []) == []
+    if hasOwnLengths {
+      try counted.set(path: "catalog.lengths", to: "[{\"share\": 1, \"mean\": \"10min\"}]", origin: path)
     }
     for tier in ["edge", "regional", "shield"] { try inlineFormula(of: tier, in: document) }
   }
@@ -65,14 +73,17 @@ struct ScenarioTables {
       ["cdn", tier, "policy"], with: JSONNode(.text(try formula.inlining(bytes, source: source)), at: node.place))
   }
 
-  /// Puts the rows into the scenario that was decoded from `counted`, and reads the tables that refer to them.
+  /// Puts the titles into the scenario that was decoded from `counted`.
+  func fillTitles(_ scenario: inout Scenario) {
+    if hasOwnLengths { scenario.catalog.lengths = [] }
+    guard let titles else { return }
+    scenario.catalog.titleTable = titles.name
+    scenario.catalog.listed = titles.rows
+  }
+
+  /// Reads the tables that refer to sites and titles.
   mutating func fill(_ scenario: inout Scenario) throws {
     scenario.cdn.edge.siteTable = siteTable
-    if let titles {
-      scenario.catalog.titleTable = titles.name
-      scenario.catalog.listed = titles.rows
-      scenario.catalog.lengths = []
-    }
     func place(_ keys: String...) -> InputPlace { place(keys) }
     func place(_ keys: [String]) -> InputPlace {
       let node = keys.reduce(counted.root as JSONNode?) { $0?[$1] }

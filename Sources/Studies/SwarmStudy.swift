@@ -196,6 +196,10 @@ public struct SwarmStudy: Sendable {
     if stream.below(4) == 0 { set("viewers.earlier", pick(["1s", "3min"])) }
     if stream.below(4) == 0 { set("cdn.history", pick(["1s", "25min"])) }
     if stream.below(3) == 0 { setHouseholds(set, pick) }
+    set("catalog.scenes", pick(["false", "true"]))
+    set("catalog.audio.rate", pick(["null", "null", "32kbit/s", "640kbit/s"]))
+    set("catalog.audio.segment", pick(["null", "1s", "16s"]))
+    set("catalog.audio.languages", pick(["[]", #"[{"name":"en","share":3},{"name":"de","share":1}]"#]))
     return overrides
   }
 

@@ -69,7 +69,8 @@ struct QualityTests {
         rating.played(seconds: seconds, score: title.ladder.score(request.key.representation) * seconds)
         left -= seconds
       }
-      let expected = rating.score(startup: try #require(session.startupDelay).seconds, audio: world.catalog.audioScore)
+      let expected = rating.score(
+        startup: try #require(session.startupDelay).seconds, audio: world.catalog.encode(ofTitle: 0).audioScore)
       #expect(abs(opinion - (try #require(expected))) < 0.001, "\(session.played): \(opinion)")
       compared += 1
     }

@@ -79,7 +79,9 @@ struct RequestTests {
     for request in requests {
       let title = request.key.title
       let keys = request.cmcd
-      func kbps(_ rung: Int) -> Double { catalog.rungBitsPerSecond[rung] / 1_000 * catalog.complexity(ofTitle: title) }
+      func kbps(_ rung: Int) -> Double {
+        catalog.encode(ofTitle: title).nominalRates[rung] / 1_000 * catalog.complexity(ofTitle: title)
+      }
       #expect(abs((keys.bitrateKbps ?? 0) / kbps(request.key.representation) - 1) < 1e-12)
       #expect(abs((keys.topBitrateKbps ?? 0) / kbps(2) - 1) < 1e-12)
       #expect(keys.durationMs == 4_000)

@@ -34,6 +34,8 @@ struct FitTests {
     #expect(replayed.absolute["hit_ratio all", default: 1] < 0.04)
     #expect(replayed.absolute["byte_hit_ratio all", default: 1] < 0.04)
     #expect(replayed.relative["edge_gbps all", default: 1] < 0.05)
+    #expect(replayed.relative["requests all", default: 1] < 0.05)
+    #expect(replayed.relative["audio_requests all", default: 1] < 0.05)
     #expect(replayed.relative["origin_gbps all", default: 1] < 0.1)
     #expect(replayed.relative["concurrency_mean all", default: 1] < 0.05)
     #expect(FileManager.default.fileExists(atPath: "\(scratch.path)/replay/charts/against-hit-ratio.svg"))

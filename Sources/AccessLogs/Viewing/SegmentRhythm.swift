@@ -5,17 +5,17 @@ enum SegmentRhythm {
   /// Players that report say it themselves (CMCD `d`). A player whose buffer is full asks for the next segment when one
   /// has been played, so the most frequent distance between requests is the length. Titles that nobody watched so long
   /// take it from the size of their sound, whose rate is the same for all, or are as most others.
-  static func seconds(of log: ViewingLog.Content, _ sessions: [ViewingSession]) -> [Double] {
+  static func seconds(of log: ViewingLog.Content, _ found: ViewingSessions) -> [Double] {
     let count = log.addresses.titles.count
     var said = [Int32](repeating: 0, count: count)
     for request in log.requests where request.segmentMilliseconds > 0 {
       let entry = log.addresses.entries[Int(request.object)]
-      if entry.title >= 0 && entry.segment >= 0 {
+      if entry.title >= 0 && found.givesPosition(entry) {
         said[Int(entry.title)] = max(said[Int(entry.title)], request.segmentMilliseconds)
       }
     }
     var intervals = [[Int32]](repeating: [], count: count)
-    for session in sessions { intervals[session.title] += session.intervals }
+    for session in found.sessions { intervals[session.title] += session.intervals }
     var seconds = (0..<count).map { said[$0] > 0 ? Double(said[$0]) / 1000 : rhythm(intervals[$0]) }
     let sound = soundBytes(log, count)
     let rates = (0..<count).compactMap { title -> Double? in
@@ -37,6 +37,29 @@ enum SegmentRhythm {
       let whole = max(0.5, (length * 2).rounded() / 2)
       return abs(whole - length) < 0.08 * length ? whole : (length * 1000).rounded() / 1000
     }
+  }
+
+  /// Audio requests for each video request, if the numbers of their segments drift apart.
+  static func audioPerVideo(in log: ViewingLog.Content) -> Double? {
+    var video = [Double](repeating: 0, count: log.addresses.titles.count)
+    var audio = video
+    var inStep = 0.0
+    var positions: [SIMD2<Int32>: Int32] = [:]
+    for request in log.requests where request.isViewer && !request.isAborted {
+      let entry = log.addresses.entries[Int(request.object)]
+      guard entry.title >= 0, entry.segment >= 0 else { continue }
+      let viewer = SIMD2(request.client, entry.title)
+      if entry.kind == .video {
+        video[Int(entry.title)] += 1
+        positions[viewer] = entry.segment
+      } else if entry.kind == .audio {
+        audio[Int(entry.title)] += 1
+        if let position = positions[viewer], abs(position - entry.segment) <= 1 { inStep += 1 }
+      }
+    }
+    let total = audio.reduce(0, +)
+    let ratio = total / zip(video, audio).reduce(0) { $0 + ($1.1 > 0 ? $1.0 : 0) }
+    return ratio.isFinite && abs(ratio - 1) > 0.03 && inStep < 0.8 * total ? ratio : nil
   }
 
   /// The most frequent distance, taken over a window of 6 %; nil where fewer than 6 agree.

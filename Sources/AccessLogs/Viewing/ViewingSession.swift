@@ -54,6 +54,9 @@ public struct ViewingSessions: Sendable {
   /// Length of the segments of each title, in seconds.
   public private(set) var segmentSeconds: [Double] = []
 
+  /// Audio segments for each video segment; `nil` where both are numbered alike, or there is no separate audio.
+  package let audioPerVideo: Double?
+
   /// The longest pause within a session, in microseconds: shorter where no manifest tells where the next one begins.
   private static let longestPause: Int64 = 3_600_000_000
   private static let longestPauseWithoutManifest: Int64 = 900_000_000
@@ -65,6 +68,7 @@ public struct ViewingSessions: Sendable {
   ///
   /// - Complexity: O(requests).
   public init(_ log: ViewingLog.Content) {
+    audioPerVideo = SegmentRhythm.audioPerVideo(in: log)
     let entries = log.addresses.entries
     let isMaster = log.addresses.masterManifests(log.objects)
     let pause = isMaster.contains(true) ? Self.longestPause : Self.longestPauseWithoutManifest
@@ -75,7 +79,7 @@ public struct ViewingSessions: Sendable {
       let object = Int(request.object)
       let entry = entries[object]
       if entry.title < 0 { continue }
-      let isSegment = (entry.kind == .video || entry.kind == .audio) && entry.segment >= 0
+      let isSegment = givesPosition(entry)
       if !isSegment && !isMaster[object] { continue }
       let key = Key(site: request.site, client: request.client, title: entry.title)
       var number: Int?
@@ -102,7 +106,12 @@ public struct ViewingSessions: Sendable {
     }
     sessions.removeAll { $0.fetchedSegments == 0 }
     sessions.sort { $0.begin < $1.begin }
-    segmentSeconds = SegmentRhythm.seconds(of: log, sessions)
+    segmentSeconds = SegmentRhythm.seconds(of: log, self)
+  }
+
+  /// Whether an object is a segment whose number counts video segments.
+  package func givesPosition(_ entry: MediaAddresses.Entry) -> Bool {
+    entry.segment >= 0 && (entry.kind == .video || entry.kind == .audio && audioPerVideo == nil)
   }
 
   private struct Key: Hashable {

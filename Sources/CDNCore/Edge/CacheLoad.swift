@@ -6,6 +6,7 @@ package struct CacheLoad: Sendable {
   package var objectBytes: Double
   /// The number of objects that exist.
   package var objectCount: Int
+  package var audio = AudioSampling()
   package var titles: (any TitleLengths)?
   /// Where a plug-in reports its failure.
   package var pluginFailure: PluginFailure?
@@ -18,4 +19,18 @@ package struct CacheLoad: Sendable {
   func objects(in capacity: Int64) -> Int {
     max(1_024, Int(min(Double(capacity) / objectBytes, Double(objectCount / sampleRate))))
   }
+}
+
+/// Audio segments are small, so a sampled cache sees fewer of them, each as much larger.
+@usableFromInline
+package struct AudioSampling: Sendable {
+  /// The files of a title from this number on are audio.
+  @usableFromInline package var firstFile = Int.max
+  /// The factor on their sampling rate and their sizes.
+  @usableFromInline package var factor = 1
+
+  package init() {}
+
+  @inlinable @inline(__always)
+  package func weight(ofFile file: Int) -> Int { file < firstFile ? 1 : factor }
 }

@@ -140,6 +140,7 @@ public struct EdgeCache: ~Copyable, Sendable {
       (setup.requestWeight, setup.titles, setup.pluginFailure) = (
         Double(load.sampleRate), load.titles, load.pluginFailure
       )
+      setup.audio = load.audio
       store = try choice.entry.makeStore(setup)
       if let entry = admission.entry {
         let setup = AdmissionSetup(capacity: reactiveBytes, arguments: admission.arguments, seed: seed)

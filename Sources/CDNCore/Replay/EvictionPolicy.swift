@@ -158,6 +158,7 @@ public struct PolicySetup: Sendable {
   public var census: ObjectCensus?
   /// The requests that each one stands for, in a sample.
   var requestWeight = 1.0
+  var audio = AudioSampling()
   var titles: (any TitleLengths)?
   var formula: ScoreFormula?
   var pluginFailure: PluginFailure?

@@ -74,10 +74,12 @@ final class VideoDemand: @unchecked Sendable {
   private let decays = VideoDemand.decayTable
   private let bytesPerTick: Double
   private let requestWeight: Double
+  private let audio: AudioSampling
 
   init(_ setup: PolicySetup) {
     bytesPerTick = Double(max(1, setup.capacity)) * setup.arguments.number(Self.halfLife.name) / Self.ticksPerHalfLife
     requestWeight = setup.requestWeight
+    audio = setup.audio
   }
 
   func copyState(of other: VideoDemand) {
@@ -150,6 +152,7 @@ final class VideoDemand: @unchecked Sendable {
     guard !request.isProbe else { return }
     advance(by: request.bytes)
     let (video, row) = (request.video, Self.row(of: request.video))
+    let requestWeight = requestWeight * Double(audio.weight(ofFile: Int(video.rendition)))
     let plays = requestWeight / Double(max(1, video.segments))
     if !totals.hasSessions { add(plays: plays, to: title) }
     if let file { store(counts(of: file) + plays, in: file) }

@@ -14,7 +14,30 @@ extension PlatformResults {
     ContractBill(
       contract, traffic: billingMonth.traffic(flow, of: links, days: contract.days), bytes: bytes,
       seconds: observed.seconds,
-      keptShare: keptShare ?? scale.keptShare)
+      keptShare: keptShare ?? scale.keptShare, requestsPerGB: requestsPerGB(flow, of: links))
+  }
+
+  /// The video and audio requests for each GB on some links in the measured period; if these were idle, those of all viewers.
+  private func requestsPerGB(_ flow: TrafficAccounts.Flow, of links: [Int]) -> Double {
+    func ratio(video: Int64, audio: Int64, bytes: Int64) -> Double? {
+      bytes > 0 && video > 0 ? (Double(video) + Double(audio) * requestsPerAudioObject) / Double(bytes) * 1e9 : nil
+    }
+    func served(_ totals: SiteCounters) -> Double? {
+      ratio(video: totals.requests, audio: totals.cache[.audioRequests], bytes: totals.carriedBytes)
+    }
+    func missed(_ cache: CacheTally) -> Double? {
+      ratio(
+        video: cache.requests - cache.hits, audio: cache[.audioMisses], bytes: cache.requestedBytes - cache.hitBytes)
+    }
+    let own: Double?
+    if links == [topology.origin] {
+      own = missed(middleTiers.last?.cache ?? observed.total.cache)
+    } else {
+      let places = observed.sites + observed.providers
+      let totals = links.reduce(into: SiteCounters()) { $0.add(places[$1]) }
+      own = flow == .sent ? served(totals) : missed(totals.cache)
+    }
+    return own ?? served(observed.everyone) ?? 0
   }
 
   /// By site: the bytes of the last night's fill that the measured period pays for, besides its own fills.

@@ -71,7 +71,10 @@ extension PlatformResults {
       lines.append(
         PriceLine(
           name: "\(key).per_gb\(contract.perGB.count == 1 ? ".0.price" : "")\(suffix)",
-          price: contract.perGB.map(\.price).max() ?? 0, monthly: max(0, bill.month - byRate)))
+          price: contract.perGB.map(\.price).max() ?? 0, monthly: max(0, bill.month - byRate - bill.forRequests)))
+      lines.append(
+        PriceLine(
+          name: "\(key).per_million_requests\(suffix)", price: contract.perMillionRequests, monthly: bill.forRequests))
     }
     if let owned = scenario.cdn.prices.owned, let cost = ownedCost {
       add("cdn.prices.owned.peering", owned.peering, cost.peering)

@@ -13,17 +13,23 @@ struct Delivery {
   let tiers: TierCourses
 
   init(scenario: Scenario, pattern: SegmentPattern, audience: Audience, demand: MediaDemand) {
-    let (catalog, audio, viewerShares, pieces) = (demand.catalog, demand.audio, demand.viewerShares, demand.pieces)
-    let rungs = catalog.rungBitsPerSecond
-    let rates = catalog.codecRates.flatMap { rate in rungs.map { $0 * rate } }
+    let catalog = demand.catalog
+    let pieces = demand.pieces
     let popularity = catalog.popularity.reduce(0, +)
     var video = 0.0
+    var sent = 0.0
     for title in 0..<catalog.titleCount where catalog.popularity[title] > 0 {
-      let mean = zip(viewerShares.shares(ofTitle: title), rates).reduce(0) { $0 + $1.0 * $1.1 }
-      video += catalog.popularity[title] / popularity * mean * catalog.complexity(ofTitle: title)
+      func mean(_ rungs: [Double]) -> Double {
+        let rates = catalog.codecRates.flatMap { rate in rungs.map { $0 * rate } }
+        return zip(demand.viewerShares.shares(ofTitle: title), rates).reduce(0) { $0 + $1.0 * $1.1 }
+          * catalog.complexity(ofTitle: title)
+      }
+      let encode = catalog.encode(ofTitle: title)
+      video += catalog.popularity[title] / popularity * mean(encode.nominalRates)
+      sent += catalog.popularity[title] / popularity * (mean(encode.meanRates) + encode.audioBitsPerSecond)
     }
     let downloading = demand.downloading(audience)
-    let egress = downloading * (video + audio)
+    let egress = downloading * sent
     let scale = PlatformScale(scenario: scenario)
     let edgeBytes = Double(scenario.cdn.edge.typicalDiskBytes)
     let edge = CacheCourse(
@@ -35,8 +41,8 @@ struct Delivery {
     let hours = (0..<catalog.titleCount).reduce(0.0) {
       $0 + catalog.length(ofTitle: $1).seconds / 3_600
     }
-    let encoded = Self.encoded(catalog)
-    let ladder = rungs.reduce(0, +) * encoded.rates + audio * Double(rungs.count) * encoded.copies
+    let ladder =
+      (0..<catalog.titleCount).reduce(0.0) { $0 + Double(catalog.originBytes(ofTitle: $1)) } * 8 / (hours * 3_600)
     rows = [
       ExplanationRow(
         "bitrate", "kbit/s", video / 1_000, "sum over access and device classes of share x highest playable rendition",
@@ -163,22 +169,5 @@ struct Delivery {
       ExplanationRow(
         "origin_traffic_whole", "Gbit/s", egress * whole.originShare / 1e9, "the same at scale.fraction 1"))
     return rows
-  }
-
-  /// What the catalog takes in every codec that its titles are there in, relative to one codec of all titles: the sum of
-  /// the codecs' rates, and how many of them there are.
-  private static func encoded(_ catalog: Catalog) -> (rates: Double, copies: Double) {
-    var segments = 0.0
-    var rates = 0.0
-    var copies = 0.0
-    for title in 0..<catalog.titleCount {
-      let length = Double(catalog.segments(ofTitle: title))
-      segments += length
-      for (codec, rate) in catalog.codecRates.enumerated() where catalog.isEncoded(title: title, codec: codec) {
-        rates += length * rate
-        copies += length
-      }
-    }
-    return (rates / segments, copies / segments)
   }
 }

@@ -49,12 +49,10 @@ struct LiveLoad {
     (one.titles, one.listed) = (1, [])
     if one.lengths.isEmpty { one.lengths = [TitleLengthSettings()] }
     let catalog = Catalog(settings: one, premiere: nil, media: pattern, seed: 0)
-    let audio =
-      Double(pattern.audioBytes.reduce(0, +)) * 8
-      / (pattern.segmentDuration.seconds * Double(pattern.patternLength))
+    let audio = catalog.encode(ofTitle: 0).audioBitsPerSecond
     let shares = RepresentationShares(viewers: scenario.viewers, catalog: catalog) { $0 + audio <= $1 }
       .shares(ofTitle: 0)
-    let rates = catalog.codecRates.flatMap { rate in catalog.rungBitsPerSecond.map { $0 * rate } }
+    let rates = catalog.codecRates.flatMap { rate in catalog.encode(ofTitle: 0).meanRates.map { $0 * rate } }
     return zip(shares, rates).reduce(audio) { $0 + $1.0 * $1.1 }
   }
 }

@@ -17,7 +17,7 @@ struct MediaDemand {
       settings: scenario.catalog, premiere: scenario.viewers.premiere, own: scenario.ownPremieres, media: pattern,
       seed: UInt64(scenario.seed), sessionsOf: scenario)
     (bufferS, segmentS) = (scenario.player.bufferTarget.seconds, pattern.segmentDuration.seconds)
-    audio = Double(pattern.audioBytes.reduce(0, +)) * 8 / (segmentS * Double(pattern.patternLength))
+    audio = catalog.encode(ofTitle: 0).audioBitsPerSecond
     // Each viewer plays the best file that device and access carry.
     viewerShares = RepresentationShares(viewers: scenario.viewers, catalog: catalog, knowsComplexity: true) { [audio] in
       $0 + audio <= $1

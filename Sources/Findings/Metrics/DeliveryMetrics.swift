@@ -91,6 +91,13 @@ package struct EdgeMetrics: MetricGroup {
   package let requestRate = Measure<SiteSpan>(
     "requests_per_s", "edge request rate", unit: "1/s", in: .series, .chart(.requests, as: "requests"), .shadows
   ) { Double($0.totals.requests) / $0.seconds }
+  package let audioRequests = Measure<SiteSpan>(
+    "audio_requests", "edge requests for separate audio", .shadows, when: { $0.requestsPerAudioObject > 0 }
+  ) { (Double($0.totals.cache[.audioRequests]) * $0.requestsPerAudioObject).rounded() }
+  package let audioHitRatio = Measure<SiteSpan>(
+    "audio_hit_ratio", "edge hit ratio of audio", better: .more, in: [.summary, .eachSummary], .shadows,
+    when: { $0.requestsPerAudioObject > 0 }
+  ) { 1 - Double($0.totals.cache[.audioMisses]) / Double($0.totals.cache[.audioRequests]) }
 }
 
 /// What edge sites take from the tier above: fetches and fills; in runs of the caches.

@@ -142,6 +142,7 @@ extension PlatformResults {
   private func siteSpan(_ totals: SiteCounters, seconds: Double) -> SiteSpan {
     var span = SiteSpan(totals, seconds: seconds)
     span.placesFiles = placesFiles
+    span.requestsPerAudioObject = requestsPerAudioObject
     span.storesPositions = hasServices || scenario.cluster != nil
     return span
   }

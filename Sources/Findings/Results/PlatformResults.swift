@@ -79,6 +79,8 @@ public final class PlatformResults: Sendable {
   /// Names of the device classes and of the codecs.
   let deviceNames: [String]
   let codecNames: [String]
+  /// 0 if no title has separate audio.
+  let requestsPerAudioObject: Double
   let windows: [ObservedWindow]
   let observed: ObservedWindow
   let sites: [SiteResults]
@@ -122,6 +124,7 @@ public final class PlatformResults: Sendable {
     startupParts = StartupPart.all(hasServices: hasServices, hasSteps: scenario.viewers.hasStartupSteps)
     deviceNames = scenario.viewers.devices.map(\.name)
     codecNames = catalog.codecNames
+    requestsPerAudioObject = catalog.requestsPerAudioObject
     self.scale = scale
     identity = run.identity
     self.reached = reached

@@ -6,10 +6,13 @@ struct LadderBuilder {
   struct Period {
     var video: [MediaLadder.Representation] = []
     var audio: [MediaLadder.Representation] = []
+    /// The audio in each of the languages that were asked for; the default audio where the period lacks one.
+    var languages: [[MediaLadder.Representation]] = []
   }
 
   private let presentation: Presentation
   private let source: String
+  private let languages: [String]
   private var loader: SegmentLoader
   private var reader: RungReader
   private var budget = SegmentBudget()
@@ -18,7 +21,8 @@ struct LadderBuilder {
   private(set) var assumptions: [String] = []
   var firstMissing: String? { reader.firstMissing }
 
-  init(_ presentation: Presentation, manifest path: String) {
+  init(_ presentation: Presentation, manifest path: String, languages: [String]) {
+    self.languages = languages
     self.presentation = presentation
     source = path
     loader = SegmentLoader(presentation, manifest: path)
@@ -60,12 +64,23 @@ struct LadderBuilder {
       (main, kind) = (choice.track(of: .metadata)?.representations ?? [], .metadata)
     }
     choice.leaveOut(.subtitles)
-    for (id, reason) in choice.leftOut { omissions.add(id, because: reason) }
+    let dubs = languages.map { language in
+      var other = PlayerChoice(tracks, format: presentation.format)
+      return other.track(of: .audio, language: language)?.representations ?? []
+    }
+    for (id, reason) in choice.leftOut where !dubs.joined().contains(where: { $0.id == id }) {
+      omissions.add(id, because: reason)
+    }
     for index in main.indices { try load(&main[index], isOnlyPeriod: isOnly) }
     for index in audio.indices { try load(&audio[index], isOnlyPeriod: isOnly) }
 
     var period = Period()
     period.audio = try rungs(audio, kind: .audio, beside: main, audioRate: 0)
+    for var dub in dubs {
+      for index in dub.indices { try load(&dub[index], isOnlyPeriod: isOnly) }
+      let own = try self.rungs(dub, kind: .audio, beside: main, audioRate: 0)
+      period.languages.append(own.isEmpty ? period.audio : own)
+    }
     // The BANDWIDTH of an HLS variant includes its audio rendition.
     let audioRate = presentation.format == .hls ? period.audio.first?.measuredBandwidth ?? 0 : 0
     let rungs = try rungs(main, kind: kind, beside: audio, audioRate: audioRate)

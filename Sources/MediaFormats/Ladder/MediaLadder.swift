@@ -75,6 +75,10 @@ public struct MediaLadder: Sendable {
   public let format: Presentation.Format
   /// The representations from which a player chooses, video before audio, in the order of the manifest.
   public let representations: [Representation]
+  /// The languages that the manifest names for its audio, sorted.
+  package let languages: [String]
+  /// The best audio in each language that was asked for and is among these.
+  package private(set) var audioByLanguage: [String: Representation] = [:]
   /// What was left out and why, and what had to be assumed; one line each.
   package let notes: [String]
   /// Where the sizes come from, as one line.
@@ -95,6 +99,19 @@ public struct MediaLadder: Sendable {
   /// Audio representations, lowest declared bandwidth first.
   public var audio: [Representation] { sorted(.audio) }
 
+  /// The audio that players take: the best of the default track.
+  package var playedAudio: Representation? { audio.last }
+
+  /// The bit rates that players see of ascending representations, in bit/s.
+  ///
+  /// They ascend strictly: of two equal ones the smaller picture has one bit a second less. Where none is declared, the
+  /// measured one counts.
+  package static func declaredRates(of representations: [Representation]) -> [Int] {
+    var rates = representations.map { $0.bandwidth == 0 ? $0.measuredBandwidth : $0.bandwidth }
+    for index in rates.indices.dropLast().reversed() { rates[index] = min(rates[index], rates[index + 1] - 1) }
+    return rates
+  }
+
   private func sorted(_ kind: MediaKind) -> [Representation] {
     let matching = representations.filter { $0.kind == kind }
     return Self.order(matching).map { matching[$0] }
@@ -112,9 +129,12 @@ public struct MediaLadder: Sendable {
   public init(manifest path: String) throws { try self.init(text: Presentation.text(ofManifest: path), manifest: path) }
 
   /// The same for a manifest that has been read already.
-  package init(text: [UInt8], manifest path: String) throws {
+  package init(text: [UInt8], manifest path: String, languages wanted: [String] = []) throws {
     let presentation = try Presentation(text: text, source: path)
-    var builder = LadderBuilder(presentation, manifest: path)
+    let named = Set(presentation.tracks.filter { $0.kind == .audio }.map(\.language)).subtracting(["", "und"])
+    let wanted = wanted.filter(named.contains)
+    languages = named.sorted()
+    var builder = LadderBuilder(presentation, manifest: path, languages: wanted)
     let periods = try builder.periods()
     var starts = [RationalTime.zero]
     for period in periods { starts.append(starts[starts.count - 1].plus((period.video + period.audio)[0].duration)) }
@@ -125,6 +145,10 @@ public struct MediaLadder: Sendable {
       + Self.joined(periods.map(\.audio), starts: starts, source: path, notes: &notes)
     self.notes = notes
     sizeNote = Self.sizeNote(representations, firstMissing: builder.firstMissing)
+    for (index, language) in wanted.enumerated() {
+      let rungs = try Self.joined(periods.map { $0.languages[index] }, starts: starts, source: path, notes: &notes)
+      audioByLanguage[language] = Self.order(rungs).last.map { rungs[$0] }
+    }
   }
 
   private static func sizeNote(_ representations: [Representation], firstMissing: String?) -> String {

@@ -37,9 +37,9 @@ struct PlayerChoice {
     self.format = format
   }
 
-  /// The track of a kind that is played.
-  mutating func track(of kind: MediaKind) -> PresentationTrack? {
-    let playable = playableTracks(of: kind)
+  /// The track of a kind that is played, by a viewer who may ask for a language.
+  mutating func track(of kind: MediaKind, language: String? = nil) -> PresentationTrack? {
+    let playable = playableTracks(of: kind).filter { language == nil || $0.language == language }
     guard let best = playable.indices.max(by: { playable[$0].rank < playable[$1].rank }) else { return nil }
     var chosen = playable[best]
     for (index, other) in playable.enumerated() where index != best {

@@ -1,20 +1,29 @@
 import CDNCore
 import SimEngine
 
-/// Some segments and their bytes.
+/// Some video and audio segments, and the bytes of both.
 package struct Transfers: Sendable {
   package var segments: Int64 = 0
   package var bytes: Int64 = 0
+  var audioSegments: Int64 = 0
 
   @inline(__always)
-  mutating func add(_ other: Transfers) { (segments, bytes) = (segments + other.segments, bytes + other.bytes) }
+  mutating func add(_ other: Transfers) {
+    segments += other.segments
+    bytes += other.bytes
+    audioSegments += other.audioSegments
+  }
 
   static func * (transfers: Transfers, share: Double) -> Transfers {
-    Transfers(segments: Int64(Double(transfers.segments) * share), bytes: Int64(Double(transfers.bytes) * share))
+    Transfers(
+      segments: Int64(Double(transfers.segments) * share), bytes: Int64(Double(transfers.bytes) * share),
+      audioSegments: Int64(Double(transfers.audioSegments) * share))
   }
 
   static func - (later: Transfers, earlier: Transfers) -> Transfers {
-    Transfers(segments: later.segments - earlier.segments, bytes: later.bytes - earlier.bytes)
+    Transfers(
+      segments: later.segments - earlier.segments, bytes: later.bytes - earlier.bytes,
+      audioSegments: later.audioSegments - earlier.audioSegments)
   }
 }
 
@@ -31,6 +40,8 @@ package struct CacheTraffic: Sendable {
     tally.count(.reactiveHit, bytes: requested.bytes - fetched.bytes, requests: requested.segments - fetched.segments)
     tally.count(.capacityMiss, bytes: fetched.bytes, requests: fetched.segments)
     tally.countFetch(bytes: fetched.bytes, segments: fetched.segments)
+    tally[.audioRequests] = requested.audioSegments
+    tally[.audioMisses] = fetched.audioSegments
     return tally
   }
 }

@@ -50,14 +50,15 @@ final class CacheLedger: @unchecked Sendable {
     for entry in upstream where !entry.key.isWhole {
       while schedule.ends[window] <= entry.at, schedule.ends[window] < step.upperBound { window += 1 }
       if entry.kind == .revalidation {
-        windows[window].revalidations += 1
+        if cache.sample.isVideo(entry.key) { windows[window].revalidations += 1 }
       } else if !isBypassed {
         windows[window].missed.add(Transfers(segments: 1, bytes: cache.bytes(of: entry.key)))
       }
     }
     for fill in cache.fills.transfers {
+      let audio = Int64(cache.catalog.isAudio(fill.key) ? fill.count : 0)
       windows[max(start, schedule.index(at: fill.at) ?? start)].filled.add(
-        Transfers(segments: Int64(fill.count), bytes: fill.bytes))
+        Transfers(segments: Int64(fill.count) - audio, bytes: fill.bytes, audioSegments: audio))
     }
   }
 
@@ -125,7 +126,7 @@ final class CacheLedger: @unchecked Sendable {
   ) {
     var (observations, all) = (observations, CacheTally())
     for (index, span) in schedule.spans.enumerated() {
-      for window in requested[span] { all.count(.reactiveHit, bytes: window.bytes, requests: window.segments) }
+      for window in requested[span] { all.add(CacheTraffic(requested: window).tally) }
       observations[index].predicted = all
     }
     var totals = CacheCurves(usesPredictions: false, endOfWarmup: nil, correctsMisses: true).totals(
@@ -137,7 +138,7 @@ final class CacheLedger: @unchecked Sendable {
     for (index, span) in schedule.spans.enumerated() {
       let missed = Transfers(
         segments: totals[index].requests - totals[index].hits,
-        bytes: totals[index].requestedBytes - totals[index].hitBytes)
+        bytes: totals[index].requestedBytes - totals[index].hitBytes, audioSegments: totals[index][.audioMisses])
       (totals[index][.fetches], totals[index][.fetched], totals[index][.fetchedBytes]) = (
         missed.segments, missed.segments, missed.bytes
       )
@@ -145,9 +146,12 @@ final class CacheLedger: @unchecked Sendable {
         missed.bytes - earlier.bytes, like: Array(curve[span]), atMost: requested[span].map(\.bytes))
       let segments = CacheCurves.spread(
         missed.segments - earlier.segments, like: bytes, atMost: requested[span].map(\.segments))
+      let audio = CacheCurves.spread(
+        missed.audioSegments - earlier.audioSegments, like: bytes, atMost: requested[span].map(\.audioSegments))
       traffic += span.enumerated().map { place, window in
         CacheTraffic(
-          requested: requested[window], fetched: Transfers(segments: segments[place], bytes: bytes[place]),
+          requested: requested[window],
+          fetched: Transfers(segments: segments[place], bytes: bytes[place], audioSegments: audio[place]),
           filled: windows[window].filled)
       }
       earlier = missed

@@ -31,26 +31,27 @@ extension Cache {
       guard let kind = needed else { continue }
       let (key, server) = (entry.key, answer?.server ?? CacheAnswer.noServer)
       let isBackground = answer?.isStale == true && revalidatesInBackground(key, at: entry.at)
-      if isBackground, !key.isWhole { tally[.staleHits] += 1 }
+      let count: Int64 = sample.isVideo(key) ? 1 : 0
+      if isBackground { tally[.staleHits] += count }
       if isBackground, isBypassable { servedStale[StaleRequest(entry)] = servers.expiry(of: key) }
       guard pending.isEmpty || !pending.join(key, on: server) else {
         guard !key.isWhole, !isBackground else { continue }
         if controls.coalesces(revalidation: kind == .revalidation) {
-          tally[.coalesced] += 1
+          tally[.coalesced] += count
         } else {
           if passesAllOn || entry.kind != .awaitedDemand { upstream.append(LoggedRequest(key, kind, at: entry.at)) }
           if kind == .revalidation {
-            tally[.revalidations] += 1
-            tally[.revalidated] += 1
+            tally[.revalidations] += count
+            tally[.revalidated] += count
           } else {
-            tally.countFetch(bytes: bytes(of: key))
+            tally.countFetch(bytes: bytes(of: key), segments: count)
           }
         }
         continue
       }
-      if isBackground, !key.isWhole { tally[.backgroundRevalidations] += 1 }
+      if isBackground { tally[.backgroundRevalidations] += count }
       if passesAllOn || entry.kind != .awaitedDemand { upstream.append(LoggedRequest(key, kind, at: entry.at)) }
-      if !key.isWhole { tally[kind == .revalidation ? .revalidations : .fetches] += 1 }
+      tally[kind == .revalidation ? .revalidations : .fetches] += count
       let fetch = PendingFetches.Fetch(key, isRevalidation: kind == .revalidation, on: server)
       if end == nil {
         complete(fetch, at: entry.at)
@@ -91,7 +92,7 @@ extension Cache {
       if entry.kind == .revalidation, !servers.contains(key) { return (.revalidation, nil) }
       let answer = lookup(key, bytes: bytes(of: key), at: entry.at)
       if entry.kind == .revalidation, !key.isWhole {
-        tally[.unsent] += 1
+        if sample.isVideo(key) { tally[.unsent] += 1 }
         tally[.unsentBytes] += bytes(of: key)
       }
       if prefetched.count > 0 { prefetched.ask(key, isThere: answer.outcome.isHit || pending.arrival(of: key) != nil) }
@@ -112,12 +113,13 @@ extension Cache {
   private func readyTime(of entry: LoggedRequest, _ source: CacheSource) -> SimTime {
     let (key, now) = (entry.key, entry.at)
     if source.isLocal { return source == .disk ? now + diskLatency : now }
-    return now + path.time(source, key, bytes: bytes(of: key), upstreamAnswers(key, standIn: key, at: now))
+    let bytes = key.isWhole ? 1 : catalog.bytes(of: key)
+    return now + path.time(source, key, bytes: bytes, upstreamAnswers(key, standIn: key, at: now))
   }
 
   /// A request occupies its server while it waits for the first byte, and at the edge while it is sent.
   private func occupyServer(with entry: LoggedRequest, _ answer: CacheAnswer) {
-    guard !entry.key.isWhole, answer.server != CacheAnswer.noServer else { return }
+    guard sample.isVideo(entry.key), answer.server != CacheAnswer.noServer else { return }
     let source = CacheSource(answer)
     let joined = source.isLocal ? nil : pending.arrival(of: entry.key).flatMap { $0 < .distantFuture ? $0 : nil }
     let duration = (joined ?? readyTime(of: entry, source)) - entry.at + entry.transferTime
@@ -137,7 +139,7 @@ extension Cache {
     let expiry = originOutages.isEmpty ? nil : upstreamExpiry(of: key, at: now)
     if fetch.isRevalidation {
       if expiry == nil, servers.isStored(key) { servers.confirm(key, now: now.nanoseconds) }
-      if !key.isWhole { tally[.revalidated] += 1 }
+      if sample.isVideo(key) { tally[.revalidated] += 1 }
       return
     }
     let bytes = bytes(of: key)
@@ -145,7 +147,7 @@ extension Cache {
     if fetch.secondServer != CacheAnswer.noServer { store(key, bytes: bytes, on: Int(fetch.secondServer), at: now) }
     if let expiry { servers.expire(key, at: expiry) }
     guard !key.isWhole else { return }
-    tally[.fetched] += 1
+    if sample.isVideo(key) { tally[.fetched] += 1 }
     tally[.fetchedBytes] += bytes
     tally.values[CacheTally.fetchedBytes(group: sample.group(of: key))] += bytes
   }

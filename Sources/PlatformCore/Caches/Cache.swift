@@ -61,8 +61,8 @@ final class Cache: @unchecked Sendable {
   /// How often each server has lost its content.
   private var contentLosses: [UInt16]
   private var writtenBeforeStart: Int64 = 0
-  /// Objects offered to the policy after a fetch, and the probes among them.
-  @exclusivity(unchecked) private var offered = (all: 0, probes: 0)
+  /// Objects offered to the policy after a fetch, and the probes and audio among them.
+  @exclusivity(unchecked) private var offered = (all: 0, uncounted: 0)
 
   init(
     _ servers: consuming CacheServers, settings: CacheSettings, catalog: Catalog, sample: SegmentSample, parent: Cache?,
@@ -82,19 +82,23 @@ final class Cache: @unchecked Sendable {
 
   // MARK: - Requests
 
-  /// The size of a segment or a probe.
+  /// The size of a sample or a probe.
   @inline(__always)
-  func bytes(of key: SegmentKey) -> Int64 { key.isWhole ? 1 : catalog.bytes(of: key) }
+  func bytes(of key: SegmentKey) -> Int64 { sample.bytes(of: key, in: catalog) }
 
   /// Looks a request up, counts it, and marks the object as used.
   @inline(__always)
   func lookup(_ key: SegmentKey, bytes: Int64, at now: SimTime) -> CacheAnswer {
     let answer = isUp(serverOf: key) ? servers.lookup(key, bytes: bytes, now: now.nanoseconds) : .unserved
     guard !key.isWhole else { return answer }
-    tally.count(answer.outcome, bytes: bytes)
+    if sample.isVideo(key) {
+      tally.count(answer.outcome, bytes: bytes)
+    } else {
+      tally.countAudio(answer.outcome, bytes: bytes, requests: Int64(sample.weight(of: key)))
+    }
     if now >= .zero { hitsByRank?.count(bytes: bytes, of: key.title, isHit: answer.outcome.isHit, at: now) }
     if answer.isInMemory {
-      tally[.memoryHits] += 1
+      if sample.isVideo(key) { tally[.memoryHits] += 1 }
       tally[.memoryHitBytes] += bytes
     }
     return answer
@@ -106,8 +110,8 @@ final class Cache: @unchecked Sendable {
     guard isUp(serverOf: key) else { return }
     let isStored = servers.admit(key, bytes: bytes, to: server, now: now.nanoseconds)
     offered.all &+= 1
-    if key.isWhole {
-      offered.probes &+= 1
+    if !sample.isVideo(key) {
+      offered.uncounted &+= 1
     } else if isStored, let earlier = turnover?.replaceOldest(with: key) {
       turnover?.count(isGone: !servers.isStored(earlier))
     }
@@ -216,9 +220,9 @@ final class Cache: @unchecked Sendable {
   func observe(at now: SimTime, isInFlight: (SegmentKey) -> Bool = { _ in false }) -> CacheObservation {
     prefetched.settle { servers.isStored($0) || pending.arrival(of: $0) != nil || isInFlight($0) }
     var sampled = tally
-    // The policy does not say which objects it evicts: probes are taken to leave in the proportion in which they come.
-    let probeShare = Double(offered.probes) / Double(max(1, offered.all))
-    tally[.evictions] = max(tally[.evictions], servers.evictions - Int64(Double(servers.evictions) * probeShare))
+    // The policy does not say which objects it evicts: all kinds are taken to leave in the proportion in which they come.
+    let uncountedShare = Double(offered.uncounted) / Double(max(1, offered.all))
+    tally[.evictions] = max(tally[.evictions], servers.evictions - Int64(Double(servers.evictions) * uncountedShare))
     sampled[.evictions] = tally[.evictions]
     sampled[.writtenBytes] = servers.reactiveWrittenBytes - writtenBeforeStart
     sampled[.prefetchedBytes] = prefetched.fetchedBytes

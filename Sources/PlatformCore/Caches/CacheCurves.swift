@@ -109,6 +109,17 @@ struct CacheCurves {
         Self.spread(Int64((share * Double(hits.reduce(0, +))).rounded()), like: inMemory, atMost: hits))
     }
     for index in [.fetches, .fetched, .fetchedBytes].map(CacheTally.index) { set(index, spread([index])) }
+    if seesEveryRequest {
+      let requests = CacheTally.index(.audioRequests)
+      let misses = CacheTally.index(.audioMisses)
+      let requested = curve(predicted, [requests])
+      // Audio has few samples, so their miss ratio counts, not their number.
+      let ratio =
+        Double(curve(counted, [misses]).reduce(0, +)) / Double(max(1, curve(counted, [requests]).reduce(0, +)))
+      let missed = Int64((ratio * Double(requested.reduce(0, +))).rounded())
+      set(requests, requested)
+      set(misses, Self.spread(missed, like: curve(counted, [misses]), atMost: requested))
+    }
     return result
   }
 

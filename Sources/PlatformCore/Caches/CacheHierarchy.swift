@@ -87,12 +87,13 @@ final class CacheHierarchy: @unchecked Sendable {
 
   /// Counts sampled requests that reach the origin.
   func countAtOrigin(_ log: [LoggedRequest]) {
-    guard let catalog = edges.first?.catalog else { return }
+    guard let edge = edges.first else { return }
     for entry in log where !entry.key.isWhole {
+      let count: Int64 = edge.sample.isVideo(entry.key) ? 1 : 0
       if entry.kind == .revalidation {
-        if !edges[0].originOutages.contains(where: { $0 ~= entry.at }) { sampledAtOrigin[.revalidated] += 1 }
+        if !edges[0].originOutages.contains(where: { $0 ~= entry.at }) { sampledAtOrigin[.revalidated] += count }
       } else {
-        sampledAtOrigin.count(.reactiveHit, bytes: catalog.bytes(of: entry.key))
+        sampledAtOrigin.count(.reactiveHit, bytes: edge.bytes(of: entry.key), requests: count)
       }
     }
   }

@@ -42,6 +42,10 @@ final class CacheNode {
 
   let cache: Cache
   @exclusivity(unchecked) private(set) var counters = CacheNodeCounters()
+  /// The same for audio, whose bytes are in `counters`.
+  @exclusivity(unchecked) private var audioCounters = CacheNodeCounters()
+  /// The servers that have missed the audio that is being fetched, where there are several.
+  private var audioServers: [SegmentKey: [UInt8]] = [:]
   private let catalog: Catalog
   private let settings: CacheNodeSettings
   @exclusivity(unchecked) private(set) var upstream: Upstream
@@ -70,7 +74,28 @@ final class CacheNode {
     (self.cache, catalog, self.settings, self.upstream) = (cache, cache.catalog, settings, upstream)
   }
 
+  /// The waiter of a request that nobody waits for.
+  private static let nobody = UInt32.max >> 1
+
+  @inline(__always)
+  private func count(_ key: SegmentKey, _ change: (inout CacheNodeCounters) -> Void) {
+    if catalog.isAudio(key) { change(&audioCounters) } else { change(&counters) }
+  }
+
   // MARK: - Requests
+
+  /// Looks up a viewer's audio, and fetches it if necessary.
+  ///
+  /// The viewer does not wait: the audio is sent behind the video, and its fetch is taken to end before then.
+  func askForAudio(_ key: SegmentKey, at now: SimTime, _ outbox: inout Outbox) {
+    let finding = ask(SegmentRequest(key: key), waiter: Self.nobody, at: now, &outbox)
+    guard finding.readyAfter == nil else { return }
+    leave(key, waiter: Self.nobody)
+    guard cache.servers.count > 1, finding.server != CacheAnswer.noServer, finding.outcome?.isHit == false else {
+      return
+    }
+    if audioServers[key]?.contains(finding.server) != true { audioServers[key, default: []].append(finding.server) }
+  }
 
   /// Looks a segment up for a waiter, and asks the tier above for what is missing.
   func ask(_ request: SegmentRequest, waiter: UInt32, at now: SimTime, _ outbox: inout Outbox) -> Finding {
@@ -87,11 +112,11 @@ final class CacheNode {
         cache.prefetched.fetchAgain(target, bytes: catalog.bytes(of: target))
       }
     }
-    if cache.servers.count > 1 { assign(answer.server, to: waiter) }
+    if cache.servers.count > 1, waiter != Self.nobody { assign(answer.server, to: waiter) }
     var finding = Finding(outcome: answer.outcome, server: answer.server, source: .none)
     let isBackground = answer.isStale && cache.revalidatesInBackground(key, at: now)
     if isBackground {
-      cache.tally[.staleHits] += 1
+      if !catalog.isAudio(key) { cache.tally[.staleHits] += 1 }
       prefetch(SegmentRequest(key: key, isConditional: true), at: now, &outbox)
     }
     if answer.outcome.isHit, !answer.isStale || isBackground {
@@ -118,7 +143,7 @@ final class CacheNode {
       return send(request, at: now, &outbox)
     }
     guard case .started = fetches.join(request.key, waiter: waiter) else {
-      counters.tally[.coalesced] += 1
+      count(request.key) { $0.tally[.coalesced] += 1 }
       return .coalesced
     }
     return send(request, at: now, &outbox)
@@ -126,7 +151,7 @@ final class CacheNode {
 
   @discardableResult
   private func send(_ request: SegmentRequest, at now: SimTime, _ outbox: inout Outbox) -> RequestRecord.Source {
-    counters.tally[request.isConditional ? .revalidations : .fetches] += 1
+    count(request.key) { $0.tally[request.isConditional ? .revalidations : .fetches] += 1 }
     upstream.ask(request, at: now, &outbox)
     return request.isConditional ? .confirmation : .fetch
   }
@@ -191,25 +216,25 @@ final class CacheNode {
     if let consequence = takeFill(reply, at: now, &outbox) { return consequence }
     switch reply.outcome {
     case .segment:
-      counters.tally[.fetched] += 1
+      count(reply.request.key) { $0.tally[.fetched] += 1 }
       counters.tally[.fetchedBytes] += catalog.bytes(of: reply.request.key)
       takeConcerned(by: reply)
       return .serves
     case .unchanged:
-      counters.tally[.revalidated] += 1
+      count(reply.request.key) { $0.tally[.revalidated] += 1 }
       takeConcerned(by: reply)
       return .serves
     case .chunks, .missing: preconditionFailure("only live segments are made while they are asked for")
     case .lost, .failed:
-      counters.refused += 1
+      count(reply.request.key) { $0.refused += 1 }
       if reply.outcome == .failed, reply.request.isConditional, cache.servesOnError(reply.request.key, at: now) {
-        counters.refusalsPassedOn += 1
+        count(reply.request.key) { $0.refusalsPassedOn += 1 }
         takeConcerned(by: reply)
-        counters.staleOnError += Int64(concerned.count)
+        count(reply.request.key) { $0.staleOnError += Int64(concerned.count) }
         return .serves
       }
       guard let retryAfter = settings.retryAfter else {
-        counters.refusalsPassedOn += 1
+        count(reply.request.key) { $0.refusalsPassedOn += 1 }
         takeConcerned(by: reply)
         return .refuses
       }
@@ -249,6 +274,10 @@ final class CacheNode {
   /// Each server that took a request for a segment stores it; one that nobody waits for lies where it belongs.
   private func store(_ key: SegmentKey, at now: SimTime) {
     let bytes = catalog.bytes(of: key)
+    if !audioServers.isEmpty, let servers = audioServers.removeValue(forKey: key) {
+      for server in servers { cache.store(key, bytes: bytes, on: Int(server), at: now) }
+      return
+    }
     guard cache.servers.count > 1, !concerned.isEmpty else { return cache.store(key, bytes: bytes, at: now) }
     for waiter in concerned { cache.store(key, bytes: bytes, on: server(of: waiter.number), at: now) }
   }
@@ -280,7 +309,7 @@ final class CacheNode {
     let isUnwanted = fetches.isInFlight(key) && fetches.waiters(of: key) == 0
     if isUnwanted { _ = fetches.complete(key) }
     if isUnwanted || separate.cancelUnwanted(key) {
-      counters.fetchesGivenUp += 1
+      count(key) { $0.fetchesGivenUp += 1 }
       return false
     }
     upstream.ask(request, at: now, &outbox)
@@ -329,9 +358,12 @@ final class CacheNode {
   var contradiction: String? {
     if cache.servers.residentBytes > cache.diskBytes { return "the cache holds more than its disk" }
     if counters.unaskedAnswers > 0 { return "\(counters.unaskedAnswers) answers came that nobody had asked for" }
-    let tally = counters.tally
-    let asked = tally[.fetches] + tally[.revalidations]
-    let over = tally[.fetched] + tally[.revalidated] + counters.fetchesGivenUp + counters.refusalsPassedOn
+    var asked: Int64 = 0
+    var over: Int64 = 0
+    for own in [counters, audioCounters] {
+      asked += own.tally[.fetches] + own.tally[.revalidations]
+      over += own.tally[.fetched] + own.tally[.revalidated] + own.fetchesGivenUp + own.refusalsPassedOn
+    }
     return asked == over + Int64(fetchesInFlight)
       ? nil : "\(asked) fetches began, \(over) ended, \(fetchesInFlight) are in flight"
   }

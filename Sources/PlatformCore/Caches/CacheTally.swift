@@ -2,6 +2,8 @@ package import CDNCore
 import SimEngine
 
 /// What a cache has counted since the start of the run, in one row of numbers so that all can be scaled alike.
+///
+/// Bytes cover audio and video. Numbers of requests and fetches cover video, unless they are named for audio.
 package struct CacheTally: Summable {
   package enum Counter: Int, CaseIterable {
     case memoryHits, memoryHitBytes
@@ -16,10 +18,11 @@ package struct CacheTally: Summable {
     case prefetchedBytes, prefetchUsedBytes, prefetchWastedBytes
     /// Hits on an expired copy that did not wait, and the revalidations that they began.
     case staleHits, backgroundRevalidations
+    case audioRequests, audioMisses
   }
 
   /// Requests by outcome, bytes by outcome, fetched bytes by subsample, then the counters.
-  var values = InlineArray<41, Int64>(repeating: 0)
+  var values = InlineArray<43, Int64>(repeating: 0)
 
   package init() {}
 
@@ -37,6 +40,13 @@ package struct CacheTally: Summable {
   mutating func count(_ outcome: EdgeOutcome, bytes: Int64, requests: Int64 = 1) {
     values[Self.requests(outcome)] &+= requests
     values[Self.bytes(outcome)] &+= bytes
+  }
+
+  @inline(__always)
+  mutating func countAudio(_ outcome: EdgeOutcome, bytes: Int64, requests: Int64) {
+    values[Self.bytes(outcome)] &+= bytes
+    self[.audioRequests] &+= requests
+    if !outcome.isHit { self[.audioMisses] &+= requests }
   }
 
   /// Counts a fetch from its start to its arrival.

@@ -53,9 +53,11 @@ final class EdgeBounds {
     private let requested = Requested()
     private var measured: Int32 = 0
     private let catalog: Catalog
+    private let sample: SegmentSample
     private let measuredFrom: SimTime
 
-    fileprivate init(_ number: Int, disks: [Disk], history: Requested?, world: WorldPlan) {
+    fileprivate init(_ number: Int, disks: [Disk], history: Requested?, world: WorldPlan, sample: SegmentSample) {
+      self.sample = sample
       (self.number, self.history, catalog, measuredFrom) = (
         number, history, world.catalog, .zero + world.scenario.warmup
       )
@@ -67,7 +69,7 @@ final class EdgeBounds {
         if entry.at >= measuredFrom { measured += 1 }
         let previous = requested.note(entry.key, as: measured) ?? (history?.contains(entry.key) == true ? 0 : nil)
         guard measured > 0 else { continue }
-        let bytes = catalog.bytes(of: entry.key)
+        let bytes = sample.bytes(of: entry.key, in: catalog)
         for index in disks.indices {
           let previous = previous ?? (disks[index].disk.isPrefilled ? 0 : nil)
           disks[index].misses.offline += bytes - disks[index].bound.request(bytes: bytes, previous: previous)
@@ -114,7 +116,7 @@ final class EdgeBounds {
     return sites.map { site in
       var disks: [Disk] = []
       for disk in scenarios.map({ disk(of: $0, site: site) }) where !disks.contains(disk) { disks.append(disk) }
-      return Site(site, disks: disks, history: histories[twins[site]], world: world)
+      return Site(site, disks: disks, history: histories[twins[site]], world: world, sample: sample)
     }
   }
 

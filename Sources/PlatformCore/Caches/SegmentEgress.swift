@@ -28,6 +28,8 @@ struct SegmentEgress: ~Copyable {
     /// What the asker has when it arrives: the segment, or so many chunks of it.
     var outcome: SegmentReply.Outcome
     var staleness: Staleness
+    /// Audio counts in bytes only.
+    var isAudio: Bool
     fileprivate var flow: FlowID
   }
 
@@ -89,10 +91,11 @@ struct SegmentEgress: ~Copyable {
   /// Begins to send a segment, or chunks of it.
   mutating func send(
     _ key: SegmentKey, bytes: Int64, outcome: SegmentReply.Outcome = .segment, staleness: Staleness = .fresh,
-    to asker: PartitionIndex, at now: SimTime
+    isAudio: Bool = false, to asker: PartitionIndex, at now: SimTime
   ) {
     let owner = sending.insert(
-      Sending(key: key, asker: asker, bytes: bytes, outcome: outcome, staleness: staleness, flow: .none))
+      Sending(
+        key: key, asker: asker, bytes: bytes, outcome: outcome, staleness: staleness, isAudio: isAudio, flow: .none))
     sending[owner].flow = clock.link.startFlow(bytes: bytes, capClass: 0, owner: owner, at: now)
     startedBytes += bytes
   }
@@ -100,7 +103,7 @@ struct SegmentEgress: ~Copyable {
   /// The last byte of a segment has left: tells its asker, and answers who that is.
   mutating func finish(owner: UInt32, at now: SimTime, _ outbox: inout Outbox) -> PartitionIndex {
     let segment = sending.remove(owner)
-    if case .segment = segment.outcome { delivered.segments += 1 }
+    if case .segment = segment.outcome, !segment.isAudio { delivered.segments += 1 }
     delivered.bytes += segment.bytes
     reply(
       segment.outcome, to: SegmentRequest(key: segment.key), from: segment.asker, staleness: segment.staleness, at: now,

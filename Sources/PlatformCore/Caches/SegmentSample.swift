@@ -11,8 +11,11 @@ import SimEngine
 /// Players start in low qualities, so the start of a file is more popular than its first sample shows. Each file therefore
 /// has a *probe*: an object of one byte, named by the key of the whole file, that stands for its first segments. Probes
 /// inform predictions and are never counted.
+///
+/// Audio has no probes, and fewer samples, which count as that much larger.
 package struct SegmentSample: Sendable {
   package let rate: Int
+  private(set) var audio = AudioSampling()
   private let salt: UInt64
   /// Only played viewers need probes.
   private let hasProbes: Bool
@@ -23,6 +26,7 @@ package struct SegmentSample: Sendable {
   package static let groups = 8
   /// The highest automatic rates; played viewers read the caches through the next sample, which must be near.
   private static let highestRates = (fast: 61, cachesOnly: 997)
+  private static let largestAudioFactor = 13
   /// Samples that the smallest cache should have room for.
   package static let leastResident = 15_000.0
 
@@ -30,7 +34,26 @@ package struct SegmentSample: Sendable {
     rate = Self.rate(scenario: scenario, catalog: catalog)
     salt = identity.key(entity: "cdn", purpose: "sample").bits
     hasProbes = !scenario.runsCachesOnly
+    audio.firstFile = catalog.representationCount
+    // An audio sample stays smaller than a video segment, so that it adds little noise.
+    let sizes = catalog.meanBytes
+    audio.factor = Self.prime(
+      atMost: min(Double(min(rate, Self.largestAudioFactor)), sizes.video / max(1, sizes.audio)))
   }
+
+  /// The samples of the ordinary rate that a sampled object stands for.
+  @inline(__always)
+  func weight(of key: SegmentKey) -> Int { audio.weight(ofFile: key.representation) }
+
+  /// The size of a sampled segment in a cache.
+  @inline(__always)
+  func bytes(of key: SegmentKey, in catalog: Catalog) -> Int64 {
+    key.isWhole ? 1 : catalog.bytes(of: key) * Int64(weight(of: key))
+  }
+
+  /// Whether a key is neither audio nor a probe; counts of requests cover only these.
+  @inline(__always)
+  func isVideo(_ key: SegmentKey) -> Bool { !key.isWhole && key.representation < audio.firstFile }
 
   /// The rate of a scenario: 1 in exact mode, else `cdn.sample_rate`, else the highest that its smallest cache allows.
   package static func rate(scenario: Scenario, catalog: Catalog) -> Int {
@@ -74,6 +97,7 @@ package struct SegmentSample: Sendable {
   @inline(__always)
   func next(from key: SegmentKey) -> Int {
     guard rate > 1 else { return key.segment }
+    let rate = rate * weight(of: key)
     let offset = UInt32(hash(key).multipliedFullWidth(by: UInt64(rate)).high)
     let behind = Int((UInt32(key.segment + rate) &- offset) % UInt32(rate))
     return behind == 0 ? key.segment : key.segment + rate - behind
@@ -86,7 +110,8 @@ package struct SegmentSample: Sendable {
   /// Whether a viewer who enters a file at this segment requests its probe.
   @inline(__always)
   func isProbed(_ key: SegmentKey) -> Bool {
-    key.segment < Self.probedSegments && hasProbes && next(from: key.at(0)) > key.segment
+    key.segment < Self.probedSegments && hasProbes && key.representation < audio.firstFile
+      && next(from: key.at(0)) > key.segment
   }
 
   /// The sample or probe whose answer a request takes, and the segment before which that answer holds.
@@ -95,6 +120,7 @@ package struct SegmentSample: Sendable {
   @inline(__always)
   func standIn(for key: SegmentKey, segments: Int) -> (key: SegmentKey, end: Int) {
     let next = next(from: key)
+    let rate = rate * weight(of: key)
     if next == key.segment { return (key, next + rate) }
     if isProbed(key) { return (key.file, min(next, Self.probedSegments)) }
     return (next < segments ? key.at(next) : next < rate ? key.file : key.at(next - rate), next)
@@ -110,7 +136,7 @@ package struct SegmentSample: Sendable {
   @inline(__always)
   func forEach(from key: SegmentKey, count: Int, entersFile: Bool, _ body: (SegmentKey, _ position: Int) -> Void) {
     if entersFile, isProbed(key) { body(key.file, 0) }
-    for segment in stride(from: next(from: key), to: key.segment + count, by: rate) {
+    for segment in stride(from: next(from: key), to: key.segment + count, by: rate * weight(of: key)) {
       body(key.at(segment), segment - key.segment)
     }
   }

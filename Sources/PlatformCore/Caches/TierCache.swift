@@ -148,15 +148,16 @@ struct CacheTier: EgressTier, ~Copyable {
     node.finish(waiter: number)
     let answered = open.remove(number)
     if answered.isRefused { return }
-    egress.firstByteTimes.counts.add(now - answered.arrivedAt)
+    let isAudio = catalog.isAudio(answered.request.key)
+    if !isAudio { egress.firstByteTimes.counts.add(now - answered.arrivedAt) }
     let staleness = node.cache.staleness(of: answered.request.key, at: now) ?? received
     if answered.request.isConditional {
       egress.reply(.unchanged, to: answered.request, from: answered.asker, staleness: staleness, at: now, &outbox)
     } else {
       let key = answered.request.key
       let bytes = catalog.bytes(of: key)
-      requests.countSent(bytes: bytes, isMiss: answered.isMiss)
-      egress.send(key, bytes: bytes, staleness: staleness, to: answered.asker, at: now)
+      requests.countSent(bytes: bytes, segments: isAudio ? 0 : 1, isMiss: answered.isMiss)
+      egress.send(key, bytes: bytes, staleness: staleness, isAudio: isAudio, to: answered.asker, at: now)
     }
   }
 
@@ -166,7 +167,7 @@ struct CacheTier: EgressTier, ~Copyable {
   ) {
     if open[number].isRefused { return }
     open[number].isRefused = true
-    refusals += 1
+    if !catalog.isAudio(open[number].request.key) { refusals += 1 }
     egress.reply(outcome, to: open[number].request, from: open[number].asker, at: now, &outbox)
   }
 
@@ -174,7 +175,7 @@ struct CacheTier: EgressTier, ~Copyable {
   private mutating func fails(at now: SimTime, _ egress: inout SegmentEgress, _ outbox: inout Outbox) {
     // Who waits for more of a live segment than the chunks on the link is told below.
     for segment in egress.breakOff(at: now) where segment.outcome == .segment {
-      refusals += 1
+      if !segment.isAudio { refusals += 1 }
       egress.reply(.lost, to: SegmentRequest(key: segment.key), from: segment.asker, at: now, &outbox)
     }
     failLive(at: now, &egress, &outbox)

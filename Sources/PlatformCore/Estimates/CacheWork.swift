@@ -73,7 +73,7 @@ package struct CacheRunWork {
     requests = sessions * segmentsPerSession / Double(sample.rate)
     siteWindows = sites * Double(CacheRunWindows(scenario, until: .zero + scenario.duration).ends.count)
     titles = Double(catalog.titleCount)
-    let (files, edge) = (titles * Double(catalog.representationCount), scenario.cdn.edge)
+    let (files, edge) = (titles * Double(catalog.fileCount), scenario.cdn.edge)
     rankedFiles = scenario.placesDaily ? files * sites * ((scenario.cdn.history + scenario.duration) / .day) : 0
     placementBytes = edge.placesFiles || edge.cache.prefill == .popular ? files * 80 : 0
     let together = Double(scenario.independentSiteGroups.map(\.count).max() ?? 0) / sites

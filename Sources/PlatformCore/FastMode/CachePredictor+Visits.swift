@@ -33,6 +33,7 @@ extension CachePredictor {
   /// All segments for which a held answer stands are taken at once.
   @inline(__always)
   mutating func request(_ count: Int, of run: inout VisitRun) {
+    if let file = run.audioFile { logAudio(from: run.next.inFile(file), count: count) { run.time(ofSegment: $0) } }
     var left = count
     while left > 0 {
       let (key, answer) = (run.next, run.held.answer)

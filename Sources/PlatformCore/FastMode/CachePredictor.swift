@@ -41,7 +41,7 @@ struct CachePredictor {
   unowned(unsafe) let catalog: Catalog
   private let path: FetchPath
   private let diskLatency: SimDuration
-  private let prefetchDepth: Int
+  let prefetchDepth: Int
   let firstPremiere: Int
   /// The sum of the versions of the caches on the path.
   private(set) var version: UInt8 = 0
@@ -151,7 +151,7 @@ struct CachePredictor {
 
   /// An exact fetch has ended: with the segment, with the word that the copy is current, or in vain (`nil`).
   mutating func fetchEnded(_ key: SegmentKey, _ outcome: SegmentReply.Outcome?, at now: SimTime) {
-    if outcome == .segment { tally.countFetch(bytes: cache.bytes(of: key)) }
+    if outcome == .segment { tally.countFetch(bytes: catalog.bytes(of: key), segments: catalog.isAudio(key) ? 0 : 1) }
     guard cache.sample.contains(key) else { return }
     log.append(LoggedRequest(key, outcome == nil ? .cancellation : .arrival, at: now))
     if outcome == .segment { remember(key, isRevalidation: false, from: now, to: now) }
@@ -222,7 +222,7 @@ struct CachePredictor {
   /// It changes nothing; as a mutating method it is called without a copy of the predictor.
   ///
   /// - Returns: the remaining time of the fetch that the request joins.
-  private mutating func share(_ key: SegmentKey, _ answer: inout Answer, at now: SimTime) -> SimDuration? {
+  mutating func share(_ key: SegmentKey, _ answer: inout Answer, at now: SimTime) -> SimDuration? {
     guard cache.controls.coalesces else { return nil }
     var rest: SimDuration
     let isStored: Bool

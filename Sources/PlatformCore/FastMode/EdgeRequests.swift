@@ -34,6 +34,8 @@ struct EdgeRequests {
   }
 
   /// What the request of a viewer finds.
+  ///
+  /// - Parameter bytes: those of the video and its audio.
   mutating func request(
     _ key: SegmentKey, bytes: Int64, of viewer: UnsafeMutablePointer<Viewer>, slot: UInt32, at now: SimTime,
     _ outbox: inout Outbox
@@ -48,7 +50,13 @@ struct EdgeRequests {
     exactLog?.append(
       LoggedRequest(key, at: now, transferTime: viewer.pointee.expectedTransferTime(bytes: bytes, at: now)))
     exactLog? += node.prefetchTargets(after: key).map { LoggedRequest($0, .prefetch, at: now) }
-    return node.ask(SegmentRequest(key: key), waiter: slot, at: now, &outbox)
+    let finding = node.ask(SegmentRequest(key: key), waiter: slot, at: now, &outbox)
+    if let audio = viewer.pointee.choice.audioFile(node.cache.catalog).map(key.inFile) {
+      exactLog?.append(LoggedRequest(audio, at: now))
+      exactLog? += node.prefetchTargets(after: audio).map { LoggedRequest($0, .prefetch, at: now) }
+      node.askForAudio(audio, at: now, &outbox)
+    }
+    return finding
   }
 
   /// Requests the pieces of placed files that are due; in fast mode they wait for the end of the window.
@@ -96,7 +104,13 @@ extension CachePredictor {
     findsCauses = viewer.pointee.isListed
     defer { findsCauses = false }
     let time = viewer.pointee.expectedTransferTime(bytes: bytes, at: now)
-    let (answer, wait) = request(key, bytes: bytes, transferTime: time, &viewer.pointee.held, at: now)
+    let audioFile = viewer.pointee.choice.audioFile(catalog)
+    let videoBytes = catalog.bytes(of: key)
+    let firstFetch = fetches.count
+    let (answer, wait) = request(key, bytes: videoBytes, transferTime: time, &viewer.pointee.held, at: now)
+    if let audioFile {
+      requestAudio(key.inFile(audioFile), bytes: bytes - videoBytes, beside: answer, firstFetch: firstFetch, at: now)
+    }
     var finding = CacheNode.Finding(
       outcome: answer.outcome, server: answer.server, source: answer.recordedSource, readyAfter: wait)
     // A fetch in flight overrules a held hit, but not one that was looked up by its own key.
@@ -108,7 +122,11 @@ extension CachePredictor {
         isAwaited: answer.isAwaited)
       (finding.source, finding.readyAfter) = (node.join(request, waiter: slot, at: now, &outbox), nil)
     }
-    while let prefetch = exactPrefetches.popLast() { node.prefetch(prefetch, at: now, &outbox) }
+    if startsFetch, let audioFile { fetchAudio(key.inFile(audioFile), through: node, at: now, &outbox) }
+    while let prefetch = exactPrefetches.popLast() {
+      guard node.prefetch(prefetch, at: now, &outbox), let audioFile else { continue }
+      fetchAudio(prefetch.key.inFile(audioFile), through: node, at: now, &outbox)
+    }
     return finding
   }
 }

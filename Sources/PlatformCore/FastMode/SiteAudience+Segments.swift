@@ -29,6 +29,8 @@ extension SiteAudience {
       capacity: BitRate.zero, wholeRate: Int64(0), largestWindow: Int64(0), until: viewer.pointee.agenda.requestAt
     )
     let lowest = viewer.pointee.key(profile.catalog).at(0).rawValue - UInt64(viewer.pointee.download.quality) << 24
+    let catalog = profile.catalog
+    let audioFile = viewer.pointee.choice.audioFile(catalog)
 
     var run = SegmentRun(observer)
     var request: (quality: Int, sentAt: SimTime)? = (
@@ -49,11 +51,18 @@ extension SiteAudience {
       }
       let segment = viewer.pointee.player.segment
       let key = SegmentKey(rawValue: lowest &+ UInt64(truncatingIfNeeded: quality &<< 24 &+ segment))
-      let bytes = title.bytes(segment: segment, quality: quality)
+      let videoBytes = catalog.bytes(of: key)
+      let audioBytes = if let audioFile { catalog.bytes(of: key.inFile(audioFile)) } else { Int64(0) }
+      let bytes = videoBytes + audioBytes
+      let firstFetch = predictor.fetches.count
       let (answer, wait) = predictor.request(
-        key, bytes: bytes, transferTime: viewer.pointee.expectedTransferTime(bytes: bytes, at: atEdge),
+        key, bytes: videoBytes, transferTime: viewer.pointee.expectedTransferTime(bytes: bytes, at: atEdge),
         &viewer.pointee.held, at: atEdge)
-      if isExported { observer.export?.add(key, at: atEdge) }
+      if let audioFile {
+        predictor.requestAudio(
+          key.inFile(audioFile), bytes: audioBytes, beside: answer, firstFetch: firstFetch, at: atEdge)
+      }
+      if isExported { observer.export?.add(key, audioFile: audioFile, at: atEdge) }
       run.requested(bytes: bytes)
 
       let wireBytes = wireSizes.wireBytes(payload: bytes)

@@ -37,16 +37,16 @@ struct TierRequests {
   mutating func fetchEnded(_ reply: SegmentReply, at now: SimTime, _ outbox: inout Outbox) {
     guard predictor != nil else { return node.keep(reply, at: now, &outbox) }
     let key = reply.request.key
-    if reply.outcome == .segment { predictor?.fetched(key, bytes: node.cache.bytes(of: key), arrival: now) }
+    if reply.outcome == .segment { predictor?.fetched(key, bytes: node.cache.catalog.bytes(of: key), arrival: now) }
     guard node.cache.sample.contains(key) else { return }
     let isServed = reply.outcome == .segment || reply.outcome == .unchanged
     predictor?.log.append(LoggedRequest(key, isServed ? .arrival : .cancellation, at: now))
   }
 
   /// Counts a segment that goes on the link.
-  mutating func countSent(bytes: Int64, isMiss: Bool) {
-    predictor?.tally.count(isMiss ? .capacityMiss : .reactiveHit, bytes: bytes)
-      ?? sent.count(.reactiveHit, bytes: bytes)
+  mutating func countSent(bytes: Int64, segments: Int64, isMiss: Bool) {
+    predictor?.tally.count(isMiss ? .capacityMiss : .reactiveHit, bytes: bytes, requests: segments)
+      ?? sent.count(.reactiveHit, bytes: bytes, requests: segments)
   }
 
   mutating func beginWindow() { predictor?.beginWindow() }

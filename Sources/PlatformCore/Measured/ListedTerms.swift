@@ -55,7 +55,7 @@ final class ListedTerms: Sendable {
     let qualities = qualities(of: session) ?? devices[0].qualities
     guard let access = accessClass(of: session) else { return qualities - 1 }
     let carried = accessMbps[access] * 0.9e6 / catalog.complexity(ofTitle: Int(session.title))
-    return catalog.rungBitsPerSecond.prefix(qualities).lastIndex { $0 <= carried } ?? 0
+    return catalog.encode(ofTitle: Int(session.title)).nominalRates.prefix(qualities).lastIndex { $0 <= carried } ?? 0
   }
 
   /// Replaces what was drawn by what is known of a session.
@@ -70,12 +70,16 @@ final class ListedTerms: Sendable {
     plan.firstSegment = min(count - 1, Int(session.fromS / segment.seconds))
     plan.watch = min(segment * Int64(count - plan.firstSegment), .seconds(max(1, session.watchS)))
     guard session.firstRung >= 0 else { return }
-    let rung = min(Int(session.firstRung), (qualities(of: session) ?? devices[plan.device].qualities) - 1)
+    let rung = min(
+      Int(session.firstRung),
+      (qualities(of: session) ?? devices[plan.device].qualities(title: title, catalog: catalog)) - 1)
     let codec = devices[plan.device].codec(title: title, catalog: catalog)
     let bytes = catalog.bytes(
       title: title, representation: catalog.representation(rendition: rung, codec: codec), segment: plan.firstSegment)
     plan.firstQuality = rung
     // The viewer is known to have waited for this segment.
-    plan.startupPatience += .seconds(Double(bytes) * 8e-6 / accessMbps[plan.accessClass])
+    let encode = catalog.encode(ofTitle: title)
+    let audioBytes = encode.table.isMuxed ? 0 : encode.audioBitsPerSecond * segment.seconds / 8
+    plan.startupPatience += .seconds((Double(bytes) + audioBytes) * 8e-6 / accessMbps[plan.accessClass])
   }
 }

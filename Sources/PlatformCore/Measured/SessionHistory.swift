@@ -37,8 +37,10 @@ struct SessionHistory {
     var keys: [SegmentKey] = []
     var requests: [(place: Int32, session: Int32)] = []
     var number = 0
-    while number < Self.rounds * sessions, requests.count < Self.mostTouches, let session = draw.earlier(&stream) {
-      Self.forEachSegment(of: session, recording.actions(session.actions), terms) { key in
+    let limit = Self.mostTouches * (terms.catalog.fileCount > terms.catalog.representationCount ? 2 : 1)
+    while number < Self.rounds * sessions, requests.count < limit, let session = draw.earlier(&stream) {
+      let track = terms.catalog.audioTrack(ofTitle: Int(session.title), language: stream.next())
+      Self.forEachSegment(of: session, recording.actions(session.actions), audioTrack: track, terms) { key in
         let place = places[key] ?? keys.count
         if place == keys.count {
           places[key] = place
@@ -85,7 +87,8 @@ struct SessionHistory {
 
   /// The segments that a session asks for; players begin with the lowest quality where nothing else is known.
   private static func forEachSegment(
-    of session: RecordedSession, _ actions: [RecordedAction], _ terms: ListedTerms, _ body: (SegmentKey) -> Void
+    of session: RecordedSession, _ actions: [RecordedAction], audioTrack: Int, _ terms: ListedTerms,
+    _ body: (SegmentKey) -> Void
   ) {
     let title = Int(session.title)
     let length = terms.catalog.segmentDuration(ofTitle: title).seconds
@@ -93,6 +96,7 @@ struct SessionHistory {
     let codec = terms.devices[terms.device(of: session) ?? 0].codec(title: title, catalog: terms.catalog)
     let settled = terms.rendition(of: session)
     let beginning = max(0, Int(session.firstRung))
+    let audioFile = terms.catalog.audioFile(ofTitle: title, track: audioTrack)
     var isFirst = true
     for stretch in session.watchedRanges(actions) {
       let first = min(last, Int(stretch.lowerBound / length))
@@ -100,6 +104,7 @@ struct SessionHistory {
         let representation = terms.catalog.representation(
           rendition: isFirst ? min(beginning, settled) : settled, codec: codec)
         body(SegmentKey(title: title, representation: representation, segment: segment))
+        if let audioFile { body(SegmentKey(title: title, representation: Int(audioFile), segment: segment)) }
         isFirst = false
       }
     }
@@ -222,8 +227,11 @@ struct SessionHistory {
 
   private func forEachSegment(of row: ListedContent, _ body: (SegmentKey) -> Void) {
     let length = terms.catalog.segmentDuration(ofTitle: row.title).seconds
-    let representation = terms.catalog.representation(
-      rendition: min(row.rung, terms.catalog.renditionCount - 1), codec: 0)
+    let tracks = terms.catalog.encode(ofTitle: row.title).trackOfLanguage
+    guard !row.isAudio || row.rung < tracks.count else { return }
+    let representation =
+      row.isAudio
+      ? terms.catalog.representationCount + tracks[row.rung] : min(row.rung, terms.catalog.renditionCount - 1)
     let first = Int((row.fromS / length).rounded())
     let end = min(terms.catalog.segments(ofTitle: row.title), Int((row.toS / length).rounded()))
     guard first < end else { return }

@@ -62,8 +62,8 @@ struct OriginTier: EgressTier, ~Copyable {
     case .firstByte(let key, let asker):
       fetchesWaiting -= 1
       if sendsLive(key, after: 0, to: asker, at: now, &egress) { return }
-      requests.countSent(bytes: catalog.bytes(of: key))
-      egress.send(key, bytes: catalog.bytes(of: key), to: asker, at: now)
+      requests.countSent(bytes: catalog.bytes(of: key), segments: catalog.isAudio(key) ? 0 : 1)
+      egress.send(key, bytes: catalog.bytes(of: key), isAudio: catalog.isAudio(key), to: asker, at: now)
     default: preconditionFailure("this does not happen at the origin")
     }
   }
@@ -72,13 +72,14 @@ struct OriginTier: EgressTier, ~Copyable {
     _ request: SegmentRequest, by asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress,
     _ outbox: inout Outbox
   ) {
+    let isAudio = catalog.isAudio(request.key)
     // Segments wait for a dead link. An answer without a body takes no capacity, so it has to fail here.
     if service.fails(at: now) || egress.isDead && hasNoBody(request, at: now) {
-      totals.failures += 1
+      if !isAudio { totals.failures += 1 }
       egress.reply(.failed, to: request, from: asker, at: now, &outbox)
     } else if request.isConditional {
       // Segments never change once they are published.
-      totals.revalidations += 1
+      if !isAudio { totals.revalidations += 1 }
       egress.reply(.unchanged, to: request, from: asker, after: service.headerTime, at: now, &outbox)
     } else {
       if let live, live.holds(request.key) {
@@ -119,6 +120,10 @@ struct OriginTier: EgressTier, ~Copyable {
     _ key: SegmentKey, for asker: PartitionIndex, askedAt asked: SimTime, at now: SimTime,
     _ egress: inout SegmentEgress
   ) {
+    // The limits of the object store count video, which is all that fast mode predicts.
+    if catalog.isAudio(key) {
+      return egress.schedule(.firstByte(key, for: asker), at: now + service.times.time(of: key))
+    }
     guard let firstByte = service.firstByte(of: key, bytes: bytes(of: key), at: now) else {
       egress.schedule(.slowedDown(key, for: asker, askedAt: asked), at: now + OriginService.slowDownPause)
       return
@@ -138,7 +143,7 @@ struct OriginTier: EgressTier, ~Copyable {
         answer(visit: fetch, &egress)
         continue
       }
-      let bytes = bytes(of: fetch.key)
+      let bytes = fetch.bytes > 0 ? Int64(fetch.bytes) : bytes(of: fetch.key)
       if fetch.key.title < catalog.firstLiveTitle { requests.countSent(bytes: bytes) }
       var firstByte = service.firstByte(of: fetch.key, bytes: bytes, at: fetch.at)
       var asked = fetch.at

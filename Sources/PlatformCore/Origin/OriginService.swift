@@ -6,7 +6,7 @@ import SimEngine
 /// How the origin finds a segment: an object store where the scenario has one, else a time drawn for each; and how it
 /// fails.
 struct OriginService: ~Copyable {
-  private let times: FirstByteTimes
+  let times: FirstByteTimes
   /// Time to answer with a header.
   let headerTime: SimDuration
   /// Failures of the origin itself, and which requests they hit.

@@ -5,7 +5,7 @@ package import SimEngine
 package struct FillTotals: RunningTotals {
   package static let counters = CounterLayout(FillTotals())
 
-  /// Bytes and segments that were requested for placed files.
+  /// Bytes and video segments that were requested for placed files.
   package var bytes: Int64 = 0
   package var segments: Int64 = 0
   /// Bytes that a forecast wanted but the fill rate or an outage did not allow.
@@ -103,7 +103,7 @@ struct FillQueue {
 
   /// Counts all that has not been requested as missed.
   fileprivate mutating func cancel() {
-    for file in suspended + files { totals.missedBytes += file.step.bytes - file.requested.bytes }
+    for file in suspended + files { totals.missedBytes += max(0, file.step.bytes - file.requested.bytes) }
     files = []
     suspended = []
     retryAt = .distantFuture
@@ -190,12 +190,12 @@ extension Cache {
     let key = file.step.file.at(file.requested.segments)
     let left = catalog.segments(ofTitle: key.title) - key.segment
     let count = min(left, sample.rate, Self.largestPiece)
-    let bytes = count == left ? file.step.bytes - file.requested.bytes : catalog.bytes(from: key, count: count)
+    let bytes = count == 1 ? catalog.bytes(of: key) : catalog.bytes(from: key, count: count)
     let duration = SimDuration.seconds(min(1e8, Double(bytes) * 8 / fills.bitsPerSecond))
     fills.transfers.append(FillTransfer(key: key, count: count, bytes: bytes, at: now, duration: duration))
     fills.files[fills.files.startIndex].requested = (key.segment + count, file.requested.bytes + bytes)
     fills.totals.bytes += bytes
-    fills.totals.segments += Int64(count)
+    if !catalog.isAudio(key) { fills.totals.segments += Int64(count) }
     fills.freeAt = now + duration
   }
 

@@ -70,7 +70,7 @@ package struct Placement {
     let weightSum = popularity.reduce(0, +)
     var candidates: [PlacementCandidate] = []
     var wanted: [Double] = []
-    candidates.reserveCapacity(catalog.titleCount * catalog.representationCount)
+    candidates.reserveCapacity(catalog.titleCount * catalog.fileCount)
     for title in 0..<catalog.titleCount {
       let sessions =
         if title >= catalog.firstLiveTitle {
@@ -86,8 +86,7 @@ package struct Placement {
           regular * popularity[title] / max(weightSum, .leastNonzeroMagnitude)
         }
       let shares = uses?.shares(ofTitle: title) ?? viewerShares.shares(ofTitle: title)
-      for representation in 0..<catalog.representationCount
-      where catalog.isEncoded(title: title, codec: representation / catalog.renditionCount) {
+      for representation in catalog.files(ofTitle: title) {
         let bytes = catalog.fileBytes(title: title, representation: representation)
         candidates.append(
           PlacementCandidate(
@@ -132,6 +131,7 @@ package struct Placement {
     var load = CacheLoad(
       sampleRate: sample.rate, objectBytes: catalog.meanSegmentBytes, objectCount: catalog.segmentCount)
     (load.titles, load.pluginFailure) = (catalog, pluginFailure)
+    load.audio = sample.audio
     let wanted = ranking(below: below, holdsPremiere: false)
     let planned = atLastFill.first ?? self
     var placeable: [PlacementCandidate] = []
@@ -218,7 +218,7 @@ package struct Placement {
       for index in chosen.reversed() {
         let file = candidates[index].file
         sample.forEach(from: file.at(0), count: catalog.segments(ofTitle: file.title), entersFile: true) { key, _ in
-          if whole || share.holds(key) { body(key, key.isWhole ? 1 : catalog.bytes(of: key)) }
+          if whole || share.holds(key) { body(key, sample.bytes(of: key, in: catalog)) }
         }
       }
     }

@@ -19,7 +19,10 @@ package struct RequestExport: @unchecked Sendable {
     (self.history, self.site, self.catalog) = (history, site, catalog)
   }
 
-  mutating func add(_ key: SegmentKey, at time: SimTime) { window.append(LoggedRequest(key, at: time)) }
+  mutating func add(_ key: SegmentKey, audioFile: UInt8?, at time: SimTime) {
+    window.append(LoggedRequest(key, at: time))
+    if let audioFile { window.append(LoggedRequest(key.inFile(audioFile), at: time)) }
+  }
 
   mutating func commit() {
     window.sortByTime()

@@ -139,7 +139,7 @@ public struct RequestRecord: Sendable, Equatable {
   /// The keys that the player told (CTA-5004).
   ///
   /// Objects are named `TITLE/REPRESENTATION/SEGMENT.m4s`; the next one is told relative to that, as the player expects
-  /// it before its rule has chosen: in the same representation. Video and its audio come in one object.
+  /// it before its rule has chosen: in the same representation. Video and its audio come in one transfer.
   public var cmcd: CMCD {
     var keys = CMCD(state: state, segmentDuration: duration)
     keys.objectType = .muxed

@@ -97,6 +97,11 @@ struct VisitLog: VisitSink, Sendable {
       sample.forEach(from: run.next, count: count, entersFile: run.entersFile) { key, position in
         entries.append(LoggedRequest(key, at: run.time(ofSegment: position)))
       }
+      if let file = run.audioFile {
+        sample.forEach(from: run.next.inFile(file), count: count, entersFile: false) { key, position in
+          entries.append(LoggedRequest(key, at: run.time(ofSegment: position)))
+        }
+      }
     }
     if !measuredSegments.isEmpty, measured.contains(run.time(ofSegment: 0)), offset > 0 || !isStranded {
       titles.count(bytes: Int64(run.segmentBytes) * Int64(count), of: run.next.title)
@@ -107,7 +112,9 @@ struct VisitLog: VisitSink, Sendable {
     while counted < count {
       let reached = period == ends.count - 1 ? count : min(count, run.count(before: ends[period]))
       let bytes = Int64(run.segmentBytes) * Int64(reached - counted)
-      allTotals[offset + period].all.add(Transfers(segments: Int64(reached - counted), bytes: bytes))
+      let segments = Int64(reached - counted)
+      allTotals[offset + period].all.add(
+        Transfers(segments: segments, bytes: bytes, audioSegments: run.audioFile == nil ? 0 : segments))
       if run.next.title < firstPremiere { allTotals[offset + period].regularBytes += bytes }
       if !run.isAbandoned { allTotals[offset + period].deliveredBytes += bytes }
       counted = reached

@@ -96,7 +96,7 @@ extension EdgeSiteState {
       return liveRequestReachesEdge(slot: slot, at: now, live)
     }
     let key = viewer.pointee.key(audience.profile.catalog)
-    let bytes = audience.profile.catalog.bytes(of: key)
+    let bytes = viewer.pointee.choice.transferBytes(of: key, audience.profile.catalog)
     viewer.pointee.download.reachesEdge(bytes: bytes)
     let finding = requests.request(key, bytes: bytes, of: viewer, slot: slot, at: now, &outbox)
     viewer.pointee.download.isMiss = finding.isFetched

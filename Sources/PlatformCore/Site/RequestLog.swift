@@ -49,9 +49,10 @@ struct RequestLog: Sendable {
     records.append(
       RequestRecord(
         session: viewer.name, site: UInt32(site), server: server, key: key,
-        hasNext: key.segment + 1 < catalog.segments(ofTitle: key.title), bytes: catalog.bytes(of: key),
+        hasNext: key.segment + 1 < catalog.segments(ofTitle: key.title),
+        bytes: viewer.choice.transferBytes(of: key, catalog),
         duration: catalog.segmentDuration(ofTitle: Int(viewer.choice.title)), roundTrip: viewer.roundTrip, at: now,
-        state: state, format: request.format ?? catalog.packaging, outcome: outcome,
+        state: state, format: request.format ?? catalog.encode(ofTitle: key.title).packaging, outcome: outcome,
         source: source))
     records[records.count - 1].place = request.place
     if case .cache = outcome { return request.stalls }

@@ -231,7 +231,9 @@ struct SiteObserver {
     totals.requests += 1
     titles.count(bytes: bytes, of: Int(viewer.choice.title))
     if !totals.codecBytes.isEmpty { totals.codecBytes[Int(viewer.choice.codec)] += bytes }
-    if viewer.choice.title < profile.catalog.firstLiveTitle { export?.add(viewer.key(profile.catalog), at: now) }
+    if viewer.choice.title < profile.catalog.firstLiveTitle {
+      export?.add(viewer.key(profile.catalog), audioFile: viewer.choice.audioFile(profile.catalog), at: now)
+    }
     guard viewer.samples.contains(.requests), let outcome = finding.outcome else { return }
     viewer.toldStalls = requests.reaches(
       viewer, slot: slot, site: site, .cache(outcome),
@@ -295,7 +297,8 @@ struct SiteObserver {
     compareForecast(of: viewer, took: took)
     // A replay shows every segment as it came first.
     guard viewer.pointee.samples.contains(.frames), !isReplacement else { return }
-    let picture = profile.catalog.pictures[Int(viewer.pointee.download.quality)]
+    let picture = profile.catalog.encode(ofTitle: Int(viewer.pointee.choice.title)).pictures[
+      Int(viewer.pointee.download.quality)]
     replays.add(
       StreamedSegment(
         arrivedAfter: now - viewer.pointee.arrivedAt, bytes: viewer.pointee.download.bytes,

@@ -24,7 +24,10 @@ package struct Viewer: BitwiseCopyable {
 
   /// What is watched, on what and over what.
   struct Choice: BitwiseCopyable {
-    let title: UInt32
+    /// There are at most 2^28 titles and 16 audio tracks.
+    fileprivate let titleAndTrack: UInt32
+    var title: UInt32 { titleAndTrack >> 4 }
+    var audioTrack: Int { Int(titleAndTrack & 15) }
     let accessClass: UInt8
     /// There are at most 32 devices and 8 codecs.
     fileprivate let deviceAndCodec: UInt8
@@ -36,6 +39,16 @@ package struct Viewer: BitwiseCopyable {
     /// The number of renditions that the player may request.
     let qualities: UInt8
     var playerIndex: Int { Int(player) }
+
+    @inline(__always)
+    func audioFile(_ catalog: Catalog) -> UInt8? { catalog.audioFile(ofTitle: Int(title), track: audioTrack) }
+
+    /// The bytes of a video segment and of the audio that is sent with it.
+    @inline(__always)
+    func transferBytes(of key: SegmentKey, _ catalog: Catalog) -> Int64 {
+      guard let file = audioFile(catalog) else { return catalog.bytes(of: key) }
+      return catalog.bytes(of: key) + catalog.bytes(of: key.inFile(file))
+    }
   }
 
   /// What tables list of a viewer, beyond what everybody counts for.
@@ -104,7 +117,8 @@ package struct Viewer: BitwiseCopyable {
     self.name = name
     let codec = profile.devices[plan.device].codec(title: plan.title, catalog: profile.catalog)
     choice = Choice(
-      title: UInt32(plan.title), accessClass: UInt8(plan.accessClass), deviceAndCodec: UInt8(plan.device << 3 | codec),
+      titleAndTrack: UInt32(plan.title << 4 | profile.audioTrack(of: plan)), accessClass: UInt8(plan.accessClass),
+      deviceAndCodec: UInt8(plan.device << 3 | codec),
       player: UInt8(plan.player), qualities: UInt8(clamping: profile.qualities(of: plan)))
     firstAction = plan.actions.first
     actionCount = plan.actions.count
@@ -144,7 +158,8 @@ package struct Viewer: BitwiseCopyable {
 
   /// The opinion score of the session so far; `nil` if less than a second was seen.
   func score(_ catalog: Catalog) -> Double? {
-    rating.score(startup: player.buffer.startupDelay?.seconds ?? 0, audio: catalog.audioScore)
+    rating.score(
+      startup: player.buffer.startupDelay?.seconds ?? 0, audio: catalog.encode(ofTitle: Int(choice.title)).audioScore)
   }
 
   var halfRoundTrip: SimDuration { SimDuration(nanoseconds: roundTrip.nanoseconds / 2) }
@@ -296,7 +311,9 @@ final class PlayerProfile: Sendable {
 
   /// The quality with which a player begins because of the order of the master playlist; `nil` if that has no effect.
   func firstQuality(of choice: Viewer.Choice) -> Int? {
-    guard let first = catalog.firstVariant, first > 0, players[choice.playerIndex].abr == .hlsJs else { return nil }
+    guard players[choice.playerIndex].abr == .hlsJs,
+      let first = catalog.encode(ofTitle: Int(choice.title)).firstVariant, first > 0
+    else { return nil }
     let ladder = title(of: choice).ladder
     let player = players[choice.playerIndex].startingWith(firstVariantKbps: ladder.bitrateKbps(min(first, ladder.top)))
     return ladder.highestQuality(atMostKbps: player.initialThroughputKbps)
@@ -310,6 +327,7 @@ final class PlayerProfile: Sendable {
   @inline(__always)
   func title(of choice: Viewer.Choice) -> TitleView {
     catalog.view(
-      title: Int(choice.title), codec: Int(choice.codec), qualities: Int(choice.qualities))
+      title: Int(choice.title), codec: Int(choice.codec), qualities: Int(choice.qualities),
+      audioTrack: choice.audioTrack)
   }
 }

@@ -1,4 +1,5 @@
 import Scenarios
+import SimEngine
 
 /// A class of devices as the sites use it: what it can play of this catalog.
 struct DeviceClass: Sendable {
@@ -7,9 +8,14 @@ struct DeviceClass: Sendable {
   /// Numbers of the codecs that it decodes, best liked first.
   let codecs: [Int]
   /// Renditions that it asks for, counted from the lowest; at least one.
-  let qualities: Int
+  fileprivate let qualitiesByEncode: [Int]
+  /// Those of the first encode.
+  var qualities: Int { qualitiesByEncode[0] }
   /// How fast it decodes.
   let settings: DeviceSettings
+
+  @inline(__always)
+  func qualities(title: Int, catalog: Catalog) -> Int { qualitiesByEncode[Int(catalog.titles[title].encode)] }
 
   /// The codec in which it plays a title: the first that it likes among those that the title is there in.
   func codec(title: Int, catalog: Catalog) -> Int {
@@ -17,13 +23,15 @@ struct DeviceClass: Sendable {
     preconditionFailure("a checked scenario has a codec that every title and every device has")
   }
 
-  /// The classes of a scenario; without any, one that plays everything in the first codec.
+  /// The classes of a scenario; without any, one that plays everything, in the codec with the lowest rate.
   static func classes(of viewers: ViewerSettings, catalog: Catalog) -> [DeviceClass] {
     var given = viewers.devices
     if given.isEmpty {
       var any = DeviceSettings()
       any.name = "any"
-      any.codecs = [catalog.codecNames[0]]
+      any.codecs = catalog.codecRates.enumerated().sorted { ($0.1, $0.0) < ($1.1, $1.0) }.map {
+        catalog.codecNames[$0.0]
+      }
       any.height = .max
       given = [any]
     }
@@ -36,7 +44,8 @@ struct DeviceClass: Sendable {
           }
           return codec
         },
-        qualities: max(1, catalog.pictures.count { $0.height <= device.height }), settings: device)
+        qualitiesByEncode: catalog.encodes.map { max(1, $0.pictures.count { $0.height <= device.height }) },
+        settings: device)
     }
   }
 }
@@ -44,5 +53,13 @@ struct DeviceClass: Sendable {
 extension PlayerProfile {
   /// The number of renditions that a session may request.
   @inline(__always)
-  func qualities(of plan: SessionPlan) -> Int { plan.qualities.map(Int.init) ?? devices[plan.device].qualities }
+  func qualities(of plan: SessionPlan) -> Int {
+    plan.qualities.map(Int.init) ?? devices[plan.device].qualities(title: plan.title, catalog: catalog)
+  }
+
+  /// A viewer keeps the language from episode to episode.
+  @inline(__always)
+  func audioTrack(of plan: SessionPlan) -> Int {
+    catalog.audioTrack(ofTitle: plan.title, language: plan.visit.firstKey(.language).bits)
+  }
 }

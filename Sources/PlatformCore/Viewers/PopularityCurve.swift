@@ -1,9 +1,9 @@
-import Scenarios
+package import Scenarios
 import SimEngine
 
 extension PopularitySettings {
   /// The share of the sessions that each rank has.
-  func weights(ranks: Int) -> [Double] {
+  package func weights(ranks: Int) -> [Double] {
     guard !curve.isEmpty else { return ZipfMandelbrot(count: ranks, exponent: exponent, shift: shift).probabilities }
     let points = curve.filter { $0.top < 1 }.map { (top: $0.top, share: $0.share) } + [(top: 1, share: 1)]
     let exponents = zip(points, points.dropFirst()).map {

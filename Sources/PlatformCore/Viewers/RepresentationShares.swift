@@ -5,8 +5,8 @@ import ViewingData
 /// that device and access carry.
 package struct RepresentationShares {
   private let catalog: Catalog
-  /// For every set of codecs that some title is there in, a bit a codec: shares by representation.
-  private var byCodecs: [(codecs: UInt64, shares: [Double])] = []
+  /// Shares by file, for each `Catalog.fileSet`.
+  private var byFileSet: [Int: [Double]] = [:]
 
   /// Shares by representation of each title, where titles differ in complexity.
   private var byTitle: [[Double]] = []
@@ -23,28 +23,30 @@ package struct RepresentationShares {
     let groups = Self.groups(of: viewers, devices: devices, renditions: catalog.renditionCount)
     func shares(_ title: Int, complexity: Double) -> [Double] {
       var shares = [Double](repeating: 0, count: catalog.representationCount)
+      let encode = catalog.encode(ofTitle: title)
       for group in groups {
         let codec = devices[group.device].codec(title: title, catalog: catalog)
-        let best = (0..<group.qualities).last {
-          fits(catalog.rungBitsPerSecond[$0] * catalog.codecRates[codec] * complexity, group.bitsPerSecond)
+        let best = (0..<(group.qualities ?? devices[group.device].qualities(title: title, catalog: catalog))).last {
+          fits(encode.nominalRates[$0] * catalog.codecRates[codec] * complexity, group.bitsPerSecond)
         }
         shares[catalog.representation(rendition: best ?? 0, codec: codec)] += group.share
       }
-      return shares
+      return shares + encode.trackShares
     }
     if knowsComplexity {
       byTitle = (0..<catalog.titleCount).map { shares($0, complexity: catalog.complexity(ofTitle: $0)) }
       return
     }
-    for title in 0..<catalog.titleCount where !byCodecs.contains(where: { $0.codecs == Self.codecs(title, catalog) }) {
-      byCodecs.append((Self.codecs(title, catalog), shares(title, complexity: 1)))
+    for title in 0..<catalog.titleCount where byFileSet[catalog.fileSet(ofTitle: title)] == nil {
+      byFileSet[catalog.fileSet(ofTitle: title)] = shares(title, complexity: 1)
     }
   }
 
   /// Viewers with the same device, highest rendition and access rate.
   private struct Group {
     let device: Int
-    let qualities: Int
+    /// `nil` for what the device shows.
+    let qualities: Int?
     let bitsPerSecond: Double
     var share = 0.0
   }
@@ -62,11 +64,11 @@ package struct RepresentationShares {
         rates.indices.min { abs(rates[$0] - mbps * 1e6) < abs(rates[$1] - mbps * 1e6) }
       }
       for (number, device) in devices.enumerated() {
-        let qualities = session.topRung < 0 ? device.qualities : min(renditions, Int(session.topRung) + 1)
+        let qualities = session.topRung < 0 ? nil : min(renditions, Int(session.topRung) + 1)
         for access in listed.map({ $0..<$0 + 1 }) ?? viewers.access.indices {
-          let index = numbers[SIMD3(number, qualities, access)] ?? groups.count
+          let index = numbers[SIMD3(number, qualities ?? 0, access)] ?? groups.count
           if index == groups.count {
-            numbers[SIMD3(number, qualities, access)] = index
+            numbers[SIMD3(number, qualities ?? 0, access)] = index
             groups.append(Group(device: number, qualities: qualities, bitsPerSecond: rates[access]))
           }
           let share = listed == nil ? viewers.access[access].share / accessTotal : 1
@@ -77,17 +79,12 @@ package struct RepresentationShares {
     return groups
   }
 
-  /// Shares of a title's viewers by representation.
+  /// Shares of a title's viewers by file; audio comes last.
   package func shares(ofTitle title: Int) -> [Double] {
     if !byTitle.isEmpty { return byTitle[title] }
-    let codecs = Self.codecs(title, catalog)
-    guard let found = byCodecs.first(where: { $0.codecs == codecs }) else {
-      preconditionFailure("every title's codecs have been looked at")
+    guard let found = byFileSet[catalog.fileSet(ofTitle: title)] else {
+      preconditionFailure("every title's files have been looked at")
     }
-    return found.shares
-  }
-
-  private static func codecs(_ title: Int, _ catalog: Catalog) -> UInt64 {
-    catalog.codecRates.indices.reduce(0) { $0 | (catalog.isEncoded(title: title, codec: $1) ? 1 << UInt64($1) : 0) }
+    return found
   }
 }

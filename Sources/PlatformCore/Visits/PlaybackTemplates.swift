@@ -106,7 +106,7 @@ final class PlaybackTemplates: @unchecked Sendable {
     lists.filter { index < $0.count }.map { $0[index] / $0.reduce(0, +) }.max() ?? 1
   }
 
-  /// Titles with the same codecs and segment length whose bit rates are within a quarter of an octave, by bit rate.
+  /// Titles with the same encode, codecs and segment length whose bit rates are within a quarter of an octave, by bit rate.
   private static func classes(of catalog: Catalog) -> [[Int]] {
     var (numbers, classes) = ([[Int]: Int](), [[Int]]())
     for title in 0..<catalog.firstLiveTitle {
@@ -116,7 +116,8 @@ final class PlaybackTemplates: @unchecked Sendable {
         : [
           Int(Float(catalog.complexity(ofTitle: title)).bitPattern >> 21),
           Int(catalog.segmentDuration(ofTitle: title).nanoseconds),
-        ] + catalog.codecRates.indices.filter { catalog.isEncoded(title: title, codec: $0) }
+          catalog.fileSet(ofTitle: title),
+        ]
       let number = numbers[name] ?? classes.count
       if number == classes.count { (numbers[name], classes) = (number, classes + [[]]) }
       classes[number].append(title)

@@ -116,7 +116,8 @@ final class TemplatePlayer: @unchecked Sendable {
         choice: .init(quality: download.quality, abandoned: abandoned?.abandoned ?? abandoned?.quality),
         sentAt: download.sentAt,
         bufferLevel: viewer.pointee.player.buffer.level(at: viewer.pointee.clock(download.sentAt))))
-    viewer.pointee.download.reachesEdge(bytes: catalog.bytes(of: viewer.pointee.key(catalog)))
+    let bytes = viewer.pointee.choice.transferBytes(of: viewer.pointee.key(catalog), catalog)
+    viewer.pointee.download.reachesEdge(bytes: bytes)
     audience.serve(slot: slot, at: now)
   }
 }

@@ -17,6 +17,7 @@ struct VisitPlayback {
   private let template: PlaybackTemplates.Template
   private let title: Int
   private let codec: Int
+  private let audioFile: UInt8?
   private unowned(unsafe) let catalog: Catalog
   private let segments: Int
   private let segment: SimDuration
@@ -33,6 +34,7 @@ struct VisitPlayback {
     (self.template, catalog, title) = (template, profile.catalog, plan.title)
     (segments, segment) = (catalog.segments(ofTitle: title), catalog.segmentDuration(ofTitle: title))
     codec = profile.devices[plan.device].codec(title: title, catalog: catalog)
+    audioFile = catalog.audioFile(ofTitle: title, track: profile.audioTrack(of: plan))
     (playhead, now) = (segment * Int64(first), start + template.pointee.start.firstFrame)
     (next, lineIsFreeAt) = (first, start + template.pointee.start.firstRequest)
     patience = Patience(startupEnds: .distantFuture, departsAt: playhead + plan.watch, stall: plan.stallPatience)
@@ -120,9 +122,11 @@ struct VisitPlayback {
   private func append(_ run: VisitRun, count: Int, quality: Int, to runs: inout [VisitRun]) {
     let key = SegmentKey(
       title: title, representation: catalog.representation(rendition: quality, codec: codec), segment: run.next.segment)
+    var bytes = catalog.bytes(from: key, count: count)
+    if let audioFile { bytes += catalog.bytes(from: key.inFile(audioFile), count: count) }
     runs.append(
       VisitRun(
-        next: key, count: count, segmentBytes: Int32(clamping: catalog.bytes(from: key, count: count) / Int64(count)),
-        codec: UInt8(codec), download: run.download, playback: run.playback))
+        next: key, count: count, segmentBytes: Int32(clamping: bytes / Int64(count)),
+        codec: UInt8(codec), audioFile: audioFile, download: run.download, playback: run.playback))
   }
 }

@@ -25,9 +25,11 @@ struct VisitRun: BitwiseCopyable {
 
   var next: SegmentKey
   var count: Int
-  /// The mean size of the run's segments, in bytes.
+  /// The mean size of the run's segments with their audio, in bytes.
   var segmentBytes: Int32 = 0
   var codec: UInt8 = 0
+  /// The file of the audio that is requested with each segment, if it is separate.
+  var audioFile: UInt8?
   /// The side of its session, if `cdn.hot_titles` sends that to a provider.
   var sideOffEdge: TitleSide?
   /// When the line is free for the next request, and when the buffer has room for it.

@@ -31,17 +31,9 @@ extension PlayTitle {
   private init(ladder: MediaLadder, source path: String) throws {
     let place = InputPlace(source: path)
     let isVideo = !ladder.video.isEmpty
-    var representations = isVideo ? ladder.video : ladder.audio
-    // A playlist of one rendition does not say: what its segments have counts.
-    for index in representations.indices where representations[index].bandwidth == 0 {
-      representations[index].bandwidth = representations[index].measuredBandwidth
-    }
+    let representations = isVideo ? ladder.video : ladder.audio
     guard let lowest = representations.first else { throw InputError(place, "the manifest has nothing to play") }
-    // Bitrates must ascend strictly: of two equal ones the smaller picture counts as one bit a second less.
-    for index in representations.indices.dropLast().reversed() {
-      representations[index].bandwidth = min(representations[index].bandwidth, representations[index + 1].bandwidth - 1)
-    }
-    let bitrates = representations.map { Double($0.bandwidth) / 1000 }
+    let bitrates = MediaLadder.declaredRates(of: representations).map { Double($0) / 1000 }
     let durations = lowest.segments.map { Double($0.duration.ticks) * 1000 / Double($0.duration.timescale) }
     let borders = lowest.segments.map(\.start) + [lowest.duration]
     let starts = borders.compactMap { SimDuration(checkingTicks: $0.ticks, timescale: $0.timescale) }
@@ -67,7 +59,7 @@ extension PlayTitle {
       source: path, segmentMs: longest, bitratesKbps: bitrates, sizesBits: sizes,
       starts: durations.allSatisfy { $0 == longest } ? [] : starts)
     // The sound of the best representation, as players take it; a title of sound alone has none beside it.
-    if isVideo, let audio = ladder.audio.last {
+    if isVideo, let audio = ladder.playedAudio {
       // Audio that stops early is spread over the whole title.
       let share = audio.duration.seconds / lowest.duration.seconds
       audioKbps = Double(audio.measuredBandwidth) / 1000 * (share < 0.95 ? share : 1)
@@ -77,6 +69,7 @@ extension PlayTitle {
       notes.append(
         "\(other.id) has different segment boundaries from \(lowest.id), whose segments are used for all rungs")
     }
+    ratesIncludeAudio = ladder.format == .hls
     firstVariantKbps = ladder.firstVariant.map { bitrates[$0] }
     pixels = representations.map { Double($0.width) * Double($0.height) }
   }

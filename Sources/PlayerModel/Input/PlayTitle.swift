@@ -20,6 +20,8 @@ public struct PlayTitle: Sendable {
   public var pixels: [Double] = []
   /// Bit rate of the variant that an HLS master playlist lists first, in kbit/s.
   var firstVariantKbps: Double?
+  /// Whether `bitratesKbps` include the audio, as the variants of HLS do.
+  var ratesIncludeAudio = false
   /// What a user should know about how the file was read, one line each.
   package var notes: [String] = []
 
@@ -87,7 +89,9 @@ public struct PlayTitle: Sendable {
     segments: Int? = nil, audioKbps: Double? = nil, _ body: (TitleView) -> Result
   ) -> Result {
     let count = segments ?? segmentCount
-    let ladder = ladder()
+    let ladder = QualityLadder(
+      bitratesKbps: bitratesKbps, audioKbps: ratesIncludeAudio ? 0 : audioKbps ?? self.audioKbps,
+      segmentDuration: .seconds(segmentMs / 1000))
     let starts = starts(count: max(count, segmentCount) + 1)
     let audio = (0..<segmentCount).map { (starts[$0 + 1] - starts[$0]).milliseconds * (audioKbps ?? self.audioKbps) }
     return withExtendedLifetime(ladder) {

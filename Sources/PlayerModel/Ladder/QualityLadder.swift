@@ -25,7 +25,7 @@ public final class QualityLadder: Sendable {
   public let segmentDuration: SimDuration
   /// Playing time of a full segment in milliseconds.
   public let segmentMs: Double
-  /// `count` bitrates in kbit/s, then their `count` logarithms, then `count` opinion scores.
+  /// `count` bitrates in kbit/s, then their `count` logarithms, then `count` opinion scores, then the audio rate.
   ///
   /// Written once, in `init`.
   @usableFromInline nonisolated(unsafe) let storage: UnsafeMutablePointer<Double>
@@ -45,7 +45,8 @@ public final class QualityLadder: Sendable {
     count = bitratesKbps.count
     self.segmentDuration = segmentDuration
     segmentMs = Double(segmentDuration.nanoseconds) / 1e6
-    storage = .allocate(capacity: 3 * bitratesKbps.count)
+    storage = .allocate(capacity: 3 * bitratesKbps.count + 1)
+    (storage + 3 * bitratesKbps.count).initialize(to: 0)
     for (quality, kbps) in bitratesKbps.enumerated() {
       (storage + quality).initialize(to: kbps)
       // determinism: the C library is asked for by the Sabre profile only.
@@ -53,6 +54,14 @@ public final class QualityLadder: Sendable {
       (storage + count + quality).initialize(to: log)
       (storage + 2 * count + quality).initialize(to: scores.isEmpty ? 0 : scores[quality])
     }
+  }
+
+  /// A ladder beside an audio track whose rate the bitrates do not include.
+  package convenience init(
+    bitratesKbps: [Double], audioKbps: Double, scores: [Double] = [], segmentDuration: SimDuration
+  ) {
+    self.init(bitratesKbps: bitratesKbps, scores: scores, segmentDuration: segmentDuration)
+    storage[3 * count] = audioKbps
   }
 
   deinit { storage.deallocate() }
@@ -118,6 +127,17 @@ public final class QualityLadder: Sendable {
       bitrates: bitrates, logarithms: logarithms, count: count, segmentMs: length.milliseconds,
       bitrateScale: bitrateScale)
   }
+
+  /// The lowest qualities of the same ladder, as another title sees them.
+  @inlinable @inline(__always)
+  package func scaled(by bitrateScale: Double, qualities: Int, segmentDuration: SimDuration) -> LadderView {
+    LadderView(
+      bitrates: bitrates, logarithms: logarithms, count: qualities, segmentMs: segmentDuration.milliseconds,
+      bitrateScale: bitrateScale)
+  }
+
+  /// The audio that is fetched on top of every bitrate, in kbit/s.
+  @inlinable package var audioKbps: Double { logarithms[2 * (logarithms - bitrates)] }
 
   /// The highest quality.
   @inlinable public var top: Int { count - 1 }

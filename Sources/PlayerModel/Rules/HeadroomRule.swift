@@ -7,7 +7,7 @@
 /// * kept: the last quality while `b <= keepShare * throughput`;
 /// * a rise needs `raiseBuffer` of media, a fall happens only below `fallBuffer`.
 ///
-/// State: 8 bytes; the presets are shared.
+/// `b` includes the audio. State: 8 bytes; the presets are shared.
 public struct HeadroomRule: AdaptationRule {
   /// A player's numbers.
   public enum Preset: UInt8, BitwiseCopyable, Sendable, CaseIterable {
@@ -55,9 +55,9 @@ public struct HeadroomRule: AdaptationRule {
     let numbers = numbers(segmentMs: ladder.segmentMs)
     let throughput = context.throughputKbps
     let last = Int(lastQuality)
-    var quality = ladder.highestQuality(atMostKbps: numbers.raiseShare * throughput)
+    var quality = ladder.highestQuality(atMostKbps: numbers.raiseShare * throughput - ladder.audioKbps)
     if last >= 0 {
-      let lastKbps = ladder.bitrateKbps(last)
+      let lastKbps = ladder.bitrateKbps(last) + ladder.audioKbps
       if quality > last {
         let mayRise =
           context.levelMs >= numbers.raiseBufferMs && throughput >= numbers.raiseHeadroom * lastKbps

@@ -39,7 +39,8 @@ public struct HlsJsRule: AdaptationRule {
   private func highest(_ context: DecisionContext, withinMs: Double) -> Int? {
     let ladder = context.ladder
     for quality in stride(from: ladder.top, through: 0, by: -1) {
-      let kbps = ladder.bitrateKbps(quality)
+      // The declared rate of a variant includes its audio.
+      let kbps = ladder.bitrateKbps(quality) + ladder.audioKbps
       let usableKbps = context.throughputKbps * (quality > Int(last) ? HlsJs.raiseShare : HlsJs.keepShare)
       guard usableKbps >= kbps else { continue }
       if delivery != nil { return quality }
@@ -67,7 +68,7 @@ public struct HlsJsRule: AdaptationRule {
     while target > 0, targetMs >= limitMs {
       target -= 1
       let waits = playlists & 1 << UInt32(target) == 0 ? 2.0 : 1.0
-      targetMs = waits * progress.latencyMs + ladder.bitrateKbps(target) * ladder.segmentMs / kbps
+      targetMs = waits * progress.latencyMs + (ladder.bitrateKbps(target) + ladder.audioKbps) * ladder.segmentMs / kbps
     }
     return targetMs < leftMs && targetMs <= HlsJs.abandonMultiplier * ladder.segmentMs ? target : nil
   }

@@ -18,7 +18,9 @@ public struct ShakaRule: AdaptationRule {
   /// The next quality by the rule above.
   public mutating func choose(_ context: DecisionContext) -> Decision {
     if sinceChoiceMs >= Shaka.switchIntervalMs {
-      current = Int8(clamping: context.ladder.highestQuality(atMostKbps: Shaka.share * context.throughputKbps))
+      // Shaka chooses among variants, whose rates include the audio.
+      let budgetKbps = Shaka.share * context.throughputKbps - context.ladder.audioKbps
+      current = Int8(clamping: context.ladder.highestQuality(atMostKbps: budgetKbps))
       // What comes before the first measurement is no choice.
       if hasMeasured { sinceChoiceMs = 0 }
     }
@@ -35,8 +37,10 @@ public struct ShakaRule: AdaptationRule {
     else { return nil }
     let ladder = progress.ladder
     let kbps = progress.receivedBits / transferMs
-    let choice = ladder.highestQuality(atMostKbps: Shaka.share * kbps)
-    let bits = progress.sizeBits * ladder.bitrateKbps(choice) / ladder.bitrateKbps(progress.quality)
+    let choice = ladder.highestQuality(atMostKbps: Shaka.share * kbps - ladder.audioKbps)
+    let bits =
+      progress.sizeBits * (ladder.bitrateKbps(choice) + ladder.audioKbps)
+      / (ladder.bitrateKbps(progress.quality) + ladder.audioKbps)
     let isInTime = bits / kbps < progress.levelMs
     let isSmaller = bits < progress.sizeBits - progress.receivedBits
     return choice != progress.quality && (isInTime || isSmaller) ? choice : nil

@@ -22,8 +22,10 @@ public struct ListedContent: Sendable, Equatable {
   public var diskBytes: Int64
   /// Whether it had them.
   public var isHeld: Bool
+  /// Whether the segments are audio; `rung` is then the number of the language.
+  package var isAudio = false
 
-  /// Reads `site,title,rung,from_s,to_s,asked_s,disk,held`.
+  /// Reads `site,title,rung,from_s,to_s,asked_s,disk,held`, and `audio` where it is there.
   ///
   /// - Throws: `InputError` with line and column.
   public static func table(
@@ -31,7 +33,7 @@ public struct ListedContent: Sendable, Equatable {
   ) throws -> [ListedContent] {
     let names = ["site", "title", "rung", "from_s", "to_s", "asked_s", "disk", "held"]
     let reader = try TableReader(TextInput(bytes: bytes, source: source), columns: names)
-    let columns = try reader.header.find(names).required
+    let (columns, more) = try reader.header.find(names, optional: ["audio"])
     let siteNumbers = Dictionary(uniqueKeysWithValues: zip(sites, sites.indices))
     let titleNumbers = Dictionary(uniqueKeysWithValues: zip(titles, titles.indices))
     var rows: [ListedContent] = []
@@ -53,6 +55,7 @@ public struct ListedContent: Sendable, Equatable {
           site: site, title: title, rung: Int(try row.double(columns[2], in: 0...100)), fromS: from,
           toS: try row.double(columns[4], in: from...1e6), askedS: try row.double(columns[5], in: 0...1e9),
           diskBytes: disk, isHeld: try row.double(columns[7], in: 0...1) > 0))
+      if let column = more[0] { rows[rows.count - 1].isAudio = try row.double(column, in: 0...1) > 0 }
     }
     return rows
   }

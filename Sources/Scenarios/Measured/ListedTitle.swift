@@ -1,4 +1,4 @@
-import TextFormats
+package import TextFormats
 
 /// A title of a table (`catalog.titles`), in place of a drawn one.
 public struct ListedTitle: Sendable, Equatable {
@@ -12,33 +12,42 @@ public struct ListedTitle: Sendable, Equatable {
   public var weight: Double
   /// Its bit rates relative to the ladder's.
   public var rate = 1.0
+  /// Its own manifest, relative to the table, and the cell that names it.
+  package var manifest = ""
+  package var manifestPlace: InputPlace?
+  /// The number of its own encode, once the manifests have been read.
+  package var encode: Int?
 
   /// Most titles of a catalog.
   static let limit = 2_000_000
 
-  /// Reads `name,length_s,weight` and, where they are there, `segment_s` and `rate`; `kind` is for people.
+  /// Reads `name,length_s,weight` and, where they are there, `segment_s`, `rate` and `manifest`; `kind` is for people.
   ///
-  /// The titles come out as a catalog wants them: the most popular first.
+  /// The titles come out as a catalog wants them: the most popular first. A length that is left to the manifest is 0.
   ///
   /// - Throws: `InputError` with line and column.
   public static func table(_ bytes: [UInt8], source: String) throws -> [ListedTitle] {
     let required = ["name", "length_s", "weight"]
     let reader = try TableReader(TextInput(bytes: bytes, source: source), columns: required)
-    let (columns, more) = try reader.header.find(required, optional: ["segment_s", "rate", "kind"])
+    let (columns, more) = try reader.header.find(required, optional: ["segment_s", "rate", "manifest", "kind"])
     var titles: [ListedTitle] = []
     var names: Set<String> = []
     while let row = try reader.next() {
       guard titles.count < limit else {
         throw InputError(row.place(columns[0]), "more than \(limit) titles, which is the limit")
       }
+      let manifest = more[2].map { row[$0] } ?? ""
+      let isMeasured = !manifest.isEmpty && row[columns[1]].isEmpty
       var title = ListedTitle(
-        name: row[columns[0]], lengthS: try row.double(columns[1], in: 0.1...1e6),
+        name: row[columns[0]], lengthS: isMeasured ? 0 : try row.double(columns[1], in: 0.1...1e6),
         weight: try row.double(columns[2], in: 0...1e15))
       guard names.insert(title.name).inserted else {
         throw InputError(row.place(columns[0]), "the title '\(title.name)' appears twice")
       }
       if let column = more[0], !row[column].isEmpty { title.segmentS = try row.double(column, in: 0.1...60) }
       if let column = more[1], !row[column].isEmpty { title.rate = try row.double(column, in: 0.001...1000) }
+      title.manifest = manifest
+      if !manifest.isEmpty { title.manifestPlace = more[2].map { row.place($0) } }
       titles.append(title)
     }
     guard titles.contains(where: { $0.weight > 0 }) else {
@@ -46,5 +55,13 @@ public struct ListedTitle: Sendable, Equatable {
     }
     let order = titles.indices.sorted { (titles[$1].weight, $0) < (titles[$0].weight, $1) }
     return order.map { titles[$0] }
+  }
+}
+
+extension ListedTitle {
+  /// A packaged title, whose length is left to its encode.
+  package init(name: String, weight: Double, encode: Int) {
+    self.init(name: name, lengthS: 0, weight: weight)
+    self.encode = encode
   }
 }

@@ -9,7 +9,7 @@ enum KeyRole {
     let choices = """
       player network cdn services ingest cluster live catalog.manifest catalog.rungs catalog.heights catalog.codecs \
       viewers.services.resume_write_interval viewers.services.timeout viewers.services.retries \
-      viewers.services.backoff viewers.services.jitter
+      viewers.services.backoff viewers.services.jitter catalog.audio.rate catalog.audio.segment
       """
     let assumptions = """
       name description kind seed start weekday duration warmup scale fidelity output vary replications format_version \

@@ -19,7 +19,10 @@ struct Price: Hashable {
     if let known = Self.terms[parts.last ?? ""] { return known }
     let owner = name.dropFirst(key.count + 1)
     let subject = !owner.isEmpty ? "traffic at \(owner)" : parts.dropFirst(3).first ?? key
-    let unit = ["per_mbps": "per Mbit/s a month", "per_gb": "per GB in the dearest tier"][parts.last ?? ""]
+    let unit = [
+      "per_mbps": "per Mbit/s a month", "per_gb": "per GB in the dearest tier",
+      "per_million_requests": "per million requests",
+    ][parts.last ?? ""]
     return (subject == "transit" ? "origin transit" : subject, unit ?? "per GB")
   }
 

@@ -44,6 +44,17 @@ struct OrdinaryPlatform {
     otherCaches = "cdn.edge." + pick(changes)
     drawHotTitles()
     drawIngest()
+    drawMedia()
+  }
+
+  private mutating func drawMedia() {
+    maybe("catalog.scenes", "true", chance: 0.5)
+    maybe("catalog.audio.rate", "96kbit/s", "384kbit/s")
+    maybe("catalog.audio.segment", "2s", "8s")
+    maybe("catalog.audio.languages", #"[{"name":"en","share":3},{"name":"de","share":1}]"#, chance: 0.5)
+    if settings.contains(where: { $0.hasPrefix("cdn.prices.owned=") }) {
+      maybe("cdn.prices.owned.peering.per_million_requests", "0.5", chance: 0.5)
+    }
   }
 
   private mutating func drawHotTitles() {

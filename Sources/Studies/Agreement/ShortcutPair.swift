@@ -49,7 +49,7 @@ struct ShortcutPair {
   private static let metrics: [(name: String, bound: ComparedValue.Bound, shrinks: Bool)] = [
     ("byte_hit_ratio", .hitRatio, false), ("edge_gbps", .total, true), ("provider_gbps", .total, true),
     ("origin_gbps", .total, true), ("edge_utilisation_peak", .peak, false), ("origin_peak_gbps", .peak, true),
-    ("cost_per_month", .total, false),
+    ("cost_per_month", .total, false), ("audio_requests", .total, true),
   ]
 
   /// Successive seeds take the kinds in turn.

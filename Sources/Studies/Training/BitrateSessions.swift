@@ -35,11 +35,11 @@ public struct BitrateSessions: Sendable {
   /// Sessions with the ladder of a scenario.
   public init(_ file: ScenarioFile, segments: Int = 40, seed: UInt64) {
     let pattern = file.pattern
-    let patternSeconds = pattern.segmentDuration.seconds * Double(pattern.patternLength)
-    let own = pattern.videoBytes.map { Double($0.reduce(0, +)) * 8 / patternSeconds }
+    let own = pattern.meanRates
     let rungs = file.scenario.catalog.rungsBitsPerSecond
     let rates = rungs.isEmpty ? own : rungs.map { Double($0) }
-    ladder = QualityLadder(bitratesKbps: rates.map { $0 / 1000 }, segmentDuration: pattern.segmentDuration)
+    ladder = QualityLadder(
+      bitratesKbps: pattern.nominalRates(rungs: rungs).map { $0 / 1000 }, segmentDuration: pattern.segmentDuration)
     rows = pattern.patternLength
     var bits: [Double] = []
     for position in 0..<rows {

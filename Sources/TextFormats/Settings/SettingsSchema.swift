@@ -59,6 +59,8 @@ extension SettingsShape {
       return Self.bounded(
         ["type": "integer"], range.lowerBound == .min ? nil : .integer(range.lowerBound),
         range.upperBound == .max ? nil : .integer(range.upperBound))
+    case .textOrList(let list):
+      return ["anyOf": [["type": "string"], list.schema(defaults: .null, definitions: &definitions)]]
     case .countOrTable(let range, let list):
       var forms = [
         SettingsShape.integer(range).schema(defaults: defaults, definitions: &definitions), ["type": "string"],

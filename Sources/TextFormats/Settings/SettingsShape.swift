@@ -7,6 +7,8 @@ indirect enum SettingsShape: Sendable {
   case number(ClosedRange<Double>)
   /// A number of things, the name of a table that lists them, or such a list.
   case countOrTable(ClosedRange<Int64>, list: SettingsShape?)
+  /// One text, or a list of them.
+  case textOrList(SettingsShape)
   /// One of several things.
   case numberOrName(ClosedRange<Int64>)
   case quantity(QuantityKind, ClosedRange<Int64>)
@@ -42,6 +44,7 @@ indirect enum SettingsShape: Sendable {
     case .integer: "a whole number"
     case .countOrTable(_, nil): "a whole number, or the name of a table in quotes"
     case .countOrTable: "a whole number, a list, or the name of a table in quotes"
+    case .textOrList: "a text in quotes, or a list of them"
     case .numberOrName: "a number, or a name in quotes"
     case .number: "a number"
     case .quantity(let kind, _): "\(kind.phrase) in quotes"
@@ -63,6 +66,7 @@ indirect enum SettingsShape: Sendable {
     switch self {
     case .integer(let range): "\(range.contains(1) ? 1 : range.lowerBound)"
     case .countOrTable: "3 or \"table.csv\""
+    case .textOrList(let list): list.example
     case .numberOrName: "0 or \"paris\""
     case .number(let range): NumberText.shortest(range.contains(1) ? 1 : range.lowerBound)
     case .quantity(let kind, _): "\"\(kind.examples.first ?? "")\""
@@ -100,6 +104,7 @@ indirect enum SettingsShape: Sendable {
     case .fraction(let range):
       Self.bounds(range, lowest: 0, highest: .greatestFiniteMagnitude) { NumberText.shortest($0) }
     case .choice(let names): "one of \(names.joined(separator: ", "))"
+    case .textOrList: ""
     case .optional(let shape, _), .groupOrValue(let shape, _): shape.allowed
     case .list(let shape, let count, _):
       [Self.countPhrase(count), shape.allowed].filter { !$0.isEmpty }.joined(separator: ", each ")

@@ -52,6 +52,25 @@ extension SettingsTable {
     return described
   }
 
+  /// One text, or a list of them; `list` is empty in the first case.
+  package func textOrList(
+    _ key: String, _ text: SettingsPath<Group, String>, _ list: SettingsPath<Group, [String]>,
+    _ count: ClosedRange<Int>, _ summary: String
+  ) -> SettingsTable {
+    let codec = SettingsCodec<[String]>.list(.text, count, initial: "")
+    var described = self.text(key, text, summary)
+    let last = described.entries.count - 1
+    let single = described.entries[last]
+    described.entries[last].shape = .textOrList(codec.shape)
+    described.entries[last].decode = { node, group, findings in
+      group[keyPath: list] = []
+      guard case .array = node.content else { return single.decode(node, &group, &findings) }
+      group[keyPath: list] = codec.decode(node, [], &findings) ?? []
+    }
+    described.entries[last].encode = { $0[keyPath: list].isEmpty ? single.encode($0) : codec.encode($0[keyPath: list]) }
+    return described
+  }
+
   /// A whole number without a unit, such as a count.
   public func integer<Value: FixedWidthInteger & Sendable>(
     _ key: String, _ path: SettingsPath<Group, Value>, _ range: ClosedRange<Value>, _ summary: String

@@ -7,8 +7,7 @@ extension SegmentPattern {
   /// Takes the pattern from a ladder: the sizes of its whole video segments and of the audio beside them.
   ///
   /// A shorter last segment is left out, since titles repeat the pattern. Segments of uneven length are cut anew to their
-  /// median length, which keeps the bit rate over time. Each video segment is sent together with the audio of the same
-  /// time, from the lowest audio representation.
+  /// mean length, which keeps their number and the bit rate over time. The audio is the track that `simrun play` takes.
   ///
   /// - Parameters:
   ///   - source: the manifest's name, for errors.
@@ -16,21 +15,36 @@ extension SegmentPattern {
   ///     to them. Otherwise they are ordered by size, and of two equal ones the larger picture gets one more byte.
   /// - Throws: `InputError` if there is no video.
   public init(ladder: MediaLadder, source: String, keepsOrder: Bool = false) throws(InputError) {
+    try self.init(ladder: ladder, source: source, keepsOrder: keepsOrder, isWholeTitle: false)
+  }
+
+  /// - Parameter isWholeTitle: whether every segment is kept with its real size; all then play for the mean length.
+  package init(ladder: MediaLadder, source: String, keepsOrder: Bool, isWholeTitle: Bool) throws(InputError) {
     let place = InputPlace(source: source)
     let video = ladder.video
     guard let lowest = video.first, let first = lowest.segments.first else {
       throw InputError(place, "the manifest has no video segments")
     }
-    var (duration, count) = (first.duration, lowest.segments.prefix { $0.duration == first.duration }.count)
-    if count < lowest.segments.count - 1 {
-      duration = lowest.segments.map(\.duration).sorted()[lowest.segments.count / 2]
-      count = Int(min(lowest.duration.seconds / duration.seconds + 0.01, Double(SegmentSequence.limit)))
-    }
-    guard let segmentNs = duration.nanoseconds, segmentNs > 0, duration.seconds <= 10_000 else {
+    let even = lowest.segments.prefix { $0.duration == first.duration }.count
+    let count = isWholeTitle || even < lowest.segments.count - 1 ? lowest.segments.count : even
+    let seconds = count == even ? first.duration.seconds : lowest.duration.seconds / Double(count)
+    let nanoseconds = count == even ? first.duration.nanoseconds : lowest.duration.nanoseconds.map { $0 / Int64(count) }
+    guard let segmentNs = nanoseconds, segmentNs > 0, seconds <= 10_000 else {
       throw InputError(
-        place, "the segments of representation \(lowest.id) last \(duration.seconds) s, which is not a usable duration")
+        place, "the segments of representation \(lowest.id) last \(seconds) s, which is not a usable duration")
     }
-    let times = (0...count).map { Double($0) * duration.seconds }
+    let times = isWholeTitle ? lowest.boundaries : (0...count).map { Double($0) * seconds }
+    func track(_ audio: MediaLadder.Representation) -> SeparateAudio.Track {
+      var bytes = audio.bytes(between: times)
+      // Audio often ends with a fragment of its own, just after the video.
+      if isWholeTitle { bytes[count - 1] += audio.bytes - bytes.reduce(0, +) }
+      return SeparateAudio.Track(id: audio.id, bytes: bytes.map { Int64($0) })
+    }
+    let audio = ladder.playedAudio.map { audio in
+      SeparateAudio(
+        standard: track(audio), byLanguage: ladder.audioByLanguage.mapValues(track), languages: ladder.languages,
+        segmentsPerVideo: audio.isCut(at: times) ? 1 : Double(audio.segments.count) / Double(lowest.segments.count))
+    }
     var sizes = video.map { $0.bytes(between: times).map { Int64(max(1, $0)) } }
     var order = Array(video.indices)
     if !keepsOrder {
@@ -42,8 +56,11 @@ extension SegmentPattern {
     }
     self.init(
       segmentDuration: SimDuration(nanoseconds: segmentNs), videoBytes: order.map { sizes[$0] },
-      audioBytes: ladder.audio.first?.bytes(between: times).map { Int64($0) } ?? Array(repeating: 0, count: count),
+      audioBytes: audio?.standard.bytes ?? Array(repeating: 0, count: count),
       pictures: order.map { PictureSize(width: video[$0].width, height: video[$0].height) })
+    separateAudio = audio
+    let declared = MediaLadder.declaredRates(of: video).map { Double($0) }
+    if order == Array(video.indices), declared[0] > 0 { declaredRates = declared }
     firstVariant = ladder.firstVariant.flatMap(order.firstIndex)
     switch ladder.format {
     case .dash: packaging = .dash
@@ -66,5 +83,6 @@ extension SegmentPattern {
       videoBytes: (0..<columns).map { quality in
         (0..<title.segmentCount).map { Int64((title.sizesBits[$0 * columns + quality] / 8).rounded()) }
       }, audioBytes: Array(repeating: 0, count: title.segmentCount))
+    declaredRates = title.bitratesKbps.map { $0 * 1_000 }
   }
 }

@@ -20,6 +20,14 @@ public struct SegmentPattern: Sendable, Equatable {
   public var packaging = CMCD.Format.dash
   /// The rendition that an HLS master playlist lists first.
   var firstVariant: Int?
+  /// The bit rates that the manifest declares, in bit/s; empty if players see the means.
+  package var declaredRates: [Double] = []
+  /// `nil` if `audioBytes` come within the video segments.
+  package var separateAudio: SeparateAudio?
+  /// The further encodes of a catalog, which have as many renditions.
+  package var others: [SegmentPattern] = []
+  /// How many of the first encodes are taken in turn by titles that have none of their own.
+  package var sharedEncodes = 1
   /// Keyframes of the media that ingest cuts its titles like; `nil` where they are drawn.
   public var keyframes: KeyframeSource?
   /// Pictures of a segment, for sessions that are played frame by frame; `nil` where none are.
@@ -50,21 +58,20 @@ public struct SegmentPattern: Sendable, Equatable {
     SegmentPattern(segmentDuration: .seconds(1), videoBytes: [[1]], audioBytes: [0])
   }
 
-  /// Video bytes at complexity 1, rendition-major, and the mean bit rate of each rendition.
-  ///
-  /// - Parameter rungs: mean bit rates in bits per second, or empty to keep the files' own.
-  func videoBytes(scaledTo rungs: [Int64]) -> (bytes: [Double], bitsPerSecond: [Double]) {
-    let patternS = segmentDuration.seconds * Double(patternLength)
-    var bytes: [Double] = []
-    var rates: [Double] = []
-    for (rendition, sizes) in videoBytes.enumerated() {
-      let own = Double(sizes.reduce(0, +)) * 8 / patternS
-      let rate = rungs.isEmpty ? own : Double(rungs[rendition])
-      rates.append(rate)
-      for size in sizes { bytes.append(Double(size) * (rate / own)) }
-    }
-    return (bytes, rates)
+  package var length: SimDuration { segmentDuration * Int64(patternLength) }
+
+  /// The mean bit rate of each video rendition, in bit/s.
+  package var meanRates: [Double] {
+    videoBytes.map { Double($0.reduce(0, +)) * 8 / (segmentDuration.seconds * Double(patternLength)) }
   }
+
+  /// The bit rates that players see; a scenario's rungs replace the manifest's.
+  package func nominalRates(rungs: [Int64]) -> [Double] {
+    !rungs.isEmpty ? rungs.map { Double($0) } : declaredRates.isEmpty ? meanRates : declaredRates
+  }
+
+  /// Whether it is too short to have the long scenes of a film.
+  package var isShortSample: Bool { length < .seconds(600) }
 
   /// What is wrong with a scenario's heights for this pattern, if anything is.
   public func objection(toHeights heights: [Int]) -> String? {
@@ -82,12 +89,28 @@ public struct SegmentPattern: Sendable, Equatable {
     if !rungs.isEmpty, rungs.count != videoBytes.count {
       return "\(rungs.count) rungs for \(videoBytes.count) video renditions"
     }
-    let rates = videoBytes(scaledTo: rungs).bitsPerSecond
+    let rates = nominalRates(rungs: rungs)
     for (lower, higher) in zip(rates, rates.dropFirst()) where lower >= higher {
       return "rungs must ascend, but \(Int64(lower)) bit/s comes before \(Int64(higher)) bit/s"
     }
     return nil
   }
+}
+
+/// The audio of a packaged title that has files of its own, cut like the video.
+package struct SeparateAudio: Sendable, Equatable {
+  package struct Track: Sendable, Equatable {
+    var id: String
+    package var bytes: [Int64]
+  }
+
+  var standard: Track
+  /// The tracks of the languages that were asked for.
+  package var byLanguage: [String: Track]
+  /// All languages that the manifest names.
+  package var languages: [String]
+  /// Its real segments for each video segment.
+  var segmentsPerVideo: Double
 }
 
 /// Size of a picture in pixels.

@@ -1,0 +1,197 @@
+import CDNCore
+package import PlayerModel
+package import Scenarios
+package import SimEngine
+import ViewingData
+
+/// Every title with its length, popularity and segment sizes; shared by all sites and never changed.
+///
+/// A title repeats the pattern of its `Encode`, scaled by its complexity. Catalog+Files.swift gives the sizes.
+package final class Catalog: Sendable {
+  /// Titles, a premiere last.
+  package var titleCount: Int { titles.count }
+  /// Titles that viewers choose among at some time; premieres and live channels follow.
+  package let regularCount: Int
+  /// The replication that the titles were drawn for; 0 unless they are redrawn.
+  let replication: UInt64
+  /// How their popularity changes; `nil` where it is fixed.
+  let timeline: PopularityTimeline?
+  /// The titles of a record's repetitions; `nil` where there are none.
+  let succession: TitleSuccession?
+  /// For each title beyond those of a table, the listed one that it is a copy of.
+  private let originals: [Int]
+  /// The weight of each rank of popularity.
+  let rankWeights: [Double]
+  /// The next episode of each title that has one.
+  private let nextEpisodes: [Int?]
+  /// The title released by the premiere, if there is one.
+  let premiereTitle: Int?
+  let titles: [CatalogTitle]
+  let encodes: [Encode]
+  /// Their sizes, which requests read without counting references.
+  nonisolated(unsafe) let tables: UnsafeMutablePointer<SizeTable>
+  /// Relative request weight of each regular title; the premiere's is 0 here because it has its own arrivals.
+  package let popularity: [Double]
+  /// Draws ranks of popularity; where that is fixed, a rank is a title.
+  let titleSampler: AliasTable
+
+  /// Names of the codecs, the one that every title has first.
+  package let codecNames: [String]
+  /// Bit rate of each codec at the same quality, relative to the ladder's.
+  package let codecRates: [Double]
+  /// How many of the most popular titles are there in each codec; `nil` if not even new ones are.
+  private let titlesInCodec: [Int?]
+  let languageShares: [Double]
+  /// The opinion score of each rendition, as a mean over the plays.
+  private let scores: [Double]
+
+  /// Video renditions of one codec.
+  let renditionCount: Int
+  /// Video files of a title that is there in every codec.
+  let representationCount: Int
+  /// The same with the audio files, which come last.
+  let fileCount: Int
+
+  /// Number of the file of a rendition in a codec: codec by codec, renditions ascending.
+  @inline(__always)
+  func representation(rendition: Int, codec: Int) -> Int { codec * renditionCount + rendition }
+
+  /// The opinion score of a representation's video, which is the same in every codec.
+  func score(of representation: Int) -> Double {
+    scores[representation % renditionCount]
+  }
+
+  /// Whether a title is there in a codec.
+  package func isEncoded(title: Int, codec: Int) -> Bool {
+    guard let count = titlesInCodec[codec] else { return false }
+    return isPremiere(title) || (succession == nil ? title : original(of: title)) < count
+      || timeline?.isRelease(title) == true || count == rankWeights.count
+  }
+
+  /// The title of the table that a title is a copy of, or the title itself.
+  func original(of title: Int) -> Int {
+    let index = title - (regularCount - originals.count)
+    return originals.indices.contains(index) ? originals[index] : title
+  }
+
+  /// The title that follows an episode of a series.
+  func nextEpisode(of title: Int) -> Int? { title < nextEpisodes.count ? nextEpisodes[title] : nil }
+
+  /// The first of the live channels, which come last; `titleCount` where there are none.
+  let firstLiveTitle: Int
+
+  /// Whether a title is released during the run.
+  @inline(__always)
+  package func isPremiere(_ title: Int) -> Bool { title >= regularCount }
+
+  /// Builds the titles of a scenario.
+  ///
+  /// - Parameters:
+  ///   - own: premieres that only one region sees.
+  ///   - live: live channels; they come last.
+  ///   - replication: 0 where replications differ in their viewers only.
+  ///   - period: the time for which changing popularity must be known.
+  ///   - scenario: its table of sessions, if it has one, gives the popularity.
+  package init(
+    settings: CatalogSettings, premiere: PremiereSettings?, own: [PremiereSettings] = [], live: [LiveStream] = [],
+    media: SegmentPattern, seed: UInt64, replication: UInt64 = 0, period: ClosedRange<SimTime> = SimTime.zero ... .zero,
+    sessionsOf scenario: Scenario? = nil
+  ) {
+    let recorded = scenario.flatMap(RecordSchedule.init).map { RecordedTitles($0, titles: settings.listed) }
+    let settings = recorded?.withChangesOfPopularity(settings) ?? settings
+    let weights =
+      recorded?.weights
+      ?? (settings.listed.isEmpty ? settings.popularity.weights(ranks: settings.titles) : settings.listed.map(\.weight))
+    self.replication = replication
+    rankWeights = weights
+    titleSampler = AliasTable(weights: weights)
+    succession = recorded?.succession
+    var originals = succession?.originals ?? []
+    var stream = RandomStream(StreamKey(seed: seed, replication: replication, entity: "catalog", purpose: "titles"))
+    let timeline = PopularityTimeline(
+      settings, period: period,
+      key: StreamKey(seed: seed, replication: replication, entity: "catalog", purpose: "releases"))
+    self.timeline = timeline
+    let regular = timeline?.titleCount ?? settings.titles + originals.count
+    let premieres = (premiere.map { [$0] } ?? []) + own
+    regularCount = regular
+    let encodes = Encode.all(media, settings)
+    var list = TitleList(encodes: encodes, shared: media.sharedEncodes)
+    list.add(listed: settings.listed, &stream)
+    // Releases are like random titles of a table; like played ones where sessions are recorded, to keep their traffic.
+    while !settings.listed.isEmpty, list.titles.count + originals.count < regular {
+      originals.append(recorded == nil ? stream.below(settings.listed.count) : titleSampler.sample(&stream))
+    }
+    self.originals = originals
+    list.add(copiesOf: originals)
+    list.draw(upTo: regular, settings, &stream)
+    for premiere in premieres { list.add(premiere) }
+    list.chooseScenes(StreamKey(seed: seed, replication: replication, entity: "catalog", purpose: "offsets"))
+    firstLiveTitle = list.titles.count
+    for channel in live { list.add(channel) }
+    titles = list.titles
+    nextEpisodes = list.nextEpisodes
+    premiereTitle = premiere == nil ? nil : regular
+
+    self.encodes = encodes
+    tables = .allocate(capacity: encodes.count)
+    tables.initialize(from: encodes.map(\.table), count: encodes.count)
+    codecNames = settings.allCodecs.map(\.name)
+    codecRates = settings.allCodecs.map(\.rate)
+    titlesInCodec = settings.allCodecs.map {
+      $0.titles > 0 ? Int(($0.titles * Double(settings.titles)).rounded()) : nil
+    }
+    languageShares = settings.audio.languageShares
+    renditionCount = media.videoBytes.count
+    representationCount = renditionCount * codecRates.count
+    fileCount = representationCount + (encodes.map(\.trackShares.count).max() ?? 0)
+    var plays = encodes.map { _ in 0.0 }
+    for (title, weight) in zip(list.titles, weights) { plays[Int(title.encode)] += weight }
+    let total = plays.reduce(0, +)
+    scores = media.videoBytes.indices.map { rendition in
+      zip(encodes, plays).reduce(0) { $0 + $1.0.table.ladder.score(rendition) * ($1.1 / total) }
+    }
+    popularity =
+      (timeline?.weights(ranks: weights, at: .zero) ?? weights) + premieres.map { _ in 0 } + live.map { _ in 0 }
+  }
+
+  /// The titles of a run.
+  package convenience init(scenario: Scenario, pattern: SegmentPattern, identity: RunIdentity) {
+    let isPlatform = scenario.kind == .platform
+    self.init(
+      settings: isPlatform ? scenario.catalog : .single, premiere: isPlatform ? scenario.viewers.premiere : nil,
+      own: isPlatform ? scenario.ownPremieres : [],
+      live: isPlatform && !scenario.runsCachesOnly ? scenario.liveTitles : [], media: pattern,
+      seed: identity.seed, replication: scenario.catalog.isRedrawn ? identity.replication : 0,
+      period: (.zero - scenario.popularityLookBack)...(.zero + scenario.duration), sessionsOf: scenario)
+  }
+
+  deinit { tables.deallocate() }
+
+  package func encode(ofTitle title: Int) -> Encode { encodes[Int(titles[title].encode)] }
+
+  /// Segments of a title, at least 1.
+  @inline(__always)
+  package func segments(ofTitle title: Int) -> Int { Int(titles[title].segments) }
+
+  /// Factor on a title's video bit rates, mean 1.
+  package func complexity(ofTitle title: Int) -> Double { titles[title].complexity }
+
+  /// Media time of one segment of a title.
+  @inline(__always)
+  func segmentDuration(ofTitle title: Int) -> SimDuration { titles[title].segmentDuration }
+
+  /// Media time of so many segments of a title.
+  func mediaTime(segments: Int, ofTitle title: Int) -> SimDuration { titles[title].segmentDuration * Int64(segments) }
+
+  /// Media time of a whole title.
+  package func length(ofTitle title: Int) -> SimDuration {
+    mediaTime(segments: segments(ofTitle: title), ofTitle: title)
+  }
+}
+
+extension Catalog: TitleLengths {
+  package func length(of title: Int) -> (segments: Int32, segmentSeconds: Float) {
+    (titles[title].segments, Float(titles[title].segmentDuration.seconds))
+  }
+}

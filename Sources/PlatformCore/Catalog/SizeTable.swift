@@ -1,0 +1,66 @@
+import PlayerModel
+
+/// The segment sizes of one encode in bits, with running sums; it borrows the storage of its `Encode`.
+///
+/// Rows are the positions of a pattern that titles repeat. Columns are the video files, then the audio tracks.
+struct SizeTable: BitwiseCopyable {
+  let ladder: LadderView
+  let rows: Int
+  let videoFiles: Int
+  /// Whether the first audio track comes within the video segments.
+  let isMuxed: Bool
+  /// Row by row.
+  let video: UnsafeMutablePointer<Double>
+  /// Track by track.
+  let audio: UnsafeMutablePointer<Double>
+  /// Column by column: the sum before each row, and that of all rows.
+  private let sums: UnsafeMutablePointer<Double>
+
+  init(ladder: LadderView, video files: [[Double]], audio tracks: [[Double]], isMuxed: Bool) {
+    precondition(!files.isEmpty && !tracks.isEmpty, "a table has video, and audio that may be silent")
+    self.ladder = ladder
+    self.isMuxed = isMuxed
+    rows = files[0].count
+    videoFiles = files.count
+    video = .allocate(capacity: (files.count + tracks.count) * (2 * rows + 1))
+    audio = video + files.count * rows
+    sums = audio + tracks.count * rows
+    for (column, sizes) in (files + tracks).enumerated() {
+      let running = sums + column * (rows + 1)
+      running[0] = 0
+      for (row, bits) in sizes.enumerated() {
+        video[column < videoFiles ? row * videoFiles + column : column * rows + row] = bits
+        running[row + 1] = running[row] + bits
+      }
+    }
+  }
+
+  func deallocate() { video.deallocate() }
+
+  /// - Parameter scale: the factor on video.
+  @inline(__always)
+  func bits(file: Int, position: Int, scale: Double) -> Double {
+    let row = Int(UInt32(position) % UInt32(truncatingIfNeeded: rows))
+    guard file < videoFiles else { return audio[(file - videoFiles) * rows + row] }
+    return video[row * videoFiles + file] * scale + (isMuxed ? audio[row] : 0)
+  }
+
+  /// The same for successive segments.
+  @inline(__always)
+  func bits(file: Int, position: Int, count: Int, scale: Double) -> Double {
+    let own = sum(ofColumn: file, position: position, count: count)
+    guard file < videoFiles else { return own }
+    return own * scale + (isMuxed ? sum(ofColumn: videoFiles, position: position, count: count) : 0)
+  }
+
+  @inline(__always)
+  func sum(ofColumn column: Int, position: Int, count: Int) -> Double {
+    let length = UInt32(truncatingIfNeeded: rows)
+    let first = UInt32(truncatingIfNeeded: position) % length
+    let (rounds, last) = (first &+ UInt32(truncatingIfNeeded: count)).quotientAndRemainder(dividingBy: length)
+    let running = sums + column * (rows + 1)
+    return Double(rounds) * running[rows] + running[Int(last)] - running[Int(first)]
+  }
+
+  func mean(ofColumn column: Int) -> Double { sums[column * (rows + 1) + rows] / Double(rows) }
+}

@@ -1,0 +1,100 @@
+import PlayerModel
+import Scenarios
+import SimEngine
+
+/// What differs from title to title, side by side, because every request reads it.
+struct CatalogTitle {
+  var segments: Int32
+  var encode: Int32
+  /// The position of its first segment in the encode's pattern.
+  var patternStart: Int32 = 0
+  /// Factor on the video bit rates, mean 1.
+  var complexity: Double
+  /// Factor on the video sizes of the pattern that gives these rates.
+  var sizeScale: Double
+  var segmentDuration: SimDuration
+  /// The same relative to the encode's segments: a factor on audio and video.
+  var stretch: Double
+}
+
+/// Makes the titles of a catalog, in the order of their numbers.
+struct TitleList {
+  private(set) var titles: [CatalogTitle] = []
+  /// The next episode of each title that has one.
+  private(set) var nextEpisodes: [Int?] = []
+  private let encodes: [Encode]
+  private let sharedEncodes: Int
+
+  init(encodes: [Encode], shared: Int) {
+    self.encodes = encodes
+    sharedEncodes = shared
+  }
+
+  /// Titles of a table have measured mean rates, so those that share an encode start anywhere in it.
+  mutating func add(listed: [ListedTitle], _ stream: inout RandomStream) {
+    for title in listed {
+      let encode = title.encode ?? titles.count % sharedEncodes
+      let segment = title.segmentS.map { SimDuration.seconds($0) } ?? encodes[encode].ladder.segmentDuration
+      add(encode, segments: (title.lengthS / segment.seconds - 1e-9).rounded(.up), of: segment, complexity: title.rate)
+      let start = Int32(stream.below(UInt64(encodes[encode].table.rows)))
+      if title.encode == nil { titles[titles.count - 1].patternStart = start }
+    }
+  }
+
+  mutating func add(copiesOf originals: [Int]) { titles += originals.map { titles[$0] } }
+
+  mutating func draw(upTo count: Int, _ settings: CatalogSettings, _ stream: inout RandomStream) {
+    nextEpisodes = Array(repeating: nil, count: settings.titles)
+    let shares = settings.lengths.reduce(0) { $0 + $1.share }
+    // For each component of the lengths: its latest title, and how many it has had.
+    var series = settings.lengths.map { _ in (last: 0, count: 0) }
+    for title in titles.count..<count {
+      var pick = stream.uniform() * shares
+      var index = 0
+      while index + 1 < settings.lengths.count, pick >= settings.lengths[index].share {
+        pick -= settings.lengths[index].share
+        index += 1
+      }
+      let component = settings.lengths[index]
+      if title < settings.titles, series[index].count % component.episodes > 0 {
+        nextEpisodes[series[index].last] = title
+      }
+      series[index] = (title, series[index].count + 1)
+      let lengthNs = stream.lognormal(mean: Double(component.mean.nanoseconds), cv: component.cv)
+      add(title % sharedEncodes, lengthNs: lengthNs, complexity: stream.lognormal(mean: 1, cv: settings.complexityCV))
+    }
+  }
+
+  mutating func add(_ premiere: PremiereSettings) {
+    add(0, lengthNs: Double(premiere.length.nanoseconds), complexity: 1)
+  }
+
+  mutating func add(_ channel: LiveStream) {
+    add(encodes.count - 1, segments: 1, of: channel.segmentDuration, complexity: 1)
+    titles[titles.count - 1].segments = Int32(channel.segmentCount)
+  }
+
+  /// Gives each title its own part of the scenes, scaled to the title's mean rate.
+  mutating func chooseScenes(_ key: StreamKey) {
+    for (number, title) in titles.enumerated() where encodes[Int(title.encode)].hasScenes {
+      let table = encodes[Int(title.encode)].table
+      let start = Int(key.child(UInt64(number)).bits % UInt64(table.rows))
+      let mean = table.sum(ofColumn: 0, position: start, count: Int(title.segments)) / Double(title.segments)
+      titles[number].patternStart = Int32(start)
+      titles[number].sizeScale *= table.mean(ofColumn: 0) / mean
+    }
+  }
+
+  private mutating func add(_ encode: Int, lengthNs: Double, complexity: Double) {
+    let segment = encodes[encode].ladder.segmentDuration
+    add(encode, segments: (lengthNs / Double(segment.nanoseconds)).rounded(), of: segment, complexity: complexity)
+  }
+
+  private mutating func add(_ encode: Int, segments: Double, of segment: SimDuration, complexity: Double) {
+    titles.append(
+      CatalogTitle(
+        segments: Int32(max(1, min(1_000_000, segments))), encode: Int32(encode), complexity: complexity,
+        sizeScale: complexity, segmentDuration: segment,
+        stretch: segment.seconds / encodes[encode].ladder.segmentDuration.seconds))
+  }
+}
