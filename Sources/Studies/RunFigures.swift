@@ -123,9 +123,9 @@ struct RunFigures {
       let letter = scaled.last.flatMap { $0.isLetter ? String($0) : nil } ?? ""
       return (String(scaled.dropLast(letter.count)), nil, " \(letter)B\(text.unit.dropFirst("bytes".count))")
     }
-    if text.unit == "$", estimate.mean >= 1_000 {
-      let halfWidth = estimate.halfWidth.flatMap { $0 >= 1 ? whole($0.rounded(toDigits: 2)) : nil }
-      return (whole(estimate.mean.rounded(toDigits: 3)), halfWidth, " $")
+    if text.unit == "$", estimate.mean >= 0.0001 {
+      let halfWidth = estimate.halfWidth.flatMap { $0 > 1e-5 * estimate.mean ? Money.text($0, digits: 2) : nil }
+      return (Money.text(estimate.mean), halfWidth, "")
     }
     let (factor, scaledUnit) = Self.scale(estimate.mean, of: text)
     let unit = ["", "1/s", "1/h"].contains(scaledUnit) ? "" : " \(scaledUnit)"

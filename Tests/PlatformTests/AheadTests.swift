@@ -318,11 +318,11 @@ struct AheadTests {
         .waitingFetches
       ),
       (
-        [#"failures=[{"at": "20:03:10", "what": "origin-link", "remaining": 0, "duration": "20s"}]"#],
+        [#"failures=[{"at": "20:03:10", "what": "origin-link", "remaining": 0.0001, "duration": "20s"}]"#],
         .fullLink(from: .seconds(180))
       ),
       (
-        [#"failures=[{"at": "20:09:10", "what": "origin-link", "remaining": 0, "duration": "20s"}]"#],
+        [#"failures=[{"at": "20:09:10", "what": "origin-link", "remaining": 0.0001, "duration": "20s"}]"#],
         .fullLink(from: .seconds(540))
       ),
       (

@@ -152,7 +152,8 @@ struct CacheRunTests {
   func omissions() throws {
     let results = try TestWeek.run(["cdn.steering={}", "services={}", "network.edge_link=100Mbit/s"])
     #expect(
-      results.value("omits_steering") == 1 && results.value("omits_back_end") == 1 && results.value("omits_live").isNaN)
+      results.value("omits_steering").isNaN && results.value("omits_back_end") == 1 && results.value("omits_live").isNaN
+    )
     #expect(results.value("overloaded_links") == 4 && results.value("overload_utilisation") > 1)
     #expect(try TestWeek.lru.get().value("overloaded_links") == 0)
   }

@@ -43,7 +43,7 @@ struct MetricTests {
   func fullLink() throws {
     let failure =
       #"failures=[{ "at": "20:05", "what": "edge-link", "which": [1], "remaining": 0.1, "duration": "5min" }]"#
-    let results = try TestPlatform.run([failure, "output.interval=20s"])
+    let results = try TestPlatform.run([failure, "output.interval=20s", "warmup=0s"])
     #expect(results.value("edge_full_s", entity: "edge-1") >= 120)
     #expect(results.value("edge_full_s", entity: "edge-0") == 0)
     #expect(results.value("edge_full_s") == results.value("edge_full_s", entity: "edge-1"))

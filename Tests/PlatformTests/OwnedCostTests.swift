@@ -20,11 +20,11 @@ struct OwnedCostTests {
     func expect(_ metric: String, _ dollars: Double) {
       #expect(dollars > 0 && abs(results.value(metric) / dollars - 1) < 1e-9, "\(metric)")
     }
-    // Five minutes are one sample, and 1/8640 of a month.
+    // Five minutes are 1/8640 of a month. The 95th percentile of a day is its 15th highest sample.
     expect("cost_servers", 4 * (150 + 50) / 8_640)
     expect("cost_ports", 2.5 * 8 / 8_640)
     expect("cost_storage", 0.01 * 3_000 / 8_640)
-    expect("cost_peering", Double(results.observed.total.carriedBytes) * 8 / 300e6 * 0.5 / 8_640)
+    expect("cost_peering", results.billingMonth.week.rates(.sent, of: [0, 1]).sorted(by: >)[14] / 1e6 * 0.5 / 8_640)
     expect("cost_backbone", 10_000 / 8_640)
     expect("cost_origin_transit", results.value("origin_bytes") / 1e9 * 0.01)
     #expect(results.value("cost_disk_writes") == 0)

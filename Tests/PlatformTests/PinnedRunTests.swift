@@ -33,7 +33,7 @@ struct PinnedRunTests {
     let found = try [TestWeek.lru.get(), TestWeek.nightly.get(), TestPlatform.run(recorded)].map(Self.fingerprint)
     #expect(
       found == [
-        "a300552d2389d859 e3b6086bd2445de1", "3fbfdafb07883760 5a4513fd0fa3b5a9", "15c0de4d8eb3ea29 b4f902c5242742c8",
+        "bd452a60426dfdbd 5bf17181cadc25a0", "8594a87fea064e82 f2acf92c5a79b121", "679b319519ea7df2 dc605713b7872ec7",
       ])
   }
 
@@ -41,35 +41,35 @@ struct PinnedRunTests {
   func plain() throws {
     let results = try run()
     #expect(results.value("exact_minutes") == 0)
-    #expect(Self.fingerprint(results) == "08210d621fa6c67b d90aece5e1001859")
+    #expect(Self.fingerprint(results) == "08210d621fa6c67b 49e282094f41ecd5")
   }
 
   @Test("sampled viewers, after a history")
   func sampledViewers() throws {
     let results = try run("viewers.sample_rate=5", "cdn.history=20min", "viewers.seeks={}")
     #expect(results.value("viewer_sampled_sites") == 2)
-    #expect(Self.fingerprint(results) == "e13f7946f1c05534 ae4c1ea2e98c90d6")
+    #expect(Self.fingerprint(results) == "dd8f9f4a3eff216e 4634cd6e8e4baaac")
   }
 
   @Test("a full edge link")
   func fullEdgeLink() throws {
     let results = try run("network.edge_link=1500Mbit/s")
     #expect(results.value("exact_minutes") > 0 && results.value("edge_full_s") > 0)
-    #expect(Self.fingerprint(results) == "4c12c2472b670961 edc2bfb5b15e7893")
+    #expect(Self.fingerprint(results) == "4c12c2472b670961 847cdd30a6392c4d")
   }
 
   @Test("a regional outage")
   func regionalOutage() throws {
     let results = try run(#"failures=[{"at": "20:03", "what": "regional-cache", "which": [0], "duration": "1min"}]"#)
     #expect(results.value("bypassed_fetches") > 0)
-    #expect(Self.fingerprint(results) == "c103e169cb4b260d 20236565dd9749eb")
+    #expect(Self.fingerprint(results) == "c103e169cb4b260d 49358f7f8107c12d")
   }
 
   @Test("a live channel")
   func live() throws {
     let results = try run(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#)
     #expect(results.observed.total.live.fetches > 0)
-    #expect(Self.fingerprint(results) == "a0b5a55f0ec2c1af 12b8903067e435a1")
+    #expect(Self.fingerprint(results) == "a0b5a55f0ec2c1af c4fe0437b7dca1a8")
   }
 
   @Test("a shadow with placement and failed caches")
@@ -94,6 +94,6 @@ struct PinnedRunTests {
     #expect(try replay.run(jobs: 1, keepsGoing: { _ in true }, take: { shadows.append(try PlatformResults($0)) }))
     let shadow = try #require(shadows.first)
     #expect(shadow.value("fill_bytes") > 0)
-    #expect(Self.fingerprint(shadow) == "ad48c3ae6d7670d1 3f0f3e845be59d46")
+    #expect(Self.fingerprint(shadow) == "ad48c3ae6d7670d1 c59bcc40367005cb")
   }
 }

@@ -69,10 +69,12 @@ struct ProductionTests {
       output.split(separator: "\n").filter { $0.contains(/^ *[12] +30+[MG]bit/) }
     }
     let guarded = try Tool.call(compare, in: scratch.path).output
-    #expect(rows(guarded).map { $0.contains("300Mbit/s") && $0.contains("% lower") } == [false, true], "\(guarded)")
+    #expect(
+      rows(guarded).map { $0.contains("300Mbit/s") && $0.contains("points lower") } == [false, true], "\(guarded)")
     #expect(guarded.contains("The monthly bill differs in egress"))
     let chosen = try Tool.call(compare + ["--rank-by", "cost_total"], in: scratch.path).output
-    #expect(rows(chosen).map { $0.contains("300Mbit/s") } == [true, false] && !chosen.contains("% lower"), "\(chosen)")
+    #expect(
+      rows(chosen).map { $0.contains("300Mbit/s") } == [true, false] && !chosen.contains("points lower"), "\(chosen)")
   }
 
   @Test("player.abr given on the command line replaces the scenario's mix of players")

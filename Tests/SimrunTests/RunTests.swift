@@ -16,7 +16,8 @@ struct RunTests {
     var (a, b, c) = (try scratch.files("a"), try scratch.files("b"), try scratch.files("c"))
     #expect(
       a.keys.sorted() == [
-        "audience.csv", "cdn.csv", "report.html", "run.json", "sessions.csv", "summary.csv", "timeseries.csv",
+        "audience.csv", "cdn.csv", "popularity.csv", "report.html", "run.json", "sessions.csv", "summary.csv",
+        "timeseries.csv",
       ])
     let digest = { (files: [String: String]) in
       files["run.json"]?.split(separator: "\n").first { $0.contains("\"digest\"") }
@@ -161,7 +162,8 @@ struct RunTests {
     let files = try scratch.files("peak")
     #expect(
       files.keys.sorted() == [
-        "audience.csv", "cdn.csv", "cluster_events.csv", "cmcd.csv", "ingest.csv", "report.html", "run.json",
+        "audience.csv", "cdn.csv", "cluster_events.csv", "cmcd.csv", "ingest.csv", "popularity.csv", "report.html",
+        "run.json",
         "sessions.csv",
         "summary.csv",
         "timeseries.csv",

@@ -40,7 +40,9 @@ struct FailureTrials {
   /// - Parameter keepsGoing: told the share of the work that is done.
   func missRatios(of trials: [FailureTrial], keepsGoing: (Double) -> Bool) throws -> [[Double?]]? {
     let originals = trials.indices.map { index in trials.firstIndex { areAlike($0, trials[index]) } ?? index }
-    let distinct = Set(originals).sorted { (trials[$0].period.lowerBound, $0) < (trials[$1].period.lowerBound, $1) }
+    let distinct = trials.indices.filter { originals[$0] == $0 }.sorted {
+      (trials[$0].period.lowerBound, $0) < (trials[$1].period.lowerBound, $1)
+    }
     // Caches that cannot be copied need a replay of their history for each trial.
     let isCopyable = try run.batches.plans[0].hierarchy(sites: [0], includesProviders: false).isCopyable
     let passes = isCopyable ? [distinct] : distinct.map { [$0] }

@@ -58,7 +58,7 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
     let sites = hierarchies[0].sites
     let positions = Dictionary(uniqueKeysWithValues: zip(sites, sites.indices))
     let sources = sites.map { isHistory ? plan.groups.twins[$0] : $0 }
-    let drawn = Set(sources).sorted()
+    let drawn: [Int] = Set(sources).sorted()
     self.plan = plan
     self.sites = sites
     self.positions = positions

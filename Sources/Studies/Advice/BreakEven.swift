@@ -47,8 +47,8 @@ struct BreakEven {
   }
 
   /// The limits within a factor of the present prices, the nearest first.
-  static func nearest(in ranges: [BreakEven], within factor: Double) -> [(price: Price, limit: Limit)] {
-    ranges.flatMap { range in [range.lower, range.upper].compactMap(\.self).map { (price: range.price, limit: $0) } }
+  static func nearest(in all: [BreakEven], within factor: Double) -> [(price: Price, limit: Limit)] {
+    all.flatMap { range in [range.lower, range.upper].compactMap(\.self).map { (price: range.price, limit: $0) } }
       .filter { $0.limit.distance <= factor }.sorted { $0.limit.distance < $1.limit.distance }
   }
 }

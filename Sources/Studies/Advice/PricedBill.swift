@@ -17,7 +17,7 @@ struct Price: Hashable {
   var words: (subject: String, unit: String) {
     let parts = key.split(separator: ".").map(String.init)
     if let known = Self.terms[parts.last ?? ""] { return known }
-    let owner = name.dropFirst(key.count + 1)
+    let owner = key.hasPrefix("cdn.origin.") ? "the origin" : name.dropFirst(key.count + 1)
     let subject = !owner.isEmpty ? "traffic at \(owner)" : parts.dropFirst(3).first ?? key
     let unit = ["per_mbps": "per Mbit/s a month", "per_gb": "per GB in the dearest tier"][parts.last ?? ""]
     return (subject == "transit" ? "origin transit" : subject, unit ?? "per GB")

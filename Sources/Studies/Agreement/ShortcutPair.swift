@@ -142,7 +142,9 @@ struct ShortcutPair {
     let values = raised.filter {
       $0.cause == chosen.cause && $0.worstAt == chosen.worstAt && $0.isAtReturn == chosen.isAtReturn
     }.map { need in
-      let links = played.topology.links.indices.filter { played.topology.links[$0].name == need.link.name }
+      let links = played.topology.links.indices.filter {
+        played.topology.links[$0].name == need.link.name && played.topology.links[$0].kind == need.link.kind
+      }
       return ComparedValue(
         name: "worst_peak_gbps of \(need.link.name)", bound: .peak,
         runs: [(need.worstPeak / 1e9, played.peak(.sent, of: links) / 1e9)])

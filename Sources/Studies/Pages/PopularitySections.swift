@@ -75,7 +75,7 @@ struct PopularitySections {
   /// A table of the columns that have any value.
   private static func table(_ heading: String, _ names: [String], _ columns: [Column]) -> MarkedTable {
     let known = columns.filter { $0.values.contains(where: \.isFinite) }
-    let scales = known.map { MetricColumn($0.name, unit: $0.unit, $0.values, digits: 3) }
+    let scales = known.map { MetricColumn($0.name, unit: $0.unit, $0.values, digits: $0.unit.isEmpty ? 4 : 3) }
     let headings = zip(known, scales).map { $0.words + ($1.unit.isEmpty ? "" : " [\($1.unit)]") }
     var table = MarkedTable([.init(heading, .text)] + headings.map { .init($0) })
     for (row, name) in names.enumerated() {

@@ -99,7 +99,7 @@ enum ReportSections {
     ])
 
   private static let delivery = SectionLayout(
-    "Delivery", tables: ["cdn", "regional", "shield", "origin"], files: ["cdn.csv"],
+    "Delivery", tables: ["cdn", "regional", "shield", "origin", "hot_titles"], files: ["cdn.csv"],
     [
       FigureLayout(
         .hitRatio, "Hit ratio by tier", axis: "hit ratio",

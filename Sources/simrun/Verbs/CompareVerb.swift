@@ -24,7 +24,7 @@ enum CompareVerb {
       .repeated("vary", "PATH=V1,V2,...", "A key and its values; several give every combination."),
       .value(
         "replications", "N",
-        "Replications of each configuration; 10 by default, or 1 where viewers are sampled or only caches are simulated. "
+        "Replications of each configuration; by default the scenario's or 10, but 1 where viewers are sampled or only caches are simulated. "
           + "Without this option, the finalists of a run of the caches are repeated with three other catalogs."
       ),
       .value(
@@ -199,7 +199,8 @@ enum CompareVerb {
     if file.scenario.kind == .cluster, invocation.flag("stress") {
       throw invocation.error("stress", "a cluster-only scenario has no audience or catalog")
     }
-    let given = invocation.isGiven("replications") ? try ScenarioOptions.replications(invocation) : nil
+    let isGiven = invocation.isGiven("replications") || file.scenario.replications > 1 && !file.needsOneReplication
+    let given = isGiven ? try ScenarioOptions.replications(invocation, file) : nil
     try ExperimentDesign.grid.checkSize(of: variations, replications: given ?? (file.needsOneReplication ? 1 : 10))
     if variations.contains(where: { $0.path == "seed" }) {
       WarningLog.post(
