@@ -120,7 +120,7 @@ struct CatalogMedia {
   }
 
   private func checkAudio() throws(InputError) {
-    let known = Set(encodes.flatMap { $0.separateAudio?.languages ?? [] }).sorted()
+    let known: [String] = Set(encodes.flatMap { $0.separateAudio?.languages ?? [] }).sorted()
     for (index, language) in settings.audio.languages.enumerated()
     where known.count > 1 && !known.contains(language.name) {
       throw InputError(

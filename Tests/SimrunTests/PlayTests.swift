@@ -97,10 +97,15 @@ struct PlayTests {
     let (six, two) = (#"<S d="6000" r="3"/>"#, #"<S d="2000" r="11"/>"#)
     let even = try run(manifest(timeline: six, audio: six))
     #expect(even.errors.contains("estimated as bandwidth times duration"))
-    #expect(try run(manifest(timeline: six, audio: two)).summary == even.summary)
-    #expect(
-      try run(manifest(timeline: #"<S d="4000"/><S d="8000"/><S d="6000" r="1"/>"#, audio: two)).summary == even.summary
-    )
+    // Audio segments of a third of the length are three times as many requests.
+    let expected = even.summary.components(separatedBy: "\n").map { line -> String in
+      let parts = line.components(separatedBy: ",audio_requests,,")
+      return parts.count == 2 ? "\(parts[0]),audio_requests,,\(3 * (Int(parts[1]) ?? 0))" : line
+    }.joined(separator: "\n")
+    #expect(expected != even.summary)
+    for timeline in [six, #"<S d="4000"/><S d="8000"/><S d="6000" r="1"/>"#] {
+      #expect(try run(manifest(timeline: timeline, audio: two)).summary == expected)
+    }
     #expect(try run(manifest(timeline: six)).summary != even.summary)
   }
 
