@@ -36,7 +36,7 @@ struct FittedAudio: Sendable {
       seconds += found.segmentSeconds[Int(entry.title)] * relativeLength
     }
     guard seconds > 0 else { return nil }
-    bitsPerSecond = min(1e8, max(1e3, bits / seconds))
+    bitsPerSecond = min(6_144_000, max(1e3, bits / seconds))
     findLanguages(tracks, requests: requests, names: log.addresses.renditions)
   }
 

@@ -13,7 +13,7 @@ package struct AudioSettings: SettingsGroup, Equatable {
   package static var settings: SettingsTable<AudioSettings> {
     SettingsTable<AudioSettings>("Audio tracks, which all video rungs of a title share.")
       .value(
-        "rate", \.bitsPerSecond, .optional(.quantity(.bitRate, 1_000...100_000_000), initial: 128_000),
+        "rate", \.bitsPerSecond, .optional(.quantity(.bitRate, 1_000...6_144_000), initial: 128_000),
         "Constant bit rate of each track; if omitted, the manifest's audio applies."
       )
       .value(

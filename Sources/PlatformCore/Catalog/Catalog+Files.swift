@@ -54,8 +54,20 @@ extension Catalog {
     return max(Int64(count), Int64(nearest: bits * (title.stretch / 8)))
   }
 
+  /// The bytes of a whole file.
+  ///
+  /// A short pattern repeats its rounding errors, so its segments are added up. In a long one they cancel to a few bytes.
   func fileBytes(title: Int, representation: Int) -> Int64 {
-    bytes(from: SegmentKey(title: title, representation: representation, segment: 0), count: segments(ofTitle: title))
+    let first = SegmentKey(title: title, representation: representation, segment: 0)
+    let count = segments(ofTitle: title)
+    let rows = tables[Int(titles[title].encode)].rows
+    guard rows <= 16 else { return bytes(from: first, count: count) }
+    var total: Int64 = 0
+    for row in 0..<min(rows, count) {
+      let repeats = (count - row + rows - 1) / rows
+      total += bytes(of: first.advanced(by: row)) * Int64(repeats)
+    }
+    return total
   }
 
   /// The bytes of all files of a title at the origin.

@@ -190,7 +190,7 @@ extension Cache {
     let key = file.step.file.at(file.requested.segments)
     let left = catalog.segments(ofTitle: key.title) - key.segment
     let count = min(left, sample.rate, Self.largestPiece)
-    let bytes = count == 1 ? catalog.bytes(of: key) : catalog.bytes(from: key, count: count)
+    let bytes = count == left ? max(1, file.step.bytes - file.requested.bytes) : catalog.bytes(from: key, count: count)
     let duration = SimDuration.seconds(min(1e8, Double(bytes) * 8 / fills.bitsPerSecond))
     fills.transfers.append(FillTransfer(key: key, count: count, bytes: bytes, at: now, duration: duration))
     fills.files[fills.files.startIndex].requested = (key.segment + count, file.requested.bytes + bytes)
