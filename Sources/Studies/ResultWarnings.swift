@@ -10,6 +10,7 @@ extension RunFigures {
     ("sampled-steering", [Metrics.viewerSample.steered]),
     ("viewers-would-leave", [Metrics.visitLimits.lostViewers]),
     ("instant-overflow", [Metrics.visitLimits.overflowSwing]),
+    ("shadow-origin-outage", [Metrics.visitLimits.shadowOutage]),
     ("unscalable-policy", [Metrics.engine.unscalablePolicy]),
     ("mispredicted", [Metrics.engine.hastyEvictions, Metrics.engine.misjudgedShare]),
     ("assumed-popularity", [Metrics.record.assumedChanges]),

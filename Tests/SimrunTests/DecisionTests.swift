@@ -21,7 +21,7 @@ struct DecisionTests {
     #expect(lines[1].hasPrefix("Recommendation: edge.disk=400GB, at "), "\(output)")
     #expect(lines[1].contains("a year") && lines[1].hasSuffix("the scenario's own configuration (edge.disk=40GB)."))
     #expect(lines[3].hasPrefix("400GB is the largest edge.disk that was tested"))
-    #expect(output.contains("estimated from 1 simulated day; prices are assumed"))
+    #expect(output.contains("a rough estimate from 2 min and the daily curve; prices are assumed"))
     let files = try scratch.files("a")
     let ranking = try scratch.rows("a/ranking.csv")
     #expect(

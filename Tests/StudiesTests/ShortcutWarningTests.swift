@@ -89,6 +89,18 @@ struct ShortcutWarningTests {
     #expect(found.filter(["viewers-would-leave", "instant-overflow"].contains) == codes)
   }
 
+  @Test("a shadow warns of an origin outage that outlasts the buffers", arguments: ["5s", "1min"])
+  func shadowOutage(length: String) throws {
+    let common = [
+      "duration=6min", "scale.viewers=0.1", #"failures=[{"at": "20:03", "what": "origin", "duration": "\#(length)"}]"#,
+    ]
+    let runs = try ShadowComparison.replications(
+      of: [file(common), file(common + ["cdn.edge.ttl=1min"])], baseline: 0, number: 0, jobs: 1
+    ) { _ in }
+    let warns = runs.map { RunFigures([$0]).warnings(of: "").contains { $0.code == "shadow-origin-outage" } }
+    #expect(warns == [false, length == "1min"])
+  }
+
   @Test("only what is simulated may be varied")
   func varied() throws {
     func vary(_ setting: String) throws {

@@ -1,4 +1,5 @@
 import PlayerModel
+import PlatformCore
 import Scenarios
 import SimEngine
 
@@ -7,6 +8,7 @@ package struct VisitLimits: Sendable {
   let scenario: Scenario
   /// The peak utilisation of the busiest edge link.
   let edgeUse: Double
+  let isShadow: Bool
 
   /// Viewers sit out an outage that is shorter than a typical buffer.
   private static let bridged = SimDuration.seconds(20)
@@ -37,6 +39,13 @@ package struct VisitLimits: Sendable {
     return min(1, lostS / (scenario.duration - scenario.warmup).seconds)
   }
 
+  /// The length of the origin's outages that viewers cannot sit out.
+  var originOutageS: Double {
+    let run = SimTime.zero..<SimTime.zero + scenario.duration
+    let lengths = scenario.originDowntimes.map { $0.clamped(to: run) }.map { $0.upperBound - $0.lowerBound }
+    return lengths.filter { $0 > Self.bridged }.reduce(0) { $0 + $1.seconds }
+  }
+
   /// The share of a site's load that arrives or leaves before overflow reacts; 0 if no site comes that near its threshold.
   var overflowSwing: Double {
     let swing = min(1, (steering.interval + steering.timeToLive / 2).seconds / max(1, scenario.regularSessionS))
@@ -48,7 +57,7 @@ package struct VisitLimits: Sendable {
   }
 }
 
-/// The limits of cache runs, and of bills that rest on visits.
+/// The limits of cache runs, of shadows, and of bills that rest on visits.
 package struct VisitLimitMetrics: MetricGroup {
   package typealias Subject = VisitLimits
 
@@ -69,4 +78,11 @@ package struct VisitLimitMetrics: MetricGroup {
     .quiet(upTo: 0.03),
     when: { $0.scenario.cdn.overflow != nil }
   ) { $0.overflowSwing }
+  package let shadowOutage = Measure<VisitLimits>(
+    "shadow_origin_outage_s", "time in which the origin was down in a shadow replay", unit: "s",
+    .line(
+      .warning,
+      "the origin is down for {} ('failures'), so the baseline's caches decide which viewers stall and leave; "
+        + "compare without --shadow"), .shadows, when: { $0.isShadow && $0.originOutageS > 0 }
+  ) { $0.originOutageS }
 }

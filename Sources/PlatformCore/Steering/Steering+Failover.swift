@@ -3,8 +3,8 @@
 //   it stops responding --detection--> the steering service drops it --up to ttl--> a viewer's lookup says so
 //   it recovers         --detection--> it is listed again            --up to ttl--> the viewer returns
 
-import Scenarios
-import SimEngine
+package import Scenarios
+package import SimEngine
 
 extension Steering {
   /// The outage of a place at a time, if there is one.
@@ -83,7 +83,7 @@ extension Scenario {
   }
 
   /// When the origin does not respond, or its link has no capacity left.
-  var originDowntimes: [Range<SimTime>] {
+  package var originDowntimes: [Range<SimTime>] {
     Self.merged(faults(of: OriginFailure.self) + faults(of: OriginLinkFailure.self))
   }
 

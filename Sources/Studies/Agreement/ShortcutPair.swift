@@ -24,7 +24,7 @@ struct ShortcutPair {
           "slow-misses", "overloaded-link", "viewers-would-leave", "instant-overflow", "omits_prefetch",
           "omits_server_loads",
         ]
-      case .shadow: ["slow-misses", "shadow-link-full"]
+      case .shadow: ["slow-misses", "shadow-link-full", "shadow-origin-outage"]
       case .slice: [RunWarning.unlikeSites, "partial-slice"]
       case .bill: [RunWarning.coldCache]
       }
@@ -41,9 +41,6 @@ struct ShortcutPair {
 
   /// The link whose worst failure is played, once the first run of `headroom` has chosen it.
   private var checkedLink: String?
-
-  /// How long before the end of a predicted peak the played run begins, so that it includes a premiere.
-  private static let lead = SimDuration.seconds(2_400)
 
   /// The metrics that are compared, and whether they shrink with a slice.
   private static let metrics: [(name: String, bound: ComparedValue.Bound, shrinks: Bool)] = [
@@ -71,7 +68,7 @@ struct ShortcutPair {
       // The prediction is the whole demand, so neither a full link nor a slow failover may drive viewers away.
       common += [
         "network.edge_link_factor=20", "network.cross_traffic=null", "cdn.steering.by=dns", "cdn.steering.ttl=5s",
-        "failures=[]",
+        "failures=[]", "cdn.edge.refill=1h",
       ]
     }
   }
@@ -138,7 +135,7 @@ struct ShortcutPair {
     if checkedLink == nil { reference = settings }
     checkedLink = checkedLink ?? chosen.link.name
     let played = try file(settings, seed: seed).run(RunIdentity(seed: UInt64(seed)), jobs: 1).accounts
-      .filter { $0.lowerBound >= .zero + Self.lead - .seconds(900) }
+      .filter { $0.lowerBound >= .zero + Self.lead(to: chosen, in: study.simulated) - .seconds(900) }
     let values = raised.filter {
       $0.cause == chosen.cause && $0.worstAt == chosen.worstAt && $0.isAtReturn == chosen.isAtReturn
     }.map { need in
@@ -152,12 +149,23 @@ struct ShortcutPair {
     return (values, study.warnings)
   }
 
+  /// How long before the end of a predicted peak the played run begins, so that it includes a premiere.
+  ///
+  /// Periodic refills count from the start of a run, so the played one must start at the time of a refill.
+  private static func lead(to need: Headroom.LinkNeed, in scenario: Scenario) -> SimDuration {
+    let least = SimDuration.seconds(2_400)
+    let edge = scenario.cdn.edge
+    guard edge.placesFiles, edge.forecasterKind == .periodic else { return least }
+    return least + .nanoseconds((need.worstAt - least).nanoseconds % edge.refillInterval.nanoseconds)
+  }
+
   /// A run with an outage of ten minutes, which begins or ends with the five minutes of a predicted peak.
   private static func settings(playing need: Headroom.LinkNeed, of study: HeadroomStudy) -> [String] {
     func clock(_ time: SimDuration) -> String {
       let minutes = Int(time.seconds / 60)
       return [minutes / 60 % 24, minutes % 60].map { $0 < 10 ? "0\($0)" : "\($0)" }.joined(separator: ":")
     }
+    let lead = lead(to: need, in: study.simulated)
     let peakEnd = study.simulated.start + need.worstAt.sinceStart
     let failed = study.headroom.links.first { $0.link.name == need.cause }?.link
     let failure: JSONValue = [
