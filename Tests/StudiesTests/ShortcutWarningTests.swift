@@ -92,7 +92,7 @@ struct ShortcutWarningTests {
   @Test("a shadow warns of an origin outage that outlasts the buffers", arguments: ["5s", "1min"])
   func shadowOutage(length: String) throws {
     let common = [
-      "duration=6min", "scale.viewers=0.1", #"failures=[{"at": "20:03", "what": "origin", "duration": "\#(length)"}]"#,
+      "duration=9min", "scale.viewers=0.1", #"failures=[{"at": "20:03", "what": "origin", "duration": "\#(length)"}]"#,
     ]
     let runs = try ShadowComparison.replications(
       of: [file(common), file(common + ["cdn.edge.ttl=1min"])], baseline: 0, number: 0, jobs: 1
