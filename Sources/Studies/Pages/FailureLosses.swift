@@ -65,7 +65,12 @@ struct FailureLosses {
         + "\(figures.whole(loss.viewers)) more sessions abandoned than usual"
     }
     if costly.count > parts.count { parts.append("\(costly.count - parts.count) more with less impact") }
-    if costly.isEmpty, !losses.isEmpty { parts.append("no increase in abandoned sessions") }
+    // An outage of the workers loses viewers when a title is due, which may be long after its end.
+    if !losses.isEmpty, let late = figures.mean(Metrics.earlyPlays.lost), late > 0 {
+      parts.append("late publication lost \(figures.whole(late)) of the run's plays")
+    } else if costly.isEmpty, !losses.isEmpty {
+      parts.append("no increase in abandoned sessions")
+    }
     if !leftOut.isEmpty {
       parts.append("not simulated, because of 'scale.fraction': \(leftOut.joined(separator: ", "))")
     }
