@@ -109,7 +109,9 @@ public struct SwarmStudy: Sendable {
     set("catalog.popularity.exponent", pick(["0", "0.7", "1", "2.5"]))
     set("catalog.complexity_cv", pick(["0", "0.35", "1.5"]))
     set("viewers.memberships", pick(["0", "50", "1500", "6000"]))
-    set("viewers.sessions_per_day", pick(["12", "60", "200"]))
+    // Nearly all sessions come in the evening, which keeps the day that is simulated for the bill small.
+    set("viewers.diurnal", "\((0..<24).map { $0 == 20 || $0 == 21 ? 100 : 1 })")
+    set("viewers.sessions_per_day", pick(["1.1", "5.5", "18.5"]))
     set("viewers.complete_share", pick(["0", "0.2", "1"]))
     set("viewers.resume_share", pick(["0", "0.5", "1"]))
     set("viewers.patience.stall_mean", pick(["1s", "30s", "1h"]))
@@ -265,7 +267,7 @@ public struct SwarmStudy: Sendable {
     ]
     set("cdn.hot_titles", pick(["null", "null", pick(routes)]))
     if sites.hasPrefix("[") {
-      set("regions", pick(["[]", #"[{"name":"x","own_titles":0.4},{"name":"y","time_zone":5.5}]"#]))
+      set("regions", pick(["[]", #"[{"name":"x","own_titles":0.4},{"name":"y","time_zone":0.5}]"#]))
       set(
         "network.shared_links",
         pick(["[]", #"[{"name":"ring","regions":["x"],"capacity":"50Mbit/s","contract":{"per_mbps":2}}]"#]))

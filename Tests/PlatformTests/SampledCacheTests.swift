@@ -166,9 +166,9 @@ struct SampledCacheTests {
   @Test("every registered policy has the hit ratio of its exact cache, or the run warns", arguments: onlinePolicies)
   func slowTierScales(policy: String) throws {
     let exact = try replay(policy, disk: "200GB", rate: 1)
-    // The bound holds for the mean of three samples.
-    let samples = try [7, 11, 13].map { try replay(policy, disk: "200GB", rate: $0) }
-    let (mean, warns) = (samples.reduce(0) { $0 + $1.hitRatio } / 3, samples.allSatisfy(\.warns))
+    // The bound holds for the mean of six samples.
+    let samples = try [7, 11, 13, 17, 19, 23].map { try replay(policy, disk: "200GB", rate: $0) }
+    let (mean, warns) = (samples.reduce(0) { $0 + $1.hitRatio } / 6, samples.allSatisfy(\.warns))
     #expect(!exact.warns && (0.1...0.9).contains(exact.hitRatio))
     #expect(abs(mean - exact.hitRatio) < 0.003 || warns, "\(samples) against \(exact)")
     // A warning is no way out for a policy that is known to scale.

@@ -162,7 +162,7 @@ extension Headroom.FailureEffect {
       }
     }
     func whole(_ rate: Double) -> Double { rate > negligibleRate ? rate / topology.links[0].keptShare : 0 }
-    overflow = max(overflow, whole(outcome.rates[topology.providers].reduce(0, +)))
+    overflow = max(overflow, whole(outcome.overflow))
     unserved = max(unserved, whole(outcome.stranded + (excess.values.max() ?? 0)))
   }
 }

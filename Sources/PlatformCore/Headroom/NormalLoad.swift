@@ -9,6 +9,8 @@ package struct NormalLoad {
     var rates: [Double]
     /// What no place serves.
     var stranded: Double
+    /// What providers serve, besides the titles that are routed to them.
+    var overflow: Double
   }
 
   let scenario: Scenario
@@ -53,6 +55,8 @@ package struct NormalLoad {
       bytes[site] += max(0, topology.possibleBytes(of: site, seconds: seconds) - row[site].possible)
     }
     let stranded = topology.places.reduce(0) { $0 + row[$1].demand - served[$1] }
-    return Outcome(rates: bytes.map { $0 * 8 / seconds }, stranded: stranded * 8 / seconds)
+    let overflow = topology.providers.reduce(0) { $0 + served[$1] - row[$1].demand }
+    return Outcome(
+      rates: bytes.map { $0 * 8 / seconds }, stranded: stranded * 8 / seconds, overflow: overflow * 8 / seconds)
   }
 }

@@ -82,8 +82,8 @@ package struct HeadroomReport {
   private var notes: [String] {
     let (kept, all) = (scenario.simulatedEdgeSites, scenario.cdn.edge.sites)
     return [
-      "Peaks are five-minute means between \(timeline.text(study.simulated.warmup.seconds)) and "
-        + "\(timeline.text(study.simulated.duration.seconds)). A worst peak is the demand if no link were too small.",
+      "Peaks are five-minute means in \(RunFigures.duration((study.simulated.duration - study.simulated.warmup).seconds)) "
+        + "from \(timeline.text(study.simulated.warmup.seconds)). A worst peak is the demand if no link were too small.",
       study.simulated.weekday == scenario.weekday
         ? nil
         : "The run and its events were moved to start on \(study.simulated.weekday.rawValue), so that it has the week's peak.",
