@@ -232,7 +232,7 @@ package struct EarlyPlayMetrics: MetricGroup {
     .line(.ingest, "{} play{s} lost to late publication")
   ) { Double($0.lost) }
   package let highlights = Measure<EarlyPlays>(
-    "highlight_plays", "plays of highlights", .comparison, .cacheRuns, .line(.ingest, "{} play{s} of highlights"),
+    "highlight_plays", "plays of highlights", .cacheRuns, .line(.ingest, "{} play{s} of highlights"),
     .quietAtZero
   ) { Double($0.highlights) }
 }
