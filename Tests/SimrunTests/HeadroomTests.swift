@@ -75,7 +75,10 @@ struct HeadroomTests {
   @Test("the predicted load is that of a simulated failure with ample links", arguments: ["a", "west"])
   func slowTierSimulated(failed: String) throws {
     let scratch = try Scratch()
-    let platform = try platform(in: scratch) + ["--set", "network.edge_link_factor=10", "--set", "cdn.history=6h"]
+    // The prediction is for the peak of the day, so the failure is played then.
+    let evening = "viewers.diurnal=[1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,1,2,3,2,1,1]"
+    let platform =
+      try platform(in: scratch) + ["network.edge_link_factor=10", "cdn.history=6h", evening].flatMap { ["--set", $0] }
     let predicted = try links(platform, in: scratch)
     let (what, link, metric, entity) =
       failed == "a" ? ("edge-site", "b", "edge_gbps", "b") : ("regional-cache", "origin", "origin_gbps", "all")
