@@ -61,8 +61,9 @@ extension EdgeSettings {
 
   /// The cache of a site.
   package func cache(ofSite site: Int) -> CacheSettings {
+    // Some policies refuse a disk of no bytes.
+    guard ownsSites else { return CacheSettings(diskBytes: 0) }
     var cache = self.cache
-    if !ownsSites { cache.diskBytes = 0 }
     if listed.indices.contains(site) {
       cache.diskBytes = listed[site].diskBytes ?? cache.diskBytes
       cache.servers = listed[site].servers ?? cache.servers

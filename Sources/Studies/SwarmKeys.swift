@@ -1,4 +1,3 @@
-import PlatformCore
 import Scenarios
 import SimEngine
 import TextFormats
@@ -30,12 +29,6 @@ enum SwarmKeys {
       let value = sizes.contains(where: path.hasSuffix) ? values[0] : values[stream.below(values.count)]
       let override = ScenarioOverride(path: path, value: value, origin: "--set \(path)=\(value)")
       guard let changed = try? file.with([override]), (try? changed.memory()) != nil else { continue }
-      // Only building a cache shows whether its disk is too small for its policy.
-      if path.hasPrefix("cdn."),
-        (try? World(scenario: changed.scenario, pattern: changed.pattern, identity: RunIdentity(seed: 1))) == nil
-      {
-        continue
-      }
       file = changed
       overrides.append(override)
     }

@@ -74,7 +74,7 @@ public struct SwarmStudy: Sendable {
 
   private func overrides(seed: Int) -> [ScenarioOverride] {
     let drawn =
-      Self.overrides(seed: seed, kind: kind ?? file.scenario.kind, fidelity: fidelity)
+      Self.overrides(seed: seed, kind: kind ?? file.scenario.kind, fidelity: fidelity, mayBeCluster: kind == nil)
       + (kind.map { [ScenarioOverride(path: "kind", value: $0.rawValue, origin: "--set kind=\($0.rawValue)")] } ?? [])
     return drawn + ((try? file.with(drawn)).map { SwarmKeys.overrides(of: $0, seed: seed) } ?? [])
   }
@@ -82,7 +82,9 @@ public struct SwarmStudy: Sendable {
   /// The values that a seed draws.
   ///
   /// Ranges reach from starved to idle and include the corners.
-  static func overrides(seed: Int, kind: Scenario.Kind, fidelity: Fidelity = .exact) -> [ScenarioOverride] {
+  static func overrides(seed: Int, kind: Scenario.Kind, fidelity: Fidelity = .exact, mayBeCluster: Bool = true)
+    -> [ScenarioOverride]
+  {
     var stream = RandomStream(StreamKey(seed: UInt64(seed), replication: 0, entity: "swarm", purpose: "scenario"))
     var overrides: [ScenarioOverride] = []
     func set(_ path: String, _ value: String) {
@@ -100,7 +102,7 @@ public struct SwarmStudy: Sendable {
       set("start", "20:00")
       set("cluster", cluster.table())
       if kind == .cluster { return overrides }
-      if stream.below(3 as UInt64) == 0, fidelity == .exact {
+      if stream.below(3 as UInt64) == 0, fidelity == .exact, mayBeCluster {
         set("kind", "cluster")
         return overrides
       }

@@ -56,7 +56,7 @@ struct HotTitleTests {
   func bill() throws {
     let day = try run(
       "caches", "duration=1d", "warmup=0s", Self.vendor, #"cdn.hot_titles={"share": 0.2, "hot": "vendor"}"#,
-      #"cdn.origin.contract={"per_gb": [{"price": 0.01}]}"#, "cdn.edge.sites=0")
+      #"cdn.origin.contract={"per_gb": [{"price": 0.01}]}"#, "cdn.edge.sites=0", "cdn.edge.policy=s3fifo")
     let hotGB = day.value("side_bytes", entity: "hot") / 1e9
     let restGB = day.value("side_bytes", entity: "rest") / 1e9
     #expect(hotGB > 1_000 && restGB > 1_000)

@@ -167,7 +167,7 @@ struct OwnPolicyTests {
   }
 
   @Test("the memory estimate counts the title tables of video-aware")
-  func memory() throws {
+  func slowTierMemory() throws {
     let gigabytes = try ["fifo", "video-aware"].map { policy in
       let output = try call("explain", Tool.path("scenarios/ugc.json"), "--set", "cdn.edge.policy=\(policy)").output
       return try #require(output.firstMatch(of: /run_memory,([\d.]+),GB/).flatMap { Double($0.1) })
