@@ -169,7 +169,10 @@ struct OrdinaryPlatform {
       maybe("\(tier).stale_while_revalidate", "1h", chance: 0.4)
       maybe("\(tier).stale_if_error", "1d", chance: 0.4)
     }
-    if maybe("\(tier).prefix_segments", "3", chance: 0.1) { maybe("\(tier).prefix_share", "0.03") }
+    if maybe("\(tier).prefix_segments", "3", chance: 0.1) {
+      settings.removeAll { $0 == "\(tier).spread=segment" }
+      maybe("\(tier).prefix_share", "0.03")
+    }
   }
 
   private mutating func drawSites() {
