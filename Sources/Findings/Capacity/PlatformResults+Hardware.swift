@@ -36,7 +36,9 @@ extension PlatformResults {
     )
   }
 
-  /// Rows of summary.csv: the links whose demand exceeds their capacity. Played viewers slow down instead.
+  /// Rows of summary.csv: the links whose demand exceeds their capacity.
+  ///
+  /// Played viewers slow down instead.
   var overloadRows: [MetricRow] {
     let demands =
       [billingMonth.week].filter { _ in billingMonth.basis != .run || isCachesOnly }

@@ -54,7 +54,9 @@ final class PlatformTraffic {
     atOrigin = requests(at: topology.origin)
   }
 
-  /// A provider has its stated hit ratio. While the origin cannot be reached, it serves only its hits.
+  /// A provider has its stated hit ratio.
+  ///
+  /// While the origin cannot be reached, it serves only its hits.
   private func add(provider: Int) {
     let missRatio = (topology.links[provider].providerMissRatio ?? 0) * topology.wireFactor
     let downtimes = scenario.originDowntimes

@@ -127,7 +127,9 @@ extension Topology {
     return served
   }
 
-  /// A period in which the places serve other bytes. Caches keep their miss ratios, except those that are given.
+  /// A period in which the places serve other bytes.
+  ///
+  /// Caches keep their miss ratios, except those that are given.
   func traffic(like row: [LinkTraffic], serving served: [Double], missRatios: [Int: Double] = [:]) -> [LinkTraffic] {
     var result = row
     for link in 0...origin { result[link].sent = link < served.count ? served[link] : 0 }
