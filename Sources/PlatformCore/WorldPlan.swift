@@ -75,7 +75,7 @@ final class WorldPlan {
     self.generator = generator
     demand = recorded ?? generator
     titleRouting = TitleRouting(generator, demand: demand)
-    board = scale.toldSites < scale.keptSites ? StartUpBoard() : nil
+    board = scenario.runsFast && scenario.services != nil ? StartUpBoard() : nil
     let isPlatform = scenario.kind == .platform
     steering = Steering(scenario: scenario, sites: isPlatform ? scale.keptSites : 0, titles: titleRouting)
     directory = PartitionDirectory(

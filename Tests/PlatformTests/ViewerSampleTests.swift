@@ -67,16 +67,18 @@ struct ViewerSampleTests {
     #expect(try abs(egress(rate: 20) / egress(rate: 1) - 1) < 0.04)
   }
 
-  @Test("\"auto\" plays everyone on a small platform, and a few hundred thousand sessions on a large one")
+  @Test("\"auto\" plays everyone on a small platform, and as many viewers in a slice as in the whole, down to a floor")
   func automatic() throws {
-    func played(members: Int) throws -> (rate: Int, sessions: Double) {
+    func played(members: Int, fraction: Double = 1) throws -> (rate: Int, sessions: Double) {
       let scenario = try TestPlatform.scenario(
-        Self.platform + ["viewers.sample_rate=auto", "viewers.memberships=\(members)"])
+        Self.platform + ["viewers.sample_rate=auto", "viewers.memberships=\(members)", "scale.viewers=\(fraction)"])
       let rate = ViewerSample.rate(of: scenario)
       return (rate, ViewerSample.expectedSessions(scenario) / Double(rate))
     }
     #expect(try played(members: 8_000).rate == 1)
-    #expect(try (200_000...500_000).contains(played(members: 40_000_000).sessions))
+    #expect(try (145_000...160_000).contains(played(members: 40_000_000).sessions))
+    #expect(try played(members: 40_000_000, fraction: 0.5).rate == played(members: 40_000_000).rate)
+    #expect(try (20_000...30_000).contains(played(members: 40_000_000, fraction: 0.02).sessions))
     #expect(throws: (any Error).self) { try TestPlatform.scenario("viewers.sample_rate=all") }
     #expect(throws: (any Error).self) { try TestPlatform.scenario("viewers.sample_rate=0") }
   }
@@ -236,9 +238,10 @@ struct ViewerSampleTests {
       "services.relational.read_replicas=0", "services.relational.detection=100s", "catalog.titles=5000",
     ]
     let (whole, sampled) = (try run(rate: 1, services), try run(rate: 31, services))
-    #expect(sampled.value("fully_played_back_end") == 8 && whole.value("left_at_startup") > whole.value("sessions") / 4)
+    #expect(sampled.value("fully_played_back_end") == 0 && whole.value("left_at_startup") > whole.value("sessions") / 4)
     for (component, metric) in [
-      ("gateway", "utilisation"), ("object_store", "requests"), ("viewers", "concurrency_mean"),
+      ("gateway", "utilisation"), ("gateway", "requests_per_s"), ("history", "requests_per_s"),
+      ("object_store", "requests"), ("viewers", "concurrency_mean"),
     ] {
       let values = [whole, sampled].map {
         $0.summary.first { $0.component == component && $0.metric == metric }?.value ?? .nan

@@ -12,7 +12,7 @@ package struct FilePieces {
   package let moments: [Double]
   /// Size of a piece [bytes], file by file, stretches ascending.
   package private(set) var bytes: [Double] = []
-  /// Segments of a piece.
+  /// The segments of a piece; audio counts less where it is sampled more coarsely than video.
   private var segments: [Double] = []
   /// Requests of one site's viewers up to each moment, on average: pieces of the first moment, then of the next.
   package let asked: [[Float]]
@@ -23,6 +23,7 @@ package struct FilePieces {
   package init(scenario: Scenario, catalog: Catalog, _ viewerShares: RepresentationShares) {
     let demand = Demand(scenario: scenario)
     let placement = Placement(scenario: scenario, catalog: catalog, demand: demand)
+    let sample = SegmentSample(scenario: scenario, catalog: catalog, identity: RunIdentity(seed: 0))
     let steps = 16
     // The further back, the less it matters when something was asked for.
     let history = scenario.cdn.history > .zero ? (0..<8).map { -scenario.cdn.history.seconds / Double(1 << $0) } : []
@@ -59,7 +60,8 @@ package struct FilePieces {
         ? premieres[title - catalog.regularCount] : (regular, catalog.popularity[title] / popularity)
       for stretch in 0..<Self.stretches {
         bytes.append(Double(candidate.storedBytes) / Double(Self.stretches))
-        segments.append(Double(catalog.segments(ofTitle: title)) / Double(Self.stretches))
+        segments.append(
+          Double(catalog.segments(ofTitle: title)) / Double(Self.stretches * sample.weight(of: candidate.file)))
         for moment in moments.indices {
           asked[moment].append(Float(share * chance * requests[moment][stretch]))
         }

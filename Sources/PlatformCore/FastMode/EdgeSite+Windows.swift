@@ -50,6 +50,7 @@ extension EdgeSiteState {
   /// Makes the requests of the sessions that are not played, if there are any.
   mutating func runVisits(in window: Range<SimTime>, _ phases: PhaseTimes) {
     guard let visits else { return }
+    if let callers { audience.observer.totals.lateServiceAnswers = callers.lateAnswers }
     phases.measureOnThisThread(.visits) { visits.request(in: window, at: &self) }
     visits.checkLink(
       in: window, playedBytes: audience.carriedBytes(at: window.upperBound),

@@ -138,6 +138,7 @@ final class SiteVisits {
     zip(played, snapshots).map { snapshot, visits in
       let own = snapshot.totals
       var all = own.times(rate)
+      all.lateServiceAnswers = own.lateServiceAnswers
       (all.possibleBytes, all.siteFailures, all.serverFailures) = (
         own.possibleBytes, own.siteFailures, own.serverFailures
       )

@@ -113,9 +113,12 @@ final class WindowScheduler {
   private func startSessions(in window: Range<SimTime>) {
     // In an exact window the tiers wait for what the viewers ask.
     let running: [any PlatformPartition] = backEndSites + (mode == .exact ? [] : tiers) + platform.components
+    for site in backEndSites { site.state.runsCallersOnly = site.state.callers != nil }
+    defer { for site in backEndSites { site.state.runsCallersOnly = false } }
     // Few events fall into a lookahead of some milliseconds: threads would wait for each other longer than they work.
     _ = platform.partitions.run(running, until: window.upperBound, lookahead: platform.scenario.lookahead, jobs: 1)
-    platform.board?.replace(with: backEndSites.flatMap { $0.state.entrance.takeConcluded() })
+    platform.board?.replace(
+      with: backEndSites.flatMap { $0.state.callers?.concluded.takeAll() ?? $0.state.entrance.takeConcluded() })
   }
 
   // MARK: - The two modes
@@ -216,7 +219,7 @@ final class WindowScheduler {
   /// Healthy services do not mind, but in overloaded ones the load decides who is served. Only a platform whose sites they
   /// all see is small enough to run exactly instead.
   private func servicesFail(progress: Double) -> Bool {
-    guard platform.board == nil,
+    guard backEndSites.count == platform.sites.count, backEndSites.contains(where: { $0.state.callers == nil }),
       let counters = platform.components.lazy.compactMap({ $0 as? ServicesPartition }).first?.state.counters
     else { return false }
     func areMany(_ failed: Int64, of all: Int64) -> Bool {

@@ -52,6 +52,7 @@ extension EdgeSiteState {
   mutating func letIn(_ earlier: consuming EarlierViewers) {
     var unplayed: [EarlierViewers.Visit] = []
     while let visit = earlier.next() {
+      callers?.add(underway: visit)
       guard arrivals.isPlayed(visit.number, of: arrivals.all.count) else {
         if visit.plan.watch > visit.ago { unplayed.append(visit) }
         continue
@@ -66,6 +67,7 @@ extension EdgeSiteState {
       // Positions are written as if they had been all along.
       keepWatching(slot: ref.slot, from: .zero - entrance.sinceLastWrite(visit.ago))
     }
+    for session in earlier.pausing { callers?.add(episode: session.plan, at: session.at) }
     let pausing = Dictionary(grouping: earlier.pausing) { arrivals.isPlayed($0.number, of: arrivals.all.count) }
     visits?.letIn(unplayed, pausing: pausing[false] ?? [], at: &self)
     unscheduledEpisodes = (pausing[true] ?? []).map {

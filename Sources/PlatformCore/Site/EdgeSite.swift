@@ -33,6 +33,10 @@ struct EdgeSiteState: PartitionState {
   var arrivals: Arrivals
   /// The sessions that are not played; `nil` where all are.
   private(set) var visits: SiteVisits?
+  /// The load of such a site on the services; `nil` if they do not see it.
+  private(set) var callers: ServiceCallers?
+  /// Set while the services run. The site's own clock waits, because its players copy the start-ups of the whole window.
+  var runsCallersOnly = false
   /// Next episodes that are not in the queue yet, and those that are.
   var unscheduledEpisodes: [NextEpisode] = []
   var scheduledEpisodes = Slab<NextEpisode>()
@@ -90,6 +94,7 @@ struct EdgeSiteState: PartitionState {
     }
     if case let rate = sample.rate(ofSite: index), rate > 1 {
       visits = SiteVisits(arrivals.demand, playedOneIn: rate, isPrefetched: node.prefetches, model: model)
+      callers = entrance.delegateCalls(of: arrivals.demand, model: model)
       arrivals.play(oneIn: rate)
     }
     node.cache.scheduleFill()
@@ -101,11 +106,15 @@ struct EdgeSiteState: PartitionState {
 
   // MARK: - Time
 
-  mutating func nextEventTime() -> SimTime { audience.clock.nextTime() }
+  mutating func nextEventTime() -> SimTime {
+    runsCallersOnly ? callers?.nextEventTime ?? .distantFuture : audience.clock.nextTime()
+  }
 
   mutating func run(before limit: SimTime) {
+    if runsCallersOnly, let callers { return callers.run(before: limit, &outbox) }
     record.windowBegins()
     while let step = audience.clock.next(before: limit) { take(step) }
+
   }
 
   /// What happens, whoever's turn it is: the site's clock tells it, or the agenda of a viewer who runs ahead.
@@ -211,6 +220,7 @@ struct EdgeSiteState: PartitionState {
   // MARK: - Messages
 
   mutating func receive(_ message: PlatformMessage) {
+    if callers?.receive(message) == true { return }
     let event: SiteEvent
     switch message.body {
     case .answer(let reply): event = .answered(reply)
@@ -236,6 +246,7 @@ struct EdgeSiteState: PartitionState {
     observation.live = liveTally
     observations.append(observation)
     visits?.snapshot(at: now)
+
     audience.observer.totals.refused = node.counters.refused
     audience.observer.totals.bypasses = node.upstream.bypasses + (audience.live?.upstream.bypasses ?? 0)
     audience.observer.totals.staleOnError = node.counters.staleOnError

@@ -29,8 +29,8 @@ struct Entrance {
   /// Time between two writes of a position while a viewer watches.
   private let writeInterval: SimDuration
   /// Whether the services hear of the site's viewers; if not, start-ups go as the board says.
-  private let asksServices: Bool
-  /// Where start-ups are copied from; `nil` where the services hear of everybody.
+  private var asksServices: Bool
+  /// Where start-ups are copied from; `nil` in exact mode, and without services.
   private let board: StartUpBoard?
   private let copies: StreamKey
   /// Start-ups that have ended here, for the board.
@@ -57,6 +57,14 @@ struct Entrance {
   let delayedAfter: SimDuration?
   /// Draws of the site's own stream so far.
   private(set) var draws: UInt64 = 0
+
+  /// Lets callers load the services in place of the site's players; returns `nil` if the services do not see the site.
+  mutating func delegateCalls(of demand: [SiteDemand], model: VisitModel) -> ServiceCallers? {
+    guard asksServices, let desk, let services else { return nil }
+    asksServices = false
+    return ServiceCallers(
+      demand, model: model, desk: desk, services: services, latency: latency, writeInterval: writeInterval)
+  }
 
   // MARK: - Arriving
 

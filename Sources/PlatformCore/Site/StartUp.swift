@@ -44,6 +44,12 @@ struct StartUp: BitwiseCopyable {
       resumes: resumes)
   }
 
+  /// Whether an attempt is still waiting for its answer.
+  func awaits(_ number: UInt8) -> Bool { attempt == number && !isBackingOff }
+
+  /// Whether an answer counts; a success does so even after its attempt has timed out.
+  func accepts(_ reply: StartReply) -> Bool { attempt == reply.attempt && (!isBackingOff || reply.outcome == .served) }
+
   /// The services have let the viewer in, who knows `after` the arrival.
   mutating func succeeded(_ reply: StartReply, after: SimDuration) {
     answeredAfter = after
@@ -128,10 +134,14 @@ struct StartUpDesk {
   /// Draws what a viewer wants of the services, from a stream of the session's own; answers the draws that it took.
   func meet(_ viewer: inout Viewer) -> UInt64 {
     var stream = RandomStream(wishes.child(UInt64(viewer.name.process)).child(viewer.name.number))
-    viewer.startUp.member = UInt32(firstMember + stream.below(membersPerSite))
-    viewer.startUp.searches = stream.chance(use.searchShare)
-    viewer.startUp.pays = stream.chance(use.paymentShare)
+    drawWishes(of: &viewer.startUp, &stream)
     return stream.draws
+  }
+
+  func drawWishes(of startUp: inout StartUp, _ stream: inout RandomStream) {
+    startUp.member = UInt32(firstMember + stream.below(membersPerSite))
+    startUp.searches = stream.chance(use.searchShare)
+    startUp.pays = stream.chance(use.paymentShare)
   }
 
   /// An attempt of a viewer has failed; answers after which delay they try again, `nil` if they give up.

@@ -43,7 +43,9 @@ struct SessionPlan {
 
 /// Names the random streams of a viewer's visit, which has one session for each episode.
 struct VisitIdentity: BitwiseCopyable, Sendable {
-  enum Purpose: UInt64 { case title, line, lineStart, lineChanges, startup, nextEpisode, visit, highlights, language }
+  enum Purpose: UInt64 {
+    case title, line, lineStart, lineChanges, startup, nextEpisode, visit, highlights, language, services
+  }
 
   private let key: StreamKey
   /// Sessions of the visit before this one.

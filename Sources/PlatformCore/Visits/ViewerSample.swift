@@ -16,7 +16,7 @@ package struct ViewerSample: Sendable, Equatable {
     case upstreamLink
     case edgeLink
     case steering
-    /// The services and the session cluster see this site.
+    /// No longer occurs; its metric is kept for conditions that use it.
     case backEnd
   }
 
@@ -24,8 +24,9 @@ package struct ViewerSample: Sendable, Equatable {
   /// By site; `nil` where viewers are sampled, or `rate` is 1.
   package private(set) var reasons: [Reason?]
 
-  /// The sessions that `"auto"` plays at sampled sites; half as many where the back end's sites add theirs.
-  private static let automaticSessions = 250_000.0
+  /// The sessions that `"auto"` plays at least: on the whole platform, and in a slice.
+  private static let automaticSessions = 145_000.0
+  private static let leastSessions = 20_000.0
 
   /// Decides from the scenario's demand and failures.
   package init(scenario: Scenario, pattern: SegmentPattern, edgeTrace: CapacityTrace?, seed: UInt64) {
@@ -44,18 +45,17 @@ package struct ViewerSample: Sendable, Equatable {
     let (mayFill, maySteer) = (risks.linksThatMayFill, risks.sitesThatMaySteer)
     reasons = reasons.indices.map { site in
       if mayFill.contains(site) { return .edgeLink }
-      if maySteer.contains(site) { return .steering }
-      return scenario.services != nil && scale.asksServices(site) ? .backEnd : nil
+      return maySteer.contains(site) ? .steering : nil
     }
   }
 
   /// The value of `viewers.sample_rate`, with `"auto"` resolved.
   package static func rate(of scenario: Scenario) -> Int {
     guard scenario.kind == .platform, !scenario.runsCachesOnly else { return 1 }
-    let scale = PlatformScale(scenario: scenario)
-    let isBackEndSampled = scale.toldSites < scale.keptSites
-    return scenario.viewers.sampleRate
-      ?? automaticRate(sessions: expectedSessions(scenario) * (isBackEndSampled ? 2 : 1))
+    if let given = scenario.viewers.sampleRate { return given }
+    let sessions = expectedSessions(scenario)
+    let whole = automaticRate(sessions: sessions / PlatformScale(scenario: scenario).keptShare)
+    return Int(max(1, min(Double(whole), sessions / leastSessions)))
   }
 
   /// The rate that `"auto"` chooses for so many sessions.

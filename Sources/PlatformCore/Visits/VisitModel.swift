@@ -104,6 +104,14 @@ final class VisitModel: Sendable {
     }
   }
 
+  /// The session that follows a visit, if its viewer goes on.
+  @inline(__always)
+  func nextEpisode(after plan: SessionPlan, _ outcome: Outcome) -> (plan: SessionPlan, at: SimTime)? {
+    guard outcome.isWatched, plan.visit.seesEnd, let episodes = profile.episodes else { return nil }
+    let at = outcome.leavesAt + episodes.pause
+    return episodes.next(after: plan, at: at).map { ($0, at) }
+  }
+
   /// The time from the first frame to a stall that lasts longer than the viewer waits; `nil` if there is none.
   ///
   /// A template is shorter than most sessions, so each further part of the session takes the stalls of the next variant.

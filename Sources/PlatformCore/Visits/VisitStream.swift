@@ -157,9 +157,7 @@ final class VisitStream: @unchecked Sendable {
 
   @inline(__always)
   private func planNextEpisode(after plan: SessionPlan, _ outcome: VisitModel.Outcome) {
-    guard outcome.isWatched, plan.visit.seesEnd, let episodes = model.profile.episodes else { return }
-    let at = outcome.leavesAt + episodes.pause
-    if let next = episodes.next(after: plan, at: at) { pending.append((next, at)) }
+    if let next = model.nextEpisode(after: plan, outcome) { pending.append(next) }
   }
 }
 
