@@ -89,7 +89,7 @@ public struct Scenario: SettingsGroup, Equatable {
       .choice(
         "fidelity", \.mode,
         "exact: every request is an event. fast: viewers are simulated one at a time against sampled caches, with a "
-          + "fallback to exact mode where links are full (docs/fast-mode.md). caches: nobody is played, so a run "
+          + "fallback to exact mode where links are full (docs/fast-mode.md). caches: a cache run, which has no players and "
           + "may last weeks (docs/cache-runs.md)."
       )
       .group("catalog", \.catalog, "Titles and their media.")
@@ -152,7 +152,7 @@ public struct Scenario: SettingsGroup, Equatable {
       object("fidelity", "a cluster-only scenario has no caches", suggestion: "remove the key")
     }
     if mode != .caches, duration > .day * 30 {
-      object("duration", "only a run of the caches may last more than 30 days", suggestion: "\"fidelity\": \"caches\"")
+      object("duration", "only a cache run may last more than 30 days", suggestion: "\"fidelity\": \"caches\"")
     }
     // A run of the caches has at most a year of five-minute windows, and 30 days have 43200 minutes.
     if !runsCachesOnly, duration <= .day * 30, duration / windowLength > 100_000 {
@@ -240,7 +240,7 @@ public struct Scenario: SettingsGroup, Equatable {
 }
 
 extension Scenario {
-  /// Simulated time at which a time of day first comes; in a run of the caches, at which it last comes.
+  /// Simulated time at which a time of day first comes; in a cache run, at which it last comes.
   package func moment(_ clock: SimDuration) -> SimTime {
     let first = sinceStart(clock)
     let days = runsCachesOnly ? max(0, (duration - first).nanoseconds - 1) / SimDuration.day.nanoseconds : 0

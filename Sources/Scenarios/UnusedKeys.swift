@@ -55,7 +55,7 @@ package struct UnusedKeys {
       tierKeys + originKeys + [
         "cdn.edge.prefetch", "live", "services",
         "cluster", "viewers.sample_rate",
-      ], "a run of the caches does not model it", if: scenario.runsCachesOnly)
+      ], "a cache run does not model it", if: scenario.runsCachesOnly)
     add(["cdn.sample_rate", "viewers.sample_rate"], "exact mode samples nothing", if: !scenario.samplesCaches)
     add(
       ["extra_round_trip", "contract"], in: "cdn.origin", "cdn.hot_titles sends nobody to the origin",

@@ -12,7 +12,7 @@ struct CacheRunVerbTests {
     let scratch = try Scratch()
     let result = try Tool.call(["run"] + Self.platform + ["--days", "4", "-o", "out"], in: scratch.path)
     #expect(result.status == 0, "\(result.errors)")
-    #expect(result.output.contains("caches only; nobody is played") && result.output.contains("not modelled"))
+    #expect(result.output.contains("cache run; players are not simulated") && result.output.contains("not modelled"))
     #expect(!result.output.contains("startup") && !result.output.contains("rebuffering"))
     let files = try scratch.files("out")
     #expect(files["summary.csv"]?.contains("cost_hours,h,48") == true)
@@ -63,7 +63,7 @@ struct CacheRunVerbTests {
       "catalog.releases.per_day=30",
     ]
     let result = try Tool.call([Tool.path("scenarios/\(name).json"), "--no-html"] + small.flatMap { ["--set", $0] })
-    #expect(result.status == 0 && result.output.contains("caches only"), "\(result.errors)")
+    #expect(result.status == 0 && result.output.contains("cache run"), "\(result.errors)")
   }
 
   /// Each day, title `a` is watched five times and `c` once; from the third day on, `b` is watched twenty times.

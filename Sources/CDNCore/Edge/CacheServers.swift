@@ -165,8 +165,8 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
     holder(of: key).map { caches[$0].wouldStore(key, bytes: bytes, earlierMisses: earlierMisses) } ?? false
   }
 
-  /// Prepares for coming requests; changes nothing.
-  package func prefetch(_ keys: ComingKeys) { if count == 1 { caches[0].prefetch(keys) } }
+  /// Prepares for a request for each key, which then does not wait for memory; overwrites the keys.
+  package func preloadRequests(_ keys: inout [SegmentKey]) { if count == 1 { caches[0].preloadRequests(&keys) } }
 
   /// Whether the policy wants to be told of sessions.
   package var readsVideo: Bool { caches[0].video != nil }

@@ -242,6 +242,7 @@ public struct EdgeCache: ~Copyable, Sendable {
     } else {
       if reactive.contains(key) { return true }
       stored = reactive.admit(key, bytes: bytes)
+      reactive.prefetchEviction()
     }
     if tracksMissCauses { seen.note(key, refused: !stored) }
     if stored { written += bytes }
@@ -271,11 +272,13 @@ public struct EdgeCache: ~Copyable, Sendable {
     return SegmentKey(rawValue: key.rawValue & ~0xFF_FFFF | UInt64(number))
   }
 
-  @inline(__always)
-  func prefetch(_ keys: ComingKeys) {
-    let (far, near, next) = (name(of: keys.far), name(of: keys.near), name(of: keys.next))
-    seen.prefetch(later: dense(keys.near), sooner: dense(keys.next))
-    prefetching?.prefetch(far: far, near: near, next: next) ?? reactive.prefetch(far: far, near: near, next: next)
+  /// Loads what a request for each key will read; overwrites the keys.
+  func preloadRequests(_ keys: inout [SegmentKey]) {
+    guard storesOnMiss else { return }
+    prefetching?.preload(keys.map { name(of: $0) })
+    for index in keys.indices { keys[index] = dense(keys[index]) }
+    if other == nil { reactive.preloadLookups(&keys) }
+    seen.preload(&keys)
   }
 
   /// Loads what a `peek` of each key will read; returns the keys that would miss.

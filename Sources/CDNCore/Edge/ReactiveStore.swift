@@ -103,12 +103,6 @@ final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, Pref
     return stored
   }
 
-  func prefetch(far: SegmentKey, near: SegmentKey, next: SegmentKey) {
-    numbers.prefetch(later: far, sooner: near)
-    let number = numbers.find(next)
-    if number >= 0 { policy.prefetch(number) }
-  }
-
   func preload(_ keys: [SegmentKey]) {
     numbers.preload(keys)
     for key in keys { policy.prefetch(max(0, numbers.find(key))) }

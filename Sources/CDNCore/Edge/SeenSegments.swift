@@ -55,9 +55,10 @@ struct SeenSegments: ~Copyable, Sendable {
     return runs[slot].refused & bit == 0 ? .seen : .refused
   }
 
-  @inline(__always)
-  func prefetch(later: SegmentKey, sooner: SegmentKey) {
-    runs.prefetch(later: Self.run(of: later), sooner: Self.run(of: sooner))
+  /// Loads what `state` will read for each key; overwrites the keys.
+  func preload(_ keys: inout [SegmentKey]) {
+    for index in keys.indices { keys[index] = Self.run(of: keys[index]) }
+    runs.preload(keys)
   }
 
   /// Notes that the object was offered, and whether it was refused.

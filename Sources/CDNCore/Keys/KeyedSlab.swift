@@ -91,17 +91,14 @@ public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
     return -1
   }
 
-  /// Starts to load what a coming `find` of two keys will read: the bucket of the later, the record of the sooner.
+  /// Starts to load the bucket of a key.
   @inline(__always)
-  func prefetch(later: SegmentKey, sooner: SegmentKey) {
-    prefetch_line(buckets + bucket(of: later.rawValue))
-    prefetch(slot: buckets[bucket(of: sooner.rawValue)])
-  }
+  func prefetch(bucketOf key: SegmentKey) { prefetch_line(buckets + bucket(of: key.rawValue)) }
 
   /// Loads what a `find` of each key will read, in passes whose loads do not wait for each other.
   func preload(_ keys: [SegmentKey]) {
     guard held > 0 else { return }
-    for key in keys { prefetch_line(buckets + bucket(of: key.rawValue)) }
+    for key in keys { prefetch(bucketOf: key) }
     for key in keys { prefetch(slot: buckets[bucket(of: key.rawValue)]) }
     for key in keys {
       let first = records + Int(max(0, buckets[bucket(of: key.rawValue)]))

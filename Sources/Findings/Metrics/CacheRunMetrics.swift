@@ -1,6 +1,6 @@
 import Scenarios
 
-/// What a run of the caches has left out, and the links that it has loaded beyond their capacity.
+/// What a cache run has left out, and the links that it has loaded beyond their capacity.
 package struct CacheRunExtent: Sendable {
   var omissions: [Omission] = []
   /// The peak utilisation of each such link.
@@ -12,7 +12,7 @@ package struct CacheRunMetrics: MetricGroup {
   package typealias Subject = CacheRunExtent
 
   package let cachesOnly = Measure<CacheRunExtent>(
-    "caches_only", "whether only the caches were simulated", .line(.fidelity, "caches only; nobody is played"),
+    "caches_only", "whether this is a cache run", .line(.fidelity, "cache run; players are not simulated"),
     when: { !$0.omissions.isEmpty }
   ) { _ in 1 }
   package let omissions = Omission.allCases.map { omission in

@@ -18,12 +18,11 @@ extension Cache {
     var upstream: [LoggedRequest] = []
     upstream.reserveCapacity(log.count / 2)
     let tracksLoads = end != nil && servers.count > 1
+    var keys: [SegmentKey] = []
     var announced = end == nil && servers.hasPlugin && workingShare >= 1 ? 0 : log.count
     for (index, entry) in log.enumerated() {
       if index >= announced { announced += max(1, announce(log[index...])) }
-      if index + 12 < log.count {
-        servers.prefetch(ComingKeys(far: log[index + 12].key, near: log[index + 8].key, next: log[index + 4].key))
-      }
+      if index.isMultiple(of: Self.batch) { preload(log[index...].prefix(Self.batch), keys: &keys) }
       if pending.nextArrival <= entry.at { completeFetches(through: entry.at) }
       if tracksLoads { loads.release(through: entry.at, &servers) }
       let (needed, answer) = take(entry)
@@ -62,6 +61,20 @@ extension Cache {
     }
     if let end { completeFetches(through: end) }
     return upstream
+  }
+
+  /// Entries whose table rows are loaded together: so few that these stay in the first-level cache.
+  private static var batch: Int { 64 }
+
+  /// - Parameter keys: working memory.
+  private func preload(_ entries: ArraySlice<LoggedRequest>, keys: inout [SegmentKey]) {
+    keys.removeAll(keepingCapacity: true)
+    for entry in entries where entry.kind != .sessionStart {
+      keys.append(entry.key)
+      catalog.prefetch(title: entry.key.title)
+    }
+    for key in keys where !key.isWhole { catalog.prefetchSize(of: key) }
+    servers.preloadRequests(&keys)
   }
 
   /// Tells plug-ins of the first entries, as far as their effect on a store is certain; returns their number.

@@ -64,18 +64,33 @@ extension Array where Element: BitwiseCopyable {
     if isSorted { return }
     let bits = 11
     let lowest = Swift.max(0, 64 - (last - first).leadingZeroBitCount - 2 * bits)
-    for shift in [lowest, lowest + bits] {
-      @inline(__always)
-      func digit(_ element: Element) -> Int { Int(time(element).nanoseconds &- first) &>> shift & (1 << bits - 1) }
-      var starts = [Int](repeating: 0, count: 1 << bits + 1)
-      for element in self { starts[digit(element) &+ 1] &+= 1 }
-      for index in 1..<starts.count { starts[index] &+= starts[index - 1] }
-      self = Array(unsafeUninitializedCapacity: count) { sorted, initialized in
-        for element in self {
-          sorted[starts[digit(element)]] = element
-          starts[digit(element)] &+= 1
-        }
-        initialized = count
+    let mask = 1 << bits - 1
+    @inline(__always) func digits(_ element: Element) -> Int { Int(time(element).nanoseconds &- first) &>> lowest }
+    if indices.dropFirst().allSatisfy({ digits(self[$0 - 1]) <= digits(self[$0]) }) { return }
+    // Where the elements with each value of the low digit begin, and those with each value of the high digit.
+    let starts = UnsafeMutablePointer<(low: Int, high: Int)>.allocate(capacity: mask + 2)
+    let scratch = UnsafeMutableBufferPointer<Element>.allocate(capacity: count)
+    defer {
+      starts.deallocate()
+      scratch.deallocate()
+    }
+    starts.initialize(repeating: (0, 0), count: mask + 2)
+    for element in self {
+      starts[digits(element) & mask &+ 1].low &+= 1
+      starts[digits(element) &>> bits &+ 1].high &+= 1
+    }
+    for digit in 0..<mask {
+      starts[digit + 1].low &+= starts[digit].low
+      starts[digit + 1].high &+= starts[digit].high
+    }
+    for element in self {
+      scratch.initializeElement(at: starts[digits(element) & mask].low, to: element)
+      starts[digits(element) & mask].low &+= 1
+    }
+    withUnsafeMutableBufferPointer { sorted in
+      for element in scratch {
+        sorted[starts[digits(element) &>> bits].high] = element
+        starts[digits(element) &>> bits].high &+= 1
       }
     }
   }

@@ -118,12 +118,12 @@ package struct SegmentSample: Sendable {
   ///
   /// - Parameter segments: the length of the file.
   @inline(__always)
-  func standIn(for key: SegmentKey, segments: Int) -> (key: SegmentKey, end: Int) {
+  func standIn(for key: SegmentKey, segments: @autoclosure () -> Int) -> (key: SegmentKey, end: Int) {
     let next = next(from: key)
     let rate = rate * weight(of: key)
     if next == key.segment { return (key, next + rate) }
     if isProbed(key) { return (key.file, min(next, Self.probedSegments)) }
-    return (next < segments ? key.at(next) : next < rate ? key.file : key.at(next - rate), next)
+    return (next < segments() ? key.at(next) : next < rate ? key.file : key.at(next - rate), next)
   }
 
   /// The subsample of a sampled segment.

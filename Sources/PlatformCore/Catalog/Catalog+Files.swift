@@ -1,3 +1,4 @@
+internal import CPrefetch
 import CDNCore
 import PlayerModel
 import SimEngine
@@ -73,6 +74,26 @@ extension Catalog {
   /// The bytes of all files of a title at the origin.
   package func originBytes(ofTitle title: Int) -> Int64 {
     files(ofTitle: title).reduce(0) { $0 + fileBytes(title: title, representation: $1) }
+  }
+
+  // MARK: - Loading ahead
+
+  // The tables are larger than the processor's cache. Loops start the loads of a whole batch before they read any.
+
+  @inline(__always)
+  func prefetch(title: Int) { titles.withUnsafeBufferPointer { prefetch_line($0.baseAddress?.advanced(by: title)) } }
+
+  @inline(__always)
+  func prefetchSize(of key: SegmentKey) {
+    let title = titles[key.title]
+    tables[Int(title.encode)].prefetch(file: key.representation, position: Int(title.patternStart) + key.segment)
+  }
+
+  @inline(__always)
+  func prefetchSizes(from key: SegmentKey, count: Int) {
+    let title = titles[key.title]
+    tables[Int(title.encode)].prefetch(
+      file: key.representation, position: Int(title.patternStart) + key.segment, count: count)
   }
 
   // MARK: - Audio

@@ -1,3 +1,4 @@
+internal import CPrefetch
 import PlayerModel
 
 /// The segment sizes of one encode in bits, with running sums; it borrows the storage of its `Encode`.
@@ -40,7 +41,7 @@ struct SizeTable: BitwiseCopyable {
   /// - Parameter scale: the factor on video.
   @inline(__always)
   func bits(file: Int, position: Int, scale: Double) -> Double {
-    let row = Int(UInt32(position) % UInt32(truncatingIfNeeded: rows))
+    let row = row(at: position)
     guard file < videoFiles else { return audio[(file - videoFiles) * rows + row] }
     return video[row * videoFiles + file] * scale + (isMuxed ? audio[row] : 0)
   }
@@ -55,11 +56,30 @@ struct SizeTable: BitwiseCopyable {
 
   @inline(__always)
   func sum(ofColumn column: Int, position: Int, count: Int) -> Double {
-    let length = UInt32(truncatingIfNeeded: rows)
-    let first = UInt32(truncatingIfNeeded: position) % length
-    let (rounds, last) = (first &+ UInt32(truncatingIfNeeded: count)).quotientAndRemainder(dividingBy: length)
+    let first = row(at: position)
+    let (rounds, last) =
+      first + count < rows ? (0, first + count) : (first + count).quotientAndRemainder(dividingBy: rows)
     let running = sums + column * (rows + 1)
-    return Double(rounds) * running[rows] + running[Int(last)] - running[Int(first)]
+    return Double(rounds) * running[rows] + running[last] - running[first]
+  }
+
+  /// Few titles reach the end of a long pattern, so most calls need no division.
+  @inline(__always)
+  private func row(at position: Int) -> Int {
+    position < rows ? position : Int(UInt32(position) % UInt32(truncatingIfNeeded: rows))
+  }
+
+  @inline(__always)
+  func prefetch(file: Int, position: Int) {
+    let row = row(at: position)
+    prefetch_line(video + (file < videoFiles ? row * videoFiles + file : file * rows + row))
+  }
+
+  @inline(__always)
+  func prefetch(file: Int, position: Int, count: Int) {
+    let running = sums + file * (rows + 1)
+    prefetch_line(running + row(at: position))
+    prefetch_line(running + row(at: position + count))
   }
 
   func mean(ofColumn column: Int) -> Double { sums[column * (rows + 1) + rows] / Double(rows) }

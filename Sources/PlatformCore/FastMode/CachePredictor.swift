@@ -192,6 +192,7 @@ struct CachePredictor {
   private mutating func look(
     _ key: SegmentKey, standIn: SegmentKey, as kind: LoggedRequest.Kind?, at now: SimTime
   ) -> (Answer, SimDuration?) {
+    let cache = cache
     let found = cache.peek(key, standIn: standIn, findsCause: findsCauses, at: now)
     var answer = Answer(outcome: found.outcome, source: CacheSource(found), server: found.server)
     if kind == .prefetch, answer.source == .revalidation { answer.becomeHit() }

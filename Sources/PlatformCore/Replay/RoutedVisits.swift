@@ -91,7 +91,9 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
       let period = (number == 0 ? step.lowerBound : ends[number - 1])..<end
       for group in groups { route(group, in: period, number: number, without: lost, into: &routes) }
     }
-    let parts = ReplicationPool.map(count: sites.count, jobs: jobs) { [routes, requested] in
+    // Logs that stay whole are not worth starting threads for.
+    let isDivided = routes.contains { $0.contains { $0.count > 1 } }
+    let parts = ReplicationPool.map(count: sites.count, jobs: isDivided ? jobs : 1) { [routes, requested] in
       requested[$0].divided(by: routes[$0])
     }
     for (index, parts) in parts.enumerated() {

@@ -370,13 +370,20 @@ struct SiteAudience {
 
   /// Ends a window of the time series; what has been played since the last events is counted on copies of the viewers.
   mutating func snapshot(at now: SimTime) {
+    let totals = totals(at: now)
+    observer.snapshot(totals, viewers: viewers.count, at: now)
+  }
+
+  // Not inlined: while the copy of the observer lives, appending a snapshot would copy all earlier ones.
+  @inline(never)
+  private func totals(at now: SimTime) -> SiteCounters {
     var scratch = observer
     scratch.subsamples = []
     for slot in isPredicting ? [] : Array(viewers.presentSlots) {
       var viewer = viewers.at(slot).pointee
       scratch.playback(of: &viewer, to: now)
     }
-    observer.snapshot(scratch.totals, viewers: viewers.count, at: now)
+    return scratch.totals
   }
 
   /// Brings the totals of the link, of the time at the site and of live latency up to `now`.

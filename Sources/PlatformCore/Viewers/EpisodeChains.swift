@@ -5,7 +5,7 @@ import SimEngine
 ///
 /// A chain follows from the viewer's own random stream, so it is the same in every configuration. A viewer who abandons
 /// an episode does not get to the rest of it.
-struct EpisodeChains: Sendable {
+final class EpisodeChains: Sendable {
   private let catalog: Catalog
   private let viewers: ViewerSettings
   private let share: Double

@@ -8,7 +8,7 @@ import SimEngine
 /// are numbered by their rank at the start of the run. Those displaced by then follow, and later releases come last.
 ///
 /// It stores the changes of each rank, so its memory grows with releases and drift and not with titles times hours.
-struct PopularityTimeline: Sendable {
+final class PopularityTimeline: Sendable {
   /// Hours before the run at which the timeline begins: more than the longest history.
   private static let lead = 31 * 24
 

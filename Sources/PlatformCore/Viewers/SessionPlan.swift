@@ -123,8 +123,11 @@ struct SessionPlanner {
     var visit = VisitIdentity(key: key.child(arrival))
     var stream = RandomStream(key.child(arrival))
     // Every session takes the same draws in the same order, whichever of them it ends up using.
-    let drawnTitle = titles.sample(&stream)
-    let title = recorded.map { Int($0.title) } ?? fixedTitle ?? currentTitle(of: visit, at: time) ?? drawnTitle
+    var titleDraw = stream
+    _ = stream.next()
+    let title =
+      recorded.map { Int($0.title) } ?? fixedTitle ?? currentTitle(of: visit, at: time) ?? titles.sample(&titleDraw)
+    catalog.prefetch(title: title)
     let accessClass = accessSampler.sample(&stream)
     let roundTrip = Self.roundTrip(roundTrip, &stream)
     let resumes = stream.uniform() < viewers.resumeShare

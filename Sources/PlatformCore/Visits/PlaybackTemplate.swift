@@ -16,7 +16,7 @@ struct PlaybackTemplate: BitwiseCopyable {
   }
 
   /// The quality in which a segment arrived, and that of a download of it which the player abandoned before.
-  struct Choice: BitwiseCopyable {
+  struct Choice: BitwiseCopyable, Equatable {
     var quality: Int8 = 0
     var abandoned: Int8?
   }
@@ -32,11 +32,20 @@ struct PlaybackTemplate: BitwiseCopyable {
   var longestStall = (length: SimDuration.zero, at: SimDuration.zero)
   /// One for each segment, at least one; `PlaybackTemplates` owns the memory.
   let choices: UnsafeMutableBufferPointer<Choice>
+  /// The last choice, and the segment from which on it never changes; most visits therefore need not read `choices`.
+  private let settled: (choice: Choice, from: Int)
+
+  init(choices all: [Choice]) {
+    choices = .allocate(capacity: all.count)
+    _ = choices.initialize(fromContentsOf: all)
+    settled = (all[all.count - 1], all.lastIndex { $0 != all.last }.map { $0 + 1 } ?? 0)
+  }
 
   /// The choice for a segment, counted from the start of the session.
   @inline(__always)
   func choice(ofSegment segment: Int) -> Choice {
     let half = choices.count / 2
+    if settled.from <= min(segment, half) { return settled.choice }
     return choices[segment < choices.count ? segment : half + segment % (choices.count - half)]
   }
 }

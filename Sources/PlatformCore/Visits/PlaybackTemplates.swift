@@ -1,3 +1,4 @@
+internal import CPrefetch
 import Scenarios
 import SimEngine
 import Synchronization
@@ -41,10 +42,10 @@ final class PlaybackTemplates: @unchecked Sendable {
   /// The values of `SessionPlan.qualities`, with 0 for none; 1 unless a table lists top rungs.
   private let limits: Int
   /// By kind of viewer, and then by class of titles.
-  private var groups: [Group] = []
+  private let groups: [Group]
   private let classCount: Int
   /// For each title its class times `parts`, plus its part.
-  private var places: [Int32]
+  private let places: [Int32]
   /// The title that is played for each place.
   private var playedTitles: [Int] = []
   private let slots: UnsafeMutableBufferPointer<Atomic<Template?>>
@@ -56,7 +57,7 @@ final class PlaybackTemplates: @unchecked Sendable {
     devices = profile.devices.count
     players = scenario.player.models.count
     limits = viewers.recording?.totals.topRungs.isEmpty == false ? catalog.renditionCount + 1 : 1
-    places = [Int32](repeating: 0, count: catalog.firstLiveTitle)
+    var places = [Int32](repeating: 0, count: catalog.firstLiveTitle)
     let classes = Self.classes(of: catalog)
     classCount = classes.count
     for titles in classes {
@@ -73,6 +74,7 @@ final class PlaybackTemplates: @unchecked Sendable {
     }
     let accessWeights = [viewers.accessClasses.map(\.share)] + scenario.regions.map(\.access)
     let deviceWeights = [viewers.devices.map(\.share)] + scenario.regions.map(\.devices)
+    var groups: [Group] = []
     var slotCount = 0
     for kind in 0..<viewers.accessClasses.count * limits * devices * players {
       let access = kind / players / devices / limits
@@ -87,6 +89,8 @@ final class PlaybackTemplates: @unchecked Sendable {
         slotCount += count
       }
     }
+    self.places = places
+    self.groups = groups
     slots = .allocate(capacity: slotCount)
     for index in slots.indices { slots.initializeElement(at: index, to: Atomic(nil)) }
   }
@@ -125,17 +129,49 @@ final class PlaybackTemplates: @unchecked Sendable {
     return classes.map { $0.sorted { (catalog.complexity(ofTitle: $0), $0) < (catalog.complexity(ofTitle: $1), $1) } }
   }
 
-  /// The template of a session.
-  ///
-  /// - Parameter variant: any number; where lines vary, successive ones give lines of neighbouring strata.
+  /// The templates of one session, which takes the next variant for each further part.
+  struct Variants: BitwiseCopyable {
+    fileprivate let group: Int
+    fileprivate let firstSlot: Int
+    fileprivate var member: Int
+    /// The size of the group less one; 0 if the session has only one template.
+    fileprivate let mask: Int
+
+    /// Where lines vary, the next variant has a line of the neighbouring stratum.
+    @inline(__always)
+    mutating func advance() { member = member & ~mask | (member + 1) & mask }
+  }
+
+  /// - Parameter draw: a random number.
   @inline(__always)
-  func template(for plan: SessionPlan, variant: Int) -> Template {
+  func variants(for plan: borrowing SessionPlan, draw: Int) -> Variants {
     let (titles, part) = Int(places[plan.title]).quotientAndRemainder(dividingBy: Self.parts)
     let line = plan.accessClass * limits + Int(plan.qualities ?? 0)
     let number = ((line * devices + plan.device) * players + plan.player) * classCount + titles
     let group = groups[number]
-    let member = group.isDrawn ? variant & Int(group.count - 1) : part
-    return slots[Int(group.firstSlot) + member].load(ordering: .acquiring) ?? play(member, ofGroup: number)
+    let mask = group.isDrawn ? Int(group.count - 1) : 0
+    let member = group.isDrawn ? draw & mask : part
+    prefetch_line(slots.baseAddress?.advanced(by: Int(group.firstSlot) + member))
+    return Variants(group: number, firstSlot: Int(group.firstSlot), member: member, mask: mask)
+  }
+
+  /// The template of the present variant.
+  @inline(__always)
+  subscript(variants: Variants) -> Template {
+    slots[variants.firstSlot + variants.member].load(ordering: .acquiring)
+      ?? play(variants.member, ofGroup: variants.group)
+  }
+
+  /// Starts to load the templates that a session of ordinary length reads.
+  @inline(__always)
+  func prefetch(_ variants: Variants) {
+    var variants = variants
+    for _ in 0..<3 {
+      guard let template = slots[variants.firstSlot + variants.member].load(ordering: .relaxed) else { return }
+      prefetch_line(template)
+      prefetch_line(UnsafeRawPointer(template) + 64)
+      variants.advance()
+    }
   }
 
   /// The first child of a key whose stream begins in one of `count` strata.
@@ -174,7 +210,9 @@ final class PlaybackTemplates: @unchecked Sendable {
       watch: profile.catalog.length(ofTitle: playedTitles[place]), startupPatience: Self.patience,
       stallPatience: Self.patience, draws: 0, samples: [], visit: VisitIdentity(key: visit))
     plan.qualities = limit > 0 ? UInt8(limit) : nil
-    let new = UnsafeMutablePointer<PlaybackTemplate>.allocate(capacity: 1)
+    // Aligned, a template takes two cache lines.
+    let new = UnsafeMutableRawPointer.allocate(byteCount: MemoryLayout<PlaybackTemplate>.size, alignment: 64)
+      .bindMemory(to: PlaybackTemplate.self, capacity: 1)
     new.initialize(to: player.template(of: plan))
     let (_, earlier) = slots[number].compareExchange(expected: nil, desired: new, ordering: .acquiringAndReleasing)
     guard let earlier else { return Template(new) }

@@ -41,8 +41,7 @@ final class TemplatePlayer: @unchecked Sendable {
     audience.planNextLook(slot: ref.slot, at: .zero)
     audience.planRequest(slot: ref.slot, from: .zero + StartupSteps(of: viewer, profile).total)
     let played = play(ref, segments: min(segments, PlaybackTemplate.longest), from: .zero)
-    var template = PlaybackTemplate(choices: .allocate(capacity: max(1, requests.count)))
-    _ = template.choices.initialize(fromContentsOf: requests.isEmpty ? [.init()] : requests.map(\.choice))
+    var template = PlaybackTemplate(choices: requests.isEmpty ? [.init()] : requests.map(\.choice))
     (template.start, template.longestStall) = (played.ramp, played.longestStall)
     template.length = segment * Int64(template.choices.count)
     let steady = requests[(requests.count / 2)...]

@@ -34,11 +34,16 @@ final class VisitModel: Sendable {
   private let recording: SessionRecording?
   /// The probability that a start ends with a fatal error, by device class.
   private let startFailures: [Double]
+  /// The codec that is played, by title and then by device class; empty if there is only one.
+  private let codecs: [UInt8]
 
   init(scenario: Scenario, profile: PlayerProfile, identity: RunIdentity) {
     (self.profile, catalog, seeks) = (profile, profile.catalog, scenario.viewers.seeks)
     recording = scenario.viewers.recording
     templates = PlaybackTemplates(scenario: scenario, profile: profile, identity: identity)
+    codecs = (0..<(profile.catalog.codecRates.count > 1 ? profile.catalog.firstLiveTitle : 0)).flatMap { title in
+      profile.devices.map { UInt8($0.codec(title: title, catalog: profile.catalog)) }
+    }
     startFailures = profile.devices.indices.map { device in
       let steps = profile.startupSteps.isEmpty ? [] : profile.startupSteps[device].compactMap(\.self)
       return 1 - steps.reduce(1) { $0 * (1 - $1.share * $1.failure) }
@@ -54,8 +59,46 @@ final class VisitModel: Sendable {
     _ plan: SessionPlan, arrivedAt: SimTime, admission: Admission?,
     followsEverySwitch: Bool = false, _ stream: inout RandomStream, into runs: inout [VisitRun]
   ) -> Outcome {
-    let variant = Int(truncatingIfNeeded: stream.next() >> 40)
-    let template = templates.template(for: plan, variant: variant)
+    let first = runs.count
+    let variants = drawVariants(for: plan, &stream)
+    defer { setSizes(of: &runs, from: first) }
+    return play(
+      plan, variants, arrivedAt: arrivedAt, admission: admission, followsEverySwitch: followsEverySwitch, &stream,
+      into: &runs)
+  }
+
+  // MARK: - The stages of a visit
+
+  // `VisitStream` takes a batch of sessions through each stage in turn, so that their loads from memory overlap.
+
+  @inline(__always)
+  func drawVariants(for plan: borrowing SessionPlan, _ stream: inout RandomStream) -> PlaybackTemplates.Variants {
+    templates.variants(for: plan, draw: Int(truncatingIfNeeded: stream.next() >> 40))
+  }
+
+  @inline(__always)
+  func prefetch(_ variants: PlaybackTemplates.Variants) { templates.prefetch(variants) }
+
+  /// Gives new runs the mean size of their segments.
+  func setSizes(of runs: inout [VisitRun], from first: Int) {
+    runs.withUnsafeMutableBufferPointer { runs in
+      for index in first..<runs.count { catalog.prefetchSizes(from: runs[index].next, count: runs[index].count) }
+      for index in first..<runs.count {
+        let key = runs[index].next
+        let count = runs[index].count
+        var bytes = catalog.bytes(from: key, count: count)
+        if let file = runs[index].audioFile { bytes += catalog.bytes(from: key.inFile(file), count: count) }
+        runs[index].segmentBytes = Int32(clamping: bytes / Int64(count))
+      }
+    }
+  }
+
+  /// Appends the runs of a session without their sizes.
+  func play(
+    _ plan: SessionPlan, _ variants: PlaybackTemplates.Variants, arrivedAt: SimTime, admission: Admission?,
+    followsEverySwitch: Bool, _ stream: inout RandomStream, into runs: inout [VisitRun]
+  ) -> Outcome {
+    let template = templates[variants]
     let start = admission?.at ?? arrivedAt
     let givesUpAt = admission.map { arrivedAt + $0.patience } ?? .distantFuture
     if admission != nil, start >= givesUpAt || stream.chance(startFailures[plan.device]) {
@@ -63,7 +106,9 @@ final class VisitModel: Sendable {
         leavesAt: start >= givesUpAt ? givesUpAt : min(givesUpAt, start + template.pointee.start.firstRequest))
     }
     let first = admission?.startsFromBeginning == true ? 0 : plan.firstSegment
-    var playback = VisitPlayback(plan, from: first, admittedAt: start, template, profile, &stream)
+    let codec = codecs.isEmpty ? 0 : Int(codecs[plan.title * startFailures.count + plan.device])
+    var playback = VisitPlayback(
+      plan, from: first, admittedAt: start, template, codec: codec, profile, catalog, &stream)
     playback.followsEverySwitch = followsEverySwitch
     guard playback.now < givesUpAt else {
       playback.requestFirstSegment(before: givesUpAt, into: &runs)
@@ -71,16 +116,16 @@ final class VisitModel: Sendable {
     }
     // Whoever watches when the run starts has neither sought nor left before, as the played ones have not.
     let undisturbed = admission == nil ? max(.zero, .zero - playback.now) : .zero
-    let stallsOut = timeOfFatalStall(plan, variant: variant, after: undisturbed).map { playback.now + $0 }
+    let stallsOut = timeOfFatalStall(plan, variants, after: undisturbed).map { playback.now + $0 }
     // A viewer who wants to see the end, and seeks back more than they play, would never get there.
     let seeksUntil = playback.now + undisturbed + max(.seconds(3_600), playback.lastStart * 3)
-    var listed = (recording?.actions(plan.actions) ?? [])[...]
+    var listed = recording?.actions(plan.actions).makeIterator()
     var wait = undisturbed
     while true {
-      let action = listed.popFirst()
+      let action = listed?.next()
       if let action {
         wait = max(.zero, .seconds(action.atS) - playback.playhead)
-      } else if recording == nil, let seeks, playback.now < seeksUntil, !plan.visit.watchesHighlights {
+      } else if listed == nil, let seeks, playback.now < seeksUntil, !plan.visit.watchesHighlights {
         wait += .seconds(min(1e7, stream.exponential(mean: 3_600 / seeks.perHour)))
       } else {
         wait = playback.remaining
@@ -115,12 +160,16 @@ final class VisitModel: Sendable {
   /// The time from the first frame to a stall that lasts longer than the viewer waits; `nil` if there is none.
   ///
   /// A template is shorter than most sessions, so each further part of the session takes the stalls of the next variant.
-  private func timeOfFatalStall(_ plan: SessionPlan, variant: Int, after start: SimDuration) -> SimDuration? {
-    var (played, variant) = (start, variant)
+  private func timeOfFatalStall(_ plan: SessionPlan, _ variants: PlaybackTemplates.Variants, after start: SimDuration)
+    -> SimDuration?
+  {
+    var played = start
+    var variants = variants
     while played < plan.watch {
-      let template = templates.template(for: plan, variant: variant)
+      let template = templates[variants]
       if template.pointee.longestStall.length > plan.stallPatience { return played + template.pointee.longestStall.at }
-      (played, variant) = (played + template.pointee.length, variant + 1)
+      played += template.pointee.length
+      variants.advance()
     }
     return nil
   }

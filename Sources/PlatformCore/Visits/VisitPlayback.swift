@@ -18,7 +18,7 @@ struct VisitPlayback {
   private let title: Int
   private let codec: Int
   private let audioFile: UInt8?
-  private unowned(unsafe) let catalog: Catalog
+  private let lowestFile: Int
   private let segments: Int
   private let segment: SimDuration
   /// How the segments after a ramp are requested.
@@ -29,11 +29,13 @@ struct VisitPlayback {
   @inline(__always)
   init(
     _ plan: SessionPlan, from first: Int, admittedAt start: SimTime, _ template: PlaybackTemplates.Template,
-    _ profile: PlayerProfile, _ stream: inout RandomStream
+    codec: Int, _ profile: borrowing PlayerProfile, _ catalog: borrowing Catalog, _ stream: inout RandomStream
   ) {
-    (self.template, catalog, title) = (template, profile.catalog, plan.title)
+    self.template = template
+    title = plan.title
     (segments, segment) = (catalog.segments(ofTitle: title), catalog.segmentDuration(ofTitle: title))
-    codec = profile.devices[plan.device].codec(title: title, catalog: catalog)
+    self.codec = codec
+    lowestFile = catalog.representation(rendition: 0, codec: codec)
     audioFile = catalog.audioFile(ofTitle: title, track: profile.audioTrack(of: plan))
     (playhead, now) = (segment * Int64(first), start + template.pointee.start.firstFrame)
     (next, lineIsFreeAt) = (first, start + template.pointee.start.firstRequest)
@@ -120,13 +122,10 @@ struct VisitPlayback {
 
   @inline(__always)
   private func append(_ run: VisitRun, count: Int, quality: Int, to runs: inout [VisitRun]) {
-    let key = SegmentKey(
-      title: title, representation: catalog.representation(rendition: quality, codec: codec), segment: run.next.segment)
-    var bytes = catalog.bytes(from: key, count: count)
-    if let audioFile { bytes += catalog.bytes(from: key.inFile(audioFile), count: count) }
+    let key = run.next.inFile(UInt8(lowestFile + quality))
     runs.append(
       VisitRun(
-        next: key, count: count, segmentBytes: Int32(clamping: bytes / Int64(count)),
+        next: key, count: count,
         codec: UInt8(codec), audioFile: audioFile, download: run.download, playback: run.playback))
   }
 }

@@ -6,7 +6,7 @@ import SimEngine
 protocol VisitSink {
   /// When the services let a session start.
   func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> Admission
-  /// A session has arrived; `firstRun` is `nil` if it requests nothing.
+  /// A session has arrived; `firstRun` may lack its size, and is `nil` if the session requests nothing.
   mutating func session(_ plan: SessionPlan, from start: SimTime, to end: SimTime, firstRun: VisitRun?)
   /// The runs whose requests before `end` are about to be made.
   mutating func prepare(for runs: UnsafeBufferPointer<VisitRun>, before end: SimTime)
@@ -35,8 +35,19 @@ final class VisitStream: @unchecked Sendable {
     var nextArrival: SimTime?
   }
 
+  /// A session on its way through the stages of `VisitModel`.
+  private struct Start {
+    var stream: RandomStream
+    let admission: Admission
+    let variants: PlaybackTemplates.Variants
+  }
+
+  private typealias Session = (plan: SessionPlan, at: SimTime)
+
+  /// Sessions that are begun together.
+  private static let sessionBatch = 24
   /// Runs that are prepared together: so few that what is loaded for them stays in the first-level cache.
-  private static let batch = 256
+  private static let runBatch = 256
 
   let hotSets: HotSets?
   private let model: VisitModel
@@ -45,9 +56,13 @@ final class VisitStream: @unchecked Sendable {
   private let start: SimDuration
   private let followsEverySwitch: Bool
   private let publications: Publications?
-  /// Later episodes.
-  @exclusivity(unchecked) private var pending: [(plan: SessionPlan, at: SimTime)] = []
+  @exclusivity(unchecked) private var episodes = WaitingList<SessionPlan>()
+  /// The runs that are under way, and those that begin in a later step, such as after a seek.
   @exclusivity(unchecked) private var runs: [VisitRun] = []
+  @exclusivity(unchecked) private var laterRuns = WaitingList<VisitRun>()
+  /// Working memory.
+  @exclusivity(unchecked) private var arrived: [Session] = []
+  @exclusivity(unchecked) private var starts: [Start] = []
 
   /// - Parameters:
   ///   - rate: the sampling rate of the viewers; `nil` if nobody is played.
@@ -85,12 +100,13 @@ final class VisitStream: @unchecked Sendable {
   }
 
   /// Adds the next episode of a viewer who is between two when the run starts.
-  func add(pausing session: SessionSequence.Session) { pending.append((session.plan, session.at)) }
+  func add(pausing session: SessionSequence.Session) { episodes.add(session.plan, at: session.at) }
 
   /// Ends the visits that the edge serves.
   func endVisits() {
     runs.removeAll { $0.sideOffEdge == nil }
-    pending.removeAll { hotSets?.isOnEdge($0.plan.title, at: $0.at) != false }
+    laterRuns.removeAll { run, _ in run.sideOffEdge == nil }
+    episodes.removeAll { plan, time in hotSets?.isOnEdge(plan.title, at: time) != false }
   }
 
   /// Marks the runs of a new session, which keeps its route to its end.
@@ -102,33 +118,37 @@ final class VisitStream: @unchecked Sendable {
 
   /// Hands over all sessions and requests from the last call up to `end`; they are not in time order.
   func advance(to end: SimTime, _ sink: inout some VisitSink) {
+    laterRuns.take(before: end) { run, _ in runs.append(run) }
+    request(from: 0, before: end, &sink)
     for index in processes.indices { arrive(&processes[index], before: end, &sink) }
-    // Episodes that these sessions lead to are appended, and looked at in the same pass.
-    var (index, kept) = (0, 0)
-    while index < pending.count {
-      if pending[index].at < end {
-        begin(pending[index].plan, at: pending[index].at, &sink)
-      } else {
-        pending.swapAt(kept, index)
-        kept += 1
-      }
-      index += 1
-    }
-    pending.removeLast(pending.count - kept)
-    kept = 0
+    // An episode may lead to another within the same step.
+    repeat {
+      beginArrived(before: end, &sink)
+      episodes.take(before: end) { arrived.append(($0, $1)) }
+    } while !arrived.isEmpty
+  }
+
+  /// Makes the requests of the runs from an index on, and keeps those runs that are still under way.
+  private func request(from first: Int, before end: SimTime, _ sink: inout some VisitSink) {
+    var count = runs.count
     runs.withUnsafeMutableBufferPointer { runs in
-      for index in runs.indices {
-        if index.isMultiple(of: Self.batch) {
-          sink.prepare(for: UnsafeBufferPointer(rebasing: runs[index...].prefix(Self.batch)), before: end)
+      // Backwards, so that the run which fills a gap has had its turn.
+      for upper in stride(from: runs.count, to: first, by: -Self.runBatch) {
+        let batch = max(first, upper - Self.runBatch)..<upper
+        sink.prepare(for: UnsafeBufferPointer(rebasing: runs[batch]), before: end)
+        for index in batch.reversed() {
+          let due = runs[index].count(before: end)
+          if due > 0 { sink.request(due, of: &runs[index]) }
+          if runs[index].count > 0 {
+            if due > 0 { continue }
+            laterRuns.add(runs[index], at: runs[index].time(ofSegment: 0))
+          }
+          count -= 1
+          runs[index] = runs[count]
         }
-        let due = runs[index].count(before: end)
-        if due > 0 { sink.request(due, of: &runs[index]) }
-        guard runs[index].count > 0 else { continue }
-        if kept < index { runs[kept] = runs[index] }
-        kept += 1
       }
     }
-    runs.removeLast(runs.count - kept)
+    runs.removeLast(runs.count - count)
   }
 
   private func arrive(_ process: inout Process, before end: SimTime, _ sink: inout some VisitSink) {
@@ -137,27 +157,48 @@ final class VisitStream: @unchecked Sendable {
       let recorded = process.demand.arrivals.session
       process.nextArrival = process.demand.arrivals.next().map { $0 + start }
       if process.played?.contains(number) == true { continue }
-      let plan = process.demand.planner.plan(arrival: number, at: at, recorded: recorded)
-      begin(plan, at: at, &sink)
+      arrived.append((process.demand.planner.plan(arrival: number, at: at, recorded: recorded), at))
+      if arrived.count == Self.sessionBatch { beginArrived(before: end, &sink) }
     }
   }
 
-  private func begin(_ plan: SessionPlan, at now: SimTime, _ sink: inout some VisitSink) {
-    var stream = RandomStream(plan.visit.key(.visit))
-    var admission = sink.admission(of: plan, at: now, &stream)
-    if let publications { admission.at = max(admission.at, publications.start(of: plan.title, for: plan.visit)) }
-    let first = runs.count
-    let outcome = model.visit(
-      plan, arrivedAt: now, admission: admission,
-      followsEverySwitch: followsEverySwitch, &stream, into: &runs)
-    route(from: first, title: plan.title, at: now)
-    sink.session(plan, from: now, to: outcome.leavesAt, firstRun: runs[first...].first)
-    planNextEpisode(after: plan, outcome)
+  private func beginArrived(before end: SimTime, _ sink: inout some VisitSink) {
+    arrived.withUnsafeBufferPointer { sessions in
+      for next in stride(from: 0, to: sessions.count, by: Self.sessionBatch) {
+        let first = runs.count
+        begin(UnsafeBufferPointer(rebasing: sessions[next...].prefix(Self.sessionBatch)), &sink)
+        model.setSizes(of: &runs, from: first)
+        request(from: first, before: end, &sink)
+      }
+    }
+    arrived.removeAll(keepingCapacity: true)
+  }
+
+  private func begin(_ sessions: UnsafeBufferPointer<Session>, _ sink: inout some VisitSink) {
+    starts.removeAll(keepingCapacity: true)
+    for (plan, now) in sessions {
+      var stream = RandomStream(plan.visit.key(.visit))
+      var admission = sink.admission(of: plan, at: now, &stream)
+      if let publications { admission.at = max(admission.at, publications.start(of: plan.title, for: plan.visit)) }
+      let variants = model.drawVariants(for: plan, &stream)
+      starts.append(Start(stream: stream, admission: admission, variants: variants))
+    }
+    for start in starts { model.prefetch(start.variants) }
+    for (index, (plan, now)) in sessions.enumerated() {
+      var start = starts[index]
+      let first = runs.count
+      let outcome = model.play(
+        plan, start.variants, arrivedAt: now, admission: start.admission, followsEverySwitch: followsEverySwitch,
+        &start.stream, into: &runs)
+      route(from: first, title: plan.title, at: now)
+      sink.session(plan, from: now, to: outcome.leavesAt, firstRun: first < runs.count ? runs[first] : nil)
+      planNextEpisode(after: plan, outcome)
+    }
   }
 
   @inline(__always)
   private func planNextEpisode(after plan: SessionPlan, _ outcome: VisitModel.Outcome) {
-    if let next = model.nextEpisode(after: plan, outcome) { pending.append(next) }
+    if let next = model.nextEpisode(after: plan, outcome) { episodes.add(next.plan, at: next.at) }
   }
 }
 

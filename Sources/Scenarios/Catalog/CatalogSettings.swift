@@ -66,7 +66,8 @@ public struct CatalogSettings: SettingsGroup, Equatable {
         "manifest", \.manifest, \.manifests, 1...100_000,
         "DASH, HLS or Smooth manifest, or a title file (segment_duration_ms, bitrates_kbps, segment_sizes_bits), "
           + "relative to the scenario file. It gives the segment sizes of every title. A list or a folder gives titles "
-          + "their own. With \"none\", 'rungs' gives constant bit rates, in segments of 4 s."
+          + "their own. With \"none\", 'rungs' gives constant bit rates, in segments of 4 s. "
+          + "The default file exists only after 'simrun init smoke'."
       )
       .flag(
         "scenes", \.hasScenes,

@@ -32,7 +32,7 @@ extension Scenario {
         ))
     }
     if runsCachesOnly, ingest != nil, !publishesIntoCatalog {
-      unused.append(("ingest", "a run of the caches does not model it unless it publishes releases or the premiere"))
+      unused.append(("ingest", "a cache run does not model it unless it publishes releases or the premiere"))
     }
     let highlights = "ingest.publishing.watch_highlights"
     if ingest != nil, !ingestsPremiere, !uploadsReleases {

@@ -75,7 +75,10 @@ public struct ViewerSettings: SettingsGroup, Equatable {
       .fraction("resume_share", \.resumeShare, 0...1, "Share of the sessions that resume inside the title.")
       .group("patience", \.patience, "When viewers abandon a session.")
       .list("access", \.access, 1...16, "Mixture of access classes.")
-      .list("devices", \.devices, 0...32, "Mixture of device classes; if omitted, every device plays everything.")
+      .list(
+        "devices", \.devices, 0...32,
+        "Mixture of device classes; if omitted, all viewers can play all rungs, in the codec with the lowest rate."
+      )
       .optionalGroup("seeks", \.seeks, "Seeks within a title; if omitted, there are none.")
       .group("round_trip", \.roundTrip, "Round-trip time between viewer and edge site (lognormal).")
       .optionalGroup("premiere", \.premiere, "A release that draws a burst of sessions.")
@@ -100,7 +103,8 @@ public struct ViewerSettings: SettingsGroup, Equatable {
       .value(
         "sample_rate", \.chosenSampleRate, .numberOrName(1...highestSampleRate),
         "In fast mode, one viewer in this many is played, and the others only load caches and links. \"auto\" plays "
-          + "a few hundred thousand sessions. Sites whose link may fill play everyone (docs/fast-mode.md)."
+          + "about 150,000 sessions of the whole platform, and at least 20,000 of a slice. "
+          + "Sites whose link may fill play everyone (docs/fast-mode.md)."
       )
       .required("memberships", "access")
       .check { viewers, places in

@@ -30,7 +30,7 @@ extension ComparisonResults {
     if let demand = figures.line(.demand) { notes.append("Demand: \(demand).") }
     if let played = figures.line(.played) { notes.append("Played: \(played).") }
     if let omitted = figures.line(.notModelled) {
-      notes.append("Only the caches were simulated. Not modelled: \(omitted).")
+      notes.append("This is a cache run. Not modelled: \(omitted).")
     }
     if case let oracles = names(where: Metrics.engine.oracle), !oracles.isEmpty {
       notes.append("Placement is an oracle in \(Self.list(oracles)), and so only a bound: \(EngineMetrics.oracleNote).")

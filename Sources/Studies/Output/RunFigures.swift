@@ -123,7 +123,7 @@ struct RunFigures {
       let letter = scaled.last.flatMap { $0.isLetter ? String($0) : nil } ?? ""
       return (String(scaled.dropLast(letter.count)), nil, " \(letter)B\(text.unit.dropFirst("bytes".count))")
     }
-    if text.unit == "$", estimate.mean >= 0.0001 {
+    if text.unit == "$", estimate.mean == 0 || estimate.mean >= 0.0001 {
       let halfWidth = estimate.halfWidth.flatMap { $0 > 1e-5 * estimate.mean ? Money.text($0, digits: 2) : nil }
       return (Money.text(estimate.mean), halfWidth, "")
     }

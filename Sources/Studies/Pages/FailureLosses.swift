@@ -16,7 +16,9 @@ struct FailureLosses {
 
   private struct Loss {
     let failure: LineChart.Span
+    /// Beyond the usual number, and that number.
     let viewers: Double
+    let expected: Double
   }
 
   private let losses: [Loss]
@@ -48,9 +50,7 @@ struct FailureLosses {
     losses = failures.map { failure in
       let those = sum(of: windows.filter { isHit($0, by: failure) })
       let expected = usual * those.seconds
-      // Chance makes a difference of twice its root in one of twenty stretches, of three times that in hardly any.
-      let isByChance = those.viewers - expected <= 3 * max(1, expected).squareRoot()
-      return Loss(failure: failure, viewers: isByChance ? 0 : (those.viewers - expected).rounded())
+      return Loss(failure: failure, viewers: (those.viewers - expected).rounded(), expected: expected)
     }
   }
 
@@ -58,7 +58,12 @@ struct FailureLosses {
 
   /// What each failure cost, the worst first; `nil` where nothing fails.
   func text(_ figures: RunFigures, axis: ChartAxis) -> String? {
-    let costly = losses.filter { $0.viewers > 0 }.sorted { $0.viewers > $1.viewers }
+    let isSampled = figures.mean(Metrics.viewerSample.sampledSites) ?? 0 > 0
+    let weight = isSampled ? figures.mean(Metrics.viewerSample.rate) ?? 1 : 1
+    // Three standard deviations of a Poisson count, in which each played viewer stands for `weight` viewers.
+    let costly = losses.filter { $0.viewers > 3 * (weight * max(weight, $0.expected)).squareRoot() }.sorted {
+      $0.viewers > $1.viewers
+    }
     var parts = costly.prefix(Self.mostNamed).map { loss in
       let range = loss.failure.range
       return "\(loss.failure.name), \(axis.text(range.lowerBound)) to \(axis.text(range.upperBound)): "

@@ -105,7 +105,7 @@ public struct RunReport {
     let errors = figures.hasSamplingErrors ? " Intervals are 95 % sampling errors." : ""
     let remarks: [String?] = [
       figures.line(.played).map { "Played: \($0).\(errors)" },
-      figures.line(.notModelled).map { "Only the caches were simulated. Not modelled: \($0)." },
+      figures.line(.notModelled).map { "This is a cache run. Not modelled: \($0)." },
       figures.mean(Metrics.engine.oracle).map { _ in "Placement is an oracle: \(EngineMetrics.oracleNote)." },
     ]
     return remarks.compactMap { $0.map { .remark($0) } }

@@ -24,7 +24,7 @@ package struct ExportStudy {
     let scenario = file.scenario
     guard !scenario.runsCachesOnly else {
       throw Refusal(
-        option: "set", reason: "an export plays every viewer, and a run of the caches plays none",
+        option: "set", reason: "an export plays every viewer, and a cache run plays none",
         suggestion: "--set fidelity=fast --set duration=4h --set warmup=0s, with --history for the days before")
     }
     let names = scenario.kind == .platform ? (0..<scenario.simulatedEdgeSites).map(scenario.cdn.edge.name) : []

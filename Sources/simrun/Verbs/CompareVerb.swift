@@ -25,7 +25,7 @@ enum CompareVerb {
       .value(
         "replications", "N",
         "Replications of each configuration; by default the scenario's or 10, but 1 where viewers are sampled or only caches are simulated. "
-          + "Without this option, the finalists of a run of the caches are repeated with three other catalogs."
+          + "Without this option, the finalists of a cache run are repeated with three other catalogs."
       ),
       .value(
         "baseline", "V", "The baseline configuration, by its value; the first by default."),
@@ -36,7 +36,7 @@ enum CompareVerb {
       .flag(
         "bounds",
         "Add an offline bound and an infinite cache for the edge, and each policy's share of the gap between LRU and the "
-          + "bound. For --shadow and runs of the caches."),
+          + "bound. For --shadow and cache runs."),
       .flag(
         "stress",
         "Repeat the finalists with half and twice the audience and the catalog, and with slower and faster changes of "

@@ -13,7 +13,7 @@ enum ScenarioOptions {
 
   static let days = Option.value(
     "days", "N",
-    "Simulate only the caches, for N days in place of the scenario's history and duration. The last week is measured, or "
+    "Make a cache run of N days, in place of the scenario's history and duration. The last week is measured, or "
       + "the last half if that is shorter.")
 
   static let options: [Option] = [
