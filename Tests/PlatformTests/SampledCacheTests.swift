@@ -172,7 +172,7 @@ struct SampledCacheTests {
     #expect(!exact.warns && (0.1...0.9).contains(exact.hitRatio))
     #expect(abs(mean - exact.hitRatio) < 0.003 || warns, "\(samples) against \(exact)")
     // A warning is no way out for a policy that is known to scale.
-    #expect(!warns || ["lhd", "lecar", "hyperbolic", "sieve", "lfu"].contains(policy))
+    #expect(!warns || ["lhd", "lecar", "hyperbolic", "random", "sieve", "lfu"].contains(policy))
   }
 
   @Test("LHD always warns, LFU on a disk with few samples, LRU never")

@@ -22,7 +22,7 @@ public struct LRURecord: KeyedRecord {
   var bytes: Int64 { Int64(truncatingIfNeeded: keyWord >> 58) << 32 | Int64(lowBytes) }
 }
 
-/// A least-recently-used cache of sized objects, 28 to 32 bytes of memory an object with its index.
+/// A least-recently-used cache of sized objects, 28 to 32 bytes of memory an object with a large index.
 ///
 /// An edge site of the platform keeps one or two million segments in it, so records live in one slab, linked by
 /// slot number; nothing is allocated per object.

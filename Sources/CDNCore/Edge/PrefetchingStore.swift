@@ -8,17 +8,14 @@ protocol PrefetchingStore: AnyObject, Sendable {
 extension LRUCache {
   /// Loads what a `lookup` of each key will change, and keeps only the keys that would miss.
   func preloadLookups(_ keys: inout [SegmentKey]) {
-    slab.preload(keys)
+    guard count > 0 else { return }
+    let slots = slab.preload(keys)
     var misses = 0
-    for index in keys.indices {
-      let slot = slab.find(keys[index])
-      if slot >= 0 {
-        slab.prefetch(slot: slab[slot].newer)
-        slab.prefetch(slot: slab[slot].older)
-      } else {
-        keys[misses] = keys[index]
-        misses += 1
-      }
+    for (index, slot) in slots.enumerated() {
+      slab.load(slot: slab[max(0, slot)].newer)
+      slab.load(slot: slab[max(0, slot)].older)
+      keys[misses] = keys[index]
+      misses &+= slot < 0 ? 1 : 0
     }
     keys.removeLast(keys.count - misses)
   }

@@ -104,8 +104,7 @@ final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, Pref
   }
 
   func preload(_ keys: [SegmentKey]) {
-    numbers.preload(keys)
-    for key in keys { policy.prefetch(max(0, numbers.find(key))) }
+    for number in numbers.preload(keys) where number >= 0 { policy.prefetch(number) }
   }
 
   /// Takes back the numbers of forgotten objects; if few were found, lets the table grow by half.

@@ -16,7 +16,7 @@ public protocol KeyedRecord: BitwiseCopyable {
   var chain: Int32 { get set }
 }
 
-/// A growing slab of records with a hash index of four to eight bytes a record.
+/// A growing slab of records with a hash index of four to eight bytes a record, and twice that while it is small.
 ///
 /// Chains instead of open addressing: a removal touches one bucket and about one record, where backward shifting
 /// would have to read the keys of a whole cluster; and the load can go to 1 without long probes.
@@ -96,14 +96,34 @@ public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
   func prefetch(bucketOf key: SegmentKey) { prefetch_line(buckets + bucket(of: key.rawValue)) }
 
   /// Loads what a `find` of each key will read, in passes whose loads do not wait for each other.
-  func preload(_ keys: [SegmentKey]) {
-    guard held > 0 else { return }
-    for key in keys { prefetch(bucketOf: key) }
-    for key in keys { prefetch(slot: buckets[bucket(of: key.rawValue)]) }
-    for key in keys {
-      let first = records + Int(max(0, buckets[bucket(of: key.rawValue)]))
-      prefetch(slot: first.pointee.keyWord & Self.keyMask == key.rawValue ? 0 : first.pointee.chain)
+  ///
+  /// - Returns: a hint for each key: its slot or -1, unless its chain is unusually long.
+  @discardableResult
+  func preload(_ keys: [SegmentKey]) -> [Int32] {
+    Array(unsafeUninitializedCapacity: keys.count) { slots, count in
+      count = keys.count
+      for index in keys.indices { slots[index] = buckets[bucket(of: keys[index].rawValue)] }
+      guard held > 0 else { return }
+      for _ in 0..<2 {
+        for index in keys.indices { load(slot: slots[index]) }
+        for index in keys.indices {
+          // Without branches, which could not be predicted: `moves` is all ones if the slot holds another key.
+          let slot = slots[index]
+          let record = records + Int(slot & ~(slot >> 31))
+          let difference = Int64(truncatingIfNeeded: (record.pointee.keyWord ^ keys[index].rawValue) & Self.keyMask)
+          let moves = Int32(truncatingIfNeeded: (0 &- difference) >> 63) & ~(slot >> 31)
+          slots[index] = slot ^ ((slot ^ record.pointee.chain) & moves)
+        }
+      }
     }
+  }
+
+  /// Loads a record, which may span two cache lines; the slot may be -1.
+  @inline(__always)
+  func load(slot: Int32) {
+    let record = UnsafeRawPointer(records + Int(slot & ~(slot >> 31)))
+    load_line(record)
+    load_line(record + MemoryLayout<Record>.size - 1)
   }
 
   /// Starts to load a record; the slot may be -1.
@@ -124,7 +144,8 @@ public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
   /// Adds a record whose key is not yet present and returns its slot.
   @inlinable
   public mutating func insert(_ record: Record) -> Int32 {
-    if held == 1 << bucketBits { growBuckets() }
+    // Small tables, such as those of sampled caches, spend some memory on shorter chains.
+    if held >= 1 << (bucketBits < 20 ? bucketBits - 1 : bucketBits) { growBuckets() }
     let slot: Int32
     if firstFree >= 0 {
       slot = firstFree

@@ -1,7 +1,10 @@
 /// Evicts a resident drawn at random, as `HashedResidents` draws.
+///
+/// These draws depend on how full the hash table is, which differs between a cache and its sample.
 struct RandomPolicy: EvictionPolicy, ~Copyable {
   static let description = PolicyDescription(
-    "random", "evicts an object drawn at random", source: "baseline; under independent requests it equals FIFO")
+    "random", "evicts an object drawn at random", source: "baseline; under independent requests it equals FIFO"
+  ).with(samplingRisk: .always)
 
   static var hashesKeys: Bool { true }
 

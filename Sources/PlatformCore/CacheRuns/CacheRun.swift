@@ -116,13 +116,11 @@ package struct CacheRun {
     let replay = replay(visits, through: batch.hierarchies, jobs: jobs)
     replay.observe(in: windows)
     for span in windows.spans {
-      for end in windows.ends[span] {
-        let isReached = replay.advance(to: end) {
-          if !bounded.isEmpty { Array(zip(bounded, visits.served)).each(jobs: jobs) { $0.consume($1) } }
-          return keepsGoing(batch.progress(replay.now.sinceStart / world.scenario.duration))
-        }
-        guard isReached else { return false }
+      let isReached = replay.advance(through: Array(windows.ends[span])) {
+        if !bounded.isEmpty { Array(zip(bounded, visits.served)).each(jobs: jobs) { $0.consume($1) } }
+        return keepsGoing(batch.progress(replay.now.sinceStart / world.scenario.duration))
       }
+      guard isReached else { return false }
       replay.snapshot()
     }
     bounds?.end(bounded)

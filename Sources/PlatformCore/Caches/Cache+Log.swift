@@ -71,9 +71,9 @@ extension Cache {
     keys.removeAll(keepingCapacity: true)
     for entry in entries where entry.kind != .sessionStart {
       keys.append(entry.key)
-      catalog.prefetch(title: entry.key.title)
+
     }
-    for key in keys where !key.isWhole { catalog.prefetchSize(of: key) }
+    for key in keys { catalog.preloadSize(of: key) }
     servers.preloadRequests(&keys)
   }
 

@@ -59,6 +59,14 @@ final class CacheHierarchy: @unchecked Sendable {
     _ logs: [[LoggedRequest]], upstreamLogs: [[LoggedRequest]]? = nil, until end: SimTime?, jobs: Int,
     observe: (@Sendable (Int, [LoggedRequest]) -> Void)? = nil
   ) {
+    commitEdges(logs, upstreamLogs: upstreamLogs, until: end, jobs: jobs, observe: observe)()
+  }
+
+  /// The same for the edge alone; returns the rest of the commit, which has to run before the caches are used again.
+  func commitEdges(
+    _ logs: [[LoggedRequest]], upstreamLogs: [[LoggedRequest]]? = nil, until end: SimTime?, jobs: Int,
+    observe: (@Sendable (Int, [LoggedRequest]) -> Void)?
+  ) -> () -> Void {
     var senders: [(cache: Cache, log: [LoggedRequest])] = []
     func consume(_ logs: [[LoggedRequest]], by caches: [Cache], from first: Int) -> [(to: Cache?, log: [LoggedRequest])]
     {
@@ -75,14 +83,16 @@ final class CacheHierarchy: @unchecked Sendable {
       return zip(caches, misses).map { ($0.parent, $1) }
     }
     var sent = consume(logs, by: edges, from: 0) + zip(middle, upstreamLogs ?? []).map { ($0, $1) }
-    for tier in [middle.prefix(regionalNumbers.count), middle.dropFirst(regionalNumbers.count)] where !tier.isEmpty {
-      let logs = tier.map { cache in sent.filter { $0.to === cache }.flatMap(\.log) }
-      sent = sent.filter { sender in !tier.contains { $0 === sender.to } }
-      sent += consume(logs, by: Array(tier), from: edges.count + tier.startIndex)
+    return { [self] in
+      for tier in [middle.prefix(regionalNumbers.count), middle.dropFirst(regionalNumbers.count)] where !tier.isEmpty {
+        let logs = tier.map { cache in sent.filter { $0.to === cache }.flatMap(\.log) }
+        sent = sent.filter { sender in !tier.contains { $0 === sender.to } }
+        sent += consume(logs, by: Array(tier), from: edges.count + tier.startIndex)
+      }
+      for (cache, log) in senders.reversed() { cache.inheritStaleness(of: log) }
+      for cache in middle { cache.servedStale = [:] }
+      if end != nil { for (_, log) in sent { countAtOrigin(log) } }
     }
-    for (cache, log) in senders.reversed() { cache.inheritStaleness(of: log) }
-    for cache in middle { cache.servedStale = [:] }
-    if end != nil { for (_, log) in sent { countAtOrigin(log) } }
   }
 
   /// Counts sampled requests that reach the origin.

@@ -84,15 +84,15 @@ extension Catalog {
   func prefetch(title: Int) { titles.withUnsafeBufferPointer { prefetch_line($0.baseAddress?.advanced(by: title)) } }
 
   @inline(__always)
-  func prefetchSize(of key: SegmentKey) {
+  func preloadSize(of key: SegmentKey) {
     let title = titles[key.title]
-    tables[Int(title.encode)].prefetch(file: key.representation, position: Int(title.patternStart) + key.segment)
+    tables[Int(title.encode)].preload(file: key.representation, position: Int(title.patternStart) + key.segment)
   }
 
   @inline(__always)
-  func prefetchSizes(from key: SegmentKey, count: Int) {
+  func preloadSizes(from key: SegmentKey, count: Int) {
     let title = titles[key.title]
-    tables[Int(title.encode)].prefetch(
+    tables[Int(title.encode)].preload(
       file: key.representation, position: Int(title.patternStart) + key.segment, count: count)
   }
 

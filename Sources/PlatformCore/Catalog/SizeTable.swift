@@ -70,16 +70,16 @@ struct SizeTable: BitwiseCopyable {
   }
 
   @inline(__always)
-  func prefetch(file: Int, position: Int) {
+  func preload(file: Int, position: Int) {
     let row = row(at: position)
-    prefetch_line(video + (file < videoFiles ? row * videoFiles + file : file * rows + row))
+    load_line(video + (file < videoFiles ? row * videoFiles + file : file * rows + row))
   }
 
   @inline(__always)
-  func prefetch(file: Int, position: Int, count: Int) {
+  func preload(file: Int, position: Int, count: Int) {
     let running = sums + file * (rows + 1)
-    prefetch_line(running + row(at: position))
-    prefetch_line(running + row(at: position + count))
+    load_line(running + row(at: position))
+    load_line(running + row(at: position + count))
   }
 
   func mean(ofColumn column: Int) -> Double { sums[column * (rows + 1) + rows] / Double(rows) }

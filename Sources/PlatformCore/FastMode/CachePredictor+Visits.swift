@@ -25,6 +25,7 @@ extension CachePredictor {
         position = read.end - run.next.segment
       }
     }
+    for key in keys { catalog.preloadSize(of: key) }
     for cache in sequence(first: cache, next: \.parent) { keys = cache.servers.preload(keys) }
   }
 

@@ -66,7 +66,8 @@ extension EdgeSiteState {
 
   /// Simulates viewer after viewer.
   private mutating func predict(_ window: Range<SimTime>, saving checkpoint: SiteCheckpoint?) {
-    audience.load.restart(from: window.lowerBound, to: window.upperBound)
+    // Without a checkpoint the load is not validated, and an empty span saves keeping it.
+    audience.load.restart(from: window.lowerBound, to: checkpoint == nil ? window.lowerBound : window.upperBound)
     audience.unsentBytes = 0
     let slots = audience.viewers.presentSlots
     for (index, slot) in slots.enumerated() {

@@ -73,10 +73,12 @@ final class CacheHistory: Sendable {
     let visits = RoutedVisits(plan, for: hierarchies, windows: windows, isHistory: true)
     let replay = CacheReplay(
       visits, through: hierarchies, from: .zero - length, longestStep: .day, fetches: .instant, jobs: jobs)
+    var ends: [SimTime] = []
     for end in steps(sample) {
-      if replay.now == windows.start { replay.observe(in: windows) }
-      guard replay.advance(to: end, keepsGoing: keepsGoing) else { return false }
+      ends.append(end)
       guard end.nanoseconds % SimDuration.day.nanoseconds == 0 else { continue }
+      if replay.now == windows.start { replay.observe(in: windows) }
+      guard replay.advance(through: ends.takeAll(), keepsGoing: keepsGoing) else { return false }
       replay.snapshot()
       for cache in caches { cache.markHistory(at: end) }
     }

@@ -7,7 +7,9 @@ protocol RequestSource: AnyObject {
   /// The next moment at which a step has to end.
   func nextChange(after time: SimTime) -> SimTime
   /// The log of each edge cache in the next step.
-  func logs(in step: Range<SimTime>, jobs: Int) -> [[LoggedRequest]]
+  ///
+  /// - Parameter otherWork: tasks for the same threads, all of which have ended on return.
+  func logs(in step: Range<SimTime>, jobs: Int, beside otherWork: [() -> Void]) -> [[LoggedRequest]]
 }
 
 /// Passes request logs through the caches of some configurations; the history, cache runs and shadows all use it.
@@ -55,12 +57,23 @@ final class CacheReplay: @unchecked Sendable {
   func snapshot() { for ledger in ledgers.joined() { ledger.snapshot(at: now) } }
 
   /// Replays up to a time; returns `false` if `keepsGoing`, which is called after each step, stops it.
-  func advance(to end: SimTime, keepsGoing: () -> Bool) -> Bool {
-    while now < end {
+  func advance(to end: SimTime, keepsGoing: () -> Bool) -> Bool { advance(through: [end], keepsGoing: keepsGoing) }
+
+  /// The same through some times in ascending order, at each of which a step ends.
+  func advance(through ends: [SimTime], keepsGoing: () -> Bool) -> Bool {
+    var ends = ends[...]
+    // A single regional cache has work for one thread only, so the others draw the next step meanwhile.
+    var upperTiers: [() -> Void] = []
+    defer { upperTiers.each(jobs: jobs) { $0() } }
+    while let end = ends.first {
+      guard now < end else {
+        ends.removeFirst()
+        continue
+      }
       let changes = originDowntimes.flatMap { [$0.lowerBound, $0.upperBound] }.filter { $0 > now }
       let limit = min(end, now + longestStep, source.nextChange(after: now), hierarchies[0].nextFault(after: now))
       let step = now..<changes.reduce(limit, min)
-      let logs = source.logs(in: step, jobs: jobs)
+      let logs = source.logs(in: step, jobs: jobs, beside: upperTiers.takeAll())
       let caches = hierarchies.flatMap(\.all)
       if now < .zero {
         // Schedules belong to the run.
@@ -69,14 +82,19 @@ final class CacheReplay: @unchecked Sendable {
         for cache in caches { cache.applyChanges(before: step.upperBound) }
       }
       beforeCommit?()
-      Array(hierarchies.indices).each(jobs: jobs) { commit(logs, to: $0, in: step) }
+      if hierarchies.count == 1, hierarchies[0].regionalNumbers.count <= 1 {
+        upperTiers = [commitEdges(logs, to: 0, in: step)]
+      } else {
+        Array(hierarchies.indices).each(jobs: jobs) { commitEdges(logs, to: $0, in: step)() }
+      }
       now = step.upperBound
       guard keepsGoing() else { return false }
     }
     return true
   }
 
-  private func commit(_ logs: [[LoggedRequest]], to number: Int, in step: Range<SimTime>) {
+  /// Returns the rest of the commit.
+  private func commitEdges(_ logs: [[LoggedRequest]], to number: Int, in step: Range<SimTime>) -> () -> Void {
     let hierarchy = hierarchies[number]
     let ledgers = ledgers.isEmpty ? [] : ledgers[number]
     var logs = logs
@@ -86,7 +104,9 @@ final class CacheReplay: @unchecked Sendable {
         if !ledgers.isEmpty { ledgers[index].note(serving: logs[index], of: log, in: step) }
       }
     }
-    hierarchy.commit(logs, until: fetches == .timed ? step.upperBound : nil, jobs: max(1, jobs / hierarchies.count)) {
+    return hierarchy.commitEdges(
+      logs, until: fetches == .timed ? step.upperBound : nil, jobs: max(1, jobs / hierarchies.count)
+    ) {
       index, upstream in
       if !ledgers.isEmpty { ledgers[index].note(upstream, in: step) }
     }

@@ -58,7 +58,10 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
     let sites = hierarchies[0].sites
     let positions = Dictionary(uniqueKeysWithValues: zip(sites, sites.indices))
     let sources = sites.map { isHistory ? plan.groups.twins[$0] : $0 }
-    let drawn: [Int] = Set(sources).sorted()
+    // The largest first, so that the threads end together.
+    let shares = plan.topology.shares
+    let drawn: [Int] = Set(sources).sorted { (shares[$1], $0) < (shares[$0], $1) }
+    let streamOfSource = Dictionary(uniqueKeysWithValues: zip(drawn, drawn.indices))
     self.plan = plan
     self.sites = sites
     self.positions = positions
@@ -68,7 +71,7 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
     groups = plan.groups.all.map { $0.compactMap { positions[$0] } }.filter { !$0.isEmpty }
     sample = hierarchies[0].edges[0].sample
     withSessions = hierarchies.contains { isHistory ? $0.edges[0].servers.readsVideo : $0.edges[0].countsSessions }
-    streamOfSite = sources.map { source in drawn.partitioningIndex { $0 >= source } }
+    streamOfSite = sources.compactMap { streamOfSource[$0] }
     links = plan.links(of: sites, inHistory: isHistory)
     strandedFor = drawn.map { _ in .zero }
     totals = Array(repeating: Site(windows: windows.ends.count), count: sites.count)
@@ -76,7 +79,7 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
 
   func nextChange(after time: SimTime) -> SimTime { plan.routing.nextChange(after: time) }
 
-  func logs(in step: Range<SimTime>, jobs: Int) -> [[LoggedRequest]] {
+  func logs(in step: Range<SimTime>, jobs: Int, beside otherWork: [() -> Void] = []) -> [[LoggedRequest]] {
     var ends = [step.upperBound]
     if plan.routing.followsLoad
       || windows.index(at: step.lowerBound).map({ windows.ends[$0] < step.upperBound }) == true
@@ -85,7 +88,7 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
     }
     let lost = plan.routing.lostPlaces(at: step.lowerBound)
     served = sites.map { _ in [] }
-    draw(step, ends: ends, without: lost, jobs: jobs)
+    draw(step, ends: ends, without: lost, jobs: jobs, beside: otherWork)
     var routes = sites.map { _ in [VisitRouting.Route]() }
     for (number, end) in ends.enumerated() {
       let period = (number == 0 ? step.lowerBound : ends[number - 1])..<end
@@ -113,7 +116,9 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
     return served
   }
 
-  private func draw(_ step: Range<SimTime>, ends: [SimTime], without lost: Set<Int>, jobs: Int) {
+  private func draw(
+    _ step: Range<SimTime>, ends: [SimTime], without lost: Set<Int>, jobs: Int, beside otherWork: [() -> Void]
+  ) {
     let isStranded = drawn.map { plan.routing.isStranded($0, without: lost) }
     var empty = VisitLog(from: step.lowerBound, ends: ends, sample, withSessions: withSessions)
     empty.firstPremiere = plan.model.profile.catalog.regularCount
@@ -123,7 +128,14 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
       empty.measuredSegments = Array(repeating: 0, count: plan.model.profile.catalog.representationCount)
     }
     requested = []
-    let results = ReplicationPool.map(count: drawn.count, jobs: jobs) { [self, empty] index in
+    nonisolated(unsafe) let otherWork = otherWork
+    let results = ReplicationPool.map(count: otherWork.count + drawn.count, jobs: jobs) {
+      [self, empty] task -> (stream: VisitStream, log: VisitLog)? in
+      guard task >= otherWork.count else {
+        otherWork[task]()
+        return nil
+      }
+      let index = task - otherWork.count
       var log = empty
       let site = drawn[index]
       log.isStranded = isStranded[index]
@@ -137,7 +149,7 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
         ? streams[index] : isHistory ? plan.historyVisits(ofSite: site) : plan.runVisits(ofSite: site, &log)
       log.read(stream)
       return (stream: stream, log: log)
-    }
+    }.compactMap(\.self)
     streams = results.map(\.stream)
     requested = streamOfSite.map { results[$0].log }
     for index in drawn.indices {

@@ -43,8 +43,9 @@ final class RecordedLog: @unchecked Sendable {
 
     func nextChange(after time: SimTime) -> SimTime { .distantFuture }
 
-    func logs(in step: Range<SimTime>, jobs: Int) -> [[LoggedRequest]] {
-      readers.indices.map { readers[$0].entries(before: step.upperBound) }
+    func logs(in step: Range<SimTime>, jobs: Int, beside otherWork: [() -> Void]) -> [[LoggedRequest]] {
+      otherWork.each(jobs: jobs) { $0() }
+      return readers.indices.map { readers[$0].entries(before: step.upperBound) }
     }
   }
 

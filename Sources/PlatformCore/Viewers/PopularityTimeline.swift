@@ -38,6 +38,10 @@ final class PopularityTimeline: Sendable {
   private let boosts: [Double]
   /// For each hour: running sums of the extra demand over the hours of release, the oldest first.
   private let boostSums: [[Double]]
+  /// For each hour and each of `guideSize` equal parts of its total, where the search in its sums begins (a guide table:
+  /// Chen and Asau, 1974).
+  private let guides: [Int32]
+  private static let guideSize = 512
   /// The hour of each title's release; `Int32.min` for the titles from which the model began.
   private let releaseHours: [Int32]
   private let announcements: (key: StreamKey, share: Double)
@@ -92,6 +96,12 @@ final class PopularityTimeline: Sendable {
         return sum
       }
     }
+    guides = boostSums.flatMap { sums in
+      (0..<Self.guideSize).map { part in
+        let least = Double(part) / Double(Self.guideSize) * (sums.last ?? 0)
+        return Int32(sums.partitioningIndex { $0 > least })
+      }
+    }
     (self.hours, self.releases, self.firstReleases) = (hours, releases, firstReleases)
     (self.boosts, self.factorSums, releaseHours) = (boosts, factorSums, order.map { released[$0] })
     announcements = (key.child(1), shape.announced)
@@ -141,8 +151,11 @@ final class PopularityTimeline: Sendable {
     let hour = knownHour(at: time)
     let sums = boostSums[hour - hours.lowerBound]
     if let total = sums.last, total > 0, stream.uniform() * (1 + total) < total {
-      let target = stream.uniform() * total
-      if case let place = sums.partitioningIndex(where: { $0 > target }), place < sums.count {
+      let draw = stream.uniform()
+      let target = draw * total
+      var place = Int(guides[(hour - hours.lowerBound) * Self.guideSize + Int(draw * Double(Self.guideSize))])
+      while place < sums.count, sums[place] <= target { place += 1 }
+      if place < sums.count {
         let age = sums.count - 1 - place
         let candidates = releases(in: hour - age)
         let sum = factorSums[candidates.lowerBound] + (target - (place > 0 ? sums[place - 1] : 0)) / boosts[age]

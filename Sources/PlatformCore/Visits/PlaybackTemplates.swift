@@ -162,14 +162,14 @@ final class PlaybackTemplates: @unchecked Sendable {
       ?? play(variants.member, ofGroup: variants.group)
   }
 
-  /// Starts to load the templates that a session of ordinary length reads.
+  /// Loads the templates that a session of ordinary length reads.
   @inline(__always)
-  func prefetch(_ variants: Variants) {
+  func preload(_ variants: Variants) {
     var variants = variants
     for _ in 0..<3 {
       guard let template = slots[variants.firstSlot + variants.member].load(ordering: .relaxed) else { return }
-      prefetch_line(template)
-      prefetch_line(UnsafeRawPointer(template) + 64)
+      load_line(template)
+      load_line(UnsafeRawPointer(template) + 64)
       variants.advance()
     }
   }

@@ -77,12 +77,12 @@ final class VisitModel: Sendable {
   }
 
   @inline(__always)
-  func prefetch(_ variants: PlaybackTemplates.Variants) { templates.prefetch(variants) }
+  func preload(_ variants: PlaybackTemplates.Variants) { templates.preload(variants) }
 
   /// Gives new runs the mean size of their segments.
   func setSizes(of runs: inout [VisitRun], from first: Int) {
     runs.withUnsafeMutableBufferPointer { runs in
-      for index in first..<runs.count { catalog.prefetchSizes(from: runs[index].next, count: runs[index].count) }
+      for index in first..<runs.count { catalog.preloadSizes(from: runs[index].next, count: runs[index].count) }
       for index in first..<runs.count {
         let key = runs[index].next
         let count = runs[index].count

@@ -183,7 +183,7 @@ final class VisitStream: @unchecked Sendable {
       let variants = model.drawVariants(for: plan, &stream)
       starts.append(Start(stream: stream, admission: admission, variants: variants))
     }
-    for start in starts { model.prefetch(start.variants) }
+    for start in starts { model.preload(start.variants) }
     for (index, (plan, now)) in sessions.enumerated() {
       var start = starts[index]
       let first = runs.count
