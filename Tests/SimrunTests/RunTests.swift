@@ -65,7 +65,7 @@ struct RunTests {
     let result = try Tool.call(smoke, "--out", "\(scratch.path)/a", "--no-html")
     #expect(result.status == 0, "\(result.errors)")
     // A change of the model moves it: then it is changed here, with the reason in the commit.
-    #expect(result.output.contains(/digest +064ecd2b70e0d663/), "\(result.output)")
+    #expect(result.output.contains(/digest +da9a4495a8212a81/), "\(result.output)")
   }
 
   @Test("every table has a header of plain names and rows of as many fields")

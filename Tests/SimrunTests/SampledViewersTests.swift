@@ -86,6 +86,37 @@ struct SampledViewersTests {
     #expect(try column("mean", of: reason, in: table) == [2, 2])
   }
 
+  @Test("the expected time grows with the live audience")
+  func liveCost() throws {
+    let times = try [100_000, 400_000].map { viewers in
+      let result = try Tool.call(
+        "explain", Tool.path("scenarios/match.json"), "--set", "live[0].audience.viewers=\(viewers)")
+      return try #require(result.output.firstMatch(of: /run_time,([\d.]+)/).flatMap { Double($0.1) })
+    }
+    #expect((3...4).contains(times[1] / times[0]))
+  }
+
+  @Test("a retry storm develops as with everyone played")
+  func slowTierRetryStorm() throws {
+    let scratch = try Scratch()
+    let tables = try [1, 20].map { rate in
+      let result = try Tool.call(
+        [
+          Tool.path("scenarios/search-meltdown.json"), "--no-html", "--out", "\(scratch.path)/\(rate)", "--set",
+          "fidelity=fast", "--set", "viewers.sample_rate=\(rate)",
+        ] + Self.wideEdge + Self.wideOrigin)
+      #expect(
+        result.output.contains("search took") && result.output.contains("1 in 20 viewers, at 4 sites") == (rate > 1))
+      return try String(contentsOfFile: "\(scratch.path)/\(rate)/summary.csv", encoding: .utf8)
+    }
+    for metric in ["search,all,requests", "search,all,waiting_mean", "gateway,all,late_answers"] {
+      let values = try tables.map {
+        try #require(Double($0.components(separatedBy: ",\(metric),")[1].prefix { $0 != "," }))
+      }
+      #expect(values[0] > 1_000 && abs(values[1] / values[0] - 1) < 0.05, "\(metric): \(values)")
+    }
+  }
+
   @Test("explain expects less time and memory when fewer viewers are played")
   func expectedCost() throws {
     func estimate(_ name: String, rate: String) throws -> Double {

@@ -15,8 +15,8 @@ struct CacheRunCost {
     let segments =
       (Audience(scenario: scenario).sessionS + scenario.player.bufferTarget.seconds) / pattern.segmentDuration.seconds
     let work = CacheRunWork(scenario: scenario, catalog: catalog, segmentsPerSession: segments.isFinite ? segments : 0)
-    cacheSeconds = work.requests * 0.4e-6 + work.siteWindows * 150e-6 + work.rankedFiles * 20e-9
-    seconds = work.sessions * 3e-6 + cacheSeconds
+    cacheSeconds = work.requests * 0.25e-6 + work.siteWindows * 100e-6 + work.rankedFiles * 20e-9
+    seconds = work.sessions * RunTime.Cost.drawnVisit + cacheSeconds + RunTime.ingest(in: scenario) + RunTime.Cost.run
     gigabytes = (35e6 + work.titles * 300 + work.placementBytes + work.cacheBytes + work.siteWindows * 2e3) / 1e9
   }
 }

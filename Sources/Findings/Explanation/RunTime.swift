@@ -1,3 +1,4 @@
+import IngestModel
 import CDNCore
 package import PlatformCore
 package import Scenarios
@@ -14,16 +15,23 @@ package struct RunTime {
   let row: ExplanationRow
 
   /// CPU seconds for each unit of work.
-  private enum Cost {
+  enum Cost {
+    /// Reading the scenario and its media, and writing the page.
+    static let run = 0.4
     static let exactSegment = 2e-6
-    static let playedSegment = 0.5e-6
-    static let drawnVisit = 2.5e-6
-    static let visitSegment = 27e-9
-    static let historyRequest = 0.3e-6
+    static let playedSegment = 0.45e-6
+    /// At a site that plays everyone, with its checkpoints and some exact windows.
+    static let validatedSegment = 0.7e-6
+    static let liveSegment = 2e-6
+    static let livePiece = 0.5e-6
+    static let encodingTask = 1.6e-6
+    static let drawnVisit = 1.6e-6
+    static let visitSegment = 18e-9
+    static let historyRequest = 0.16e-6
     /// With its fetches in flight, and their load on the upstream links.
-    static let runRequest = 1e-6
-    static let backEndSession = 70e-6
-    static let siteSnapshot = 370e-6
+    static let runRequest = 0.4e-6
+    static let backEndSession = 55e-6
+    static let siteSnapshot = 280e-6
   }
 
   package init(scenario: Scenario, pattern: SegmentPattern, sample: ViewerSample) {
@@ -53,9 +61,6 @@ package struct RunTime {
     let perSession = audience.sessionS / demand.segmentS
     let historyRequests = history.replayedSessions * (perSession / rate + (rate > 1 ? 1 : 0))
     let played = sample.playedShare(of: scenario)
-    let viewers =
-      scenario.runsFast
-      ? segments * (played * Cost.playedSegment + (1 - played) * Cost.visitSegment) : segments * Cost.exactSegment
     let requests = scenario.runsFast ? segments / rate + sessions : 0
     let snapshots = Double(scale.keptSites) * (scenario.duration / scenario.output.interval) * Cost.siteSnapshot
     let cache = scenario.cdn.edge.cache
@@ -64,10 +69,38 @@ package struct RunTime {
     let lookups = requests * Cost.runRequest + historyRequests * Cost.historyRequest
     cacheSeconds = lookups * factor + history.drawnSessions * Cost.drawnVisit + snapshots
     let backEnd = scenario.services == nil ? 0 : sessions * scale.toldShare / scale.keptShare * Cost.backEndSession
-    seconds = viewers + cacheSeconds + backEnd
+    let playedSegment = sample.sampledSites > 0 ? Cost.playedSegment : Cost.validatedSegment
+    let segment =
+      scenario.runsFast
+      ? played * playedSegment + (1 - played) * Cost.visitSegment : Cost.exactSegment * (isPlain ? 1 : 2.5)
+    // Without days of history, the bill needs a day of visits.
+    let billedDay = scenario.cdn.history < .day * 2 ? scenario.sessionsPerDay * scale.keptShare * Cost.drawnVisit : 0
+    let others = Self.live(in: scenario) * scale.keptShare + Self.ingest(in: scenario) + Cost.run
+    seconds = segments * segment + cacheSeconds + backEnd + billedDay + others
     row = ExplanationRow(
       "run_time", "CPU s", seconds,
-      "played segments, visits, cache requests, history and back-end sessions, each at its cost on one server core",
-      caution: "machines differ; full links, failures and live channels run exactly, which takes several times as long")
+      "segments, visits, cache requests, history, back-end sessions and encoding tasks, each at its cost on one server core",
+      caution: "machines differ; full links and failures run exactly, which takes several times as long")
+  }
+
+  /// The time for the live viewers of the whole platform.
+  private static func live(in scenario: Scenario) -> Double {
+    scenario.live.reduce(0) { sum, channel in
+      let onAir = scenario.timeOnAir(of: channel)
+      let arrival = channel.audience.at.map { scenario.moment(SimDuration(nanoseconds: $0)) } ?? onAir.begins
+      let watched = max(0, min(onAir.ends.seconds, scenario.duration.seconds) - arrival.seconds)
+      let perSecond = Cost.liveSegment / channel.segment.seconds + Cost.livePiece / channel.piece.seconds
+      return sum + Double(channel.audience.viewers) * watched * perSecond
+    }
+  }
+
+  /// The time for the regular uploads.
+  static func ingest(in scenario: Scenario) -> Double {
+    guard let ingest = scenario.ingest else { return 0 }
+    let lengths = ingest.source.lengths
+    let titleS = lengths.map { $0.share * $0.mean.seconds }.reduce(0, +) / lengths.map(\.share).reduce(0, +)
+    let taskS = (ingest.chunks.shortest + ingest.chunks.longest).seconds / 2 * Double(ingest.chunks.perTask)
+    let files = Double(ingest.encoding.renditions.count * ingest.encoding.codecs.count)
+    return ingest.uploadsPerSecond * scenario.duration.seconds * files * titleS / taskS * Cost.encodingTask
   }
 }

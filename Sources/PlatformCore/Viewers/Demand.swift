@@ -56,7 +56,7 @@ package struct Demand: Sendable {
 
 extension Scenario {
   /// The mean daily number of regular sessions of the whole platform.
-  var sessionsPerDay: Double {
+  package var sessionsPerDay: Double {
     RecordSchedule(self)?.sessionsPerDay ?? Double(viewers.memberships) * viewers.sessionsPerDay
   }
 

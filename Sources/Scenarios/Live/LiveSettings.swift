@@ -349,7 +349,7 @@ extension Scenario {
   }
 
   /// When a channel begins, or the run if it has been on before, and when it is over.
-  func timeOnAir(of channel: LiveChannelSettings) -> (begins: SimTime, ends: SimTime) {
+  package func timeOnAir(of channel: LiveChannelSettings) -> (begins: SimTime, ends: SimTime) {
     let begins = channel.start.map { moment(SimDuration(nanoseconds: $0)) } ?? .zero
     return (begins, channel.length.map { begins + SimDuration(nanoseconds: $0) } ?? .distantFuture)
   }
