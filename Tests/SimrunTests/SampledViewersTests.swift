@@ -111,7 +111,7 @@ struct SampledViewersTests {
     }
     for metric in ["search,all,requests", "search,all,waiting_mean", "gateway,all,late_answers"] {
       let values = try tables.map {
-        try #require(Double($0.components(separatedBy: ",\(metric),")[1].prefix { $0 != "," }))
+        try #require(Double($0.components(separatedBy: ",\(metric),,")[1].prefix { $0 != "\n" }))
       }
       #expect(values[0] > 1_000 && abs(values[1] / values[0] - 1) < 0.05, "\(metric): \(values)")
     }

@@ -149,7 +149,9 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
   ///
   /// Placed files and prefixes are looked up by `key` itself. The request spills to the next server as often as recent
   /// ones did.
-  package func peek(_ key: SegmentKey, standIn: SegmentKey, findsCause: Bool, now: Int64) -> CacheAnswer {
+  ///
+  /// It is mutating only so that callers do not copy the servers.
+  package mutating func peek(_ key: SegmentKey, standIn: SegmentKey, findsCause: Bool, now: Int64) -> CacheAnswer {
     if isPlain { return CacheAnswer(caches[0].peek(key, standIn: standIn, findsCause: findsCause)) }
     guard let (holder, server) = likelyTakers(of: standIn, now: now) else { return .unserved }
     var answer = CacheAnswer(caches[server].peek(key, standIn: standIn, findsCause: findsCause))
@@ -165,7 +167,7 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
     holder(of: key).map { caches[$0].wouldStore(key, bytes: bytes, earlierMisses: earlierMisses) } ?? false
   }
 
-  /// Prepares for a request for each key, which then does not wait for memory; overwrites the keys.
+  /// Prepares for a request for each key, which then does not wait for memory; keeps the keys that may miss.
   package func preloadRequests(_ keys: inout [SegmentKey]) { if count == 1 { caches[0].preloadRequests(&keys) } }
 
   /// Whether the policy wants to be told of sessions.

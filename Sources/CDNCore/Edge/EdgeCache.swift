@@ -272,20 +272,42 @@ public struct EdgeCache: ~Copyable, Sendable {
     return SegmentKey(rawValue: key.rawValue & ~0xFF_FFFF | UInt64(number))
   }
 
-  /// Loads what a request for each key will read; overwrites the keys.
+  /// Loads what a request for each key will read, and keeps the keys that may miss.
   func preloadRequests(_ keys: inout [SegmentKey]) {
-    guard storesOnMiss else { return }
-    prefetching?.preload(keys.map { name(of: $0) })
-    for index in keys.indices { keys[index] = dense(keys[index]) }
-    if other == nil { reactive.preloadLookups(&keys) }
-    seen.preload(&keys)
+    guard storesOnMiss else { return keys.removeAll { placed.contains($0) } }
+    let names = names(of: keys)
+    if let prefetching {
+      prefetching.preload(names)
+    } else {
+      Self.keepMisses(of: &keys, slots: reactive.preloadLookups(names))
+    }
+    seen.runs.preload(keys.map { SeenSegments.run(of: dense($0)) })
   }
 
-  /// Loads what a `peek` of each key will read; returns the keys that would miss.
+  private func names(of keys: [SegmentKey]) -> [SegmentKey] {
+    var names = keys
+    for index in names.indices { names[index] = name(of: names[index]) }
+    return names
+  }
+
+  private static func keepMisses(of keys: inout [SegmentKey], slots: [Int32]) {
+    var misses = 0
+    for (index, slot) in slots.enumerated() {
+      keys[misses] = keys[index]
+      misses &+= slot < 0 ? 1 : 0
+    }
+    keys.removeLast(keys.count - misses)
+  }
+
+  /// Loads what a `peek` of each key will read; returns the keys that may miss.
   func preload(_ keys: [SegmentKey]) -> [SegmentKey] {
-    let names = keys.map { name(of: $0) }
-    if let prefetching { prefetching.preload(names) } else { reactive.slab.preload(names) }
-    return keys.filter { !contains($0) }
+    guard storesOnMiss, other == nil else {
+      prefetching?.preload(names(of: keys))
+      return keys.filter { !contains($0) }
+    }
+    var keys = keys
+    Self.keepMisses(of: &keys, slots: reactive.slab.preload(names(of: keys)))
+    return keys
   }
 
   /// Drops everything, as after a failure that lost the disks.

@@ -6,18 +6,15 @@ protocol PrefetchingStore: AnyObject, Sendable {
 }
 
 extension LRUCache {
-  /// Loads what a `lookup` of each key will change, and keeps only the keys that would miss.
-  func preloadLookups(_ keys: inout [SegmentKey]) {
-    guard count > 0 else { return }
+  /// Loads what a `lookup` of each key will change; returns the hints of `KeyedSlab.preload`.
+  func preloadLookups(_ keys: [SegmentKey]) -> [Int32] {
     let slots = slab.preload(keys)
-    var misses = 0
-    for (index, slot) in slots.enumerated() {
-      slab.load(slot: slab[max(0, slot)].newer)
-      slab.load(slot: slab[max(0, slot)].older)
-      keys[misses] = keys[index]
-      misses &+= slot < 0 ? 1 : 0
+    guard count > 0 else { return slots }
+    for slot in slots {
+      slab.prefetch(slot: slab[max(0, slot)].newer)
+      slab.prefetch(slot: slab[max(0, slot)].older)
     }
-    keys.removeLast(keys.count - misses)
+    return slots
   }
 
   /// Starts to load what the next eviction will change.

@@ -55,12 +55,6 @@ struct SeenSegments: ~Copyable, Sendable {
     return runs[slot].refused & bit == 0 ? .seen : .refused
   }
 
-  /// Loads what `state` will read for each key; overwrites the keys.
-  func preload(_ keys: inout [SegmentKey]) {
-    for index in keys.indices { keys[index] = Self.run(of: keys[index]) }
-    runs.preload(keys)
-  }
-
   /// Notes that the object was offered, and whether it was refused.
   @usableFromInline
   mutating func note(_ key: SegmentKey, refused: Bool) {

@@ -120,7 +120,7 @@ public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
 
   /// Loads a record, which may span two cache lines; the slot may be -1.
   @inline(__always)
-  func load(slot: Int32) {
+  private func load(slot: Int32) {
     let record = UnsafeRawPointer(records + Int(slot & ~(slot >> 31)))
     load_line(record)
     load_line(record + MemoryLayout<Record>.size - 1)

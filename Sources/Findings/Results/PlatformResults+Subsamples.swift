@@ -55,9 +55,11 @@ extension PlatformResults {
   /// The subsamples of some sites, each weighted so that it stands for all their viewers; none if they kept none.
   func viewerSubsamples(of places: [SiteResults]) -> [ViewerSubsample] {
     guard places.allSatisfy({ !$0.sampling.subsamples.isEmpty }) else { return [] }
+    let byRate = Dictionary(grouping: places.map(\.sampling), by: \.rate).sorted { $0.key < $1.key }
     return (0..<ViewerSubsample.count).map { number in
-      places.reduce(into: ViewerSubsample()) { all, site in
-        all.add(site.sampling.subsamples[number], weight: site.sampling.rate * ViewerSubsample.count)
+      byRate.reduce(into: ViewerSubsample()) { all, sites in
+        let sum = sites.value.reduce(into: ViewerSubsample()) { $0.add($1.subsamples[number], weight: 1) }
+        all.add(sum, weight: sites.key * ViewerSubsample.count)
       }
     }
   }

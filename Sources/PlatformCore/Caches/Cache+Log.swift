@@ -22,7 +22,11 @@ extension Cache {
     var announced = end == nil && servers.hasPlugin && workingShare >= 1 ? 0 : log.count
     for (index, entry) in log.enumerated() {
       if index >= announced { announced += max(1, announce(log[index...])) }
-      if index.isMultiple(of: Self.batch) { preload(log[index...].prefix(Self.batch), keys: &keys) }
+      if index.isMultiple(of: Self.batch) {
+        preload(log[index...].prefix(Self.batch), keys: &keys)
+        // The time of a fetch depends on what the next tier has.
+        if end != nil { _ = parent?.servers.preload(keys) }
+      }
       if pending.nextArrival <= entry.at { completeFetches(through: entry.at) }
       if tracksLoads { loads.release(through: entry.at, &servers) }
       let (needed, answer) = take(entry)
@@ -66,7 +70,7 @@ extension Cache {
   /// Entries whose table rows are loaded together: so few that these stay in the first-level cache.
   private static var batch: Int { 64 }
 
-  /// - Parameter keys: working memory.
+  /// - Parameter keys: gets those that may miss.
   private func preload(_ entries: ArraySlice<LoggedRequest>, keys: inout [SegmentKey]) {
     keys.removeAll(keepingCapacity: true)
     for entry in entries where entry.kind != .sessionStart {

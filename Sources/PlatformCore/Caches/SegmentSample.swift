@@ -103,6 +103,14 @@ package struct SegmentSample: Sendable {
     return behind == 0 ? key.segment : key.segment + rate - behind
   }
 
+  /// The same for a request that is logged neither as a sample nor as a probe; `nil` for one that may be.
+  @inline(__always)
+  func next(afterUnsampled key: SegmentKey) -> Int? {
+    guard key.segment >= Self.probedSegments else { return nil }
+    let next = next(from: key)
+    return next > key.segment ? next : nil
+  }
+
   /// Whether a request is in the sample.
   @inline(__always)
   func contains(_ key: SegmentKey) -> Bool { next(from: key) == key.segment }

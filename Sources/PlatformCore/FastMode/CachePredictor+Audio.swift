@@ -23,7 +23,7 @@ extension CachePredictor {
     tally[.audioRequests] &+= Int64(count)
     let reach =
       prefetchDepth == 0 ? count : min(count + prefetchDepth, catalog.segments(ofTitle: key.title) - key.segment)
-    cache.sample.forEach(from: key, count: reach, entersFile: false) { sampled, position in
+    sample.forEach(from: key, count: reach, entersFile: false) { sampled, position in
       if prefetchDepth > 0, position > 0 {
         log.append(LoggedRequest(sampled, .prefetch, at: time(max(0, position - prefetchDepth))))
       }
@@ -33,7 +33,7 @@ extension CachePredictor {
 
   /// While fetches are exact: has the audio beside a fetched video segment fetched too, unless the cache seems to have it.
   mutating func fetchAudio(_ key: SegmentKey, through node: CacheNode, at now: SimTime, _ outbox: inout Outbox) {
-    let standIn = cache.sample.standIn(for: key, segments: catalog.segments(ofTitle: key.title)).key
+    let standIn = sample.standIn(for: key, segments: catalog.segments(ofTitle: key.title)).key
     var answer = Answer(source: CacheSource(cache.peek(key, standIn: standIn, at: now)))
     if answer.source == .fetch { _ = share(standIn, &answer, at: now) }
     guard answer.source == .fetch || !cache.isUp(serverOf: key) else { return }

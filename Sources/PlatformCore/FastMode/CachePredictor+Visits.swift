@@ -12,28 +12,41 @@ extension CachePredictor {
   private static var mostSegmentsAtOnce: Int { 64 }
 
   /// Loads the samples that visits will read before `end` into the processor's cache, all together.
-  mutating func preload(for runs: UnsafeBufferPointer<VisitRun>, before end: SimTime) {
-    let (sample, catalog) = (cache.sample, catalog)
+  mutating func preload(
+    for runs: UnsafeBufferPointer<VisitRun>, before end: SimTime, _ answers: borrowing SampleAnswers
+  ) {
+    let (sample, catalog) = (sample, catalog)
     var keys: [SegmentKey] = []
     keys.reserveCapacity(runs.count)
     for run in runs where run.playback.at < end {
       var position = run.entersFile ? 0 : Int(run.held.end) - run.next.segment
       while position >= 0, position < run.count, run.time(ofSegment: position) < end {
-        let read = sample.standIn(
-          for: run.next.advanced(by: position), segments: catalog.segments(ofTitle: run.next.title))
+        let key = run.next.advanced(by: position)
+        if let next = sample.next(afterUnsampled: key), answers.hasEnough(for: key.representation) {
+          position = next - run.next.segment
+          continue
+        }
+        let read = sample.standIn(for: key, segments: catalog.segments(ofTitle: key.title))
         if read.key != keys.last { keys.append(read.key) }
         position = read.end - run.next.segment
       }
     }
-    for key in keys { catalog.preloadSize(of: key) }
-    for cache in sequence(first: cache, next: \.parent) { keys = cache.servers.preload(keys) }
+    for tier in sequence(first: cache, next: \.parent) {
+      keys = tier.servers.preload(keys)
+      if tier === cache { for key in keys { catalog.preloadSize(of: key) } }
+    }
+  }
+
+  /// Room for the answers of a window; none where the answer depends on the position in the file.
+  func makeSampleAnswers() -> SampleAnswers {
+    SampleAnswers(representations: isPlain && prefixSegments == 0 ? catalog.representationCount : 0)
   }
 
   /// Serves the next requests of a visit, and advances it.
   ///
   /// All segments for which a held answer stands are taken at once.
   @inline(__always)
-  mutating func request(_ count: Int, of run: inout VisitRun) {
+  mutating func request(_ count: Int, of run: inout VisitRun, _ answers: inout SampleAnswers) {
     if let file = run.audioFile { logAudio(from: run.next.inFile(file), count: count) { run.time(ofSegment: $0) } }
     var left = count
     while left > 0 {
@@ -45,9 +58,17 @@ extension CachePredictor {
         run.held.next += Int32(taken)
         tally.count(answer.outcome, bytes: bytes, requests: Int64(taken))
         if answer.source == .fetch, !answer.isCoalesced { fetch(taken, of: run, bytes: bytes) }
+      } else if key.title < firstPremiere, answers.hasEnough(for: key.representation),
+        let end = sample.next(afterUnsampled: key)
+      {
+        run.held.hold(answers.next(for: key.representation), from: key, to: end, version: version)
+        continue
       } else {
         transferTime = run.download.step
         _ = requestInFull(key, bytes: Int64(run.segmentBytes), &run.held, at: run.time(ofSegment: 0))
+        if key.title < firstPremiere, Int(run.held.end) - key.segment == sample.rate {
+          answers.add(run.held.answer, for: key.representation)
+        }
       }
       run.advance(by: taken)
       left -= taken

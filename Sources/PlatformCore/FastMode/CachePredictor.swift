@@ -39,6 +39,8 @@ struct CachePredictor {
 
   unowned(unsafe) let cache: Cache
   unowned(unsafe) let catalog: Catalog
+  let sample: SegmentSample
+  private(set) var prefixSegments = 0
   private let path: FetchPath
   private let diskLatency: SimDuration
   let prefetchDepth: Int
@@ -75,6 +77,7 @@ struct CachePredictor {
   init(_ cache: Cache, prefetchDepth: Int) {
     (self.cache, path, diskLatency, self.prefetchDepth) = (cache, cache.path, cache.diskLatency, prefetchDepth)
     catalog = cache.catalog
+    sample = cache.sample
     (firstPremiere, logsSessionStarts) = (cache.catalog.regularCount, cache.countsSessions)
   }
 
@@ -82,6 +85,7 @@ struct CachePredictor {
   mutating func beginWindow(fetchesAreExact: Bool) {
     self.fetchesAreExact = fetchesAreExact
     fetched = SegmentTable()
+    prefixSegments = cache.servers.prefixSegments
 
     version = sequence(first: cache, next: \.parent).reduce(0) { $0 &+ $1.version }
     isDegraded = cache.workingShare < 1
@@ -120,7 +124,7 @@ struct CachePredictor {
     var (answer, rest) =
       prefetchDepth > 0 ? requestAndPrefetch(key, &held, at: now) : follow(key, &held, as: .demand, at: now)
     if isDegraded, !cache.isUp(serverOf: key) {
-      let isTracked = answer.source == .fetch && (key.title >= firstPremiere || cache.sample.contains(key))
+      let isTracked = answer.source == .fetch && (key.title >= firstPremiere || sample.contains(key))
       if fetchesAreExact || !isTracked { answer.isCoalesced = false }
       answer.source = .fetch
       if !fetchesAreExact, !isTracked { (answer, rest) = trackMiss(key, answer, at: now) }
@@ -152,7 +156,7 @@ struct CachePredictor {
   /// An exact fetch has ended: with the segment, with the word that the copy is current, or in vain (`nil`).
   mutating func fetchEnded(_ key: SegmentKey, _ outcome: SegmentReply.Outcome?, at now: SimTime) {
     if outcome == .segment { tally.countFetch(bytes: catalog.bytes(of: key), segments: catalog.isAudio(key) ? 0 : 1) }
-    guard cache.sample.contains(key) else { return }
+    guard sample.contains(key) else { return }
     log.append(LoggedRequest(key, outcome == nil ? .cancellation : .arrival, at: now))
     if outcome == .segment { remember(key, isRevalidation: false, from: now, to: now) }
   }
@@ -173,15 +177,13 @@ struct CachePredictor {
   private mutating func read(
     _ key: SegmentKey, _ held: inout HeldAnswer, as kind: LoggedRequest.Kind, at now: SimTime
   ) -> (Answer, SimDuration?) {
-    var (standIn, end) = cache.sample.standIn(for: key, segments: catalog.segments(ofTitle: key.title))
+    var (standIn, end) = sample.standIn(for: key, segments: catalog.segments(ofTitle: key.title))
     let isRequested = standIn == key || standIn.isWhole && key.segment < SegmentSample.probedSegments
     let (answer, rest) = look(key, standIn: standIn, as: isRequested ? kind : nil, at: now)
-    if answer.outcome == .pinnedHit, key.segment < cache.servers.prefixSegments {
-      end = min(end, cache.servers.prefixSegments)
+    if answer.outcome == .pinnedHit, key.segment < prefixSegments {
+      end = min(end, prefixSegments)
     }
-    (held.representation, held.version) = (UInt8(key.representation), version)
-    (held.end, held.answer) = (Int32(end), answer)
-    held.answer.isAwaited = false
+    held.hold(answer, from: key, to: end, version: version)
     guard !isRequested, answer.source == .fetch, key.title >= firstPremiere else { return (answer, rest) }
     return trackMiss(key, answer, at: now)
   }
@@ -275,7 +277,7 @@ struct CachePredictor {
     var (answer, rest) = (held.answer, SimDuration?.none)
     if !continues {
       (answer, rest) = follow(key, &held, as: .demand, at: now)
-    } else if cache.sample.contains(key) {
+    } else if sample.contains(key) {
       (answer, rest) = look(key, standIn: key, as: .demand, at: now)
     } else if now < held.nextReadyAt {
       (answer.source, answer.isCoalesced, rest) = (.fetch, true, held.nextReadyAt - now)
@@ -285,7 +287,7 @@ struct CachePredictor {
     held.lastRequested = Int32(key.segment)
     let count = min(prefetchDepth, cache.catalog.segments(ofTitle: key.title) - 1 - key.segment)
     guard count > 0 else { return (answer, rest) }
-    cache.sample.forEach(from: key.advanced(by: 1), count: count, entersFile: false) { target, _ in
+    sample.forEach(from: key.advanced(by: 1), count: count, entersFile: false) { target, _ in
       log.append(LoggedRequest(target, .prefetch, at: now))
     }
     for distance in stride(from: continues ? prefetchDepth : 1, through: count, by: 1) {

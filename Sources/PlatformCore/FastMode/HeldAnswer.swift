@@ -18,6 +18,16 @@ struct HeldAnswer: BitwiseCopyable {
   init() {}
 
   @inline(always)
+  mutating func hold(_ answer: CachePredictor.Answer, from key: SegmentKey, to end: Int, version: UInt8) {
+    representation = UInt8(key.representation)
+    next = Int32(key.segment)
+    self.end = Int32(end)
+    self.version = version
+    self.answer = answer
+    self.answer.isAwaited = false
+  }
+
+  @inline(always)
   func covers(_ key: SegmentKey, version: UInt8) -> Bool {
     key.segment == next && next < end && key.representation == representation && self.version == version
   }

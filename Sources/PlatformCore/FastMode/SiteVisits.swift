@@ -27,8 +27,9 @@ final class SiteVisits {
     var totals: Totals
     var departures: [SimTime]
     var titles: RankedPlays
+    var answers: SampleAnswers
 
-    func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> Admission {
+    mutating func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> Admission {
       entrance.admission(of: plan, at: now, &stream)
     }
 
@@ -46,7 +47,7 @@ final class SiteVisits {
     }
 
     mutating func prepare(for runs: UnsafeBufferPointer<VisitRun>, before end: SimTime) {
-      predictor.preload(for: runs, before: end)
+      predictor.preload(for: runs, before: end, answers)
     }
 
     @inline(__always)
@@ -54,7 +55,7 @@ final class SiteVisits {
       totals.requests += Int64(count)
       let bytes = Int64(run.segmentBytes) * Int64(count)
       titles.count(bytes: bytes, of: run.next.title)
-      predictor.request(count, of: &run)
+      predictor.request(count, of: &run, &answers)
       totals.codecBytes[Int(run.codec)] += bytes
       if !run.isAbandoned {
         (totals.segments, totals.segmentBytes) = (totals.segments + Int64(count), totals.segmentBytes + bytes)
@@ -106,7 +107,8 @@ final class SiteVisits {
     guard let predictor = site.requests.predictor.take() else { preconditionFailure("only fast mode has visits") }
     var sink = Sink(
       entrance: site.entrance, window: window, predictor: predictor,
-      totals: totals, departures: departures, titles: site.audience.observer.titles)
+      totals: totals, departures: departures, titles: site.audience.observer.titles,
+      answers: predictor.makeSampleAnswers())
     departures = []
     body(&sink)
     site.audience.observer.titles = sink.titles

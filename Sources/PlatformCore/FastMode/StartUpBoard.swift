@@ -23,22 +23,27 @@ final class StartUpBoard: @unchecked Sendable {
   /// Courses of one kind from which one is drawn for a viewer who came at a time.
   private static let neighbours = 16
   /// By arrival: of those who begin a title, and of those who resume one.
-  private var courses: [[Course]] = [[], []]
+  @exclusivity(unchecked) private var courses: [[Course]] = [[], []]
+  /// Their arrival times, apart for a faster search.
+  @exclusivity(unchecked) private var arrivals: [[SimTime]] = [[], []]
 
   /// Takes over the courses that ended since the last time; what was known stays where nothing new is.
   func replace(with new: [Course]) {
     for kind in 0...1 {
       let found = new.filter { $0.resumes == (kind == 1) }
       if !found.isEmpty { courses[kind] = found.sorted { $0.arrivedAt < $1.arrivedAt } }
+      arrivals[kind] = courses[kind].map(\.arrivedAt)
     }
   }
 
   /// The course of somebody who came at about the same time; `nil` where nobody has come yet.
   func course(at time: SimTime, resumes: Bool, _ stream: inout RandomStream) -> Course? {
-    let known = courses[resumes ? 1 : 0].isEmpty ? courses[resumes ? 0 : 1] : courses[resumes ? 1 : 0]
+    let own = resumes ? 1 : 0
+    let kind = arrivals[own].isEmpty ? 1 - own : own
+    let known = arrivals[kind]
     guard !known.isEmpty else { return nil }
-    let next = known.partitioningIndex { $0.arrivedAt >= time }
+    let next = known.partitioningIndex { $0 >= time }
     let first = max(0, min(next - Self.neighbours / 2, known.count - Self.neighbours))
-    return known[first + stream.below(min(Self.neighbours, known.count))]
+    return courses[kind][first + stream.below(min(Self.neighbours, known.count))]
   }
 }

@@ -62,7 +62,7 @@ struct VisitLog: VisitSink, Sendable {
 
   /// Where the totals of a run begin in `allTotals`; 0 for the edge.
   @inline(__always)
-  private func offset(of side: TitleSide?) -> Int {
+  private mutating func offset(of side: TitleSide?) -> Int {
     guard let side, !failedSides.contains(side) else { return 0 }
     return (1 + side.rawValue) * ends.count
   }

@@ -91,6 +91,8 @@ struct SessionPlanner {
   var live: LiveCrowd?
   /// `nil` if all titles are available.
   var publications: Publications?
+  /// Visits take their timing from templates, and need no round-trip time.
+  var needsRoundTrip = true
   private let titles: AliasTable
   private let isForeign: [Bool]
   private let accessSampler: AliasTable
@@ -129,7 +131,8 @@ struct SessionPlanner {
       recorded.map { Int($0.title) } ?? fixedTitle ?? currentTitle(of: visit, at: time) ?? titles.sample(&titleDraw)
     catalog.prefetch(title: title)
     let accessClass = accessSampler.sample(&stream)
-    let roundTrip = Self.roundTrip(roundTrip, &stream)
+    let roundTrip = needsRoundTrip ? Self.roundTrip(roundTrip, &stream) : .zero
+    if !needsRoundTrip { _ = stream.next() }
     let resumes = stream.uniform() < viewers.resumeShare
     let resumePoint = stream.uniform()
     let completes = stream.uniform() < viewers.completeShare

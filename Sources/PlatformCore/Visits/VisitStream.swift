@@ -5,7 +5,7 @@ import SimEngine
 /// What takes the visits of a `VisitStream`: the history, a site of a fast run, or the forecast of a site's traffic.
 protocol VisitSink {
   /// When the services let a session start.
-  func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> Admission
+  mutating func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> Admission
   /// A session has arrived; `firstRun` may lack its size, and is `nil` if the session requests nothing.
   mutating func session(_ plan: SessionPlan, from start: SimTime, to end: SimTime, firstRun: VisitRun?)
   /// The runs whose requests before `end` are about to be made.
@@ -15,7 +15,7 @@ protocol VisitSink {
 }
 
 extension VisitSink {
-  func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> Admission {
+  mutating func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> Admission {
     Admission(at: now, patience: plan.startupPatience)
   }
 
@@ -79,6 +79,7 @@ final class VisitStream: @unchecked Sendable {
     processes = demand.map { demand in
       var process = Process(demand: demand, played: rate.map { PlayedArrivals(oneIn: $0, of: demand.planner) })
       process.demand.planner.cmcdSample = 0
+      process.demand.planner.needsRoundTrip = false
       process.nextArrival = process.demand.arrivals.next().map { $0 + start }
       return process
     }
@@ -152,12 +153,14 @@ final class VisitStream: @unchecked Sendable {
   }
 
   private func arrive(_ process: inout Process, before end: SimTime, _ sink: inout some VisitSink) {
+    guard process.nextArrival ?? end < end else { return }
+    let planner = process.demand.planner
     while let at = process.nextArrival, at < end {
       let number = process.demand.arrivals.count
       let recorded = process.demand.arrivals.session
       process.nextArrival = process.demand.arrivals.next().map { $0 + start }
       if process.played?.contains(number) == true { continue }
-      arrived.append((process.demand.planner.plan(arrival: number, at: at, recorded: recorded), at))
+      arrived.append((planner.plan(arrival: number, at: at, recorded: recorded), at))
       if arrived.count == Self.sessionBatch { beginArrived(before: end, &sink) }
     }
   }
