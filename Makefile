@@ -1,4 +1,4 @@
-# make run    install what is missing, build, simulate one region of scenarios/peak.json
+# make run    install what is missing, build, simulate scenarios/peak.json
 # make test   the same set-up, then the tests of every module
 # make test-slow   the long statistical and fidelity studies: test functions whose names begin with `slowTier`
 # make test ONLY=PlatformTests   some of the tests (ONLY=A,B), and only what they need is built; from the second
@@ -36,10 +36,10 @@ PREFIX ?= /usr/local
 .PHONY: reference pictures
 
 run: build
-	.build/release/simrun scenarios/peak.json --set scale.fraction=0.1
+	.build/release/simrun scenarios/peak.json
 	@echo
-	@echo "That was one region of ten. Its report is reports/peak/report.html, with the CSV files beside it."
-	@echo "The whole platform:      .build/release/simrun scenarios/peak.json"
+	@echo "The report is reports/peak/report.html, with the CSV files beside it."
+	@echo "One region of ten:       .build/release/simrun scenarios/peak.json --set scale.fraction=0.1"
 	@echo "Compare cache policies:  .build/release/simrun compare scenarios/library.json \\"
 	@echo "                           --vary cdn.edge.policy=lru,s3fifo,hot-title-placement"
 

@@ -28,6 +28,10 @@ let isBuiltForTests = Context.environment["SIMRUN_TESTS"] != nil
 /// Settings of modules without hot loops: `unoptimised` when the Makefile builds them, optimised in a client's package.
 let cold = isBuiltForTests || Context.environment["SIMRUN_MAKE"] != nil ? unoptimised : []
 
+/// The Makefile's executable does without the run-time checks of exclusive access, which the tests keep.
+let unchecked: [SwiftSetting] =
+  Context.environment["SIMRUN_MAKE"] == nil ? [] : [.unsafeFlags(["-enforce-exclusivity=unchecked"])]
+
 /// No function's body stands in the interface, so that what imports the module is not built again when one changes.
 let opaque: [SwiftSetting] = [.unsafeFlags(["-disable-cmo", "-no-emit-module-separately-wmo"])]
 
@@ -40,7 +44,7 @@ let fileByFile: [SwiftSetting]? =
 
 /// - Parameter whenTested: further settings where it `isBuiltForTests`.
 func module(_ name: String, _ dependencies: [Target.Dependency] = [], whenTested: [SwiftSetting] = []) -> Target {
-  .target(name: name, dependencies: dependencies, swiftSettings: settings + (isBuiltForTests ? whenTested : []))
+  .target(name: name, dependencies: dependencies, swiftSettings: settings + (isBuiltForTests ? whenTested : unchecked))
 }
 
 /// A module without hot loops.
@@ -137,7 +141,7 @@ let package = Package(
     coldModule("Platform", ["PlatformCore", "Scenarios", "Findings", "PlayerModel", "SimEngine"]),
 
     // Studies run the platform; Reporting writes what they find.
-    coldModule("Reporting", ["SimEngine", "TextFormats", "CSQLite"]),
+    module("Reporting", ["SimEngine", "TextFormats", "CSQLite"], whenTested: unoptimised),
     coldModule(
       "Studies",
       [

@@ -229,6 +229,22 @@ struct ViewerSampleTests {
     #expect(abs(sampled.value("byte_hit_ratio") - whole.value("byte_hit_ratio")) < 0.01)
   }
 
+  // Exact mode is the reference, because the writes of played viewers reach the services a window late in fast mode.
+  @Test("sessions that are not played write their positions as in exact mode", arguments: [false, true])
+  func positions(inCluster: Bool) throws {
+    let services =
+      [
+        "duration=6min", "services={}",
+        #"failures=[{"at": "20:03", "what": "relational-primary", "duration": "2min"}]"#,
+        "services.relational.cache_hit=0", "services.relational.read_replicas=0", "services.relational.detection=100s",
+      ] + (inCluster ? [#"cluster={"masters": 3}"#] : [])
+    let runs = [try run(rate: 1, services + ["fidelity=exact"]), try run(rate: 31, services)]
+    let (component, metric) = inCluster ? ("cluster", "cluster_commands") : ("history", "requests")
+    let values = runs.map { $0.summary.first { $0.component == component && $0.metric == metric }?.value ?? .nan }
+    #expect(runs[1].value("viewer_sampled_sites") == 4)
+    #expect(abs(values[1] / values[0] - 1) < 0.05, "\(values)")
+  }
+
   @Test("the back end and the object store keep their load, and visits wait for services that fail")
   func backEnd() throws {
     let services = [
@@ -240,7 +256,7 @@ struct ViewerSampleTests {
     let (whole, sampled) = (try run(rate: 1, services), try run(rate: 31, services))
     #expect(sampled.value("fully_played_back_end") == 0 && whole.value("left_at_startup") > whole.value("sessions") / 4)
     for (component, metric) in [
-      ("gateway", "utilisation"), ("gateway", "requests_per_s"), ("history", "requests_per_s"),
+      ("gateway", "utilisation"), ("gateway", "requests_per_s"),
       ("object_store", "requests"), ("viewers", "concurrency_mean"),
     ] {
       let values = [whole, sampled].map {

@@ -39,8 +39,7 @@ public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
     records = reallocated(nil, byteCount: capacity * MemoryLayout<Record>.stride)
       .bindMemory(to: Record.self, capacity: capacity)
     bucketBits = max(4, Int.bitWidth - (capacity - 1).leadingZeroBitCount)
-    buckets = .allocate(capacity: 1 << bucketBits)
-    adviseHugePages(buckets, byteCount: MemoryLayout<Int32>.stride << bucketBits)
+    buckets = table(capacity: 1 << bucketBits, filled: 1 << bucketBits)
     buckets.initialize(repeating: -1, count: 1 << bucketBits)
   }
 
@@ -50,7 +49,7 @@ public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
 
   deinit {
     release(records)
-    buckets.deallocate()
+    release(buckets)
   }
 
   /// Slots below this number have been used at least once.
@@ -194,8 +193,7 @@ public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
     let old = buckets
     let oldCount = 1 << bucketBits
     bucketBits += 1
-    buckets = .allocate(capacity: 1 << bucketBits)
-    adviseHugePages(buckets, byteCount: MemoryLayout<Int32>.stride << bucketBits)
+    buckets = table(capacity: 1 << bucketBits, filled: 1 << bucketBits)
     buckets.initialize(repeating: -1, count: 1 << bucketBits)
     for index in 0..<oldCount {
       var slot = old[index]
@@ -207,17 +205,17 @@ public struct KeyedSlab<Record: KeyedRecord>: ~Copyable, @unchecked Sendable {
         slot = next
       }
     }
-    old.deallocate()
+    release(old)
   }
 
   /// A slab with the same records in the same slots.
   func copy() -> KeyedSlab {
     var copy = KeyedSlab()
-    copy.records = reallocated(copy.records, byteCount: capacity * MemoryLayout<Record>.stride)
-      .bindMemory(to: Record.self, capacity: capacity)
+    release(copy.records)
+    copy.records = table(capacity: capacity, filled: Int(used))
     copy.records.initialize(from: records, count: Int(used))
-    copy.buckets.deallocate()
-    copy.buckets = .allocate(capacity: 1 << bucketBits)
+    release(copy.buckets)
+    copy.buckets = table(capacity: 1 << bucketBits, filled: 1 << bucketBits)
     copy.buckets.initialize(from: buckets, count: 1 << bucketBits)
     (copy.capacity, copy.bucketBits) = (capacity, bucketBits)
     (copy.used, copy.firstFree, copy.held) = (used, firstFree, held)
@@ -267,6 +265,20 @@ func reallocated(_ block: UnsafeMutableRawPointer?, byteCount: Int) -> UnsafeMut
   guard let moved = realloc(block, byteCount) else { preconditionFailure("out of memory: \(byteCount) bytes") }
   adviseHugePages(moved, byteCount: byteCount)
   return moved
+}
+
+/// Memory for a table that is read at random, in huge pages as far as it fills most of them; `release` gives it back.
+@usableFromInline
+func table<Element>(capacity: Int, filled: Int) -> UnsafeMutablePointer<Element> {
+  let hugePage = 1 << 21
+  let hugeBytes = (filled * MemoryLayout<Element>.stride + hugePage * 3 / 8) / hugePage * hugePage
+  let byteCount = max(hugeBytes, capacity * MemoryLayout<Element>.stride)
+  var block: UnsafeMutableRawPointer?
+  guard posix_memalign(&block, hugeBytes > 0 ? hugePage : 16, byteCount) == 0, let block else {
+    preconditionFailure("out of memory: \(byteCount) bytes")
+  }
+  if hugeBytes > 0 { _ = madvise(block, hugeBytes, MADV_HUGEPAGE) }
+  return block.bindMemory(to: Element.self, capacity: capacity)
 }
 
 /// Asks for huge pages under a block of 8 MiB or more; a system that has none goes on with small ones.

@@ -68,7 +68,7 @@ extension Array where Element: BitwiseCopyable {
     @inline(__always) func digits(_ element: Element) -> Int { Int(time(element).nanoseconds &- first) &>> lowest }
     if indices.dropFirst().allSatisfy({ digits(self[$0 - 1]) <= digits(self[$0]) }) { return }
     // Where the elements with each value of the low digit begin, and those with each value of the high digit.
-    let starts = UnsafeMutablePointer<(low: Int, high: Int)>.allocate(capacity: mask + 2)
+    let starts = UnsafeMutablePointer<(low: UInt32, high: UInt32)>.allocate(capacity: mask + 2)
     let scratch = UnsafeMutableBufferPointer<Element>.allocate(capacity: count)
     defer {
       starts.deallocate()
@@ -84,12 +84,12 @@ extension Array where Element: BitwiseCopyable {
       starts[digit + 1].high &+= starts[digit].high
     }
     for element in self {
-      scratch.initializeElement(at: starts[digits(element) & mask].low, to: element)
+      scratch.initializeElement(at: Int(starts[digits(element) & mask].low), to: element)
       starts[digits(element) & mask].low &+= 1
     }
     withUnsafeMutableBufferPointer { sorted in
       for element in scratch {
-        sorted[starts[digits(element) &>> bits].high] = element
+        sorted[Int(starts[digits(element) &>> bits].high)] = element
         starts[digits(element) &>> bits].high &+= 1
       }
     }

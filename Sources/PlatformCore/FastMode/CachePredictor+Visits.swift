@@ -47,7 +47,14 @@ extension CachePredictor {
   /// All segments for which a held answer stands are taken at once.
   @inline(__always)
   mutating func request(_ count: Int, of run: inout VisitRun, _ answers: inout SampleAnswers) {
-    if let file = run.audioFile { logAudio(from: run.next.inFile(file), count: count) { run.time(ofSegment: $0) } }
+    if let file = run.audioFile {
+      if run.next.segment + count + prefetchDepth <= run.nextAudioSample {
+        tally[.audioRequests] &+= Int64(count)
+      } else {
+        logAudio(from: run.next.inFile(file), count: count) { run.time(ofSegment: $0) }
+        run.nextAudioSample = Int32(sample.next(from: run.next.inFile(file).advanced(by: count)))
+      }
+    }
     var left = count
     while left > 0 {
       let (key, answer) = (run.next, run.held.answer)

@@ -39,6 +39,8 @@ struct VisitRun: BitwiseCopyable {
   var entersFile = true
   /// Whether the downloads are abandoned, and repeated by another run in a lower quality.
   var isAbandoned = false
+  /// No audio segment from `next` up to this one is sampled.
+  var nextAudioSample: Int32 = 0
   /// What the caches are taken to answer, in a fast run.
   var held = HeldAnswer()
 

@@ -28,7 +28,10 @@ public protocol RunningTotals: Summable {
 extension RunningTotals {
   /// Adds what another place counted, counter by counter.
   public mutating func add(_ other: Self) {
-    Self.counters.forEach(&self, other) { counter, mine, theirs in counter.add(theirs, to: mine) }
+    Self.counters.forEach(&self, other) { counter, mine, theirs in
+      // Most counters are integers, which need no dynamic call.
+      if counter == Int64.self { Int64.add(theirs, to: mine) } else { counter.add(theirs, to: mine) }
+    }
   }
 
   /// Takes away what had been counted at an earlier moment, counter by counter.
@@ -134,8 +137,11 @@ extension SimDuration: Summable {
 /// Counters by kind, position by position; whatever one side lacks is zero there.
 extension Array: Summable where Element: Summable {
   /// Adds the counters at the same positions.
+  @_specialize(where Element == Int64)
   public mutating func add(_ other: [Element]) {
-    for index in indices.prefix(other.count) { self[index].add(other[index]) }
+    withUnsafeMutableBufferPointer { mine in
+      for index in 0..<Swift.min(mine.count, other.count) { mine[index].add(other[index]) }
+    }
     if other.count > count { self += other[count...] }
   }
 

@@ -13,6 +13,7 @@ public struct RandomStream: BitwiseCopyable, Sendable, RandomNumberGenerator {
   @usableFromInline var drawn: UInt64
 
   /// The stream of a key; with `antithetic`, the one whose uniforms are one minus those of the plain stream.
+  @inlinable
   public init(_ key: StreamKey, antithetic: Bool = false) {
     // The outputs of SplitMix64; four in a row are never all zero.
     s0 = StreamKey.mixed(key.bits &+ 0x9e37_79b9_7f4a_7c15)
@@ -38,7 +39,7 @@ public struct RandomStream: BitwiseCopyable, Sendable, RandomNumberGenerator {
   }
 
   /// The next 64 random bits.
-  @inlinable
+  @inlinable @inline(__always)
   public mutating func next() -> UInt64 {
     let sum = s0 &+ s3
     let result = ((sum &<< 23) | (sum &>> 41)) &+ s0
