@@ -9,7 +9,7 @@ struct OwnPolicyTests {
       "fidelity=fast", "warmup=1min", "scale.viewers=0.1", "network.origin_link=100Gbit/s",
       "network.edge_link=30Gbit/s",
       "cdn.history=10min", "failures=[]", "cdn.edge.disk=2GB", "cdn.sample_rate=3")
-    + ["--until", "6min", "--shadow", "--replications", "1"]
+    + ["--until", "6min", "--shadow"]
 
   private static func platform(_ settings: String...) -> [String] {
     [Tool.path("scenarios/smoke.json"), "--set", "cdn.edge.prefill=empty"] + settings.flatMap { ["--set", $0] }
@@ -28,8 +28,9 @@ struct OwnPolicyTests {
 
   private func call(_ arguments: String...) throws -> Tool.Result { try Tool.call(arguments, in: scratch.path) }
 
-  private func compare(_ platform: [String], _ arguments: String...) throws -> Tool.Result {
-    try Tool.call(["compare"] + platform + arguments + ["-o", "out"], in: scratch.path)
+  private func compare(_ platform: [String], repeats: Bool = false, _ arguments: String...) throws -> Tool.Result {
+    try Tool.call(
+      ["compare"] + platform + arguments + (repeats ? [] : ["--replications", "1"]) + ["-o", "out"], in: scratch.path)
   }
 
   private func records(_ text: String?) -> [[String: String]] {
@@ -61,7 +62,8 @@ struct OwnPolicyTests {
     ])
   func cacheRun(settings: [String]) throws {
     let result = try compare(
-      Self.weeks + settings.flatMap { ["--set", $0] }, "--plugin", "mine.py:LRU", "--vary",
+      Self.weeks + settings.flatMap { ["--set", $0] }, repeats: settings.count == 1, "--plugin", "mine.py:LRU",
+      "--vary",
       "cdn.edge.policy=lru,plugin:mine")
     #expect(result.status == 0, "\(result.errors)")
     let counts = try cacheCounts()
@@ -91,7 +93,8 @@ struct OwnPolicyTests {
     _ = try scratch.write("class Bad:\n\(methods)    def evict(self, _): \(body)\n", to: "bad.py")
     let timeout = body.contains("sleep") ? "5s" : "60s"
     let result = try compare(
-      Self.weeks, "--plugin", "bad.py", "--plugin-timeout", timeout, "--vary", "cdn.edge.policy=plugin:bad,lru,fifo")
+      Self.weeks, repeats: body == "return 12345", "--plugin", "bad.py", "--plugin-timeout", timeout, "--vary",
+      "cdn.edge.policy=plugin:bad,lru,fifo")
     #expect(result.status == 1 && result.errors.contains(words), "\(result.errors)")
     #expect(try Set(cacheCounts().keys) == ["cdn.edge.policy=lru", "cdn.edge.policy=fifo"])
     #expect(try scratch.files("out")["report.html"]?.contains("cdn.edge.policy=plugin:bad: left out") == true)

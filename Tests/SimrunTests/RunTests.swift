@@ -153,7 +153,7 @@ struct RunTests {
         Tool.path("scenarios/peak.json"), "--out", "\(scratch.path)/peak", "--jobs", "1", "--set",
         "cdn.history=0s", "--set", "scale.fraction=0.02",
         // Whether there are frames depends on how far the run comes.
-        "--set", "player.frame_sample=0",
+        "--set", "player.frame_sample=0", "--set", "viewers.sample_rate=1",
       ],
       meanwhile: { process in
         Tool.interrupt(process, onceLocked: "\(scratch.path)/peak")
