@@ -50,7 +50,7 @@ struct FastModeTests {
 
   @Test(
     "every cache setting runs in fast mode, and agrees with exact mode with and without sampling", arguments: settings)
-  func agrees(overrides: [String]) throws {
+  func slowTierAgrees(overrides: [String]) throws {
     let exact = try run(overrides)
     for rate in [1, 3] {
       let fast = try run(overrides + ["fidelity=fast", "cdn.sample_rate=\(rate)"])
@@ -108,7 +108,7 @@ struct FastModeTests {
       [#"live=[{"name": "news", "audience": {"viewers": 100}}]"#],
       [#"failures=[{"at": "20:03", "what": "regional-cache", "which": [0], "duration": "1min"}]"#],
     ])
-  func rollback(overrides: [String]) throws {
+  func slowTierRollback(overrides: [String]) throws {
     let fast = overrides + ["fidelity=fast", "cdn.sample_rate=3", "duration=6min", "cdn.history=20min"]
     let (plain, checked) = (try run(fast), try run(fast, checksRollback: true, jobs: 3))
     #expect(plain.isComplete && plain.digest == checked.digest)

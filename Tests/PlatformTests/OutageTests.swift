@@ -74,7 +74,7 @@ struct OutageTests {
   }
 
   @Test("edge sites ask past a lost regional cache, and all viewers get what they came for")
-  func lostRegional() throws {
+  func slowTierLostRegional() throws {
     let base = ["cdn.edge.disk=300MB", Self.regional, "network.origin_link=5Gbit/s"]
     let sound = try run(base)
     let failure = #"failures=[{ "at": "20:03", "what": "regional-cache", "which": [0], "duration": "3min" }]"#
@@ -93,7 +93,7 @@ struct OutageTests {
   }
 
   @Test("what the origin fails to give is asked for again", arguments: [true, false])
-  func failingOrigin(isTiered: Bool) throws {
+  func slowTierFailingOrigin(isTiered: Bool) throws {
     let failure = #"failures=[{ "at": "20:03", "what": "origin", "remaining": 0.5, "duration": "3min" }]"#
     // A link with room for all: nothing else makes anybody wait.
     let base =

@@ -86,7 +86,7 @@ struct RecordedDemandTests {
   }
 
   @Test("a week predicts the third week of a changing demand", arguments: ["lru", "hot-title-placement"])
-  func succession(policy: String) throws {
+  func slowTierSuccession(policy: String) throws {
     let settings = ["duration=21d", "warmup=14d", "cdn.edge.disk=2GB", "cdn.edge.policy=\(policy)"]
     let real = try run(TestRecord.changing(days: 21, releaseHour: 12), settings)
     let extended = try run(TestRecord.changing(days: 7, releaseHour: 12), settings)

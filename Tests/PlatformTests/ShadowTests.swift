@@ -18,7 +18,7 @@ struct ShadowTests {
   @Test(
     "a shadow has the hits, traffic and cost of a run of its own, with placement and failed caches",
     arguments: ["fidelity=fast", "fidelity=exact"])
-  func agrees(fidelity: String) throws {
+  func slowTierAgrees(fidelity: String) throws {
     let failures = """
       failures=[{"at": "20:03", "what": "edge-cache", "which": [0], "remaining": 0.25, "duration": "2min"},
         {"at": "20:05", "what": "regional-cache", "which": [0], "duration": "1min"}]

@@ -147,7 +147,7 @@ struct TiersTests {
   }
 
   @Test("what a cache can have, a cache of every tier can have")
-  func everyTier() throws {
+  func slowTierEveryTier() throws {
     let cache = #""memory": "500MB", "disk_latency": "5ms", "link": "1Gbit/s", "servers": 2"#
     let regional = "cdn.regional={ \(cache), \"disk\": \"1GB\", \"count\": 1 }"
     let base = ["cdn.edge.disk=200MB", "cdn.edge.prefill=empty", "warmup=0s"]

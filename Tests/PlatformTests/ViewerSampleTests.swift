@@ -170,7 +170,7 @@ struct ViewerSampleTests {
   @Test(
     "a full edge link and a failed site cost their viewers what they do when everyone is played",
     arguments: [([unequalLinks], "edge-1"), ([siteFailure], "edge-0"), ([siteFailure, "cdn.steering={}"], "edge-1")])
-  func trouble(overrides: [String], site: String) throws {
+  func slowTierTrouble(overrides: [String], site: String) throws {
     let (calm, whole, sampled) = (try run(rate: 1), try run(rate: 1, overrides), try run(rate: 31, overrides))
     #expect(sampled.value("viewer_sampled_sites") > 0 && sampled.value("viewer_sample_rate", entity: site) == 1)
     #expect(sampled.value("sampled_sites_over_link") == 0 && sampled.value("sampled_sites_steered") == 0)

@@ -46,7 +46,7 @@ struct CacheRunVerbTests {
   }
 
   @Test("a comparison warns of the configurations whose disks had not filled")
-  func coldComparison() throws {
+  func slowTierColdComparison() throws {
     let result = try Tool.call(
       ["compare"] + Self.platform.prefix(3) + [
         "--days", "2", "--set", "cdn.edge.prefill=empty", "--set", "catalog.titles=5000",

@@ -181,7 +181,7 @@ struct FitTests {
   }
 
   @Test("every command of docs/your-platform.md does what it should, in order")
-  func page() throws {
+  func slowTierPage() throws {
     let scratch = try Scratch()
     for name in ["muc1", "ber2"] {
       try FileManager.default.copyItem(

@@ -27,7 +27,7 @@ struct HeadroomTests {
   }
 
   @Test("a neighbour needs room for the failed site, and the advice can be applied")
-  func advice() throws {
+  func slowTierAdvice() throws {
     let scratch = try Scratch()
     let platform = try platform(in: scratch)
     let before = try links(platform, in: scratch)
@@ -60,7 +60,7 @@ struct HeadroomTests {
   }
 
   @Test("--set names one site of a table, and a wrong name is told")
-  func oneSite() throws {
+  func slowTierOneSite() throws {
     let scratch = try Scratch()
     let platform = try platform(in: scratch)
     #expect(

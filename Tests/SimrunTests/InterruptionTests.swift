@@ -86,7 +86,7 @@ struct InterruptionTests {
   }
 
   @Test("after signals at random moments, repeating the command gives the same bytes", arguments: studies)
-  func randomMoments(study: Study) throws { try check(study, seed: 1) }
+  func slowTierRandomMoments(study: Study) throws { try check(study, seed: 1) }
 
   @Test("the same holds for further seeds", arguments: studies, 2..<12 as Range<UInt64>)
   func slowTierRandomMoments(study: Study, seed: UInt64) throws { try check(study, seed: seed) }

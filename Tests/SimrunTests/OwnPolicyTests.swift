@@ -60,7 +60,7 @@ struct OwnPolicyTests {
       ["cdn.edge.admission=second-hit", "cdn.edge.ttl=1h"],
       [#"failures=[{"at":"19:00","what":"edge-site","duration":"10min"}]"#, "start=00:00", "viewers.premiere=null"],
     ])
-  func cacheRun(settings: [String]) throws {
+  func slowTierCacheRun(settings: [String]) throws {
     let result = try compare(
       Self.weeks + settings.flatMap { ["--set", $0] }, repeats: settings.count == 1, "--plugin", "mine.py:LRU",
       "--vary",
@@ -180,7 +180,7 @@ struct OwnPolicyTests {
   }
 
   @Test("a changed plug-in is run again")
-  func changed() throws {
+  func slowTierChanged() throws {
     let arguments = Self.weeks + ["--plugin", "mine.py", "--vary", "cdn.edge.policy=fifo,plugin:mine"]
     _ = try compare(arguments)
     #expect(try cacheCounts()["cdn.edge.policy=fifo"] != cacheCounts()["cdn.edge.policy=plugin:mine"])
@@ -215,7 +215,7 @@ struct OwnPolicyTests {
   }
 
   @Test("the bounds follow the ranking, and a huge disk reaches the infinite cache", arguments: [weeks, evening])
-  func bounds(platform: [String]) throws {
+  func slowTierBounds(platform: [String]) throws {
     let platform = platform.map { $0.hasPrefix("cdn.edge.disk") ? "seed=2" : $0 }
     let result = try compare(
       platform, "--bounds", "--vary", "cdn.edge.policy=fifo,video-aware", "--vary", "cdn.edge.disk=1GB,100TB")
@@ -242,7 +242,7 @@ struct OwnPolicyTests {
   }
 
   @Test("video-aware has the same results alone and beside others, for any number of threads, and leaves theirs alone")
-  func independence() throws {
+  func slowTierIndependence() throws {
     let platform = Self.weeks + ["--set", "cdn.history=6h"]
     _ = try compare(platform, "--vary", "cdn.edge.policy=s3fifo,video-aware", "-j", "1")
     let together = try cacheCounts()

@@ -93,7 +93,7 @@ struct PlayTests {
   }
 
   @Test("a catalog has the same traffic however its audio and its video are cut")
-  func catalogCuts() throws {
+  func slowTierCatalogCuts() throws {
     let (six, two) = (#"<S d="6000" r="3"/>"#, #"<S d="2000" r="11"/>"#)
     let even = try run(manifest(timeline: six, audio: six))
     #expect(even.errors.contains("estimated as bandwidth times duration"))

@@ -17,7 +17,7 @@ struct ReplacementTests {
     arguments: [
       (compare, "\(compare) --seed 5", 80), (sweep, "simrun sweep collect o", 60), (fit("muc1"), fit("ber2"), 20),
     ])
-  func fullDisk(first: String, second: String, blocks: Int) throws {
+  func slowTierFullDisk(first: String, second: String, blocks: Int) throws {
     let result = try Scratch.withReleases().shell(
       """
       (\(first)) > /dev/null; cp -R o before

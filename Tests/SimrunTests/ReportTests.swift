@@ -104,7 +104,7 @@ struct ReportPageTests {
   }
 
   @Test("a link that was full for minutes is named, though the mean over the sites was far from full")
-  func fullLink() throws {
+  func slowTierFullLink() throws {
     let scratch = try Scratch()
     func failure(_ remaining: String) -> String {
       #"failures=[{"at":"20:08","what":"edge-link","which":[0],"remaining":\#(remaining),"duration":"5min"}]"#

@@ -115,7 +115,7 @@ struct SafetyTests {
   }
 
   @Test("two runs into one folder do not mix: the second is told who writes there")
-  func locked() throws {
+  func slowTierLocked() throws {
     let scratch = try Scratch()
     let folder = "\(scratch.path)/shared"
     let first = try Tool.call(

@@ -118,7 +118,7 @@ struct SampledViewersTests {
   }
 
   @Test("explain expects less time and memory when fewer viewers are played")
-  func expectedCost() throws {
+  func slowTierExpectedCost() throws {
     func estimate(_ name: String, rate: String) throws -> Double {
       let result = try Tool.call(["explain", Tool.path("scenarios/peak.json"), "--set", "viewers.sample_rate=\(rate)"])
       let row = try #require(result.output.split(separator: "\n").first { $0.hasPrefix(name) })

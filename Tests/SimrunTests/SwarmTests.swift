@@ -37,7 +37,7 @@ struct SwarmTests {
   }
 
   @Test("findings come in the order of their seeds, and one seed alone tells the same")
-  func order() throws {
+  func slowTierOrder() throws {
     let arguments = ["swarm", Self.scenario, "--kind", "cluster", "--from", "3", "--seeds", "3"]
     let both = try Tool.call(arguments + ["--jobs", "2"])
     #expect(both.status == 0, "\(both.errors)")

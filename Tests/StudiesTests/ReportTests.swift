@@ -1,3 +1,4 @@
+import Findings
 import Reporting
 import SimEngine
 import Testing
@@ -52,7 +53,7 @@ struct ReportTests {
   }
 
   /// Ten minutes in which the origin's link fails, and one site after the other.
-  private func failures(_ scratch: TemporaryFolder) throws -> ResultFolder {
+  private func failures(_ scratch: TemporaryFolder, summary: [String] = []) throws -> ResultFolder {
     // Two viewers a second leave unserved from 120 s to 180 s, and 0.1 at any other time.
     let series = stride(from: 60, through: 600, by: 60).flatMap { t in
       ["\(t),viewers,all,left_per_s,1/s,\(t == 180 ? 2.1 : 0.1)"]
@@ -61,13 +62,21 @@ struct ReportTests {
         }
     }
     return try folder(
-      scratch, summary: [["viewers,all,sessions,,7"]], series: [series],
+      scratch, summary: [["viewers,all,sessions,,7"] + summary], series: [series],
       manifest: """
         {"scenario": {"duration": "10min", "failures": [
           {"at": "2min", "what": "origin-link", "duration": "1min"},
           {"at": "5min", "what": "edge-site", "which": ["south"], "duration": "1min"},
           {"at": "7min", "what": "edge-site", "which": ["north"], "duration": "1min"}]}}
         """)
+  }
+
+  @Test("a loss of two played viewers, at one in 60, is attributed to no failure")
+  func sampledLosses() throws {
+    let sample = [(Metrics.viewerSample.rate, 60), (Metrics.viewerSample.sampledSites, 2)]
+    let scratch = try TemporaryFolder()
+    let folder = try failures(scratch, summary: sample.map { "\($0.component),all,\($0.name),,\($1)" })
+    #expect(try RunReport(folder).page().page.html.contains("Failures: no increase in abandoned sessions"))
   }
 
   @Test("a page says what each failure cost, beyond those who leave at any time")

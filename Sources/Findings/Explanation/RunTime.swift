@@ -21,7 +21,7 @@ package struct RunTime {
     static let exactSegment = 2e-6
     static let playedSegment = 0.45e-6
     /// At a site that plays everyone, with its checkpoints and some exact windows.
-    static let validatedSegment = 0.7e-6
+    static let validatedSegment = 0.9e-6
     static let liveSegment = 2e-6
     static let livePiece = 0.5e-6
     static let encodingTask = 1.6e-6
@@ -72,7 +72,7 @@ package struct RunTime {
     let playedSegment = sample.sampledSites > 0 ? Cost.playedSegment : Cost.validatedSegment
     let segment =
       scenario.runsFast
-      ? played * playedSegment + (1 - played) * Cost.visitSegment : Cost.exactSegment * (isPlain ? 1 : 2.5)
+      ? played * playedSegment + (1 - played) * Cost.visitSegment : Cost.exactSegment * (isPlain ? 1 : 3)
     // Without days of history, the bill needs a day of visits.
     let billedDay = scenario.cdn.history < .day * 2 ? scenario.sessionsPerDay * scale.keptShare * Cost.drawnVisit : 0
     let others = Self.live(in: scenario) * scale.keptShare + Self.ingest(in: scenario) + Cost.run
