@@ -48,7 +48,7 @@ struct PinnedRunTests {
   func sampledViewers() throws {
     let results = try run("viewers.sample_rate=5", "cdn.history=20min", "viewers.seeks={}")
     #expect(results.value("viewer_sampled_sites") == 2)
-    #expect(Self.fingerprint(results) == "dd8f9f4a3eff216e d5afa58a13fe7637")
+    #expect(Self.fingerprint(results) == "391c338399570825 8ab4d56a733ab8a1")
   }
 
   @Test("a full edge link")

@@ -69,10 +69,25 @@ struct PredictorTests {
     for position in 0..<30 { _ = request(key.advanced(by: position), &ofPlayer, &held, at: Double(position)) }
     let pace = VisitRun.Pace(at: .zero, step: .seconds(1))
     var run = VisitRun(next: key, count: 30, segmentBytes: 1_000, download: pace, playback: pace)
-    ofVisit.request(30, of: &run)
+    var answers = ofVisit.makeSampleAnswers()
+    ofVisit.request(30, of: &run, &answers)
     #expect(ofVisit.tally.hits == 7 && ofPlayer.tally.hits == 7 && ofVisit.tally.requestedBytes == 30_000)
     #expect(ofVisit.log.map(\.key) == ofPlayer.log.map(\.key) && ofVisit.log.map(\.at) == ofPlayer.log.map(\.at))
     #expect(ofVisit.fetches.reduce(0) { $0 + Int($1.count) } == ofPlayer.fetches.count)
+  }
+
+  @Test("visits that enter a file between samples hit as often as the samples of the window, and log nothing")
+  func sharedAnswers() {
+    for sample in [key, key.advanced(by: 7)] { edge.store(sample, bytes: edge.bytes(of: sample), at: .zero) }
+    var predictor = predictor()
+    var answers = predictor.makeSampleAnswers()
+    let pace = VisitRun.Pace(at: .zero, step: .seconds(1))
+    // Eight samples, of which two hit; then eight visits whose own next sample is stored.
+    for first in (0..<8).map({ $0 * 7 }) + Array(repeating: 1, count: 8) {
+      var run = VisitRun(next: key.advanced(by: first), count: 1, segmentBytes: 1_000, download: pace, playback: pace)
+      predictor.request(1, of: &run, &answers)
+    }
+    #expect(predictor.tally.requests == 16 && predictor.tally.hits == 4 && predictor.log.count == 8)
   }
 
   @Test("a middle tier fetches a segment once for two sites, and forgets that after two windows")

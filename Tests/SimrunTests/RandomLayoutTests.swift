@@ -29,7 +29,7 @@ struct RandomLayoutTests {
   }
 
   @Test("fit is right without a warning for nine layouts in ten, and never silently wrong")
-  func slowTierLayouts() throws { try check(seeds: 0..<40) }
+  func layouts() throws { try check(seeds: 0..<40) }
 
   @Test("the same holds for 200 further layouts")
   func slowTierLayouts() throws { try check(seeds: 40..<240) }
