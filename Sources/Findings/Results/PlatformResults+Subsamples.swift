@@ -57,6 +57,7 @@ extension PlatformResults {
     guard places.allSatisfy({ !$0.sampling.subsamples.isEmpty }) else { return [] }
     let byRate = Dictionary(grouping: places.map(\.sampling), by: \.rate).sorted { $0.key < $1.key }
     return (0..<ViewerSubsample.count).map { number in
+      // determinism: the groups are sorted by rate
       byRate.reduce(into: ViewerSubsample()) { all, sites in
         let sum = sites.value.reduce(into: ViewerSubsample()) { $0.add($1.subsamples[number], weight: 1) }
         all.add(sum, weight: sites.key * ViewerSubsample.count)
