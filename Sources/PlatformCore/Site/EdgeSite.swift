@@ -35,7 +35,9 @@ struct EdgeSiteState: PartitionState {
   private(set) var visits: SiteVisits?
   /// The load of such a site on the services; `nil` if they do not see it.
   private(set) var callers: ServiceCallers?
-  /// Set while the services run. The site's own clock waits, because its players copy the start-ups of the whole window.
+  /// Set while the services run.
+  ///
+  /// The site's own clock waits, because its players copy the start-ups of the whole window.
   var runsCallersOnly = false
   /// Next episodes that are not in the queue yet, and those that are.
   var unscheduledEpisodes: [NextEpisode] = []
