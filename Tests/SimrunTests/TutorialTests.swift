@@ -1,6 +1,7 @@
 import Foundation
 import Testing
 
+/// The tutorial and the guides are run by scripts/check-guides, which also compares their output.
 @Suite("Commands in the manual")
 struct TutorialTests {
   /// Runs the `sh` blocks of a page in order, in a folder with a copy of the scenarios.
@@ -26,10 +27,7 @@ struct TutorialTests {
 
   @Test(
     "every command of a page succeeds, and they lead to a comparison with its page and CSV file",
-    arguments: [
-      ("README.md", "peak-compare"), ("docs/tutorial.md", "policies"), ("docs/studies.md", "disks"),
-      ("docs/guides/own-data.md", "service-compare"), ("docs/guides/build-or-buy.md", "build-compare"),
-    ])
+    arguments: [("README.md", "peak-compare"), ("docs/studies.md", "disks")])
   func slowTierCommands(page: String, folder: String) throws {
     let files = try run(page).files("reports/\(folder)")
     #expect(files["compare.csv"]?.contains("byte_hit_ratio") == true)
