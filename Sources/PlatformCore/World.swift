@@ -36,7 +36,7 @@ public final class World {
       return
     }
     if let objection = scenario.objectionToPlugins { throw PolicyFailure(objection) }
-    catalog = Catalog(scenario: scenario, pattern: pattern, identity: identity)
+    catalog = Catalog.shared(scenario: scenario, pattern: pattern, identity: identity)
     assembly = try Assembly(scenario, catalog: catalog, pattern: pattern, edgeTrace: edgeTrace, identity: identity)
   }
 

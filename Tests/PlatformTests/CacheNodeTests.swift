@@ -11,7 +11,7 @@ import Testing
 struct CacheNodeTests {
   private static let above = PartitionIndex(7)
   private static let beyond = PartitionIndex(9)
-  private let catalog = Catalog(settings: .single, premiere: nil, media: TestPlatform.pattern, seed: 1)
+  private let catalog = Catalog(CatalogInputs(settings: .single, media: TestPlatform.pattern, seed: 1))
   private let key = SegmentKey(title: 0, representation: 1, segment: 2)
 
   private func node(

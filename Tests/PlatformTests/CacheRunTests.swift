@@ -163,7 +163,7 @@ struct CacheRunTests {
     func rate(_ overrides: String...) throws -> Int {
       let large = ["cdn.sample_rate=0", "cdn.regional=null", "catalog.titles=50000"]
       let scenario = try TestPlatform.scenario(TestWeek.settings + large + overrides)
-      let catalog = Catalog(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
+      let catalog = Catalog.shared(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
       return SegmentSample.rate(scenario: scenario, catalog: catalog)
     }
     #expect(try rate("cdn.edge.disk=100TB") == 997 && rate("cdn.edge.disk=100TB", "fidelity=fast") == 61)
@@ -223,13 +223,13 @@ struct CacheRunTests {
   @Test("releases are drawn in proportion to their own extra demand")
   func unequalReleases() throws {
     let scenario = try TestPlatform.scenario(TestWeek.settings + ["catalog.releases.boost_cv=2", "catalog.drift=0.1"])
-    let catalog = Catalog(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
-    let (timeline, time) = (try #require(catalog.timeline), SimTime.seconds(200_000))
-    let weights = timeline.weights(ranks: catalog.rankWeights, at: time)
+    let catalog = Catalog.shared(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
+    let (timeline, time) = (try #require(catalog.popularity.timeline), SimTime.seconds(200_000))
+    let weights = timeline.weights(ranks: catalog.popularity.rankWeights, at: time)
     var (counts, stream) = (
       weights.map { _ in 0.0 }, RandomStream(StreamKey(seed: 1, replication: 0, entity: "test", purpose: "titles"))
     )
-    for _ in 0..<200_000 { counts[timeline.title(at: time, ranks: catalog.titleSampler, &stream)] += 1 }
+    for _ in 0..<200_000 { counts[timeline.title(at: time, ranks: catalog.popularity.ranks, &stream)] += 1 }
     let scale = 200_000 / weights.reduce(0, +)
     #expect(
       zip(counts, weights).allSatisfy { abs($0 - $1 * scale) <= 6 * ($1 * scale).squareRoot() + ($1 > 0 ? 2 : 0) })

@@ -20,7 +20,7 @@ struct CatalogDynamicsTests {
   ]
 
   private func catalog(_ overrides: [String]) throws -> Catalog {
-    Catalog(
+    Catalog.shared(
       scenario: try TestPlatform.scenario(overrides), pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
   }
 
@@ -35,13 +35,13 @@ struct CatalogDynamicsTests {
   @Test("a release has no demand before it, peaks after its rise, and then halves with its half-life")
   func life() throws {
     let catalog = try catalog(Self.releases)
-    let timeline = try #require(catalog.timeline)
+    let timeline = try #require(catalog.popularity.timeline)
     let (title, hour) = try firstRelease(timeline)
     func weight(_ later: Double) -> Double {
-      timeline.weights(ranks: catalog.rankWeights, at: .seconds((hour + later) * 3_600))[title]
+      timeline.weights(ranks: catalog.popularity.rankWeights, at: .seconds((hour + later) * 3_600))[title]
     }
     let rank = weight(0) - 0.04 / 4
-    #expect(weight(-1) == 0 && catalog.popularity[title] == 0)
+    #expect(weight(-1) == 0 && catalog.popularity.weights[title] == 0)
     #expect(abs(weight(3) - rank - 0.04) < 1e-9 && abs(weight(8) - rank - 0.02) < 1e-9)
   }
 
@@ -62,7 +62,7 @@ struct CatalogDynamicsTests {
         "cdn.last_fill=10:00",
       ]
     let (scenario, catalog) = (try TestPlatform.scenario(settings), try catalog(settings))
-    let timeline = try #require(catalog.timeline)
+    let timeline = try #require(catalog.popularity.timeline)
     let servers = try Placement(scenario: scenario, catalog: catalog, demand: Demand(scenario: scenario))
       .makeServers(scenario.cdn.edge.cache, seed: 1)
     let placed = servers.placed(on: 0)

@@ -110,7 +110,7 @@ import TextFormats
         "viewers.premiere=null", #"cdn.edge.sites=[{"region": "west"}, {"region": "east"}]"#,
         #"regions=[{"name": "west"}, {"name": "east", "premiere": \#(premiere)}]"#)
       let catalog = Catalog(
-        settings: scenario.catalog, premiere: nil, own: scenario.ownPremieres, media: TestPlatform.pattern, seed: 1)
+        CatalogInputs(settings: scenario.catalog, media: TestPlatform.pattern, seed: 1, regionalPremieres: scenario.ownPremieres))
       let pieces = FilePieces(
         scenario: scenario, catalog: catalog, Placement.viewerShares(viewers: scenario.viewers, catalog: catalog))
       return try #require(pieces.asked.last).reduce(0, +)

@@ -140,7 +140,7 @@ struct HotTitleTests {
         "catalog.releases.announced=\(announced)", "catalog.releases.boost=100", "cdn.hot_titles.share=0.3",
       ])
     let catalog = TestRecord.world(scenario).catalog
-    let timeline = try #require(catalog.timeline)
+    let timeline = try #require(catalog.popularity.timeline)
     let night = SimTime.seconds(50 * 3_600)
     let released = (0..<catalog.regularCount).filter {
       !timeline.isAvailable($0, at: night + .seconds(3_600))

@@ -37,7 +37,7 @@ struct ListedTests {
     // The ladder's five segments of 4 s, ten times.
     settings.listed = try ListedTitle.table(
       Array("name,length_s,segment_s,weight\nwhole,200,4,2\nhalf,200,2,1\n".utf8), source: "titles.csv")
-    let catalog = Catalog(settings: settings, premiere: nil, media: TestPlatform.pattern, seed: 1)
+    let catalog = Catalog(CatalogInputs(settings: settings, media: TestPlatform.pattern, seed: 1))
     #expect(catalog.segments(ofTitle: 1) == 2 * catalog.segments(ofTitle: 0))
     for rendition in 0..<3 {
       let (whole, half) = (

@@ -282,7 +282,7 @@ struct LiveTests {
   func arrivals() throws {
     let scenario = try Self.scenario(#""start": "20:01", "latency": "6s""#, viewers: 100_000)
     let catalog = Catalog(
-      settings: scenario.catalog, premiere: nil, live: scenario.liveTitles, media: TestPlatform.pattern, seed: 1)
+      CatalogInputs(settings: scenario.catalog, media: TestPlatform.pattern, seed: 1, live: scenario.liveTitles))
     let processes = LiveCrowd.processes(
       of: scenario, site: 0, share: 1, catalog: catalog, audience: RegionalAudience(scenario.viewers, catalog),
       players: nil, identity: RunIdentity(seed: 1))
@@ -402,7 +402,7 @@ struct LiveTests {
   func firstRequests() throws {
     let scenario = try Self.scenario(#""latency": "6s""#)
     let catalog = Catalog(
-      settings: scenario.catalog, premiere: nil, live: scenario.liveTitles, media: TestPlatform.pattern, seed: 1)
+      CatalogInputs(settings: scenario.catalog, media: TestPlatform.pattern, seed: 1, live: scenario.liveTitles))
     let programme = try #require(LiveProgramme(scenario: scenario, catalog: catalog, identity: RunIdentity(seed: 1)))
     let stream = programme.stream(ofTitle: programme.firstTitle)
     func key(_ segment: Int) -> SegmentKey {

@@ -55,7 +55,7 @@ struct NightlyPlacementTests {
       let identity = RunIdentity(seed: 1)
       let world = WorldPlan(
         scenario: scenario, scale: PlatformScale(scenario: scenario),
-        catalog: Catalog(scenario: scenario, pattern: TestPlatform.pattern, identity: identity),
+        catalog: Catalog.shared(scenario: scenario, pattern: TestPlatform.pattern, identity: identity),
         pattern: TestPlatform.pattern,
         identity: identity)
       let forecast = DailyForecast(

@@ -19,7 +19,7 @@ struct PredictorTests {
     let identity = RunIdentity(seed: 1)
     let plan = try WorldPlan(
       scenario: scenario, scale: PlatformScale(scenario: scenario),
-      catalog: Catalog(scenario: scenario, pattern: TestPlatform.pattern, identity: identity),
+      catalog: Catalog.shared(scenario: scenario, pattern: TestPlatform.pattern, identity: identity),
       pattern: TestPlatform.pattern, identity: identity
     ).cachePlan()
     caches = try plan.hierarchy(sites: [0], includesProviders: false)

@@ -34,7 +34,7 @@ struct PublicationTests {
     let identity = RunIdentity(seed: 1)
     return WorldPlan(
       scenario: scenario, scale: PlatformScale(scenario: scenario),
-      catalog: Catalog(scenario: scenario, pattern: TestPlatform.pattern, identity: identity),
+      catalog: Catalog.shared(scenario: scenario, pattern: TestPlatform.pattern, identity: identity),
       pattern: TestPlatform.pattern, identity: identity)
   }
 
@@ -55,7 +55,7 @@ struct PublicationTests {
   func onTime() throws {
     let world = try world(Self.releases)
     let uploads = try #require(world.publications).record.titles
-    let releases = try #require(world.catalog.timeline).releaseTimes.filter { $0.time > .zero }
+    let releases = try #require(world.catalog.popularity.timeline).releaseTimes.filter { $0.time > .zero }
     #expect(uploads.count > 2 && uploads.compactMap(\.catalogTitle) == releases.map(\.title))
     for (upload, release) in zip(uploads, releases) {
       #expect(upload.deadline == release.time && upload.arrived == release.time - .seconds(1_800))

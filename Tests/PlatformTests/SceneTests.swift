@@ -12,7 +12,7 @@ struct SceneTests {
     let scenario = try TestPlatform.scenario(
       "catalog.scenes=true", "catalog.titles=201", "catalog.audio.rate=64kbit/s",
       #"catalog.lengths=[{"share": 0.65, "mean": "42min"}, {"share": 0.35, "mean": "105min", "cv": 0.2}]"#)
-    catalog = Catalog(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
+    catalog = Catalog.shared(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
   }
 
   private func sizes(ofTitle title: Int) -> [Double] {

@@ -44,7 +44,7 @@ enum TestRecord {
     let identity = RunIdentity(seed: 1)
     return WorldPlan(
       scenario: scenario, scale: PlatformScale(scenario: scenario),
-      catalog: Catalog(scenario: scenario, pattern: TestPlatform.pattern, identity: identity),
+      catalog: Catalog.shared(scenario: scenario, pattern: TestPlatform.pattern, identity: identity),
       pattern: TestPlatform.pattern, identity: identity)
   }
 

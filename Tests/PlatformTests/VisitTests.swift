@@ -13,7 +13,7 @@ struct VisitTests {
     let (scenario, identity) = (try TestPlatform.scenario(["fidelity=fast"] + overrides), RunIdentity(seed: 1))
     return WorldPlan(
       scenario: scenario, scale: PlatformScale(scenario: scenario),
-      catalog: Catalog(scenario: scenario, pattern: TestPlatform.pattern, identity: identity),
+      catalog: Catalog.shared(scenario: scenario, pattern: TestPlatform.pattern, identity: identity),
       pattern: TestPlatform.pattern, identity: identity)
   }
 

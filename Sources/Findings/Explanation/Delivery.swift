@@ -15,18 +15,18 @@ struct Delivery {
   init(scenario: Scenario, pattern: SegmentPattern, audience: Audience, demand: MediaDemand) {
     let catalog = demand.catalog
     let pieces = demand.pieces
-    let popularity = catalog.popularity.reduce(0, +)
+    let popularity = catalog.popularity.weights.reduce(0, +)
     var video = 0.0
     var sent = 0.0
-    for title in 0..<catalog.titleCount where catalog.popularity[title] > 0 {
+    for title in 0..<catalog.titleCount where catalog.popularity.weights[title] > 0 {
       func mean(_ rungs: [Double]) -> Double {
         let rates = catalog.codecRates.flatMap { rate in rungs.map { $0 * rate } }
         return zip(demand.viewerShares.shares(ofTitle: title), rates).reduce(0) { $0 + $1.0 * $1.1 }
           * catalog.complexity(ofTitle: title)
       }
       let encode = catalog.encode(ofTitle: title)
-      video += catalog.popularity[title] / popularity * mean(encode.nominalRates)
-      sent += catalog.popularity[title] / popularity * (mean(encode.meanRates) + encode.audioBitsPerSecond)
+      video += catalog.popularity.weights[title] / popularity * mean(encode.nominalRates)
+      sent += catalog.popularity.weights[title] / popularity * (mean(encode.meanRates) + encode.audioBitsPerSecond)
     }
     let downloading = demand.downloading(audience)
     let egress = downloading * sent
@@ -38,11 +38,12 @@ struct Delivery {
       observedFrom: scenario.warmup.seconds)
     let slice = TierCourses(scenario: scenario, scale: scale, pieces: pieces, edge: edge)
     tiers = slice
-    let hours = (0..<catalog.titleCount).reduce(0.0) {
+    let titles = (0..<catalog.titleCount).filter(catalog.isKnownAtStart)
+    let hours = titles.reduce(0.0) {
       $0 + catalog.length(ofTitle: $1).seconds / 3_600
     }
     let ladder =
-      (0..<catalog.titleCount).reduce(0.0) { $0 + Double(catalog.originBytes(ofTitle: $1)) } * 8 / (hours * 3_600)
+      titles.reduce(0.0) { $0 + Double(catalog.originBytes(ofTitle: $1)) } * 8 / (hours * 3_600)
     rows = [
       ExplanationRow(
         "bitrate", "kbit/s", video / 1_000, "sum over access and device classes of share x highest playable rendition",

@@ -45,10 +45,7 @@ struct LiveLoad {
 
   /// Mean rate of a viewer's best rendition with its audio, in bit/s.
   static func meanRate(_ scenario: Scenario, _ pattern: SegmentPattern) -> Double {
-    var one = scenario.catalog
-    (one.titles, one.listed) = (1, [])
-    if one.lengths.isEmpty { one.lengths = [TitleLengthSettings()] }
-    let catalog = Catalog(settings: one, premiere: nil, media: pattern, seed: 0)
+    let catalog = Catalog.singleTitle(like: scenario.catalog, pattern: pattern)
     let audio = catalog.encode(ofTitle: 0).audioBitsPerSecond
     let shares = RepresentationShares(viewers: scenario.viewers, catalog: catalog) { $0 + audio <= $1 }
       .shares(ofTitle: 0)

@@ -13,9 +13,7 @@ struct MediaDemand {
   let segmentS: Double
 
   init(scenario: Scenario, pattern: SegmentPattern) {
-    catalog = Catalog(
-      settings: scenario.catalog, premiere: scenario.viewers.premiere, own: scenario.ownPremieres, media: pattern,
-      seed: UInt64(scenario.seed), sessionsOf: scenario)
+    catalog = Catalog.shared(scenario: scenario, pattern: pattern, identity: RunIdentity(seed: UInt64(scenario.seed)))
     (bufferS, segmentS) = (scenario.player.bufferTarget.seconds, pattern.segmentDuration.seconds)
     audio = catalog.encode(ofTitle: 0).audioBitsPerSecond
     // Each viewer plays the best file that device and access carry.

@@ -25,7 +25,7 @@ package struct CacheRun {
     addsBounds: Bool = false
   ) throws(PolicyFailure) {
     let modelled = scenarios.map(\.withoutOmissions)
-    let catalog = Catalog(scenario: modelled[0], pattern: pattern, identity: identity)
+    let catalog = Catalog.shared(scenario: modelled[0], pattern: pattern, identity: identity)
     world = WorldPlan(
       scenario: modelled[0], scale: PlatformScale(scenario: modelled[0]), catalog: catalog, pattern: pattern,
       identity: identity, edgeTrace: edgeTrace)

@@ -125,7 +125,7 @@ extension Catalog {
     var requests = 0.0
     var objects = 0.0
     for title in 0..<firstLiveTitle where audioFile(ofTitle: title, track: 0) != nil {
-      let weight = max(1e-30, popularity[title]) * Double(segments(ofTitle: title))
+      let weight = max(1e-30, popularity.weights[title]) * Double(segments(ofTitle: title))
       requests += weight * encode(ofTitle: title).audioPerVideo
       objects += weight
     }

@@ -1,10 +1,10 @@
 import CDNCore
-package import PlayerModel
-package import Scenarios
+import PlayerModel
+import Scenarios
 package import SimEngine
 import ViewingData
 
-/// Every title with its length, popularity and segment sizes; shared by all sites and never changed.
+/// Joins titles (`TitleList`), encodes (`Encode`) and popularity (`CatalogPopularity`); shared and never changed.
 ///
 /// A title repeats the pattern of its `Encode`, scaled by its complexity. Catalog+Files.swift gives the sizes.
 package final class Catalog: Sendable {
@@ -14,14 +14,9 @@ package final class Catalog: Sendable {
   package let regularCount: Int
   /// The replication that the titles were drawn for; 0 unless they are redrawn.
   let replication: UInt64
-  /// How their popularity changes; `nil` where it is fixed.
-  let timeline: PopularityTimeline?
-  /// The titles of a record's repetitions; `nil` where there are none.
-  let succession: TitleSuccession?
+  package let popularity: CatalogPopularity
   /// For each title beyond those of a table, the listed one that it is a copy of.
   private let originals: [Int]
-  /// The weight of each rank of popularity.
-  let rankWeights: [Double]
   /// The next episode of each title that has one.
   private let nextEpisodes: [Int?]
   /// The title released by the premiere, if there is one.
@@ -30,11 +25,6 @@ package final class Catalog: Sendable {
   let encodes: [Encode]
   /// Their sizes, which requests read without counting references.
   nonisolated(unsafe) let tables: UnsafeMutablePointer<SizeTable>
-  /// Relative request weight of each regular title; the premiere's is 0 here because it has its own arrivals.
-  package let popularity: [Double]
-  /// Draws ranks of popularity; where that is fixed, a rank is a title.
-  let titleSampler: AliasTable
-
   /// Names of the codecs, the one that every title has first.
   package let codecNames: [String]
   /// Bit rate of each codec at the same quality, relative to the ladder's.
@@ -64,8 +54,8 @@ package final class Catalog: Sendable {
   /// Whether a title is there in a codec.
   package func isEncoded(title: Int, codec: Int) -> Bool {
     guard let count = titlesInCodec[codec] else { return false }
-    return isPremiere(title) || (succession == nil ? title : original(of: title)) < count
-      || timeline?.isRelease(title) == true || count == rankWeights.count
+    return isPremiere(title) || (popularity.succession == nil ? title : original(of: title)) < count
+      || popularity.timeline?.isRelease(title) == true || count == popularity.rankWeights.count
   }
 
   /// The title of the table that a title is a copy of, or the title itself.
@@ -84,55 +74,25 @@ package final class Catalog: Sendable {
   @inline(__always)
   package func isPremiere(_ title: Int) -> Bool { title >= regularCount }
 
-  /// Builds the titles of a scenario.
-  ///
-  /// - Parameters:
-  ///   - own: premieres that only one region sees.
-  ///   - live: live channels; they come last.
-  ///   - replication: 0 where replications differ in their viewers only.
-  ///   - period: the time for which changing popularity must be known.
-  ///   - scenario: its table of sessions, if it has one, gives the popularity.
-  package init(
-    settings: CatalogSettings, premiere: PremiereSettings?, own: [PremiereSettings] = [], live: [LiveStream] = [],
-    media: SegmentPattern, seed: UInt64, replication: UInt64 = 0, period: ClosedRange<SimTime> = SimTime.zero ... .zero,
-    sessionsOf scenario: Scenario? = nil
-  ) {
-    let recorded = scenario.flatMap(RecordSchedule.init).map { RecordedTitles($0, titles: settings.listed) }
-    let settings = recorded?.withChangesOfPopularity(settings) ?? settings
-    let weights =
-      recorded?.weights
-      ?? (settings.listed.isEmpty ? settings.popularity.weights(ranks: settings.titles) : settings.listed.map(\.weight))
-    self.replication = replication
-    rankWeights = weights
-    titleSampler = AliasTable(weights: weights)
-    succession = recorded?.succession
-    var originals = succession?.originals ?? []
-    var stream = RandomStream(StreamKey(seed: seed, replication: replication, entity: "catalog", purpose: "titles"))
-    let timeline = PopularityTimeline(
-      settings, period: period,
-      key: StreamKey(seed: seed, replication: replication, entity: "catalog", purpose: "releases"))
-    self.timeline = timeline
-    let regular = timeline?.titleCount ?? settings.titles + originals.count
-    let premieres = (premiere.map { [$0] } ?? []) + own
-    regularCount = regular
-    let encodes = Encode.all(media, settings)
-    var list = TitleList(encodes: encodes, shared: media.sharedEncodes)
-    list.add(listed: settings.listed, &stream)
-    // Releases are like random titles of a table; like played ones where sessions are recorded, to keep their traffic.
-    while !settings.listed.isEmpty, list.titles.count + originals.count < regular {
-      originals.append(recorded == nil ? stream.below(settings.listed.count) : titleSampler.sample(&stream))
-    }
-    self.originals = originals
-    list.add(copiesOf: originals)
-    list.draw(upTo: regular, settings, &stream)
-    for premiere in premieres { list.add(premiere) }
-    list.chooseScenes(StreamKey(seed: seed, replication: replication, entity: "catalog", purpose: "offsets"))
-    firstLiveTitle = list.titles.count
-    for channel in live { list.add(channel) }
-    titles = list.titles
-    nextEpisodes = list.nextEpisodes
-    premiereTitle = premiere == nil ? nil : regular
+  /// Whether a title is a premiere, or has been released when the run starts; live channels are neither.
+  package func isKnownAtStart(_ title: Int) -> Bool {
+    isPremiere(title) ? title < firstLiveTitle : popularity.isAvailable(title, at: .zero)
+  }
 
+  /// Runs and estimates call `shared` instead.
+  init(_ inputs: CatalogInputs) {
+    let settings = inputs.settings
+    let media = inputs.media
+    let encodes = Encode.all(media, settings)
+    popularity = CatalogPopularity(inputs)
+    let list = TitleList(inputs, encodes: encodes, popularity: popularity)
+    replication = inputs.replication
+    regularCount = popularity.titleCount
+    premiereTitle = inputs.premiere == nil ? nil : regularCount
+    firstLiveTitle = list.titles.count - inputs.live.count
+    titles = list.titles
+    originals = list.originals
+    nextEpisodes = list.nextEpisodes
     self.encodes = encodes
     tables = .allocate(capacity: encodes.count)
     tables.initialize(from: encodes.map(\.table), count: encodes.count)
@@ -146,24 +106,11 @@ package final class Catalog: Sendable {
     representationCount = renditionCount * codecRates.count
     fileCount = representationCount + (encodes.map(\.trackShares.count).max() ?? 0)
     var plays = encodes.map { _ in 0.0 }
-    for (title, weight) in zip(list.titles, weights) { plays[Int(title.encode)] += weight }
+    for (title, weight) in zip(list.titles, popularity.rankWeights) { plays[Int(title.encode)] += weight }
     let total = plays.reduce(0, +)
     scores = media.videoBytes.indices.map { rendition in
       zip(encodes, plays).reduce(0) { $0 + $1.0.table.ladder.score(rendition) * ($1.1 / total) }
     }
-    popularity =
-      (timeline?.weights(ranks: weights, at: .zero) ?? weights) + premieres.map { _ in 0 } + live.map { _ in 0 }
-  }
-
-  /// The titles of a run.
-  package convenience init(scenario: Scenario, pattern: SegmentPattern, identity: RunIdentity) {
-    let isPlatform = scenario.kind == .platform
-    self.init(
-      settings: isPlatform ? scenario.catalog : .single, premiere: isPlatform ? scenario.viewers.premiere : nil,
-      own: isPlatform ? scenario.ownPremieres : [],
-      live: isPlatform && !scenario.runsCachesOnly ? scenario.liveTitles : [], media: pattern,
-      seed: identity.seed, replication: scenario.catalog.isRedrawn ? identity.replication : 0,
-      period: (.zero - scenario.popularityLookBack)...(.zero + scenario.duration), sessionsOf: scenario)
   }
 
   deinit { tables.deallocate() }

@@ -1,6 +1,7 @@
 import PlayerModel
 import Scenarios
 import SimEngine
+import ViewingData
 
 /// What differs from title to title, side by side, because every request reads it.
 struct CatalogTitle {
@@ -22,16 +23,33 @@ struct TitleList {
   private(set) var titles: [CatalogTitle] = []
   /// The next episode of each title that has one.
   private(set) var nextEpisodes: [Int?] = []
+  /// For each title beyond those of a table, the listed one that it is a copy of.
+  private(set) var originals: [Int]
   private let encodes: [Encode]
   private let sharedEncodes: Int
 
-  init(encodes: [Encode], shared: Int) {
+  /// Listed titles come first, then their copies or generated titles, premieres, and live channels.
+  init(_ inputs: CatalogInputs, encodes: [Encode], popularity: CatalogPopularity) {
+    let listed = inputs.settings.listed
     self.encodes = encodes
-    sharedEncodes = shared
+    sharedEncodes = inputs.media.sharedEncodes
+    originals = popularity.succession?.originals ?? []
+    var stream = RandomStream(inputs.key("titles"))
+    add(listed: listed, &stream)
+    // Releases are like random titles of a table; like played ones where sessions are recorded, to keep their traffic.
+    while !listed.isEmpty, titles.count + originals.count < popularity.titleCount {
+      originals.append(inputs.record == nil ? stream.below(listed.count) : popularity.ranks.sample(&stream))
+    }
+    for original in originals { titles.append(titles[original]) }
+    draw(upTo: popularity.titleCount, inputs.settings, &stream)
+    if let premiere = inputs.premiere { add(premiere) }
+    for premiere in inputs.regionalPremieres { add(premiere) }
+    chooseScenes(inputs.key("offsets"))
+    for channel in inputs.live { add(channel) }
   }
 
   /// Titles of a table have measured mean rates, so those that share an encode start anywhere in it.
-  mutating func add(listed: [ListedTitle], _ stream: inout RandomStream) {
+  private mutating func add(listed: [ListedTitle], _ stream: inout RandomStream) {
     for title in listed {
       let encode = title.encode ?? titles.count % sharedEncodes
       let segment = title.segmentS.map { SimDuration.seconds($0) } ?? encodes[encode].ladder.segmentDuration
@@ -41,9 +59,7 @@ struct TitleList {
     }
   }
 
-  mutating func add(copiesOf originals: [Int]) { titles += originals.map { titles[$0] } }
-
-  mutating func draw(upTo count: Int, _ settings: CatalogSettings, _ stream: inout RandomStream) {
+  private mutating func draw(upTo count: Int, _ settings: CatalogSettings, _ stream: inout RandomStream) {
     nextEpisodes = Array(repeating: nil, count: settings.titles)
     let shares = settings.lengths.reduce(0) { $0 + $1.share }
     // For each component of the lengths: its latest title, and how many it has had.
@@ -65,17 +81,17 @@ struct TitleList {
     }
   }
 
-  mutating func add(_ premiere: PremiereSettings) {
+  private mutating func add(_ premiere: PremiereSettings) {
     add(0, lengthNs: Double(premiere.length.nanoseconds), complexity: 1)
   }
 
-  mutating func add(_ channel: LiveStream) {
+  private mutating func add(_ channel: LiveStream) {
     add(encodes.count - 1, segments: 1, of: channel.segmentDuration, complexity: 1)
     titles[titles.count - 1].segments = Int32(channel.segmentCount)
   }
 
   /// Gives each title its own part of the scenes, scaled to the title's mean rate.
-  mutating func chooseScenes(_ key: StreamKey) {
+  private mutating func chooseScenes(_ key: StreamKey) {
     for (number, title) in titles.enumerated() where encodes[Int(title.encode)].hasScenes {
       let table = encodes[Int(title.encode)].table
       let start = Int(key.child(UInt64(number)).bits % UInt64(table.rows))

@@ -72,12 +72,11 @@ final class GeneratedPlays: PlayCounts, @unchecked Sendable {
 
   /// The relative demand for each title, as first sessions of a visit, in a period.
   private func weights(in period: Range<SimTime>) -> [Double] {
-    guard let timeline = catalog.timeline else { return Array(catalog.popularity.prefix(catalog.regularCount)) }
+    guard !catalog.popularity.isFixed else { return Array(catalog.popularity.weights.prefix(catalog.regularCount)) }
     var day = [Double](repeating: 0, count: catalog.regularCount)
     let points = max(4, min(56, (period.seconds / 21_600).rounded()))
     for point in stride(from: 0.5, to: points, by: 1) {
-      let weights = timeline.weights(
-        ranks: catalog.rankWeights, at: period.lowerBound + .seconds(point * period.seconds / points))
+      let weights = catalog.popularity.weights(at: period.lowerBound + .seconds(point * period.seconds / points))
       let total = weights.reduce(0, +)
       for title in day.indices { day[title] += weights[title] / total }
     }

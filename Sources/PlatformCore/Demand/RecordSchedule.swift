@@ -5,7 +5,7 @@ import ViewingData
 /// Maps the time of a run to the part of the record that supplies its arrivals.
 ///
 /// Times are in seconds since the start of the record. Nobody arrives before it.
-struct RecordSchedule: Sendable {
+struct RecordSchedule: Equatable, Sendable {
   /// A period whose arrivals are those of one part of the record.
   struct Part {
     let source: Range<Double>

@@ -62,7 +62,7 @@ final class RecordedSessions: Sendable {
         if part.repetition > 0, !schedule.period.showsChanges {
           session = withAssumedTitle(session, &stream)
         } else if part.repetition > 0 || copy > 0 && !resamples,
-          let title = catalog.succession?.title(like: Int(session.title), in: part.repetition, &stream)
+          let title = catalog.popularity.succession?.title(like: Int(session.title), in: part.repetition, &stream)
         {
           session = catalog.moved(session, to: title)
         }
@@ -83,7 +83,7 @@ final class RecordedSessions: Sendable {
   private func withAssumedTitle(_ arrival: RecordedSession, _ stream: inout RandomStream) -> RecordedSession {
     let time = SimTime.seconds(arrival.arrivedS - schedule.period.run.lowerBound)
     let title =
-      catalog.timeline?.title(at: time, ranks: catalog.titleSampler, &stream) ?? catalog.titleSampler.sample(&stream)
+      catalog.popularity.title(at: time, &stream)
     return draw.viewing(of: catalog.original(of: title), &stream).moved(to: title, scale: 1).arriving(like: arrival)
   }
 }

@@ -29,7 +29,7 @@ package struct FilePieces {
     let history = scenario.cdn.history > .zero ? (0..<8).map { -scenario.cdn.history.seconds / Double(1 << $0) } : []
     let moments = history + (0...steps).map { scenario.duration.seconds * Double($0) / Double(steps) }
     self.moments = moments
-    let popularity = catalog.popularity.reduce(0, +)
+    let popularity = catalog.popularity.weights.reduce(0, +)
     let regulars = RegularArrivals(scenario: scenario, since: max(scenario.cdn.history, scenario.viewers.earlier))
     let regular = Self.requests(
       of: regulars.expected, moments: moments, scenario: scenario, resumes: true,
@@ -49,7 +49,7 @@ package struct FilePieces {
     }
     var asked = [[Float]](repeating: [], count: moments.count)
     var firstPieces = [Int](repeating: 0, count: placement.candidates.count)
-    for (number, candidate) in placement.candidates.enumerated() {
+    for (number, candidate) in placement.candidates.enumerated() where catalog.isKnownAtStart(candidate.file.title) {
       let title = candidate.file.title
       let share = viewerShares.shares(ofTitle: title)[candidate.file.representation]
       firstPieces[number] = bytes.count
@@ -57,7 +57,7 @@ package struct FilePieces {
       guard share > 0 || candidate.expectedBytesServed > 0 else { continue }
       let (requests, chance) =
         catalog.isPremiere(title)
-        ? premieres[title - catalog.regularCount] : (regular, catalog.popularity[title] / popularity)
+        ? premieres[title - catalog.regularCount] : (regular, catalog.popularity.weights[title] / popularity)
       for stretch in 0..<Self.stretches {
         bytes.append(Double(candidate.storedBytes) / Double(Self.stretches))
         segments.append(
@@ -69,7 +69,8 @@ package struct FilePieces {
     }
     self.asked = asked
     prefill = placement.order.filter {
-      placement.candidates[$0].expectedBytesServed > 0 && !catalog.isPremiere(placement.candidates[$0].file.title)
+      let title = placement.candidates[$0].file.title
+      return placement.candidates[$0].expectedBytesServed > 0 && !catalog.isPremiere(title) && catalog.isKnownAtStart(title)
     }.map { firstPieces[$0] }
   }
 
@@ -93,7 +94,7 @@ package struct FilePieces {
   private static func meanLength(_ catalog: Catalog, _ popularity: Double) -> Double {
     (0..<catalog.titleCount).reduce(0) { sum, title in
       let lengthS = catalog.length(ofTitle: title).seconds
-      return sum + catalog.popularity[title] / popularity * lengthS
+      return sum + catalog.popularity.weights[title] / popularity * lengthS
     }
   }
 

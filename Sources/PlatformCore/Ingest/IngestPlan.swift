@@ -39,7 +39,7 @@ struct IngestPlan: Equatable, Sendable {
       if planned.isPremiere { schedule.uploads[index].catalogTitle = catalog.premiereTitle }
     }
     guard let releases = settings.releases else { return }
-    for (title, time) in catalog.timeline?.releaseTimes ?? [] where time > .zero && time - releases.lead >= .zero {
+    for (title, time) in catalog.popularity.releaseTimes where time > .zero && time - releases.lead >= .zero {
       schedule.add(release: title, at: time, length: catalog.length(ofTitle: title), releases)
     }
   }
@@ -53,7 +53,7 @@ struct IngestPlan: Equatable, Sendable {
 
   /// The outcome of a plan; the first thread that needs it simulates it, and others wait.
   final class Outcome: Sendable {
-    fileprivate let plan: IngestPlan
+    private let plan: IngestPlan
     private let known = Mutex<IngestRecord?>(nil)
 
     fileprivate init(_ plan: IngestPlan) { self.plan = plan }
@@ -67,28 +67,15 @@ struct IngestPlan: Equatable, Sendable {
     }
   }
 
-  private static let recent = Mutex<[Outcome]>([])
-  /// Limits on the outcomes that are kept, and on their titles and snapshots together.
-  private static let mostKept = (outcomes: 64, rows: 100_000.0)
+  /// Their sizes are their titles and snapshots.
+  private static let recent = RecentValues<IngestPlan, Outcome>(maxCount: 64, maxSize: 100_000)
 
   private var expectedRows: Double {
     Double(schedule.uploads.count) + settings.uploadsPerSecond * duration.seconds + duration / observation.interval
   }
 
   /// The same object for equal plans, unless many others were used between them.
-  var outcome: Outcome {
-    Self.recent.withLock { recent in
-      if let known = recent.last(where: { $0.plan == self }) { return known }
-      while recent.count >= Self.mostKept.outcomes
-        || recent.reduce(0, { $0 + $1.plan.expectedRows }) > Self.mostKept.rows
-      {
-        recent.removeFirst()
-      }
-      let outcome = Outcome(self)
-      recent.append(outcome)
-      return outcome
-    }
-  }
+  var outcome: Outcome { Self.recent.value(for: self, size: expectedRows) { Outcome(self) } }
 
   private func simulate() -> IngestRecord {
     var center = IngestCenterState(

@@ -22,7 +22,7 @@ final class Publications: Sendable {
   /// - Parameter premiere: when the viewers of the premiere begin to arrive.
   init(_ plan: IngestPlan, catalog: Catalog, premiere: SimTime?) {
     let record = plan.outcome.record
-    let releases = catalog.timeline?.releaseTimes ?? []
+    let releases = catalog.popularity.releaseTimes
     var times = [SimTime](repeating: Self.always, count: catalog.titleCount)
     var highlightTimes: [Int: SimTime] = [:]
     if let lead = plan.settings.releases?.lead {

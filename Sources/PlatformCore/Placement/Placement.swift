@@ -61,7 +61,7 @@ package struct Placement {
   init(scenario: Scenario, catalog: Catalog, demand: Demand, audience: RegionalAudience? = nil, uses: FileUses?) {
     let viewerShares = Self.viewerShares(viewers: audience?.viewers ?? scenario.viewers, catalog: catalog)
     let episodes = EpisodeChains(scenario.viewers, catalog)
-    let first = audience?.popularity ?? catalog.popularity
+    let first = audience?.popularity ?? catalog.popularity.weights
     let popularity = episodes?.sessions(first: first) ?? first
     let endS = scenario.duration.seconds
     let regular = demand.regular.expectedArrivals(until: endS)
@@ -96,10 +96,8 @@ package struct Placement {
       }
     }
     self.init(candidates, shares: wanted, catalog: catalog)
-    guard
-      var known = catalog.timeline?.weights(
-        ranks: catalog.rankWeights, at: scenario.lastFillTime, announcedFor: scenario.duration)
-    else { return }
+    guard !catalog.popularity.isFixed else { return }
+    var known = catalog.popularity.weights(at: scenario.lastFillTime, announcedFor: scenario.duration)
     for (title, isForeign) in (audience?.isForeign ?? []).enumerated() where isForeign { known[title] = 0 }
     known = episodes?.sessions(first: known) ?? known
     let scale = regular / max(known.reduce(0, +), .leastNormalMagnitude)

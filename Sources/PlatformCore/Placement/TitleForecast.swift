@@ -63,8 +63,8 @@ struct TitleForecast: @unchecked Sendable {
     let days = rates == nil ? Self.firstDays : 1
     guard let counted = counts.plays(beforeNight: night, at: time(ofNight: night), days: days) else { return }
     let twoDaysAgo = time(ofNight: night - 2)
-    let timeline = catalog.timeline
-    rates?.observe(counted.plays) { timeline?.isAvailable($0, at: twoDaysAgo) == false }
+    let popularity = catalog.popularity
+    rates?.observe(counted.plays) { !popularity.isAvailable($0, at: twoDaysAgo) }
     if rates == nil { rates = DailyRates(counted.plays, days: counted.days) }
   }
 
@@ -77,7 +77,7 @@ struct TitleForecast: @unchecked Sendable {
     var expected = isOracle ? counts.futurePlays(onDayFrom: day) : []
     if let rates {
       expected = counts.perSite(rates.rates)
-      for (title, share) in catalog.timeline?.announced(around: day, ranks: catalog.rankWeights) ?? []
+      for (title, share) in catalog.popularity.announced(around: day)
       where audience.watches(title) {
         expected[title] = share * counts.sessionsPerDay * error(title + premieres.count)
       }

@@ -23,9 +23,9 @@ public struct DemandTable: Sendable {
   ) {
     var whole = scenario
     whole.duration = .seconds(3_600 * Double(hours))
-    let catalog = Catalog(
-      settings: scenario.catalog, premiere: scenario.viewers.premiere, own: scenario.ownPremieres, media: pattern,
-      seed: identity.seed, period: SimTime.zero ... .zero + whole.duration, sessionsOf: whole)
+    whole.kind = .platform
+    whole.live = []
+    let catalog = Catalog.shared(scenario: whole, pattern: pattern, identity: RunIdentity(seed: identity.seed))
     self.init(
       scenario: scenario, catalog: catalog, identity: identity, hours: hours, from: .zero, sessionLimit: sessionLimit)
   }

@@ -26,7 +26,7 @@ final class EpisodeChains: Sendable {
   /// The session that follows one that was watched as planned, if the viewer goes on at `time`.
   func next(after plan: SessionPlan, at time: SimTime) -> SessionPlan? {
     guard plan.visit.seesEnd, let title = catalog.nextEpisode(of: plan.title),
-      catalog.timeline?.isAvailable(title, at: time) != false
+      catalog.popularity.isAvailable(title, at: time)
     else { return nil }
     var stream = RandomStream(plan.visit.key(.nextEpisode))
     guard stream.chance(share) else { return nil }

@@ -18,8 +18,8 @@ package struct RegionalAudience {
   /// The viewers of a scenario without regions.
   init(_ viewers: ViewerSettings, _ catalog: Catalog) {
     self.viewers = viewers
-    popularity = catalog.popularity
-    titles = catalog.titleSampler
+    popularity = catalog.popularity.weights
+    titles = catalog.popularity.ranks
     ownPremiere = nil
   }
 
@@ -51,11 +51,11 @@ package struct RegionalAudience {
       var viewers = scenario.viewers
       for (place, weight) in region.access.enumerated() { viewers.access[place].share = weight }
       for (place, weight) in region.devices.enumerated() { viewers.devices[place].share = weight }
-      var popularity = catalog.popularity
+      var popularity = catalog.popularity.weights
       var isForeign = owners.map { $0 != nil && $0 != number }
       for title in 0..<regular where isForeign[title] { popularity[title] = 0 }
       // A region to which nothing is left watches what all do.
-      if popularity.allSatisfy({ $0 == 0 }) { (popularity, isForeign) = (catalog.popularity, []) }
+      if popularity.allSatisfy({ $0 == 0 }) { (popularity, isForeign) = (catalog.popularity.weights, []) }
       defer { if region.premiere != nil { premieres += 1 } }
       var audience = RegionalAudience(
         viewers, popularity: popularity, ownPremiere: region.premiere == nil ? nil : premieres, regular: regular)

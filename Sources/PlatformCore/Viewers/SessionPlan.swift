@@ -153,8 +153,7 @@ struct SessionPlanner {
 
     let segments = catalog.segments(ofTitle: title)
     let firstSegment = resumes && fixedTitle == nil ? min(segments - 1, Int(resumePoint * Double(segments))) : 0
-    let remainingNs = Double(
-      catalog.segmentDuration(ofTitle: title).nanoseconds * Int64(segments - firstSegment))
+    let remainingNs = Double(catalog.mediaTime(segments: segments - firstSegment, ofTitle: title).nanoseconds)
     let watchNs = completes ? remainingNs : max(1e9, remainingNs * partial)
     visit.seesEnd = completes
     var plan = SessionPlan(
@@ -183,12 +182,12 @@ struct SessionPlanner {
 
   /// A title of the region by the popularity at a time; `nil` where popularity is fixed.
   private func currentTitle(of visit: VisitIdentity, at time: SimTime) -> Int? {
-    guard let timeline = catalog.timeline else { return nil }
+    guard !catalog.popularity.isFixed else { return nil }
     var stream = RandomStream(visit.key(.title))
-    var title = timeline.title(at: time, ranks: catalog.titleSampler, &stream)
+    var title = catalog.popularity.title(at: time, &stream)
     for _ in 0..<10_000 {
       if isForeign.isEmpty || !isForeign[title] { break }
-      title = timeline.title(at: time, ranks: catalog.titleSampler, &stream)
+      title = catalog.popularity.title(at: time, &stream)
     }
     return title
   }

@@ -68,9 +68,9 @@ final class PlaybackTemplates: @unchecked Sendable {
         playedTitles.append(part.max { catalog.segments(ofTitle: $0) < catalog.segments(ofTitle: $1) } ?? 0)
       }
     }
-    let popularity = catalog.popularity.reduce(0, +)
+    let popularity = catalog.popularity.weights.reduce(0, +)
     let titleShares = classes.map { titles in
-      catalog.isPremiere(titles[0]) ? 1 : titles.reduce(0) { $0 + catalog.popularity[$1] } / popularity
+      catalog.isPremiere(titles[0]) ? 1 : titles.reduce(0) { $0 + catalog.popularity.weights[$1] } / popularity
     }
     let accessWeights = [viewers.accessClasses.map(\.share)] + scenario.regions.map(\.access)
     let deviceWeights = [viewers.devices.map(\.share)] + scenario.regions.map(\.devices)

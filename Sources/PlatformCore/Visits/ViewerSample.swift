@@ -39,7 +39,7 @@ package struct ViewerSample: Sendable, Equatable {
     }
     let (identity, scale) = (RunIdentity(seed: seed), PlatformScale(scenario: scenario))
     let plan = WorldPlan(
-      scenario: scenario, scale: scale, catalog: Catalog(scenario: scenario, pattern: pattern, identity: identity),
+      scenario: scenario, scale: scale, catalog: Catalog.shared(scenario: scenario, pattern: pattern, identity: identity),
       pattern: pattern, identity: identity)
     let risks = SiteRisks(scenario: scenario, forecast: TrafficForecast(plan), edgeTrace: edgeTrace)
     let (mayFill, maySteer) = (risks.linksThatMayFill, risks.sitesThatMaySteer)

@@ -4,7 +4,7 @@ package import ViewingData
 /// Where a run lies in its table of sessions, and how the table goes on after its end.
 ///
 /// Times are in seconds since the start of the record.
-package struct RecordedPeriod: Sendable {
+package struct RecordedPeriod: Equatable, Sendable {
   package let recording: SessionRecording
   package let lengthS: Double
   package let run: Range<Double>

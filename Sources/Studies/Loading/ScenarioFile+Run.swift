@@ -93,6 +93,6 @@ extension ScenarioFile {
     guard scenario.samplesCaches else { return 1 }
     let identity = RunIdentity(seed: UInt64(scenario.seed))
     return SegmentSample.rate(
-      scenario: scenario, catalog: Catalog(scenario: scenario, pattern: pattern, identity: identity))
+      scenario: scenario, catalog: Catalog.shared(scenario: scenario, pattern: pattern, identity: identity))
   }
 }

@@ -68,7 +68,7 @@ enum SwarmRelations {
 
   /// Runs the neutral variant of a scenario, and another seed; returns the first relation that is broken.
   static func violation(in file: ScenarioFile, _ results: PlatformResults, identity: RunIdentity) throws -> String? {
-    let catalog = Catalog(scenario: file.scenario.withoutIdleChannels, pattern: file.pattern, identity: identity)
+    let catalog = Catalog.shared(scenario: file.scenario.withoutIdleChannels, pattern: file.pattern, identity: identity)
     if let outside = results.valueOutOfRange(topBitrateKbps: catalog.topBitrateKbps) { return outside }
     let reseeded = try file.run(RunIdentity(seed: identity.seed + 1), jobs: 1)
     if let row = unsharedRow(of: results.summary, and: reseeded.summary) {
