@@ -56,6 +56,7 @@ struct ShortcutPair {
     self.base = base
     kind = Kind.allCases[(seed - 1) % Kind.allCases.count]
     common = platform.settings
+    if let media = SwarmMedia.override(around: base, seed: seed) { common.append("\(media.path)=\(media.value)") }
     switch kind {
     case .sampledViewers: shortcut = ["viewers.sample_rate=10"]
     case .cacheRun: shortcut = ["fidelity=caches"]
