@@ -29,14 +29,18 @@ final class Assembly {
   private let plan: WorldPlan
   private let historyTraffic: PlatformTraffic?
   private var history: CacheHistory? { plan.history }
+  /// Whether all of the history has passed through the caches; `nil` before it begins.
+  private var isWarm: Bool?
 
+  /// - Parameter sibling: an assembly that differs in cache settings only, whose playback templates this one uses too.
   init(
-    _ scenario: Scenario, catalog: Catalog, pattern: SegmentPattern, edgeTrace: CapacityTrace?, identity: RunIdentity
+    _ scenario: Scenario, catalog: Catalog, pattern: SegmentPattern, edgeTrace: CapacityTrace?, identity: RunIdentity,
+    sibling: Assembly? = nil
   ) throws {
     (self.scenario, self.catalog, self.identity) = (scenario, catalog, identity)
     scale = PlatformScale(scenario: scenario)
     plan = WorldPlan(
-      scenario: scenario, scale: scale, catalog: catalog, pattern: pattern, identity: identity, edgeTrace: edgeTrace)
+      scenario: scenario, scale: scale, catalog: catalog, pattern: pattern, identity: identity, edgeTrace: edgeTrace, visits: sibling?.plan.visits)
     board = plan.board
     steering = plan.steering
     if scenario.kind == .platform {
@@ -62,6 +66,19 @@ final class Assembly {
     partitions = sites + providers + middle + [origin] + components
   }
 
+  /// Passes the history through the caches of assemblies that differ in cache settings only.
+  ///
+  /// Those that would have equal request logs share them, so that each has the result that it would have alone.
+  static func warm(_ assemblies: [Assembly], jobs: Int, keepsGoing: () -> Bool) {
+    let all = assemblies.compactMap { one in one.history.map { (assembly: one, caches: $0.originals(in: one.caches)) } }
+    for first in all where first.assembly.isWarm == nil {
+      let batch = all.filter { $0.caches.hasSameHistoryLogs(as: first.caches) }
+      let isWarm = first.assembly.history?.pass(
+        through: batch.map(\.caches), into: batch.map(\.assembly.historyTraffic), jobs: jobs, keepsGoing: keepsGoing)
+      for member in batch { member.assembly.isWarm = isWarm }
+    }
+  }
+
   /// Runs to the end, to an obstacle, or until `keepsGoing` says no.
   func run(_ options: RunOptions, playing sample: ViewerSample, keepsGoing: (RunProgress) -> Bool) -> RunRecord {
     var end = SimTime.zero + scenario.duration
@@ -77,9 +94,12 @@ final class Assembly {
       sites[site].state.audience.observer.export = RequestExport(history, site: site, catalog: catalog)
     }
     options.phases.begin(.history)
-    // Caches that have seen only a part of their history are not observed.
-    if history?.warm(caches, into: historyTraffic, jobs: options.jobs, keepsGoing: { goesOn(at: .zero) }) == false {
+    Self.warm([self], jobs: options.jobs) { goesOn(at: .zero) }
+    if isWarm == false {
+      // Caches that have seen only a part of their history are not observed.
       end = .zero + .nanoseconds(1)
+    } else {
+      history?.copyOriginals(in: caches, jobs: options.jobs)
     }
     options.phases.begin(.setUp)
     let ranks = sites.isEmpty ? nil : plan.ranks

@@ -16,7 +16,7 @@ public final class World {
   private let edgeTrace: CapacityTrace?
   private let identity: RunIdentity
   /// The partitions of the next attempt; a restart builds them again.
-  private var assembly: Assembly?
+  private(set) var assembly: Assembly?
   /// In its place with `"fidelity": "caches"`.
   private var cacheRun: CacheRun?
   let catalog: Catalog
@@ -25,8 +25,14 @@ public final class World {
   ///
   /// - Parameter edgeTrace: the capacity trace that `network.edge_trace` names.
   /// - Throws: `PolicyFailure` where the edge policy cannot work with the disk, `PlanRefusal` where the cluster cannot be.
-  public init(
+  public convenience init(
     scenario: Scenario, pattern: SegmentPattern, edgeTrace: CapacityTrace? = nil, identity: RunIdentity
+  ) throws {
+    try self.init(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, identity: identity, sibling: nil)
+  }
+
+  init(
+    scenario: Scenario, pattern: SegmentPattern, edgeTrace: CapacityTrace?, identity: RunIdentity, sibling: Assembly?
   ) throws {
     let scenario = scenario.withoutIdleChannels
     (self.scenario, self.pattern, self.edgeTrace, self.identity) = (scenario, pattern, edgeTrace, identity)
@@ -37,7 +43,7 @@ public final class World {
     }
     if let objection = scenario.objectionToPlugins { throw PolicyFailure(objection) }
     catalog = Catalog.shared(scenario: scenario, pattern: pattern, identity: identity)
-    assembly = try Assembly(scenario, catalog: catalog, pattern: pattern, edgeTrace: edgeTrace, identity: identity)
+    assembly = try Assembly(scenario, catalog: catalog, pattern: pattern, edgeTrace: edgeTrace, identity: identity, sibling: sibling)
   }
 
   /// A share of mispredicted requests from which on the summary of a run mentions them.

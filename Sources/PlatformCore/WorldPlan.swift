@@ -49,7 +49,7 @@ final class WorldPlan {
 
   init(
     scenario: Scenario, scale: PlatformScale, catalog: Catalog, pattern: SegmentPattern, identity: RunIdentity,
-    edgeTrace: CapacityTrace? = nil
+    edgeTrace: CapacityTrace? = nil, visits: VisitModel? = nil
   ) {
     self.scenario = scenario
     self.edgeTrace = edgeTrace
@@ -63,7 +63,7 @@ final class WorldPlan {
     audiences = scenario.kind == .platform ? RegionalAudience.all(scenario, catalog) : []
     profile = PlayerProfile(scenario: scenario, catalog: catalog)
     players = PlayerMix(scenario.player.mix, devices: profile.devices.map(\.name))
-    visits = VisitModel(scenario: scenario, profile: profile, identity: identity)
+    self.visits = visits ?? VisitModel(scenario: scenario, profile: profile, identity: identity)
     ingest = IngestPlan(scenario, catalog: catalog, keyframes: pattern.keyframes, run: identity)
     let premiere = scenario.viewers.premiere.map { scenario.moment($0.at) }
     publications =

@@ -38,6 +38,12 @@ final class CacheHierarchy: @unchecked Sendable {
   /// Whether all policies and admission rules can be copied.
   var isCopyable: Bool { all.allSatisfy { $0.servers.isCopyable } }
 
+  /// Whether the same visits give both hierarchies the same request logs in the history.
+  func hasSameHistoryLogs(as other: CacheHierarchy) -> Bool {
+    sites == other.sites && edges.first?.sample.rate == other.edges.first?.sample.rate
+      && edges.first?.servers.readsVideo == other.edges.first?.servers.readsVideo
+  }
+
   /// Takes over the content of a hierarchy of equal sites, before the run.
   func copyContent(of other: CacheHierarchy) {
     for (cache, original) in zip(edges.prefix(sites.count) + middle, other.edges.prefix(sites.count) + other.middle) {

@@ -44,20 +44,20 @@ final class CacheHistory: Sendable {
     return ago.filter { $0 < length }.reversed().map { .zero - $0 }
   }
 
-  /// Warms the caches of a run up; returns whether all of the history passed.
-  ///
-  /// - Parameter traffic: takes that of the last days.
-  func warm(_ caches: CacheHierarchy, into traffic: PlatformTraffic? = nil, jobs: Int, keepsGoing: () -> Bool) -> Bool {
-    let isCopyable = caches.isCopyable
-    let groups = plan.groups.all.map { sites in
-      (sites: sites, original: isCopyable ? plan.groups.original(of: sites, in: [plan.scenario]) : sites)
-    }
-    let originals = caches.part(sites: groups.filter { $0.sites == $0.original }.flatMap(\.sites))
-    guard pass(through: [originals], into: [traffic], jobs: jobs, keepsGoing: keepsGoing) else { return false }
-    groups.filter { $0.sites != $0.original }.each(jobs: jobs) {
+  /// The part of a run's caches that the history has to pass through; `copyOriginals` then fills the rest.
+  func originals(in caches: CacheHierarchy) -> CacheHierarchy {
+    caches.part(sites: groups(in: caches).filter { $0.sites == $0.original }.flatMap(\.sites))
+  }
+
+  func copyOriginals(in caches: CacheHierarchy, jobs: Int) {
+    groups(in: caches).filter { $0.sites != $0.original }.each(jobs: jobs) {
       caches.part(sites: $0.sites).copyContent(of: caches.part(sites: $0.original))
     }
-    return true
+  }
+
+  private func groups(in caches: CacheHierarchy) -> [(sites: [Int], original: [Int])] {
+    let isCopyable = caches.isCopyable
+    return plan.groups.all.map { ($0, isCopyable ? plan.groups.original(of: $0, in: [plan.scenario]) : $0) }
   }
 
   /// Passes the history through hierarchies of the same sites; returns whether all of it passed.

@@ -24,6 +24,26 @@ struct TrafficForecast {
   /// In bit/s on the wire, by site and minute.
   let rates: [[Double]]
 
+  private struct Inputs: Equatable {
+    let scenario: Scenario
+    let pattern: SegmentPattern
+    let seed: UInt64
+  }
+
+  private static let recent = RecentValues<Inputs, TrafficForecast>(maxCount: 4)
+
+  /// The forecast of a scenario, which is made once for all its cache settings.
+  static func shared(scenario: Scenario, pattern: SegmentPattern, seed: UInt64) -> TrafficForecast {
+    recent.value(for: Inputs(scenario: scenario.withDefaultCaches, pattern: pattern, seed: seed)) {
+      let identity = RunIdentity(seed: seed)
+      let catalog = Catalog.shared(scenario: scenario, pattern: pattern, identity: identity)
+      return TrafficForecast(
+        WorldPlan(
+          scenario: scenario, scale: PlatformScale(scenario: scenario), catalog: catalog, pattern: pattern,
+          identity: identity))
+    }
+  }
+
   init(_ plan: WorldPlan) {
     let scenario = plan.scenario
     var pilots: [Int: (share: Double, rates: [Double])] = [:]

@@ -37,11 +37,8 @@ package struct ViewerSample: Sendable, Equatable {
       playEveryone(because: reason)
       return
     }
-    let (identity, scale) = (RunIdentity(seed: seed), PlatformScale(scenario: scenario))
-    let plan = WorldPlan(
-      scenario: scenario, scale: scale, catalog: Catalog.shared(scenario: scenario, pattern: pattern, identity: identity),
-      pattern: pattern, identity: identity)
-    let risks = SiteRisks(scenario: scenario, forecast: TrafficForecast(plan), edgeTrace: edgeTrace)
+    let forecast = TrafficForecast.shared(scenario: scenario, pattern: pattern, seed: seed)
+    let risks = SiteRisks(scenario: scenario, forecast: forecast, edgeTrace: edgeTrace)
     let (mayFill, maySteer) = (risks.linksThatMayFill, risks.sitesThatMaySteer)
     reasons = reasons.indices.map { site in
       if mayFill.contains(site) { return .edgeLink }

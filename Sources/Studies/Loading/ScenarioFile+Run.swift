@@ -9,16 +9,17 @@ extension ScenarioFile {
   ///
   /// - Parameters:
   ///   - jobs: threads; never changes a result.
+  ///   - shared: where its world comes from, if it shares its history with other runs.
   ///   - keepsGoing: told the progress at every window boundary; `false` stops the run there.
   /// - Throws: `BrokenInvariants` if the run contradicts itself, `InputError` if it needs more memory than there is.
   func run(
-    _ identity: RunIdentity, jobs: Int, phases: PhaseTimes = PhaseTimes(),
+    _ identity: RunIdentity, jobs: Int, phases: PhaseTimes = PhaseTimes(), shared: SharedHistories.Member? = nil,
     keepsGoing: (RunProgress) -> Bool = { _ in true }
   ) throws -> PlatformResults {
     var options = RunOptions(jobs: jobs)
     options.phases = phases
     return try MemoryBudget.machine.lending(try memory()) { reservation in
-      try PlatformResults(record(identity, options, in: reservation, keepsGoing: keepsGoing))
+      try PlatformResults(record(identity, options, in: reservation, shared: shared, keepsGoing: keepsGoing))
     }
   }
 
@@ -26,7 +27,7 @@ extension ScenarioFile {
   ///
   /// The world is gone when it returns, before the results take their room.
   func record(
-    _ identity: RunIdentity, _ options: RunOptions, in reservation: MemoryBudget.Reservation,
+    _ identity: RunIdentity, _ options: RunOptions, in reservation: MemoryBudget.Reservation, shared: SharedHistories.Member? = nil,
     keepsGoing: (RunProgress) -> Bool
   ) throws -> RunRecord {
     var (options, exact) = (options, scenario)
@@ -37,8 +38,8 @@ extension ScenarioFile {
       reservation.change(to: max(need, reservation.gigabytes))
       return true
     }
-    let record = try World(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, identity: identity)
-      .run(options, keepsGoing: keepsGoing)
+    let world = try shared?.takeWorld() ?? World(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, identity: identity)
+    let record = world.run(options, keepsGoing: keepsGoing)
     // A signal to the whole process group ends a plug-in too.
     if let failure = record.pluginFailure, !Interruption.requested { throw failure }
     guard let obstacle = record.obstacle else { return record }

@@ -49,6 +49,9 @@ public final class MemoryBudget: Sendable {
     return try body(reservation)
   }
 
+  /// How many runs fit side by side if each needs so many GB.
+  func runsAtOnce(needing need: Double) -> Int { Int(min(1e9, Self.sharedPart * gigabytes / max(1e-9, need))) }
+
   /// Whether there was room.
   func take(_ need: Double) -> Bool {
     taken.withLock { taken in
