@@ -28,27 +28,51 @@ public struct Scenario: SettingsGroup, Equatable {
   /// The key `fidelity`.
   package var mode = SimulationMode.exact
   /// Titles and their media.
-  public var catalog = CatalogSettings()
+  @inlinable public var catalog: CatalogSettings {
+    _read { yield storedCatalog.value }
+    _modify { yield &storedCatalog.value }
+  }
   /// Who watches, when and for how long.
-  public var viewers = ViewerSettings()
+  @inlinable public var viewers: ViewerSettings {
+    _read { yield storedViewers.value }
+    _modify { yield &storedViewers.value }
+  }
   /// Live channels and events.
   public var live: [LiveChannelSettings] = []
   /// Regions whose viewers live by their own clocks; empty where all are alike.
   public var regions: [RegionSettings] = []
   /// The adaptive player.
-  public var player = PlayerSettings()
+  @inlinable public var player: PlayerSettings {
+    _read { yield storedPlayer.value }
+    _modify { yield &storedPlayer.value }
+  }
   /// Links and latencies.
-  public var network = NetworkSettings()
+  @inlinable public var network: NetworkSettings {
+    _read { yield storedNetwork.value }
+    _modify { yield &storedNetwork.value }
+  }
   /// Edge sites and the origin.
-  public var cdn = CDNSettings()
+  @inlinable public var cdn: CDNSettings {
+    _read { yield storedCDN.value }
+    _modify { yield &storedCDN.value }
+  }
   /// The services behind a play button; `nil` where they answer at once.
-  public var services: ServicesSettings?
+  @inlinable public var services: ServicesSettings? {
+    _read { yield storedServices.value }
+    _modify { yield &storedServices.value }
+  }
   /// How titles come into the platform; `nil` where the catalog is simply there.
-  public var ingest: IngestSettings?
+  @inlinable public var ingest: IngestSettings? {
+    _read { yield storedIngest.value }
+    _modify { yield &storedIngest.value }
+  }
   /// What fails, and when.
   public var failures: [FailureSettings] = []
   /// The cluster that keeps sessions and resume offsets; without one viewers start at once.
-  public var cluster: ClusterTable?
+  @inlinable public var cluster: ClusterTable? {
+    _read { yield storedCluster.value }
+    _modify { yield &storedCluster.value }
+  }
   /// What the run writes.
   public var output = OutputSettings()
   /// Values that a run varies: it compares every combination.
@@ -59,6 +83,16 @@ public struct Scenario: SettingsGroup, Equatable {
   package var isCutShort = false
   /// Version of the file format.
   package var formatVersion = FormatVersion.scenario.current
+
+  // Stored inline, these groups would add kilobytes of code wherever a scenario is copied, and slow the build down.
+  @usableFromInline var storedCatalog = CopyOnWrite(CatalogSettings())
+  @usableFromInline var storedViewers = CopyOnWrite(ViewerSettings())
+  @usableFromInline var storedPlayer = CopyOnWrite(PlayerSettings())
+  @usableFromInline var storedNetwork = CopyOnWrite(NetworkSettings())
+  @usableFromInline var storedCDN = CopyOnWrite(CDNSettings())
+  @usableFromInline var storedServices = CopyOnWrite<ServicesSettings?>(nil)
+  @usableFromInline var storedIngest = CopyOnWrite<IngestSettings?>(nil)
+  @usableFromInline var storedCluster = CopyOnWrite<ClusterTable?>(nil)
 
   /// How much of the platform a scenario is about.
   public enum Kind: String, CaseIterable, Sendable {

@@ -201,7 +201,9 @@ public struct EdgeCache: ~Copyable, Sendable {
   /// What a request for `key` would find if the reactive share held it just when it holds `standIn`; changes nothing.
   ///
   /// - Parameter findsCause: without it, every miss of the reactive share is a capacity miss, which saves a lookup.
-  func peek(_ key: SegmentKey, standIn: SegmentKey, findsCause: Bool) -> EdgeOutcome {
+  ///
+  /// It changes nothing, but without `mutating` the compiler copies the whole cache for each call through a pointer.
+  mutating func peek(_ key: SegmentKey, standIn: SegmentKey, findsCause: Bool) -> EdgeOutcome {
     if placed.contains(key) || prefixes.contains(key) { return .pinnedHit }
     if !storesOnMiss { return .notPlacedMiss }
     return holds(standIn)
@@ -285,9 +287,10 @@ public struct EdgeCache: ~Copyable, Sendable {
   }
 
   private func names(of keys: [SegmentKey]) -> [SegmentKey] {
-    var names = keys
-    for index in names.indices { names[index] = name(of: names[index]) }
-    return names
+    Array(unsafeUninitializedCapacity: keys.count) { names, count in
+      for index in keys.indices { names.initializeElement(at: index, to: name(of: keys[index])) }
+      count = keys.count
+    }
   }
 
   private static func keepMisses(of keys: inout [SegmentKey], slots: [Int32]) {

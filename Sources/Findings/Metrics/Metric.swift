@@ -48,7 +48,7 @@ package struct MetricTables: OptionSet, Hashable, Sendable {
 }
 
 /// How a metric is declared: all but its component, and how it is computed.
-package struct Measure<Subject>: Sendable {
+package final class Measure<Subject>: Sendable {
   fileprivate let name: String
   fileprivate let unit: String
   fileprivate let phrase: String
@@ -92,7 +92,7 @@ package protocol MetricGroup: Sendable {
 ///     Metrics.playback.rebufferRatio                      the declaration, checked by the compiler
 ///     Metrics.player.rows(of: span, in: .summary)         rows for a table
 @dynamicMemberLookup
-package struct MetricList<Group: MetricGroup>: Sendable {
+package final class MetricList<Group: MetricGroup>: Sendable {
   /// The metrics, in the order of their declaration.
   package let all: [Metric]
   private let component: String

@@ -86,15 +86,19 @@ extension IngestRecord {
       ])
     for title in titles {
       func time(_ time: SimTime?) -> ComponentTable.Field { .number(time?.seconds) }
+      func count(_ count: Int) -> ComponentTable.Field { .integer(Int64(count)) }
+      let name: String = title.planned.map { names[$0] } ?? ""
+      let failure: String = title.failure?.name ?? ""
+      let missed: String = title.missed(at: end).map { $0 ? "yes" : "no" } ?? ""
+      let coreS: Double = Double(title.workerNs) * 1e-9 * Double(cores)
+      let catalogTitle: ComponentTable.Field = title.catalogTitle.map(count) ?? .number(nil)
       table.rows.append([
-        .integer(Int64(title.number)), .text(title.planned.map { names[$0] } ?? ""), .text(title.priority.rawValue),
-        .text("\(title.stage)"), .text(title.failure?.name ?? ""), .number(title.length.seconds),
-        .integer(title.sourceBytes), .integer(Int64(title.visits)), time(title.arrived), time(title.uploaded),
-        time(title.inspected), time(title.cut), .integer(Int64(title.chunks)), .integer(Int64(title.tasks)),
+        count(title.number), .text(name), .text(title.priority.rawValue),
+        .text("\(title.stage)"), .text(failure), .number(title.length.seconds),
+        .integer(title.sourceBytes), count(title.visits), time(title.arrived), time(title.uploaded),
+        time(title.inspected), time(title.cut), count(title.chunks), count(title.tasks),
         time(title.firstChunk), time(title.firstHighlight), time(title.highlights), time(title.published),
-        time(title.deadline), .text(title.missed(at: end).map { $0 ? "yes" : "no" } ?? ""),
-        .number(Double(title.workerNs) * 1e-9 * Double(cores)),
-        title.catalogTitle.map { .integer(Int64($0)) } ?? .number(nil),
+        time(title.deadline), .text(missed), .number(coreS), catalogTitle,
       ])
     }
     return table

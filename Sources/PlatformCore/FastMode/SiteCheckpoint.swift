@@ -5,7 +5,7 @@ import SimEngine
 /// The site's state is one value and is copied whole. It refers to objects of two kinds. Caches, clocks and tables of the
 /// catalog are only read during a predicted window. Viewer records, live state and two histograms are changed in place
 /// for speed, and are saved beside it.
-struct SiteCheckpoint {
+final class SiteCheckpoint {
   private let state: EdgeSiteState
   private let live: LiveEdge.State?
   private let histograms: [SpanHistogram.Mark]

@@ -7,7 +7,7 @@ import SimEngine
 ///
 /// While no link is full, what viewers request hardly depends on the caches, so one simulation of the viewers serves every
 /// cache policy and disk size.
-package struct ShadowReplay {
+package final class ShadowReplay {
   /// What was found for one configuration.
   private struct Findings {
     /// By place: sites, then providers.

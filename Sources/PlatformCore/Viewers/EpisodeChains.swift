@@ -71,7 +71,7 @@ struct SessionSequence {
 
   init(_ demand: SiteDemand, start: SimDuration) {
     (planner, arrivals, self.start) = (demand.planner, demand.arrivals, start)
-    episodes = EpisodeChains(planner.viewers, planner.catalog)
+    episodes = EpisodeChains(planner.audience.viewers, planner.catalog)
     nextArrival = arrivals.next().map { $0 + start }
   }
 

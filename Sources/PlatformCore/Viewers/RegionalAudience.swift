@@ -2,7 +2,7 @@ package import Scenarios
 import SimEngine
 
 /// What the viewers of one region have in common: their accesses and devices, and what they choose from.
-package struct RegionalAudience {
+package final class RegionalAudience: Sendable {
   let viewers: ViewerSettings
   /// Relative request weight of each title.
   let popularity: [Double]
@@ -11,7 +11,7 @@ package struct RegionalAudience {
   /// The new title that only they want, if there is one.
   let ownPremiere: Int?
   /// Whether each title belongs to another region; empty where none does.
-  private(set) var isForeign: [Bool] = []
+  let isForeign: [Bool]
 
   func watches(_ title: Int) -> Bool { isForeign.isEmpty || !isForeign[title] }
 
@@ -21,9 +21,11 @@ package struct RegionalAudience {
     popularity = catalog.popularity.weights
     titles = catalog.popularity.ranks
     ownPremiere = nil
+    isForeign = []
   }
 
-  private init(_ viewers: ViewerSettings, popularity: [Double], ownPremiere: Int?, regular: Int) {
+  private init(_ viewers: ViewerSettings, popularity: [Double], isForeign: [Bool], ownPremiere: Int?, regular: Int) {
+    self.isForeign = isForeign
     self.viewers = viewers
     self.popularity = popularity
     titles = AliasTable(weights: Array(popularity.prefix(regular)))
@@ -57,10 +59,8 @@ package struct RegionalAudience {
       // A region to which nothing is left watches what all do.
       if popularity.allSatisfy({ $0 == 0 }) { (popularity, isForeign) = (catalog.popularity.weights, []) }
       defer { if region.premiere != nil { premieres += 1 } }
-      var audience = RegionalAudience(
-        viewers, popularity: popularity, ownPremiere: region.premiere == nil ? nil : premieres, regular: regular)
-      audience.isForeign = isForeign
-      return audience
+      return RegionalAudience(
+        viewers, popularity: popularity, isForeign: isForeign, ownPremiere: region.premiere == nil ? nil : premieres, regular: regular)
     }
   }
 }

@@ -70,7 +70,7 @@ struct VisitIdentity: BitwiseCopyable, Sendable {
 /// Draws the plans of one arrival process at one site.
 struct SessionPlanner {
   let catalog: Catalog
-  let viewers: ViewerSettings
+  let audience: RegionalAudience
   /// Fraction of the sessions that sessions.csv lists.
   var sessionSample: Double
   /// Fraction of the sessions that are played again frame by frame.
@@ -93,8 +93,6 @@ struct SessionPlanner {
   var publications: Publications?
   /// Visits take their timing from templates, and need no round-trip time.
   var needsRoundTrip = true
-  private let titles: AliasTable
-  private let isForeign: [Bool]
   private let accessSampler: AliasTable
   private let roundTrip: LognormalShape
   /// Draws device classes, where there is a choice.
@@ -106,8 +104,7 @@ struct SessionPlanner {
   ) {
     let viewers = audience.viewers
     self.catalog = catalog
-    self.viewers = viewers
-    (titles, isForeign) = (audience.titles, audience.isForeign)
+    self.audience = audience
     self.sessionSample = sessionSample
     self.frameSample = frameSample
     self.cmcdSample = cmcdSample
@@ -128,18 +125,18 @@ struct SessionPlanner {
     var titleDraw = stream
     _ = stream.next()
     let title =
-      recorded.map { Int($0.title) } ?? fixedTitle ?? currentTitle(of: visit, at: time) ?? titles.sample(&titleDraw)
+      recorded.map { Int($0.title) } ?? fixedTitle ?? currentTitle(of: visit, at: time) ?? audience.titles.sample(&titleDraw)
     catalog.prefetch(title: title)
     let accessClass = accessSampler.sample(&stream)
     let roundTrip = needsRoundTrip ? Self.roundTrip(roundTrip, &stream) : .zero
     if !needsRoundTrip { _ = stream.next() }
-    let resumes = stream.uniform() < viewers.resumeShare
+    let resumes = stream.uniform() < audience.viewers.resumeShare
     let resumePoint = stream.uniform()
-    let completes = stream.uniform() < viewers.completeShare
+    let completes = stream.uniform() < audience.viewers.completeShare
     let startupDraw = stream.uniform()
-    let stallPatienceS = stream.exponential(mean: viewers.patience.stallMean.seconds)
+    let stallPatienceS = stream.exponential(mean: audience.viewers.patience.stallMean.seconds)
     let isSampled = stream.uniform() < sessionSample
-    let partial = recorded == nil ? stream.beta(viewers.partial.alpha, viewers.partial.beta) : 1
+    let partial = recorded == nil ? stream.beta(audience.viewers.partial.alpha, audience.viewers.partial.beta) : 1
     // Last, so that a platform of one device has the same viewers.
     let drawnDevice = deviceSampler?.sample(&stream) ?? 0
     let device = recorded.flatMap { listed?.device(of: $0) } ?? drawnDevice
@@ -161,7 +158,7 @@ struct SessionPlanner {
       roundTrip: roundTrip,
       firstSegment: firstSegment,
       watch: SimDuration(nanoseconds: Int64(min(remainingNs, watchNs).rounded())),
-      startupPatience: viewers.patience.atStartup(startupDraw),
+      startupPatience: audience.viewers.patience.atStartup(startupDraw),
       stallPatience: .seconds(max(0.1, stallPatienceS)),
       draws: stream.draws, samples: samples, visit: visit)
     if let recorded { listed?.complete(&plan, with: recorded) }
@@ -186,7 +183,7 @@ struct SessionPlanner {
     var stream = RandomStream(visit.key(.title))
     var title = catalog.popularity.title(at: time, &stream)
     for _ in 0..<10_000 {
-      if isForeign.isEmpty || !isForeign[title] { break }
+      if audience.watches(title) { break }
       title = catalog.popularity.title(at: time, &stream)
     }
     return title

@@ -6,7 +6,7 @@ import SimEngine
 package import TextFormats
 
 /// `simrun headroom`: how much capacity each link needs to survive the failure of any one site or regional cache.
-package struct HeadroomStudy {
+package final class HeadroomStudy {
   let file: ScenarioFile
   /// The utilisation that no link should exceed in any failure.
   let target: Double
