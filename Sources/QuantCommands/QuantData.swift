@@ -164,11 +164,11 @@ enum QuantData {
   }
 
   /// The calibration inputs.
-  static func calibrationRows(_ invocation: Invocation, for network: Network, standard rows: DataRows) throws -> Tensor
+  static func calibrationRows(_ invocation: Invocation, for network: Network, standard rows: DataRows, named name: String = "the rows that are scored") throws -> Tensor
   {
     let split = invocation.text("calibration-rows")
     guard let path = invocation.text("calibration") ?? (split == nil ? nil : invocation.text("data")) else {
-      complain("simrun: no --calibration: ranges are taken from the rows that are scored")
+      complain("simrun: no --calibration: ranges are taken from \(name)")
       return rows.inputs
     }
     return try read(path, invocation, network, split: split).inputs

@@ -62,6 +62,12 @@ public struct AbrSpecification: Sendable, Equatable {
     if name != .fixed || fixedQuality < count { return nil }
     return "'fixed' asks for quality \(fixedQuality), but the ladder has 0 to \(count - 1)"
   }
+
+  /// Warns if the algorithm cannot choose all rungs of a ladder.
+  package func warnOfUnusedRungs(among count: Int, at place: InputPlace) {
+    guard name == .neural, count > LearnedRule.qualityLimit else { return }
+    InputWarnings.post(place, "'neural' chooses only among the lowest \(LearnedRule.qualityLimit) of \(count) rungs")
+  }
 }
 
 extension AbrSpecification {
@@ -183,6 +189,7 @@ public struct PlayOptions: Sendable, Equatable {
     }
     func isUsable(_ value: Double, from low: Double, to high: Double) -> Bool { value >= low && value <= high }
     if let message = abr.objection(toQualities: title.bitratesKbps.count) { require(false, "--abr", message) }
+    abr.warnOfUnusedRungs(among: title.bitratesKbps.count, at: InputPlace(source: "--abr"))
     let segmentSeconds = live == nil ? title.segmentMs / 1000 : live?.segmentSeconds ?? 1
     if let bufferSeconds {
       require(

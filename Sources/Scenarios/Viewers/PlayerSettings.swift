@@ -150,7 +150,8 @@ extension PlayerSettings {
     }
     var model = PlayerModel.PlayerSettings.standard(for: specification.name)
     if !specification.name.isProduct {
-      model.bufferCapacity = .seconds(30)
+      // BBA-2 keeps its own buffer: its reservoir alone is longer than 30 s.
+      if specification.name != .bba2 { model.bufferCapacity = .seconds(30) }
       model.startThreshold = .seconds(4)
       model.resumeThreshold = .seconds(4)
     }

@@ -182,8 +182,9 @@ public struct ScenarioFile: Sendable {
     let key = mix.isEmpty ? "abr" : "mix"
     let place = document.root["player"]?[key]?.place ?? InputPlace(source: path, path: "player.\(key)")
     for rule in mix.isEmpty ? [scenario.player.abr] : mix.map(\.player) {
-      guard let message = (try? AbrSpecification(parsing: rule))?.objection(toQualities: qualities) else { continue }
-      throw InputError(place, message)
+      guard let specification = try? AbrSpecification(parsing: rule) else { continue }
+      if let message = specification.objection(toQualities: qualities) { throw InputError(place, message) }
+      specification.warnOfUnusedRungs(among: qualities, at: place)
     }
   }
 

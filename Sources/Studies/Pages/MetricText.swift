@@ -32,7 +32,7 @@ struct MetricText {
   /// The metric with a name and unit of summary.csv or timeseries.csv.
   init(_ metric: String, unit: String) {
     var words = metric.split(separator: "_").map(String.init)
-    if unit.isEmpty, words.contains(where: { Self.shareWords.contains($0) }) {
+    if unit.isEmpty, metric == "within_target" || words.contains(where: { Self.shareWords.contains($0) }) {
       self.unit = "%"
       factor = 100
     } else if unit == "kbit/s" {
