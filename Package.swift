@@ -101,13 +101,15 @@ let package = Package(
     module("AccessLogs", ["LogValues", "TextFormats"]),
     module("ViewingData", ["SimEngine", "TextFormats"]),
     module("ViewingExports", ["ViewingData", "AccessLogs", "SimEngine", "TextFormats"]),
-    module("QuantEval", ["SimEngine", "TextFormats", "CBLAS", "CIntegerKernels", "CZlib"]),
+    module("QuantCore", ["SimEngine", "TextFormats", "CBLAS", "CIntegerKernels", "CZlib"]),
+    coldModule("QuantEval", ["QuantCore", "SimEngine", "TextFormats"]),
 
     // Models: never import each other.
     module("NetModel", ["SimEngine", "TextFormats"]),
     module("CDNCore", ["SimEngine", "TextFormats", "LogValues", "CZlib", "CZstd", "CPrefetch"]),
     module("CDNModel", ["CDNCore", "TextFormats", "AccessLogs"]),
-    module("ClusterModel", ["SimEngine", "TextFormats"]),
+    module("ClusterCore", ["SimEngine", "TextFormats"]),
+    coldModule("ClusterModel", ["ClusterCore", "SimEngine", "TextFormats"]),
     module("PlayerModel", ["SimEngine", "TextFormats", "MediaFormats"]),
     module("BackendModel", ["SimEngine", "TextFormats"]),
     module("IngestModel", ["SimEngine", "TextFormats", "MediaFormats"]),
@@ -141,7 +143,8 @@ let package = Package(
     coldModule("Platform", ["PlatformCore", "Scenarios", "Findings", "PlayerModel", "SimEngine"]),
 
     // Studies run the platform; Reporting writes what they find.
-    module("Reporting", ["SimEngine", "TextFormats", "CSQLite"], whenTested: unoptimised),
+    module("ReportingCore", ["SimEngine", "TextFormats", "CSQLite"], whenTested: unoptimised),
+    coldModule("Reporting", ["ReportingCore", "SimEngine", "TextFormats"]),
     coldModule(
       "Studies",
       [

@@ -1,6 +1,7 @@
 import SimEngine
 import Testing
 
+@testable import ClusterCore
 @testable import ClusterModel
 
 @Suite("Small ledgers")

@@ -118,6 +118,13 @@ struct OnePlayerTests {
     #expect((early[true]?.count ?? 0) > 400 && abs(resumed / begun - 1) < 0.15, "\(resumed) \(begun)")
   }
 
+  @Test("bba-2 has its own buffer by default", arguments: [("bba-2", 240.0), ("bola", 30)])
+  func defaultBuffer(abr: String, seconds: Double) throws {
+    var player = Scenario().player
+    player.abr = abr
+    #expect(player.models[0].bufferCapacity.seconds == seconds)
+  }
+
   @Test("with a buffer of four minutes the mean bit rate is still that of the sessions", arguments: ["bba-2", "bola"])
   func longBuffer(abr: String) throws {
     let results = try TestPlatform.run([

@@ -139,3 +139,10 @@ struct VisitTests {
     #expect(alone.edges[0].servers.residentBytes > 0)
   }
 }
+
+extension CacheHistory {
+  fileprivate func warm(_ caches: CacheHierarchy, jobs: Int, keepsGoing: () -> Bool) -> Bool {
+    defer { copyOriginals(in: caches, jobs: jobs) }
+    return pass(through: [originals(in: caches)], jobs: jobs, keepsGoing: keepsGoing)
+  }
+}

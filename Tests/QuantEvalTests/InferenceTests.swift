@@ -2,6 +2,7 @@ import ReferenceData
 import Testing
 import TextFormats
 
+@testable import QuantCore
 @testable import QuantEval
 
 @Suite("Models and float inference")

@@ -2,6 +2,7 @@ import Glibc
 import SimEngine
 import Testing
 
+@testable import QuantCore
 @testable import QuantEval
 
 /// Operators beside plain loops over their definitions.

@@ -2,6 +2,7 @@ import Glibc
 import Testing
 import TextFormats
 
+@testable import QuantCore
 @testable import QuantEval
 
 @Suite("Networks as they come")

@@ -1,3 +1,4 @@
+@testable import QuantCore
 @testable import QuantEval
 
 /// Small ONNX models written field by field, for what no exporter at hand writes.

@@ -1,6 +1,7 @@
 import Testing
 import TextFormats
 
+@testable import QuantCore
 @testable import QuantEval
 
 @Suite("Pruning")

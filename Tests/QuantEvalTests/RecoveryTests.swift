@@ -1,5 +1,6 @@
 import Testing
 
+@testable import QuantCore
 @testable import QuantEval
 
 @Suite("Methods that recover accuracy")

@@ -3,6 +3,7 @@
 import ReferenceData
 import TextFormats
 
+@testable import QuantCore
 @testable import QuantEval
 
 /// Networks, digits and what real tools made of them.

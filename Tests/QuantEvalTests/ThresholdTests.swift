@@ -2,6 +2,7 @@ import SimEngine
 import Testing
 import TextFormats
 
+@testable import QuantCore
 @testable import QuantEval
 
 @Suite("Histograms and thresholds")

@@ -3,6 +3,7 @@ import TextFormats
 import Testing
 
 @testable import Reporting
+@testable import ReportingCore
 
 @Suite("Database") struct DatabaseTests {
   private func manifest(seed: UInt64) -> RunManifest {

@@ -3,6 +3,7 @@ import TextFormats
 import Testing
 
 @testable import Reporting
+@testable import ReportingCore
 
 @Suite("Tables") struct TableTests {
   private var sample: Table {

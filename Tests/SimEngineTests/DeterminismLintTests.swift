@@ -10,9 +10,9 @@ import Testing
     let modules = try FileManager.default.contentsOfDirectory(atPath: root.path).sorted()
     #expect(modules.contains("SimEngine"))
     var files = 0
-    for module in modules where module != "Reporting" {
+    for module in modules where !module.hasPrefix("Reporting") {
       let simulates =
-        ["SimEngine", "Scenarios", "PlatformCore", "CDNCore", "ViewingData", "ViewingExports"].contains(module)
+        ["SimEngine", "Scenarios", "PlatformCore", "CDNCore", "ClusterCore", "ViewingData", "ViewingExports"].contains(module)
         || module.hasSuffix("Model")
       let folder = root.appendingPathComponent(module)
       for path in try FileManager.default.subpathsOfDirectory(atPath: folder.path).sorted()

@@ -14,14 +14,7 @@ struct ShortcutWarningTests {
     #"regions=[{"name": "x"}, {"name": "y"}]"#, "scale.fraction=0.5",
   ]
 
-  private func file(_ settings: [String]) throws -> ScenarioFile {
-    try ScenarioFile(
-      path: URL(filePath: #filePath).appending(path: "../../../scenarios/smoke.json").standardized.path,
-      overrides: settings.map { setting in
-        let parts = setting.split(separator: "=", maxSplits: 1).map(String.init)
-        return ScenarioOverride(path: parts[0], value: parts[1], origin: "--set \(setting)")
-      })
-  }
+  private func file(_ settings: [String]) throws -> ScenarioFile { try .smoke(settings) }
 
   private func warnings(_ settings: [String]) throws -> [RunWarning] {
     ScenarioFile.warningsOfShortcuts(in: [try file(settings)])

@@ -86,7 +86,7 @@ extension IngestRecord {
       ])
     for title in titles {
       func time(_ time: SimTime?) -> ComponentTable.Field { .number(time?.seconds) }
-      func count(_ count: Int) -> ComponentTable.Field { .integer(Int64(count)) }
+      func count(_ count: some BinaryInteger) -> ComponentTable.Field { .integer(Int64(count)) }
       let name: String = title.planned.map { names[$0] } ?? ""
       let failure: String = title.failure?.name ?? ""
       let missed: String = title.missed(at: end).map { $0 ? "yes" : "no" } ?? ""

@@ -239,7 +239,7 @@ public struct EvaluationStudy: Sendable {
       if largest > 8 * median, let channel = ranges.firstIndex(of: largest) {
         outliers.append((network.nodes[index].name, channel, Float(largest / median)))
       }
-      if network.nodes[index].operation.convolution?.group ?? 1 > 1, largest > 4 * sorted[0] {
+      if network.nodes[index].operation.isGroupedConvolution, largest > 4 * sorted[0] {
         add(
           "\(network.nodes[index].name) is depthwise: its channels have ranges of their own, one scale for all of them "
             + "is the usual reason of a collapse; use per-channel weights or equalisation")

@@ -25,20 +25,6 @@ public struct StudyDepth: Sendable {
   }
 }
 
-extension Network {
-  /// Multiplications of a row, tensors that pass through counted as what moving them costs.
-  var workPerRow: Double {
-    let batch = fixedBatch ?? 1
-    let shapes = (try? NetworkCheck.shapes(of: self, batch: batch, source: name)) ?? [:]
-    var work = 0.0
-    for (index, node) in nodes.enumerated() {
-      let count = Double(shapes[node.output]?.reduce(1, *) ?? 0)
-      work += count * (node.operation.isQuantizable ? Double(weight(of: index).rowCount) + 60 : 30)
-    }
-    return max(1, work / Double(batch))
-  }
-}
-
 extension EvaluationStudy {
   /// The same study on its first rows only.
   public func limited(to count: Int) -> EvaluationStudy {

@@ -1,19 +1,5 @@
 // Long series drawn with few points: what falls on one pixel column is drawn as its extremes, so no peak is lost.
 
-/// A point of a series.
-public struct ChartPoint: Sendable, Equatable {
-  /// Value on the horizontal axis.
-  public var x: Double
-  /// Value on the vertical axis; not finite where the series has a gap.
-  public var y: Double
-
-  /// A point.
-  public init(_ x: Double, _ y: Double) {
-    self.x = x
-    self.y = y
-  }
-}
-
 /// Thinning of series.
 enum LineSampling {
   /// At most four points a column: the first, the lowest, the highest and the last, in their order (the M4 aggregation

@@ -3,6 +3,7 @@ import Platform
 import Reporting
 import Scenarios
 import SimEngine
+import TextFormats
 
 extension CompareStudy {
   /// Runs all replications of all configurations that are not finished yet.

@@ -42,9 +42,8 @@ extension ScenarioFile {
     // The root mean square, because the long waits do the harm.
     let cv = store?.cv ?? cdn.origin.serviceCV
     let firstByte = (store?.mean ?? cdn.origin.service).seconds * (1 + cv * cv).squareRoot()
-    let bits =
-      scenario.catalog.rungsBitsPerSecond.max().map { Double($0) * pattern.segmentDuration.seconds }
-      ?? pattern.videoBytes.map { Double($0.reduce(0, +)) * 8 / Double($0.count) }.max() ?? 0
+    let topRate: Double = scenario.catalog.rungsBitsPerSecond.max().map { Double($0) } ?? pattern.meanRates.max() ?? 0
+    let bits = topRate * pattern.segmentDuration.seconds
     let transfers =
       bits / scenario.originFetchRate.bitsPerSecond
       + bits * Double(cdn.tiers.count - 1) / Double(scenario.network.fetchBitsPerSecond)

@@ -34,7 +34,7 @@ public struct AffineQuantizer: Sendable, Hashable {
   }
 
   /// How many integers there are.
-  var levelCount: Int { Int(maximum) - Int(minimum) + 1 }
+  package var levelCount: Int { Int(maximum) - Int(minimum) + 1 }
 
   /// Largest integer of a symmetric range: 2^(bits - 1) - 1.
   public static func largest(bits: Int) -> Int32 { Int32(1) << Int32(bits - 1) - 1 }

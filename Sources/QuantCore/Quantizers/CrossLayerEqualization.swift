@@ -47,7 +47,7 @@ public enum CrossLayerEqualization {
   }
 
   /// Layers with nothing but a rectifier between them, read by nobody else.
-  static func pairs(of network: Network) -> [(first: Int, second: Int)] {
+  package static func pairs(of network: Network) -> [(first: Int, second: Int)] {
     network.quantizableNodes.compactMap { first in
       var tensor = network.nodes[first].output
       while !network.outputNames.contains(tensor) {

@@ -1,6 +1,6 @@
 /// The options of `SET key value [NX | XX] [GET] [EX s | PX ms | EXAT s | PXAT ms | KEEPTTL]`, as Redis 7.0 reads them.
-struct SetOptions {
-  static let names = ["NX", "XX", "GET", "KEEPTTL", "EX", "PX", "EXAT", "PXAT"]
+package struct SetOptions {
+  package static let names = ["NX", "XX", "GET", "KEEPTTL", "EX", "PX", "EXAT", "PXAT"]
   /// Unix time in milliseconds at which the simulated clock starts, for EXAT and PXAT: 2025-01-01T00:00:00Z.
   static let epochMs: Int64 = 1_735_689_600_000
 

@@ -122,7 +122,7 @@ public enum Command: Sendable, Equatable {
   }
 
   /// Splits a line at spaces; single and double quotes hold words together.
-  static func words(of text: String) -> [String] {
+  package static func words(of text: String) -> [String] {
     var words: [String] = []
     var word = ""
     var quote: Character?

@@ -130,7 +130,7 @@ public struct Forward: Sendable {
   }
 
   /// What a node computes.
-  func compute(_ node: Node, _ inputs: [Tensor]) -> Tensor {
+  package func compute(_ node: Node, _ inputs: [Tensor]) -> Tensor {
     node.operation.own.compute(inputs + node.parameters.compactMap { network.parameters[$0] })
   }
 }

@@ -9,6 +9,11 @@ public enum OrtRules {
     public let minimum: Float
     /// The upper end.
     public let maximum: Float
+
+    package init(minimum: Float, maximum: Float) {
+      self.minimum = minimum
+      self.maximum = maximum
+    }
   }
 
   /// The edge of the bin in which the share of magnitudes reaches a percentage, laid to both sides and limited to the

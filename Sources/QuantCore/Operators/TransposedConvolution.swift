@@ -154,6 +154,8 @@ extension Operation {
   /// The ordinary convolution that computes a layer, transposed or not; its channels are on axis 1.
   var convolution: Convolution? { self.as(Convolution.self) ?? self.as(TransposedConvolution.self)?.ordinary }
 
+  package var isGroupedConvolution: Bool { convolution?.group ?? 1 > 1 }
+
   /// What `convolution` takes for an input of the layer.
   func convolved(_ x: Tensor) -> Tensor { self.as(TransposedConvolution.self)?.spread(x) ?? x }
 }

@@ -57,7 +57,7 @@ public struct SimulatedNetwork: Sendable {
   }
 
   /// What a layer computes from its input.
-  func layer(_ index: Int, _ input: Tensor) -> Tensor {
+  package func layer(_ index: Int, _ input: Tensor) -> Tensor {
     forward.compute(network.nodes[index], [plan[index]?.quantized(input) ?? input])
   }
 

@@ -2,7 +2,7 @@
 
 extension EasyQuant {
   /// The fewest calibration rows that can be split into searched and held-back ones.
-  static let minimumGuardedRows = 4
+  package static let minimumGuardedRows = 4
   /// A smaller total gain on the held-back rows is taken for chance.
   private static let minimumGain_dB = 0.3
 
@@ -10,7 +10,7 @@ extension EasyQuant {
   ///
   /// A layer keeps its searched scales only if they lower the error of the model's output, both on the searched and on
   /// the held-back rows. Unlike in the published method, dense layers may have a scale for each channel.
-  func guardedPlan(
+  package func guardedPlan(
     _ network: Network, rows: Tensor, calibration: Calibration, bits: Int, inputBits: Int, granularity: Granularity
   ) -> QuantizationPlan {
     let minMax = QuantizationPlan(

@@ -77,7 +77,7 @@ public enum TorchRules {
   }
 
   /// Scale and zero point of an unsigned type over a range, as the observers report them.
-  static func quantizer(_ range: (minimum: Float, maximum: Float)) -> (scale: Float, zeroPoint: Int) {
+  package static func quantizer(_ range: (minimum: Float, maximum: Float)) -> (scale: Float, zeroPoint: Int) {
     let (low, high) = (min(range.minimum, 0), max(range.maximum, 0))
     let scale = max((high - low) / 255, .ulpOfOne)
     return (scale, min(max(-Int((low / scale).rounded(.toNearestOrEven)), 0), 255))

@@ -1,0 +1,66 @@
+import Platform
+import Scenarios
+import SimEngine
+import Testing
+
+@testable import Studies
+
+@Suite("Histories that the configurations of a comparison share")
+struct SharedHistoryTests {
+  private static let platform = [
+    "fidelity=fast", "duration=6min", "warmup=1min", "viewers.premiere=null", "viewers.memberships=400",
+    "cdn.history=2d", "cdn.sample_rate=13", "cdn.edge.sites=4", "cdn.edge.disk=40GB", "cdn.edge.forecaster=nightly",
+    #"cdn.regional={"count": 2, "disk": "80GB"}"#,
+  ]
+
+  private func files(_ changes: [String], common: [String] = []) throws -> [ScenarioFile] {
+    try changes.map { try .smoke(Self.platform + common + [$0]) }
+  }
+
+  @Test("each configuration has the results that it has alone", arguments: [1, 2])
+  func sameResults(jobs: Int) throws {
+    let changes = [
+      "cdn.edge.policy=lru", "viewers.memberships=300", "cdn.edge.policy=hot-title-placement",
+      "cdn.edge.policy=video-aware", "cdn.edge.admission=second-hit", "cdn.regional.disk=20GB",
+    ]
+    let files = try files(changes, common: jobs == 1 ? [] : ["cdn.hot_titles.share=0.5"])
+    let study = CompareStudy(configurations: zip(changes, files).map { .init(name: $0, file: $1) }, replications: 1, jobs: jobs)
+    for (configuration, file) in zip(try study.run().configurations, files) {
+      let alone = Replication(try file.run(RunIdentity(seed: UInt64(file.scenario.seed)), jobs: 1))
+      let shared = configuration.replications[0]
+      #expect(shared.digest == alone.digest, "\(configuration.name)")
+      let changed = zip(shared.summary, alone.summary).filter { $0.value.bitPattern != $1.value.bitPattern }
+      #expect(changed.isEmpty, "\(configuration.name)")
+    }
+  }
+
+  @Test("a batch has the unfinished runs with the same visits, as many as fit into memory")
+  func batches() throws {
+    let files = try files(["cdn.edge.policy=lru", "catalog.titles=100", "cdn.edge.policy=arc", "cdn.edge.disk=30GB"])
+    let need = try #require(try files.map { try $0.memory() }.max())
+    func histories(room: Double, finished: Int? = nil) throws -> SharedHistories {
+      try SharedHistories(files, replications: 0..<2, jobs: 1, budget: MemoryBudget(gigabytes: room * need)) {
+        $0 == finished && $1 == 0
+      }
+    }
+    let all = try histories(room: 100)
+    #expect(all.order == [0, 2, 3, 1, 4, 6, 7, 5])
+    #expect(all.members.keys.sorted() == [0, 2, 3, 4, 6, 7])
+    #expect(all.members[0]?.batch === all.members[3]?.batch)
+    #expect(all.members[0]?.batch !== all.members[4]?.batch)
+    #expect(try histories(room: 100, finished: 2).members.keys.sorted() == [0, 3, 4, 6, 7])
+    #expect(try histories(room: 3).members.keys.sorted() == [0, 2, 4, 6])
+    #expect(try histories(room: 2).members.isEmpty)
+  }
+
+  @Test("a stopped history leaves every run of the batch incomplete")
+  func stopped() throws {
+    let files = try files(["cdn.edge.policy=lru", "cdn.edge.policy=arc"])
+    let batch = WorldBatch(
+      files.map(\.scenario), pattern: files[0].pattern, edgeTrace: nil, identity: RunIdentity(seed: 1), jobs: 1)
+    for index in files.indices {
+      let world = try batch.take(index) { index > 0 }
+      #expect(world.run(RunOptions(jobs: 1)).reached < SimTime.seconds(1))
+    }
+  }
+}
