@@ -40,7 +40,8 @@ final class Assembly {
     (self.scenario, self.catalog, self.identity) = (scenario, catalog, identity)
     scale = PlatformScale(scenario: scenario)
     plan = WorldPlan(
-      scenario: scenario, scale: scale, catalog: catalog, pattern: pattern, identity: identity, edgeTrace: edgeTrace, visits: sibling?.plan.visits)
+      scenario: scenario, scale: scale, catalog: catalog, pattern: pattern, identity: identity, edgeTrace: edgeTrace,
+      visits: sibling?.plan.visits)
     board = plan.board
     steering = plan.steering
     if scenario.kind == .platform {

@@ -43,7 +43,8 @@ public final class World {
     }
     if let objection = scenario.objectionToPlugins { throw PolicyFailure(objection) }
     catalog = Catalog.shared(scenario: scenario, pattern: pattern, identity: identity)
-    assembly = try Assembly(scenario, catalog: catalog, pattern: pattern, edgeTrace: edgeTrace, identity: identity, sibling: sibling)
+    assembly = try Assembly(
+      scenario, catalog: catalog, pattern: pattern, edgeTrace: edgeTrace, identity: identity, sibling: sibling)
   }
 
   /// A share of mispredicted requests from which on the summary of a run mentions them.

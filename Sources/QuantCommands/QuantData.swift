@@ -164,8 +164,10 @@ enum QuantData {
   }
 
   /// The calibration inputs.
-  static func calibrationRows(_ invocation: Invocation, for network: Network, standard rows: DataRows, named name: String = "the rows that are scored") throws -> Tensor
-  {
+  static func calibrationRows(
+    _ invocation: Invocation, for network: Network, standard rows: DataRows,
+    named name: String = "the rows that are scored"
+  ) throws -> Tensor {
     let split = invocation.text("calibration-rows")
     guard let path = invocation.text("calibration") ?? (split == nil ? nil : invocation.text("data")) else {
       complain("simrun: no --calibration: ranges are taken from \(name)")

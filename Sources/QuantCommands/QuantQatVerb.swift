@@ -49,7 +49,8 @@ enum QuantQatVerb {
     if let warning = network.floatLayerWarning { complain("warning: \(warning)") }
     QuantData.endAtOnce()
     let (train, test) = try rows(invocation, network)
-    let calibration = try QuantData.calibrationRows(invocation, for: network, standard: train, named: "the training rows")
+    let calibration = try QuantData.calibrationRows(
+      invocation, for: network, standard: train, named: "the training rows")
     var training = try QuantizationAwareTraining(network, settings: settings(invocation))
     if train.labels.isEmpty { complain("simrun: no labels: the float model's outputs are the training targets") }
     let checkpoint = invocation.text("checkpoint")

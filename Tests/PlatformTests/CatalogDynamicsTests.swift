@@ -50,7 +50,8 @@ struct CatalogDynamicsTests {
     let short = try catalog(Self.releases + ["catalog.drift=0.2", "duration=3h"])
     let long = try catalog(Self.releases + ["catalog.drift=0.2", "cdn.history=9d"])
     #expect(
-      short.regularCount < long.regularCount && short.popularity == Array(long.popularity.prefix(short.titleCount)))
+      short.regularCount < long.regularCount
+        && short.popularity.weights == Array(long.popularity.weights.prefix(short.titleCount)))
     #expect((0..<short.titleCount).allSatisfy { short.segments(ofTitle: $0) == long.segments(ofTitle: $0) })
   }
 

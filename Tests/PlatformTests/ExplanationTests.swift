@@ -110,7 +110,8 @@ import TextFormats
         "viewers.premiere=null", #"cdn.edge.sites=[{"region": "west"}, {"region": "east"}]"#,
         #"regions=[{"name": "west"}, {"name": "east", "premiere": \#(premiere)}]"#)
       let catalog = Catalog(
-        CatalogInputs(settings: scenario.catalog, media: TestPlatform.pattern, seed: 1, regionalPremieres: scenario.ownPremieres))
+        CatalogInputs(
+          settings: scenario.catalog, media: TestPlatform.pattern, seed: 1, regionalPremieres: scenario.ownPremieres))
       let pieces = FilePieces(
         scenario: scenario, catalog: catalog, Placement.viewerShares(viewers: scenario.viewers, catalog: catalog))
       return try #require(pieces.asked.last).reduce(0, +)

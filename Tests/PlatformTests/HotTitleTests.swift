@@ -83,7 +83,8 @@ struct HotTitleTests {
     let hitBytes = zip(bytes, column("byte_hit_ratio", of: results)).reduce(0) { $0 + $1.0 * $1.1 }
     #expect(column("last_rank", of: results) == [1, 2, 5, 10, 20, 50])
     #expect(column("plays", of: results).reduce(0, +) == results.value("sessions"))
-    #expect(abs(bytes.reduce(0, +) / Double(results.observed.total.cache.requestedBytes) - 1) < 0.01)
+    let covered: Double = bytes.reduce(0, +) / Double(results.observed.total.cache.requestedBytes)
+    #expect(abs(covered - 1) < 0.01)
     #expect(abs(hitBytes / bytes.reduce(0, +) - results.value("byte_hit_ratio")) < 0.01)
   }
 

@@ -205,7 +205,8 @@ struct ViewerSampleTests {
     let (whole, sampled) = (try run(rate: 1, overrides), try run(rate: 5, overrides))
     #expect(Double(sampled.startupDelays.count) == sampled.value("sessions_started"))
     #expect(abs(Double(sampled.downloadTimes.count) / Double(whole.downloadTimes.count) - 1) < 0.05)
-    #expect(abs(Double(sampled.sessions.count) / Double(whole.sessions.count) - 1) < 0.25)
+    let ratio = Double(sampled.sessions.count) / Double(whole.sessions.count)
+    #expect(abs(ratio - 1) < 0.25)
   }
 
   @Test("the standard errors are the spread of the metrics over seeds")

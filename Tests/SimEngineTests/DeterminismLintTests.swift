@@ -12,7 +12,8 @@ import Testing
     var files = 0
     for module in modules where !module.hasPrefix("Reporting") {
       let simulates =
-        ["SimEngine", "Scenarios", "PlatformCore", "CDNCore", "ClusterCore", "ViewingData", "ViewingExports"].contains(module)
+        ["SimEngine", "Scenarios", "PlatformCore", "CDNCore", "ClusterCore", "ViewingData", "ViewingExports"].contains(
+          module)
         || module.hasSuffix("Model")
       let folder = root.appendingPathComponent(module)
       for path in try FileManager.default.subpathsOfDirectory(atPath: folder.path).sorted()

@@ -5,6 +5,15 @@ import Testing
 struct SwarmTests {
   private static let scenario = Tool.path("scenarios/smoke.json")
 
+  /// Runs a seed on the real ladder alone: a swarm keeps a list of manifests as it is.
+  private func swarmOnOneLadder(_ arguments: String...) throws -> Tool.Result {
+    let scratch = try Scratch()
+    defer { withExtendedLifetime(scratch) {} }
+    let text = try String(contentsOfFile: Self.scenario, encoding: .utf8).replacingOccurrences(
+      of: #""media/manifest.mpd""#, with: #"["\#(Tool.path("scenarios/media/manifest.mpd"))"]"#)
+    return try Tool.call(["swarm", scratch.write(text, to: "smoke.json")] + arguments)
+  }
+
   @Test("the platforms that it draws are valid, and keep their invariants", arguments: ["exact", "fast"])
   func slowTierPlatforms(fidelity: String) throws {
     let swarm = try Tool.call("swarm", Self.scenario, "--fidelity", fidelity, "--seeds", "7", "--quiet")
@@ -17,7 +26,7 @@ struct SwarmTests {
     "relations hold with catch-up, resyncs, moved and earlier viewers, and a reshard that outlasts the run",
     arguments: [1060, 1084, 1117, 1127, 1162, 2239, 2242, 3014])
   func slowTierRelations(seed: Int) throws {
-    let swarm = try Tool.call("swarm", Self.scenario, "--seed", "\(seed)")
+    let swarm = try swarmOnOneLadder("--seed", "\(seed)")
     #expect(swarm.status == 0, "\(swarm.output)")
   }
 
@@ -25,7 +34,7 @@ struct SwarmTests {
     "relations hold in fast mode with varying lines, replaced segments, tiny links, few sampled segments and endless seeks",
     arguments: [5062, 5187, 5208, 6130, 6295, 6327, 7421, 7438, 8453, 9001, 9238, 9284, 11436])
   func slowTierFastRelations(seed: Int) throws {
-    let swarm = try Tool.call("swarm", Self.scenario, "--fidelity", "fast", "--seed", "\(seed)")
+    let swarm = try swarmOnOneLadder("--fidelity", "fast", "--seed", "\(seed)")
     #expect(swarm.status == 0, "\(swarm.output)")
   }
 

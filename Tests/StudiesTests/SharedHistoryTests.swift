@@ -24,7 +24,8 @@ struct SharedHistoryTests {
       "cdn.edge.policy=video-aware", "cdn.edge.admission=second-hit", "cdn.regional.disk=20GB",
     ]
     let files = try files(changes, common: jobs == 1 ? [] : ["cdn.hot_titles.share=0.5"])
-    let study = CompareStudy(configurations: zip(changes, files).map { .init(name: $0, file: $1) }, replications: 1, jobs: jobs)
+    let study = CompareStudy(
+      configurations: zip(changes, files).map { .init(name: $0, file: $1) }, replications: 1, jobs: jobs)
     for (configuration, file) in zip(try study.run().configurations, files) {
       let alone = Replication(try file.run(RunIdentity(seed: UInt64(file.scenario.seed)), jobs: 1))
       let shared = configuration.replications[0]

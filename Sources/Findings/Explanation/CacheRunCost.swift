@@ -11,7 +11,8 @@ struct CacheRunCost {
 
   init(scenario: Scenario, pattern: SegmentPattern) {
     let scenario = scenario.withoutOmissions
-    let catalog = Catalog.shared(scenario: scenario, pattern: pattern, identity: RunIdentity(seed: UInt64(scenario.seed)))
+    let catalog = Catalog.shared(
+      scenario: scenario, pattern: pattern, identity: RunIdentity(seed: UInt64(scenario.seed)))
     let segments =
       (Audience(scenario: scenario).sessionS + scenario.player.bufferTarget.seconds) / pattern.segmentDuration.seconds
     let work = CacheRunWork(scenario: scenario, catalog: catalog, segmentsPerSession: segments.isFinite ? segments : 0)

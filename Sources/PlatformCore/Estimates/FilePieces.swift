@@ -70,7 +70,8 @@ package struct FilePieces {
     self.asked = asked
     prefill = placement.order.filter {
       let title = placement.candidates[$0].file.title
-      return placement.candidates[$0].expectedBytesServed > 0 && !catalog.isPremiere(title) && catalog.isKnownAtStart(title)
+      return placement.candidates[$0].expectedBytesServed > 0 && !catalog.isPremiere(title)
+        && catalog.isKnownAtStart(title)
     }.map { firstPieces[$0] }
   }
 

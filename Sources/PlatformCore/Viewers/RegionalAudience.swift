@@ -60,7 +60,8 @@ package final class RegionalAudience: Sendable {
       if popularity.allSatisfy({ $0 == 0 }) { (popularity, isForeign) = (catalog.popularity.weights, []) }
       defer { if region.premiere != nil { premieres += 1 } }
       return RegionalAudience(
-        viewers, popularity: popularity, isForeign: isForeign, ownPremiere: region.premiere == nil ? nil : premieres, regular: regular)
+        viewers, popularity: popularity, isForeign: isForeign, ownPremiere: region.premiere == nil ? nil : premieres,
+        regular: regular)
     }
   }
 }

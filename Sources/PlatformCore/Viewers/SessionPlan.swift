@@ -125,7 +125,8 @@ struct SessionPlanner {
     var titleDraw = stream
     _ = stream.next()
     let title =
-      recorded.map { Int($0.title) } ?? fixedTitle ?? currentTitle(of: visit, at: time) ?? audience.titles.sample(&titleDraw)
+      recorded.map { Int($0.title) } ?? fixedTitle ?? currentTitle(of: visit, at: time)
+      ?? audience.titles.sample(&titleDraw)
     catalog.prefetch(title: title)
     let accessClass = accessSampler.sample(&stream)
     let roundTrip = needsRoundTrip ? Self.roundTrip(roundTrip, &stream) : .zero

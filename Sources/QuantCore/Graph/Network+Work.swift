@@ -11,4 +11,3 @@ extension Network {
     return max(1, work / Double(batch))
   }
 }
-

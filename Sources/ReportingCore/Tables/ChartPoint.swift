@@ -11,4 +11,3 @@ public struct ChartPoint: Sendable, Equatable {
     self.y = y
   }
 }
-

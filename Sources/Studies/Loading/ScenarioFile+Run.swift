@@ -27,7 +27,8 @@ extension ScenarioFile {
   ///
   /// The world is gone when it returns, before the results take their room.
   func record(
-    _ identity: RunIdentity, _ options: RunOptions, in reservation: MemoryBudget.Reservation, shared: SharedHistories.Member? = nil,
+    _ identity: RunIdentity, _ options: RunOptions, in reservation: MemoryBudget.Reservation,
+    shared: SharedHistories.Member? = nil,
     keepsGoing: (RunProgress) -> Bool
   ) throws -> RunRecord {
     var (options, exact) = (options, scenario)
@@ -38,7 +39,8 @@ extension ScenarioFile {
       reservation.change(to: max(need, reservation.gigabytes))
       return true
     }
-    let world = try shared?.takeWorld() ?? World(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, identity: identity)
+    let world =
+      try shared?.takeWorld() ?? World(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, identity: identity)
     let record = world.run(options, keepsGoing: keepsGoing)
     // A signal to the whole process group ends a plug-in too.
     if let failure = record.pluginFailure, !Interruption.requested { throw failure }
