@@ -86,7 +86,7 @@ package struct EdgeMetrics: MetricGroup {
     .line(.steering, "{} viewers were steered to another site, most to {where}"), .quietAtZero
   ) { Double($0.totals.steeredHere - $0.totals.returnedHere) }
   package let evictions = Measure<SiteSpan>("evictions", "edge evictions", .shadows) {
-    Double($0.totals.cache[.evictions])
+    Double(max(0, $0.totals.cache[.evictions]))
   }
   package let requestRate = Measure<SiteSpan>(
     "requests_per_s", "edge request rate", unit: "1/s", in: .series, .chart(.requests, as: "requests"), .shadows

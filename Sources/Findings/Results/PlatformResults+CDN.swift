@@ -77,7 +77,7 @@ public struct CDNRow: Sendable, Equatable {
     (coalesced, confirmations) = (cache[.coalesced], cache[.revalidations])
     (fetches, fetchedBytes) = (cache[.fetches], cache[.fetchedBytes])
     missesByCause = EdgeOutcome.allCases.filter { !$0.isHit }.map(cache.requests)
-    (evictions, diskWrittenBytes) = (cache[.evictions], cache[.writtenBytes])
+    (evictions, diskWrittenBytes) = (max(0, cache[.evictions]), cache[.writtenBytes])
     (prefetchedBytes, prefetchUsedBytes) = (cache[.prefetchedBytes], cache[.prefetchUsedBytes])
     prefetchWastedBytes = cache[.prefetchWastedBytes]
   }

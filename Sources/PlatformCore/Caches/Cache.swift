@@ -222,7 +222,8 @@ final class Cache: @unchecked Sendable {
     var sampled = tally
     // The policy does not say which objects it evicts: all kinds are taken to leave in the proportion in which they come.
     let uncountedShare = Double(offered.uncounted) / Double(max(1, offered.all))
-    tally[.evictions] = max(tally[.evictions], servers.evictions - Int64(Double(servers.evictions) * uncountedShare))
+    // The estimate may fall a little. A running maximum would depend on when it is observed, so readers clamp differences.
+    tally[.evictions] = servers.evictions - Int64(Double(servers.evictions) * uncountedShare)
     sampled[.evictions] = tally[.evictions]
     sampled[.writtenBytes] = servers.reactiveWrittenBytes - writtenBeforeStart
     sampled[.prefetchedBytes] = prefetched.fetchedBytes
