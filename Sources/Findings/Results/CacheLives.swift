@@ -111,7 +111,11 @@ struct CacheLives: Sendable {
     // Without a warm-up or a history, the first window stands for the start.
     let start = measuredFrom ?? life.history.last ?? life.run[0]
     let (disk, requested) = (Double(life.settings.diskBytes), last.requestedBytes - (measuredFrom?.requestedBytes ?? 0))
-    guard Double(start.residentBytes) < Self.full * disk, requested > 0,
+    // A disk that a failure has emptied would gain nothing from a longer history.
+    let hasFilled = (life.history + life.run).contains {
+      $0.at <= start.at && Double($0.residentBytes) >= Self.full * disk
+    }
+    guard !hasFilled, requested > 0,
       Double(last.residentBytes - start.residentBytes) > Self.leastGrowth * Double(requested),
       !growsOnlyByNewTitles(life)
     else { return nil }
