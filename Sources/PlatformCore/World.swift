@@ -72,7 +72,8 @@ public final class World {
 
   /// The same with all options.
   package func run(_ options: RunOptions, keepsGoing: (RunProgress) -> Bool = { _ in true }) -> RunRecord {
-    if let cacheRun {
+    if var cacheRun {
+      cacheRun.phases = options.phases
       options.phases.begin(.caches)
       defer { options.phases.begin(.output) }
       let records = cacheRun.run(jobs: options.jobs) { done in

@@ -173,8 +173,15 @@ public struct CacheServers: ~Copyable, @unchecked Sendable {
   /// Whether the policy wants to be told of sessions.
   package var readsVideo: Bool { caches[0].video != nil }
 
+  /// Prepares such a policy for the sessions and requests of some segments.
+  package func preloadTitles(of keys: [SegmentKey]) {
+    for server in 0..<count { caches[server].video?.preloadTitles(of: keys) }
+  }
+
   /// Tells every server that a session starts with a segment.
-  package func sessionStarts(with key: SegmentKey, now: Int64) {
+  ///
+  /// As a mutating method it is called without a copy of the servers.
+  package mutating func sessionStarts(with key: SegmentKey, now: Int64) {
     for server in 0..<count { caches[server].video?.sessionStarts(with: key, now: now) }
   }
 

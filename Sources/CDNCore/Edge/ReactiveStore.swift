@@ -50,6 +50,7 @@ final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, Pref
   @unchecked Sendable
 {
   typealias Copy = @Sendable (inout Policy, borrowing Policy) -> Void
+  typealias Demand = @Sendable (borrowing Policy) -> VideoDemand
 
   @exclusivity(unchecked) private var policy: Policy
   @exclusivity(unchecked) private var numbers = KeyedSlab<NumberRecord>()
@@ -61,9 +62,11 @@ final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, Pref
   private let setup: PolicySetup
   let capacity: Int64
   private let copy: Copy?
+  private let demand: Demand?
 
-  init(_ setup: PolicySetup, copy: Copy? = nil) throws(PolicyFailure) {
+  init(_ setup: PolicySetup, copy: Copy? = nil, demand: Demand? = nil) throws(PolicyFailure) {
     self.copy = copy
+    self.demand = demand
     policy = try Policy(setup)
     self.setup = setup
     capacity = setup.capacity
@@ -79,6 +82,8 @@ final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, Pref
   }
 
   var readsVideo: Bool { Policy.readsVideo }
+
+  func preloadTitles(of keys: [SegmentKey]) { demand?(policy).preloadTitles(of: keys) }
 
   func sessionStarts(with key: SegmentKey, now: Int64) { policy.sessionStarts(request(-1, key, 0, now)) }
 

@@ -1,5 +1,5 @@
 /// Evicts, or refuses, the object to which a user's formula gives the lowest score.
-struct FormulaPolicy: CopyablePolicy, ~Copyable, @unchecked Sendable {
+struct FormulaPolicy: ForecastingPolicy, ~Copyable, @unchecked Sendable {
   static let description: PolicyDescription = describe(named: "score")
 
   static func describe(named name: String) -> PolicyDescription {
@@ -37,6 +37,8 @@ struct FormulaPolicy: CopyablePolicy, ~Copyable, @unchecked Sendable {
     residents = ScoredResidents(setup)
     scorer = FormulaScorer(formula, setup)
   }
+
+  var demand: VideoDemand { scorer.demand }
 
   func prefetch(_ id: Int32) { residents.pool.prefetch(id) }
 
@@ -76,7 +78,7 @@ private final class FormulaScorer {
   typealias Entry = FormulaPolicy.Entry
 
   private let formula: ScoreFormula
-  private let demand: VideoDemand
+  let demand: VideoDemand
   private let viewers: ApproachingViewers?
   private let (countsTitles, countsFiles): (Bool, Bool)
   private let requestWeight: Double

@@ -73,6 +73,7 @@ final class PluginStore: ReactiveStore, VideoStore {
   }
 
   var readsVideo: Bool { true }
+  func preloadTitles(of keys: [SegmentKey]) {}
   func sessionStarts(with key: SegmentKey, now: Int64) { cache.sessionStarts(request(key, 0, now)) }
   func lookup(_ key: SegmentKey, bytes: Int64, now: Int64) -> Bool { cache.lookup(request(key, bytes, now)) }
 

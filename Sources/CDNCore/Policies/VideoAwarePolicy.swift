@@ -2,7 +2,7 @@
 ///
 /// A missed segment is stored only if it clearly beats a resident, which saves most disk writes. The score has no size in
 /// it, because a hit saves as many bytes as the segment takes.
-struct VideoAwarePolicy: CopyablePolicy, ~Copyable {
+struct VideoAwarePolicy: ForecastingPolicy, ~Copyable {
   static let description = PolicyDescription(
     "video-aware", "keeps the segments with the most expected requests, by title, rendition and position",
     source: "simrun; after Akhtar et al.: AViC: A cache for adaptive bitrate video, CoNEXT 2019",
@@ -21,7 +21,7 @@ struct VideoAwarePolicy: CopyablePolicy, ~Copyable {
   }
 
   private var residents: ScoredResidents<Entry>
-  private let demand: VideoDemand
+  let demand: VideoDemand
   private let margin: Double
 
   init(_ setup: PolicySetup) throws(PolicyFailure) {

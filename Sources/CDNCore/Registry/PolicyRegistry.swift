@@ -22,7 +22,13 @@ public struct PolicyEntry: Sendable {
     self.init(policy, copy: { $0.copyState(of: $1) })
   }
 
-  private init<Policy: EvictionPolicy & ~Copyable>(_ policy: Policy.Type, copy: PolicyStore<Policy>.Copy?) {
+  init<Policy: ForecastingPolicy & ~Copyable>(_ policy: Policy.Type) {
+    self.init(policy, copy: { $0.copyState(of: $1) }, demand: { $0.demand })
+  }
+
+  private init<Policy: EvictionPolicy & ~Copyable>(
+    _ policy: Policy.Type, copy: PolicyStore<Policy>.Copy?, demand: PolicyStore<Policy>.Demand? = nil
+  ) {
     description = Policy.description
     seesFuture = Policy.seesFuture
     needsCensus = Policy.needsCensus
@@ -33,7 +39,7 @@ public struct PolicyEntry: Sendable {
       return try CDNCore.replay(input, through: &policy)
     }
     makeStore = { (setup) throws(PolicyFailure) -> any ReactiveStore in
-      try PolicyStore<Policy>(setup, copy: copy)
+      try PolicyStore<Policy>(setup, copy: copy, demand: demand)
     }
   }
 

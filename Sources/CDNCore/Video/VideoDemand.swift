@@ -1,5 +1,10 @@
 internal import SimEngine
 
+/// A policy that counts its sessions in a `VideoDemand`.
+protocol ForecastingPolicy: CopyablePolicy, ~Copyable {
+  var demand: VideoDemand { get }
+}
+
 /// Forecasts the requests for each segment from the past requests of one cache.
 ///
 ///     forecast = popularity of the title x share of the requests that go to this rendition and this part of a title
@@ -105,8 +110,14 @@ final class VideoDemand: @unchecked Sendable {
   }
 
   private static func key(of request: CacheRequest) -> UInt64 {
-    request.video.title < 0
-      ? 1 << 57 | StreamKey.mixed(request.key) >> 7 : UInt64(request.video.title) << 30 & (1 << 58 - 1)
+    request.video.title < 0 ? 1 << 57 | StreamKey.mixed(request.key) >> 7 : key(ofTitle: Int(request.video.title))
+  }
+
+  private static func key(ofTitle title: Int) -> UInt64 { UInt64(title) << 30 & (1 << 58 - 1) }
+
+  /// Loads the counts of the titles of some segments into the processor's cache.
+  func preloadTitles(of keys: [SegmentKey]) {
+    records.preload(keys.map { SegmentKey(rawValue: Self.key(ofTitle: $0.title)) })
   }
 
   private func slot(_ key: UInt64) -> (slot: Int32, isNew: Bool) {

@@ -48,6 +48,8 @@ extension VideoSegment {
 @usableFromInline
 protocol VideoStore: AnyObject, Sendable {
   var readsVideo: Bool { get }
+  /// Loads what the policy knows of the titles of some segments into the processor's cache.
+  func preloadTitles(of keys: [SegmentKey])
   func sessionStarts(with key: SegmentKey, now: Int64)
 }
 

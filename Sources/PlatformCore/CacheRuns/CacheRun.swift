@@ -14,6 +14,8 @@ package struct CacheRun {
   let world: WorldPlan
   let batches: CacheBatches
   private let bounds: EdgeBounds?
+  /// Gets the CPU time of the visits.
+  var phases: PhaseTimes?
 
   /// A fill counts from the start of the step in which it arrives, so steps are short.
   private static let longestStep = SimDuration.seconds(900)
@@ -113,6 +115,7 @@ package struct CacheRun {
     let sites = batch.hierarchies[0].sites
     let bounded = batch.configurations.contains(0) ? bounds?.begin(sites: sites, jobs: jobs) ?? [] : []
     let visits = RoutedVisits(world.visitPlan, for: batch.hierarchies, windows: windows, isHistory: false)
+    visits.phases = phases
     let replay = replay(visits, through: batch.hierarchies, jobs: jobs)
     replay.observe(in: windows)
     for span in windows.spans {

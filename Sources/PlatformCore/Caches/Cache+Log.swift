@@ -72,6 +72,10 @@ extension Cache {
 
   /// - Parameter keys: gets those that may miss.
   private func preload(_ entries: ArraySlice<LoggedRequest>, keys: inout [SegmentKey]) {
+    if readsVideo {
+      for entry in entries { catalog.preload(title: entry.key.title) }
+      servers.preloadTitles(of: entries.map(\.key))
+    }
     keys.removeAll(keepingCapacity: true)
     for entry in entries where entry.kind != .sessionStart {
       keys.append(entry.key)

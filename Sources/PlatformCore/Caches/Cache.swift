@@ -10,6 +10,8 @@ import SimEngine
 /// Sendable because one thread at a time writes to it, and none while others read.
 final class Cache: @unchecked Sendable {
   @exclusivity(unchecked) var servers: CacheServers
+  /// Whether the policy uses titles and sessions.
+  let readsVideo: Bool
   let catalog: Catalog
   let sample: SegmentSample
   let diskBytes: Int64
@@ -71,6 +73,7 @@ final class Cache: @unchecked Sendable {
     self.faults = faults
     outages = [Int](repeating: 0, count: servers.count)
     (contentLosses, controls) = ([UInt16](repeating: 0, count: servers.count), CacheControls(settings))
+    readsVideo = servers.readsVideo
     self.servers = servers
     (diskBytes, diskLatency) = (settings.diskBytes, settings.diskLatency)
     (self.catalog, self.sample, self.parent, self.path) = (catalog, sample, parent, path)
@@ -118,12 +121,12 @@ final class Cache: @unchecked Sendable {
   }
 
   /// Whether its forecaster or its policy counts sessions.
-  var countsSessions: Bool { planner?.countsSessions == true || servers.readsVideo }
+  var countsSessions: Bool { planner?.countsSessions == true || readsVideo }
 
   /// Tells them that a session starts with a segment; a forecaster has its own figures for the time before the run.
   func sessionStarts(with key: SegmentKey, at now: SimTime) {
     if now >= .zero { planner?.count(title: key.title) }
-    servers.sessionStarts(with: key, now: now.nanoseconds)
+    if readsVideo { servers.sessionStarts(with: key, now: now.nanoseconds) }
   }
 
   /// What a request for `key` would find if it fared as `standIn` does; changes nothing.

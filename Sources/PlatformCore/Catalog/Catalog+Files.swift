@@ -84,6 +84,9 @@ extension Catalog {
   func prefetch(title: Int) { titles.withUnsafeBufferPointer { prefetch_line($0.baseAddress?.advanced(by: title)) } }
 
   @inline(__always)
+  func preload(title: Int) { titles.preload(title) }
+
+  @inline(__always)
   func preloadSize(of key: SegmentKey) {
     let title = titles[key.title]
     tables[Int(title.encode)].preload(file: key.representation, position: Int(title.patternStart) + key.segment)

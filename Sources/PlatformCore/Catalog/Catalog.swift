@@ -67,6 +67,9 @@ package final class Catalog: Sendable {
   /// The title that follows an episode of a series.
   func nextEpisode(of title: Int) -> Int? { title < nextEpisodes.count ? nextEpisodes[title] : nil }
 
+  @inline(__always)
+  func preloadNextEpisode(of title: Int) { nextEpisodes.preload(title) }
+
   /// The first of the live channels, which come last; `titleCount` where there are none.
   let firstLiveTitle: Int
 

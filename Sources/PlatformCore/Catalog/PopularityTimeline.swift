@@ -30,6 +30,8 @@ final class PopularityTimeline: Sendable {
   /// The changes of each rank in time order, from `firstChanges[rank]` on; the first holds from the beginning.
   private let changes: [Change]
   private let firstChanges: [Int32]
+  /// The last change of each rank; most ranks have no other, so a draw needs one load from memory.
+  private let lastChanges: [Change]
   /// In time order, with the first of each hour since the beginning, and the sums of the factors before each.
   private let releases: [Release]
   private let firstReleases: [Int]
@@ -85,6 +87,7 @@ final class PopularityTimeline: Sendable {
     }
     for index in releases.indices { releases[index].title = numbers[releases[index].title] }
     (changes, firstChanges) = Self.byRank(changed, ranks: ranks, numbers: numbers)
+    lastChanges = firstChanges.dropFirst().map { [changes] in changes[Int($0) - 1] }
     let (boosts, factorSums) = (
       Self.boosts(shape, ranks: ranks), releases.reduce(into: [0.0]) { $0.append($0[$0.count - 1] + $1.factor) }
     )
@@ -141,6 +144,7 @@ final class PopularityTimeline: Sendable {
 
   @inline(__always)
   private func title(ofRank rank: Int, in hour: Int) -> Int {
+    if lastChanges[rank].hour <= hour { return Int(lastChanges[rank].title) }
     var index = Int(firstChanges[rank + 1]) - 1
     while changes[index].hour > hour { index -= 1 }
     return Int(changes[index].title)

@@ -36,6 +36,8 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
   private(set) var requested: [VisitLog] = []
   private(set) var served: [[LoggedRequest]] = []
 
+  /// Gets the CPU time of the visits.
+  var phases: PhaseTimes?
   private let plan: VisitPlan
   private let sites: [Int]
   private let positions: [Int: Int]
@@ -147,7 +149,7 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
       let stream =
         !streams.isEmpty
         ? streams[index] : isHistory ? plan.historyVisits(ofSite: site) : plan.runVisits(ofSite: site, &log)
-      log.read(stream)
+      if let phases { phases.measureOnThisThread(.visits) { log.read(stream) } } else { log.read(stream) }
       return (stream: stream, log: log)
     }.compactMap(\.self)
     streams = results.map(\.stream)

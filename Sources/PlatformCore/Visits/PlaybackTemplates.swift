@@ -142,6 +142,9 @@ final class PlaybackTemplates: @unchecked Sendable {
     mutating func advance() { member = member & ~mask | (member + 1) & mask }
   }
 
+  @inline(__always)
+  func preload(title: Int) { places.preload(title) }
+
   /// - Parameter draw: a random number.
   @inline(__always)
   func variants(for plan: borrowing SessionPlan, draw: Int) -> Variants {

@@ -71,6 +71,14 @@ final class VisitModel: Sendable {
 
   // `VisitStream` takes a batch of sessions through each stage in turn, so that their loads from memory overlap.
 
+  /// Loads what the later stages read of a title.
+  @inline(__always)
+  func preload(title: Int) {
+    templates.preload(title: title)
+    codecs.preload(title * startFailures.count)
+    catalog.preloadNextEpisode(of: title)
+  }
+
   @inline(__always)
   func drawVariants(for plan: borrowing SessionPlan, _ stream: inout RandomStream) -> PlaybackTemplates.Variants {
     templates.variants(for: plan, draw: Int(truncatingIfNeeded: stream.next() >> 40))

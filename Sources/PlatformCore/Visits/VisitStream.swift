@@ -179,6 +179,7 @@ final class VisitStream: @unchecked Sendable {
 
   private func begin(_ sessions: UnsafeBufferPointer<Session>, _ sink: inout some VisitSink) {
     starts.removeAll(keepingCapacity: true)
+    for index in sessions.indices { model.preload(title: sessions[index].plan.title) }
     for (plan, now) in sessions {
       var stream = RandomStream(plan.visit.key(.visit))
       var admission = sink.admission(of: plan, at: now, &stream)

@@ -1,0 +1,9 @@
+internal import CPrefetch
+
+extension Array {
+  /// Loads an element into the processor's cache, if it exists.
+  @inline(__always)
+  func preload(_ index: Int) {
+    withUnsafeBufferPointer { if $0.indices.contains(index) { load_line($0.baseAddress?.advanced(by: index)) } }
+  }
+}
