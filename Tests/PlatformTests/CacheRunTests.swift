@@ -203,17 +203,6 @@ struct CacheRunTests {
     #expect(evening.value("cold_caches") == 4)
   }
 
-  @Test(
-    "a disk that a failure empties in the warm-up is cold only if it had never filled",
-    arguments: [("2GB", 0.0), ("700GB", 4)])
-  func emptiedDisk(disk: String, cold: Double) throws {
-    let results = try TestWeek.run([
-      "cdn.edge.disk=\(disk)", "cdn.regional=null", "fidelity=fast", "duration=20min", "warmup=5min", "cdn.history=6h",
-      #"failures=[{"at": "00:03", "what": "edge-site", "which": [1], "duration": "2min"}]"#,
-    ])
-    #expect(results.value("cold_caches") == cold)
-  }
-
   @Test("a daily hit ratio that still rises gets a warning")
   func risingHitRatio() throws {
     let results = try TestWeek.run(["cdn.edge.disk=10TB", "cdn.regional=null", "duration=4d", "warmup=2d"])

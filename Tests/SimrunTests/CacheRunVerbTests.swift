@@ -7,6 +7,17 @@ struct CacheRunVerbTests {
     Tool.path("scenarios/smoke.json"), "--set", "viewers.memberships=300", "--set", "cdn.edge.disk=30GB",
   ]
 
+  @Test("a full disk that a failure empties in the warm-up is not cold", arguments: ["exact", "fast", "caches"])
+  func emptiedDisk(fidelity: String) throws {
+    let scratch = try Scratch()
+    let settings = [
+      "fidelity=\(fidelity)", "cdn.history=6h", "cdn.edge.disk=20GB", "warmup=5min",
+      #"failures=[{"at": "20:03", "what": "edge-site", "which": [1], "duration": "2min"}]"#,
+    ].flatMap { ["--set", $0] }
+    _ = try Tool.call([Tool.path("scenarios/smoke.json"), "--no-html", "-o", "out"] + settings, in: scratch.path)
+    #expect(try scratch.files("out")["summary.csv"]?.contains(",all,cold_caches,,0\n") == true)
+  }
+
   @Test("--days simulates the caches only, measures the last half, and says what it leaves out")
   func days() throws {
     let scratch = try Scratch()

@@ -21,6 +21,22 @@ struct SampledViewersTests {
     return rows.filter { $0[0] == metric }.map { Double($0[index]) }
   }
 
+  @Test(
+    "the summary calls the back end sampled only if some sites are left out",
+    arguments: [
+      (2, "{}", false), (10, "null", false), (10, "{}", true),
+    ])
+  func sampledBackEnd(sites: Int, services: String, isSampled: Bool) throws {
+    let scratch = try Scratch()
+    let settings = ["cdn.edge.sites=\(sites)", "services=\(services)", "cluster=null"].flatMap {
+      ["--set", $0]
+    }
+    let result = try Tool.call(
+      ["run", "--no-html"] + Self.platform + Self.wideOrigin + Self.wideEdge + settings, in: scratch.path)
+    #expect(result.status == 0, "\(result.errors)")
+    #expect(result.output.contains("back end sampled at") == isSampled)
+  }
+
   @Test("a run says who was played, and gives sampling errors in the summary and in run.json")
   func run() throws {
     let scratch = try Scratch()

@@ -80,6 +80,7 @@ package struct EngineMetrics: MetricGroup {
   ) { $0.ahead?.run.exactFrom?.sinceStart.seconds ?? .nan }
   package let toldSites = Measure<RunExtent>(
     "told_sites", "sites at which the back end is sampled", .line(.fidelity, "back end sampled at {} sites"),
+    .quietAtAllSites,
     when: { $0.beganFast }
   ) { $0.ahead.map { Double($0.backEndSites) } ?? .nan }
   package let hastyEvictions = Measure<RunExtent>(

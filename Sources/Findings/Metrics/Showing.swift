@@ -19,6 +19,8 @@ package enum Showing: Hashable, Sendable {
   case line(SummaryLine, String)
   /// Its line is left out unless the value is greater.
   case quiet(upTo: Double)
+  /// Its line is left out if the value is the number of simulated sites.
+  case quietAtAllSites
   /// Its rows for single sites, caches or links only name those that it concerns.
   case namesParts
   /// Large at the top of a run's report, with these words; `{where}` as above, `{period}` for the time that costs are for.
@@ -37,7 +39,8 @@ package enum Showing: Hashable, Sendable {
   func filled(component: String) -> Showing {
     func filled(_ text: String) -> String { text.replacing("{component}", with: component) }
     return switch self {
-    case .comparison, .ranked, .comparedOverTime, .shadows, .cacheRuns, .samplingError, .precision, .quiet, .namesParts:
+    case .comparison, .ranked, .comparedOverTime, .shadows, .cacheRuns, .samplingError, .precision, .quiet,
+      .quietAtAllSites, .namesParts:
       self
     case .line(let line, let text): .line(line, filled(text))
     case .tile(let text): .tile(filled(text))
