@@ -96,7 +96,7 @@ let package = Package(
     coldModule("Arguments", ["TextFormats"]),
 
     // Formats and numerics: know no clock.
-    coldModule("MediaFormats", ["TextFormats", "CExpat"]),
+    module("MediaFormats", ["TextFormats", "CExpat"], whenTested: unoptimised),
     module("LogValues"),
     module("AccessLogs", ["LogValues", "TextFormats"]),
     module("ViewingData", ["SimEngine", "TextFormats"]),

@@ -146,6 +146,7 @@ package final class TextInput {
     let tooLarge = InputError(InputPlace(source: source), "the text is larger than \(InputLimits.text(limit))")
     if stream.fileBytes > limit { throw tooLarge }
     var text: [UInt8] = []
+    text.reserveCapacity(Int(stream.fileBytes))
     while true {
       if text.count + cursor.end - cursor.start > limit { throw tooLarge }
       text += cursor.buffer[cursor.start..<cursor.end]
