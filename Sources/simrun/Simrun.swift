@@ -29,7 +29,7 @@ enum Simrun {
     verbForFiles: "run",
     examples: [
       Example(
-        "simrun scenarios/peak.json", "Simulate 250 sites, in under three CPU minutes; the results go to reports/peak."),
+        "simrun scenarios/peak.json", "Simulate 250 sites, in a few CPU minutes; the results go to reports/peak."),
       Example(
         "simrun compare scenarios/smoke.json --vary cdn.edge.policy=lru,hot-title-placement --replications 10",
         "Compare two cache policies with the same viewers."),
