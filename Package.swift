@@ -1,10 +1,13 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-/// Settings of every Swift target.
+/// Set by the Makefile, whose one build serves the executable, the tests and the packages.
 ///
-/// SwiftPM refuses unsafe flags in a dependency, so libraries get them only where the Makefile asks for them through the
-/// environment. Hot generic types are `@inlinable` instead.
+/// SwiftPM refuses unsafe flags in a dependency, so libraries get them only then. Hot generic types are `@inlinable`
+/// instead.
+let isBuiltByMake = Context.environment["SIMRUN_MAKE"] != nil
+
+/// Settings of every Swift target.
 let settings: [SwiftSetting] = [
   .enableUpcomingFeature("ExistentialAny"),
   .enableUpcomingFeature("MemberImportVisibility"),
@@ -12,46 +15,28 @@ let settings: [SwiftSetting] = [
   .treatAllWarnings(as: .error),
 ]
 
-/// Executables run the hot loops as written: exclusivity is proved by the type system (values passed `inout`).
-let executableSettings: [SwiftSetting] =
-  settings + [.unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release))]
+/// For hot loops: no run-time checks of exclusive access. A debug build keeps them.
+let unchecked: [SwiftSetting] = [.unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release))]
 
-/// What computes little is built without optimisation, in a quarter of the time, also where all else is optimised; and
-/// its interface in the same pass as its code, as the compiler does by itself where it optimises.
+/// For code that computes little: no optimisation, which compiles in a quarter of the time. The interface is emitted in
+/// the same pass as the code, as the compiler does by itself where it optimises.
 let unoptimised: [SwiftSetting] = [
   .unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"], .when(configuration: .release))
 ]
 
-/// Set by `make test`.
-let isBuiltForTests = Context.environment["SIMRUN_TESTS"] != nil
-
-/// Settings of modules without hot loops: `unoptimised` when the Makefile builds them, optimised in a client's package.
-let cold = isBuiltForTests || Context.environment["SIMRUN_MAKE"] != nil ? unoptimised : []
-
-/// The Makefile's executable does without the run-time checks of exclusive access, which the tests keep.
-let unchecked: [SwiftSetting] =
-  Context.environment["SIMRUN_MAKE"] == nil ? [] : [.unsafeFlags(["-enforce-exclusivity=unchecked"])]
-
-/// No function's body stands in the interface, so that what imports the module is not built again when one changes.
-let opaque: [SwiftSetting] = [.unsafeFlags(["-disable-cmo", "-no-emit-module-separately-wmo"])]
-
-/// Where `make test ONLY=…` or `FILTER=…` chooses some tests, a changed line costs its file, and not the module.
+/// A module in Sources, or in one of its groups.
 ///
-/// What is built so runs slower, which does not pay for all tests.
-let fileByFile: [SwiftSetting]? =
-  ["SIMRUN_ONLY", "SIMRUN_FILTER"].allSatisfy { Context.environment[$0, default: ""].isEmpty }
-  ? nil : [.unsafeFlags(["-disable-cmo", "-no-whole-module-optimization", "-incremental", "-num-threads", "0"])]
-
-/// - Parameter whenTested: further settings where it `isBuiltForTests`.
-func module(_ name: String, _ dependencies: [Target.Dependency] = [], whenTested: [SwiftSetting] = []) -> Target {
-  .target(name: name, dependencies: dependencies, swiftSettings: settings + (isBuiltForTests ? whenTested : unchecked))
+/// A cold module has no hot loops, and the Makefile compiles it unoptimised. Code that runs once for every request, log
+/// line or table row does not belong in one.
+func module(_ path: String, _ dependencies: [Target.Dependency], isCold: Bool = false) -> Target {
+  .target(
+    name: String(path.split(separator: "/").last ?? ""), dependencies: dependencies, path: "Sources/\(path)",
+    swiftSettings: settings + (!isBuiltByMake ? [] : isCold ? unoptimised : unchecked))
 }
 
-/// A module without hot loops.
-///
-/// Code that runs once for every request, log line or table row does not belong in one.
-func coldModule(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
-  .target(name: name, dependencies: dependencies, swiftSettings: settings + cold)
+/// The module map of a C library, and the Debian package that has it.
+func systemLibrary(_ name: String, pkgConfig: String? = nil, apt: String) -> Target {
+  .systemLibrary(name: name, path: "Sources/System/\(name)", pkgConfig: pkgConfig, providers: [.apt([apt])])
 }
 
 func tests(_ name: String, _ dependencies: [Target.Dependency], computesMuch: Bool = false) -> Target {
@@ -74,111 +59,98 @@ let package = Package(
       ]),
   ],
   targets: [
-    // System libraries: a module map each.
-    .systemLibrary(name: "CGSL", pkgConfig: "gsl", providers: [.apt(["libgsl-dev"])]),
-    .systemLibrary(name: "CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
-    .systemLibrary(name: "CZstd", pkgConfig: "libzstd", providers: [.apt(["libzstd-dev"])]),
-    .systemLibrary(name: "CBzip2", providers: [.apt(["libbz2-dev"])]),
-    .systemLibrary(name: "CLzma", pkgConfig: "liblzma", providers: [.apt(["liblzma-dev"])]),
-    .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
-    .systemLibrary(name: "CExpat", pkgConfig: "expat", providers: [.apt(["libexpat1-dev"])]),
-    .systemLibrary(name: "CPrefetch"),
-    .systemLibrary(name: "CBLAS", pkgConfig: "openblas", providers: [.apt(["libopenblas-dev"])]),
-
+    systemLibrary("CGSL", pkgConfig: "gsl", apt: "libgsl-dev"),
+    systemLibrary("CZlib", pkgConfig: "zlib", apt: "zlib1g-dev"),
+    systemLibrary("CZstd", pkgConfig: "libzstd", apt: "libzstd-dev"),
+    systemLibrary("CBzip2", apt: "libbz2-dev"),
+    systemLibrary("CLzma", pkgConfig: "liblzma", apt: "liblzma-dev"),
+    systemLibrary("CSQLite", pkgConfig: "sqlite3", apt: "libsqlite3-dev"),
+    systemLibrary("CExpat", pkgConfig: "expat", apt: "libexpat1-dev"),
+    systemLibrary("CBLAS", pkgConfig: "openblas", apt: "libopenblas-dev"),
+    .systemLibrary(name: "CPrefetch", path: "Sources/System/CPrefetch"),
     // Loops over bytes for which processors have instructions that Swift does not reach; plain C, no flags.
-    .target(name: "CIntegerKernels"),
+    .target(name: "CIntegerKernels", path: "Sources/System/CIntegerKernels"),
     // For executables only: keeps OpenBLAS from starting threads.
-    .target(name: "CBLASStartup"),
+    .target(name: "CBLASStartup", path: "Sources/System/CBLASStartup"),
 
-    // Ground floor: the clock, and the text that people write.
     module("SimEngine", ["CGSL"]),
-    module("TextFormats", ["CZlib", "CZstd", "CBzip2", "CLzma"]),
-    coldModule("Arguments", ["TextFormats"]),
 
-    // Formats and numerics: know no clock.
-    module("MediaFormats", ["TextFormats", "CExpat"], whenTested: unoptimised),
-    module("LogValues"),
-    module("AccessLogs", ["LogValues", "TextFormats"]),
-    module("ViewingData", ["SimEngine", "TextFormats"]),
-    module("ViewingExports", ["ViewingData", "AccessLogs", "SimEngine", "TextFormats"]),
-    module("QuantCore", ["SimEngine", "TextFormats", "CBLAS", "CIntegerKernels", "CZlib"]),
-    coldModule("QuantEval", ["QuantCore", "SimEngine", "TextFormats"]),
+    // Input, formats and numerics: know no clock.
+    module("Input/TextFormats", ["CZlib", "CZstd", "CBzip2", "CLzma"]),
+    module("Input/AccessLogs", ["TextFormats"]),
+    module("Input/ViewingData", ["SimEngine", "TextFormats"]),
+    module("Input/ViewingExports", ["ViewingData", "AccessLogs", "SimEngine", "TextFormats"]),
+    module("MediaFormats", ["TextFormats", "CExpat"]),
+    module("QuantEval", ["SimEngine", "TextFormats", "CBLAS", "CIntegerKernels", "CZlib"]),
 
     // Models: never import each other.
     module("NetModel", ["SimEngine", "TextFormats"]),
-    module("CDNCore", ["SimEngine", "TextFormats", "LogValues", "CZlib", "CZstd", "CPrefetch"]),
-    module("CDNModel", ["CDNCore", "TextFormats", "AccessLogs"]),
-    module("ClusterCore", ["SimEngine", "TextFormats"]),
-    coldModule("ClusterModel", ["ClusterCore", "SimEngine", "TextFormats"]),
+    module("CDNModel", ["SimEngine", "TextFormats", "AccessLogs", "CZlib", "CZstd", "CPrefetch"]),
+    module("ClusterModel", ["SimEngine", "TextFormats"]),
     module("PlayerModel", ["SimEngine", "TextFormats", "MediaFormats"]),
-    module("BackendModel", ["SimEngine", "TextFormats"]),
-    module("IngestModel", ["SimEngine", "TextFormats", "MediaFormats"]),
+    module("Platform/BackendModel", ["SimEngine", "TextFormats"]),
+    module("Platform/IngestModel", ["SimEngine", "TextFormats", "MediaFormats"]),
 
-    // What a scenario file says.
-    coldModule(
-      "Scenarios",
+    // What a scenario file says. SwiftPM starts dependencies in this order, so the two that begin the longest chains of
+    // compilation come first, although only CDNModel and PlayerModel import them.
+    module(
+      "Platform/Scenarios",
       [
-        "SimEngine", "TextFormats", "NetModel", "CDNCore", "ClusterModel", "PlayerModel", "BackendModel",
-        "IngestModel", "ViewingData",
-      ]),
+        "AccessLogs", "MediaFormats", "CDNModel", "PlayerModel", "SimEngine", "TextFormats", "NetModel", "ClusterModel",
+        "BackendModel", "IngestModel", "ViewingData",
+      ], isCold: true),
 
     // The streaming platform assembled from the models.
     module(
-      "PlatformCore",
+      "Platform/PlatformCore",
       [
-        "Scenarios", "SimEngine", "TextFormats", "MediaFormats", "NetModel", "CDNCore", "ClusterModel", "PlayerModel",
+        "Scenarios", "SimEngine", "TextFormats", "MediaFormats", "NetModel", "CDNModel", "ClusterModel", "PlayerModel",
         "BackendModel", "IngestModel", "ViewingData", "CPrefetch",
-      ], whenTested: fileByFile ?? opaque),
-
-    // What a run found, as figures and tables; and what it should find, worked out without one.
-    coldModule(
-      "Findings",
-      [
-        "PlatformCore", "Scenarios", "SimEngine", "TextFormats", "CDNCore", "ClusterModel", "PlayerModel",
-        "BackendModel",
-        "IngestModel",
       ]),
+
+    // The metrics and tables of a run, and their analytical estimates.
+    module(
+      "Platform/Findings",
+      [
+        "PlatformCore", "Scenarios", "SimEngine", "TextFormats", "CDNModel", "ClusterModel", "PlayerModel",
+        "BackendModel", "IngestModel",
+      ], isCold: true),
 
     // What library users import.
-    coldModule("Platform", ["PlatformCore", "Scenarios", "Findings", "PlayerModel", "SimEngine"]),
+    module("Platform/Platform", ["PlatformCore", "Scenarios", "Findings", "PlayerModel", "SimEngine"], isCold: true),
 
     // Studies run the platform; Reporting writes what they find.
-    module("ReportingCore", ["SimEngine", "TextFormats", "CSQLite"], whenTested: unoptimised),
-    coldModule("Reporting", ["ReportingCore", "SimEngine", "TextFormats"]),
-    coldModule(
-      "Studies",
-      [
-        "Findings", "Platform", "Scenarios", "CDNCore", "NetModel", "PlayerModel", "Reporting",
-        "SimEngine", "TextFormats",
-      ]),
-
-    // Turns access logs into a scenario.
+    module("Studies/Reporting", ["SimEngine", "TextFormats", "CSQLite"]),
     module(
-      "Fitting",
+      "Studies/Studies",
+      [
+        "Findings", "Platform", "Scenarios", "CDNModel", "NetModel", "PlayerModel", "Reporting", "SimEngine",
+        "TextFormats",
+      ], isCold: true),
+
+    // Turns access logs and exports into a scenario.
+    module(
+      "Studies/Fitting",
       [
         "Studies", "Findings", "Platform", "Scenarios", "CDNModel", "NetModel", "AccessLogs", "Reporting", "SimEngine",
         "TextFormats", "ViewingData", "ViewingExports",
-      ], whenTested: unoptimised),
-
-    // What commands share, and the commands of QuantEval.
-    coldModule("Commands", ["Arguments", "Reporting", "TextFormats"]),
-    coldModule(
-      "QuantCommands",
-      [
-        "Arguments", "Commands", "QuantEval", "Studies", "Reporting", "Findings", "Platform", "Scenarios",
-        "CDNModel", "PlayerModel", "SimEngine", "TextFormats",
       ]),
+
+    // `simrun verify` and `simrun swarm`.
+    module(
+      "Studies/SelfChecks",
+      ["Studies", "Findings", "Platform", "Scenarios", "CDNModel", "Reporting", "SimEngine", "TextFormats"],
+      isCold: true),
 
     .executableTarget(
       name: "simrun",
       dependencies: [
-        "Arguments", "Commands", "QuantCommands", "Fitting", "Studies", "Reporting", "Findings", "Platform",
-        "Scenarios",
-        "NetModel", "CDNModel", "ClusterModel", "PlayerModel", "MediaFormats", "AccessLogs", "TextFormats", "SimEngine",
+        "SelfChecks", "Fitting", "Studies", "Reporting", "Findings", "Platform", "Scenarios", "NetModel", "CDNModel",
+        "ClusterModel", "PlayerModel", "MediaFormats", "QuantEval", "AccessLogs", "TextFormats", "SimEngine",
         "CBLASStartup",
       ],
       resources: [.embedInCode("policy_host.py")],
-      swiftSettings: executableSettings + cold),
+      swiftSettings: settings + unchecked + (isBuiltByMake ? unoptimised : [])),
     .executableTarget(
       name: "simbench",
       dependencies: [
@@ -186,7 +158,7 @@ let package = Package(
         "Reporting", "ReferenceData", "Studies", "TextFormats", "CBLASStartup",
       ],
       path: "Benchmarks/simbench",
-      swiftSettings: executableSettings),
+      swiftSettings: settings + unchecked),
 
     // Ground truth: its files, and the one place that knows where they lie.
     .target(
@@ -196,7 +168,6 @@ let package = Package(
 
     tests("SimEngineTests", ["SimEngine", "ReferenceData", "CGSL"], computesMuch: true),
     tests("TextFormatsTests", ["TextFormats"]),
-    tests("ArgumentsTests", ["Arguments", "TextFormats"]),
     tests("MediaFormatsTests", ["MediaFormats", "ReferenceData", "TextFormats"]),
     tests("AccessLogsTests", ["AccessLogs", "ReferenceData", "TextFormats"]),
     tests("NetModelTests", ["NetModel", "ReferenceData", "SimEngine", "TextFormats"], computesMuch: true),
@@ -212,11 +183,10 @@ let package = Package(
     tests(
       "StudiesTests",
       [
-        "Fitting", "Studies", "Findings", "Platform", "Scenarios", "CDNModel", "PlayerModel", "Reporting",
-        "ReferenceData",
-        "SimEngine", "TextFormats",
+        "SelfChecks", "Fitting", "Studies", "Findings", "Platform", "Scenarios", "CDNModel", "PlayerModel", "Reporting",
+        "ReferenceData", "SimEngine", "TextFormats",
       ]),
-    tests("SimrunTests", ["simrun", "Studies", "TextFormats", "CSQLite"]),
+    tests("SimrunTests", ["simrun", "Studies", "Reporting", "TextFormats", "CSQLite"]),
   ],
   swiftLanguageModes: [.v6],
   cLanguageStandard: .c11

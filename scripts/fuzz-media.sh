@@ -18,16 +18,16 @@ mkdir -p "$work/corpus" "$work/findings"
 options=(-O -parse-as-library -swift-version 6 -sanitize=address -enable-upcoming-feature ExistentialAny
   -enable-upcoming-feature MemberImportVisibility -enable-upcoming-feature InternalImportsByDefault -I "$work"
   -package-name simrun)
-for library in CZlib CZstd CBzip2 CLzma CExpat; do options+=(-I "$root/Sources/$library"); done
+for library in CZlib CZstd CBzip2 CLzma CExpat; do options+=(-I "$root/Sources/System/$library"); done
 cd "$work"
 build() {
   local module=$1
   shift
   swiftc "${options[@]}" -sanitize=fuzzer -wmo -emit-module -emit-object -module-name "$module" -o "$module.o" "$@"
 }
-for module in TextFormats MediaFormats; do
-  mapfile -t sources < <(find "$root/Sources/$module" -name '*.swift' | sort)
-  build "$module" "${sources[@]}"
+for folder in Input/TextFormats MediaFormats; do
+  mapfile -t sources < <(find "$root/Sources/$folder" -name '*.swift' | sort)
+  build "${folder##*/}" "${sources[@]}"
 done
 swiftc "${options[@]}" -sanitize=fuzzer -module-name MediaFuzz -o media-fuzz \
   "$root/Tests/MediaFormatsTests/MediaExercise.swift" "$root/Benchmarks/fuzz/MediaFuzz.swift" \

@@ -1,5 +1,6 @@
 import Glibc
 import Reporting
+import SelfChecks
 import Studies
 import TextFormats
 

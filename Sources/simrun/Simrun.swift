@@ -1,7 +1,4 @@
-import Arguments
-import Commands
 @preconcurrency import Glibc
-import QuantCommands
 import Reporting
 import Studies
 import TextFormats

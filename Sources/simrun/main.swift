@@ -1,8 +1,6 @@
 // simrun: arguments in, tables out. Each verb stands in Verbs/; what it does is in the libraries.
 
-import Arguments
 import Glibc
-import QuantCommands
 import Reporting
 import TextFormats
 

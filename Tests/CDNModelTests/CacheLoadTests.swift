@@ -1,6 +1,5 @@
 import Testing
 
-@testable import CDNCore
 @testable import CDNModel
 
 @Suite("Sizing of edge caches")

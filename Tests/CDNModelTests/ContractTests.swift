@@ -1,6 +1,5 @@
 import Testing
 
-@testable import CDNCore
 @testable import CDNModel
 
 /// Bills of providers against bills that were worked out by hand.

@@ -1,6 +1,5 @@
 import Testing
 
-@testable import CDNCore
 @testable import CDNModel
 
 /// The cache that knows roughly when a segment was used last, beside the list that knows the order.

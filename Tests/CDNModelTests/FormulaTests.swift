@@ -1,6 +1,5 @@
 import Testing
 
-@testable import CDNCore
 @testable import CDNModel
 
 @Suite("A policy as a formula")

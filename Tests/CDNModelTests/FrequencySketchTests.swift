@@ -1,7 +1,6 @@
 import SimEngine
 import Testing
 
-@testable import CDNCore
 @testable import CDNModel
 
 @Suite("The frequency sketch of W-TinyLFU")

@@ -1,7 +1,6 @@
 import SimEngine
 import Testing
 
-@testable import CDNCore
 @testable import CDNModel
 
 /// Draws over hash buckets.

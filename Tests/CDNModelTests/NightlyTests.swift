@@ -1,6 +1,5 @@
 import Testing
 
-@testable import CDNCore
 @testable import CDNModel
 
 @Suite("The forecast and the plan of nightly placement")

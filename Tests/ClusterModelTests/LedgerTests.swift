@@ -1,7 +1,6 @@
 import SimEngine
 import Testing
 
-@testable import ClusterCore
 @testable import ClusterModel
 
 @Suite("Small ledgers")

@@ -1,4 +1,4 @@
-import CDNCore
+import CDNModel
 import NetModel
 import Scenarios
 import SimEngine

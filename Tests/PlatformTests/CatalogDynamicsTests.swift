@@ -1,4 +1,4 @@
-import CDNCore
+import CDNModel
 import Scenarios
 import SimEngine
 import Testing
@@ -64,7 +64,7 @@ struct CatalogDynamicsTests {
       ]
     let (scenario, catalog) = (try TestPlatform.scenario(settings), try catalog(settings))
     let timeline = try #require(catalog.popularity.timeline)
-    let servers = try Placement(scenario: scenario, catalog: catalog, demand: Demand(scenario: scenario))
+    let servers = try FileRanking(scenario: scenario, catalog: catalog, demand: ArrivalRates(scenario: scenario))
       .makeServers(scenario.cdn.edge.cache, seed: 1)
     let placed = servers.placed(on: 0)
     let later = (0..<timeline.titleCount).filter {

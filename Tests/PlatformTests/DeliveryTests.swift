@@ -47,7 +47,7 @@ struct FaultCourseTests {
   @Test("failures of one link that overlap multiply, and it is whole again after the last is repaired")
   func overlap() {
     let whole = 8e9
-    var link = LinkCourse(
+    var link = CapacitySchedule(
       .constant(BitRate(bitsPerSecond: whole)),
       faults: [
         course(remaining: 0.5, duration: 10_000, ramp: 0), course(remaining: 0.25, at: 104, duration: 10_000, ramp: 0),
@@ -65,7 +65,7 @@ struct FaultCourseTests {
 
   @Test("a dead link stays dead until every failure that killed it is over, ramps included")
   func overlappingDeaths() {
-    var link = LinkCourse(
+    var link = CapacitySchedule(
       .constant(BitRate(bitsPerSecond: 1e9)),
       faults: [
         course(remaining: 0, duration: 10_000, ramp: 0), course(remaining: 0, at: 105, duration: 10_000, ramp: 1_000),

@@ -1,4 +1,4 @@
-import CDNCore
+import CDNModel
 import Scenarios
 import SimEngine
 import Testing

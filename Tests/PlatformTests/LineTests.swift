@@ -36,7 +36,7 @@ struct LineTests {
     var access = AccessSettings()
     (access.recorded, access.traceStart) = ([Self.trace], .beginning)
     let model = try #require(LineModel(access, pathRoundTrip: .zero))
-    let visit = VisitIdentity(key: StreamKey(seed: 1, replication: 0, entity: "", purpose: ""))
+    let visit = ViewerStreams(key: StreamKey(seed: 1, replication: 0, entity: "", purpose: ""))
     var line = AccessLine(LineRate(model, visit, from: .seconds(100)))
     // 10 s at 900 kbit/s, 45 s of nothing, 5 s at 2.6 Mbit/s.
     _ = line.startFlow(bytes: 1_125_000 + 1_625_000, route: 0, owner: 0, at: .seconds(160))

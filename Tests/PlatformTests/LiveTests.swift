@@ -1,4 +1,4 @@
-import CDNCore
+import CDNModel
 import PlayerModel
 import Scenarios
 import SimEngine

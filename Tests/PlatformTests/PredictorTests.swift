@@ -1,4 +1,4 @@
-import CDNCore
+import CDNModel
 import Scenarios
 import SimEngine
 import Testing
@@ -9,7 +9,7 @@ import Testing
 @Suite("Predictors and their audit")
 struct PredictorTests {
   private let caches: CacheHierarchy
-  private var edge: Cache { caches.edges[0] }
+  private var edge: CacheContent { caches.edges[0] }
   /// A sampled segment beyond the probe.
   private let key: SegmentKey
 

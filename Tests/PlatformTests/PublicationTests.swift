@@ -1,4 +1,4 @@
-import CDNCore
+import CDNModel
 import IngestModel
 import Scenarios
 import SimEngine

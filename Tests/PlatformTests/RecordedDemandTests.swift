@@ -1,4 +1,4 @@
-import CDNCore
+import CDNModel
 import SimEngine
 import Testing
 import ViewingData

@@ -22,13 +22,13 @@ struct RegionTests {
     let scenario = try TestPlatform.scenario(
       Self.sites, diurnal, "start=19:00", "duration=4h", "viewers.premiere=null",
       #"regions=[{"name": "west"}, {"name": "east", "time_zone": 1}]"#)
-    let west = Demand(scenario: scenario, ofSite: 0, share: 1).regular
-    let east = Demand(scenario: scenario, ofSite: 1, share: 1).regular
+    let west = ArrivalRates(scenario: scenario, ofSite: 0, share: 1).regular
+    let east = ArrivalRates(scenario: scenario, ofSite: 1, share: 1).regular
     // Clocks in the east are ahead, so its evening is over an hour sooner.
     for time in stride(from: 0.0, through: 10_000, by: 500) {
       #expect(abs(east.perSecond(at: time) - west.perSecond(at: time + 3_600)) < 1e-9)
     }
-    let both = Demand(scenario: scenario).regular
+    let both = ArrivalRates(scenario: scenario).regular
     for time in stride(from: 0.0, through: 14_000, by: 700) {
       #expect(abs(both.perSecond(at: time) * 2 - west.perSecond(at: time) - east.perSecond(at: time)) < 1e-9)
     }

@@ -50,9 +50,9 @@ struct SteeringTests {
       SiteLoad(rate: 1, capacity: 10),
     ]
     let plan = SteeringPlan(loads, rules, try Self.neighbourhood(4), providers: [4, 4, 4, 4])
-    let refuges = plan.courses[1].afterLoss
-    #expect(refuges.map(\.place) == [0, 2, 4])
-    #expect(zip(refuges.map(\.upTo), [0.2, 0.7, 1]).allSatisfy { abs($0 - $1) < 1e-9 })
+    let failoverTargets = plan.courses[1].afterLoss
+    #expect(failoverTargets.map(\.place) == [0, 2, 4])
+    #expect(zip(failoverTargets.map(\.upTo), [0.2, 0.7, 1]).allSatisfy { abs($0 - $1) < 1e-9 })
   }
 
   @Test("a site above its limit sends who comes to the nearest site with room; then to the provider; below it nobody")
@@ -204,9 +204,9 @@ struct SteeringTests {
 
   @Test("sites run ahead after those that send viewers to them; a circle is opened in the circle")
   func layers() {
-    #expect(Passages.layers([[], [], []]) == [[0, 1, 2]])
-    #expect(Passages.layers([[], [0], [1, 0], []]) == [[2, 3], [1], [0]])
-    let circle = Passages.layers([[], [2, 0], [1]])
+    #expect(SessionHandover.layers([[], [], []]) == [[0, 1, 2]])
+    #expect(SessionHandover.layers([[], [0], [1, 0], []]) == [[2, 3], [1], [0]])
+    let circle = SessionHandover.layers([[], [2, 0], [1]])
     #expect(circle == [[1], [0, 2]] || circle == [[2], [1], [0]])
   }
 

@@ -1,4 +1,4 @@
-import CDNCore
+import CDNModel
 import Scenarios
 import SimEngine
 import Testing
@@ -38,10 +38,10 @@ struct VisitTests {
       title: 0, accessClass: 1, device: 0, player: 0, roundTrip: .milliseconds(20), firstSegment: 10,
       watch: .seconds(400),
       startupPatience: .seconds(patience), stallPatience: .seconds(60), draws: 0, samples: [],
-      visit: VisitIdentity(key: key), actions: world.scenario.viewers.recording?[0].actions ?? ActionRange())
+      visit: ViewerStreams(key: key), actions: world.scenario.viewers.recording?[0].actions ?? ActionRange())
     var (stream, runs) = (RandomStream(key), [VisitRun]())
     let outcome = world.visits.visit(
-      session, arrivedAt: .zero, admission: Admission(at: .zero, patience: session.startupPatience),
+      session, arrivedAt: .zero, admission: SessionStart(at: .zero, patience: session.startupPatience),
       &stream, into: &runs)
     return (runs, outcome)
   }

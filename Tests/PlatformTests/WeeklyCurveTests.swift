@@ -1,4 +1,4 @@
-import CDNCore
+import CDNModel
 import SimEngine
 import Testing
 
@@ -14,7 +14,7 @@ struct WeeklyCurveTests {
   func rates() throws {
     let scenario = try TestPlatform.scenario(TestWeek.settings + [Self.weekly, "weekday=saturday"])
     func levels(_ scenario: Scenario) -> [Double] {
-      let rate = Demand(scenario: scenario).regular
+      let rate = ArrivalRates(scenario: scenario).regular
       return (0..<3).map { (rate.perSecond(at: (Double($0) + 0.5) * 86_400) * 86_400).rounded() }
     }
     // A site has 5000 sessions on an average day.

@@ -2,7 +2,6 @@ import Glibc
 import Testing
 import TextFormats
 
-@testable import QuantCore
 @testable import QuantEval
 
 @Suite("External tensor data stay in the model's folder")

@@ -2,7 +2,6 @@ import SimEngine
 import Testing
 import TextFormats
 
-@testable import QuantCore
 @testable import QuantEval
 
 @Suite("Bad models and data")

@@ -2,7 +2,6 @@ import ReferenceData
 import Testing
 import TextFormats
 
-@testable import QuantCore
 @testable import QuantEval
 
 @Suite("Models and float inference")

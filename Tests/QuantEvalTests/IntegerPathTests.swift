@@ -2,7 +2,6 @@ import SimEngine
 import Testing
 import TextFormats
 
-@testable import QuantCore
 @testable import QuantEval
 
 /// Integer layers on every path that this processor has, beside plain loops.

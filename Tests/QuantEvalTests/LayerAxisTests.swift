@@ -1,7 +1,6 @@
 import SimEngine
 import Testing
 
-@testable import QuantCore
 @testable import QuantEval
 
 /// Methods that change weights must know along which axis a layer has its channels.

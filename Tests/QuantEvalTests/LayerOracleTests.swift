@@ -2,7 +2,6 @@ import Glibc
 import SimEngine
 import Testing
 
-@testable import QuantCore
 @testable import QuantEval
 
 /// Operators beside plain loops over their definitions.

@@ -1,4 +1,3 @@
-@testable import QuantCore
 @testable import QuantEval
 
 /// Small ONNX models written field by field, for what no exporter at hand writes.

@@ -1,7 +1,6 @@
 import Testing
 import TextFormats
 
-@testable import QuantCore
 @testable import QuantEval
 
 /// The tiny models that onnxruntime quantized.

@@ -1,6 +1,5 @@
 import Testing
 
-@testable import QuantCore
 @testable import QuantEval
 
 @Suite("Methods that recover accuracy")

@@ -3,7 +3,6 @@
 import ReferenceData
 import TextFormats
 
-@testable import QuantCore
 @testable import QuantEval
 
 /// Networks, digits and what real tools made of them.

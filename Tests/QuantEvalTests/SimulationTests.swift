@@ -1,7 +1,6 @@
 import Testing
 import TextFormats
 
-@testable import QuantCore
 @testable import QuantEval
 
 /// A model with its rows and what calibration says, shared by the tests of one model.

@@ -1,7 +1,6 @@
 import Testing
 import TextFormats
 
-@testable import QuantCore
 @testable import QuantEval
 
 @Suite("Training")

@@ -2,7 +2,6 @@ import TextFormats
 import Testing
 
 @testable import Reporting
-@testable import ReportingCore
 
 @Suite("Charts") struct ChartTests {
   private func labels(_ axis: ChartAxis, _ values: [Double], tight: Bool = false) -> [String] {

@@ -3,7 +3,6 @@ import TextFormats
 import Testing
 
 @testable import Reporting
-@testable import ReportingCore
 
 @Suite("Database") struct DatabaseTests {
   private func manifest(seed: UInt64) -> RunManifest {

@@ -3,7 +3,6 @@ import TextFormats
 import Testing
 
 @testable import Reporting
-@testable import ReportingCore
 
 @Suite("Tables") struct TableTests {
   private var sample: Table {

@@ -7,25 +7,20 @@ import Testing
     let root = URL(fileURLWithPath: #filePath)
       .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent().appendingPathComponent(
         "Sources")
-    let modules = try FileManager.default.contentsOfDirectory(atPath: root.path).sorted()
-    #expect(modules.contains("SimEngine"))
-    var files = 0
-    for module in modules where !module.hasPrefix("Reporting") {
-      let simulates =
-        ["SimEngine", "Scenarios", "PlatformCore", "CDNCore", "ClusterCore", "ViewingData", "ViewingExports"].contains(
-          module)
-        || module.hasSuffix("Model")
-      let folder = root.appendingPathComponent(module)
-      for path in try FileManager.default.subpathsOfDirectory(atPath: folder.path).sorted()
-      where path.hasSuffix(".swift") {
-        let source = try String(contentsOf: folder.appendingPathComponent(path), encoding: .utf8)
-        files += 1
-        for finding in DeterminismLint.findings(in: source, file: "\(module)/\(path)", simulates: simulates) {
-          Issue.record("\(finding) (if it is right, say why after '\(DeterminismLint.excuse)')")
-        }
+    let simulating = ["SimEngine", "Scenarios", "PlatformCore", "ViewingData", "ViewingExports"]
+    var modules: Set<String> = []
+    for path in try FileManager.default.subpathsOfDirectory(atPath: root.path).sorted() where path.hasSuffix(".swift") {
+      let folders = path.split(separator: "/").map(String.init)
+      let module = folders[["Input", "Platform", "Studies"].contains(folders[0]) ? 1 : 0]
+      modules.insert(module)
+      guard module != "Reporting" else { continue }
+      let source = try String(contentsOf: root.appendingPathComponent(path), encoding: .utf8)
+      let simulates = simulating.contains(module) || module.hasSuffix("Model")
+      for finding in DeterminismLint.findings(in: source, file: path, simulates: simulates) {
+        Issue.record("\(finding) (if it is right, say why after '\(DeterminismLint.excuse)')")
       }
     }
-    #expect(files > 20)
+    #expect(modules.isSuperset(of: simulating + ["CDNModel", "ClusterModel", "BackendModel"]))
   }
 
   @Test(

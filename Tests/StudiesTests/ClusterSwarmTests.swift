@@ -6,6 +6,7 @@ import Testing
 import TextFormats
 @testable import Findings
 
+@testable import SelfChecks
 @testable import Studies
 
 @Suite("Cluster swarm")

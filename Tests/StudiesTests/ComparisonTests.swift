@@ -4,6 +4,7 @@ import SimEngine
 import Testing
 import TextFormats
 
+@testable import SelfChecks
 @testable import Studies
 
 @Suite("Thresholds")

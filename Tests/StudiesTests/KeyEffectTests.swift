@@ -8,6 +8,7 @@ import Testing
 import TextFormats
 
 @testable import Findings
+@testable import SelfChecks
 @testable import Studies
 
 /// Every scenario key changes a result, as Tests/Fixtures/key-effects/table.txt says.

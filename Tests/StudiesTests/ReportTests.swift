@@ -171,7 +171,7 @@ struct ReportTests {
   func limits() throws {
     func verdict(_ rows: String...) throws -> String? {
       let scratch = try TemporaryFolder()
-      return PlatformLimit(RunFigures(folder: try folder(scratch, summary: [rows]), runs: [0])).sentence
+      return PlatformLimit(MetricSummary(folder: try folder(scratch, summary: [rows]), runs: [0])).sentence
     }
     let use = ["all", "edge-0", "edge-1"].map { "network,\($0),edge_utilisation_peak,,\($0 == "edge-0" ? 0.2 : 0.673)" }
     #expect(
@@ -210,7 +210,7 @@ struct ReportTests {
     let rows = (0..<250).map { "network,edge-\($0),edge_full_s,s,\($0 < 240 ? 0 : $0 * 10)" }
     let folder = try folder(scratch, summary: [rows])
     #expect(
-      PlatformLimit(RunFigures(folder: folder, runs: [0])).sentence
+      PlatformLimit(MetricSummary(folder: folder, runs: [0])).sentence
         == "Bottleneck: the edge links of edge-249, edge-248, edge-247 and 7 more were full for up to "
         + "42 min.")
   }

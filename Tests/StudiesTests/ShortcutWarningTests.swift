@@ -5,6 +5,7 @@ import SimEngine
 import Testing
 import TextFormats
 
+@testable import SelfChecks
 @testable import Studies
 
 @Suite("Warnings about slices and visits")
@@ -78,7 +79,7 @@ struct ShortcutWarningTests {
   func visitLimits(setting: String, codes: [String]) throws {
     let results = try file(["fidelity=caches", #"cdn.providers=[{"name": "vendor"}]"#, setting]).run(
       RunIdentity(seed: 1), jobs: 1)
-    let found = RunFigures([Replication(results)]).warnings(of: "").map(\.code)
+    let found = MetricSummary([Replication(results)]).warnings(of: "").map(\.code)
     #expect(found.filter(["viewers-would-leave", "instant-overflow"].contains) == codes)
   }
 
@@ -90,7 +91,7 @@ struct ShortcutWarningTests {
     let runs = try ShadowComparison.replications(
       of: [file(common), file(common + ["cdn.edge.ttl=1min"])], baseline: 0, number: 0, jobs: 1
     ) { _ in }
-    let warns = runs.map { RunFigures([$0]).warnings(of: "").contains { $0.code == "shadow-origin-outage" } }
+    let warns = runs.map { MetricSummary([$0]).warnings(of: "").contains { $0.code == "shadow-origin-outage" } }
     #expect(warns == [false, length == "1min"])
   }
 

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import SelfChecks
 @testable import Studies
 
 @Suite("Media of the swarms")

@@ -2,13 +2,14 @@ import Findings
 import Testing
 import TextFormats
 
+@testable import SelfChecks
 @testable import Studies
 
 @Suite("Kinds of warnings")
 struct WarningKindTests {
   @Test("every metric with a warning line has a code")
   func codes() {
-    let coded = RunFigures.warningKinds.flatMap(\.metrics)
+    let coded = MetricSummary.warningKinds.flatMap(\.metrics)
     for metric in Metrics.all {
       for case .line(let line, _) in metric.shown where line == .warning || line == .coldCache {
         #expect(coded.contains(metric), "\(metric.fullName)")

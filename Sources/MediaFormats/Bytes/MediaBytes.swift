@@ -64,7 +64,7 @@ public final class MediaBytes: @unchecked Sendable {
   /// A big-endian integer; the caller has checked that it lies inside.
   @inline(__always)
   func load<T: FixedWidthInteger>(_ offset: Int, as type: T.Type) -> T {
-    assert(offset >= 0 && offset + MemoryLayout<T>.size <= count)
+    precondition(offset >= 0 && offset + MemoryLayout<T>.size <= count)
     return T(bigEndian: base.loadUnaligned(fromByteOffset: offset, as: T.self))
   }
 

@@ -90,8 +90,8 @@ public final class QualityLadder: Sendable {
   public func view(
     bitrateScale: Double = 1, qualities: Int? = nil, segmentDuration: SimDuration? = nil
   ) -> LadderView {
-    assert(bitrateScale > 0 && bitrateScale.isFinite, "a bitrate scale is positive")
-    assert(qualities.map { (1...count).contains($0) } ?? true, "a view has at least one quality of the ladder")
+    precondition(bitrateScale > 0 && bitrateScale.isFinite, "a bitrate scale is positive")
+    precondition(qualities.map { (1...count).contains($0) } ?? true, "a view has at least one quality of the ladder")
     return LadderView(
       bitrates: UnsafePointer(storage), logarithms: UnsafePointer(storage + count), count: qualities ?? count,
       segmentMs: segmentDuration?.milliseconds ?? segmentMs, bitrateScale: bitrateScale)
@@ -144,26 +144,26 @@ public final class QualityLadder: Sendable {
 
   /// Bitrate of a quality in kbit/s.
   @inlinable public func bitrateKbps(_ quality: Int) -> Double {
-    assert(quality >= 0 && quality < count)
+    precondition(quality >= 0 && quality < count)
     return bitrates[quality] * bitrateScale
   }
 
   /// Opinion score of a quality, from 1 to 5; 0 where the ladder has none.
   @inlinable public func score(_ quality: Int) -> Double {
-    assert(quality >= 0 && quality < count)
+    precondition(quality >= 0 && quality < count)
     // Scores lie as far behind the logarithms as these behind the bitrates.
     return logarithms[logarithms - bitrates + quality]
   }
 
   /// BOLA's utility `ln b[q] - ln b[0]`, at least 0.
   @inlinable public func utility(_ quality: Int) -> Double {
-    assert(quality >= 0 && quality < count)
+    precondition(quality >= 0 && quality < count)
     return logarithms[quality] - logarithms[0]
   }
 
   /// BOLA-E's utility `ln b[q] + (1 - ln b[0])`, about 1 for the lowest quality.
   @inlinable public func utilityFromOne(_ quality: Int) -> Double {
-    assert(quality >= 0 && quality < count)
+    precondition(quality >= 0 && quality < count)
     return logarithms[quality] + (1 - logarithms[0])
   }
 

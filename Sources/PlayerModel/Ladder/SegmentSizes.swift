@@ -37,7 +37,7 @@
     common: UnsafePointer<Double>?, stretch: Double = 1
   ) {
     precondition(rows > 0 && columns > 0, "a size table has rows and columns")
-    assert(stride >= columns && (0..<rows).contains(firstRow))
+    precondition(stride >= columns && (0..<rows).contains(firstRow))
     self.bits = bits
     self.common = common
     self.scale = scale
@@ -51,7 +51,7 @@
   /// Size of a segment in bits.
   @inlinable @inline(__always)
   public func bits(segment: Int, quality: Int) -> Double {
-    assert(segment >= 0 && quality >= 0 && quality < columns)
+    precondition(segment >= 0 && quality >= 0 && quality < columns)
     let position = Int(firstRow) + segment
     let row = position < rows ? position : Int(UInt32(position) % UInt32(truncatingIfNeeded: rows))
     let own = bits[row * Int(stride) + quality] * scale

@@ -36,7 +36,7 @@ public struct TitleView: BitwiseCopyable {
   /// A title of so many whole segments.
   /// - Precondition: there is a segment.
   public init(ladder: LadderView, segmentDuration: SimDuration, segmentCount: Int, sizes: SegmentSizes? = nil) {
-    assert(segmentCount > 0 && segmentDuration > .zero, "a title lasts longer than zero")
+    precondition(segmentCount > 0 && segmentDuration > .zero, "a title lasts longer than zero")
     self.ladder = ladder
     self.segmentDuration = segmentDuration
     self.segmentCount = segmentCount

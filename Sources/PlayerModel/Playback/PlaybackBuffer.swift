@@ -196,7 +196,7 @@ public import SimEngine
   ) -> Transition {
     advance(to: time)
     precondition(anchoredPhase != .ended, "media arrived after the end")
-    assert(duration >= .zero)
+    precondition(duration >= .zero)
     downloaded += duration
     if isLast { flags |= Self.holdsEndFlag }
     let levelNanoseconds = (downloaded - playheadAtAnchor).nanoseconds
@@ -227,7 +227,7 @@ public import SimEngine
   ///
   /// - Precondition: the session plays, and the title's last segment is not among them.
   public mutating func segmentsArrived(duration: SimDuration) {
-    assert(anchoredPhase == .playing && !holdsEnd)
+    precondition(anchoredPhase == .playing && !holdsEnd)
     downloaded += duration
   }
 
@@ -297,7 +297,7 @@ public import SimEngine
 
   @inlinable @inline(__always)
   func elapsed(to time: SimTime) -> SimDuration {
-    assert(time >= anchor, "the past is booked")
+    precondition(time >= anchor, "the past is booked")
     return time - anchor
   }
 

@@ -25,7 +25,7 @@ extension SimDuration {
   /// - Precondition: this span is not negative, and the other is positive.
   @inlinable @inline(__always)
   public func quotient(dividingBy other: SimDuration) -> Int {
-    assert(nanoseconds >= 0 && other.nanoseconds > 0)
+    precondition(nanoseconds >= 0 && other.nanoseconds > 0)
     return nanoseconds < 1 << 53
       ? Int(Double(nanoseconds) / Double(other.nanoseconds)) : Int(nanoseconds / other.nanoseconds)
   }

@@ -15,7 +15,7 @@ public final class SpanHistogram: @unchecked Sendable {
     /// Takes in a span, which is not negative, once or more often.
     @inlinable @inline(__always)
     public func add(_ span: SimDuration, times: Int = 1) {
-      assert(span >= .zero && times > 0)
+      precondition(span >= .zero && times > 0)
       let nanoseconds = span.nanoseconds
       if nanoseconds < extremes.pointee.least { extremes.pointee.least = nanoseconds }
       if nanoseconds > extremes.pointee.most { extremes.pointee.most = nanoseconds }

@@ -1,4 +1,3 @@
-import Arguments
 import CDNModel
 import Reporting
 import TextFormats

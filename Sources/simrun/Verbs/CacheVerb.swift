@@ -1,7 +1,5 @@
 import AccessLogs
-import Arguments
 import CDNModel
-import Commands
 import Reporting
 import TextFormats
 

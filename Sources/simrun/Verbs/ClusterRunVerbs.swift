@@ -1,6 +1,4 @@
-import Arguments
 import ClusterModel
-import Commands
 import Reporting
 import SimEngine
 import TextFormats

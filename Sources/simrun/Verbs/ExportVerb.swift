@@ -1,5 +1,3 @@
-import Arguments
-import Commands
 import Studies
 
 /// `simrun export SCENARIO`: the requests of chosen sites as cache traces.

@@ -1,6 +1,4 @@
 import AccessLogs
-import Arguments
-import Commands
 import Fitting
 import Studies
 import TextFormats

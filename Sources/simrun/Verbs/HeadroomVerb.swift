@@ -1,5 +1,3 @@
-import Arguments
-import Commands
 import Reporting
 import Scenarios
 import Studies

@@ -1,4 +1,3 @@
-import Arguments
 import Fitting
 import Glibc
 import Platform

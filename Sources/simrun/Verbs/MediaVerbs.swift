@@ -1,5 +1,3 @@
-import Arguments
-import Commands
 import MediaFormats
 import Reporting
 import TextFormats

@@ -1,5 +1,3 @@
-import Commands
-import Arguments
 import Findings
 import Reporting
 import Studies

@@ -1,5 +1,3 @@
-import Arguments
-import Commands
 import NetModel
 import Reporting
 import SimEngine

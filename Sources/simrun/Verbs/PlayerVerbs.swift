@@ -1,5 +1,3 @@
-import Arguments
-import Commands
 import PlayerModel
 import Reporting
 import TextFormats

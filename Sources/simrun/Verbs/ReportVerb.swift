@@ -1,5 +1,3 @@
-import Arguments
-import Commands
 import Findings
 import Reporting
 import Studies

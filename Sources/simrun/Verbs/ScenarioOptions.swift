@@ -1,5 +1,3 @@
-import Arguments
-import Commands
 import Scenarios
 import Reporting
 import SimEngine

@@ -1,5 +1,3 @@
-import Arguments
-
 /// `simrun completions` and `simrun man`: what a package installs beside the executable, from the table of verbs.
 enum ShellVerbs {
   static let completions = Verb(

@@ -1,4 +1,3 @@
-import Commands
 import Studies
 import TextFormats
 

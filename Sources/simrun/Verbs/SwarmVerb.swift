@@ -1,8 +1,7 @@
-import Arguments
-import Commands
 import Glibc
 import Scenarios
 import Reporting
+import SelfChecks
 import SimEngine
 import Studies
 import Synchronization

@@ -1,7 +1,6 @@
-import Arguments
-import Commands
 import Platform
 import Reporting
+import SelfChecks
 import SimEngine
 import Studies
 import TextFormats

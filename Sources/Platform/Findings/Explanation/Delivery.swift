@@ -1,0 +1,174 @@
+import CDNModel
+import PlatformCore
+import Scenarios
+import SimEngine
+
+/// What the viewers download, and from where.
+///
+/// Rows that are compared with a run speak of the slice that it simulates: a regional cache of a slice has its share of
+/// the disk, but the same titles to store, so that it misses more than the whole one would.
+struct Delivery {
+  private(set) var rows: [ExplanationRow]
+  /// What the caches of the simulated slice come to.
+  let tiers: TierCourses
+
+  init(scenario: Scenario, pattern: SegmentPattern, audience: Audience, demand: MediaDemand) {
+    let catalog = demand.catalog
+    let pieces = demand.pieces
+    let popularity = catalog.popularity.weights.reduce(0, +)
+    var video = 0.0
+    var sent = 0.0
+    for title in 0..<catalog.titleCount where catalog.popularity.weights[title] > 0 {
+      func mean(_ rungs: [Double]) -> Double {
+        let rates = catalog.codecRates.flatMap { rate in rungs.map { $0 * rate } }
+        return zip(demand.viewerShares.shares(ofTitle: title), rates).reduce(0) { $0 + $1.0 * $1.1 }
+          * catalog.complexity(ofTitle: title)
+      }
+      let encode = catalog.encode(ofTitle: title)
+      video += catalog.popularity.weights[title] / popularity * mean(encode.nominalRates)
+      sent += catalog.popularity.weights[title] / popularity * (mean(encode.meanRates) + encode.audioBitsPerSecond)
+    }
+    let downloading = demand.downloading(audience)
+    let egress = downloading * sent
+    let scale = PlatformScale(scenario: scenario)
+    let edgeBytes = Double(scenario.cdn.edge.typicalDiskBytes)
+    let edge = CheEstimate(
+      pieces, clients: .init(asked: pieces.asked, count: 1, keepSince: nil), capacity: edgeBytes,
+      start: scenario.cdn.edge.cache.prefill == .popular ? pieces.filling(edgeBytes, skipping: 0) : [],
+      observedFrom: scenario.warmup.seconds)
+    let slice = TierCourses(scenario: scenario, scale: scale, pieces: pieces, edge: edge)
+    tiers = slice
+    let titles = (0..<catalog.titleCount).filter(catalog.isKnownAtStart)
+    let hours = titles.reduce(0.0) {
+      $0 + catalog.length(ofTitle: $1).seconds / 3_600
+    }
+    let ladder =
+      titles.reduce(0.0) { $0 + Double(catalog.originBytes(ofTitle: $1)) } * 8 / (hours * 3_600)
+    rows = [
+      ExplanationRow(
+        "bitrate", "kbit/s", video / 1_000, "sum over access and device classes of share x highest playable rendition",
+        source: .init("player", "mean_bitrate_kbps", per: .none),
+        caution: "ABR algorithms start low and stay below the highest rung that fits"),
+      ExplanationRow(
+        "segment_requests", "1/s", downloading / pattern.segmentDuration.seconds,
+        "(concurrency + sessions x early exit share x buffer) / segment length",
+        source: .init("cdn", "requests", per: .shareAndTime),
+        caution: "short views discard less than a whole buffer; abandoned downloads are requested twice"),
+      ExplanationRow(
+        "egress", "Gbit/s", egress / 1e9, "(concurrency + sessions x early exit share x buffer) x (bitrate + audio)",
+        source: .init("network", "edge_gbps", per: .share)),
+      ExplanationRow(
+        "edge_links", "", egress / Self.meanLink(scenario) / 0.8,
+        "egress / (80 % of one site's link); the scenario has \(scenario.cdn.edge.sites) sites"),
+      ExplanationRow(
+        "hit_ratio", "", slice.edgeHit,
+        "LRU from the prefill through cdn.history: requested within the characteristic time, or prefilled and not "
+          + "yet evicted",
+        source: .init("cdn", "byte_hit_ratio", per: .none),
+        caution: "policies other than LRU; players request lower renditions; cache failures"),
+      ExplanationRow(
+        "storage", "TB", hours * 3_600 * ladder / 8 / 1e12,
+        "\(Int(hours.rounded())) h of titles x sum of the ladder (\(Int(ladder / 1_000)) kbit/s), "
+          + (catalog.codecRates.count == 1 ? "one codec" : "\(catalog.codecRates.count) codecs")),
+    ]
+    if let row = Self.overflow(scenario, egress: egress) { rows.insert(row, at: 4) }
+    if let row = Self.fullestLink(scenario, egress: egress) { rows.insert(row, at: 4) }
+    rows.insert(
+      contentsOf: Self.tierRows(scenario, scale, egress: egress, slice: slice, pieces: pieces, edge: edge),
+      at: rows.count - 1)
+    guard scenario.titleRouting != nil else { return }
+    for index in rows.indices where !["bitrate", "storage"].contains(rows[index].quantity) {
+      rows[index].formula += "; with every title on the edge, without cdn.hot_titles"
+      rows[index].source = nil
+    }
+  }
+
+  /// Capacity of an edge link, on average [bit/s].
+  private static func meanLink(_ scenario: Scenario) -> Double {
+    let listed = scenario.cdn.edge.listed
+    guard !listed.isEmpty else { return Double(scenario.edgeBitsPerSecond(ofSite: 0)) }
+    return listed.indices.reduce(0) { $0 + Double(scenario.edgeBitsPerSecond(ofSite: $1)) } / Double(listed.count)
+  }
+
+  /// The site whose link is fullest, where sites are unlike.
+  private static func fullestLink(_ scenario: Scenario, egress: Double) -> ExplanationRow? {
+    let edge = scenario.cdn.edge
+    let shares = edge.siteShares
+    // Viewers of a site come by the clock of its region.
+    let (from, to) = (scenario.warmup.seconds, scenario.duration.seconds)
+    let arrivals = edge.listed.indices.map { site in
+      let regular = ArrivalRates(scenario: scenario, ofSite: site, share: shares[site]).regular
+      return regular.expectedArrivals(until: to) - regular.expectedArrivals(until: from)
+    }
+    let all = arrivals.reduce(0, +)
+    guard all > 0 else { return nil }
+    let uses = edge.listed.indices.map { site in
+      arrivals[site] / all * egress / Double(scenario.edgeBitsPerSecond(ofSite: site))
+    }
+    guard let most = uses.max(), let site = uses.firstIndex(of: most), most > (uses.min() ?? most) else { return nil }
+    return ExplanationRow(
+      "fullest_edge_link", "", most, "egress x the share of \(edge.name(ofSite: site)) / its link",
+      source: .init("network", "edge_utilisation", entity: edge.name(ofSite: site), per: .none))
+  }
+
+  /// What goes to another provider, where one takes what sites have no room for.
+  private static func overflow(_ scenario: Scenario, egress: Double) -> ExplanationRow? {
+    guard let overflow = scenario.cdn.overflow else { return nil }
+    let sites = scenario.cdn.edge.sites
+    let shares = scenario.cdn.edge.siteShares
+    let loads = (0..<min(sites, 100_000)).map { site in
+      (
+        rate: shares[site] * egress / Double(sites),
+        limit: overflow.above * Double(scenario.edgeBitsPerSecond(ofSite: site)),
+        mayGo: scenario.overflowPoint(ofSite: site) != nil
+      )
+    }
+    let (rate, limit) = loads.reduce((0.0, 0.0)) { ($0.0 + $1.rate, $0.1 + $1.limit) }
+    let beyond =
+      overflow.of == .platform
+      ? max(0, rate - limit) : loads.reduce(0) { $0 + ($1.mayGo ? max(0, $1.rate - $1.limit) : 0) }
+    return ExplanationRow(
+      "overflow", "Gbit/s", max(beyond, overflow.share * rate) / 1e9,
+      "load above 'cdn.overflow.above', or the fixed overflow share",
+      source: .init("cdn", "provider_gbps", per: .share),
+      caution: "follows the peak, not the mean, and includes the traffic of failed sites")
+  }
+
+  /// The caches above the edge and the origin, as the slice has them and, where that differs, as the platform has.
+  private static func tierRows(
+    _ scenario: Scenario, _ scale: PlatformScale, egress: Double, slice: TierCourses, pieces: FilePieces,
+    edge: CheEstimate
+  ) -> [ExplanationRow] {
+    let caution =
+      "rarely played renditions miss most, and these depend on the player; coalesced fetches"
+    let path = "egress x (1 - hit ratio)" + (slice.regionalHit == nil ? "" : " x (1 - regional hit ratio)")
+    var rows: [ExplanationRow] = []
+    let map = RegionalMap(scenario: scenario)
+    let share = (0..<map.kept).reduce(0.0) { $0 + scenario.keptShare(of: map.sites(of: $1)) } / Double(max(1, map.kept))
+    if let hit = slice.regionalHit {
+      rows.append(
+        ExplanationRow(
+          "regional_hit_ratio", "", hit,
+          "the same model for a regional cache, on the misses of its sites"
+            + (share < 1 ? "; in the slice, with \(Int((share * 100).rounded())) % of its sites" : ""),
+          source: .init("regional", "regional_byte_hit_ratio", per: .none), caution: caution))
+    }
+    rows.append(
+      ExplanationRow(
+        "origin_traffic", "Gbit/s", egress * slice.originShare / 1e9,
+        path + (slice.regionalHit != nil && share < 1 ? ", for the slice, divided by the kept share" : ""),
+        source: .init("origin", "origin_gbps", per: .share),
+        caution: caution + "; a full origin link makes players request less"))
+    guard slice.regionalHit != nil, share < 1 else { return rows }
+    var all = scenario
+    all.scale.fraction = 1
+    let whole = TierCourses(scenario: all, scale: PlatformScale(scenario: all), pieces: pieces, edge: edge)
+    rows.append(
+      ExplanationRow(
+        "regional_hit_ratio_whole", "", whole.regionalHit ?? 0, "the same at scale.fraction 1"))
+    rows.append(
+      ExplanationRow(
+        "origin_traffic_whole", "Gbit/s", egress * whole.originShare / 1e9, "the same at scale.fraction 1"))
+    return rows
+  }
+}

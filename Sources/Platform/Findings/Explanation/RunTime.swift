@@ -1,0 +1,108 @@
+import IngestModel
+import CDNModel
+package import PlatformCore
+package import Scenarios
+import SimEngine
+
+/// The CPU time that a run of a scenario takes, from the work that it does and the cost of each unit of it.
+///
+/// The costs were measured with `simbench platform` on the machine of docs/performance.md.
+package struct RunTime {
+  /// In CPU seconds.
+  package let seconds: Double
+  /// The part of it that a shadow replay takes again.
+  package let cacheSeconds: Double
+  let row: ExplanationRow
+
+  /// CPU seconds for each unit of work.
+  enum Cost {
+    /// Reading the scenario and its media, and writing the page.
+    static let run = 0.4
+    static let exactSegment = 2e-6
+    static let playedSegment = 0.45e-6
+    /// At a site that plays everyone, with its checkpoints and some exact windows.
+    static let validatedSegment = 0.9e-6
+    static let liveSegment = 2e-6
+    static let livePiece = 0.5e-6
+    static let encodingTask = 1.6e-6
+    static let drawnVisit = 1.6e-6
+    static let visitSegment = 18e-9
+    static let historyRequest = 0.16e-6
+    /// With its fetches in flight, and their load on the upstream links.
+    static let runRequest = 0.4e-6
+    static let backEndSession = 55e-6
+    static let siteSnapshot = 280e-6
+  }
+
+  package init(scenario: Scenario, pattern: SegmentPattern, sample: ViewerSample) {
+    if scenario.runsCachesOnly {
+      self.init(CacheRunCost(scenario: scenario, pattern: pattern))
+    } else {
+      self.init(scenario: scenario, demand: MediaDemand(scenario: scenario, pattern: pattern), sample: sample)
+    }
+  }
+
+  init(_ cost: CacheRunCost) {
+    (seconds, cacheSeconds) = (cost.seconds, cost.cacheSeconds)
+    row = ExplanationRow(
+      "run_time", "CPU s", seconds,
+      "visits, sampled requests, windows and nightly plans, each at its cost on one server core",
+      caution: "machines differ; forecasters that refill by the hour take far longer on a large catalog")
+  }
+
+  init(scenario: Scenario, demand: MediaDemand, sample: ViewerSample) {
+    var whole = scenario
+    whole.warmup = .zero
+    let (audience, scale) = (Audience(scenario: whole), PlatformScale(scenario: scenario))
+    let sessions = ViewerSample.expectedSessions(scenario)
+    let segments = demand.segmentRequests(of: audience) * scenario.duration.seconds * scale.keptShare
+    let rate = Double(SegmentSample.rate(scenario: scenario, catalog: demand.catalog))
+    let history = HistoryWork(scenario: scenario)
+    let perSession = audience.sessionS / demand.segmentS
+    let historyRequests = history.replayedSessions * (perSession / rate + (rate > 1 ? 1 : 0))
+    let played = sample.playedShare(of: scenario)
+    let requests = scenario.runsFast ? segments / rate + sessions : 0
+    let snapshots = Double(scale.keptSites) * (scenario.duration / scenario.output.interval) * Cost.siteSnapshot
+    let cache = scenario.cdn.edge.cache
+    let isPlain = cache.servers == 1 && cache.memoryBytes == 0 && cache.timeToLive == .zero
+    let factor = (cache.policy == "lru" ? 1 : 1.15) * (isPlain ? 1 : 4.0)
+    let lookups = requests * Cost.runRequest + historyRequests * Cost.historyRequest
+    cacheSeconds = lookups * factor + history.drawnSessions * Cost.drawnVisit + snapshots
+    let backEnd = scenario.services == nil ? 0 : sessions * scale.toldShare / scale.keptShare * Cost.backEndSession
+    let playedSegment = sample.sampledSites > 0 ? Cost.playedSegment : Cost.validatedSegment
+    let segment =
+      scenario.runsFast
+      ? played * playedSegment + (1 - played) * Cost.visitSegment : Cost.exactSegment * (isPlain ? 1 : 3)
+    // Without days of history, the bill needs a day of visits.
+    let billedDay = scenario.cdn.history < .day * 2 ? scenario.sessionsPerDay * scale.keptShare * Cost.drawnVisit : 0
+    let others = Self.live(in: scenario) * scale.keptShare + Self.ingest(in: scenario) + Cost.run
+    seconds = segments * segment + cacheSeconds + backEnd + billedDay + others
+    row = ExplanationRow(
+      "run_time", "CPU s", seconds,
+      "segments, visits, cache requests, history, back-end sessions and encoding tasks, each at its cost on one server core",
+      caution: "machines differ; full links and failures run exactly, which takes several times as long")
+  }
+
+  /// The time for the live viewers of the whole platform.
+  private static func live(in scenario: Scenario) -> Double {
+    scenario.live.reduce(0) { sum, channel in
+      let onAir = scenario.timeOnAir(of: channel)
+      let arrival = channel.audience.at.map { scenario.moment(SimDuration(nanoseconds: $0)) } ?? onAir.begins
+      let watched = max(0, min(onAir.ends.seconds, scenario.duration.seconds) - arrival.seconds)
+      let perSecond = Cost.liveSegment / channel.segment.seconds + Cost.livePiece / channel.piece.seconds
+      return sum + Double(channel.audience.viewers) * watched * perSecond
+    }
+  }
+
+  /// The time for the regular uploads.
+  static func ingest(in scenario: Scenario) -> Double {
+    guard let ingest = scenario.ingest else { return 0 }
+    let lengths = ingest.source.lengths
+    let shares: Double = lengths.reduce(0) { $0 + $1.share }
+    let weightedS: Double = lengths.reduce(0) { $0 + $1.share * $1.mean.seconds }
+    let titleS = weightedS / shares
+    let taskS = (ingest.chunks.shortest + ingest.chunks.longest).seconds / 2 * Double(ingest.chunks.perTask)
+    let files = Double(ingest.encoding.renditions.count * ingest.encoding.codecs.count)
+    return ingest.uploadsPerSecond * scenario.duration.seconds * files * titleS / taskS * Cost.encodingTask
+  }
+}

@@ -1,0 +1,59 @@
+import CDNModel
+import PlatformCore
+
+/// What another provider carried in a stretch of time, and what it is paid for that.
+package struct ProviderSpan: Sendable {
+  /// What was counted, of one provider or of all together.
+  let totals: SiteCounters
+  let seconds: Double
+  /// Mean rates of five minutes each, in Mbit/s.
+  var samples: [Double] = []
+  var bill = ContractBill()
+
+  init(_ totals: SiteCounters, seconds: Double) {
+    self.totals = totals
+    self.seconds = seconds
+  }
+}
+
+/// Networks of others that carry viewers.
+package struct ProviderMetrics: MetricGroup {
+  package typealias Subject = ProviderSpan
+
+  package let sessions = Measure<ProviderSpan>(
+    "provider_sessions", "sessions sent to providers: third-party CDNs, and the origin where it serves viewers",
+    in: [.summary, .eachSummary],
+    .line(.overflow, "{} viewers"), .cacheRuns
+  ) { Double($0.totals.steeredHere - $0.totals.returnedHere) }
+  package let traffic = Measure<ProviderSpan>(
+    "provider_gbps", "provider egress rate", unit: "Gbit/s", in: [.summary, .series, .eachSummary, .eachSeries],
+    .chart(.edgeTraffic, as: "providers"), .cacheRuns
+  ) { Double($0.totals.carriedBytes) * 8e-9 / $0.seconds }
+  package let peakTraffic = Measure<ProviderSpan>(
+    "provider_peak_gbps", "peak provider egress rate", unit: "Gbit/s", in: [.summary, .eachSummary],
+    .line(.overflow, "peak {}"), .cacheRuns
+  ) { ($0.samples.max() ?? 0) / 1_000 }
+  package let bytes = Measure<ProviderSpan>(
+    "provider_bytes", "provider traffic", unit: "bytes", better: .less, in: [.summary, .eachSummary],
+    .comparison, .cacheRuns
+  ) { Double($0.totals.carriedBytes) }
+  package let hitRatio = Measure<ProviderSpan>(
+    "provider_byte_hit_ratio", "provider byte hit ratio", in: [.summary, .eachSummary], .cacheRuns
+  ) { Double($0.totals.cache.hitBytes) / Double($0.totals.cache.requestedBytes) }
+  package let billedRate = Measure<ProviderSpan>(
+    "provider_billed_mbps", "rate billed by providers", unit: "Mbit/s", in: [.summary, .eachSummary], .cacheRuns
+  ) { $0.bill.billedMbps }
+  package let monthlyBill = Measure<ProviderSpan>(
+    "provider_month", "monthly bill of providers", unit: "$", in: [.summary, .eachSummary],
+    .line(.overflow, "{} per month"), .cacheRuns
+  ) { $0.bill.month }
+}
+
+/// What the delivery cost at one provider, the platform's own sites among them.
+package struct ProviderCostMetrics: MetricGroup {
+  package typealias Subject = Double
+
+  package let cost = Measure<Double>(
+    "cost_by_provider", "delivery cost by provider", unit: "$", in: .eachSummary, .chart(.providerCost), .shadows
+  ) { $0 }
+}

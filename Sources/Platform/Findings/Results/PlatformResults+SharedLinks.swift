@@ -1,0 +1,46 @@
+import CDNModel
+import PlatformCore
+import Scenarios
+import SimEngine
+
+extension SimulatedLink {
+  /// Bytes that the sites behind the link carried in a window.
+  func carriedBytes(in window: ObservedWindow) -> Int64 { members.reduce(0) { $0 + window.sites[$1].carriedBytes } }
+}
+
+extension PlatformResults {
+  /// Rows of summary.csv.
+  var sharedLinkRows: [MetricRow] {
+    zip(sharedLinks, topology.shared).flatMap { link, number in
+      var span = SharedLinkSpan(
+        carriedBytes: link.carriedBytes(in: observed), seconds: observed.seconds, capacity: link.capacity)
+      for window in observedWindows {
+        let use = Double(link.carriedBytes(in: window)) * 8 / window.seconds / link.capacity
+        span.link.add(use, seconds: window.seconds)
+      }
+      span.link.peak = accounts.peakUtilisation(of: [number])
+      return Metrics.sharedLinks.rows(of: span, entity: link.settings.name, in: .eachSummary)
+    }
+  }
+
+  /// Rows of timeseries.csv for one window.
+  func sharedLinkRows(_ window: ObservedWindow) -> [MetricRow] {
+    sharedLinks.flatMap { link in
+      Metrics.sharedLinks.rows(
+        of: SharedLinkSpan(
+          carriedBytes: link.carriedBytes(in: window), seconds: window.seconds, capacity: link.capacity),
+        entity: link.settings.name, in: .eachSeries, at: window.to)
+    }
+  }
+
+  /// The bills of the shared links that have a contract.
+  var sharedLinkBills: [(name: String, bill: ContractBill)] {
+    sharedLinks.compactMap { link in
+      link.settings.contract.map { contract in
+        let bill = contractBill(
+          contract, of: link.members, bytes: link.carriedBytes(in: observed), keptShare: link.keptShare)
+        return (link.settings.name, bill)
+      }
+    }
+  }
+}

@@ -1,0 +1,229 @@
+import CDNModel
+public import PlatformCore
+import Scenarios
+public import SimEngine
+
+/// What one run found: totals of sites and origin over the observed time, their time series, and a sample of sessions.
+///
+/// Everything is merged in the order of the partitions, so it does not depend on the threads that ran them. Tables, pages and
+/// studies read from here, a property each, and nothing else. Nothing in it changes; it is a class because its
+/// counters are kilobytes, which every function that handles a struct would have code to copy.
+public final class PlatformResults: Sendable {
+  /// Name of the scenario.
+  public let scenarioName: String
+  /// The slice of the platform that was simulated.
+  public let scale: PlatformScale
+  /// What made the run that run.
+  public let identity: RunIdentity
+  /// Simulated time that was reached.
+  public let reached: SimTime
+  /// Whether the run reached the scenario's end.
+  public let isComplete: Bool
+  /// What an earlier run of the scenario came upon, and when, so that this one began again, event by event.
+  public let beganAgain: (because: AheadObstacle, at: SimTime)?
+  /// Events handled by all partitions.
+  public let events: UInt64
+  /// Digest of every event of every partition.
+  public let digest: RunDigest
+  /// Digests of the partitions, sites first, with their checkpoints if the run kept them.
+  public let partitionDigests: [RunDigest]
+  /// The events that the run was asked to keep in full.
+  public let tracedEvents: [TracedEvent]
+  /// Events and processor time by kind of event, the costliest first; empty unless the run was asked for it.
+  public let eventProfile: [EventKindProfile]
+  /// What tables call the simulated sites, by number.
+  public let siteNames: [String]
+  /// The listed sessions, by site and in the order in which they ended.
+  public let sessions: [SessionRecord]
+  /// The listed requests, by site and in the order in which they came; `nil` unless `player.cmcd_sample` asks for some.
+  public let requests: [RequestRecord]?
+  /// Start-up delays since the warm-up, in seconds.
+  public let startupDelays: LogLinearHistogram
+  /// Times from segment request to first byte at the player since the warm-up, in seconds.
+  public let firstByteTimes: LogLinearHistogram
+  /// Times from segment request to last byte since the warm-up, in seconds.
+  public let downloadTimes: LogLinearHistogram
+
+  let scenario: Scenario
+  let billingMonth: BillingMonth
+  /// The accounts of the measured period.
+  package let accounts: TrafficAccounts
+  var topology: Topology { accounts.topology }
+  let grid: ObservationGrid
+  let ranks: PopularityRanks?
+  let hotSetChanges: [HotSetChange]
+  /// Whether the scenario is to run ahead of the clock, and one of its settings does not allow that.
+  let isKeptExact: Bool
+  /// Who was played.
+  let viewerSample: ViewerSample
+  /// Whether only the caches are those of this scenario.
+  let isShadow: Bool
+  /// Whether nobody was played, and what else was left out then.
+  let isCachesOnly: Bool
+  let omissions: [Omission]
+  /// Whether some tier places files by the true demand.
+  let hasOracle: Bool
+  /// Every cache, from the start of the history on.
+  let lives: CacheLives
+  /// Whether the viewers that were left out come when the others do.
+  let isLikeTheRest: Bool
+  /// What was found out about live viewers; `nil` where nothing was live.
+  let liveFindings: LiveFindings?
+  let channelNames: [String]
+  /// Whether viewers had to deal with services.
+  let hasServices: Bool
+  /// The parts into which start-up time is split.
+  let startupParts: [StartupPart]
+  /// Whether the edge places files.
+  let placesFiles: Bool
+  /// Names of the device classes and of the codecs.
+  let deviceNames: [String]
+  let codecNames: [String]
+  /// 0 if no title has separate audio.
+  let requestsPerAudioObject: Double
+  let windows: [ObservedWindow]
+  let observed: ObservedWindow
+  let sites: [SiteResults]
+  /// Networks of others that carried viewers.
+  let providers: [SiteResults]
+  let sharedLinks: [SimulatedLink]
+  /// Tables about sites that are described one by one.
+  let siteTables: [ComponentTable]
+  let origin: OriginResults
+  /// The tiers between edge and origin, if there are any.
+  let regional: RegionalTier?
+  let shield: RegionalTier?
+  let prices: DeliveryPrices
+  let media: BilledMedia
+  /// Disks that the simulated sites pay for, in bytes: of each edge site, and their part of each regional cache and of
+  /// the shield.
+  let edgeDiskBytes: [Int64]
+  let regionalDiskBytes: [Int64]
+  let shieldDiskBytes: Int64
+  let components: [ComponentResults]
+  /// How viewers ran ahead of the clock, if they did.
+  let ahead: FastModeTotals?
+
+  /// The results of a run.
+  ///
+  /// - Parameter beganAgain: what ended an earlier run of the scenario, and when.
+  /// - Throws: `BrokenInvariants` if the run contradicts itself.
+  public init(_ run: RunRecord, beganAgain: (because: AheadObstacle, at: SimTime)? = nil) throws(BrokenInvariants) {
+    self.beganAgain = beganAgain ?? run.restart
+    (isShadow, viewerSample) = (run.isShadow, run.viewerSample)
+    (isCachesOnly, omissions, hasOracle) = (
+      run.scenario.runsCachesOnly, run.omissions, run.scenario.placesByOracle && !run.sites.isEmpty
+    )
+    lives = CacheLives(run)
+    let (scenario, scale, catalog, reached) = (run.scenario, run.scale, run.catalog, run.reached)
+    let (sites, providers, origin) = (run.sites, run.providers, run.origin)
+    ahead = FastModeTotals(run)
+    scenarioName = scenario.name
+    placesFiles = scenario.cdn.edge.placesFiles
+    hasServices = scenario.services != nil
+    startupParts = StartupPart.all(hasServices: hasServices, hasSteps: scenario.viewers.hasStartupSteps)
+    deviceNames = scenario.viewers.devices.map(\.name)
+    codecNames = catalog.codecNames
+    requestsPerAudioObject = catalog.requestsPerAudioObject
+    self.scale = scale
+    identity = run.identity
+    self.reached = reached
+    isComplete = reached >= .zero + scenario.duration && !run.wasInterrupted
+    ranks = run.ranks
+    hotSetChanges = run.hotSetChanges
+    self.sites = sites
+    self.providers = providers
+    sharedLinks = scenario.simulatedLinks
+    siteTables = scenario.siteTables(simulated: sites.count)
+    let places = sites + providers
+    siteNames = places.map(\.name)
+    let live = places.compactMap(\.live)
+    isLikeTheRest =
+      scenario.scale.fraction == 1
+      || scenario.regions.allSatisfy { $0.timeZone == 0 && $0.diurnal.isEmpty && $0.premiere == nil }
+    isKeptExact = scenario.settingThatNeedsExactMode != nil
+    channelNames = scenario.live.map(\.name)
+    liveFindings = live.isEmpty ? nil : live.reduce(into: LiveFindings()) { $0.merge($1) }
+    self.origin = origin
+    let moments = origin.snapshots.map(\.at)
+    let measuredFrom = moments.endOfWarmup(scenario.warmup).map { moments[$0] } ?? .zero
+    grid = ObservationGrid(moments, of: scenario)
+    let wholeRun = run.accounts(in: grid)
+    let accounts = wholeRun.filter { $0.lowerBound >= measuredFrom }
+    self.accounts = accounts
+    billingMonth = BillingMonth(run, accounts: wholeRun)
+    regional = RegionalTier(tier: "regional", caches: run.regionals, warmup: scenario.warmup, grid: grid)
+    shield = RegionalTier(tier: "shield", caches: run.shield.map { [$0] } ?? [], warmup: scenario.warmup, grid: grid)
+    components =
+      [regional, shield].compactMap { $0?.results(accounts) } + run.components.map { $0.results(of: scenario) }
+    prices = scenario.cdn.prices.prices
+    media = BilledMedia(scenario, catalog: catalog)
+    let map = RegionalMap(scenario: scenario)
+    edgeDiskBytes = sites.map {
+      Int64(Double(scenario.cdn.edge.cache(ofSite: $0.index).diskBytes) * scenario.scale.viewers)
+    }
+    regionalDiskBytes = (0..<map.kept).map {
+      Int64(
+        Double(scenario.cdn.regional?.tier.cache.diskBytes ?? 0) * scenario.keptShare(of: map.sites(of: $0)))
+    }
+    shieldDiskBytes = Int64(Double(scenario.cdn.shield?.cache.diskBytes ?? 0) * scale.keptShare)
+    partitionDigests = run.logs.map(\.digest)
+    tracedEvents = run.logs.flatMap(\.trace)
+    eventProfile = EventKindProfile.all(of: run.logs)
+    events = run.logs.reduce(0) { $0 + $1.digest.eventCount }
+    var digest = RunDigest()
+    for partition in partitionDigests { digest.merge(partition) }
+    self.digest = digest
+    sessions = places.flatMap(\.records)
+    requests = scenario.player.cmcdSample > 0 ? places.flatMap(\.requests) : nil
+    var startups = LogLinearHistogram()
+    var downloads = LogLinearHistogram()
+    var firstBytes = LogLinearHistogram()
+    for site in places {
+      let weight = UInt64(site.sampling.rate)
+      startups.merge(site.startupDelays, weight: weight)
+      downloads.merge(site.downloadTimes, weight: weight)
+      firstBytes.merge(site.firstByteTimes, weight: weight)
+    }
+    startupDelays = startups
+    downloadTimes = downloads
+    firstByteTimes = firstBytes
+
+    var violations = places.flatMap(\.violations) + origin.violations
+    violations += (run.regionals + [run.shield].compactMap(\.self)).flatMap(\.violations)
+    violations += run.components.flatMap(\.violations)
+    if !isCachesOnly, places.contains(where: { $0.snapshots.map(\.at) != moments }) {
+      violations.append("sites and origin were not observed at the same moments")
+    }
+    var windows: [ObservedWindow] = []
+    for span in grid.series {
+      windows.append(
+        isCachesOnly
+          ? ObservedWindow(trafficIn: span, sites: sites, providers: providers, origin: origin)
+          : ObservedWindow(
+            from: span.start, to: span.end, sites: sites, providers: providers, origin: origin))
+    }
+    self.windows = windows
+    observed = ObservedWindow(after: scenario.warmup, sites: sites, providers: providers, origin: origin)
+    self.scenario = scenario
+    if observed.everyone.steeredHere > observed.everyone.steeredAway, scenario.warmup == .zero, !isCachesOnly {
+      violations.append("more viewers came from other sites than went there")
+    }
+    if !violations.isEmpty { throw BrokenInvariants(claims: violations) }
+  }
+
+  /// What viewers who ran ahead came upon; the run ended with that stretch, which may have been its last anyway.
+  public var obstacle: AheadObstacle? { ahead?.obstacle }
+}
+
+/// A run that contradicts itself: an error in the simulator, never in the scenario.
+public struct BrokenInvariants: Error, CustomStringConvertible {
+  /// What did not hold, where and when.
+  public let claims: [String]
+
+  /// The first few claims, and how many there are.
+  public var description: String {
+    let shown = claims.prefix(5).joined(separator: "\n  ")
+    return "\(claims.count) invariant(s) violated:\n  \(shown)"
+  }
+}

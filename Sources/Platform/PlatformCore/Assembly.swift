@@ -1,0 +1,161 @@
+import NetModel
+import Scenarios
+import SimEngine
+
+/// The partitions of one attempt to run a scenario.
+final class Assembly {
+  let scenario: Scenario
+  let scale: PlatformScale
+  let identity: RunIdentity
+  let sites: [EdgeSite]
+  /// Networks of others that carry viewers: sites without viewers of their own.
+  let providers: [EdgeSite]
+  /// Regional caches, then the shield.
+  let middle: [MidTierPartition]
+  let origin: Origin
+  /// Partitions beside sites, caches and origin, in their order in the directory.
+  let components: [any PlatformComponent]
+  /// All of these, by their addresses.
+  let partitions: [any PlatformPartition]
+  let caches: CacheHierarchy
+  /// Where start-ups are copied from, if the services see some sites only.
+  let board: SampledStartups?
+  let steering: Steering
+  /// How viewers move between sites; `nil` where nobody does.
+  let handover: SessionHandover?
+  /// The request log, if it is kept for shadow replays.
+  private(set) var recording: RecordedLog?
+  private let catalog: Catalog
+  private let plan: WorldPlan
+  private let historyTraffic: PlatformTraffic?
+  private var history: CacheHistory? { plan.history }
+  /// Whether all of the history has passed through the caches; `nil` before it begins.
+  private var isWarm: Bool?
+
+  /// - Parameter sibling: an assembly that differs in cache settings only, whose playback templates this one uses too.
+  init(
+    _ scenario: Scenario, catalog: Catalog, pattern: SegmentPattern, edgeTrace: CapacityTrace?, identity: RunIdentity,
+    sibling: Assembly? = nil
+  ) throws {
+    (self.scenario, self.catalog, self.identity) = (scenario, catalog, identity)
+    scale = PlatformScale(scenario: scenario)
+    plan = WorldPlan(
+      scenario: scenario, scale: scale, catalog: catalog, pattern: pattern, identity: identity, edgeTrace: edgeTrace,
+      visits: sibling?.plan.visits)
+    board = plan.board
+    steering = plan.steering
+    if scenario.kind == .platform {
+      let cachePlan = try CachePlan(scenario, in: plan)
+      caches = try cachePlan.hierarchy(sites: Array(0..<scale.keptSites), includesProviders: true)
+      historyTraffic = cachePlan.historyTraffic
+      sites = plan.sites(caches)
+      providers = plan.providers(caches)
+      middle = plan.middleTiers(caches)
+      handover = SessionHandover(
+        sites: sites, providers: providers, steering: plan.steering, links: SharedLinks(scenario: scenario))
+    } else {
+      caches = CacheHierarchy(sites: [], edges: [], regionalNumbers: [], middle: [])
+      (sites, providers, middle, handover) = ([], [], [], nil)
+      historyTraffic = nil
+    }
+    origin = Origin(
+      EgressPartition(
+        scenario: scenario, catalog: catalog, times: plan.firstByteTimes,
+        scale: scale, directory: plan.directory, run: identity))
+    plan.goLive(sites: sites, providers: providers, middle: middle, origin: origin)
+    components = try plan.components()
+    partitions = sites + providers + middle + [origin] + components
+  }
+
+  /// Passes the history through the caches of assemblies that differ in cache settings only.
+  ///
+  /// Those that would have equal request logs share them, so that each has the result that it would have alone.
+  static func warm(_ assemblies: [Assembly], jobs: Int, keepsGoing: () -> Bool) {
+    let all = assemblies.compactMap { one in one.history.map { (assembly: one, caches: $0.originals(in: one.caches)) } }
+    for first in all where first.assembly.isWarm == nil {
+      let batch = all.filter { $0.caches.hasSameHistoryLogs(as: first.caches) }
+      let isWarm = first.assembly.history?.pass(
+        through: batch.map(\.caches), into: batch.map(\.assembly.historyTraffic), jobs: jobs, keepsGoing: keepsGoing)
+      for member in batch { member.assembly.isWarm = isWarm }
+    }
+  }
+
+  /// Runs to the end, to an obstacle, or until `keepsGoing` says no.
+  func run(_ options: RunOptions, playing sample: ViewerSample, keepsGoing: (RunProgress) -> Bool) -> RunRecord {
+    var end = SimTime.zero + scenario.duration
+    func goesOn(at time: SimTime) -> Bool {
+      keepsGoing(
+        RunProgress(time: time, end: end, events: { self.partitions.reduce(0) { $0 + $1.log.digest.eventCount } }))
+    }
+    if options.recordsLog {
+      recording = RecordedLog()
+      for site in sites + providers { site.state.requests.recordForShadows() }
+    }
+    for site in options.exportedSites {
+      sites[site].state.audience.observer.export = RequestExport(history, site: site, catalog: catalog)
+    }
+    options.phases.begin(.history)
+    Self.warm([self], jobs: options.jobs) { goesOn(at: .zero) }
+    if isWarm == false {
+      // Caches that have seen only a part of their history are not observed.
+      end = .zero + .nanoseconds(1)
+    } else {
+      history?.copyOriginals(in: caches, jobs: options.jobs)
+    }
+    options.phases.begin(.setUp)
+    let ranks = sites.isEmpty ? nil : plan.ranks
+    (sites + providers).each(jobs: options.jobs) { $0.state.open(playing: sample, model: plan.visits, ranks: ranks) }
+    options.phases.begin(.players)
+    let scheduler = scenario.runsFast ? WindowScheduler(self, options: options) : nil
+    let (reached, obstacle) =
+      scheduler?.run(until: end, keepsGoing: goesOn) ?? (runExactly(until: end, jobs: options.jobs, goesOn), nil)
+    recording?.append((sites + providers).map { $0.state.requests.takeLog() })
+    options.phases.begin(.output)
+    let regionals = caches.regionalNumbers.count
+    nonisolated(unsafe) let edges = sites
+    let finished = ReplicationPool.map(count: sites.count, jobs: options.jobs) { edges[$0].finish(at: reached) }
+    var record = RunRecord(
+      scenario: scenario, scale: scale, catalog: catalog, identity: identity, reached: reached,
+      viewerSample: sample, sites: finished, providers: providers.map { $0.finish(at: reached) },
+      origin: origin.finish(at: reached), regionals: middle.prefix(regionals).map { $0.finish(at: reached) },
+      shield: middle.dropFirst(regionals).first?.finish(at: reached),
+      components: components.map { $0.finish(at: reached) }, obstacle: obstacle, logs: partitions.map(\.log),
+      recording: recording, exports: sites.compactMap { $0.state.audience.observer.export })
+    if let audit = scheduler?.audit {
+      record.fastMode = FastModeRecord(
+        sampling: SamplingRecord(caches, scenario: scenario), exactFrom: options.fullLinks.min(),
+        waitingShare: audit.waitingShare, evictedShare: audit.evictedShare)
+    }
+    record.ranks = ranks
+    record.hotSetChanges = plan.titleRouting?.changes ?? []
+    record.settleCaches(usesPredictions: !options.recordsLog)
+    if obstacle == nil, reached == .zero + scenario.duration {
+      options.phases.begin(.history)
+      var wasInterrupted = false
+      // Without these days the bill is labelled as a rough estimate.
+      record.billedDays = try? BilledDays.of([scenario], histories: [historyTraffic], in: plan, jobs: options.jobs) {
+        wasInterrupted = wasInterrupted || !goesOn(at: reached)
+        return !wasInterrupted
+      }[0]
+      record.wasInterrupted = wasInterrupted
+      options.phases.begin(.output)
+    }
+    return record
+  }
+
+  /// Runs all partitions in windows as wide as the least latency between them; returns the time reached.
+  private func runExactly(until end: SimTime, jobs: Int, _ keepsGoing: (SimTime) -> Bool) -> SimTime {
+    let lookahead = scenario.lookahead
+    var (reached, goesOn) = (SimTime.zero, true)
+    while reached < end, goesOn {
+      // Plans are made on time, wherever windows would end.
+      let stop = min(end, handover?.nextPlan ?? end)
+      reached = partitions.run(partitions, until: stop, lookahead: lookahead, jobs: jobs) {
+        goesOn = keepsGoing($0)
+        return goesOn
+      }
+      handover?.weigh(at: reached)
+    }
+    return reached
+  }
+}

@@ -1,0 +1,201 @@
+import BackendModel
+import Scenarios
+import SimEngine
+
+/// The calls that all sessions of a site with sampled viewers make to the services, without playing any of them.
+///
+///     arrives -> asks --served--> a visit: saves its position, ends its session, goes on to the next episode
+///                 ^--backs off--'-- failed or timed out --> gives up
+///
+/// Callers wait, retry and lose patience as players do, so a retry storm develops as it would with everyone played. The site's
+/// players and visits then copy their start-ups from the `SampledStartups`.
+final class ServiceCallers {
+  private enum Event: BitwiseCopyable {
+    case arrival(process: Int)
+    case nextEpisode(UInt32)
+    case answered(UInt32)
+    case overdue(UInt32)
+    case timesOut(caller: UInt64, attempt: UInt8)
+    case retries(caller: UInt64, attempt: UInt8)
+    case losesPatience(caller: UInt64)
+    /// A position is due, or the session ends.
+    case reports(member: UInt32, leavesAt: SimTime)
+  }
+
+  private struct Caller {
+    let plan: SessionPlan
+    let arrivedAt: SimTime
+    var startUp = StartUp()
+
+    var resumes: Bool { plan.firstSegment > 0 && !plan.visit.watchesHighlights }
+    var givesUpAt: SimTime { arrivedAt + plan.startupPatience }
+  }
+
+  /// The start-ups that have ended, for `SampledStartups`.
+  var concluded: [SampledStartups.Course] = []
+  /// The answers that came when nobody waited for them any more.
+  private(set) var lateAnswers: Int64 = 0
+
+  private let services: PartitionIndex
+  private let latency: SimDuration
+  private let writeInterval: SimDuration
+  private let model: VisitModel
+  private let publications: Publications?
+  @exclusivity(unchecked) private var desk: StartUpDesk
+  @exclusivity(unchecked) private var demand: [SiteDemand]
+  @exclusivity(unchecked) private var queue = EventQueue<Event>()
+  /// Those who have not been let in yet, by their number.
+  @exclusivity(unchecked) private var waiting: [UInt64: Caller] = [:]
+  private var count: UInt64 = 0
+  private var replies = Slab<StartReply>()
+  private var episodes = Slab<SessionPlan>()
+  /// The requests of the last visit, which nobody needs here.
+  private var runs: [VisitRun] = []
+
+  init(
+    _ demand: [SiteDemand], model: VisitModel, desk: StartUpDesk, services: PartitionIndex, latency: SimDuration,
+    writeInterval: SimDuration
+  ) {
+    self.demand = demand
+    self.model = model
+    self.desk = desk
+    self.services = services
+    self.latency = latency
+    self.writeInterval = writeInterval
+    publications = demand.first?.planner.publications
+    demand.indices.forEach(scheduleArrival)
+  }
+
+  /// Adds a viewer who came before the run.
+  func add(underway visit: EarlierViewers.Visit) {
+    guard visit.plan.watch > visit.ago else { return }
+    let lastWrite = SimTime.zero - .nanoseconds(visit.ago.nanoseconds % writeInterval.nanoseconds)
+    watch(caller(visit.plan, at: .zero - visit.ago), admission: nil, from: lastWrite)
+  }
+
+  func add(episode plan: SessionPlan, at time: SimTime) {
+    queue.schedule(.nextEpisode(episodes.insert(plan)), at: max(queue.now, time))
+  }
+
+  // MARK: - Events
+
+  var nextEventTime: SimTime { queue.nextTime() ?? .distantFuture }
+
+  /// Takes an answer of the services; returns `false` for any other message.
+  func receive(_ message: PlatformMessage) -> Bool {
+    switch message.body {
+    case .sessionStarted(let reply): queue.schedule(.answered(replies.insert(reply)), at: message.at)
+    case .startOverdue(let reply): queue.schedule(.overdue(replies.insert(reply)), at: message.at)
+    default: return false
+    }
+    return true
+  }
+
+  func run(before limit: SimTime, _ outbox: inout Outbox) {
+    while let event = queue.popNext(before: limit) { handle(event, at: queue.now, &outbox) }
+  }
+
+  private func handle(_ event: Event, at now: SimTime, _ outbox: inout Outbox) {
+    switch event {
+    case .arrival(let process):
+      let plan = demand[process].planner.plan(
+        arrival: demand[process].arrivals.count, at: now, recorded: demand[process].arrivals.session)
+      scheduleArrival(process: process)
+      arrive(plan, at: now, &outbox)
+    case .nextEpisode(let number): arrive(episodes.remove(number), at: now, &outbox)
+    case .answered(let number): answered(replies.remove(number), at: now)
+    case .overdue(let number):
+      let reply = replies.remove(number)
+      guard let caller = waiting[reply.session.token], caller.startUp.awaits(reply.attempt) else { return }
+      waiting[reply.session.token]?.startUp.isOverdue(reply, isCutShort: caller.givesUpAt <= now + .nanoseconds(1))
+    case .timesOut(let number, let attempt):
+      if waiting[number]?.startUp.awaits(attempt) == true { attemptFailed(number, at: now) }
+    case .retries(let number, let attempt):
+      if waiting[number]?.startUp.attempt == attempt { ask(number, at: now, &outbox) }
+    case .losesPatience(let number):
+      if let caller = waiting.removeValue(forKey: number) { conclude(caller, isAdmitted: false, at: now) }
+    case .reports(let member, let leavesAt):
+      outbox.send(
+        now < leavesAt ? .savePosition(member: member) : .endSession(member: member), to: services, after: latency,
+        at: now)
+      if now < leavesAt { queue.schedule(event, at: min(leavesAt, now + writeInterval)) }
+    }
+  }
+
+  // MARK: - The start of a session
+
+  private func scheduleArrival(process: Int) {
+    if let time = demand[process].arrivals.next() { queue.schedule(.arrival(process: process), at: time) }
+  }
+
+  private func caller(_ plan: SessionPlan, at time: SimTime) -> Caller {
+    var caller = Caller(plan: plan, arrivedAt: time)
+    var stream = RandomStream(plan.visit.key(.services))
+    desk.drawWishes(of: &caller.startUp, &stream)
+    return caller
+  }
+
+  private func arrive(_ plan: SessionPlan, at now: SimTime, _ outbox: inout Outbox) {
+    count += 1
+    waiting[count] = caller(plan, at: now)
+    queue.schedule(.losesPatience(caller: count), at: now + plan.startupPatience)
+    ask(count, at: now, &outbox)
+  }
+
+  private func ask(_ number: UInt64, at now: SimTime, _ outbox: inout Outbox) {
+    guard var caller = waiting[number] else { return }
+    let timeout = now + desk.use.timeout
+    let request = caller.startUp.ask(
+      as: ViewerRef(token: number), resumes: caller.resumes, deadline: min(timeout, caller.givesUpAt))
+    waiting[number] = caller
+    outbox.send(.startSession(request), to: services, after: latency, at: now + caller.plan.roundTrip / 2)
+    queue.schedule(.timesOut(caller: number, attempt: request.attempt), at: timeout)
+  }
+
+  private func answered(_ reply: StartReply, at now: SimTime) {
+    let number = reply.session.token
+    guard var caller = waiting[number], caller.startUp.accepts(reply) else { return lateAnswers += 1 }
+    guard reply.outcome == .served else {
+      waiting[number]?.startUp.failed(at: reply.failedAt, times: reply.times)
+      return attemptFailed(number, at: now)
+    }
+    let atPlayer = now + caller.plan.roundTrip / 2
+    waiting[number] = nil
+    caller.startUp.succeeded(reply, after: atPlayer - caller.arrivedAt)
+    caller.startUp.hasNoPosition = !reply.foundPosition && !caller.plan.visit.watchesHighlights
+    conclude(caller, isAdmitted: true, at: atPlayer)
+    let start = max(atPlayer, publications?.start(of: caller.plan.title, for: caller.plan.visit) ?? atPlayer)
+    watch(
+      caller,
+      admission: SessionStart(
+        at: start, patience: caller.plan.startupPatience, startsFromBeginning: caller.startUp.hasNoPosition),
+      from: start)
+  }
+
+  private func attemptFailed(_ number: UInt64, at now: SimTime) {
+    guard var caller = waiting.removeValue(forKey: number) else { return }
+    guard let delay = desk.attemptFailed(&caller.startUp) else { return conclude(caller, isAdmitted: false, at: now) }
+    waiting[number] = caller
+    queue.schedule(.retries(caller: number, attempt: caller.startUp.attempt), at: now + delay)
+  }
+
+  private func conclude(_ caller: Caller, isAdmitted: Bool, at time: SimTime) {
+    concluded.append(
+      SampledStartups.Course(
+        arrivedAt: caller.arrivedAt, resumes: caller.resumes, length: time - caller.arrivedAt, isAdmitted: isAdmitted,
+        patience: caller.plan.startupPatience, startUp: caller.startUp))
+  }
+
+  /// Schedules the writes of a session for as long as its visit lasts, and its next episode.
+  private func watch(_ caller: Caller, admission: SessionStart?, from lastWrite: SimTime) {
+    var stream = RandomStream(caller.plan.visit.key(.visit))
+    runs.removeAll(keepingCapacity: true)
+    let outcome = model.visit(caller.plan, arrivedAt: caller.arrivedAt, admission: admission, &stream, into: &runs)
+    let hasStarted = outcome.isWatched || outcome.leavesAt > caller.givesUpAt
+    guard hasStarted else { return }
+    queue.schedule(
+      .reports(member: caller.startUp.member, leavesAt: outcome.leavesAt),
+      at: max(queue.now, min(outcome.leavesAt, lastWrite + writeInterval)))
+    if let next = model.nextEpisode(after: caller.plan, outcome) { add(episode: next.plan, at: next.at) }
+  }
+}

@@ -1,0 +1,175 @@
+import CDNModel
+import SimEngine
+
+extension CacheContent {
+  /// Replays a request log and returns the log of the tier above: the misses and conditional requests.
+  ///
+  /// A missed object is stored when its fetch arrives, and requests in between are coalesced with it, as in exact mode.
+  ///
+  /// - Parameters:
+  ///   - log: in time order.
+  ///   - end: the time up to which the log is complete; `nil` if fetches take no time, as in the history.
+  ///   - passesAllOn: whether awaited fetches go into the returned log too, because the tiers above have no logs of their own.
+  func consume(_ log: [LoggedRequest], until end: SimTime?, passesAllOn: Bool = false) -> [LoggedRequest] {
+    guard isUp || !isBypassable else {
+      for entry in log where entry.kind == .arrival || entry.kind == .cancellation { _ = take(entry) }
+      return log.filter { $0.kind == .demand || $0.kind == .revalidation }
+    }
+    var upstream: [LoggedRequest] = []
+    upstream.reserveCapacity(log.count / 2)
+    let tracksLoads = end != nil && servers.count > 1
+    var keys: [SegmentKey] = []
+    var announced = end == nil && servers.hasPlugin && workingShare >= 1 ? 0 : log.count
+    for (index, entry) in log.enumerated() {
+      if index >= announced { announced += max(1, announce(log[index...])) }
+      if index.isMultiple(of: Self.batch) {
+        preload(log[index...].prefix(Self.batch), keys: &keys)
+        // The time of a fetch depends on what the next tier has.
+        if end != nil { _ = parent?.servers.preload(keys) }
+      }
+      if pending.nextArrival <= entry.at { completeFetches(through: entry.at) }
+      if tracksLoads { loads.release(through: entry.at, &servers) }
+      let (needed, answer) = take(entry)
+      if tracksLoads, let answer { occupyServer(with: entry, answer) }
+      guard let kind = needed else { continue }
+      let (key, server) = (entry.key, answer?.server ?? CacheAnswer.noServer)
+      let isBackground = answer?.isStale == true && revalidatesInBackground(key, at: entry.at)
+      let count: Int64 = sample.isVideo(key) ? 1 : 0
+      if isBackground { tally[.staleHits] += count }
+      if isBackground, isBypassable { servedStale[StaleRequest(entry)] = servers.expiry(of: key) }
+      guard pending.isEmpty || !pending.join(key, on: server) else {
+        guard !key.isWhole, !isBackground else { continue }
+        if controls.coalesces(revalidation: kind == .revalidation) {
+          tally[.coalesced] += count
+        } else {
+          if passesAllOn || entry.kind != .awaitedDemand { upstream.append(LoggedRequest(key, kind, at: entry.at)) }
+          if kind == .revalidation {
+            tally[.revalidations] += count
+            tally[.revalidated] += count
+          } else {
+            tally.countFetch(bytes: bytes(of: key), segments: count)
+          }
+        }
+        continue
+      }
+      if isBackground { tally[.backgroundRevalidations] += count }
+      if passesAllOn || entry.kind != .awaitedDemand { upstream.append(LoggedRequest(key, kind, at: entry.at)) }
+      tally[kind == .revalidation ? .revalidations : .fetches] += count
+      let fetch = PendingFetches.Fetch(key, isRevalidation: kind == .revalidation, on: server)
+      if end == nil {
+        complete(fetch, at: entry.at)
+      } else {
+        let source: CacheSource = fetch.isRevalidation ? .revalidation : .fetch
+        pending.add(fetch, arrivingAt: entry.kind == .awaitedDemand ? .distantFuture : readyTime(of: entry, source))
+      }
+    }
+    if let end { completeFetches(through: end) }
+    return upstream
+  }
+
+  /// Entries whose table rows are loaded together: so few that these stay in the first-level cache.
+  private static var batch: Int { 64 }
+
+  /// - Parameter keys: gets those that may miss.
+  private func preload(_ entries: ArraySlice<LoggedRequest>, keys: inout [SegmentKey]) {
+    if readsVideo {
+      for entry in entries { catalog.preload(title: entry.key.title) }
+      servers.preloadTitles(of: entries.map(\.key))
+    }
+    keys.removeAll(keepingCapacity: true)
+    for entry in entries where entry.kind != .sessionStart {
+      keys.append(entry.key)
+
+    }
+    for key in keys { catalog.preloadSize(of: key) }
+    servers.preloadRequests(&keys)
+  }
+
+  /// Tells plug-ins of the first entries, as far as their effect on a store is certain; returns their number.
+  private func announce(_ entries: ArraySlice<LoggedRequest>) -> Int {
+    let certain = entries.prefix(65_536).prefix { $0.kind == .demand || $0.kind == .sessionStart }
+    servers.expect(
+      certain.map {
+        ExpectedRequest($0.key, bytes: $0.kind == .demand ? bytes(of: $0.key) : nil, now: $0.at.nanoseconds)
+      })
+    return certain.count
+  }
+
+  /// Consumes the log of a window that cannot be rolled back, while its samples are still in the processor's cache.
+  ///
+  /// The commit goes on from there.
+  func consumeEarly(_ log: inout [LoggedRequest], until end: SimTime) {
+    log.sortByTime()
+    consumedEarly = (log.count, consume(log, until: end))
+  }
+
+  /// Applies an entry; returns the request that it makes necessary upstream, and the answer of the servers, if any.
+  @inline(__always)
+  private func take(_ entry: LoggedRequest) -> (upstream: LoggedRequest.Kind?, answer: CacheAnswer?) {
+    let key = entry.key
+    switch entry.kind {
+    case .demand, .awaitedDemand, .revalidation:
+      // The asker of a conditional request has the bytes, so a cache without a copy passes it on.
+      if entry.kind == .revalidation, !servers.contains(key) { return (.revalidation, nil) }
+      let answer = lookup(key, bytes: bytes(of: key), at: entry.at)
+      if entry.kind == .revalidation, !key.isWhole {
+        if sample.isVideo(key) { tally[.unsent] += 1 }
+        tally[.unsentBytes] += bytes(of: key)
+      }
+      if prefetched.count > 0 { prefetched.ask(key, isThere: answer.outcome.isHit || pending.arrival(of: key) != nil) }
+      return (!answer.outcome.isHit ? .demand : answer.isStale ? .revalidation : nil, answer)
+    case .prefetch:
+      guard !servers.isStored(key), pending.arrival(of: key) == nil else { break }
+      prefetched.fetchAgain(key, bytes: bytes(of: key))
+      return (.demand, nil)
+    case .arrival:
+      if let fetch = pending.removeAwaited(key) { complete(fetch, at: entry.at) }
+    case .cancellation: _ = pending.removeAwaited(key)
+    case .sessionStart: sessionStarts(with: key, at: entry.at)
+    }
+    return (nil, nil)
+  }
+
+  /// When the cache can send the first byte for a request that joins no other.
+  private func readyTime(of entry: LoggedRequest, _ source: CacheSource) -> SimTime {
+    let (key, now) = (entry.key, entry.at)
+    if source.isLocal { return source == .disk ? now + diskLatency : now }
+    let bytes = key.isWhole ? 1 : catalog.bytes(of: key)
+    return now + path.time(source, key, bytes: bytes, upstreamAnswers(key, standIn: key, at: now))
+  }
+
+  /// A request occupies its server while it waits for the first byte, and at the edge while it is sent.
+  private func occupyServer(with entry: LoggedRequest, _ answer: CacheAnswer) {
+    guard sample.isVideo(entry.key), answer.server != CacheAnswer.noServer else { return }
+    let source = CacheSource(answer)
+    let joined = source.isLocal ? nil : pending.arrival(of: entry.key).flatMap { $0 < .distantFuture ? $0 : nil }
+    let duration = (joined ?? readyTime(of: entry, source)) - entry.at + entry.transferTime
+    loads.add(on: Int(answer.server), until: entry.at + duration * Int64(sample.rate), &servers)
+  }
+
+  private func completeFetches(through now: SimTime) {
+    while pending.nextArrival <= now {
+      let arrival = pending.nextArrival
+      complete(pending.removeNext(), at: arrival)
+    }
+  }
+
+  @inline(__always)
+  private func complete(_ fetch: PendingFetches.Fetch, at now: SimTime) {
+    let key = fetch.key
+    let expiry = originOutages.isEmpty ? nil : upstreamExpiry(of: key, at: now)
+    if fetch.isRevalidation {
+      if expiry == nil, servers.isStored(key) { servers.confirm(key, now: now.nanoseconds) }
+      if sample.isVideo(key) { tally[.revalidated] += 1 }
+      return
+    }
+    let bytes = bytes(of: key)
+    store(key, bytes: bytes, on: fetch.server == CacheAnswer.noServer ? nil : Int(fetch.server), at: now)
+    if fetch.secondServer != CacheAnswer.noServer { store(key, bytes: bytes, on: Int(fetch.secondServer), at: now) }
+    if let expiry { servers.expire(key, at: expiry) }
+    guard !key.isWhole else { return }
+    if sample.isVideo(key) { tally[.fetched] += 1 }
+    tally[.fetchedBytes] += bytes
+    tally.values[CacheTally.fetchedBytes(group: sample.group(of: key))] += bytes
+  }
+}

@@ -1,0 +1,37 @@
+import CDNModel
+import Scenarios
+import SimEngine
+
+/// How a cache treats expired copies, and concurrent requests for one segment.
+struct CacheControls {
+  let staleWhileRevalidate: SimDuration
+  let staleIfError: SimDuration
+  let coalesces: Bool
+  let lockTimeout: SimDuration?
+
+  init(_ settings: CacheSettings) {
+    (staleWhileRevalidate, staleIfError) = (settings.staleWhileRevalidate, settings.staleIfError)
+    (coalesces, lockTimeout) = (settings.coalesces, settings.lockTimeout.map { SimDuration(nanoseconds: $0) })
+  }
+
+  /// Whether a request waits for one that is in flight; a lock covers only missing segments, as that of nginx does.
+  func coalesces(revalidation: Bool) -> Bool { coalesces && !(revalidation && lockTimeout != nil) }
+}
+
+extension CacheContent {
+  /// Whether an expired copy is served while it is revalidated in the background.
+  func revalidatesInBackground(_ key: SegmentKey, at now: SimTime) -> Bool {
+    controls.staleWhileRevalidate > .zero && age(pastExpiryOf: key, at: now) < controls.staleWhileRevalidate
+  }
+
+  /// Whether there is a copy that may be served although its revalidation has failed.
+  func servesOnError(_ key: SegmentKey, at now: SimTime) -> Bool {
+    guard controls.staleIfError > .zero else { return false }
+    let standIn = sample.standIn(for: key, segments: catalog.segments(ofTitle: key.title)).0
+    return servers.isStored(standIn) && age(pastExpiryOf: standIn, at: now) < controls.staleIfError
+  }
+
+  private func age(pastExpiryOf key: SegmentKey, at now: SimTime) -> SimDuration {
+    .nanoseconds(now.nanoseconds - min(now.nanoseconds, servers.expiry(of: key)))
+  }
+}

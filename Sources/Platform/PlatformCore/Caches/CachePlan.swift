@@ -1,0 +1,183 @@
+import CDNModel
+import NetModel
+import Scenarios
+import SimEngine
+
+/// Builds the caches of a scenario as they are before the history: for a run, or for a shadow replay.
+///
+/// Used by one thread at a time.
+final class CachePlan: @unchecked Sendable {
+  let scenario: Scenario
+  let catalog: Catalog
+  let sample: SegmentSample
+  /// The traffic of the last days of the history.
+  private(set) lazy var historyTraffic = world.history.map { PlatformTraffic(scenario, $0.plan, windows: $0.windows) }
+  private var filling: FillingPlan?
+  let pluginFailure = PluginFailure()
+  private let world: WorldPlan
+  private var identity: RunIdentity { world.identity }
+  /// What is worth keeping, and how files are used; each is computed when it is first needed, which is often never.
+  private lazy var placement = FileRanking(
+    scenario: scenario, catalog: catalog, demand: ArrivalRates(scenario: scenario))
+  private var regionalPlacements: [Int: FileRanking] = [:]
+  private var uses: [Int: FileUses] = [:]
+  /// By the name of their counts.
+  private var forecasts: [[Double]: DailyForecast] = [:]
+
+  /// - Parameter scenario: it differs from that of the world in cache settings at most.
+  init(_ scenario: Scenario, in world: WorldPlan) throws(PolicyFailure) {
+    (self.scenario, self.world, catalog) = (scenario, world, world.catalog)
+    sample = SegmentSample(scenario: scenario, catalog: world.catalog, identity: world.identity)
+    filling = try FillingPlan(scenario: scenario, catalog: catalog, source: world.demand, uses: fileUses(inRegion: 0))
+  }
+
+  /// The caches of some sites with all that lie above them, and optionally those of the providers.
+  func hierarchy(sites: [Int], includesProviders: Bool) throws(PolicyFailure) -> CacheHierarchy {
+    let topology = world.topology
+    let edgeBytes = scenario.cdn.edge.typicalDiskBytes
+    let regional = scenario.cdn.regional?.tier ?? MidTierSettings()
+    let links = topology.caches(above: sites)
+    var middle: [Int: CacheContent] = [:]
+    func parent(of link: Int) -> CacheContent? { topology.links[link].parent.flatMap { middle[$0] } }
+    for link in links.reversed() {
+      let number = topology.links[link].number
+      if let shield = scenario.cdn.shield, !topology.regionals.contains(link) {
+        middle[link] = try middleCache(
+          shield, streams: "shield", below: edgeBytes + regional.cache.diskBytes, parent: nil)
+      } else {
+        middle[link] = try middleCache(
+          regional, streams: "regional-\(number)", below: edgeBytes, parent: parent(of: link),
+          faults: CacheFaults(scenario: scenario, regional: number))
+      }
+    }
+    var edges: [CacheContent] = []
+    for site in sites { edges.append(try edgeCache(site, parent: parent(of: site))) }
+    for point in includesProviders ? scenario.providerPoints : [] {
+      edges.append(try providerCache(point))
+    }
+    return CacheHierarchy(
+      sites: sites, edges: edges,
+      regionalNumbers: links.filter(topology.regionals.contains).map { topology.links[$0].number },
+      middle: links.compactMap { middle[$0] })
+  }
+
+  private func edgeCache(_ site: Int, parent: CacheContent?) throws(PolicyFailure) -> CacheContent {
+    let settings = scenario.cdn.edge.cache(ofSite: site)
+    let placesDaily = scenario.placesDaily && settings.serverBytes.pinned > 0
+    let placement =
+      settings.needsPlacement(placesFiles: !placesDaily)
+      ? onEdge(edgePlacement(site), at: site) : FileRanking(emptyFor: catalog)
+    let servers = try placement.makeServers(
+      settings, sample: sample, placesFiles: !placesDaily, seed: seed("edge-\(site)"), pluginFailure: pluginFailure)
+    let cache = cache(
+      servers, settings, parent: parent, latency: scenario.backhaulLatency(ofSite: site),
+      faults: CacheFaults(scenario: scenario, site: site))
+    cache.fills.publications = world.publications
+    cache.hitsByRank = RankedHits(world.ranks)
+    cache.planner = filling.map(PeriodicPlacement.init)
+    if placesDaily {
+      let forecast = forecast(ofSite: site)
+      cache.planner = DailyPlacement(forecast, scenario: scenario, site: site)
+      cache.fill(before: forecast.firstNight + .nanoseconds(1))
+    }
+    if scenario.startsWithRecordedContent { world.initialContent?.fill(cache, site: site, of: scenario.cdn.edge) }
+    return cache
+  }
+
+  private func edgePlacement(_ site: Int) -> FileRanking {
+    if let filling { return filling.placement }
+    let (region, hasRegions, placesFiles) = (
+      scenario.regionNumber(ofSite: site), !scenario.regions.isEmpty, scenario.cdn.edge.placesFiles
+    )
+    guard hasRegions || placesFiles else { return placement }
+    let known =
+      regionalPlacements[region]
+      ?? FileRanking(
+        scenario: scenario, catalog: catalog,
+        demand: world.recorded == nil
+          ? ArrivalRates(scenario: scenario, ofSite: site, share: 1) : ArrivalRates(scenario: scenario),
+        audience: hasRegions ? world.audiences[region] : nil, uses: placesFiles ? fileUses(inRegion: region) : nil)
+    regionalPlacements[region] = known
+    return known
+  }
+
+  /// Leaves out the titles that `cdn.hot_titles` keeps off the edge when the run starts.
+  private func onEdge(_ placement: FileRanking, at site: Int) -> FileRanking {
+    guard let hotSets = world.titleRouting?.hotSets[site] else { return placement }
+    return placement.keeping { hotSets.isOnEdge($0, at: .zero) }
+  }
+
+  private func fileUses(inRegion region: Int) -> FileUses {
+    let known =
+      uses[region]
+      ?? FileUses(model: world.visits, demand: world.demand, region: region)
+    uses[region] = known
+    return known
+  }
+
+  private func forecast(ofSite site: Int) -> DailyForecast {
+    let counts = world.demand.playCounts(forSite: site)
+    let uses = fileUses(inRegion: scenario.regionNumber(ofSite: site))
+    let known = forecasts[counts.name] ?? DailyForecast(scenario, in: world, site: site, counts: counts, uses: uses)
+    forecasts[counts.name] = known
+    return known
+  }
+
+  /// A provider holds the most popular titles that make its hit ratio, and stores nothing else.
+  ///
+  /// One that gets only some titles holds that share of the segments of every title instead.
+  private func providerCache(_ point: ProviderPoint) throws(PolicyFailure) -> CacheContent {
+    let provider = point.provider
+    let missesAtRandom = provider.hitRatio > 0 && scenario.titleRouting?.uses(provider.name) == true
+    let placed =
+      provider.hitRatio == 0 ? PlacedTitles() : placement.titles(serving: missesAtRandom ? 2 : provider.hitRatio)
+    var settings = CacheSettings(diskBytes: placed.storedBytes)
+    (settings.policy, settings.diskLatency) = ("hot-title-placement", .zero)
+    settings.coalesces = !point.isOrigin
+    let seed = seed("provider-\(point.name)")
+    let servers = try CacheServers(settings.equipment, seed: seed) { _ throws(PolicyFailure) in
+      var cache = try settings.makeCache(seed: seed)
+      cache.placed = placed
+      return cache
+    }
+    let cache = cache(servers, settings, parent: nil, latency: provider.originLatency)
+    if missesAtRandom { cache.workingShare = provider.hitRatio }
+    return cache
+  }
+
+  /// - Parameter below: bytes of the best files that the tiers below hold already.
+  private func middleCache(
+    _ tier: MidTierSettings, streams: String, below: Int64, parent: CacheContent?, faults: CacheFaults = CacheFaults()
+  ) throws(PolicyFailure) -> CacheContent {
+    let placement =
+      tier.cache.needsPlacement(placesFiles: true) ? onEdge(placement, at: 0) : FileRanking(emptyFor: catalog)
+    let servers = try placement.makeServers(
+      tier.cache, below: below, sample: sample, seed: seed(streams), pluginFailure: pluginFailure)
+    return cache(servers, tier.cache, parent: parent, latency: tier.originLatency, isBypassable: true, faults: faults)
+  }
+
+  private func cache(
+    _ servers: consuming CacheServers, _ settings: CacheSettings, parent: CacheContent?, latency: SimDuration,
+    isBypassable: Bool = false, faults: CacheFaults = CacheFaults()
+  ) -> CacheContent {
+    let path =
+      parent.map { $0.path.extended(latency: latency, diskLatency: $0.diskLatency) }
+      ?? FetchPath(
+        latency: latency, rate: BitRate(bitsPerSecond: Double(scenario.network.fetchBitsPerSecond)),
+        originRate: scenario.originFetchRate, origin: world.firstByteTimes, headerTime: scenario.cdn.origin.service)
+    let cache = CacheContent(
+      servers, settings: settings, catalog: catalog, sample: sample, parent: parent, path: path,
+      isBypassable: isBypassable, faults: faults)
+    cache.originOutages = scenario.originDowntimes
+    return cache
+  }
+
+  private func seed(_ entity: String) -> UInt64 { identity.key(entity: entity, purpose: "cache").bits }
+}
+
+extension CacheSettings {
+  /// Whether the cache starts with some of the most valuable files.
+  fileprivate func needsPlacement(placesFiles: Bool) -> Bool {
+    prefixSegments > 0 || placesFiles && serverBytes.pinned > 0 || prefill == .popular && serverBytes.reactive > 0
+  }
+}

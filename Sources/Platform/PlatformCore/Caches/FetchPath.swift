@@ -1,0 +1,88 @@
+import CDNModel
+import NetModel
+import SimEngine
+
+/// How a cache answers a request.
+enum CacheSource: UInt8, BitwiseCopyable {
+  case fetch
+  /// The copy is stale, and served after a conditional request upstream.
+  case revalidation
+  case disk
+  case memory
+
+  @inline(__always) var isLocal: Bool { rawValue >= Self.disk.rawValue }
+
+  @inline(__always)
+  init(_ answer: CacheAnswer) {
+    self = !answer.outcome.isHit ? .fetch : answer.isStale ? .revalidation : answer.isInMemory ? .memory : .disk
+  }
+}
+
+/// How the caches above one would answer a request, the nearest first.
+struct UpstreamAnswers: BitwiseCopyable {
+  private var bits: UInt8 = 0
+
+  /// Every cache fetches.
+  init() {}
+
+  init(first: CacheSource, then rest: UpstreamAnswers) { bits = first.rawValue | rest.bits << 2 }
+
+  @inline(__always) var first: CacheSource { CacheSource(rawValue: bits & 3).unsafelyUnwrapped }
+
+  /// The answers beyond the nearest cache.
+  @inline(__always) var rest: UpstreamAnswers {
+    var rest = self
+    rest.bits >>= 2
+    return rest
+  }
+}
+
+/// The latencies on the way from a cache to the origin, which give the time of a fetch while no link on it is full.
+struct FetchPath: Sendable {
+  /// To the regional cache, the shield and the origin, as far as these lie above.
+  private var roundTrips = InlineArray<3, SimDuration>(repeating: .zero)
+  private var diskLatencies = InlineArray<3, SimDuration>(repeating: .zero)
+  private var caches = 0
+  /// The rate of a fetch from a cache, and of one from the origin.
+  private let rate: BitRate
+  private let originRate: BitRate
+  /// Unmanaged, so that the per-segment path counts no references; `CacheContent` keeps it alive.
+  unowned(unsafe) let origin: FirstByteTimes
+  /// Time that the origin takes to answer a conditional request.
+  private let headerTime: SimDuration
+
+  /// The path of a cache that asks the origin itself.
+  init(latency: SimDuration, rate: BitRate, originRate: BitRate, origin: FirstByteTimes, headerTime: SimDuration) {
+    self.originRate = originRate
+    (self.rate, self.origin, self.headerTime) = (rate, origin, headerTime)
+    roundTrips[0] = latency * 2
+  }
+
+  /// The path of a cache that asks the owner of this path.
+  func extended(latency: SimDuration, diskLatency: SimDuration) -> FetchPath {
+    var path = self
+    path.roundTrips = [latency * 2, roundTrips[0], roundTrips[1]]
+    path.diskLatencies = [diskLatency, diskLatencies[0], diskLatencies[1]]
+    path.caches += 1
+    return path
+  }
+
+  /// From sending a fetch or a conditional request until its answer is complete.
+  @inline(always)
+  func time(_ source: CacheSource, _ key: SegmentKey, bytes: Int64, _ upstream: UpstreamAnswers) -> SimDuration {
+    var transfer = source == .fetch ? rate.time(for: bytes) : nil
+    var (total, answers) = (SimDuration.zero, upstream)
+    for hop in 0..<caches {
+      total += roundTrips[hop] + (transfer ?? .zero)
+      switch answers.first {
+      case .memory: return total
+      case .disk: return transfer == nil ? total : total + diskLatencies[hop]
+      case .revalidation: transfer = nil
+      case .fetch: break
+      }
+      answers = answers.rest
+    }
+    return total + roundTrips[caches]
+      + (transfer == nil ? headerTime : originRate.time(for: bytes) + origin.time(of: key))
+  }
+}

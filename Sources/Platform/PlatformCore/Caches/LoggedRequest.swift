@@ -1,0 +1,115 @@
+import CDNModel
+import SimEngine
+
+/// An entry of the request log that a cache consumes.
+///
+/// 16 bytes.
+struct LoggedRequest: BitwiseCopyable, Sendable {
+  enum Kind: UInt8, BitwiseCopyable {
+    /// A request for a segment or a probe.
+    case demand
+    /// The same, whose fetch is simulated exactly: the tier above logs it itself, and it ends with an entry `arrival` or
+    /// `cancellation`.
+    case awaitedDemand
+    /// A conditional request from a cache below.
+    case revalidation
+    case prefetch
+    case arrival
+    case cancellation
+    /// The first request of a session, which forecasters of placement and some policies count.
+    case sessionStart
+  }
+
+  /// The key in the low 58 bits, the kind above.
+  private let word: UInt64
+  /// The time in the high 56 bits, which span over a year in each direction, and the transfer time in the low 8.
+  private let stamp: Int64
+
+  /// - Parameter transferTime: how long the edge takes to send the segment to the viewer.
+  @inline(__always)
+  init(_ key: SegmentKey, _ kind: Kind = .demand, at: SimTime, transferTime: SimDuration = .zero) {
+    word = key.rawValue | UInt64(kind.rawValue) << 58
+    // A floating-point number of milliseconds, with four bits each for the exponent and the significand.
+    let code = transferTime > .zero ? Float(transferTime.milliseconds).bitPattern >> 19 : 0
+    stamp = at.nanoseconds << 8 | Int64(UInt8(clamping: Int64(code) - Self.codeOfOneMillisecond))
+  }
+
+  private static var codeOfOneMillisecond: Int64 { 127 << 4 }
+
+  @inline(__always) var key: SegmentKey { SegmentKey(rawValue: word & (1 << 58 - 1)) }
+  @inline(__always) var kind: Kind { Kind(rawValue: UInt8(truncatingIfNeeded: word >> 58)).unsafelyUnwrapped }
+  @inline(__always) var at: SimTime { SimTime(nanoseconds: stamp >> 8) }
+
+  /// The transfer time, rounded down by up to 6 % and at most a minute; zero at upstream tiers.
+  ///
+  /// Rounding up would make a viewer's request overlap with that viewer's next one.
+  var transferTime: SimDuration {
+    let code = stamp & 0xFF
+    return code == 0 ? .zero : .seconds(Double(Float(bitPattern: UInt32(code + Self.codeOfOneMillisecond) << 19)) / 1e3)
+  }
+}
+
+extension Array where Element: BitwiseCopyable {
+  /// Sorts by time, to a four-millionth of the span that the elements cover; closer ones keep their order.
+  ///
+  /// - Complexity: O(n), a radix sort of two digits (Knuth, The Art of Computer Programming, volume 3, 5.2.5).
+  @inline(__always)
+  mutating func sort(byTime time: (Element) -> SimTime) {
+    var (first, last, isSorted) = (Int64.max, Int64.min, true)
+    for element in self {
+      let nanoseconds = time(element).nanoseconds
+      isSorted = isSorted && nanoseconds >= last
+      (first, last) = (Swift.min(first, nanoseconds), Swift.max(last, nanoseconds))
+    }
+    if isSorted { return }
+    let bits = 11
+    let lowest = Swift.max(0, 64 - (last - first).leadingZeroBitCount - 2 * bits)
+    let mask = 1 << bits - 1
+    @inline(__always) func digits(_ element: Element) -> Int { Int(time(element).nanoseconds &- first) &>> lowest }
+    if indices.dropFirst().allSatisfy({ digits(self[$0 - 1]) <= digits(self[$0]) }) { return }
+    // Where the elements with each value of the low digit begin, and those with each value of the high digit.
+    let starts = UnsafeMutablePointer<(low: UInt32, high: UInt32)>.allocate(capacity: mask + 2)
+    let scratch = UnsafeMutableBufferPointer<Element>.allocate(capacity: count)
+    defer {
+      starts.deallocate()
+      scratch.deallocate()
+    }
+    starts.initialize(repeating: (0, 0), count: mask + 2)
+    for element in self {
+      starts[digits(element) & mask &+ 1].low &+= 1
+      starts[digits(element) &>> bits &+ 1].high &+= 1
+    }
+    for digit in 0..<mask {
+      starts[digit + 1].low &+= starts[digit].low
+      starts[digit + 1].high &+= starts[digit].high
+    }
+    for element in self {
+      scratch.initializeElement(at: Int(starts[digits(element) & mask].low), to: element)
+      starts[digits(element) & mask].low &+= 1
+    }
+    withUnsafeMutableBufferPointer { sorted in
+      for element in scratch {
+        sorted[Int(starts[digits(element) &>> bits].high)] = element
+        starts[digits(element) &>> bits].high &+= 1
+      }
+    }
+  }
+}
+
+extension [LoggedRequest] {
+  mutating func sortByTime() { sort(byTime: \.at) }
+
+  /// Adds the starts of sessions to unsorted requests, and sorts all.
+  ///
+  /// The starts are moved into the span of the requests. The rounding of the sort depends on that span, so the requests
+  /// come in the same order with and without them.
+  mutating func sortByTime(adding starts: [LoggedRequest]) {
+    if !starts.isEmpty {
+      let (first, last) = (lazy.map(\.at).min(), lazy.map(\.at).max())
+      self =
+        starts.map { LoggedRequest($0.key, $0.kind, at: Swift.max(first ?? $0.at, Swift.min(last ?? $0.at, $0.at))) }
+        + self
+    }
+    sortByTime()
+  }
+}

@@ -1,0 +1,72 @@
+import CDNModel
+import Scenarios
+import SimEngine
+import Synchronization
+
+/// What placement expects of each day: a `TitleForecast` of the titles on the edge, as files ranked by their worth.
+final class DailyForecast: @unchecked Sendable {
+  /// The forecast of one night, for one of equal sites.
+  struct Night: Sendable {
+    /// Sessions a day, by title.
+    let sessions: [Double]
+    let ranking: [RankedFile]
+    /// Whether its fills cost nothing and take no time: those of the first forecast, and of the oracle.
+    let isFree: Bool
+  }
+
+  private struct State: Sendable {
+    var number = -1
+    var titles: TitleForecast
+    var night: Night?
+  }
+
+  /// The last placement before the history.
+  let firstNight: SimTime
+  let uses: FileUses
+  let counts: any PlayCounts
+  private let hotSets: HotSets?
+  private let state: Mutex<State>
+
+  /// - Parameters:
+  ///   - scenario: it differs from that of the world in cache settings at most.
+  ///   - site: one of the sites that the forecast is for.
+  init(_ scenario: Scenario, in world: WorldPlan, site: Int, counts: any PlayCounts, uses: FileUses) {
+
+    self.uses = uses
+    self.counts = counts
+    hotSets = world.titleRouting?.hotSets[site]
+    firstNight = scenario.firstNight(ofSite: site)
+    let isOracle = scenario.cdn.edge.forecasterKind == .oracle
+    state = Mutex(
+      State(titles: TitleForecast(world.generator, site: site, counts: counts, from: firstNight, isOracle: isOracle)))
+  }
+
+  /// The forecast of a night, counted from `firstNight`; cheapest if the nights are asked for in their order.
+  func night(_ number: Int) -> Night {
+    state.withLock { state in
+      if state.number == number, let night = state.night { return night }
+      var (sessions, isFirst) = state.titles.night(number)
+      if let hotSets {
+        for title in sessions.indices where !hotSets.isOnEdge(title, at: time(ofNight: number)) { sessions[title] = 0 }
+      }
+      let night = ranked(sessions, isFree: isFirst)
+      state.number = number
+      state.night = night
+      return night
+    }
+  }
+
+  func time(ofNight number: Int) -> SimTime { firstNight + .day * Int64(number) }
+
+  private func ranked(_ sessions: [Double], isFree: Bool) -> Night {
+    var ranking: [RankedFile] = []
+    for title in sessions.indices where sessions[title] > 0 {
+      for (representation, uses) in uses.shares(ofTitle: title).enumerated() where uses > 0 {
+        ranking.append(
+          RankedFile(.wholeFile(title: title, representation: representation), worth: sessions[title] * uses))
+      }
+    }
+    ranking.rank()
+    return Night(sessions: sessions, ranking: ranking, isFree: isFree)
+  }
+}

@@ -1,0 +1,231 @@
+import CDNModel
+import NetModel
+package import SimEngine
+
+/// The clients of a tier or a service, and the latency to each.
+struct DownstreamClients {
+  /// One way to the caches below.
+  let latency: SimDuration
+  /// One way to each edge site: those that stand below, or that ask past a tier which is lost.
+  let sites: [SimDuration]
+
+  /// One way to whoever asked.
+  func latency(to asker: PartitionIndex) -> SimDuration {
+    let number = Int(asker.rawValue)
+    return number < sites.count ? sites[number] : latency
+  }
+}
+
+/// The egress link of a tier above the edge, with the segments that are on it.
+///
+///     send --> [egress link, max-min fair, capped per fetch] --> sent --> message to the asker
+struct SegmentEgress: ~Copyable {
+  /// A segment on its way to the partition that asked for it.
+  struct Sending: BitwiseCopyable {
+    var key: SegmentKey
+    var asker: PartitionIndex
+    var bytes: Int64
+    /// What the asker has when it arrives: the segment, or so many chunks of it.
+    var outcome: SegmentReply.Outcome
+    var staleness: Staleness
+    /// Audio counts in bytes only.
+    var isAudio: Bool
+    fileprivate var flow: FlowID
+  }
+
+  /// The tier's events share the link's clock.
+  var clock: LinkClock<EgressEvent>
+  /// From the arrival of a request to the first byte of the answer since the warm-up.
+  let firstByteTimes = SpanHistogram()
+  private let clients: DownstreamClients
+  /// The rate that one fetch reaches at most.
+  let fetchRate: BitRate
+  private let wholeFetchRate: Int64
+  /// Segments on the link, by flow owner.
+  private var sending = Slab<Sending>()
+  /// Sizes of all segments that began to leave, but for those whose way was broken off, in bytes.
+  private var startedBytes: Int64 = 0
+  /// Segments whose last byte has left over the link, and their bytes.
+  private var delivered = (segments: Int64(0), bytes: Int64(0))
+  /// The transfers of predicted windows, the end of the last one, and their load on the link.
+  private var predicted = PredictedTransfers()
+  private var predictedUntil = SimTime.zero
+  private let load = LinkLoad()
+  /// Bits that the link could not carry by the end of the last predicted window.
+  private var backlog = 0.0
+  /// The least that the link could carry since the last border, in bit/s, its present capacity aside.
+  private var leastCapacity = Double.infinity
+  /// Whether they had to wait for one another so long that their viewers would have felt it.
+  private(set) var isCrowded = false
+  /// The mean utilisation of the link in the last window.
+  private(set) var utilisation = 0.0
+  /// What it had carried before that, and what it could have, in bytes; the latter of the stretch alone where the tiers
+  /// below run ahead.
+  private var before = (carried: Int64(0), possible: 0.0)
+
+  /// - Parameters:
+  ///   - capacity: what the link is built for.
+  ///   - course: what is left of it over the run; `nil` if it always has all.
+  ///   - fetchRate: the rate that one fetch reaches at most.
+  init(
+    capacity: BitRate, course: CapacitySchedule? = nil, fetchRate: BitRate, clients: DownstreamClients,
+    backing: QueueBacking
+  ) {
+    self.clients = clients
+    self.fetchRate = fetchRate
+    wholeFetchRate = Int64(fetchRate.bitsPerSecond) + 1
+    clock = LinkClock(course ?? CapacitySchedule(.constant(capacity), faults: []), caps: [fetchRate], backing: backing)
+  }
+
+  /// The link's capacity changes.
+  mutating func followCourse(at now: SimTime) {
+    if now > predictedUntil { leastCapacity = min(leastCapacity, clock.link.capacity.bitsPerSecond) }
+    clock.followCourse(at: now, next: .linkChange)
+  }
+
+  /// Whether the link has lost all its capacity.
+  var isDead: Bool { clock.link.capacity == .zero }
+
+  /// Plans something that happens at this tier.
+  mutating func schedule(_ event: EgressEvent, at time: SimTime) { clock.queue.schedule(event, at: time) }
+
+  /// Begins to send a segment, or chunks of it.
+  mutating func send(
+    _ key: SegmentKey, bytes: Int64, outcome: SegmentReply.Outcome = .segment, staleness: Staleness = .fresh,
+    isAudio: Bool = false, to asker: PartitionIndex, at now: SimTime
+  ) {
+    let owner = sending.insert(
+      Sending(
+        key: key, asker: asker, bytes: bytes, outcome: outcome, staleness: staleness, isAudio: isAudio, flow: .none))
+    sending[owner].flow = clock.link.startFlow(bytes: bytes, capClass: 0, owner: owner, at: now)
+    startedBytes += bytes
+  }
+
+  /// The last byte of a segment has left: tells its asker, and answers who that is.
+  mutating func finish(owner: UInt32, at now: SimTime, _ outbox: inout Outbox) -> PartitionIndex {
+    let segment = sending.remove(owner)
+    if case .segment = segment.outcome, !segment.isAudio { delivered.segments += 1 }
+    delivered.bytes += segment.bytes
+    reply(
+      segment.outcome, to: SegmentRequest(key: segment.key), from: segment.asker, staleness: segment.staleness, at: now,
+      &outbox)
+    return segment.asker
+  }
+
+  // MARK: - Fast mode
+
+  /// Begins a predicted window; some transfers of the last one are still to leave.
+  mutating func beginPredictedWindow(from start: SimTime, to end: SimTime) {
+    before = (predicted.carriedBytes(by: start), clock.link.capacity.bitsPerSecond / 8 * (end - start).seconds)
+    load.restart(from: start, to: end)
+    for transfer in predicted.underWay where transfer.segments > 0 { add(transfer) }
+    predicted.settle(by: end)
+    predictedUntil = end
+  }
+
+  /// A segment leaves from a moment on, for which somebody has waited so long; `nil` where that is counted elsewhere, or
+  /// was mostly waiting for it to be made.
+  ///
+  /// - Parameters:
+  ///   - segments: 0 for a manifest; a visit fetches several at once.
+  ///   - span: the time over which a visit's segments are spread.
+  @inline(__always)
+  mutating func sendPredicted(
+    bytes: Int64, segments: Int = 1, at time: SimTime, over span: SimDuration = .zero, after wait: SimDuration? = nil
+  ) {
+    if let wait { firstByteTimes.counts.add(wait, times: max(1, segments)) }
+    startedBytes += bytes
+    let shortest = fetchRate.time(for: bytes)
+    let transfer = PredictedTransfers.Transfer(
+      bytes: bytes, segments: Int64(segments),
+      rate: span > shortest ? Int64(Double(bytes) * 8 / span.seconds) : wholeFetchRate, begins: time,
+      ends: time + max(shortest, span))
+    predicted.add(transfer, by: predictedUntil)
+    // A manifest takes microseconds, and would count as a whole step of the load.
+    if segments > 0 { add(transfer) }
+  }
+
+  @inline(__always)
+  private func add(_ transfer: PredictedTransfers.Transfer) {
+    load.add(transfer.rate, from: transfer.begins, to: transfer.ends)
+  }
+
+  /// Validates a predicted window: checks whether the link had room for its transfers.
+  mutating func endPredictedWindow() {
+    // Who was there before the run asks at its very beginning for what would have been under way.
+    let wait = load.longestWait(
+      capacity: min(leastCapacity, clock.link.capacity.bitsPerSecond), backlog: &backlog, from: .zero + .seconds(1))
+    leastCapacity = .infinity
+    isCrowded = wait > LinkLoad.leastNoticedAbove
+    utilisation = Double(predicted.carriedBytes(by: predictedUntil) - before.carried) / max(1e-9, before.possible)
+  }
+
+  /// The tiers below send their requests as messages from `start` on.
+  mutating func beginExactWindow(at start: SimTime) {
+    (isCrowded, backlog) = (false, 0)
+    before = (clock.link.carriedBytes(at: start), clock.link.possibleBytes(at: start))
+  }
+
+  mutating func endExactWindow(at border: SimTime) {
+    (predictedUntil, leastCapacity) = (border, .infinity)
+    utilisation =
+      Double(clock.link.carriedBytes(at: border) - before.carried)
+      / max(1e-9, clock.link.possibleBytes(at: border) - before.possible)
+  }
+
+  /// What the link has done by `now`.
+  mutating func observe(at now: SimTime) -> EgressObservation {
+    predicted.settle(by: now)
+    return EgressObservation(
+      sent: delivered.segments + predicted.segments, sentBytes: delivered.bytes + predicted.sentBytes,
+      carriedBytes: clock.link.carriedBytes(at: now) + predicted.carriedBytes(by: now),
+      possibleBytes: clock.link.possibleBytes(at: now))
+  }
+
+  /// Answers a request.
+  func reply(
+    _ outcome: SegmentReply.Outcome, to request: SegmentRequest, from asker: PartitionIndex,
+    staleness: Staleness = .fresh, after delay: SimDuration = .zero, at now: SimTime, _ outbox: inout Outbox
+  ) {
+    outbox.send(
+      .answer(SegmentReply(request: request, outcome: outcome, staleness: staleness)), to: asker,
+      after: clients.latency(to: asker) + delay,
+      at: now)
+  }
+
+  /// Breaks off everything that is on the link; answers what it was.
+  mutating func breakOff(at now: SimTime) -> [Sending] {
+    sending.occupied.compactMap { owner in
+      guard clock.link.cancel(sending[owner].flow, at: now) != nil else { return nil }
+      startedBytes -= sending[owner].bytes
+      return sending.remove(owner)
+    }
+  }
+
+  /// Segments on the link.
+  var count: Int { sending.count }
+
+  /// What does not hold of the link, if anything: whatever began to leave has left or is on the link.
+  var contradiction: String? {
+    if clock.link.activeFlows != count { return "\(clock.link.activeFlows) flows carry \(count) segments" }
+    let inFlight = sending.occupied.reduce(predicted.unfinishedBytes) { $0 + sending[$1].bytes }
+    if clock.link.completedBytes != delivered.bytes {
+      return "\(delivered.bytes) bytes were sent on, not what the link delivered"
+    }
+    let sentBytes = delivered.bytes + predicted.sentBytes
+    guard startedBytes != sentBytes + inFlight else { return nil }
+    return "\(startedBytes) bytes were sent, \(sentBytes) arrived, \(inFlight) are in flight"
+  }
+}
+
+/// What the egress link of a tier has done since the start of the run, predicted transfers included.
+package struct EgressObservation: RunningTotals {
+  package static let counters = CounterLayout(EgressObservation())
+
+  /// Segments whose last byte has left, and their bytes.
+  package var sent: Int64 = 0
+  package var sentBytes: Int64 = 0
+  /// Bytes that the link has carried, and what it could have, with its capacity as it was from moment to moment.
+  package var carriedBytes: Int64 = 0
+  package var possibleBytes = 0.0
+}

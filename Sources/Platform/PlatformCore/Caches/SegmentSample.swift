@@ -1,0 +1,164 @@
+import CDNModel
+package import Scenarios
+import SimEngine
+
+/// The segments that the caches of a run see: every `rate`-th of each file, from an offset that depends on the file.
+///
+/// A cache that sees 1/rate of the segments with 1/rate of its disk has the hit ratio of the whole cache (Waldspurger et
+/// al., Cache Modeling and Optimization using Miniature Simulations, USENIX ATC 2017). All caches share one sample, so that
+/// the misses of one tier are the requests of the next. A rate of 1 is the exact cache.
+///
+/// Players start in low qualities, so the start of a file is more popular than its first sample shows. Each file therefore
+/// has a *probe*: an object of one byte, named by the key of the whole file, that stands for its first segments. Probes
+/// inform predictions and are never counted.
+///
+/// Audio has no probes, and fewer samples, which count as that much larger.
+package struct SegmentSample: Sendable {
+  package let rate: Int
+  private(set) var audio = AudioSampling()
+  private let salt: UInt64
+  /// Only played viewers need probes.
+  private let hasProbes: Bool
+
+  /// Segments at the start of a file that the probe stands for.
+  static let probedSegments = 4
+  /// Disjoint subsamples, whose spread gives the error estimate.
+  package static let groups = 8
+  /// The highest automatic rates; played viewers read the caches through the next sample, which must be near.
+  private static let highestRates = (fast: 61, cachesOnly: 997)
+  private static let largestAudioFactor = 13
+  /// Samples that the smallest cache should have room for.
+  package static let leastResident = 15_000.0
+
+  init(scenario: Scenario, catalog: Catalog, identity: RunIdentity) {
+    rate = Self.rate(scenario: scenario, catalog: catalog)
+    salt = identity.key(entity: "cdn", purpose: "sample").bits
+    hasProbes = !scenario.runsCachesOnly
+    audio.firstFile = catalog.representationCount
+    // An audio sample stays smaller than a video segment, so that it adds little noise.
+    let sizes = catalog.meanBytes
+    audio.factor = Self.prime(
+      atMost: min(Double(min(rate, Self.largestAudioFactor)), sizes.video / max(1, sizes.audio)))
+  }
+
+  /// The samples of the ordinary rate that a sampled object stands for.
+  @inline(__always)
+  func weight(of key: SegmentKey) -> Int { audio.weight(ofFile: key.representation) }
+
+  /// The size of a sampled segment in a cache.
+  @inline(__always)
+  func bytes(of key: SegmentKey, in catalog: Catalog) -> Int64 {
+    key.isWhole ? 1 : catalog.bytes(of: key) * Int64(weight(of: key))
+  }
+
+  /// Whether a key is neither audio nor a probe; counts of requests cover only these.
+  @inline(__always)
+  func isVideo(_ key: SegmentKey) -> Bool { !key.isWhole && key.representation < audio.firstFile }
+
+  /// The rate of a scenario: 1 in exact mode, else `cdn.sample_rate`, else the highest that its smallest cache allows.
+  package static func rate(scenario: Scenario, catalog: Catalog) -> Int {
+    guard scenario.samplesCaches else { return 1 }
+    if let chosen = scenario.cdn.sampleRate { return chosen }
+    let room = residentSegments(scenario: scenario, catalog: catalog)
+    let highest = scenario.runsCachesOnly ? highestRates.cachesOnly : highestRates.fast
+    return prime(atMost: min(Double(highest), room / leastResident))
+  }
+
+  /// Rates are prime, or 1, so that they do not alias with the pattern that segment sizes repeat.
+  static func prime(atMost limit: Double) -> Int {
+    (2..<max(2, Int(limit) + 1)).last { !(2..<$0).contains(where: $0.isMultiple) } ?? 1
+  }
+
+  /// Segments that the smallest cache holds under its eviction policy, or of placed files if it holds nothing else; no
+  /// more than the catalog has.
+  static func residentSegments(scenario: Scenario, catalog: Catalog) -> Double {
+    let cdn = scenario.cdn
+    let edges = (0..<max(1, cdn.edge.listed.count)).map { cdn.edge.cache(ofSite: $0) }
+    let caches = edges + [cdn.regional?.tier.cache, cdn.shield?.cache].compactMap(\.self)
+    let smallest = caches.map { $0.reactiveBytes > 0 ? $0.reactiveBytes : $0.diskBytes }.filter { $0 > 0 }.min() ?? .max
+    return min(Double(smallest) / catalog.meanSegmentBytes, Double(catalog.segmentCount))
+  }
+
+  /// The samples that all simulated caches hold when they are full.
+  func storedSamples(scenario: Scenario, catalog: Catalog) -> Double {
+    let (cdn, all) = (scenario.cdn, Double(catalog.segmentCount))
+    func segments(_ cache: CacheSettings?) -> Double {
+      min(all, Double(cache?.reactiveBytes ?? 0) / catalog.meanSegmentBytes)
+    }
+    let edges = (0..<scenario.simulatedEdgeSites).reduce(0) { $0 + segments(cdn.edge.cache(ofSite: $1)) }
+    let regionals = Double(RegionalMap(scenario: scenario).kept) * segments(cdn.regional?.tier.cache)
+    return (edges + regionals + segments(cdn.shield?.cache)) / Double(rate)
+  }
+
+  @inline(__always)
+  private func hash(_ key: SegmentKey) -> UInt64 { StreamKey.mixed(key.file.rawValue ^ salt) }
+
+  /// The first sampled segment of a key's file at or after the key; it may lie beyond the end of the file.
+  @inline(__always)
+  func next(from key: SegmentKey) -> Int {
+    guard rate > 1 else { return key.segment }
+    let rate = rate * weight(of: key)
+    let offset = UInt32(hash(key).multipliedFullWidth(by: UInt64(rate)).high)
+    let behind = Int((UInt32(key.segment + rate) &- offset) % UInt32(rate))
+    return behind == 0 ? key.segment : key.segment + rate - behind
+  }
+
+  /// The same for a request that is logged neither as a sample nor as a probe; `nil` for one that may be.
+  @inline(__always)
+  func next(afterUnsampled key: SegmentKey) -> Int? {
+    guard key.segment >= Self.probedSegments else { return nil }
+    let next = next(from: key)
+    return next > key.segment ? next : nil
+  }
+
+  /// Whether a request is in the sample.
+  @inline(__always)
+  func contains(_ key: SegmentKey) -> Bool { next(from: key) == key.segment }
+
+  /// Whether a viewer who enters a file at this segment requests its probe.
+  @inline(__always)
+  func isProbed(_ key: SegmentKey) -> Bool {
+    key.segment < Self.probedSegments && hasProbes && key.representation < audio.firstFile
+      && next(from: key.at(0)) > key.segment
+  }
+
+  /// The sample or probe whose answer a request takes, and the segment before which that answer holds.
+  ///
+  /// - Parameter segments: the length of the file.
+  @inline(__always)
+  func standIn(for key: SegmentKey, segments: @autoclosure () -> Int) -> (key: SegmentKey, end: Int) {
+    let next = next(from: key)
+    let rate = rate * weight(of: key)
+    if next == key.segment { return (key, next + rate) }
+    if isProbed(key) { return (key.file, min(next, Self.probedSegments)) }
+    return (next < segments() ? key.at(next) : next < rate ? key.file : key.at(next - rate), next)
+  }
+
+  /// The subsample of a sampled segment.
+  @inline(__always)
+  func group(of key: SegmentKey) -> Int {
+    Int((UInt32(truncatingIfNeeded: hash(key)) &+ UInt32(key.segment) / UInt32(rate)) % UInt32(Self.groups))
+  }
+
+  /// Calls `body` with the probe and the samples that a run of segments requests, and with their positions in the run.
+  @inline(__always)
+  func forEach(from key: SegmentKey, count: Int, entersFile: Bool, _ body: (SegmentKey, _ position: Int) -> Void) {
+    if entersFile, isProbed(key) { body(key.file, 0) }
+    for segment in stride(from: next(from: key), to: key.segment + count, by: rate * weight(of: key)) {
+      body(key.at(segment), segment - key.segment)
+    }
+  }
+
+  /// The sample of all segments.
+  static let everything = SegmentSample(rate: 1, salt: 0)
+
+  private init(rate: Int, salt: UInt64) { (self.rate, self.salt, hasProbes) = (rate, salt, true) }
+}
+
+extension SegmentKey {
+  /// Another segment of the same file.
+  @inline(__always)
+  func at(_ segment: Int) -> SegmentKey {
+    SegmentKey(rawValue: rawValue & ~0xFF_FFFF | UInt64(truncatingIfNeeded: segment))
+  }
+}

@@ -1,0 +1,39 @@
+import CDNModel
+
+/// Fetches that each serve one request: without request coalescing, or after a lock timeout.
+///
+/// Responses for one segment are alike, so they go to its waiters in the order of the requests.
+struct SeparateFetches {
+  /// `nil` for a waiter who has left.
+  private var waiters: [SegmentKey: ArraySlice<UInt32?>] = [:]
+  private(set) var count = 0
+
+  mutating func start(_ key: SegmentKey, waiter: UInt32) {
+    waiters[key, default: []].append(waiter)
+    count += 1
+  }
+
+  func isInFlight(_ key: SegmentKey) -> Bool { count > 0 && waiters[key] != nil }
+
+  /// Ends the oldest fetch of a segment, and returns who still waits for it.
+  ///
+  /// - Precondition: there is one in flight.
+  mutating func complete(_ key: SegmentKey) -> UInt32? {
+    defer { if waiters[key]?.isEmpty == true { waiters[key] = nil } }
+    count -= 1
+    return waiters[key, default: []].removeFirst()
+  }
+
+  mutating func leave(_ key: SegmentKey, waiter: UInt32) {
+    if count > 0, let place = waiters[key]?.firstIndex(of: waiter) { waiters[key]?[place] = nil }
+  }
+
+  /// Ends a fetch of a segment that nobody waits for; returns `false` if there is none.
+  mutating func cancelUnwanted(_ key: SegmentKey) -> Bool {
+    guard let place = waiters[key]?.firstIndex(of: nil) else { return false }
+    waiters[key]?.remove(at: place)
+    if waiters[key]?.isEmpty == true { waiters[key] = nil }
+    count -= 1
+    return true
+  }
+}

@@ -1,0 +1,74 @@
+public import Scenarios
+import SimEngine
+
+/// Who would ask for what: sessions by hour and title of an average edge site, drawn as a run of the scenario would draw
+/// them, but without playing them.
+///
+/// For forecasters of popularity: their training rows and their tests come from here. Hours wrap at midnight, so a table
+/// may be longer than the scenario's run; the premiere happens once.
+public struct DemandTable: Sendable {
+  /// Sessions that began, by hour and then by title.
+  public let requests: [[Int32]]
+  /// Bytes of the rendition of each title that is asked for most.
+  public let fileBytes: [Int64]
+  /// The rendition that those bytes belong to, in the codec that every title has.
+  public let rendition: Int
+
+  /// Draws a table.
+  /// - Parameters:
+  ///   - hours: Length of the table.
+  ///   - sessionLimit: Rates are scaled down so that no more sessions than this are expected.
+  public init(
+    scenario: Scenario, pattern: SegmentPattern, identity: RunIdentity, hours: Int, sessionLimit: Double = 1_000_000
+  ) {
+    var whole = scenario
+    whole.duration = .seconds(3_600 * Double(hours))
+    whole.kind = .platform
+    whole.live = []
+    let catalog = Catalog.shared(scenario: whole, pattern: pattern, identity: RunIdentity(seed: identity.seed))
+    self.init(
+      scenario: scenario, catalog: catalog, identity: identity, hours: hours, from: .zero, sessionLimit: sessionLimit)
+  }
+
+  /// - Parameter start: the time of the run whose popularity the first hour has.
+  init(
+    scenario: Scenario, catalog: Catalog, identity: RunIdentity, hours: Int, from start: SimDuration,
+    sessionLimit: Double
+  ) {
+    var scenario = scenario
+    scenario.duration = .seconds(3_600 * Double(hours))
+    let expected = scenario.sessionsPerDay / 24 * Double(hours) / Double(scenario.cdn.edge.sites)
+    if expected > sessionLimit {
+      scenario.viewers.sessionsPerDay *= sessionLimit / expected
+      scenario.viewers.record.audience *= sessionLimit / expected
+    }
+    var requests = [[Int32]](repeating: [Int32](repeating: 0, count: catalog.titleCount), count: hours)
+    let processes = zip(ArrivalRates.parts(scenario), RegionalAudience.all(scenario, catalog)).flatMap {
+      part, audience in
+      part.demand.processes(
+        site: part.site, catalog: catalog, audience: audience, sessionSample: 0, identity: identity)
+    }
+    for process in processes {
+      var sessions = SessionSequence(process, start: start)
+      while let session = sessions.next(), case let hour = Int((session.at - start).seconds / 3_600), hour < hours {
+        requests[hour][session.plan.title] += 1
+      }
+    }
+    self.requests = requests
+    let files = Self.countedFiles(viewers: scenario.viewers, catalog: catalog)
+    rendition = files.rendition
+    fileBytes = files.bytes
+  }
+
+  /// The rendition that the largest share of the viewers' accesses carry, and the size of each title in it.
+  static func countedFiles(viewers: ViewerSettings, catalog: Catalog) -> (rendition: Int, bytes: [Int64]) {
+    let viewerShares = FileRanking.viewerShares(viewers: viewers, catalog: catalog).shares(ofTitle: 0)
+    let shares = (0..<catalog.renditionCount).map { rendition in
+      catalog.codecRates.indices.reduce(0) {
+        $0 + viewerShares[catalog.representation(rendition: rendition, codec: $1)]
+      }
+    }
+    let rendition = shares.indices.reduce(0) { shares[$1] > shares[$0] ? $1 : $0 }
+    return (rendition, (0..<catalog.titleCount).map { catalog.fileBytes(title: $0, representation: rendition) })
+  }
+}

@@ -1,0 +1,85 @@
+import CDNModel
+import Scenarios
+import SimEngine
+import ViewingData
+
+/// Converts a session of a table into the terms of a scenario: segments, an access class and a device class.
+final class ListedTerms: Sendable {
+  let catalog: Catalog
+  let devices: [DeviceClass]
+  /// Rates of the access classes, in Mbit/s.
+  let accessMbps: [Double]
+  /// The classes whose lines all have that rate.
+  private let exactAccesses: [Int]
+  /// By rung: the device class that stops there, else the next better one, else the best.
+  private let deviceOfRung: [Int]
+  /// The media that a player requests beyond what is watched.
+  let aheadS: Double
+
+  init(scenario: Scenario, catalog: Catalog) {
+    let access = scenario.viewers.accessClasses
+    let devices = DeviceClass.classes(of: scenario.viewers, catalog: catalog)
+    self.catalog = catalog
+    self.devices = devices
+    accessMbps = access.map { Double($0.bitsPerSecond) / 1e6 }
+    exactAccesses = access.indices.filter { access[$0].hasOneRate }
+    aheadS = scenario.player.bufferTarget.seconds
+    deviceOfRung = (0..<catalog.renditionCount).map { rung in
+      devices.indices.filter { devices[$0].qualities > rung }.min { devices[$0].qualities < devices[$1].qualities }
+        ?? devices.indices.max { devices[$0].qualities < devices[$1].qualities } ?? 0
+    }
+  }
+
+  /// The number of renditions that the player may request; `nil` where that is not known.
+  func qualities(of session: RecordedSession) -> Int? {
+    session.topRung < 0 ? nil : min(catalog.renditionCount, Int(session.topRung) + 1)
+  }
+
+  func device(of session: RecordedSession) -> Int? { qualities(of: session).map { deviceOfRung[$0 - 1] } }
+
+  /// The access class whose rate is nearest by ratio; `nil` where the rate is not known.
+  func accessClass(of session: RecordedSession) -> Int? {
+    guard let mbps = session.accessMbps else { return nil }
+    func distance(_ access: Int) -> Double { max(accessMbps[access] / mbps, mbps / accessMbps[access]) }
+    return exactAccesses.min { distance($0) < distance($1) }
+  }
+
+  /// About what share of its title a session requests.
+  func requestedShare(of session: RecordedSession) -> Double {
+    let length = catalog.length(ofTitle: Int(session.title)).seconds
+    return min(1, max(1, min(length - session.fromS, session.watchS + aheadS)) / length)
+  }
+
+  /// The highest rendition that a player of a session settles on.
+  func rendition(of session: RecordedSession) -> Int {
+    let qualities = qualities(of: session) ?? devices[0].qualities
+    guard let access = accessClass(of: session) else { return qualities - 1 }
+    let carried = accessMbps[access] * 0.9e6 / catalog.complexity(ofTitle: Int(session.title))
+    return catalog.encode(ofTitle: Int(session.title)).nominalRates.prefix(qualities).lastIndex { $0 <= carried } ?? 0
+  }
+
+  /// Replaces what was drawn by what is known of a session.
+  func complete(_ plan: inout SessionPlan, with session: RecordedSession) {
+    let title = Int(session.title)
+    let segment = catalog.segmentDuration(ofTitle: title)
+    let count = catalog.segments(ofTitle: title)
+    plan.title = title
+    plan.accessClass = accessClass(of: session) ?? plan.accessClass
+    plan.qualities = qualities(of: session).map { UInt8($0) }
+    plan.actions = session.actions
+    plan.firstSegment = min(count - 1, Int(session.fromS / segment.seconds))
+    plan.watch = min(segment * Int64(count - plan.firstSegment), .seconds(max(1, session.watchS)))
+    guard session.firstRung >= 0 else { return }
+    let rung = min(
+      Int(session.firstRung),
+      (qualities(of: session) ?? devices[plan.device].qualities(title: title, catalog: catalog)) - 1)
+    let codec = devices[plan.device].codec(title: title, catalog: catalog)
+    let bytes = catalog.bytes(
+      title: title, representation: catalog.representation(rendition: rung, codec: codec), segment: plan.firstSegment)
+    plan.firstQuality = rung
+    // The viewer is known to have waited for this segment.
+    let encode = catalog.encode(ofTitle: title)
+    let audioBytes = encode.table.isMuxed ? 0 : encode.audioBitsPerSecond * segment.seconds / 8
+    plan.startupPatience += .seconds((Double(bytes) + audioBytes) * 8e-6 / accessMbps[plan.accessClass])
+  }
+}

@@ -1,0 +1,128 @@
+import CDNModel
+import SimEngine
+
+/// Number of a partition in its run: sites first, then what they share.
+struct PartitionIndex: BitwiseCopyable, Hashable, Sendable {
+  var rawValue: UInt16
+
+  init(_ index: Int) { rawValue = UInt16(index) }
+}
+
+/// Which partition serves what: the address book that every partition is given when it is built.
+///
+/// Further partitions get an entry here, `nil` in platforms without them.
+struct PartitionDirectory: Sendable {
+  /// The edge sites, numbered from 0.
+  let sites: Range<Int>
+  /// Providers that carry viewers, behind the sites.
+  let providers: Range<Int>
+  /// The regional caches, empty in platforms without them.
+  let regionals: [PartitionIndex]
+  /// The cache between them and the origin.
+  let shield: PartitionIndex?
+  /// The origin behind all tiers.
+  let origin: PartitionIndex
+  /// Where titles are uploaded, encoded and published.
+  let ingest: PartitionIndex?
+  /// The services behind a play button.
+  let services: PartitionIndex?
+  /// The cluster that keeps resume offsets.
+  let cluster: PartitionIndex?
+
+  /// The directory of a platform with so many sites.
+  init(
+    sites own: Int, providers: Int = 0, regionals: Int = 0, hasShield: Bool = false, hasIngest: Bool = false,
+    hasServices: Bool = false,
+    hasCluster: Bool = false
+  ) {
+    sites = 0..<own
+    self.providers = own..<own + providers
+    let count = own + providers
+    self.regionals = (0..<regionals).map { PartitionIndex(count + $0) }
+    shield = hasShield ? PartitionIndex(count + regionals) : nil
+    let beforeOrigin = count + regionals + (hasShield ? 1 : 0)
+    origin = PartitionIndex(beforeOrigin)
+    var next = beforeOrigin + 1
+    func index(_ isThere: Bool) -> PartitionIndex? {
+      guard isThere else { return nil }
+      next += 1
+      return PartitionIndex(next - 1)
+    }
+    ingest = index(hasIngest)
+    services = index(hasServices)
+    cluster = index(hasCluster)
+  }
+}
+
+/// What partitions say to each other.
+///
+/// A message arrives no sooner than the backhaul latency after it was sent; World hands it over at the border of the
+/// window in which it was sent, in the order of the senders.
+struct PlatformMessage: BitwiseCopyable {
+  /// When it arrives.
+  var at: SimTime
+  var from: PartitionIndex
+  var to: PartitionIndex
+  var body: Body
+
+  /// The contents.
+  enum Body: BitwiseCopyable {
+    /// A tier asks the next one for a segment, or whether one has changed.
+    case ask(SegmentRequest)
+    /// What the next one answers; a segment's last byte arrives with it.
+    case answer(SegmentReply)
+    /// A viewer whose site is lost or too full goes on at another place, which frees the memory.
+    case moved(UnsafeMutablePointer<Traveller>)
+    /// A title has entered the catalog; the search learns of it.
+    case published
+    /// A viewer wants to watch.
+    case startSession(StartRequest)
+    /// The services' answer.
+    case sessionStarted(StartReply)
+    /// Where a start request stands that can no longer be answered before its deadline.
+    ///
+    /// No machine sends this and nobody acts on it: it is how the simulator learns whom a silent attempt waited for.
+    case startOverdue(StartReply)
+    /// A player writes its position back.
+    case savePosition(member: UInt32)
+    /// A viewer has left and goes into the history.
+    case endSession(member: UInt32)
+    /// A resume offset is to be read or written.
+    case position(PositionCommand)
+    /// What became of that.
+    case positionReply(PositionReply)
+  }
+}
+
+/// What a tier asks the next one for.
+struct SegmentRequest: BitwiseCopyable {
+  var key: SegmentKey
+  /// Whether the asker has the segment and only wants to know whether it has changed.
+  var isConditional = false
+  /// In fast mode: how the tier that is asked, and those above it, are predicted to answer.
+  var upstream = UpstreamAnswers()
+  /// In fast mode: whether the tier that is asked has to log the request, because the asker's log does not pass it on.
+  var isAwaited = false
+}
+
+/// What the next tier answers.
+struct SegmentReply: BitwiseCopyable {
+  enum Outcome: BitwiseCopyable, Equatable {
+    /// The segment.
+    case segment
+    /// So many chunks of a live segment that is still being made.
+    case chunks(UInt8)
+    /// A live segment does not exist yet.
+    case missing
+    /// What the asker has is still good.
+    case unchanged
+    /// The cache that was asked is lost.
+    case lost
+    /// The origin failed.
+    case failed
+  }
+
+  var request: SegmentRequest
+  var outcome: Outcome
+  var staleness = Staleness.fresh
+}

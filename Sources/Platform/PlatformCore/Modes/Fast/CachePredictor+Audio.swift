@@ -1,0 +1,43 @@
+import CDNModel
+import SimEngine
+
+// Nobody waits for audio, so it needs no answer of its own. Its samples are logged, and the caches count them. Its load on
+// the upstream links is predicted to come with the fetches of the video.
+extension CachePredictor {
+  /// Requests the audio beside a video segment.
+  ///
+  /// - Parameter firstFetch: the number of `fetches` before the video was requested.
+  @inline(__always)
+  mutating func requestAudio(_ key: SegmentKey, bytes: Int64, beside video: Answer, firstFetch: Int, at now: SimTime) {
+    tally.count(video.outcome, bytes: bytes, requests: 0)
+    for index in firstFetch..<fetches.count {
+      fetches[index].bytes = Int32(clamping: Int64(fetches[index].bytes) + bytes)
+      tally[.fetchedBytes] += bytes
+    }
+    logAudio(from: key, count: 1) { _ in now }
+  }
+
+  /// Counts successive audio requests, and logs the samples that they request or prefetch.
+  @inline(__always)
+  mutating func logAudio(from key: SegmentKey, count: Int, time: (_ position: Int) -> SimTime) {
+    tally[.audioRequests] &+= Int64(count)
+    let reach =
+      prefetchDepth == 0 ? count : min(count + prefetchDepth, catalog.segments(ofTitle: key.title) - key.segment)
+    sample.forEach(from: key, count: reach, entersFile: false) { sampled, position in
+      if prefetchDepth > 0, position > 0 {
+        log.append(LoggedRequest(sampled, .prefetch, at: time(max(0, position - prefetchDepth))))
+      }
+      if position < count { log.append(LoggedRequest(sampled, at: time(position))) }
+    }
+  }
+
+  /// While fetches are exact: has the audio beside a fetched video segment fetched too, unless the cache seems to have it.
+  mutating func fetchAudio(_ key: SegmentKey, through node: CacheFetcher, at now: SimTime, _ outbox: inout Outbox) {
+    let standIn = sample.standIn(for: key, segments: catalog.segments(ofTitle: key.title)).key
+    var answer = Answer(source: CacheSource(cache.peek(key, standIn: standIn, at: now)))
+    if answer.source == .fetch { _ = share(standIn, &answer, at: now) }
+    guard answer.source == .fetch || !cache.isUp(serverOf: key) else { return }
+    let request = SegmentRequest(key: key, upstream: cache.upstreamAnswers(key, standIn: standIn, at: now))
+    node.prefetch(request, at: now, &outbox)
+  }
+}

@@ -1,0 +1,143 @@
+import CDNModel
+import NetModel
+import Scenarios
+import SimEngine
+
+/// How the requests of a site's viewers reach its cache: one by one in exact mode, or predicted and logged in fast mode.
+///
+/// The site does not know which. This is a struct and not an enum because Swift copies the payload of an enum in order to
+/// change it, and the predictor changes with every request.
+struct EdgeRequests {
+  let node: CacheFetcher
+  /// `nil` in exact mode.
+  var predictor: CachePredictor?
+  /// In exact mode: the request log, if it is recorded for shadow replays.
+  private var exactLog: [LoggedRequest]?
+
+  init(_ node: CacheFetcher, scenario: Scenario) {
+    self.node = node
+    predictor = scenario.runsFast ? CachePredictor(node.cache, prefetchDepth: scenario.cdn.edge.prefetch) : nil
+  }
+
+  /// Logs all that a shadow replay needs.
+  mutating func recordForShadows() {
+    if predictor == nil { exactLog = [] }
+    predictor?.logsSessionStarts = true
+  }
+
+  /// Returns the request log since the last call.
+  mutating func takeLog() -> [LoggedRequest] { predictor?.log.takeAll() ?? exactLog?.takeAll() ?? [] }
+
+  /// Has the cache consume the log of a window ahead of the commit.
+  mutating func consumeLog(until end: SimTime) {
+    predictor?.consumeLog(until: end)
+  }
+
+  /// What the request of a viewer finds.
+  ///
+  /// - Parameter bytes: those of the video and its audio.
+  mutating func request(
+    _ key: SegmentKey, bytes: Int64, of viewer: UnsafeMutablePointer<Viewer>, slot: UInt32, at now: SimTime,
+    _ outbox: inout Outbox
+  ) -> CacheFetcher.Finding {
+    if let found = predictor?.request(key, bytes: bytes, of: viewer, slot: slot, through: node, at: now, &outbox) {
+      return found
+    }
+    if viewer.pointee.download.number == 1 {
+      node.cache.sessionStarts(with: key, at: now)
+      exactLog?.append(LoggedRequest(key, .sessionStart, at: now))
+    }
+    exactLog?.append(
+      LoggedRequest(key, at: now, transferTime: viewer.pointee.expectedTransferTime(bytes: bytes, at: now)))
+    exactLog? += node.prefetchTargets(after: key).map { LoggedRequest($0, .prefetch, at: now) }
+    let finding = node.ask(SegmentRequest(key: key), waiter: slot, at: now, &outbox)
+    if let audio = viewer.pointee.choice.audioFile(node.cache.catalog).map(key.inFile) {
+      exactLog?.append(LoggedRequest(audio, at: now))
+      exactLog? += node.prefetchTargets(after: audio).map { LoggedRequest($0, .prefetch, at: now) }
+      node.askForAudio(audio, at: now, &outbox)
+    }
+    return finding
+  }
+
+  /// Requests the pieces of placed files that are due; in fast mode they wait for the end of the window.
+  func requestFills(at now: SimTime, _ outbox: inout Outbox) {
+    if predictor == nil { node.requestFills(at: now, &outbox) }
+  }
+
+  /// A fetch or a revalidation has been answered.
+  mutating func fetchEnded(_ reply: SegmentReply, at now: SimTime, _ outbox: inout Outbox) {
+    predictor?.fetchEnded(reply.request.key, reply.outcome, at: now) ?? node.keep(reply, at: now, &outbox)
+  }
+
+  /// Repeats a fetch that has failed, unless nobody waits for it any more.
+  mutating func retry(_ request: SegmentRequest, at now: SimTime, _ outbox: inout Outbox) {
+    if !node.askAgain(request, at: now, &outbox) { predictor?.fetchEnded(request.key, nil, at: now) }
+  }
+
+  /// Adds the predicted fetch of a live segment or manifest, which reaches the next tier at a time.
+  mutating func fetchLive(_ key: SegmentKey, at time: SimTime) {
+    predictor?.fetches.append(PredictedFetch(key: key, at: time))
+  }
+
+  /// The server that works on a viewer's request; in fast mode that is the one which holds the segment.
+  func server(of slot: UInt32, requesting key: SegmentKey) -> Int? {
+    predictor == nil ? node.server(of: slot) : node.cache.servers.holder(of: key)
+  }
+
+  func observe(at now: SimTime) -> CacheObservation {
+    var observation = node.observe(at: now)
+    observation.predicted = predictor?.tally
+    if predictor == nil { observation.counted.add(node.counters.tally) }
+    return observation
+  }
+}
+
+extension CachePredictor {
+  fileprivate mutating func consumeLog(until end: SimTime) { cache.consumeEarly(&log, until: end) }
+
+  /// Answers a request outside the per-segment loop; in an exact window the node makes the fetches.
+  fileprivate mutating func request(
+    _ key: SegmentKey, bytes: Int64, of viewer: UnsafeMutablePointer<Viewer>, slot: UInt32, through node: CacheFetcher,
+    at now: SimTime, _ outbox: inout Outbox
+  ) -> CacheFetcher.Finding {
+    if viewer.pointee.download.number == 1 { sessionStarts(with: key, at: now) }
+    findsCauses = viewer.pointee.isListed
+    defer { findsCauses = false }
+    let time = viewer.pointee.expectedTransferTime(bytes: bytes, at: now)
+    let audioFile = viewer.pointee.choice.audioFile(catalog)
+    let videoBytes = catalog.bytes(of: key)
+    let firstFetch = fetches.count
+    let (answer, wait) = request(key, bytes: videoBytes, transferTime: time, &viewer.pointee.held, at: now)
+    if let audioFile {
+      requestAudio(key.inFile(audioFile), bytes: bytes - videoBytes, beside: answer, firstFetch: firstFetch, at: now)
+    }
+    var finding = CacheFetcher.Finding(
+      outcome: answer.outcome, server: answer.server, source: answer.recordedSource, readyAfter: wait)
+    // A fetch in flight overrules a held hit, but not one that was looked up by its own key.
+    let isSureHit = answer.outcome == .pinnedHit || answer.source.isLocal && node.cache.sample.contains(key)
+    let startsFetch = fetchesAreExact && !answer.source.isLocal && !answer.isCoalesced
+    if startsFetch || node.isInFlight(key) && !isSureHit {
+      let request = SegmentRequest(
+        key: key, isConditional: answer.source == .revalidation, upstream: answer.upstream,
+        isAwaited: answer.isAwaited)
+      (finding.source, finding.readyAfter) = (node.join(request, waiter: slot, at: now, &outbox), nil)
+    }
+    if startsFetch, let audioFile { fetchAudio(key.inFile(audioFile), through: node, at: now, &outbox) }
+    while let prefetch = exactPrefetches.popLast() {
+      guard node.prefetch(prefetch, at: now, &outbox), let audioFile else { continue }
+      fetchAudio(prefetch.key.inFile(audioFile), through: node, at: now, &outbox)
+    }
+    return finding
+  }
+}
+
+extension Viewer {
+  /// How long the edge will take to send a segment, if the line keeps its rate and TCP's window doubles every round trip.
+  func expectedTransferTime(bytes: Int64, at now: SimTime) -> SimDuration {
+    var line = viewerEvents.link.rate
+    line.advance(to: now)
+    let onLine = SimDuration.seconds(min(60, Double(bytes) * 8 / max(1, line.bitsPerSecond)))
+    let windows = bytes / max(1, Int64(download.connection.window))
+    return max(onLine, roundTrip * Int64(63 - (windows + 1).leadingZeroBitCount))
+  }
+}

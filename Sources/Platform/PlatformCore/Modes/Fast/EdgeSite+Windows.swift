@@ -1,0 +1,207 @@
+// One window of one site in fast mode. While the edge link is not full, viewers cannot affect each other, so each is
+// simulated alone from one window boundary to the next:
+//
+//   the site's clock up to the boundary: arrivals, start-ups, faults, observation
+//   predict, viewer after viewer --> validate: was the link ever full? -- no --> done
+//                                                    '-- yes: roll back, and run the window exactly
+//
+// Both ways take the same steps (EdgeSite.take). They differ in who orders them: a viewer's event list, or a shared queue.
+import CDNModel
+import NetModel
+import PlayerModel
+import SimEngine
+
+extension EdgeSiteState {
+  /// Brings the viewers who watch to `end`; the site's own clock is there already.
+  ///
+  /// - Parameter checksRollback: predicts the window twice, with a rollback in between.
+  mutating func runWindow(to end: SimTime, _ workspace: WindowWorkspace, checksRollback: Bool, _ phases: PhaseTimes) {
+    guard let start = windows?.boundary, end > start else { return }
+    takeIn(before: end)
+    requests.predictor?.beginWindow(fetchesAreExact: false)
+    // Visits go first, so that the players find what they have fetched.
+    runVisits(in: start..<end, phases)
+    record.windowBegins()
+    // Answers to exact fetches come through the queue, and cannot be rolled back.
+    var isValid = node.fetchesInFlight == 0 && !(audience.live != nil && windows?.backsOff() == true)
+    if isValid {
+      if checksRollback { predictTentatively(start..<end, workspace).restore(&self) }
+      if visits == nil {
+        let checkpoint = predictTentatively(start..<end, workspace)
+        isValid = validate(start..<end)
+        if !isValid { checkpoint.restore(&self) }
+      } else {
+        predict(start..<end, saving: nil)
+        phases.measureOnThisThread(.caches) { requests.consumeLog(until: end) }
+      }
+      if audience.live != nil { windows?.predictionEnded(isValid: isValid) }
+    }
+    if !isValid {
+      beginExactWindow(at: start, mode: .exactSite)
+      run(before: end)
+      endExactWindow(at: end)
+    } else {
+      windows?.reached(end, wasExact: false)
+      scheduleEpisodes()
+    }
+    audience.live?.predictedCache?.reach(end)
+  }
+
+  /// Makes the requests of the sessions that are not played, if there are any.
+  mutating func runVisits(in window: Range<SimTime>, _ phases: PhaseTimes) {
+    guard let visits else { return }
+    if let callers { audience.observer.totals.lateServiceAnswers = callers.lateAnswers }
+    phases.measureOnThisThread(.visits) { visits.request(in: window, at: &self) }
+    visits.checkLink(
+      in: window, playedBytes: audience.carriedBytes(at: window.upperBound),
+      capacity: windows?.leastCapacity.bitsPerSecond ?? .infinity)
+  }
+
+  /// Predicts a window; returns the site as it was before.
+  private mutating func predictTentatively(_ window: Range<SimTime>, _ workspace: WindowWorkspace) -> SiteCheckpoint {
+    let checkpoint = SiteCheckpoint(self, workspace)
+    predict(window, saving: checkpoint)
+    return checkpoint
+  }
+
+  /// Simulates viewer after viewer.
+  private mutating func predict(_ window: Range<SimTime>, saving checkpoint: SiteCheckpoint?) {
+    // Without a checkpoint the load is not validated, and an empty span saves keeping it.
+    audience.load.restart(from: window.lowerBound, to: checkpoint == nil ? window.lowerBound : window.upperBound)
+    audience.unsentBytes = 0
+    let slots = audience.viewers.presentSlots
+    for (index, slot) in slots.enumerated() {
+      if index + 2 < slots.count { audience.viewers.at(slots[index + 2]).prefetch() }
+      let viewer = audience.viewers.at(slot)
+      guard viewer.pointee.stage == .watching else { continue }
+      checkpoint?.save(viewer, liveViewer: audience.isLive(slot) ? audience.live?.liveViewers.at(slot) : nil)
+      advance(slot: slot, from: window.lowerBound, to: window.upperBound)
+    }
+  }
+
+  /// Whether the edge link would have kept nobody waiting for long enough to notice.
+  private mutating func validate(_ window: Range<SimTime>) -> Bool {
+    guard var backlog = windows?.backlog, let capacity = windows?.leastCapacity else { return false }
+    let wait = audience.load.longestWait(capacity: capacity.bitsPerSecond, backlog: &backlog)
+    windows?.backlog = backlog
+    return wait <= LinkLoad.leastNoticed(in: window.upperBound - window.lowerBound)
+  }
+
+  /// Simulates one viewer up to the end of the window.
+  private mutating func advance(slot: UInt32, from start: SimTime, to end: SimTime) {
+    let (viewer, ref) = (audience.viewers.at(slot), audience.viewers.ref(slot))
+    if viewer.pointee.viewerEvents.link.isBusy {
+      audience.load.add(
+        viewer.pointee.viewerEvents.link.rate, from: start, to: viewer.pointee.viewerEvents.link.completion)
+    }
+    // Live segments have a timing model of their own, and tables list every step of a sampled viewer.
+    let takesWholeSegments = !audience.isLive(slot) && !viewer.pointee.isListed && !failoverConcerns(viewer, at: start)
+    while audience.viewers.isPresent(ref) {
+      if takesWholeSegments, let count = requests.predictor?.serve(&audience, slot: slot, before: end), count > 0 {
+        note(SiteEvent.segments(UInt32(count), slot: slot), at: viewer.pointee.counted.at)
+      }
+      guard let step = viewer.pointee.nextStep(as: ref, before: end) else { return reach(end, slot: slot) }
+      take(step)
+    }
+  }
+
+  /// Counts what a viewer has seen by the end of the window, and what is on its way there.
+  private mutating func reach(_ end: SimTime, slot: UInt32) {
+    let viewer = audience.viewers.at(slot)
+    audience.countLive(slot: slot, to: end)
+    audience.observer.playback(of: &viewer.pointee, to: end)
+    audience.unsentBytes += viewer.pointee.viewerEvents.link.undelivered(at: end)
+  }
+
+  // MARK: - Viewers from other sites
+
+  /// Takes in those who came from other sites before `end`; returns their slots and arrival times.
+  @discardableResult
+  mutating func takeIn(before end: SimTime) -> [(slot: UInt32, at: SimTime)] {
+    guard let coming = windows?.coming, !coming.isEmpty else { return [] }
+    windows?.coming = coming.filter { $0.at >= end }
+    return coming.filter { $0.at < end }.map { (comesOver($0.viewer, liveViewer: $0.liveViewer, at: $0.at), $0.at) }
+  }
+
+  /// Brings those to `end` who came when everybody else was there already; their load on the link is not validated.
+  mutating func catchUp(to end: SimTime) {
+    for arrival in takeIn(before: end) { advance(slot: arrival.slot, from: arrival.at, to: end) }
+    scheduleEpisodes()
+  }
+
+  // MARK: - Exact windows
+
+  /// From `start` on the viewers who watch share the link and a queue of their own.
+  mutating func beginExactWindow(at start: SimTime, mode: SiteMode) {
+    guard let state = windows else { return }
+    if mode == .exactPlatform { requests.predictor?.beginWindow(fetchesAreExact: true) }
+    audience.unsentBytes = 0
+    let shared = SiteClock(
+      LinkClock(
+        state.capacitySchedule, caps: audience.profile.lines.linkCaps, buffer: audience.profile.edgeBuffer,
+        backing: state.backing
+      ))
+    shared.clock.followCourse(at: start, next: .linkChange)
+    shared.clock.link.setQueuedBytes(state.queuedBytes, at: start)
+    windows?.possibleBytesBefore = shared.clock.possibleBytes(at: start)
+    for (event, time) in state.awaited { shared.clock.queue.schedule(event, at: time) }
+    windows?.awaited = []
+    audience.share(shared, mode: mode)
+    for slot in audience.viewers.presentSlots where audience.viewers.at(slot).pointee.stage == .watching {
+      let viewer = audience.viewers.at(slot)
+      if viewer.pointee.viewerEvents.link.isBusy {
+        let rest = viewer.pointee.viewerEvents.link.undelivered(at: start)
+        if !viewer.pointee.viewerEvents.link.rate.varies { viewer.pointee.viewerEvents.link.finish() }
+        viewer.pointee.download.move(to: &shared.clock.link, undelivered: rest, at: start)
+      } else {
+        viewer.pointee.download.forgetFlow()
+      }
+      for plan in viewer.pointee.takePlans(as: audience.viewers.ref(slot)) {
+        shared.clock.queue.schedule(plan.event, at: plan.at)
+      }
+    }
+  }
+
+  /// Schedules an event that another partition has a part in.
+  mutating func expect(_ event: SiteEvent, at time: SimTime) {
+    switch (event, audience.mode) {
+    case (.answered, .predicted), (.askAgain, .predicted): windows?.awaited.append((event, time))
+    default: audience.clock.queue.schedule(event, at: time)
+    }
+  }
+
+  /// Ends an exact window: the pending events and the transfer of each viewer return to its `ViewerEvents`.
+  mutating func endExactWindow(at end: SimTime) {
+    let shared = audience.endSharing()
+    while let event = shared.clock.queue.popNext(before: .distantFuture) {
+      if event.comesFromElsewhere { expect(event, at: shared.clock.queue.now) }
+      guard let ref = event.watcher, audience.viewers.isPresent(ref) else { continue }
+      audience.viewers.at(ref.slot).pointee.takeBack(event, at: shared.clock.queue.now)
+    }
+    for slot in audience.viewers.presentSlots where audience.viewers.at(slot).pointee.stage == .watching {
+      let viewer = audience.viewers.at(slot)
+      let line = viewer.pointee.viewerEvents.link
+      let onLine = line.isBusy && line.completion >= end ? line.undelivered(at: end) : nil
+      let onLink = viewer.pointee.download.undelivered(over: &shared.clock.link, at: end)
+      viewer.pointee.viewerEvents.link.finish()
+      if let rest = onLink.map({ max($0, onLine ?? 0) }) ?? onLine {
+        viewer.pointee.download.move(to: &viewer.pointee.viewerEvents.link, undelivered: rest, at: end)
+      }
+      reach(end, slot: slot)
+    }
+    windows?.linkCarried(
+      shared.clock.link.carriedBytes(at: end), possible: shared.clock.possibleBytes(at: end),
+      queued: shared.clock.link.queuedBytes(at: end))
+    windows?.reached(end, wasExact: true)
+    scheduleEpisodes()
+    requests.predictor?.endExactFetches()
+  }
+}
+
+extension CachePredictor {
+  /// Unwraps the site's optional predictor once for the whole loop.
+  @inline(__always)
+  fileprivate mutating func serve(_ audience: inout SiteAudience, slot: UInt32, before end: SimTime) -> Int {
+    audience.playSegments(slot: slot, before: end, &self)
+  }
+}

@@ -1,0 +1,34 @@
+import CDNModel
+import SimEngine
+
+/// The answer that a viewer has read from the sampled caches, and keeps until the next sample of the file.
+struct HeldAnswer: BitwiseCopyable {
+  /// It holds for the segment `next` of this representation, and for the following ones before `end`.
+  var representation = UInt8.max
+  var version: UInt8 = 0
+  var next: Int32 = 0
+  var end: Int32 = 0
+  var answer = CachePredictor.Answer()
+  /// With prefetching: the last segment requested, whether the cache keeps what it prefetches, and when the next segment
+  /// arrives.
+  var lastRequested: Int32 = -2
+  var keepsPrefetched = false
+  var nextReadyAt = SimTime.zero
+
+  init() {}
+
+  @inline(always)
+  mutating func hold(_ answer: CachePredictor.Answer, from key: SegmentKey, to end: Int, version: UInt8) {
+    representation = UInt8(key.representation)
+    next = Int32(key.segment)
+    self.end = Int32(end)
+    self.version = version
+    self.answer = answer
+    self.answer.isAwaited = false
+  }
+
+  @inline(always)
+  func covers(_ key: SegmentKey, version: UInt8) -> Bool {
+    key.segment == next && next < end && key.representation == representation && self.version == version
+  }
+}

@@ -1,0 +1,151 @@
+import CDNModel
+import NetModel
+import PlayerModel
+import SimEngine
+
+extension SiteAudience {
+  /// The loop over the segments of one playing viewer in a predicted window, for every player.
+  ///
+  /// A turn takes a segment from its request to its arrival in one step. The loop ends at the first segment during which
+  /// something else happens: the window ends, the viewer seeks or leaves, the buffer runs dry, or the player abandons the
+  /// download. That segment continues as single events (`take`), as do those that TCP's window limits.
+  ///
+  /// - Returns: the number of requests that it has made.
+  mutating func playSegments(slot: UInt32, before end: SimTime, _ predictor: inout CachePredictor) -> Int {
+    let viewer = viewers.at(slot)
+    guard viewer.pointee.viewerEvents.isRequestUnderWay, viewer.pointee.viewerEvents.requestAt < end,
+      viewer.pointee.goesTo == Viewer.stays, viewer.pointee.download.number > 1,
+      let departure = viewer.pointee.player.buffer.time(ofPlayhead: viewer.pointee.patience.departsAt)
+    else { return 0 }
+    let limit = min(end, departure, viewer.pointee.viewerEvents.disturbedAt)
+
+    guard profile.tcp.restartAfterIdle == nil else { return 0 }
+    let (settings, title) = (profile.settings(of: viewer.pointee.choice), profile.title(of: viewer.pointee.choice))
+    let (wireSizes, load, half) = (profile.tcp.wireSizes, self.load.steps, viewer.pointee.halfRoundTrip)
+    let (control, windowPipes) = (profile.tcp.congestionControl, profile.tcp.largestWindowPipes)
+    let (roundTrip, isExported) = (viewer.pointee.roundTrip, observer.export != nil)
+    /// The present period of the viewer's line.
+    var line = (
+      capacity: BitRate.zero, wholeRate: Int64(0), largestWindow: Int64(0), until: viewer.pointee.viewerEvents.requestAt
+    )
+    let lowest = viewer.pointee.key(profile.catalog).at(0).rawValue - UInt64(viewer.pointee.download.quality) << 24
+    let catalog = profile.catalog
+    let audioFile = viewer.pointee.choice.audioFile(catalog)
+
+    var run = SegmentRun(observer)
+    var request: (quality: Int, sentAt: SimTime)? = (
+      Int(viewer.pointee.download.quality), viewer.pointee.download.sentAt
+    )
+    var (atEdge, forecast) = (viewer.pointee.viewerEvents.requestAt, viewer.pointee.download.forecast)
+    /// A request that the cache has answered, and whose transfer continues as single events.
+    var unfinished: (bytes: Int64, isMiss: Bool, wait: SimDuration)?
+    while let (quality, sentAt) = request, let dry = viewer.pointee.player.buffer.dryTime, atEdge < min(limit, dry) {
+      if line.until <= atEdge {
+        viewer.pointee.viewerEvents.link.rate.advance(to: atEdge)
+        let rate = viewer.pointee.viewerEvents.link.rate.bitsPerSecond
+        guard rate >= 1, viewer.pointee.hasOpenWindow else { break }
+        let largestWindow = Int64(min(rate / 8e9 * Double(roundTrip.nanoseconds) * windowPipes, 1e15))
+        line = (
+          BitRate(bitsPerSecond: rate), Int64(rate.rounded(.up)), largestWindow,
+          viewer.pointee.viewerEvents.link.rate.until
+        )
+      }
+      let segment = viewer.pointee.player.segment
+      let key = SegmentKey(rawValue: lowest &+ UInt64(truncatingIfNeeded: quality &<< 24 &+ segment))
+      let videoBytes = catalog.bytes(of: key)
+      let audioBytes = if let audioFile { catalog.bytes(of: key.inFile(audioFile)) } else { Int64(0) }
+      let bytes = videoBytes + audioBytes
+      let firstFetch = predictor.fetches.count
+      let (answer, wait) = predictor.request(
+        key, bytes: videoBytes, transferTime: viewer.pointee.expectedTransferTime(bytes: bytes, at: atEdge),
+        &viewer.pointee.held, at: atEdge)
+      if let audioFile {
+        predictor.requestAudio(
+          key.inFile(audioFile), bytes: audioBytes, beside: answer, firstFetch: firstFetch, at: atEdge)
+      }
+      if isExported { observer.export?.add(key, audioFile: audioFile, at: atEdge) }
+      run.requested(bytes: bytes)
+
+      let wireBytes = wireSizes.wireBytes(payload: bytes)
+      let served = atEdge + wait
+      var sent = served + line.capacity.time(for: wireBytes)
+      let isSteady = sent <= line.until
+      if !isSteady { sent = viewer.pointee.viewerEvents.link.rate.end(ofSending: wireBytes, from: served) }
+      let arrival = sent + half
+      let transfer = SegmentTransfer(
+        segment: segment, quality: quality, requestedAt: sentAt, firstByteAt: served + half, receivedBytes: bytes,
+        serverTime: max(.zero, served + half - sentAt - roundTrip))
+      let watchedFrom = dry - settings.pointee.watchedLevel
+      guard sent < limit, arrival < min(dry, departure), served < line.until,
+        sent <= max(watchedFrom, served + SegmentPlayer.progressInterval)
+          || watchedFrom < served && viewer.pointee.letsRun(transfer, title, profile.tcp)
+      else {
+        unfinished = (bytes, !answer.source.isLocal, wait)
+        break
+      }
+      if isSteady {
+        load.add(line.wholeRate, from: served.nanoseconds, to: sent.nanoseconds)
+      } else {
+        self.load.add(viewer.pointee.viewerEvents.link.rate, from: served, to: sent)
+      }
+      viewer.pointee.download.sentAtOnce(
+        wireBytes: wireBytes, largestWindow: line.largestWindow, control: control, at: sent)
+      run.arrived(transfer, at: arrival, wireBytes: wireBytes, isMiss: !answer.source.isLocal, expected: forecast)
+      observer.playback(of: &viewer.pointee, playingUntil: arrival, title)
+
+      let next = viewer.pointee.player.advance(transfer, at: arrival, settings: settings, title: title).next
+      request = next.map { ($0.quality, $0.sendAt) }
+      guard let next else { break }
+      atEdge = next.sendAt + half
+      forecast = DownloadForecast(throughputKbps: next.throughputKbps, latencyMs: next.latencyMs)
+    }
+    guard run.requests > 0 else { return 0 }
+
+    observer.count(&run, title: Int(viewer.pointee.choice.title), codec: Int(viewer.pointee.choice.codec))
+    viewer.pointee.viewerEvents.requestIsOver()
+    if run.segments > 0 {
+      viewer.pointee.download.rest()
+      viewer.pointee.download.forecast = forecast
+      if let request { send(quality: request.quality, slot: slot, at: request.sentAt) }
+      viewer.pointee.patience.forgetLook()
+      scheduleTimer(slot: slot, at: viewer.pointee.counted.at)
+    }
+    if let unfinished {
+      viewer.pointee.viewerEvents.requestIsOver()
+      viewer.pointee.download.reachesEdge(bytes: unfinished.bytes)
+      viewer.pointee.download.isMiss = unfinished.isMiss
+      // A look that was due before this request was one at the buffer's level, which `serve` plans again.
+      if viewer.pointee.patience.lookAt < atEdge {
+        viewer.pointee.patience.forgetLook()
+        scheduleTimer(slot: slot, at: viewer.pointee.clock(atEdge))
+      }
+      self.answer(slot: slot, after: unfinished.wait, at: atEdge)
+    }
+    return Int(run.requests)
+  }
+}
+
+extension Viewer {
+  /// Whether the player lets a download run to its end that it watches from the first byte, and that has the line alone.
+  @inline(never)
+  fileprivate mutating func letsRun(_ transfer: SegmentTransfer, _ title: TitleView, _ tcp: TCPProfile) -> Bool {
+    var (line, seen, now) = (viewerEvents.link, transfer, transfer.firstByteAt)
+    let wireBytes = tcp.wireSizes.wireBytes(payload: transfer.receivedBytes)
+    let flow = line.startFlow(bytes: wireBytes, route: 0, owner: 0, at: now - halfRoundTrip)
+    seen.receivedBytes = 0
+    while let look = player.nextLook(at: seen, after: now, title: title), look - halfRoundTrip < line.completion {
+      let wire = line.delivered(flow, at: look - halfRoundTrip) ?? 0
+      seen.receivedBytes = min(transfer.receivedBytes, wire * tcp.segmentBytes / tcp.wireSegmentBytes)
+      if player.considerAbandon(seen, at: look, title: title) != nil { return false }
+      now = look
+    }
+    return true
+  }
+
+  /// Whether the connection's window covers the path, so that a whole segment is released at once.
+  @inline(__always)
+  fileprivate var hasOpenWindow: Bool {
+    Double(download.connection.window) >= viewerEvents.link.rate.bitsPerSecond * Double(roundTrip.nanoseconds)
+      * 0.125e-9
+  }
+}

@@ -1,0 +1,245 @@
+import CDNModel
+import Scenarios
+public import SimEngine
+import Synchronization
+
+/// Why a run in fast mode cannot go on as it is.
+public enum AheadObstacle: Sendable, Equatable {
+  /// An upstream link was full in the window that began then.
+  case fullLink(from: SimTime)
+  /// A cache evicted too much within a window for its content to be predicted.
+  case restlessCache
+  /// Too many requests would have waited for the fetches of others, or for a store over its rate.
+  case waitingFetches
+  /// The services failed so many requests that it matters when players write to them.
+  case failingServices
+}
+
+/// How a window of a fast run is simulated.
+enum WindowMode {
+  /// Every site alone. A site whose edge link is full repeats the window exactly, by itself.
+  case predicted
+  /// All sites and tiers together, exactly.
+  case exact
+}
+
+/// Runs a platform in fast mode, window by window.
+///
+///     session starts of the sites that the back end sees, services, cluster, ingest: exactly
+///       '--> predict   every site: its visits and viewers read the caches, and log their requests
+///            validate  edge links (a site repeats the window), then upstream links (the run restarts)
+///            commit    edge caches --> regional caches --> shield consume the logs
+///
+/// Only the sites ever roll back. What players write to the services arrives one window late.
+final class WindowScheduler {
+  private let platform: Assembly
+  private let options: RunOptions
+  private let periods: ExactPeriods
+  private let observation: ObservationSchedule
+  private let gathering: GatheringBorders
+  private let longestWindow: SimDuration
+  private var mode = WindowMode.predicted
+  private var exactTime = SimDuration.zero
+  private(set) var audit = PredictionAudit()
+  /// Edge sites, then providers.
+  private let sites: [EdgeSite]
+  private let tiers: [any PlatformPartition]
+  /// The sites whose viewers the services see.
+  private let backEndSites: [EdgeSite]
+  /// Whether some sessions are visits.
+  private let hasVisits: Bool
+  private let workspaces = Mutex<[WindowWorkspace]>([])
+
+  /// While tiers fail or links are full, a mispredicted hit saves a viewer a long wait, so caches are updated more often.
+  private static let longestExactWindow = SimDuration.seconds(15)
+  /// The utilisation of an upstream link from which on fetches may delay each other.
+  private static let busyFrom = 0.6
+  /// The same from which on it counts as full in a run with visits, whose fetches are spread more evenly than real ones.
+  private static let fullWithVisitsFrom = 0.9
+
+  init(_ platform: Assembly, options: RunOptions) {
+    (self.platform, self.options) = (platform, options)
+    periods = ExactPeriods(fullLinks: options.fullLinks, detours: platform.scenario.detours)
+    observation = ObservationSchedule(scenario: platform.scenario)
+    gathering = GatheringBorders(scenario: platform.scenario)
+    longestWindow = platform.scenario.longestWindow
+    sites = platform.sites + platform.providers
+    tiers = platform.middle + [platform.origin]
+    hasVisits = sites.contains { $0.state.visits != nil }
+    backEndSites = sites.filter { $0.state.index < platform.sites.count && platform.scale.asksServices($0.state.index) }
+  }
+
+  /// Runs everything strictly before `end`; returns the time reached, and the obstacle if one stopped the run.
+  func run(until end: SimTime, keepsGoing: (SimTime) -> Bool) -> (reached: SimTime, obstacle: AheadObstacle?) {
+    var start = SimTime.zero
+    while start < end {
+      mode = periods.mode(at: start, after: mode, isBusy: upstreamUtilisation > Self.busyFrom)
+      let window = start..<min(end, boundary(after: start))
+      options.phases.begin(.backEnd)
+      startSessions(in: window)
+      options.phases.begin(.players)
+      switch mode {
+      case .predicted: predict(window)
+      case .exact: runExactly(window)
+      }
+      options.phases.begin(.caches)
+      if mode == .predicted || hasVisits { sendFetches(window) }
+      commit(window)
+      platform.partitions.exchange(after: window.upperBound - start)
+      if let obstacle = obstacle(after: window, end: end) { return (window.upperBound, obstacle) }
+      start = window.upperBound
+      if !keepsGoing(start) { break }
+    }
+    return (start, nil)
+  }
+
+  /// The utilisation of the busiest upstream link in the last window.
+  private var upstreamUtilisation: Double {
+    platform.middle.reduce(platform.origin.state.utilisation) { max($0, $1.state.utilisation) }
+  }
+
+  private func boundary(after start: SimTime) -> SimTime {
+    let fault = sites.map { $0.state.node.cache.faults.nextOutage(after: start) }.min() ?? .distantFuture
+    // Every whole minute is a boundary, so that all output intervals of whole minutes give the same windows.
+    let minute = SimTime.zero + LinkLoad.longest * (start.nanoseconds / LinkLoad.longest.nanoseconds + 1)
+    return min(
+      minute, platform.steering.nextChange(after: start),
+      start + (mode == .exact ? Self.longestExactWindow : longestWindow), observation.next(after: start),
+      gathering.next(after: start),
+      periods.nextBoundary(after: start), platform.handover?.nextPlan ?? .distantFuture, fault)
+  }
+
+  /// Runs the services with the session starts of the sites that they see; the other sites copy their start-ups.
+  private func startSessions(in window: Range<SimTime>) {
+    // In an exact window the tiers wait for what the viewers ask.
+    let running: [any PlatformPartition] = backEndSites + (mode == .exact ? [] : tiers) + platform.components
+    for site in backEndSites { site.state.runsCallersOnly = site.state.callers != nil }
+    defer { for site in backEndSites { site.state.runsCallersOnly = false } }
+    // Few events fall into a lookahead of some milliseconds: threads would wait for each other longer than they work.
+    _ = platform.partitions.run(running, until: window.upperBound, lookahead: platform.scenario.lookahead, jobs: 1)
+    platform.board?.replace(
+      with: backEndSites.flatMap { $0.state.callers?.concluded.takeAll() ?? $0.state.sessionSetup.takeConcluded() })
+  }
+
+  // MARK: - The two modes
+
+  private func predict(_ window: Range<SimTime>) {
+    for group in platform.handover?.groups(from: window.lowerBound) ?? [sites] {
+      group.each(jobs: options.jobs) { site in
+        site.run(before: window.upperBound)
+        let workspace = workspaces.withLock { $0.popLast() } ?? WindowWorkspace()
+        site.state.runWindow(
+          to: window.upperBound, workspace, checksRollback: platform.identity.checksRollback, options.phases)
+        workspaces.withLock { $0.append(workspace) }
+      }
+      platform.handover?.handOver()
+    }
+    platform.handover?.settle(at: window.upperBound)
+  }
+
+  /// Puts the predicted fetches on the upstream links, tier by tier.
+  private func sendFetches(_ window: Range<SimTime>) {
+    var sent = sites.map {
+      (to: $0.state.node.cache.parent, fetches: $0.state.requests.predictor?.fetches.takeAll() ?? [])
+    }
+    var filled: [ObjectIdentifier?: Set<SegmentKey>] = [:]
+    for cache in platform.caches.edges where !cache.fills.transfers.isEmpty {
+      sent.append(
+        (cache.parent, cache.predictedFills(besides: &filled[cache.parent.map(ObjectIdentifier.init), default: []])))
+    }
+    let regionals = platform.caches.regionalNumbers.count
+    for tier in [platform.middle.prefix(regionals), platform.middle.dropFirst(regionals)] {
+      Array(tier).each(jobs: options.jobs) { [sent] cache in
+        cache.state.answer(sent.filter { $0.to === cache.state.tier.node.cache }.map(\.fetches), in: window)
+      }
+      sent = sent.filter { sender in !tier.contains { $0.state.tier.node.cache === sender.to } }
+      sent += tier.map { ($0.state.tier.node.cache.parent, $0.state.tier.requests.predictor?.fetches.takeAll() ?? []) }
+    }
+    platform.origin.state.answer(sent.map(\.fetches), in: window)
+    for cache in platform.middle { cache.state.tier.predictedLiveCache?.segments.reach(window.upperBound) }
+  }
+
+  private func runExactly(_ window: Range<SimTime>) {
+    let (start, end) = (window.lowerBound, window.upperBound)
+    exactTime += end - start
+    for cache in platform.middle { cache.state.beginExactWindow(at: start) }
+    platform.origin.state.beginExactWindow(at: start)
+    // A cache fails or returns at a boundary only. That must happen before the sites begin to read it.
+    for tier in tiers { tier.run(before: start + .nanoseconds(1)) }
+    sites.each(jobs: options.jobs) { site in
+      site.run(before: end)
+      site.state.takeIn(before: end)
+      site.state.beginExactWindow(at: start, mode: .exactPlatform)
+    }
+    let running: [any PlatformPartition] = sites + tiers
+    platform.partitions.exchange(from: running, after: end - start, sparing: running.count)
+    _ = platform.partitions.run(
+      running, until: end, lookahead: platform.scenario.lookahead, jobs: options.jobs, delay: end - start,
+      sparing: running.count)
+    sites.each(jobs: options.jobs) { site in
+      site.state.endExactWindow(at: end)
+      site.state.runVisits(in: window, options.phases)
+    }
+    for cache in platform.middle { cache.state.endExactWindow(at: end) }
+    platform.origin.state.endExactWindow(at: end)
+    platform.handover?.handOver()
+    platform.handover?.settle(at: end)
+  }
+
+  // MARK: - Commit
+
+  private func commit(_ window: Range<SimTime>) {
+    for site in sites { site.state.audience.countCarriedBytes(at: window.upperBound) }
+    let logs = sites.map { $0.state.requests.takeLog() }
+    platform.recording?.append(logs)
+    let upstreamLogs = platform.middle.map { $0.state.tier.requests.predictor?.log.takeAll() ?? [] }
+    platform.caches.commit(logs, upstreamLogs: upstreamLogs, until: window.upperBound, jobs: options.jobs)
+    platform.caches.countAtOrigin(platform.origin.state.tier.requests.log.takeAll())
+    platform.origin.state.tier.requests.counted = platform.caches.originTally
+    for site in sites { site.state.audience.observer.export?.commit() }
+    audit.update(sites: sites, middle: platform.middle, origin: platform.origin, mode: mode)
+  }
+
+  private func obstacle(after window: Range<SimTime>, end: SimTime) -> AheadObstacle? {
+    if platform.origin.state.isCrowded || platform.middle.contains(where: { $0.state.isCrowded })
+      || hasVisits && upstreamUtilisation > Self.fullWithVisitsFrom
+    {
+      return .fullLink(from: window.lowerBound)
+    }
+    if let most = options.mostExactTime, exactTime > most, let first = options.fullLinks.min() {
+      return .fullLink(from: first)
+    }
+    let progress = window.upperBound.sinceStart / end.sinceStart
+    return audit.obstacle(tolerance: options.tolerance, progress: progress)
+      ?? (servicesFail(progress: progress) ? .failingServices : nil)
+  }
+
+  /// Whether the services fail so often that it matters that players' writes come a window late.
+  ///
+  /// Healthy services do not mind, but in overloaded ones the load decides who is served. Only a platform whose sites they
+  /// all see is small enough to run exactly instead.
+  private func servicesFail(progress: Double) -> Bool {
+    guard backEndSites.count == platform.sites.count, backEndSites.contains(where: { $0.state.callers == nil }),
+      let counters = platform.components.lazy.compactMap({ $0 as? ServicesPartition }).first?.state.counters
+    else { return false }
+    func areMany(_ failed: Int64, of all: Int64) -> Bool {
+      Double(failed) > max(PredictionAudit.harmless, options.tolerance * Double(all) / progress)
+    }
+    let failed = counters.failed.reduce(counters.positionsMissed, +)
+    // Only the viewer knows of an answer that comes too late.
+    let viewers = sites.map { $0.state.audience.observer.totals }
+    let unanswered = viewers.reduce(0) { $0 + $1.serviceRetries + $1.lostToServices }
+    return areMany(failed, of: counters.served.reduce(failed, +))
+      || areMany(unanswered, of: viewers.reduce(0) { $0 + $1.arrivals })
+  }
+}
+
+extension Array {
+  /// Returns all elements and leaves none, but room for as many again.
+  mutating func takeAll() -> [Element] {
+    var taken = [Element]()
+    taken.reserveCapacity(count + count / 8)
+    Swift.swap(&taken, &self)
+    return taken
+  }
+}

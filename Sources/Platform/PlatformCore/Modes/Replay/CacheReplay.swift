@@ -1,0 +1,127 @@
+import CDNModel
+import Scenarios
+import SimEngine
+
+/// Where the request logs of a replay come from: visits, or the recording of a played run.
+protocol RequestSource: AnyObject {
+  /// The next moment at which a step has to end.
+  func nextChange(after time: SimTime) -> SimTime
+  /// The log of each edge cache in the next step.
+  ///
+  /// - Parameter otherWork: tasks for the same threads, all of which have ended on return.
+  func logs(in step: Range<SimTime>, jobs: Int, beside otherWork: [() -> Void]) -> [[LoggedRequest]]
+}
+
+/// Passes request logs through the caches of some configurations; the history, cache runs and shadows all use it.
+final class CacheReplay: @unchecked Sendable {
+  enum Fetches {
+    /// A missed segment is stored at once, so no request is coalesced.
+    case instant
+    /// It is stored when it would arrive, as in a played run.
+    case timed
+  }
+
+  let hierarchies: [CacheHierarchy]
+  private(set) var now: SimTime
+  /// The periods in which nothing can be fetched from the origin; requests that no cache can answer then fail.
+  var originDowntimes: [Range<SimTime>] = []
+  /// For each hierarchy a ledger of each cache, once `observe` has been called.
+  private(set) var ledgers: [[CacheLedger]] = []
+
+  /// Called in each step when its logs are known, and the caches have not consumed them yet.
+  var beforeCommit: (() -> Void)?
+
+  private let source: any RequestSource
+  private let longestStep: SimDuration
+  private let fetches: Fetches
+  private let jobs: Int
+
+  init(
+    _ source: any RequestSource, through hierarchies: [CacheHierarchy], from start: SimTime, longestStep: SimDuration,
+    fetches: Fetches, jobs: Int
+  ) {
+    self.source = source
+    self.hierarchies = hierarchies
+    self.longestStep = longestStep
+    self.fetches = fetches
+    self.jobs = jobs
+    now = start
+  }
+
+  /// Counts the traffic of all caches in some windows, which begin now.
+  func observe(in windows: CacheRunWindows) {
+    ledgers = hierarchies.map { $0.all.map { CacheLedger($0, windows) } }
+  }
+
+  /// Takes all counters of the observed caches, and checks their invariants.
+  func snapshot() { for ledger in ledgers.joined() { ledger.snapshot(at: now) } }
+
+  /// Replays up to a time; returns `false` if `keepsGoing`, which is called after each step, stops it.
+  func advance(to end: SimTime, keepsGoing: () -> Bool) -> Bool { advance(through: [end], keepsGoing: keepsGoing) }
+
+  /// The same through some times in ascending order, at each of which a step ends.
+  func advance(through ends: [SimTime], keepsGoing: () -> Bool) -> Bool {
+    var ends = ends[...]
+    // A single regional cache has work for one thread only, so the others draw the next step meanwhile.
+    var upperTiers: [() -> Void] = []
+    defer { upperTiers.each(jobs: jobs) { $0() } }
+    while let end = ends.first {
+      guard now < end else {
+        ends.removeFirst()
+        continue
+      }
+      let changes = originDowntimes.flatMap { [$0.lowerBound, $0.upperBound] }.filter { $0 > now }
+      let limit = min(end, now + longestStep, source.nextChange(after: now), hierarchies[0].nextFault(after: now))
+      let step = now..<changes.reduce(limit, min)
+      let logs = source.logs(in: step, jobs: jobs, beside: upperTiers.takeAll())
+      let caches = hierarchies.flatMap(\.all)
+      if now < .zero {
+        // Schedules belong to the run.
+        caches.filter { $0.nextFillTime < step.upperBound }.each(jobs: jobs) { $0.fill(before: step.upperBound) }
+      } else {
+        for cache in caches { cache.applyChanges(before: step.upperBound) }
+      }
+      beforeCommit?()
+      if hierarchies.count == 1, hierarchies[0].regionalNumbers.count <= 1 {
+        upperTiers = [commitEdges(logs, to: 0, in: step)]
+      } else {
+        Array(hierarchies.indices).each(jobs: jobs) { commitEdges(logs, to: $0, in: step)() }
+      }
+      now = step.upperBound
+      guard keepsGoing() else { return false }
+    }
+    return true
+  }
+
+  /// Returns the rest of the commit.
+  private func commitEdges(_ logs: [[LoggedRequest]], to number: Int, in step: Range<SimTime>) -> () -> Void {
+    let hierarchy = hierarchies[number]
+    let ledgers = ledgers.isEmpty ? [] : ledgers[number]
+    var logs = logs
+    if originDowntimes.contains(where: { $0.contains(step.lowerBound) }) {
+      for (index, log) in logs.enumerated() {
+        logs[index] = log.filter { $0.kind != .demand || hierarchy.edges[index].servesWithoutOrigin($0.key, at: $0.at) }
+        if !ledgers.isEmpty { ledgers[index].note(serving: logs[index], of: log, in: step) }
+      }
+    }
+    return hierarchy.commitEdges(
+      logs, until: fetches == .timed ? step.upperBound : nil, jobs: max(1, jobs / hierarchies.count)
+    ) {
+      index, upstream in
+      if !ledgers.isEmpty { ledgers[index].note(upstream, in: step) }
+    }
+  }
+}
+
+extension CacheContent {
+  /// Whether this cache or one above it has a copy that it may serve while the origin cannot be reached.
+  fileprivate func servesWithoutOrigin(_ key: SegmentKey, at now: SimTime) -> Bool {
+    isUp(serverOf: key) && (CacheSource(peek(key, standIn: key, at: now)).isLocal || servesOnError(key, at: now))
+      || parent?.servesWithoutOrigin(key, at: now) == true
+  }
+
+  /// The bytes of the segments that a log requests.
+  func requestedBytes(in log: [LoggedRequest]) -> Double {
+    Double(log.reduce(0) { $1.kind == .demand ? $0 + bytes(of: $1.key) : $0 })
+  }
+}

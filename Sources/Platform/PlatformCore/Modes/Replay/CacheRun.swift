@@ -1,0 +1,138 @@
+package import CDNModel
+package import NetModel
+package import Scenarios
+import SimEngine
+
+/// Runs scenarios with `"fidelity": "caches"`: nobody is played, and all sessions reach the caches as visits.
+///
+///     visits --routing--> edge caches --misses and fills--> regional cache --> shield --> origin
+///
+/// This is the history of other runs, observed window by window. Configurations that differ in cache settings only share
+/// the visits, and each has the results that it would have alone.
+package struct CacheRun {
+  private let scenarios: [Scenario]
+  let world: WorldPlan
+  let batches: CacheBatches
+  private let bounds: EdgeBounds?
+  /// Gets the CPU time of the visits.
+  var phases: PhaseTimes?
+
+  /// A fill counts from the start of the step in which it arrives, so steps are short.
+  private static let longestStep = SimDuration.seconds(900)
+
+  /// - Parameter scenarios: they differ in cache settings only, and have one sampling rate.
+  /// - Throws: `PolicyFailure` where a policy cannot work with its disk.
+  package init(
+    _ scenarios: [Scenario], pattern: SegmentPattern, edgeTrace: CapacityTrace?, identity: RunIdentity,
+    addsBounds: Bool = false
+  ) throws(PolicyFailure) {
+    let modelled = scenarios.map(\.withoutOmissions)
+    let catalog = Catalog.shared(scenario: modelled[0], pattern: pattern, identity: identity)
+    world = WorldPlan(
+      scenario: modelled[0], scale: PlatformScale(scenario: modelled[0]), catalog: catalog, pattern: pattern,
+      identity: identity, edgeTrace: edgeTrace)
+    self.scenarios = scenarios
+    batches = try CacheBatches(modelled, in: world)
+    bounds = addsBounds ? EdgeBounds(modelled, in: world, sample: batches.plans[0].sample) : nil
+    for plan in batches.plans {
+      precondition(plan.sample.rate == batches.plans[0].sample.rate, "a comparison has one sampling rate")
+      let (cdn, load) = (plan.scenario.cdn, CacheLoad(sampleRate: plan.sample.rate, objectCount: 0))
+      let edges = (0..<min(world.scale.keptSites, max(1, cdn.edge.listed.count))).map { cdn.edge.cache(ofSite: $0) }
+      for cache in edges + [cdn.regional?.tier.cache, cdn.shield?.cache] {
+        _ = try cache?.makeCache(for: load, seed: 0)
+      }
+    }
+  }
+
+  var catalog: Catalog { world.catalog }
+  /// For each scenario, after the run; empty unless bounds were asked for.
+  package var boundMisses: [BoundMisses] { bounds?.misses ?? [] }
+  /// The failure of a plug-in in the first scenario.
+  var pluginFailure: PolicyFailure? { batches.plans[0].pluginFailure.value }
+
+  /// The record of each scenario; `nil` if the run was stopped.
+  ///
+  /// - Parameter keepsGoing: told the share of the work that is done.
+  package func run(jobs: Int, keepsGoing: (Double) -> Bool) -> [RunRecord]? {
+    guard let found = traffic(jobs: jobs, keepsGoing: keepsGoing) else { return nil }
+    var records = found.indices.map { record(of: $0, found[$0]) }
+    do {
+      let days = try BilledDays.of(
+        batches.plans.map(\.scenario), histories: batches.plans.map(\.historyTraffic), in: world, jobs: jobs
+      ) { keepsGoing(1) }
+      for index in records.indices { records[index].billedDays = days[index] }
+    } catch {
+      for index in records.indices { records[index].pluginFailure = records[index].pluginFailure ?? error }
+    }
+    return keepsGoing(1) ? records : nil
+  }
+
+  /// The record of a run that was stopped; some of its sites have not begun, so nothing is observed.
+  var stoppedRecord: RunRecord {
+    let windows = CacheRunWindows(world.scenario, until: .zero + .nanoseconds(1))
+    let traffic = PlatformTraffic(world.scenario, world.visitPlan, windows: windows)
+    traffic.finish()
+    return record(of: 0, (traffic, nil))
+  }
+
+  private func record(of number: Int, _ found: Findings) -> RunRecord {
+    var record = CacheRunRecord(world: world, traffic: found.traffic).record(sampling: found.sampling)
+    record.omissions = scenarios[number].omissions
+    record.pluginFailure = batches.plans[number].pluginFailure.value
+    return record
+  }
+
+  typealias Findings = (traffic: PlatformTraffic, sampling: SamplingRecord?)
+
+  /// The traffic of each scenario; `nil` if the run was stopped.
+  ///
+  /// - Parameter skipsEqualGroups: whether equal groups of sites copy the traffic of the first, as they do in the history.
+  func traffic(skipsEqualGroups: Bool = false, jobs: Int, keepsGoing: (Double) -> Bool) -> [Findings]? {
+    let windows = CacheRunWindows(world.scenario, until: .zero + world.scenario.duration)
+    var found: [Findings] = batches.plans.map { (PlatformTraffic($0.scenario, world.visitPlan, windows: windows), nil) }
+    let isComplete = try? batches.forEach(skipsEqualGroups: skipsEqualGroups, jobs: jobs, keepsGoing: keepsGoing) {
+      batch in
+      run(batch, windows, into: &found, jobs: jobs, keepsGoing: keepsGoing)
+    }
+    guard let isComplete else { preconditionFailure("the caches were checked") }
+    guard isComplete else { return nil }
+    for (traffic, _) in found { traffic.finish() }
+    return found
+  }
+
+  /// The replay of some visits from the start of the run.
+  func replay(_ visits: RoutedVisits, through hierarchies: [CacheHierarchy], jobs: Int) -> CacheReplay {
+    let replay = CacheReplay(
+      visits, through: hierarchies, from: .zero, longestStep: Self.longestStep, fetches: .instant, jobs: jobs)
+    replay.originDowntimes = world.scenario.originDowntimes
+    return replay
+  }
+
+  private func run(
+    _ batch: CacheBatches.Batch, _ windows: CacheRunWindows, into found: inout [Findings], jobs: Int,
+    keepsGoing: (Double) -> Bool
+  ) -> Bool {
+    let sites = batch.hierarchies[0].sites
+    let bounded = batch.configurations.contains(0) ? bounds?.begin(sites: sites, jobs: jobs) ?? [] : []
+    let visits = RoutedVisits(world.visitPlan, for: batch.hierarchies, windows: windows, isHistory: false)
+    visits.phases = phases
+    let replay = replay(visits, through: batch.hierarchies, jobs: jobs)
+    replay.observe(in: windows)
+    for span in windows.spans {
+      let isReached = replay.advance(through: Array(windows.ends[span])) {
+        if !bounded.isEmpty { Array(zip(bounded, visits.served)).each(jobs: jobs) { $0.consume($1) } }
+        return keepsGoing(batch.progress(replay.now.sinceStart / world.scenario.duration))
+      }
+      guard isReached else { return false }
+      replay.snapshot()
+    }
+    bounds?.end(bounded)
+    for (index, number) in batch.configurations.enumerated() {
+      found[number].traffic.add(sites: sites, visits.totals, replay.ledgers[index])
+      if found[number].sampling?.add(batch.hierarchies[index], scenario: scenarios[number]) == nil {
+        found[number].sampling = SamplingRecord(batch.hierarchies[index], scenario: scenarios[number])
+      }
+    }
+    return true
+  }
+}

@@ -1,0 +1,59 @@
+import Scenarios
+import SimEngine
+
+/// The windows in which a replay of visits is observed; they do not depend on `output.interval`.
+///
+/// What is measured or billed has windows of five minutes, and the rest of a warm-up has hours. Only a few numbers are kept
+/// of each. All counters are kept at the *snapshots*: the end of each day, of the warm-up and of the run.
+struct CacheRunWindows: Sendable {
+  let start: SimTime
+  /// The time from which on windows have five minutes.
+  let detailedFrom: SimTime
+  /// The end of each window.
+  private(set) var ends: [SimTime] = []
+  /// The numbers of the windows that end with a snapshot.
+  private(set) var snapshots: [Int] = []
+
+  /// Those of a cache run.
+  init(_ scenario: Scenario, until end: SimTime) {
+    let cut = SimTime.zero + scenario.warmup
+    self.init(
+      .zero..<end, cut: cut, detailedFrom: min(cut, scenario.billedDaysOfRun?.lowerBound ?? scenario.firstEvent))
+  }
+
+  /// Those of the last days of a history.
+  init(lastDays days: Int) {
+    let start = SimTime.zero - .day * Int64(days)
+    self.init(start..<SimTime.zero, cut: start, detailedFrom: start)
+  }
+
+  private init(_ period: Range<SimTime>, cut: SimTime, detailedFrom: SimTime) {
+    self.detailedFrom = detailedFrom
+    start = period.lowerBound
+    var time = start
+    while time < period.upperBound {
+      let snapshot = min(period.upperBound, time.next(.day), time < cut ? cut : period.upperBound)
+      let hour = time.next(.seconds(3_600))
+      time = min(snapshot, hour <= detailedFrom ? hour : time.next(TrafficAccounts.interval))
+      if time == snapshot { snapshots.append(ends.count) }
+      ends.append(time)
+    }
+  }
+
+  subscript(window: Int) -> Range<SimTime> { (window == 0 ? start : ends[window - 1])..<ends[window] }
+
+  /// The number of the window that contains a time.
+  func index(at time: SimTime) -> Int? {
+    let index = ends.partitioningIndex { $0 > time }
+    return time >= start && index < ends.count ? index : nil
+  }
+
+  /// The windows from each snapshot to the next.
+  var spans: [Range<Int>] { zip([-1] + snapshots, snapshots).map { $0 + 1..<$1 + 1 } }
+
+  /// The bytes that a link can carry in each window.
+  func possibleBytes(of course: CapacitySchedule) -> [Double] {
+    var course = course
+    return ends.indices.map { course.possibleBytes(in: self[$0]) }
+  }
+}

@@ -1,0 +1,200 @@
+import CDNModel
+import Scenarios
+import SimEngine
+
+/// The visits of some groups of sites, in the history or in a cache run, as the request logs of the sites that serve them.
+final class RoutedVisits: RequestSource, @unchecked Sendable {
+  /// What is known of one site without its cache, window by window.
+  struct Site: Sendable {
+    /// What its own viewers request, and what it serves to anyone.
+    var demand: [VisitTotals]
+    var served: [VisitTotals]
+    /// What overflows to each provider.
+    var offloaded: [Int: [VisitTotals]] = [:]
+    /// What `cdn.hot_titles` sends to each provider; it is no part of `demand`.
+    var routedByTitle: [Int: [VisitTotals]] = [:]
+    var titles = RankedPlays()
+    var possibleBytes: [Double]
+    /// The time that its viewers watch in the measured period.
+    var measuredNs: Int128 = 0
+    /// The segments that they get in that period, and the sum of their opinion scores.
+    var measuredSegments = 0.0
+    var measuredScores = 0.0
+
+    init(windows: Int) {
+      demand = Array(repeating: VisitTotals(), count: windows)
+      served = demand
+      possibleBytes = Array(repeating: 0, count: windows)
+    }
+  }
+
+  /// Viewers who get no response for this long have left.
+  private static let patience = SimDuration.seconds(60)
+
+  private(set) var totals: [Site]
+  /// What each site's own viewers requested in the last step, and the logs that this was divided into.
+  private(set) var requested: [VisitLog] = []
+  private(set) var served: [[LoggedRequest]] = []
+
+  /// Gets the CPU time of the visits.
+  var phases: PhaseTimes?
+  private let plan: VisitPlan
+  private let sites: [Int]
+  private let positions: [Int: Int]
+  private let groups: [[Int]]
+  private let windows: CacheRunWindows
+  private let sample: SegmentSample
+  private let isHistory: Bool
+  private let withSessions: Bool
+  /// The sites whose visits are drawn, their streams, and the number of each site's stream.
+  private let drawn: [Int]
+  private var streams: [VisitStream] = []
+  private let streamOfSite: [Int]
+  private var links: [CapacitySchedule]
+  private var strandedFor: [SimDuration]
+
+  /// - Parameters:
+  ///   - hierarchies: the caches of the same sites in some configurations.
+  ///   - windows: those in which totals are kept.
+  init(_ plan: VisitPlan, for hierarchies: [CacheHierarchy], windows: CacheRunWindows, isHistory: Bool) {
+    let sites = hierarchies[0].sites
+    let positions = Dictionary(uniqueKeysWithValues: zip(sites, sites.indices))
+    let sources = sites.map { isHistory ? plan.groups.twins[$0] : $0 }
+    // The largest first, so that the threads end together.
+    let shares = plan.topology.shares
+    let drawn: [Int] = Set(sources).sorted { (shares[$1], $0) < (shares[$0], $1) }
+    let streamOfSource = Dictionary(uniqueKeysWithValues: zip(drawn, drawn.indices))
+    self.plan = plan
+    self.sites = sites
+    self.positions = positions
+    self.windows = windows
+    self.isHistory = isHistory
+    self.drawn = drawn
+    groups = plan.groups.all.map { $0.compactMap { positions[$0] } }.filter { !$0.isEmpty }
+    sample = hierarchies[0].edges[0].sample
+    withSessions = hierarchies.contains { isHistory ? $0.edges[0].servers.readsVideo : $0.edges[0].countsSessions }
+    streamOfSite = sources.compactMap { streamOfSource[$0] }
+    links = plan.links(of: sites, inHistory: isHistory)
+    strandedFor = drawn.map { _ in .zero }
+    totals = Array(repeating: Site(windows: windows.ends.count), count: sites.count)
+  }
+
+  func nextChange(after time: SimTime) -> SimTime { plan.routing.nextChange(after: time) }
+
+  func logs(in step: Range<SimTime>, jobs: Int, beside otherWork: [() -> Void] = []) -> [[LoggedRequest]] {
+    var ends = [step.upperBound]
+    if plan.routing.followsLoad
+      || windows.index(at: step.lowerBound).map({ windows.ends[$0] < step.upperBound }) == true
+    {
+      ends = step.ends(every: TrafficAccounts.interval)
+    }
+    let lost = plan.routing.lostPlaces(at: step.lowerBound)
+    served = sites.map { _ in [] }
+    draw(step, ends: ends, without: lost, jobs: jobs, beside: otherWork)
+    var routes = sites.map { _ in [VisitRouting.Route]() }
+    for (number, end) in ends.enumerated() {
+      let period = (number == 0 ? step.lowerBound : ends[number - 1])..<end
+      for group in groups { route(group, in: period, number: number, without: lost, into: &routes) }
+    }
+    // Logs that stay whole are not worth starting threads for.
+    let isDivided = routes.contains { $0.contains { $0.count > 1 } }
+    let parts = ReplicationPool.map(count: sites.count, jobs: isDivided ? jobs : 1) { [routes, requested] in
+      requested[$0].divided(by: routes[$0])
+    }
+    for (index, parts) in parts.enumerated() {
+      totals[index].titles.add(requested[index].titles)
+      totals[index].measuredNs += requested[index].measuredNs
+      for (representation, count) in requested[index].measuredSegments.enumerated() {
+        totals[index].measuredSegments += Double(count)
+        totals[index].measuredScores += Double(count) * plan.model.profile.catalog.score(of: representation)
+      }
+      for place in parts.keys.sorted() {
+        guard let position = positions[place], let part = parts[place] else { continue }
+        let isFirst = served[position].isEmpty
+        served[position] = isFirst ? part : served[position] + part
+        if !isFirst { served[position].sortByTime() }
+      }
+    }
+    return served
+  }
+
+  private func draw(
+    _ step: Range<SimTime>, ends: [SimTime], without lost: Set<Int>, jobs: Int, beside otherWork: [() -> Void]
+  ) {
+    let isStranded = drawn.map { plan.routing.isStranded($0, without: lost) }
+    var empty = VisitLog(from: step.lowerBound, ends: ends, sample, withSessions: withSessions)
+    empty.firstPremiere = plan.model.profile.catalog.regularCount
+    empty.measured = SimTime.zero + plan.scenario.warmup..<SimTime.zero + plan.scenario.duration
+    if !isHistory {
+      empty.titles = RankedPlays(plan.ranks)
+      empty.measuredSegments = Array(repeating: 0, count: plan.model.profile.catalog.representationCount)
+    }
+    requested = []
+    nonisolated(unsafe) let otherWork = otherWork
+    let results = ReplicationPool.map(count: otherWork.count + drawn.count, jobs: jobs) {
+      [self, empty] task -> (stream: VisitStream, log: VisitLog)? in
+      guard task >= otherWork.count else {
+        otherWork[task]()
+        return nil
+      }
+      let index = task - otherWork.count
+      var log = empty
+      let site = drawn[index]
+      log.isStranded = isStranded[index]
+      if !lost.isEmpty {
+        log.failedSides = TitleSide.allCases.filter {
+          plan.titleRouting?.provider(of: $0, site: site).map(lost.contains) == true
+        }
+      }
+      let stream =
+        !streams.isEmpty
+        ? streams[index] : isHistory ? plan.historyVisits(ofSite: site) : plan.runVisits(ofSite: site, &log)
+      if let phases { phases.measureOnThisThread(.visits) { log.read(stream) } } else { log.read(stream) }
+      return (stream: stream, log: log)
+    }.compactMap(\.self)
+    streams = results.map(\.stream)
+    requested = streamOfSite.map { results[$0].log }
+    for index in drawn.indices {
+      strandedFor[index] = isStranded[index] ? strandedFor[index] + (step.upperBound - step.lowerBound) : .zero
+      if strandedFor[index] >= Self.patience { streams[index].endVisits() }
+    }
+  }
+
+  /// Routes one group in one period of a step, and adds to its totals.
+  private func route(
+    _ group: [Int], in period: Range<SimTime>, number: Int, without lost: Set<Int>,
+    into routes: inout [[VisitRouting.Route]]
+  ) {
+    let offset = isHistory ? plan.scenario.cdn.history : .zero
+    var loads = [SiteLoad?](repeating: nil, count: plan.topology.sites.count)
+    for index in group {
+      loads[sites[index]] = SiteLoad(
+        rate: Double(requested[index].totals[number].deliveredBytes) * plan.topology.wireFactor,
+        capacity: links[index].possibleBytes(in: period.lowerBound + offset..<period.upperBound + offset))
+    }
+    let found = plan.routing.routes(loads, without: lost)
+    for index in group { routes[index].append(found[sites[index]]) }
+    guard let window = windows.index(at: period.lowerBound) else { return }
+    for index in group {
+      let own = requested[index].totals[number]
+      totals[index].demand[window].add(own)
+      totals[index].possibleBytes[window] += loads[sites[index]]?.capacity ?? 0
+      if let titles = plan.titleRouting {
+        for side in TitleSide.allCases {
+          guard let provider = titles.provider(of: side, site: sites[index]) else { continue }
+          let sent = requested[index].totals(of: side, in: number)
+          totals[index].demand[window].arrivals += sent.arrivals
+          totals[index].routedByTitle[provider, default: windows.ends.map { _ in VisitTotals() }][window].add(sent)
+        }
+      }
+      for (place, share) in found[sites[index]] {
+        if let position = positions[place] {
+          totals[position].served[window].add(own, times: share)
+        } else {
+          totals[index].offloaded[place, default: windows.ends.map { _ in VisitTotals() }][window].add(
+            own, times: share)
+        }
+      }
+    }
+  }
+}

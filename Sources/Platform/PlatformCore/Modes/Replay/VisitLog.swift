@@ -1,0 +1,144 @@
+import CDNModel
+import Scenarios
+import SimEngine
+
+/// What some visits have requested in a period.
+struct VisitTotals: Sendable {
+  var arrivals = 0.0
+  var all = Transfers()
+  /// Without premieres, which a cache misses only once however many viewers they have.
+  var regularBytes: Int64 = 0
+  /// Without abandoned downloads.
+  var deliveredBytes: Int64 = 0
+
+  mutating func add(_ other: VisitTotals, times share: Double = 1) {
+    arrivals += other.arrivals * share
+    all.add(other.all * share)
+    regularBytes += Int64(Double(other.regularBytes) * share)
+    deliveredBytes += Int64(Double(other.deliveredBytes) * share)
+  }
+}
+
+/// The requests of one site's visits in one step of a replay: the log of the sampled ones, and the totals of all.
+struct VisitLog: VisitSink, Sendable {
+  var entries: [LoggedRequest] = []
+  /// For each period of the step: what goes to the edge.
+  var totals: ArraySlice<VisitTotals> { allTotals[..<ends.count] }
+  /// The sides whose provider has failed, so that their sessions go to the edge too.
+  var failedSides: [TitleSide] = []
+  /// Whether the sessions that go to the edge are served nowhere.
+  var isStranded = false
+  var titles = RankedPlays()
+  /// The period in which watch time is counted, and that time.
+  var measured = SimTime.zero..<SimTime.zero
+  private(set) var measuredNs: Int128 = 0
+  /// The segments that were delivered in that period, by representation; empty if they are not counted.
+  var measuredSegments: [Int] = []
+  /// The number of the first title that is a premiere.
+  var firstPremiere = Int.max
+
+  /// The periods of the edge, then those of each side's provider.
+  private var allTotals: [VisitTotals]
+  private var hotSets: HotSets?
+  private let sample: SegmentSample
+  private let start: SimTime
+  private let ends: [SimTime]
+  /// `nil` if no cache counts sessions.
+  private var starts: [LoggedRequest]?
+
+  /// - Parameter ends: those of the periods of the step; all but the last are five minutes apart.
+  init(from start: SimTime, ends: [SimTime], _ sample: SegmentSample, withSessions: Bool) {
+    self.start = start
+    self.ends = ends
+    self.sample = sample
+    starts = withSessions ? [] : nil
+    allTotals = Array(repeating: VisitTotals(), count: ends.count * (1 + TitleSide.allCases.count))
+  }
+
+  /// What goes to the provider of a side in a period.
+  func totals(of side: TitleSide, in period: Int) -> VisitTotals {
+    allTotals[(1 + side.rawValue) * ends.count + period]
+  }
+
+  /// Where the totals of a run begin in `allTotals`; 0 for the edge.
+  @inline(__always)
+  private mutating func offset(of side: TitleSide?) -> Int {
+    guard let side, !failedSides.contains(side) else { return 0 }
+    return (1 + side.rawValue) * ends.count
+  }
+
+  /// Takes the requests up to the end of the step, and puts them in time order.
+  mutating func read(_ visits: VisitStream) {
+    hotSets = visits.hotSets
+    visits.advance(to: ends[ends.count - 1], &self)
+    entries.sortByTime(adding: starts.take() ?? [])
+  }
+
+  @inline(__always)
+  func period(at time: SimTime) -> Int {
+    time < ends[0]
+      ? 0 : min(ends.count - 1, 1 + Int((time - ends[0]).nanoseconds / TrafficAccounts.interval.nanoseconds))
+  }
+
+  mutating func session(_ plan: SessionPlan, from arrival: SimTime, to end: SimTime, firstRun: VisitRun?) {
+    let offset = offset(of: firstRun?.sideOffEdge)
+    if arrival >= .zero { allTotals[offset + period(at: arrival)].arrivals += 1 }
+    if measured.contains(arrival) { titles.countPlay(of: plan.title, side: hotSets?.side(of: plan.title, at: arrival)) }
+    guard let firstRun, offset > 0 || !isStranded else { return }
+    measuredNs += Int128(max(0, (min(end, measured.upperBound) - max(arrival, measured.lowerBound)).nanoseconds))
+    guard offset == 0 else { return }
+    starts?.append(LoggedRequest(firstRun.next, .sessionStart, at: max(start, arrival)))
+  }
+
+  @inline(__always)
+  mutating func request(_ count: Int, of run: inout VisitRun) {
+    let offset = offset(of: run.sideOffEdge)
+    if offset == 0 {
+      sample.forEach(from: run.next, count: count, entersFile: run.entersFile) { key, position in
+        entries.append(LoggedRequest(key, at: run.time(ofSegment: position)))
+      }
+      if let file = run.audioFile {
+        sample.forEach(from: run.next.inFile(file), count: count, entersFile: false) { key, position in
+          entries.append(LoggedRequest(key, at: run.time(ofSegment: position)))
+        }
+      }
+    }
+    if !measuredSegments.isEmpty, measured.contains(run.time(ofSegment: 0)), offset > 0 || !isStranded {
+      titles.count(bytes: Int64(run.segmentBytes) * Int64(count), of: run.next.title)
+      if !run.isAbandoned { measuredSegments[run.next.representation] += count }
+    }
+    var period = period(at: run.time(ofSegment: 0))
+    var counted = 0
+    while counted < count {
+      let reached = period == ends.count - 1 ? count : min(count, run.count(before: ends[period]))
+      let bytes = Int64(run.segmentBytes) * Int64(reached - counted)
+      let segments = Int64(reached - counted)
+      allTotals[offset + period].all.add(
+        Transfers(segments: segments, bytes: bytes, audioSegments: run.audioFile == nil ? 0 : segments))
+      if run.next.title < firstPremiere { allTotals[offset + period].regularBytes += bytes }
+      if !run.isAbandoned { allTotals[offset + period].deliveredBytes += bytes }
+      counted = reached
+      period += 1
+    }
+    run.advance(by: count)
+  }
+
+  /// Divides the entries among the places of each period's route.
+  ///
+  /// Each request has its own draw: a cache counts how often a segment is wanted, not by whom.
+  func divided(by routes: [VisitRouting.Route]) -> [Int: [LoggedRequest]] {
+    if let only = routes[0].first, routes.allSatisfy({ $0.count == 1 && $0[0] == (only.place, 1) }) {
+      return [only.place: entries]
+    }
+    var parts: [Int: [LoggedRequest]] = [:]
+    for entry in entries {
+      let bits = StreamKey.mixed(StreamKey.mixed(entry.key.rawValue) ^ UInt64(bitPattern: entry.at.nanoseconds))
+      var draw = Double(bits >> 11) * 0x1p-53
+      for (place, share) in routes[period(at: entry.at)] where draw >= 0 {
+        if draw < share { parts[place, default: []].append(entry) }
+        draw -= share
+      }
+    }
+    return parts
+  }
+}

@@ -1,0 +1,289 @@
+import CDNModel
+import NetModel
+import PlayerModel
+import Scenarios
+import SimEngine
+
+/// One edge site: its viewers with the link that they share, the cache behind it, and the way in.
+///
+///     entrance --> [audience: viewers, players, edge link] --request--> [cache node] --ask--> outbox ~~> tier above
+///                             ^--------------- serve ---------------------'   ^---- answered <~~---'
+///
+/// Within a window nothing in here depends on another site: what sites know of each other (where viewers are sent, how
+/// start-ups went) changes at its border. Messages leave through the outbox and come in through `receive`, no sooner than
+/// the backhaul latency after they were sent.
+typealias EdgeSite = StatePartition<EdgeSiteState>
+
+/// The site's state: its parts, and who hears of what.
+///
+/// Each part is a value of its own that can be driven without a site; this one dispatches. What happens to a viewer
+/// besides watching is told in EdgeSite+Journey.swift; outages, pauses and running ahead have files of their own too, which
+/// together is more than elsewhere.
+struct EdgeSiteState: PartitionState {
+  let index: Int
+  /// What tables call it.
+  private let name: String
+  var audience: SiteAudience
+  var requests: EdgeRequests
+  var node: CacheFetcher { requests.node }
+  /// Requests for live segments.
+  var liveTally = CacheTally()
+  /// The cache at each snapshot.
+  private var observations: [CacheObservation] = []
+  var arrivals: Arrivals
+  /// The sessions that are not played; `nil` where all are.
+  private(set) var visits: SiteVisits?
+  /// The load of such a site on the services; `nil` if they do not see it.
+  private(set) var callers: ServiceCallers?
+  /// Set while the services run.
+  ///
+  /// The site's own clock waits, because its players copy the start-ups of the whole window.
+  var runsCallersOnly = false
+  /// Next episodes that are not in the queue yet, and those that are.
+  var unscheduledEpisodes: [NextEpisode] = []
+  var scheduledEpisodes = Slab<NextEpisode>()
+  /// The way in: services, cluster, and a title that is not there yet.
+  var sessionSetup: SessionSetup
+  /// How viewers jump; `nil` where nobody does.
+  let jumps: SeekModel?
+  let steering: Steering
+  /// Whether the site does not respond.
+  var isLost = false
+  /// `nil` in exact mode.
+  var windows: SiteWindows?
+  private let observation: ObservationSchedule
+  var outbox: Outbox
+  var record: EventRecord
+
+  init(
+    index: Int, name: String, scenario: Scenario, profile: PlayerProfile, node: CacheFetcher,
+    demand: [SiteDemand],
+    earlier: EarlierViewers?,
+    sessionSetup: SessionSetup, steering: Steering, capacitySchedule: CapacitySchedule, replays: FrameReplays,
+    run: RunIdentity
+  ) {
+    self.index = index
+    self.name = name
+    requests = EdgeRequests(node, scenario: scenario)
+    self.sessionSetup = sessionSetup
+    self.steering = steering
+    arrivals = Arrivals(demand, earlier: earlier, run: run)
+    jumps = SeekModel(scenario: scenario, site: index, run: run)
+    audience = SiteAudience(
+      profile: profile,
+      clock: LinkClock(capacitySchedule, caps: profile.lines.linkCaps, buffer: profile.edgeBuffer, backing: run.queue),
+      observer: SiteObserver(
+        site: index, profile: profile, servers: scenario.cdn.edge.cache(ofSite: index).servers, replays: replays,
+        runsAhead: scenario.runsFast), mode: scenario.runsFast ? .predicted : .exact)
+    if scenario.runsFast { windows = SiteWindows(capacitySchedule, backing: run.queue) }
+    observation = ObservationSchedule(scenario: scenario)
+    outbox = Outbox(of: PartitionIndex(index))
+    record = EventRecord("edge", named: "site \(index)", at: outbox.address, run: run)
+    audience.clock.followCourse(at: .zero, next: .linkChange)
+    scheduleCacheChanges()
+    for outage in steering.outages[index] {
+      audience.clock.queue.schedule(.siteFails, at: outage.lowerBound)
+      audience.clock.queue.schedule(.siteReturns, at: outage.upperBound)
+    }
+  }
+
+  /// The run begins: who came before it is there, and others come from now on.
+  mutating func open(playing sample: ViewerSample, model: VisitModel, ranks: PopularityRanks? = nil) {
+    audience.observer.titles = RankedPlays(ranks)
+    if sample.rate > 1 || sample.reasons.count <= ViewerSubsample.mostUnsampledSites {
+      audience.observer.subsamples = Array(repeating: ViewerSubsample(), count: ViewerSubsample.count)
+      audience.observer.subsamplesQuantiles = sample.rate > 1
+    }
+    if case let rate = sample.rate(ofSite: index), rate > 1 {
+      visits = SiteVisits(arrivals.demand, playedOneIn: rate, isPrefetched: node.prefetches, model: model)
+      callers = sessionSetup.delegateCalls(of: arrivals.demand, model: model)
+      arrivals.play(oneIn: rate)
+    }
+    node.cache.scheduleFill()
+    scheduleCacheChanges()
+    if let earlier = arrivals.takeEarlier() { letIn(earlier) }
+    for process in arrivals.all { scheduleArrival(process: process) }
+    audience.clock.queue.schedule(.snapshot, at: observation.next(after: .zero))
+  }
+
+  // MARK: - Time
+
+  mutating func nextEventTime() -> SimTime {
+    runsCallersOnly ? callers?.nextEventTime ?? .distantFuture : audience.clock.nextTime()
+  }
+
+  mutating func run(before limit: SimTime) {
+    if runsCallersOnly, let callers { return callers.run(before: limit, &outbox) }
+    record.windowBegins()
+    while let step = audience.clock.next(before: limit) { take(step) }
+
+  }
+
+  /// What happens, whoever's turn it is: the site's clock tells it, or the event list of a viewer who runs ahead.
+  @inline(__always)
+  mutating func take(_ step: LinkClock<SiteEvent>.Step) {
+    switch step {
+    case .completed(let slot, let now):
+      if !audience.awaitsLine(slot: slot, at: now) { windowSent(slot: slot, at: now) }
+      note(SiteEvent.sent(slot: slot), at: now)
+    case .event(let event, let now):
+      handle(event, at: now)
+      note(event.mark, at: now)
+    }
+  }
+
+  @inline(__always)
+  private mutating func windowSent(slot: UInt32, at now: SimTime) {
+    guard let transition = audience.windowSent(slot: slot, at: now) else { return }
+    node.finish(waiter: slot)
+    if case .started(let delay) = transition { playbackStarts(slot: slot, after: delay) }
+  }
+
+  private mutating func handle(_ event: SiteEvent, at now: SimTime) {
+    switch event {
+    case .arrival(let process): viewerArrives(process: Int(process), at: now)
+    case .nextEpisode(let number): episodeBegins(number, at: now)
+    case .lineSent(let viewer, let number):
+      guard isCurrent(viewer, request: number, .onLink), !audience.awaitsLine(slot: viewer.slot, at: now) else {
+        return
+      }
+      windowSent(slot: viewer.slot, at: now)
+    case .moved(let viewer): viewerComesOver(viewer, at: now)
+    case .request(let viewer, let number):
+      guard isCurrent(viewer, request: number), !audience.putsOff(firstRequestOf: viewer.slot, at: now) else { return }
+      requestReachesEdge(slot: viewer.slot, at: now)
+    case .retry(let viewer, let number): if isCurrent(viewer, request: number) { retry(slot: viewer.slot, at: now) }
+    case .firstByte(let viewer, let number):
+      if isCurrent(viewer, request: number, .atCache) { audience.serve(slot: viewer.slot, at: now) }
+    case .windowOpens(let viewer, let number):
+      if isCurrent(viewer, request: number, .onLink) { audience.release(slot: viewer.slot, at: now) }
+    case .progress(let viewer, let number):
+      guard isCurrent(viewer, request: number, .onLink) else { return }
+      if audience.checkProgress(slot: viewer.slot, at: now) { node.finish(waiter: viewer.slot) }
+    case .look(let viewer, let number):
+      guard audience.viewers.isPresent(viewer), audience.viewers.at(viewer.slot).pointee.patience.isDue(number) else {
+        return
+      }
+      if let ending = audience.look(slot: viewer.slot, at: now) { leave(slot: viewer.slot, ending, at: now) }
+    case .chunkComes(let viewer, let number):
+      if isCurrent(viewer, request: number, .atCache) { audience.sendChunk(slot: viewer.slot, at: now) }
+    case .lockExpires(let viewer, let number):
+      if isCurrent(viewer, request: number, .atCache) { lockExpires(slot: viewer.slot, at: now) }
+    case .jump(let viewer): if audience.viewers.isPresent(viewer) { viewerJumps(viewer, at: now) }
+
+    case .answered(let reply): answered(reply, at: now)
+    case .askAgain(let request):
+      guard audience.live?.asksAgain(request, at: now, &outbox) != true else { return }
+      requests.retry(request, at: now, &outbox)
+    case .cacheChanges(let change): changeCache(change, at: now)
+
+    case .servicesAnswer(let reply):
+      if let viewer = sessionSetup.answered(number: reply, &audience, at: now) {
+        leave(slot: viewer.slot, .leftAtStartup, at: now)
+      }
+    case .startIsOverdue(let reply): sessionSetup.isOverdue(number: reply, &audience, at: now)
+    case .servicesTimeOut(let viewer, let attempt):
+      if let viewer = sessionSetup.timedOut(viewer, attempt: attempt, &audience, at: now) {
+        leave(slot: viewer.slot, .leftAtStartup, at: now)
+      }
+    case .retryStart(let viewer, let attempt):
+      sessionSetup.retry(viewer, attempt: attempt, &audience, &outbox, at: now)
+    case .positionReply(let viewer, let isWrite, let isServed):
+      sessionSetup.positionReply(viewer, isWrite: isWrite, isServed: isServed, &audience, at: now)
+    case .positionIsDue(let viewer):
+      guard audience.viewers.isPresent(viewer) else { return }
+      let key = arrivals.positionKey(of: audience.viewers.at(viewer.slot).pointee.name, at: index)
+      sessionSetup.writePosition(of: viewer, key: key, &audience, &outbox, at: now)
+    case .released: sessionSetup.release(&audience, at: now)
+
+    case .linkChange:
+      audience.clock.followCourse(at: now, next: .linkChange)
+      windows?.capacityChanged(to: audience.clock.link.capacity)
+    case .siteFails: siteFails(at: now)
+    case .siteReturns: isLost = false
+    case .snapshot:
+      audience.clock.queue.schedule(.snapshot, at: observation.next(after: now))
+      takeSnapshot(at: now)
+      if observation.endsWarmup(now) {
+        audience.countPlayback(to: now)
+        audience.observer.endWarmup()
+        audience.live?.endWarmup()
+      }
+    }
+  }
+
+  /// Whether an event is about the request that a viewer has now, and that is where it should be.
+  private func isCurrent(_ viewer: ViewerRef, request number: UInt32, _ phase: Download.Phase = .asked) -> Bool {
+    guard audience.viewers.isPresent(viewer) else { return false }
+    let download = audience.viewers.at(viewer.slot).pointee.download
+    return download.number == number && download.phase == phase
+  }
+
+  // MARK: - Messages
+
+  mutating func receive(_ message: PlatformMessage) {
+    if callers?.receive(message) == true { return }
+    let event: SiteEvent
+    switch message.body {
+    case .answer(let reply): event = .answered(reply)
+    case .moved(let viewer): event = .moved(viewer)
+    case .sessionStarted(let reply): event = .servicesAnswer(reply: sessionSetup.keep(reply))
+    case .startOverdue(let reply): event = .startIsOverdue(reply: sessionSetup.keep(reply))
+    case .positionReply(let reply):
+      event = .positionReply(ViewerRef(token: reply.token), isWrite: reply.isWrite, isServed: reply.isServed)
+    default: preconditionFailure("nobody sends this to an edge site")
+    }
+    expect(event, at: message.at)
+  }
+
+  // MARK: - Observation
+
+  mutating func note(_ mark: EventMark, at now: SimTime) {
+    if record.note(mark, draws: arrivals.draws &+ sessionSetup.draws, at: now) { checkInvariants(at: now) }
+  }
+
+  private mutating func takeSnapshot(at now: SimTime) {
+    audience.observe(at: now)
+    var observation = requests.observe(at: now)
+    observation.live = liveTally
+    observations.append(observation)
+    visits?.snapshot(at: now)
+
+    audience.observer.totals.refused = node.counters.refused
+    audience.observer.totals.bypasses = node.upstream.bypasses + (audience.live?.upstream.bypasses ?? 0)
+    audience.observer.totals.staleOnError = node.counters.staleOnError
+    audience.observer.totals.fetchesGivenUp = node.counters.fetchesGivenUp
+    audience.snapshot(at: now)
+    checkInvariants(at: now)
+  }
+
+  // Seldom due: kept out of the loop over events, which would carry its copies of audience and node.
+  @inline(never)
+  private mutating func checkInvariants(at now: SimTime) {
+    audience.check(&record, at: now)
+    record.expectNone(node.contradiction, at: now)
+  }
+
+  /// Ends the observation: brings every viewer and total up to the end of the run.
+  mutating func finish(at end: SimTime) -> SiteResults {
+    audience.observe(at: end)
+    audience.countPlayback(to: end)
+    if audience.observer.snapshots.last?.at != end { takeSnapshot(at: end) }
+    let observer = audience.endObservation(at: end)
+    if audience.isPredicting { audience.checkPlayers(&record, at: end) }
+    let sampling = SiteSampling(
+      rate: visits?.rate ?? 1, playedSessions: observer.totals.arrivals, subsamples: observer.subsamples,
+      exceededLink: visits?.exceededLink ?? false,
+      wasSteered: visits != nil && observer.totals.steeredAway + observer.totals.steeredHere > 0)
+    return SiteResults(
+      index: index, name: name, sampling: sampling,
+      snapshots: visits?.merged(into: observer.snapshots) ?? observer.snapshots, observations: observations,
+      startupDelays: observer.startupDelays,
+      downloadTimes: observer.downloadTimes.seconds, firstByteTimes: observer.firstByteTimes.seconds,
+      records: observer.sessions,
+      replays: observer.replays, requests: observer.requests.records,
+      violations: record.violations + observer.replays.contradictions.map { "site \(index): \($0)" },
+      fetchesInFlight: node.fetchesInFlight, repeatedTime: windows?.exactTime,
+      live: audience.live?.findings, titles: observer.titles)
+  }
+}

@@ -1,0 +1,155 @@
+import CDNModel
+import PlayerModel
+import SimEngine
+
+extension EdgeSiteState {
+  /// How long dash.js waits after a 404 for a segment; a tenth of it with low latency (`retryIntervals`,
+  /// `lowLatencyReductionFactor`).
+  private static let askAgainAfter = SimDuration.seconds(1)
+
+  /// A request for a live segment has reached the edge.
+  mutating func liveRequestReachesEdge(slot: UInt32, at now: SimTime, _ live: LiveEdge) {
+    askForManifests(at: now, live)
+    let viewer = audience.viewers.at(slot)
+    let isFurtherPart = live.liveViewers.at(slot).pointee.goesOn
+    if !isFurtherPart { live.liveViewers.at(slot).pointee.chunks = 0 }
+    let key = live.object(
+      of: viewer, slot: slot, in: live.programme.object(for: viewer, audience.profile.catalog), audience.profile)
+    let stream = live.programme.stream(ofTitle: key.title)
+    let bytes = live.programme.bytes(of: key, audience.profile.catalog)
+    let store = node.cache.store(ofLive: key)
+    let predicted = live.predictedCache?.ask(
+      key, by: slot, liveViewer: live.liveViewers.at(slot), store: store, inTurn: audience.mode != .predicted, at: now)
+    let found: LiveLookup
+    if let predicted {
+      found = predicted.found
+    } else {
+      let answer = live.liveCache.ask(key, for: waiter(slot), of: stream, store: store, at: now)
+      found = answer.found
+      if found != .missing { live.liveViewers.at(slot).pointee.asks(answer.source, isMiss: found == .fetches, at: now) }
+    }
+    audience.observer.totals.live.requests += 1
+    guard found != .missing else { return refuseEarly(slot: slot, at: now, live) }
+    if found == .fetches {
+      if let predicted, let course = live.predictedCache?.course {
+        requests.fetchLive(key, at: course.reaches(sentAt: predicted.askedAt))
+      } else {
+        live.upstream.ask(SegmentRequest(key: key), at: now, &outbox)
+      }
+    }
+    if found == .fetches { audience.observer.totals.live.fetches += 1 }
+    if !isAtLock(slot, live) {
+      liveTally.countLive(isFetched: found == .fetches, isJoined: found == .joins, bytes: bytes)
+    }
+    let finding = CacheFetcher.Finding(
+      outcome: found == .fetches ? .compulsoryMiss : .reactiveHit,
+      source: found == .here ? .memory : found == .joins ? .coalesced : .fetch)
+    if isFurtherPart {
+      // Tables list a segment once.
+      audience.observer.totals.requests += 1
+    } else {
+      audience.observer.reachesCache(&viewer.pointee, slot: slot, finding, bytes: bytes, at: now)
+    }
+    audience.sendChunk(slot: slot, at: now)
+    if isAtLock(slot, live), let timeout = live.lockTimeout { scheduleLockTimeout(slot: slot, at: now + timeout) }
+  }
+
+  private mutating func askForManifests(at now: SimTime, _ live: LiveEdge) {
+    for missing in live.takeMissingManifests() {
+      if let course = live.predictedCache?.course {
+        // The viewer who needed it may have been taken further than this one.
+        requests.fetchLive(missing.key, at: course.reaches(sentAt: missing.at))
+      } else {
+        live.upstream.ask(SegmentRequest(key: missing.key), isSegment: false, at: now, &outbox)
+      }
+    }
+  }
+
+  private func waiter(_ slot: UInt32) -> LiveEdge.Waiter {
+    LiveEdge.Waiter(viewer: audience.viewers.ref(slot), request: audience.viewers.at(slot).pointee.download.number)
+  }
+
+  /// Whether a request is the one that its viewer has now.
+  private func isAsking(_ waiter: LiveEdge.Waiter) -> Bool {
+    audience.viewers.isPresent(waiter.viewer)
+      && audience.viewers.at(waiter.viewer.slot).pointee.download.number == waiter.request
+  }
+
+  /// Whether its viewer also waits at the edge for it.
+  private func isWaiting(_ waiter: LiveEdge.Waiter) -> Bool {
+    isAsking(waiter) && audience.viewers.at(waiter.viewer.slot).pointee.download.phase == .atCache
+  }
+
+  /// Whether a request waits at the lock: only when that is over is it known to be a hit or a miss, and counted.
+  private func isAtLock(_ slot: UInt32, _ live: LiveEdge) -> Bool {
+    live.liveViewers.at(slot).pointee.source == .lock && live.predictedCache == nil
+  }
+
+  /// Who waits for the answer to somebody else has waited for long enough, and becomes a request of its own.
+  mutating func liveLockExpires(slot: UInt32, at now: SimTime, _ live: LiveEdge) {
+    guard isAtLock(slot, live) else { return }
+    let wanted = audience.viewers.at(slot)
+    let key = live.object(
+      of: wanted, slot: slot, in: live.programme.object(for: wanted, audience.profile.catalog), audience.profile)
+    live.liveViewers.at(slot).pointee.asks(.own, isMiss: true, at: now)
+    live.liveCache.asksAlone(key, for: waiter(slot))
+    live.upstream.ask(SegmentRequest(key: key), at: now, &outbox)
+    audience.observer.totals.live.fetches += 1
+    liveTally.countLive(
+      isFetched: true, isJoined: false, bytes: live.programme.bytes(of: key, audience.profile.catalog))
+  }
+
+  /// A viewer is told that a segment does not exist yet, and asks again a little later.
+  private mutating func refuseEarly(slot: UInt32, at now: SimTime, _ live: LiveEdge) {
+    audience.observer.totals.live.refusals += 1
+    let viewer = audience.viewers.at(slot)
+    let isLowLatency = live.programme.stream(ofTitle: Int(viewer.pointee.choice.title)).isLowLatency
+    let wait = isLowLatency ? Self.askAgainAfter / 10 : Self.askAgainAfter
+    audience.planLive(slot: slot, from: now + viewer.pointee.halfRoundTrip + wait, live)
+  }
+
+  /// The tier above answers about a live segment.
+  mutating func answeredLive(_ reply: SegmentReply, at now: SimTime, _ live: LiveEdge) {
+    let key = reply.request.key
+    if live.programme.isManifest(key) { return }
+    let count = live.programme.stream(ofTitle: key.title).chunksPerSegment
+    let chunks: Int
+    switch reply.outcome {
+    case .segment: chunks = count
+    case .chunks(let reached): chunks = Int(reached)
+    case .lost:
+      live.upstream.parentIsLost(at: now)
+      live.upstream.ask(reply.request, at: now, &outbox)
+      return
+    case .failed:
+      audience.clock.queue.schedule(.askAgain(reply.request), at: now + live.retryAfter)
+      return
+    case .missing:
+      live.liveCache.isRefused(key, at: now)
+      while let waiter = live.liveCache.nextToServe() {
+        if isWaiting(waiter) { refuseEarly(slot: waiter.viewer.slot, at: now, live) }
+      }
+      return
+    case .unchanged: preconditionFailure("nobody asks whether a live segment has changed")
+    }
+    if let asker = live.liveCache.arrived(key, chunks: chunks, of: count), isAsking(asker) {
+      // A last chunk may be here sooner than the many before it, which left together.
+      let liveViewer = live.liveViewers.at(asker.viewer.slot)
+      liveViewer.pointee.ownChunks = max(liveViewer.pointee.ownChunks, UInt8(chunks))
+    }
+    while let waiter = live.liveCache.nextToServe() {
+      guard isWaiting(waiter) else { continue }
+      let slot = waiter.viewer.slot
+      let liveViewer = live.liveViewers.at(slot)
+      var wait = SimDuration.zero
+      if isAtLock(slot, live) {
+        liveTally.countLive(
+          isFetched: false, isJoined: true, bytes: live.programme.bytes(of: key, audience.profile.catalog))
+        // It looks again and again, not when the answer is complete.
+        if live.lockTimeout != nil { wait = LiveEdge.nextPoll(since: liveViewer.pointee.askedAt, from: now) - now }
+        liveViewer.pointee.source = .liveCache
+      }
+      audience.sendChunk(slot: slot, after: wait, at: now)
+    }
+  }
+}

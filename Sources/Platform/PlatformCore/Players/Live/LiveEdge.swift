@@ -1,0 +1,286 @@
+import CDNModel
+import PlayerModel
+import Scenarios
+package import SimEngine
+
+/// Everything that a site has for live viewers beside what it has for all: their state, the segments, and what is seen of
+/// both.
+///
+/// An object, because a site without live viewers then pays for one empty reference. Only its site uses it, a part at a time:
+/// that is not looked after at every access.
+final class LiveEdge {
+  /// A viewer who waits for something, and the number of the request.
+  struct Waiter: BitwiseCopyable {
+    var viewer: ViewerRef
+    var request: UInt32
+  }
+
+  /// All that a predicted window can change, besides the `LiveViewers`.
+  struct State {
+    /// The segments in fast mode; then the live cache stays empty.
+    fileprivate var predictedCache: PredictedLiveCache?
+    fileprivate var manifests = LiveManifests()
+    /// Manifests that the edge has to ask for, and since when.
+    fileprivate var missingManifests: [PredictedFetch] = []
+    /// What the viewers of each channel got.
+    fileprivate var channels: [LiveChannelFindings]
+    /// From the moment at which the newest media was ready to its being with a player, in seconds.
+    fileprivate var lateness = LogLinearHistogram()
+    /// The first invariant that a viewer broke, if any.
+    fileprivate var contradiction: String?
+  }
+
+  @exclusivity(unchecked)
+  var state: State
+  var predictedCache: PredictedLiveCache? {
+    get { state.predictedCache }
+    _modify { yield &state.predictedCache }
+  }
+  var contradiction: String? { state.contradiction }
+  let programme: LiveProgramme
+  @exclusivity(unchecked)
+  var liveViewers = LiveViewers()
+  @exclusivity(unchecked)
+  var liveCache: LiveCache<Waiter>
+  @exclusivity(unchecked)
+  var upstream: Upstream
+  /// How long it waits before it asks again for what the origin failed to give.
+  let retryAfter: SimDuration
+  /// For how long the edge answers with one, at least as long as it takes to get the next.
+  private let manifestLife: SimDuration
+
+  /// How long a request waits behind nginx's cache lock before it goes upstream; `nil` without that lock.
+  let lockTimeout: SimDuration?
+
+  /// The default of nginx's `proxy_cache_lock_timeout`.
+  static let standardLockTimeout = SimDuration.seconds(5)
+  /// How often nginx looks whether the answer that it waits for is complete (ngx_http_file_cache_lock_wait_handler).
+  private static let lockInterval = SimDuration.milliseconds(500)
+
+  /// - Parameter fetchTime: how long the edge waits for a manifest.
+  init(
+    _ programme: LiveProgramme, settings: LiveEdgeSettings, controls: CacheControls, upstream: Upstream,
+    retryAfter: SimDuration, fetchTime: SimDuration
+  ) {
+    var settings = settings
+    if !controls.coalesces { settings.coalescing = .none }
+    lockTimeout = settings.coalescing == .locked ? controls.lockTimeout ?? Self.standardLockTimeout : nil
+    manifestLife = max(.milliseconds(1), settings.playlistLife + fetchTime)
+    self.programme = programme
+    self.upstream = upstream
+    self.retryAfter = retryAfter
+    liveCache = LiveCache(settings)
+    state = State(channels: Self.nothingFound(programme))
+  }
+
+  /// When a request that has waited behind the lock since a time first sees a response that is complete at `ready`.
+  static func nextPoll(since: SimTime, from ready: SimTime) -> SimTime {
+    since + lockInterval
+      * max(0, ((ready - since).nanoseconds + lockInterval.nanoseconds - 1) / lockInterval.nanoseconds)
+  }
+
+  private static func nothingFound(_ programme: LiveProgramme) -> [LiveChannelFindings] {
+    programme.channels.map { _ in LiveChannelFindings() }
+  }
+
+  /// Whether a viewer watches a live channel.
+  @inline(__always)
+  func holds(_ viewer: Viewer.Choice) -> Bool { Int(viewer.title) >= programme.firstTitle }
+
+  /// The live title of a viewer as the player sees it.
+  @inline(__always)
+  func title(of viewer: Viewer.Choice, _ profile: PlayerProfile) -> LiveTitle {
+    let view = profile.title(of: viewer)
+    return LiveTitle(programme.stream(ofTitle: Int(viewer.title)), ladder: view.ladder, sizes: view.sizes)
+  }
+
+  /// What a viewer's request is for: a segment, or of those that are handed out part by part the next part.
+  ///
+  /// - Parameter segment: the one that the player wants.
+  func object(of viewer: UnsafeMutablePointer<Viewer>, slot: UInt32, in segment: SegmentKey, _ profile: PlayerProfile)
+    -> SegmentKey
+  {
+    let liveViewer = liveViewers.at(slot)
+    guard liveViewer.pointee.follower.takesParts,
+      profile.settings(of: viewer.pointee.choice).pointee.live?.delivery == .parts
+    else { return segment }
+    return programme.part(Int(liveViewer.pointee.chunks), of: segment)
+  }
+
+  /// Asks again for what the tier above failed to give; answers whether that is live.
+  func asksAgain(_ request: SegmentRequest, at now: SimTime, _ outbox: inout Outbox) -> Bool {
+    guard programme.holds(request.key) else { return false }
+    upstream.ask(request, at: now, &outbox)
+    return true
+  }
+
+  // MARK: - Observation
+
+  /// The newest media of a stream has reached a player so long after it was ready.
+  func isLate(by time: SimDuration) { state.lateness.add(time) }
+
+  /// Counts where a viewer of a channel has been since the last time, after `player` has been brought up to `now`.
+  ///
+  /// - Parameter isEvent: `false` for an observation, which must not change the course of the latency.
+  func count(
+    slot: UInt32, _ player: SegmentPlayer, settings: PlayerModel.PlayerSettings, title: LiveTitle, channel: Int,
+    of totals: inout LiveCounters, at now: SimTime, isEvent: Bool
+  ) {
+    let liveViewer = liveViewers.at(slot)
+    guard player.buffer.hasStarted else { return }
+    let latency = liveViewer.pointee.follower.latency(of: player, at: now, title: title)
+    let before = liveViewer.pointee.counted
+    let (played, gained) = (player.buffer.playTime(at: now), liveViewer.pointee.follower.gained(player, at: now))
+    var reached = before.at == nil ? latency : before.latency
+    if let since = before.at, now > since {
+      let course = LatencyCourse(
+        from: before.latency, at: since, played: played - before.played, gained: gained - before.gained, until: now)
+      reached = course.last
+      totals.watchedS += course.seconds
+      if liveViewer.pointee.follower.isShifted(settings) {
+        // Who wants to be late does not count among those who try not to be.
+        totals.shiftedS += course.seconds
+        totals.shiftedLatencyS2 += course.integral
+      } else {
+        let inPlaceS = course.seconds(atMost: liveViewer.pointee.follower.target + title.stream.segmentDuration)
+        totals.latencyS2 += course.integral
+        totals.inPlaceS += inPlaceS
+        state.channels[channel].totals.watchedS += course.seconds
+        state.channels[channel].totals.inPlaceS += inPlaceS
+        course.addSamples(to: &state.channels[channel].latencies)
+      }
+    }
+    let hurried = liveViewer.pointee.follower.hurried(player, at: now)
+    let jumps = liveViewer.pointee.follower.jumps
+    totals.hurriedS += (hurried - before.hurried).seconds
+    totals.jumps += Int64(jumps &- before.jumps)
+    liveViewer.pointee.counted = LiveViewer.Counted(
+      at: max(now, before.at ?? now), latency: isEvent ? latency : reached, played: played, gained: gained,
+      hurried: hurried, jumps: jumps)
+    check(liveViewer.pointee.follower, player, latency: latency, title: title, at: now)
+  }
+
+  /// What must hold for every viewer at every moment: latency, the place where they joined, what they have seen, what they have
+  /// skipped and what was never made are together the time since the first picture was taken.
+  private func check(
+    _ follower: LiveFollower, _ player: SegmentPlayer, latency: SimDuration, title: LiveTitle, at now: SimTime
+  ) {
+    let played = player.buffer.playTime(at: now) + follower.gained(player, at: now)
+    let missing = follower.missing(before: player, at: now, title: title)
+    let sum = latency + follower.joined + played + follower.skipped + missing
+    let difference = now - title.stream.begins - sum
+    // Speeds round to a nanosecond.
+    guard max(difference, .zero - difference) > .microseconds(100) else { return }
+    contradict("a live viewer's latency, playback and resyncs are \(difference) short of the clock")
+  }
+
+  /// A chunk must not leave before it exists.
+  func check(chunks: Int, of key: SegmentKey, sentAt now: SimTime) {
+    if programme.stream(ofTitle: key.title).ready(chunks: chunks, ofSegment: key.segment) > now {
+      contradict("chunk \(chunks) of segment \(key.segment) was sent before it was made")
+    }
+  }
+
+  private func contradict(_ claim: String) { if state.contradiction == nil { state.contradiction = claim } }
+
+  // MARK: - Manifests
+
+  /// Counts the manifests and playlists that a viewer's player has loaded since the last time.
+  ///
+  /// They are small and many, so they are no events: the players compute their waits, and the bytes go out with the next
+  /// segment.
+  ///
+  /// - Parameter object: what the viewer watches: playlists of advertising are personal, and come from the origin.
+  func countManifests(
+    slot: UInt32, object: SegmentKey, settings: PlayerModel.PlayerSettings, title: LiveTitle,
+    of totals: inout LiveCounters, at now: SimTime
+  ) {
+    let liveViewer = liveViewers.at(slot)
+    let loaded = liveViewer.pointee.follower.manifests(by: now, settings: settings, title: title)
+    let known = liveViewer.pointee.manifests
+    guard loaded > known.count else { return }
+    let new = loaded - known.count
+    liveViewer.pointee.manifests = (
+      loaded, known.count == 0 ? now : known.first, now, known.bytes + programme.manifestBytes(object) * Int64(new)
+    )
+    totals.manifests += Int64(new)
+    for number in known.count..<loaded {
+      var (time, representation) = (liveViewer.pointee.manifests.first, object.representation)
+      var life = (edge: manifestLife, upstream: programme.manifestLife)
+      switch settings.live?.discovery {
+      case .playlist where number > 0:
+        // They are loaded at about equal distances.
+        time = now - SimDuration(nanoseconds: (now - known.until).nanoseconds / Int64(new) * Int64(loaded - 1 - number))
+      case .blockingPlaylist:
+        // Each blocking reload has a URL of its own, so the TTL does not matter.
+        life = (title.stream.chunkDuration, title.stream.chunkDuration)
+        time = time + title.stream.chunkDuration * Int64(number)
+      case .clock:
+        // A manifest is one for all qualities.
+        representation = SegmentKey.representationLimit - 1
+        time = time + (settings.live?.manifestInterval ?? .zero) * Int64(number)
+      case .playlist, nil: break
+      }
+      func key(_ life: SimDuration) -> SegmentKey {
+        programme.manifest(listing: object, representation: representation, life: life, at: time)
+      }
+      guard state.manifests.asked(for: key(life.edge), programme) else { continue }
+      totals.manifestFetches += 1
+      state.missingManifests.append(PredictedFetch(key: key(life.upstream), at: now))
+    }
+  }
+
+  /// Hands over what the edge has to ask for.
+  func takeMissingManifests() -> [PredictedFetch] {
+    if state.missingManifests.isEmpty { return [] }
+    defer { state.missingManifests = [] }
+    return state.missingManifests
+  }
+
+  /// The warm-up is over: distributions start anew.
+  func endWarmup() {
+    state.channels = Self.nothingFound(programme)
+    state.lateness = LogLinearHistogram()
+  }
+
+  /// What the site found out about its live viewers.
+  var findings: LiveFindings { LiveFindings(channels: state.channels, lateness: state.lateness) }
+}
+
+/// What the viewers of one live channel got since the warm-up, those aside who wanted to be further back.
+package struct LiveChannelFindings: Sendable {
+  /// How far they were behind the live edge, four times a second, in seconds.
+  package var latencies = LogLinearHistogram()
+  /// Time for which they had a picture to look at, and the part of it no more than a segment behind the target; nothing else is
+  /// counted by channel.
+  package var totals = LiveCounters()
+}
+
+/// What the live viewers of a site got, or of all sites together, since the warm-up.
+package struct LiveFindings: Sendable {
+  /// By channel, in the order of the scenario.
+  package var channels: [LiveChannelFindings]
+  /// From the moment at which the newest media was ready to its being with a player, in seconds.
+  package var lateness = LogLinearHistogram()
+
+  /// What was found; nothing, where nobody has looked yet.
+  package init(channels: [LiveChannelFindings] = [], lateness: LogLinearHistogram = LogLinearHistogram()) {
+    self.channels = channels
+    self.lateness = lateness
+  }
+
+  /// How far the viewers of all channels were behind the live edge.
+  package var latencies: LogLinearHistogram {
+    channels.reduce(into: LogLinearHistogram()) { $0.merge($1.latencies) }
+  }
+
+  /// Adds what another site found.
+  package mutating func merge(_ other: LiveFindings) {
+    lateness.merge(other.lateness)
+    guard !channels.isEmpty else { return channels = other.channels }
+    for (channel, found) in other.channels.enumerated() {
+      channels[channel].latencies.merge(found.latencies)
+      channels[channel].totals.add(found.totals)
+    }
+  }
+}

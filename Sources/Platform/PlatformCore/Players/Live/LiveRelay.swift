@@ -1,0 +1,261 @@
+import CDNModel
+import NetModel
+import PlayerModel
+import Scenarios
+import SimEngine
+
+/// How a cache between edge sites and origin serves live segments in exact mode: it passes each chunk on as it comes.
+struct LiveRelay {
+  let programme: LiveProgramme
+  private let catalog: Catalog
+  private var upstream: Upstream
+  private var liveCache = LiveCache<PartitionIndex>()
+  private var manifests = LiveManifests()
+  /// Without request coalescing, every request for a segment in flight goes upstream; the first response serves all.
+  private let coalesces: Bool
+
+  init(_ programme: LiveProgramme, catalog: Catalog, upstream: Upstream, coalesces: Bool) {
+    (self.programme, self.catalog, self.upstream, self.coalesces) = (programme, catalog, upstream, coalesces)
+  }
+
+  /// A request of the tier below.
+  mutating func asked(
+    _ key: SegmentKey, by asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress,
+    _ outbox: inout Outbox
+  ) -> LiveLookup {
+    let stream = programme.stream(ofTitle: key.title)
+    var found = liveCache.ask(key, for: asker, of: stream, at: now).found
+    if found == .joins, !coalesces { found = .fetches }
+    if found == .fetches { upstream.ask(SegmentRequest(key: key), at: now, &outbox) }
+    if found != .here { liveCache.wait(for: key, asker) }
+    if let chunks = liveCache.chunks(of: key), chunks > 0 {
+      send(key, after: 0, upTo: chunks, to: asker, stream, at: now, &egress)
+    }
+    return found
+  }
+
+  /// A request of the tier below for a manifest; the players account for the time that a new one takes.
+  mutating func askedManifest(
+    _ key: SegmentKey, by asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress,
+    _ outbox: inout Outbox
+  ) {
+    if manifests.asked(for: key, programme) { upstream.ask(SegmentRequest(key: key), at: now, &outbox) }
+    egress.send(key, bytes: programme.bytes(ofManifest: key), outcome: .chunks(1), to: asker, at: now)
+  }
+
+  /// The tier above has sent so many chunks; they go on to all who wait.
+  mutating func arrived(_ key: SegmentKey, chunks: Int, at now: SimTime, _ egress: inout SegmentEgress) {
+    guard let before = liveCache.chunks(of: key), chunks > before else { return }
+    let stream = programme.stream(ofTitle: key.title)
+    _ = liveCache.arrived(key, chunks: chunks, of: stream.chunksPerSegment)
+    while let asker = liveCache.nextToServe() {
+      send(key, after: before, upTo: chunks, to: asker, stream, at: now, &egress)
+      if chunks < stream.chunksPerSegment { liveCache.wait(for: key, asker) }
+    }
+  }
+
+  private func send(
+    _ key: SegmentKey, after first: Int, upTo last: Int, to asker: PartitionIndex, _ stream: LiveStream,
+    at now: SimTime,
+    _ egress: inout SegmentEgress
+  ) {
+    egress.send(
+      key, bytes: stream.bytes(ofChunks: first, upTo: last, segment: programme.bytes(of: key, catalog)),
+      outcome: last == stream.chunksPerSegment ? .segment : .chunks(UInt8(last)), to: asker, at: now)
+  }
+
+  /// The tier above has refused a request; returns who has to be refused in turn.
+  mutating func refused(_ key: SegmentKey, at now: SimTime) -> [PartitionIndex] {
+    liveCache.isRefused(key, at: now)
+    var clients: [PartitionIndex] = []
+    while let asker = liveCache.nextToServe() { clients.append(asker) }
+    return clients
+  }
+
+  /// The cache is lost, and with it its memory; returns what it was asked for and had not sent, in order.
+  mutating func fail() -> [(key: SegmentKey, waiter: PartitionIndex)] { liveCache.removeAll() }
+}
+
+extension CacheTier {
+  /// A request of the tier below for a live segment.
+  mutating func askedLive(
+    _ key: SegmentKey, by asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress,
+    _ outbox: inout Outbox
+  ) {
+    guard node.cache.isUp else {
+      refusals += 1
+      egress.reply(.lost, to: SegmentRequest(key: key), from: asker, at: now, &outbox)
+      return
+    }
+    if live?.programme.isManifest(key) == true {
+      live?.askedManifest(key, by: asker, at: now, &egress, &outbox)
+      return
+    }
+    guard let found = live?.asked(key, by: asker, at: now, &egress, &outbox) else { return }
+    let bytes = live?.programme.bytes(of: key, catalog) ?? 0
+    liveTally.countLive(isFetched: found == .fetches, isJoined: found == .joins, bytes: bytes)
+  }
+
+  /// Sends the live segments that the tier below was foretold, and has those fetched that are not here; answers the other
+  /// requests.
+  mutating func answerLive(
+    _ fetches: [[PredictedFetch]], _ egress: inout SegmentEgress
+  ) -> [[PredictedFetch]] {
+    guard let predictedLiveCache else { return fetches }
+    let course = predictedLiveCache.segments.course
+    let programme = course.programme
+    // Who asked first, in whichever order the sites ran.
+    let inOrder = fetches.enumerated().flatMap { asker, mine in
+      mine.filter { programme.holds($0.key) }.map { (asker: asker, fetch: $0) }
+    }.enumerated().sorted { ($0.element.fetch.at, $0.offset) < ($1.element.fetch.at, $1.offset) }.map(\.element)
+    for (asker, fetch) in inOrder {
+      if programme.isManifest(fetch.key) {
+        if predictedLiveCache.manifests.asked(for: fetch.key, programme) {
+          requests.fetchLive(fetch.key, at: course.reaches(sentAt: fetch.at))
+        }
+        egress.sendPredicted(bytes: programme.bytes(ofManifest: fetch.key), segments: 0, at: fetch.at)
+        continue
+      }
+      let bytes = programme.bytes(of: fetch.key, catalog)
+      let found = predictedLiveCache.segments.request(fetch.key, by: UInt32(asker), at: fetch.at)
+      liveTally.countLive(
+        isFetched: found.isNew, isJoined: !found.isNew && found.whole > fetch.at, bytes: bytes)
+      if found.isNew {
+        requests.fetchLive(fetch.key, at: course.reaches(sentAt: fetch.at))
+      }
+      egress.sendPredicted(bytes: bytes, at: max(fetch.at, found.whole))
+    }
+    return fetches.map { $0.filter { !programme.holds($0.key) } }
+  }
+
+  /// The tier above answers about a live segment.
+  mutating func answeredLive(
+    _ reply: SegmentReply, at now: SimTime, _ egress: inout SegmentEgress, _ outbox: inout Outbox
+  ) {
+    let key = reply.request.key
+    if live?.programme.isManifest(key) == true { return }
+    switch reply.outcome {
+    case .segment:
+      let count = live?.programme.stream(ofTitle: key.title).chunksPerSegment ?? 0
+      live?.arrived(key, chunks: count, at: now, &egress)
+    case .chunks(let chunks): live?.arrived(key, chunks: Int(chunks), at: now, &egress)
+    case .lost, .failed, .missing:
+      for asker in live?.refused(key, at: now) ?? [] {
+        if reply.outcome != .missing { refusals += 1 }
+        egress.reply(reply.outcome, to: reply.request, from: asker, at: now, &outbox)
+      }
+    case .unchanged: preconditionFailure("nobody asks whether a live segment has changed")
+    }
+  }
+
+  /// The cache is lost: whoever waited for a live segment is told, and asks elsewhere.
+  mutating func failLive(at now: SimTime, _ egress: inout SegmentEgress, _ outbox: inout Outbox) {
+    for (key, asker) in live?.fail() ?? [] {
+      refusals += 1
+      egress.reply(.lost, to: SegmentRequest(key: key), from: asker, at: now, &outbox)
+    }
+  }
+}
+
+extension OriginTier {
+  /// Whether nothing of a live segment is ready, and the origin says so instead of waiting.
+  func refusesEarly(_ key: SegmentKey, at now: SimTime) -> Bool {
+    guard let live, live.refusesEarly(key) else { return false }
+    return live.stream(ofTitle: key.title).chunksReady(ofSegment: key.segment, at: now) == 0
+  }
+
+  /// Sends what of a live segment is ready and has not been sent, and plans the rest; nobody gets it sooner.
+  ///
+  /// - Parameter sent: chunks that the asker has.
+  /// - Returns: `false` for a title on demand.
+  func sendsLive(
+    _ key: SegmentKey, after sent: Int, to asker: PartitionIndex, at now: SimTime, _ egress: inout SegmentEgress
+  ) -> Bool {
+    guard let live, live.holds(key) else { return false }
+    if live.isManifest(key) {
+      egress.send(key, bytes: live.bytes(ofManifest: key), outcome: .chunks(1), to: asker, at: now)
+      return true
+    }
+    let stream = live.stream(ofTitle: key.title)
+    let (ready, count) = (stream.chunksReady(ofSegment: key.segment, at: now), stream.chunksPerSegment)
+    if ready > sent {
+      egress.send(
+        key, bytes: stream.bytes(ofChunks: sent, upTo: ready, segment: live.bytes(of: key, catalog)),
+        outcome: ready == count ? .segment : .chunks(UInt8(ready)), to: asker, at: now)
+    }
+    if ready < count {
+      egress.schedule(
+        .made(key, after: UInt8(max(sent, ready)), for: asker),
+        at: stream.ready(chunks: max(sent, ready) + 1, ofSegment: key.segment))
+    }
+    return true
+  }
+}
+
+extension WorldPlan {
+  /// Gives every part of the platform what live channels need; nothing where there are none.
+  func goLive(sites: [EdgeSite], providers: [EdgeSite], middle: [MidTierPartition], origin: Origin) {
+    defer { if scenario.runsFast { foreseeLive(sites: sites, providers: providers, middle: middle) } }
+    guard let programme = LiveProgramme(scenario: scenario, catalog: catalog, identity: identity) else { return }
+    let (retryAfter, service) = (scenario.cdn.origin.retryAfter, scenario.cdn.origin.service)
+    let regional = scenario.cdn.regional?.tier.originLatency ?? .zero
+    for (index, site) in sites.enumerated() {
+      site.state.audience.live = LiveEdge(
+        programme, settings: scenario.cdn.edge.live, controls: site.state.node.cache.controls,
+        upstream: upstream(ofSite: index), retryAfter: retryAfter,
+        fetchTime: scenario.backhaulLatency(ofSite: index) * 2 + service)
+    }
+    for (point, provider) in zip(scenario.providerPoints, providers) {
+      provider.state.audience.live = LiveEdge(
+        programme, settings: LiveEdgeSettings(), controls: provider.state.node.cache.controls,
+        upstream: Upstream(directory.origin, latency: point.provider.originLatency), retryAfter: retryAfter,
+        fetchTime: point.provider.originLatency * 2 + service)
+    }
+    for (index, cache) in middle.enumerated() {
+      let isRegional = index < directory.regionals.count
+      cache.state.tier.live = LiveRelay(
+        programme, catalog: catalog,
+        upstream: isRegional
+          ? Upstream(directory.shield ?? directory.origin, latency: regional)
+          : Upstream(directory.origin, latency: scenario.cdn.shield?.originLatency ?? .zero),
+        coalesces: cache.state.tier.node.cache.controls.coalesces)
+    }
+    origin.state.tier.live = programme
+  }
+
+  /// Works out for every cache when it has live segments, so that nobody has to ask and wait.
+  private func foreseeLive(sites: [EdgeSite], providers: [EdgeSite], middle: [MidTierPartition]) {
+    guard let programme = LiveProgramme(scenario: scenario, catalog: catalog, identity: identity) else { return }
+    let fromOrigin = LiveFetchTimes.Source.origin(firstByteTimes)
+    func course(_ latency: SimDuration, _ holdings: SharedLiveCache?, asker: Int = 0) -> LiveFetchTimes {
+      LiveFetchTimes(
+        programme, catalog: catalog, latency: latency,
+        rate: holdings == nil
+          ? scenario.originFetchRate : BitRate(bitsPerSecond: Double(scenario.network.fetchBitsPerSecond)),
+        source: holdings.map { .cache($0) } ?? fromOrigin, asker: asker)
+    }
+    var shield: SharedLiveCache?
+    if let settings = scenario.cdn.shield {
+      shield = SharedLiveCache(course(settings.originLatency, nil))
+      middle.last?.state.tier.predictedLiveCache = shield
+    }
+    let regionals = directory.regionals.indices.map { number in
+      let holdings = SharedLiveCache(
+        course(scenario.cdn.regional?.tier.originLatency ?? .zero, shield, asker: number))
+      middle[number].state.tier.predictedLiveCache = holdings
+      return holdings
+    }
+    for (index, site) in sites.enumerated() {
+      let regional = regionals.isEmpty ? nil : map.regional(of: index)
+      site.state.audience.live?.predictedCache = PredictedLiveCache(
+        course(
+          scenario.backhaulLatency(ofSite: index), regional.map { regionals[$0] },
+          asker: (0..<index).count { map.regional(of: $0) == regional }),
+        coalescing: scenario.cdn.edge.live.coalescing)
+    }
+    for (point, provider) in zip(scenario.providerPoints, providers) {
+      provider.state.audience.live?.predictedCache = PredictedLiveCache(
+        course(point.provider.originLatency, nil), coalescing: LiveEdgeSettings().coalescing)
+    }
+  }
+}

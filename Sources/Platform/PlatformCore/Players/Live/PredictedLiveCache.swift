@@ -1,0 +1,119 @@
+import CDNModel
+import PlayerModel
+import Scenarios
+import SimEngine
+
+/// The live segments of a cache of any tier in fast mode: when each chunk came, or will.
+///
+/// `LiveCache` is the same for exact mode.
+struct PredictedLiveCache {
+  /// A segment that somebody has asked for.
+  private struct Entry {
+    /// When the cache asked for it.
+    var askedAt: SimTime
+    /// When the first askers did, of those who have been taken so far.
+    var first: FirstRequest
+    /// When each chunk came, or will.
+    var times: [SimTime]
+    /// Where it is kept, as `CacheContent.store(ofLive:)` names that.
+    var store: UInt32?
+  }
+
+  let course: LiveFetchTimes
+  private let coalescing: LiveCoalescing
+  private var entries: [SegmentKey: Entry] = [:]
+  private var firstRequests = LiveFirstRequests()
+  /// What was first asked for since the last border.
+  private var new: [SegmentKey] = []
+
+  /// - Precondition: not everybody who comes before an answer is complete asks the tier above.
+  init(_ course: LiveFetchTimes, coalescing: LiveCoalescing = .streamed) {
+    precondition(coalescing != .none, "the order of requests would matter to the tiers above")
+    (self.course, self.coalescing) = (course, coalescing)
+  }
+
+  /// Notes a request; returns when the cache asked for the segment and when it has all of it, and whether it is new here.
+  ///
+  /// - Parameter inTurn: whether requests come in the order of time, and not asker by asker.
+  mutating func request(
+    _ key: SegmentKey, by asker: UInt32, store: UInt32? = 0, inTurn: Bool = true, at now: SimTime
+  ) -> (askedAt: SimTime, whole: SimTime, isNew: Bool) {
+    let place = entries.index(forKey: key).flatMap { entries.values[$0].store == store ? $0 : nil }
+    if let place, entries.values[place].askedAt <= now {
+      entries.values[place].first.note(by: asker, at: now)
+      return (entries.values[place].askedAt, entries.values[place].times.last ?? now, false)
+    }
+    let stream = course.programme.stream(ofTitle: key.title)
+    // Of viewers who are taken one after the other the first one is seldom the first to ask.
+    let askedAt = inTurn || place != nil ? now : firstRequests.expected(key, of: stream, by: now, asker: asker)
+    var first = place.map { entries.values[$0].first } ?? FirstRequest(by: asker, at: now)
+    first.note(by: asker, at: now)
+    let times = course.times(of: key, askedAt: askedAt)
+    entries[key] = Entry(askedAt: askedAt, first: first, times: times, store: store)
+    if place == nil { new.append(key) }
+    if let old = stream.dropped(with: key) { entries[old] = nil }
+    return (askedAt, times.last ?? now, place == nil)
+  }
+
+  /// When each chunk would be here for a cache below that asks at a time; changes nothing.
+  func times(of key: SegmentKey, askedAt time: SimTime, by asker: UInt32) -> [SimTime] {
+    if let known = entries[key] { return known.times }
+    let stream = course.programme.stream(ofTitle: key.title)
+    return course.times(of: key, askedAt: firstRequests.expected(key, of: stream, by: time, asker: asker))
+  }
+
+  /// Looks a segment up for a viewer, who gets it from the source that `liveViewer` names then.
+  ///
+  /// - Returns: what it found, and when the edge asked the tier above if it did so for this request.
+  mutating func ask(
+    _ key: SegmentKey, by slot: UInt32, liveViewer: UnsafeMutablePointer<LiveViewer>, store: UInt32?, inTurn: Bool,
+    at now: SimTime
+  ) -> (found: LiveLookup, askedAt: SimTime) {
+    let (askedAt, whole, isNew) = request(key, by: slot, store: store, inTurn: inTurn, at: now)
+    guard askedAt < now || !isNew else {
+      liveViewer.pointee.asks(coalescing == .streamed ? .liveCache : .own, isMiss: true, at: now)
+      return (.fetches, now)
+    }
+    if coalescing == .locked, whole - now > LiveEdge.standardLockTimeout {
+      // Who would wait for too long becomes a request of its own.
+      liveViewer.pointee.asks(.own, isMiss: true, at: now + LiveEdge.standardLockTimeout)
+      return (.fetches, liveViewer.pointee.askedAt)
+    }
+    liveViewer.pointee.asks(coalescing == .locked && whole > now ? .lock : .liveCache, isMiss: isNew, at: now)
+    return isNew ? (.fetches, askedAt) : (whole > now ? .joins : .here, now)
+  }
+
+  /// When the edge can send a viewer the chunk of that number, counted from 0.
+  ///
+  /// It changes nothing, but every chunk asks: a reading call would copy the cache, and count its references.
+  mutating func time(ofChunk chunk: Int, of key: SegmentKey, for liveViewer: LiveViewer) -> SimTime {
+    switch liveViewer.source {
+    case .liveCache: return entries[key]?.times[chunk] ?? liveViewer.askedAt
+    case .own:
+      // It is sent on a buffer at a time.
+      let times = course.times(of: key, askedAt: liveViewer.askedAt)
+      return times[min(chunk + 1, times.count - 1)]
+    case .lock:
+      return LiveEdge.nextPoll(since: liveViewer.askedAt, from: entries[key]?.times.last ?? liveViewer.askedAt)
+    }
+  }
+
+  /// Everybody has reached a border.
+  mutating func reach(_ border: SimTime) {
+    for key in new {
+      if let entry = entries[key] { firstRequests.note(entry.first, for: key) }
+    }
+    new.removeAll(keepingCapacity: true)
+    firstRequests.reach(border)
+  }
+}
+
+/// The `PredictedLiveCache` of a mid tier, by reference: the caches below read it during a predicted window.
+///
+/// It changes at borders only, when all that was asked for since the last one is known.
+final class SharedLiveCache: @unchecked Sendable {
+  @exclusivity(unchecked) var segments: PredictedLiveCache
+  var manifests = LiveManifests()
+
+  init(_ course: LiveFetchTimes) { segments = PredictedLiveCache(course) }
+}

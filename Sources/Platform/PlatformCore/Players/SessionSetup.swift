@@ -1,0 +1,313 @@
+// How a viewer gets into a site:
+//
+//   arrives -> asks the services --> answered --> mayWatch --> the title is there: audience.begin
+//                  ^    '-- timed out, failed --'      '-----> it is not: waits for `release`
+//                  '-------- after a while ----'
+//           -> or the cluster, where there are no services: positionReply --> mayWatch
+
+import BackendModel
+import PlayerModel
+import Scenarios
+import SimEngine
+
+/// Starts the sessions of a site: calls the services or the cluster that keeps resume positions, and holds back the
+/// viewers of titles that are not yet published.
+struct SessionSetup {
+  /// What viewers do at the services' door; `nil` in a platform without services.
+  private var desk: StartUpDesk?
+  /// `nil` if all titles are available.
+  private let publications: Publications?
+  /// The viewers of unpublished titles in order of arrival, by the time of publication.
+  private var waiting: [SimTime: [ViewerRef]] = [:]
+  /// Answers of the services that are on their way, by the number that their events carry.
+  private var replies = Slab<StartReply>()
+  private let services: PartitionIndex?
+  /// The cluster, where viewers ask it themselves because there are no services.
+  private let positions: PartitionIndex?
+  /// One way to either.
+  let latency: SimDuration
+  /// Time between two writes of a position while a viewer watches.
+  private let writeInterval: SimDuration
+  /// Whether the services hear of the site's viewers; if not, start-ups follow `SampledStartups`.
+  private var asksServices: Bool
+  /// Where start-ups are copied from; `nil` in exact mode, and without services.
+  private let board: SampledStartups?
+  private let copies: StreamKey
+  /// Start-ups that have ended here, for `SampledStartups`.
+  private var concluded: [SampledStartups.Course] = []
+
+  init(
+    scenario: Scenario, publications: Publications?, scale: PlatformScale, directory: PartitionDirectory, site: Int,
+    board: SampledStartups?, run: RunIdentity
+  ) {
+    asksServices = scale.asksServices(site)
+    self.board = board
+    let hasParts = scenario.services != nil || scenario.viewers.hasStartupSteps
+    delayedAfter = hasParts ? scenario.viewers.patience.startupGrace : nil
+    copies = run.key(entity: "edge-\(site)/services", purpose: "copies")
+    desk = StartUpDesk(scenario: scenario, scale: scale, site: site, run: run)
+    self.publications = publications
+    services = directory.services
+    positions = directory.services == nil ? directory.cluster : nil
+    latency = scenario.backhaulLatency(ofSite: site)
+    writeInterval = scenario.cluster?.resume.writeInterval ?? scenario.viewers.services.resumeWriteInterval
+  }
+
+  /// Start-up delays beyond this one count as delayed; `nil` where a start-up has no parts to blame.
+  let delayedAfter: SimDuration?
+  /// Draws of the site's own stream so far.
+  private(set) var draws: UInt64 = 0
+
+  /// Lets callers load the services in place of the site's players; returns `nil` if the services do not see the site.
+  mutating func delegateCalls(of demand: [SiteDemand], model: VisitModel) -> ServiceCallers? {
+    guard asksServices, let desk, let services else { return nil }
+    asksServices = false
+    return ServiceCallers(
+      demand, model: model, desk: desk, services: services, latency: latency, writeInterval: writeInterval)
+  }
+
+  // MARK: - Arriving
+
+  /// Draws what a viewer wants of the services; answers the draws that it took.
+  func meet(_ viewer: inout Viewer) -> UInt64 { asksServices ? desk?.meet(&viewer) ?? 0 : 0 }
+
+  /// A viewer stands at the door.
+  mutating func arrives(
+    _ viewer: ViewerRef, positionKey: UInt64, _ audience: inout SiteAudience, _ outbox: inout Outbox, at now: SimTime
+  ) {
+    if desk != nil, !asksServices {
+      startLikeOthers(viewer, &audience, at: now)
+    } else if desk != nil {
+      askServices(viewer, &audience, &outbox, at: now)
+    } else if let positions {
+      let command = PositionCommand(token: viewer.token, key: positionKey, isWrite: false)
+      outbox.send(.position(command), to: positions, after: latency, at: now)
+    } else {
+      mayWatch(viewer, &audience, at: now)
+    }
+  }
+
+  /// The start-up goes like that of somebody who came to another site at about the same time.
+  private mutating func startLikeOthers(_ ref: ViewerRef, _ audience: inout SiteAudience, at now: SimTime) {
+    let viewer = audience.viewers.at(ref.slot)
+    var stream = RandomStream(copies.child(UInt64(viewer.pointee.name.process)).child(viewer.pointee.name.number))
+    guard let course = board?.course(at: now, resumes: viewer.pointee.resumes, &stream) else {
+      mayWatch(ref, &audience, at: now)
+      return
+    }
+    viewer.pointee.startUp = course.startUp
+    audience.observer.totals.serviceRetries += Int64(max(1, course.startUp.attempt)) - 1
+    if course.startUp.isGivenUp { audience.observer.totals.lostToServices += 1 }
+    if course.isAdmitted {
+      viewer.pointee.patience.startupEnds = now + max(course.patience, course.length)
+      if course.startUp.hasNoPosition, !viewer.pointee.visit.watchesHighlights {
+        viewer.pointee.startFromBeginning(audience.profile)
+      }
+      mayWatch(ref, &audience, at: now + course.length)
+    } else {
+      viewer.pointee.patience.startupEnds = now + course.length
+      viewer.pointee.patience.forgetLook()
+      audience.scheduleTimer(slot: ref.slot, at: now)
+    }
+  }
+
+  /// The same for a visit.
+  func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> SessionStart {
+    let mayResume = !plan.visit.watchesHighlights
+    guard let course = board?.course(at: now, resumes: mayResume && plan.firstSegment > 0, &stream) else {
+      return SessionStart(at: now, patience: plan.startupPatience)
+    }
+    guard course.isAdmitted else { return SessionStart(at: .distantFuture, patience: course.length) }
+    return SessionStart(
+      at: now + course.length, patience: max(course.patience, course.length),
+      startsFromBeginning: mayResume && course.startUp.hasNoPosition)
+  }
+
+  /// A start-up has ended, one way or the other: others may go like it.
+  mutating func conclude(_ viewer: Viewer, isAdmitted: Bool, at time: SimTime) {
+    guard asksServices, board != nil, viewer.stage == .arriving else { return }
+    concluded.append(
+      SampledStartups.Course(
+        arrivedAt: viewer.arrivedAt, resumes: viewer.resumes || viewer.startUp.hasNoPosition,
+        length: time - viewer.arrivedAt, isAdmitted: isAdmitted,
+        patience: viewer.patience.startupEnds - viewer.arrivedAt, startUp: viewer.startUp))
+  }
+
+  /// Hands over the start-ups that have ended since the last time.
+  mutating func takeConcluded() -> [SampledStartups.Course] {
+    defer { concluded.removeAll(keepingCapacity: true) }
+    return concluded
+  }
+
+  /// The viewer may watch as soon as the title is there.
+  private mutating func mayWatch(_ viewer: ViewerRef, _ audience: inout SiteAudience, at time: SimTime) {
+    conclude(audience.viewers.at(viewer.slot).pointee, isAdmitted: true, at: time)
+    audience.viewers.at(viewer.slot).pointee.stage = .admitted
+    let record = audience.viewers.at(viewer.slot)
+    guard let start = publications?.start(of: Int(record.pointee.choice.title), for: record.pointee.visit), start > time
+    else { return audience.begin(slot: viewer.slot, at: time) }
+    audience.observer.totals.arrivedEarly += 1
+    guard start < record.pointee.patience.startupEnds else { return }
+    if waiting[start] == nil { audience.clock.queue.schedule(.released, at: start) }
+    waiting[start, default: []].append(viewer)
+  }
+
+  /// A title that viewers wait for is published.
+  mutating func release(_ audience: inout SiteAudience, at now: SimTime) {
+    for ref in waiting.removeValue(forKey: now) ?? [] where audience.viewers.isPresent(ref) {
+      audience.begin(slot: ref.slot, at: now)
+    }
+  }
+
+  // MARK: - Services
+
+  /// Keeps an answer of the services until it arrives; answers its number.
+  mutating func keep(_ reply: StartReply) -> UInt32 { replies.insert(reply) }
+
+  /// Begins an attempt; it is half a round trip to the site and the backhaul from there.
+  private func askServices(
+    _ ref: ViewerRef, _ audience: inout SiteAudience, _ outbox: inout Outbox, at now: SimTime
+  ) {
+    guard let desk, let services else { return }
+    let viewer = audience.viewers.at(ref.slot)
+    let timeout = now + desk.use.timeout
+    let request = viewer.pointee.startUp.ask(
+      as: ref, resumes: viewer.pointee.resumes, deadline: min(timeout, viewer.pointee.patience.startupEnds))
+    outbox.send(.startSession(request), to: services, after: latency, at: now + viewer.pointee.halfRoundTrip)
+    audience.clock.queue.schedule(.servicesTimeOut(ref, attempt: request.attempt), at: timeout)
+  }
+
+  /// Time for the next attempt, unless the answer to the last one has still come.
+  func retry(
+    _ ref: ViewerRef, attempt: UInt8, _ audience: inout SiteAudience, _ outbox: inout Outbox, at now: SimTime
+  ) {
+    if isWaiting(ref, attempt: attempt, isBackingOff: true, audience) { askServices(ref, &audience, &outbox, at: now) }
+  }
+
+  /// Whether a viewer waits for the answer to an attempt, or for the time to make the next one.
+  private func isWaiting(
+    _ ref: ViewerRef, attempt: UInt8, isBackingOff: Bool = false, _ audience: borrowing SiteAudience
+  ) -> Bool {
+    guard audience.viewers.isPresent(ref), audience.viewers.at(ref.slot).pointee.stage == .arriving else {
+      return false
+    }
+    let startUp = audience.viewers.at(ref.slot).pointee.startUp
+    return startUp.attempt == attempt && startUp.isBackingOff == isBackingOff
+  }
+
+  /// The services answer; answers the viewer who leaves because that was the last attempt, if one does.
+  mutating func answered(number: UInt32, _ audience: inout SiteAudience, at now: SimTime) -> ViewerRef? {
+    let reply = replies.remove(number)
+    let ref = reply.session
+    let isServed = reply.outcome == .served
+    // An answer in time is good news even where the attempt was given up already.
+    guard
+      isWaiting(ref, attempt: reply.attempt, audience)
+        || isServed && isWaiting(ref, attempt: reply.attempt, isBackingOff: true, audience)
+    else {
+      audience.observer.totals.lateServiceAnswers += 1
+      return nil
+    }
+    let viewer = audience.viewers.at(ref.slot)
+    guard isServed else {
+      viewer.pointee.startUp.failed(at: reply.failedAt, times: reply.times)
+      return attemptFailed(ref, &audience, at: now)
+    }
+    let atPlayer = now + viewer.pointee.halfRoundTrip
+    viewer.pointee.startUp.succeeded(reply, after: atPlayer - viewer.pointee.arrivedAt)
+    if !reply.foundPosition, !viewer.pointee.visit.watchesHighlights {
+      viewer.pointee.startFromBeginning(audience.profile)
+      viewer.pointee.startUp.hasNoPosition = true
+    }
+    mayWatch(ref, &audience, at: atPlayer)
+    return nil
+  }
+
+  /// The answer will come too late: from now on the part that has the request is to blame.
+  mutating func isOverdue(number: UInt32, _ audience: inout SiteAudience, at now: SimTime) {
+    let reply = replies.remove(number)
+    guard isWaiting(reply.session, attempt: reply.attempt, audience) else { return }
+    let viewer = audience.viewers.at(reply.session.slot)
+    viewer.pointee.startUp.isOverdue(reply, isCutShort: viewer.pointee.patience.startupEnds <= now + .nanoseconds(1))
+  }
+
+  /// The player has waited long enough for an answer; answers the viewer if that was the last attempt.
+  mutating func timedOut(
+    _ ref: ViewerRef, attempt: UInt8, _ audience: inout SiteAudience, at now: SimTime
+  ) -> ViewerRef? {
+    // Should the request not even have reached the services, it is where it was: at the gateway at first.
+    isWaiting(ref, attempt: attempt, audience) ? attemptFailed(ref, &audience, at: now) : nil
+  }
+
+  /// The player tries again after a delay, or the viewer gives up.
+  private mutating func attemptFailed(_ ref: ViewerRef, _ audience: inout SiteAudience, at now: SimTime) -> ViewerRef? {
+    defer { draws = desk?.draws ?? 0 }
+    guard let delay = desk?.attemptFailed(&audience.viewers.at(ref.slot).pointee.startUp) else {
+      audience.observer.totals.lostToServices += 1
+      return ref
+    }
+    audience.observer.totals.serviceRetries += 1
+    let attempt = audience.viewers.at(ref.slot).pointee.startUp.attempt
+    audience.clock.queue.schedule(.retryStart(ref, attempt: attempt), at: now + delay)
+    return nil
+  }
+
+  // MARK: - Positions
+
+  /// The cluster answers: a viewer who waited goes on, wherever their position came from.
+  mutating func positionReply(
+    _ ref: ViewerRef, isWrite: Bool, isServed: Bool, _ audience: inout SiteAudience, at now: SimTime
+  ) {
+    audience.observer.positionReply(isWrite: isWrite, isServed: isServed)
+    guard !isWrite, audience.viewers.isPresent(ref), audience.viewers.at(ref.slot).pointee.stage == .arriving else {
+      return
+    }
+    audience.observer.totals.offsetReadNs += (now - audience.viewers.at(ref.slot).pointee.arrivedAt).nanoseconds
+    mayWatch(ref, &audience, at: now)
+  }
+
+  /// Time since the last write of a position by a viewer who came so long ago.
+  func sinceLastWrite(_ ago: SimDuration) -> SimDuration {
+    SimDuration(nanoseconds: ago.nanoseconds % max(1, writeInterval.nanoseconds))
+  }
+
+  /// Plans the next write of a viewer's position, where anybody keeps it.
+  func keepPosition(of viewer: ViewerRef, _ audience: inout SiteAudience, from time: SimTime) {
+    guard services != nil || positions != nil else { return }
+    audience.plan(.positionIsDue(viewer), slot: viewer.slot, at: time + writeInterval)
+  }
+
+  /// Writes back where a viewer is, and again an interval later.
+  func writePosition(
+    of ref: ViewerRef, key: UInt64, _ audience: inout SiteAudience, _ outbox: inout Outbox, at now: SimTime
+  ) {
+    var next = now + writeInterval
+    if let positions {
+      let command = PositionCommand(token: ref.token, key: key, isWrite: true)
+      outbox.send(.position(command), to: positions, after: latency, at: now)
+    } else {
+      next = savePosition(of: audience.viewers.at(ref.slot).pointee.startUp.member, &audience, &outbox, at: now)
+    }
+    audience.plan(.positionIsDue(ref), slot: ref.slot, at: next)
+  }
+
+  /// Sends a member's position to the services; answers when the next one is due.
+  func savePosition(of member: UInt32, _ audience: inout SiteAudience, _ outbox: inout Outbox, at now: SimTime)
+    -> SimTime
+  {
+    if asksServices, let services { outbox.send(.savePosition(member: member), to: services, after: latency, at: now) }
+    audience.observer.totals.positionsSent += 1
+    return now + writeInterval
+  }
+
+  /// Who has watched something leaves a row in the history.
+  func left(_ viewer: Viewer, _ outbox: inout Outbox, at now: SimTime) {
+    guard let services, asksServices, viewer.player.buffer.hasStarted else { return }
+    outbox.send(.endSession(member: viewer.startUp.member), to: services, after: latency, at: now)
+  }
+}
+
+extension Viewer {
+  /// Whether the session starts at a stored position.
+  fileprivate var resumes: Bool { firstSegment > 0 && !visit.watchesHighlights }
+}

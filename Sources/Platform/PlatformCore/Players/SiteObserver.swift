@@ -1,0 +1,351 @@
+import CDNModel
+import PlayerModel
+import SimEngine
+
+/// Everything that is seen of a site: it is told what happens, counts it, and lists what was asked for.
+///
+/// Nothing in the model looks in here.
+struct SiteObserver {
+  private let site: Int
+  private let profile: PlayerProfile
+  var totals: SiteCounters
+  var titles = RankedPlays()
+  private(set) var startupDelays = LogLinearHistogram()
+  let downloadTimes = SpanHistogram()
+  /// From request to first byte, as players see it.
+  let firstByteTimes = SpanHistogram()
+  private(set) var snapshots: [SiteSnapshot] = []
+  /// Empty unless sampling errors are wanted.
+  var subsamples: [ViewerSubsample] = []
+  /// Whether they also keep the start-up delays, which take most of their memory.
+  var subsamplesQuantiles = false
+  private(set) var sessions: [SessionRecord] = []
+  private(set) var replays: FrameReplays
+  private(set) var requests = RequestLog()
+  /// Every request, if the site is chosen for an export.
+  var export: RequestExport?
+  /// When `totals.sessionNs` was last brought up to date.
+  private var countedAt = SimTime.zero
+  private var activePeak = 0
+  /// Whether viewers run ahead: their number is known at borders then, not in between.
+  private let runsAhead: Bool
+
+  init(site: Int, profile: PlayerProfile, servers: Int, replays: FrameReplays, runsAhead: Bool) {
+    self.runsAhead = runsAhead
+    self.site = site
+    self.profile = profile
+    self.replays = replays
+    // Where there is but one of each, the site's totals are those of the device and the codec.
+    let (devices, codecs) = (profile.devices.count, profile.catalog.codecRates.count)
+    totals = SiteCounters(devices: devices > 1 ? devices : 0, codecs: codecs > 1 ? codecs : 0, servers: servers)
+  }
+
+  // MARK: - Viewers
+
+  /// Counts something of a viewer in the site's totals, and in those of the viewer's subsample.
+  @inline(__always)
+  mutating func count(for visit: ViewerStreams, _ change: (inout SiteCounters) -> Void) {
+    change(&totals)
+    if !subsamples.isEmpty { change(&subsamples[visit.subsample].totals) }
+  }
+
+  /// Brings the time that viewers have spent at the site up to `now`; called before their number changes.
+  ///
+  /// The sum comes out right in whatever order these moments are told.
+  mutating func count(viewers: Int, at now: SimTime) {
+    totals.sessionNs += Double(viewers) * Double((now - countedAt).nanoseconds)
+    countedAt = now
+    if !runsAhead { activePeak = max(activePeak, viewers) }
+  }
+
+  @inline(__always)
+  mutating func arrived(_ viewer: Viewer) {
+    totals.arrivals += 1
+    if !totals.devices.isEmpty { totals.devices[Int(viewer.choice.device)].arrivals += 1 }
+  }
+
+  /// Counts what a viewer has played, and waited for, up to `time`.
+  mutating func playback(of viewer: inout Viewer, to time: SimTime) {
+    // Several steps of one moment each make sure of it.
+    guard time > viewer.counted.at || viewer.playsOn else { return }
+    let title = profile.title(of: viewer.choice)
+    countChanges(of: &viewer, title, through: time)
+    count(&viewer, title, to: max(time, viewer.counted.at))
+  }
+
+  /// The same when a segment comes: what is on the screen then is counted with what follows.
+  @inline(__always)
+  mutating func playback(of viewer: inout Viewer, untilSegmentAt time: SimTime, _ title: TitleView) {
+    guard viewer.player.buffer.phase(at: time) == .playing else { return playback(of: &viewer, to: time) }
+    playback(of: &viewer, playingUntil: time, title)
+  }
+
+  /// The same for a viewer who is known to play until then.
+  @inline(__always)
+  mutating func playback(of viewer: inout Viewer, playingUntil time: SimTime, _ title: TitleView) {
+    // A segment that replaces the one on the screen changes the quality at once.
+    if title.start(ofSegment: viewer.player.segment) < viewer.player.buffer.downloaded {
+      return playback(of: &viewer, to: time)
+    }
+    countChanges(of: &viewer, title, through: time)
+    viewer.counted.at = max(time, viewer.counted.at)
+    viewer.playsOn = true
+  }
+
+  /// It matters to the session's score when each quality was seen.
+  @inline(__always)
+  private mutating func countChanges(of viewer: inout Viewer, _ title: TitleView, through time: SimTime) {
+    while let change = viewer.player.nextChange(title), change > viewer.counted.at, change <= time {
+      count(&viewer, title, to: change)
+    }
+  }
+
+  private mutating func count(_ viewer: inout Viewer, _ title: TitleView, to time: SimTime) {
+    let before = viewer.counted
+    let now = viewer.player.tally(at: time, title: title)
+    viewer.counted = now
+    viewer.playsOn = false
+    let playNs = (now.played - before.played).nanoseconds
+    let stallNs = (now.stalled - before.stalled).nanoseconds
+    let score = now.playedScore - before.playedScore
+    count(for: viewer.visit) { totals in
+      totals.playNs += Int128(playNs)
+      totals.stallNs += stallNs
+      totals.stalls += Int64(now.stalls - before.stalls)
+      totals.switches += Int64(now.switches - before.switches)
+      totals.playedKbit += now.playedKbit - before.playedKbit
+      totals.playedScore += score
+    }
+    viewer.rating.played(seconds: Double(playNs) * 1e-9, score: score)
+    viewer.rating.stalled(seconds: Double(stallNs) * 1e-9, begun: Int(now.stalls - before.stalls))
+    if !totals.devices.isEmpty {
+      totals.devices[Int(viewer.choice.device)].played(
+        ns: playNs, stalledNs: stallNs, kbit: now.playedKbit - before.playedKbit, score: score)
+    }
+  }
+
+  /// A session is over, or the run: counts what its viewer thinks of it.
+  private mutating func rate(_ viewer: Viewer) {
+    guard let score = viewer.score(profile.catalog) else { return }
+    count(for: viewer.visit) { ($0.ratedSessions, $0.scores) = ($0.ratedSessions + 1, $0.scores + score) }
+    guard !totals.devices.isEmpty else { return }
+    totals.devices[Int(viewer.choice.device)].ratedSessions += 1
+    totals.devices[Int(viewer.choice.device)].scores += score
+  }
+
+  mutating func started(_ viewer: Viewer, after delay: SimDuration, delayedAfter: SimDuration?) {
+    count(for: viewer.visit) { ($0.starts, $0.startupNs) = ($0.starts + 1, $0.startupNs + delay.nanoseconds) }
+    startupDelays.add(delay)
+    if subsamplesQuantiles { subsamples[viewer.visit.subsample].startupDelays.add(delay) }
+    guard let delayedAfter else { return }
+    // Which part made a late start late: the one that took longest, the first of equals.
+    let parts = viewer.startUp.parts(of: delay, withUnsafePointer(to: viewer) { StartupSteps(takenBy: $0, profile) })
+    var longest = 0
+    for part in parts.indices {
+      totals.startupPartNs[part] += parts[part]
+      if parts[part] > parts[longest] { longest = part }
+    }
+    if delay > delayedAfter { totals.delayedBy[longest] += 1 }
+  }
+
+  /// A viewer leaves the platform; `part` is what was waited for where the first frame was not shown.
+  mutating func left(_ viewer: Viewer, slot: UInt32, _ ending: SessionRecord.Ending, waitingFor part: StartupPart?) {
+    count(for: viewer.visit) { totals in
+      switch ending {
+      case .watched: totals.completions += 1
+      case .leftAtStartup:
+        totals.lostAtStartup += 1
+        if viewer.failsToStart || viewer.startUp.isGivenUp { totals.startFailures += 1 }
+        if let part { totals.lostIn[Int(part.rawValue)] += 1 }
+      case .leftInStall: totals.lostInStall += 1
+      case .leftAfterJump: totals.lostAfterJump += 1
+      case .active: break
+      }
+    }
+    rate(viewer)
+    list(viewer, ending)
+    forget(viewer, slot: slot)
+  }
+
+  /// The run is over for a viewer who still watches.
+  mutating func remains(_ viewer: Viewer) {
+    rate(viewer)
+    list(viewer, .active)
+  }
+
+  /// Everybody who remains has been told of: the last window tells of them, too.
+  mutating func endObservation() {
+    if let last = snapshots.indices.last { snapshots[last].totals = totals }
+  }
+
+  /// A viewer is no longer at the site.
+  mutating func forget(_ viewer: Viewer, slot: UInt32) {
+    if viewer.samples.contains(.requests) { requests.forget(slot: slot) }
+  }
+
+  /// Lists a sampled session as it ended.
+  private mutating func list(_ viewer: Viewer, _ ending: SessionRecord.Ending) {
+    guard viewer.samples.contains(.session) else { return }
+    sessions.append(SessionRecord(viewer, ending: ending, catalog: profile.catalog, devices: profile.devices))
+  }
+
+  /// Plays a sampled session again frame by frame; it is over there, or its viewer jumps.
+  mutating func replay(_ viewer: inout Viewer, slot: UInt32, at now: SimTime) {
+    guard viewer.samples.remove(.frames) != nil else { return }
+    replays.play(viewer, slot: slot, site: site, profile, at: now)
+  }
+
+  /// The cluster has answered a command about a viewer's position.
+  mutating func positionReply(isWrite: Bool, isServed: Bool) {
+    if isWrite {
+      totals.offsetWrites += 1
+      if !isServed { totals.failedOffsetWrites += 1 }
+    } else {
+      totals.offsetReads += 1
+      if !isServed { totals.failedOffsetReads += 1 }
+    }
+  }
+
+  // MARK: - Requests
+
+  // What happens with every segment is told by the viewer's place, because a viewer is too large to copy.
+
+  @inline(__always)
+  mutating func sends(_ viewer: UnsafeMutablePointer<Viewer>, slot: UInt32, at time: SimTime) {
+    guard viewer.pointee.samples.contains(.requests) else { return }
+    let choice = viewer.pointee.choice
+    requests.sends(
+      viewer.pointee, slot: slot, profile.title(of: choice), profile.settings(of: choice).pointee.abr.onlyFormat,
+      at: time)
+  }
+
+  /// A request that is about to be sent comes from a viewer of a live channel.
+  mutating func follows(_ place: @autoclosure () -> RequestRecord.Place, _ viewer: Viewer, slot: UInt32) {
+    if viewer.samples.contains(.requests) { requests.follows(place(), slot: slot) }
+  }
+
+  /// A request has reached the cache.
+  mutating func reachesCache(
+    _ viewer: inout Viewer, slot: UInt32, _ finding: CacheFetcher.Finding, bytes: Int64, at now: SimTime
+  ) {
+    totals.requests += 1
+    titles.count(bytes: bytes, of: Int(viewer.choice.title))
+    if !totals.codecBytes.isEmpty { totals.codecBytes[Int(viewer.choice.codec)] += bytes }
+    if viewer.choice.title < profile.catalog.firstLiveTitle {
+      export?.add(viewer.key(profile.catalog), audioFile: viewer.choice.audioFile(profile.catalog), at: now)
+    }
+    guard viewer.samples.contains(.requests), let outcome = finding.outcome else { return }
+    viewer.toldStalls = requests.reaches(
+      viewer, slot: slot, site: site, .cache(outcome),
+      server: finding.server == CacheAnswer.noServer ? nil : finding.server, source: finding.source,
+      catalog: profile.catalog, at: now)
+  }
+
+  /// A request has found nobody at the site.
+  mutating func turnedAway(
+    _ viewer: inout Viewer, slot: UInt32, _ outcome: RequestRecord.Outcome, at now: SimTime
+  ) {
+    if outcome == .steered { totals.steeredAway += 1 } else { totals.unanswered += 1 }
+    guard viewer.samples.contains(.requests) else { return }
+    viewer.toldStalls = requests.reaches(
+      viewer, slot: slot, site: site, outcome, catalog: profile.catalog, at: now)
+  }
+
+  /// The edge begins to send a segment.
+  mutating func firstByte(to viewer: UnsafeMutablePointer<Viewer>, slot: UInt32, at now: SimTime) {
+    firstByteTimes.counts.add(now + viewer.pointee.halfRoundTrip - viewer.pointee.download.sentAt)
+    if viewer.pointee.samples.contains(.requests) { requests.begins(slot: slot, at: now) }
+  }
+
+  /// The edge has sent a segment, of so many bytes on the wire.
+  mutating func sent(to viewer: UnsafeMutablePointer<Viewer>, slot: UInt32, wireBytes: Int64, at now: SimTime) {
+    totals.segmentWireBytes += wireBytes
+    if viewer.pointee.samples.contains(.requests) {
+      requests.ends(slot: slot, .completed, sentBytes: viewer.pointee.download.bytes, at: now)
+    }
+  }
+
+  /// A request was given up at the edge; `transfer` is `nil` where nothing had been sent yet.
+  mutating func gaveUp(
+    _ viewer: Viewer, slot: UInt32, transfer: Download.Rest?, at now: SimTime
+  ) {
+    if viewer.samples.contains(.requests) {
+      requests.ends(slot: slot, .givenUp, sentBytes: transfer?.payload ?? 0, at: now)
+    }
+    guard let transfer else { return }
+    totals.abandonedDownloads += 1
+    totals.abandonedBytes += transfer.payload
+    totals.givenUpWireBytes += transfer.released
+    totals.givenUpWindowBytes += transfer.windows
+  }
+
+  /// A segment has arrived whole at its player.
+  mutating func segmentArrived(
+    at viewer: UnsafeMutablePointer<Viewer>, slot: UInt32, _ transition: PlaybackBuffer.Transition, isReplacement: Bool,
+    _ now: SimTime
+  ) {
+    let took = now - viewer.pointee.download.sentAt
+    totals.segments += 1
+    totals.segmentBytes += viewer.pointee.download.bytes
+    downloadTimes.counts.add(took)
+    if case .sought(let began) = transition {
+      count(for: viewer.pointee.visit) { totals in
+        totals.awaitedSeeks += 1
+        totals.seekNs += (now - began).nanoseconds
+      }
+    }
+    compareForecast(of: viewer, took: took)
+    // A replay shows every segment as it came first.
+    guard viewer.pointee.samples.contains(.frames), !isReplacement else { return }
+    let picture = profile.catalog.encode(ofTitle: Int(viewer.pointee.choice.title)).pictures[
+      Int(viewer.pointee.download.quality)]
+    replays.add(
+      StreamedSegment(
+        arrivedAfter: now - viewer.pointee.arrivedAt, bytes: viewer.pointee.download.bytes,
+        megapixels: picture.megapixels), slot: slot
+    )
+  }
+
+  /// What the player believed before a request beside how long it took, for hits and misses apart: who learns from hits
+  /// expects too much of a miss.
+  @inline(__always)
+  private mutating func compareForecast(of viewer: UnsafeMutablePointer<Viewer>, took: SimDuration) {
+    let forecast = viewer.pointee.download.forecast
+    guard let expected = forecast.milliseconds(bytes: viewer.pointee.download.bytes) else { return }
+    compare(
+      expectedNs: Int64(nearest: expected * 1e6), tookNs: took.nanoseconds, isMiss: viewer.pointee.download.isMiss)
+  }
+
+  @inline(__always)
+  mutating func compare(expectedNs: Int64, tookNs: Int64, isMiss: Bool) {
+    if isMiss {
+      totals.missForecastNs += Int128(expectedNs)
+      totals.missDownloadNs += Int128(tookNs)
+    } else {
+      totals.hitForecastNs += Int128(expectedNs)
+      totals.hitDownloadNs += Int128(tookNs)
+    }
+  }
+
+  // MARK: - Windows
+
+  /// The warm-up is over: distributions start anew; totals go on, because every window is a difference of two.
+  mutating func endWarmup() {
+    startupDelays = LogLinearHistogram()
+    subsamples = subsamples.map { _ in ViewerSubsample() }
+    titles.reset()
+    downloadTimes.reset()
+    firstByteTimes.reset()
+  }
+
+  /// A window of the time series ends.
+  mutating func snapshot(_ totals: SiteCounters, viewers: Int, at now: SimTime) {
+    snapshots.append(
+      SiteSnapshot(
+        at: now, totals: totals, active: viewers, activePeak: max(activePeak, viewers), residentBytes: 0))
+    activePeak = viewers
+  }
+
+  /// The histograms, which copies of the observer share.
+  var histograms: [SpanHistogram] { [downloadTimes, firstByteTimes] }
+}

@@ -1,0 +1,132 @@
+import CDNModel
+import NetModel
+import Scenarios
+import SimEngine
+
+/// Collects the traffic of one configuration in a replay of visits, group of sites by group.
+///
+/// It goes up tier by tier: in every window, a cache is asked for exactly what the caches below it fetch and fill.
+final class PlatformTraffic {
+  let scenario: Scenario
+  let topology: Topology
+  let windows: CacheRunWindows
+  private(set) var sites: [Int: RoutedVisits.Site] = [:]
+  /// By link; those of providers are there after `finish`.
+  private(set) var caches: [Int: CacheFlow] = [:]
+  private(set) var atOrigin = UpstreamRequests(windows: 0)
+  private let groups: SiteGroups
+
+  /// - Parameter scenario: it differs from that of the plan in cache settings at most.
+  init(_ scenario: Scenario, _ plan: VisitPlan, windows: CacheRunWindows) {
+    self.scenario = scenario
+    self.windows = windows
+    topology = Topology(scenario)
+    groups = plan.groups
+  }
+
+  /// - Parameter ledgers: they begin with those of the sites, and end with those of the caches above them.
+  func add(sites numbers: [Int], _ totals: [RoutedVisits.Site], _ ledgers: [CacheLedger]) {
+    for (index, site) in numbers.enumerated() {
+      var own = totals[index]
+      for (window, share) in ledgers[index].failedShares.enumerated() where share > 0 {
+        own.served[window].add(totals[index].served[window], times: -min(1, share))
+      }
+      sites[site] = own
+      caches[site] = ledgers[index].settle(
+        own.served.map(\.all), weights: own.served.map(\.regularBytes), breaks: ledgers[index].faults)
+    }
+    let middle = topology.caches(above: numbers)
+    for (link, ledger) in zip(middle, ledgers.suffix(middle.count)) {
+      caches[link] = ledger.settle(requests(at: link).transfers, weights: nil, breaks: ledgers.flatMap(\.faults))
+    }
+  }
+
+  /// Gives the groups that were not replayed the traffic of an equal one, or none, and adds providers and the origin.
+  func finish() {
+    for group in groups.all where sites[group[0]] == nil {
+      let original = groups.original(of: group, in: [scenario])
+      for (site, other) in zip(group, original) { sites[site] = sites[other] ?? .init(windows: windows.ends.count) }
+      for (link, other) in zip(group + topology.caches(above: group), original + topology.caches(above: original)) {
+        caches[link] = caches[other] ?? CacheFlow(windows.ends.map { _ in CacheTraffic() }, in: windows)
+      }
+    }
+    for provider in topology.providers { add(provider: provider) }
+    atOrigin = requests(at: topology.origin)
+  }
+
+  /// A provider has its stated hit ratio.
+  ///
+  /// While the origin cannot be reached, it serves only its hits.
+  private func add(provider: Int) {
+    let missRatio = (topology.links[provider].providerMissRatio ?? 0) * topology.wireFactor
+    let downtimes = scenario.originDowntimes
+    var own = RoutedVisits.Site(windows: windows.ends.count)
+    for site in topology.sites {
+      for (window, totals) in (sites[site]?.offloaded[provider] ?? []).enumerated() { own.served[window].add(totals) }
+      for (window, totals) in (sites[site]?.routedByTitle[provider] ?? []).enumerated() {
+        own.served[window].add(totals)
+        own.demand[window].deliveredBytes += totals.deliveredBytes
+      }
+    }
+    var traffic: [CacheTraffic] = []
+    for (window, wanted) in own.served.enumerated() {
+      let down = downtimes.reduce(0) { $0 + $1.clamped(to: windows[window]).seconds } / windows[window].seconds
+      own.served[window].add(wanted, times: -missRatio * down)
+      traffic.append(CacheTraffic(requested: own.served[window].all, fetched: wanted.all * (missRatio * (1 - down))))
+    }
+    sites[provider] = own
+    caches[provider] = CacheFlow(traffic, in: windows)
+  }
+
+  private func requests(at link: Int) -> UpstreamRequests {
+    var requests = UpstreamRequests(windows: windows.ends.count)
+    for lower in 0..<link where topology.links[lower].parent == link {
+      guard let sent = caches[lower]?.upstream else { continue }
+      for window in windows.ends.indices {
+        requests.transfers[window].add(sent.transfers[window])
+        requests.revalidations[window] += sent.revalidations[window]
+      }
+    }
+    return requests
+  }
+
+  /// The bytes that a link above the edge can carry in each window.
+  func possibleBytes(of link: Int) -> [Double] {
+    let rate = BitRate(bitsPerSecond: topology.links[link].capacity * topology.links[link].keptShare)
+    let faults = link == topology.origin ? scenario.faults(of: OriginLinkFailure.self) : []
+    return windows.possibleBytes(of: CapacitySchedule(.constant(rate), faults: faults))
+  }
+
+  /// The accounts of the windows of five minutes.
+  var accounts: TrafficAccounts {
+    let detailed = windows.ends.indices.filter { windows.ends[$0] > windows.detailedFrom }
+    // The history has all viewers, and accounts have the simulated ones.
+    let factor = windows.start < .zero ? scenario.scale.viewers : 1
+    let wire = topology.wireFactor * factor
+    return TrafficAccounts(topology, periods: detailed.map { windows[$0] }) { link in
+      let site = sites[link]
+      let flow = caches[link]
+      let possible = site?.possibleBytes.map { $0 * factor } ?? possibleBytes(of: link)
+      let storedShares = flow?.storedShares(in: windows) ?? []
+      return detailed.map { window in
+        let traffic = flow?.windows[window] ?? CacheTraffic(requested: atOrigin.transfers[window])
+        var entry = LinkTraffic(possible: possible[window])
+        entry.demand = Double(site?.demand[window].deliveredBytes ?? 0) * wire
+        entry.sent =
+          site.map { Double($0.served[window].deliveredBytes) * wire } ?? Double(traffic.requested.bytes) * factor
+        entry.fetched = Double(traffic.fetched.bytes) * factor
+        entry.filled = Double(traffic.filled.bytes) * factor
+        entry.stored = flow == nil ? 0 : entry.fetched * storedShares[window]
+        return entry
+      }
+    }
+  }
+
+  /// The share of its requested bytes by which the content of a tier grew after the warm-up, in the tier with the most.
+  var growth: Double {
+    [topology.sites, topology.middle].map { tier in
+      let flows = tier.filter { topology.links[$0].cache?.reactiveBytes ?? 0 > 0 }.compactMap { caches[$0] }
+      return flows.reduce(0) { $0 + $1.growthBytes } / flows.reduce(1) { $0 + $1.detailedBytes }
+    }.max() ?? 0
+  }
+}

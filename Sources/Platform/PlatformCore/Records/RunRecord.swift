@@ -1,0 +1,62 @@
+package import CDNModel
+package import Scenarios
+public import SimEngine
+
+/// What the partitions of one run have seen, as they left it; Findings makes metrics and tables of it.
+public struct RunRecord: Sendable {
+  package var scenario: Scenario
+  /// How much of the platform was simulated.
+  public let scale: PlatformScale
+  package let catalog: Catalog
+  /// Seed and replication.
+  public let identity: RunIdentity
+  /// Simulated time that was reached.
+  public let reached: SimTime
+  /// Who was played.
+  package let viewerSample: ViewerSample
+  package var sites: [SiteResults]
+  /// Networks of others that carried viewers.
+  package var providers: [SiteResults]
+  package var origin: OriginResults
+  package var regionals: [RegionalResults]
+  package var shield: RegionalResults?
+  package let components: [ComponentRecord]
+  /// What ended a run in fast mode before its time.
+  package let obstacle: AheadObstacle?
+  /// Every event of every partition, sites first.
+  package let logs: [EventLog]
+  /// The request log, if it was kept for shadow replays.
+  var recording: RecordedLog?
+  /// The requests of the sites that were chosen for an export.
+  package var exports: [RequestExport]
+  /// `nil` in exact mode.
+  package var fastMode: FastModeRecord?
+  /// What made a run in fast mode restart in exact mode, and when it was found.
+  package var restart: (because: AheadObstacle, at: SimTime)?
+  /// Whether the caches are those of a shadow replay, and the viewers those of another configuration.
+  package var isShadow = false
+  /// What a run of the caches has left out.
+  package var omissions: [Omission] = []
+  /// Why a plug-in failed; the counts of the caches then mean nothing.
+  package var pluginFailure: PolicyFailure?
+  /// The accounts of a cache run; those of a played run follow from its snapshots.
+  var visitAccounts: TrafficAccounts?
+  /// The days that the bill of a short run rests on.
+  var billedDays: BilledDays?
+  /// Whether the run reached its end, but was interrupted while those days were simulated.
+  package var wasInterrupted = false
+  /// What the tables by popularity need to know of the titles.
+  package var ranks: PopularityRanks?
+  package var hotSetChanges: [HotSetChange] = []
+}
+
+/// How a run in fast mode went.
+package struct FastModeRecord: Sendable {
+  package var sampling: SamplingRecord
+  /// The first window in which an upstream link was full.
+  package let exactFrom: SimTime?
+  /// The share of the requests whose wait for a fetch was mispredicted.
+  package let waitingShare: Double
+  /// The share of the requests that were predicted to hit a segment which had been evicted.
+  package let evictedShare: Double
+}

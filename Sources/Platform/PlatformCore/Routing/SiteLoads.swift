@@ -1,0 +1,77 @@
+import SimEngine
+
+/// The load of each site in every interval, and the steering plan that follows from it.
+///
+/// `World` writes it between windows, and the sites only read it while they run, so the number of threads changes nothing.
+final class SiteLoads: @unchecked Sendable {
+  /// What a site tells at the end of an interval: running totals of its link.
+  struct Report {
+    let carriedBytes: Int64
+    let possibleBytes: Double
+    let isLost: Bool
+  }
+
+  let rules: SteeringPlan.Rules
+  private let neighbourhood: Neighbourhood
+  private let providers: [Int?]
+  let interval: SimDuration
+  /// Plans with the moments from which on they hold.
+  private var plans: [(from: SimTime, plan: SteeringPlan)] = []
+  private var reports: [Report] = []
+  private(set) var loads: [SiteLoad] = []
+  private var reportedAt = SimTime.zero
+
+  init(_ rules: SteeringPlan.Rules, _ neighbourhood: Neighbourhood, providers: [Int?], interval: SimDuration) {
+    self.rules = rules
+    self.neighbourhood = neighbourhood
+    self.providers = providers
+    self.interval = interval
+  }
+
+  /// When the next plan is due.
+  var nextUpdate: SimTime { .zero + interval * Int64(plans.count + 1) }
+
+  /// Makes a plan from what the sites have carried by `now`; it holds from then on.
+  func update(_ new: [Report], at now: SimTime) {
+    let seconds = (now - reportedAt).seconds
+    loads = new.indices.map { site in
+      let before = reports.isEmpty ? Report(carriedBytes: 0, possibleBytes: 0, isLost: false) : reports[site]
+      let carried = Double(new[site].carriedBytes - before.carriedBytes)
+      let possible = new[site].possibleBytes - before.possibleBytes
+      var load = SiteLoad(rate: carried * 8 / seconds, capacity: possible * 8 / seconds, isLost: new[site].isLost)
+      if load.isLost, !loads.isEmpty { load.rate = max(load.rate, loads[site].rate) }
+      return load
+    }
+    reports = new
+    reportedAt = now
+    plans.append((now, nextPlan()))
+  }
+
+  /// A plan for the measured loads.
+  ///
+  /// The viewers of a lost site soon count in the load of the others, and must not count twice. So a single lost site keeps
+  /// the destinations that were planned before it failed. Those plans do not allow for several failures at once.
+  private func nextPlan() -> SteeringPlan {
+    var loads = loads
+    let lost = loads.indices.filter { loads[$0].isLost }
+    guard lost.count == 1, let previous = plans.last?.plan else {
+      return SteeringPlan(loads, rules, neighbourhood, providers: providers)
+    }
+    loads[lost[0]].rate = 0
+    var plan = SteeringPlan(loads, rules, neighbourhood, providers: providers)
+    plan.courses[lost[0]].afterLoss = previous.courses[lost[0]].afterLoss
+    return plan
+  }
+
+  /// What becomes of a site's viewers by the plan that held at a time; `nil` before the first one.
+  func course(ofSite site: Int, at time: SimTime) -> SteeringPlan.Course? {
+    let next = plans.partitioningIndex { $0.from > time }
+    return next == 0 || site >= loads.count ? nil : plans[next - 1].plan.courses[site]
+  }
+
+  /// What becomes of a site's viewers by every plan that held from `time` on.
+  func courses(ofSite site: Int, since time: SimTime) -> [SteeringPlan.Course] {
+    let first = max(0, plans.partitioningIndex { $0.from > time } - 1)
+    return plans[first...].map { $0.plan.courses[site] }
+  }
+}

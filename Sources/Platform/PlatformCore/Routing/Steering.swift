@@ -1,0 +1,146 @@
+// Who tells viewers where to go, and when they learn of it:
+//
+//   failed site  see Steering+Failover.swift
+//   full site    by DNS new sessions, by manifest also playing ones: with the next request (`Viewer.goesTo`)
+//   provider     the titles of `cdn.hot_titles`, a share at all times, and what sites have no room for
+
+import Scenarios
+import SimEngine
+
+/// Where viewers go whose site is lost or too full: one map for all sites.
+struct Steering {
+  /// When each site, and behind them each provider, does not respond; in time order and without overlaps.
+  let outages: [[Range<SimTime>]]
+  let siteCount: Int
+  /// `nil` where no site takes the viewers of another.
+  let settings: SteeringSettings?
+  /// The same, or the defaults, which then time the overflow.
+  let timing: SteeringSettings
+  /// Whether something fails and its viewers can be sent elsewhere.
+  let failsOver: Bool
+  /// What decides by load; `nil` where only a loss does, or a share at all times.
+  let board: SiteLoads?
+  let neighbourhood: Neighbourhood
+  /// The provider for the viewers of each site, and the share of them who go there at all times.
+  let providers: [Int?]
+  let constantShare: Double
+  let titles: TitleRouting?
+  /// How much longer the round trip to each provider is.
+  private let providerRoundTrips: [SimDuration]
+
+  /// - Parameter sites: how many of them are simulated; providers come behind them.
+  init(scenario: Scenario, sites: Int, titles: TitleRouting? = nil) {
+    self.titles = titles
+    settings = scenario.cdn.steering
+    (timing, siteCount) = (settings ?? SteeringSettings(), sites)
+    neighbourhood = Neighbourhood(scenario: scenario, sites: sites)
+    let points = scenario.providerPoints
+    providers = (0..<sites).map { site in scenario.overflowPoint(ofSite: site).map { sites + $0 } }
+    providerRoundTrips = points.map(\.provider.extraRoundTrip)
+    outages =
+      (0..<sites).map(scenario.downtimes(ofSite:))
+      + points.map { $0.isOrigin ? [] : scenario.downtimes(ofProvider: $0.number) }
+    let overflow = scenario.cdn.overflow
+    let sitesFailOver = (settings != nil || overflow != nil) && outages.contains { !$0.isEmpty }
+    let titlesFailOver = titles != nil && outages[sites...].contains { !$0.isEmpty }
+    failsOver = sitesFailOver || titlesFailOver
+    constantShare = overflow?.share ?? 0
+    guard settings?.above != nil || overflow != nil || !scenario.network.sharedLinks.isEmpty else {
+      board = nil
+      return
+    }
+    var rules = SteeringPlan.Rules()
+    rules.neighboursAbove = settings?.above
+    rules.candidates = settings?.candidates ?? 0
+    rules.providerAbove = overflow?.above
+    rules.followsPlatform = overflow?.of == .platform
+    if timing.prefer == .cost { rules.providerFirst = Set((0..<sites).filter(scenario.isOverflowCheaper(ofSite:))) }
+    if timing.by == .manifest { rules.askingShare = min(1, timing.interval / timing.timeToLive) }
+    board = SiteLoads(rules, neighbourhood, providers: providers, interval: timing.interval)
+  }
+
+  /// How much longer the round trip of a site's viewers is at another place.
+  func extraRoundTrip(from home: Int, to place: Int) -> SimDuration {
+    place < siteCount
+      ? neighbourhood.extraRoundTrip(from: home, to: place) : providerRoundTrips[place - siteCount]
+  }
+
+  /// What a viewer's draw is for.
+  enum Purpose: UInt64 {
+    case always = 1
+    case age, failoverTarget, moves, loss
+  }
+
+  /// A number from 0 to 1 that belongs to a viewer, the same whatever the platform does.
+  func draw(_ viewer: Viewer, _ purpose: Purpose, _ round: UInt64 = 0) -> Double {
+    let name = UInt64(viewer.name.home) << 32 ^ UInt64(viewer.name.process) << 56 ^ viewer.name.number
+    let key = StreamKey.mixed(StreamKey.mixed(name) ^ purpose.rawValue << 32 ^ round)
+    return Double(key >> 11) * 0x1p-53
+  }
+
+  /// When the answer that a viewer has was given: the resolver's last DNS lookup, or the last steering manifest.
+  func lastLookup(by viewer: Viewer, at now: SimTime) -> SimTime {
+    let ttl = timing.timeToLive.nanoseconds
+    let first = timing.by == .manifest ? viewer.arrivedAt.nanoseconds : -Int64(draw(viewer, .age) * Double(ttl))
+    return now - .nanoseconds((now.nanoseconds - first) % ttl)
+  }
+
+  /// Whether anybody may be sent elsewhere on coming.
+  var sendsNewcomers: Bool { constantShare > 0 || movesViewers }
+
+  /// Sends a new session to the place that its lookup names, with its first request.
+  ///
+  /// - Parameters:
+  ///   - current: where the viewer is; only a next episode can begin away from home.
+  ///   - start: when the session began, if that was before the run.
+  func route(newcomer viewer: inout Viewer, at current: Int, _ now: SimTime, since start: SimTime? = nil) {
+    let site = Int(viewer.name.home)
+    let lookup = lastLookup(by: viewer, at: now)
+    var place = site
+    if let provider = titles?.provider(ofTitle: Int(viewer.choice.title), site: site, at: start ?? now) {
+      place = provider
+    } else if constantShare > 0, let provider = providers[site], draw(viewer, .always) < constantShare {
+      place = provider
+    } else if let course = board?.course(ofSite: site, at: lookup) {
+      place = course.newcomers.place(draw: draw(viewer, .failoverTarget)) { !isDropped($0, at: lookup) } ?? site
+    }
+    if isDropped(place, at: lookup), let other = failover(for: viewer, from: place, at: now) {
+      (viewer.displacedFrom, place) = (UInt16(place), other)
+    }
+    if place != current { viewer.goesTo = UInt16(place) }
+  }
+
+  /// Whether a next episode that begins away from home is routed anew, because its title or the last one has a provider.
+  func reroutes(episodeOf viewer: Viewer, at current: Int, displacedFrom: Int, _ now: SimTime) -> Bool {
+    guard let titles else { return false }
+    let site = Int(viewer.name.home)
+    return titles.isProvider(current, ofSite: site) || titles.isProvider(displacedFrom, ofSite: site)
+      || !titles.hotSets[site].isOnEdge(Int(viewer.choice.title), at: now)
+  }
+
+  /// Where a viewer is sent who watches at a site, asks for the way again in the interval that begins now, and has to move;
+  /// `nil` for who stays.
+  func destination(ofWatching viewer: Viewer, _ course: SteeringPlan.Course, at now: SimTime) -> Int? {
+    guard let settings, let board else { return nil }
+    func asked(by time: SimTime) -> Int64 { (time - viewer.arrivedAt).nanoseconds / settings.timeToLive.nanoseconds }
+    let round = asked(by: now + board.interval)
+    guard round > asked(by: now), draw(viewer, .moves, UInt64(round)) < course.movingShare else { return nil }
+    return course.newcomers.place(draw: draw(viewer, .failoverTarget, UInt64(round))) { !isDropped($0, at: now) }
+  }
+
+  /// The sites to which viewers of a site may be sent between two borders.
+  func failoverTargets(of site: Int, from start: SimTime) -> [Int] {
+    guard let settings else { return [] }
+    let courses = board?.courses(ofSite: site, since: start - settings.timeToLive) ?? []
+    var places = courses.flatMap(\.newcomers).map(\.place)
+    if isLost(site, at: start) {
+      let planned = courses.last?.afterLoss.map(\.place) ?? []
+      places =
+        planned.isEmpty ? neighbourhood.nearest(to: site, settings.candidates) { !isLost($0, at: start) } : planned
+    }
+    return places.filter { $0 < siteCount && !isLost($0, at: start) }
+  }
+
+  /// Whether viewers ever go from one site to another, or to a provider.
+  var movesViewers: Bool { failsOver || board != nil || titles != nil }
+}

@@ -1,0 +1,225 @@
+internal import CPrefetch
+import Scenarios
+import SimEngine
+import Synchronization
+import ViewingData
+
+/// The played sessions that visits are modelled on: a group for each access class, device, player and class of titles.
+///
+/// The lines and round-trip times of a group are a Latin hypercube sample (McKay, Beckman and Conover, 1979): each
+/// comes from another of equally likely strata. The more viewers a group stands for, the more templates it has.
+///
+/// A template is played when a visit first needs it. It depends on its number alone, so it does not matter which site or
+/// thread that is.
+final class PlaybackTemplates: @unchecked Sendable {
+  typealias Template = UnsafePointer<PlaybackTemplate>
+
+  private struct Group {
+    let firstSlot: Int32
+    /// A power of two, and at least `parts`.
+    let count: Int16
+    /// Whether a visit takes any of the templates, or the one whose title is most like its own.
+    let isDrawn: Bool
+  }
+
+  /// A class of titles is divided into so many parts, of which one title each is played.
+  private static let parts = 8
+  /// The templates of a group that stands for all viewers, if their lines vary.
+  private static let mostVariants = 256.0
+  /// The most popular titles have a class each, because their own bit rates weigh on the total.
+  private static let singleTitles = 8
+
+  /// A template's viewer waits longer than any other.
+  private static let patience = SimDuration.seconds(3_600)
+
+  private let scenario: Scenario
+  private let profile: PlayerProfile
+  private let idlePlayers = Mutex<[TemplatePlayer]>([])
+  private let key: StreamKey
+  private let roundTrip: LognormalShape
+  private let devices: Int
+  private let players: Int
+  /// The values of `SessionPlan.qualities`, with 0 for none; 1 unless a table lists top rungs.
+  private let limits: Int
+  /// By kind of viewer, and then by class of titles.
+  private let groups: [Group]
+  private let classCount: Int
+  /// For each title its class times `parts`, plus its part.
+  private let places: [Int32]
+  /// The title that is played for each place.
+  private var playedTitles: [Int] = []
+  private let slots: UnsafeMutableBufferPointer<Atomic<Template?>>
+
+  init(scenario: Scenario, profile: PlayerProfile, identity: RunIdentity) {
+    let (catalog, viewers) = (profile.catalog, scenario.viewers)
+    (self.scenario, self.profile, key) = (scenario, profile, identity.key(entity: "viewers", purpose: "templates"))
+    roundTrip = LognormalShape(mean: Double(viewers.roundTrip.mean.nanoseconds), cv: viewers.roundTrip.cv)
+    devices = profile.devices.count
+    players = scenario.player.models.count
+    limits = viewers.recording?.totals.topRungs.isEmpty == false ? catalog.renditionCount + 1 : 1
+    var places = [Int32](repeating: 0, count: catalog.firstLiveTitle)
+    let classes = Self.classes(of: catalog)
+    classCount = classes.count
+    for titles in classes {
+      for number in 0..<Self.parts {
+        let first = number * titles.count / Self.parts
+        let part = titles[first..<max(first + 1, (number + 1) * titles.count / Self.parts)]
+        for title in part { places[title] = Int32(playedTitles.count) }
+        playedTitles.append(part.max { catalog.segments(ofTitle: $0) < catalog.segments(ofTitle: $1) } ?? 0)
+      }
+    }
+    let popularity = catalog.popularity.weights.reduce(0, +)
+    let titleShares = classes.map { titles in
+      catalog.isPremiere(titles[0]) ? 1 : titles.reduce(0) { $0 + catalog.popularity.weights[$1] } / popularity
+    }
+    let accessWeights = [viewers.accessClasses.map(\.share)] + scenario.regions.map(\.access)
+    let deviceWeights = [viewers.devices.map(\.share)] + scenario.regions.map(\.devices)
+    var groups: [Group] = []
+    var slotCount = 0
+    for kind in 0..<viewers.accessClasses.count * limits * devices * players {
+      let access = kind / players / devices / limits
+      let varies = profile.lines.varies(access)
+      let share =
+        Self.largestShare(of: access, in: accessWeights)
+        * Self.largestShare(of: kind / players % devices, in: deviceWeights) / Double(players)
+      for (titles, titleShare) in zip(classes, titleShares) {
+        var count = Self.parts
+        while varies, Double(count) < share * titleShare * Self.mostVariants { count *= 2 }
+        groups.append(Group(firstSlot: Int32(slotCount), count: Int16(count), isDrawn: varies || titles.count == 1))
+        slotCount += count
+      }
+    }
+    self.places = places
+    self.groups = groups
+    slots = .allocate(capacity: slotCount)
+    for index in slots.indices { slots.initializeElement(at: index, to: Atomic(nil)) }
+  }
+
+  deinit {
+    for index in slots.indices { slots[index].load(ordering: .acquiring).map(Self.release) }
+    slots.deallocate()
+  }
+
+  private static func release(_ template: Template) {
+    template.pointee.choices.deallocate()
+    template.deallocate()
+  }
+
+  /// The largest share that a class has in any list of weights; 1 if none lists it.
+  private static func largestShare(of index: Int, in lists: [[Double]]) -> Double {
+    lists.filter { index < $0.count }.map { $0[index] / $0.reduce(0, +) }.max() ?? 1
+  }
+
+  /// Titles with the same encode, codecs and segment length whose bit rates are within a quarter of an octave, by bit rate.
+  private static func classes(of catalog: Catalog) -> [[Int]] {
+    var (numbers, classes) = ([[Int]: Int](), [[Int]]())
+    for title in 0..<catalog.firstLiveTitle {
+      let name =
+        title < singleTitles || catalog.isPremiere(title)
+        ? [title]
+        : [
+          Int(Float(catalog.complexity(ofTitle: title)).bitPattern >> 21),
+          Int(catalog.segmentDuration(ofTitle: title).nanoseconds),
+          catalog.fileSet(ofTitle: title),
+        ]
+      let number = numbers[name] ?? classes.count
+      if number == classes.count { (numbers[name], classes) = (number, classes + [[]]) }
+      classes[number].append(title)
+    }
+    return classes.map { $0.sorted { (catalog.complexity(ofTitle: $0), $0) < (catalog.complexity(ofTitle: $1), $1) } }
+  }
+
+  /// The templates of one session, which takes the next variant for each further part.
+  struct Variants: BitwiseCopyable {
+    fileprivate let group: Int
+    fileprivate let firstSlot: Int
+    fileprivate var member: Int
+    /// The size of the group less one; 0 if the session has only one template.
+    fileprivate let mask: Int
+
+    /// Where lines vary, the next variant has a line of the neighbouring stratum.
+    @inline(__always)
+    mutating func advance() { member = member & ~mask | (member + 1) & mask }
+  }
+
+  @inline(__always)
+  func preload(title: Int) { places.preload(title) }
+
+  /// - Parameter draw: a random number.
+  @inline(__always)
+  func variants(for plan: borrowing SessionPlan, draw: Int) -> Variants {
+    let (titles, part) = Int(places[plan.title]).quotientAndRemainder(dividingBy: Self.parts)
+    let line = plan.accessClass * limits + Int(plan.qualities ?? 0)
+    let number = ((line * devices + plan.device) * players + plan.player) * classCount + titles
+    let group = groups[number]
+    let mask = group.isDrawn ? Int(group.count - 1) : 0
+    let member = group.isDrawn ? draw & mask : part
+    prefetch_line(slots.baseAddress?.advanced(by: Int(group.firstSlot) + member))
+    return Variants(group: number, firstSlot: Int(group.firstSlot), member: member, mask: mask)
+  }
+
+  /// The template of the present variant.
+  @inline(__always)
+  subscript(variants: Variants) -> Template {
+    slots[variants.firstSlot + variants.member].load(ordering: .acquiring)
+      ?? play(variants.member, ofGroup: variants.group)
+  }
+
+  /// Loads the templates that a session of ordinary length reads.
+  @inline(__always)
+  func preload(_ variants: Variants) {
+    var variants = variants
+    for _ in 0..<3 {
+      guard let template = slots[variants.firstSlot + variants.member].load(ordering: .relaxed) else { return }
+      load_line(template)
+      load_line(UnsafeRawPointer(template) + 64)
+      variants.advance()
+    }
+  }
+
+  /// The first child of a key whose stream begins in one of `count` strata.
+  private static func child(of key: StreamKey, inStratum stratum: Int, of count: Int, stream: (StreamKey) -> StreamKey)
+    -> StreamKey
+  {
+    var number: UInt64 = 0
+    while true {
+      // Rates, traces and round-trip times are drawn by inversion, from the first number of their stream.
+      var draws = RandomStream(stream(key.child(number)))
+      if draws.below(count) == stratum % count { return key.child(number) }
+      number += 1
+    }
+  }
+
+  @inline(never)
+  private func play(_ member: Int, ofGroup group: Int) -> Template {
+    let (kind, titles) = group.quotientAndRemainder(dividingBy: classCount)
+    let place = titles * Self.parts + member % Self.parts
+    let number = Int(groups[group].firstSlot) + member
+    let count = Int(groups[group].count)
+    let player = idlePlayers.withLock { $0.popLast() } ?? TemplatePlayer(scenario: scenario, profile: profile)
+    defer { idlePlayers.withLock { $0.append(player) } }
+    // Random shifts, and an odd stride, keep title, line and round-trip time independent of each other.
+    let groupKey = key.child(UInt64(group))
+    var shifts = RandomStream(groupKey)
+    let visit = Self.child(of: groupKey.child(0), inStratum: member + shifts.below(count), of: count) {
+      ViewerStreams(key: $0).firstKey(.line)
+    }
+    let stratum = member * (count * 3 / 8 | 1) + shifts.below(count)
+    var stream = RandomStream(Self.child(of: groupKey.child(1), inStratum: stratum, of: count) { $0 })
+    let (access, limit) = (kind / players / devices).quotientAndRemainder(dividingBy: limits)
+    var plan = SessionPlan(
+      title: playedTitles[place], accessClass: access, device: kind / players % devices,
+      player: kind % players, roundTrip: SessionPlanner.roundTrip(roundTrip, &stream), firstSegment: 0,
+      watch: profile.catalog.length(ofTitle: playedTitles[place]), startupPatience: Self.patience,
+      stallPatience: Self.patience, draws: 0, samples: [], visit: ViewerStreams(key: visit))
+    plan.qualities = limit > 0 ? UInt8(limit) : nil
+    // Aligned, a template takes two cache lines.
+    let new = UnsafeMutableRawPointer.allocate(byteCount: MemoryLayout<PlaybackTemplate>.size, alignment: 64)
+      .bindMemory(to: PlaybackTemplate.self, capacity: 1)
+    new.initialize(to: player.template(of: plan))
+    let (_, earlier) = slots[number].compareExchange(expected: nil, desired: new, ordering: .acquiringAndReleasing)
+    guard let earlier else { return Template(new) }
+    Self.release(new)
+    return earlier
+  }
+}

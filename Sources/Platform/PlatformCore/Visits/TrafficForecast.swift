@@ -1,0 +1,76 @@
+import CDNModel
+import NetModel
+import Scenarios
+import SimEngine
+
+/// The egress that each site is expected to have, minute by minute, if nothing fails and no link is full.
+///
+/// It comes from the visits of one pilot site for each region, scaled by the sites' shares. Sites whose sessions a table
+/// lists have a pilot each.
+struct TrafficForecast {
+  static let step = SimDuration.seconds(60)
+  /// Arrivals a second at the pilot's peak; they keep its noise at about 2 %.
+  private static let pilotRate = 2.0
+
+  private struct Sink: VisitSink {
+    var bytes: Int64 = 0
+
+    mutating func request(_ count: Int, of run: inout VisitRun) {
+      if !run.isAbandoned { bytes += Int64(run.segmentBytes) * Int64(count) }
+      run.advance(by: count)
+    }
+  }
+
+  /// In bit/s on the wire, by site and minute.
+  let rates: [[Double]]
+
+  private struct Inputs: Equatable {
+    let scenario: Scenario
+    let pattern: SegmentPattern
+    let seed: UInt64
+  }
+
+  private static let recent = RecentValues<Inputs, TrafficForecast>(maxCount: 4)
+
+  /// The forecast of a scenario, which is made once for all its cache settings.
+  static func shared(scenario: Scenario, pattern: SegmentPattern, seed: UInt64) -> TrafficForecast {
+    recent.value(for: Inputs(scenario: scenario.withDefaultCaches, pattern: pattern, seed: seed)) {
+      let identity = RunIdentity(seed: seed)
+      let catalog = Catalog.shared(scenario: scenario, pattern: pattern, identity: identity)
+      return TrafficForecast(
+        WorldPlan(
+          scenario: scenario, scale: PlatformScale(scenario: scenario), catalog: catalog, pattern: pattern,
+          identity: identity))
+    }
+  }
+
+  init(_ plan: WorldPlan) {
+    let scenario = plan.scenario
+    var pilots: [Int: (share: Double, rates: [Double])] = [:]
+    rates = plan.directory.sites.map { site in
+      let (region, share) = (scenario.regionNumber(ofSite: site), plan.share(ofSite: site))
+      guard plan.recorded == nil else { return Self.pilot(of: site, share: share, plan) }
+      if pilots[region] == nil {
+        let largest = plan.directory.sites.filter { scenario.regionNumber(ofSite: $0) == region }.map(plan.share).max()
+        let peak = ArrivalRates(scenario: scenario, ofSite: site, share: 1).regular.knots.map(\.perSecond).max() ?? 0
+        let share = min(largest ?? share, Self.pilotRate / peak)
+        pilots[region] = (share, Self.pilot(of: site, share: share, plan))
+      }
+      return pilots[region].map { pilot in pilot.rates.map { pilot.share > 0 ? $0 * share / pilot.share : 0 } } ?? []
+    }
+  }
+
+  private static func pilot(of site: Int, share: Double, _ plan: WorldPlan) -> [Double] {
+    let stream = VisitStream(plan.demand.sessions(ofSite: site, share: share), model: plan.visits)
+    var sink = Sink()
+    if var earlier = plan.earlierViewers(ofSite: site, share: share) {
+      while let visit = earlier.next() { stream.add(underway: visit, &sink) }
+    }
+    let steps = (plan.scenario.duration.nanoseconds - 1) / step.nanoseconds + 1
+    return (1...steps).map { number in
+      sink.bytes = 0
+      stream.advance(to: .zero + step * number, &sink)
+      return Double(plan.profile.tcp.wireBytes(payload: sink.bytes)) * 8 / step.seconds
+    }
+  }
+}

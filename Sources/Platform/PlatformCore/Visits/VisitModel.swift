@@ -1,0 +1,184 @@
+import CDNModel
+import Scenarios
+import SimEngine
+import ViewingData
+
+/// When the services let a session start.
+struct SessionStart {
+  /// `.distantFuture` if they never do.
+  var at: SimTime
+  /// The start-up delay at which the viewer gives up.
+  var patience: SimDuration
+  /// Whether the resume position was not found.
+  var startsFromBeginning = false
+}
+
+/// Turns the plan of a session into the requests of a visit, without playing it.
+///
+/// A visit fails to start, seeks, pauses, leaves in a stall and discards its buffer as often as a played session does. Its
+/// timing and its qualities come from a `PlaybackTemplate`. The first segments after a start or a seek follow the template one by one. All others
+/// have one quality, that of a random segment of the template: a cache counts how often a segment is wanted, not by whom.
+final class VisitModel: Sendable {
+  /// How a visit went.
+  struct Outcome {
+    var leavesAt: SimTime
+    /// Whether the viewer saw all that they came for.
+    var isWatched = false
+  }
+
+  let profile: PlayerProfile
+  private let catalog: Catalog
+  private let templates: PlaybackTemplates
+  private let seeks: SeekSettings?
+  /// Has the pauses and seeks of the sessions, in place of `seeks`.
+  private let recording: SessionRecording?
+  /// The probability that a start ends with a fatal error, by device class.
+  private let startFailures: [Double]
+  /// The codec that is played, by title and then by device class; empty if there is only one.
+  private let codecs: [UInt8]
+
+  init(scenario: Scenario, profile: PlayerProfile, identity: RunIdentity) {
+    (self.profile, catalog, seeks) = (profile, profile.catalog, scenario.viewers.seeks)
+    recording = scenario.viewers.recording
+    templates = PlaybackTemplates(scenario: scenario, profile: profile, identity: identity)
+    codecs = (0..<(profile.catalog.codecRates.count > 1 ? profile.catalog.firstLiveTitle : 0)).flatMap { title in
+      profile.devices.map { UInt8($0.codec(title: title, catalog: profile.catalog)) }
+    }
+    startFailures = profile.devices.indices.map { device in
+      let steps = profile.startupSteps.isEmpty ? [] : profile.startupSteps[device].compactMap(\.self)
+      return 1 - steps.reduce(1) { $0 * (1 - $1.share * $1.failure) }
+    }
+  }
+
+  /// Appends the runs of a session.
+  ///
+  /// - Parameters:
+  ///   - admission: `nil` for a viewer who came before the run and is known to watch when it starts.
+  ///   - followsEverySwitch: for caches that prefetch, where each quality switch wastes some fetches.
+  func visit(
+    _ plan: SessionPlan, arrivedAt: SimTime, admission: SessionStart?,
+    followsEverySwitch: Bool = false, _ stream: inout RandomStream, into runs: inout [VisitRun]
+  ) -> Outcome {
+    let first = runs.count
+    let variants = drawVariants(for: plan, &stream)
+    defer { setSizes(of: &runs, from: first) }
+    return play(
+      plan, variants, arrivedAt: arrivedAt, admission: admission, followsEverySwitch: followsEverySwitch, &stream,
+      into: &runs)
+  }
+
+  // MARK: - The stages of a visit
+
+  // `VisitStream` takes a batch of sessions through each stage in turn, so that their loads from memory overlap.
+
+  /// Loads what the later stages read of a title.
+  @inline(__always)
+  func preload(title: Int) {
+    templates.preload(title: title)
+    codecs.preload(title * startFailures.count)
+    catalog.preloadNextEpisode(of: title)
+  }
+
+  @inline(__always)
+  func drawVariants(for plan: borrowing SessionPlan, _ stream: inout RandomStream) -> PlaybackTemplates.Variants {
+    templates.variants(for: plan, draw: Int(truncatingIfNeeded: stream.next() >> 40))
+  }
+
+  @inline(__always)
+  func preload(_ variants: PlaybackTemplates.Variants) { templates.preload(variants) }
+
+  /// Gives new runs the mean size of their segments.
+  func setSizes(of runs: inout [VisitRun], from first: Int) {
+    runs.withUnsafeMutableBufferPointer { runs in
+      for index in first..<runs.count { catalog.preloadSizes(from: runs[index].next, count: runs[index].count) }
+      for index in first..<runs.count {
+        let key = runs[index].next
+        let count = runs[index].count
+        var bytes = catalog.bytes(from: key, count: count)
+        if let file = runs[index].audioFile { bytes += catalog.bytes(from: key.inFile(file), count: count) }
+        runs[index].segmentBytes = Int32(clamping: bytes / Int64(count))
+      }
+    }
+  }
+
+  /// Appends the runs of a session without their sizes.
+  func play(
+    _ plan: SessionPlan, _ variants: PlaybackTemplates.Variants, arrivedAt: SimTime, admission: SessionStart?,
+    followsEverySwitch: Bool, _ stream: inout RandomStream, into runs: inout [VisitRun]
+  ) -> Outcome {
+    let template = templates[variants]
+    let start = admission?.at ?? arrivedAt
+    let givesUpAt = admission.map { arrivedAt + $0.patience } ?? .distantFuture
+    if admission != nil, start >= givesUpAt || stream.chance(startFailures[plan.device]) {
+      return Outcome(
+        leavesAt: start >= givesUpAt ? givesUpAt : min(givesUpAt, start + template.pointee.start.firstRequest))
+    }
+    let first = admission?.startsFromBeginning == true ? 0 : plan.firstSegment
+    let codec = codecs.isEmpty ? 0 : Int(codecs[plan.title * startFailures.count + plan.device])
+    var playback = VisitPlayback(
+      plan, from: first, admittedAt: start, template, codec: codec, profile, catalog, &stream)
+    playback.followsEverySwitch = followsEverySwitch
+    guard playback.now < givesUpAt else {
+      playback.requestFirstSegment(before: givesUpAt, into: &runs)
+      return Outcome(leavesAt: givesUpAt)
+    }
+    // Whoever watches when the run starts has neither sought nor left before, as the played ones have not.
+    let undisturbed = admission == nil ? max(.zero, .zero - playback.now) : .zero
+    let stallsOut = timeOfFatalStall(plan, variants, after: undisturbed).map { playback.now + $0 }
+    // A viewer who wants to see the end, and seeks back more than they play, would never get there.
+    let seeksUntil = playback.now + undisturbed + max(.seconds(3_600), playback.lastStart * 3)
+    var listed = recording?.actions(plan.actions).makeIterator()
+    var wait = undisturbed
+    while true {
+      let action = listed?.next()
+      if let action {
+        wait = max(.zero, .seconds(action.atS) - playback.playhead)
+      } else if listed == nil, let seeks, playback.now < seeksUntil, !plan.visit.watchesHighlights {
+        wait += .seconds(min(1e7, stream.exponential(mean: 3_600 / seeks.perHour)))
+      } else {
+        wait = playback.remaining
+      }
+      let stop = max(playback.now, min(playback.now + min(wait, playback.remaining), stallsOut ?? .distantFuture))
+      playback.play(until: stop, into: &runs)
+      if playback.remaining <= .zero { return Outcome(leavesAt: stop, isWatched: true) }
+      if let stallsOut, stop >= stallsOut { return Outcome(leavesAt: stop + plan.stallPatience) }
+      let target: SimDuration
+      switch action {
+      case .pause(_, let seconds):
+        playback.pause(for: .seconds(seconds))
+        continue
+      case .seek(_, let seconds): target = min(playback.lastStart, .seconds(seconds))
+      case nil: target = seeks?.target(from: playback.playhead, last: playback.lastStart, &stream) ?? playback.playhead
+      }
+      if playback.seek(to: target, &stream), template.pointee.afterSeek.firstFrame > plan.stallPatience {
+        return Outcome(leavesAt: stop + plan.stallPatience)
+      }
+      wait = .zero
+    }
+  }
+
+  /// The session that follows a visit, if its viewer goes on.
+  @inline(__always)
+  func nextEpisode(after plan: SessionPlan, _ outcome: Outcome) -> (plan: SessionPlan, at: SimTime)? {
+    guard outcome.isWatched, plan.visit.seesEnd, let episodes = profile.episodes else { return nil }
+    let at = outcome.leavesAt + episodes.pause
+    return episodes.next(after: plan, at: at).map { ($0, at) }
+  }
+
+  /// The time from the first frame to a stall that lasts longer than the viewer waits; `nil` if there is none.
+  ///
+  /// A template is shorter than most sessions, so each further part of the session takes the stalls of the next variant.
+  private func timeOfFatalStall(_ plan: SessionPlan, _ variants: PlaybackTemplates.Variants, after start: SimDuration)
+    -> SimDuration?
+  {
+    var played = start
+    var variants = variants
+    while played < plan.watch {
+      let template = templates[variants]
+      if template.pointee.longestStall.length > plan.stallPatience { return played + template.pointee.longestStall.at }
+      played += template.pointee.length
+      variants.advance()
+    }
+    return nil
+  }
+}

@@ -1,0 +1,66 @@
+import CDNModel
+import Scenarios
+import SimEngine
+
+/// Successive segments of one file that a visit has yet to request.
+///
+/// A player requests segments as fast as they arrive until its buffer is full, and from then on at the pace of playback.
+/// A request is therefore due at the later of two times, each of which advances by its own step.
+struct VisitRun: BitwiseCopyable {
+  /// A time that advances with every segment.
+  struct Pace: BitwiseCopyable {
+    var at: SimTime
+    /// Positive.
+    let step: SimDuration
+
+    @inline(__always)
+    func time(ofSegment position: Int) -> SimTime { at + step * Int64(position) }
+
+    /// The segments that are due before a time.
+    @inline(__always)
+    func count(before end: SimTime) -> Int {
+      at < end ? Int(Double((end - at).nanoseconds - 1) / Double(step.nanoseconds)) + 1 : 0
+    }
+  }
+
+  var next: SegmentKey
+  var count: Int
+  /// The mean size of the run's segments with their audio, in bytes.
+  var segmentBytes: Int32 = 0
+  var codec: UInt8 = 0
+  /// The file of the audio that is requested with each segment, if it is separate.
+  var audioFile: UInt8?
+  /// The side of its session, if `cdn.hot_titles` sends that to a provider.
+  var sideOffEdge: TitleSide?
+  /// When the line is free for the next request, and when the buffer has room for it.
+  var download: Pace
+  var playback: Pace
+  /// Whether no segment of the run has been requested yet.
+  var entersFile = true
+  /// Whether the downloads are abandoned, and repeated by another run in a lower quality.
+  var isAbandoned = false
+  /// No audio segment from `next` up to this one is sampled.
+  var nextAudioSample: Int32 = 0
+  /// What the caches are taken to answer, in a fast run.
+  var held = HeldAnswer()
+
+  /// When a segment is requested, counted from the next one.
+  @inline(__always)
+  func time(ofSegment position: Int) -> SimTime {
+    max(download.time(ofSegment: position), playback.time(ofSegment: position))
+  }
+
+  /// The segments that are requested before a time.
+  @inline(__always)
+  func count(before end: SimTime) -> Int {
+    let paced = min(count, playback.count(before: end))
+    return paced == 0 || download.time(ofSegment: paced - 1) < end ? paced : download.count(before: end)
+  }
+
+  /// Moves on by so many segments.
+  @inline(__always)
+  mutating func advance(by segments: Int) {
+    (next, count, entersFile) = (next.advanced(by: segments), count - segments, entersFile && segments == 0)
+    (download.at, playback.at) = (download.time(ofSegment: segments), playback.time(ofSegment: segments))
+  }
+}

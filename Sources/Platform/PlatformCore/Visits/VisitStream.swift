@@ -1,0 +1,222 @@
+import CDNModel
+import Scenarios
+import SimEngine
+
+/// What takes the visits of a `VisitStream`: the history, a site of a fast run, or the forecast of a site's traffic.
+protocol VisitSink {
+  /// When the services let a session start.
+  mutating func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> SessionStart
+  /// A session has arrived; `firstRun` may lack its size, and is `nil` if the session requests nothing.
+  mutating func session(_ plan: SessionPlan, from start: SimTime, to end: SimTime, firstRun: VisitRun?)
+  /// The runs whose requests before `end` are about to be made.
+  mutating func prepare(for runs: UnsafeBufferPointer<VisitRun>, before end: SimTime)
+  /// Requests the next segments of a run, and advances it.
+  mutating func request(_ count: Int, of run: inout VisitRun)
+}
+
+extension VisitSink {
+  mutating func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> SessionStart {
+    SessionStart(at: now, patience: plan.startupPatience)
+  }
+
+  func session(_ plan: SessionPlan, from start: SimTime, to end: SimTime, firstRun: VisitRun?) {}
+  func prepare(for runs: UnsafeBufferPointer<VisitRun>, before end: SimTime) {}
+}
+
+/// The sessions of one site that are not played, as visits.
+///
+/// They are drawn from the same streams as played sessions, so a viewer arrives at the same time and wants the same title
+/// whether played or not. Used by one thread at a time.
+final class VisitStream: @unchecked Sendable {
+  private struct Process {
+    var demand: SiteDemand
+    /// The arrivals that are left to the players.
+    let played: PlayedArrivals?
+    var nextArrival: SimTime?
+  }
+
+  /// A session on its way through the stages of `VisitModel`.
+  private struct Start {
+    var stream: RandomStream
+    let admission: SessionStart
+    let variants: PlaybackTemplates.Variants
+  }
+
+  private typealias Session = (plan: SessionPlan, at: SimTime)
+
+  /// Sessions that are begun together.
+  private static let sessionBatch = 24
+  /// Runs that are prepared together: so few that what is loaded for them stays in the first-level cache.
+  private static let runBatch = 256
+
+  let hotSets: HotSets?
+  private let model: VisitModel
+  @exclusivity(unchecked) private var processes: [Process]
+  /// The time of the run at which the processes have their time zero.
+  private let start: SimDuration
+  private let followsEverySwitch: Bool
+  private let publications: Publications?
+  @exclusivity(unchecked) private var episodes = WaitingList<SessionPlan>()
+  /// The runs that are under way, and those that begin in a later step, such as after a seek.
+  @exclusivity(unchecked) private var runs: [VisitRun] = []
+  @exclusivity(unchecked) private var laterRuns = WaitingList<VisitRun>()
+  /// Working memory.
+  @exclusivity(unchecked) private var arrived: [Session] = []
+  @exclusivity(unchecked) private var starts: [Start] = []
+
+  /// - Parameters:
+  ///   - rate: the sampling rate of the viewers; `nil` if nobody is played.
+  ///   - isPrefetched: whether the cache prefetches for these visits.
+  init(
+    _ demand: [SiteDemand], from start: SimDuration = .zero, playedOneIn rate: Int? = nil, isPrefetched: Bool = false,
+    hotSets: HotSets? = nil, model: VisitModel
+  ) {
+    self.hotSets = hotSets
+    followsEverySwitch = isPrefetched
+    self.model = model
+    self.start = start
+    publications = demand.first?.planner.publications
+    processes = demand.map { demand in
+      var process = Process(demand: demand, played: rate.map { PlayedArrivals(oneIn: $0, of: demand.planner) })
+      process.demand.planner.cmcdSample = 0
+      process.demand.planner.needsRoundTrip = false
+      process.nextArrival = process.demand.arrivals.next().map { $0 + start }
+      return process
+    }
+  }
+
+  /// Adds a viewer who came before the run, if they still watch when it starts.
+  func add(underway visit: EarlierViewers.Visit, _ sink: inout some VisitSink) {
+    guard visit.plan.watch > visit.ago else { return }
+    var stream = RandomStream(visit.plan.visit.key(.visit))
+    let first = runs.count
+    let outcome = model.visit(
+      visit.plan, arrivedAt: .zero - visit.ago, admission: nil,
+      followsEverySwitch: followsEverySwitch, &stream, into: &runs)
+    for index in first..<runs.count { runs[index].advance(by: runs[index].count(before: .zero)) }
+    route(from: first, title: visit.plan.title, at: .zero - visit.ago)
+    sink.session(
+      visit.plan, from: .zero - visit.ago, to: outcome.leavesAt, firstRun: runs[first...].first { $0.count > 0 })
+    planNextEpisode(after: visit.plan, outcome)
+  }
+
+  /// Adds the next episode of a viewer who is between two when the run starts.
+  func add(pausing session: SessionSequence.Session) { episodes.add(session.plan, at: session.at) }
+
+  /// Ends the visits that the edge serves.
+  func endVisits() {
+    runs.removeAll { $0.sideOffEdge == nil }
+    laterRuns.removeAll { run, _ in run.sideOffEdge == nil }
+    episodes.removeAll { plan, time in hotSets?.isOnEdge(plan.title, at: time) != false }
+  }
+
+  /// Marks the runs of a new session, which keeps its route to its end.
+  @inline(__always)
+  private func route(from first: Int, title: Int, at start: SimTime) {
+    guard let side = hotSets?.sideOffEdge(of: title, at: start) else { return }
+    for index in first..<runs.count { runs[index].sideOffEdge = side }
+  }
+
+  /// Hands over all sessions and requests from the last call up to `end`; they are not in time order.
+  func advance(to end: SimTime, _ sink: inout some VisitSink) {
+    laterRuns.take(before: end) { run, _ in runs.append(run) }
+    request(from: 0, before: end, &sink)
+    for index in processes.indices { arrive(&processes[index], before: end, &sink) }
+    // An episode may lead to another within the same step.
+    repeat {
+      beginArrived(before: end, &sink)
+      episodes.take(before: end) { arrived.append(($0, $1)) }
+    } while !arrived.isEmpty
+  }
+
+  /// Makes the requests of the runs from an index on, and keeps those runs that are still under way.
+  private func request(from first: Int, before end: SimTime, _ sink: inout some VisitSink) {
+    var count = runs.count
+    runs.withUnsafeMutableBufferPointer { runs in
+      // Backwards, so that the run which fills a gap has had its turn.
+      for upper in stride(from: runs.count, to: first, by: -Self.runBatch) {
+        let batch = max(first, upper - Self.runBatch)..<upper
+        sink.prepare(for: UnsafeBufferPointer(rebasing: runs[batch]), before: end)
+        for index in batch.reversed() {
+          let due = runs[index].count(before: end)
+          if due > 0 { sink.request(due, of: &runs[index]) }
+          if runs[index].count > 0 {
+            if due > 0 { continue }
+            laterRuns.add(runs[index], at: runs[index].time(ofSegment: 0))
+          }
+          count -= 1
+          runs[index] = runs[count]
+        }
+      }
+    }
+    runs.removeLast(runs.count - count)
+  }
+
+  private func arrive(_ process: inout Process, before end: SimTime, _ sink: inout some VisitSink) {
+    guard process.nextArrival ?? end < end else { return }
+    let planner = process.demand.planner
+    while let at = process.nextArrival, at < end {
+      let number = process.demand.arrivals.count
+      let recorded = process.demand.arrivals.session
+      process.nextArrival = process.demand.arrivals.next().map { $0 + start }
+      if process.played?.contains(number) == true { continue }
+      arrived.append((planner.plan(arrival: number, at: at, recorded: recorded), at))
+      if arrived.count == Self.sessionBatch { beginArrived(before: end, &sink) }
+    }
+  }
+
+  private func beginArrived(before end: SimTime, _ sink: inout some VisitSink) {
+    arrived.withUnsafeBufferPointer { sessions in
+      for next in stride(from: 0, to: sessions.count, by: Self.sessionBatch) {
+        let first = runs.count
+        begin(UnsafeBufferPointer(rebasing: sessions[next...].prefix(Self.sessionBatch)), &sink)
+        model.setSizes(of: &runs, from: first)
+        request(from: first, before: end, &sink)
+      }
+    }
+    arrived.removeAll(keepingCapacity: true)
+  }
+
+  private func begin(_ sessions: UnsafeBufferPointer<Session>, _ sink: inout some VisitSink) {
+    starts.removeAll(keepingCapacity: true)
+    for index in sessions.indices { model.preload(title: sessions[index].plan.title) }
+    for (plan, now) in sessions {
+      var stream = RandomStream(plan.visit.key(.visit))
+      var admission = sink.admission(of: plan, at: now, &stream)
+      if let publications { admission.at = max(admission.at, publications.start(of: plan.title, for: plan.visit)) }
+      let variants = model.drawVariants(for: plan, &stream)
+      starts.append(Start(stream: stream, admission: admission, variants: variants))
+    }
+    for start in starts { model.preload(start.variants) }
+    for (index, (plan, now)) in sessions.enumerated() {
+      var start = starts[index]
+      let first = runs.count
+      let outcome = model.play(
+        plan, start.variants, arrivedAt: now, admission: start.admission, followsEverySwitch: followsEverySwitch,
+        &start.stream, into: &runs)
+      route(from: first, title: plan.title, at: now)
+      sink.session(plan, from: now, to: outcome.leavesAt, firstRun: first < runs.count ? runs[first] : nil)
+      planNextEpisode(after: plan, outcome)
+    }
+  }
+
+  @inline(__always)
+  private func planNextEpisode(after plan: SessionPlan, _ outcome: VisitModel.Outcome) {
+    if let next = model.nextEpisode(after: plan, outcome) { episodes.add(next.plan, at: next.at) }
+  }
+}
+
+/// Which arrivals of a process are played: every `rate`-th, from a random first one.
+struct PlayedArrivals {
+  private let rate: UInt64
+  private let remainder: UInt64
+
+  init(oneIn rate: Int, of planner: SessionPlanner) {
+    // No session has the number 0.
+    (self.rate, remainder) = (UInt64(rate), planner.key.child(0).bits % UInt64(rate))
+  }
+
+  /// Whether a session is played; later episodes are if the first one is.
+  @inline(__always)
+  func contains(_ number: UInt64) -> Bool { EpisodeChains.number(number, episode: 0) % rate == remainder }
+}

@@ -1,0 +1,189 @@
+import CDNModel
+public import NetModel
+public import Scenarios
+public import SimEngine
+
+/// A platform assembled from a scenario, ready to run once.
+///
+///     site 0 --.
+///     site 1 ---+-- regional --.
+///     site n ------ regional ---+-- (shield) -- origin      ingest, services, cluster: reached by messages from all
+///
+/// Sites and what they share are partitions of one run. They run on any number of threads, with the same result.
+public final class World {
+  private let scenario: Scenario
+  private let pattern: SegmentPattern
+  private let edgeTrace: CapacityTrace?
+  private let identity: RunIdentity
+  /// The partitions of the next attempt; a restart builds them again.
+  private(set) var assembly: Assembly?
+  /// In its place with `"fidelity": "caches"`.
+  private var cacheRun: CacheRun?
+  let catalog: Catalog
+
+  /// Builds the sites that `scale.fraction` keeps, and what they share in proportion; no sites for a cluster alone.
+  ///
+  /// - Parameter edgeTrace: the capacity trace that `network.edge_trace` names.
+  /// - Throws: `PolicyFailure` where the edge policy cannot work with the disk, `PlanRefusal` where the cluster cannot be.
+  public convenience init(
+    scenario: Scenario, pattern: SegmentPattern, edgeTrace: CapacityTrace? = nil, identity: RunIdentity
+  ) throws {
+    try self.init(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, identity: identity, sibling: nil)
+  }
+
+  init(
+    scenario: Scenario, pattern: SegmentPattern, edgeTrace: CapacityTrace?, identity: RunIdentity, sibling: Assembly?
+  ) throws {
+    let scenario = scenario.withoutIdleChannels
+    (self.scenario, self.pattern, self.edgeTrace, self.identity) = (scenario, pattern, edgeTrace, identity)
+    if scenario.runsCachesOnly {
+      let run = try CacheRun([scenario], pattern: pattern, edgeTrace: edgeTrace, identity: identity)
+      (cacheRun, catalog) = (run, run.catalog)
+      return
+    }
+    if let objection = scenario.objectionToPlugins { throw PolicyFailure(objection) }
+    catalog = Catalog.shared(scenario: scenario, pattern: pattern, identity: identity)
+    assembly = try Assembly(
+      scenario, catalog: catalog, pattern: pattern, edgeTrace: edgeTrace, identity: identity, sibling: sibling)
+  }
+
+  /// A share of mispredicted requests from which on the summary of a run mentions them.
+  public static let unnoticedShare = 0.001
+
+  /// Runs the scenario to its end.
+  ///
+  /// A run in fast mode restarts by itself where it has to: with everyone played or with exact periods where an upstream
+  /// link is full, or in exact mode altogether.
+  ///
+  /// - Parameters:
+  ///   - known: starts of windows in which an upstream link is known to be full, which saves a restart.
+  ///   - mostTurns: the exact time beyond which the whole run becomes exact; by default half of a small platform's run.
+  ///   - tolerance: the share of the requests that a small platform may mispredict before it restarts in exact mode.
+  ///   - jobs: threads; never changes a result.
+  ///   - keepsGoing: told the progress now and then, at window boundaries; `false` stops the run there.
+  public func run(
+    takingTurnsFrom known: [SimTime] = [], atMost mostTurns: SimDuration? = nil, tolerance: Double = 0.01, jobs: Int,
+    keepsGoing: (RunProgress) -> Bool = { _ in true }
+  ) -> RunRecord {
+    var options = RunOptions(jobs: jobs)
+    (options.fullLinks, options.mostExactTime, options.tolerance) = (known, mostTurns, tolerance)
+    return run(options, keepsGoing: keepsGoing)
+  }
+
+  /// The same with all options.
+  package func run(_ options: RunOptions, keepsGoing: (RunProgress) -> Bool = { _ in true }) -> RunRecord {
+    if var cacheRun {
+      cacheRun.phases = options.phases
+      options.phases.begin(.caches)
+      defer { options.phases.begin(.output) }
+      let records = cacheRun.run(jobs: options.jobs) { done in
+        cacheRun.pluginFailure == nil
+          && keepsGoing(
+            RunProgress(time: .seconds(done * scenario.duration.seconds), end: .zero + scenario.duration, events: { 0 })
+          )
+      }
+      return records?[0] ?? cacheRun.stoppedRecord
+    }
+    var options = options
+    if scenario.simulatedEdgeSites < RunOptions.manySites {
+      options.mostExactTime = options.mostExactTime ?? scenario.duration / 2
+    } else {
+      // Exact mode would take hours. The summary reports the mispredictions instead.
+      options.tolerance = .infinity
+    }
+    var sample =
+      options.viewerSample
+      ?? ViewerSample(scenario: scenario, pattern: pattern, edgeTrace: edgeTrace, seed: identity.seed)
+    if !options.exportedSites.isEmpty { sample.playEveryone(because: .export) }
+    if !options.fullLinks.isEmpty { sample.playEveryone(because: .upstreamLink) }
+    guard var record = attempt(scenario, sample, options, keepsGoing) else {
+      preconditionFailure("the scenario was built")
+    }
+    // Visits cannot wait for a full link.
+    if case .fullLink? = record.obstacle, options.restarts, sample.sampledSites > 0 {
+      sample.playEveryone(because: .upstreamLink)
+      guard options.reserveMemory(scenario, sample) else { return record }
+      record = attempt(scenario, sample, options, keepsGoing) ?? record
+    }
+    while case .fullLink(let start)? = record.obstacle, options.restarts, scenario.live.isEmpty,
+      !options.fullLinks.contains(start)
+    {
+      options.fullLinks.append(start)
+      let planned = ExactPeriods(fullLinks: options.fullLinks).plannedTime(before: .zero + scenario.duration)
+      if let most = options.mostExactTime, planned > most { break }
+      record = attempt(scenario, sample, options, keepsGoing) ?? record
+    }
+    var exact = scenario
+    exact.fidelity = .exact
+    sample.playEveryone(because: .exactMode)
+    guard let obstacle = record.obstacle, options.restarts, options.reserveMemory(exact, sample) else { return record }
+    options.fullLinks = []
+    guard var restarted = attempt(exact, sample, options, keepsGoing) else { return record }
+    restarted.restart = (obstacle, record.reached)
+    return restarted
+  }
+
+  /// Runs from the start; `nil` if the platform cannot be built.
+  private func attempt(
+    _ scenario: Scenario, _ sample: ViewerSample, _ options: RunOptions, _ keepsGoing: (RunProgress) -> Bool
+  ) -> RunRecord? {
+    let platform =
+      assembly.take()
+      ?? (try? Assembly(scenario, catalog: catalog, pattern: pattern, edgeTrace: edgeTrace, identity: identity))
+    return platform?.run(options, playing: sample, keepsGoing: keepsGoing)
+  }
+}
+
+/// How a world is run.
+///
+/// Nothing in here but `tolerance`, `viewerSample` and the known full links changes a result.
+package struct RunOptions {
+  /// Sites from which on a platform is too large to fall back to exact mode lightly.
+  package static let manySites = 9
+
+  package var jobs: Int
+  /// Starts of the windows in which an upstream link is known to be full.
+  package var fullLinks: [SimTime] = []
+  /// The exact time in a fast run beyond which the whole run becomes exact.
+  package var mostExactTime: SimDuration?
+  /// The share of the requests that may be mispredicted.
+  package var tolerance = 0.01
+  /// Whether an obstacle leads to a restart; otherwise the run ends at it.
+  package var restarts = true
+  /// Reserves the memory for a restart in exact mode or with everyone played; `false` if there is too little.
+  package var reserveMemory: (Scenario, ViewerSample) -> Bool = { _, _ in true }
+  /// Who is played, if that has been decided already.
+  package var viewerSample: ViewerSample?
+  package var phases = PhaseTimes()
+  /// Whether the request log is kept for shadow replays.
+  package var recordsLog = false
+  /// Sites whose every request is kept for an export.
+  package var exportedSites: [Int] = []
+
+  package init(jobs: Int) { self.jobs = jobs }
+}
+
+/// How far a run has come.
+public struct RunProgress {
+  /// Simulated time reached.
+  public let time: SimTime
+  /// Simulated time at which the run ends.
+  public let end: SimTime
+  /// Counts the events so far; asked only when it is shown.
+  public let events: () -> UInt64
+}
+
+extension Scenario {
+  /// One way between what stands above regional caches and every edge site and provider.
+  func latenciesToOrigin(_ directory: PartitionDirectory) -> [SimDuration] {
+    directory.sites.map { latencyPastRegional(ofSite: $0) }
+      + (directory.providers.isEmpty ? [] : providerPoints.map(\.provider.originLatency))
+  }
+
+  /// The least time that a message between partitions takes.
+  var lookahead: SimDuration {
+    ([cdn.regional?.tier.originLatency, cdn.shield?.originLatency] + cdn.edge.listed.map(\.latency)
+      + providerPoints.map(\.provider.originLatency))
+      .reduce(network.backhaulLatency) { min($0, $1 ?? $0) }
+  }
+}

@@ -1,0 +1,186 @@
+import BackendModel
+import CDNModel
+import NetModel
+import PlayerModel
+import Scenarios
+import SimEngine
+
+/// How the partitions of a run are built from a scenario, each with the addresses of the others.
+///
+/// A class, as all that keeps a whole scenario and is made once: there is no code to copy it.
+final class WorldPlan {
+  let scenario: Scenario
+  let scale: PlatformScale
+  let catalog: Catalog
+  let pattern: SegmentPattern
+  let identity: RunIdentity
+  let directory: PartitionDirectory
+  let generator: GeneratedDemand
+  let demand: any DemandSource
+  /// The same where a table lists the sessions.
+  let recorded: RecordedDemand?
+  /// What such sessions leave in the edge caches; computed when it is first needed.
+  private(set) lazy var initialContent = recorded.map(InitialContent.init)
+  let ingest: IngestPlan?
+  /// `nil` unless viewers depend on ingest.
+  let publications: Publications?
+  private(set) lazy var ingestRecords = makeIngestRecords()
+  let map: RegionalMap
+  let profile: PlayerProfile
+  /// How long the origin takes to the first byte.
+  let firstByteTimes: FirstByteTimes
+  /// How the sessions that are not played request their segments.
+  let visits: VisitModel
+  /// What the caches have seen before the run, if anything.
+  private(set) lazy var history =
+    scenario.kind == .platform && scenario.cdn.history > .zero ? CacheHistory(visitPlan) : nil
+  private(set) lazy var visitPlan = VisitPlan(self)
+  /// The viewers of each region.
+  let audiences: [RegionalAudience]
+  let topology: Topology
+  let edgeTrace: CapacityTrace?
+  let players: PlayerMix?
+  /// Where start-ups are copied from, if services hear of some sites only.
+  let board: SampledStartups?
+  /// Where viewers go whose site is lost or too full.
+  let steering: Steering
+  let titleRouting: TitleRouting?
+  private(set) lazy var ranks = PopularityRanks(self)
+
+  init(
+    scenario: Scenario, scale: PlatformScale, catalog: Catalog, pattern: SegmentPattern, identity: RunIdentity,
+    edgeTrace: CapacityTrace? = nil, visits: VisitModel? = nil
+  ) {
+    self.scenario = scenario
+    self.edgeTrace = edgeTrace
+    topology = Topology(scenario)
+    self.scale = scale
+    self.catalog = catalog
+    self.pattern = pattern
+    self.identity = identity
+    firstByteTimes = FirstByteTimes(scenario: scenario, run: identity)
+    map = RegionalMap(scenario: scenario)
+    audiences = scenario.kind == .platform ? RegionalAudience.all(scenario, catalog) : []
+    profile = PlayerProfile(scenario: scenario, catalog: catalog)
+    players = PlayerMix(scenario.player.mix, devices: profile.devices.map(\.name))
+    self.visits = visits ?? VisitModel(scenario: scenario, profile: profile, identity: identity)
+    ingest = IngestPlan(scenario, catalog: catalog, keyframes: pattern.keyframes, run: identity)
+    let premiere = scenario.viewers.premiere.map { scenario.moment($0.at) }
+    publications =
+      scenario.publishesIntoCatalog ? ingest.map { Publications($0, catalog: catalog, premiere: premiere) } : nil
+    let generator = GeneratedDemand(
+      scenario: scenario, catalog: catalog, audiences: audiences, players: players, publications: publications,
+      identity: identity)
+    recorded = RecordSchedule(scenario).map { RecordedDemand($0, generator: generator) }
+    self.generator = generator
+    demand = recorded ?? generator
+    titleRouting = TitleRouting(generator, demand: demand)
+    board = scenario.runsFast && scenario.services != nil ? SampledStartups() : nil
+    let isPlatform = scenario.kind == .platform
+    steering = Steering(scenario: scenario, sites: isPlatform ? scale.keptSites : 0, titles: titleRouting)
+    directory = PartitionDirectory(
+      sites: isPlatform ? scale.keptSites : 0, providers: isPlatform ? scenario.providerPoints.count : 0,
+      regionals: isPlatform ? map.kept : 0,
+      hasShield: isPlatform && scenario.cdn.shield != nil, hasIngest: isPlatform && scenario.ingest != nil,
+      hasServices: isPlatform && scenario.services != nil, hasCluster: scenario.cluster != nil)
+  }
+
+  // MARK: - Sites
+
+  /// The simulated viewers of a site, relative to all viewers of one of equal sites.
+  func share(ofSite site: Int) -> Double { topology.shares[site] * scenario.scale.viewers }
+
+  func earlierViewers(ofSite site: Int, share: Double) -> EarlierViewers? {
+    guard scenario.viewers.earlier > .zero else { return nil }
+    return EarlierViewers(demand, site: site, share: share, length: scenario.viewers.earlier)
+  }
+
+  func sites(_ caches: CacheHierarchy) -> [EdgeSite] {
+    let edge = scenario.cdn.edge
+    return directory.sites.map { index in
+      let share = share(ofSite: index)
+      let live = LiveCrowd.processes(
+        of: scenario, site: index, share: share, catalog: catalog,
+        audience: audiences[scenario.regionNumber(ofSite: index)], players: players, identity: identity)
+      return EdgeSite(
+        EdgeSiteState(
+          index: index, name: edge.name(ofSite: index), scenario: scenario, profile: profile,
+          node: CacheFetcher(
+            caches.edges[index], settings: CacheNodeSettings(scenario, prefetch: edge.prefetch),
+            upstream: upstream(ofSite: index)),
+          demand: demand.sessions(ofSite: index, share: share) + live,
+          earlier: earlierViewers(ofSite: index, share: share),
+          sessionSetup: SessionSetup(
+            scenario: scenario, publications: publications, scale: scale, directory: directory, site: index,
+            board: board,
+            run: identity),
+          steering: steering,
+          capacitySchedule: CapacitySchedule(scenario: scenario, site: index, trace: edgeTrace, run: identity),
+          replays: FrameReplays(scenario: scenario, pattern: pattern.frames), run: identity))
+    }
+  }
+
+  /// Where a site fetches what it does not have: its regional cache, or past that while it is lost; or the origin.
+  func upstream(ofSite site: Int) -> Upstream {
+    let beyond = topology.links[site].parent.flatMap { topology.links[$0].parent }
+    return Upstream(
+      parent(of: site), latency: scenario.backhaulLatency(ofSite: site),
+      beyond: beyond.map { (PartitionIndex($0), scenario.latencyPastRegional(ofSite: site)) })
+  }
+
+  /// The partition from which a site, a provider or a cache fetches.
+  func parent(of link: Int) -> PartitionIndex { PartitionIndex(topology.links[link].parent ?? topology.origin) }
+
+  // MARK: - Tiers above the edge
+
+  /// Regional caches, then the shield.
+  func middleTiers(_ caches: CacheHierarchy) -> [MidTierPartition] {
+    let regional = scenario.cdn.regional?.tier ?? MidTierSettings()
+    return zip(topology.middle, caches.middle).map { link, cache in
+      let shield = topology.regionals.contains(link) ? nil : scenario.cdn.shield
+      let position = TierPosition(
+        name: topology.links[link].name, address: PartitionIndex(link),
+        upstream: Upstream(parent(of: link), latency: (shield ?? regional).originLatency),
+        clients: shield == nil
+          ? clientsOfServices
+          : DownstreamClients(latency: regional.originLatency, sites: scenario.latenciesToOrigin(directory)),
+        keptShare: topology.links[link].keptShare)
+      return MidTierPartition(
+        EgressPartition(position, scenario: scenario, settings: shield ?? regional, cache: cache, run: identity))
+    }
+  }
+
+  // MARK: - Components
+
+  /// Who asks what lies a backhaul away from the sites: these, and other parts of the platform.
+  private var clientsOfServices: DownstreamClients {
+    DownstreamClients(
+      latency: scenario.network.backhaulLatency, sites: directory.sites.map { scenario.backhaulLatency(ofSite: $0) })
+  }
+
+  /// Partitions beside sites, caches and origin, in their order in the directory.
+  func components() throws -> [any PlatformComponent] {
+    var components: [any PlatformComponent] = []
+    if let ingest, let address = directory.ingest {
+      let search = directory.services.map { (address: $0, latency: clientsOfServices.latency(to: $0)) }
+      components.append(
+        IngestCenter(
+          IngestCenterState(ingest, address: address, search: search, run: identity) { EarlyPlays(in: self, until: $0) }
+        ))
+    }
+    if let services = scenario.services, let address = directory.services {
+      components.append(
+        ServicesPartition(
+          ServicesState(
+            scenario: scenario, settings: services, scale: scale, address: address, cluster: directory.cluster,
+            clients: clientsOfServices, run: identity)))
+    }
+    if let table = scenario.cluster, let address = directory.cluster {
+      components.append(
+        PositionCluster(
+          try PositionClusterState(
+            table, scenario: scenario, scale: scale, address: address, clients: clientsOfServices, run: identity)))
+    }
+    return components
+  }
+}

@@ -1,0 +1,141 @@
+package import CDNModel
+public import SimEngine
+public import TextFormats
+
+/// Edge sites: each serves its share of the viewers from its own cache; a property a key of the file.
+public struct EdgeSettings: SettingsGroup, Equatable {
+  /// Edge sites of the whole platform.
+  public var sites = 1
+  /// Without sites of its own, a platform has one that costs nothing and sends all viewers to a provider.
+  package private(set) var ownsSites = true
+  /// The key `sites`.
+  private var ownedSites: Int {
+    get { ownsSites ? sites : 0 }
+    set {
+      ownsSites = newValue > 0
+      sites = max(1, newValue)
+    }
+  }
+  /// Table of the sites, relative to the scenario file; empty for equal ones.
+  public var siteTable = ""
+  /// The sites one by one, from the table or from a list in the scenario; empty for equal ones.
+  public var listed: [SiteSettings] = []
+  /// Table of what the caches hold when the run begins, relative to the scenario file; empty where nobody looked.
+  public var contentTable = ""
+  /// What stands in the table.
+  public var content: [ListedContent] = []
+  /// The cache of one site.
+  public var cache = CacheSettings()
+  /// Factor on the disk of every site.
+  public var diskFactor = 1.0
+  /// How hot-title placement foretells the demand.
+  public var forecaster = "demand"
+  /// How often a forecaster has a site filled anew.
+  public var refillInterval = SimDuration.seconds(3_600)
+  /// Time that a learned forecaster takes for a title.
+  public var inference = InferenceSettings()
+  /// Rate at which a site is filled.
+  public var fillBitsPerSecond: Int64 = 1_200_000_000
+  /// When the fill window of nightly placement opens, how long it is, and the time in which a fill has to pay off.
+  package var fillStart = SimDuration.seconds(2 * 3_600)
+  package var fillWindow = SimDuration.seconds(12 * 3_600)
+  package var fillPayback = SimDuration.day * 7
+  /// Segments that are fetched ahead of a viewer.
+  public var prefetch = 0
+  /// What it does with live segments and playlists.
+  public var live = LiveEdgeSettings()
+
+  /// One site.
+  public init() {}
+
+  /// The table of `cdn.edge`: what only those who serve viewers can do, beside a cache.
+  public static var settings: SettingsTable<EdgeSettings> {
+    SettingsTable<EdgeSettings>("Edge sites: each serves its share of the viewers from its own cache.")
+      .countTableOrList(
+        "sites", \.ownedSites, \.siteTable, \.listed, 0...1_000_000,
+        "Edge sites of the whole platform: a number of equal sites, a list of sites, or a table with the keys of "
+          + "such a list as columns. With 0, a provider serves all viewers."
+      )
+      .text(
+        "content", \.contentTable,
+        "Table of the initial cache content, as simrun fit writes it; requires a table of sessions."
+      )
+      .including(\.cache)
+      .number(
+        "disk_factor", \.diskFactor, 0.001...1_000,
+        "Factor on the disk size of every site, for sites that each have their own."
+      )
+      .marked(.variesInShadows)
+      .text(
+        "forecaster", \.forecaster,
+        "Popularity forecaster of hot-title-placement; other policies ignore it. nightly (from past days, with fills "
+          + "in a daily window), demand (an oracle: it knows the true demand, and fills free of charge), last-window, "
+          + "average:weight=0.1, learned:model=FILE,precision=w8a8."
+      )
+      .marked(.variesInShadows)
+      .duration(
+        "refill", \.refillInterval.nanoseconds, 1_000_000_000...86_400_000_000_000,
+        "Interval between refills by the forecasters last-window, average and learned."
+      )
+      .marked(.variesInShadows)
+      .value(
+        "inference", \.inference, InferenceSettings.codec,
+        "Inference time of a learned forecaster per title, on one core; it delays the fill and the next forecast. "
+          + "simrun quant eval measures it (runtime_ms)."
+      )
+      .marked(.variesInShadows)
+      .bitRate("fill_rate", \.fillBitsPerSecond, 1_000...1_000_000_000_000, "Fill rate of a site.")
+      .marked(.variesInShadows)
+      .clock("fill_start", \.fillStart.nanoseconds, "Local time of day at which nightly placement begins to fill.")
+      .marked(.variesInShadows)
+      .duration(
+        "fill_window", \.fillWindow.nanoseconds, 1_000_000_000...86_400_000_000_000,
+        "Time for the fills of nightly placement, each day."
+      )
+      .marked(.variesInShadows)
+      .duration(
+        "fill_payback", \.fillPayback.nanoseconds, 3_600_000_000_000...31_536_000_000_000_000,
+        "Nightly placement fills a file only if it is expected to save more than its size within this time."
+      )
+      .marked(.variesInShadows)
+      .integer(
+        "prefetch", \.prefetch, 0...1_000, "Segments prefetched after the one requested."
+      )
+      .group("live", \.live, "Handling of live segments and playlists at the edge.")
+      .check { edge, places in
+        do throws(PolicyFailure) { _ = try edge.forecasterChoice } catch {
+          return [places.finding("forecaster", error.description)]
+        }
+        return []
+      }
+      .check { edge, places in
+        edge.inference.cases.indices.filter { !edge.inference.cases[$0].devices.isEmpty }.map {
+          places.finding("inference.cases[\($0)].devices", "apply to viewers, not to a site")
+        }
+      }
+      .check { edge, places in
+        let largest = ([edge.cache.diskBytes] + edge.listed.compactMap(\.diskBytes)).max() ?? 0
+        return Double(largest) * edge.diskFactor > 1e18
+          ? [places.finding("disk_factor", "makes a disk larger than 1 EB")] : []
+      }
+      .check { edge, places in edge.contradictionsOfSites(places) }
+  }
+
+  /// Whether the policy is placement, so that `forecaster` has an effect.
+  package var placesFiles: Bool {
+    if case .hotTitlePlacement? = try? EdgePolicy(cache.policy) { true } else { false }
+  }
+
+  /// The forecaster that refills a site every `refill`; `nil` for the oracle and for nightly placement.
+  package var forecasterChoice: ForecasterChoice? {
+    get throws(PolicyFailure) {
+      forecasterKind == .periodic ? try ForecasterChoice(forecaster) : nil
+    }
+  }
+
+  /// Time that the forecaster takes for a title; zero for those that ask no network.
+  package var forecastTime: SimDuration {
+    guard let precision = (try? forecasterChoice)?.precision else { return .zero }
+    return inference.time(precision: precision)
+  }
+}

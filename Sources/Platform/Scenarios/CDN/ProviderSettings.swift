@@ -1,0 +1,165 @@
+package import CDNModel
+public import SimEngine
+public import TextFormats
+
+/// A content delivery network of somebody else, which carries viewers for money.
+public struct ProviderSettings: SettingsGroup, Equatable {
+  /// Its name in results.
+  public var name = ""
+  /// Share of the traffic that its caches have; the rest it fetches from the origin.
+  public var hitRatio = 0.95
+  /// How much longer the round trip to it is than that to the viewer's own site.
+  public var extraRoundTrip = SimDuration.milliseconds(5)
+  /// One way between it and the origin.
+  public var originLatency = SimDuration.milliseconds(30)
+  /// What it is paid; regions without a contract of their own have the first.
+  public var contracts: [ContractSettings] = []
+
+  /// One that hits 95 % and asks for nothing.
+  public init() {}
+
+  /// The table of one of `cdn.providers`.
+  public static var settings: SettingsTable<ProviderSettings> {
+    SettingsTable<ProviderSettings>("A third-party CDN with unlimited capacity.")
+      .text("name", \.name, "Name in the results.")
+      .fraction(
+        "hit_ratio", \.hitRatio, 0...1,
+        "Byte hit ratio of its caches, which hold the most popular titles; misses go to the origin."
+      )
+      .duration(
+        "extra_round_trip", \.extraRoundTrip.nanoseconds, 0...10_000_000_000,
+        "Round-trip time added to that of the viewer's own site."
+      )
+      .duration(
+        "origin_latency", \.originLatency.nanoseconds, 100_000...10_000_000_000, "One-way latency to the origin."
+      )
+      .list(
+        "contracts", \.contracts, 0...100, "Contracts; regions without their own use the first."
+      )
+      .required("name")
+  }
+}
+
+/// What a provider is paid for a month.
+public struct ContractSettings: SettingsGroup, Equatable {
+  /// Regions whose viewers it is for; empty for all others.
+  public var regions: [String] = []
+  /// Prices by volume.
+  public var perGB: [PriceStepSettings] = []
+  /// Volume of a month that is paid for whether it is used or not.
+  public var committedBytes: Int64 = 0
+  /// $ a month for each Mbit/s of the billed rate.
+  public var perMbps = 0.0
+  /// Rate that is paid for whether it is used or not.
+  public var committedBitsPerSecond: Int64 = 0
+  /// Share of the five-minute samples that the billed rate is not below.
+  public var percentile = 0.95
+  /// Days of a month that are like the run.
+  public var days = 30
+  package var perMillionRequests = 0.0
+
+  /// Nothing costs anything.
+  public init() {}
+
+  /// The table of one of `cdn.providers[].contracts`.
+  public static var settings: SettingsTable<ContractSettings> {
+    SettingsTable<ContractSettings>("Monthly contract; all prices are in dollars.")
+      .texts("regions", \.regions, 0...1_000, "Regions that it covers; if omitted, all that no other contract covers.")
+      .list("per_gb", \.perGB, 0...100, "Tiered prices by volume: each GB is billed at the price of its tier.")
+      .bytes(
+        "commitment", \.committedBytes, 0...Int64.max, "Committed monthly volume, billed even if unused."
+      )
+      .number("per_mbps", \.perMbps, 0...1_000_000, "Monthly price per Mbit/s of the billed rate.")
+      .number(
+        "per_million_requests", \.perMillionRequests, 0...1_000_000,
+        "Price per million segment requests, video and audio."
+      )
+      .bitRate(
+        "committed_rate", \.committedBitsPerSecond, 0...1_000_000_000_000_000,
+        "Committed rate, billed even if unused."
+      )
+      .fraction(
+        "percentile", \.percentile, 0...1,
+        "Percentile of the month's five-minute samples that gives the billed rate."
+      )
+      .integer(
+        "days", \.days, 1...30,
+        "Days in a 30-day month that are like the run; the other days have no traffic."
+      )
+      .check { contract, places in
+        for index in contract.perGB.indices.dropFirst()
+        where contract.perGB[index].aboveBytes <= contract.perGB[index - 1].aboveBytes {
+          return [places.finding("per_gb[\(index)].above", "price tiers must be in ascending order")]
+        }
+        guard let first = contract.perGB.first, first.aboveBytes > 0 else { return [] }
+        return [
+          places.finding("per_gb[0].above", "the first tier must begin at zero", suggestion: "remove it")
+        ]
+      }
+  }
+
+  /// The contract as the cost model takes it.
+  package var contract: DeliveryContract {
+    var contract = DeliveryContract()
+    contract.steps = perGB.map { .init(aboveGB: Double($0.aboveBytes) / 1e9, perGB: $0.price) }
+    contract.committedGB = Double(committedBytes) / 1e9
+    contract.perMbps = perMbps
+    contract.committedMbps = Double(committedBitsPerSecond) / 1e6
+    contract.percentile = percentile
+    return contract
+  }
+}
+
+/// A price for what goes beyond a volume.
+public struct PriceStepSettings: SettingsGroup, Equatable {
+  /// Volume of a month from which on it holds.
+  public var aboveBytes: Int64 = 0
+  /// $ per GB.
+  public var price = 0.0
+
+  /// From the first byte on.
+  public init() {}
+
+  /// The table of a step of `per_gb`.
+  public static var settings: SettingsTable<PriceStepSettings> {
+    SettingsTable<PriceStepSettings>("A price tier, which applies up to the volume of the next one.")
+      .bytes("above", \.aboveBytes, 0...Int64.max, "Monthly volume at which the tier begins.")
+      .number("price", \.price, 0...1_000, "Price per GB.")
+      .required("price")
+  }
+}
+
+/// Who goes to another provider, and when.
+public struct OverflowSettings: SettingsGroup, Equatable {
+  /// Whose load decides.
+  public enum Measure: String, CaseIterable, Sendable {
+    /// That of the viewer's own site.
+    case site
+    /// That of all sites together.
+    case platform
+  }
+
+  /// Name of the provider; empty for the first one.
+  public var to = ""
+  /// Use of the links from which on viewers go there.
+  public var above = 0.9
+  /// Whose load decides.
+  public var of = Measure.site
+  /// Share of the viewers who go there at all times.
+  public var share = 0.0
+  /// Regions whose viewers may go there; empty for all.
+  public var regions: [String] = []
+
+  /// What a site cannot carry.
+  public init() {}
+
+  /// The table of `cdn.overflow`.
+  public static var settings: SettingsTable<OverflowSettings> {
+    SettingsTable<OverflowSettings>("Overflow to a third-party CDN; 'cdn.steering' sets the reaction time.")
+      .text("to", \.to, "Name of the provider; if omitted, the first of 'cdn.providers'.")
+      .fraction("above", \.above, 0...10, "Edge link utilisation above which new viewers overflow.")
+      .choice("of", \.of, "Which utilisation counts: that of the viewer's own site, or of all sites together.")
+      .fraction("share", \.share, "Share of viewers always sent there.")
+      .texts("regions", \.regions, 0...1_000, "Regions whose viewers may overflow; if omitted, all.")
+  }
+}

@@ -1,0 +1,373 @@
+import CDNModel
+import PlayerModel
+public import SimEngine
+public import TextFormats
+
+/// A live channel, or an event that is streamed while it happens; a property a key of the file.
+///
+/// Times of day that may be left out are held in nanoseconds since midnight.
+public struct LiveChannelSettings: SettingsGroup, Equatable {
+  /// Whether the segment under production can be had as well.
+  public enum Delivery: String, CaseIterable, Sendable {
+    /// If the target is shorter than three segments.
+    case auto
+    /// Whole segments only.
+    case segments
+    /// Chunk by chunk.
+    case chunks
+  }
+
+  /// What the parts are that HLS players ask for at low latency.
+  public enum Parts: String, CaseIterable, Sendable {
+    /// Objects with addresses of their own, beside the whole segment.
+    case objects
+    /// Byte ranges of the segment, which caches fetch once.
+    case ranges
+  }
+
+  /// What the origin does with a request for what does not exist yet.
+  public enum EarlyRequests: String, CaseIterable, Sendable {
+    /// It answers as soon as there is something.
+    case held
+    /// It answers that there is nothing (404).
+    case refused
+  }
+
+  /// What tables call it.
+  public var name = ""
+  /// When the first picture is taken; `nil` for a channel that has been on for long when the run starts.
+  public var start: Int64?
+  /// How long it lasts, in nanoseconds; `nil` for longer than the run.
+  public var length: Int64?
+  /// Playing time of a segment.
+  public var segment = SimDuration.seconds(2)
+  /// Playing time of a chunk, where chunks can be had.
+  public var chunk = SimDuration.milliseconds(500)
+  /// From the last picture of a chunk or segment to its being ready at the origin.
+  public var delay = SimDuration.seconds(1)
+  /// For how long segments can still be had.
+  public var window = SimDuration.seconds(60)
+  /// How far behind the pictures players try to be.
+  public var latency = SimDuration.seconds(6)
+  /// How the newest media is handed out.
+  public var delivery = Delivery.auto
+  /// What parts are.
+  public var parts = Parts.objects
+  /// How far the clocks of players are from the origin's: the standard deviation.
+  public var clockError = SimDuration.zero
+  /// What becomes of requests that come too early.
+  public var tooEarly = EarlyRequests.held
+  /// Size of a manifest or playlist with its header.
+  public var manifestBytes: Int64 = 1_500
+  /// How often players that go by the clock load the manifest again.
+  public var manifestUpdate = SimDuration.seconds(60)
+  /// Films that take the channel's place in breaks; `nil` without any.
+  public var advertising: LiveAdvertisingSettings?
+  /// Who watches.
+  public var audience = LiveAudienceSettings()
+
+  /// A channel that nobody watches.
+  public init() {}
+
+  /// The table of an element of `live`.
+  public static var settings: SettingsTable<LiveChannelSettings> {
+    SettingsTable<LiveChannelSettings>("A live channel or event.")
+      .text("name", \.name, "Name in the results.")
+      .value(
+        "start", \.start, .optional(.quantity(.clockTime, 0...86_399_999_999_999), initial: 0),
+        "Time of day of the first frame; if omitted, the channel is already on air."
+      )
+      .value(
+        "length", \.length,
+        .optional(.quantity(.duration, 1_000_000_000...2_592_000_000_000_000), initial: 7_200_000_000_000),
+        "Duration; if omitted, longer than the run."
+      )
+      .duration("segment", \.segment.nanoseconds, 100_000_000...60_000_000_000, "Segment duration.")
+      .duration(
+        "chunk", \.chunk.nanoseconds, 10_000_000...60_000_000_000,
+        "Chunk duration for low-latency delivery; a segment is a whole number of chunks."
+      )
+      .duration(
+        "delay", \.delay.nanoseconds, 0...600_000_000_000,
+        "Encoder and packager delay, from the last frame of a chunk or segment until it is available at the origin."
+      )
+      .duration(
+        "window", \.window.nanoseconds, 1_000_000_000...86_400_000_000_000,
+        "Time-shift (DVR) window."
+      )
+      .duration(
+        "latency", \.latency.nanoseconds, 100_000_000...3_600_000_000_000,
+        "Target glass-to-glass latency of the players."
+      )
+      .choice(
+        "delivery", \.delivery,
+        "segments: complete segments only; chunks: low-latency chunked delivery; auto: chunks if the target latency "
+          + "is under three segments."
+      )
+      .choice(
+        "parts", \.parts,
+        "Addressing of low-latency HLS parts: objects (own URLs, cached separately from the segment) or ranges "
+          + "(byte ranges of the segment, fetched once)."
+      )
+      .duration(
+        "clock_error", \.clockError.nanoseconds, 0...60_000_000_000,
+        "Standard deviation of the players' clock offset from the origin; a fast clock makes requests too early."
+      )
+      .choice(
+        "too_early", \.tooEarly,
+        "Origin response to a request that is too early: held (blocks until available) or refused (404, and the "
+          + "player retries)."
+      )
+      .bytes(
+        "manifest_bytes", \.manifestBytes, 0...10_000_000, "Size of a manifest or playlist, including response headers."
+      )
+      .duration(
+        "manifest_update", \.manifestUpdate.nanoseconds, 100_000_000...86_400_000_000_000,
+        "Manifest reload interval of clock-based (DASH) players; HLS players reload for every segment or part."
+      )
+      .optionalGroup("advertising", \.advertising, "Server-side ad insertion.")
+      .group("audience", \.audience, "Arrivals and departures of the audience.")
+      .required("name")
+      .check { channel, places in channel.contradictions(places) }
+  }
+
+  /// Whether the segment under production can be had, chunk by chunk.
+  public var isLowLatency: Bool {
+    switch delivery {
+    case .auto: latency < segment * 3 && chunk < segment
+    case .segments: false
+    case .chunks: true
+    }
+  }
+
+  /// Playing time of what is handed out at once.
+  package var piece: SimDuration { isLowLatency ? chunk : segment }
+
+  private func contradictions(_ places: SettingsPlaces) -> [InputDiagnostic] {
+    var findings: [InputDiagnostic] = []
+    if delivery != .segments, chunk > segment || segment.nanoseconds % chunk.nanoseconds != 0 {
+      findings.append(places.finding("chunk", "a segment of \(segment) is not a whole number of chunks of \(chunk)"))
+    }
+    if piece.nanoseconds > 0, segment.nanoseconds / piece.nanoseconds > 250 {
+      findings.append(places.finding("chunk", "a segment has 250 chunks at most"))
+    }
+    if latency <= delay + piece {
+      findings.append(
+        places.finding(
+          "latency",
+          "is too short: \(isLowLatency ? "a chunk" : "a segment") of \(piece) and a delay of \(delay) come first",
+          suggestion: isLowLatency ? "a longer latency" : "\"delivery\": \"chunks\""))
+    }
+    if window < latency + segment {
+      findings.append(
+        places.finding(
+          "window", "a latency of \(latency) needs a window at least one segment longer", suggestion: "a longer window")
+      )
+    } else if let rewinds = audience.rewinds, window < latency + rewinds.distance {
+      findings.append(
+        places.finding(
+          "window", "a viewer \(latency) behind cannot rewind by \(rewinds.distance)", suggestion: "a longer window"))
+    }
+    return findings
+  }
+}
+
+/// Who watches a live channel or event: they come at kick-off, and some leave at half-time; a property a key of the file.
+public struct LiveAudienceSettings: SettingsGroup, Equatable {
+  /// Viewers of the whole platform who come at kick-off.
+  public var viewers = 0
+  /// When the first of them comes; `nil` for the start of the stream, or of the run.
+  public var at: Int64?
+  /// From the first arrivals to the highest rate.
+  public var rise = SimDuration.seconds(120)
+  /// From the highest rate to the last arrival.
+  public var fall = SimDuration.seconds(180)
+  /// Share of them who leave before the end, at any time.
+  public var dropOut = 0.1
+  /// A break in which some leave; `nil` without one.
+  public var halfTime: HalfTimeSettings?
+  /// Share of the viewers who begin at the beginning, or as far back as the window goes.
+  public var fromBeginning = 0.0
+  /// How viewers go back to what they have missed, or want to see again; `nil` where nobody does.
+  public var rewinds: RewindSettings?
+
+  /// Nobody.
+  public init() {}
+
+  /// The table of `live[].audience`.
+  public static var settings: SettingsTable<LiveAudienceSettings> {
+    SettingsTable<LiveAudienceSettings>("Arrivals and departures of the audience.")
+      .integer("viewers", \.viewers, 0...1_000_000_000, "Viewers of the whole platform who arrive at the start.")
+      .value(
+        "at", \.at, .optional(.quantity(.clockTime, 0...86_399_999_999_999), initial: 0),
+        "Time of day of the first arrival; if omitted, the start of the stream or of the run."
+      )
+      .duration(
+        "rise", \.rise.nanoseconds, 1_000_000_000...86_400_000_000_000,
+        "Time from the first arrival to the peak arrival rate."
+      )
+      .duration(
+        "fall", \.fall.nanoseconds, 1_000_000_000...86_400_000_000_000, "Time from the peak arrival rate to zero."
+      )
+      .fraction("drop_out", \.dropOut, "Share of them who leave before the end, at any time.")
+      .optionalGroup("half_time", \.halfTime, "A break in which some viewers leave; optional.")
+      .fraction(
+        "from_beginning", \.fromBeginning,
+        "Share of viewers who start over from the beginning of the window, and stay time-shifted."
+      )
+      .optionalGroup(
+        "rewinds", \.rewinds, "Rewinds within the time-shift window; if omitted, there are none.")
+  }
+}
+
+/// How viewers of a live channel go back in its time-shift window; a property a key of the file.
+public struct RewindSettings: SettingsGroup, Equatable {
+  /// How often, in an hour of viewing.
+  public var perHour = 1.0
+  /// Mean distance.
+  public var distance = SimDuration.seconds(30)
+  /// Share of them who go to the beginning instead, or as far back as the window goes.
+  public var toBeginning = 0.1
+  /// Share of them who go on at the live edge once they have seen what they went back for.
+  public var comeBack = 0.8
+
+  /// Once an hour, to see a scene again.
+  public init() {}
+
+  /// The table of `live[].audience.rewinds`.
+  public static var settings: SettingsTable<RewindSettings> {
+    SettingsTable<RewindSettings>("Rewinds within the time-shift window of a live channel.")
+      .number("per_hour", \.perHour, 0.001...10_000, "Rewinds per viewing hour (Poisson).")
+      .duration(
+        "distance", \.distance.nanoseconds, 1_000_000_000...86_400_000_000_000,
+        "Mean distance (exponential), limited by the window."
+      )
+      .fraction(
+        "to_beginning", \.toBeginning,
+        "Share of rewinds that go to the beginning of the stream or window."
+      )
+      .fraction(
+        "come_back", \.comeBack,
+        "Share of viewers who return to the live edge after replaying; the others stay time-shifted.")
+  }
+}
+
+/// A break of an event; a property a key of the file.
+public struct HalfTimeSettings: SettingsGroup, Equatable {
+  /// Time of day at which it begins.
+  public var at = SimDuration.zero
+  /// How long it lasts.
+  public var length = SimDuration.seconds(900)
+  /// Share of the viewers who leave within two minutes.
+  public var leave = 0.25
+  /// Share of these who come back when it ends.
+  public var comeBack = 0.8
+
+  /// A quarter of an hour.
+  public init() {}
+
+  /// The table of `live[].audience.half_time`.
+  public static var settings: SettingsTable<HalfTimeSettings> {
+    SettingsTable<HalfTimeSettings>("A break of an event.")
+      .clock("at", \.at.nanoseconds, "Time of day at which it begins.")
+      .duration("length", \.length.nanoseconds, 60_000_000_000...86_400_000_000_000, "Duration.")
+      .fraction("leave", \.leave, "Share of the viewers who leave within two minutes.")
+      .fraction("come_back", \.comeBack, "Share of those who return within three minutes of its end.")
+      .required("at")
+  }
+}
+
+extension Scenario {
+  /// What speaks against the live channels.
+  func contradictionsOfLive(_ object: (String, String, String?) -> Void) {
+    let names = live.map(\.name)
+    let players = max(1, player.mix.count)
+    if (live.count + 1) * players > 255 {
+      object("live", "\(live.count) channels for \(players) players exceed the limit of a run", nil)
+    }
+    for (number, channel) in live.enumerated() {
+      let key = "live[\(number)]"
+      if names.firstIndex(of: channel.name) != number {
+        object("\(key).name", "two channels are called '\(channel.name)'", nil)
+      }
+      let end = SimTime.zero + duration
+      let (begins, ends) = timeOnAir(of: channel)
+      let failures = failures(of: EncoderFailure.self, at: number).count
+      if failures > TimelineGaps.most {
+        object(key, "its encoder fails \(failures) times; the limit is \(TimelineGaps.most)", nil)
+      }
+      if begins >= end {
+        object("\(key).start", "is outside the run, which starts at 'start' and lasts 'duration'", nil)
+      }
+      contradictionsOfLength(of: channel) { object("\(key).\($0)", $1, $2) }
+      contradictions(of: channel.advertising, from: begins, to: min(end, ends)) { object("\(key).\($0)", $1, $2) }
+      guard channel.audience.viewers > 0 else { continue }
+      let kickOff = channel.audience.at.map { moment(SimDuration(nanoseconds: $0)) } ?? begins
+      if kickOff >= min(end, ends) {
+        object("\(key).audience.at", "is after the end of the run or the event", nil)
+      } else if kickOff < begins {
+        object("\(key).audience.at", "the channel is not on air yet", "set an earlier 'start', or none")
+      }
+      if let halfTime = channel.audience.halfTime, moment(halfTime.at) < kickOff || moment(halfTime.at) >= ends {
+        object("\(key).audience.half_time.at", "no viewers are present at that time", nil)
+      }
+    }
+  }
+
+  /// Refuses a channel or a set of ads with more segments or parts than a title can have.
+  private func contradictionsOfLength(of channel: LiveChannelSettings, _ object: (String, String, String?) -> Void) {
+    let unit = channel.isLowLatency ? "parts" : "segments"
+    let limit = SegmentKey.segmentLimit
+    // A channel begins up to a window before the run, and its players may look two windows beyond it.
+    let length = channel.length.map { SimDuration(nanoseconds: $0) } ?? duration
+    if (max(length, duration) + channel.window * 3 + channel.segment * 12) / channel.piece >= Double(limit) {
+      object(channel.isLowLatency ? "chunk" : "segment", "the channel would have more than \(limit) \(unit)", nil)
+    }
+    guard let ads = channel.advertising else { return }
+    let each = max(1, (ads.film / channel.segment).rounded()) * (channel.segment / channel.piece)
+    if each * Double(ads.films) >= Double(limit) {
+      object(
+        "advertising.films", "the ads would have more than \(limit) \(unit) together",
+        "at most \(Int(Double(limit - 1) / each)) ads of this duration")
+    }
+  }
+
+  /// The scenario without the channels that nobody watches, so that they change no result.
+  package var withoutIdleChannels: Scenario {
+    let watched = live.indices.filter { live[$0].audience.viewers > 0 }
+    guard watched.count < live.count else { return self }
+    var kept = self
+    kept.live = watched.map { live[$0] }
+    kept.failures = failures.compactMap { failure in
+      guard var encoder = failure.kind as? EncoderFailure else { return failure }
+      encoder.which = watched.filter { number in
+        encoder.which.isEmpty || encoder.which.contains { EncoderFailure.victims.isMeant(number, by: $0, in: self) }
+      }.map { .name(live[$0].name) }
+      return encoder.which.isEmpty ? nil : FailureSettings(encoder)
+    }
+    return kept
+  }
+
+  /// When a channel begins, or the run if it has been on before, and when it is over.
+  package func timeOnAir(of channel: LiveChannelSettings) -> (begins: SimTime, ends: SimTime) {
+    let begins = channel.start.map { moment(SimDuration(nanoseconds: $0)) } ?? .zero
+    return (begins, channel.length.map { begins + SimDuration(nanoseconds: $0) } ?? .distantFuture)
+  }
+
+  /// What speaks against the breaks of a channel that can be seen from `begins` to `ends`.
+  private func contradictions(
+    of advertising: LiveAdvertisingSettings?, from begins: SimTime, to ends: SimTime,
+    _ object: (String, String, String?) -> Void
+  ) {
+    let breaks = (advertising?.breaks ?? []).enumerated().map { number, pause in
+      (key: "advertising.breaks[\(number)].at", from: moment(pause.at), to: moment(pause.at) + pause.length)
+    }
+    for (number, pause) in breaks.enumerated() {
+      if pause.from < begins || pause.from >= ends {
+        object(pause.key, "the channel is not on air at that time, or the run is over", nil)
+      } else if let other = breaks.prefix(number).firstIndex(where: { $0.from < pause.to && pause.from < $0.to }) {
+        object(pause.key, "overlaps break \(other)", nil)
+      }
+    }
+  }
+}

@@ -1,0 +1,231 @@
+import CDNModel
+import PlayerModel
+import SimEngine
+import TextFormats
+import ViewingData
+
+/// The keys of a scenario that cannot change a result, given its other values.
+package struct UnusedKeys {
+  /// Each key or group with the reason; a group comes before its keys, and hides them.
+  package private(set) var all: [(key: String, reason: String)] = []
+  /// Those among them that a table of sessions contradicts; they are reported even if no option sets them.
+  package private(set) var contradicted: [String] = []
+  private let scenario: Scenario
+
+  package init(_ scenario: Scenario) {
+    self.scenario = scenario
+    if scenario.kind == .cluster {
+      add(["catalog", "live", "regions", "player", "network", "cdn", "services", "ingest"], "a cluster runs alone")
+      return
+    }
+    addModes()
+    for (key, reason) in scenario.unusedIngestKeys { add([key], reason) }
+    if !scenario.cdn.edge.ownsSites { addEdge() }
+    addSteering()
+    for (key, cache) in scenario.cdn.tiers { addCache(cache, at: key) }
+    addPlacement()
+    addLive()
+    addViewers()
+    addDemand()
+  }
+
+  private mutating func add(_ keys: [String], in group: String = "", _ reason: String, if isUnused: Bool = true) {
+    guard isUnused else { return }
+    for key in keys.map({ group.isEmpty ? $0 : "\(group).\($0)" }) {
+      let isHidden = all.contains { [$0.key + ".", $0.key + "["].contains(where: (key + ".").hasPrefix) }
+      if !isHidden { all.append((key, reason)) }
+    }
+  }
+
+  private var hasLiveViewers: Bool { scenario.live.contains { $0.audience.viewers > 0 } }
+  private var hasOriginFailure: Bool {
+    scenario.failures.contains { $0.kind is OriginFailure || $0.kind.cutsOffOrigin }
+  }
+  private var hasDowntime: Bool { scenario.failures.contains { $0.kind.cutsOffSites || $0.kind is ProviderFailure } }
+
+  private mutating func addModes() {
+    let servesViewers = scenario.originProvider != nil
+    let originKeys =
+      servesViewers
+      ? ["service", "service_cv", "retry_after", "extra_round_trip"].map { "cdn.origin.\($0)" } : ["cdn.origin"]
+    let tierKeys = scenario.cdn.tiers.flatMap { tier in
+      ["coalescing", "lock_timeout"].map { "\(tier.key).\($0)" }
+    }
+    add(
+      tierKeys + originKeys + [
+        "cdn.edge.prefetch", "live", "services",
+        "cluster", "viewers.sample_rate",
+      ], "a cache run does not model it", if: scenario.runsCachesOnly)
+    add(["cdn.sample_rate", "viewers.sample_rate"], "exact mode samples nothing", if: !scenario.samplesCaches)
+    add(
+      ["extra_round_trip", "contract"], in: "cdn.origin", "cdn.hot_titles sends nobody to the origin",
+      if: !servesViewers)
+    if let titles = scenario.cdn.hotTitles, titles.usedSides.count == 1 {
+      add(["at", titles.share == 0 ? "hot" : "rest"], in: "cdn.hot_titles", "all titles are on one side")
+    }
+    add(["cdn.origin.retry_after"], "the origin does not fail", if: !hasOriginFailure)
+    add(
+      ["cdn.origin.service_cv"], "services.object_store.first_byte replaces it",
+      if: scenario.services?.objectStore != nil)
+    add(["network.edge_trace_units"], "there is no network.edge_trace", if: scenario.network.edgeTrace.isEmpty)
+  }
+
+  private mutating func addEdge() {
+    let reason = "the platform has no sites"
+    let edge = EdgeSettings.settings.leafPaths.filter { !$0.hasPrefix("sites") && !$0.hasPrefix("live") }
+    add(edge, in: "cdn.edge", reason)
+    add(["above", "of", "share", "regions"], in: "cdn.overflow", reason)
+    add(["edge_link", "edge_link_factor"], in: "network", reason)
+  }
+
+  private mutating func addSteering() {
+    let (cdn, group) = (scenario.cdn, "cdn.steering")
+    let measuresLoad = cdn.overflow != nil || !scenario.network.sharedLinks.isEmpty
+    let (isAlone, hasThreshold) = (scenario.simulatedEdgeSites < 2, cdn.steering?.above != nil)
+    add([group], "there is no second site to steer to", if: isAlone && !measuresLoad)
+    add([group], "no site fails, and 'above' is not set", if: !hasDowntime && !hasThreshold && !measuresLoad)
+    add(
+      ["detection", "by", "ttl", "interval", "extra_round_trip"], in: group, "in a cache run, viewers move at once",
+      if: scenario.runsCachesOnly)
+    add(["above", "candidates", "extra_round_trip"], in: group, "there is no second site to steer to", if: isAlone)
+    add(["candidates"], in: group, "there is only one other site", if: scenario.simulatedEdgeSites == 2)
+    add(["detection"], in: group, "no site or third-party CDN fails", if: !hasDowntime)
+    add(["interval"], in: group, "nothing is steered by load", if: !hasThreshold && !measuresLoad)
+    add(["prefer"], in: group, "it needs both 'above' and cdn.overflow", if: !hasThreshold || cdn.overflow == nil)
+    add(
+      ["extra_round_trip"], in: group, "the sites have coordinates", if: cdn.edge.listed.contains { $0.latitude != nil }
+    )
+    for (number, provider) in cdn.providers.enumerated() {
+      let isUsed = cdn.overflow.map { $0.to.isEmpty ? number == 0 : $0.to == provider.name } ?? false
+      add(
+        ["hit_ratio", "extra_round_trip", "origin_latency"], in: "cdn.providers[\(number)]",
+        "cdn.overflow sends nobody there", if: !isUsed && cdn.hotTitles?.uses(provider.name) != true)
+      add(
+        ["extra_round_trip", "origin_latency"], in: "cdn.providers[\(number)]", "a cache run has no latencies",
+        if: scenario.runsCachesOnly)
+    }
+  }
+
+  private mutating func addCache(_ cache: CacheSettings, at key: String) {
+    let (isEdge, viewers) = (key == "cdn.edge", scenario.viewers)
+    let hasOnDemand =
+      viewers.memberships > 0 || viewers.premiere != nil || !viewers.sessions.isEmpty || !viewers.like.isEmpty
+    add(
+      ["policy", "admission", "prefill", "ttl", "stale_if_error", "disk_latency", "prefix_segments", "prefetch"],
+      in: key,
+      "it does not apply to live segments, and nobody watches on demand", if: !hasOnDemand && hasLiveViewers)
+    add(
+      ["prefill", "ttl"], in: key, "the whole disk holds placed files",
+      if: cache.serverBytes.reactive == 0 && cache.serverBytes.pinned > 0)
+    let neverExpires = cache.timeToLive == .zero
+    add(["stale_if_error"], in: key, "without 'ttl' nothing expires", if: neverExpires)
+    add(["stale_if_error"], in: key, "the origin does not fail", if: !hasOriginFailure)
+    add(
+      ["stale_while_revalidate"], in: key, "without 'ttl' nothing expires",
+      if: neverExpires && !(isEdge && hasLiveViewers))
+    add(["lock_timeout"], in: key, "request coalescing is off", if: !cache.coalesces)
+    add(
+      ["lock_timeout"], in: key, "live requests wait behind a lock only with cdn.edge.live.coalescing=locked",
+      if: !hasOnDemand && !(isEdge && scenario.cdn.edge.live.coalescing == .locked))
+    let servers = isEdge ? scenario.cdn.edge.mostServers : cache.servers
+    add(["load_factor", "spread"], in: key, "there is only one server", if: servers == 1)
+    add(["promotion_hits"], in: key, "there is no 'memory'", if: cache.memoryBytes == 0)
+    add(["prefix_share"], in: key, "'prefix_segments' is 0", if: cache.prefixSegments == 0)
+  }
+
+  private mutating func addPlacement() {
+    let (edge, group) = (scenario.cdn.edge, "cdn.edge")
+    add(
+      ["forecaster", "refill", "inference", "fill_rate", "fill_start", "fill_window", "fill_payback"], in: group,
+      "it applies to hot-title-placement only", if: !edge.placesFiles)
+    func unread(of other: Forecaster) -> [String] { other.keys.filter { !edge.forecasterKind.keys.contains($0) } }
+    add(["fill_rate"], in: group, "the oracle's fills take no time", if: edge.forecasterKind == .oracle)
+    add(["inference"], in: group, "the forecaster is not learned", if: (try? edge.forecasterChoice)?.precision == nil)
+    add(unread(of: .periodic), in: group, "the forecaster \(edge.forecaster) places once a day at most")
+    add(unread(of: .nightly), in: group, "it applies to the forecaster nightly only")
+  }
+
+  private mutating func addDemand() {
+    let viewers = scenario.viewers
+    add(["weekday"], "viewers.weekly is the same on all days", if: Set(viewers.weekly).count == 1)
+    guard let period = RecordedPeriod(scenario) else { return add(["viewers.record"], "there is no table of sessions") }
+    let arrivals = "the table of sessions gives the arrivals"
+    let scaled = "\(arrivals); viewers.record.audience scales them"
+    add(["viewers.sessions_per_day"], scaled)
+    add(["viewers.memberships"], scaled, if: scenario.services == nil && scenario.cluster == nil)
+    add(["viewers.diurnal"], arrivals, if: !period.repeated.isEmpty)
+    add(
+      ["viewers.weekly", "weekday"], arrivals,
+      if: period.lengthS >= 7 * 86_400 && scenario.duration - scenario.warmup >= .day * 7)
+    add(
+      ["complete_share", "partial", "resume_share"], in: "viewers", "the table of sessions gives the watch times",
+      if: viewers.premiere == nil && scenario.regions.allSatisfy { $0.premiere == nil })
+    add(["catalog.popularity"], "the table of sessions gives the titles")
+    add(["releases", "drift"], in: "catalog", "the run ends within the table of sessions", if: !period.isExtended)
+    add(
+      ["cdn.edge.prefill"],
+      "with cdn.edge.content or viewers.like, caches start as the table's sessions would leave them",
+      if: scenario.startsWithRecordedContent && scenario.cdn.edge.cache.prefill != .popular)
+    add(["cdn.edge.content"], "cdn.history warms the caches", if: scenario.cdn.history > .zero)
+    addSites(recorded: period.recording.totals)
+  }
+
+  private mutating func addSites(recorded totals: RecordTotals) {
+    for (number, region) in scenario.regions.enumerated() {
+      let key = "regions[\(number)].own_titles"
+      add([key], "the table of sessions gives the titles")
+      if region.ownTitles > 0 { contradicted.append(key) }
+    }
+    // Shares still divide premieres and live audiences, and scale a slice.
+    guard scenario.viewers.premiere == nil, scenario.regions.allSatisfy({ $0.premiere == nil }), !hasLiveViewers,
+      scenario.simulatedEdgeSites == scenario.cdn.edge.sites
+    else { return }
+    let shares = scenario.cdn.edge.listed.compactMap(\.share)
+    let keys = shares.indices.map { "cdn.edge.sites[\($0)].share" }
+    all += keys.map { ($0, "the table of sessions gives the viewers of each site") }
+    let sum = shares.reduce(0, +)
+    let excess = shares.enumerated().map { site, share in
+      share / sum - Double(site < totals.bySite.count ? totals.bySite[site] : 0) / Double(totals.count)
+    }
+    // `simrun fit` writes the table's own shares, rounded.
+    if let most = zip(excess, keys).max(by: <), most.0 > 0.02 { contradicted.append(most.1) }
+  }
+
+  private mutating func addLive() {
+    let readsPlaylists = scenario.player.models.map { $0.abr == .hlsJs }
+    add(["cdn.edge.live"], "nobody watches a live channel", if: !hasLiveViewers)
+    add(["cdn.edge.live.coalescing"], "cdn.edge.coalescing is off", if: !scenario.cdn.edge.cache.coalesces)
+    add(
+      ["cdn.edge.live.not_found_ttl"], "no channel has \"too_early\": \"refused\"",
+      if: !scenario.live.contains { $0.tooEarly == .refused })
+    for (number, channel) in scenario.live.enumerated() {
+      let key = "live[\(number)]"
+      add([key], "the channel has no viewers", if: channel.audience.viewers == 0)
+      add(
+        ["parts"], in: key, "only hls.js requests parts, at low latency",
+        if: !channel.isLowLatency || !readsPlaylists.contains(true))
+      add(["chunk"], in: key, "the channel delivers whole segments", if: !channel.isLowLatency)
+      add(
+        ["clock_error", "manifest_update", "too_early"], in: key, "hls.js goes by its playlists, not by the clock",
+        if: !readsPlaylists.contains(false))
+    }
+  }
+
+  private mutating func addViewers() {
+    let isLearned = scenario.player.models.contains { $0.abr == .neural }
+    add(
+      ["catalog.complexity_cv"], "listed and packaged titles have their own rates", if: !scenario.catalog.listed.isEmpty
+    )
+    add(["player.abr"], "player.mix replaces it", if: !scenario.player.mix.isEmpty)
+    add(["player.inference"], "no player has a learned ABR algorithm", if: !isLearned)
+    add(["request_timeout", "request_retries"], in: "player", "no site or third-party CDN fails", if: !hasDowntime)
+    add(["viewers.services"], "there are no 'services'", if: scenario.services == nil)
+    add(
+      ["viewers.services.resume_write_interval"], "cluster.resume sets that interval", if: scenario.cluster != nil)
+    for number in scenario.viewers.devices.indices {
+      add(
+        ["picture_time", "megapixel_time", "codec_setup"], in: "viewers.devices[\(number)]",
+        "it applies to the sessions of player.frame_sample, which is 0", if: scenario.player.frameSample == 0)
+    }
+  }
+}

@@ -1,0 +1,191 @@
+package import AccessLogs
+import Reporting
+import Scenarios
+package import Studies
+import TextFormats
+package import ViewingExports
+
+/// Learns a scenario from access logs, session exports or tables of daily plays.
+///
+/// Writes the scenario and beside it `titles.csv`, `sessions.csv`, `sites.csv`, `content.csv` and `ladder.json`, and for logs
+/// the measured figures as `measured/` in the layout of a run's results.
+package struct FitStudy: Sendable {
+  /// A log and the site that wrote it; without a name the log's own lines, else its file name tell the site.
+  package var logs: [(site: String?, path: String)]
+  /// How lines are written, nil to find out.
+  package var format: LineFormat? {
+    get { logOptions.format }
+    set { logOptions.format = newValue }
+  }
+  /// What the user says about the logs.
+  package var logOptions = LogOptions()
+  /// The text of `--columns`, which viewing data reads by its own roles.
+  package var columns: String?
+  /// Why that text does not suit an access log, if it does not.
+  package var logColumnsError: (any Error)?
+  package var exportOptions = ExportOptions()
+  /// Told how the logs were read, in a few lines.
+  package var summary: (@Sendable ([String]) -> Void)?
+  /// Patterns of the addresses, empty to learn them.
+  package var patterns: [AddressPattern] = []
+  /// Disks by site, in bytes; those of others are estimated.
+  package var disks: [(site: String, bytes: Int64)] = []
+  /// The part of the log that is fitted, in hours after its beginning; `nil` for all of it.
+  package var hours: ClosedRange<Double>?
+  /// Up to which hour viewers come of whom only the arrival is taken from the log; `nil` for a fit that foretells nothing.
+  package var foretellUntil: Double?
+  package var timeZone = LocalTime.utc
+  /// Told the work that is done, and all of it.
+  package var progress: (@Sendable (Int64, Int64) -> Void)?
+
+  /// A fit of some logs.
+  package init(logs: [(site: String?, path: String)]) { self.logs = logs }
+
+  /// Windows of the measured figures begin with whole ones of the clock, in microseconds.
+  private static let window: Int64 = 300_000_000
+  /// A log that is cut at a whole hour has requests that began a little before it, in microseconds.
+  static let ragged: Int64 = 15_000_000
+
+  private static let mostHours = 2 * 366 * 24.0
+
+  /// The hours of the logs that are fitted.
+  private func part(of length: Double) throws(InputError) -> ClosedRange<Double> {
+    guard let hours else { return 0...length }
+    let whole = DisplayNumber.significant(length)
+    guard hours.lowerBound < length else {
+      throw InputError(
+        InputPlace(source: "--hours"),
+        "hour \(DisplayNumber.significant(hours.lowerBound)) is after the end of the logs",
+        suggestion: "they last \(whole) h")
+    }
+    guard foretellUntil == nil || hours.upperBound < length else {
+      throw InputError(
+        InputPlace(source: "--foretell"), "the logs have nothing after the end of --hours to compare with",
+        suggestion: "they last \(whole) h")
+    }
+    return hours.lowerBound...min(length, hours.upperBound)
+  }
+
+  /// Reads the logs and writes the files.
+  ///
+  /// - Parameter path: The scenario, for example `evening.json`.
+  /// - Returns: what was found, what was assumed and what was left out, line by line.
+  /// - Throws: `FileError`; `InputError` for logs that cannot be read or show no viewing.
+  package func run(writing path: String, version: ToolVersion, arguments: [String]) throws -> [String] {
+    let slash = path.lastIndex(of: "/")
+    let folder = slash.map { $0 == path.startIndex ? "/" : String(path[..<$0]) } ?? "."
+    let output = try OutputDirectory(folder)
+    let file = slash.map { path[path.index(after: $0)...] } ?? path[...]
+    // Tables have the same names for every scenario; better to hear of it before hours of logs are read than afterwards.
+    for other in output.files(in: ".") where other.hasSuffix(".json") && other != file {
+      let viewers = OpenedFiles.ignoring { try? JSONText(readingFile: output.path(of: other)).root.value["viewers"] }
+      if ["sessions", "like"].contains(where: { viewers?[$0]?.plainText == "sessions.csv" }) {
+        throw InputError(
+          InputPlace(source: path), "the tables in this folder belong to \(other)",
+          suggestion: "use a separate folder, like '-o \(Self.name(of: file))/\(file)'")
+      }
+    }
+    let earlier = OpenedFiles.ignoring { try? JSONText(readingFile: path).root.value }
+    let outdated = earlier?["cdn"]?["edge"]?["content"] == "content.csv" ? ["content.csv"] : []
+    let first = try openFirst()
+    if let first, first.isViewingData {
+      let fitted = try fitExports(first: first.input)
+      try output.replace(outdated, last: String(file)) { folder in
+        try fitted.writeTables(to: folder) { try report(0.8 + 0.2 * $0) }
+        try folder.write(fitted.scenario(named: Self.name(of: file)).editableText() + "\n", to: String(file))
+      }
+      return fitted.findings
+    }
+    let scenario = try fitLogs(first: first?.input, name: Self.name(of: file))
+    try output.replace(outdated, last: String(file)) { folder in
+      try scenario.writeTables(to: folder)
+      try scenario.measured.write(to: folder, name: scenario.name, version: version, arguments: arguments)
+      try folder.write(scenario.json.editableText() + "\n", to: String(file))
+    }
+    return scenario.findings
+  }
+
+  private func fitLogs(first opened: TextInput?, name: String) throws -> FittedScenario {
+    if let logColumnsError { throw logColumnsError }
+    if exportOptions.dateOrder != nil || exportOptions.lengthS != nil || exportOptions.kbps != nil {
+      throw InputError(
+        InputPlace(source: opened?.source ?? ""),
+        "this is read as an access log, and --date-order, --length and --bitrate apply to viewing data only",
+        suggestion: "for viewing data, name the columns: --columns time=COLUMN,title=COLUMN")
+    }
+    var reading = ViewingLog(logOptions)
+    for (index, log) in logs.enumerated() {
+      reading.progress = { [progress, count = logs.count] read, all in
+        progress?(Int64(index) * all + min(read, all), Int64(count) * all)
+      }
+      try reading.read((index == 0 ? opened : nil) ?? TextInput(path: log.path), site: log.site)
+    }
+    let whole = reading.finish(patterns: patterns)
+    let source = InputPlace(source: logs.first?.path ?? "")
+    let learned =
+      patterns.isEmpty ? whole.addresses.patterns.map { "addresses: \($0.text) (guess; --url overrides it)" } : []
+    summary?(whole.report.summary + learned)
+    if whole.report.lacksTimeZone, timeZone.name != LocalTime.utc.name {
+      InputWarnings.post(
+        source, "the times have no zone, so they were read as UTC and converted to \(timeZone.name)",
+        suggestion: "omit --time-zone if they are local times")
+    }
+    whole.skipped.warnOfLargeShares(source: source.source)
+    try ViewingChecks.refuseUnusable(whole, source: source)
+    guard let first = whole.requests.first?.begin, let last = whole.requests.last?.begin else {
+      throw InputError(source, "no line of the logs is a request")
+    }
+    let disks = try disks.map { disk -> (site: String, bytes: Int64) in
+      if whole.sites.contains(disk.site) { return disk }
+      if let file = whole.files.first(where: { $0.name == disk.site }) { return (file.site, disk.bytes) }
+      throw InputError(
+        InputPlace(source: "--disk \(disk.site)"), "there is no site '\(disk.site)'",
+        suggestion: "the logs have the sites \(whole.sites.joined(separator: ", "))")
+    }
+    let begin = (first + Self.ragged) / Self.window * Self.window
+    var length = Double((max(begin, last - Self.ragged) / Self.window + 1) * Self.window - begin) / 3.6e9
+    // A log of whole days lacks a few quiet minutes, or has a few more in which the last sessions end.
+    if case let days = (length / 24).rounded(), days >= 1, abs(length - 24 * days) <= 0.25 { length = 24 * days }
+    let part = try self.part(of: length)
+    guard min(length, foretellUntil ?? part.upperBound) - part.lowerBound <= Self.mostHours else {
+      throw InputError(
+        source,
+        "the logs reach from \(DateText.isoText(microseconds: first)) to \(DateText.isoText(microseconds: last))",
+        suggestion: "a fit covers up to two years; choose a part with --hours, or check the times with simrun logs")
+    }
+    let (start, end) = (begin + Int64(part.lowerBound * 3.6e9), begin + Int64(part.upperBound * 3.6e9))
+    var log = whole
+    if hours != nil { log.requests.removeAll { $0.begin < start - Self.ragged || $0.begin >= end } }
+    let found = ViewingSessions(log)
+    guard !found.sessions.isEmpty else {
+      throw InputError(
+        source, "the logs contain no viewing sessions",
+        suggestion: "give the URL pattern: --url '/vod/{title}/{rendition}/seg-{segment}.m4s'")
+    }
+    let catalog = FittedCatalog(log, found)
+    ViewingChecks.warn(log, found, catalog, source: source)
+    let sessions = FittedSessions(found, catalog, from: start, to: end)
+    let fitted = part.upperBound - part.lowerBound
+    var all = sessions.all
+    var (foretold, run) = ([ListedSession](), (length: fitted, warmup: 0.0))
+    if let foretellUntil, foretellUntil > part.upperBound {
+      let later = ViewingSessions(whole)
+      all = FittedSessions(later, FittedCatalog(whole, later), from: start, to: last).all
+      run = (min(length, foretellUntil) - part.lowerBound, fitted)
+      foretold = all.map(\.session).filter { $0.arrivedS >= fitted * 3600 && $0.arrivedS < run.length * 3600 }.map {
+        ListedSession(arrivedS: $0.arrivedS, site: $0.site)
+      }
+    }
+    let measured = MeasuredFigures(
+      whole, found.segmentSeconds, all, from: start, hours: run.warmup...run.length)
+    return FittedScenario(
+      name: name, log: log, catalog: catalog,
+      sessions: sessions, content: FittedContent(log, catalog, from: start),
+      measured: measured, disks: FittedDisks(log, given: disks), foretold: foretold, start: start, timeZone: timeZone,
+      hours: run)
+  }
+  /// What a scenario is called that is written to a file.
+  private static func name(of file: Substring) -> String {
+    file.split(separator: ".").first.map { String($0) } ?? "fitted"
+  }
+}

@@ -1,0 +1,228 @@
+// A folder of results read back: pages, baselines and collected sweeps start from the files that users have, so they
+// can be made again at any time.
+
+import Glibc
+package import TextFormats
+
+/// The tables of a results folder: run.json, summary.csv and timeseries.csv.
+package struct ResultFolder: Sendable {
+  /// What a row measures.
+  package struct Key: Hashable, Sendable {
+    /// Part of the platform.
+    package var component: String
+    /// Which one of its kind, `all` for their total.
+    package var entity: String
+    /// Name of the metric.
+    package var metric: String
+
+    package init(component: String, entity: String, metric: String) {
+      (self.component, self.entity, self.metric) = (component, entity, metric)
+    }
+  }
+
+  /// One run: a replication of a configuration.
+  package struct Run: Hashable, Sendable {
+    /// `base`, or the varied values.
+    package var configuration: String
+    /// Number of the replication, from 0.
+    package var replication: String
+  }
+
+  /// One metric of summary.csv.
+  package struct Figure: Sendable {
+    /// What it measures.
+    package var key: Key
+    /// Its unit; empty for ratios and counts.
+    package var unit: String
+    /// One value a run, NaN where the run has none.
+    package var values: [Double]
+  }
+
+  /// One metric of timeseries.csv.
+  package struct Series: Sendable {
+    /// What it measures.
+    package var key: Key
+    /// Its unit; empty for ratios and counts.
+    package var unit: String
+    /// The points of each run, by time.
+    package var points: [[ChartPoint]]
+  }
+
+  package let path: String
+  /// The folder as pages call it.
+  package let title: String
+  /// The runs, in the order of the files.
+  package let runs: [Run]
+  /// The metrics of summary.csv.
+  package let figures: FigureTable
+  /// The metrics of summary.csv, in the order of the file.
+  package var summary: [Figure] { figures.figures }
+  /// The metrics of timeseries.csv, in the order of the file; empty where there is no such file.
+  package let series: [Series]
+  /// run.json; `nil` where there is none, as after a comparison.
+  package let manifest: JSONValue?
+  private let seriesIndex: [Key: Int]
+  /// Which results the folder had when it was read.
+  private let stamp: [Int]?
+
+  /// Reads a folder.
+  ///
+  /// - Parameter title: what pages call it, where its files are still to move; else its path.
+  /// - Throws: `FileError` when summary.csv is missing, `InputError` for a file that is none of ours.
+  package init(_ path: String, title: String? = nil) throws {
+    self.path = path
+    self.title = title ?? path
+    try OutputDirectory.recover(path)
+    stamp = OutputDirectory.stamp(ofResultsIn: path)
+    manifest = try RunManifest.read(in: path)?.root.value
+    var runs = RunList()
+    let keyColumns = ["configuration", "replication", "component", "entity", "metric", "unit"]
+
+    var figures = FigureTable()
+    try Self.read("\(path)/summary.csv", keyColumns + ["value"]) { row, columns in
+      let run = runs.index(row[columns[0]], row[columns[1]])
+      let key = Key(component: row[columns[2]], entity: row[columns[3]], metric: row[columns[4]])
+      figures.add(try Self.number(row, columns[6]), of: key, unit: row[columns[5]], run: run)
+    }
+
+    var series: [Series] = []
+    var seriesIndex: [Key: Int] = [:]
+    if Self.exists("\(path)/timeseries.csv") {
+      try Self.read("\(path)/timeseries.csv", keyColumns + ["value", "t_s"]) { row, columns in
+        let run = runs.index(row[columns[0]], row[columns[1]])
+        let key = Key(component: row[columns[2]], entity: row[columns[3]], metric: row[columns[4]])
+        let place = seriesIndex[key] ?? series.count
+        if place == series.count {
+          seriesIndex[key] = place
+          series.append(Series(key: key, unit: row[columns[5]], points: []))
+        }
+        while series[place].points.count <= run { series[place].points.append([]) }
+        let time = try Self.number(row, columns[7])
+        series[place].points[run].append(ChartPoint(time, try Self.number(row, columns[6])))
+      }
+    }
+    try OutputDirectory.checkUnchanged(path, since: stamp)
+    let count = runs.all.count
+    figures.fill(runs: count)
+    for place in series.indices {
+      let missing = count - series[place].points.count
+      series[place].points += [[ChartPoint]](repeating: [], count: missing)
+    }
+    self.runs = runs.all
+    self.figures = figures
+    self.series = series
+    self.seriesIndex = seriesIndex
+  }
+
+  /// The runs of several folders together, so that they can be drawn over each other; everything else is the first's.
+  ///
+  /// - Precondition: there is a folder.
+  package init(joining folders: [ResultFolder]) {
+    let first = folders[0]
+    var figures = FigureTable()
+    var series: [Series] = []
+    var seriesIndex: [Key: Int] = [:]
+    var offset = 0
+    for folder in folders {
+      for figure in folder.summary {
+        for (run, value) in figure.values.enumerated() {
+          figures.add(value, of: figure.key, unit: figure.unit, run: offset + run)
+        }
+      }
+      for one in folder.series {
+        let place = seriesIndex[one.key] ?? series.count
+        if place == series.count {
+          seriesIndex[one.key] = place
+          series.append(Series(key: one.key, unit: one.unit, points: []))
+        }
+        let missing = offset - series[place].points.count
+        series[place].points += [[ChartPoint]](repeating: [], count: missing) + one.points
+      }
+      offset += folder.runs.count
+    }
+    figures.fill(runs: offset)
+    for place in series.indices {
+      series[place].points += [[ChartPoint]](repeating: [], count: offset - series[place].points.count)
+    }
+    path = first.path
+    title = first.title
+    stamp = first.stamp
+    runs = folders.flatMap(\.runs)
+    self.figures = figures
+    self.series = series
+    self.seriesIndex = seriesIndex
+    manifest = first.manifest
+  }
+
+  /// The configurations, in the order of the files.
+  package var configurations: [String] {
+    var seen: Set<String> = []
+    return runs.map(\.configuration).filter { seen.insert($0).inserted }
+  }
+
+  /// Indices of the runs of a configuration.
+  package func runs(of configuration: String) -> [Int] {
+    runs.indices.filter { runs[$0].configuration == configuration }
+  }
+
+  /// A metric of summary.csv.
+  package func figure(_ component: String, _ metric: String, entity: String = "all") -> Figure? {
+    figures[Key(component: component, entity: entity, metric: metric)]
+  }
+
+  /// A metric of timeseries.csv.
+  package func timeSeries(_ component: String, _ metric: String, entity: String = "all") -> Series? {
+    seriesIndex[Key(component: component, entity: entity, metric: metric)].map { series[$0] }
+  }
+
+  /// Any table of the folder as text, its header first; `nil` where there is no such file.
+  package func table(_ name: String) throws -> (columns: [String], rows: [[String]])? {
+    guard Self.exists("\(path)/\(name)") else { return nil }
+    let input = try OpenedFiles.ignoring { try TextInput(path: "\(path)/\(name)") }
+    if try input.sample().text.isEmpty { return nil }
+    let reader = try TableReader(input, columns: ["scenario", "configuration", "replication", "metric"])
+    var rows: [[String]] = []
+    while let row = try reader.next() { rows.append(row.texts) }
+    try OutputDirectory.checkUnchanged(path, since: stamp)
+    return (reader.header.names, rows)
+  }
+
+  /// Whether the folder has a file.
+  package func contains(_ name: String) -> Bool { Self.exists("\(path)/\(name)") }
+
+  private static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
+
+  private static func read(
+    _ path: String, _ names: [String], row: (CSVRow, [Int]) throws -> Void
+  ) throws {
+    let reader = try TableReader(OpenedFiles.ignoring { try TextInput(path: path) }, columns: names)
+    let columns = try reader.header.find(names, others: .ignore).required
+    let widest = columns.max() ?? 0
+    while let next = try reader.next() {
+      // simrun writes every cell, so a short row is a file that was cut off.
+      guard next.writtenCount > widest else {
+        throw InputError(InputPlace(source: path, line: next.line), "the row has only \(next.writtenCount) fields")
+      }
+      try row(next, columns)
+    }
+  }
+
+  /// A number; an empty field says that nothing is known.
+  private static func number(_ row: CSVRow, _ column: Int) throws -> Double {
+    row[column].isEmpty ? .nan : try row.double(column)
+  }
+}
+
+/// Runs in the order in which they are first met; neighbouring rows mostly belong to the same one.
+private struct RunList {
+  private(set) var all: [ResultFolder.Run] = []
+  private var places: [ResultFolder.Run: Int] = [:]
+
+  mutating func index(_ configuration: String, _ replication: String) -> Int {
+    let run = ResultFolder.Run(configuration: configuration, replication: replication)
+    if let place = places[run] { return place }
+    places[run] = all.count
+    all.append(run)
+    return all.count - 1
+  }
+}

@@ -1,0 +1,195 @@
+// A report as one HTML file: complete without scripts, nothing loaded from elsewhere, readable by day, by night and on paper.
+
+package import TextFormats
+
+/// A self-contained page of sections with text, figures and tables.
+package struct ReportPage: Sendable {
+  /// One thing in a section.
+  package enum Item: Sendable {
+    /// A paragraph of text.
+    case paragraph(String)
+    /// A line that explains what stands above it.
+    case remark(String)
+    /// Two columns where there is room for them, else one below the other.
+    indirect case sideBySide([Item], [Item])
+    /// Sentences, each on a line of its own.
+    case sentences([String])
+    /// Figures that matter most, large, each with its meaning below.
+    case keyFigures([(value: String, meaning: String)])
+    /// A chart, with an optional remark below it and links to its data and to the chart as a file.
+    case figure(any Chart, remark: String = "", dataFile: String? = nil, chartFile: String? = nil)
+    /// Small charts side by side, for what is seen at a glance.
+    case curves([LineChart])
+    /// A table, shown at once.
+    case table(Table)
+    /// A small table in which some fields stand out.
+    case markedTable(MarkedTable)
+    /// A table behind a line that opens it, with an optional link to the whole of it.
+    case foldedTable(String, Table, dataFile: String? = nil)
+    /// Files that belong to the page, each with what it holds.
+    case links([(file: String, meaning: String)])
+  }
+
+  package struct Section: Sendable {
+    /// Its heading.
+    package var title: String
+    /// What it holds.
+    package var items: [Item]
+    /// Whether it is shown only when a reader opens it.
+    package var isFolded: Bool
+
+    /// A section.
+    package init(_ title: String, _ items: [Item], isFolded: Bool = false) {
+      self.title = title
+      self.items = items
+      self.isFolded = isFolded
+    }
+  }
+
+  package var title: String
+  /// A line below the title.
+  package var subtitle: String
+  /// What identifies the run (seed, digest, version), at the foot of the page.
+  package var identity: [(name: String, value: String)]
+  package var sections: [Section]
+
+  /// Width in pixels at which small charts are drawn: five stand side by side on a wide screen.
+  private static let curveWidth = 300.0
+
+  /// Rows of a table shown on a page; the rest is in the file that it links to.
+  package static let rowLimit = 200
+
+  package init(
+    title: String, subtitle: String = "", identity: [(name: String, value: String)] = [], sections: [Section] = []
+  ) {
+    self.title = title
+    self.subtitle = subtitle
+    self.identity = identity
+    self.sections = sections
+  }
+
+  package var html: String {
+    var text = "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
+    text += "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
+    text += "<title>\(SVGText.escaped(title))</title>\n<style>\n\(Self.style)</style>\n</head>\n<body>\n<header>\n"
+    text += "<h1>\(SVGText.escaped(title))</h1>\n"
+    if !subtitle.isEmpty { text += "<p class=\"subtitle\">\(SVGText.escaped(subtitle))</p>\n" }
+    let open = sections.enumerated().filter { !$0.element.isFolded && !$0.element.title.isEmpty }
+    // Folded sections are a table of contents by themselves.
+    if open.count > 3 {
+      let links = open.map { "<a href=\"#section-\($0 + 1)\">\(SVGText.escaped($1.title))</a>" }
+      text += "<nav>\(links.joined(separator: " "))</nav>\n"
+    }
+    text += "</header>\n<main>\n"
+    for (index, section) in sections.enumerated() { text += Self.text(section, number: index + 1) }
+    text += "</main>\n"
+    if !identity.isEmpty {
+      text += "<footer><dl>\n"
+      for (name, value) in identity {
+        text += "<div><dt>\(SVGText.escaped(name))</dt><dd>\(SVGText.escaped(value))</dd></div>\n"
+      }
+      text += "</dl></footer>\n"
+    }
+    let isSortable = sections.flatMap(\.items).contains {
+      if case .markedTable(let table) = $0 { table.isSortable } else { false }
+    }
+    if isSortable { text += "<script>\n\(Self.script)</script>\n" }
+    return text + "</body>\n</html>\n"
+  }
+
+  /// A section; figures that follow each other stand side by side where there is room.
+  private static func text(_ section: Section, number: Int) -> String {
+    let title = SVGText.escaped(section.title)
+    // The name to jump to stands inside what is folded: browsers open what hides the target of a link.
+    var text =
+      section.isFolded
+      ? "<details class=\"section\">\n<summary><h2>\(title)</h2></summary>\n<div id=\"section-\(number)\">\n"
+      : "<section id=\"section-\(number)\">\n" + (title.isEmpty ? "" : "<h2>\(title)</h2>\n")
+    var isGridOpen = false
+    for item in section.items {
+      var isFigure = false
+      if case .figure = item { isFigure = true }
+      if isFigure != isGridOpen { text += isFigure ? "<div class=\"figures\">\n" : "</div>\n" }
+      isGridOpen = isFigure
+      text += self.text(item)
+    }
+    return text + (isGridOpen ? "</div>\n" : "") + (section.isFolded ? "</div>\n</details>\n" : "</section>\n")
+  }
+
+  private static func text(_ item: Item) -> String {
+    switch item {
+    case .paragraph(let paragraph): return "<p>\(SVGText.escaped(paragraph))</p>\n"
+    case .remark(let remark): return "<p class=\"remark\">\(SVGText.escaped(remark))</p>\n"
+    case .sideBySide(let left, let right):
+      let parts = [left, right].map { "<div>\n\($0.map { self.text($0) }.joined())</div>\n" }
+      return "<div class=\"beside\">\n\(parts.joined())</div>\n"
+    case .sentences(let sentences):
+      return "<ul class=\"sentences\">\n\(sentences.map { "<li>\(SVGText.escaped($0))</li>\n" }.joined())</ul>\n"
+    case .keyFigures(let figures):
+      let parts = figures.map {
+        "<div><b>\(SVGText.escaped($0.value))</b><span>\(SVGText.escaped($0.meaning))</span></div>"
+      }
+      return "<div class=\"key-figures\">\(parts.joined(separator: "\n"))</div>\n"
+    case .figure(let chart, let remark, let dataFile, let chartFile):
+      let parts = [SVGText.escaped(remark), dataFile.map { link($0) }, chartFile.map { link($0, text: "svg") }]
+      let caption = parts.compactMap { $0 }.filter { !$0.isEmpty }.joined(separator: " ")
+      let foot = caption.isEmpty ? "" : "<figcaption>\(caption)</figcaption>\n"
+      return "<figure>\n\(chart.svg(standalone: false))\(foot)</figure>\n"
+    case .curves(let charts):
+      let parts = charts.map {
+        "<figure>\n\($0.small(width: curveWidth).svg(standalone: false, width: curveWidth))</figure>\n"
+      }
+      return "<div class=\"curves\">\n\(parts.joined())</div>\n"
+    case .table(let table): return self.text(table)
+    case .markedTable(let table): return self.text(table)
+    case .foldedTable(let title, let table, let dataFile):
+      let more = dataFile.map { "<p>\(link($0))</p>\n" } ?? ""
+      return "<details>\n<summary>\(SVGText.escaped(title))</summary>\n\(self.text(table))\(more)</details>\n"
+    case .links(let links):
+      let rows = links.map { "<li>\(link($0.file)): \(SVGText.escaped($0.meaning))</li>\n" }
+      return "<ul>\n\(rows.joined())</ul>\n"
+    }
+  }
+
+  private static func link(_ file: String, text: String? = nil) -> String {
+    "<a href=\"\(SVGText.escaped(file))\">\(SVGText.escaped(text ?? file))</a>"
+  }
+
+  private static func text(_ table: MarkedTable) -> String {
+    func row(_ tag: String, _ cells: [MarkedTable.Cell]) -> String {
+      let parts = zip(cells, table.columns).map { cell, column in
+        let classes = [column.kind == .number ? "number" : "", cell.isMarked ? "marked" : ""].filter { !$0.isEmpty }
+        var attribute = classes.isEmpty ? "" : " class=\"\(classes.joined(separator: " "))\""
+        // On a narrow screen each row is a card, whose fields carry their headings.
+        if tag == "td", !column.name.isEmpty { attribute += " data-label=\"\(SVGText.escaped(column.name))\"" }
+        return "<\(tag)\(attribute)>\(SVGText.escaped(cell.text))</\(tag)>"
+      }
+      return "<tr>\(parts.joined())</tr>\n"
+    }
+    let head = row("th", table.columns.map { .init($0.name) })
+    let rows = table.rows.map { row("td", $0) }.joined()
+    return "<div class=\"table choices\(table.isSortable ? " sortable" : "")\">"
+      + "<table>\n<thead>\n\(head)</thead>\n<tbody>\n\(rows)</tbody>\n</table></div>\n"
+  }
+
+  private static func text(_ table: Table) -> String {
+    func row(_ tag: String, _ cells: [String]) -> String {
+      let parts = zip(cells, table.columns).map { cell, column in
+        "<\(tag)\(column.kind == .number ? " class=\"number\"" : "")>\(SVGText.escaped(cell))</\(tag)>"
+      }
+      return "<tr>\(parts.joined())</tr>\n"
+    }
+    /// Small numbers are written without an exponent.
+    func shown(_ cell: Table.Cell) -> String {
+      guard case .number(let number) = cell, 1e-10..<1e-4 ~= abs(number) else { return cell.displayText }
+      return DisplayNumber.fixed(number, decimals: abs(number) < 1e-7 ? 12 : 9)
+    }
+    var text = "<div class=\"table\"><table>\n<thead>\n\(row("th", table.columns.map(\.name)))</thead>\n<tbody>\n"
+    for cells in table.rows.prefix(rowLimit) { text += row("td", cells.map(shown)) }
+    text += "</tbody>\n</table></div>\n"
+    if table.count > rowLimit {
+      text += "<p class=\"more\">\(table.count - rowLimit) more rows are not shown here.</p>\n"
+    }
+    return text
+  }
+}

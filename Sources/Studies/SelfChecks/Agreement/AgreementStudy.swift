@@ -1,0 +1,96 @@
+import Reporting
+import SimEngine
+package import Studies
+import TextFormats
+
+/// `simrun swarm --agree`: checks one shortcut against its reference on a random platform.
+package struct AgreementStudy: Sendable {
+  /// The scenario that supplies the media.
+  private let file: ScenarioFile
+
+  /// Runs of a pair whose first run exceeds a bound; their differences give the standard error.
+  private static let mostRuns = 5
+
+  package init(around file: ScenarioFile) { self.file = file }
+
+  /// The commands that run the shortcut and the reference of a seed.
+  package func commands(seed: Int) -> [String] { ShortcutPair(seed: seed, around: file).commands }
+
+  /// What a seed has found, in several lines.
+  package func finding(seed: Int) -> (text: String, hasFailed: Bool) {
+    var pair = ShortcutPair(seed: seed, around: file)
+    var values: [ComparedValue] = []
+    var verdict: String
+    var hasFailed = false
+    do {
+      let first = try pair.run(seed: seed)
+      values = first.values
+      if first.warnings.isEmpty, !values.allSatisfy(\.agrees) {
+        for run in 1..<Self.mostRuns {
+          try Interruption.check()
+          let further = try pair.run(seed: seed + run).values
+          for index in values.indices {
+            values[index].runs += further.first { $0.name == values[index].name }?.runs ?? []
+          }
+        }
+      }
+      let agrees = values.allSatisfy(\.agrees)
+      hasFailed = !agrees && first.warnings.isEmpty
+      verdict = agrees ? "ok" : hasFailed ? "FAILED" : Self.excused + first.warnings.joined(separator: ", ")
+    } catch {
+      verdict = "FAILED: \(error)"
+      hasFailed = true
+    }
+    let again = ArgumentLine.text(["simrun", "swarm", ArgumentLine.operand(file.path), "--agree", "--seed", "\(seed)"])
+    let lines =
+      ["seed \(seed): \(pair.kind.rawValue): \(verdict)"] + values.map(\.text) + [again]
+      + (hasFailed ? pair.commands : [])
+    return (lines.joined(separator: "\n  "), hasFailed)
+  }
+
+  private static let excused = "excused by "
+
+  /// Counts the findings that a warning has excused.
+  package static func summary(of findings: [String]) -> String {
+    let excused = findings.filter { $0.contains(": " + Self.excused) }
+    let slices = excused.count { $0.contains(ShortcutPair.Kind.slice.rawValue) }
+    return "\(excused.count) excused by a warning (\(slices) of them slices)"
+  }
+}
+
+/// A result of a shortcut and of its reference, in one or more paired runs.
+struct ComparedValue {
+  enum Bound: Double {
+    /// An absolute difference; the others are relative to the reference.
+    case hitRatio = 0.015
+    case total = 0.05
+    case peak = 0.15
+  }
+
+  let name: String
+  let bound: Bound
+  var runs: [(shortcut: Double, reference: Double)]
+
+  private var shortcut: Double { runs.reduce(0) { $0 + $1.shortcut } / Double(runs.count) }
+  private var reference: Double { runs.reduce(0) { $0 + $1.reference } / Double(runs.count) }
+
+  /// The standard error of the mean difference; 0 for a single run.
+  private var standardError: Double {
+    let deviations = runs.map { $0.shortcut - $0.reference - (shortcut - reference) }
+    return (deviations.reduce(0) { $0 + $1 * $1 } / Double(max(1, runs.count * (runs.count - 1)))).squareRoot()
+  }
+
+  private var scale: Double { bound == .hitRatio ? 1 : abs(reference) }
+  private var allowed: Double { bound.rawValue * scale + 3 * standardError }
+  var agrees: Bool { abs(shortcut - reference) <= allowed }
+
+  var text: String {
+    func share(_ difference: Double) -> String {
+      DisplayNumber.significant((1_000 * difference / scale).rounded() / 10)
+    }
+    let difference = ", \(share(shortcut - reference)) \(bound == .hitRatio ? "points" : "%") (bound \(share(allowed)))"
+    return
+      "\(name) \(DisplayNumber.significant(shortcut, digits: 4)) against \(DisplayNumber.significant(reference, digits: 4))"
+      + (scale > 0 ? difference : "") + (runs.count > 1 ? " in \(runs.count) runs" : "") + (agrees ? "" : ": DIFFERS")
+  }
+}

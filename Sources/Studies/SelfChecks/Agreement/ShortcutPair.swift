@@ -1,0 +1,204 @@
+import Findings
+import Platform
+import Reporting
+import Scenarios
+import SimEngine
+import Studies
+import TextFormats
+
+/// A shortcut and its reference, on the platform of one seed.
+struct ShortcutPair {
+  enum Kind: String, CaseIterable {
+    case sampledViewers = "sampled viewers against everyone played"
+    case cacheRun = "a cache run against everyone played"
+    case shadow = "a shadow against its own run"
+    case slice = "a slice against the whole"
+    case bill = "an evening's bill against a week's"
+    case headroom = "headroom against the played failure"
+
+    /// The warnings that name a limit of this shortcut.
+    fileprivate var excuses: [String] {
+      switch self {
+      case .sampledViewers: ["slow-misses", "sampled-link-full", "sampled-steering"]
+      case .headroom: ["slow-misses"]
+      case .cacheRun:
+        [
+          "slow-misses", "overloaded-link", "viewers-would-leave", "instant-overflow", "omits_prefetch",
+          "omits_server_loads",
+        ]
+      case .shadow: ["slow-misses", "shadow-link-full", "shadow-origin-outage"]
+      case .slice: [RunWarning.unlikeSites, "partial-slice"]
+      case .bill: [RunWarning.coldCache]
+      }
+    }
+  }
+
+  let kind: Kind
+  private let seed: Int
+  private let base: ScenarioFile
+  /// Values for `--set`: of both sides, and of each.
+  private var common: [String]
+  private var shortcut: [String] = []
+  private var reference: [String] = []
+
+  /// The link whose worst failure is played, once the first run of `headroom` has chosen it.
+  private var checkedLink: String?
+
+  /// The metrics that are compared, and whether they shrink with a slice.
+  private static let metrics: [(name: String, bound: ComparedValue.Bound, shrinks: Bool)] = [
+    ("byte_hit_ratio", .hitRatio, false), ("edge_gbps", .total, true), ("provider_gbps", .total, true),
+    ("origin_gbps", .total, true), ("edge_utilisation_peak", .peak, false), ("origin_peak_gbps", .peak, true),
+    ("cost_per_month", .total, false), ("audio_requests", .total, true),
+  ]
+
+  /// Successive seeds take the kinds in turn.
+  init(seed: Int, around base: ScenarioFile) {
+    let platform = OrdinaryPlatform(seed: seed)
+    self.seed = seed
+    self.base = base
+    kind = Kind.allCases[(seed - 1) % Kind.allCases.count]
+    common = platform.settings
+    if let media = SwarmMedia.override(around: base, seed: seed) { common.append("\(media.path)=\(media.value)") }
+    switch kind {
+    case .sampledViewers: shortcut = ["viewers.sample_rate=10"]
+    case .cacheRun: shortcut = ["fidelity=caches"]
+    case .shadow: reference = [platform.otherCaches]
+    case .slice: shortcut = ["scale.fraction=0.5"]
+    case .bill:
+      common.append("cdn.history=3d")
+      reference = ["fidelity=caches", "duration=7d", "warmup=0s"]
+    case .headroom:
+      // The prediction is the whole demand, so neither a full link nor a slow failover may drive viewers away.
+      common += [
+        "network.edge_link_factor=20", "network.cross_traffic=null", "cdn.steering.by=dns", "cdn.steering.ttl=5s",
+        "failures=[]", "cdn.edge.refill=1h",
+      ]
+      // The played run starts at another time of day, and may not contain the premiere's upload.
+      common.removeAll { $0.hasPrefix("ingest.planned=") }
+    }
+  }
+
+  /// The command lines of the shortcut and of the reference; that of a played failure is known only after a run.
+  var commands: [String] {
+    func command(_ verb: String, _ settings: [String], _ options: [String] = []) -> String {
+      ArgumentLine.text(
+        ["simrun", verb, ArgumentLine.operand(base.path), "--seed", "\(seed)"] + settings.flatMap { ["--set", $0] }
+          + options)
+    }
+    var first = command(kind == .headroom ? "headroom" : "run", common + shortcut)
+    if kind == .shadow {
+      let other = Self.override(reference[0])
+      let resolved = (try? file([], seed: seed)).map { Scenario.settings.resolved($0.scenario) }
+      let own = other.path.split(separator: ".").reduce(resolved) { $0?[String($1)] }?.plainText ?? ""
+      first = command(
+        "compare", common.filter { !$0.hasPrefix(other.path + "=") },
+        ["--shadow", "--replications", "1", "--vary", "\(other.path)=\(own),\(other.value)"])
+    }
+    return kind == .headroom && checkedLink == nil ? [first] : [first, command("run", common + reference)]
+  }
+
+  /// Runs both sides; returns their values, and the codes of the warnings that would excuse a difference.
+  mutating func run(seed: Int) throws -> (values: [ComparedValue], warnings: [String]) {
+    let own = try file(shortcut, seed: seed)
+    let (values, warnings) = try kind == .headroom ? compareHeadroom(own, seed: seed) : compareRuns(own, seed: seed)
+    let codes =
+      (warnings + ScenarioFile.warningsOfShortcuts(in: [own])).map(\.code)
+      + own.scenario.omissions.map { "omits_" + $0.rawValue }
+    return (values, kind.excuses.filter(codes.contains))
+  }
+
+  private func compareRuns(_ own: ScenarioFile, seed: Int) throws -> ([ComparedValue], [RunWarning]) {
+    let other = try file(reference, seed: seed)
+    let runs =
+      try kind == .shadow
+      ? ShadowComparison.replications(of: [own, other], baseline: 0, number: 0, jobs: 1) { _ in } : [Self.run(own)]
+    let warnings = kind == .shadow ? ShadowComparison.warnings(of: runs) : runs[0].warnings
+    let expected = try Self.run(other)
+    let share = PlatformScale(scenario: own.scenario).keptShare
+    let values = Self.metrics.compactMap { name, bound, shrinks -> ComparedValue? in
+      func row(of run: Replication) -> MetricRow? { run.summary.first { $0.metric == name && $0.entity == "all" } }
+      guard kind != .bill || name == "cost_per_month", let wanted = row(of: expected) else { return nil }
+      guard kind != .shadow || Metrics.metric(wanted.component, name)?.shown.contains(.shadows) == true else {
+        return nil
+      }
+      let found = runs.last.flatMap(row)?.value ?? .nan
+      return ComparedValue(name: name, bound: bound, runs: [(shrinks ? found / share : found, wanted.value)])
+    }
+    return (values, warnings)
+  }
+
+  /// Plays the worst failure of one link at the predicted time, and compares all links for which it is the worst.
+  private mutating func compareHeadroom(_ own: ScenarioFile, seed: Int) throws -> ([ComparedValue], [RunWarning]) {
+    let study = try HeadroomStudy(own, target: 1, jobs: 1)
+    let raised = study.headroom.links.filter { $0.cause != nil }
+    guard !raised.isEmpty else { throw InputError(InputPlace(source: own.path), "no failure raises any peak") }
+    let chosen = raised.first { $0.link.name == checkedLink } ?? raised[seed / Kind.allCases.count % raised.count]
+    let settings = Self.settings(playing: chosen, of: study)
+    if checkedLink == nil { reference = settings }
+    checkedLink = checkedLink ?? chosen.link.name
+    let played = try file(settings, seed: seed).run(RunIdentity(seed: UInt64(seed)), jobs: 1).accounts
+      .filter { $0.lowerBound >= .zero + Self.lead(to: chosen, in: study.simulated) - .seconds(900) }
+    let values = raised.filter {
+      $0.cause == chosen.cause && $0.worstAt == chosen.worstAt && $0.isAtReturn == chosen.isAtReturn
+    }.map { need in
+      let links = played.topology.links.indices.filter {
+        played.topology.links[$0].name == need.link.name && played.topology.links[$0].kind == need.link.kind
+      }
+      return ComparedValue(
+        name: "worst_peak_gbps of \(need.link.name)", bound: .peak,
+        runs: [(need.worstPeak / 1e9, played.peak(.sent, of: links) / 1e9)])
+    }
+    return (values, study.warnings)
+  }
+
+  /// How long before the end of a predicted peak the played run begins, so that it includes a premiere.
+  ///
+  /// Periodic refills count from the start of a run, so the played one must start at the time of a refill.
+  private static func lead(to need: Headroom.LinkNeed, in scenario: Scenario) -> SimDuration {
+    let least = SimDuration.seconds(2_400)
+    let edge = scenario.cdn.edge
+    guard edge.placesFiles, edge.forecasterKind == .periodic else { return least }
+    return least + .nanoseconds((need.worstAt - least).nanoseconds % edge.refillInterval.nanoseconds)
+  }
+
+  /// A run with an outage of ten minutes, which begins or ends with the five minutes of a predicted peak.
+  private static func settings(playing need: Headroom.LinkNeed, of study: HeadroomStudy) -> [String] {
+    func clock(_ time: SimDuration) -> String {
+      let minutes = Int(time.seconds / 60)
+      return [minutes / 60 % 24, minutes % 60].map { $0 < 10 ? "0\($0)" : "\($0)" }.joined(separator: ":")
+    }
+    let lead = lead(to: need, in: study.simulated)
+    let peakEnd = study.simulated.start + need.worstAt.sinceStart
+    let failed = study.headroom.links.first { $0.link.name == need.cause }?.link
+    let failure: JSONValue = [
+      "what": failed?.kind == .edge ? "edge-site" : "regional-cache", "which": [.text(need.cause ?? "")],
+      "at": .text(clock(peakEnd - .seconds(need.isAtReturn ? 900 : 300))), "duration": "10min",
+    ]
+    let period = need.worstAt - lead..<need.worstAt + .seconds(900)
+    let premieres =
+      [("viewers", study.simulated.viewers.premiere)]
+      + study.simulated.regions.enumerated().map { ("regions.\($0)", $1.premiere) }
+    let outside = premieres.filter { _, premiere in
+      premiere.map { !period.contains(study.simulated.moment($0.at)) } ?? false
+    }
+    return outside.map { "\($0.0).premiere=null" } + [
+      "start=\(clock(peakEnd - lead))",
+      "weekday=\(study.simulated.weekday.adding(days: Int((peakEnd - lead) / .day)).rawValue)",
+      "duration=\(Int(lead.seconds) + 900)s", "failures=[\(failure.text())]",
+    ]
+  }
+
+  private static func run(_ file: ScenarioFile) throws -> Replication {
+    Replication(try file.run(RunIdentity(seed: UInt64(file.scenario.seed)), jobs: 1))
+  }
+
+  private func file(_ settings: [String], seed: Int) throws -> ScenarioFile {
+    try base.with((common + settings + ["seed=\(seed)"]).map(Self.override))
+  }
+
+  private static func override(_ setting: String) -> ScenarioOverride {
+    let path = setting.prefix { $0 != "=" }
+    return ScenarioOverride(
+      path: String(path), value: String(setting.dropFirst(path.count + 1)), origin: "--set \(setting)")
+  }
+}

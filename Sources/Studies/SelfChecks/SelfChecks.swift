@@ -1,0 +1,5 @@
+// SelfChecks: simrun checks itself.
+//
+//   Verify/      `simrun verify`: two runs of a scenario give the same events
+//   Swarm/       `simrun swarm`: random scenarios keep their invariants
+//   Agreement/   `simrun swarm --agree`: each shortcut agrees with its reference

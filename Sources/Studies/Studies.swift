@@ -1,2 +1,0 @@
-// Studies: many runs, one answer. Replications, paired comparisons under common random numbers, sweeps, determinism
-// checks.

@@ -1,0 +1,165 @@
+import CDNModel
+import Platform
+import Reporting
+import Scenarios
+import TextFormats
+
+/// Makes the extra runs of a finished comparison: the unchanged scenario, the repetitions, and the stress tests.
+struct FollowUpStudy {
+  private typealias Configuration = CompareStudy.Configuration
+
+  /// The replications of each finalist, with the first run.
+  static let replications = 4
+
+  private let study: CompareStudy
+  private let directory: OutputDirectory
+  /// The extra runs that the same build has left in the folder.
+  private var earlier = ExtraRuns()
+  private var files: [String: ScenarioFile]
+  /// The references that cannot replay the requests of the compared configurations.
+  private var separate: Set<String> = []
+  private(set) var results: ComparisonResults
+
+  init(_ study: CompareStudy, results: ComparisonResults, in directory: OutputDirectory) {
+    self.study = study
+    self.results = results
+    self.directory = directory
+    files = Dictionary(study.configurations.map { ($0.name, $0.file) }) { first, _ in first }
+    if PolicyPlugins.names.isEmpty, directory.contains(ExtraRuns.fileName),
+      let folder = OpenedFiles.ignoring({ try? ResultFolder(directory.path) }),
+      folder.manifest?["machine"]?["program"] == .text(ProcessMeasure.program())
+    {
+      earlier = (try? ExtraRuns(folder)) ?? earlier
+    }
+  }
+
+  /// Only those with a choice to make.
+  private var decisions: [Decision] {
+    RankedChoices(results, metrics: study.metrics, rankedBy: study.rankedBy).decisions.filter { $0.runs.count > 1 }
+  }
+
+  /// - Parameter references: the unchanged scenarios that are not among the configurations.
+  mutating func run(references: [CompareStudy.Configuration]) throws {
+    try simulate(references.map { try add(reference: $0) }, 0..<study.replications, for: "the unchanged scenario")
+    if study.repeatsFinalists { try repeatFinalists() }
+    if study.stresses { try stressFinalists() }
+  }
+
+  /// Gives a reference the samples of the comparison, unless it needs finer ones.
+  private mutating func add(reference: Configuration) throws -> Configuration {
+    let peer = study.withSharedViewers[study.baseline].file
+    var file = reference.file
+    let rates = [
+      ("cdn.sample_rate", file.automaticSampleRate, peer.sampleRate),
+      ("viewers.sample_rate", file.automaticViewerSampleRate, peer.viewerSampleRate),
+    ]
+    for case (let path, let own?, let common) in rates where own > common {
+      file = try file.with([.commonRate(common, at: path)])
+    }
+    var sample = file.viewerSample
+    if sample.rate > 1 { sample.include(fullSitesOf: peer.viewerSample) }
+    file = file.playing(sample)
+    if study.usesShadows,
+      file.sampleRate != peer.sampleRate || !peer.varied.allSatisfy({ ShadowComparison.canVary($0.path) })
+    {
+      separate.insert(reference.name)
+    }
+    files[reference.name] = file
+    return Configuration(name: reference.name, file: file)
+  }
+
+  private mutating func repeatFinalists() throws {
+    var tried: Set<String> = []
+    // A second round is needed only if all finalists exceed a limit with the other catalogs.
+    while true {
+      let names = decisions.filter { !$0.isRepeated && !$0.firstRanking.isSame }
+        .flatMap { $0.finalists.map($0.name) }.filter { tried.insert($0).inserted }
+      if names.isEmpty { return }
+      let redrawn = names.compactMap { name in
+        files[name].map { Configuration(name: name, file: $0.changed { $0.catalog.isRedrawn = true }) }
+      }
+      try simulate(redrawn, study.replications..<Self.replications, for: "other catalogs")
+    }
+  }
+
+  private mutating func stressFinalists() throws {
+    let groups = decisions.map { $0.finalists.map($0.name) }.filter { !$0.isEmpty }
+    if groups.isEmpty { WarningLog.post(RunWarning("extra-runs", "--stress has no effect: nothing is recommended")) }
+    for names in groups {
+      for stress in Stress.allCases {
+        do {
+          let stressed = try names.compactMap { try configuration($0, under: stress) }
+          guard stressed.count == names.count else { continue }
+          try simulate(stressed, 0..<study.replications, under: stress, for: stress.rawValue)
+        } catch let error as InputError {
+          warn(of: error, in: stress.rawValue)
+        }
+      }
+    }
+  }
+
+  /// `nil` where the stress does not apply.
+  private func configuration(_ name: String, under stress: Stress?) throws -> Configuration? {
+    guard let file = files[name] else { return nil }
+    guard let overrides = stress?.overrides(for: file.scenario) else { return Configuration(name: name, file: file) }
+    return overrides.isEmpty ? nil : Configuration(name: name, file: try file.with(overrides))
+  }
+
+  /// The comparison stands without an extra run that cannot be made.
+  private func warn(of error: any Error, in purpose: String) {
+    WarningLog.post(RunWarning("extra-runs", "the recommendation lacks runs of \(purpose): \(error)"))
+  }
+
+  private mutating func simulate(
+    _ configurations: [Configuration], _ numbers: Range<Int>, under stress: Stress? = nil, for purpose: String
+  ) throws {
+    for isSeparate in [false, true] {
+      let wanted = configurations.filter { separate.contains($0.name) == isSeparate }
+      guard !wanted.isEmpty else { continue }
+      var part = study
+      part.configurations = wanted
+      part.baseline = 0
+      part.firstReplication = numbers.lowerBound
+      part.replications = numbers.count
+      part.addsBounds = false
+      part.usesShadows = study.usesShadows && !isSeparate
+      // Shadows replay the requests of the comparison's baseline.
+      if part.usesShadows, !wanted[0].file.scenario.runsCachesOnly,
+        let baseline = try configuration(study.configurations[study.baseline].name, under: stress)
+      {
+        part.configurations = [baseline] + wanted.filter { $0.name != baseline.name }
+      }
+      do {
+        if stress != nil { part.configurations = try CompareStudy.sharingRates(part.configurations) }
+        try part.check()
+        try run(part, keeping: wanted.map(\.name), under: stress, for: purpose)
+      } catch let error where error is InputError || error is PolicyFailure {
+        warn(of: error, in: purpose)
+      }
+    }
+  }
+
+  private mutating func run(_ part: CompareStudy, keeping names: [String], under stress: Stress?, for purpose: String)
+    throws
+  {
+    let inputs = zip(part.configurations, part.inputs).map { (name: $0.name, inputSHA256: String($1.prefix(16))) }
+    let numbers = part.firstReplication..<part.firstReplication + part.replications
+    let kept = inputs.indices.filter { names.contains(inputs[$0].name) }
+    var runs = inputs.map { name, input in
+      earlier.runs.filter { $0.configuration == name && $0.stress == stress && $0.input == input }
+        .map(\.replication).filter { numbers.contains(Int($0.number)) }
+    }
+    if kept.contains(where: { runs[$0].count != numbers.count }) {
+      let saved = FinishedReplications(
+        in: directory, configurations: inputs, seed: UInt64(part.configurations[0].file.scenario.seed))
+      let progress = study.beginPhase(purpose, inputs.count * numbers.count)
+      runs = try part.run(reusing: saved, finished: progress).configurations.map(\.replications)
+    }
+    if let failure = runs.joined().compactMap(\.failure).first { throw PolicyFailure(failure) }
+    for index in kept {
+      for run in runs[index] {
+        results.extra.add(run, of: inputs[index].name, under: stress, input: inputs[index].inputSHA256)
+      }
+    }
+  }
+}

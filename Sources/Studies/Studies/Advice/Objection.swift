@@ -1,0 +1,44 @@
+import Findings
+import SimEngine
+
+/// Why a configuration cannot be recommended.
+struct Objection {
+  let limit: String?
+  let harm: String?
+  let isOracle: Bool
+
+  /// `nil` if nothing speaks against it.
+  init?(limit: String?, harm: String?, isOracle: Bool) {
+    guard limit != nil || harm != nil || isOracle else { return nil }
+    self.limit = limit
+    self.harm = harm
+    self.isOracle = isOracle
+  }
+
+  var text: String {
+    [limit, harm, isOracle ? "oracle" : nil].compactMap(\.self).joined(separator: ", ")
+  }
+
+  /// What some objections are about: `over a limit or worse for viewers`.
+  static func kinds(of objections: some Collection<Objection>) -> String {
+    let kinds = [
+      (objections.contains { $0.limit != nil }, "over a limit"),
+      (objections.contains { $0.harm != nil }, "worse for viewers"),
+      (objections.contains(where: \.isOracle), "based on an oracle"),
+    ]
+    return kinds.filter(\.0).map(\.1).joined(separator: " or ")
+  }
+
+  /// The limits of hardware and links that a configuration exceeds; `nil` if there are none.
+  static func exceededLimit(in runs: [Replication]) -> String? {
+    let metrics = [Metrics.hardware.serverUse, Metrics.hardware.writeUse, Metrics.cacheRuns.overload]
+    guard metrics.contains(where: { metric in Estimate(known: runs.compactMap { $0.value(metric) }).mean > 1 }) else {
+      return nil
+    }
+    let figures = MetricSummary(runs)
+    let link = figures.text(Metrics.cacheRuns.overload).map {
+      figures.placed("link at \($0) of its capacity ({where})", Metrics.cacheRuns.overload)
+    }
+    return (PlatformLimit.exceededRatings(figures) + [link].compactMap(\.self)).joined(separator: ", ")
+  }
+}

@@ -1,0 +1,212 @@
+import Findings
+import Scenarios
+package import Reporting
+package import SimEngine
+import TextFormats
+
+/// `simrun run --find`: the value of one key from which a promise is kept, or up to which it is.
+///
+/// The range is halved over rounded values. Every value meets the same viewers (common random numbers), so neighbours
+/// differ by what the value does and hardly by chance. If the promise changes more than once over the range, the answer
+/// is one of these places: it holds there and not next to it.
+package struct FindStudy: Sendable {
+  package var file: ScenarioFile
+  /// The key that is searched.
+  package var path: String
+  /// Where it is searched.
+  package var range: ValueRange
+  /// What must hold: a condition on the mean of a metric.
+  package var promise: Threshold
+  /// Replications of each value.
+  package var replications: Int
+  /// Threads; never changes a result.
+  package var jobs: Int
+
+  /// A search.
+  /// - Precondition: the promise is about a `mean`.
+  package init(
+    _ file: ScenarioFile, path: String, range: ValueRange, promise: Threshold, replications: Int, jobs: Int
+  ) {
+    precondition(promise.field == "mean", "a promise is about a mean")
+    self.file = file
+    self.path = path
+    self.range = range
+    self.promise = promise
+    self.replications = replications
+    self.jobs = jobs
+  }
+
+  /// Values that are tried at most: both ends, and halvings for the answer and for each end of its interval.
+  package var mostTrials: Int {
+    let count = range.values().count
+    return min(count, 2 + 3 * (Int.bitWidth - (count - 1).leadingZeroBitCount))
+  }
+
+  /// A value that was tried.
+  package struct Trial: Sendable, Equatable {
+    package var value: String
+    /// The metric over its replications.
+    package var estimate: Estimate
+  }
+
+  /// What was found.
+  package struct Answer: Sendable, Equatable {
+    /// Whether higher values keep the promise better: it holds from some value on, rather than up to one.
+    package var isSmallest: Bool
+    /// The last value, coming from where the promise holds, whose mean keeps it; `nil` where none does.
+    package var value: String?
+    /// The same for values that may keep it: the limit lies inside their 95 % interval, or beyond it on the good side.
+    package var possible: String?
+    /// The same for values that keep it with their whole 95 % interval.
+    package var sure: String?
+    /// Every value that was tried, in rising order.
+    package var trials: [Trial]
+  }
+
+  /// Looks for the answer.
+  ///
+  /// - Parameter trial: what a value comes to; asked once a value.
+  static func search(
+    _ values: [String], promise: Threshold, trial: (String) throws -> Estimate
+  ) rethrows -> Answer {
+    var known = [Estimate?](repeating: nil, count: values.count)
+    func estimate(_ index: Int) throws -> Estimate {
+      if let estimate = known[index] { return estimate }
+      let estimate = try trial(values[index])
+      known[index] = estimate
+      return estimate
+    }
+    let last = values.count - 1
+    // Whichever end is better, even where both keep the promise, or neither: an interval may still reach the limit there.
+    let (lowest, highest) = try (estimate(0).mean, estimate(last).mean)
+    let isSmallest =
+      switch promise.comparison {
+      case .atLeast, .more: highest >= lowest
+      case .atMost, .less: highest <= lowest
+      }
+    func outermost(_ keeps: (Estimate) -> Bool) throws -> String? {
+      // Counted from the end where the promise is kept, if it is anywhere.
+      func holds(_ steps: Int) throws -> Bool { try keeps(estimate(isSmallest ? last - steps : steps)) }
+      guard try holds(0) else { return nil }
+      var (held, broken) = (0, last + 1)
+      if try holds(last) { held = last } else { broken = last }
+      while broken - held > 1 {
+        let middle = (held + broken) / 2
+        if try holds(middle) { held = middle } else { broken = middle }
+      }
+      return values[isSmallest ? last - held : held]
+    }
+    let value = try outermost { promise.holds(for: $0.mean) }
+    let possible = try outermost { estimate in
+      [estimate.mean, estimate.interval?.lowerBound, estimate.interval?.upperBound].contains { bound in
+        bound.map { promise.holds(for: $0) } ?? false
+      }
+    }
+    let sure = try outermost { estimate in
+      guard let interval = estimate.interval else { return false }
+      return promise.holds(for: interval.lowerBound) && promise.holds(for: interval.upperBound)
+    }
+    return Answer(
+      isSmallest: isSmallest, value: value, possible: possible, sure: sure,
+      trials: zip(values, known).compactMap { value, estimate in estimate.map { Trial(value: value, estimate: $0) } })
+  }
+}
+
+extension FindStudy {
+  /// Simulates until the answer is known, and leaves find.csv, summary.csv and run.json in a folder.
+  ///
+  /// Replications that an earlier search of the same build left there are taken over.
+  ///
+  /// - Parameter tried: told each value before it is simulated.
+  /// - Throws: `Interrupted`, `UnknownMetric`, `BrokenInvariants`, `InputError` for a value that the key cannot have.
+  package func run(
+    in directory: OutputDirectory, arguments: [String], version: ToolVersion, tried: (String) -> Void = { _ in }
+  ) throws -> Answer {
+    let start = ProcessMeasure.start()
+    let values = range.values()
+    try ResultFiles.checkOwner(of: directory)
+    // Both ends are checked before anything is simulated.
+    try SliceCheck.refuseVaryingWhatIsLeftOut([values[0], values[values.count - 1]].map { try file($0).scenario })
+    var runs: [String: (input: String, replications: [Replication])] = [:]
+    let answer = try Self.search(values, promise: promise) { value in
+      tried(value)
+      let file = try self.file(value)
+      var study = ReplicationStudy(file, replications: replications, jobs: jobs)
+      study.configuration = "\(path)=\(value)"
+      let input = file.inputSHA256
+      let earlier = FinishedReplications(
+        in: directory, configurations: [(study.configuration, input)], seed: study.seed)
+      let outcome = try study.run(reusing: earlier)
+      try Interruption.check()
+      if runs.isEmpty { try outcome.replications[0].check([promise.metric]) }
+      // Only what the answer is made from is kept: a search makes many runs.
+      runs[value] = (
+        input,
+        outcome.replications.map { replication in
+          var kept = replication
+          kept.timeseries = []
+          kept.tables = []
+          return kept
+        }
+      )
+      return Estimate(known: outcome.replications.map { $0.value(promise.metric) ?? .nan })
+    }
+    let tried = answer.trials.compactMap { trial in runs[trial.value].map { (trial.value, $0) } }
+    let configurations = tried.map { value, run in
+      ResultFiles.Configuration(name: "\(path)=\(value)", replications: run.replications)
+    }
+    try ResultFiles.replace(in: directory) { folder in
+      let files = ResultFiles(directory: folder, scenario: file.scenario, seed: UInt64(file.scenario.seed))
+      let tables = try files.writeTables(configurations)
+      try folder.write(table(answer), to: "find.csv")
+      try files.writeManifest(
+        configurations, inputs: tried.map(\.1.input), files: file.inputs, warnings: configurations.flatMap(\.warnings),
+        tables: tables, version: version, arguments: arguments,
+        machine: ProcessMeasure(since: start))
+    }
+    return answer
+  }
+
+  private func file(_ value: String) throws -> ScenarioFile {
+    try file.with([ScenarioOverride(path: path, value: value, origin: "--find \(path)=\(value)")])
+  }
+
+  private func table(_ answer: Answer) -> Table {
+    var table = Table(
+      ["path", "value", "metric", "n", "mean", "half_width_95", "keeps"], text: ["path", "value", "metric"])
+    for trial in answer.trials {
+      table.append([
+        .text(path), .text(trial.value), .text(promise.metric.name), .integer(Int64(trial.estimate.count)),
+        .known(trial.estimate.mean), .known(trial.estimate.halfWidth),
+        .integer(promise.holds(for: trial.estimate.mean) ? 1 : 0),
+      ])
+    }
+    return table
+  }
+
+  /// The answer in sentences.
+  package func text(_ answer: Answer) -> String {
+    guard let value = answer.value else {
+      return "\(path): no value in \(range.text) gives \(promise.text); the closest is \(nearest(answer))\n"
+    }
+    var text = "\(path)=\(value) is the \(answer.isSmallest ? "smallest" : "largest") value with \(promise.text)\n"
+    let ends = range.values()
+    if value == (answer.isSmallest ? ends.first : ends.last) {
+      text += "  it holds over the whole range: search beyond \(value)\n"
+    }
+    if replications > 1 {
+      let sure = answer.sure.map { "with 95 % confidence \(answer.isSmallest ? "from" : "up to") \($0)" }
+      text += "  \(sure ?? "not sure at 95 % anywhere in the range")"
+      text += ", possible \(answer.isSmallest ? "from" : "up to") \(answer.possible ?? value)"
+      text += " (n = \(replications), paired)\n"
+    } else {
+      text += "  one replication: no interval; add --replications 10\n"
+    }
+    return text + "  \(answer.trials.count) values tried of \(ends.count) in \(range.text)\n"
+  }
+
+  private func nearest(_ answer: Answer) -> String {
+    let near = answer.trials.min { abs($0.estimate.mean - promise.limit) < abs($1.estimate.mean - promise.limit) }
+    return near.map { "\(DisplayNumber.significant($0.estimate.mean)) at \($0.value)" } ?? "unknown"
+  }
+}

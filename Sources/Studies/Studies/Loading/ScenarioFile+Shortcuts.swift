@@ -1,0 +1,63 @@
+import BackendModel
+import NetModel
+import Platform
+import Scenarios
+import SimEngine
+package import TextFormats
+
+extension ScenarioFile {
+  /// The share of a segment's duration that a miss may take before players request noticeably less.
+  private static let slowMissShare = 0.1
+
+  /// The settings that a slice or visits cannot represent: the first warning of each code.
+  package static func warningsOfShortcuts(in configurations: [ScenarioFile]) -> [RunWarning] {
+    let checks: [(ScenarioFile) -> RunWarning?] = [
+      { SliceCheck.warning(for: $0.scenario) }, { SliceCheck.warningOfSharedParts(in: $0.scenario) },
+      \.warningOfSlowMisses,
+    ]
+    return checks.compactMap { configurations.lazy.compactMap($0).first }
+  }
+
+  private var warningOfSlowMisses: RunWarning? {
+    guard scenario.kind == .platform else { return nil }
+    let delays = missDelays
+    let total = delays.reduce(0) { $0 + $1.seconds }
+    guard total > Self.slowMissShare * pattern.segmentDuration.seconds, ViewerSample.expectedSessions(scenario) > 0,
+      let longest = delays.max(by: { $0.seconds < $1.seconds })
+    else { return nil }
+    let effect =
+      scenario.runsCachesOnly || viewerSampleRate > 1
+      ? "traffic and cost may be too high; check the traffic with fidelity=fast and viewers.sample_rate=1"
+      : "the monthly bill and limits may be too high"
+    return RunWarning(
+      "slow-misses",
+      "a miss can take \(MetricSummary.duration(total)), mostly because of \(longest.key), so viewers may switch down or leave. "
+        + "Visits do not wait for misses, so \(effect)")
+  }
+
+  /// What each key adds to the fetch of a segment of the top rendition from the origin.
+  private var missDelays: [(key: String, seconds: Double)] {
+    let cdn = scenario.cdn
+    let store = scenario.services?.objectStore?.firstByte
+    // The root mean square, because the long waits do the harm.
+    let cv = store?.cv ?? cdn.origin.serviceCV
+    let firstByte = (store?.mean ?? cdn.origin.service).seconds * (1 + cv * cv).squareRoot()
+    let topRate: Double = scenario.catalog.rungsBitsPerSecond.max().map { Double($0) } ?? pattern.meanRates.max() ?? 0
+    let bits = topRate * pattern.segmentDuration.seconds
+    let transfers =
+      bits / scenario.originFetchRate.bitsPerSecond
+      + bits * Double(cdn.tiers.count - 1) / Double(scenario.network.fetchBitsPerSecond)
+    let backhaul = (0..<scenario.simulatedEdgeSites).map(scenario.backhaulLatency(ofSite:)).max() ?? .zero
+    let delays: [(key: String, seconds: Double)] = [
+      (store == nil ? "cdn.origin.service" : "services.object_store.first_byte", firstByte),
+      ("network.fetch_rate", transfers),
+      (
+        backhaul == scenario.network.backhaulLatency ? "network.backhaul_latency" : "a site's latency",
+        2 * backhaul.seconds
+      ),
+      ("cdn.regional.origin_latency", 2 * (cdn.regional?.tier.originLatency.seconds ?? 0)),
+      ("cdn.shield.origin_latency", 2 * (cdn.shield?.originLatency.seconds ?? 0)),
+    ]
+    return delays + cdn.tiers.map { ("\($0.key).disk_latency", $0.cache.diskLatency.seconds) }
+  }
+}

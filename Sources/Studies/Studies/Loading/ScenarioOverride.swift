@@ -1,0 +1,102 @@
+import Scenarios
+import TextFormats
+
+/// A value of a scenario replaced from outside.
+package struct ScenarioOverride: Sendable, Equatable {
+  /// Where, for example `cdn.edge.policy`.
+  package var path: String
+  /// The new value, as JSON or bare text.
+  package var value: String
+  /// Where it was asked for, for messages: `--set cdn.edge.policy=lru`.
+  package var origin: String
+  /// Whether the user has not asked for this very value, so that the key may still be varied.
+  package var isDefault = false
+
+  package init(path: String, value: String, origin: String) {
+    self.path = path
+    self.value = value
+    self.origin = origin
+  }
+}
+
+extension ScenarioOverride {
+  /// Whether a value for a path would replace this one: it is the same key, or a group or list around it.
+  func isReplaced(by other: String) -> Bool {
+    path.split(whereSeparator: ".[]".contains).starts(with: other.split(whereSeparator: ".[]".contains))
+  }
+}
+
+extension JSONText {
+  private static let scenarioGuide = SettingsGuide(Scenario.self)
+  private static let sitesPath = "cdn.edge.sites"
+
+  /// Replaces values of a scenario.
+  ///
+  /// The file's mix of players hides `player.abr`, so setting that alone removes the mix.
+  mutating func apply(_ overrides: [ScenarioOverride], scenarioAt file: String) throws {
+    var sites: SiteNumbers?
+    for override in overrides {
+      var path = override.path
+      if path.hasPrefix(Self.sitesPath + ".") || path.hasPrefix(Self.sitesPath + "[") {
+        let place = InputPlace(source: override.origin, path: path)
+        let known = try sites ?? listSites(scenarioAt: file, askedForBy: place)
+        path = try Self.sitesPath + known.numbered(path.dropFirst(Self.sitesPath.count), at: place)
+        let key = path.split(whereSeparator: ".[]".contains).dropFirst(4).first
+        sites = key == nil || key == "name" ? nil : known
+      } else if Self.sitesPath.hasPrefix(path) {
+        sites = nil
+      }
+      try set(path: path, to: override.value, origin: override.origin, guide: Self.scenarioGuide)
+    }
+    guard let abr = overrides.first(where: { $0.path == "player.abr" }), root["player"]?["mix"] != nil,
+      override(within: "player.mix") == nil
+    else { return }
+    try set(path: "player.mix", to: "[]", origin: abr.origin)
+  }
+
+  /// The sites by name.
+  ///
+  /// A table of sites becomes a list first, so that the resolved scenario shows the change.
+  private mutating func listSites(scenarioAt file: String, askedForBy place: InputPlace) throws -> SiteNumbers {
+    if let node = root["cdn"]?["edge"]?["sites"], case .text(let name) = node.content {
+      let source = ScenarioFile.path(of: name, beside: file)
+      let bytes = try ScenarioFile.reading(askedForBy: node.place) { try InputFile.text(source) }
+      root.replace(["cdn", "edge", "sites"], with: try SiteSettings.settings.list(fromTable: bytes, source: source))
+    }
+    guard case .array(let sites)? = root["cdn"]?["edge"]?["sites"]?.content else {
+      throw InputError(
+        place, "the sites are all equal, so none can be changed by itself",
+        suggestion: "list them in cdn.edge.sites, or set the key for all, such as network.edge_link")
+    }
+    return SiteNumbers(
+      sites.enumerated().map { number, site in
+        let name = site["name"]?.value.plainText ?? ""
+        return name.isEmpty ? "edge-\(number)" : name
+      })
+  }
+}
+
+/// Finds the site that the path of an override names.
+private struct SiteNumbers {
+  private let names: [String]
+  private let numbers: [String: Int]
+
+  init(_ names: [String]) {
+    self.names = names
+    numbers = Dictionary(zip(names, 0...), uniquingKeysWith: min)
+  }
+
+  /// Turns `.paris.link` into `.0.link`; a name may contain dots.
+  func numbered(_ path: Substring, at place: InputPlace) throws(InputError) -> String {
+    let rest = path.dropFirst()
+    for dot in rest.indices.reversed() where rest[dot] == "." {
+      if let site = numbers[String(rest[..<dot])] { return ".\(site)\(rest[dot...])" }
+    }
+    let name = String(rest.prefix { $0 != "." && $0 != "]" })
+    guard Int(name) == nil, !name.isEmpty else { return String(path) }
+    guard numbers[name] == nil else {
+      throw InputError(place, "a key of the site is missing", suggestion: "cdn.edge.sites.\(name).link")
+    }
+    throw InputError(place, "there is no site '\(name)'", suggestion: NameSuggestion.phrase(for: name, in: names))
+  }
+}

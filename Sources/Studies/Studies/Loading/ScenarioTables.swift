@@ -1,0 +1,143 @@
+import CDNModel
+import Glibc
+import Scenarios
+import SimEngine
+import TextFormats
+import ViewingData
+
+/// The tables that a scenario names in the place of numbers and distributions: sites, titles, sessions, and what caches
+/// hold.
+struct ScenarioTables {
+  /// The scenario's text with what tables list in the place of their names, so that every rule about it holds.
+  private(set) var counted: JSONText
+
+  /// The texts of the tables by their paths, so that a variant of the scenario does not read a pipe again.
+  private(set) var texts: [String: [UInt8]]
+
+  /// The same for tables of sessions, by their path and the names of the sites and titles.
+  private(set) var recordings: [[String]: SessionRecording]
+  private let path: String
+  private var siteTable = ""
+  /// Whether a table or packaged titles give the lengths; `counted` then has a placeholder for them.
+  private var hasOwnLengths = false
+  private var titles: (name: String, rows: [ListedTitle])?
+
+  /// Reads the tables that have numbers.
+  ///
+  /// - Parameter path: the scenario's; names are relative to its folder.
+  /// - Throws: `FileError` for a missing table, `InputError` with its line.
+  init(
+    _ document: JSONText, beside path: String, texts: [String: [UInt8]] = [:],
+    recordings: [[String]: SessionRecording] = [:]
+  ) throws {
+    self.recordings = recordings
+    counted = document
+    self.texts = texts
+    self.path = path
+    if let node = document.root["cdn"]?["edge"]?["sites"], case .text(let name) = node.content {
+      let (source, bytes) = try read(name, askedForBy: node.place)
+      siteTable = name
+      counted.root.replace(
+        ["cdn", "edge", "sites"], with: try SiteSettings.settings.list(fromTable: bytes, source: source))
+    }
+    if let node = document.root["catalog"]?["titles"], case .text(let name) = node.content {
+      let (source, bytes) = try read(name, askedForBy: node.place)
+      titles = (name, try ListedTitle.table(bytes, source: source))
+      try counted.set(path: "catalog.titles", to: "\(titles?.rows.count ?? 0)", origin: source)
+    }
+    let packaged = try CatalogMedia.expandFolders(in: &counted, beside: path)
+    if packaged > 0, document.root["catalog"]?["titles"] == nil {
+      try counted.set(path: "catalog.titles", to: "\(packaged)", origin: path)
+    }
+    hasOwnLengths = titles != nil || packaged > 0 && (document.root["catalog"]?["lengths"]?.value ?? []) == []
+    if hasOwnLengths {
+      try counted.set(path: "catalog.lengths", to: "[{\"share\": 1, \"mean\": \"10min\"}]", origin: path)
+    }
+    for tier in ["edge", "regional", "shield"] { try inlineFormula(of: tier, in: document) }
+  }
+
+  /// Replaces the name of a formula's file by its content, so that the resolved scenario says what was run.
+  ///
+  /// A name on the command line may also be relative to the working directory.
+  private mutating func inlineFormula(of tier: String, in document: JSONText) throws {
+    guard let node = document.root["cdn"]?[tier]?["policy"], case .text(let policy) = node.content,
+      let formula = FormulaText(policy), let name = formula.fileName
+    else { return }
+    let isHere = node.place.source != document.source && access(name, F_OK) == 0
+    let source = isHere ? name : ScenarioFile.path(of: name, beside: path)
+    let bytes =
+      try texts[source]
+      ?? ScenarioFile.reading(askedForBy: node.place) { try InputFile.text(source, limit: FormulaText.largestFile) }
+    texts[source] = bytes
+    counted.root.replace(
+      ["cdn", tier, "policy"], with: JSONNode(.text(try formula.inlining(bytes, source: source)), at: node.place))
+  }
+
+  /// Puts the titles into the scenario that was decoded from `counted`.
+  func fillTitles(_ scenario: inout Scenario) {
+    if hasOwnLengths { scenario.catalog.lengths = [] }
+    guard let titles else { return }
+    scenario.catalog.titleTable = titles.name
+    scenario.catalog.listed = titles.rows
+  }
+
+  /// Reads the tables that refer to sites and titles.
+  mutating func fill(_ scenario: inout Scenario) throws {
+    scenario.cdn.edge.siteTable = siteTable
+    func place(_ keys: String...) -> InputPlace { place(keys) }
+    func place(_ keys: [String]) -> InputPlace {
+      let node = keys.reduce(counted.root as JSONNode?) { $0?[$1] }
+      return node?.place ?? InputPlace(source: path, path: keys.joined(separator: "."))
+    }
+    let isReplay = !scenario.viewers.sessions.isEmpty
+    let table = isReplay ? scenario.viewers.sessions : scenario.viewers.like
+    let content = scenario.cdn.edge.contentTable
+    guard !table.isEmpty else {
+      if content.isEmpty { return }
+      throw InputError(
+        place("cdn", "edge", "content"), "cache content from a log requires a table of sessions",
+        suggestion: "\"viewers\": {\"like\": \"sessions.csv\"}")
+    }
+    let key = isReplay ? "sessions" : "like"
+    guard !scenario.cdn.edge.listed.isEmpty, let titles else {
+      throw InputError(
+        place("viewers", key), "sessions name their site and title, so sites and titles need tables too",
+        suggestion: "\"cdn\": {\"edge\": {\"sites\": \"sites.csv\"}}, \"catalog\": {\"titles\": \"titles.csv\"}")
+    }
+    let (siteNames, titleNames) = (
+      scenario.cdn.edge.listed.indices.map { scenario.cdn.edge.name(ofSite: $0) }, titles.rows.map(\.name)
+    )
+    let source = try source(of: table, askedForBy: place("viewers", key))
+    let name = [source] + siteNames + [""] + titleNames
+    let recording =
+      try recordings[name]
+      ?? ScenarioFile.reading(askedForBy: place("viewers", key)) {
+        try SessionTable(TextInput(path: source), sites: siteNames, titles: titleNames).read()
+      }
+    recordings[name] = recording
+    scenario.use(recording)
+    let conflicts = scenario.conflictsWithRecording.map { keys, message, suggestion in
+      InputDiagnostic(place: place(keys), message: message, suggestion: suggestion)
+    }
+    if !conflicts.isEmpty { throw InputError(conflicts) }
+    if !content.isEmpty {
+      let (source, bytes) = try read(content, askedForBy: place("cdn", "edge", "content"))
+      scenario.cdn.edge.content = try ListedContent.table(bytes, source: source, sites: siteNames, titles: titleNames)
+    }
+  }
+
+  private func source(of name: String, askedForBy place: InputPlace) throws -> String {
+    guard !name.isEmpty, !name.unicodeScalars.contains(where: { $0.value < 32 }) else {
+      throw InputError(
+        place, "this is not a table name", suggestion: "a file beside the scenario, like \"sites.csv\"")
+    }
+    return ScenarioFile.path(of: name, beside: path)
+  }
+
+  private mutating func read(_ name: String, askedForBy place: InputPlace) throws -> (source: String, bytes: [UInt8]) {
+    let source = try source(of: name, askedForBy: place)
+    let bytes = try texts[source] ?? ScenarioFile.reading(askedForBy: place) { try InputFile.text(source) }
+    texts[source] = bytes
+    return (source, bytes)
+  }
+}

@@ -1,0 +1,184 @@
+// Metrics as people read them: a mean, half its interval over replications, and its unit.
+
+import Findings
+import Reporting
+import SimEngine
+
+/// The metrics of the replications of one configuration, whether just simulated or read from their folder.
+struct MetricSummary {
+  /// How figures are written.
+  enum Style {
+    /// In a terminal: `76754`, `0.376 +- 0.012 s`.
+    case terminal
+    /// On a page: `76 754`, `0.376 ± 0.012 s`.
+    case page
+
+    /// What stands between a figure and half its interval.
+    var plusMinus: String { self == .page ? "±" : "+-" }
+  }
+
+  private let table: FigureTable
+  private var runs: [Int]
+  private let style: Style
+
+  /// The figures of some runs of a folder.
+  init(folder: ResultFolder, runs: [Int]) {
+    table = folder.figures
+    self.runs = runs
+    style = .page
+  }
+
+  /// The figures of replications.
+  init(_ replications: [Replication]) {
+    var table = FigureTable()
+    for (run, replication) in replications.enumerated() {
+      for row in replication.summary { table.add(row.value, of: ResultFolder.Key(row), unit: row.unit, run: run) }
+    }
+    table.fill(runs: replications.count)
+    self.table = table
+    runs = Array(replications.indices)
+    style = .terminal
+  }
+
+  /// The figures of those runs in which any of some metrics is above zero.
+  func ofRuns(showing metrics: [Metric]) -> MetricSummary {
+    var figures = self
+    figures.runs = runs.filter { run in metrics.contains { table[ResultFolder.Key($0)]?.values[run] ?? 0 > 0 } }
+    return figures
+  }
+
+  // MARK: - Values
+
+  private func values(_ metric: Metric, _ entity: String) -> [Double] {
+    guard let figure = table[ResultFolder.Key(metric, entity: entity)] else { return [] }
+    return runs.map { figure.values[$0] }.filter(\.isFinite)
+  }
+
+  /// The mean over the runs; `nil` where none has a value.
+  func mean(_ metric: Metric, entity: String = "all") -> Double? {
+    let values = values(metric, entity)
+    return values.isEmpty ? nil : Estimate(replications: values).mean
+  }
+
+  /// The sites, caches or other parts that have a metric, the greatest value first.
+  func parts(_ metric: Metric) -> [(entity: String, value: Double)] {
+    let parts = table.entities(metric).compactMap { entity in
+      entity == "all" ? nil : mean(metric, entity: entity).map { (entity: entity, value: $0) }
+    }
+    let order = parts.indices.sorted { (parts[$1].value, $0) < (parts[$0].value, $1) }
+    return order.map { parts[$0] }
+  }
+
+  /// Whether the intervals of viewer metrics are the sampling errors of a single run.
+  var hasSamplingErrors: Bool { runs.count == 1 && Metrics.samplingErrors.all.contains { mean($0) != nil } }
+
+  /// Student's t at 97.5 % for the 31 degrees of freedom of the viewers' subsamples.
+  static let studentOfSubsamples = 2.04
+
+  // MARK: - Words
+
+  /// A line of the summary, from the metrics that are declared for it; `nil` if the runs have none of them.
+  func line(_ line: SummaryLine, of metrics: [Metric] = Metrics.all) -> String? {
+    var parts: [String] = []
+    for metric in metrics {
+      for case .line(line, let words) in metric.shown {
+        guard !isQuiet(metric), let value = text(metric) else { continue }
+        parts.append(placed(words, metric).replacing("{s}", with: value == "1" ? "" : "s").replacing("{}", with: value))
+      }
+    }
+    return parts.isEmpty ? nil : parts.joined(separator: ", ")
+  }
+
+  private func isQuiet(_ metric: Metric) -> Bool {
+    for case .quiet(let limit) in metric.shown { return values(metric, "all").allSatisfy { $0 <= limit } }
+    return metric.shown.contains(.quietAtAllSites) && values(metric, "all") == values(Metrics.engine.sites, "all")
+  }
+
+  /// A text with `{where}` replaced by the part that has the greatest value of a metric, and `{period}` by the time that costs
+  /// are for.
+  func placed(_ text: String, _ metric: Metric) -> String {
+    if text.contains("{period}") {
+      let period = mean(Metrics.cost.hours).map { Self.duration($0 * 3_600) }
+      return text.replacing("{period}", with: period ?? "the measured period")
+    }
+    guard text.contains("{where}") else { return text }
+    // Folders of release 8535bdf have only the mean over the edge links.
+    let whole = metric.component == Metrics.edgeLinks.use.component ? "the average site" : "the \(metric.component)"
+    return text.replacing("{where}", with: parts(metric).first?.entity ?? whole)
+  }
+
+  /// A figure to three digits with its unit, and half its 95 % interval over replications where it has one.
+  func text(_ metric: Metric) -> String? {
+    split(metric).map { $0.value + ($0.halfWidth.map { " \(style.plusMinus) \($0)" } ?? "") + $0.unit }
+  }
+
+  /// A figure, half its interval, and its unit with a space in front; rates have none, for their words say it.
+  func split(_ metric: Metric) -> (value: String, halfWidth: String?, unit: String)? {
+    let values = values(metric, "all")
+    guard !values.isEmpty else { return nil }
+    let estimate = Estimate(replications: values)
+    let text = MetricText(metric.name, unit: metric.unit)
+    if text.unit.hasPrefix("bytes") {
+      let scaled = DisplayNumber.scaled(estimate.mean)
+      let letter = scaled.last.flatMap { $0.isLetter ? String($0) : nil } ?? ""
+      return (String(scaled.dropLast(letter.count)), nil, " \(letter)B\(text.unit.dropFirst("bytes".count))")
+    }
+    if text.unit == "$", estimate.mean == 0 || estimate.mean >= 0.0001 {
+      let halfWidth = estimate.halfWidth.flatMap { $0 > 1e-5 * estimate.mean ? Money.text($0, digits: 2) : nil }
+      return (Money.text(estimate.mean), halfWidth, "")
+    }
+    let (factor, scaledUnit) = Self.scale(estimate.mean, of: text)
+    let unit = ["", "1/s", "1/h"].contains(scaledUnit) ? "" : " \(scaledUnit)"
+    let shown = estimate.mean * factor
+    if shown > 0, shown < 0.0001 { return ("less than 0.0001", nil, unit) }
+    // The same value in every replication has no interval worth telling.
+    let error = SamplingErrorMetrics.error(of: metric).flatMap { mean($0) }.map { $0 * Self.studentOfSubsamples }
+    let halfWidth = (estimate.halfWidth ?? error).flatMap { $0 > 1e-5 * abs(estimate.mean) ? $0 * factor : nil }
+    return (
+      abs(shown) >= 1000 ? whole(shown) : DisplayNumber.significant(shown, digits: 3),
+      halfWidth.map { DisplayNumber.significant($0, digits: 2) }, unit
+    )
+  }
+
+  /// The unit in which a figure needs the fewest digits, and what the figure is multiplied by to be in it.
+  private static func scale(_ value: Double, of text: MetricText) -> (factor: Double, unit: String) {
+    switch text.unit {
+    case "s" where value >= longInHours: (1 / 3_600, "h")
+    case "s" where value >= longInMinutes: (1 / 60, "min")
+    case "Gbit/s" where 0..<1 ~= value: (1_000, "Mbit/s")
+    default: (text.factor, text.unit)
+    }
+  }
+
+  /// Times from here on are told in minutes, and in hours.
+  private static let (longInMinutes, longInHours) = (120.0, 7_200.0)
+
+  /// A number without fraction.
+  func whole(_ number: Double) -> String {
+    style == .page ? DisplayNumber.grouped(number) : DisplayNumber.significant(number.rounded(), digits: 15)
+  }
+
+  /// A stretch of time: `40 s`, `5 min`, `2.5 h`.
+  static func duration(_ seconds: Double) -> String {
+    if seconds < longInMinutes { return "\(DisplayNumber.significant(seconds, digits: 3)) s" }
+    if seconds < longInHours {
+      return "\(DisplayNumber.significant(seconds / 60, digits: seconds < 6_000 ? 2 : 3)) min"
+    }
+    if seconds >= 2 * 86_400 { return "\(DisplayNumber.significant(seconds / 86_400, digits: 3)) d" }
+    return "\(DisplayNumber.significant(seconds / 3_600, digits: 3)) h"
+  }
+}
+
+extension ResultFolder.Key {
+  /// A metric of the whole platform, or of one of its parts.
+  init(_ metric: Metric, entity: String = "all") {
+    self.init(component: metric.component, entity: entity, metric: metric.name)
+  }
+
+  init(_ row: MetricRow) { self.init(component: row.component, entity: row.entity, metric: row.metric) }
+}
+
+extension Double {
+  /// Rounded to significant digits.
+  func rounded(toDigits digits: Int) -> Double { Double(DisplayNumber.significant(self, digits: digits)) ?? self }
+}

@@ -1,0 +1,245 @@
+// report.html of a comparison: which configuration to choose, and what speaks for it; all the rest folded below.
+
+package import Findings
+package import Reporting
+import SimEngine
+package import TextFormats
+
+/// The report of a comparison.
+package struct CompareReport {
+  private let results: ComparisonResults
+  private let choices: RankedChoices
+  private let settings: VariedSettings
+  private let folder: ResultFolder
+  private let metrics: [Metric]
+  private let name: String
+  private let timeline: ScenarioTimeline
+
+  /// Alternatives up to which a forest plot shows one of them with all metrics; beyond, one metric with all of them.
+  private static let forestsByConfiguration = 3
+  /// Configurations that are drawn over time; more lines nobody tells apart.
+  private static let lineLimit = 7
+  /// Two labels of so many characters fit into the title of a chart.
+  private static let longestLabel = 32
+  /// The assumptions whose decisions get a section each; the overview has all.
+  private static let detailedDecisions = 12
+
+  /// The report of a comparison whose files stand in a folder.
+  ///
+  /// - Parameters:
+  ///   - choices: the configurations as the page begins with them.
+  ///   - metrics: the metrics whose differences are drawn; all are in compare.csv.
+  package init(
+    _ results: ComparisonResults, choices: RankedChoices, name: String, scenario: JSONValue?, folder: ResultFolder,
+    metrics: [Metric]
+  ) {
+    self.results = results
+    self.choices = choices
+    self.folder = folder
+    self.metrics = metrics
+    self.name = name
+    settings = VariedSettings(results.configurations.map(\.name))
+    timeline = ScenarioTimeline(scenario: scenario)
+  }
+
+  /// Writes report.html, and each chart as `charts/NAME.svg`.
+  package func write(to directory: OutputDirectory) throws {
+    let (page, charts) = try page()
+    try ReportFiles.write(page, charts, to: directory)
+  }
+
+  /// The page, and its charts by file name.
+  func page() throws -> (page: ReportPage, charts: [ReportFiles.NamedChart]) {
+    var charts: [ReportFiles.NamedChart] = []
+    func figure(_ chart: any Chart, _ name: String, data: String, remark: String = "") -> ReportPage.Item {
+      charts.append(.init(name: name, chart: chart))
+      return .figure(chart, remark: remark, dataFile: data, chartFile: "charts/\(name).svg")
+    }
+    let recommendations = choices.recommendations
+    var title = "\(name): \(choices.title)"
+    var subtitle = ""
+    // A warning without a configuration concerns all of them.
+    let general = folder.warnings.filter { $0.configuration == nil }.pageItems
+    var sections: [ReportPage.Section]
+    if choices.decisions.count > 1, !recommendations.isEmpty {
+      title = "\(name): the decision under each assumption"
+      sections = [.init("", [.markedTable(DecisionSections.overview(recommendations))] + general)]
+      for (number, advice) in recommendations.prefix(Self.detailedDecisions).enumerated() {
+        guard let decision = DecisionSections(advice) else { continue }
+        let details = decision.sections { figure($0, "stress-\(number + 1)", data: AdviceFiles.stress) }
+        let items = [.paragraph(decision.headline + ".")] + decision.summary + details.flatMap(\.items)
+        sections.append(.init("With \(advice.assumptionWords)", items, isFolded: true))
+      }
+    } else if let decision = recommendations.first.flatMap(DecisionSections.init) {
+      title = decision.headline
+      subtitle = "\(name): \(results.configurations.count) configurations compared. " + (results.basisNote ?? "")
+      sections = [.init("", decision.summary + general)]
+      sections += decision.sections { figure($0, "stress", data: AdviceFiles.stress) }
+    } else {
+      sections = [.init("", [.sentences(choices.opening)] + general)]
+    }
+    let repeats =
+      choices.decisions.contains(where: \.isRepeated) ? " The figures above also include the repetitions." : ""
+    var answer: [ReportPage.Item] = [
+      .remark(choices.method.capitalisedFirst + "." + repeats), .markedTable(choices.table(.page)),
+    ]
+    if let legend = choices.legend("Bold") { answer.append(.remark(legend + ".")) }
+    let sentences = ReportPage.Item.sentences(choices.sentences(.page))
+    if let front = choices.frontChart {
+      let picture = figure(
+        front, "money-against-quality", data: "compare.csv",
+        remark: "Numbers refer to the table. Filled points are Pareto-optimal.")
+      answer.append(.sideBySide([sentences], [picture]))
+    } else {
+      answer.append(sentences)
+    }
+    answer += folder.warnings.filter { $0.configuration != nil }.pageItems
+    answer += results.notes.map { .remark($0) }
+    sections.append(.init(choices.title, answer))
+    if let peaks { sections.append(.init("Peaks with and without the scenario's failures", [.markedTable(peaks)])) }
+    let bySize = DiskSizeCharts(results).charts.map { figure($0.chart, $0.name, data: "compare.csv") }
+    if !bySize.isEmpty { sections.append(.init("By disk size", bySize)) }
+
+    let tradeOffs = HotTitleCharts(results, choices: choices).charts.map {
+      figure($0.chart, $0.name, data: "compare.csv")
+    }
+    if !tradeOffs.isEmpty {
+      sections.append(
+        .init(
+          "Cost against viewers and the origin",
+          [.remark("Lower left is better. Numbers refer to the table.")] + tradeOffs))
+    }
+    let forests = forests.map { figure($0.chart, $0.name, data: "compare.csv") }
+    if !forests.isEmpty {
+      let introduction =
+        "Squares are mean paired differences from \(settings.label(results.baseline)). Whiskers are Holm-corrected "
+        + "confidence intervals, blue where they exclude zero. An arrow marks an interval that extends beyond the "
+        + "axis."
+      sections.append(.init("Differences from the baseline", [.paragraph(introduction)] + forests, isFolded: true))
+    }
+    let overTime = try overTime { figure($0, $1, data: "timeseries.csv", remark: $2) }
+    if !overTime.isEmpty {
+      var introduction = "Lines are medians over replications; bands span minimum to maximum."
+      if results.configurations.count > Self.lineLimit {
+        introduction += " The first \(Self.lineLimit) configurations of the table are shown."
+      }
+      sections.append(.init("Over time", [.paragraph(introduction)] + overTime, isFolded: true))
+    }
+    sections.append(
+      .init(
+        "All metrics and files",
+        [
+          .links(
+            [
+              (RankedChoices.fileName, "the ranking"),
+              (AdviceFiles.recommendation, "the winner, its saving and its investment"),
+              (AdviceFiles.breakEven, "the prices at which the winner changes"),
+              (AdviceFiles.stress, "the winner under other assumptions"),
+              (ExtraRuns.fileName, "summary metrics of the extra runs for the recommendation"),
+              ("compare.csv", "every metric of every configuration against the baseline"),
+              ("summary.csv", "summary metrics of every run"), ("timeseries.csv", "metrics of every time window"),
+              ("cdn.csv", "cache statistics of every run, by tier and site"), ("sessions.csv", "sessions of every run"),
+            ].filter { folder.contains($0.0) }.map { (file: $0.0, meaning: $0.1) }), .table(results.table()),
+        ], isFolded: true))
+    return (ReportPage(title: title, subtitle: subtitle, sections: sections), charts)
+  }
+
+  /// `nil` where nothing fails.
+  private var peaks: MarkedTable? {
+    guard results.contains(Metrics.normalPeaks.origin) else { return nil }
+    let metrics = [
+      (Metrics.origin.peakTraffic, "origin peak"), (Metrics.normalPeaks.origin, "origin peak without failures"),
+      (Metrics.edgeLinks.peakUse, "busiest edge link"),
+      (Metrics.normalPeaks.edgeUse, "busiest edge link without failures"),
+    ]
+    let columns = metrics.map { ($1, $0, results.values(of: $0).map { Estimate(known: $0).mean }) }
+      .filter { $2.allSatisfy(\.isFinite) }.map { (heading: $0, scale: MetricColumn($1, $2), means: $2) }
+    let extent = choices.extent.map { ", \($0)" } ?? ""
+    var table = MarkedTable(
+      [.init(""), .init("configuration", .text)] + columns.map { .init("\($0.heading) [\($0.scale.unit)]" + extent) })
+    for index in choices.order {
+      table.append(
+        ["\(choices.number(index))", .init(settings.brief(index))]
+          + columns.map { .init($0.scale.text($0.means[index])) })
+    }
+    return table
+  }
+
+  // MARK: - Charts
+
+  private func overTime(
+    _ figure: (_ chart: any Chart, _ name: String, _ remark: String) -> ReportPage.Item
+  ) throws -> [ReportPage.Item] {
+    let drawn = choices.order.prefix(Self.lineLimit)
+    var plotter = ReportPlotter(
+      folder: folder,
+      groups: drawn.map { .init(name: settings.brief($0), runs: folder.runs(of: results.configurations[$0].name)) },
+      timeAxis: timeline.axis, spans: timeline.spans)
+    return try Metrics.all.filter { $0.shown.contains(.comparedOverTime) }.compactMap { metric in
+      let layout = FigureLayout(
+        file: metric.fileName, metric.phrase.capitalisedFirst, axis: MetricText(metric.name, unit: metric.unit).name,
+        metrics: [ChartedMetric(component: metric.component, metric: metric.name, label: nil)])
+      guard case .chart(let chart, let remark)? = try plotter.drawing(layout) else { return nil }
+      return figure(chart, layout.file, remark)
+    }
+  }
+
+  private var forests: [(name: String, chart: ForestChart)] {
+    func row(_ row: ComparisonResults.Row, name: String) -> ForestChart.Row? {
+      guard let comparison = row.comparison, let relative = comparison.relativeDifference, row.baseline != 0 else {
+        return nil
+      }
+      // What is only the rounding of sums is no difference.
+      if row.isRounding { return .init(name, 0, interval: 0...0) }
+      let half = results.hasUnlikeSites ? nil : row.correctedHalfWidth.map { $0 / abs(row.baseline) }
+      return .init(
+        name, relative * 100, interval: half.map { ((relative - $0) * 100)...((relative + $0) * 100) })
+    }
+    func chart(_ title: String, _ rows: [ForestChart.Row]) -> ForestChart {
+      ForestChart(title, axis: ChartAxis("relative difference", unit: "%", range: Self.range(rows)), rows: rows)
+    }
+    func label(_ configuration: Int) -> String {
+      let text = settings.label(configuration)
+      return text.count <= Self.longestLabel ? text : "row \(choices.number(configuration))"
+    }
+    let baseline = label(results.baseline)
+    let alternatives = choices.order.filter { $0 != results.baseline }
+    func rows(_ configuration: Int, _ metrics: [Metric]) -> [ComparisonResults.Row] {
+      results.rows(metrics: metrics).filter { $0.configuration == results.configurations[configuration].name }
+    }
+    if alternatives.count <= Self.forestsByConfiguration {
+      return alternatives.enumerated().compactMap { index, configuration in
+        let rows = rows(configuration, metrics).compactMap { row($0, name: MetricText($0.metric, unit: $0.unit).name) }
+        return rows.isEmpty
+          ? nil : ("difference-\(index + 1)", chart("\(label(configuration)) against \(baseline)", rows))
+      }
+    }
+    return metrics.compactMap { metric in
+      let rows = alternatives.flatMap { configuration in
+        rows(configuration, [metric]).compactMap { row($0, name: settings.brief(configuration)) }
+      }
+      guard !rows.isEmpty else { return nil }
+      let text = MetricText(metric.name, unit: metric.unit).name
+      return ("difference-\(metric.fileName)", chart("\(text.capitalisedFirst) against \(baseline)", rows))
+    }
+  }
+
+  /// A range that one vague row cannot stretch until the others are points: at most four times the median reach.
+  private static func range(_ rows: [ForestChart.Row]) -> ClosedRange<Double>? {
+    func reach(_ row: ForestChart.Row) -> Double {
+      max(abs(row.value), abs(row.interval?.lowerBound ?? row.value), abs(row.interval?.upperBound ?? row.value))
+    }
+    let reaches = rows.map { reach($0) }.filter { $0.isFinite && $0 > 0 }.sorted()
+    // Where nothing differs at all, zero stands in the middle.
+    guard let largest = reaches.last else { return -1...1 }
+    guard largest > 4 * reaches[reaches.count / 2] else { return nil }
+    let limit = 4 * reaches[reaches.count / 2]
+    let step = ForestChart.step(for: limit / 3)
+    return -3 * step...3 * step
+  }
+}
+
+extension Metric {
+  /// Component and name as a part of file names: `player-rebuffer-ratio`.
+  fileprivate var fileName: String { "\(component)-\(name)".replacing("_", with: "-") }
+}

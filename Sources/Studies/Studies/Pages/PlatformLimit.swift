@@ -1,0 +1,183 @@
+// What held a run back: resources that were full, queues that grew, requests that failed, and the viewers lost to them.
+
+import Findings
+import Reporting
+
+/// Finds what limits the platform in the figures of a run.
+struct PlatformLimit {
+  private let figures: MetricSummary
+
+  /// From this share on, failures and losses are worth telling.
+  private static let notable = 0.001
+  /// Stations whose answers take longer than this on average hold viewers up.
+  private static let slowSeconds = 1.0
+  /// Resources of one kind that are named; more are counted.
+  private static let mostNamed = 3
+
+  /// The limits that some figures tell of.
+  init(_ figures: MetricSummary) { self.figures = figures }
+
+  /// What limits the platform.
+  ///
+  /// Where nothing does, what was nearest to its limit; `nil` where nothing is measured.
+  var sentence: String? {
+    let found = findings
+    if !found.isEmpty { return "Bottleneck: \(found.joined(separator: "; "))." }
+    return nearest.map {
+      "No bottleneck: the busiest resource was \($0.name), at \(percent($0.use)) peak utilisation."
+    }
+  }
+
+  /// The same for a line that is headed as such.
+  var summary: String? {
+    let found = findings
+    if !found.isEmpty { return found.joined(separator: "; ") }
+    return nearest.map { "none; the busiest resource was \($0.name), at \(percent($0.use)) peak utilisation" }
+  }
+
+  /// The resources at their limit, and then the viewers who left; without a resource, abandonment is no bottleneck.
+  private var findings: [String] {
+    let resources =
+      full + Self.exceededRatings(figures) + [queue, failures, starts, commands, deadlines].compactMap(\.self)
+    let concernsViewers = resources.count > (deadlines == nil ? 0 : 1)
+    return resources + (concernsViewers ? [lostAtStart, lostInStall].compactMap(\.self) : [])
+  }
+
+  /// Servers and disks that are loaded beyond their rated limits.
+  static func exceededRatings(_ figures: MetricSummary) -> [String] {
+    [(Metrics.hardware.serverUse, "server throughput"), (Metrics.hardware.writeUse, "drive writes")].compactMap {
+      metric, words in
+      guard let use = figures.mean(metric), use > 1 else { return nil }
+      let percent = DisplayNumber.significant(100 * use, digits: 3)
+      return figures.placed("\(words) at \(percent) % of the limit ({where})", metric)
+    }
+  }
+
+  // MARK: - Resources
+
+  /// Links and stations that were full for some time, each by its name: the mean over sites would hide one of them.
+  private var full: [String] {
+    Metrics.all.compactMap { metric in
+      for case .full(let words) in metric.shown {
+        var parts = figures.parts(metric)
+        // Of its kind there is only one.
+        if parts.isEmpty, let whole = figures.mean(metric) { parts = [("the \(metric.component)", whole)] }
+        parts.removeAll { $0.value <= 0 }
+        guard let longest = parts.first else { return nil }
+        var names = parts.prefix(Self.mostNamed).map(\.entity)
+        if parts.count > names.count { names.append("\(parts.count - names.count) more") }
+        let isOne = names.count == 1
+        let list = isOne ? names[0] : "\(names.dropLast().joined(separator: ", ")) and \(names[names.count - 1])"
+        return words.replacing("{where}", with: list).replacing("{s}", with: isOne ? "" : "s")
+          + (isOne ? " was full for " : " were full for up to ") + MetricSummary.duration(longest.value)
+      }
+      return nil
+    }
+  }
+
+  /// The resource that was nearest to full in its busiest window.
+  private var nearest: (name: String, use: Double)? {
+    var nearest: (name: String, use: Double)?
+    for metric in Metrics.all {
+      for case .use(let words) in metric.shown {
+        guard let use = figures.parts(metric).first?.value ?? figures.mean(metric), use > nearest?.use ?? -1 else {
+          continue
+        }
+        nearest = (figures.placed(words, metric), use)
+      }
+    }
+    return nearest
+  }
+
+  // MARK: - What goes wrong
+
+  /// The station that kept its callers waiting longest.
+  private var queue: String? {
+    worst(\.latency, from: Self.slowSeconds).map { station, seconds in
+      let waiting = figures.mean(station.waitingMean).map { ", with \(number($0)) queued on average" } ?? ""
+      return "\(station.latency.component) took \(number(seconds)) s to respond\(waiting)"
+    }
+  }
+
+  private var failures: String? {
+    worst(\.failedShare, from: Self.notable).map { station, share in
+      "\(percent(share)) of the requests to \(station.failedShare.component) failed"
+    }
+  }
+
+  /// The station with the greatest value of a metric, if that is worth telling.
+  private func worst(
+    _ metric: KeyPath<MetricList<StationMetrics>, Metric>, from least: Double
+  ) -> (MetricList<StationMetrics>, Double)? {
+    var worst: (MetricList<StationMetrics>, Double)?
+    for station in [Metrics.gatewayCalls, Metrics.relationalCalls, Metrics.historyCalls, Metrics.searchCalls] {
+      guard let value = figures.mean(station[keyPath: metric]), value >= least, value > worst?.1 ?? 0 else { continue }
+      worst = (station, value)
+    }
+    return worst
+  }
+
+  private var starts: String? {
+    guard let failed = figures.mean(Metrics.gateway.startsFailed),
+      let served = figures.mean(Metrics.gateway.startsServed)
+    else { return nil }
+    return notable(failed / (failed + served)).map { "\($0) of session start attempts failed at the gateway" }
+  }
+
+  private var commands: String? {
+    guard let failed = figures.mean(Metrics.cluster.failedCommands), let all = figures.mean(Metrics.cluster.commands)
+    else { return nil }
+    return notable(failed / all).map { "\($0) of session cluster commands failed" }
+  }
+
+  private var deadlines: String? {
+    guard let missed = figures.mean(Metrics.publication.missed),
+      let decided = figures.mean(Metrics.publication.decided),
+      decided > 0
+    else { return nil }
+    // A source that inspection rejects misses its deadline however many workers there are.
+    let rejected = Metrics.metric("ingest", "failed_rejected").flatMap { figures.mean($0) } ?? 0
+    return notable((missed - rejected) / decided).map { share in
+      let backlog = figures.mean(Metrics.ingest.backlogPeak).map {
+        ", with a backlog of up to \(number($0)) core-hours"
+      }
+      return "the encoding workers published \(share) of the titles after their deadline\(backlog ?? "")"
+    }
+  }
+
+  /// The part of a start-up during which most viewers gave up.
+  private var lostAtStart: String? {
+    guard let worst = figures.parts(Metrics.startupParts.lostShare).first, let share = notable(worst.value) else {
+      return nil
+    }
+    let part = Self.parts[worst.entity] ?? worst.entity.replacing("_", with: " ")
+    return "\(share) of sessions were abandoned while waiting for \(part)"
+  }
+
+  private static let parts = [
+    "gateway": "the gateway", "account": "the account lookup", "resume": "the resume position",
+    "manifest": "the manifest",
+    "first_segments": "the first segments",
+    "dns": "DNS", "connection": "the connection", "license": "the DRM licence", "device": "the device",
+  ]
+
+  private var lostInStall: String? {
+    guard let lost = figures.mean(Metrics.viewers.leftInStall), let new = figures.mean(Metrics.arrivals.sessions) else {
+      return nil
+    }
+    let all = new + (figures.mean(Metrics.viewers.earlierSessions) ?? 0)
+    let jumped = figures.mean(Metrics.viewers.leftAfterJump) ?? 0
+    return notable((lost + jumped) / all).map {
+      "\($0) of sessions\(all > new ? ", those already playing included," : "") were abandoned while rebuffering"
+        + (jumped > 0 ? " or after a seek" : "")
+    }
+  }
+
+  // MARK: - Words
+
+  private func notable(_ share: Double) -> String? { share >= Self.notable ? percent(share) : nil }
+
+  private func percent(_ share: Double) -> String { "\(number(share * 100)) %" }
+
+  private func number(_ value: Double) -> String { DisplayNumber.significant(value, digits: 3) }
+}

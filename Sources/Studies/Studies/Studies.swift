@@ -1,0 +1,1 @@
+// Studies: many runs, one answer. Replications, paired comparisons under common random numbers, sweeps and advice.

@@ -1,0 +1,35 @@
+import Reporting
+import TextFormats
+
+/// The option that chooses how a table is printed, and the printing.
+enum OutputFormat {
+  /// `--format`, for the table of a verb.
+  static let option = option("format", short: "f")
+
+  /// The option under another name, for verbs whose `--format` means their input.
+  static func option(_ name: String, short: Character? = nil) -> Option {
+    .choice(
+      name, TableFormat.allCases.map(\.rawValue), short: short,
+      "Table format; by default aligned on a terminal and CSV in a pipe.")
+  }
+
+  /// What the command line asks for.
+  private static func chosen(_ invocation: Invocation, _ option: String) -> TableFormat {
+    invocation.text(option).flatMap(TableFormat.init(rawValue:)) ?? .forStandardOutput
+  }
+
+  /// Prints a table the way the command line asks for.
+  static func show(_ table: Table, _ invocation: Invocation, option: String = "format") throws {
+    try write(table.columns, invocation, option: option) { writer throws(FileError) in try writer.rows(of: table) }
+  }
+
+  /// Prints the rows of a table as they come.
+  static func write(
+    _ columns: [Table.Column], _ invocation: Invocation, option: String = "format",
+    rows: (inout TableWriter) throws(FileError) -> Void
+  ) throws(FileError) {
+    var writer = TableWriter(columns, as: chosen(invocation, option), to: StandardOutput())
+    try rows(&writer)
+    try writer.end()
+  }
+}

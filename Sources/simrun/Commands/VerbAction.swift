@@ -1,0 +1,37 @@
+// Between the table of the command line and the libraries: what every verb of the tool shares.
+
+import Glibc
+import TextFormats
+
+/// A verb with what it does.
+struct VerbAction: Sendable {
+  /// Path of the verb, for example `["media", "inspect"]`.
+  let path: [String]
+  /// Does it; returns the exit status where that is not decided by an error.
+  let run: @Sendable (Invocation) throws -> ExitStatus
+
+  /// The action of the verb at a path.
+  init(path: [String], run: @escaping @Sendable (Invocation) throws -> ExitStatus) {
+    self.path = path
+    self.run = run
+  }
+}
+
+/// Says something to the user beside the data, on the standard error.
+func complain(_ text: String) {
+  // What was printed before comes before it, also where both go to one file.
+  fflush(nil)
+  let line = Array((text.safeForTerminal + "\n").utf8)
+  _ = write(STDERR_FILENO, line, line.count)
+}
+
+/// Prints a line like Swift's `print`, which it hides in every command, with control characters made visible.
+func print(_ text: String, terminator: String = "\n") {
+  Swift.print(text.safeForTerminal, terminator: terminator)
+}
+
+/// Runs `body` and shows each warning once, however often it is raised.
+func showingInputWarnings<Result>(_ body: () throws -> Result) rethrows -> Result {
+  WarningLog.open { complain("simrun: warning: \($0.text)") }
+  return try InputWarnings.handling(with: { WarningLog.post(RunWarning("input", $0.description)) }, body)
+}

@@ -1,0 +1,196 @@
+import QuantEval
+import Reporting
+import TextFormats
+
+/// `simrun quant eval MODEL`: what each configuration costs on the task, and which layers are to blame.
+enum QuantEvalVerb {
+  static let verb = Verb(
+    "eval", "Score quantized configurations of a model against the float model.",
+    discussion: """
+      Prints one row per configuration, the float model first. Weights and inputs of convolutions and dense layers \
+      are quantized; the rest stays in float. --export-qdq writes the best configuration as a file that runs in \
+      integers: sums, pooled and joined tensors and the output are quantized too, as runtimes require. Its row comes \
+      last ("exported"), with its size and, where python3 has onnxruntime, milliseconds per row. Divergence rules \
+      (kl-...) leave tensors with few distinct values on min-max and say so; kl-...:unguarded applies them as the \
+      tools do. easyquant:guarded keeps min-max where EasyQuant's search does not help on held-back calibration rows. \
+      For a file that is already quantized, use quant compare.
+
+      With --task abr or popularity and --scenario the network is evaluated in the simulator, against the float model \
+      on the same sessions, with 95 % intervals of the paired differences; --sparsity prunes it too.
+
+      With --out the folder gets eval.csv, layers.csv, sensitivity.csv, mixed.csv, calibration_size.csv, fixes.csv \
+      (remedies tried on the worst configuration) and report.html.
+      """,
+    operands: [QuantData.model],
+    options: QuantData.options + QuantData.calibration + QuantEffect.options + [
+      .value(
+        "bits", "B,...", standard: "8",
+        "Precisions: 8 for weights and inputs, 4:8 for each, 8/4/6 layer by layer (the column bits of mixed.csv)."),
+      QuantData.outputKindOption,
+      .value("keep-float", "LAYER,...", "Layers that are not quantized."),
+      .value("weights", "G,...", standard: "per-tensor,per-channel", "Scales of weights: per-tensor, per-channel."),
+      .value(
+        "activations", "M,...", standard: "minmax",
+        "Ranges of inputs: \(ActivationMethod.names.joined(separator: ", "))."),
+      .value("alpha", "A", standard: "0.5", "EasyQuant: lower end of the searched scales."),
+      .value("beta", "B", standard: "2", "EasyQuant: upper end of the searched scales."),
+      .value("steps", "N", standard: "100", "EasyQuant: points of the grid."),
+      .value("rounds", "N", standard: "1", "EasyQuant: how often a layer alternates between weight and input."),
+      .flag("bias-correction", "Move the mean error of each channel into the bias."),
+      .flag("equalize", "Equalise the channels of neighbouring layers first."),
+      .value("out", "DIR", short: "o", completion: .folder, "Also write tables by layer and a page."),
+      .value("deep-rows", "N", "Input rows used for the per-layer tables; by default as many as take about a minute."),
+      .value(
+        "export-qdq", "OUT", completion: .file,
+        "Write the best configuration as ONNX with QuantizeLinear pairs, to run in integers."),
+      .flag(
+        "layers-only", "Export only what the table scores: weights and inputs of layers, all else in float."),
+      .value("outputs", "DIR", completion: .folder, "Write the outputs of each configuration as .npy."),
+      .flag("int4", "Store exported weights of at most 4 bits as int4, two in a byte (opset 21)."),
+      OutputFormat.option, .flag("quiet", short: "q", "No progress, and no warnings about layers."),
+    ],
+    examples: [
+      Example(
+        "simrun quant eval cnn.onnx --data digits.csv --features p0:p63 --label label --scale 1/16 --rows test "
+          + "--calibration-rows calib --bits 8,4 --activations minmax,kl-ncnn", "A grid over a CSV.")
+    ])
+
+  @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
+    let configurations = try configurations(invocation)
+    try refuseIgnored(invocation)
+    try checkDynamic(configurations, invocation)
+    QuantData.endAtOnce()
+    if let task = invocation.text("task") {
+      return try QuantEffect.run(invocation, task: task, configurations)
+    }
+    let network = try QuantData.network(invocation, isWritten: invocation.isGiven("export-qdq"))
+    let rows = try QuantData.rows(invocation, for: network)
+    var study = try EvaluationStudy(
+      network, rows: rows,
+      calibrationRows: QuantData.calibrationRows(invocation, for: network, standard: rows),
+      equalizes: invocation.flag("equalize"), methods: configurations.map(\.method))
+    study.correctsBias = invocation.flag("bias-correction")
+    study.floatLayers = try floatLayers(invocation, study.network)
+    try checkLayerBits(configurations, study.network, invocation)
+    study.easyQuant = EasyQuant(
+      alpha: try invocation.number("alpha", in: 0.001...1) ?? 0.5,
+      beta: try invocation.number("beta", in: 1...100) ?? 2,
+      steps: Int(try invocation.integer("steps", in: 1...10_000) ?? 100),
+      rounds: Int(try invocation.integer("rounds", in: 1...100) ?? 1))
+    if !invocation.flag("quiet") { study.easyQuant.observer = EasyQuantProgress().report }
+    study.outputKind = try QuantData.outputKind(invocation, network, hasLabels: !rows.labels.isEmpty)
+    let warnings = study.warnings(configurations)
+    let outcomes = configurations.map { study.outcome($0) }
+    let export = try QuantExport(study, outcomes, invocation)
+    try OutputFormat.show(QuantTables.grid(study, outcomes, export: export), invocation)
+    if !invocation.flag("quiet") {
+      for warning in warnings + (export?.warnings ?? []) { complain("warning: \(warning)") }
+    }
+    if let folder = invocation.text("outputs") { try writeOutputs(study, outcomes, OutputDirectory(folder)) }
+    if let folder = invocation.text("out") {
+      let model = invocation.required("MODEL").split(separator: "/").last.map(String.init) ?? study.original.name
+      let deepRows = try invocation.integer("deep-rows", in: 2...Int64(Int32.max)).map { Int($0) }
+      let stored = QuantData.quantizedWarning(network, path: model).map { [$0] } ?? []
+      try QuantPage.write(
+        study, outcomes, model: model, warnings: stored + warnings, deepRows: deepRows, to: OutputDirectory(folder))
+    }
+    return .success
+  }
+
+  private static func refuseIgnored(_ invocation: Invocation) throws {
+    let hasTask = invocation.isGiven("task")
+    try QuantData.refuse(invocation, ["scenario", "sparsity", "sessions"], unless: hasTask, "without --task")
+    try QuantData.refuse(
+      invocation,
+      [
+        "data", "labels", "out", "export-qdq", "outputs", "keep-float", "calibration", "calibration-rows",
+        "bias-correction", "equalize", "output-kind",
+      ], unless: !hasTask, "with --task")
+    try QuantData.refuse(
+      invocation, ["alpha", "beta", "steps", "rounds"],
+      unless: invocation.list("activations").contains { ActivationMethod(name: $0) == .easyQuant },
+      "without --activations easyquant")
+    try QuantData.refuse(
+      invocation, ["int4", "layers-only"], unless: invocation.isGiven("export-qdq"), "without --export-qdq")
+    try QuantData.refuse(invocation, ["deep-rows"], unless: invocation.isGiven("out"), "without --out")
+  }
+
+  /// Ranges that are found as rows come need runtimes that find them.
+  private static func checkDynamic(_ configurations: [EvaluationConfiguration], _ invocation: Invocation) throws {
+    let dynamic = configurations.filter { $0.method == .dynamic }
+    if invocation.isGiven("task"), !dynamic.isEmpty {
+      throw invocation.error("activations", "'dynamic' cannot be tried inside the simulator")
+    }
+    if invocation.isGiven("export-qdq"), let odd = dynamic.first(where: { ![8, 32].contains($0.inputBits) }) {
+      throw invocation.error(
+        "activations", "runtimes find ranges for inputs of 8 bits only, not of \(odd.inputBits)",
+        suggestion: "--bits \(odd.weightBits):8")
+    }
+  }
+
+  private static func floatLayers(_ invocation: Invocation, _ network: Network) throws -> Set<String> {
+    let layers = network.quantizableNodes.map { network.nodes[$0].name }
+    for name in invocation.list("keep-float") where !layers.contains(name) {
+      throw invocation.error(
+        "keep-float", "there is no layer '\(name)'", suggestion: NameSuggestion.phrase(for: name, in: layers))
+    }
+    return Set(invocation.list("keep-float"))
+  }
+
+  private static func checkLayerBits(
+    _ configurations: [EvaluationConfiguration], _ network: Network, _ invocation: Invocation
+  ) throws {
+    let count = network.quantizableNodes.count
+    for configuration in configurations where ![0, count].contains(configuration.layerBits.count) {
+      throw invocation.error(
+        "bits", "there are bits for \(configuration.layerBits.count) layers, the model has \(count)")
+    }
+  }
+
+  /// The float outputs and those of each configuration, row by row.
+  private static func writeOutputs(
+    _ study: EvaluationStudy, _ outcomes: [EvaluationStudy.Outcome], _ folder: OutputDirectory
+  ) throws {
+    let name = study.network.outputName
+    try QuantRunVerb.write([(name, study.logits)], to: folder, prefix: "float.")
+    for outcome in outcomes {
+      let found = SimulatedNetwork(outcome.network, plan: outcome.plan).outputs(study.rows.inputs)
+      let configuration = outcome.configuration
+      let label = "\(configuration.precision).\(configuration.granularity.rawValue).\(configuration.methodName)."
+      try QuantRunVerb.write([(name, found)], to: folder, prefix: label)
+    }
+  }
+
+  private static func configurations(_ invocation: Invocation) throws -> [EvaluationConfiguration] {
+    var configurations: [EvaluationConfiguration] = []
+    for text in invocation.list("bits") {
+      let layers = text.split(separator: "/").compactMap { Int($0) }
+      let isMixed = text.contains("/")
+      let bits = isMixed ? [layers.max() ?? 0] : text.split(separator: ":").compactMap { Int($0) }
+      guard (1...2).contains(bits.count), (bits + layers).allSatisfy({ (2...8).contains($0) || $0 == 32 }) else {
+        throw invocation.error(
+          "bits", "'\(text)' is not a precision", suggestion: "2 to 8, or 32 for float; 4:8 for both")
+      }
+      for name in invocation.list("weights") {
+        guard let granularity = Granularity(rawValue: name) else {
+          throw invocation.error(
+            "weights", "'\(name)' is unknown",
+            suggestion: NameSuggestion.phrase(for: name, in: Granularity.allCases.map(\.rawValue)))
+        }
+        for name in invocation.list("activations") {
+          guard let method = ActivationMethod(name: name) else {
+            throw invocation.error(
+              "activations", "'\(name)' is unknown",
+              suggestion: NameSuggestion.phrase(for: name, in: ActivationMethod.names))
+          }
+          configurations.append(
+            EvaluationConfiguration(
+              weightBits: bits[0], inputBits: bits[bits.count - 1], granularity: granularity, method: method,
+              methodName: name, layerBits: isMixed ? layers : []))
+        }
+      }
+    }
+    guard !configurations.isEmpty else { throw invocation.error("bits", "no configuration is asked for") }
+    return configurations
+  }
+}

@@ -1,0 +1,90 @@
+import Glibc
+import QuantEval
+import Reporting
+import TextFormats
+
+/// The file that `quant eval --export-qdq` writes: the best configuration as a runtime runs it.
+struct QuantExport {
+  /// What was written.
+  let configuration: EvaluationConfiguration
+  /// How the written network does; `nil` where it is the best row itself.
+  let score: ModelScore?
+  /// Size of the file.
+  let bytes: Int
+  /// Time a row takes in onnxruntime on one thread; `nil` where it is not installed.
+  let milliseconds: Double?
+  /// The same of the float network.
+  let floatMilliseconds: Double?
+
+  /// What may go wrong where the file runs.
+  var warnings: [String] {
+    guard configuration.weightBits == 8 else { return [] }
+    return [
+      "on x86 processors without VNNI onnxruntime's sums overflow with weights of 8 bits, and a transformer may fail "
+        + "altogether; --bits 7:8 writes a file that runs everywhere"
+    ]
+  }
+
+  /// Writes the file; `nil` if none is asked for.
+  init?(_ study: EvaluationStudy, _ outcomes: [EvaluationStudy.Outcome], _ invocation: Invocation) throws {
+    guard let path = invocation.text("export-qdq"), let best = QuantTables.best(outcomes) else { return nil }
+    let packsInt4 = invocation.flag("int4")
+    let deployed = invocation.flag("layers-only") ? nil : try study.deployed(best)
+    let file =
+      deployed.map { OnnxWriter.bytes($0.network, packsInt4: packsInt4) }
+      ?? OnnxWriter.bytes(best.network, plan: best.plan, packsInt4: packsInt4)
+    try QuantData.write(study.network, file, to: path)
+    configuration = best.configuration
+    score = deployed?.score
+    bytes = file.count
+    milliseconds = RuntimeClock.milliseconds(path, study.network)
+    guard milliseconds != nil else {
+      floatMilliseconds = nil
+      return
+    }
+    let float = path + ".float"
+    try QuantData.write(OnnxWriter.bytes(study.network), to: float)
+    floatMilliseconds = RuntimeClock.milliseconds(float, study.network)
+    unlink(float)
+  }
+}
+
+/// How long onnxruntime takes for a model, if python3 has it.
+enum RuntimeClock {
+  /// Asks for the least of some runs of one row on one thread.
+  private static let program = """
+    import sys, time
+    import numpy as np, onnxruntime as ort
+    options = ort.SessionOptions()
+    options.intra_op_num_threads = 1
+    options.log_severity_level = 3
+    session = ort.InferenceSession(sys.argv[1], options)
+    kinds = {'tensor(float)': np.float32, 'tensor(int32)': np.int32, 'tensor(int64)': np.int64}
+    shapes = [[int(e) for e in shape.split('x') if e] for shape in sys.argv[2:]]
+    feed = {i.name: np.ones(shape, kinds[i.type]) for i, shape in zip(session.get_inputs(), shapes)}
+    times, end = [], time.perf_counter() + 2
+    while len(times) < 3 or len(times) < 100 and time.perf_counter() < end:
+        start = time.process_time(); session.run(None, feed); times.append(time.process_time() - start)
+    print(min(times) * 1e3)
+    """
+
+  /// CPU milliseconds a row of the extents that a network was read for.
+  static func milliseconds(_ path: String, _ network: Network) -> Double? {
+    let shapes = network.inputs.map { input in
+      var shape = input.rowShape
+      if let axis = input.batchAxis { shape.insert(network.fixedBatch ?? 1, at: axis) }
+      return quoted(shape.map(String.init).joined(separator: "x"))
+    }
+    func quoted(_ text: String) -> String {
+      "'" + text.split(separator: "'", omittingEmptySubsequences: false).joined(separator: "'\\''") + "'"
+    }
+    guard
+      let pipe = popen(
+        "python3 -c \(quoted(program)) \(quoted(path)) \(shapes.joined(separator: " ")) 2>/dev/null", "r")
+    else { return nil }
+    var bytes = [UInt8](repeating: 0, count: 64)
+    let count = fread(&bytes, 1, bytes.count, pipe)
+    guard pclose(pipe) == 0 else { return nil }
+    return Double(String(decoding: bytes[..<count], as: UTF8.self).filter { !$0.isWhitespace })
+  }
+}

@@ -1,0 +1,56 @@
+import QuantEval
+import Reporting
+import TextFormats
+
+/// `simrun quant ...`: quantization and pruning of networks.
+enum QuantVerbs {
+  /// The group of verbs, for the table of the command line.
+  static let verb = Verb(
+    "quant", "Measure the effect of quantizing or pruning a neural network, layer by layer.",
+    verbs: [
+      QuantCompareVerb.verb, QuantEvalVerb.verb, QuantRunVerb.verb, QuantCalibrateVerb.verb, QuantPruneVerb.verb,
+      QuantQatVerb.verb,
+      QuantTrainVerb.verb,
+    ])
+
+  /// What each of them does.
+  static let actions = [
+    VerbAction(path: ["quant", "compare"], run: QuantCompareVerb.run),
+    VerbAction(path: ["quant", "eval"], run: QuantEvalVerb.run),
+    VerbAction(path: ["quant", "run"], run: QuantRunVerb.run),
+    VerbAction(path: ["quant", "calibrate"], run: QuantCalibrateVerb.run),
+    VerbAction(path: ["quant", "prune"], run: QuantPruneVerb.run),
+    VerbAction(path: ["quant", "qat"], run: QuantQatVerb.run),
+    VerbAction(path: ["quant", "train"], run: QuantTrainVerb.run),
+  ]
+
+  /// Lets scenarios name networks: bitrate rules `neural:model=FILE`, placements `learned:model=FILE`.
+  static func installModels() {
+    NeuralBitrateModel.install()
+    NeuralPopularityModel.install()
+  }
+}
+
+/// `simrun quant calibrate MODEL`: ranges and thresholds of every tensor.
+enum QuantCalibrateVerb {
+  static let verb = Verb(
+    "calibrate", "Print ranges, scales, zero points and thresholds of every tensor as JSON.",
+    discussion: """
+      Thresholds are those of the named tools, digit for digit, also where they are harmful: tensors with few distinct \
+      values are listed under warnings.
+      """,
+    operands: [QuantData.model], options: QuantData.options,
+    examples: [
+      Example(
+        "simrun quant calibrate cnn.onnx --data digits.csv --features p0:p63 --scale 1/16 --rows calib",
+        "Calibrate with some rows of a CSV.")
+    ])
+
+  @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
+    let network = try QuantData.network(invocation)
+    if let warning = network.floatLayerWarning { complain("warning: \(warning)") }
+    let rows = try QuantData.rows(invocation, for: network)
+    print(try CalibrationReport.json(network, rows: rows.inputs).text(indented: true))
+    return .success
+  }
+}
