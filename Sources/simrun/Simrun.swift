@@ -6,7 +6,7 @@ import TextFormats
 /// The tool: a table of verbs, and the way from arguments to an exit status.
 enum Simrun {
   /// Version and source revision.
-  static let version = ToolVersion(number: "0.5.0", revision: SourceRevision.ofThisExecutable())
+  static let version = ToolVersion(number: "0.6.0", revision: SourceRevision.ofThisExecutable())
 
   /// The command line.
   static let table = CommandTable(
@@ -86,6 +86,7 @@ enum Simrun {
         guard let action = actions.first(where: { $0.path == invocation.verb }) else {
           preconditionFailure("the verb \(invocation.verb) has no action")
         }
+        ForceOption.apply(invocation)
         let status = try showingInputWarnings { try action.run(invocation) }
         try flushOutput()
         return status

@@ -1,7 +1,8 @@
 import Glibc
-import Reporting
 import TextFormats
 import Testing
+
+@testable import Reporting
 
 @Suite("Files") struct FileTests {
   @Test("a file appears only when it is committed, whole")
@@ -69,7 +70,7 @@ import Testing
     let directory = try OutputDirectory(folder.path)
     for name in ["run.json", "old.csv", "both.csv"] { try directory.write("first", to: name) }
     func replace(_ write: (OutputDirectory) throws -> Void) throws {
-      try directory.replace(["old.csv", "both.csv"], last: "run.json", write)
+      try directory.replace(last: "run.json", write) { _, _ in ["old.csv", "both.csv"] }
     }
     let full = FileError(.write, path: "\(folder.path)/new.csv", reason: "No space left on device")
     #expect(throws: full) {

@@ -10,7 +10,7 @@ struct ResultFolderTests {
     let path = FileManager.default.temporaryDirectory.appendingPathComponent("simrun-\(UUID().uuidString)").path
     defer { try? FileManager.default.removeItem(atPath: path) }
     func write(_ value: Int) throws {
-      try OutputDirectory(path).replace([], last: "run.json") { folder in
+      try OutputDirectory(path).store(.run, last: "run.json") { folder in
         try folder.write(
           "scenario,configuration,replication,component,entity,metric,unit,value\ns,base,0,cdn,all,hits,,\(value)\n",
           to: "summary.csv")

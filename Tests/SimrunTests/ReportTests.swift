@@ -1,5 +1,6 @@
 import Foundation
 import FoundationXML
+import Reporting
 import Testing
 
 @Suite("Report pages of runs")
@@ -66,13 +67,15 @@ struct ReportPageTests {
     #expect(try Tool.call(smoke, "--until", "6min", "--quiet", "--out", "\(scratch.path)/a").status == 0)
     let first = try scratch.files("a")["report.html"]
     // A chart of an earlier page goes with it, a picture that no page shows is somebody else's.
-    for name in ["stale", "own"] {
-      _ = try scratch.write(#"<svg class="chart" role="img"/>"#, to: "a/charts/\(name).svg")
+    let folder = "\(scratch.path)/a"
+    try OutputDirectory(folder).addToResult { stage in
+      try stage.makeFolder("charts")
+      for name in ["charts/stale.svg", "report.html"] { try stage.write("earlier", to: name) }
     }
-    _ = try scratch.write(try #require(first) + #"<a href="charts/stale.svg">"#, to: "a/report.html")
-    #expect(try Tool.call("report", "\(scratch.path)/a").status == 0)
+    _ = try scratch.write(#"<svg class="chart" role="img"/>"#, to: "a/charts/own.svg")
+    #expect(try Tool.call("report", folder).status == 0)
     #expect(try scratch.files("a")["report.html"] == first)
-    let charts = try FileManager.default.contentsOfDirectory(atPath: "\(scratch.path)/a/charts")
+    let charts = try FileManager.default.contentsOfDirectory(atPath: "\(folder)/charts")
     #expect(charts.contains("own.svg") && !charts.contains("stale.svg"))
     #expect(try Tool.call(smoke, "--until", "6min", "--no-html", "--quiet", "--out", "\(scratch.path)/b").status == 0)
     #expect(try scratch.files("b")["report.html"] == nil)

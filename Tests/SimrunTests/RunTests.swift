@@ -118,11 +118,16 @@ struct RunTests {
   func damagedResults() throws {
     let scratch = try Scratch()
     func run() throws -> String {
-      try Tool.call("run", smoke, "--until", "6min", "--out", "\(scratch.path)/a").output
+      try Tool.call("run", smoke, "--until", "6min", "--force", "--out", "\(scratch.path)/a").output
     }
     _ = try run()
     let whole = try scratch.tables("a")
     _ = try scratch.write("scenario,configuration\n\"", to: "a/cdn.csv")
+    #expect(try !run().contains("reused"))
+    #expect(try scratch.tables("a") == whole)
+    // An edit that leaves the table readable.
+    _ = try scratch.write(
+      try #require(whole["summary.csv"]).replacing(",hit_ratio,", with: ",mine,"), to: "a/summary.csv")
     #expect(try !run().contains("reused"))
     #expect(try scratch.tables("a") == whole)
   }

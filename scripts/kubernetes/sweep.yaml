@@ -21,7 +21,7 @@ spec:
       restartPolicy: Never
       containers:
         - name: simrun
-          image: localhost/simrun:0.5.0
+          image: localhost/simrun:0.6.0
           imagePullPolicy: IfNotPresent
           workingDir: /simulations
           args: ["run", "--from", "SWEEP/design.txt", "--index", "$(JOB_COMPLETION_INDEX)"]

@@ -72,37 +72,21 @@ package struct FitStudy: Sendable {
   /// - Returns: what was found, what was assumed and what was left out, line by line.
   /// - Throws: `FileError`; `InputError` for logs that cannot be read or show no viewing.
   package func run(writing path: String, version: ToolVersion, arguments: [String]) throws -> [String] {
-    let slash = path.lastIndex(of: "/")
-    let folder = slash.map { $0 == path.startIndex ? "/" : String(path[..<$0]) } ?? "."
-    let output = try OutputDirectory(folder)
-    let file = slash.map { path[path.index(after: $0)...] } ?? path[...]
-    // Tables have the same names for every scenario; better to hear of it before hours of logs are read than afterwards.
-    for other in output.files(in: ".") where other.hasSuffix(".json") && other != file {
-      let viewers = OpenedFiles.ignoring { try? JSONText(readingFile: output.path(of: other)).root.value["viewers"] }
-      if ["sessions", "like"].contains(where: { viewers?[$0]?.plainText == "sessions.csv" }) {
-        throw InputError(
-          InputPlace(source: path), "the tables in this folder belong to \(other)",
-          suggestion: "use a separate folder, like '-o \(Self.name(of: file))/\(file)'")
-      }
-    }
-    let earlier = OpenedFiles.ignoring { try? JSONText(readingFile: path).root.value }
-    let outdated = earlier?["cdn"]?["edge"]?["content"] == "content.csv" ? ["content.csv"] : []
+    let output = try FittedFolder(forScenario: path)
     let first = try openFirst()
     if let first, first.isViewingData {
       let fitted = try fitExports(first: first.input)
-      try output.replace(outdated, last: String(file)) { folder in
+      let notes = try output.store(scenario: fitted.scenario(named: output.name)) { folder in
         try fitted.writeTables(to: folder) { try report(0.8 + 0.2 * $0) }
-        try folder.write(fitted.scenario(named: Self.name(of: file)).editableText() + "\n", to: String(file))
       }
-      return fitted.findings
+      return fitted.findings + notes
     }
-    let scenario = try fitLogs(first: first?.input, name: Self.name(of: file))
-    try output.replace(outdated, last: String(file)) { folder in
+    let scenario = try fitLogs(first: first?.input, name: output.name)
+    let notes = try output.store(scenario: scenario.json) { folder in
       try scenario.writeTables(to: folder)
       try scenario.measured.write(to: folder, name: scenario.name, version: version, arguments: arguments)
-      try folder.write(scenario.json.editableText() + "\n", to: String(file))
     }
-    return scenario.findings
+    return scenario.findings + notes
   }
 
   private func fitLogs(first opened: TextInput?, name: String) throws -> FittedScenario {
@@ -183,9 +167,5 @@ package struct FitStudy: Sendable {
       sessions: sessions, content: FittedContent(log, catalog, from: start),
       measured: measured, disks: FittedDisks(log, given: disks), foretold: foretold, start: start, timeZone: timeZone,
       hours: run)
-  }
-  /// What a scenario is called that is written to a file.
-  private static func name(of file: Substring) -> String {
-    file.split(separator: ".").first.map { String($0) } ?? "fitted"
   }
 }

@@ -11,7 +11,8 @@ struct Invocation: Sendable {
   /// Path of the verb: `["cluster", "plan", "create"]`.
   let verb: [String]
   private let options: [Option]
-  private let flags: Set<String>
+  /// The names of the flags on the command line.
+  let givenFlags: Set<String>
   private let values: [String: [String]]
   private let operands: [String: [String]]
   private let help: String
@@ -22,7 +23,7 @@ struct Invocation: Sendable {
   ) {
     self.verb = verb
     self.options = options
-    self.flags = flags
+    self.givenFlags = flags
     self.values = values
     self.operands = operands
     self.help = help
@@ -33,13 +34,13 @@ struct Invocation: Sendable {
   /// Whether a flag is given.
   func flag(_ name: String) -> Bool {
     _ = option(name)
-    return flags.contains(name)
+    return givenFlags.contains(name)
   }
 
   /// Whether an option with a value is given on the command line, its default aside.
   func isGiven(_ name: String) -> Bool {
     _ = option(name)
-    return values[name] != nil || flags.contains(name)
+    return values[name] != nil || givenFlags.contains(name)
   }
 
   /// The value of an option, or its default; `nil` if it has neither.

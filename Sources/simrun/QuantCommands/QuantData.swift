@@ -222,9 +222,5 @@ enum QuantData {
   }
 
   /// Writes a model.
-  static func write(_ bytes: [UInt8], to path: String) throws {
-    let file = try AtomicFile(path)
-    try file.write(bytes)
-    try file.commit()
-  }
+  static func write(_ bytes: [UInt8], to path: String) throws { try OutputFile.write(bytes, to: path) }
 }

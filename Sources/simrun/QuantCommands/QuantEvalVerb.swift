@@ -39,6 +39,7 @@ enum QuantEvalVerb {
       .flag("bias-correction", "Move the mean error of each channel into the bias."),
       .flag("equalize", "Equalise the channels of neighbouring layers first."),
       .value("out", "DIR", short: "o", completion: .folder, "Also write tables by layer and a page."),
+      ForceOption.folder,
       .value("deep-rows", "N", "Input rows used for the per-layer tables; by default as many as take about a minute."),
       .value(
         "export-qdq", "OUT", completion: .file,

@@ -42,10 +42,12 @@ struct QuantExport {
       floatMilliseconds = nil
       return
     }
-    let float = path + ".float"
-    try QuantData.write(OnnxWriter.bytes(study.network), to: float)
-    floatMilliseconds = RuntimeClock.milliseconds(float, study.network)
-    unlink(float)
+    // The float model is only timed, so it stays under its temporary name.
+    let float = try AtomicFile(path)
+    defer { float.discard() }
+    try float.write(OnnxWriter.bytes(study.network))
+    try float.flush()
+    floatMilliseconds = RuntimeClock.milliseconds(float.temporaryPath, study.network)
   }
 }
 

@@ -8,6 +8,7 @@ enum QuantPage {
     _ study: EvaluationStudy, _ outcomes: [EvaluationStudy.Outcome], model: String, warnings: [String],
     deepRows: Int?, to folder: OutputDirectory
   ) throws {
+    try folder.checkReplaceable(["eval.csv", "layers.csv", "report.html"], by: .quantEval)
     let whole = study
     let depth = StudyDepth(study, wanted: deepRows)
     let study = whole.limited(to: depth.rows)
@@ -33,11 +34,11 @@ enum QuantPage {
     let worst = outcomes.min(by: { $0.score.logits.signalToNoise_dB < $1.score.logits.signalToNoise_dB })
     let remedies = try worst.map { try FixProposal.tried(study, $0.configuration) } ?? []
     let fixes = QuantTables.fixes(remedies)
-    for (table, name) in [
-      (grid, "eval.csv"), (layers, "layers.csv"), (sensitivity, "sensitivity.csv"), (mixed, "mixed.csv"),
-      (sweep, "calibration_size.csv"),
-    ] { try folder.write(table, to: name) }
-    if !remedies.isEmpty { try folder.write(fixes, to: "fixes.csv") }
+    let tables =
+      [
+        (grid, "eval.csv"), (layers, "layers.csv"), (sensitivity, "sensitivity.csv"), (mixed, "mixed.csv"),
+        (sweep, "calibration_size.csv"),
+      ] + (remedies.isEmpty ? [] : [(fixes, "fixes.csv")])
 
     var sections = [ReportPage.Section("Configurations", [.table(grid)])]
     if !warnings.isEmpty { sections.insert(.init("Warnings", warnings.map { .paragraph($0) }), at: 0) }
@@ -91,7 +92,10 @@ enum QuantPage {
     sections.append(.init("Divergence rules", try divergenceFigures(study)))
     let page = ReportPage(
       title: "Quantization of \(model)", subtitle: "\(whole.rows.count) rows", sections: sections)
-    try folder.write(page.html, to: "report.html")
+    try folder.store(.quantEval) { stage in
+      for (table, name) in tables { try stage.write(table, to: name) }
+      try stage.write(page.html, to: "report.html")
+    }
   }
 
   /// Noise with one layer at few bits and all others in float.

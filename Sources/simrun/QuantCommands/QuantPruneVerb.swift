@@ -45,6 +45,7 @@ enum QuantPruneVerb {
       .value("train", "X", completion: .file, "Rows to train with."),
       .value("train-labels", "Y", completion: .file, "Their labels."),
       .value("apply", "OUT", completion: .file, "Write the smaller network (filters) or the sparse one (magnitude)."),
+      ForceOption.file,
       QuantData.outputKindOption, OutputFormat.option,
     ],
     examples: [

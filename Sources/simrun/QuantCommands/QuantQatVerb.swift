@@ -33,6 +33,7 @@ enum QuantQatVerb {
       .value(
         "checkpoint", "FILE", completion: .file,
         "Checkpoint written after each epoch; training resumes from it if it exists."),
+      ForceOption.file,
       .value("export-qdq", "OUT", completion: .file, "Write the best model as ONNX with QuantizeLinear pairs."),
       OutputFormat.option,
     ],

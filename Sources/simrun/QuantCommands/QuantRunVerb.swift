@@ -13,7 +13,8 @@ enum QuantRunVerb {
       """,
     operands: [QuantData.model],
     options: QuantData.options + [
-      .value("out", "DIR", short: "o", completion: .folder, "Write the outputs here."), OutputFormat.option,
+      .value("out", "DIR", short: "o", completion: .folder, "Write the outputs here."),
+      ForceOption.file, OutputFormat.option,
     ],
     examples: [
       Example("simrun quant run detector.onnx --data images.npy --out boxes", "Boxes for a detector's own score.")

@@ -33,6 +33,7 @@ enum QuantTrainVerb {
       .choice("task", QuantTasks.names, "What to learn."),
       .value("scenario", "S", completion: .file, "Scenario whose demand or ladder to learn from."),
       .value("out", "MODEL", short: "o", completion: .file, "Where the network is written, as ONNX."),
+      ForceOption.file,
       .value("epochs", "N", "Epochs per round; 6 by default, 8 for popularity."),
       .value("sessions", "N", "abr: sessions of a round; 1500."),
       .value("rounds", "N", "abr: policy improvement rounds; 10."),

@@ -35,7 +35,7 @@ enum CacheGenerateVerb {
       .value(
         "sessions", "N", standard: "\(standard.sessionsPerSecond)", "Mean sessions per second."),
       .value("seed", "S", standard: "\(standard.seed)", "Seed of all random choices."),
-      .choice("format", ["csv", "oraclegeneral"], "Output format, regardless of the extension."),
+      .choice("format", ["csv", "oraclegeneral"], "Output format, regardless of the extension."), ForceOption.file,
     ],
     examples: [
       Example("simrun cache generate week.csv.zst --requests 5000000 --releases 20", "A trace with new releases."),
@@ -55,7 +55,7 @@ enum CacheGenerateVerb {
     }
     let parameters = try parameters(invocation)
     if let problem = parameters.problem { throw invocation.error(problem) }
-    let file = try AtomicFile(path)
+    let file = try OutputFile(path)
     do {
       try TraceWriter(parameters, format: format, compression: TraceCompression(fileName: path)).write { bytes in
         try file.write(bytes)

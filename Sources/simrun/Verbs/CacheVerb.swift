@@ -48,6 +48,7 @@ enum CacheVerb {
       .value("seed", "S", standard: "0", "Seed of randomised policies."),
       .value("jobs", "N", short: "j", "Threads; all processors by default. Results do not depend on it."),
       .value("plot", "FILE.svg", completion: .file, "Plot miss ratio against cache size, one line per policy."),
+      ForceOption.file,
       OutputFormat.option("print"),
     ] + PluginOptions.options,
     examples: [
@@ -207,7 +208,7 @@ enum CacheVerb {
   private static func draw(_ invocation: Invocation, _ chart: (_ trace: String) -> any Chart) throws {
     guard let path = invocation.text("plot") else { return }
     let trace = invocation.required("TRACE").split(separator: "/").last.map(String.init) ?? ""
-    try AtomicFile.write(chart(trace).svg(), to: path)
+    try OutputFile.write(Array(chart(trace).svg().utf8), to: path)
   }
 
   private static func readTrace(_ invocation: Invocation, needsTimes: Bool, needsFiles: Bool) throws -> RequestTrace {

@@ -42,6 +42,7 @@ enum CompareVerb {
       rankOption, .repeated("metric", "M", "Show only this metric; the main ones by default."),
       .repeated("fail-if", "EXPR", "Exit with status 3 if a configuration meets METRIC.FIELD < > <= >= NUMBER."),
       .value("out", "DIR", short: "o", completion: .folder, "Output folder; reports/NAME-compare by default."),
+      ForceOption.folder,
       .choice("format", TableFormat.allCases.map(\.rawValue), short: "f", "Print the whole table in this format."),
       .flag("no-html", "No report.html and no charts."),
       .flag("quiet", short: "q", "No progress and no summary."),

@@ -17,6 +17,7 @@ enum ExportVerb {
       .value(
         "out", "FILE", short: "o", completion: .file, "The trace. For several sites, {site} stands for each one's name."
       ),
+      ForceOption.file,
     ],
     examples: [
       Example(

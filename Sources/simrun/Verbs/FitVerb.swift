@@ -27,7 +27,8 @@ enum FitVerb {
         completion: .file)
     ],
     options: [
-      .value("output", "SCENARIO.json", short: "o", completion: .file, "The scenario to write.")
+      .value("output", "SCENARIO.json", short: "o", completion: .file, "The scenario to write."),
+      ForceOption.folder,
     ] + LogsVerb.options + [
       LogsVerb.urlOption,
       .repeated("site", "NAME=LOG", "A log with the name of its site; several logs may share a site."),

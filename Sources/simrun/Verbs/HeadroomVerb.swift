@@ -23,6 +23,7 @@ enum HeadroomVerb {
         "Yearly growth of the audience, such as 30%. Lists the month in which each link, server and disk reaches its limit "
           + "within three years, and what its upgrade costs (growth.csv)."),
       .value("out", "DIR", short: "o", completion: .folder, "Output folder; reports/NAME-headroom by default."),
+      ForceOption.folder,
       .choice("format", TableFormat.allCases.map(\.rawValue), short: "f", "Print the table of links in this format."),
       .flag("no-html", "No report.html and no chart."),
       .flag("quiet", short: "q", "No progress and no summary."),
@@ -44,7 +45,7 @@ enum HeadroomVerb {
     let growth = try invocation.measure("growth", .fraction, in: 0.001...4)
     let jobs = try ScenarioOptions.jobs(invocation)
     let output = try OutputDirectory(invocation.text("out") ?? "reports/\(file.scenario.name)-headroom")
-    try HeadroomStudy.checkOwner(of: output)
+    try HeadroomStudy.checkReplaceable(output, hasPage: !invocation.flag("no-html"))
     Interruption.startPolling()
     let progress = SharedProgress(title: file.scenario.name, total: 1, isQuiet: isQuiet)
     defer { progress.end() }

@@ -29,6 +29,7 @@ enum MediaVerbs {
       Verb(
         "rewrite", "Decode a file and encode it again; the bytes stay the same.",
         operands: [Operand("IN", "A valid file.", completion: .file), Operand("OUT", "The copy.", completion: .file)],
+        options: [ForceOption.file],
         examples: [Example("simrun media rewrite in.mp4 out.mp4", "cmp in.mp4 out.mp4 then finds no difference.")]),
       Verb(
         "check", "Check a manifest against the fragments on disk.",
@@ -41,6 +42,7 @@ enum MediaVerbs {
         options: [
           .value("quality", "N", standard: "0", "Representation, counted from 0 over the whole manifest."),
           .value("out", "FILE", short: "o", completion: .file, "Where to write it."),
+          ForceOption.file,
         ],
         examples: [Example("simrun media init pres.ism/Manifest --quality 0 -o init.mp4", "For a Smooth presentation.")]
       ),
@@ -82,7 +84,7 @@ enum MediaVerbs {
 
   @Sendable static func rewrite(_ invocation: Invocation) throws -> ExitStatus {
     let rewriter = MediaRewriter(try MediaFile(path: invocation.required("IN")))
-    let output = try AtomicFile(invocation.required("OUT"))
+    let output = try OutputFile(invocation.required("OUT"))
     try rewriter.write { bytes in try output.write(Array(bytes)) }
     try output.commit()
     return .success
@@ -99,7 +101,7 @@ enum MediaVerbs {
     guard let path = invocation.text("out") else { throw invocation.error("--out is missing") }
     let quality = Int(try invocation.integer("quality", in: 0...1_000_000) ?? 0)
     let bytes = try InitializationSegments.bytes(manifest: invocation.required("MANIFEST"), quality: quality)
-    let output = try AtomicFile(path)
+    let output = try OutputFile(path)
     try output.write(bytes)
     try output.commit()
     return .success

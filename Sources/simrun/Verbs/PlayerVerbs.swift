@@ -43,6 +43,7 @@ enum PlayVerb {
         "profile", PlayOptions.Profile.allCases.map(\.rawValue), standard: PlayOptions.Profile.platform.rawValue,
         "Simulator semantics to follow."),
       .value("segments", "FILE", completion: .file, "Write the log of requests to this CSV file."),
+      ForceOption.file,
       .value("buffer", "DURATION", "Buffer capacity, for example 25s."),
       .flag("abr-basic", "BOLA with a fixed control parameter and without abandonment."),
       .flag("abr-oscillation", "BOLA-O: never above the sustainable quality."),
@@ -128,7 +129,7 @@ enum PlayVerb {
 
   /// Writes the log of requests, if one is asked for.
   private static func write(_ segments: @autoclosure () -> Table, _ invocation: Invocation) throws {
-    if let path = invocation.text("segments") { try AtomicFile.write(segments(), to: path) }
+    if let path = invocation.text("segments") { try OutputFile.write(segments(), to: path) }
   }
 
   private static func options(_ invocation: Invocation) throws -> PlayOptions {

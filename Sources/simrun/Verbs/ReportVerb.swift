@@ -14,7 +14,7 @@ enum ReportVerb {
     operands: [
       Operand("DIR", "A results folder, and others to overlay.", count: 1...6, completion: .folder)
     ],
-    options: [],
+    options: [ForceOption.folder],
     examples: [
       Example("simrun report reports/peak", "Regenerate the page, for example after an upgrade."),
       Example("simrun report reports/new reports/peak", "Overlay two runs."),
@@ -23,10 +23,12 @@ enum ReportVerb {
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let folders = try invocation.operands("DIR").map { try ResultFolder($0) }
     let directory = try OutputDirectory(folders[0].path)
-    if folders.count == 1, let report = try comparison(in: folders[0]) {
-      try report.write(to: directory)
-    } else {
-      try RunReport(folders[0], below: Array(folders.dropFirst())).write(to: directory)
+    try directory.replacePage { stage in
+      if folders.count == 1, let report = try comparison(in: folders[0]) {
+        try report.write(to: stage)
+      } else {
+        try RunReport(folders[0], below: Array(folders.dropFirst())).write(to: stage)
+      }
     }
     folders[0].warnings.show(inSummary: false)
     print(directory.path(of: "report.html"))

@@ -19,6 +19,7 @@ enum RunVerb {
     ],
     options: ScenarioOptions.options + [
       .value("out", "DIR", short: "o", completion: .folder, "Output folder; reports/NAME by default."),
+      ForceOption.folder,
       .value(
         "replications", "N",
         "Independent replications, run in parallel; the scenario sets the default. Finished ones in DIR are reused."),
@@ -131,9 +132,10 @@ enum RunVerb {
       let variations = file.scenario.vary.map { (path: $0.path, values: $0.values) }
       let replications = try ScenarioOptions.replications(invocation, file)
       try ExperimentDesign.grid.checkSize(of: variations, replications: replications)
-      let study = CompareStudy(
+      var study = CompareStudy(
         configurations: try CompareStudy.configurations(of: file, varying: variations), replications: replications,
         jobs: try ScenarioOptions.jobs(invocation))
+      study.kind = .run
       let thresholds = try thresholds(invocation)
       let results = try CompareVerb.compare(
         study, of: file, into: invocation.text("out") ?? "reports/\(file.scenario.name)", invocation)
@@ -203,7 +205,7 @@ enum RunVerb {
           return .interrupted
         }
         if let gap {
-          try OutputDirectory(run.directory).write(gap.table, to: GapExplanation.tableName)
+          try OutputDirectory(run.directory).addToResult { try $0.write(gap.table, to: GapExplanation.tableName) }
           if comparison.hasDifferences { print(gap.text, terminator: "") }
         }
       }
@@ -211,7 +213,9 @@ enum RunVerb {
     }
     if let baseline {
       let comparison = BaselineComparison(try ResultFolder(run.directory), baseline: baseline)
-      try OutputDirectory(run.directory).write(comparison.table(configuration: "run"), to: "baseline.csv")
+      try OutputDirectory(run.directory).addToResult {
+        try $0.write(comparison.table(configuration: "run"), to: "baseline.csv")
+      }
       if !isQuiet { print(comparison.verdict(against: baseline.path), terminator: "") }
     }
     if thresholds.isEmpty { return .success }

@@ -26,6 +26,7 @@ enum SweepVerbs {
       .value("points", "N", "Configurations of a Latin hypercube; 20 by default."),
       .value("replications", "N", standard: "10", "Replications of each configuration."),
       .value("out", "DIR", short: "o", isRequired: true, completion: .folder, "Folder of the sweep."),
+      ForceOption.folder,
       .value("seed", "N", "Root seed, in place of the scenario's."),
       .repeated("set", "PATH=VALUE", "Override one scenario key in every run."),
       .value("until", "DURATION", "Stop after this much simulated time."), ScenarioOptions.days, ScenarioOptions.exact,
@@ -53,7 +54,7 @@ enum SweepVerbs {
       .value(
         "baseline", "V", "The baseline configuration, by its value; the first by default."),
       CompareVerb.rankOption, .flag("no-html", "No report.html and no charts."),
-      .flag("quiet", short: "q", "No summary."),
+      .flag("quiet", short: "q", "No summary."), ForceOption.folder,
     ],
     examples: [Example("simrun sweep collect reports/disks", "Merge the sixty runs.")])
 
@@ -82,11 +83,10 @@ enum SweepVerbs {
       combinations: try experiment.combinations(of: variations),
       replications: try ScenarioOptions.replications(invocation),
       jobs: try ScenarioOptions.jobs(invocation))
-    try design.write()
     let unvaried = CompareStudy.place(of: file, among: configurations).map { configurations[$0].name }
     let references = UnchangedScenario.all(file, among: configurations).filter(\.isCompared).map(\.configuration.name)
     let names = [unvaried ?? ""] + references.filter { $0 != unvaried }
-    try OutputDirectory(design.folder).write(names.joined(separator: "\n"), to: SweepDesign.unvariedName)
+    try design.write(unvaried: names)
     print("\(design.folder)/\(SweepDesign.fileName)")
     let word = design.lines.count == 1 ? "run" : "runs"
     let command = ArgumentLine.text(["simrun", "sweep", "collect", ArgumentLine.operand(design.folder)])

@@ -50,6 +50,7 @@ enum FingerprintVerb {
     operands: [Operand("SCENARIO", "A scenario file.", completion: .file)],
     options: ScenarioOptions.options + [
       .value("out", "DIR", standard: "reports/fingerprint", completion: .folder, "Folder for the run's tables."),
+      ForceOption.folder,
       .choice(
         "queue", QueueBacking.allCases.map(\.rawValue), standard: QueueBacking.radix.rawValue,
         "Event queue implementation."),

@@ -14,9 +14,8 @@ package import TextFormats
 package final class AtomicFile {
   /// The path under which the file will appear.
   package let path: String
-  let temporaryPath: String
-  /// Whether it belongs to an output folder, where it may replace only an earlier result.
-  var isResult = false
+  /// Where the bytes are until `commit()`.
+  package let temporaryPath: String
   private let cleanupSlot: Int?
   private var descriptor: Int32
   private var buffer: [UInt8] = []
@@ -73,11 +72,7 @@ package final class AtomicFile {
   package func commit() throws(FileError) {
     precondition(descriptor >= 0, "the file was committed or discarded before")
     try flush()
-    if isResult {
-      try EarlierResult.checkReplaceable(path, by: temporaryPath)
-    } else {
-      try OpenedFiles.checkWritable(path)
-    }
+    try OpenedFiles.checkWritable(path)
     guard fsync(descriptor) == 0 else { throw failed() }
     let closed = close(descriptor)
     descriptor = -1
@@ -97,7 +92,8 @@ package final class AtomicFile {
     unlink(temporaryPath)
   }
 
-  private func flush() throws(FileError) {
+  /// Writes the buffered bytes to the temporary file.
+  package func flush() throws(FileError) {
     precondition(descriptor >= 0, "the file was committed or discarded before")
     var written = 0
     while written < buffer.count {

@@ -16,12 +16,14 @@ extension OutputDirectory {
   /// Replaces old files with new ones: all of them, or none if one cannot be written.
   ///
   /// - Parameters:
-  ///   - outdated: files to remove, unless a new file has the same name or the command has read them.
   ///   - last: the file that describes the others; it is absent while they move.
   ///   - write: writes the new files into the folder that it is given.
-  /// - Throws: what `write` throws, and `FileError`.
-  package func replace<Result>(
-    _ outdated: [String], last: String, _ write: (OutputDirectory) throws -> Result
+  ///   - outdated: receives that folder and its files, and may add more. Returns the files to remove; those that a new file
+  ///     replaces or that the command has read are left out.
+  /// - Throws: what the closures throw, and `FileError`.
+  func replace<Result>(
+    last: String, _ write: (OutputDirectory) throws -> Result,
+    outdated: (OutputDirectory, _ staged: [String]) throws -> [String]
   ) throws -> Result {
     Interruption.startPolling()
     let stage = path(of: Self.stageName)
@@ -30,11 +32,9 @@ extension OutputDirectory {
     do {
       let directory = try OutputDirectory(Self.stageName, in: self)
       let result = try OpenedFiles.ignoring { try write(directory) }
+      let unwanted = try outdated(directory, Self.stagedFiles(in: stage, last: last))
       let staged = Self.stagedFiles(in: stage, last: last)
-      let removed = ([last] + outdated).filter { !staged.contains($0) && !OpenedFiles.isInput(path(of: $0)) }
-      for name in staged where OpenedFiles.isProtecting {
-        try EarlierResult.checkReplaceable(path(of: name), by: directory.path(of: name))
-      }
+      let removed = ([last] + unwanted).filter { !staged.contains($0) && !OpenedFiles.isInput(path(of: $0)) }
       try prepare(for: staged + removed.filter(contains))
       try directory.write(([last] + removed).joined(separator: "\0"), to: Self.planName)
       try Self.move(stage, to: path(of: Self.committedName))
@@ -113,7 +113,7 @@ extension OutputDirectory {
 
   /// The files of a hidden folder and of its subfolders, with `last` at the end.
   private static func stagedFiles(in folder: String, last: String) -> [String] {
-    let others = files(at: folder).filter { $0 != last }.flatMap { name in
+    let others = files(at: folder, includesHidden: true).filter { $0 != last && $0 != planName }.flatMap { name in
       isFolder("\(folder)/\(name)") ? files(at: "\(folder)/\(name)").map { "\(name)/\($0)" } : [name]
     }
     return others + (access("\(folder)/\(last)", F_OK) == 0 ? [last] : [])

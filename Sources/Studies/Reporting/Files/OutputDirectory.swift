@@ -47,11 +47,9 @@ package final class OutputDirectory: Sendable {
   package func path(of name: String) -> String { "\(path)/\(name)" }
 
   /// Opens a file of the folder; it appears with its `commit()`.
-  package func file(_ name: String) throws(FileError) -> AtomicFile {
-    let file = try AtomicFile(path(of: name))
-    file.isResult = OpenedFiles.isProtecting
-    return file
-  }
+  ///
+  /// It replaces whatever has its name, so results are written only into the folder that `store` provides.
+  package func file(_ name: String) throws(FileError) -> AtomicFile { try AtomicFile(path(of: name)) }
 
   /// Writes a whole file of the folder.
   package func write(_ text: String, to name: String) throws(FileError) {
@@ -61,7 +59,7 @@ package final class OutputDirectory: Sendable {
   }
 
   /// Removes a file of the folder, if it is there.
-  package func remove(_ name: String) throws(FileError) {
+  func remove(_ name: String) throws(FileError) {
     guard unlink(path(of: name)) != 0, errno != ENOENT else { return }
     throw FileError(.write, path: path(of: name), reason: String(cString: strerror(errno)))
   }
@@ -75,8 +73,8 @@ package final class OutputDirectory: Sendable {
   /// Names of the files in a folder inside the folder, in alphabetical order; hidden files are left out.
   package func files(in name: String) -> [String] { Self.files(at: path(of: name)) }
 
-  /// The same for any folder.
-  package static func files(at path: String) -> [String] {
+  /// The names of the files in any folder, in alphabetical order.
+  package static func files(at path: String, includesHidden: Bool = false) -> [String] {
     guard let listing = opendir(path) else { return [] }
     defer { closedir(listing) }
     var names: [String] = []
@@ -84,7 +82,7 @@ package final class OutputDirectory: Sendable {
       let name = withUnsafeBytes(of: &entry.pointee.d_name) { bytes in
         String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
       }
-      if !name.hasPrefix(".") { names.append(name) }
+      if includesHidden ? name != "." && name != ".." : !name.hasPrefix(".") { names.append(name) }
     }
     return names.sorted()
   }

@@ -97,22 +97,19 @@ package struct TableWriter {
 }
 
 extension AtomicFile {
-  /// Writes a whole table as CSV.
-  package static func write(_ table: Table, to path: String) throws(FileError) {
-    try AtomicFile(path).commit(table)
-  }
-
-  fileprivate func commit(_ table: Table) throws(FileError) {
+  /// Appends a whole table as CSV.
+  func write(_ table: Table) throws(FileError) {
     var writer = TableWriter(table.columns, as: .csv, to: self)
     try writer.rows(of: table)
     try writer.end()
-    try commit()
   }
 }
 
 extension OutputDirectory {
   /// Writes a whole table of the folder as CSV.
   package func write(_ table: Table, to name: String) throws(FileError) {
-    try file(name).commit(table)
+    let file = try file(name)
+    try file.write(table)
+    try file.commit()
   }
 }

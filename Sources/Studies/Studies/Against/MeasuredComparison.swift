@@ -117,9 +117,12 @@ package struct MeasuredComparison: Sendable {
   /// Writes both tables into the folder of the run, and the measured curves over the simulated ones on its page.
   package func write(redrawingPage hasPage: Bool) throws {
     let directory = try OutputDirectory(run.path)
-    try directory.write(table, to: Self.tableName)
-    try directory.write(series, to: Self.seriesName)
-    if hasPage { try RunReport(run).write(to: directory) }
+    try directory.addToResult { folder in
+      try folder.write(table, to: Self.tableName)
+      try folder.write(series, to: Self.seriesName)
+    }
+    // The page reads both tables from their final place.
+    if hasPage { try directory.replacePage { try RunReport(run).write(to: $0) } }
   }
 
   // MARK: - Conditions

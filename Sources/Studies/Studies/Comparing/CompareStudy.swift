@@ -47,6 +47,8 @@ package struct CompareStudy {
   package var rankedBy: Metric?
   /// Whether the number of replications is a default, so that finalists may get more.
   package var mayRepeat = false
+  /// The command that the results belong to: `run` also compares, if its scenario has `vary`.
+  package var kind = ResultKind.compare
   /// Whether the finalists are also run under other assumptions.
   package var stresses = false
   /// Told the purpose and the number of some extra runs; returns what is told their progress.
@@ -194,7 +196,7 @@ package struct CompareStudy {
   ) throws -> ComparisonResults {
     let start = ProcessMeasure.start()
     let scenario = configurations[baseline].file.scenario
-    try ResultFiles.checkOwner(of: directory, for: scenario)
+    try ResultFiles.checkReplaceable(directory, by: kind, for: scenario)
     let inputs = inputs
     let earlier = FinishedReplications(
       in: directory, configurations: zip(configurations.map(\.name), inputs).map { ($0, $1) },
@@ -223,7 +225,7 @@ package struct CompareStudy {
       }
       results = followUp.results
     }
-    try ResultFiles.replace(in: directory, isComplete: isComplete) { folder in
+    try ResultFiles.replace(kind, in: directory, isComplete: isComplete) { folder in
       let files = ResultFiles(directory: folder, scenario: scenario, seed: UInt64(scenario.seed))
       let tables = try files.writeTables(results.configurations)
       try folder.write(results.table(), to: "compare.csv")

@@ -124,7 +124,7 @@ extension FindStudy {
   ) throws -> Answer {
     let start = ProcessMeasure.start()
     let values = range.values()
-    try ResultFiles.checkOwner(of: directory)
+    try ResultFiles.checkReplaceable(directory, by: .find)
     // Both ends are checked before anything is simulated.
     try SliceCheck.refuseVaryingWhatIsLeftOut([values[0], values[values.count - 1]].map { try file($0).scenario })
     var runs: [String: (input: String, replications: [Replication])] = [:]
@@ -155,7 +155,7 @@ extension FindStudy {
     let configurations = tried.map { value, run in
       ResultFiles.Configuration(name: "\(path)=\(value)", replications: run.replications)
     }
-    try ResultFiles.replace(in: directory) { folder in
+    try ResultFiles.replace(.find, in: directory) { folder in
       let files = ResultFiles(directory: folder, scenario: file.scenario, seed: UInt64(file.scenario.seed))
       let tables = try files.writeTables(configurations)
       try folder.write(table(answer), to: "find.csv")

@@ -164,19 +164,15 @@ package final class HeadroomStudy {
     return table
   }
 
-  /// Refuses a folder whose page belongs to a run.
-  package static func checkOwner(of directory: OutputDirectory) throws {
-    try EarlierResult.checkReplaceable(directory.path(of: ResultFiles.manifestName))
-    guard directory.contains("summary.csv") else { return }
-    throw FileError(.write, path: directory.path, reason: "it holds the results of a run; choose another --out")
+  /// Refuses a folder before anything is simulated, if the result would replace somebody else's file.
+  package static func checkReplaceable(_ directory: OutputDirectory, hasPage: Bool) throws {
+    let names = [ResultFiles.manifestName, linksName, failuresName, overridesName]
+    try directory.checkReplaceable(names + (hasPage ? [ReportFiles.pageName] : []), by: .headroom)
   }
 
   /// Writes the tables, the overrides, run.json and the page.
   package func write(to directory: OutputDirectory, hasPage: Bool, arguments: [String], version: ToolVersion) throws {
-    let optional = [ReportFiles.pageName, GrowthReport.fileName].filter {
-      EarlierResult.recognises(directory.path(of: $0))
-    }
-    try directory.replace(ReportFiles.charts(in: directory) + optional, last: Self.linksName) { folder in
+    try directory.store(.headroom, last: Self.linksName) { folder in
       try folder.write(failureTable, to: Self.failuresName)
       try folder.write(overrides.map { "--set \($0)\n" }.joined(), to: Self.overridesName)
       if let growth { try folder.write(growth.file, to: GrowthReport.fileName) }

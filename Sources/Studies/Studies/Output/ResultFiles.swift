@@ -30,12 +30,6 @@ package struct ResultFiles {
 
   /// The columns that say which run a row belongs to; every table begins with them.
   package static let identityColumns = ["scenario", "configuration", "replication"]
-  /// Files that stand beside the tables of a run and are about these.
-  private static let besides = [
-    MeasuredComparison.tableName, MeasuredComparison.seriesName, GapExplanation.tableName, "baseline.csv",
-    "compare.csv", RankedChoices.fileName, "find.csv", ReportFiles.pageName, ExtraRuns.fileName,
-    AdviceFiles.recommendation, AdviceFiles.breakEven, AdviceFiles.stress,
-  ]
   package static let metricColumns = ["component", "entity", "metric", "unit", "value"]
 
   /// Puts the results of a run into a folder, and takes out all that is left of an earlier one: only when everything is
@@ -45,19 +39,12 @@ package struct ResultFiles {
   ///   - isComplete: whether the results are those of the whole study; its checkpoints then go too.
   ///   - write: writes the files, run.json among them, into the folder that it is given.
   static func replace<Result>(
-    in output: OutputDirectory, isComplete: Bool = true, _ write: (OutputDirectory) throws -> Result
+    _ kind: ResultKind, in output: OutputDirectory, isComplete: Bool = true, _ write: (OutputDirectory) throws -> Result
   ) throws -> Result {
-    try checkOwner(of: output)
-    var outdated = ReportFiles.charts(in: output)
-    // Tables that a killed run left have no run.json beside them.
-    if output.contains(manifestName) || output.contains("summary.csv") { outdated += besides }
-    if case .array(let names)? = try RunManifest.readIfIntact(in: output.path)?.root.value["tables"] {
-      outdated += names.map(\.plainText).filter { $0.hasSuffix(".csv") && !$0.contains("/") }
-    }
-    outdated.removeAll { !EarlierResult.recognises(output.path(of: $0)) }
-    if isComplete { outdated += Checkpoints.files(in: output) }
+    _ = try RunManifest.readIfIntact(in: output.path)
     do {
-      return try output.replace(outdated, last: manifestName, write)
+      return try output.store(
+        kind, temporary: isComplete ? Checkpoints.files(in: output) : [], last: manifestName, write)
     } catch let error as FileError {
       Checkpoints.setAside(in: output)
       throw error
@@ -81,16 +68,19 @@ package struct ResultFiles {
     }
   }
 
-  /// Refuses a folder before anything is simulated, if the usual results would replace an input or a user's file.
+  /// Refuses a folder before anything is simulated, if the usual results would replace an input, a user's file or
+  /// another kind of result.
   ///
   /// Every file is checked again when it is replaced.
   /// - Throws: `FileError`; `InputError` for results in a newer format.
-  static func checkOwner(of output: OutputDirectory, for scenario: Scenario? = nil, hasPage: Bool = false) throws {
+  static func checkReplaceable(
+    _ output: OutputDirectory, by kind: ResultKind, for scenario: Scenario? = nil, hasPage: Bool = false
+  ) throws {
     _ = try RunManifest.readIfIntact(in: output.path)
     var names = ["summary.csv", "timeseries.csv", "cdn.csv", "sessions.csv", manifestName]
     if scenario?.cdn.edge.listed.isEmpty == false { names.append("sites.csv") }
     if hasPage { names.append(ReportFiles.pageName) }
-    for name in names { try EarlierResult.checkReplaceable(output.path(of: name)) }
+    try output.checkReplaceable(names, by: kind)
   }
 
   /// Stores the tables of one run without a run.json, as `simrun fingerprint` does.
@@ -99,7 +89,7 @@ package struct ResultFiles {
   package static func storeTables(
     of replication: Replication, scenario: Scenario, seed: UInt64, in output: OutputDirectory
   ) throws -> [String] {
-    try replace(in: output) { folder in
+    try output.store(.fingerprint) { folder in
       try ResultFiles(directory: folder, scenario: scenario, seed: seed).writeTables([
         Configuration(name: baseName, replications: [replication])
       ])

@@ -1,7 +1,6 @@
 // A page and its charts on the disk.
 
-import Reporting
-import TextFormats
+package import Reporting
 
 /// Writes a page as report.html and its charts as files of their own.
 enum ReportFiles {
@@ -16,27 +15,20 @@ enum ReportFiles {
   /// The page.
   static let pageName = "report.html"
 
-  /// The charts that the page in a folder links to; other pictures beside them are somebody else's.
-  static func charts(in directory: OutputDirectory) -> [String] {
-    let page = OpenedFiles.ignoring { try? InputFile.bytes(directory.path(of: pageName)) } ?? []
-    let start = "\(chartFolder)/"
-    let links = Set(
-      page.split(separator: UInt8(ascii: "\"")).filter { $0.starts(with: start.utf8) }
-        .map { String(decoding: $0, as: UTF8.self) })
-    return directory.files(in: chartFolder).map { start + $0 }.filter(links.contains)
-      .filter { EarlierResult.recognises(directory.path(of: $0)) }
-  }
+  /// Whether a file of a results folder is the page or one of its charts.
+  static func isPartOfPage(_ name: String) -> Bool { name == pageName || name.hasPrefix("\(chartFolder)/") }
 
-  /// Writes the charts, then the page that links to them; charts of an earlier page that this one lacks are removed.
+  /// Writes the charts, then the page that links to them.
   static func write(_ page: ReportPage, _ charts: [NamedChart], to directory: OutputDirectory) throws {
-    try EarlierResult.checkReplaceable(directory.path(of: pageName))
-    let names = charts.map { "\($0.name).svg" }
     try directory.makeFolder(chartFolder)
-    let outdated = Self.charts(in: directory)
-    for chart in outdated where !names.contains(where: { chart == "\(chartFolder)/\($0)" }) {
-      try directory.remove(chart)
-    }
-    for (name, chart) in zip(names, charts) { try directory.write(chart.chart.svg(), to: "\(chartFolder)/\(name)") }
+    for chart in charts { try directory.write(chart.chart.svg(), to: "\(chartFolder)/\(chart.name).svg") }
     try directory.write(page.html, to: pageName)
+  }
+}
+
+extension OutputDirectory {
+  /// Replaces the page of the result in this folder, with its charts; `write` may add tables.
+  package func replacePage(_ write: (OutputDirectory) throws -> Void) throws {
+    try addToResult(supersedes: ReportFiles.isPartOfPage, write)
   }
 }

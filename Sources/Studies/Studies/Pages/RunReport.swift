@@ -361,19 +361,6 @@ package struct RunReport {
   }
 }
 
-extension JSONValue {
-  /// A scalar as plain text; empty for what has parts.
-  package var plainText: String {
-    switch self {
-    case .text(let text): text
-    case .integer(let integer): "\(integer)"
-    case .number(let number): NumberText.shortest(number)
-    case .flag(let flag): flag ? "true" : "false"
-    case .null, .array, .object: ""
-    }
-  }
-}
-
 extension FigureLayout.Form {
   /// The file that a figure of this form is drawn from.
   var dataFile: String {

@@ -65,7 +65,7 @@ package struct ExportStudy {
     // Opened first, so that a path that cannot be written fails before the run.
     let outputs = try sites.map { site in
       let name = path.replacing("{site}", with: scenario.cdn.edge.name(ofSite: site).replacing("/", with: "-"))
-      return (site: site, name: name, file: try AtomicFile(name))
+      return (site: site, name: name, file: try OutputFile(name))
     }
     var options = RunOptions(jobs: jobs)
     options.exportedSites = sites

@@ -36,7 +36,7 @@ struct FinishedReplications {
     let runs = entries.compactMap { RunManifest.Run($0) }.filter {
       $0.isComplete && inputs[$0.configuration] == $0.inputSHA256
     }
-    guard !runs.isEmpty else { return }
+    guard !runs.isEmpty, directory.areUnchanged([ResultFiles.manifestName] + names.map(\.plainText)) else { return }
     tables = StoredReplications(runs)
     do {
       for case .text(let name) in names {

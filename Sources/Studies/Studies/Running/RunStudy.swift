@@ -57,7 +57,7 @@ package struct RunStudy {
     let start = ProcessMeasure.start()
     let scenario = study.file.scenario
     let output = try OutputDirectory(directory)
-    try ResultFiles.checkOwner(of: output, for: scenario, hasPage: writesPage)
+    try ResultFiles.checkReplaceable(output, by: .run, for: scenario, hasPage: writesPage)
     let input = study.file.inputSHA256
     let finished = FinishedReplications(
       in: output, configurations: [(study.configuration, input)], seed: study.seed)
@@ -85,7 +85,7 @@ package struct RunStudy {
       of: [study.configuration], study.first..<study.first + (isComplete ? 0 : study.replications))
     let isWritten = try isComplete || ResultFiles.admits(partial: configurations, in: output)
     if isWritten {
-      let manifest = try ResultFiles.replace(in: output, isComplete: isComplete) { folder in
+      let manifest = try ResultFiles.replace(.run, in: output, isComplete: isComplete) { folder in
         let files = ResultFiles(directory: folder, scenario: scenario, seed: study.seed)
         let tables = try files.writeTables(configurations)
         let manifest = try files.writeManifest(

@@ -14,7 +14,7 @@ package struct SweepDesign: Sendable {
   /// The file beside it whose first line names the configuration that equals the scenario, if one does.
   ///
   /// Further lines name those that differ from it in assumptions only.
-  package static let unvariedName = "unvaried.txt"
+  static let unvariedName = "unvaried.txt"
   /// The file beside it with the warnings of planning, if there were any.
   static let warningsName = ".warnings.json"
   /// The option of `simrun run` that states the format version.
@@ -83,13 +83,16 @@ package struct SweepDesign: Sendable {
   package var text: String { lines.map { ArgumentLine.text($0) + "\n" }.joined() }
 
   /// Writes the design into its folder.
-  package func write() throws {
-    let directory = try OutputDirectory(folder)
-    try directory.write(text, to: Self.fileName)
+  ///
+  /// - Parameter unvaried: the lines of unvaried.txt.
+  package func write(unvaried: [String]) throws {
     // Each run raises the warnings about its inputs again.
     let warnings = WarningLog.all.filter { $0.code != "input" }
-    try directory.remove(Self.warningsName)
-    if !warnings.isEmpty { try directory.write(JSONValue.array(warnings.map(\.json)).text(), to: Self.warningsName) }
+    try OutputDirectory(folder).store(.sweepDesign) { directory in
+      try directory.write(text, to: Self.fileName)
+      try directory.write(unvaried.joined(separator: "\n"), to: Self.unvariedName)
+      if !warnings.isEmpty { try directory.write(JSONValue.array(warnings.map(\.json)).text(), to: Self.warningsName) }
+    }
   }
 
   /// The value of an option in a line.

@@ -24,6 +24,7 @@ enum QuantCompareVerb {
     options: QuantData.options.filter { $0.name != "input-shape" } + [
       QuantData.outputKindOption,
       .value("out", "DIR", short: "o", completion: .folder, "Also write the errors by layer and a page."),
+      ForceOption.folder,
       .value("deep-rows", "N", "Rows used for the errors by layer; by default as many as take about half a minute."),
       .repeated("fail-if", "EXPR", "Exit with status 3 if a model meets COLUMN < > <= >= NUMBER."),
       OutputFormat.option,
@@ -68,7 +69,7 @@ enum QuantCompareVerb {
     let failures = conditions.flatMap { condition in models.compactMap(condition.failure) }
     if let folder = invocation.text("out") {
       let page = ComparePage(original: baseline, models: models, reference: reference, warnings: warnings + failures)
-      try page.write(to: OutputDirectory(folder))
+      try OutputDirectory(folder).store(.quantCompare, page.write)
       if models[0].layerRows < rows.count {
         complain(
           "simrun: layers.csv uses the first \(models[0].layerRows) of \(rows.count) rows; --deep-rows sets more")

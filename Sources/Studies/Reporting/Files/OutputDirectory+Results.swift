@@ -1,0 +1,96 @@
+// How a command's result gets into a folder. It replaces only files that the same command wrote, and that nobody has
+// changed since; `OutputChecksums` lists them.
+
+package import TextFormats
+
+extension OutputDirectory {
+  /// Refuses a folder before a long computation, if `store` would refuse it afterwards.
+  ///
+  /// - Parameters:
+  ///   - names: the files that the result will certainly have.
+  ///   - supersedes: as for `store`.
+  package func checkReplaceable(
+    _ names: [String], by kind: ResultKind, supersedes: (String) -> Bool = { _ in true }, backedUp: [String] = []
+  ) throws(FileError) {
+    try check(
+      names, by: kind, supersedes: supersedes, backedUp: backedUp, in: FolderContents(of: path, presuming: kind))
+  }
+
+  /// Stores a result in place of the earlier one of its kind: all of its files, or none.
+  ///
+  /// - Parameters:
+  ///   - supersedes: whether a file of the earlier result is removed if the new one lacks it.
+  ///   - backup: files that are first copied into a subfolder, and then count as files of the earlier result.
+  ///   - temporary: files that are removed whatever they hold, such as checkpoints.
+  ///   - last: the file that describes the others; it is absent while they move.
+  ///   - write: writes the new files into the folder that it is given.
+  /// - Throws: what `write` throws; `FileError`, also if an input, a changed file or somebody else's is in the way.
+  package func store<Result>(
+    _ kind: ResultKind, supersedes: (String) -> Bool = { _ in true }, backup: Backup? = nil, temporary: [String] = [],
+    last: String? = nil, _ write: (OutputDirectory) throws -> Result
+  ) throws -> Result {
+    try replace(last: last ?? OutputChecksums.fileName, write) { stage, staged in
+      let contents = FolderContents(of: path, presuming: kind)
+      let backedUp = backup?.names ?? []
+      try check(staged, by: kind, supersedes: supersedes, backedUp: backedUp, in: contents)
+      var earlier = contents.names(of: kind).filter(supersedes)
+      // After --force, no tables of another command may stay beside the new run.json.
+      if staged.contains("run.json"), let other = contents.kind(of: "run.json"), other != kind, other != .singleFile {
+        earlier += contents.names(of: other)
+      }
+      var checksums = contents.checksums
+      for name in earlier { checksums.entries[name] = nil }
+      for name in staged {
+        checksums.entries[name] = OutputChecksums.checksum(of: stage.path(of: name)).map {
+          .init(kind: kind, checksum: $0)
+        }
+      }
+      try stage.write(checksums.text, to: OutputChecksums.fileName)
+      if let backup { try make(backup) }
+      return earlier.filter { !staged.contains($0) && contents.isUnchanged($0) } + backedUp + temporary
+    }
+  }
+
+  /// Adds files to the result in the folder, such as its page or its comparison with a baseline.
+  package func addToResult(
+    supersedes: (String) -> Bool = { _ in false }, _ write: (OutputDirectory) throws -> Void
+  ) throws {
+    let kind = FolderContents(of: path).kind(of: "summary.csv")
+    try store(kind == .singleFile ? .run : kind ?? .run, supersedes: supersedes, write)
+  }
+
+  /// Whether all of these files are as simrun wrote them.
+  package func areUnchanged(_ names: [String]) -> Bool { names.allSatisfy(FolderContents(of: path).isUnchanged) }
+
+  /// Whether the checksums of the folder list a file.
+  package func hasChecksum(of name: String) -> Bool { OutputChecksums(in: path).entries[name] != nil }
+
+  /// Files of the folder, and the subfolder that keeps them.
+  package struct Backup {
+    package let names: [String]
+    package let folder: String
+
+    package init(of names: [String], in folder: String) {
+      self.names = names
+      self.folder = folder
+    }
+  }
+
+  private func make(_ backup: Backup) throws(FileError) {
+    for name in backup.names {
+      let target = "\(backup.folder)/\(name)"
+      try makeFolder(target.split(separator: "/").dropLast().joined(separator: "/"))
+      try Overwriting.keep(path(of: name), as: path(of: target))
+    }
+    AtomicFile.synchronise(folderOf: path(of: "\(backup.folder)/"))
+  }
+
+  private func check(
+    _ names: [String], by kind: ResultKind, supersedes: (String) -> Bool, backedUp: [String],
+    in contents: FolderContents
+  ) throws(FileError) {
+    for name in names { try OpenedFiles.checkWritable(path(of: name)) }
+    let affected = names + contents.names(of: kind).filter(supersedes)
+    try contents.checkReplaceable(affected.filter { !backedUp.contains($0) }, by: kind)
+  }
+}
