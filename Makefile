@@ -11,6 +11,7 @@
 # make reference   docs/reference, after a change of a command, a scenario key or a metric
 # make pictures   docs/images; needs Chromium
 # make lint   swift-format, ruff, mypy and shellcheck, as CI runs them
+# make release-check   test the packages and the Slurm recipe, which CI leaves out
 # make api-check   fail if a public declaration of a release was removed or changed, or a client of a release fails
 
 SWIFT ?= swift
@@ -33,7 +34,7 @@ endif
 PREFIX ?= /usr/local
 
 .PHONY: run build test test-slow test-build api-check lint format bench clean dependencies static install deb wheel image example
-.PHONY: reference pictures
+.PHONY: reference pictures release-check
 
 run: build
 	.build/release/simrun scenarios/peak.json
@@ -64,6 +65,9 @@ test-slow: test-build
 api-check: build
 	scripts/api-check
 	scripts/test-clients
+
+release-check: static
+	scripts/release-check
 
 lint:
 	$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests Benchmarks
