@@ -12,7 +12,7 @@ struct SampleTests {
   ]
 
   @Test("lines, sizes, hits, titles, renditions and segments are those that were written", arguments: samples)
-  func sample(name: String) throws {
+  func slowTierSample(name: String) throws {
     var reader = AccessLogReader()
     var learner = AddressLearner()
     var read: [LoggedRequest] = []

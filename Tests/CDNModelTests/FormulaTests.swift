@@ -68,7 +68,7 @@ struct FormulaTests {
   }
 
   @Test("random texts are refused, or compile to what their one-line form compiles to")
-  func fuzz() throws {
+  func slowTierFuzz() throws {
     let words = [
       "uses", "age", "forecast", "min", "if", "log", "(", "(", ")", ")", ",", "+", "-", "*", "**", "/", "^", "<", "=",
       "==",

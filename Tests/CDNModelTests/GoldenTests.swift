@@ -48,7 +48,7 @@ struct GoldenTests {
   @Test(
     "n_miss and miss_bytes agree exactly in both versions",
     arguments: Build.isOptimised ? ["web12", "edge_a", "videoseg_a", "zipf09_a"] : ["edge_a"])
-  func exactRows(name: String) throws { try GoldenTests.compareRows(of: name) }
+  func slowTierExactRows(name: String) throws { try GoldenTests.compareRows(of: name) }
 
   @Test("requests for blocks of disks likewise", thirdParty)
   func exactRowsOfBlocks() throws { try GoldenTests.compareRows(of: "cloudphysics") }

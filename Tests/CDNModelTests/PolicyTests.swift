@@ -138,7 +138,7 @@ struct PolicyTests {
   }
 
   @Test("every policy and admission of the registry runs at an edge site under its own key space")
-  func policiesAtTheEdge() throws {
+  func slowTierPoliciesAtTheEdge() throws {
     for name in PolicyRegistry.standard.names {
       if ["belady", "belady-size", "static-top"].contains(name) {
         #expect(throws: PolicyFailure.self) { try EdgePolicy(name) }

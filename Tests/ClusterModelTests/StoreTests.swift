@@ -118,7 +118,7 @@ struct StoreTests {
   }
 
   @Test("a reshard that a death interrupts goes on once the cluster agrees again", arguments: 0..<6)
-  func interruptedGrowth(seed: Int) throws {
+  func slowTierInterruptedGrowth(seed: Int) throws {
     var store = try store(
       [
         StoreOperation(at: .seconds(20), .scaleOut(masters: 1)),

@@ -34,7 +34,8 @@ struct AheadTests {
   /// The same where a link above the sites is full for a while: the run ahead is begun again until it has come past that.
   private func bothPastFullLinks(_ overrides: [String]) throws -> (exact: PlatformResults, fast: PlatformResults) {
     let scenario = try TestPlatform.scenario(Self.ample + overrides + ["fidelity=fast"])
-    let world = try World(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
+    let world = try World(
+      scenario: scenario.withoutBilledDay, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
     let fast = try PlatformResults(world.run(atMost: scenario.duration, tolerance: 1, jobs: 2))
     #expect(fast.isComplete && fast.value("turns_from_s") >= 0 && fast.beganAgain == nil)
     return (try TestPlatform.run(Self.ample + overrides), fast)

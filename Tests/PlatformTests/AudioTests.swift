@@ -20,7 +20,7 @@ struct AudioTests {
       ["fidelity=fast"], ["fidelity=fast", "cdn.sample_rate=5"], ["fidelity=fast", "viewers.sample_rate=4"],
       ["fidelity=caches", "cdn.sample_rate=5"],
     ], ["cdn.edge.prefill=empty", "cdn.edge.policy=hot-title-placement"])
-  func fidelities(shortcut: [String], cache: String) throws {
+  func slowTierFidelities(shortcut: [String], cache: String) throws {
     let exact = try run([cache])
     let other = try run([cache] + shortcut)
     #expect(exact.value("audio_requests") == exact.value("requests"))

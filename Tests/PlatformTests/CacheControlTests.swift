@@ -133,7 +133,8 @@ struct CacheControlTests {
         "duration=4min", "viewers.premiere=null", "viewers.memberships=300", "cdn.edge.disk=0B",
         "services={\"object_store\": {\(store)}}", "network.fetch_rate=\(fetchRate)")
       scenario.fidelity = fidelity
-      let world = try World(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
+      let world = try World(
+        scenario: scenario.withoutBilledDay, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
       return try PlatformResults(world.run(jobs: 1)).value("mean_bitrate_kbps")
     }
     let (free, limited) = (try bitrate(""), try bitrate(#""transfer_rate": "1Mbit/s""#))

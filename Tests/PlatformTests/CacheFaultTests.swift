@@ -57,7 +57,7 @@ struct CacheFaultTests {
   }
 
   @Test("fills go on after an outage", arguments: modes, ["20:01", "20:02:10"])
-  func interrupted(mode: String, start: String) throws {
+  func slowTierInterrupted(mode: String, start: String) throws {
     let planned = try night(mode, servers: 2).value("fill_bytes")
     #expect(planned > 1e9)
     for outage in [

@@ -75,7 +75,7 @@ struct CacheRunTests {
     arguments: [
       [], [TestWeek.placement], [TestWeek.placement, "cdn.shield={}"], [TestWeek.placement, "cdn.regional=null"],
     ])
-  func bytesAddUp(overrides: [String]) throws {
+  func slowTierBytesAddUp(overrides: [String]) throws {
     let results = try TestWeek.run(overrides)
     let tiers = results.cdn.filter { $0.entity == "all" }
     for (below, above) in zip(tiers, tiers.dropFirst()) {
@@ -90,7 +90,7 @@ struct CacheRunTests {
   @Test(
     "an evening agrees with fast mode, in which everyone is played",
     arguments: ["lru", "s3fifo", "hot-title-placement"])
-  func agreesWithFastMode(policy: String) throws {
+  func slowTierAgreesWithFastMode(policy: String) throws {
     let evening = [
       "cdn.edge.policy=\(policy)", "start=19:00", "duration=2h", "warmup=30min", "cdn.history=2d", "viewers.earlier=1h",
       "cdn.sample_rate=7",

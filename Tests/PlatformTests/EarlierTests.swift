@@ -56,7 +56,7 @@ struct EarlierTests {
   @Test(
     "a history leaves the qualities of starts and swings too, on lines that carry the best, nearly do, or are far from it",
     arguments: ["20Mbit/s", "6500kbit/s", "2500kbit/s"])
-  func qualities(rate: String) throws {
+  func slowTierQualities(rate: String) throws {
     let line = [#"viewers.access=[{ "share": 1, "rate": "\#(rate)" }]"#, "viewers.memberships=1000"]
     let roomy = ["catalog.titles=2", "cdn.edge.sites=1", "cdn.edge.disk=1TB", "cdn.edge.prefill=empty"]
     let results = try run(line + roomy + ["cdn.history=1d", "viewers.earlier=1h", "duration=5min"])
@@ -65,7 +65,7 @@ struct EarlierTests {
   }
 
   @Test("tiers above the edge get their share of the history, and threads change nothing")
-  func tiers() throws {
+  func slowTierTiers() throws {
     let regional = #"cdn.regional={ "count": 1, "disk": "40GB", "link": "10Gbit/s", "prefill": "empty" }"#
     let base = [regional, "cdn.edge.disk=1GB", "cdn.edge.prefill=empty", "viewers.earlier=1h", "duration=2min"]
     let cold = try run(base)
@@ -109,8 +109,10 @@ struct EarlierTests {
   @Test("a run that is stopped during its history has observed nothing", arguments: ["exact", "fast"])
   func stopped(fidelity: String) throws {
     let scenario = try TestPlatform.scenario(Self.steady + Self.sixSites + ["cdn.history=30d", "fidelity=\(fidelity)"])
-    let record = try World(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
-      .run(jobs: 1) { _ in false }
+    let record = try World(
+      scenario: scenario.withoutBilledDay, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1)
+    )
+    .run(jobs: 1) { _ in false }
     let results = try PlatformResults(record)
     #expect(!results.isComplete && results.reached < .seconds(0.001))
   }

@@ -37,7 +37,7 @@ import TextFormats
   }
 
   @Test("behind the edge, too: the regional cache of a slice, and what is left for the origin")
-  func tiers() throws {
+  func slowTierTiers() throws {
     let scenario = try TestPlatform.scenario([
       "duration=70min", "warmup=40min", "output.interval=10min", "viewers.premiere=null", "catalog.complexity_cv=0",
       #"viewers.access=[{"share": 1, "rate": "50Mbit/s"}]"#, "viewers.memberships=4000", "cdn.edge.sites=4",

@@ -70,7 +70,7 @@ struct FastModeTests {
   }
 
   @Test("the bounded-load limit costs as many hits as in exact mode")
-  func boundedLoads() throws {
+  func slowTierBoundedLoads() throws {
     func lostHits(_ mode: [String]) throws -> Double {
       let servers = ["cdn.edge.servers=4", "cdn.edge.spread=title", "cdn.edge.disk=200GB"] + mode
       return try run(servers + ["cdn.edge.load_factor=100"]).value("byte_hit_ratio")
@@ -140,7 +140,8 @@ struct FastModeTests {
     let overrides = ["fidelity=fast", "network.origin_link=50Mbit/s", "duration=5min"]
     let scenario = try TestPlatform.scenario(overrides)
     let results = try PlatformResults(
-      World(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1)).run(jobs: 1))
+      World(scenario: scenario.withoutBilledDay, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1)).run(
+        jobs: 1))
     #expect(results.isComplete && results.obstacle == nil && results.beganAgain != nil)
     #expect(results.digest == (try TestPlatform.run(overrides + ["fidelity=exact"])).digest)
   }

@@ -24,7 +24,8 @@ struct FrameTests {
     let scenario = try TestPlatform.scenario(devices + ["duration=7min"] + overrides + ["player.frame_sample=\(share)"])
     var pattern = TestPlatform.pattern
     pattern.frames = try FramePattern(manifest: manifest, segmentDuration: pattern.segmentDuration)
-    return try PlatformResults(World(scenario: scenario, pattern: pattern, identity: RunIdentity(seed: 1)).run(jobs: 1))
+    return try PlatformResults(
+      World(scenario: scenario.withoutBilledDay, pattern: pattern, identity: RunIdentity(seed: 1)).run(jobs: 1))
   }
 
   @Test("a segment has the pictures of the real one")

@@ -17,7 +17,7 @@ struct HotTitleTests {
     #"cdn.providers=[{"name": "vendor", "hit_ratio": 0.8, "contracts": [{"per_gb": [{"price": 0.05}]}]}]"#
 
   private func run(_ fidelity: String, _ overrides: String..., jobs: Int = 1) throws -> PlatformResults {
-    try TestPlatform.run(Self.evening + ["fidelity=\(fidelity)"] + overrides, jobs: jobs, tolerance: .infinity)
+    try TestPlatform.runWithBill(Self.evening + ["fidelity=\(fidelity)"] + overrides, jobs: jobs, tolerance: .infinity)
   }
 
   private func column(_ name: String, of results: PlatformResults) -> [Double] {
@@ -36,7 +36,7 @@ struct HotTitleTests {
   }
 
   @Test("all titles on the edge change nothing, and with none the edge carries nothing", arguments: fidelities)
-  func extremes(fidelity: String) throws {
+  func slowTierExtremes(fidelity: String) throws {
     let plain = try run(fidelity)
     #expect(try "\(run(fidelity, "cdn.hot_titles.share=1").summary)" == "\(plain.summary)")
     // This share rounds to all 50 titles, which are then routed one by one.

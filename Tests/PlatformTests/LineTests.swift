@@ -74,7 +74,8 @@ struct LineTests {
       #"catalog.lengths=[{"share": 1, "mean": "6min", "cv": 0}]"#,
       #"viewers.access=[{"share": 1, "traces": "given below", "trace_start": "beginning"}]"#)
     scenario.viewers.access[0].recorded = [Self.trace]
-    let world = try World(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 3))
+    let world = try World(
+      scenario: scenario.withoutBilledDay, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 3))
     // The first viewers fill the cache.
     let sessions = try PlatformResults(world.run(jobs: 1)).sessions.filter {
       $0.ending == .watched && $0.arrivedAt > .seconds(420)

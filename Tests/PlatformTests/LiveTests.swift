@@ -213,7 +213,7 @@ struct LiveTests {
   @Test(
     "while the encoder of a channel is down its viewers stall, some leave, and the others go on behind the gap",
     arguments: [("dash.js@5.1", "3s"), ("dash.js@5.1", "6s"), ("hls.js@1.6", "8s")])
-  func encoder(player: String, latency: String) throws {
+  func slowTierEncoder(player: String, latency: String) throws {
     func run(_ fidelity: Fidelity, _ failure: String) throws -> PlatformResults {
       try Self.run(
         #""latency": "\#(latency)""#, viewers: 300, "player.abr=\(player)", "viewers.memberships=0", failure,
@@ -331,7 +331,7 @@ struct LiveTests {
   @Test(
     "who goes back to see a scene again is as late for as long, and returns to the live edge",
     arguments: Fidelity.allCases)
-  func rewinds(fidelity: Fidelity) throws {
+  func slowTierRewinds(fidelity: Fidelity) throws {
     let rewinds = #", "rewinds": { "per_hour": 30, "distance": "40s", "to_beginning": 0, "come_back": 1 }"#
     let results = try Self.run(
       #""latency": "3s", "window": "10min""#, viewers: 400, audience: rewinds, "live[0].chunk=1s", "duration=14min",

@@ -7,7 +7,7 @@ import Testing
 struct MediaCostTests {
   /// 50 titles of an hour, and a fifth of them in AV1 at half the rate.
   private func run(_ overrides: [String]) throws -> PlatformResults {
-    try TestPlatform.run(
+    try TestPlatform.runWithBill(
       [
         #"catalog.lengths=[{"share": 1, "mean": "1h", "cv": 0}]"#, "catalog.complexity_cv=0", "viewers.memberships=50",
         #"catalog.codecs=[{"name": "h264"}, {"name": "av1", "rate": 0.5, "titles": 0.2}]"#, "viewers.premiere=null",
@@ -16,7 +16,7 @@ struct MediaCostTests {
   }
 
   @Test("both add to the bill", arguments: ["fidelity=exact", "fidelity=caches", "scale.fraction=0.5", "ingest={}"])
-  func parts(setting: String) throws {
+  func slowTierParts(setting: String) throws {
     let free = try run([setting])
     let priced = try run([
       setting, "cdn.prices.owned.encoding_per_hour=2", "cdn.prices.owned.origin_storage_per_gb_month=1",

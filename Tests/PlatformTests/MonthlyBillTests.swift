@@ -21,7 +21,7 @@ struct MonthlyBillTests {
 
   @Test("every kind of price equals a calculation by hand")
   func byHand() throws {
-    let run = try TestPlatform.run(
+    let run = try TestPlatform.runWithBill(
       Self.day + [
         "cdn.prices.egress_per_gb=0.01", "cdn.prices.midgress_per_gb=0.002", "cdn.edge.servers=2",
         #"""
@@ -68,7 +68,7 @@ struct MonthlyBillTests {
 
   @Test("the overflow of a failure is paid once")
   func failureCountsOnce() throws {
-    let run = try TestPlatform.run(
+    let run = try TestPlatform.runWithBill(
       Self.steady + [
         "duration=17min", "cdn.steering={}", #"cdn.overflow={"above": 10}"#, "network.edge_link=150Mbit/s",
         #"cdn.providers=[{"name": "second", "contracts": [{"per_gb": [{"price": 0.1}]}]}]"#,
@@ -79,14 +79,14 @@ struct MonthlyBillTests {
   }
 
   @Test("a short outage, and the time of day, leave the month as it is")
-  func wholeDays() throws {
+  func slowTierWholeDays() throws {
     let evening =
       Self.steady + [
         "cdn.prices.egress_per_gb=0.01", "cdn.history=3d",
         "viewers.diurnal=[1,1,1,1,1,1,1,1,1,1,1,1,2,2,2,2,2,2,4,4,4,4,4,4]",
       ]
     func month(_ overrides: String...) throws -> Double {
-      try TestPlatform.run(evening + overrides).value("cost_per_month_egress")
+      try TestPlatform.runWithBill(evening + overrides).value("cost_per_month_egress")
     }
     let normal = try month()
     #expect(
@@ -102,8 +102,8 @@ struct MonthlyBillTests {
         "viewers.weekly=[1,1,1,1,1,3,3]",
         #"cdn.providers=[{"name": "second", "contracts": [{"per_gb": [{"price": 0.1}]}]}]"#,
       ]
-    let monday = try TestPlatform.run(platform)
-    let week = try TestPlatform.run(platform + ["duration=7d"])
+    let monday = try TestPlatform.runWithBill(platform)
+    let week = try TestPlatform.runWithBill(platform + ["duration=7d"])
     #expect(monday.value("provider_bytes") < 0.01 * week.value("provider_bytes"))
     #expect(abs(monday.value("provider_month") / week.value("provider_month") - 1) < 0.2)
   }
@@ -126,9 +126,9 @@ struct MonthlyBillTests {
       #"cdn.prices.owned={"peering": {"per_mbps": 0.3}, "backbone": {"per_mbps": 0.5}}"#,
     ]
     let evening = platform + ["fidelity=fast", "start=19:00", "duration=3h", "warmup=15min", "cdn.history=1d"]
-    let week = try TestPlatform.run(platform + ["fidelity=caches", "duration=8d", "warmup=1d"])
+    let week = try TestPlatform.runWithBill(platform + ["fidelity=caches", "duration=8d", "warmup=1d"])
     #expect(week.value("cost_month_extrapolated") == 0)
-    for run in [try TestPlatform.run(evening), try TestPlatform.run(evening + ["scale.fraction=0.5"])] {
+    for run in [try TestPlatform.runWithBill(evening), try TestPlatform.runWithBill(evening + ["scale.fraction=0.5"])] {
       for metric in ["cost_per_month", "cost_per_month_egress", "cost_per_month_peering"] {
         #expect(abs(run.value(metric) / week.value(metric) - 1) < 0.05, "\(metric) \(run.value(metric))")
       }
@@ -143,7 +143,7 @@ struct MonthlyBillTests {
         "cdn.edge.drive_writes_per_day=2",
       ]
     let (single, doubled) = (
-      try TestPlatform.run(priced), try TestPlatform.run(priced + ["network.edge_link_factor=2"])
+      try TestPlatform.runWithBill(priced), try TestPlatform.runWithBill(priced + ["network.edge_link_factor=2"])
     )
     #expect(abs(doubled.value("cost_per_month") - single.value("cost_per_month") - 2 * 30) < 1e-6)
     // The link has twice the server's throughput.

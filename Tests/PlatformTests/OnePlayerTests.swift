@@ -67,7 +67,8 @@ struct OnePlayerTests {
       "viewers.premiere=null", "viewers.memberships=60", "viewers.patience.stall_mean=1h", "warmup=0s",
       "cdn.edge.disk=1TB", "duration=15min",
       #"viewers.access=[{ "share": 1, "rate": "1300kbit/s" }, { "share": 2, "rate": "3Mbit/s" }]"#)
-    let world = try World(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 3))
+    let world = try World(
+      scenario: scenario.withoutBilledDay, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 3))
     let catalog = world.catalog
     let results = try PlatformResults(world.run(jobs: 1))
     let requests = try #require(results.requests)

@@ -7,7 +7,7 @@ import Testing
 struct OwnedCostTests {
   @Test("hardware is written off, disks count once, and links are billed by their rate")
   func bill() throws {
-    let results = try TestPlatform.run([
+    let results = try TestPlatform.runWithBill([
       "viewers.premiere=null", "viewers.earlier=2h", "viewers.memberships=400", "duration=7min", "cdn.edge.servers=2",
       "cdn.prices.egress_per_gb=0", "cdn.prices.midgress_per_gb=0",
       #"""
@@ -35,7 +35,7 @@ struct OwnedCostTests {
 
   @Test("a volume commitment that is not used up is charged by time, whatever the hour")
   func commitment() throws {
-    let results = try TestPlatform.run([
+    let results = try TestPlatform.runWithBill([
       "viewers.premiere=null", "viewers.earlier=2h", "viewers.memberships=400", "duration=7min",
       // At the peak, the period's share of the month's bytes is larger than its share of the time.
       "viewers.diurnal=\((0..<24).map { $0 < 18 ? 0.5 : 2.5 })",

@@ -22,7 +22,7 @@ struct PinnedRunTests {
   }
 
   private func run(_ overrides: String...) throws -> PlatformResults {
-    let results = try TestPlatform.run(Self.platform + overrides)
+    let results = try TestPlatform.runWithBill(Self.platform + overrides)
     #expect(results.isComplete)
     return results
   }

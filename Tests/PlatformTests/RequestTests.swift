@@ -73,7 +73,8 @@ struct RequestTests {
   @Test("bitrate, top bitrate and duration are the catalog's, and the next object is the next segment")
   func catalog() throws {
     let scenario = try TestPlatform.scenario("player.cmcd_sample=1")
-    let world = try World(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
+    let world = try World(
+      scenario: scenario.withoutBilledDay, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
     let catalog = world.catalog
     let requests = try #require(PlatformResults(world.run(jobs: 1)).requests)
     for request in requests {
@@ -103,7 +104,7 @@ struct RequestTests {
       pattern.packaging = packaging
       let scenario = try TestPlatform.scenario(
         "duration=3min", "viewers.premiere=null", "player.cmcd_sample=1", "player.abr=\(player)")
-      let world = try World(scenario: scenario, pattern: pattern, identity: RunIdentity(seed: 1))
+      let world = try World(scenario: scenario.withoutBilledDay, pattern: pattern, identity: RunIdentity(seed: 1))
       let requests = try #require(PlatformResults(world.run(jobs: 1)).requests)
       return Set(requests.compactMap { $0.cmcd.format?.rawValue })
     }

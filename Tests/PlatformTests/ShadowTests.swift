@@ -34,7 +34,7 @@ struct ShadowTests {
     let replay = try ShadowReplay(record, pattern: TestPlatform.pattern, scenarios: scenarios)
     #expect(try replay.run(jobs: 2, keepsGoing: { _ in true }, take: { shadows.append(try PlatformResults($0)) }))
     for (shadow, scenario) in zip(shadows, scenarios) {
-      let own = try TestPlatform.run(scenario)
+      let own = try TestPlatform.runWithBill(scenario)
       #expect(own.obstacle == nil && shadow.value("shadow") == 1)
       #expect(abs(shadow.value("byte_hit_ratio") - own.value("byte_hit_ratio")) < 0.003)
       for metric in ["origin_bytes", "midgress_bytes", "cost_total", "fill_bytes"] where own.value(metric) > 0 {

@@ -171,7 +171,7 @@ struct SteeringTests {
   @Test("a shared link whose sites are all simulated costs as much as in the whole platform")
   func linkContract() throws {
     let contract = #"{"per_gb": [{"price": 0.1}], "commitment": "1000TB", "days": 1}"#
-    let run = try TestPlatform.run([
+    let run = try TestPlatform.runWithBill([
       "viewers.premiere=null", "scale.fraction=0.5",
       #"network.shared_links=[{"name": "ring", "sites": ["edge-0"], "capacity": "1Gbit/s", "contract": \#(contract)}]"#,
     ])

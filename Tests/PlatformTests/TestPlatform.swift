@@ -60,8 +60,23 @@ enum TestPlatform {
     try run(scenario(overrides), jobs: jobs, identity: identity, tolerance: tolerance)
   }
 
-  /// Runs a scenario.
+  /// Runs a scenario, without the separate day of visits that its monthly bill needs.
   static func run(
+    _ scenario: Scenario, jobs: Int = 1, identity: RunIdentity = RunIdentity(seed: 1),
+    tolerance: Double = RunOptions(jobs: 1).tolerance
+  ) throws -> PlatformResults {
+    try runWithBill(scenario.withoutBilledDay, jobs: jobs, identity: identity, tolerance: tolerance)
+  }
+
+  /// Runs the scenario with overrides, and with the day that its monthly bill needs.
+  static func runWithBill(
+    _ overrides: [String], jobs: Int = 1, identity: RunIdentity = RunIdentity(seed: 1),
+    tolerance: Double = RunOptions(jobs: 1).tolerance
+  ) throws -> PlatformResults {
+    try runWithBill(scenario(overrides), jobs: jobs, identity: identity, tolerance: tolerance)
+  }
+
+  static func runWithBill(
     _ scenario: Scenario, jobs: Int = 1, identity: RunIdentity = RunIdentity(seed: 1),
     tolerance: Double = RunOptions(jobs: 1).tolerance
   ) throws -> PlatformResults {
@@ -69,6 +84,15 @@ enum TestPlatform {
     var options = RunOptions(jobs: jobs)
     (options.tolerance, options.restarts) = (tolerance, false)
     return try PlatformResults(World(scenario: scenario, pattern: pattern, identity: identity).run(options))
+  }
+}
+
+extension Scenario {
+  /// The scenario as `--until` leaves it. The billed day of a short run would take longer than the run itself.
+  var withoutBilledDay: Scenario {
+    var scenario = self
+    scenario.isCutShort = true
+    return scenario
   }
 }
 

@@ -30,7 +30,8 @@ struct ViewerSampleTests {
     try change(&options)
     let scenario = try TestPlatform.scenario(Self.platform + ["viewers.sample_rate=\(rate)"] + overrides)
     return try PlatformResults(
-      World(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1)).run(options))
+      World(scenario: scenario.withoutBilledDay, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1)).run(
+        options))
   }
 
   /// - Parameter noise: a factor on the bounds, for runs with so few sessions that the visits' own draws matter.
@@ -185,7 +186,7 @@ struct ViewerSampleTests {
   }
 
   @Test("a full origin link is found, and the run repeats with everyone played")
-  func fullOriginLink() throws {
+  func slowTierFullOriginLink() throws {
     let narrow = ["network.origin_link=400Mbit/s", "cdn.edge.sites=10", "duration=5min", "viewers.memberships=4000"]
     let (whole, sampled) = (try run(rate: 1, narrow), try run(rate: 31, narrow))
     #expect(whole.value("origin_full_s") > 0 && sampled.value("fully_played_upstream_link") == 10)
@@ -232,7 +233,7 @@ struct ViewerSampleTests {
 
   // Exact mode is the reference, because the writes of played viewers reach the services a window late in fast mode.
   @Test("sessions that are not played write their positions as in exact mode", arguments: [false, true])
-  func positions(inCluster: Bool) throws {
+  func slowTierPositions(inCluster: Bool) throws {
     let services =
       [
         "duration=6min", "services={}",
@@ -247,7 +248,7 @@ struct ViewerSampleTests {
   }
 
   @Test("the back end and the object store keep their load, and visits wait for services that fail")
-  func backEnd() throws {
+  func slowTierBackEnd() throws {
     let services = [
       "cdn.edge.sites=24", "viewers.memberships=24000", "duration=6min", #"services={"object_store": {}}"#,
       #"failures=[{"at": "20:03", "what": "relational-primary", "duration": "2min"}]"#,

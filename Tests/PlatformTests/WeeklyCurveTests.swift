@@ -36,7 +36,7 @@ struct WeeklyCurveTests {
   @Test("a disk that grows only by releases is cold only if it will fill", arguments: [("5TB", 0.0), ("50GB", 2)])
   func growth(disk: String, cold: Double) throws {
     let scenario = try TestRecord.scenario(TestRecord.changing(days: 12), ["duration=12d", "cdn.edge.disk=\(disk)"])
-    #expect(try TestPlatform.run(scenario).value("cold_caches") == cold)
+    #expect(try TestPlatform.runWithBill(scenario).value("cold_caches") == cold)
   }
 
   @Test("a large release is not taken for warming")
@@ -44,7 +44,7 @@ struct WeeklyCurveTests {
     #expect(HitRatioTrend.rise(ofDays: [0.5, 0.6, 0.61, 0.6, 0.6, 0.61, 0.66, 0.67]) == nil)
     // Ever more sessions watch one title, so the hit ratio of a full cache rises steadily.
     let sessions = TestRecord.sessions(days: 8) { $1.chance($0 / 10) ? 0 : $1.below(200) }
-    let results = try TestPlatform.run(TestRecord.scenario(sessions, ["duration=8d", "cdn.edge.disk=2GB"]))
+    let results = try TestPlatform.runWithBill(TestRecord.scenario(sessions, ["duration=8d", "cdn.edge.disk=2GB"]))
     #expect(HitRatioTrend.rise(ofDays: results.curve("daily_byte_hit_ratio")) != nil)
     #expect(!(results.value("edge_hit_ratio_rise") > 0))
   }

@@ -10,15 +10,15 @@ struct WorldTests {
   @Test("the same seed gives the same digest and the same tables for any number of threads and either queue")
   func reproducible() throws {
     let scenario = try TestPlatform.scenario()
-    let alone = try TestPlatform.plainRun.get()
+    let alone = try TestPlatform.runWithBill([])
     #expect(alone.events > 20_000)
     for jobs in [2, 3, 8] {
-      let together = try TestPlatform.run(scenario, jobs: jobs)
+      let together = try TestPlatform.runWithBill(scenario, jobs: jobs)
       #expect(together.digest == alone.digest)
       #expect(together.summary == alone.summary)
       #expect(together.cdn == alone.cdn)
     }
-    let heap = try TestPlatform.run(scenario, identity: RunIdentity(seed: 1, queue: .heap))
+    let heap = try TestPlatform.runWithBill(scenario, identity: RunIdentity(seed: 1, queue: .heap))
     #expect(heap.digest == alone.digest)
     #expect(heap.summary == alone.summary)
   }

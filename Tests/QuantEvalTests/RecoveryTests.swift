@@ -24,7 +24,7 @@ struct RecoveryTests {
   }
 
   @Test("at 4 bits, default QAT and guarded EasyQuant beat min-max on unseen rows")
-  func beatsMinMax() throws {
+  func slowTierBeatsMinMax() throws {
     let minMax = try score("minmax", calibration: heldBack.inputs)
     let guarded = try score("easyquant:guarded", calibration: heldBack.inputs)
     #expect(guarded.correct > minMax.correct && guarded.logits.signalToNoise_dB > minMax.logits.signalToNoise_dB + 1)

@@ -94,7 +94,7 @@ import Testing
   }
 
   @Test("rows that are written as they come make the text of the whole table", arguments: TableFormat.allCases)
-  func streamed(format: TableFormat) throws {
+  func slowTierStreamed(format: TableFormat) throws {
     let output = Pieces()
     var whole = Table(["a", "b", "c"], text: ["c"])
     var writer = TableWriter(whole.columns, as: format, to: output)

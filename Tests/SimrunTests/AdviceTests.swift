@@ -29,7 +29,7 @@ struct AdviceTests {
   }
 
   @Test("the default interval is that of four redrawn catalogs, whose runs stay out of the other tables")
-  func repetitions() throws {
+  func slowTierRepetitions() throws {
     let repeated = try advice(disks)
     #expect(try advice(disks + ["--replications", "4", "--set", "catalog.redrawn=true"], into: "b") == repeated)
     let single = try call("compare", disks + ["--replications", "1"], into: "c")
@@ -39,7 +39,7 @@ struct AdviceTests {
   }
 
   @Test("the unchanged scenario is run as the reference, and is kept if it is the cheapest")
-  func reference() throws {
+  func slowTierReference() throws {
     let unlisted = try advice(["--vary", "cdn.edge.disk=50GB,200GB"])
     #expect(try unlisted == advice(disks, into: "b"))
     #expect(try scratch.rows("a/ranking.csv").count == 2)
@@ -48,7 +48,7 @@ struct AdviceTests {
   }
 
   @Test("5 % on either side of a break-even price, the predicted configurations win, each in a row of its own")
-  func breakEven() throws {
+  func slowTierBreakEven() throws {
     try call("compare", disks)
     let ranges = try scratch.rows("a/break_even.csv")
     #expect(ranges.map { $0["price"] } == ["cdn.prices.owned.disk_per_tb", "cdn.prices.owned.transit.per_mbps"])
@@ -64,7 +64,7 @@ struct AdviceTests {
   }
 
   @Test("fewer customers, an oracle and lower quality are not recommended, but a better codec is")
-  func realChoices() throws {
+  func slowTierRealChoices() throws {
     #expect(try call("compare", ["--vary", "viewers.memberships=1000,4000"]).contains("No recommendation"))
     let ladders = #"catalog.rungs=["1Mbit/s","3Mbit/s"],["1Mbit/s","3Mbit/s","6Mbit/s"]"#
     for vary in ["cdn.edge.policy=hot-title-placement,lru", ladders, "player.abr=fixed:q=0,fixed:q=1"] {
@@ -81,7 +81,7 @@ struct AdviceTests {
   }
 
   @Test("a stress test equals a comparison under that assumption; its files are reproducible, and go when outdated")
-  func stress() throws {
+  func slowTierStress() throws {
     let options = ["--vary", "cdn.edge.disk=50GB,200GB", "--stress"]
     #expect(try call("compare", options + ["--jobs", "1"]).contains("wins in 5 of 5"))
     let doubled = try advice(disks + ["--set", "catalog.titles=400", "--replications", "1"], into: "b")
@@ -114,7 +114,7 @@ struct AdviceTests {
   }
 
   @Test("two scenarios give the investment and its payback time, and a warning if their audiences differ")
-  func buildOrBuy() throws {
+  func slowTierBuildOrBuy() throws {
     let text = try String(contentsOfFile: own, encoding: .utf8).replacing(#/"sites": \[.*\]/#, with: #""sites": 0"#)
     let row = try advice([try scratch.write(text, to: "buy.json"), "--baseline", "buy.json"])
     #expect(row["configuration"] == "own.json" && row["reference"] == "buy.json")
@@ -153,7 +153,7 @@ struct AdviceTests {
   }
 
   @Test("a run with the audience that --growth names finds each resource at its limit")
-  func growth() throws {
+  func slowTierGrowth() throws {
     let limits = ["--set", "cdn.edge.server_throughput=800Mbit/s", "--set", "cdn.edge.drive_writes_per_day=25"]
     try call("headroom", limits + ["--growth", "70%"])
     let rows = try scratch.rows("a/growth.csv")

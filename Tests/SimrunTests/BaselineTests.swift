@@ -10,7 +10,7 @@ struct BaselineTests {
   }
 
   @Test("a run is compared with an earlier one, paired where the viewers are the same")
-  func baseline() throws {
+  func slowTierBaseline() throws {
     let scratch = try Scratch()
     let old = "\(scratch.path)/old"
     #expect(try run(old).status == 0)
@@ -28,7 +28,7 @@ struct BaselineTests {
   }
 
   @Test("a threshold that is met gives status 3, one that asks for nothing there is a mistake of the command line")
-  func thresholds() throws {
+  func slowTierThresholds() throws {
     let scratch = try Scratch()
     let old = "\(scratch.path)/old"
     #expect(try run(old, "--fail-if", "rebuffer_ratio.mean > 0.9").status == 0)

@@ -8,18 +8,19 @@ struct CacheRunVerbTests {
   ]
 
   @Test("a full disk that a failure empties in the warm-up is not cold", arguments: ["exact", "fast", "caches"])
-  func emptiedDisk(fidelity: String) throws {
+  func slowTierEmptiedDisk(fidelity: String) throws {
     let scratch = try Scratch()
     let settings = [
       "fidelity=\(fidelity)", "cdn.history=6h", "cdn.edge.disk=20GB", "warmup=5min",
       #"failures=[{"at": "20:03", "what": "edge-site", "which": [1], "duration": "2min"}]"#,
     ].flatMap { ["--set", $0] }
-    _ = try Tool.call([Tool.path("scenarios/smoke.json"), "--no-html", "-o", "out"] + settings, in: scratch.path)
+    _ = try Tool.call(
+      [Tool.path("scenarios/smoke.json"), "--until", "7min", "--no-html", "-o", "out"] + settings, in: scratch.path)
     #expect(try scratch.files("out")["summary.csv"]?.contains(",all,cold_caches,,0\n") == true)
   }
 
   @Test("--days simulates the caches only, measures the last half, and says what it leaves out")
-  func days() throws {
+  func slowTierDays() throws {
     let scratch = try Scratch()
     let result = try Tool.call(["run"] + Self.platform + ["--days", "4", "-o", "out"], in: scratch.path)
     #expect(result.status == 0, "\(result.errors)")
@@ -39,7 +40,7 @@ struct CacheRunVerbTests {
   }
 
   @Test("a comparison makes one replication, and calls placement an oracle only where it is one")
-  func comparison() throws {
+  func slowTierComparison() throws {
     let scratch = try Scratch()
     func compare(_ forecaster: String) throws -> (output: String, page: String) {
       let result = try Tool.call(

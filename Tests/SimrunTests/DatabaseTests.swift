@@ -28,7 +28,7 @@ struct DatabaseTests {
   }
 
   @Test("every query of docs/results.md finds something in a database of two runs")
-  func queries() throws {
+  func slowTierQueries() throws {
     let scratch = try Scratch()
     let folder = "\(scratch.path)/a"
     for extra in [["--replications", "2"], ["--set", "player.abr=throughput"]] {

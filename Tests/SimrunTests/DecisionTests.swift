@@ -80,7 +80,7 @@ struct DecisionTests {
   }
 
   @Test("fit takes a time zone, and the check of a fit begins with a verdict")
-  func fit() throws {
+  func slowTierFit() throws {
     let scratch = try Scratch()
     func minutes(_ zone: String) throws -> Int {
       _ = try call(

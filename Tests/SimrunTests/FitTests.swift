@@ -100,7 +100,7 @@ struct FitTests {
   }
 
   @Test("requests for what does not exist make no title longer")
-  func missing() throws {
+  func slowTierMissing() throws {
     let scratch = try Scratch()
     let text = try Tool.shell("gzip -dc '\(Tool.path("Tests/Reference/logs/ber2.access.log.gz"))'", in: "/").output
     let lines = text.split(separator: "\n")
@@ -129,7 +129,7 @@ struct FitTests {
     let table = "\(scratch.path)/run/against_parameters.csv"
     try FileManager.default.createDirectory(atPath: "\(scratch.path)/run", withIntermediateDirectories: true)
     try "parameter,factor,explained_share\n".write(toFile: table, atomically: true, encoding: .utf8)
-    _ = try scratch.write(#"{"tool_version": "0.4.0", "tables": []}"#, to: "run/run.json")
+    _ = try scratch.write(#"{"tool_version": "0.4.0", "argv": ["run"], "tables": []}"#, to: "run/run.json")
     let run = try Tool.call(
       ["run", "evening.json", "--against", "measured", "--out", "run", "--no-html", "--jobs", "1"], in: scratch.path,
       meanwhile: { process in

@@ -44,7 +44,7 @@ struct HeadroomTests {
   }
 
   @Test("a site that returns empty loads its regional cache, and additions are rounded to ports")
-  func coldReturn() throws {
+  func slowTierColdReturn() throws {
     let scratch = try Scratch()
     let needs = try links(platform(in: scratch) + ["--set", "cdn.edge.disk=400GB", "--port-sizes", "25"], in: scratch)
     #expect(needs["west"]?["worst_failure"] == "a" && needs["west"]?["worst_phase"] == "return")

@@ -125,7 +125,7 @@ struct HostileScenarioTests {
   }
 
   @Test("a value of the wrong type or size is refused in every place", arguments: wrongValues)
-  func wrongValue(value: String) throws {
+  func slowTierWrongValue(value: String) throws {
     try expectRefused(good.variants { _ in .raw(value) }, atLeast: 45)
   }
 
@@ -155,7 +155,7 @@ struct HostileScenarioTests {
   }
 
   @Test("every key that the schema knows refuses what is wrong everywhere, wherever it stands")
-  func everyKey() throws {
+  func slowTierEveryKey() throws {
     let schema = try #require(
       try JSONSerialization.jsonObject(with: Data(try Tool.call("schema").output.utf8)) as? [String: Any])
     // What an editor reads there is nothing to simrun.

@@ -40,7 +40,7 @@ struct InputRecordTests {
         "\(retrain) popularity.onnx"
       ),
     ])
-  func reuse(settings: String, edit: String) throws {
+  func slowTierReuse(settings: String, edit: String) throws {
     let options = settings.split(separator: " ").map { "--set \($0)" }.joined(separator: " ")
     let result = try Scratch.withInputs().shell(
       """
@@ -105,7 +105,7 @@ struct InputRecordTests {
   @Test(
     "a sweep does not mix runs from before and after an edit, and keeps its complete tables",
     arguments: ["echo idle > mine.score", "sed -i s/600/300/ base.json"])
-  func sweep(edit: String) throws {
+  func slowTierSweep(edit: String) throws {
     let scratch = try Scratch.withInputs()
     func collect(after script: String) throws -> Tool.Result {
       try scratch.shell(

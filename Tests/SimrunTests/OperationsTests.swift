@@ -17,7 +17,7 @@ struct OperationsTests {
   }
 
   @Test("a reshard moves all keys, even if there are fewer than slots, and waits for each MIGRATE's round trip")
-  func reshardTimes() throws {
+  func slowTierReshardTimes() throws {
     let small = try reshard(#""keys": 8192, "key_bytes": "100B""#)
     // A quarter of the keys moves, at 100 MB/s.
     #expect(abs(try reshard(#""keys": 8192, "key_bytes": "1MB""#) - small - 2_048 * 0.01) < 1)

@@ -6,9 +6,10 @@ struct OverwriteTests {
   private static let run = "simrun run tiny.json --until 80s -q -o o"
   private static let fit = "simrun fit views.csv -o o/service.json"
 
-  /// A folder with tiny.json, the stored files of earlier releases, and an export of 40 sessions in two countries.
+  /// A folder with a tiny.json of ten members, the stored files of earlier releases, and an export of 40 sessions in two countries.
   private func scratch() throws -> Scratch {
     let scratch = try Scratch.withReleases()
+    _ = try scratch.shell("sed -i 's/1200/10/' tiny.json")
     let rows = (0..<40).map {
       "2026-03-0\(2 + $0 / 10)T\(10 + $0 % 10):00:00Z,t\($0 % 7),600,\(["DE", "FR"][$0 % 2])\n"
     }

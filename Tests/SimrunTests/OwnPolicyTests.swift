@@ -71,7 +71,7 @@ struct OwnPolicyTests {
   }
 
   @Test("and in a shadow, also upstream", arguments: ["edge", "regional"])
-  func shadow(tier: String) throws {
+  func slowTierShadow(tier: String) throws {
     let result = try compare(
       Self.evening, "--set", #"cdn.regional={"count":1,"disk":"3GB","ttl":"2min","link":"100Gbit/s"}"#, "--plugin",
       "mine.py",
@@ -88,7 +88,7 @@ struct OwnPolicyTests {
       ("__import__('time').sleep(600)", "did not answer within 5 s"), ("__import__('os').abort()", "by signal 6"),
       ("return (", "SyntaxError"),
     ])
-  func broken(body: String, words: String) throws {
+  func slowTierBroken(body: String, words: String) throws {
     let methods = ["__init__", "on_hit", "on_miss"].map { "    def \($0)(self, _): pass\n" }.joined()
     _ = try scratch.write("class Bad:\n\(methods)    def evict(self, _): \(body)\n", to: "bad.py")
     let timeout = body.contains("sleep") ? "5s" : "60s"
@@ -122,7 +122,7 @@ struct OwnPolicyTests {
   }
 
   @Test("a class that asks for sessions is told of each, and its requests carry the video")
-  func sessions() throws {
+  func slowTierSessions() throws {
     let code = """
       from mine import LRU
       class Counting(LRU):
@@ -203,7 +203,7 @@ struct OwnPolicyTests {
   }
 
   @Test("a formula in a file is the same as on the command line, and an error in it has its line")
-  func formulaFile() throws {
+  func slowTierFormulaFile() throws {
     _ = try scratch.write("\u{FEFF}# Plays\r\nsqrt(title_rate)\r\n  * rendition_share\r\n", to: "my.score")
     let policies = "cdn.edge.policy=score:my.score,score:sqrt(title_rate)*rendition_share"
     #expect(try compare(Self.weeks, "--vary", policies).status == 0)

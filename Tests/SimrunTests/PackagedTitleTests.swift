@@ -37,7 +37,7 @@ struct PackagedTitleTests {
   @Test(
     "the origin sends exactly the files that were requested",
     .enabled(if: FileManager.default.isExecutableFile(atPath: "/usr/bin/ffmpeg"), "needs ffmpeg"))
-  func ffmpeg() throws {
+  func slowTierFfmpeg() throws {
     try shell(
       """
       package() {

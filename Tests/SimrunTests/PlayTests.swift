@@ -110,7 +110,7 @@ struct PlayTests {
   }
 
   @Test("an edge trace begins with its first row, in the units that the scenario sets")
-  func edgeTrace() throws {
+  func slowTierEdgeTrace() throws {
     let link = "network.edge_link=300Mbit/s"
     let early = try run(manifest(), trace: "0 6\n5 0.5\n10 8\n", "--set", link)
     #expect(early.errors.contains("in s and Mbit/s: 10 s, mean 4.25 Mbit/s"))

@@ -35,7 +35,7 @@ struct RandomLayoutTests {
   func slowTierLayouts() throws { try check(seeds: 40..<240) }
 
   @Test("the reference logs get no warning, and logs shows the evidence")
-  func referenceLogs() throws {
+  func slowTierReferenceLogs() throws {
     let samples = Tool.path("Tests/Reference/logs/samples")
     let logs = try FileManager.default.contentsOfDirectory(atPath: samples).sorted().filter {
       !$0.hasPrefix("requests")

@@ -72,7 +72,7 @@ struct ReleaseTests {
   }
 
   @Test("short metric names, varied seeds and names with a slash work; an empty name is refused")
-  func commandLines() throws {
+  func slowTierCommandLines() throws {
     let scratch = try Scratch.withReleases()
     #expect(try scratch.shell("\(Self.run) --fail-if 'first_byte_p95_s.mean > 0'").status == 3)
     #expect(try scratch.shell("\(Self.run) --set name=team/a && test -s reports/team/a/run.json").status == 0)
@@ -105,7 +105,7 @@ struct ReleaseTests {
       "simrun sweep plan tiny.json --vary seed=1,2 -o s; sed -i 's/-version 1/-version 2 --future/' s/design.txt; "
         + "simrun run --from s/design.txt --line 1",
     ])
-  func newerFormat(command: String) throws {
+  func slowTierNewerFormat(command: String) throws {
     let result = try Scratch.withReleases().shell(
       #"\#(Self.run) -o o; sed -i 's/"format_version": 1/"format_version": 2/' o/run.json; \#(command)"#)
     #expect(result.status == 65 && result.errors.contains("format version 2 is newer"), "\(result.errors)")

@@ -42,7 +42,7 @@ struct RunTests {
       (minutes: 1, says: "ran in exact mode while an upstream link was full, first "),
       (minutes: 8, says: "exact, because an upstream link was full "),
     ])
-  func takesTurns(minutes: Int, says: String) throws {
+  func slowTierTakesTurns(minutes: Int, says: String) throws {
     let scratch = try Scratch()
     let failure =
       #"failures=[{"at": "20:03", "what": "origin-link", "remaining": 0.005, "duration": "\#(minutes)min"}]"#
@@ -98,7 +98,7 @@ struct RunTests {
   }
 
   @Test("more replications later take the finished ones over and leave the same bytes as all at once")
-  func addedReplications() throws {
+  func slowTierAddedReplications() throws {
     let scratch = try Scratch()
     func run(_ replications: String, _ folder: String, _ more: String...) throws -> String {
       let result = try Tool.call(
@@ -133,7 +133,7 @@ struct RunTests {
   }
 
   @Test("replications are added until the intervals are narrow enough, the same number on any number of threads")
-  func precision() throws {
+  func slowTierPrecision() throws {
     let scratch = try Scratch()
     func run(jobs: String, _ more: String...) throws -> Tool.Result {
       try Tool.call(
@@ -151,7 +151,7 @@ struct RunTests {
   }
 
   @Test("an interrupted run exits with 130, marks its results and leaves no half-written file")
-  func interrupted() throws {
+  func slowTierInterrupted() throws {
     let scratch = try Scratch()
     let result = try Tool.call(
       [

@@ -91,7 +91,7 @@ struct SampledViewersTests {
       (wideOrigin, "network.edge_link=300Gbit/s,200Mbit/s", "fully_played_edge_link"),
       (wideEdge, "network.origin_link=100Gbit/s,100Mbit/s", "fully_played_upstream_link"),
     ])
-  func sharedSample(wide: [String], varied: String, reason: String) throws {
+  func slowTierSharedSample(wide: [String], varied: String, reason: String) throws {
     let scratch = try Scratch()
     let result = try Tool.call(
       ["compare"] + Self.platform + wide + Self.sampled + ["--vary", varied, "--no-html", "-o", "out"],

@@ -15,7 +15,7 @@ struct StoredWarningTests {
       "simrun compare \(cold) \(varied) --no-html > said 2>&1; simrun report o",
       "simrun sweep plan \(cold) \(varied) 2> said; for k in 1 2; do simrun run --from o/design.txt --line $k; done; simrun sweep collect o",
     ])
-  func oneList(command: String) throws {
+  func slowTierOneList(command: String) throws {
     let scratch = try Scratch.withInputs()
     let result = try scratch.shell(command)
     let manifest = try JSONSerialization.jsonObject(with: Data(contentsOf: URL(filePath: "\(scratch.path)/o/run.json")))

@@ -6,7 +6,7 @@ struct StudyVerbTests {
   private let smoke = Tool.path("scenarios/smoke.json")
 
   @Test("a comparison pairs replications, writes compare.csv, and fails where a threshold is met")
-  func compare() throws {
+  func slowTierCompare() throws {
     let scratch = try Scratch()
     func compare(_ condition: String, jobs: String, out: String) throws -> Tool.Result {
       try Tool.call(
@@ -70,7 +70,7 @@ struct StudyVerbTests {
   }
 
   @Test("nine configurations are answered with a recommendation and a short table, ranked by what is asked for")
-  func ranking() throws {
+  func slowTierRanking() throws {
     func compare(_ options: String...) throws -> Tool.Result {
       try Tool.call(
         ["compare", smoke, "--until", "6min", "--vary", "cdn.edge.disk=5GB,10GB,40GB", "--vary"]

@@ -97,7 +97,7 @@ struct SweepTests {
   }
 
   @Test("the Job's memory limit is half as much again as its scenario needs, also with s3fifo")
-  func jobMemory() throws {
+  func slowTierJobMemory() throws {
     let job = try String(contentsOfFile: Tool.path("scripts/kubernetes/sweep.yaml"), encoding: .utf8)
     let limit = try #require(job.firstMatch(of: /limits: \{ memory: (\d+)Gi/).flatMap { Double($0.1) }) * 1.073
     let scenario = try #require(job.firstMatch(of: /sweep plan (\S+)/)).1

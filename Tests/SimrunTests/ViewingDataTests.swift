@@ -118,7 +118,7 @@ struct ViewingDataTests {
   }
 
   @Test("headroom keeps the sessions of a run that outlasts them")
-  func headroom() throws {
+  func slowTierHeadroom() throws {
     let scratch = try Scratch()
     let result = try scratch.shell(
       """

@@ -5,7 +5,7 @@ import TextFormats
 @Suite("Any text survives being written")
 struct EscapingTests {
   @Test("every Unicode scalar comes back from JSON as it is printed, by two parsers")
-  func json() throws {
+  func slowTierJson() throws {
     var random = TestRandom(state: 1)
     let controls = (UInt8.min...UInt8.max).map { Unicode.Scalar($0) }
     let scalars = (UInt32(0)...0x10FFFF).compactMap { Unicode.Scalar($0) }
