@@ -54,6 +54,18 @@ def test_a_run_leaves_the_tables_of_others_alone() -> None:
         held.table("summary")
 
 
+def test_an_edited_table_is_replaced_only_by_force() -> None:
+    scenario = simrun.example("smoke")
+    table = simrun.run(scenario, until="6min", out="edited").folder / "cdn.csv"
+    original = table.read_text()
+    table.write_text("mine")
+    with pytest.raises(simrun.SimrunError, match="cdn.csv: it has been changed"):
+        simrun.run(scenario, until="6min", out="edited")
+    assert table.read_text() == "mine"
+    simrun.run(scenario, until="6min", out="edited", force=True)
+    assert table.read_text() == original
+
+
 def test_a_replacement_that_was_killed_is_read_as_complete() -> None:
     scenario = simrun.example("smoke")
     old, new = (simrun.run(scenario, until=until, out=until) for until in ("6min", "7min"))

@@ -38,6 +38,7 @@ def headroom(
     seed: int | None = None,
     until: str | None = None,
     jobs: int | None = None,
+    force: bool = False,
 ) -> Headroom:
     """The capacity that each link needs to stay within ``target`` if any one site or regional cache fails.
 
@@ -47,6 +48,7 @@ def headroom(
     differences = {"changes": dict(changes or {}), "target": target, "days": days, "seed": seed, "until": until}
     folder = output_folder(out, f"{source.name}-headroom", {**differences, "growth": growth})
     arguments = options(changes=changes, target=target, growth=growth, days=days, seed=seed, until=until, jobs=jobs)
+    arguments += options(force=force)
     source.call("headroom", "--out", str(folder), *arguments, progress=Progress.wanted())
     pass_on(folder)
     additions = [line.split()[1].split("=") for line in (folder / "additions.txt").read_text("utf-8").splitlines()]
@@ -76,6 +78,7 @@ def find(
     seed: int | None = None,
     until: str | None = None,
     jobs: int | None = None,
+    force: bool = False,
 ) -> Search:
     """The smallest or largest value of a key that meets a condition, such as ``"byte_hit_ratio > 0.9"``."""
     source = Source(scenario)
@@ -83,6 +86,7 @@ def find(
     folder = output_folder(out, f"{source.name}-find", differences)
     arguments = options(find=key, between=",".join(map(value_text, between)), so_that=so_that, changes=changes)
     arguments += options(replications=replications, days=days, seed=seed, until=until, jobs=jobs)
+    arguments += options(force=force)
     try:
         answer = source.call("run", "--out", str(folder), *arguments, progress=Progress.wanted())
     except SimrunError as error:

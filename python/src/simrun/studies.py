@@ -28,6 +28,7 @@ def run(
     seed: int | None = None,
     until: str | None = None,
     jobs: int | None = None,
+    force: bool = False,
 ) -> Results:
     """Simulates a scenario and returns its tables.
 
@@ -35,12 +36,14 @@ def run(
     default ``reports/NAME``, with a mark of its own behind the name for each set of changes; replications that stand there
     are not simulated again. With ``precision`` replications are added until the 95 % intervals are that narrow, relative to
     the means. ``days`` simulates only the caches. ``against`` is the folder ``measured`` of a fit; the table ``against``
-    then has the differences. ``plugins`` gives the file of each policy ``plugin:NAME``.
+    then has the differences. ``plugins`` gives the file of each policy ``plugin:NAME``. ``force`` replaces files
+    that simrun did not write, or that were changed since.
     """
     source = Source(scenario)
     folder = output_folder(out, source.name, {"changes": dict(changes or {}), "seed": seed, "until": until, "days": days})
     arguments = options(changes=changes, replications=replications, precision=precision, seed=seed, until=until, jobs=jobs)
     arguments += options(days=days, against=against and Path(against).absolute()) + plugin_options(plugins)
+    arguments += options(force=force)
     source.call("run", "--out", str(folder), *arguments, progress=Progress.wanted())
     pass_on(folder)
     return Results(folder)
@@ -67,6 +70,7 @@ def compare(
     exact: bool = False,
     html: bool = True,
     jobs: int | None = None,
+    force: bool = False,
 ) -> Comparison:
     """Simulates every combination of the values with the same viewers; the options are those of ``simrun compare``.
 
@@ -90,6 +94,7 @@ def compare(
     arguments += options(bounds=bounds, stress=stress) + plugin_options(plugins)
     if baseline is not None:
         arguments += ["--baseline", value_text(baseline)]
+    arguments += options(force=force)
     try:
         source.call("compare", *others, "--out", str(folder), *arguments, progress=Progress.wanted())
     except SimrunError as error:
@@ -110,6 +115,7 @@ def sweep(
     seed: int | None = None,
     until: str | None = None,
     jobs: int | None = None,
+    force: bool = False,
 ) -> Results:
     """Simulates a design run by run, each in a process of its own, and returns the tables of all.
 
@@ -119,12 +125,13 @@ def sweep(
     source = Source(scenario)
     folder = output_folder(out, f"{source.name}-sweep")
     arguments = options(changes=changes, vary=vary, replications=replications, seed=seed, until=until)
+    arguments += options(force=force)
     design = source.call("sweep plan", "--out", str(folder), *arguments).strip()
     count = len(Path(design).read_text(encoding="utf-8").splitlines())
     progress = Progress.wanted()
 
     def simulate(line: int) -> None:
-        call(["run", "--from", design, "--line", str(line)], text=source.text, folder=source.folder)
+        call(["run", "--from", design, "--line", str(line), *options(force=force)], text=source.text, folder=source.folder)
 
     with ThreadPoolExecutor(jobs or os.cpu_count()) as pool:
         for finished, _ in enumerate(pool.map(simulate, range(1, count + 1)), 1):
@@ -132,6 +139,6 @@ def sweep(
                 progress.show(f"{source.name}  {100 * finished // count}%  {finished} of {count} runs")
     if progress:
         progress.show("")
-    call(["sweep", "collect", str(folder), "--quiet"], folder=source.folder)
+    call(["sweep", "collect", str(folder), "--quiet", *options(force=force)], folder=source.folder)
     pass_on(folder)
     return Results(folder)
