@@ -15,11 +15,14 @@ let settings: [SwiftSetting] = [
   .treatAllWarnings(as: .error),
 ]
 
-/// For hot loops: no run-time checks of exclusive access. A debug build keeps them.
+/// For hot loops: no run-time checks of exclusive access.
+///
+/// A debug build keeps them.
 let unchecked: [SwiftSetting] = [.unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release))]
 
-/// For code that computes little: no optimisation, which compiles in a quarter of the time. The interface is emitted in
-/// the same pass as the code, as the compiler does by itself where it optimises.
+/// For code that computes little: no optimisation, which compiles in a quarter of the time.
+///
+/// The interface is emitted in the same pass as the code, as the compiler does by itself where it optimises.
 let unoptimised: [SwiftSetting] = [
   .unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"], .when(configuration: .release))
 ]

@@ -88,7 +88,9 @@ enum TestPlatform {
 }
 
 extension Scenario {
-  /// The scenario as `--until` leaves it. The billed day of a short run would take longer than the run itself.
+  /// The scenario as `--until` leaves it.
+  ///
+  /// The billed day of a short run would take longer than the run itself.
   var withoutBilledDay: Scenario {
     var scenario = self
     scenario.isCutShort = true

@@ -6,7 +6,9 @@ struct FittedFolder {
   /// The scenario's file name.
   let file: String
   private let output: OutputDirectory
-  /// Set if an earlier release fitted the folder. It has no checksums then, and the user may have edited any file.
+  /// Set if an earlier release fitted the folder.
+  ///
+  /// It has no checksums then, and the user may have edited any file.
   private let backup: OutputDirectory.Backup?
 
   private static let requiredTables = ["titles.csv", "sessions.csv", "sites.csv", "ladder.json"]

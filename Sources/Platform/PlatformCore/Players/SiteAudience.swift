@@ -338,8 +338,9 @@ struct SiteAudience {
     }
   }
 
-  /// Schedules the timer of a viewer whose playback has been counted up to `time`. Returns how the session ends, if it
-  /// ends at once.
+  /// Schedules the timer of a viewer whose playback has been counted up to `time`.
+  ///
+  /// Returns how the session ends, if it ends at once.
   @discardableResult
   mutating func scheduleTimer(slot: UInt32, at time: SimTime) -> SessionRecord.Ending? {
     let viewer = viewers.at(slot)

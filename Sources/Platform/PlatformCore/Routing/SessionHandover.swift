@@ -1,8 +1,9 @@
 import NetModel
 import SimEngine
 
-/// Moves sessions to another site or to a provider, and divides shared links among the sites. `World` calls it between
-/// windows.
+/// Moves sessions to another site or to a provider, and divides shared links among the sites.
+///
+/// `World` calls it between windows.
 final class SessionHandover {
   private let sites: [EdgeSite]
   private let providers: [EdgeSite]

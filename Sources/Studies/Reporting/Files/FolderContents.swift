@@ -4,7 +4,9 @@ import TextFormats
 struct FolderContents {
   let folder: String
   let checksums: OutputChecksums
-  /// The files of earlier releases. They have no checksums, and count as unchanged.
+  /// The files of earlier releases.
+  ///
+  /// They have no checksums, and count as unchanged.
   private var legacy: [String: ResultKind] = [:]
   private let legacyResults: [LegacyResults]
 

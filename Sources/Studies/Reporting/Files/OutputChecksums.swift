@@ -15,7 +15,9 @@ struct OutputChecksums {
   /// The entries by path, relative to the folder.
   var entries: [String: Entry] = [:]
 
-  /// Reads the list of a folder. A list that is missing, damaged or of a later version vouches for no file.
+  /// Reads the list of a folder.
+  ///
+  /// A list that is missing, damaged or of a later version vouches for no file.
   init(in folder: String) {
     let json = Self.json(at: "\(folder)/\(Self.fileName)")
     guard json?[FormatVersion.key] == Self.version, case .object(let files)? = json?["files"] else { return }

@@ -6,7 +6,9 @@ import TextFormats
 package enum Overwriting {
   private static let forced = Atomic(false)
 
-  /// Whether such files are replaced, as `--force` asks. The inputs of the command never are.
+  /// Whether such files are replaced, as `--force` asks.
+  ///
+  /// The inputs of the command never are.
   package static var isForced: Bool {
     get { forced.load(ordering: .relaxed) }
     set { forced.store(newValue, ordering: .relaxed) }

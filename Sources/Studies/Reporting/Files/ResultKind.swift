@@ -1,4 +1,6 @@
-/// The command that a file is the output of. One kind of result does not replace another.
+/// The command that a file is the output of.
+///
+/// One kind of result does not replace another.
 package struct ResultKind: Hashable, Sendable {
   /// The command after `simrun`, as the checksum file stores it.
   let command: String
