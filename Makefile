@@ -20,7 +20,7 @@ DEBUG_INFO ?= none
 # One build serves the executable, the tests and the packages: -enable-testing changes neither results nor speed.
 BUILD_FLAGS = -c release -debug-info-format $(DEBUG_INFO) -Xswiftc -enable-testing
 # The compiler needs about a tenth less time with mimalloc. Without that library the build is the same, only slower.
-ALLOCATOR = $(firstword $(wildcard /usr/lib/*/libmimalloc.so.2))
+ALLOCATOR = $(firstword $(wildcard /usr/lib/*/libmimalloc.so))
 BUILD = $(if $(ALLOCATOR),LD_PRELOAD=$(ALLOCATOR) MIMALLOC_LARGE_OS_PAGES=1) $(SWIFT) build $(BUILD_FLAGS)
 SLOW_TESTS = slowTier
 export SWIFT_BACKTRACE = enable=no

@@ -94,13 +94,12 @@ let package = Package(
     module("Platform/BackendModel", ["SimEngine", "TextFormats"]),
     module("Platform/IngestModel", ["SimEngine", "TextFormats", "MediaFormats"]),
 
-    // What a scenario file says. SwiftPM starts dependencies in this order, so the two that begin the longest chains of
-    // compilation come first, although only CDNModel and PlayerModel import them.
+    // What a scenario file says.
     module(
       "Platform/Scenarios",
       [
-        "AccessLogs", "MediaFormats", "CDNModel", "PlayerModel", "SimEngine", "TextFormats", "NetModel", "ClusterModel",
-        "BackendModel", "IngestModel", "ViewingData",
+        "SimEngine", "TextFormats", "NetModel", "CDNModel", "ClusterModel", "PlayerModel", "BackendModel",
+        "IngestModel", "ViewingData",
       ], isCold: true),
 
     // The streaming platform assembled from the models.
