@@ -15,10 +15,12 @@ CUT_OFF = """() => {
   for (const section of document.querySelectorAll("details.section")) section.open = true;
   const found = [], root = document.documentElement;
   if (root.scrollWidth > root.clientWidth) found.push("the page scrolls sideways");
-  for (const box of document.querySelectorAll(".choices, .choices td, .key-figures div"))
+  for (const box of document.querySelectorAll(".choices, .choices td, .key-figures div, .facts dd"))
     if (box.scrollWidth > box.clientWidth + 1) found.push("cut off: " + box.textContent.slice(0, 60));
   for (const chart of document.querySelectorAll("svg")) {
     const frame = chart.getBoundingClientRect();
+    // A timeline is drawn for a wide and for a narrow screen, and one of the two is hidden.
+    if (!frame.width && chart.closest(".timeline")) continue;
     if (frame.width < 0.75 * chart.viewBox.baseVal.width) found.push("too small: " + chart.ariaLabel.slice(0, 40));
     for (const label of chart.querySelectorAll("text")) {
       const box = label.getBoundingClientRect();
@@ -26,6 +28,8 @@ CUT_OFF = """() => {
         found.push("label cut off: " + label.textContent);
     }
   }
+  const timelines = [...document.querySelectorAll(".timeline")];
+  if (timelines.length && timelines.filter(one => one.offsetWidth).length != 1) found.push("not one timeline is shown");
   if (document.querySelector("img, main b:not(.key-figures b)")) found.push("a name became markup");
   return found;
 }"""

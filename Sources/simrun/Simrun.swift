@@ -13,24 +13,30 @@ enum Simrun {
     name: "simrun",
     summary: "A deterministic simulator of a video-streaming platform: viewer experience, cost and failures.",
     version: version.number,
-    verbs: [
-      InitVerb.verb,
-      RunVerb.verb, CompareVerb.verb, HeadroomVerb.verb, ExportVerb.verb, ReportVerb.verb, SweepVerbs.verb,
-      VerifyVerb.verb,
-      SwarmVerb.verb,
-      FingerprintVerb.verb, ValidateVerb.verb, ExplainVerb.verb, MetricsVerb.verb,
-      SchemaVerb.verb, QueueingVerb.verb, NetworkVerbs.verb, MediaVerbs.verb, CacheVerb.verb, FitVerb.verb,
-      LogsVerb.verb, PlayVerb.verb, QoEVerb.verb, PipelineVerb.verb,
-      ClusterVerbs.verb, QuantVerbs.verb, DoctorVerb.verb, ShellVerbs.completions, ShellVerbs.manual,
-    ],
+    verbs: [InitVerb.verb, FitVerb.verb, RunVerb.verb, CompareVerb.verb, HeadroomVerb.verb],
     verbForFiles: "run",
     examples: [
+      Example("simrun init smoke && simrun run smoke.json", "Simulate a small platform, in seconds."),
       Example(
-        "simrun scenarios/peak.json", "Simulate 250 sites, in a few CPU minutes; the results go to reports/peak."),
-      Example(
-        "simrun compare scenarios/smoke.json --vary cdn.edge.policy=lru,hot-title-placement --replications 10",
+        "simrun init smoke && simrun compare smoke.json --vary cdn.edge.policy=lru,s3fifo",
         "Compare two cache policies with the same viewers."),
-      Example("simrun run scenarios/peak.json --set player.abr=throughput", "Override one scenario key."),
+      Example(
+        "simrun init views && simrun fit views.csv.gz -o mine/service.json",
+        "Build a scenario from an export of player analytics."),
+    ],
+    groups: [
+      ("Scenarios", [ValidateVerb.verb, ExplainVerb.verb, SchemaVerb.verb]),
+      ("Results", [ReportVerb.verb, SweepVerbs.verb, ExportVerb.verb, MetricsVerb.verb]),
+      ("Caches and media", [CacheVerb.verb, LogsVerb.verb, MediaVerbs.verb]),
+      (
+        "Single models",
+        [
+          PlayVerb.verb, QoEVerb.verb, PipelineVerb.verb, NetworkVerbs.verb, QueueingVerb.verb, ClusterVerbs.verb,
+          QuantVerbs.verb,
+        ]
+      ),
+      ("Self-checks", [VerifyVerb.verb, SwarmVerb.verb, FingerprintVerb.verb]),
+      ("Installation", [DoctorVerb.verb, ShellVerbs.completions, ShellVerbs.manual]),
     ])
 
   /// What the verbs of the table do.
@@ -92,7 +98,10 @@ enum Simrun {
         return status
       }
     } catch {
-      complain("simrun: \(error)")
+      let lines = "simrun: \(error)".split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
+      // In a pipe an error stays on one line, for scripts that search it. Indented lines quote the input.
+      let wraps = isatty(STDERR_FILENO) == 1
+      complain(lines.map { wraps && !$0.hasPrefix(" ") ? SummaryOption.wrapped($0) : $0 }.joined(separator: "\n"))
       return ExitStatus(for: error)
     }
   }

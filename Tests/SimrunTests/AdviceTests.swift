@@ -13,7 +13,7 @@ struct AdviceTests {
   private func call(_ verb: String = "compare", _ options: [String], into folder: String = "a") throws -> String {
     let result = try Tool.call([verb, own] + options + ["--out", folder], in: scratch.path)
     try #require(result.status == 0, "\(result.errors)")
-    return result.output + result.errors
+    return (result.output + result.errors).unwrapped
   }
 
   /// The first row of recommendation.csv.
@@ -32,7 +32,7 @@ struct AdviceTests {
   func slowTierRepetitions() throws {
     let repeated = try advice(disks)
     #expect(try advice(disks + ["--replications", "4", "--set", "catalog.redrawn=true"], into: "b") == repeated)
-    let single = try call("compare", disks + ["--replications", "1"], into: "c")
+    let single = try call("compare", disks + ["--replications", "1", "--verbose"], into: "c")
     #expect(single.contains("leaves out other sessions, titles and releases"))
     for table in ["summary.csv", "compare.csv"] { #expect(try scratch.files("a")[table] == scratch.files("c")[table]) }
     #expect(try scratch.files("c")["recommendation_runs.csv"] == nil)
@@ -89,7 +89,7 @@ struct AdviceTests {
       try scratch.rows("a/stress.csv").first { $0["stress"] == "double-catalog" }?["saving_per_year"]
         == doubled["saving_per_year"])
     let files = try scratch.files("a")
-    #expect(files["report.html"]?.contains("<h1>Change the edge disk from 100 GB to 200 GB</h1>") == true)
+    #expect(files["report.html"]?.contains("<h1>Recommended: edge disk 200 GB (now 100 GB)</h1>") == true)
     #expect(try Tool.call("report", "a", in: scratch.path).status == 0)
     #expect(try scratch.files("a")["report.html"] == files["report.html"])
     for folder in ["a", "c"] {

@@ -24,8 +24,8 @@ struct CacheRunVerbTests {
     let scratch = try Scratch()
     let result = try Tool.call(["run"] + Self.platform + ["--days", "4", "-o", "out"], in: scratch.path)
     #expect(result.status == 0, "\(result.errors)")
-    #expect(result.output.contains("cache run; players are not simulated") && result.output.contains("not modelled"))
-    #expect(!result.output.contains("startup") && !result.output.contains("rebuffering"))
+    #expect(result.output.contains("cache run of 4 d") && result.output.contains("Not modelled"))
+    #expect(!result.output.contains("start-up") && !result.output.contains("rebuffering"))
     let files = try scratch.files("out")
     #expect(files["summary.csv"]?.contains("cost_hours,h,48") == true)
     for words in ["Daily byte hit ratio by tier", "Disk occupancy", "Not modelled"] {
@@ -46,7 +46,7 @@ struct CacheRunVerbTests {
       let result = try Tool.call(
         ["compare"] + Self.platform + ["--days", "2", "--set", "cdn.edge.forecaster=\(forecaster)", "-o", forecaster]
           + ["--vary", "cdn.edge.policy=lru,hot-title-placement"], in: scratch.path)
-      #expect(result.status == 0 && result.output.contains("one replication"), "\(result.errors)")
+      #expect(try scratch.rows("\(forecaster)/compare.csv").first?["n"] == "1", "\(result.errors)")
       return (result.output, try #require(try scratch.files(forecaster)["report.html"]))
     }
     let (oracle, nightly) = try (compare("demand"), compare("nightly"))
@@ -64,8 +64,9 @@ struct CacheRunVerbTests {
         "--days", "2", "--set", "cdn.edge.prefill=empty", "--set", "catalog.titles=5000",
       ]
         + ["--vary", "cdn.edge.disk=10GB,50TB", "--no-html"])
-    #expect(result.output.contains("Warning for cdn.edge.disk=50TB: 2 disks had not filled"), "\(result.output)")
-    #expect(result.output.contains("% full") && result.output.contains("d of history or warm-up"))
+    let row = try #require(result.output.firstMatch(of: #/\n(\d)  50TB/#)).1
+    #expect(result.output.contains("warning for row \(row): 2 disks had not filled"), "\(result.output)")
+    #expect(result.output.unwrapped.contains("d of history; hit ratios may be too low (lengthen --days"))
   }
 
   @Test("the shipped scenarios of weeks run", arguments: ["library", "ugc"])

@@ -17,11 +17,9 @@ struct DecisionTests {
     let output = try call(
       ["compare"] + small + ["--vary", "cdn.edge.disk=5GB,40GB,400GB", "--replications", "5", "--out", "a"], in: scratch
     )
-    let lines = output.split(separator: "\n")
-    #expect(lines[1].hasPrefix("Recommendation: edge.disk=400GB, at "), "\(output)")
-    #expect(lines[1].contains("a year") && lines[1].hasSuffix("the scenario's own configuration (edge.disk=40GB)."))
-    #expect(lines[3].hasPrefix("400GB is the largest edge.disk that was tested"))
-    #expect(output.contains("a rough estimate from 2 min and the daily curve; prices are assumed"))
+    #expect(output.contains("\nRecommended: edge disk 400 GB (now 40 GB)\n  Saves "), "\(output)")
+    #expect(output.contains("400 GB is the largest edge disk tested") && output.contains(#/\n2  40GB .* today /#))
+    #expect(output.unwrapped.contains("a rough estimate from 2 min and the daily curve; prices are assumed"))
     let files = try scratch.files("a")
     let ranking = try scratch.rows("a/ranking.csv")
     #expect(
@@ -44,14 +42,14 @@ struct DecisionTests {
   func onlyEligible() throws {
     let vary = ["--vary", "cdn.edge.server_throughput=10Mbit/s,10Gbit/s", "--replications", "2"]
     let output = try call(["compare"] + small + vary, in: try Scratch())
-    #expect(output.contains("very other configuration is over a limit") && !output.contains("lead in"), "\(output)")
+    #expect(output.contains("every other design is over a limit") && output.contains("\n  Certainty "), "\(output)")
   }
 
   @Test("a run shows a failure at the affected sites and at the others, and viewers by site")
   func incident() throws {
     let scratch = try Scratch()
     let failure =
-      #"failures=[{"at": "20:06", "what": "edge-link", "which": [1], "remaining": 0.02, "duration": "2min"}]"#
+      #"failures=[{"at": "20:06", "what": "edge-link", "which": [1], "remaining": 0.006, "duration": "2min"}]"#
     _ = try call(
       ["run", small[0], "--until", "10min", "--set", failure, "--set", "viewers.premiere=null", "--out", "a"],
       in: scratch)
@@ -64,7 +62,8 @@ struct DecisionTests {
     let site = try #require(try scratch.rows("a/audience.csv").first { $0["entity"] == "edge-1" })
     #expect((site["rebuffer_ratio_se"].flatMap(Double.init) ?? 0) > 0)
     let page = try #require(try scratch.files("a")["report.html"])
-    #expect(page.contains("Edge link failure, 20:06 to 20:08") && page.contains("Bottleneck: the edge link of edge-1"))
+    #expect(page.contains("Edge link failure, 20:06 to 20:08") && page.contains("the edge link of edge-1 was full"))
+    #expect(page.contains("Viewers noticed the failure of edge link of edge-1 at 20:06"))
     #expect(page.contains(#"<td class="number marked" data-label="rebuffering [%]">"#))
   }
 

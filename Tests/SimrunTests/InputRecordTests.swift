@@ -45,7 +45,7 @@ struct InputRecordTests {
     let result = try Scratch.withInputs().shell(
       """
       set -e; cat media/init-1.mp4 media/seg-1-001.m4s > source.mp4
-      go() { simrun run base.json --until 20s --no-html -o o \(options) > said; grep -c reused said || true; }
+      go() { simrun run base.json --until 20s --no-html -o o \(options) > said; grep -c Reused said || true; }
       go; touch *.*; go; \(edit); go
       """)
     #expect(result.output == "0\n1\n0\n", "\(result.errors)")

@@ -219,7 +219,7 @@ struct OwnPolicyTests {
     let platform = platform.map { $0.hasPrefix("cdn.edge.disk") ? "seed=2" : $0 }
     let result = try compare(
       platform, "--bounds", "--vary", "cdn.edge.policy=fifo,video-aware", "--vary", "cdn.edge.disk=1GB,100TB")
-    #expect(result.status == 0 && result.output.contains("gap closed [%]"), "\(result)")
+    #expect(result.status == 0 && result.output.contains("gap closed"), "\(result)")
     let rows = records(try scratch.files("out")["ranking.csv"])
     #expect(rows.map { $0["rank"] } == ["1", "2", "3", "4", "", "", ""])
     func row(_ name: String) throws -> [String: String] {

@@ -33,8 +33,9 @@ struct ProductionTests {
     let outages = try #require(line["outages"] as? [String: Any])
     #expect(
       abs((outages["per_hour"] as? Double ?? 0) / 3 - 1) < 0.12 && abs((outages["sigma"] as? Double ?? 0) - 0.5) < 0.06)
-    let run = try Tool.call(Self.smoke + ["--set", "viewers.access=[\(fitted.output)]"], in: scratch.path)
-    #expect(run.status == 0 && !run.output.contains("constant speed") && run.output.contains("fixed popularity"))
+    let run = try Tool.call(Self.smoke + ["--set", "viewers.access=[\(fitted.output)]", "-v"], in: scratch.path)
+    #expect(
+      run.status == 0 && !run.output.contains("constant speed") && run.output.unwrapped.contains("fixed popularity"))
   }
 
   @Test("draw-line names the presets for an unknown line")
@@ -49,7 +50,7 @@ struct ProductionTests {
     try write("0 1.2\n5 1.0\n10 1.4\n", to: "lines/slow.log", in: scratch)
     let access = ["--set", #"viewers.access=[{"share": 1, "traces": "\#(scratch.path)/lines"}]"#]
     let run = try Tool.call(Self.smoke + access, in: scratch.path)
-    #expect(run.status == 0 && run.errors.contains("1 traces with a mean of 1200 kbit/s"), "\(run.errors)")
+    #expect(run.status == 0 && run.errors.unwrapped.contains("1 traces with a mean of 1200 kbit/s"), "\(run.errors)")
     let row = try #require(
       try scratch.files("out")["summary.csv"]?.split(separator: "\n").first { $0.contains(",mean_bitrate_kbps,") })
     #expect(row.split(separator: ",").contains { (400...1_200).contains(Double($0) ?? 0) }, "\(row)")
@@ -70,11 +71,12 @@ struct ProductionTests {
     }
     let guarded = try Tool.call(compare, in: scratch.path).output
     #expect(
-      rows(guarded).map { $0.contains("300Mbit/s") && $0.contains("points lower") } == [false, true], "\(guarded)")
-    #expect(guarded.contains("The monthly bill differs in egress"))
+      rows(guarded).map { $0.contains("300Mbit/s") && $0.contains(/points lower|worse for viewers/) } == [false, true],
+      "\(guarded)")
     let chosen = try Tool.call(compare + ["--rank-by", "cost_total"], in: scratch.path).output
     #expect(
-      rows(chosen).map { $0.contains("300Mbit/s") } == [true, false] && !chosen.contains("points lower"), "\(chosen)")
+      rows(chosen).map { $0.contains("300Mbit/s") } == [true, false]
+        && !chosen.contains(/points lower|worse for viewers/), "\(chosen)")
   }
 
   @Test("player.abr given on the command line replaces the scenario's mix of players")

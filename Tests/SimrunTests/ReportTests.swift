@@ -39,8 +39,8 @@ struct ReportPageTests {
     #expect(links.contains("summary.csv") && links.contains("charts/concurrency.svg"))
     for link in links { #expect(FileManager.default.fileExists(atPath: "\(scratch.path)/a/\(link)"), "\(link)") }
     let charts = try FileManager.default.contentsOfDirectory(atPath: "\(scratch.path)/a/charts")
-    // Five of them are on the page a second time, small, before everything else.
-    #expect(charts.count + 5 == html.matches(of: #/<svg /#).count)
+    // The timeline is on the page a second time, for narrow screens.
+    #expect(charts.count + 1 == html.matches(of: #/<svg /#).count)
     #expect(charts.count >= 8)
     for chart in charts {
       let (isWellFormed, names) = try Elements.read("\(scratch.path)/a/charts/\(chart)")
@@ -50,8 +50,8 @@ struct ReportPageTests {
     for chart in charts {
       let svg = try String(contentsOfFile: "\(scratch.path)/a/charts/\(chart)", encoding: .utf8)
       let titles = svg.matches(of: #/class="axis-title[^>]*>([^<]*)</#).map { String($0.1) }
-      // The drawing of the platform has no axes.
-      if chart == "platform.svg" { continue }
+      // The drawing of the platform has no axes, and the timeline repeats three charts.
+      if ["platform.svg", "timeline.svg"].contains(chart) { continue }
       #expect(titles.count == 2, "\(chart)")
       let hasLines = svg.contains("<polyline") || svg.contains("<path")
       for (place, title) in titles.enumerated() {
@@ -96,31 +96,21 @@ struct ReportPageTests {
     #expect(chart.contains(">small</text>") && chart.contains(">large</text>"))
   }
 
-  @Test("the moment of a peak is that of its figure, also where the warm-up had a higher one")
-  func peakAfterWarmup() throws {
-    let scratch = try Scratch()
-    let cold = ["viewers.earlier=1h", "viewers.premiere=null", "cdn.edge.prefill=empty", "catalog.titles=1"]
-    _ = try Tool.call([smoke, "--out", "\(scratch.path)/a"] + cold.flatMap { ["--set", $0] })
-    let html = try #require(try scratch.files("a")["report.html"])
-    let moment = try #require(html.firstMatch(of: #/origin traffic peaked at [^,]*, at (\d\d:\d\d)/#)).1
-    #expect(moment > "20:05")
-  }
-
   @Test("a link that was full for minutes is named, though the mean over the sites was far from full")
   func slowTierFullLink() throws {
     let scratch = try Scratch()
     func failure(_ remaining: String) -> String {
       #"failures=[{"at":"20:08","what":"edge-link","which":[0],"remaining":\#(remaining),"duration":"5min"}]"#
     }
-    let busy = try Tool.call(smoke, "--set", failure("0.1"), "--out", "\(scratch.path)/a")
-    #expect(busy.output.contains(#/\n  limit +the edge links? of [^;]*edge-0/#), "\(busy.output)")
+    let crowded = ["--set", "network.edge_link=3Gbit/s", "--set", "network.origin_link=2Gbit/s"]
+    let busy = try Tool.call([smoke] + crowded + ["--set", failure("0.1"), "--out", "\(scratch.path)/a"])
+    #expect(busy.output.contains(#/\nLimit +the edge links? of [^;]*edge-0/#), "\(busy.output)")
     // Where there is enough of everything else, that link is all that is told of.
     let ample = ["--set", "network.edge_link=20Gbit/s", "--set", "network.origin_link=20Gbit/s"]
     let alone = try Tool.call([smoke, "--set", failure("0.02"), "--out", "\(scratch.path)/b"] + ample)
     #expect(alone.output.contains("the edge link of edge-0 was full for 5 min"), "\(alone.output)")
     let html = try #require(try scratch.files("b")["report.html"])
-    #expect(html.contains("Bottleneck: the edge link of edge-0 was full for 5 min"))
-    #expect(html.contains("peak edge link utilisation, at edge-0"))
+    #expect(html.contains("<dt>Bottleneck</dt><dd>the edge link of edge-0 was full for 5 min"))
     let sound = try Tool.call([smoke, "--no-html", "--out", "\(scratch.path)/c"] + ample)
     #expect(sound.output.contains("none; the busiest resource was the edge link of edge-"), "\(sound.output)")
   }

@@ -11,7 +11,7 @@ struct RunTests {
     for (name, arguments) in [("a", ["--jobs", "1"]), ("b", ["--jobs", "4"]), ("c", ["--seed", "2"])] {
       let result = try Tool.call([smoke, "--until", "8min", "--out", "\(scratch.path)/\(name)"] + arguments)
       #expect(result.status == 0, "\(result.errors)")
-      #expect(result.output.contains("digest"))
+      #expect(result.output.contains("Report: "))
     }
     var (a, b, c) = (try scratch.files("a"), try scratch.files("b"), try scratch.files("c"))
     #expect(
@@ -51,7 +51,7 @@ struct RunTests {
         smoke, "--set", "fidelity=\(fidelity)", "--set", "network.origin_link=20Gbit/s", "--set", failure, "--until",
         "12min", "--out", "\(scratch.path)/\(name)", "--no-html")
       #expect(result.status == 0, "\(result.errors)")
-      return (result.output.firstMatch(of: #/viewers +([0-9]+ sessions)/#)?.1, result.output)
+      return (result.output.firstMatch(of: #/([0-9,]+ sessions)/#)?.1, result.output.unwrapped)
     }
     let (fast, exact) = (try run("a", "fast"), try run("b", "exact"))
     #expect(fast.sessions != nil && fast.sessions == exact.sessions)
@@ -59,10 +59,12 @@ struct RunTests {
     #expect(!fast.output.contains("INCOMPLETE") && !exact.output.contains("exact, because"))
   }
 
-  @Test("the small scenario has the digest that it has on every machine")
+  @Test("the small scenario on full links has the digest that it has on every machine")
   func goldenDigest() throws {
     let scratch = try Scratch()
-    let result = try Tool.call(smoke, "--out", "\(scratch.path)/a", "--no-html")
+    let result = try Tool.call(
+      smoke, "--set", "network.edge_link=3Gbit/s", "--set", "network.origin_link=2Gbit/s", "--out", "\(scratch.path)/a",
+      "--no-html", "--verbose")
     #expect(result.status == 0, "\(result.errors)")
     // A change of the model moves it: then it is changed here, with the reason in the commit.
     #expect(result.output.contains(/digest +da9a4495a8212a81/), "\(result.output)")
@@ -142,7 +144,7 @@ struct RunTests {
     }
     let alone = try run(jobs: "1")
     #expect(alone.status == 0, "\(alone.errors)")
-    #expect(alone.output.contains("reached after "))
+    #expect(alone.output.unwrapped.contains("reached after "))
     _ = try run(jobs: "3")
     #expect(try scratch.tables("1") == scratch.tables("3"))
     let unknown = try run(jobs: "2", "--metric", "mean_bitrate_kpbs")
@@ -196,8 +198,8 @@ struct RunTests {
     let media = Tool.path("scenarios/media/manifest.mpd")
     let copy = try scratch.write(
       resolved.output.replacingOccurrences(of: "media/manifest.mpd", with: media), to: "copy.json")
-    let first = try Tool.call(smoke, "--until", "6min", "--out", "\(scratch.path)/a")
-    let second = try Tool.call(copy, "--until", "6min", "--out", "\(scratch.path)/b")
+    let first = try Tool.call(smoke, "--until", "6min", "-v", "--out", "\(scratch.path)/a")
+    let second = try Tool.call(copy, "--until", "6min", "-v", "--out", "\(scratch.path)/b")
     let digest = { (result: Tool.Result) in result.output.split(separator: "\n").first { $0.contains("digest") } }
     #expect(digest(first) != nil)
     #expect(digest(first) == digest(second))

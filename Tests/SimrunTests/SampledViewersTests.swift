@@ -32,7 +32,7 @@ struct SampledViewersTests {
       ["--set", $0]
     }
     let result = try Tool.call(
-      ["run", "--no-html"] + Self.platform + Self.wideOrigin + Self.wideEdge + settings, in: scratch.path)
+      ["run", "--no-html", "-v"] + Self.platform + Self.wideOrigin + Self.wideEdge + settings, in: scratch.path)
     #expect(result.status == 0, "\(result.errors)")
     #expect(result.output.contains("back end sampled at") == isSampled)
   }
@@ -40,7 +40,7 @@ struct SampledViewersTests {
   @Test("a run says who was played, and gives sampling errors in the summary and in run.json")
   func run() throws {
     let scratch = try Scratch()
-    let arguments = ["run"] + Self.platform + Self.wideOrigin + Self.wideEdge + Self.sampled + ["--no-html"]
+    let arguments = ["run"] + Self.platform + Self.wideOrigin + Self.wideEdge + Self.sampled + ["--no-html", "-v"]
     let result = try Tool.call(arguments + ["-o", "one", "--jobs", "1"], in: scratch.path)
     #expect(result.status == 0, "\(result.errors)")
     #expect(result.output.contains("1 in 5 viewers, at 2 sites") && result.output.contains("95 % sampling errors"))
@@ -58,10 +58,12 @@ struct SampledViewersTests {
   func comparison() throws {
     let scratch = try Scratch()
     let arguments =
-      ["compare"] + Self.platform + Self.wideOrigin + Self.wideEdge + Self.sampled + Self.policies + ["-o", "out"]
+      ["compare"] + Self.platform + Self.wideOrigin + Self.wideEdge + Self.sampled + Self.policies + [
+        "-o", "out", "-v",
+      ]
     let result = try Tool.call(arguments, in: scratch.path)
     #expect(result.status == 0, "\(result.errors)")
-    #expect(result.output.contains("paired intervals from its subsamples"))
+    #expect(result.output.contains("paired 95 % intervals from its subsamples"))
     let table = try scratch.files("out")["compare.csv"]
     #expect(try column("n", of: "mean_bitrate_kbps", in: table) == [1, 1])
     let own = try #require(try column("half_width_95", of: "mean_bitrate_kbps", in: table)[1])
@@ -122,7 +124,8 @@ struct SampledViewersTests {
           "fidelity=fast", "--set", "viewers.sample_rate=\(rate)",
         ] + Self.wideEdge + Self.wideOrigin)
       #expect(
-        result.output.contains("search took") && result.output.contains("1 in 20 viewers, at 4 sites") == (rate > 1))
+        result.output.unwrapped.contains("search took")
+          && result.output.unwrapped.contains("1 in 20 viewers, at 4 sites") == (rate > 1))
       return try String(contentsOfFile: "\(scratch.path)/\(rate)/summary.csv", encoding: .utf8)
     }
     for metric in ["search,all,requests", "search,all,waiting_mean", "gateway,all,late_answers"] {

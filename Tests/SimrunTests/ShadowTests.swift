@@ -22,8 +22,9 @@ struct ShadowTests {
       ["compare"] + Self.platform + ["--shadow", "--replications", "1", "-o", "out"]
         + ["--vary", "cdn.edge.policy=lru,s3fifo", "--vary", "cdn.edge.disk=20GB,40GB"], in: scratch.path)
     #expect(result.status == 0, "\(result.errors)")
-    #expect(result.output.contains("effect on viewers is not known") && !result.output.contains("Warning"))
-    #expect(result.output.contains("Origin traffic: best") && !result.output.contains("Quality: best"))
+    #expect(
+      result.output.unwrapped.contains("effect on viewers was not simulated") && !result.output.contains("warning"))
+    #expect(result.output.contains("byte hits") && !result.output.contains("MOS"))
     let files = try scratch.files("out")
     func means(_ metric: String) -> [Double?] {
       rows(files["compare.csv"]).filter { $0[0] == metric }.map { Double($0[4]) }
@@ -53,7 +54,7 @@ struct ShadowTests {
     let result = try Tool.call(
       ["compare"] + Self.platform + ["--set", "network.edge_link=100Mbit/s", "--shadow", "--replications", "1"]
         + ["--no-html", "--vary", "cdn.edge.policy=lru,fifo"])
-    #expect(result.status == 0 && result.output.contains("Warning: a link was full"))
+    #expect(result.status == 0 && result.output.contains("warning: a link was full"))
   }
 
   @Test("a configuration that cannot fit into memory is refused before any has run")

@@ -23,9 +23,11 @@ struct StoredWarningTests {
     #expect(Set(warnings.map { $0["code"] as? String }) == ["unused-key", "cold-cache"])
     #expect(warnings.last?["configuration"] as? String == (command.contains("vary") ? "cdn.edge.policy=fifo" : "base"))
     let page = try #require(scratch.files("o")["report.html"])
-    for case let text as String in warnings.map({ $0["text"] }) {
-      #expect((result.output + result.errors).contains(text) && page.contains(text), "\(text)")
-    }
+    // The terminal has one text of each kind.
+    let said = (result.output + result.errors).unwrapped
+    let shown = warnings.filter { said.contains($0["text"] as? String ?? "?") }
+    #expect(Set(shown.map { $0["code"] as? String }) == ["unused-key", "cold-cache"], "\(said)")
+    for case let text as String in warnings.map({ $0["text"] }) { #expect(page.contains(text), "\(text)") }
   }
 
   @Test("a count of zero ranks first and passes a check", arguments: ["exact", "fast"])

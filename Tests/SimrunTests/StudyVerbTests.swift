@@ -65,7 +65,7 @@ struct StudyVerbTests {
     let result = try Tool.call(
       "compare", smoke, "--until", "6min", "--vary", "player.abr=bola,throughput", "--replications", "1")
     #expect(result.status == 0, "\(result.errors)")
-    #expect(result.output.contains("one replication: no confidence intervals"))
+    #expect(result.output.contains("one replication is too few"))
     #expect(!result.output.contains("+-"))
   }
 
@@ -78,13 +78,11 @@ struct StudyVerbTests {
     }
     let result = try compare("--rank-by", "origin")
     #expect(result.status == 0, "\(result.errors)")
-    var lines = result.output.split(separator: "\n")
-    #expect(lines[1].hasPrefix("Best so far: edge.disk=40GB") && lines[2].contains("2 replications are too few"))
-    lines.removeSubrange(1...3)
-    #expect(lines.count <= 19 && lines.contains { $0.hasPrefix("The monthly bill differs in") })
-    #expect(lines[0].contains("9 configurations ranked by origin traffic, best first"))
-    #expect(lines[1].contains(#/edge.disk +edge.policy +origin traffic \[[GM]B\]/#))
-    let traffic = lines[2...10].compactMap { line in
+    let lines = OneScreenTests.check(result.output)
+    #expect(lines[0].contains("9 designs ranked by origin traffic, best first"))
+    #expect(lines[2].hasPrefix("Best so far: ") && result.output.contains("2 replications are too few"))
+    let heading = try #require(lines.firstIndex { $0.contains(#/edge.disk +edge.policy +origin /#) })
+    let traffic = lines[heading + 1...heading + 9].compactMap { line in
       line.firstMatch(of: #/(?:lru|s3fifo|placement) +([0-9.]+)/#).flatMap { Double($0.1) }
     }
     #expect(traffic.count == 9 && traffic == traffic.sorted(), "\(result.output)")
@@ -114,6 +112,6 @@ struct StudyVerbTests {
   func overview() throws {
     let result = try Tool.call()
     #expect(result.status == 0)
-    #expect(result.output.contains("simrun scenarios/peak.json"))
+    #expect(result.output.contains("simrun init smoke && simrun run smoke.json"))
   }
 }

@@ -84,6 +84,11 @@ enum Tool {
   }
 }
 
+extension String {
+  /// The text on one line, with single spaces, so that a phrase is found wherever the summary wraps.
+  var unwrapped: String { split(whereSeparator: \.isWhitespace).joined(separator: " ") }
+}
+
 /// A folder that goes away with its last user.
 final class Scratch {
   let path: String

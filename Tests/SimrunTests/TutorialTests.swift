@@ -21,6 +21,7 @@ struct TutorialTests {
         + block.replacing(#/(?m)^! (.+)$/#) { "if \($0.1); then exit 99; fi" }
       let result = try Tool.shell(script, in: scratch.path)
       #expect(result.status == 0, "\(block)\n\(result.output)\n\(result.errors)")
+      if page == "README.md", block.hasPrefix("simrun compare") { OneScreenTests.check(result.output + result.errors) }
     }
     return scratch
   }

@@ -113,8 +113,8 @@ struct ViewingDataTests {
   func notes() throws {
     let result = try fit(
       Self.clean, then: "simrun compare f/s.json --days 6 --no-html --vary cdn.edge.policy=lru,s3fifo 2>&1")
-    #expect(result.output.contains("2 d recorded, extended by 4 d"), "\(result.output)")
-    #expect(result.output.contains("does not show how popularity changes"))
+    #expect(result.output.unwrapped.contains("2 d recorded, extended by 4 d"), "\(result.output)")
+    #expect(result.output.unwrapped.contains("does not show how popularity changes"))
   }
 
   @Test("headroom keeps the sessions of a run that outlasts them")

@@ -27,11 +27,11 @@ struct ChoiceTests {
                 row(Metrics.playback.rebufferRatio, 0), row(Metrics.playback.opinion, quality[index][number]),
                 row(Metrics.cost.hours, 3.5), row(Metrics.cost.total, cost[index][number]),
               ], timeseries: [], tables: [])
-          })
+          }, settings: ResultFiles.Configuration.legacySettings(names[index]))
       }, baseline: baseline)
   }
 
-  @Test("the cheapest comes first, with what it saves, who is not measurably dearer, and how many runs would tell")
+  @Test("the cheapest comes first, with who is not measurably dearer, and without columns that are the same for all")
   func cheapest() {
     let disks = ["20GB", "40GB", "80GB"].map { "cdn.edge.disk=\($0) player.abr=bola" }
     let choices = RankedChoices(
@@ -40,38 +40,39 @@ struct ChoiceTests {
         quality: [[4], [4], [4]].map {
           [$0[0], $0[0], $0[0], $0[0]]
         }))
-    var lines = choices.text.split(separator: "\n").map(String.init)
-    #expect(lines[1] == "Best so far: edge.disk=40GB, by cost." && lines[2].hasPrefix("4 replications are too few"))
-    #expect(lines[3].hasPrefix("The unchanged scenario was not run"))
-    lines.removeSubrange(1...3)
-    #expect(lines[0] == "3 configurations ranked by cost, best first (4 replications with the same viewers)")
-    #expect(lines[1].hasPrefix("   edge.disk  cost of 3.5 h [$]"))
-    #expect(lines[2].hasPrefix("1  40GB") && lines[2].contains("11.50*"))
-    #expect(lines[3].hasPrefix("2  80GB") && lines[3].contains("*"))
-    #expect(lines[4].hasPrefix("3  20GB") && lines[4].contains("87 +- ") && lines[4].hasSuffix("baseline"))
     #expect(
-      choices.text.contains(
-        #/\nCost: best with edge.disk=40GB, 46.5 % \+- 0 % less than the baseline; 2 is not significantly/#))
-    #expect(choices.text.contains(#/about [0-9]+ replications would decide it/#))
-    #expect(choices.text.contains("Stalls: the same in all configurations."))
-    #expect(lines.count <= 15)
+      choices.screen(name: "x", width: 100).text == """
+        x: 3 designs ranked by cost, best first
+
+        Best so far: edge disk 40 GB (instead of 20 GB), by cost
+          Certainty  4 replications are too few to tell the designs apart; use --replications 14
+
+           edge.disk  cost of 3.5 h   against baseline
+        1  40GB              $11.50*           -46.5 %
+        2  80GB              $11.70*           -45.6 %
+        3  20GB              $21.50           baseline
+
+        * marks the best, and what is not significantly worse. The unchanged scenario was not run, and may
+        be better.
+
+        """)
   }
 
-  @Test("no sentence calls a difference measurable whose interval holds zero")
+  @Test("no difference is called significant whose interval holds zero")
   func undecided() {
     func told(_ dearer: [Double]) -> (text: String, row: ComparisonResults.Row?) {
       let results = results(
         ["player.abr=bola", "player.abr=throughput"], cost: [dearer, [100, 200]], quality: [[4, 4], [4, 4]])
-      return (RankedChoices(results).text, results.rows(metrics: [Metrics.cost.total]).last)
+      return (RankedChoices(results).screen(name: "x").text, results.rows(metrics: [Metrics.cost.total]).last)
     }
     // 8 +- 12.7: one side of a t distribution would call it certain.
     let vague = told([107, 209])
     #expect(vague.row.map { ($0.pHolm ?? 0) > 0.05 } == true)
-    #expect(vague.text.contains("Cost: no significant difference between the best and any other"), "\(vague.text)")
-    #expect(vague.text.matches(of: #/[0-9]\*/#).count >= 2)
+    #expect(vague.text.contains("Best so far: ") && vague.text.matches(of: #/[0-9]\*/#).count == 2, "\(vague.text)")
     let clear = told([107.9, 208.1])
     #expect(clear.row.map { ($0.pHolm ?? 1) < 0.05 } == true)
-    #expect(clear.text.contains(#/Cost: best with player.abr=throughput, [0-9.]+ % \+- [0-9.]+ % less than/#))
+    #expect(
+      clear.text.contains("Recommended: ABR algorithm throughput") && clear.text.matches(of: #/[0-9]\*/#).count == 1)
   }
 
   @Test("clusters are ranked by what they failed to do, but platforms that have one by what viewers see")
@@ -93,18 +94,13 @@ struct ChoiceTests {
                 summary: rows.map { metric, value in
                   MetricRow(component: metric.component, metric: metric.name, unit: metric.unit, value: value)
                 }, timeseries: [], tables: [])
-            ])
+            ], settings: [("cluster.node_timeout", name)])
         }, baseline: 1)
     }
-    var lines = RankedChoices(results(hasViewers: false)).text.split(separator: "\n").map(String.init)
-    #expect(lines[3].hasPrefix("1s is the smallest cluster.node_timeout that was tested"))
-    lines.removeSubrange(1...4)
-    #expect(lines[0].hasPrefix("2 configurations ranked by unavailability, best first"))
-    #expect(
-      lines[1].contains(
-        #/unavailability \[s\] +gap to best \[%\] +failed commands +lost writes +p99 of writes \[ms\]/#),
-      "\(lines[1])")
-    #expect(lines[2].hasPrefix("1  1s") && lines[3].hasPrefix("2  15s"))
+    let text = RankedChoices(results(hasViewers: false)).screen(name: "x").text
+    #expect(text.hasPrefix("x: 2 designs ranked by unavailability, best first"))
+    #expect(text.contains("1 s is the smallest cluster node timeout tested"))
+    #expect(text.contains(#/unavailability +against baseline\n1  1s +2.00 s +-88.2 %\n2  15s/#), "\(text)")
     #expect(results(hasViewers: true).rankedMetrics == [Metrics.playback.rebufferRatio])
   }
 
@@ -113,14 +109,15 @@ struct ChoiceTests {
     let names = (1...3).map { "cluster.pipeline=\($0)" }
     let choices = RankedChoices(
       results(names, cost: [[1, 1.1], [2, 2.1], [3, 3.1]], quality: [[3, 3.1], [4, 4.1], [3.5, 3.6]]))
-    #expect(choices.text.contains("Cost against quality: 1 and 2 are Pareto-optimal"))
     #expect(choices.frontChart?.points.map(\.isUnbeaten) == [true, true, false])
     #expect(choices.frontChart?.points.map(\.name) == ["pipeline=1", "pipeline=2", "pipeline=3"])
   }
 
   @Test("labels are as long as they must be to say what was varied")
   func labels() {
-    func settings(_ names: String...) -> VariedSettings { VariedSettings(names) }
+    func settings(_ names: String...) -> VariedSettings {
+      VariedSettings(names.map(ResultFiles.Configuration.legacySettings))
+    }
     let disks = settings("cdn.edge.disk=1TB cdn.regional.disk=2TB", "cdn.edge.disk=2TB cdn.regional.disk=2TB")
     #expect(disks.keys == ["edge.disk"] && disks.label(1) == "edge.disk=2TB" && disks.brief(1) == "2TB")
     let channels = settings("live.0.latency=3s live.1.latency=3s", "live.0.latency=4s live.1.latency=5s")

@@ -6,21 +6,35 @@ import TextFormats
 
 @Suite("Choices, assumptions and money")
 struct KeyRoleTests {
-  @Test("every key has a declared role, and every declaration names a key")
+  @Test("every key has a declared role")
   func declarations() {
-    let keys = Scenario.settings.leafPaths.map { $0.replacing(/\[[a-z-]*\]/, with: "") + "." }
-    let declared = KeyRole.declared.keys.map { $0 + "." }
-    #expect(keys.filter { !declared.contains(where: $0.hasPrefix) } == [])
-    #expect(declared.filter { entry in !keys.contains { $0.hasPrefix(entry) } } == [])
+    let keys = Scenario.settings.leafPaths.map { $0.replacing(/\[[a-z-]*\]/, with: ".0") }
+    #expect(keys.count > 300 && keys.filter { ScenarioKey($0).declaredRole == nil } == [])
   }
 
-  @Test("a name splits into choices and assumptions, whichever way it spells list elements")
-  func names() {
-    let choices = "a.json catalog.codecs[1].titles=1 cdn.edge.sites.st.malo.disk=1TB"
-    let assumptions = "cdn.edge.sites.st.malo.share=2 cdn.providers[0].contracts.0.per_mbps=1 failures=[{ \"at\": 1 }]"
-    #expect(KeyRole.choice.part(of: "\(choices) \(assumptions)") == choices)
-    #expect(KeyRole.assumption.part(of: "\(choices) \(assumptions)") == assumptions)
+  @Test("the innermost declaration gives the role, whichever way a path spells list items")
+  func roles() {
+    let choices = [
+      "", "catalog.codecs[1].titles", "cdn.edge.sites.st.malo.disk", "cdn.edge.sites.New York.disk", "live.0.latency",
+    ]
+    let assumptions = [
+      "cdn.edge.sites.st.malo.share", "cdn.edge.sites.New York.share", "cdn.providers[0].contracts.0.per_mbps",
+      "failures",
+      "catalog.codecs.1.rate", "cdn.regional.prefill", "live.0.audience.viewers", "ingest.workers.fails_after",
+    ]
+    #expect(choices.allSatisfy { ScenarioKey($0).role == .choice })
+    #expect(assumptions.filter { ScenarioKey($0).role != .assumption } == [])
   }
+
+  @Test(
+    "a setting in words",
+    arguments: [
+      ("cdn.edge.policy", "lru", "edge cache policy LRU"), ("cdn.regional.disk", "30TB", "regional disk 30 TB"),
+      ("cdn.edge.sites.New York.disk", "1TB", "disk of site New York 1 TB"), ("cdn.shield", "null", "no origin shield"),
+      ("catalog.codecs[1].titles", "0.1", "share of titles in codec 2 at 0.1"),
+      ("cdn.prices.owned.port_per_gbps", "5", "price of port per gbps 5"), ("", "buy.json", "buy.json"),
+    ])
+  func words(path: String, value: String, expected: String) { #expect(SettingWords.setting(path, value) == expected) }
 
   @Test("money has three digits, with cents, commas or millions")
   func money() {

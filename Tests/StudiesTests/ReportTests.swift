@@ -53,16 +53,14 @@ struct ReportTests {
   }
 
   /// Ten minutes in which the origin's link fails, and one site after the other.
-  private func failures(_ scratch: TemporaryFolder, summary: [String] = []) throws -> ResultFolder {
-    // Two viewers a second leave unserved from 120 s to 180 s, and 0.1 at any other time.
+  private func failures(_ scratch: TemporaryFolder) throws -> ResultFolder {
     let series = stride(from: 60, through: 600, by: 60).flatMap { t in
-      ["\(t),viewers,all,left_per_s,1/s,\(t == 180 ? 2.1 : 0.1)"]
-        + ["north", "south"].flatMap { site in
-          ["\(t),network,\(site),edge_utilisation,,\(t == 480 ? 0.9 : 0.5)", "\(t),network,\(site),edge_gbps,Gbit/s,1"]
-        }
+      ["north", "south"].flatMap { site in
+        ["\(t),network,\(site),edge_utilisation,,\(t == 480 ? 0.9 : 0.5)", "\(t),network,\(site),edge_gbps,Gbit/s,1"]
+      }
     }
     return try folder(
-      scratch, summary: [["viewers,all,sessions,,7"] + summary], series: [series],
+      scratch, summary: [["viewers,all,sessions,,7"]], series: [series],
       manifest: """
         {"scenario": {"duration": "10min", "failures": [
           {"at": "2min", "what": "origin-link", "duration": "1min"},
@@ -71,20 +69,25 @@ struct ReportTests {
         """)
   }
 
-  @Test("a loss of two played viewers, at one in 60, is attributed to no failure")
-  func sampledLosses() throws {
-    let sample = [(Metrics.viewerSample.rate, 60), (Metrics.viewerSample.sampledSites, 2)]
+  @Test("a page reports the effects that exceed their noise in most replications, and names the failures without any")
+  func effects() throws {
     let scratch = try TemporaryFolder()
-    let folder = try failures(scratch, summary: sample.map { "\($0.component),all,\($0.name),,\($1)" })
-    #expect(try RunReport(folder).page().page.html.contains("Failures: no increase in abandoned sessions"))
-  }
-
-  @Test("a page says what each failure cost, beyond those who leave at any time")
-  func losses() throws {
-    let scratch = try TemporaryFolder()
+    let rows = [
+      "0,0,origin-link,120,180,affected,during,rebuffer_ratio,,0.001,0.05,0.01,1",
+      "1,0,origin-link,120,180,affected,during,rebuffer_ratio,,0.001,0.03,0.01,1",
+      "0,0,origin-link,120,180,affected,during,left_in_stall,,6,126,9,1",
+      "1,0,origin-link,120,180,affected,during,left_in_stall,,6,126,9,1",
+      "0,1,edge-site,300,360,affected,during,rebuffer_ratio,,0.001,0.02,0.01,1",
+      "1,1,edge-site,300,360,affected,during,rebuffer_ratio,,0.001,0.002,0.01,0",
+    ]
+    try scratch.write(
+      Self.header + "failure,what,start_s,end_s,group,phase,metric,unit,expected,observed,noise,is_significant\n"
+        + rows.map { "s,base,\($0)\n" }.joined(), to: "effects.csv")
     let html = try RunReport(failures(scratch)).page().page.html
+    #expect(html.contains("Viewers noticed the failure of origin link at 120 s"))
     #expect(
-      html.contains("Failures: origin link, 120 s to 180 s: 120 more sessions abandoned than usual."))
+      html.contains("origin link down for 60 s: rebuffering rose from 0.1 to 4 %, 120 more viewers left while waiting"))
+    #expect(html.contains("no effect beyond noise: edge site south"))
   }
 
   @Test("the drawing of the platform marks the sites that are lost at that moment, and no others")
@@ -133,7 +136,7 @@ struct ReportTests {
         scratch, summary: values.map { ["viewers,all,concurrency_peak,,\($0)", "viewers,all,sessions,,\($0)"] },
         series: values.map { value in [60, 120].map { "\($0),viewers,all,concurrency,,\(value)" } }))
     let (page, charts) = try report.page()
-    let line = try #require(charts.first?.chart as? LineChart).series[0]
+    let line = try #require(charts.first { $0.name == "concurrency" }?.chart as? LineChart).series[0]
     #expect(line.points.map(\.y) == [20, 20])
     #expect(line.intervals == [10...60, 10...60])
     // Three values with mean 30 and standard deviation 26.458: t = 4.303 times 15.275 is 65.7.
@@ -171,36 +174,36 @@ struct ReportTests {
   func limits() throws {
     func verdict(_ rows: String...) throws -> String? {
       let scratch = try TemporaryFolder()
-      return PlatformLimit(MetricSummary(folder: try folder(scratch, summary: [rows]), runs: [0])).sentence
+      return PlatformLimit(MetricSummary(folder: try folder(scratch, summary: [rows]), runs: [0])).summary
     }
     let use = ["all", "edge-0", "edge-1"].map { "network,\($0),edge_utilisation_peak,,\($0 == "edge-0" ? 0.2 : 0.673)" }
     #expect(
       try verdict(use[0], use[1], use[2])
-        == "No bottleneck: the busiest resource was the edge link of edge-1, at 67.3 % peak utilisation.")
+        == "none; the busiest resource was the edge link of edge-1, at 67.3 %")
     #expect(
       try verdict(use[0], use[1], use[2], "gateway,all,utilisation_peak,,0.9")?
         .contains("the gateway service, at 90 %") == true)
     #expect(
       try verdict("shield,all,shield_full_s,s,7500", "regional,regional-2,regional_full_s,s,60")
-        == "Bottleneck: the link of regional-2 was full for 60 s; the link of the shield was full for "
-        + "2.08 h.")
+        == "the link of regional-2 was full for 60 s; the link of the shield was full for "
+        + "2.08 h")
     #expect(
       try verdict(
         use[0], "search,all,latency_mean_s,s,120", "search,all,waiting_mean,,179", "gateway,all,latency_mean_s,s,0.005",
         "gateway,all,starts_failed,,10", "gateway,all,starts_served,,90", "history,all,failed_share,,0.02",
         "viewers,gateway,lost_share,,0.026", "viewers,search,lost_share,,0.002", "viewers,all,left_in_stall,,0",
         "viewers,all,sessions,,2000")
-        == "Bottleneck: search took 120 s to respond, with 179 queued on average; 2 % of the requests to "
+        == "search took 120 s to respond, with 179 queued on average; 2 % of the requests to "
         + "history failed; 10 % of session start attempts failed at the gateway; 2.6 % of sessions were abandoned "
-        + "while waiting for the gateway.")
+        + "while waiting for the gateway")
     // Most of them had come before the observed time.
     let abandoned = [
       "viewers,all,left_in_stall,,289", "viewers,all,sessions,,133", "viewers,all,sessions_earlier,,367",
     ]
     #expect(
       try verdict(abandoned[0], abandoned[1], abandoned[2], "shield,all,shield_full_s,s,60")?
-        .hasSuffix("; 57.8 % of sessions, those already playing included, were abandoned while rebuffering.") == true)
-    #expect(try verdict(abandoned[0], abandoned[1], use[0])?.hasPrefix("No bottleneck: the busiest resource") == true)
+        .hasSuffix("; 57.8 % of sessions, those already playing included, were abandoned while rebuffering") == true)
+    #expect(try verdict(abandoned[0], abandoned[1], use[0])?.hasPrefix("none; the busiest resource") == true)
     #expect(try verdict() == nil)
   }
 
@@ -210,9 +213,9 @@ struct ReportTests {
     let rows = (0..<250).map { "network,edge-\($0),edge_full_s,s,\($0 < 240 ? 0 : $0 * 10)" }
     let folder = try folder(scratch, summary: [rows])
     #expect(
-      PlatformLimit(MetricSummary(folder: folder, runs: [0])).sentence
-        == "Bottleneck: the edge links of edge-249, edge-248, edge-247 and 7 more were full for up to "
-        + "42 min.")
+      PlatformLimit(MetricSummary(folder: folder, runs: [0])).summary
+        == "the edge links of edge-249, edge-248, edge-247 and 7 more were full for up to "
+        + "42 min")
   }
 
   @Test("devices, codecs and frames have their figures where a run tells about them")

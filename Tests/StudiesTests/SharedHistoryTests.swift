@@ -1,3 +1,4 @@
+import Findings
 import Platform
 import Scenarios
 import SimEngine
@@ -25,7 +26,7 @@ struct SharedHistoryTests {
     ]
     let files = try files(changes, common: jobs == 1 ? [] : ["cdn.hot_titles.share=0.5"])
     let study = CompareStudy(
-      configurations: zip(changes, files).map { .init(name: $0, file: $1) }, replications: 1, jobs: jobs)
+      configurations: zip(changes, files).map { .init([("", $0)], file: $1) }, replications: 1, jobs: jobs)
     for (configuration, file) in zip(try study.run().configurations, files) {
       let alone = Replication(try file.run(RunIdentity(seed: UInt64(file.scenario.seed)), jobs: 1))
       let shared = configuration.replications[0]
@@ -33,6 +34,19 @@ struct SharedHistoryTests {
       let changed = zip(shared.summary, alone.summary).filter { $0.value.bitPattern != $1.value.bitPattern }
       #expect(changed.isEmpty, "\(configuration.name)")
     }
+  }
+
+  @Test("keys that a shadow can vary share a history too, without changing the results")
+  func fillStart() throws {
+    let files = try files(
+      ["cdn.edge.fill_start=02:00", "cdn.edge.fill_start=19:00"],
+      common: ["cdn.edge.policy=hot-title-placement", "cdn.edge.fill_rate=5Mbit/s"])
+    #expect(files[0].scenario.withDefaultCaches == files[1].scenario.withDefaultCaches)
+    let study = CompareStudy(
+      configurations: files.enumerated().map { .init([("", "\($0)")], file: $1) }, replications: 1, jobs: 1)
+    let bill = Metrics.monthlyCost.total
+    let alone = try files.map { Replication(try $0.run(RunIdentity(seed: 1), jobs: 1)).value(bill) }
+    #expect(try study.run().configurations.map { $0.replications[0].value(bill) } == alone && alone[0] != alone[1])
   }
 
   @Test("a batch has the unfinished runs with the same visits, as many as fit into memory")

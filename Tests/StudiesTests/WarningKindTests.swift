@@ -17,11 +17,14 @@ struct WarningKindTests {
     }
   }
 
-  @Test("equal texts share a sentence, and many different ones are abbreviated")
-  func sentences() {
-    let warnings = zip("abcdefg", "1123456").map { RunWarning("cold-cache", configuration: "\($0)", "\($1)") }
-    #expect(warnings.sentences.count == 5 && warnings.sentences[0] == "Warning for a and b: 1.")
-    #expect(warnings.sentences[4] == "Warning for f and g: likewise; see cold-cache in run.json.")
+  @Test("a kind of warning gets one line with its designs, and no reason of a failed plug-in is hidden")
+  func lines() {
+    let cold = zip("abc", "112").map { RunWarning("cold-cache", configuration: "\($0)", "\($1)") }
+    let failed = zip("de", "xy").map { RunWarning("plugin-failed", configuration: "\($0)", "\($1)") }
+    #expect(
+      (cold + failed).lines() == ["warning for a and b and c, such as a: 1", "warning for d: x", "warning for e: y"])
+    #expect(cold.lines(isComplete: true) == ["warning for a and b: 1", "warning for c: 2"])
+    #expect(RankedChoices.list([7, 1, 2, 3, 9, 10]) == "1-3, 7, 9-10")
   }
 
   @Test("the swarm notices a count that only one seed has")

@@ -109,46 +109,71 @@ public struct Scenario: SettingsGroup, Equatable {
   public static var settings: SettingsTable<Scenario> {
     SettingsTable<Scenario>("A streaming platform, its viewers, and a period of time.")
       .text("name", \.name, "Short name; results go to reports/<name> by default.")
+      .marked(.assumption)
       .text("description", \.description, "One-sentence description.")
+      .marked(.assumption)
       .choice("kind", \.kind, "The whole platform, or the cluster alone under the load of cluster.load.")
+      .marked(.assumption)
       .integer("seed", \.seed, 0...Int.max, "Root seed of all random streams.")
+      .marked(.assumption)
       .clock("start", \.start.nanoseconds, "Local time of day at which the run starts.")
+      .marked(.assumption)
       .choice("weekday", \.weekday, "Day on which the run starts, or its table of sessions; for viewers.weekly.")
+      .marked(.assumption)
       .duration("duration", \.duration.nanoseconds, 1_000_000_000...31_536_000_000_000_000, "Simulated time.")
+      .marked(.assumption)
       .duration(
         "warmup", \.warmup.nanoseconds, 0...31_536_000_000_000_000,
         "Warm-up period, which is simulated but excluded from the summary."
       )
+      .marked(.assumption)
       .group("scale", \.scale, "How much of the platform is simulated.")
+      .marked(.assumption)
       .choice(
         "fidelity", \.mode,
         "exact: every request is an event. fast: viewers are simulated one at a time against sampled caches, with a "
           + "fallback to exact mode where links are full (docs/fast-mode.md). caches: a cache run, which has no players and "
           + "may last weeks (docs/cache-runs.md)."
       )
+      .marked(.assumption)
       .group("catalog", \.catalog, "Titles and their media.")
+      .marked(.assumption)
       .group("viewers", \.viewers, "Who watches, when and for how long.")
+      .marked(.assumption, .prefix(""))
       .list("live", \.live, 0...100, "Live channels and events.")
+      .marked(.choice, .prefix("channel"))
       .list("regions", \.regions, 0...200, "Regions with their own time zones and habits; optional.")
+      .marked(.assumption, .prefix("region"))
       .group("player", \.player, "The adaptive player.")
+      .marked(.choice)
       .group("network", \.network, "Links and latencies.")
+      .marked(.choice, .prefix(""))
       .group("cdn", \.cdn, "Edge sites and the origin.")
+      .marked(.choice, .prefix(""))
       .optionalGroup("services", \.services, "Back-end services; if omitted, they respond instantly.")
+      .marked(.choice)
       .optionalGroup("ingest", \.ingest, "Upload, encoding and publication of titles.")
+      .marked(.choice)
       .value(
         "failures", \.failures,
         .list(
           .tagged(by: "what").rewritingInput(FlatFailure.withoutDefaults), 0...1_000,
           initial: FailureSettings(EdgeLinkFailure())), "Scheduled failures."
       )
+      .marked(.assumption, .prefix("failure"))
       .optionalGroup("cluster", \.cluster, "The Redis-like cluster that stores sessions and resume positions.")
+      .marked(.choice)
       .group("output", \.output, "Output options.")
+      .marked(.assumption)
       .list("vary", \.vary, 0...8, "Keys to vary; the run compares every combination.")
+      .marked(.assumption)
       .integer("replications", \.replications, 1...1_000_000, "Default number of replications.")
+      .marked(.assumption)
       .value(
         FormatVersion.key, \.formatVersion, .integer(1...FormatVersion.scenario.current),
         "Version of the scenario format; optional."
       )
+      .marked(.assumption)
       .required("name", "duration")
       .check { scenario, places in scenario.contradictions(places) }
   }

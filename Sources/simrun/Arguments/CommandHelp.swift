@@ -6,10 +6,12 @@ extension CommandTable {
   /// What the tool is, its verbs, and commands to try.
   var overview: String {
     var text = "\(name) \(version)\n\(summary)\n"
+    let grouped = groups.flatMap(\.names)
+    text += "\nVerbs:\n" + Self.columns(verbs.filter { !grouped.contains($0.name) }.map { ($0.name, $0.summary) })
     if !examples.isEmpty { text += "\nTry:\n" + Self.list(examples) }
-    text += "\nVerbs:\n"
-    text += Self.columns(
-      allVerbs.filter { $0.path.count == 1 }.map { ($0.path.joined(separator: " "), $0.verb.summary) })
+    if !groups.isEmpty {
+      text += "\nMore verbs:\n" + Self.columns(groups.map { ($0.title, $0.names.joined(separator: ", ")) })
+    }
     text += "\n'\(name) VERB --help' shows the options of a verb, with examples.\n"
     return text
   }

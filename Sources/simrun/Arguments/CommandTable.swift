@@ -17,15 +17,18 @@ struct CommandTable: Sendable {
   var verbForFiles: String?
   /// Commands to try, shown when the tool is called without arguments.
   var examples: [Example]
+  /// Verbs that the overview lists by name only, under a heading.
+  var groups: [(title: String, names: [String])]
 
   init(
     name: String, summary: String, version: String, verbs: [Verb], commonOptions: [Option] = [],
-    verbForFiles: String? = nil, examples: [Example] = []
+    verbForFiles: String? = nil, examples: [Example] = [], groups: [(title: String, verbs: [Verb])] = []
   ) {
     self.name = name
     self.summary = summary
     self.version = version
-    self.verbs = verbs
+    self.verbs = verbs + groups.flatMap(\.verbs)
+    self.groups = groups.map { ($0.title, $0.verbs.map(\.name)) }
     self.commonOptions = commonOptions
     self.verbForFiles = verbForFiles
     self.examples = examples

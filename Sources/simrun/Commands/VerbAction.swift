@@ -32,6 +32,6 @@ func print(_ text: String, terminator: String = "\n") {
 
 /// Runs `body` and shows each warning once, however often it is raised.
 func showingInputWarnings<Result>(_ body: () throws -> Result) rethrows -> Result {
-  WarningLog.open { complain("simrun: warning: \($0.text)") }
+  WarningLog.open { complain(SummaryOption.wrapped("simrun: warning: \($0.text)")) }
   return try InputWarnings.handling(with: { WarningLog.post(RunWarning("input", $0.description)) }, body)
 }

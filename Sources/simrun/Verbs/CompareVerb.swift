@@ -7,7 +7,7 @@ import TextFormats
 /// `simrun compare SCENARIO --vary ...`: configurations over the same viewers.
 enum CompareVerb {
   static let verb = Verb(
-    "compare", "Compare configurations or whole scenarios with the same viewers, and recommend one.",
+    "compare", "Compare designs or whole scenarios with the same viewers, and recommend one.",
     discussion: """
       Every configuration gets the same viewers (common random numbers). Differences from the baseline are paired by \
       replication, with 95 % Student intervals and Holm-corrected p-values. Where viewers.sample_rate is above 1, a \
@@ -45,23 +45,23 @@ enum CompareVerb {
       ForceOption.folder,
       .choice("format", TableFormat.allCases.map(\.rawValue), short: "f", "Print the whole table in this format."),
       .flag("no-html", "No report.html and no charts."),
-      .flag("quiet", short: "q", "No progress and no summary."),
+      .flag("quiet", short: "q", "No progress and no summary."), SummaryOption.verbose,
     ],
     examples: [
       Example(
-        "simrun compare scenarios/peak.json --vary cdn.edge.policy=lru,s3fifo",
+        "simrun init peak && simrun compare peak.json --vary cdn.edge.policy=lru,s3fifo",
         "Two cache policies on the whole platform."),
       Example(
-        "simrun compare scenarios/peak.json --shadow --vary cdn.edge.policy=lru,sieve,s3fifo,arc",
+        "simrun compare peak.json --shadow --vary cdn.edge.policy=lru,sieve,s3fifo,arc",
         "Four of them, sooner but without viewer metrics."),
       Example(
-        "simrun compare scenarios/library.json --vary cdn.edge.policy=lru,video-aware,hot-title-placement --bounds",
+        "simrun init library && simrun compare library.json --vary cdn.edge.policy=lru,video-aware,hot-title-placement --bounds",
         "Two policies and nightly placement over four weeks, and how much is left to gain."),
       Example(
-        "simrun compare scenarios/europe.json --days 14 --vary cdn.edge.disk_factor=1,4,16",
+        "simrun init europe && simrun compare europe.json --days 14 --vary cdn.edge.disk_factor=1,4,16",
         "Three disk sizes, over two weeks of any platform."),
       Example(
-        "simrun compare scenarios/smoke.json --vary player.abr=bola,throughput --fail-if 'rebuffer_ratio.mean > 0.01'",
+        "simrun init smoke && simrun compare smoke.json --vary player.abr=bola,throughput --fail-if 'rebuffer_ratio.mean > 0.01'",
         "A check for continuous integration."),
     ])
 
@@ -78,6 +78,7 @@ enum CompareVerb {
       + "failures, losses or writes. By default the first that applies.")
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
+    try SummaryOption.begin(invocation)
     try PluginOptions.register(invocation)
     let paths = invocation.operands("SCENARIO")
     guard Set(paths).count == paths.count else { throw invocation.error("the same scenario is given twice") }
@@ -159,14 +160,11 @@ enum CompareVerb {
       print(results.table(metrics: metrics).text(format), terminator: "")
     } else if !isQuiet {
       let choices = RankedChoices(results, metrics: shown, rankedBy: rank)
-      print("\(file.scenario.name): \(choices.text)", terminator: "")
-      for note in results.notes { print(note) }
-      warnings.show(inSummary: true)
-      for line in choices.closing { print(line) }
-      print("results: \(output.path)")
+      let screen = choices.screen(name: file.scenario.name, isVerbose: invocation.flag("verbose"))
+      SummaryOption.show(screen, folder: output.path, invocation)
     }
-    if format != nil || isQuiet { warnings.show(inSummary: false) }
-    results.failures.show(inSummary: false)
+    if format != nil || isQuiet { warnings.show() }
+    results.failures.show()
     if results.replications < study.replications {
       complain(
         "simrun: interrupted after \(results.replications) of \(study.replications) replications. "
@@ -221,14 +219,16 @@ enum CompareVerb {
     let isSampled = configurations.allSatisfy { $0.file.needsOneReplication }
     let variesCachesOnly = isOneScenario && refused == nil
     if !usesShadows, !isSampled, variesCachesOnly, file.scenario.runsFast, !invocation.flag("quiet") {
-      complain("simrun: only cache settings are varied: --shadow gives hit ratios, origin traffic and cost much sooner")
+      complain(
+        SummaryOption.wrapped(
+          "simrun: only cache settings are varied, so --shadow gives hit ratios and cost much sooner"))
     }
     var baseline = 0
     if let name = invocation.text("baseline") {
       let matches = configurations.indices.filter { index in
-        let configuration = configurations[index].name
-        return configuration == name || configurations[index].file.path == name
-          || configuration.split(separator: " ").contains { $0.hasSuffix("=\(name)") }
+        let configuration = configurations[index]
+        return configuration.name == name || configuration.file.path == name
+          || configuration.settings.contains { $0.value == name }
       }
       guard let match = matches.first else {
         throw invocation.error(

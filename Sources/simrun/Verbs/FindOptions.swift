@@ -48,7 +48,7 @@ enum FindOptions {
     }
     progress.end()
     if !isQuiet { print(study.text(answer) + "  results in \(output.path)") }
-    try ResultFolder(output.path).warnings.filter { $0.configuration != nil }.show(inSummary: false)
+    try ResultFolder(output.path).warnings.filter { $0.configuration != nil }.show()
     return answer.value == nil ? .thresholdNotMet : .success
   }
 

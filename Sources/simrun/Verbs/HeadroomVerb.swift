@@ -26,16 +26,17 @@ enum HeadroomVerb {
       ForceOption.folder,
       .choice("format", TableFormat.allCases.map(\.rawValue), short: "f", "Print the table of links in this format."),
       .flag("no-html", "No report.html and no chart."),
-      .flag("quiet", short: "q", "No progress and no summary."),
+      .flag("quiet", short: "q", "No progress and no summary."), SummaryOption.verbose,
     ],
     examples: [
-      Example("simrun headroom scenarios/europe.json", "What 40 sites need to stay within 80 %."),
+      Example("simrun init europe && simrun headroom europe.json", "What 40 sites need to stay within 80 %."),
       Example(
-        "simrun headroom scenarios/europe.json --target 0.9 --set cdn.edge.sites.lille.link=40Gbit/s",
+        "simrun headroom europe.json --target 0.9 --set cdn.edge.sites.lille.link=40Gbit/s",
         "A tighter target, with one link already enlarged."),
     ])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
+    try SummaryOption.begin(invocation)
     let file = try ScenarioOptions.file(invocation, isExact: false, isVaried: true)
     // The analysis uses these keys even where a run of the scenario would not.
     ScenarioOptions.warnOfUnusedOverrides(
@@ -58,9 +59,10 @@ enum HeadroomVerb {
     if let format = invocation.text("format").flatMap(TableFormat.init(rawValue:)) {
       print(study.linkTable.text(format), terminator: "")
     } else if !isQuiet {
-      print("\(file.scenario.name): \(HeadroomReport(study).text)results: \(output.path)")
+      let screen = HeadroomReport(study).screen(isVerbose: invocation.flag("verbose"))
+      SummaryOption.show(screen, folder: output.path, invocation)
     }
-    if isQuiet || invocation.isGiven("format") { study.warnings.show(inSummary: false) }
+    if isQuiet || invocation.isGiven("format") { study.warnings.show() }
     return .success
   }
 }

@@ -30,7 +30,7 @@ enum ReportVerb {
         try RunReport(folders[0], below: Array(folders.dropFirst())).write(to: stage)
       }
     }
-    folders[0].warnings.show(inSummary: false)
+    folders[0].warnings.show()
     print(directory.path(of: "report.html"))
     return .success
   }

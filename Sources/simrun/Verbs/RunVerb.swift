@@ -59,21 +59,21 @@ enum RunVerb {
       .flag("sqlite", "Append the run to results.sqlite in the folder as well; earlier runs stay."),
       .flag("no-html", "No report.html and no charts."),
       .flag("dry-run", "Check the scenario, print it with all its defaults, and stop."),
-      .flag("quiet", short: "q", "No progress and no summary."),
+      .flag("quiet", short: "q", "No progress and no summary."), SummaryOption.verbose,
     ],
     examples: [
-      Example("simrun run scenarios/peak.json --out /tmp/peak --seed 7", "Another seed, another folder."),
+      Example("simrun init peak && simrun run peak.json --out reports/seven --seed 7", "Another seed, another folder."),
       Example(
-        "simrun run scenarios/peak.json --replications 5 --baseline-dir reports/peak --out reports/new "
+        "simrun run peak.json --replications 5 --baseline-dir reports/seven --out reports/new "
           + "--fail-if 'rebuffer_ratio.relative_difference > 0.1'",
         "A regression check for continuous integration."),
       Example(
-        "simrun run scenarios/smoke.json --find cdn.edge.disk --between 10GB,1TB --so-that 'byte_hit_ratio.mean > 0.9' "
+        "simrun init smoke && simrun run smoke.json --find cdn.edge.disk --between 10GB,1TB --so-that 'byte_hit_ratio.mean > 0.9' "
           + "--replications 5",
         "Find the smallest disk that meets a target."),
       Example("simrun run evening.json --against measured", "Check a fitted scenario against the measurements."),
       Example(
-        "simrun run scenarios/peak.json --set scale.fraction=0.04 --set player.abr=throughput",
+        "simrun run peak.json --set scale.fraction=0.04 --set player.abr=throughput",
         "Override scenario keys."),
     ])
 
@@ -86,8 +86,9 @@ enum RunVerb {
       return try runLine(of: design, invocation)
     }
     guard invocation.operand("SCENARIO") != nil else {
-      throw invocation.error("SCENARIO is missing", suggestion: "simrun run scenarios/peak.json")
+      throw invocation.error("SCENARIO is missing", suggestion: "simrun init smoke && simrun run smoke.json")
     }
+    try SummaryOption.begin(invocation)
     try PluginOptions.register(invocation)
     let file = try ScenarioOptions.file(invocation)
     try PluginOptions.checkUse(invocation, by: file.scenario.cachePolicies)
@@ -183,10 +184,11 @@ enum RunVerb {
       return .interrupted
     }
     if !isQuiet {
-      print(outcome.summary.text, terminator: "")
+      SummaryOption.show(
+        outcome.summary.screen(isVerbose: invocation.flag("verbose")), folder: run.directory, invocation)
     } else if !invocation.isGiven("replication") {
       // Those of a sweep's lines are shown when they are collected.
-      outcome.warnings.show(inSummary: false)
+      outcome.warnings.show()
     }
     if !outcome.eventProfile.isEmpty { showProfile(outcome.eventProfile) }
     if let interruption = outcome.interruption {

@@ -59,7 +59,7 @@ enum ScenarioOptions {
       overrides.append(ScenarioOverride(path: "fidelity", value: "exact", origin: "--exact"))
     }
     let file = try read(path ?? invocation.required("SCENARIO"), overrides, varying: variations)
-    for note in file.notes { complain("simrun: \(note)") }
+    for note in file.notes { complain(SummaryOption.wrapped("simrun: \(note)")) }
     if !isVaried, file.scenario.vary.isEmpty { warnOfUnusedOverrides(in: [file]) }
     guard let until = try invocation.quantity("until", .duration, in: 1...Int64.max) else { return file }
     guard let shortened = file.ending(after: SimDuration(nanoseconds: until)) else {

@@ -54,7 +54,7 @@ enum SweepVerbs {
       .value(
         "baseline", "V", "The baseline configuration, by its value; the first by default."),
       CompareVerb.rankOption, .flag("no-html", "No report.html and no charts."),
-      .flag("quiet", short: "q", "No summary."), ForceOption.folder,
+      .flag("quiet", short: "q", "No summary."), SummaryOption.verbose, ForceOption.folder,
     ],
     examples: [Example("simrun sweep collect reports/disks", "Merge the sixty runs.")])
 
@@ -105,24 +105,27 @@ enum SweepVerbs {
   }
 
   @Sendable static func collect(_ invocation: Invocation) throws -> ExitStatus {
+    try SummaryOption.begin(invocation)
     let design = try SweepDesign(readingFile: "\(invocation.required("DIR"))/\(SweepDesign.fileName)")
     let rank = try CompareVerb.rank(invocation)
     let outcome = try SweepCollection(design).collect(
       baseline: invocation.text("baseline"), rankedBy: rank, writesPage: !invocation.flag("no-html"))
     if outcome.keptEarlier {
-      outcome.warnings.show(inSummary: false)
+      outcome.warnings.show()
       complain(
         "simrun: only \(outcome.finished) of \(design.lines.count) runs are finished, so the complete tables in "
           + "\(design.folder) are unchanged")
     } else if invocation.flag("quiet") {
-      outcome.warnings.show(inSummary: false)
+      outcome.warnings.show()
     } else {
-      let choices = outcome.results.map { RankedChoices($0, rankedBy: rank) }
-      print(choices?.text ?? "", terminator: "")
-      for note in outcome.results?.notes ?? [] { print(note) }
-      outcome.warnings.show(inSummary: true)
-      for line in choices?.closing ?? [] { print(line) }
-      print("results: \(design.folder), \(outcome.finished) of \(design.lines.count) runs")
+      if let results = outcome.results {
+        let screen = RankedChoices(results, rankedBy: rank).screen(name: "sweep", isVerbose: invocation.flag("verbose"))
+        print(screen.text, terminator: "")
+      }
+      // The screen has the warnings of the results.
+      let shown = outcome.results?.warnings ?? []
+      outcome.warnings.filter { !shown.contains($0) }.show()
+      print("Results: \(design.folder), \(outcome.finished) of \(design.lines.count) runs")
     }
     if outcome.unpaired > 0 {
       complain("simrun: compare.csv leaves out \(outcome.unpaired) runs that lack a counterpart")

@@ -46,14 +46,14 @@ import Testing
       tool 1.2
       Does things.
 
-      Try:
-        tool peak.json
-            A first run.
-
       Verbs:
         run      Run a scenario.
         check    Check scenarios.
         cluster  Clusters.
+
+      Try:
+        tool peak.json
+            A first run.
 
       'tool VERB --help' shows the options of a verb, with examples.
 

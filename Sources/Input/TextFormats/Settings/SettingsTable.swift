@@ -39,6 +39,7 @@ public struct SettingsTable<Group: Sendable>: Sendable {
     var traits: [SettingsTrait] = []
     var decode: @Sendable (JSONNode, inout Group, inout SettingsFindings) -> Void
     var encode: @Sendable (Group) -> JSONValue
+    var copy: @Sendable (_ from: Group, _ to: inout Group) -> Void
   }
 
   /// An empty table.
@@ -57,7 +58,7 @@ public struct SettingsTable<Group: Sendable>: Sendable {
         decode: { node, group, findings in
           if let value = codec.decode(node, group[keyPath: path], &findings) { group[keyPath: path] = value }
         },
-        encode: { codec.encode($0[keyPath: path]) }))
+        encode: { codec.encode($0[keyPath: path]) }, copy: { $1[keyPath: path] = $0[keyPath: path] }))
     return table
   }
 
@@ -74,7 +75,7 @@ public struct SettingsTable<Group: Sendable>: Sendable {
           key: entry.key, summary: entry.summary, shape: entry.shape, isRequired: entry.isRequired,
           traits: entry.traits,
           decode: { node, group, findings in entry.decode(node, &group[keyPath: path], &findings) },
-          encode: { entry.encode($0[keyPath: path]) }))
+          encode: { entry.encode($0[keyPath: path]) }, copy: { entry.copy($0[keyPath: path], &$1[keyPath: path]) }))
     }
     table.checks += part.checks.map { check in { group, places in check(group[keyPath: path], places) } }
     return table

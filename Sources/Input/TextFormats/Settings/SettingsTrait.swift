@@ -1,35 +1,78 @@
 /// A property that a table declares with a key, for the code that uses the settings.
 package struct SettingsTrait: Equatable, Sendable {
-  private let name: String
+  package let name: String
+  /// Empty for a trait that is only present or absent.
+  package let value: String
 
-  package init(_ name: String) { self.name = name }
+  package init(_ name: String, value: String = "") {
+    self.name = name
+    self.value = value
+  }
+
+  /// A planner decides the value of the key, and of those below it that declare no role.
+  package static let choice = SettingsTrait("role", value: "choice")
+  /// A planner has to guess them.
+  package static let assumption = SettingsTrait("role", value: "assumption")
+}
+
+/// One key of a path such as `cdn.edge.sites.paris.disk`.
+package struct SettingsStep: Sendable {
+  package let key: String
+  package var traits: [SettingsTrait] = []
+  /// The name or number of the list item that follows the key.
+  package var item: String?
+
+  /// The value of the trait with this name.
+  package subscript(name: String) -> String? { traits.last { $0.name == name }?.value }
 }
 
 extension SettingsTable {
-  /// Gives a trait to the key that was added last, and to all keys below it.
-  package func marked(_ trait: SettingsTrait) -> SettingsTable {
+  /// Gives traits to the key that was added last.
+  package func marked(_ traits: SettingsTrait...) -> SettingsTable {
     var table = self
-    table.entries[entries.count - 1].traits.append(trait)
+    table.entries[entries.count - 1].traits += traits
     return table
   }
 
-  /// Whether the key at a path such as `cdn.edge.sites.3.disk` has a trait.
-  package func has(_ trait: SettingsTrait, at path: String) -> Bool {
-    let description = description
-    return SettingsShape.group { description }.has(trait, at: path.split { ".[]".contains($0) }[...])
+  /// The keys of a path from the outermost on; those that the table does not know have no traits.
+  package func steps(of path: String) -> [SettingsStep] {
+    var words = path.split { ".[]".contains($0) }.map(String.init)[...]
+    var keys = description.keys
+    var steps: [SettingsStep] = []
+    while let word = words.popFirst() {
+      let key = keys.first { $0.name == word }
+      var step = SettingsStep(key: word, traits: key?.traits ?? [])
+      let content = key?.shape.content
+      keys = content?.keys ?? []
+      if content?.isList == true, var item = words.popFirst() {
+        // The name of an item may contain dots.
+        while words.count > 1, !keys.isEmpty, !keys.contains(where: { $0.name == words.first }) {
+          item += "." + words.removeFirst()
+        }
+        step.item = item
+      }
+      steps.append(step)
+    }
+    return steps
+  }
+}
+
+extension SettingsTable where Group: SettingsGroup {
+  /// A group in which this table's keys with a trait have their defaults.
+  package func resetting(_ trait: SettingsTrait, in group: Group) -> Group {
+    let defaults = Group()
+    return entries.filter { $0.traits.contains(trait) }.reduce(into: group) { $1.copy(defaults, &$0) }
   }
 }
 
 extension SettingsShape {
-  fileprivate func has(_ trait: SettingsTrait, at path: ArraySlice<Substring>) -> Bool {
+  /// The keys inside a value, or inside each item of a list.
+  fileprivate var content: (keys: [SettingsDescription.Key], isList: Bool) {
     switch self {
-    case .group(let description), .groupOrValue(_, let description):
-      guard let key = description().keys.first(where: { $0.name[...] == path.first }) else { return false }
-      return key.traits.contains(trait) || key.shape.has(trait, at: path.dropFirst())
-    case .optional(let shape, _): return shape.has(trait, at: path)
-    case .list(let item, _, _): return item.has(trait, at: path.dropFirst())
-    case .countOrTable(_, let list?): return list.has(trait, at: path)
-    default: return false
+    case .group(let description), .groupOrValue(_, let description): (description().keys, false)
+    case .optional(let shape, _), .countOrTable(_, let shape?): shape.content
+    case .list(let item, _, _): (item.content.keys, true)
+    default: ([], false)
     }
   }
 }

@@ -76,6 +76,7 @@ public struct DurabilitySettings: SettingsGroup, Hashable {
       .integer("groups", \.groups, 1...1_000_000, "Placement groups: objects whose shards share the same devices.")
       .integer("objects", \.objects, 0...1_000_000_000_000_000, "Objects in the store.")
       .fraction("annual_failures", \.annualFailureShare, 0...1_000, "Share of the devices that fail in a year.")
+      .marked(.assumption)
       .group("repair", \.repair, "Time from a device failure until its data is rebuilt.")
       .check { durability, places in
         durability.dataShards + durability.parityShards <= durability.devices

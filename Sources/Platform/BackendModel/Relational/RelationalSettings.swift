@@ -61,6 +61,7 @@ public struct RelationalSettings: SettingsGroup, Hashable {
       .integer("read_replicas", \.readReplicas, 0...255, "Read replicas; without any the primary answers reads.")
       .flag("standby", \.hasStandby, "Whether there is a standby that can take over.")
       .fraction("cache_hit", \.cacheHitShare, "Cache hit ratio of reads.")
+      .marked(.assumption)
       .group("cached_read", \.cachedRead, "Time of a cached read.")
       .group("read", \.read, "Time on a connection for a read.")
       .group("write", \.write, "Time on a connection for a transaction, before its commit.")

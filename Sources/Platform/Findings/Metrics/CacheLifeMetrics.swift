@@ -83,12 +83,12 @@ package struct ColdCacheMetrics: MetricGroup {
 
   package let unfilled = Measure<ColdCaches>(
     "cold_caches", "caches whose disks were still filling when the measured period began",
-    .line(.coldCache, "{} disk{s} had not filled when the measured period began"), .shadows, .quietAtZero
+    .line(.coldCache, "{} disk{s} had not filled in the warm-up"), .shadows, .quietAtZero
   ) { Double($0.unfilled) }
   package let occupancy = Measure<ColdCaches>(
     "cold_disk_occupancy", "occupancy at that time of the disk that needs the most history",
     in: [.summary, .eachSummary],
-    .line(.coldCache, "the slowest was {} full"), .shadows, .namesParts
+    .shadows, .namesParts
   ) { $0.occupancy }
   package let rises = ["edge", "regional", "shield"].map { tier in
     Measure<ColdCaches>(
@@ -100,13 +100,11 @@ package struct ColdCacheMetrics: MetricGroup {
   package let neededDays = Measure<ColdCaches>(
     "history_needed_days", "estimate of the history and warm-up that the caches need", unit: "d",
     in: [.summary, .eachSummary],
-    .line(.coldCache, "{where} needs about {} of history or warm-up (cdn.history, --days)"), .shadows, .quietAtZero,
+    .line(.coldCache, "{where} needs about {} of history"), .shadows, .quietAtZero,
     .namesParts
   ) { $0.neededDays }
   package let billedGrowth = Measure<ColdCaches>(
     "cold_billed_share", "share of a tier's requested bytes that filled empty disk space on the billed days",
-    .line(
-      .coldCache,
-      "the bill rests on days on which {} of a tier's requested bytes still filled empty disks (cdn.history)"), .shadows
+    .line(.coldCache, "on the billed days {} of a tier's requested bytes still filled empty disks"), .shadows
   ) { $0.billedGrowth }
 }

@@ -18,18 +18,18 @@ package struct CacheRunMetrics: MetricGroup {
   package let omissions = Omission.allCases.map { omission in
     Measure<CacheRunExtent>(
       "omits_\(omission.rawValue)", "whether the run left out \(Self.words(omission))",
-      .line(.notModelled, Self.words(omission)),
+      .line(.notModelled, omission == .backEnd ? "the back end" : Self.words(omission)),
       when: { $0.omissions.contains(omission) }
     ) { _ in 1 }
   }
   package let overloadedLinks = Measure<CacheRunExtent>(
     "overloaded_links", "links whose demand exceeds their capacity, in the run or on the week's busiest day",
-    .line(.warning, "the traffic exceeded the capacity of {} link{s} on the busiest day"), .quietAtZero, .shadows,
+    .line(.warning, "the busiest day overloads {} link{s}"), .quietAtZero, .shadows,
     when: { $0.overloads != nil }
   ) { Double($0.overloads?.count ?? 0) }
   package let overload = Measure<CacheRunExtent>(
     "overload_utilisation", "peak utilisation of the most overloaded link", in: [.summary, .eachSummary],
-    .line(.warning, "up to {} at {where}; viewers then get lower bit rates than the bill assumes"),
+    .line(.warning, "up to {} at {where}"),
     .namesParts, .shadows, when: { $0.overloads != nil }
   ) { $0.overloads?.max() ?? .nan }
 

@@ -125,7 +125,7 @@ package struct ClusterMetrics: MetricGroup {
   ) { Double($0.totals.unconfirmedWrites) }
   package let lostWrites = Measure<ClusterSpan>(
     "cluster_lost_writes", "lost writes", better: .less, in: [.summary, .series], .comparison, .ranked(.losses),
-    .line(.redirections, "{} acknowledged writes lost"), .tile("acknowledged writes lost"), .chart(.lostWrites)
+    .line(.redirections, "{} acknowledged writes lost"), .chart(.lostWrites)
   ) { Double($0.totals.writes.lost) }
 
   package let gossip = Measure<ClusterSpan>(

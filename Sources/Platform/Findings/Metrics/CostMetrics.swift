@@ -7,7 +7,7 @@ package struct MonthlyCostMetrics: MetricGroup {
 
   package let total = Measure<DeliveryBill>(
     "cost_per_month", "monthly cost of the whole platform", unit: "$", better: .less, .comparison, .ranked(.cost),
-    .tile("per month, whole platform"), .shadows
+    .shadows
   ) { $0.month.total }
   package let parts = CostPart.allCases.map { part in
     Measure<DeliveryBill>(
@@ -62,8 +62,7 @@ package struct CostMetrics: MetricGroup {
     .ranked(.cost), .shadows
   ) { $0.period.total }
   package let perViewerHour = Measure<DeliveryBill>(
-    "cost_per_viewer_hour", "cost per viewer-hour", unit: "$", better: .less, .comparison,
-    .tile("cost per viewer-hour, in the measured period only"), .shadows
+    "cost_per_viewer_hour", "cost per viewer-hour", unit: "$", better: .less, .comparison, .shadows
   ) { $0.volume.deliveredHours > 0 ? $0.period.total / $0.volume.deliveredHours : .nan }
   package let originOffload = Measure<DeliveryBill>(
     "origin_offload", "origin offload: share of the traffic not served by the origin", better: .more, .shadows

@@ -13,7 +13,7 @@ package struct EdgeMetrics: MetricGroup {
   package let byteHitRatio = Measure<SiteSpan>(
     "byte_hit_ratio", "edge byte hit ratio", better: .more, in: [.summary, .series, .eachSummary, .eachSeries],
     .comparison,
-    .comparedOverTime, .precision, .line(.edgeHits, "{} of bytes"), .tile("edge byte hit ratio"),
+    .comparedOverTime, .precision, .line(.edgeHits, "{} of bytes"),
     .chart(.hitRatio, as: "edge, bytes"), .shadows
   ) { Double($0.totals.cache.hitBytes) / Double($0.totals.cache.requestedBytes) }
   package let coalesced = Measure<SiteSpan>("coalesced", "coalesced requests", .shadows) {
@@ -173,7 +173,7 @@ package struct EdgeLinkMetrics: MetricGroup {
   ) { $0.totals.linkUse }
   package let peakUse = Measure<SiteSpan>(
     "edge_utilisation_peak", "peak utilisation of the busiest edge link", better: .less, in: [.summary, .eachSummary],
-    .line(.edgeLinks, "peak {} at {where}"), .tile("peak edge link utilisation, at {where}"),
+    .line(.edgeLinks, "peak {} at {where}"),
     .use(of: "the edge link of {where}"), .cacheRuns
   ) { $0.link.peak }
   package let fullTime = Measure<SiteSpan>(
@@ -232,8 +232,7 @@ package struct OriginMetrics: MetricGroup {
   ) { $0.gbps }
   package let peakTraffic = Measure<OriginSpan>(
     "origin_peak_gbps", "peak origin egress rate", unit: "Gbit/s", better: .less, .comparison,
-    .line(.origin, "peak {}"),
-    .tile("peak origin traffic"), .shadows
+    .line(.origin, "peak {}"), .shadows
   ) { $0.peakGbps }
 }
 

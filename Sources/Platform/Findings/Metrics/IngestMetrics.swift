@@ -196,7 +196,7 @@ package struct PublicationMetrics: MetricGroup {
   package let publishLate = Measure<PublicationSpan>(
     "time_to_publish_p95_s", "p95 time to publish", unit: "s", better: .less,
     in: [.summary, .eachSummary],
-    .comparison, .line(.ingest, "p95 {} to publish"), .tile("p95 time to publish"), .chart(.timeToPublish)
+    .comparison, .line(.ingest, "p95 {} to publish"), .chart(.timeToPublish)
   ) { PublicationSpan.quantile(0.95, $0.publishTimes) }
   package let publishLatest = Measure<PublicationSpan>(
     "time_to_publish_p99_s", "p99 time to publish", unit: "s", better: .less,

@@ -27,8 +27,7 @@ package struct LiveMetrics: MetricGroup {
   package let median = Measure<LiveSpan>(
     "latency_p50_s", "median live latency", unit: "s", better: .less, in: [.summary, .eachSummary], .comparison,
     .ranked(.latency),
-    .line(.live, "p50 {}"),
-    .tile("median live latency")
+    .line(.live, "p50 {}")
   ) { $0.found.latencies.quantile(0.5) }
   package let late = Measure<LiveSpan>(
     "latency_p95_s", "p95 live latency", unit: "s", better: .less,

@@ -55,8 +55,8 @@ package struct RecordMetrics: MetricGroup {
   ) { $0.unplaced.seconds }
 
   private static let assumedWarning =
-    "a record of less than three days does not show how popularity changes, so that is assumed (catalog.releases); it "
-    + "decides between placement and eviction"
+    "a record of less than three days does not show how popularity changes, so that is assumed, and it decides between "
+    + "placement and eviction; fit a longer record, or set catalog.releases"
   private static let unplacedWarning =
     "the measured period begins before the nightly forecast has sessions to count, so nothing is placed yet and no "
     + "title is hot; use a warm-up of two days, or viewers.record.skip_days"

@@ -26,7 +26,7 @@ struct ResourceUse: Sendable {
   private(set) var fullSeconds = 0.0
 
   /// From this use on a resource counts as full: over a whole window no link is used to the last bit.
-  private static let full = 0.95
+  static let full = 0.95
 
   /// Adds a window.
   mutating func add(_ use: Double, seconds: Double) {

@@ -23,8 +23,6 @@ package enum Showing: Hashable, Sendable {
   case quietAtAllSites
   /// Its rows for single sites, caches or links only name those that it concerns.
   case namesParts
-  /// Large at the top of a run's report, with these words; `{where}` as above, `{period}` for the time that costs are for.
-  case tile(String)
   /// In a chart of a run's report; the name in its legend is the metric's own, or the entity's, if none is given.
   case chart(ReportChart, as: String? = nil)
   /// The greatest use of a resource; `{where}` as above, `the edge link of {where}`.
@@ -43,7 +41,6 @@ package enum Showing: Hashable, Sendable {
       .quietAtAllSites, .namesParts:
       self
     case .line(let line, let text): .line(line, filled(text))
-    case .tile(let text): .tile(filled(text))
     case .chart(let chart, let name): .chart(chart, as: name.map(filled))
     case .use(let text): .use(of: filled(text))
     case .full(let text): .full(filled(text))

@@ -49,7 +49,7 @@ package struct ViewerMetrics: MetricGroup {
   ) { $0.totals.sessionNs / 1e9 / $0.seconds }
   package let concurrencyPeak = Measure<SiteSpan>(
     "concurrency_peak", "peak concurrent viewers", in: [.summary, .eachSummary],
-    .line(.viewers, "peak {} concurrent"), .tile("peak concurrent viewers")
+    .line(.viewers, "peak {} concurrent")
   ) { Double($0.concurrencyPeak) }
   package let wholeConcurrencyPeak = Measure<SiteSpan>(
     "concurrency_peak_whole", "peak concurrent viewers, scaled to the whole platform", in: .summary,
@@ -99,12 +99,11 @@ package struct StartupDelayMetrics: MetricGroup {
   ) { Double($0.totals.startupNs) / 1e9 / Double($0.totals.starts) }
   package let median = Measure<SiteSpan>(
     "startup_p50_s", "median start-up time", unit: "s", better: .less, .comparison, .line(.startup, "p50 {}"),
-    .tile("median start-up time"), .samplingError
+    .samplingError
   ) { $0.startupDelays.quantile(0.5) }
   package let late = Measure<SiteSpan>(
     "startup_p95_s", "p95 start-up time", unit: "s", better: .less, .comparison,
-    .line(.startup, "p95 {}"),
-    .tile("p95 start-up time"), .samplingError
+    .line(.startup, "p95 {}"), .samplingError
   ) { $0.startupDelays.quantile(0.95) }
   package let latest = Measure<SiteSpan>(
     "startup_p99_s", "p99 start-up time", unit: "s", better: .less, .samplingError
@@ -118,21 +117,19 @@ package struct PlaybackMetrics: MetricGroup {
   package let rebufferRatio = Measure<DeviceCounters>(
     "rebuffer_ratio", "rebuffering", better: .less, in: [.summary, .series, .eachSummary, .devices], .comparison,
     .ranked(.stalls), .comparedOverTime,
-    .line(.rebuffering, "{} of the time"), .tile("rebuffering ratio"), .chart(.rebuffering, as: "stalled"),
+    .line(.rebuffering, "{} of the time"), .chart(.rebuffering, as: "stalled"),
     .chart(.deviceRebuffering), .samplingError
   ) { Double($0.stallNs) / (Double($0.stallNs) + Double($0.playNs)) }
   package let meanBitrate = Measure<DeviceCounters>(
     "mean_bitrate_kbps", "mean bit rate", unit: "kbit/s", better: .more,
     in: [.summary, .series, .eachSummary, .devices],
     .comparison, .comparedOverTime, .precision, .line(.bitrate, "{} on average"),
-    .tile("mean bit rate"),
     .chart(.bitrate, as: "mean"), .chart(.deviceBitrate), .samplingError
   ) { $0.playedKbit / (Double($0.playNs) / 1e9) }
   /// P.1203 of every session that was seen, without its random forest.
   package let opinion = Measure<DeviceCounters>(
     "mos", "mean opinion score (MOS)", better: .more, in: [.summary, .eachSummary, .devices], .comparison,
-    .ranked(.quality), .line(.quality, "MOS {}/5"),
-    .tile("mean opinion score (1 to 5)"), .chart(.deviceOpinion), .samplingError
+    .ranked(.quality), .line(.quality, "MOS {}/5"), .chart(.deviceOpinion), .samplingError
   ) { $0.scores / Double($0.ratedSessions) }
   /// On the scale of VMAF, on which the scenario gives it.
   package let pictureQuality = Measure<DeviceCounters>(

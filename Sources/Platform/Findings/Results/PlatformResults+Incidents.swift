@@ -5,59 +5,72 @@ import SimEngine
 extension PlatformResults {
   package static let incidentTableName = "incidents"
 
-  /// incidents.csv: for each failure, the affected sites and the others before, during and after it.
-  ///
-  /// Before and after are as long as the failure, as far as the run has them.
-  var incidentTables: [ComponentTable] {
-    let rows = scenario.failureSpans.flatMap { number, during -> [[ComponentTable.Field]] in
+  /// A failure that the run has simulated, with the sites and windows that it concerns.
+  struct Incident {
+    let kind: any FailureKind
+    let span: ClosedRange<SimTime>
+    /// The leading columns of its rows.
+    let fields: [ComponentTable.Field]
+    /// Before and after are as long as the failure, as far as the run has them.
+    let before, during, after: [ObservedWindow]
+    /// The sites that it hits, those that take over their viewers, and the rest.
+    let affected, receiving, others: [Int]
+  }
+
+  private var incidents: [Incident] {
+    let known = windows.filter { $0.seconds > 0 }
+    return scenario.failureSpans.compactMap { number, span in
       let kind = scenario.failures[number].kind
-      let (start, end, length) = (during.lowerBound, during.upperBound, during.upperBound - during.lowerBound)
-      let known = windows.filter { $0.seconds > 0 }
-      let phases = [
-        ("before", known.filter { $0.to <= start && $0.to > start - length }),
-        ("during", known.filter { $0.to > start && $0.from < end }),
-        ("after", known.filter { $0.from >= end && $0.from < end + length }),
-      ]
+      let (start, end, length) = (span.lowerBound, span.upperBound, span.upperBound - span.lowerBound)
+      let during = known.filter { $0.to > start && $0.from < end }
       // A run of the caches has no back end.
       let isOfCaches = ["edge-", "regional-", "origin-link"].contains(where: type(of: kind).name.hasPrefix)
-      guard !sites.isEmpty, !phases[1].1.isEmpty, isOfCaches || !isCachesOnly else {
-        return []
-      }
+      guard !sites.isEmpty, !during.isEmpty, isOfCaches || !isCachesOnly else { return nil }
       let hit = Set(sitesHit(by: kind))
       let receivers = Set(
-        sites.indices.filter { site in
-          !hit.contains(site) && phases[1].1.contains { $0.sites[site].steeredHere > 0 }
-        })
-      let groups = [
-        ("affected", hit.sorted()), ("receiving", receivers.sorted()),
-        ("other", sites.indices.filter { !hit.contains($0) && !receivers.contains($0) }),
-      ]
-      let failure: [ComponentTable.Field] = [
-        .integer(Int64(number)), .text(type(of: kind).name), .number(start.seconds), .number(end.seconds),
-      ]
+        sites.indices.filter { site in !hit.contains(site) && during.contains { $0.sites[site].steeredHere > 0 } })
+      return Incident(
+        kind: kind, span: span,
+        fields: [.integer(Int64(number)), .text(type(of: kind).name), .number(start.seconds), .number(end.seconds)],
+        before: known.filter { $0.to <= start && $0.to > start - length }, during: during,
+        after: known.filter { $0.from >= end && $0.from < end + length }, affected: hit.sorted(),
+        receiving: receivers.sorted(), others: sites.indices.filter { !hit.contains($0) && !receivers.contains($0) })
+    }
+  }
+
+  /// incidents.csv, with the affected sites and the others before, during and after each failure; and effects.csv.
+  var incidentTables: [ComponentTable] {
+    let incidents = incidents
+    let rows = incidents.flatMap { incident -> [[ComponentTable.Field]] in
+      let phases = [("before", incident.before), ("during", incident.during), ("after", incident.after)]
+      let groups = [("affected", incident.affected), ("receiving", incident.receiving), ("other", incident.others)]
       var rows: [[ComponentTable.Field]] = []
       for (group, members) in groups where !members.isEmpty {
         let names = members.count == sites.count ? "all" : members.map { sites[$0].name }.joined(separator: ";")
         for (phase, windows) in phases where !windows.isEmpty {
           let fields = Self.fields(windows) { window in members.map { window.sites[$0] } }
-          rows.append(failure + [.text(group), .integer(Int64(members.count)), .text(names), .text(phase)] + fields)
+          rows.append(
+            incident.fields + [.text(group), .integer(Int64(members.count)), .text(names), .text(phase)] + fields)
         }
       }
-      if phases[1].1.contains(where: { $0.providers.contains { $0.carriedBytes > 0 } }) {
+      if incident.during.contains(where: { $0.providers.contains { $0.carriedBytes > 0 } }) {
         let names = providers.map(\.name).joined(separator: ";")
         for (phase, windows) in phases where !windows.isEmpty {
           let fields = Self.fields(windows, hasLinks: false, \.providers)
-          rows.append(failure + [.text("third-party"), .integer(0), .text(names), .text(phase)] + fields)
+          rows.append(incident.fields + [.text("third-party"), .integer(0), .text(names), .text(phase)] + fields)
         }
       }
       return rows
     }
+    guard !rows.isEmpty else { return [] }
     let columns = [
       "failure", "what", "start_s", "end_s", "group", "sites", "names", "phase", "concurrency_mean", "edge_gbps",
       "edge_utilisation_peak", "byte_hit_ratio",
     ]
-    return rows.isEmpty
-      ? [] : [ComponentTable(name: Self.incidentTableName, columns: columns + ViewerColumn.all.map(\.name), rows: rows)]
+    return [
+      ComponentTable(name: Self.incidentTableName, columns: columns + ViewerColumn.all.map(\.name), rows: rows),
+      effectTable(incidents),
+    ]
   }
 
   /// The sites that fail, or that lie behind what fails.

@@ -162,6 +162,8 @@ public struct PublishingSettings: SettingsGroup, Equatable {
       )
       .fraction(
         "watch_highlights", \.watchHighlights,
-        "Share of the viewers who watch a title's highlights if these are encoded and the title is not yet published.")
+        "Share of the viewers who watch a title's highlights if these are encoded and the title is not yet published."
+      )
+      .marked(.assumption)
   }
 }

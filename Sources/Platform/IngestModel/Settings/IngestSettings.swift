@@ -41,14 +41,18 @@ public struct IngestSettings: SettingsGroup, Equatable {
   public static var settings: SettingsTable<IngestSettings> {
     SettingsTable<IngestSettings>("Upload, encoding and publication of titles.")
       .rate("uploads", \.uploadsPerSecond, 0...1_000, "Base upload rate of the whole platform (Poisson).")
+      .marked(.assumption)
       .list("bursts", \.bursts, 0...64, "Periods with extra uploads.")
+      .marked(.assumption)
       .list("planned", \.planned, 0...1_000, "Scheduled titles, each with its own deadline.")
+      .marked(.assumption)
       .optionalGroup(
         "releases", \.releases,
         "Uploads each of catalog.releases, which is placed and watched only once it is published."
       )
       .list("classes", \.classes, 1...16, "Priority classes of the other titles.")
       .group("source", \.source, "Length, size and complexity of what is uploaded.")
+      .marked(.assumption)
       .choice("upload", \.upload, "Whether an uploader waits for processing (synchronous) or only for the transfer.")
       .group("front_end", \.frontEnd, "The upload servers.")
       .group("transfer", \.transfer, "Uploaders' links and multipart uploads.")

@@ -120,6 +120,7 @@ public struct TransferSettings: SettingsGroup, Equatable {
       )
       .bytes("part", \.partBytes, 100_000...5_000_000_000, "Size of a part.")
       .fraction("part_failure", \.partFailure, 0...0.9, "Probability that a part has to be sent again.")
+      .marked(.assumption)
       .integer("part_retries", \.partRetries, 0...1_000, "Retries of one part before the upload fails.")
   }
 }
@@ -145,5 +146,6 @@ public struct InspectionSettings: SettingsGroup, Equatable {
       .number("time_per_media", \.timePerMedia, 0...10, "Inspection time relative to the title's length.")
       .number("cut_time_per_media", \.cutTimePerMedia, 0...10, "Chunking time relative to the title's length.")
       .fraction("rejected", \.rejected, 0...1, "Share of the sources that are found unusable.")
+      .marked(.assumption)
   }
 }

@@ -34,10 +34,12 @@ public struct WorkerSettings: SettingsGroup, Equatable {
         "preempted_after", \.preemptedAfter.nanoseconds, span,
         "Mean time until a machine is preempted (exponential)."
       )
+      .marked(.assumption)
       .duration(
         "back_after", \.backAfter.nanoseconds, span, "Mean time until a preempted machine is back (exponential)."
       )
       .duration("fails_after", \.failsAfter.nanoseconds, span, "Mean time between failures of a machine (exponential).")
+      .marked(.assumption)
       .duration(
         "repaired_after", \.repairedAfter.nanoseconds, span, "Mean time until a failed machine is back (exponential)."
       )
@@ -86,9 +88,11 @@ public struct SchedulerSettings: SettingsGroup, Equatable {
         "A task that exceeds this multiple of its expected time gets a speculative copy; 0: never."
       )
       .fraction("failure", \.failure, 0...1, "Probability that a task fails.")
+      .marked(.assumption)
       .integer("retries", \.retries, 0...100, "Retries of a failed task before the title fails.")
       .number("time_cv", \.timeCV, 0...3, "Spread of a task's time around its expectation (lognormal, mean 1).")
       .fraction("stragglers", \.stragglers, "Share of the attempts that are stragglers.")
+      .marked(.assumption)
       .number("slowdown", \.slowdown, 1...1_000, "How many times longer a straggler takes.")
       .check { scheduler, places in
         scheduler.speculateAfter > 0 && scheduler.speculateAfter < 1

@@ -87,8 +87,11 @@ public struct ClusterTable: SettingsGroup, Equatable {
         "aggregation", \.aggregation, "Whether idle periods are fast-forwarded, with gossip messages only counted."
       )
       .duration("latency", \.latency.nanoseconds, 0...second, "One-way latency between two nodes.")
+      .marked(.assumption)
       .duration("jitter", \.jitter.nanoseconds, 0...second, "Mean of the exponential jitter added to that latency.")
+      .marked(.assumption)
       .fraction("loss", \.loss, 0...0.5, "Probability that a message between nodes is lost and retransmitted.")
+      .marked(.assumption)
     let clients =
       network
       .integer("instances", \.instances, 1...10_000, "Gateway instances, each with its own slot map.")
@@ -97,6 +100,7 @@ public struct ClusterTable: SettingsGroup, Equatable {
       )
       .duration("service", \.service.nanoseconds, 0...second, "Service time of one command.")
       .integer("keys", \.keys, 0...10_000_000_000, "Keys in the store; 0: one per membership.")
+      .marked(.assumption)
       .integer("wait_replicas", \.waitReplicas, 0...10, "Replicas that must have a write before it is acknowledged.")
       .integer("pipeline", \.pipeline, 1...10_000, "Keys moved by one MIGRATE.")
       .bytes("key_bytes", \.keyBytes, 1...1_000_000_000, "Size of a key with its value.")
@@ -104,7 +108,9 @@ public struct ClusterTable: SettingsGroup, Equatable {
       clients
       .group("resume", \.resume, "Resume positions.")
       .group("load", \.load, "Commands that do not come from viewers.")
+      .marked(.assumption)
       .list("events", \.events, 0...1_000, "Faults and operations on the cluster.")
+      .marked(.assumption)
       .check { cluster, places in cluster.contradictions(places) }
   }
 

@@ -30,13 +30,18 @@ public struct ServiceUseSettings: SettingsGroup, Equatable {
         "resume_write_interval", \.resumeWriteInterval.nanoseconds, 1_000_000_000...86_400_000_000_000,
         "Interval between writes of a session's resume position."
       )
+      .marked(.choice)
       .duration(
         "timeout", \.timeout.nanoseconds, 10_000_000...600_000_000_000, "Timeout of a call."
       )
+      .marked(.choice)
       .integer("retries", \.retries, 0...100, "Retries after a failed attempt.")
+      .marked(.choice)
       .duration(
         "backoff", \.backoff.nanoseconds, 0...60_000_000_000, "Delay before the first retry; it doubles each time."
       )
+      .marked(.choice)
       .fraction("jitter", \.jitter, "Share of each delay that is random.")
+      .marked(.choice)
   }
 }

@@ -48,15 +48,18 @@ public struct CDNSettings: SettingsGroup, Equatable {
       .optionalGroup(
         "regional", \.regional, "Regional caches between edge and origin; if omitted, edges fetch from the origin."
       )
+      .marked(.called("regional caches"))
       .value(
         "shield", \.shield, .optional(.group, initial: .shield),
         "Origin shield: one cache between the regional caches and the origin; optional."
       )
+      .marked(.called("origin shield"))
       .optionalGroup(
         "steering", \.steering,
         "Steering of viewers away from failed or overloaded edge sites; if omitted, there is no failover."
       )
       .list("providers", \.providers, 0...20, "Third-party CDNs.")
+      .marked(.prefix("provider"))
       .optionalGroup("overflow", \.givenOverflow, "Which viewers overflow to one of 'providers'; if omitted, none do.")
       .optionalGroup(
         "hot_titles", \.hotTitles, "Serves the popular titles and the long tail from different places; optional."
@@ -67,19 +70,21 @@ public struct CDNSettings: SettingsGroup, Equatable {
         "Viewing time before the run that warms the caches, so that policies differ from the first minute. With 0s "
           + "only 'prefill' applies."
       )
+      .marked(.assumption)
       .integer(
         "sample_rate", \.chosenSampleRate, 0...1_000,
         "Except in exact mode, caches see one in this many segments, with disks scaled to match. Use a prime; 1 gives "
           + "exact caches. 0 chooses the largest prime that leaves the smallest disk 15,000 samples: up to 61, or up to "
           + "997 with \"fidelity\": \"caches\"."
       )
+      .marked(.assumption)
       .clock(
         "last_fill", \.lastFill.nanoseconds,
         "Time of day at which the oracle (forecaster demand) places files. Where popularity changes, it knows the demand "
           + "at that time and the announced releases; in a run of more than a day, the true demand of each day."
       )
       .group("prices", \.prices, "Prices of traffic and storage, in dollars.")
-      .marked(.variesInShadows)
+      .marked(.assumption, .prefix("price of"), .variesInShadows)
       .check { cdn, places in
         guard cdn.shield != nil, cdn.regional == nil else { return [] }
         return [
@@ -142,6 +147,8 @@ public struct OriginSettings: SettingsGroup, Equatable {
         "Round-trip time added to that of their own site for the viewers whom 'cdn.hot_titles' sends to the origin."
       )
       .optionalGroup(
-        "contract", \.contract, "Price of the traffic to those viewers; if omitted, 'cdn.prices.egress_per_gb'.")
+        "contract", \.contract, "Price of the traffic to those viewers; if omitted, 'cdn.prices.egress_per_gb'."
+      )
+      .marked(.assumption)
   }
 }

@@ -2,11 +2,6 @@ package import CDNModel
 public import SimEngine
 public import TextFormats
 
-extension SettingsTrait {
-  /// The key changes what caches store or cost, but not what viewers request: a shadow replay can vary it.
-  package static let variesInShadows = SettingsTrait("varies in shadows")
-}
-
 /// One cache of any tier: an edge site, a regional cache, or the origin shield.
 ///
 /// Every tier has these keys among its own, with defaults of its own.
@@ -94,7 +89,7 @@ public struct CacheSettings: SettingsGroup, Equatable {
         "Eviction or placement policy: hot-title-placement, lru, s3fifo, video-aware, wtinylfu, ..., with "
           + "parameters after a colon; or your own, as score:FORMULA, score:FILE or plugin:NAME."
       )
-      .marked(.variesInShadows)
+      .marked(.called("{} cache policy"), .variesInShadows)
       .text(
         "admission", \.admission, "Admission filter for missed segments: none, second-hit, size:max=Q, ..."
       )
@@ -103,7 +98,7 @@ public struct CacheSettings: SettingsGroup, Equatable {
         "prefill", \.prefill,
         "Initial content of a reactive cache; popular: the most popular files that do not fit into the tiers below."
       )
-      .marked(.variesInShadows)
+      .marked(.assumption, .variesInShadows)
       .integer("servers", \.servers, 1...250, "Servers of one cache, which share its disk and memory equally.")
       .marked(.variesInShadows)
       .number(

@@ -56,10 +56,12 @@ public struct EdgeSettings: SettingsGroup, Equatable {
         "Edge sites of the whole platform: a number of equal sites, a list of sites, or a table with the keys of "
           + "such a list as columns. With 0, a provider serves all viewers."
       )
+      .marked(.prefix("site"), .called("edge sites"))
       .text(
         "content", \.contentTable,
         "Table of the initial cache content, as simrun fit writes it; requires a table of sessions."
       )
+      .marked(.assumption)
       .including(\.cache)
       .number(
         "disk_factor", \.diskFactor, 0.001...1_000,

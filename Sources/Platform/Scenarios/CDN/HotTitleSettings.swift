@@ -35,6 +35,7 @@ package struct HotTitleSettings: SettingsGroup, Equatable {
       .fraction(
         "share", \.share, "Share of the titles that are hot: those with the most plays in the nightly forecast."
       )
+      .marked(.called("share of hot titles"))
       .text("hot", \.hot, "Who serves the hot titles: \"edge\", \"origin\" or the name of one of 'cdn.providers'.")
       .text("rest", \.rest, "Who serves the other titles: \"edge\", \"origin\" or the name of one of 'cdn.providers'.")
       .clock("at", \.at.nanoseconds, "Local time of day at which the hot titles are chosen.")

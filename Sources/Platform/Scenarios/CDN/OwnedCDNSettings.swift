@@ -28,6 +28,7 @@ package struct OwnedCDNSettings: SettingsGroup, Equatable {
         "disk_per_tb", \.diskPerTB, .optional(.number(0...1e6), initial: 100),
         "Purchase price of a TB of disk. It replaces storage_per_gb_month and disk_write_per_gb."
       )
+      .marked(.called("price of a TB of disk"))
       .integer("lifetime_months", \.lifetimeMonths, 1...600, "Months over which servers and disks are written off.")
       .number(
         "port_per_gbps", \.portPerGbps, 0...1e6,

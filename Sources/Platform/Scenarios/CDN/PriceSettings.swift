@@ -28,6 +28,7 @@ public struct PriceSettings: SettingsGroup, Equatable {
       .number("storage_per_gb_month", \.storagePerGBMonth, 0...1_000, "CDN disk storage, per GB and 30 days.")
       .number("disk_write_per_gb", \.diskWritePerGB, 0...1_000, "Disk wear, per GB written.")
       .optionalGroup("owned", \.owned, "Servers, disks and link contracts of a CDN that you own.")
+      .marked(.prefix(""))
       .flag("assumed", \.areAssumed, "Marks all prices as assumptions; prices left at their defaults always are.")
   }
 

@@ -26,6 +26,7 @@ public struct ProviderSettings: SettingsGroup, Equatable {
         "hit_ratio", \.hitRatio, 0...1,
         "Byte hit ratio of its caches, which hold the most popular titles; misses go to the origin."
       )
+      .marked(.assumption)
       .duration(
         "extra_round_trip", \.extraRoundTrip.nanoseconds, 0...10_000_000_000,
         "Round-trip time added to that of the viewer's own site."
@@ -36,6 +37,7 @@ public struct ProviderSettings: SettingsGroup, Equatable {
       .list(
         "contracts", \.contracts, 0...100, "Contracts; regions without their own use the first."
       )
+      .marked(.assumption)
       .required("name")
   }
 }
@@ -160,6 +162,7 @@ public struct OverflowSettings: SettingsGroup, Equatable {
       .fraction("above", \.above, 0...10, "Edge link utilisation above which new viewers overflow.")
       .choice("of", \.of, "Which utilisation counts: that of the viewer's own site, or of all sites together.")
       .fraction("share", \.share, "Share of viewers always sent there.")
+      .marked(.called("share of viewers at the third-party CDN"))
       .texts("regions", \.regions, 0...1_000, "Regions whose viewers may overflow; if omitted, all.")
   }
 }

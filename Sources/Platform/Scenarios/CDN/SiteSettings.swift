@@ -48,6 +48,7 @@ public struct SiteSettings: SettingsGroup, Equatable {
         "Its share of the viewers: fractions that add up to 1, or weights of which some exceed 1; if omitted for "
           + "all sites, equal."
       )
+      .marked(.assumption)
       .value(
         "disk", \.diskBytes, .optional(.quantity(.byteSize, 0...1_000_000_000_000_000_000), initial: 0),
         "Disk size of its cache."

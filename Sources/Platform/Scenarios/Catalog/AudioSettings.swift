@@ -16,10 +16,12 @@ package struct AudioSettings: SettingsGroup, Equatable {
         "rate", \.bitsPerSecond, .optional(.quantity(.bitRate, 1_000...6_144_000), initial: 128_000),
         "Constant bit rate of each track; if omitted, the manifest's audio applies."
       )
+      .marked(.choice)
       .value(
         "segment", \.segmentNs, .optional(.quantity(.duration, 100_000_000...600_000_000_000), initial: 2_000_000_000),
         "Length of an audio segment, which gives the number of requests; if omitted, the manifest's, or that of the video."
       )
+      .marked(.choice)
       .list("languages", \.languages, 0...mostLanguages, "Languages that viewers choose; each is a track of its own.")
       .check { audio, places in
         if Set(audio.languages.map(\.name)).count < audio.languages.count {

@@ -69,6 +69,7 @@ public struct CatalogSettings: SettingsGroup, Equatable {
           + "their own. With \"none\", 'rungs' gives constant bit rates, in segments of 4 s. "
           + "The default file exists only after 'simrun init smoke'."
       )
+      .marked(.choice, .called("bit rate ladder"))
       .flag(
         "scenes", \.hasScenes,
         "Whether media shorter than ten minutes vary like a film instead of repeating; each rung keeps its mean rate."
@@ -90,11 +91,14 @@ public struct CatalogSettings: SettingsGroup, Equatable {
         "Video renditions of 'manifest', lowest first, each a mean bit rate or an object; if omitted, the "
           + "manifest's rates apply."
       )
+      .marked(.choice, .called("bit rate ladder"), .prefix("rung"))
       .value(
         "heights", \.heights, .list(.integer(1...100_000), 0...32, initial: 1_080),
         "Height in pixels of each video rendition, lowest first; if omitted, the manifest's heights apply."
       )
+      .marked(.choice)
       .list("codecs", \.codecs, 0...8, "Codecs that titles are encoded with; if omitted, H.264 alone.")
+      .marked(.choice, .prefix("codec"))
       .number("complexity_cv", \.complexityCV, 0...3, "Spread of bit rates between titles (lognormal, mean 1).")
       .flag(
         "redrawn", \.isRedrawn,
@@ -141,6 +145,7 @@ public struct RungSettings: SettingsGroup, Equatable {
         "Video quality on the VMAF scale (20 bad, 60 fair, 100 excellent), for every codec; if omitted, estimated "
           + "by ITU-T P.1203.1."
       )
+      .marked(.assumption)
       .required("rate")
   }
 }

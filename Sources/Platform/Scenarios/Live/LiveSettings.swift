@@ -77,11 +77,13 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
         "start", \.start, .optional(.quantity(.clockTime, 0...86_399_999_999_999), initial: 0),
         "Time of day of the first frame; if omitted, the channel is already on air."
       )
+      .marked(.assumption)
       .value(
         "length", \.length,
         .optional(.quantity(.duration, 1_000_000_000...2_592_000_000_000_000), initial: 7_200_000_000_000),
         "Duration; if omitted, longer than the run."
       )
+      .marked(.assumption)
       .duration("segment", \.segment.nanoseconds, 100_000_000...60_000_000_000, "Segment duration.")
       .duration(
         "chunk", \.chunk.nanoseconds, 10_000_000...60_000_000_000,
@@ -113,6 +115,7 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
         "clock_error", \.clockError.nanoseconds, 0...60_000_000_000,
         "Standard deviation of the players' clock offset from the origin; a fast clock makes requests too early."
       )
+      .marked(.assumption)
       .choice(
         "too_early", \.tooEarly,
         "Origin response to a request that is too early: held (blocks until available) or refused (404, and the "
@@ -127,6 +130,7 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
       )
       .optionalGroup("advertising", \.advertising, "Server-side ad insertion.")
       .group("audience", \.audience, "Arrivals and departures of the audience.")
+      .marked(.assumption)
       .required("name")
       .check { channel, places in channel.contradictions(places) }
   }

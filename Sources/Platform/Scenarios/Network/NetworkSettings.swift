@@ -66,14 +66,18 @@ public struct NetworkSettings: SettingsGroup, Equatable {
         "Throughput trace (docs/media.md), relative to the scenario file. Every edge link follows it from its own "
           + "offset, scaled to a mean of 'edge_link'."
       )
+      .marked(.assumption)
       .text(
         "edge_trace_units", \.edgeTraceUnits,
         "Units of the times and rates in 'edge_trace', like 'ms,kbit/s'; detected by default."
       )
+      .marked(.assumption)
       .list(
         "shared_links", \.sharedLinks, 0...1_000, "Links shared by several edge sites, in series with each site's link."
       )
+      .marked(.prefix("shared link"))
       .optionalGroup("cross_traffic", \.crossTraffic, "On-off cross traffic on every edge link.")
+      .marked(.assumption)
       .check { network, places in
         do throws(QuantityError) { _ = try TraceUnits(network.edgeTraceUnits) } catch {
           return [

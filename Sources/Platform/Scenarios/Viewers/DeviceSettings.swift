@@ -66,11 +66,14 @@ public struct CodecSettings: SettingsGroup, Equatable {
     SettingsTable<CodecSettings>("One codec that titles are encoded with.")
       .text("name", \.name, "Name used by devices: h264, h265, vp9, av1, or any other.")
       .number("rate", \.rate, 0.05...10, "Bit rate at equal quality, relative to the ladder.")
+      .marked(.assumption)
       .fraction("titles", \.titles, 0...1, "Share of titles available in this codec, the most popular first.")
+      .marked(.called("share of titles in {}"))
       .number(
         "decode_factor", \.decodeFactor, 0...100,
         "Time to decode a megapixel relative to H.264; 0 takes 1.5 for h265, 1.4 for vp9, 2 for av1, 1 for any other."
       )
+      .marked(.assumption)
       .required("name")
   }
 }

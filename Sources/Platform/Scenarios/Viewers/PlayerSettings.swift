@@ -43,6 +43,7 @@ public struct PlayerSettings: SettingsGroup, Equatable {
         "ABR algorithm or player preset: \(AbrName.allCases.map(\.rawValue).joined(separator: ", ")), with "
           + "fixed:q=K and neural:model=FILE[,precision=w8a8]."
       )
+      .marked(.called("ABR algorithm"))
       .list(
         "mix", \.mix, 0...16,
         "Mix of players, in place of abr; each preset keeps its own buffer settings."
@@ -94,10 +95,12 @@ public struct PlayerSettings: SettingsGroup, Equatable {
         "frame_sample", \.frameSample, 0...1,
         "Share of sessions replayed at frame level through the player pipeline, up to their first seek."
       )
+      .marked(.assumption)
       .fraction(
         "cmcd_sample", \.cmcdSample, 0...1,
         "Share of sessions whose requests cmcd.csv lists, with CMCD keys (CTA-5004) and cache status."
       )
+      .marked(.assumption)
       .check { player, places in
         var findings: [InputDiagnostic] = []
         do {

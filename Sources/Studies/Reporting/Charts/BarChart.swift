@@ -39,6 +39,8 @@ package struct BarChart: Chart {
   package var series: [Series]
   /// Height in pixels at full width; upright names of categories add to it.
   package var height: Double
+  /// A value that is drawn as a dashed line across the bars.
+  package var target: Double?
 
   /// Pixels between two upright names.
   private static let lineHeight = 13.0
@@ -89,7 +91,7 @@ package struct BarChart: Chart {
     }
     let horizontal = ChartAxis(xTitle, range: 0...Double(max(1, categories.count)))
     let x = AxisScale(horizontal, values: [], isTight: true, tickCount: 1)
-    let y = AxisScale(vertical, values: extents, isTight: false, tickCount: 5)
+    let y = AxisScale(vertical, values: extents + [target ?? 0], isTight: false, tickCount: 5)
     let footroom = min(height * 0.4, Self.footroom(categories, slot: width / Double(max(1, categories.count))))
     let frame = ChartFrame(
       title: title, width: width, height: height, xAxis: horizontal, yAxis: yAxis, x: x, y: y,
@@ -114,6 +116,7 @@ package struct BarChart: Chart {
         text += barText(series.values[category], label, left, wide, index, frame)
       }
     }
+    if let target { text += SVGText.line("zero", frame.left, frame.up(target), frame.right, frame.up(target)) }
     return text + SVGText.line("axis", frame.left, frame.up(0), frame.right, frame.up(0))
   }
 

@@ -75,11 +75,12 @@ struct ChartFrame {
     self.legend = legend
     size = (width, height)
     let widest = y.ticks.map { SVGText.width($0.label, size: Self.tickSize) }.max() ?? 0
-    left = max(44, widest + 14)
+    // A chart without a title is a strip of a timeline, whose plots begin at the same place.
+    left = max(title.isEmpty ? 60 : 44, widest + 14)
     right = width - 18
     let rows = Self.rows(of: legend, width: width)
-    top = 62 + headroom + (legend.count > 1 ? Double(rows.count) * 20 : 0)
-    bottom = height - 44 - footroom
+    top = (title.isEmpty ? 30 : 62) + headroom + (legend.count > 1 ? Double(rows.count) * 20 : 0)
+    bottom = height - (title.isEmpty && xAxis.label.isEmpty ? 24 : 44) - footroom
   }
 
   /// Where a point lies in pixels; `nil` where it has no place.
@@ -130,7 +131,7 @@ struct ChartFrame {
     var text = ""
     for (row, entries) in Self.rows(of: legend, width: size.width).enumerated() {
       var across = 12.0
-      let height = 46 + Double(row) * 20
+      let height = (title.isEmpty ? 14 : 46) + Double(row) * 20
       for entry in entries {
         switch entry.mark {
         case .line:

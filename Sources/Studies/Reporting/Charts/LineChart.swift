@@ -50,6 +50,8 @@ package struct LineChart: Chart {
   package var isStacked: Bool
   /// Height in pixels at full width.
   package var height: Double
+  /// Whether the spans have their names above the plot.
+  var namesSpans = true
 
   /// A chart of lines or stacked areas.
   package init(
@@ -184,13 +186,6 @@ package struct LineChart: Chart {
   /// Charts that are narrower or lower than this have fewer words and ticks.
   private static let (leastWidth, leastHeight) = (500.0, 240.0)
 
-  /// The chart for a place among others: lower, and as wide as it is drawn.
-  package func small(width: Double) -> LineChart {
-    var chart = self
-    chart.height = 220 + ChartFrame.growth(legend: series.map(\.name), width: width, beyond: 0)
-    return chart
-  }
-
   /// A span's name: where it begins or ends, and in which row above the plot.
   private struct SpanName {
     var span: Span
@@ -203,7 +198,7 @@ package struct LineChart: Chart {
   /// in four of them is told by the tooltip alone.
   private func spanNames(_ frame: ChartFrame) -> [SpanName] {
     var names: [SpanName] = []
-    if frame.right < Self.leastWidth { return [] }
+    if !namesSpans || frame.right < Self.leastWidth { return [] }
     var ends = [Double](repeating: -.infinity, count: 4)
     for span in shownSpans(frame) {
       let start = frame.across(span.range.lowerBound)

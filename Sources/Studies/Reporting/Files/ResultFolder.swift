@@ -76,29 +76,23 @@ package struct ResultFolder: Sendable {
     stamp = OutputDirectory.stamp(ofResultsIn: path)
     manifest = try RunManifest.read(in: path)?.root.value
     var runs = RunList()
-    let keyColumns = ["configuration", "replication", "component", "entity", "metric", "unit"]
-
     var figures = FigureTable()
-    try Self.read("\(path)/summary.csv", keyColumns + ["value"]) { row, columns in
-      let run = runs.index(row[columns[0]], row[columns[1]])
-      let key = Key(component: row[columns[2]], entity: row[columns[3]], metric: row[columns[4]])
-      figures.add(try Self.number(row, columns[6]), of: key, unit: row[columns[5]], run: run)
+    try Self.readMetrics("\(path)/summary.csv") {
+      figures.add($0.value, of: $0.key, unit: $0.unit, run: runs.index($0.run))
     }
 
     var series: [Series] = []
     var seriesIndex: [Key: Int] = [:]
     if Self.exists("\(path)/timeseries.csv") {
-      try Self.read("\(path)/timeseries.csv", keyColumns + ["value", "t_s"]) { row, columns in
-        let run = runs.index(row[columns[0]], row[columns[1]])
-        let key = Key(component: row[columns[2]], entity: row[columns[3]], metric: row[columns[4]])
-        let place = seriesIndex[key] ?? series.count
+      try Self.readMetrics("\(path)/timeseries.csv", isSeries: true) { row in
+        let run = runs.index(row.run)
+        let place = seriesIndex[row.key] ?? series.count
         if place == series.count {
-          seriesIndex[key] = place
-          series.append(Series(key: key, unit: row[columns[5]], points: []))
+          seriesIndex[row.key] = place
+          series.append(Series(key: row.key, unit: row.unit, points: []))
         }
         while series[place].points.count <= run { series[place].points.append([]) }
-        let time = try Self.number(row, columns[7])
-        series[place].points[run].append(ChartPoint(time, try Self.number(row, columns[6])))
+        series[place].points[run].append(ChartPoint(row.time ?? .nan, row.value))
       }
     }
     try OutputDirectory.checkUnchanged(path, since: stamp)
@@ -192,24 +186,12 @@ package struct ResultFolder: Sendable {
 
   private static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
-  private static func read(
-    _ path: String, _ names: [String], row: (CSVRow, [Int]) throws -> Void
+  /// Reads a table of metrics in a results folder.
+  package static func readMetrics(
+    _ path: String, isSeries: Bool = false, others: [String] = [], _ body: (MetricReader.Row) throws -> Void
   ) throws {
-    let reader = try TableReader(OpenedFiles.ignoring { try TextInput(path: path) }, columns: names)
-    let columns = try reader.header.find(names, others: .ignore).required
-    let widest = columns.max() ?? 0
-    while let next = try reader.next() {
-      // simrun writes every cell, so a short row is a file that was cut off.
-      guard next.writtenCount > widest else {
-        throw InputError(InputPlace(source: path, line: next.line), "the row has only \(next.writtenCount) fields")
-      }
-      try row(next, columns)
-    }
-  }
-
-  /// A number; an empty field says that nothing is known.
-  private static func number(_ row: CSVRow, _ column: Int) throws -> Double {
-    row[column].isEmpty ? .nan : try row.double(column)
+    let input = try OpenedFiles.ignoring { try TextInput(path: path) }
+    try MetricReader.read(input, source: path, isSeries: isSeries, others: others, body)
   }
 }
 
@@ -218,8 +200,7 @@ private struct RunList {
   private(set) var all: [ResultFolder.Run] = []
   private var places: [ResultFolder.Run: Int] = [:]
 
-  mutating func index(_ configuration: String, _ replication: String) -> Int {
-    let run = ResultFolder.Run(configuration: configuration, replication: replication)
+  mutating func index(_ run: ResultFolder.Run) -> Int {
     if let place = places[run] { return place }
     places[run] = all.count
     all.append(run)

@@ -7,14 +7,13 @@ extension ReportPage {
       body{margin:0 auto;max-width:1320px;padding:24px 28px 48px;background:var(--paper);color:var(--ink);
        font:15px/1.5 system-ui,-apple-system,"Segoe UI",Roboto,"DejaVu Sans",sans-serif}
       h1{font-size:28px;line-height:1.2;margin:0 0 4px}
-      h2{font-size:20px;margin:40px 0 12px;padding-top:12px;border-top:1px solid var(--grid)}
+      h2{font-size:20px;margin:24px 0 12px;padding-top:12px;border-top:1px solid var(--grid)}
       p{max-width:75ch;margin:8px 0}
       ul{max-width:100ch;padding-left:20px;margin:8px 0}
       .sentences{font-size:16px}
       .sentences li{margin:4px 0}
       .subtitle,.more,figcaption,footer{color:var(--soft)}
       a{color:var(--c0)}
-      nav{display:flex;flex-wrap:wrap;gap:4px 16px;margin-top:12px}
       .figures{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(100%,560px),1fr));gap:20px;margin:16px 0}
       figure{margin:0;padding:8px;border:1px solid var(--grid);border-radius:8px;break-inside:avoid}
       figure svg{display:block;width:100%;height:auto;max-width:1000px;margin:0 auto}
@@ -23,7 +22,7 @@ extension ReportPage {
       .key-figures div{background:var(--panel);border-radius:8px;padding:12px 14px;break-inside:avoid}
       .key-figures b{display:block;font-size:22px;line-height:1.3;font-variant-numeric:tabular-nums}
       .key-figures span{color:var(--soft);font-size:13px}
-      .remark{color:var(--soft);font-size:13px}
+      .remark{color:var(--soft);font-size:13px}.remark,.subtitle{max-width:none}
       .beside{display:grid;grid-template-columns:repeat(auto-fit,minmax(min(100%,520px),1fr));gap:4px 28px;align-items:start}
       .choices table{font-size:14px}
       .choices td,.choices th{padding:3px 18px 3px 0}
@@ -38,9 +37,13 @@ extension ReportPage {
       .section>summary{margin:20px 0 0;padding-top:12px;border-top:1px solid var(--grid);color:var(--soft)}
       .section>summary h2{display:inline;margin:0;padding:0;border:0;font-size:17px;color:var(--ink)}
       .section>div{scroll-margin-top:64px}
-      .curves{display:grid;grid-template-columns:repeat(auto-fit,minmax(min(100%,230px),1fr));gap:10px;margin:12px 0}
-      .curves figure{padding:2px}
-      .curves .title{font-size:14px}
+      .warning{max-width:none;border-left:3px solid var(--c3);padding-left:10px;font-size:14px}
+      .lead{font-size:19px;line-height:1.35;max-width:none;margin:12px 0}
+      .timeline{margin:12px 0}.timeline svg{max-width:none}.narrow{display:none}
+      .timeline .axis-title:not(.middle){fill:var(--ink);font-weight:600}
+      dl.facts{grid-template-columns:max-content minmax(0,110ch);gap:4px 20px;margin:12px 0}
+      .facts dt{font-weight:600}
+      @media screen and (max-width:1000px){.wide{display:none}.narrow{display:block}.narrow svg{max-width:520px}}
       .table{overflow-x:auto;margin:12px 0}
       table{border-collapse:collapse;font-size:13px;font-variant-numeric:tabular-nums}
       th,td{padding:4px 12px 4px 0;border-bottom:1px solid var(--grid);text-align:left;white-space:nowrap}
@@ -61,11 +64,12 @@ extension ReportPage {
         padding:8px 0;border-bottom:1px solid var(--axis)}
        .choices tbody td{padding:0;border:0;text-align:left;white-space:normal;overflow-wrap:anywhere;min-width:0}
        .choices td::before{content:attr(data-label);display:block;font-size:12px;font-weight:400;color:var(--soft)}}
-      @media screen and (max-width:640px){body{padding:16px 12px}h1{font-size:22px}
+      @media screen and (max-width:640px){body{padding:16px 12px}h1{font-size:22px}.lead{font-size:17px}
+       dl.facts{display:block}.facts dd{margin-bottom:8px}.key-figures b{font-size:19px}
        .figures figure,.beside figure{overflow-x:auto}.figures svg,.beside svg{min-width:600px}}
-      @media print{input{display:none}body{padding:0;max-width:none;font-size:12px}nav,summary,details:not([open]){display:none}
+      @media print{input{display:none}body{padding:0;max-width:none;font-size:12px}summary,details:not([open]){display:none}
        h1{font-size:22px}h2{break-after:avoid}.sentences{font-size:12px}.figures{grid-template-columns:1fr 1fr}
-       .curves{grid-template-columns:repeat(3,1fr)}.key-figures{grid-template-columns:repeat(5,1fr);gap:6px;margin:8px 0}
+       .key-figures{grid-template-columns:repeat(5,1fr);gap:6px;margin:8px 0}
        .key-figures div{padding:4px 8px}.key-figures b{font-size:15px}.key-figures span{font-size:11px}}
 
       """

@@ -18,8 +18,14 @@ package struct ReportPage: Sendable {
     case keyFigures([(value: String, meaning: String)])
     /// A chart, with an optional remark below it and links to its data and to the chart as a file.
     case figure(any Chart, remark: String = "", dataFile: String? = nil, chartFile: String? = nil)
-    /// Small charts side by side, for what is seen at a glance.
-    case curves([LineChart])
+    /// A timeline as wide as the page.
+    case timeline(TimelineChart)
+    /// The answer in a sentence, large.
+    case lead(String)
+    /// Something that could make the answer wrong.
+    case warning(String)
+    /// Labelled statements.
+    case facts([Fact])
     /// A table, shown at once.
     case table(Table)
     /// A small table in which some fields stand out.
@@ -53,8 +59,8 @@ package struct ReportPage: Sendable {
   package var identity: [(name: String, value: String)]
   package var sections: [Section]
 
-  /// Width in pixels at which small charts are drawn: five stand side by side on a wide screen.
-  private static let curveWidth = 300.0
+  /// The widths in pixels at which a timeline is drawn; the style sheet shows the one that suits the screen.
+  static let timelineWidths = (wide: 1240.0, narrow: 376.0)
 
   /// Rows of a table shown on a page; the rest is in the file that it links to.
   package static let rowLimit = 200
@@ -74,12 +80,6 @@ package struct ReportPage: Sendable {
     text += "<title>\(SVGText.escaped(title))</title>\n<style>\n\(Self.style)</style>\n</head>\n<body>\n<header>\n"
     text += "<h1>\(SVGText.escaped(title))</h1>\n"
     if !subtitle.isEmpty { text += "<p class=\"subtitle\">\(SVGText.escaped(subtitle))</p>\n" }
-    let open = sections.enumerated().filter { !$0.element.isFolded && !$0.element.title.isEmpty }
-    // Folded sections are a table of contents by themselves.
-    if open.count > 3 {
-      let links = open.map { "<a href=\"#section-\($0 + 1)\">\(SVGText.escaped($1.title))</a>" }
-      text += "<nav>\(links.joined(separator: " "))</nav>\n"
-    }
     text += "</header>\n<main>\n"
     for (index, section) in sections.enumerated() { text += Self.text(section, number: index + 1) }
     text += "</main>\n"
@@ -135,11 +135,15 @@ package struct ReportPage: Sendable {
       let caption = parts.compactMap { $0 }.filter { !$0.isEmpty }.joined(separator: " ")
       let foot = caption.isEmpty ? "" : "<figcaption>\(caption)</figcaption>\n"
       return "<figure>\n\(chart.svg(standalone: false))\(foot)</figure>\n"
-    case .curves(let charts):
-      let parts = charts.map {
-        "<figure>\n\($0.small(width: curveWidth).svg(standalone: false, width: curveWidth))</figure>\n"
-      }
-      return "<div class=\"curves\">\n\(parts.joined())</div>\n"
+    case .timeline(let chart):
+      return [("wide", timelineWidths.wide), ("narrow", timelineWidths.narrow)].map { name, width in
+        "<figure class=\"timeline \(name)\">\n\(chart.svg(standalone: false, width: width))</figure>\n"
+      }.joined()
+    case .lead(let sentence): return "<p class=\"lead\">\(SVGText.escaped(sentence))</p>\n"
+    case .warning(let text): return "<p class=\"warning\">\(SVGText.escaped(text))</p>\n"
+    case .facts(let facts):
+      let rows = facts.map { "<dt>\(SVGText.escaped($0.label))</dt><dd>\(SVGText.escaped($0.text))</dd>\n" }
+      return facts.isEmpty ? "" : "<dl class=\"facts\">\n\(rows.joined())</dl>\n"
     case .table(let table): return self.text(table)
     case .markedTable(let table): return self.text(table)
     case .foldedTable(let title, let table, let dataFile):

@@ -40,7 +40,9 @@ package struct ProgressLine {
 
   /// Writes a line to standard error that stays, on a terminal and in a log.
   package static func announce(_ text: String) {
-    var line = String(text.map { $0.isNewline || $0.asciiValue ?? 32 < 32 ? " " : $0 }) + "\n"
+    var screen = Screen(width: Screen.width(of: STDERR_FILENO))
+    screen.paragraph(text, hanging: 2)
+    var line = screen.text
     line.withUTF8 { _ = write(STDERR_FILENO, $0.baseAddress, $0.count) }
   }
 

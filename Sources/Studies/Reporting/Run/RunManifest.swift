@@ -36,6 +36,8 @@ package struct RunManifest: Sendable {
   package var tables: [String] = []
   /// Every replication of every configuration, in the order of the tables.
   package var runs: [Run] = []
+  /// What each configuration is, and each unchanged scenario that a comparison refers to.
+  package var configurations: [JSONValue] = []
   /// The files that were read, each with its checksum.
   package var inputs: [JSONValue] = []
   package var warnings: [RunWarning] = []
@@ -146,6 +148,7 @@ package struct RunManifest: Sendable {
       "digest": .text(Self.text(digest: digest)), "event_count": .integer(Int64(clamping: eventCount)),
       "scenario_sha256": .text(scenarioSHA256), "scenario": scenario,
       "tables": .array(tables.map { .text($0) }), "runs": .array(runs.map(\.json)),
+      "configurations": .array(configurations),
       "inputs": .array(inputs), "warnings": .array(warnings.map(\.json)),
       "machine": [
         "started_at": .text(machine.startedAt), "wall_s": .number(machine.wallSeconds),

@@ -31,6 +31,22 @@ package enum DisplayNumber {
     return significant(number, digits: 3)
   }
 
+  /// A quantity with a decimal prefix: `1.3 TB`.
+  package static func scaled(_ number: Double, unit: String) -> String {
+    let prefixes = [(1e15, "P"), (1e12, "T"), (1e9, "G"), (1e6, "M"), (1e3, "k")]
+    let (size, letter) = prefixes.first { abs(number) >= $0.0 * 0.9995 } ?? (1, "")
+    return "\(significant(number / size, digits: 3)) \(letter)\(unit)"
+  }
+
+  /// A number of things: exact below ten thousand, and with three digits beyond: `4,096`, `139,000`, `6.38 million`.
+  package static func count(_ number: Double) -> String {
+    let rounded = abs(number) < 1e4 ? number.rounded() : Double(significant(number, digits: 3)) ?? number
+    for (size, word) in [(1e9, "billion"), (1e6, "million")] where abs(rounded) >= size {
+      return "\(significant(rounded / size, digits: 3)) \(word)"
+    }
+    return grouped(rounded).replacing("\u{202F}", with: ",")
+  }
+
   /// A number rounded to a whole one, its thousands apart by narrow spaces: `102 253`.
   package static func grouped(_ number: Double) -> String {
     guard number.isFinite, abs(number) < 1e15 else { return significant(number) }

@@ -29,6 +29,9 @@ package struct MarkedTable: Sendable {
   /// Whether a page lets its reader sort and filter the rows.
   package var isSortable = false
 
+  /// The columns that a narrow terminal may drop, the least important first.
+  package var optionalColumns: [Int] = []
+
   /// A table without rows.
   package init(_ columns: [Table.Column]) { self.columns = columns }
 
@@ -37,29 +40,5 @@ package struct MarkedTable: Sendable {
   package mutating func append(_ row: [Cell]) {
     precondition(row.count == columns.count, "a row has a field a column")
     rows.append(row)
-  }
-
-  /// The table for a terminal: aligned columns, an asterisk behind what is marked.
-  ///
-  /// - Parameter shown: numbers of the rows that are shown; all by default.
-  package func text(rows shown: [Int]? = nil) -> String {
-    let shown = shown ?? Array(rows.indices)
-    // Where a column has a mark, all its fields leave room for one, so that digits stay below digits.
-    let hasMark = columns.indices.map { column in shown.contains { rows[$0][column].isMarked } }
-    func field(_ cell: Cell, _ column: Int) -> String {
-      cell.text + (cell.isMarked ? "*" : hasMark[column] ? " " : "")
-    }
-    var lines = [columns.indices.map { columns[$0].name + (hasMark[$0] ? " " : "") }]
-    lines += shown.map { row in columns.indices.map { field(rows[row][$0], $0) } }
-    let widths = columns.indices.map { column in lines.map { $0[column].count }.max() ?? 0 }
-    return lines.map { line in
-      let fields = columns.indices.map { column in
-        let space = String(repeating: " ", count: widths[column] - line[column].count)
-        return columns[column].kind == .number ? space + line[column] : line[column] + space
-      }
-      var text = fields.joined(separator: "  ")
-      while text.last == " " { text.removeLast() }
-      return text + "\n"
-    }.joined()
   }
 }

@@ -1,4 +1,5 @@
 import Findings
+import Scenarios
 import SimEngine
 
 /// The choice among the configurations that share their assumptions.
@@ -10,8 +11,8 @@ struct Decision {
     let guardsViewers: Bool
   }
 
-  /// The varied assumptions, as in the names of the configurations; empty if there are none.
-  let assumption: String
+  /// The varied assumptions; empty if there are none.
+  let assumptions: [ExperimentDesign.Setting]
   /// The first runs of the candidates; their baseline is the reference, which comes last unless it was among those compared.
   let candidates: ComparisonResults
   /// The place of each compared candidate in the whole comparison.
@@ -33,6 +34,8 @@ struct Decision {
   /// The rivals with exactly the winner's result, which no further run would tell apart.
   private(set) var twins: [Int] = []
 
+  var assumption: String { ExperimentDesign.name(assumptions) }
+  var hasIntervals: Bool { firstRanking.hasIntervals || isRepeated && !candidates.hasUnlikeSites }
   var reference: Int { candidates.baseline }
   /// Whether the reference is the unchanged scenario, and not merely the baseline.
   var isAgainstScenario: Bool { candidates.own != nil }
@@ -47,43 +50,46 @@ struct Decision {
 
   /// One decision for each combination of the varied assumptions.
   static func all(of results: ComparisonResults, by criterion: Criterion) -> [Decision] {
-    let names = results.configurations.map(\.name)
-    let assumptions = names.map(KeyRole.assumption.part)
-    let groups = Dictionary(grouping: names.indices) { assumptions[$0] }
-    let unchanged = Dictionary(grouping: results.unchanged, by: KeyRole.assumption.part)
-    let baseline = KeyRole.choice.part(of: names[results.baseline])
+    let all = results.configurations
+    let roles = KeyRoles(all.map(\.settings))
+    let assumptions = all.map { roles.name(.assumption, of: $0.settings) }
+    let groups = Dictionary(grouping: all.indices) { assumptions[$0] }
+    let unchanged = Dictionary(grouping: results.unchanged) { roles.name(.assumption, of: $0.settings) }
+    let baseline = roles.name(.choice, of: all[results.baseline].settings)
     return assumptions.withoutRepeats.map { assumption in
       let members = groups[assumption] ?? []
-      var configurations = members.map { results.configurations[$0] }
+      var configurations = members.map { all[$0] }
       var own = members.firstIndex { $0 == results.own }
-      if own == nil, let name = unchanged[assumption]?.first {
-        let runs = Array(results.extra.replications(of: name).prefix(results.replications))
-        if !members.contains(where: { names[$0] == name }), runs.count == results.replications {
-          configurations.append(.init(name: name, replications: runs))
+      if own == nil, var today = unchanged[assumption]?.first {
+        today.replications = Array(results.extra.replications(of: today.name).prefix(results.replications))
+        if !configurations.contains(where: { $0.name == today.name }), today.replications.count == results.replications
+        {
+          configurations.append(today)
         }
-        own = configurations.firstIndex { $0.name == name }
+        own = configurations.firstIndex { $0.name == today.name }
       }
       var candidates = ComparisonResults(
         configurations: configurations,
-        baseline: own ?? members.firstIndex { KeyRole.choice.part(of: names[$0]) == baseline } ?? 0)
+        baseline: own ?? configurations.firstIndex { roles.name(.choice, of: $0.settings) == baseline } ?? 0)
       candidates.own = own
       candidates.extra = results.extra
       candidates.redrawsTitles = results.redrawsTitles
       candidates.hasUnlikeSites = results.hasUnlikeSites
-      return Decision(candidates, members: members, assumption: assumption, by: criterion)
+      let assumed = roles.part(.assumption, of: configurations[0].settings)
+      return Decision(candidates, members: members, assumptions: assumed, by: criterion)
     }
   }
 
   /// - Parameter checksLimits: whether a candidate that exceeds a limit is excluded.
   init(
-    _ candidates: ComparisonResults, members: [Int], assumption: String, by criterion: Criterion,
+    _ candidates: ComparisonResults, members: [Int], assumptions: [ExperimentDesign.Setting], by criterion: Criterion,
     checksLimits: Bool = true
   ) {
     self.candidates = candidates
     self.members = members
-    self.assumption = assumption
+    self.assumptions = assumptions
     self.criterion = criterion
-    settings = VariedSettings(candidates.configurations.map(\.name))
+    settings = VariedSettings(candidates.configurations.map(\.settings))
     let runs = candidates.configurations.map { configuration in
       configuration.replications
         + candidates.extra.replications(of: configuration.name).filter { $0.number >= candidates.replications }
@@ -101,7 +107,7 @@ struct Decision {
     self.runs = runs
     self.objections = objections
     isRepeated = repeated.contains(candidates.baseline) && repeated.contains { objections[$0] == nil }
-    firstRanking = Ranking(criterion.metric, of: candidates, demoting: Set(objections.keys))
+    firstRanking = Ranking(criterion.metric, of: candidates, excluding: Set(objections.keys))
     pickWinner()
   }
 
@@ -118,7 +124,47 @@ struct Decision {
       .map(\.alternative).filter { values[$0].isEmpty }
     winner = best
     twins = equals.filter { $0 != best }
-    rivals = (subset.contenders + unrepeated).filter { $0 != best }
+    // The interval of the saving decides about the reference, so that the two never disagree.
+    let beatsReference = change(criterion.metric, to: best)?.difference.interval?.contains(0) == false
+    rivals = (subset.contenders + unrepeated).filter { $0 != best && !($0 == reference && beatsReference) }
+  }
+
+  /// The eligible candidates with fewer changes than the winner, the best first.
+  private var lesser: [Int] {
+    guard let winner else { return [] }
+    let (changes, figures) = (keys(thatDiffer: reference, winner).count, figures(of: criterion.metric))
+    let sign = criterion.metric.better == .less ? 1.0 : -1
+    return eligible.filter { keys(thatDiffer: reference, $0).count < changes }
+      .sorted { (sign * figures[$0], $0) < (sign * figures[$1], $1) }
+  }
+
+  /// The simplest candidate that is not significantly worse than the winner; else the best one with fewer changes.
+  var simpler: Int? {
+    let lesser = lesser
+    let asGood = hasIntervals ? lesser.filter(rivals.contains) : []
+    return asGood.min { keys(thatDiffer: reference, $0).count < keys(thatDiffer: reference, $1).count }
+      ?? lesser.first { $0 != reference }
+  }
+
+  /// The one figure of each candidate that is shown everywhere; NaN where a run lacks the metric.
+  ///
+  /// The criterion and the monthly cost are means over the repetitions. A candidate that was not repeated keeps its place
+  /// between the finalists that were next to it in the first run.
+  func figures(of metric: Metric) -> [Double] {
+    func mean(_ runs: [Replication]) -> Double {
+      let values = runs.map { $0.value(metric) ?? .nan }
+      return values.allSatisfy(\.isFinite) ? Estimate(known: values).mean : .nan
+    }
+    let first = candidates.configurations.map { mean($0.replications) }
+    guard isRepeated, metric == criterion.metric || metric == Metrics.monthlyCost.total else { return first }
+    let repeated = runs.map { $0.count == runs[reference].count ? mean($0) : .nan }
+    let anchors = zip(first, repeated).filter { $0.isFinite && $1.isFinite }.sorted(by: <)
+    return zip(first, repeated).map { value, mean in
+      let (below, above) = (anchors.last { $0.0 <= value }, anchors.first { $0.0 > value })
+      guard !mean.isFinite, let nearest = below ?? above else { return mean }
+      guard let below, let above else { return nearest.0 == 0 ? value : value * nearest.1 / nearest.0 }
+      return below.1 + (above.1 - below.1) * (value - below.0) / (above.0 - below.0)
+    }
   }
 
   /// The values that intervals rest on; none for a candidate that was not repeated, if others were.
@@ -146,12 +192,14 @@ struct Decision {
     return (PricedBill(runs[one].prefix(count)), PricedBill(runs[other].prefix(count)))
   }
 
-  /// The candidates that are worth further runs: the reference, the best two, those that win beyond the nearest break-even
-  /// prices, and further rivals.
+  /// The candidates that are worth further runs: the reference, the best two, the best with fewer changes, those
+  /// that win beyond the nearest break-even prices, and further rivals.
   var finalists: [Int] {
     guard let winner else { return [] }
     let successors = BreakEven.nearest(in: BreakEven.all(of: self), within: .infinity).map(\.limit.winner)
-    let wanted: [[Int]] = [[reference, winner], Array(eligible.prefix(2)), successors, rivals]
+    let wanted: [[Int]] = [
+      [reference, winner], Array(eligible.prefix(2)), Array(lesser.prefix(1)), successors, rivals,
+    ]
     return wanted.joined().withoutRepeats.prefix(Self.mostFinalists).sorted()
   }
 

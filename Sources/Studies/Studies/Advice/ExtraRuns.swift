@@ -15,32 +15,34 @@ struct ExtraRuns: Sendable {
     let stress: Stress?
     /// Identifies what the run was made from.
     let input: String
-    let replication: Replication
+    var replication: Replication
   }
 
   private(set) var runs: [Run] = []
 
-  private static let subsampleColumns = ["component", "metric", "unit", "subsample", "deviation"]
+  static let subsampleColumns = ["component", "metric", "unit", "subsample", "deviation"]
 
   init() {}
 
   /// Reads the table of a folder, if there is one.
   init(_ folder: ResultFolder) throws {
-    for rows in try folder.records(Self.fileName).grouped(by: "configuration", "replication", "stress") {
-      let summary = rows.filter { $0["subsample"].isEmpty }.map { row in
-        MetricRow(
-          component: row["component"], entity: row["entity"], metric: row["metric"], unit: row["unit"],
-          value: row.number("value") ?? .nan)
+    guard folder.contains(Self.fileName) else { return }
+    var places: [[String]: Int] = [:]
+    try ResultFolder.readMetrics("\(folder.path)/\(Self.fileName)", others: ["stress", "input", "subsample"]) { row in
+      let (stress, input, subsample) = (row.others[0], row.others[1], row.others[2])
+      let identity = [row.run.configuration, row.run.replication, stress]
+      let place = places[identity] ?? runs.count
+      if place == runs.count {
+        places[identity] = place
+        let run = Replication(number: row.run.replication, summary: [], deviations: Table(Self.subsampleColumns))
+        add(run, of: row.run.configuration, under: Stress(rawValue: stress), input: input)
       }
-      let deviations = rows.filter { !$0["subsample"].isEmpty }.map { row in
-        ["component", "metric", "unit", "subsample", "value"].map { row[$0] }
+      if subsample.isEmpty {
+        runs[place].replication.summary.append(MetricRow(row))
+      } else {
+        let texts = [row.key.component, row.key.metric, row.unit, subsample]
+        runs[place].replication.tables[0].rows.append(texts.map { .text($0) } + [.known(row.value)])
       }
-      let table = Table(Self.subsampleColumns, texts: deviations, named: Self.subsampleColumns)
-      let replication = Replication(
-        number: UInt64(rows[0]["replication"]) ?? 0, digest: 0, events: 0, isComplete: true, reached: .zero,
-        summary: summary, timeseries: [], tables: [.init(name: PlatformResults.subsampleTableName, rows: table)])
-      add(
-        replication, of: rows[0]["configuration"], under: Stress(rawValue: rows[0]["stress"]), input: rows[0]["input"])
     }
   }
 

@@ -15,7 +15,7 @@ struct FollowUpStudy {
   private let directory: OutputDirectory
   /// The extra runs that the same build has left in the folder.
   private var earlier = ExtraRuns()
-  private var files: [String: ScenarioFile]
+  private var known: [String: Configuration]
   /// The references that cannot replay the requests of the compared configurations.
   private var separate: Set<String> = []
   private(set) var results: ComparisonResults
@@ -24,7 +24,7 @@ struct FollowUpStudy {
     self.study = study
     self.results = results
     self.directory = directory
-    files = Dictionary(study.configurations.map { ($0.name, $0.file) }) { first, _ in first }
+    known = Dictionary(study.configurations.map { ($0.name, $0) }) { first, _ in first }
     if PolicyPlugins.names.isEmpty, directory.contains(ExtraRuns.fileName),
       let folder = OpenedFiles.ignoring({ try? ResultFolder(directory.path) }),
       folder.manifest?["machine"]?["program"] == .text(ProcessMeasure.program())
@@ -64,8 +64,8 @@ struct FollowUpStudy {
     {
       separate.insert(reference.name)
     }
-    files[reference.name] = file
-    return Configuration(name: reference.name, file: file)
+    known[reference.name] = reference.with(file)
+    return reference.with(file)
   }
 
   private mutating func repeatFinalists() throws {
@@ -76,7 +76,7 @@ struct FollowUpStudy {
         .flatMap { $0.finalists.map($0.name) }.filter { tried.insert($0).inserted }
       if names.isEmpty { return }
       let redrawn = names.compactMap { name in
-        files[name].map { Configuration(name: name, file: $0.changed { $0.catalog.isRedrawn = true }) }
+        known[name].map { $0.with($0.file.changed { $0.catalog.isRedrawn = true }) }
       }
       try simulate(redrawn, study.replications..<Self.replications, for: "other catalogs")
     }
@@ -100,9 +100,10 @@ struct FollowUpStudy {
 
   /// `nil` where the stress does not apply.
   private func configuration(_ name: String, under stress: Stress?) throws -> Configuration? {
-    guard let file = files[name] else { return nil }
-    guard let overrides = stress?.overrides(for: file.scenario) else { return Configuration(name: name, file: file) }
-    return overrides.isEmpty ? nil : Configuration(name: name, file: try file.with(overrides))
+    guard let plain = known[name], let overrides = stress?.overrides(for: plain.file.scenario) else {
+      return known[name]
+    }
+    return overrides.isEmpty ? nil : plain.with(try plain.file.with(overrides))
   }
 
   /// The comparison stands without an extra run that cannot be made.

@@ -20,13 +20,13 @@ struct Objection {
   }
 
   /// What some objections are about: `over a limit or worse for viewers`.
-  static func kinds(of objections: some Collection<Objection>) -> String {
+  static func kinds(of objections: some Collection<Objection>, separator: String = " or ") -> String {
     let kinds = [
       (objections.contains { $0.limit != nil }, "over a limit"),
       (objections.contains { $0.harm != nil }, "worse for viewers"),
-      (objections.contains(where: \.isOracle), "based on an oracle"),
+      (objections.contains(where: \.isOracle), "an oracle"),
     ]
-    return kinds.filter(\.0).map(\.1).joined(separator: " or ")
+    return kinds.filter(\.0).map(\.1).joined(separator: separator)
   }
 
   /// The limits of hardware and links that a configuration exceeds; `nil` if there are none.

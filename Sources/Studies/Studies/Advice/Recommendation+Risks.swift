@@ -6,13 +6,22 @@ import TextFormats
 // What the recommendation costs, and when it would be wrong.
 
 extension Recommendation {
-  /// The lines below the table of a terminal.
-  var details: [String] {
-    guard hasWinner else { return [] }
-    let changes = decision.contributions.map { "\($0.words) (\(Self.percent($0.share, digits: 2)))" }
-    let shares = changes.count > 1 ? "Shares of the saving: \(changes.joined(separator: ", then "))." : nil
-    let limits = breakEvens.isEmpty ? nil : "Break-even: \(breakEvens.joined(separator: "; "))."
-    return [investment, shares, limits, unpriced, oracle].compactMap(\.self)
+  /// What one screen leaves out.
+  var details: [Fact] {
+    guard let winner else { return [] }
+    let changes = decision.contributions.map { "\(Self.percent($0.share, digits: 2)) from \($0.words)" }
+    let (new, old) = decision.bills(winner, decision.reference)
+    let perGB = [new, old].map { $0.mean(Metrics.investment.perGB) }
+    let isChange = winner != decision.reference
+    let facts: [(String, String?)] = [
+      (
+        "A GB costs",
+        isChange && perGB.allSatisfy(\.isFinite) ? perGB.map { Money.text($0) }.joined(separator: " instead of ") : nil
+      ),
+      ("Saving", changes.count > 1 ? changes.joined(separator: ", then ") : nil),
+      ("Break-even", breakEvens.isEmpty ? nil : breakEvens.joined(separator: "; ")), ("Interval", coverage),
+    ]
+    return facts.compactMap { label, text in text.map { Fact(label, $0) } }
   }
 
   static func percent(_ share: Double, digits: Int = 3) -> String {
@@ -24,26 +33,30 @@ extension Recommendation {
     return count < 1 ? "under a month" : text == "1" ? "a month" : "\(text) months"
   }
 
-  private var investment: String? {
-    guard let winner = decision.winner, winner != decision.reference else { return nil }
-    let (new, old) = decision.bills(winner, decision.reference)
-    let perGB = [new, old].map { $0.mean(Metrics.investment.perGB) }
-    guard perGB.allSatisfy(\.isFinite) else { return nil }
-    let cost = "A GB costs \(Money.text(perGB[0])) instead of \(Money.text(perGB[1]))."
-    guard new.investment(from: old) > 0 else { return cost }
-    let payback = new.paybackMonths(from: old).map { "paid back in \(Self.months($0))" } ?? "never paid back"
-    return
-      "Investment: \(Money.text(new.investment(from: old))), \(payback); the monthly cost includes its write-off. \(cost)"
+  /// The ranges of the two prices that are nearest to changing the winner.
+  var priceRanges: String? {
+    let ranges = BreakEven.all(of: decision)
+    let nearest = BreakEven.nearest(in: ranges, within: Self.farthestFactor).map(\.price).withoutRepeats.prefix(2)
+    guard !nearest.isEmpty else { return ranges.isEmpty ? nil : "no single price changes more than tenfold" }
+    return nearest.compactMap { price in ranges.first { $0.price == price } }.map { range in
+      let price = range.price
+      let ends = [range.lower, range.upper].map { limit in
+        limit.flatMap { $0.distance <= Self.farthestFactor ? Money.text(price.value * $0.factor) : nil }
+      }
+      let side = ends[0] == nil ? "under " : ends[1] == nil ? "over " : ""
+      return "\(price.words.subject) costs \(side)\(ends.compactMap(\.self).joined(separator: " to ")) "
+        + "\(price.words.unit) (now \(Money.text(price.value, digits: 6)))"
+    }.joined(separator: ", and ")
   }
 
+  /// Prices that are further from the present ones are not mentioned.
+  private static let farthestFactor = 10.0
+
   /// Clauses on the nearest prices at which other candidates win, one for each of these.
-  var breakEvens: [String] {
+  private var breakEvens: [String] {
     let ranges = BreakEven.all(of: decision)
     var named: Set<Int> = []
-    let nearest = BreakEven.nearest(in: ranges, within: 10)
-    guard !nearest.isEmpty else {
-      return ranges.isEmpty ? [] : ["no single price changes the winner, from a tenth to ten times its value"]
-    }
+    let nearest = BreakEven.nearest(in: ranges, within: Self.farthestFactor)
     let firsts = nearest.indices.filter { named.insert(nearest[$0].limit.winner).inserted }
     return (firsts + nearest.indices).withoutRepeats.prefix(3).sorted().map { index in
       let (price, limit) = nearest[index]
@@ -81,37 +94,24 @@ extension Recommendation {
   }
 
   /// What the interval of the saving covers.
-  var coverage: String {
+  var coverage: String? {
+    guard let winner, winner != decision.reference, decision.saving(of: winner)?.halfWidth != nil else { return nil }
     let results = decision.candidates
     let isRecorded = MetricSummary(Array(decision.runs[decision.reference].prefix(1))).line(.demand) != nil
     let count = decision.runs[decision.reference].count
-    if results.hasUnlikeSites { return "The interval leaves out the sites that were not simulated." }
+    if results.hasUnlikeSites { return "leaves out the sites that were not simulated" }
     if count == 1 {
-      return "The interval covers only the sampling; it leaves out other sessions, titles and releases."
+      return "covers only the sampling; it leaves out other sessions, titles and releases"
     }
     if isRecorded {
-      return "The interval covers \(count) runs on the same record; it leaves out the demand of other days."
+      return "covers \(count) runs on the same record; it leaves out the demand of other days"
     }
     return decision.isRepeated || results.redrawsTitles
-      ? "The interval covers other sessions, titles, releases and samples, from \(count) runs."
-      : "The interval covers other sessions; it leaves out other titles and releases (--set catalog.redrawn=true adds them)."
+      ? "covers other sessions, titles, releases and samples, from \(count) runs"
+      : "covers other sessions; it leaves out other titles and releases (--set catalog.redrawn=true adds them)"
   }
 
-  /// Whether the warnings of the candidates concern the winner; `nil` if there are none.
-  var concern: String? {
-    guard hasWinner, let winner = decision.winner else { return nil }
-    let codes = decision.candidates.configurations.map { $0.warnings.map(\.code).joined(separator: ", ") }
-    guard !decision.candidates.hasUnlikeSites else { return "The warning of unlike sites concerns the winner." }
-    guard codes.contains(where: { !$0.isEmpty }) else { return nil }
-    let ofReference = winner == decision.reference ? "" : codes[decision.reference]
-    return
-      (codes[winner].isEmpty
-      ? "The warnings of single configurations do not concern the winner."
-      : "Warnings that concern the winner: \(codes[winner]).")
-      + (ofReference.isEmpty ? "" : " Warnings that concern the reference, and so the saving: \(ofReference).")
-  }
-
-  /// The stress test in one sentence; `nil` without one.
+  /// The stress test in a few clauses; `nil` without one.
   var stress: String? {
     let outcomes = StressOutcome.all(of: decision)
     guard !outcomes.isEmpty else { return nil }
@@ -134,6 +134,6 @@ extension Recommendation {
     }
     let skipped = Stress.allCases.filter { !outcomes.map(\.stress).contains($0) }.map(\.rawValue)
     if !skipped.isEmpty { clauses.append("not tested for this demand: \(skipped.joined(separator: ", "))") }
-    return "Under other assumptions, the recommendation \(clauses.joined(separator: "; "))."
+    return clauses.joined(separator: "; ")
   }
 }

@@ -1,13 +1,14 @@
 import Findings
 import Reporting
+import Scenarios
 import SimEngine
 import TextFormats
 
-/// A decision in sentences: the winner, what it saves, what it does to viewers, and how sure that is.
+/// A decision in words: the winner, what it saves, what it does to viewers, and how sure that is.
+///
+/// The terminal and the page both show these texts.
 struct Recommendation {
   let decision: Decision
-  /// The row of each compared candidate in the table.
-  let rows: [Int]
 
   /// With fewer replications, Student's intervals are too wide to say that a difference is small.
   private static let fewReplications = 5
@@ -15,83 +16,85 @@ struct Recommendation {
   private var results: ComparisonResults { decision.candidates }
   private var ranking: Ranking { decision.firstRanking }
   private var reference: Int { decision.reference }
-  private var referenceName: String {
-    let label = decision.settings.label(reference)
-    if decision.settings.paths.contains("") { return label }
-    return (decision.isAgainstScenario ? "the scenario's own configuration" : "the baseline") + " (\(label))"
-  }
 
-  var hasWinner: Bool { decision.winner != nil && !ranking.isSame }
-  var assumptionWords: String { SettingWords.list(VariedSettings.settings(decision.assumption)) }
+  /// `nil` where nothing is recommended.
+  var winner: Int? { ranking.isSame ? nil : decision.winner }
+  var assumptionWords: String { SettingWords.list(decision.assumptions) }
 
   /// Whether the winner is in doubt, and more replications are the obvious remedy.
   var lacksReplications: Bool {
-    hasWinner && !decision.isRepeated && !results.usesSubsamples && !results.hasUnlikeSites
+    winner != nil && !decision.isRepeated && !results.usesSubsamples && !results.hasUnlikeSites
       && results.replications < Self.fewReplications
       && (!ranking.hasIntervals || decision.rivals.count > decision.twins.count)
   }
 
   /// Whether the runs do not show that the winner is better than the reference.
-  var isTentative: Bool {
-    lacksReplications || results.hasUnlikeSites || decision.rivals.contains(reference) && !hasClearGain
-  }
+  var isTentative: Bool { lacksReplications || results.hasUnlikeSites || decision.rivals.contains(reference) }
 
-  private var hasClearGain: Bool {
-    decision.winner.flatMap { decision.change(ranking.metric, to: $0) }?.difference.interval?.contains(0) == false
-  }
-
-  /// The opening lines for a terminal; none where nothing is ranked.
-  var sentences: [String] {
-    if decision.objections.count == decision.runs.count {
-      let kinds = Objection.kinds(of: decision.objections.values)
-      return ["No recommendation: every configuration is \(kinds); the table gives the reasons."]
+  var headline: String {
+    guard let winner else {
+      if decision.objections.count == decision.runs.count {
+        return "No recommendation: every design is \(Objection.kinds(of: decision.objections.values))"
+      }
+      return "No recommendation: \(ranking.name) "
+        + (ranking.isSame ? "is the same in all designs" : "was not measured")
     }
-    guard let best = decision.winner else { return [] }
-    if ranking.isSame { return ["No recommendation: \(ranking.name) is the same in all configurations."] }
-    return [choice(best)] + caveats(.terminal)
+    // The change that saves most comes first.
+    let steps = decision.contributions.map(\.words)
+    var action = steps.isEmpty ? decision.steps(from: reference, to: winner) : steps.joined(separator: ", ")
+    if winner == reference { action = "keep \(decision.words(winner))" }
+    return (isTentative ? "Best so far: " : "Recommended: ") + action
+      + (decision.isByCost ? "" : ", by \(ranking.name)")
   }
 
-  /// What to know besides the winner and its saving.
-  func caveats(_ style: MetricSummary.Style) -> [String] {
-    guard let best = decision.winner else { return [] }
-    var lines = [
-      [effectOnViewers(best), certainty(style)].compactMap(\.self).joined(separator: "; ").capitalisedFirst + "."
+  /// What the winner saves or costs, and its investment.
+  var money: [Fact] {
+    guard let winner, let saving = decision.saving(of: winner) else { return [] }
+    let (new, old) = decision.bills(winner, reference)
+    guard winner != reference else { return [Fact("Costs", "\(Money.text(new.total)) a month")] }
+    guard abs(saving.mean) > 1e-8 * old.total else { return [Fact("Costs", "the same")] }
+    var size = Money.text(abs(saving.mean)) + (saving.mean > 0 ? " a year" : " a year more")
+    if let half = saving.halfWidth { size += " +- \(Money.text(half, digits: 2))" }
+    if old.total > 0 { size += ", or \(Self.percent(abs(saving.mean) / 12 / old.total)) of the bill" }
+    let investment = new.investment(from: old)
+    let payback = new.paybackMonths(from: old).map { "paid back in \(Self.months($0))" } ?? "never paid back"
+    return [Fact(saving.mean > 0 ? "Saves" : "Costs", size)]
+      + (investment > 0 ? [Fact("Investment", "\(Money.text(investment)), \(payback)")] : [])
+  }
+
+  /// What else could change the decision.
+  var facts: [Fact] {
+    guard let winner else {
+      let isOverLimit = decision.winner == nil && decision.objections.values.contains { $0.limit != nil }
+      let limit = decision.objections[reference]?.limit.map { "\(decision.words(reference)) has \($0); " } ?? ""
+      return isOverLimit ? [Fact("Limits", limit + "simrun headroom sizes the links")] : []
+    }
+    let facts: [(String, String?)] = [
+      ("Simpler", simpler), ("Viewers", effectOnViewers(winner)), ("Certainty", certainty),
+      (decision.isAgainstScenario ? "Today" : "Baseline", decision.objections[reference]?.text),
+      ("Holds while", priceRanges), ("Range", endOfRange(winner)), ("Stress test", stress),
     ]
-    if let end = endOfRange(best, style) { lines.append(end) }
-    if best != reference, decision.saving(of: best)?.halfWidth != nil { lines.append(coverage) }
-    if let objection = decision.objections[reference] {
-      lines.append("The reference, \(decision.words(reference)), is not eligible: \(objection.text).")
-    }
-    if !decision.isAgainstScenario { lines.append("The unchanged scenario was not run, and may be better.") }
-    if decision.isRepeated, ranking.gaps[best].map({ $0.deficit.mean > 1e-9 * $0.best }) == true {
-      lines.append("The ranking shows the first run only; the repetitions with other catalogs have changed the winner.")
-    }
-    return lines
+    return facts.compactMap { label, text in text.map { Fact(label, $0) } }
   }
 
-  private func choice(_ best: Int) -> String {
-    var text = isTentative ? "Best so far: " : "Recommendation: "
-    text += (best == results.own && !isTentative ? "keep " : "") + decision.settings.label(best)
-    if !decision.isByCost { text += ", by \(ranking.name)" }
-    guard let change = decision.change(Metrics.monthlyCost.total, to: best), let saving = decision.saving(of: best)
-    else { return text + "." }
-    text += ", at \(Money.text(change.alternativeMean)) a month"
-    guard best != reference else {
-      return text + (best < rows.count ? "." : "; no configuration of the table is better.")
+  /// The design with fewer changes, and whether it is as good.
+  private var simpler: String? {
+    guard let other = decision.simpler else { return nil }
+    let verdict = !decision.hasIntervals ? nil : decision.rivals.contains(other) ? "not significantly" : "significantly"
+    guard other != reference else {
+      return verdict.map { "\(decision.words(other)) is \(decision.twins.contains(other) ? "no" : $0) worse" }
     }
-    if abs(saving.mean) <= 1e-8 * change.baselineMean { return text + ", the same as \(referenceName)." }
-    var size = Money.text(abs(saving.mean)) + " a year"
-    if let half = saving.halfWidth { size += " (+- \(Money.text(half, digits: 2)))" }
-    if let share = change.relativeDifference { size += ", or \(Self.percent(abs(share)))," }
-    return text + ", which \(saving.mean > 0 ? "saves \(size) against" : "costs \(size) more than") \(referenceName)."
+    let words = decision.words(other, against: reference) + " alone"
+    let costs = decision.figures(of: Metrics.monthlyCost.total)
+    guard decision.isByCost, costs[other] < costs[reference] else { return verdict.map { "\(words) is \($0) worse" } }
+    return "\(words) saves \(Money.text(12 * (costs[reference] - costs[other])))"
+      + (verdict.map { ", which is \($0) less" } ?? "")
   }
 
   private func effectOnViewers(_ best: Int) -> String? {
     guard best != reference, results.contains(Metrics.edge.byteHitRatio) else { return nil }
     let metrics = [Metrics.playback.rebufferRatio, Metrics.startupDelays.mean, Metrics.playback.pictureQuality]
-    let changes = metrics.compactMap { metric in decision.change(metric, to: best).map { (metric: metric, change: $0) }
-    }
-    guard !changes.isEmpty else { return "its effect on viewers was not simulated" }
+    let changes = metrics.compactMap { metric in decision.change(metric, to: best).map { (metric, $0) } }
     // Without intervals, a change of under a per cent counts as none.
     let notable = changes.compactMap { metric, change -> String? in
       guard let share = change.relativeDifference, abs(share) >= (change.difference.halfWidth == nil ? 0.01 : 0.001),
@@ -100,51 +103,33 @@ struct Recommendation {
       let name = metric == Metrics.playback.pictureQuality ? "video quality" : metric.phrase
       return "\(name) \(share < 0 ? "falls" : "rises") by \(Self.percent(abs(share), digits: 2))"
     }
-    guard changes.count > 1 else {
-      return (notable.first ?? "video quality stays the same")
-        + ", but rebuffering and start-up time were not simulated"
-    }
-    return notable.isEmpty
-      ? "viewers see no significant change in rebuffering, start-up time or video quality"
-      : "for viewers, " + notable.joined(separator: ", ")
+    if !notable.isEmpty { return notable.joined(separator: ", ") }
+    // The doubts of the comparison say where viewers were not simulated.
+    return changes.count > 1 ? "no significant change in rebuffering, start-up time or video quality" : nil
   }
 
-  private func certainty(_ style: MetricSummary.Style) -> String {
-    if results.hasUnlikeSites {
-      return "the simulated sites are unlike the others, so the platform may have another winner"
-    }
+  /// `nil` where the marks of the table say it all.
+  private var certainty: String? {
+    if results.hasUnlikeSites { return "the simulated sites are unlike the others, so another design may win" }
     if lacksReplications {
       let count = results.replications
       let needed = max(10, (ranking.hasIntervals ? ranking.replicationsToSettle : nil) ?? 0)
-      return "\(count == 1 ? "one replication is" : "\(count) replications are") too few to tell the configurations "
-        + "apart, so repeat with --replications \(needed)"
+      return "\(count == 1 ? "one replication is" : "\(count) replications are") too few to tell the designs apart; "
+        + "use --replications \(needed)"
     }
-    guard ranking.hasIntervals || decision.isRepeated else {
-      return "\(ranking.name) has no confidence intervals in this comparison"
-    }
-    let kinds = Objection.kinds(of: decision.objections.values)
-    if decision.objections.count + decision.twins.count == decision.runs.count - 1 {
-      return "every other configuration is \(kinds)" + (decision.twins.isEmpty ? "" : ", or gives the same result")
-    }
-    let rivals = decision.rivals.filter { $0 != reference || !hasClearGain }
-    guard !rivals.isEmpty else {
-      return "its lead in \(ranking.name)\(kinds.isEmpty ? "" : " among those not \(kinds)") is significant at 95 %"
-    }
-    let listed = rivals.filter { $0 < rows.count && (style == .terminal || rivals.count > 2) }
-    var names = rivals.filter { !listed.contains($0) }.map(decision.words)
-    if !listed.isEmpty {
-      names.append(
-        "\(listed.count == 1 ? "row" : "rows") \(RankedChoices.list(listed.map { rows[$0] })) of the ranking")
-    }
-    return names.joined(separator: " or ") + " may be as good"
+    guard decision.hasIntervals else { return "\(ranking.name) has no confidence intervals in this comparison" }
+    guard !decision.objections.isEmpty, decision.objections.count + decision.twins.count == decision.runs.count - 1
+    else { return nil }
+    return "every other design is \(Objection.kinds(of: decision.objections.values))"
+      + (decision.twins.isEmpty ? "" : ", or gives the same result")
   }
 
   /// Numbers and quantities of which the winner has the lowest or the highest value that was tried.
-  private func endOfRange(_ best: Int, _ style: MetricSummary.Style) -> String? {
+  private func endOfRange(_ best: Int) -> String? {
     let settings = decision.settings
     let ends = settings.paths.indices.compactMap { key -> String? in
       let texts = settings.values.map { $0[key] }.enumerated()
-        .filter { $0 < rows.count || $1.first?.isNumber == true }.map(\.element)
+        .filter { $0 < decision.members.count || $1.first?.isNumber == true }.map(\.element)
       let isWholeShare =
         settings.values[best][key] == "1" && ["share", "titles"].contains(where: settings.paths[key].hasSuffix)
       let readers: [(String) -> Double?] =
@@ -157,10 +142,9 @@ struct Recommendation {
         numbers.min() != numbers.max(), numbers[best] == numbers.max() || numbers[best] == numbers.min(),
         numbers[best] != 0
       else { return nil }
-      let value = style == .page ? SettingWords.value(texts[best]) : texts[best]
-      let name = style == .page ? SettingWords.key(settings.paths[key]) : settings.keys[key]
-      return "\(value) is the \(numbers[best] == numbers.max() ? "largest" : "smallest") \(name)"
+      return "\(SettingWords.value(texts[best])) is the \(numbers[best] == numbers.max() ? "largest" : "smallest") "
+        + ScenarioKey(settings.paths[key]).words
     }
-    return ends.isEmpty ? nil : "\(ends.joined(separator: " and ")) that was tested, so the optimum may lie beyond it."
+    return ends.isEmpty ? nil : "\(ends.joined(separator: " and ")) tested, so the optimum may lie beyond it"
   }
 }

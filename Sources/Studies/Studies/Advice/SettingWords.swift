@@ -1,32 +1,13 @@
 import Findings
+import Scenarios
 import SimEngine
 
 /// Settings in words, for readers who do not know the scenario keys.
 enum SettingWords {
-  private static let keys = [
-    "cdn.edge.policy": "edge cache policy", "cdn.regional": "regional caches", "cdn.shield": "origin shield",
-    "cdn.overflow.share": "share of viewers at the third-party CDN", "cdn.hot_titles.share": "share of hot titles",
-    "player.abr": "ABR algorithm", "catalog.manifest": "bit rate ladder", "catalog.rungs": "bit rate ladder",
-    "viewers.memberships": "memberships", "cdn.prices.owned.disk_per_tb": "price of a TB of disk",
-  ]
   private static let values = [
-    "lru": "LRU", "s3fifo": "S3-FIFO", "hot-title-placement": "placement of hot titles", "null": "none", "true": "on",
+    "lru": "LRU", "s3fifo": "S3-FIFO", "hot-title-placement": "hot-title placement", "null": "none", "true": "on",
     "false": "off",
   ]
-
-  static func key(_ path: String) -> String {
-    if let known = keys[path] { return known }
-    var words = path.split(whereSeparator: ".[]".contains).map(String.init)
-    if words.starts(with: ["cdn", "edge", "sites"]), words.count > 4 {
-      return "\(words[words.count - 1]) of site \(words.dropFirst(3).dropLast().joined(separator: "."))"
-    }
-    if words.starts(with: ["catalog", "codecs"]), words.last == "titles", let number = Int(words[2]) {
-      return "share of titles in codec \(number + 1)"
-    }
-    if words.count > 1, ["cdn", "network"].contains(words[0]) { words.removeFirst() }
-    if words.first == "prices" { words = ["price of"] + words.dropFirst().filter { $0 != "owned" } }
-    return words.joined(separator: " ").replacing("_", with: " ")
-  }
 
   static func value(_ text: String) -> String {
     if let known = values[text] { return known }
@@ -34,44 +15,47 @@ enum SettingWords {
     guard text.hasPrefix("{") || text.hasPrefix("[") else { return text }
     let items = text.filter { !"{}[]".contains($0) }.replacing("\":", with: " ").replacing("\"", with: "")
       .split(separator: ",").map { $0.split(separator: " ").joined(separator: " ") }
-    return items.isEmpty ? (text.hasPrefix("[") ? "none" : "the defaults") : "(\(items.joined(separator: ", ")))"
+    return items.isEmpty ? (text.hasPrefix("[") ? "none" : "with defaults") : "[\(items.joined(separator: ", "))]"
   }
 
-  /// `edge disk 16 TB, edge cache policy LRU`.
+  /// `edge disk 16 TB`, `no origin shield`, `share of titles in codec 2 at 0.1`.
+  static func setting(_ path: String, _ text: String) -> String {
+    guard !path.isEmpty else { return text }
+    let key = ScenarioKey(path).words
+    if text == "null" { return "no \(key)" }
+    return key + (key.last?.isNumber == true && text.first?.isNumber == true ? " at " : " ") + value(text)
+  }
+
   static func list(_ settings: [ExperimentDesign.Setting]) -> String {
-    settings.map { $0.path.isEmpty ? $0.value : "\(key($0.path)) \(value($0.value))" }.joined(separator: ", ")
+    settings.map { setting($0.path, $0.value) }.joined(separator: ", ")
   }
 }
 
 extension Decision {
-  /// A candidate, by what sets it apart from the winner.
-  func words(_ candidate: Int) -> String {
-    if candidate == reference, isAgainstScenario, !settings.paths.contains("") { return "the unchanged scenario" }
-    let keys = keys(thatDiffer: candidate, candidate == winner ? reference : winner ?? reference)
+  /// A candidate, by what sets it apart from another one: from the winner by default.
+  func words(_ candidate: Int, against other: Int? = nil) -> String {
+    if candidate == reference, isAgainstScenario, !settings.paths.contains("") { return "today's design" }
+    let keys = keys(thatDiffer: candidate, other ?? (candidate == winner ? reference : winner ?? reference))
     let shown = keys.isEmpty ? Array(settings.paths.indices) : keys
     return SettingWords.list(shown.map { (settings.paths[$0], settings.values[candidate][$0]) })
   }
 
-  /// What to do to get from one candidate to another: `change the edge disk from 8 TB to 32 TB`.
+  /// What changes from one candidate to another: `edge disk 32 TB (now 8 TB)`.
   func steps(from start: Int, to end: Int) -> String {
     keys(thatDiffer: start, end).map { key in
-      let old = settings.values[start][key]
-      let new = settings.values[end][key]
-      let subject = SettingWords.key(settings.paths[key])
-      if subject.isEmpty { return "choose \(new) instead of \(old)" }
-      if new == "null" { return "remove the \(subject)" }
-      if old == "null", new.hasPrefix("{") { return "add \(subject) \(SettingWords.value(new))" }
-      let origin = old == UnchangedScenario.placeholder ? "" : " from \(SettingWords.value(old))"
-      return "change the \(subject)\(origin) to \(SettingWords.value(new))"
-    }.joined(separator: ", and ")
+      let (path, old, new) = (settings.paths[key], settings.values[start][key], settings.values[end][key])
+      let words = SettingWords.setting(path, new)
+      guard old != UnchangedScenario.placeholder, new != "null" else { return words }
+      return "\(words) (\(isAgainstScenario ? "now" : "instead of") \(path.isEmpty ? old : SettingWords.value(old)))"
+    }.joined(separator: ", ")
   }
 
-  /// The share of the saving that each change adds to those before it, by the first runs; the most valuable comes first.
+  /// The share of the saving that each change adds to those before it; the most valuable comes first.
   ///
   /// Changes are taken together where no candidate lies between them.
   var contributions: [(words: String, share: Double)] {
-    let costs = candidates.values(of: Metrics.monthlyCost.total).map { Estimate(known: $0).mean }
-    guard let winner, costs[reference] > costs[winner], saving(of: winner)?.mean ?? 0 > 0 else { return [] }
+    let costs = figures(of: Metrics.monthlyCost.total)
+    guard let winner, costs[reference] > costs[winner] else { return [] }
     var parts: [(words: String, share: Double)] = []
     var current = reference
     while current != winner {

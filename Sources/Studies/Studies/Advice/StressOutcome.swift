@@ -26,9 +26,9 @@ struct StressOutcome {
   }
 
   private init?(_ stress: Stress, of decision: Decision) {
-    let all = decision.candidates.configurations.map {
-      ResultFiles.Configuration(
-        name: $0.name, replications: decision.candidates.extra.replications(of: $0.name, under: stress))
+    var all = decision.candidates.configurations
+    for index in all.indices {
+      all[index].replications = decision.candidates.extra.replications(of: all[index].name, under: stress)
     }
     let finalists = all.indices.filter { !all[$0].replications.isEmpty }
     guard let chosen = finalists.firstIndex(where: { $0 == decision.winner }),
@@ -36,12 +36,12 @@ struct StressOutcome {
     else { return nil }
     var results = ComparisonResults(configurations: finalists.map { all[$0] }, baseline: reference)
     results.own = decision.isAgainstScenario ? reference : nil
-    var stressed = Decision(results, members: finalists, assumption: decision.assumption, by: decision.criterion)
+    var stressed = Decision(results, members: finalists, assumptions: decision.assumptions, by: decision.criterion)
     objection = stressed.objections[chosen]
     // A larger audience may need larger links, whichever finalist is chosen.
     if stressed.winner == nil {
       stressed = Decision(
-        results, members: finalists, assumption: decision.assumption, by: decision.criterion, checksLimits: false)
+        results, members: finalists, assumptions: decision.assumptions, by: decision.criterion, checksLimits: false)
     }
     guard let winner = stressed.winner else { return nil }
     let saving = stressed.saving(of: chosen)

@@ -12,29 +12,29 @@ package struct UnchangedScenario {
 
   /// One for each combination under which the scenario is valid without the varied choices.
   package static func all(_ original: ScenarioFile, among configurations: [CompareStudy.Configuration]) -> [Self] {
-    guard original.varied.allSatisfy({ KeyRole(of: $0.path) == .assumption }) else { return [] }
+    guard original.varied.allSatisfy({ ScenarioKey($0.path).role == .assumption }) else { return [] }
     let variants = configurations.filter { $0.file.path == original.path }
-    let groups = Dictionary(grouping: variants) { KeyRole.assumption.part(of: $0.name) }
-    return variants.map { KeyRole.assumption.part(of: $0.name) }.withoutRepeats.compactMap { assumption in
+    let roles = KeyRoles(variants.map(\.settings))
+    let groups = Dictionary(grouping: variants) { roles.name(.assumption, of: $0.settings) }
+    return variants.map { roles.name(.assumption, of: $0.settings) }.withoutRepeats.compactMap { assumption in
       guard let members = groups[assumption] else { return nil }
-      let varied = members[0].file.varied.filter { !$0.isDefault }
-      let assumed = varied.filter { KeyRole(of: $0.path) == .assumption }
+      let fixed = roles.part(.assumption, of: members[0].settings).map(\.path)
+      let assumed = members[0].file.varied.filter { !$0.isDefault && fixed.contains($0.path) }
       guard let file = assumed.isEmpty ? original : try? original.with(assumed) else { return nil }
       if let same = members.first(where: { $0.file.equals(file) }) {
         return Self(configuration: same, isCompared: true)
       }
       let values = Scenario.settings.resolved(file.scenario)
-      let fileName = members[0].name.dropLast(ExperimentDesign.name(varied.map { ($0.path, $0.value) }).count)
-      func name(_ value: (String) -> String?) -> String {
-        fileName
-          + ExperimentDesign.name(
-            varied.map { ($0.path, assumed.contains($0) ? $0.value : value($0.path) ?? placeholder) })
+      func configuration(_ value: (String) -> String?) -> CompareStudy.Configuration {
+        let settings = members[0].settings.map { path, own in
+          (path, path.isEmpty || fixed.contains(path) ? own : value(path) ?? placeholder)
+        }
+        return .init(settings, file: file)
       }
       let hasMix = !file.scenario.player.mix.isEmpty
-      let spelled = name { $0 == "player.abr" && hasMix ? nil : text(at: $0, in: values) }
-      return Self(
-        configuration: .init(name: members.contains { $0.name == spelled } ? name { _ in nil } : spelled, file: file),
-        isCompared: false)
+      let spelled = configuration { $0 == "player.abr" && hasMix ? nil : text(at: $0, in: values) }
+      let isTaken = members.contains { $0.name == spelled.name }
+      return Self(configuration: isTaken ? configuration { _ in nil } : spelled, isCompared: false)
     }
   }
 

@@ -23,11 +23,11 @@ extension CompareStudy {
         RunWarning(
           RunWarning.unlikeAssumptions,
           "\(name) and \(names[0]) assume different \(keys.joined(separator: ", ")), so the saving is not only that of "
-            + "the design"))
+            + "the design (give both the same values)"))
     }
     return try sharingRates(
       zip(names, variants).flatMap { name, variants in
-        variants.map { Configuration(name: $0.name.isEmpty ? name : "\(name) \($0.name)", file: $0.file) }
+        variants.map { Configuration([("", name)] + $0.settings, file: $0.file) }
       })
   }
 
@@ -42,8 +42,9 @@ extension CompareStudy {
         differences($0.value, other[$0.key] ?? .null, at: path.isEmpty ? $0.key : "\(path).\($0.key)")
       }
     case (.array(let items), .array(let others)) where path == "live":
-      return items.count == others.count ? zip(items, others).flatMap { differences($0, $1, at: path) } : [path]
-    default: return KeyRole(of: path) == .assumption ? [path] : []
+      guard items.count == others.count else { return [path] }
+      return items.indices.flatMap { differences(items[$0], others[$0], at: "\(path).\($0)") }
+    default: return ScenarioKey(path).role == .assumption ? [path] : []
     }
   }
 }

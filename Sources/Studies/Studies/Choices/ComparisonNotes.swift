@@ -1,45 +1,16 @@
 import Platform
 package import TextFormats
 
+extension ResultFiles.Configuration {
+  /// Whether it places files by the true demand.
+  var isOracle: Bool { replications.contains { $0.value(Metrics.engine.oracle) ?? 0 > 0 } }
+}
+
 extension ComparisonResults {
   /// Whether some configurations are shadow replays.
   package var hasShadows: Bool { contains(Metrics.engine.shadow) }
 
-  /// Whether a configuration places files by the true demand.
-  func isOracle(_ configuration: Int) -> Bool { values(of: Metrics.engine.oracle)[configuration].contains { $0 > 0 } }
-
-  /// What the monthly cost rests on; `nil` without a bill.
-  var basisNote: String? {
-    BillText.basis(MetricSummary(configurations[baseline].replications)).map {
-      "The monthly cost is for the whole platform, \($0)."
-    }
-  }
-
-  /// What a reader of the comparison has to know about how it was simulated, a sentence or two each.
-  package var notes: [String] {
-    func names(where metric: Metric) -> [String] {
-      zip(configurations, values(of: metric)).filter { $1.contains { $0 > 0 } }.map(\.0.name)
-    }
-    var notes = [boundNote, basisNote, BillText.differences(self)].compactMap(\.self)
-    if hasShadows {
-      notes.append(
-        "Viewers were simulated for \(configurations[baseline].name) only. The other configurations replay its requests, "
-          + "so their effect on viewers is not known.")
-    }
-    let figures = MetricSummary(Array(configurations[baseline].replications.prefix(1)))
-    if let demand = figures.line(.demand) { notes.append("Demand: \(demand).") }
-    if let played = figures.line(.played) { notes.append("Played: \(played).") }
-    if let omitted = figures.line(.notModelled) {
-      notes.append("This is a cache run. Not modelled: \(omitted).")
-    }
-    if case let oracles = names(where: Metrics.engine.oracle), !oracles.isEmpty {
-      notes.append("Placement is an oracle in \(Self.list(oracles)), and so only a bound: \(EngineMetrics.oracleNote).")
-    }
-    if !names(where: Metrics.engine.loadsEstimated).isEmpty {
-      notes.append("Fast mode applies load_factor to estimated server loads.")
-    }
-    return notes
-  }
+  func isOracle(_ configuration: Int) -> Bool { configurations[configuration].isOracle }
 
   /// The warnings that follow from the results.
   package var warnings: [RunWarning] {
@@ -58,5 +29,54 @@ extension ComparisonResults {
       row.metric.hasSuffix("_full_s") && row.metric != "forecast_full_s" && row.value > 0
         || row.component == "engine" && ["turns_from_s", "full_link_found_s"].contains(row.metric) && !row.value.isNaN
     }
+  }
+}
+
+extension RankedChoices {
+  private var baselineFigures: MetricSummary { MetricSummary(results.configurations[results.baseline].replications) }
+
+  /// What could make the answer wrong, a short sentence each.
+  var doubts: [String] {
+    let figures = baselineFigures
+    let all = recommendations
+    let doubts: [String?] = [
+      figures.line(.demand).map { "Demand: \($0)." }, BillText.doubts(figures),
+      figures.line(.notModelled).map { "Not modelled: \($0)." },
+      results.hasShadows ? "The effect on viewers was not simulated (--shadow)." : nil,
+      all.contains { !$0.decision.isAgainstScenario } ? "The unchanged scenario was not run, and may be better." : nil,
+    ]
+    return (doubts + all.flatMap { [$0.unpriced, $0.oracle] }).compactMap(\.self).withoutRepeats
+  }
+
+  /// How the comparison was simulated, a sentence or two each.
+  var notes: [String] {
+    let figures = baselineFigures
+    let oracles = designs.filter(\.isOracle).map(\.name)
+    let notes: [String?] = [
+      method, results.boundNote, BillText.basis(figures).map { "The monthly cost is for the whole platform, \($0)." },
+      results.hasShadows ? "The others replay the requests of \(settings.label(results.baseline))." : nil,
+      figures.line(.played).map { "Played: \($0)." },
+      oracles.isEmpty ? nil : "Placement is an oracle in \(subject(oracles)): \(EngineMetrics.oracleNote).",
+      results.values(of: Metrics.engine.loadsEstimated).joined().contains { $0 > 0 }
+        ? "Fast mode applies load_factor to estimated server loads." : nil,
+    ]
+    return notes.compactMap(\.self)
+  }
+
+  private var method: String {
+    // A cluster without a platform has no viewers.
+    let common = results.rankedMetrics.allSatisfy { $0.component == "cluster" } ? "load" : "viewers"
+    let finalists = decisions.filter(\.isRepeated).flatMap { decision in
+      decision.runs.indices.filter { decision.runs[$0].count > results.replications }.map(decision.name)
+    }
+    if !finalists.isEmpty {
+      return "Each design ran once, and \(subject(finalists)) ran with \(FollowUpStudy.replications) catalogs. The "
+        + "cost and the ranked figure of the others are placed between theirs, as in the first run. Significance is at 95 %."
+    }
+    if results.replications > 1 {
+      return "\(results.replications) replications with the same \(common). Significance is at 95 %."
+    }
+    return results.usesSubsamples
+      ? "One replication, with paired 95 % intervals from its subsamples." : "One replication: no confidence intervals."
   }
 }

@@ -1,39 +1,75 @@
-// What a comparison comes to, before anything else is told: the configurations ranked by what matters most, in one table
-// and at most five sentences. Terminal and page show the same.
-
 package import Findings
 import Reporting
 import SimEngine
 import TextFormats
 
-/// The configurations of a comparison as choices, the best first.
+/// The designs of a comparison, the best first, with the figures and verdicts of its decisions.
+///
+/// The terminal, the page and ranking.csv all show these rows.
 package struct RankedChoices {
+  struct Row {
+    /// The place among `designs`.
+    let design: Int
+    /// Counted from 1; `nil` for an unchanged scenario that was run only as the reference.
+    var number: Int?
+    /// A value for each column.
+    let figures: [Double]
+    /// The first figure of the reference.
+    let reference: Double
+    let isReference: Bool
+    /// Whether it is the best of its decision, or not significantly worse.
+    let isContender: Bool
+    let objection: Objection?
+  }
+
   let results: ComparisonResults
+  /// The compared configurations, and then the references that are not among them.
+  let designs: [ResultFiles.Configuration]
   let settings: VariedSettings
-  /// The columns of the table; the first decides on the order.
-  let rankings: [Ranking]
+  /// The first decides on the order.
+  let columns: [Metric]
+  /// Whether the user has asked for these columns, so that none is left out.
+  let hasOwnColumns: Bool
   /// One for each combination of the varied assumptions.
   let decisions: [Decision]
-  /// Why a configuration is not eligible.
-  let objections: [Int: Objection]
-  /// Whether the table ranks the configurations of each decision by themselves.
-  private let isGrouped: Bool
-  /// Configurations in the order of the table.
-  let order: [Int]
+  let rows: [Row]
 
-  /// Rows that a terminal shows at most.
-  private static let rowsShown = 12
   /// Columns that explain the others.
-  private static let hitRatios = [Metrics.edge.byteHitRatio, Metrics.regional.byteHitRatio]
+  static let hitRatios = [Metrics.edge.byteHitRatio, Metrics.regional.byteHitRatio]
 
   /// Ranks the configurations.
   ///
   /// - Parameters:
   ///   - metrics: the columns; by default those that are declared for it.
-  ///   - first: the metric that decides on the order; by default the first column of which more or less is better.
-  package init(_ results: ComparisonResults, metrics: [Metric] = [], rankedBy first: Metric? = nil) {
-    self.results = results
-    settings = VariedSettings(results.configurations.map(\.name))
+  ///   - asked: the metric that decides on the order; by default the first column of which more or less is better.
+  package init(_ results: ComparisonResults, metrics: [Metric] = [], rankedBy asked: Metric? = nil) {
+    let columns = Self.columns(of: results, metrics: metrics, rankedBy: asked)
+    // Viewers who get fewer bytes cost less, which must not pass for a saving.
+    let guardsViewers =
+      asked == nil && columns.first?.component == Metrics.cost.total.component && columns.first?.unit == "$"
+    let decisions =
+      columns.first.map { Decision.all(of: results, by: .init(metric: $0, guardsViewers: guardsViewers)) } ?? []
+    var designs = results.configurations
+    var rows: [Row] = []
+    if decisions.contains(where: { $0.runs.count > 1 }) {
+      for decision in decisions {
+        let places = decision.members + [designs.count]
+        designs += decision.candidates.configurations.dropFirst(decision.members.count)
+        // An order that was asked for keeps oracles in their place, although they are not recommended.
+        rows += Self.rows(of: decision, at: places, columns: columns) { asked == nil || $0.limit != nil }
+      }
+    } else {
+      rows = Self.rowsWithoutChoice(results, decisions: decisions, columns: columns)
+    }
+    for (number, index) in rows.indices.filter({ rows[$0].design < results.configurations.count }).enumerated() {
+      rows[index].number = number + 1
+    }
+    (self.results, self.designs, self.columns, self.decisions, self.rows) = (results, designs, columns, decisions, rows)
+    settings = VariedSettings(designs.map(\.settings))
+    hasOwnColumns = !metrics.isEmpty
+  }
+
+  private static func columns(of results: ComparisonResults, metrics: [Metric], rankedBy asked: Metric?) -> [Metric] {
     var columns = metrics.isEmpty ? results.rankedMetrics : metrics
     if metrics.isEmpty {
       // Shadows have no viewer metrics.
@@ -42,7 +78,7 @@ package struct RankedChoices {
       columns += [Metrics.earlyPlays.lost, Metrics.earlyPlays.highlights].filter { metric in
         results.values(of: metric).joined().contains { $0 > 0 }
       }
-      columns += Self.hitRatios.filter(results.contains)
+      columns += hitRatios.filter(results.contains)
     }
     if results.hasBounds {
       let ratio = Metrics.edge.byteHitRatio
@@ -51,77 +87,84 @@ package struct RankedChoices {
       columns.insert(Metrics.bounds.closedShare, at: (columns.firstIndex(of: ratio) ?? 0) + 1)
     }
     // Results of earlier releases have no monthly cost.
-    let first =
-      first == Metrics.monthlyCost.total && !results.contains(Metrics.monthlyCost.total) ? Metrics.cost.total : first
-    let isDefaultOrder = first == nil
-    if let first = first ?? columns.first(where: { $0.better != nil }) {
-      columns.removeAll { $0 == first }
-      columns.insert(first, at: 0)
-    }
-    // Viewers who get fewer bytes cost less, which must not pass for a saving.
-    let guardsViewers =
-      isDefaultOrder && columns.first?.component == Metrics.cost.total.component && columns.first?.unit == "$"
-    let decisions =
-      columns.first.map { Decision.all(of: results, by: .init(metric: $0, guardsViewers: guardsViewers)) } ?? []
-    var objections: [Int: Objection] = [:]
-    for decision in decisions {
-      for (candidate, member) in decision.members.enumerated() { objections[member] = decision.objections[candidate] }
-    }
-    let hasChoices = decisions.contains { $0.members.count > 1 }
-    let groups = hasChoices ? decisions.map(\.members) : [Array(results.configurations.indices)]
-    // An order that was asked for keeps oracles in their place, although they are not recommended.
-    let demoted = groups.flatMap { group -> [Int] in
-      let last = group.filter { isDefaultOrder ? objections[$0] != nil : objections[$0]?.limit != nil }
-      return last.count < group.count ? last : []
-    }
-    self.decisions = decisions
-    self.objections = objections
-    isGrouped = groups.count > 1
-    rankings = columns.enumerated().map { Ranking($1, of: results, demoting: $0 == 0 ? Set(demoted) : [], in: groups) }
-    order = rankings.first?.order ?? Array(results.configurations.indices)
+    let month = Metrics.monthlyCost.total
+    let first = asked == month && !results.contains(month) ? Metrics.cost.total : asked
+    guard let first = first ?? columns.first(where: { $0.better != nil }) else { return columns }
+    return [first] + columns.filter { $0 != first }
   }
 
-  private var count: Int { results.configurations.count }
-  var replications: Int { results.configurations.map(\.replications.count).max() ?? 0 }
+  /// The candidates of a decision: the eligible ones by their first figure, with the winner ahead of its equals.
+  private static func rows(of decision: Decision, at places: [Int], columns: [Metric], demotes: (Objection) -> Bool)
+    -> [Row]
+  {
+    let figures = columns.map(decision.figures(of:))
+    let order = order(
+      decision.runs.indices, by: columns[0], isLast: { decision.objections[$0].map(demotes) == true },
+      winner: decision.winner
+    ) { figures[0][decision.twins.contains($0) ? decision.winner ?? $0 : $0] }
+    return order.map { candidate in
+      Row(
+        design: places[candidate], figures: figures.map { $0[candidate] }, reference: figures[0][decision.reference],
+        isReference: candidate == decision.reference,
+        isContender: candidate == decision.winner || decision.rivals.contains(candidate),
+        objection: decision.objections[candidate])
+    }
+  }
+
+  /// Configurations that differ in assumptions only, against the scenario's own or else the baseline.
+  private static func rowsWithoutChoice(_ results: ComparisonResults, decisions: [Decision], columns: [Metric]) -> [Row]
+  {
+    let rankings = columns.map { Ranking($0, of: results) }
+    let objections = Dictionary(uniqueKeysWithValues: decisions.map { ($0.members[0], $0.objections[0]) })
+    let (all, reference) = (results.configurations.indices, results.own ?? results.baseline)
+    let order = rankings.first.map { first in Self.order(all, by: first.metric) { first.means[$0] } } ?? Array(all)
+    return order.map { index in
+      Row(
+        design: index, figures: rankings.map { $0.means[index] }, reference: rankings.first?.means[reference] ?? .nan,
+        isReference: index == reference, isContender: rankings.first?.subset?.contenders.contains(index) == true,
+        objection: objections[index] ?? nil)
+    }
+  }
+
+  private static func order(
+    _ indices: Range<Int>, by metric: Metric, isLast: (Int) -> Bool = { _ in false }, winner: Int? = nil,
+    figure: (Int) -> Double
+  ) -> [Int] {
+    let sign = metric.better.map { $0 == .less ? 1.0 : -1 } ?? 0
+    let keys = indices.map { index -> (Int, Double, Int, Int) in
+      let value = figure(index)
+      return value.isFinite ? (isLast(index) ? 1 : 0, sign * value, index == winner ? 0 : 1, index) : (2, 0, 1, index)
+    }
+    return keys.sorted(by: <).map(\.3)
+  }
+
+  /// The compared configurations in the order of the table.
+  var order: [Int] { rows.filter { $0.number != nil }.map(\.design) }
 
   /// A configuration's number in the table.
-  func number(_ configuration: Int) -> Int { (order.firstIndex(of: configuration) ?? 0) + 1 }
+  func number(_ configuration: Int) -> Int { rows.first { $0.design == configuration }?.number ?? 0 }
 
-  /// What the table shows: `9 configurations by cost, the best first`.
-  package var title: String {
-    guard let first = rankings.first, first.subset != nil else { return "\(count) configurations" }
-    return "\(count) configurations ranked by \(first.name), best first"
-      + (isGrouped ? " under each assumption" : "")
-      + (first.demoted.isEmpty ? "" : "; those \(objection) last")
+  /// The figure that the table shows for each compared configuration, also of a metric that it has no column for.
+  func figures(of metric: Metric) -> [Double] {
+    var figures = results.configurations.map { _ in Double.nan }
+    for decision in decisions {
+      for (member, figure) in zip(decision.members, decision.figures(of: metric)) { figures[member] = figure }
+    }
+    return figures
   }
-
-  /// What the configurations at the end of the table have in common.
-  private var objection: String { Objection.kinds(of: rankings.first?.demoted.compactMap { objections[$0] } ?? []) }
 
   /// The decisions that have a choice to make.
-  var recommendations: [Recommendation] {
-    decisions.filter { $0.runs.count > 1 }.map { Recommendation(decision: $0, rows: $0.members.map(number)) }
-  }
+  var recommendations: [Recommendation] { decisions.filter { $0.runs.count > 1 }.map(Recommendation.init) }
 
-  /// The opening lines for a terminal.
-  var opening: [String] {
-    guard decisions.isEmpty || !recommendations.isEmpty else {
-      return ["No recommendation: these configurations differ in assumptions, which cannot be chosen."]
-    }
-    return byAssumption(\.sentences)
-  }
+  /// Whether the reference is what the user has today, and not merely the baseline.
+  var isAgainstToday: Bool { recommendations.first?.decision.isAgainstScenario ?? (results.own != nil) }
 
-  /// The last lines for a terminal: whether the warnings concern the winner, and the result of the stress test.
-  package var closing: [String] { byAssumption { [$0.concern, $0.stress].compactMap(\.self) } }
-
-  private func byAssumption(_ lines: (Recommendation) -> [String]) -> [String] {
-    let all = recommendations
-    let shown = all.prefix(Self.rowsShown).flatMap { advice -> [String] in
-      let own = lines(advice)
-      return own.isEmpty || decisions.count == 1 ? own : ["With \(advice.decision.assumption):"] + own.map { "  " + $0 }
-    }
-    guard all.count > Self.rowsShown, !shown.isEmpty else { return shown }
-    return shown + ["... and \(all.count - Self.rowsShown) more in \(AdviceFiles.recommendation)"]
+  /// What the table shows: `9 designs ranked by cost, best first`.
+  var title: String {
+    let count = results.configurations.count
+    guard let first = columns.first, first.better != nil else { return "\(count) designs" }
+    return "\(count) designs ranked by \(first.columnName), best first"
+      + (recommendations.count > 1 ? " under each assumption" : "")
   }
 
   /// The period and the part of the platform that measured values cover; `nil` without a platform.
@@ -131,244 +174,17 @@ package struct RankedChoices {
     }
     let periods = distinct(Metrics.cost.hours).map { MetricSummary.duration($0 * 3_600) }
     let parts = distinct(Metrics.monthlyCost.simulatedShare).map {
-      $0 > 0.9999 ? "whole platform" : "\(Recommendation.percent($0)) of the platform"
+      $0 > 0.9999 ? "the whole platform" : "\(Recommendation.percent($0)) of the platform"
     }
     return parts.isEmpty
-      ? nil : [periods, parts].map { $0.withoutRepeats.joined(separator: " or ") }.joined(separator: ", ")
+      ? nil : [periods, parts].map { $0.withoutRepeats.joined(separator: " or ") }.joined(separator: " on ")
   }
 
-  /// What a column covers, for its heading.
-  private func extent(of metric: Metric) -> String {
-    let isOfBill = Metrics.monthlyCost.all.contains(metric) || Metrics.investment.all.contains(metric)
-    return isOfBill ? ", whole platform" : extent.map { ", \($0)" } ?? ""
-  }
-
-  /// How the configurations were compared.
-  package var method: String {
-    // A cluster without a platform has no viewers.
-    let common = results.rankedMetrics.allSatisfy { $0.component == "cluster" } ? "load" : "viewers"
-    if replications > 1 { return "\(replications) replications with the same \(common)" }
-    return "one replication"
-      + (results.usesSubsamples ? ", paired intervals from its subsamples" : ": no confidence intervals")
-  }
-
-  /// What marks in the table mean; `nil` where nothing is marked.
-  func legend(_ mark: String) -> String? {
-    let count = isGrouped ? decisions.map(\.members.count).max() ?? 0 : count
-    guard count > 1, rankings.contains(where: { $0.subset != nil && $0.hasIntervals }) else { return nil }
-    return "\(mark): best, or not significantly worse (95 %, corrected for \(count - 1) "
-      + "comparison\(count == 2 ? "" : "s"))"
-  }
-
-  /// What stands above a metric's values: `cost per month` or `cost of 4 h`, because money is for a time.
-  private func heading(_ ranking: Ranking) -> String {
-    let metric = ranking.metric
-    if metric == Metrics.monthlyCost.total { return "cost per month" }
-    if Self.hitRatios.contains(metric) { return metric.phrase }
-    if metric == Metrics.bounds.closedShare { return "gap closed" }
-    guard !metric.name.hasPrefix(Metrics.monthlyCost.total.name), metric.component == Metrics.cost.total.component,
-      metric.unit == "$", metric != Metrics.cost.perViewerHour,
-      let hours = results.values(of: Metrics.cost.hours).joined().first(where: \.isFinite)
-    else { return ranking.name }
-    return "\(ranking.name) of \(MetricSummary.duration(hours * 3_600))"
-  }
-
-  // MARK: - Table
-
-  /// A row a configuration: its settings, the metrics, and its gap to the best.
-  func table(_ style: MetricSummary.Style) -> MarkedTable {
-    var columns = [Table.Column("")]
-    columns += settings.keys.map { Table.Column($0.isEmpty ? "configuration" : $0, .text) }
-    var fields: [[MarkedTable.Cell]] = order.enumerated().map { place, configuration in
-      ["\(place + 1)"] + settings.values[configuration].map { MarkedTable.Cell($0) }
-    }
-    var ratios: (column: Int, scale: MetricColumn)?
-    for (index, ranking) in rankings.enumerated() {
-      let scale = MetricColumn(ranking.metric, ranking.means)
-      if ranking.metric == Metrics.edge.byteHitRatio { ratios = (columns.count, scale) }
-      let isMoney = style == .page && ranking.metric == Metrics.monthlyCost.total
-      let unit = scale.unit.isEmpty || isMoney ? "" : " [\(scale.unit)]"
-      columns.append(Table.Column(heading(ranking) + unit + (style == .page ? extent(of: ranking.metric) : "")))
-      for (place, configuration) in order.enumerated() {
-        let isMarked = ranking.hasIntervals && ranking.isContender(configuration) && !isKnownOfBaselineOnly(ranking)
-        let mean = ranking.means[configuration]
-        fields[place].append(
-          .init(isMoney && mean.isFinite ? Money.text(mean, digits: 4) : scale.text(mean), isMarked: isMarked))
-      }
-      if index == 0, let behind = deficits(ranking, scale, style) {
-        columns.append(behind.column)
-        for place in order.indices { fields[place].append(.init(behind.texts[place])) }
-      }
-    }
-    columns.append(Table.Column("", .text))
-    var table = MarkedTable(columns)
-    for (place, configuration) in order.enumerated() {
-      let remarks = [
-        configuration == results.baseline ? "baseline" : nil, configuration == results.own ? "scenario" : nil,
-        results.isOracle(configuration) && objections[configuration]?.isOracle != true ? "oracle" : nil,
-        objections[configuration]?.text,
-      ]
-      table.append(fields[place] + [.init(remarks.compactMap(\.self).joined(separator: "; "))])
-    }
-    for bound in results.boundRows {
-      guard let ratios else { break }
-      var cells = columns.map { _ in MarkedTable.Cell("") }
-      (cells[1], cells[ratios.column]) = (.init(bound.name), .init(ratios.scale.text(bound.byteHitRatio)))
-      if bound.configurations.count < count {
-        cells[columns.count - 1] = .init("for \(Self.list(bound.configurations.map { number($0) }))")
-      }
-      table.append(cells)
-    }
-    return table
-  }
-
-  /// How much worse than the best each configuration is, in the order of the table.
-  private func deficits(
-    _ ranking: Ranking, _ scale: MetricColumn, _ style: MetricSummary.Style
-  ) -> (column: Table.Column, texts: [String])? {
-    guard ranking.subset?.ranked.isEmpty == false else { return nil }
-    let gaps = ranking.gaps
-    let isRelative = gaps.values.allSatisfy { $0.best > 0 }
-    let texts = order.map { configuration -> String in
-      guard let (deficit, best) = gaps[configuration] else { return "" }
-      let factor = isRelative ? 100 / best : scale.factor
-      let half = deficit.halfWidth.map { " \(style.plusMinus) \(DisplayNumber.significant($0 * factor, digits: 2))" }
-      return DisplayNumber.significant(deficit.mean * factor, digits: 3) + (half ?? "")
-    }
-    return (Table.Column("gap to best [\(isRelative ? "%" : scale.unit)]"), texts)
-  }
-
-  // MARK: - Sentences
-
-  /// One sentence for each metric of which more or less is better, four at most, and one for money against quality.
-  func sentences(_ style: MetricSummary.Style) -> [String] {
-    // The best of different assumptions is no finding.
-    guard decisions.count < 2 else { return [] }
-    var told = rankings.enumerated().filter { $0 == 0 || !Self.hitRatios.contains($1.metric) }.map(\.element)
-      .filter { $0.subset != nil && !isKnownOfBaselineOnly($0) }
-    // The recommendation has the one saving.
-    if decisions.first?.isByCost == true { told.removeAll { $0.metric == Metrics.monthlyCost.total } }
-    // Where there is more to tell, viewers come before the origin.
-    if told.count > 4 { told.removeAll { $0.metric.shown.contains(.ranked(.origin)) } }
-    return told.prefix(4).map { sentence($0, style) } + [frontSentence].compactMap { $0 }
-  }
-
-  /// Shadows have no viewer metrics, so the baseline has nothing to be better than.
-  private func isKnownOfBaselineOnly(_ ranking: Ranking) -> Bool {
-    results.hasShadows && ranking.values.count { !$0.isEmpty } < 2
-  }
-
-  private func sentence(_ ranking: Ranking, _ style: MetricSummary.Style) -> String {
-    let name = ranking.name.capitalisedFirst + (ranking.demoted.isEmpty ? "" : ", among those not \(objection)")
-    guard let best = ranking.subset?.ranked.first?.alternative else { return "\(name): no data." }
-    if ranking.isSame { return "\(name): the same in all configurations." }
-    let change = results.rows(metrics: [ranking.metric]).first {
-      $0.configuration == results.configurations[best].name
-    }
-    // Holm's correction tells a little more apart than the ranking does. What it says of the baseline is drawn below, so it
-    // is said here as well.
-    let contenders = (ranking.subset?.contenders ?? []).filter {
-      $0 != results.baseline || $0 == best || change?.isSignificant != true
-    }
-    let settles =
-      results.usesSubsamples
-      ? "--replications 10 may decide it"
-      : ranking.replicationsToSettle.map { "about \($0) replications would decide it" }
-        ?? "even 1000 replications would not decide it"
-    if ranking.hasIntervals, contenders.count == count {
-      return "\(name): no significant difference between the best and any other; \(settles)."
-    }
-    var text = "\(name): best with \(settings.label(best))" + (results.isOracle(best) ? " (an oracle)" : "")
-    if best == results.baseline {
-      text += ", the baseline"
-    } else if ranking.metric != Metrics.monthlyCost.total, let change, let gain = gain(change, style) {
-      text += ", \(gain)"
-    }
-    let rivals = contenders.dropFirst()
-    if ranking.hasIntervals, !rivals.isEmpty {
-      text += "; \(Self.list(rivals.map { number($0) })) \(rivals.count == 1 ? "is" : "are") not significantly worse"
-      text += " (\(settles))"
-    }
-    return text + "."
-  }
-
-  /// What a configuration changes against the baseline: `12 % +- 2 % less than the baseline`.
-  private func gain(_ row: ComparisonResults.Row, _ style: MetricSummary.Style) -> String? {
-    guard let size = row.size(plusMinus: style.plusMinus) else { return nil }
-    if row.halfWidth != nil, !results.hasUnlikeSites, !row.isSignificant {
-      return "not significantly different from the baseline"
-    }
-    return "\(size) \((row.comparison?.difference.mean ?? 0) < 0 ? "less" : "more") than the baseline"
-  }
-
+  /// Rising numbers as `1-4, 7`.
   static func list(_ numbers: [Int]) -> String {
-    let texts = numbers.sorted().map { "\($0)" }
-    return texts.count < 2
-      ? texts.joined() : "\(texts.dropLast().joined(separator: ", ")) and \(texts[texts.count - 1])"
-  }
-
-  // MARK: - Money against quality
-
-  private func ranking(_ column: RankedColumn) -> Ranking? {
-    results.rankedMetrics.first { $0.shown.contains(.ranked(column)) }.map { Ranking($0, of: results) }
-  }
-
-  private var front: (cost: Ranking, quality: Ranking, front: ParetoFront)? {
-    guard let cost = ranking(.cost), let quality = ranking(.quality), !cost.isSame, !results.hasShadows,
-      decisions.count == 1, !results.hasUnlikeSites, !recommendations.contains(where: \.lacksReplications)
-    else { return nil }
-    let front = ParetoFront(
-      (cost.values, cost.metric.better == .less), (quality.values, quality.metric.better == .less))
-    return front.members.isEmpty ? nil : (cost, quality, front)
-  }
-
-  private var frontSentence: String? {
-    front.map { front in
-      let members = Self.list(front.front.members.map { number($0) })
-      if front.front.members.count == 1 {
-        return "Cost against quality: only \(members) is Pareto-optimal."
-      }
-      return "Cost against quality: \(members) are Pareto-optimal."
+    let runs = numbers.sorted().reduce(into: [[Int]]()) { runs, number in
+      if runs.last?.last == number - 1 { runs[runs.count - 1].append(number) } else { runs.append([number]) }
     }
-  }
-
-  /// Cost and quality of all configurations, and those that no other one beats.
-  var frontChart: TradeOffChart? {
-    guard let (cost, quality, front) = front else { return nil }
-    func axis(_ ranking: Ranking) -> (ChartAxis, (Int) -> BarChart.Value) {
-      let scale = MetricColumn(ranking.metric, ranking.means)
-      return (
-        ChartAxis(heading(ranking), unit: scale.unit, includesZero: false),
-        { configuration in
-          let estimate = Estimate(known: ranking.values[configuration])
-          return .init(estimate.mean * scale.factor, halfWidth: estimate.halfWidth.map { $0 * scale.factor })
-        }
-      )
-    }
-    let (x, money) = axis(cost)
-    let (y, looks) = axis(quality)
-    return TradeOffChart(
-      "Cost against quality: upper left is better", x: x, y: y,
-      points: order.map { configuration in
-        .init(
-          number(configuration), settings.brief(configuration), x: money(configuration),
-          y: looks(configuration), isUnbeaten: front.members.contains(configuration))
-      }, edge: front.edge.map { number($0) })
-  }
-
-  // MARK: - Terminal
-
-  /// Title, table and sentences for a terminal.
-  package var text: String {
-    var text = "\(title) (\(method))\n" + opening.map { $0 + "\n" }.joined() + "\n"
-    var shown = Array(order.indices)
-    if shown.count > Self.rowsShown {
-      shown = shown.filter { $0 < Self.rowsShown - 1 || order[$0] == results.baseline }
-    }
-    text += table(.terminal).text(rows: shown + results.boundRows.indices.map { count + $0 })
-    if shown.count < count { text += "... and \(count - shown.count) more on the page and in compare.csv\n" }
-    let legends = [legend("*"), extent.map { "Columns other than monthly costs: \($0)." }].compactMap(\.self)
-    if !legends.isEmpty { text += legends.joined(separator: ". ") + "\n" }
-    return text + (sentences(.terminal) + byAssumption(\.details)).map { $0 + "\n" }.joined()
+    return runs.map { $0.count == 1 ? "\($0[0])" : "\($0[0])-\($0[$0.count - 1])" }.joined(separator: ", ")
   }
 }

@@ -8,28 +8,27 @@ package import TextFormats
 extension RankedChoices {
   package static let fileName = "ranking.csv"
 
-  /// A row for each configuration, the best first, with the means of the table's metrics in their own units.
+  /// A row for each configuration, the best first, with the figures of the table's metrics in their own units.
   ///
   /// Bounds follow, without a rank.
   package var file: Table {
     let texts = ["configuration", "ranked_by", "objection"]
     var table = Table(
       ["rank", "configuration", "is_baseline", "is_scenario", "is_contender", "ranked_by", "objection"]
-        + rankings.map { ranking in
-          Metrics.all.count { $0.name == ranking.metric.name } > 1 ? ranking.metric.fullName : ranking.metric.name
-        }, text: texts)
-    for (place, index) in order.enumerated() {
-      let flags = [index == results.baseline, index == results.own, rankings.first?.isContender(index) == true]
-      table.append(
-        [.integer(Int64(place + 1)), .text(results.configurations[index].name)] + flags.map { .integer($0 ? 1 : 0) }
-          + [.text(rankings.first?.metric.fullName ?? ""), .text(objections[index]?.text ?? "")]
-          + rankings.map { .known($0.means[index]) })
+        + columns.map { metric in Metrics.all.count { $0.name == metric.name } > 1 ? metric.fullName : metric.name },
+      text: texts)
+    for row in rows {
+      guard let number = row.number else { continue }
+      let flags = [row.design == results.baseline, row.design == results.own, row.isContender]
+      let identity: [Table.Cell] = [.integer(Int64(number)), .text(designs[row.design].name)]
+      let verdict: [Table.Cell] = [.text(columns.first?.fullName ?? ""), .text(row.objection?.text ?? "")]
+      table.append(identity + flags.map { .integer($0 ? 1 : 0) } + verdict + row.figures.map { .known($0) })
     }
     for bound in results.boundRows {
       let rows = bound.configurations.count < order.count ? " for " + Self.list(bound.configurations.map(number)) : ""
       table.append(
         [.empty, .text(bound.name + rows), .integer(0), .integer(0), .integer(0), .text(""), .text("")]
-          + rankings.map { $0.metric == Metrics.edge.byteHitRatio ? .known(bound.byteHitRatio) : .empty })
+          + columns.map { $0 == Metrics.edge.byteHitRatio ? .known(bound.byteHitRatio) : .empty })
     }
     return table
   }
@@ -37,29 +36,29 @@ extension RankedChoices {
 
 extension ComparisonResults {
   /// Compares configurations of a folder over the replications that all of them have; `nil` if there are none.
-  init?(_ folder: ResultFolder, configurations names: [String], baseline: Int) throws {
+  init?(_ folder: ResultFolder, configurations described: [ResultFiles.Configuration], baseline: Int) throws {
+    let names = described.map(\.name)
     let places = Dictionary(
       folder.runs.enumerated().map { ([$1.configuration, $1.replication], $0) }, uniquingKeysWith: min)
     let numbers = folder.runs.filter { $0.configuration == names[0] }.map(\.replication)
       .filter { number in names.allSatisfy { places[[$0, number]] != nil } }.sorted { (Int($0) ?? 0) < (Int($1) ?? 0) }
     guard !numbers.isEmpty else { return nil }
     let summary = folder.summary
-    let columns = ["component", "metric", "unit", "subsample", "deviation"]
+    let columns = ExtraRuns.subsampleColumns
     let subsamples = numbers.count == 1 ? try folder.records("\(PlatformResults.subsampleTableName).csv") : []
-    let configurations = names.map { name in
-      let replications = numbers.map { number in
+    var configurations = described
+    for (index, name) in names.enumerated() {
+      configurations[index].replications = numbers.map { number in
         let run = places[[name, number]] ?? 0
         let own = subsamples.filter { $0["configuration"] == name && $0["replication"] == number }
-        let deviations = Table(columns, texts: own.map { row in columns.map { row[$0] } }, named: columns)
         return Replication(
-          number: UInt64(number) ?? 0, digest: 0, events: 0, isComplete: true, reached: .zero,
+          number: number,
           summary: summary.map {
             MetricRow(
               component: $0.key.component, entity: $0.key.entity, metric: $0.key.metric, unit: $0.unit,
               value: $0.values[run])
-          }, timeseries: [], tables: [.init(name: PlatformResults.subsampleTableName, rows: deviations)])
+          }, deviations: Table(columns, texts: own.map { row in columns.map { row[$0] } }, named: columns))
       }
-      return ResultFiles.Configuration(name: name, replications: replications)
     }
     self.init(configurations: configurations, baseline: baseline)
   }
@@ -78,10 +77,11 @@ extension ComparisonResults {
     let (ranking, rows) = (try folder.records(RankedChoices.fileName), try folder.records("compare.csv"))
     let compared = Set(rows.filter { $0.number("difference") != nil }.map { $0["configuration"] })
     let baseline = names.firstIndex { !compared.contains($0) } ?? 0
-    guard var results = try ComparisonResults(folder, configurations: names, baseline: baseline) else { return nil }
+    let described = names.map { ResultFiles.Configuration(named: $0, in: folder.manifest) }
+    guard var results = try ComparisonResults(folder, configurations: described, baseline: baseline) else { return nil }
     results.own = ranking.first { $0["is_scenario"] == "1" }.flatMap { names.firstIndex(of: $0["configuration"]) }
     results.unchanged = try folder.records(AdviceFiles.recommendation).filter { $0["reference_is_scenario"] == "1" }
-      .map { $0["reference"] }
+      .map { ResultFiles.Configuration(named: $0["reference"], in: folder.manifest) }
     results.extra = try ExtraRuns(folder)
     results.takeScope(
       scenario: folder.manifest?["scenario"], warnings: RunWarning.list(folder.manifest?["warnings"]) ?? [])

@@ -7,11 +7,7 @@ struct VariedSettings: Sendable {
   /// The keys in full.
   let paths: [String]
 
-  /// Reads the names of configurations, `cdn.edge.disk=20GB cdn.edge.policy=lru`.
-  ///
-  /// A name that is not made of settings is one value, without a key.
-  init(_ names: [String]) {
-    let settings = names.map { Self.settings($0) }
+  init(_ settings: [[ExperimentDesign.Setting]]) {
     var paths: [String] = []
     for (path, _) in settings.joined() where !paths.contains(path) { paths.append(path) }
     func value(_ settings: [(path: String, value: String)], _ path: String) -> String {
@@ -42,21 +38,6 @@ struct VariedSettings: Sendable {
       if key.isEmpty || (speaks && words.filter { $0 == words[index] }.count == 1) { return value }
       return "\(words.filter { $0 == words[index] }.count == 1 ? words[index] : key)=\(value)"
     }.joined(separator: " ")
-  }
-
-  /// The settings of a name; a piece that begins with no key belongs to the value before it.
-  static func settings(_ name: String) -> [(path: String, value: String)] {
-    var settings: [(path: String, value: String)] = []
-    for piece in name.split(separator: " ", omittingEmptySubsequences: false) {
-      if let match = piece.prefixMatch(of: /([a-z][\w.\-\[\]]*)=(?!=)/) {
-        settings.append((String(match.1), String(piece[match.range.upperBound...])))
-      } else if settings.isEmpty {
-        settings.append(("", String(piece)))
-      } else {
-        settings[settings.count - 1].value += " \(piece)"
-      }
-    }
-    return settings
   }
 
   /// The last two words of a path; more where these are a number, or the same as another path's.

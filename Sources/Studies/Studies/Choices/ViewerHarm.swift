@@ -11,7 +11,7 @@ extension ComparisonResults {
     let real = Set(configurations.indices.filter { !isOracle($0) })
     let oracles = real.isEmpty ? [] : Set(configurations.indices).subtracting(real)
     let leaders = [Metrics.playback.opinion, Metrics.playback.pictureQuality].compactMap {
-      Ranking($0, of: self, demoting: oracles).subset?.ranked.first?.alternative
+      Ranking($0, of: self, excluding: oracles).subset?.ranked.first?.alternative
     }
     guard let best = leaders.first else { return [:] }
     let qualities = values(of: Metrics.playback.pictureQuality)
@@ -23,7 +23,8 @@ extension ComparisonResults {
     }
     // Lost plays lower the traffic, and so would look like a saving.
     let lost = values(of: Metrics.earlyPlays.lost)
-    guard let punctual = Ranking(Metrics.earlyPlays.lost, of: self, demoting: oracles).subset?.ranked.first?.alternative
+    guard
+      let punctual = Ranking(Metrics.earlyPlays.lost, of: self, excluding: oracles).subset?.ranked.first?.alternative
     else { return reasons }
     let sessions = Estimate(known: values(of: Metrics.arrivals.sessions)[punctual]).mean
     for index in configurations.indices {

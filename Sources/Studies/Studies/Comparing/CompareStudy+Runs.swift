@@ -33,7 +33,7 @@ extension CompareStudy {
     let everyone = shared.map { configuration in
       var sample = configuration.file.viewerSample
       sample.playEveryone(because: .upstreamLink)
-      return Configuration(name: configuration.name, file: configuration.file.playing(sample))
+      return configuration.with(configuration.file.playing(sample))
     }
     let repeated = earlier.variant("everyone played")
     return try finishedRuns(
@@ -109,10 +109,8 @@ extension CompareStudy {
     } catch is Interrupted {}
     return ComparisonResults(
       configurations: configurations.indices.map { index in
-        ResultFiles.Configuration(
-          name: configurations[index].name,
-          replications: (0..<runs.count / configurations.count).map { runs[$0 * configurations.count + index] },
-          seed: UInt64(configurations[index].file.scenario.seed))
+        configurations[index].results(
+          (0..<runs.count / configurations.count).map { runs[$0 * configurations.count + index] })
       }, baseline: baseline)
   }
 }

@@ -13,15 +13,26 @@ import TextFormats
 package struct CompareStudy {
   /// A named configuration.
   package struct Configuration: Sendable {
-    /// The varied values, for example `cdn.edge.policy=lru`.
-    package var name: String
+    /// The varied keys with their values; the name of the scenario file, if that is varied, has no key.
+    package let settings: [ExperimentDesign.Setting]
+    /// For example `cdn.edge.policy=lru`.
+    package let name: String
     /// The scenario with these values.
     package var file: ScenarioFile
 
-    /// A configuration.
-    package init(name: String, file: ScenarioFile) {
-      self.name = name
+    package init(_ settings: [ExperimentDesign.Setting], file: ScenarioFile) {
+      self.settings = settings
+      name = ExperimentDesign.name(settings)
       self.file = file
+    }
+
+    func with(_ file: ScenarioFile) -> Configuration { Configuration(settings, file: file) }
+
+    /// Its entry in the results.
+    func results(_ replications: [Replication] = []) -> ResultFiles.Configuration {
+      var results = ResultFiles.Configuration(file.scenario, settings: settings, name: name, replications: replications)
+      results.seed = UInt64(file.scenario.seed)
+      return results
     }
   }
 
@@ -93,7 +104,7 @@ package struct CompareStudy {
     }
     let configurations = try design.combinations(of: variations).map { settings in
       Configuration(
-        name: ExperimentDesign.name(settings),
+        settings,
         file: try file.with(
           settings.map { path, value in
             ScenarioOverride(path: path, value: value, origin: "--vary \(path)=\(value)")
@@ -119,8 +130,7 @@ package struct CompareStudy {
     }
     let common = ScenarioOverride.commonRate(rate, at: path)
     return try zip(configurations, rates).map { configuration, own in
-      Configuration(
-        name: configuration.name, file: own == nil ? configuration.file : try configuration.file.with([common]))
+      own == nil ? configuration : configuration.with(try configuration.file.with([common]))
     }
   }
 
@@ -212,7 +222,7 @@ package struct CompareStudy {
       try isComplete || results.replications > 0 && ResultFiles.admits(partial: results.configurations, in: directory)
     else { throw Interrupted() }
     let references = original.map { UnchangedScenario.all($0, among: configurations) } ?? []
-    results.unchanged = references.map(\.configuration.name)
+    results.unchanged = references.map { $0.configuration.results() }
     results.redrawsTitles = scenario.catalog.isRedrawn
     results.hasUnlikeSites = configurations.contains { SliceCheck.warning(for: $0.file.scenario) != nil }
     if isComplete {
@@ -233,7 +243,9 @@ package struct CompareStudy {
         try folder.write(results.extra.table(scenario: scenario.name), to: ExtraRuns.fileName)
       }
       try files.writeManifest(
-        results.configurations, inputs: kept.map { inputs[$0] }, files: configurations.flatMap(\.file.inputs),
+        results.configurations,
+        references: zip(references, results.unchanged).filter { !$0.0.isCompared }.map(\.1),
+        inputs: kept.map { inputs[$0] }, files: configurations.flatMap(\.file.inputs),
         warnings: results.warnings, tables: tables, version: version, arguments: arguments,
         machine: ProcessMeasure(since: start), isComplete: isComplete)
       try writePage(results, folder)

@@ -10,8 +10,9 @@ package struct ComparisonResults: Sendable {
   let baseline: Int
   /// The configuration that equals the scenario as it was given, if there is one.
   var own: Int?
-  /// The name of the unchanged scenario under each varied assumption: that of a configuration, or of extra runs.
-  var unchanged: [String] = []
+  /// The unchanged scenario under each varied assumption, without replications: they are those of the configuration with
+  /// its name, or among the extra runs.
+  var unchanged: [ResultFiles.Configuration] = []
   var extra = ExtraRuns()
   /// Whether each replication has its own catalog.
   var redrawsTitles = false
@@ -229,26 +230,8 @@ extension ComparisonResults.Row {
   /// Whether the row is of a metric.
   func isOf(_ metric: Metric) -> Bool { self.metric == metric.name && component == metric.component }
 
-  /// What people call the metric.
-  var phrase: String { Metrics.metric(component, metric)?.phrase ?? "\(component).\(metric)" }
-
-  /// Whether the difference is told from chance at the 5 % level, after Holm's correction.
-  var isSignificant: Bool { (pHolm ?? 1) < 0.05 && !isRounding }
-
   /// Whether the difference is no more than the rounding of sums.
   var isRounding: Bool { abs(comparison?.difference.mean ?? 0) <= 1e-9 * abs(baseline) }
-
-  /// The size of the difference with its corrected interval, `41.2 % +- 1.3 %`; `nil` for the baseline.
-  func size(plusMinus: String) -> String? {
-    guard let comparison else { return nil }
-    // Percentages of a mean of zero would say nothing.
-    let isRelative = comparison.relativeDifference != nil
-    let factor = isRelative ? 100 / abs(baseline) : 1
-    let unit = isRelative ? " %" : self.unit.isEmpty ? "" : " \(self.unit)"
-    let size = DisplayNumber.significant(abs(comparison.difference.mean) * factor, digits: 3) + unit
-    guard let correctedHalfWidth else { return size }
-    return "\(size) \(plusMinus) \(DisplayNumber.significant(correctedHalfWidth * factor, digits: 2))\(unit)"
-  }
 }
 
 extension Table.Cell {

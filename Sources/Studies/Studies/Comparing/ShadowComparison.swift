@@ -1,12 +1,13 @@
 import Platform
 import Reporting
+import Scenarios
 import SimEngine
 package import TextFormats
 
 /// `simrun compare --shadow`: simulates the viewers of the baseline, and replays their requests for the others.
 package enum ShadowComparison {
   /// Whether a shadow replay can vary a key.
-  package static func canVary(_ path: String) -> Bool { Scenario.settings.has(.variesInShadows, at: path) }
+  package static func canVary(_ path: String) -> Bool { ScenarioKey(path).variesInShadows }
 
   /// The warnings about a baseline and its shadows, in the order in which `replications` returns them.
   package static func warnings(of replications: [Replication]) -> [RunWarning] {

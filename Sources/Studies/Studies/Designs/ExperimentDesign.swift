@@ -24,8 +24,10 @@ package enum ExperimentDesign: Sendable, Equatable {
   }
 
   /// Name of the configuration that settings make, for example `cdn.edge.disk=4TB player.abr=bola`.
+  ///
+  /// A setting without a key is the name of a scenario file.
   static func name(_ settings: [Setting]) -> String {
-    settings.map { "\($0.path)=\($0.value)" }.joined(separator: " ")
+    settings.map { $0.path.isEmpty ? $0.value : "\($0.path)=\($0.value)" }.joined(separator: " ")
   }
 
   /// The combinations, in the order in which they are run.

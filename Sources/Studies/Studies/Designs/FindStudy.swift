@@ -153,7 +153,7 @@ extension FindStudy {
     }
     let tried = answer.trials.compactMap { trial in runs[trial.value].map { (trial.value, $0) } }
     let configurations = tried.map { value, run in
-      ResultFiles.Configuration(name: "\(path)=\(value)", replications: run.replications)
+      ResultFiles.Configuration(name: "\(path)=\(value)", replications: run.replications, settings: [(path, value)])
     }
     try ResultFiles.replace(.find, in: directory) { folder in
       let files = ResultFiles(directory: folder, scenario: file.scenario, seed: UInt64(file.scenario.seed))

@@ -12,7 +12,7 @@ struct GrowthReport {
   let prices: PriceSettings
   let portSizes: [Double]
 
-  private static let terminalRows = 15
+  private static let terminalRows = 6
 
   private func upgrade(_ shortage: GrowthStudy.Shortage) -> (text: String, purchase: Double, monthly: Double) {
     shortage.resource.upgrade(from: shortage.finalUse, prices: prices, portSizes: portSizes)
@@ -64,7 +64,7 @@ struct GrowthReport {
   }
 
   private var table: MarkedTable {
-    let audience = study.audience(1).first.map { SettingWords.key($0.path) } ?? "audience"
+    let audience = study.audience(1).first.map { ScenarioKey($0.path).words } ?? "audience"
     var table = MarkedTable([
       .init("month"), .init("resource", .text), .init("load today"), .init("limit"), .init("\(audience) then"),
       .init("add", .text), .init("to buy"), .init("a month"),
@@ -81,18 +81,24 @@ struct GrowthReport {
       ]
       table.append(texts.map { .init($0) })
     }
+    table.optionalColumns = [4, 3, 2, 6]
     return table
   }
 
-  var text: String {
-    let rows = Array(study.shortages.indices.prefix(Self.terminalRows))
-    let more = study.shortages.count - rows.count
-    return answer + "\n" + (rows.isEmpty ? "" : "\n" + table.text(rows: rows))
-      + (more > 0 ? "... and \(more) more on the page and in \(Self.fileName)\n" : "") + note + "\n\n"
+  func add(to screen: inout Screen, isVerbose: Bool) {
+    let rows = Array(study.shortages.indices.prefix(isVerbose ? .max : Self.terminalRows))
+    screen.paragraph(answer)
+    screen.gap()
+    if !rows.isEmpty { screen.table(table, rows: rows, continues: isVerbose) }
+    if case let more = study.shortages.count - rows.count, more > 0 {
+      screen.paragraph("... and \(more) more in \(Self.fileName)")
+    }
+    if isVerbose { screen.paragraph(note) }
+    screen.gap()
   }
 
   var section: ReportPage.Section {
     let rows: [ReportPage.Item] = study.shortages.isEmpty ? [] : [.markedTable(table)]
-    return .init("Growth", [.sentences([answer])] + rows + [.remark(note), .links([(Self.fileName, "these limits")])])
+    return .init("Growth", [.lead(answer)] + rows + [.remark(note), .links([(Self.fileName, "these limits")])])
   }
 }

@@ -1,6 +1,6 @@
 import Findings
 import Platform
-import Reporting
+package import Reporting
 import Scenarios
 import SimEngine
 import TextFormats
@@ -26,23 +26,26 @@ package struct HeadroomReport {
 
   // MARK: - Words
 
-  private func sentences(_ style: MetricSummary.Style) -> [String] {
-    [advice(style), effects, noSteering, servers].compactMap(\.self)
+  private var headline: String {
+    guard short.isEmpty else {
+      return
+        "Add \(DisplayNumber.significant(addedGbps)) Gbit/s to \(short.count) of \(study.links.count) links, to keep "
+        + "each within \(target) in any single failure"
+    }
+    return study.failures.contains { $0.unserved > 0 }
+      ? "Larger links would not help: they stay within \(target), but a failure leaves viewers unserved"
+      : "No link needs more capacity: all stay within \(target) in any single failure"
   }
 
-  private func advice(_ style: MetricSummary.Style) -> String {
-    guard !short.isEmpty else {
-      return "No capacity is needed: every link stays within \(target) if any one site or regional cache fails."
+  private var cost: String? {
+    guard let price = study.portPrice, !short.isEmpty else { return nil }
+    return "\(Money.text(price * addedGbps)) a month" + (scenario.cdn.prices.areAssumed ? ", at assumed prices" : "")
+  }
+
+  private var facts: [Fact] {
+    [("Today", effects), ("Steering", noSteering), ("Servers", servers)].compactMap { label, text in
+      text.map { Fact(label, $0) }
     }
-    let largest = short.sorted { study.addition($0) > study.addition($1) }.prefix(3)
-    let price = study.portPrice.map {
-      ", for \(BillText.dollars($0 * addedGbps, style)) a month"
-        + (scenario.cdn.prices.areAssumed ? " at assumed prices" : "")
-    }
-    return "To keep every link within \(target) if any one site or regional cache fails, add "
-      + "\(DisplayNumber.significant(addedGbps)) Gbit/s to \(short.count) of \(study.links.count) links\(price ?? ""): "
-      + largest.map { "\($0.link.name) +\(Self.number(study.addition($0)))" }.joined(separator: ", ")
-      + (short.count > largest.count ? ", and less elsewhere." : ".")
   }
 
   /// What the worst failure does to the platform as it is.
@@ -55,17 +58,17 @@ package struct HeadroomReport {
       return parts.isEmpty ? nil : parts.joined(separator: " and ")
     }
     guard let lost = losses(worst) else {
-      return "With today's links, the platform itself serves all traffic in every such failure."
+      return "the platform itself serves all traffic in every failure"
     }
-    return "With today's links, the worst failure is that of \(name): \(lost)"
-      + (losses(all[0]).map { "; without any failure, \($0)." } ?? ".")
+    return "if \(name) fails, \(lost)"
+      + (losses(all[0]).map { "; without any failure, \($0)" } ?? "")
   }
 
   private var noSteering: String? {
     let stranded = (0..<scenario.simulatedEdgeSites).count { scenario.overflowPoint(ofSite: $0) == nil }
     guard scenario.cdn.steering == nil, stranded > 0 else { return nil }
-    return "The scenario has no cdn.steering, so the viewers of a failed site "
-      + (scenario.cdn.overflow == nil ? "" : "outside cdn.overflow.regions ") + "go unserved whatever the links are."
+    return "without cdn.steering, the viewers of a failed site "
+      + (scenario.cdn.overflow == nil ? "" : "outside cdn.overflow.regions ") + "go unserved whatever the links are"
   }
 
   /// Sites whose servers could not send the worst peak.
@@ -75,24 +78,28 @@ package struct HeadroomReport {
       return cache?.serverBitsPerSecond.map { need.worstPeak > Double($0) * Double(cache?.servers ?? 1) } ?? false
     }.map(\.link.name)
     guard !names.isEmpty else { return nil }
-    return "More servers are needed too at \(names.prefix(5).joined(separator: ", "))"
-      + (names.count > 5 ? " and \(names.count - 5) more" : "") + ": the worst peak exceeds their server_throughput."
+    return "more are needed at \(names.prefix(5).joined(separator: ", "))"
+      + (names.count > 5 ? " and \(names.count - 5) more" : "") + ": the worst peak exceeds their server_throughput"
   }
 
-  private var notes: [String] {
-    let (kept, all) = (scenario.simulatedEdgeSites, scenario.cdn.edge.sites)
-    return [
+  private var method: [String] {
+    [
       "Peaks are five-minute means in \(MetricSummary.duration((study.simulated.duration - study.simulated.warmup).seconds)) "
         + "from \(timeline.text(study.simulated.warmup.seconds)). A worst peak is the demand if no link were too small.",
       study.simulated.weekday == scenario.weekday
         ? nil
         : "The run and its events were moved to start on \(study.simulated.weekday.rawValue), so that it has the week's peak.",
-      kept < all ? "Only \(kept) of \(all) sites were analysed, because of scale.fraction." : nil,
       scenario.failures.isEmpty ? nil : "The scenario's own failures were left out.",
+    ].compactMap(\.self)
+  }
+
+  private var doubts: [String] {
+    let (kept, all) = (scenario.simulatedEdgeSites, scenario.cdn.edge.sites)
+    return [
+      kept < all ? "Only \(kept) of \(all) sites were analysed, because of scale.fraction." : nil,
       scenario.live.isEmpty
         ? nil : "Live audiences count in full and at their highest bit rate, on edge and shared links.",
       study.portPrice == nil ? "Set cdn.prices.owned.port_per_gbps to price the additions." : nil,
-      study.warnings.contains { $0.code == RunWarning.coldCache } ? "Cold caches make upstream loads too high." : nil,
     ].compactMap(\.self)
   }
 
@@ -101,19 +108,19 @@ package struct HeadroomReport {
   private func table(_ links: some Sequence<Headroom.LinkNeed>) -> MarkedTable {
     var table = MarkedTable(
       [
-        .init("link", .text), .init("kind", .text), .init("capacity [Gbit/s]"), .init("normal peak [Gbit/s]"),
-        .init("worst peak [Gbit/s]"), .init("of capacity [%]"), .init("if this fails", .text), .init("add [Gbit/s]"),
-        .init("as ports", .text),
-      ] + (study.portPrice == nil ? [] : [.init("per month [$]")]))
+        .init("link", .text), .init("kind", .text), .init("capacity"), .init("normal peak"), .init("worst peak"),
+        .init("utilisation"), .init("if this fails", .text), .init("add"), .init("as ports", .text),
+      ] + (study.portPrice == nil ? [] : [.init("a month")]))
+    table.optionalColumns = [1, 8, 4] + (study.portPrice == nil ? [] : [9]) + [3]
     for need in links {
       let added = study.addition(need)
       let rates = [need.link.capacity, need.normalPeak, need.worstPeak].map { Self.number($0 / 1e9) }
       let texts =
         [need.link.name, need.link.kind.rawValue] + rates + [
-          DisplayNumber.fixed(100 * need.worstPeak / need.link.capacity, decimals: 0),
+          DisplayNumber.fixed(100 * need.worstPeak / need.link.capacity, decimals: 0) + " %",
           (need.cause ?? "") + (need.isAtReturn ? " (return)" : ""),
           added > 0 ? DisplayNumber.significant(added) : "", study.ports(need).text,
-        ] + (study.portPrice.map { [added > 0 ? Self.number($0 * added) : ""] } ?? [])
+        ] + (study.portPrice.map { [added > 0 ? Money.text($0 * added) : ""] } ?? [])
       table.append(texts.map { .init($0) })
     }
     table.isSortable = true
@@ -138,13 +145,28 @@ package struct HeadroomReport {
   }
 
   /// The answer, and the links that need most.
-  package var text: String {
-    let more = study.links.count - Self.terminalRows
-    let opening = (study.growth?.text ?? "") + sentences(.terminal).map { $0 + "\n" }.joined()
-    return opening + "\n" + table(study.links.prefix(Self.terminalRows)).text()
-      + (more > 0 ? "... and \(more) more on the page and in \(HeadroomStudy.linksName)\n" : "")
-      + (notes + study.warnings.sentences).map { $0 + "\n" }.joined()
+  ///
+  /// - Parameter isVerbose: whether everything is shown that one screen leaves out.
+  package func screen(isVerbose: Bool = false, width: Int = Screen.width()) -> Screen {
+    var screen = Screen(width: width)
+    screen.paragraph("\(scenario.name): each site and each regional cache fails in turn, at the week's peak")
+    screen.gap()
+    study.growth?.add(to: &screen, isVerbose: isVerbose)
+    screen.paragraph(headline, hanging: 2)
+    screen.facts((cost.map { [Fact("Costs", $0)] } ?? []) + facts, indent: 2)
+    screen.gap()
+    let links = study.links
+    let count = isVerbose ? links.count : study.growth == nil ? min(Self.terminalRows, max(3, short.count)) : 3
+    screen.table(table(links.prefix(count)), continues: isVerbose)
+    if links.count > count { screen.paragraph("... and \(links.count - count) more in \(HeadroomStudy.linksName)") }
+    screen.gap()
+    let overrides = short.isEmpty ? [] : ["\(HeadroomStudy.overridesName) has the additions as --set options."]
+    screen.paragraph(([Self.units] + overrides + doubts + (isVerbose ? method : [])).joined(separator: " "))
+    for line in study.warnings.lines() { screen.paragraph(line, hanging: 2) }
+    return screen
   }
+
+  private static let units = "Rates are in Gbit/s."
 
   // MARK: - Page
 
@@ -153,13 +175,19 @@ package struct HeadroomReport {
     func series(_ name: String, _ rate: (Headroom.LinkNeed) -> Double) -> BarChart.Series {
       .init(name, drawn.map { .init(100 * rate($0) / $0.link.capacity) })
     }
-    let chart = BarChart(
-      "The busiest links; the target is \(target)", x: "link", y: ChartAxis("demand, of today's capacity", unit: "%"),
+    var chart = BarChart(
+      "The busiest links; the dashed line is the target of \(target)", x: "link",
+      y: ChartAxis("demand, of today's capacity", unit: "%"),
       categories: drawn.map(\.link.name),
       series: [series("normal peak", \.normalPeak), series("worst failure", \.worstPeak)])
+    chart.target = 100 * study.target
     var figures = [("\(DisplayNumber.significant(addedGbps)) Gbit/s", "to add, on \(short.count) links")]
     if let price = study.portPrice {
-      figures.append((BillText.dollars(price * addedGbps, .page), "per month for them"))
+      figures.append(
+        (
+          Money.text(price * addedGbps),
+          "a month for them" + (scenario.cdn.prices.areAssumed ? ", at assumed prices" : "")
+        ))
     }
     figures += [
       (Self.gbps(study.failures.map(\.unserved).max() ?? 0), "unserved in the worst failure today"),
@@ -170,21 +198,24 @@ package struct HeadroomReport {
       (HeadroomStudy.overridesName, "the additions as --set options, to try them in a run"),
     ]
     var page = ReportPage(
-      title: "\(scenario.name): headroom for failures", subtitle: "Each site and each regional cache fails in turn.",
+      title: headline,
+      subtitle: "\(scenario.name): each site and each regional cache fails in turn, at the week's peak.",
       sections: [
         .init(
           "",
-          [.sentences(sentences(.page))] + (WarningLog.all + study.warnings).pageItems + [
-            .keyFigures(figures),
+          [.keyFigures(figures), .facts(facts)] + (WarningLog.all + study.warnings).pageItems() + [
             .figure(chart, dataFile: HeadroomStudy.linksName, chartFile: "charts/headroom.svg"),
-          ] + notes.map { .remark($0) }),
-        .init("Links", [.markedTable(table(study.links.prefix(Self.pageRows)))]),
-        .init("Failures, with today's links", [.markedTable(failureTable)]), .init("Files", [.links(files)]),
+            .remark((doubts + method).joined(separator: " ")),
+          ]),
+        .init("Links", [.remark(Self.units), .markedTable(table(study.links.prefix(Self.pageRows)))]),
+        .init("Failures, with today's links", [.markedTable(failureTable)], isFolded: true),
+        .init("Files", [.links(files)], isFolded: true),
       ])
     if let growth = study.growth {
       page.title = "\(scenario.name): headroom for growth and failures"
       page.subtitle = ""
       page.sections[0].title = "Failures, with today's audience"
+      page.sections[0].items.insert(.lead(headline + "."), at: 0)
       page.sections.insert(growth.section, at: 0)
     }
     try ReportFiles.write(page, [.init(name: "headroom", chart: chart)], to: directory)

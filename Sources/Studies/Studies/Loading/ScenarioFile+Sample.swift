@@ -48,7 +48,7 @@ extension CompareStudy {
     return zip(configurations, own).map { configuration, sample in
       var shared = sample
       for other in own where shared.rate > 1 { shared.include(fullSitesOf: other) }
-      return Configuration(name: configuration.name, file: configuration.file.playing(shared))
+      return configuration.with(configuration.file.playing(shared))
     }
   }
 }

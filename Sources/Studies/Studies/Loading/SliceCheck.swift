@@ -24,12 +24,12 @@ package enum SliceCheck {
   static func warningOfSharedParts(in scenario: Scenario) -> RunWarning? {
     guard scenario.isSlice else { return nil }
     let map = RegionalMap(scenario: scenario)
-    var reasons: [String] = []
+    var reasons: [(cause: String, effect: String)] = []
     if scenario.cdn.shield != nil
       || map.kept > 0 && map.kept * scenario.cdn.edge.sites != scenario.regionalCount * scenario.simulatedEdgeSites
     {
       let key = scenario.cdn.shield == nil ? "cdn.regional" : "cdn.shield"
-      reasons.append("a cache of \(key) serves another number of sites, which changes the origin's traffic")
+      reasons.append(("behind \(key)", "origin traffic"))
     }
     let uneven = scenario.failures.indices.filter { number in
       let failure = scenario.failures[number].kind
@@ -41,10 +41,14 @@ package enum SliceCheck {
       return hit * victims.count(scenario) != failure.which.count * kept
     }
     if !uneven.isEmpty {
-      reasons.append("another share of the sites is hit by " + list(uneven.map { "failures[\($0)]" }))
+      let names = list(uneven.map { "failures[\($0)]" })
+      reasons.append(("that \(names) hits", "the effects of failures"))
     }
     guard !reasons.isEmpty else { return nil }
-    return RunWarning("partial-slice", "in this slice (scale.fraction), " + reasons.joined(separator: ", and "))
+    return RunWarning(
+      "partial-slice",
+      "scale.fraction changes the share of sites \(reasons.map(\.cause).joined(separator: " and ")), so "
+        + "\(reasons.map(\.effect).joined(separator: " and ")) may be off (set it to 1)")
   }
 
   /// Refuses configurations that differ in a site, a region or a shared link that is not simulated.

@@ -8,11 +8,6 @@ enum BillText {
     CostPart.allCases.compactMap { part in MonthlyCostMetrics.metric(of: part).map { (part.words, $0) } }
   }
 
-  /// Dollars to three digits.
-  static func dollars(_ value: Double, _ style: MetricSummary.Style) -> String {
-    Money.text(value)
-  }
-
   /// A run's monthly cost with its basis; `nil` without a bill.
   static func month(_ figures: MetricSummary) -> String? {
     guard let total = figures.text(Metrics.monthlyCost.total), let basis = basis(figures) else { return nil }
@@ -47,30 +42,26 @@ enum BillText {
     return text
   }
 
+  /// What could make the monthly cost wrong, in sentences; `nil` if nothing.
+  static func doubts(_ figures: MetricSummary) -> String? {
+    let metrics = Metrics.monthlyCost
+    if figures.mean(metrics.isExtrapolated) == 1 || figures.mean(metrics.repeatsEvents) != nil {
+      return basis(figures).map { "The monthly cost is \($0)." }
+    }
+    guard let assumed = figures.mean(metrics.assumedShare), assumed >= 0.005 else { return nil }
+    return assumed > 0.9995
+      ? "Prices are assumed." : "\(Recommendation.percent(assumed)) of the bill has default prices."
+  }
+
   /// The share of each part, the largest first; `nil` without a bill.
-  static func split(_ figures: MetricSummary) -> String? {
+  static func split(_ figures: MetricSummary, limit: Int = .max) -> String? {
     guard let total = figures.mean(Metrics.monthlyCost.total), total > 0 else { return nil }
     let shares: [(share: Double, name: String)] = parts.map {
       (share: 100 * (figures.mean($0.metric) ?? 0) / total, name: $0.name)
     }.sorted(by: >)
-    return shares.filter { $0.share >= 0.05 }.map { "\($0.name) \(DisplayNumber.fixed($0.share, decimals: 1)) %" }
-      .joined(separator: ", ")
-  }
-
-  /// The parts of the bill that differ between configurations; `nil` if none does.
-  static func differences(_ results: ComparisonResults) -> String? {
-    let ranges: [(spread: Double, low: Double, name: String)] = parts.compactMap {
-      part -> (spread: Double, low: Double, name: String)? in
-      let means = results.values(of: part.metric).map { Estimate(known: $0).mean }.map { $0.isFinite ? $0 : 0 }
-      guard let low = means.min(), let high = means.max() else { return nil }
-      return (high - low, low, part.name)
-    }.sorted(by: >)
-    guard let largest = ranges.first?.spread, largest > 1e-9 else { return nil }
-    let differing = ranges.filter { $0.spread > 0.01 * largest }
-    let common = ranges.dropFirst(differing.count).reduce(0) { $0 + $1.low }
-    return "The monthly bill differs in "
-      + differing.map {
-        "\($0.name) (\(Money.text($0.low)) to \(dollars($0.low + $0.spread, .terminal)))"
-      }.joined(separator: ", ") + (common > 0 ? "; the other \(dollars(common, .terminal)) hardly change." : ".")
+    return shares.filter { $0.share >= (limit == .max ? 0.05 : 0.5) }.prefix(limit).map {
+      "\($0.name) \(DisplayNumber.fixed($0.share, decimals: limit == .max ? 1 : 0)) %"
+    }
+    .joined(separator: ", ")
   }
 }

@@ -1,90 +1,92 @@
 import Findings
 import Platform
-import Reporting
+package import Reporting
 import Scenarios
 import SimEngine
 import TextFormats
 
-/// The lines that end a run: the figures that a reader looks for first, with their intervals over the replications.
+/// A finished run on a terminal: its main figures, what happened, and what to doubt.
 package struct EndSummary: Sendable {
-  /// The text, a dozen lines.
-  package let text: String
+  let scenario: Scenario
+  let outcome: ReplicationStudy.Outcome
+  let warnings: [RunWarning]
+  let interruption: String?
+  let machine: ProcessMeasure
 
-  init(
-    scenario: Scenario, timeline: ScenarioTimeline, outcome: ReplicationStudy.Outcome, warnings: [RunWarning],
-    interruption: String?,
-    machine: ProcessMeasure, directory: String
-  ) {
+  /// The failures that one screen describes.
+  private static let mostFailures = 3
+
+  /// - Parameter isVerbose: whether everything is shown that one screen leaves out.
+  package func screen(isVerbose: Bool = false, width: Int = Screen.width()) -> Screen {
+    var screen = Screen(width: width)
     let replications = outcome.replications
-    guard let first = replications.first else {
-      text = "nothing was run\n"
-      return
+    guard !replications.isEmpty else {
+      screen.paragraph("nothing was run")
+      return screen
     }
     let figures = MetricSummary(replications)
+    let summary = RunSummary(figures: figures)
+    let timeline = ScenarioTimeline(scenario: Scenario.settings.resolved(scenario))
+    screen.paragraph(heading(summary, timeline), hanging: 2)
+    screen.gap()
+    let effects = FailureEffects(timeline, figures: figures) { name in
+      replications.flatMap(\.tables).filter { $0.name == name }.flatMap(\.rows.records)
+    }
+    let failures = effects.facts(limit: isVerbose ? .max : Self.mostFailures).enumerated().map { index, fact in
+      Fact(index == 0 ? "Failures" : "", fact.label.isEmpty ? fact.text : "\(fact.label), \(fact.text)")
+    }
+    screen.facts(summary.topics + failures + (PlatformLimit(figures).summary.map { [Fact("Limit", $0)] } ?? []))
+    screen.gap()
+    if isVerbose {
+      screen.facts(summary.details + details, indent: 2)
+      if figures.hasSamplingErrors { screen.paragraph("Intervals are 95 % sampling errors.") }
+      screen.gap()
+    }
+    screen.paragraph((summary.doubts + method(figures)).joined(separator: " "))
+    for line in warnings.lines() { screen.paragraph(line, hanging: 2) }
+    return screen
+  }
+
+  private func heading(_ summary: RunSummary, _ timeline: ScenarioTimeline) -> String {
+    let reached = outcome.replications[0].reached.seconds
+    var period = MetricSummary.duration(reached)
+    if case .clock = timeline.axis.scale, reached < 86_400 {
+      period = "\(timeline.text(0)) to \(timeline.text(reached))"
+    }
+    if scenario.runsCachesOnly { period = "cache run of " + MetricSummary.duration(reached) }
     let scale = PlatformScale(scenario: scenario)
-    var lines: [(String, String)] = []
-    lines.append(
-      (
-        "simulated",
-        (scenario.kind == .platform ? "\(scale.keptSites) of \(scale.allSites) edge sites, " : "")
-          + MetricSummary.duration(first.reached.seconds)
-          + (replications.count > 1
-            ? ", \(replications.count) replications (means +- 95 % half-widths)"
-            : figures.hasSamplingErrors ? " (+- 95 % sampling errors)" : "")
-      ))
-    lines += Self.figures(figures)
-    lines += warnings.map {
-      $0.code == RunWarning.coldCache
-        ? (SummaryLine.coldCache.rawValue, "warning: " + $0.text) : (SummaryLine.warning.rawValue, $0.text)
-    }
-    if let bill = BillText.month(figures) { lines.append(("cost", bill)) }
-    if let parts = BillText.split(figures) { lines.append(("cost parts", parts)) }
-    if let investment = figures.mean(Metrics.investment.total), investment > 0,
-      let perGB = figures.mean(Metrics.investment.perGB)
-    {
-      lines.append(("investment", "\(Money.text(investment)); with its write-off, a GB costs \(Money.text(perGB))"))
-    }
-    if let text = Self.simplifications(of: scenario) { lines.append(("assumes", text)) }
-    if let setting = scenario.settingThatNeedsExactMode {
-      lines.append((SummaryLine.fidelity.rawValue, "exact: fast mode does not support \(setting)"))
-    }
-    let leaving = first.timeseries.filter {
-      $0.entity == "all" && $0.metric == Metrics.viewers.leaving.name
-        && $0.component == Metrics.viewers.leaving.component
-    }
-    let losses = FailureLosses(timeline, leaving: leaving.map { (endS: $0.timeS ?? 0, perSecond: $0.value) })
-    if !leaving.isEmpty, let text = losses.text(figures, axis: timeline.axis) { lines.append(("failures", text)) }
-    if let limit = PlatformLimit(figures).summary { lines.append(("limit", limit)) }
-    if let precision = outcome.precision { lines.append(("precision", precision.text)) }
-    if outcome.reused > 0 {
-      lines.append(("reused", "\(outcome.reused) of \(replications.count) replications from the output folder"))
-    }
-    let events = replications.reduce(UInt64(0)) { $0 + $1.events }
-    let rate = DisplayNumber.scaled(Double(events) / max(machine.wallSeconds, 1e-9))
+    let hasSites = scenario.kind == .platform && scenario.cdn.edge.ownsSites
+    let parts = [period, hasSites ? "\(scale.keptSites) of \(scale.allSites) edge sites" : nil, summary.audience]
+    return scenario.name + (interruption.map { " (INCOMPLETE: \($0))" } ?? "") + ": "
+      + parts.compactMap(\.self).joined(separator: ", ")
+  }
+
+  /// How the figures were obtained, a short sentence each.
+  private func method(_ figures: MetricSummary) -> [String] {
+    let count = outcome.replications.count
+    let fallbacks = Metrics.engine.all.filter { $0.name.hasSuffix("_found_s") || $0.name == "turns_from_s" }
+    let sentences: [String?] = [
+      count > 1 ? "Means of \(count) replications, +- their 95 % half-widths" : nil,
+      outcome.precision.map { "Precision: \($0.text)" },
+      outcome.reused > 0 ? "Reused \(outcome.reused) of \(count) replications from the output folder" : nil,
+      scenario.settingThatNeedsExactMode.map { "Mode: exact, because fast mode does not support \($0)" },
+      figures.line(.fidelity, of: fallbacks).map { "Mode: \($0)" }, figures.line(.played).map { "Played \($0)" },
+      "The run took \(MetricSummary.duration(machine.wallSeconds))",
+    ]
+    return sentences.compactMap { $0.map { $0 + "." } }
+  }
+
+  private var details: [Fact] {
+    let events = DisplayNumber.scaled(outcome.replications.reduce(0) { $0 + Double($1.events) })
     // A run of the caches has no events.
-    let hasEvents = !scenario.runsCachesOnly
-    lines.append(
-      (
-        "run",
-        (hasEvents ? "\(DisplayNumber.scaled(Double(events))) events in " : "")
-          + "\(DisplayNumber.significant(machine.wallSeconds, digits: 3)) s"
-          + (hasEvents && outcome.reused == 0 ? ", \(rate) events/s" : "")
-          + ", \(machine.peakMemoryBytes / 1_000_000) MB"
-      ))
-    lines.append(("digest", replications.map { RunManifest.text(digest: $0.digest) }.joined(separator: " ")))
-    lines.append(("results", directory))
-    let width = lines.map(\.0.count).max() ?? 0
-    var text = scenario.name
-    if let interruption { text += " (INCOMPLETE: \(interruption))" }
-    text += "\n"
-    for (label, line) in lines {
-      text += "  " + label + String(repeating: " ", count: width - label.count + 2) + line + "\n"
-    }
-    self.text = text
+    let work = (scenario.runsCachesOnly ? "" : "\(events) events, ") + "\(machine.peakMemoryBytes / 1_000_000) MB"
+    let digests = outcome.replications.map { RunManifest.text(digest: $0.digest) }
+    return (simplifications.map { [Fact("assumes", $0)] } ?? [])
+      + [Fact("run", work), Fact("digest", digests.joined(separator: " "))]
   }
 
   /// What makes the viewers of a scenario luckier than real ones, with the keys that change it.
-  private static func simplifications(of scenario: Scenario) -> String? {
+  private var simplifications: String? {
     guard scenario.kind == .platform else { return nil }
     var found: [String] = []
     if scenario.viewers.access.allSatisfy({ $0.line == nil && $0.traces.isEmpty }) {
@@ -94,12 +96,5 @@ package struct EndSummary: Sendable {
       found.append("fixed popularity (see catalog.releases)")
     }
     return found.isEmpty ? nil : found.joined(separator: ", ")
-  }
-
-  /// The lines that metrics are declared for, those of which the run has any.
-  private static func figures(_ figures: MetricSummary) -> [(String, String)] {
-    SummaryLine.allCases.filter { $0 != .warning && $0 != .coldCache }.compactMap { line in
-      figures.line(line).map { (line.rawValue, $0) }
-    }
   }
 }

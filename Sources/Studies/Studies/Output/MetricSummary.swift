@@ -8,9 +8,9 @@ import SimEngine
 struct MetricSummary {
   /// How figures are written.
   enum Style {
-    /// In a terminal: `76754`, `0.376 +- 0.012 s`.
+    /// In a terminal: `0.376 +- 0.012 s`.
     case terminal
-    /// On a page: `76 754`, `0.376 ± 0.012 s`.
+    /// On a page: `0.376 ± 0.012 s`.
     case page
 
     /// What stands between a figure and half its interval.
@@ -82,11 +82,17 @@ struct MetricSummary {
     var parts: [String] = []
     for metric in metrics {
       for case .line(line, let words) in metric.shown {
-        guard !isQuiet(metric), let value = text(metric) else { continue }
-        parts.append(placed(words, metric).replacing("{s}", with: value == "1" ? "" : "s").replacing("{}", with: value))
+        if !isQuiet(metric), let phrase = phrase(words, metric) { parts.append(phrase) }
       }
     }
     return parts.isEmpty ? nil : parts.joined(separator: ", ")
+  }
+
+  /// Words with `{}` replaced by a metric's value, and `{s}` left out after 1; `nil` if the runs lack the metric.
+  func phrase(_ words: String, _ metric: Metric, hasSamplingError: Bool = true) -> String? {
+    text(metric, hasSamplingError: hasSamplingError).map { value in
+      placed(words, metric).replacing("{s}", with: value == "1" ? "" : "s").replacing("{}", with: value)
+    }
   }
 
   private func isQuiet(_ metric: Metric) -> Bool {
@@ -108,12 +114,14 @@ struct MetricSummary {
   }
 
   /// A figure to three digits with its unit, and half its 95 % interval over replications where it has one.
-  func text(_ metric: Metric) -> String? {
-    split(metric).map { $0.value + ($0.halfWidth.map { " \(style.plusMinus) \($0)" } ?? "") + $0.unit }
+  func text(_ metric: Metric, hasSamplingError: Bool = true) -> String? {
+    split(metric, hasSamplingError: hasSamplingError).map {
+      $0.value + ($0.halfWidth.map { " \(style.plusMinus) \($0)" } ?? "") + $0.unit
+    }
   }
 
   /// A figure, half its interval, and its unit with a space in front; rates have none, for their words say it.
-  func split(_ metric: Metric) -> (value: String, halfWidth: String?, unit: String)? {
+  func split(_ metric: Metric, hasSamplingError: Bool = true) -> (value: String, halfWidth: String?, unit: String)? {
     let values = values(metric, "all")
     guard !values.isEmpty else { return nil }
     let estimate = Estimate(replications: values)
@@ -133,10 +141,14 @@ struct MetricSummary {
     if shown > 0, shown < 0.0001 { return ("less than 0.0001", nil, unit) }
     // The same value in every replication has no interval worth telling.
     let error = SamplingErrorMetrics.error(of: metric).flatMap { mean($0) }.map { $0 * Self.studentOfSubsamples }
-    let halfWidth = (estimate.halfWidth ?? error).flatMap { $0 > 1e-5 * abs(estimate.mean) ? $0 * factor : nil }
+    let halfWidth = (estimate.halfWidth ?? (hasSamplingError ? error : nil)).flatMap {
+      $0 > 1e-5 * abs(estimate.mean) ? $0 * factor : nil
+    }
     return (
-      abs(shown) >= 1000 ? whole(shown) : DisplayNumber.significant(shown, digits: 3),
-      halfWidth.map { DisplayNumber.significant($0, digits: 2) }, unit
+      abs(shown) >= 1000 ? DisplayNumber.count(shown) : DisplayNumber.significant(shown, digits: 3),
+      halfWidth.map {
+        $0 >= 1_000 ? DisplayNumber.count($0.rounded(toDigits: 2)) : DisplayNumber.significant($0, digits: 2)
+      }, unit
     )
   }
 
@@ -152,11 +164,6 @@ struct MetricSummary {
 
   /// Times from here on are told in minutes, and in hours.
   private static let (longInMinutes, longInHours) = (120.0, 7_200.0)
-
-  /// A number without fraction.
-  func whole(_ number: Double) -> String {
-    style == .page ? DisplayNumber.grouped(number) : DisplayNumber.significant(number.rounded(), digits: 15)
-  }
 
   /// A stretch of time: `40 s`, `5 min`, `2.5 h`.
   static func duration(_ seconds: Double) -> String {

@@ -26,6 +26,10 @@ package struct ResultFiles {
     var unfinished: Replication?
     /// Its own seed, if a comparison varies that.
     var seed: UInt64?
+    /// The varied keys with their values.
+    var settings: [ExperimentDesign.Setting] = []
+    /// What its platform consists of; empty in the results of earlier releases.
+    var equipment: [Fact] = []
   }
 
   /// The columns that say which run a row belongs to; every table begins with them.
@@ -113,11 +117,13 @@ package struct ResultFiles {
   ///
   /// - Parameters:
   ///   - inputs: what each configuration was made from, as `ScenarioFile.inputSHA256` has it.
+  ///   - references: the unchanged scenarios that a comparison has run besides.
   ///   - warnings: those of the results; the warnings that the command has raised come before them.
   /// - Returns: what it says.
   @discardableResult
   func writeManifest(
-    _ configurations: [Configuration], inputs: [String], files: [RunInput], warnings: [RunWarning],
+    _ configurations: [Configuration], references: [Configuration] = [], inputs: [String], files: [RunInput],
+    warnings: [RunWarning],
     tables: [String], version: ToolVersion,
     arguments: [String], machine: ProcessMeasure, isComplete: Bool = true
   ) throws -> RunManifest {
@@ -131,6 +137,7 @@ package struct ResultFiles {
       digest: all.count == 1 ? all[0].digest : digest.value, eventCount: all.reduce(0) { $0 + $1.events },
       status: isComplete ? .complete : .incomplete, machine: machine)
     manifest.tables = tables
+    manifest.configurations = (configurations + references).map(\.json)
     manifest.inputs = files.withoutRepeats.map(\.json)
     manifest.warnings = WarningLog.all + warnings
     manifest.runs = zip(configurations, inputs).flatMap { configuration, input in

@@ -18,11 +18,18 @@ extension MetricSummary {
     (RunWarning.coldCache, Metrics.coldCaches.all),
   ]
 
+  /// The consequence and the cure, for the kinds whose metrics give only figures.
+  private static let advice = [
+    "overloaded-link": "viewers get lower bit rates than the bill assumes (simrun headroom sizes the links)",
+    RunWarning.coldCache: "hit ratios may be too low (lengthen --days or cdn.history)",
+  ]
+
   func warnings(of configuration: String) -> [RunWarning] {
     Self.warningKinds.compactMap { code, metrics in
       let affected = ofRuns(showing: metrics)
+      let advice = Self.advice[code].map { "; \($0)" } ?? ""
       return (affected.line(.warning, of: metrics) ?? affected.line(.coldCache, of: metrics)).map {
-        RunWarning(code, configuration: configuration, $0)
+        RunWarning(code, configuration: configuration, $0 + advice)
       }
     }
   }
@@ -51,33 +58,30 @@ extension RunWarning {
 }
 
 extension [RunWarning] {
-  /// The warnings as sentences for a terminal; configurations with the same text share one.
-  package var sentences: [String] { sentences(mostTexts: 4) { "see \($0) in run.json" } }
-
+  /// One line for each kind of warning, with the configurations that it concerns.
+  ///
+  /// Warnings from metrics differ only in their figures, so the first one's text stands for its kind.
   /// - Parameters:
-  ///   - mostTexts: the different texts of one code that are spelled out.
-  ///   - reference: where to find the other texts of a code.
-  private func sentences(mostTexts: Int, reference: (String) -> String) -> [String] {
-    let byCode = Dictionary(grouping: self, by: \.code)
-    return map(\.code).withoutRepeats.flatMap { code in
-      let warnings = byCode[code] ?? []
-      let texts = warnings.map(\.text).withoutRepeats
-      let limit = warnings[0].configuration == nil ? texts.count : mostTexts
-      let shown = texts.prefix(limit).map { text in Self.sentence(text, for: warnings.filter { $0.text == text }) }
-      let rest = warnings.filter { !texts.prefix(limit).contains($0.text) }
-      return shown + (rest.isEmpty ? [] : [Self.sentence("likewise; \(reference(code))", for: rest)])
+  ///   - isComplete: whether each different text gets a line.
+  ///   - naming: what the line calls some configurations.
+  package func lines(isComplete: Bool = false, naming: (([String]) -> String)? = nil) -> [String] {
+    let ofMetrics = isComplete ? [] : MetricSummary.warningKinds.map(\.code)
+    let keys = map { [$0.code, ofMetrics.contains($0.code) ? "" : $0.text] }
+    let groups = Dictionary(grouping: indices) { keys[$0] }
+    return keys.withoutRepeats.compactMap { groups[$0]?.map { self[$0] } }.map { warnings in
+      let name = naming ?? ComparisonResults.list
+      let names = warnings.compactMap(\.configuration).filter { $0 != ResultFiles.baseName }
+      guard let first = names.first else { return "warning: \(warnings[0].text)" }
+      let isAlike = warnings.allSatisfy { $0.text == warnings[0].text }
+      return "warning for \(name(names))\(isAlike ? "" : ", such as \(name([first]))"): \(warnings[0].text)"
     }
   }
 
-  private static func sentence(_ text: String, for warnings: [RunWarning]) -> String {
-    let names = warnings.compactMap(\.configuration).filter { $0 != ResultFiles.baseName }
-    return "Warning\(names.isEmpty ? "" : " for " + ComparisonResults.list(names)): \(text)."
-  }
-
-  /// The sentences, and the whole list where they abbreviate it.
-  var pageItems: [ReportPage.Item] {
-    let paragraphs = sentences(mostTexts: 1) { _ in "see the list below" }.map { ReportPage.Item.paragraph($0) }
-    guard count(where: { $0.configuration != nil }) > 1 else { return paragraphs }
+  /// The lines, and the whole list where they abbreviate it.
+  func pageItems(naming: (([String]) -> String)? = nil) -> [ReportPage.Item] {
+    let lines = lines(naming: naming)
+    let paragraphs = lines.map { ReportPage.Item.warning($0.capitalisedFirst + ".") }
+    guard count > lines.count else { return paragraphs }
     let columns = ["code", "configuration", "text"]
     let table = Table(columns, texts: map { [$0.code, $0.configuration ?? "all", $0.text] }, named: columns)
     return paragraphs + [.foldedTable("All \(count) warnings", table)]

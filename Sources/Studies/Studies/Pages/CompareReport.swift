@@ -38,7 +38,7 @@ package struct CompareReport {
     self.folder = folder
     self.metrics = metrics
     self.name = name
-    settings = VariedSettings(results.configurations.map(\.name))
+    settings = choices.settings
     timeline = ScenarioTimeline(scenario: scenario)
   }
 
@@ -56,51 +56,44 @@ package struct CompareReport {
       return .figure(chart, remark: remark, dataFile: data, chartFile: "charts/\(name).svg")
     }
     let recommendations = choices.recommendations
-    var title = "\(name): \(choices.title)"
-    var subtitle = ""
-    // A warning without a configuration concerns all of them.
-    let general = folder.warnings.filter { $0.configuration == nil }.pageItems
-    var sections: [ReportPage.Section]
+    var title = recommendations.first?.headline ?? RankedChoices.noChoice
+    let subtitle =
+      "\(name): \(results.configurations.count) designs compared" + (choices.extent.map { ", over \($0)" } ?? "")
+    let stored = folder.warnings.filter { $0.configuration == nil || $0.code == RunWarning.failedPlugin }
+    var opening: [ReportPage.Item] = []
+    var details: [ReportPage.Section] = []
     if choices.decisions.count > 1, !recommendations.isEmpty {
-      title = "\(name): the decision under each assumption"
-      sections = [.init("", [.markedTable(DecisionSections.overview(recommendations))] + general)]
+      title = "The decision under each assumption"
+      opening = [.markedTable(DecisionSections.overview(recommendations))]
       for (number, advice) in recommendations.prefix(Self.detailedDecisions).enumerated() {
         guard let decision = DecisionSections(advice) else { continue }
-        let details = decision.sections { figure($0, "stress-\(number + 1)", data: AdviceFiles.stress) }
-        let items = [.paragraph(decision.headline + ".")] + decision.summary + details.flatMap(\.items)
-        sections.append(.init("With \(advice.assumptionWords)", items, isFolded: true))
+        let sections = decision.sections { figure($0, "stress-\(number + 1)", data: AdviceFiles.stress) }
+        let items = [.lead(advice.headline)] + decision.summary + sections.flatMap { [.lead($0.title)] + $0.items }
+        details.append(.init("With \(advice.assumptionWords)", items, isFolded: true))
       }
-    } else if let decision = recommendations.first.flatMap(DecisionSections.init) {
-      title = decision.headline
-      subtitle = "\(name): \(results.configurations.count) configurations compared. " + (results.basisNote ?? "")
-      sections = [.init("", decision.summary + general)]
-      sections += decision.sections { figure($0, "stress", data: AdviceFiles.stress) }
-    } else {
-      sections = [.init("", [.sentences(choices.opening)] + general)]
+    } else if let advice = recommendations.first {
+      let decision = DecisionSections(advice)
+      opening = decision?.summary ?? [.facts(advice.facts)]
+      details = decision?.sections { figure($0, "stress", data: AdviceFiles.stress) } ?? []
     }
-    let repeats =
-      choices.decisions.contains(where: \.isRepeated) ? " The figures above also include the repetitions." : ""
-    var answer: [ReportPage.Item] = [
-      .remark(choices.method.capitalisedFirst + "." + repeats), .markedTable(choices.table(.page)),
-    ]
-    if let legend = choices.legend("Bold") { answer.append(.remark(legend + ".")) }
-    let sentences = ReportPage.Item.sentences(choices.sentences(.page))
+    if !choices.doubts.isEmpty { opening.append(.remark(choices.doubts.joined(separator: " "))) }
+    opening += (stored + choices.warnings).withoutRepeats.pageItems(naming: choices.subject)
+    var ranking: [ReportPage.Item] = [.markedTable(choices.table())]
+    ranking.append(.remark(([choices.legend("Bold")].compactMap(\.self) + choices.notes).joined(separator: " ")))
     if let front = choices.frontChart {
-      let picture = figure(
-        front, "money-against-quality", data: "compare.csv",
-        remark: "Numbers refer to the table. Filled points are Pareto-optimal.")
-      answer.append(.sideBySide([sentences], [picture]))
-    } else {
-      answer.append(sentences)
+      ranking.append(
+        figure(
+          front, "money-against-quality", data: "compare.csv",
+          remark: "Numbers refer to the table. Filled points are Pareto-optimal."))
     }
-    answer += folder.warnings.filter { $0.configuration != nil }.pageItems
-    answer += results.notes.map { .remark($0) }
-    sections.append(.init(choices.title, answer))
-    if let peaks { sections.append(.init("Peaks with and without the scenario's failures", [.markedTable(peaks)])) }
-    let bySize = DiskSizeCharts(results).charts.map { figure($0.chart, $0.name, data: "compare.csv") }
+    var sections = [ReportPage.Section("", opening), .init(choices.title, ranking)] + details
+    if let peaks {
+      sections.append(.init("Peaks with and without the scenario's failures", [.markedTable(peaks)], isFolded: true))
+    }
+    let bySize = DiskSizeCharts(choices).charts.map { figure($0.chart, $0.name, data: "compare.csv") }
     if !bySize.isEmpty { sections.append(.init("By disk size", bySize)) }
 
-    let tradeOffs = HotTitleCharts(results, choices: choices).charts.map {
+    let tradeOffs = HotTitleCharts(choices).charts.map {
       figure($0.chart, $0.name, data: "compare.csv")
     }
     if !tradeOffs.isEmpty {
@@ -139,6 +132,7 @@ package struct CompareReport {
               ("compare.csv", "every metric of every configuration against the baseline"),
               ("summary.csv", "summary metrics of every run"), ("timeseries.csv", "metrics of every time window"),
               ("cdn.csv", "cache statistics of every run, by tier and site"), ("sessions.csv", "sessions of every run"),
+              ("run.json", "the settings of each configuration, the warnings, and the scenario"),
             ].filter { folder.contains($0.0) }.map { (file: $0.0, meaning: $0.1) }), .table(results.table()),
         ], isFolded: true))
     return (ReportPage(title: title, subtitle: subtitle, sections: sections), charts)
@@ -154,9 +148,8 @@ package struct CompareReport {
     ]
     let columns = metrics.map { ($1, $0, results.values(of: $0).map { Estimate(known: $0).mean }) }
       .filter { $2.allSatisfy(\.isFinite) }.map { (heading: $0, scale: MetricColumn($1, $2), means: $2) }
-    let extent = choices.extent.map { ", \($0)" } ?? ""
     var table = MarkedTable(
-      [.init(""), .init("configuration", .text)] + columns.map { .init("\($0.heading) [\($0.scale.unit)]" + extent) })
+      [.init(""), .init("configuration", .text)] + columns.map { .init("\($0.heading) [\($0.scale.unit)]") })
     for index in choices.order {
       table.append(
         ["\(choices.number(index))", .init(settings.brief(index))]

@@ -13,7 +13,7 @@ struct DecisionSections {
 
   /// `nil` where nothing is recommended.
   init?(_ advice: Recommendation) {
-    guard advice.hasWinner, let winner = advice.decision.winner else { return nil }
+    guard let winner = advice.winner else { return nil }
     self.advice = advice
     self.winner = winner
     decision = advice.decision
@@ -22,22 +22,14 @@ struct DecisionSections {
 
   private var isChange: Bool { winner != decision.reference }
 
-  /// What to do.
-  var headline: String {
-    let action = isChange ? decision.steps(from: decision.reference, to: winner) : "keep \(decision.words(winner))"
-    return advice.isTentative ? "Best so far: \(action)" : action.capitalisedFirst
-  }
-
-  /// The figures, and how far they can be trusted.
+  /// The figures, what could change the decision, and what is bought.
   var summary: [ReportPage.Item] {
     var figures: [(value: String, meaning: String)] = []
-    var sentences: [String?] = [decision.isByCost ? nil : "The choice is by \(decision.firstRanking.name)."]
     if isChange, let saving = decision.saving(of: winner) {
-      let interval = saving.halfWidth.map { ", ± \(Money.text($0, digits: 2))" } ?? ""
-      figures.append((Money.text(abs(saving.mean)), (saving.mean < 0 ? "more" : "saved") + " a year" + interval))
-      let share = old.total > 0 ? " by \(Recommendation.percent(abs(saving.mean) / 12 / old.total))" : ""
-      sentences.append(
-        "Against \(decision.words(decision.reference)), the bill \(saving.mean < 0 ? "rises" : "falls")\(share).")
+      let interval = saving.halfWidth.map { " ± \(Money.text($0, digits: 2))" } ?? ""
+      let share = old.total > 0 ? ", \(Recommendation.percent(abs(saving.mean) / 12 / old.total)) of the bill" : ""
+      figures.append(
+        (Money.text(abs(saving.mean)), (saving.mean < 0 ? "more" : "saved") + " a year" + interval + share))
       if case let dollars = new.investment(from: old), dollars > 0 {
         figures.append((Money.text(dollars), "to invest; the saving is net of its write-off"))
         figures.append((new.paybackMonths(from: old).map(Recommendation.months) ?? "never", "to pay it back"))
@@ -48,29 +40,48 @@ struct DecisionSections {
       figures.append(
         (Money.text(new.mean(metric)), unit + (isChange ? ", instead of \(Money.text(old.mean(metric)))" : "")))
     }
-    sentences += advice.caveats(.page)
-    return (figures.isEmpty ? [] : [.keyFigures(figures)]) + [.sentences(sentences.compactMap(\.self))]
+    let facts = advice.facts + (advice.coverage.map { [Fact("Interval", $0)] } ?? [])
+    return (figures.isEmpty ? [] : [.keyFigures(figures)]) + [.sideBySide([.facts(facts)], purchase)]
+  }
+
+  /// The sites, disks and links of the winner beside those of the reference, and the demand that they are for.
+  private var purchase: [ReportPage.Item] {
+    let designs = (isChange ? [decision.reference, winner] : [winner]).map { decision.candidates.configurations[$0] }
+    let headings = ["what is bought"] + (isChange ? [decision.isAgainstScenario ? "today" : "baseline"] : [])
+    var table = MarkedTable((headings + ["recommended"]).map { .init($0, .text) })
+    let labels = designs.flatMap(\.equipment).map(\.label).withoutRepeats
+    for label in labels where label != Equipment.members {
+      let texts = designs.map { $0.equipment.first { $0.label == label }?.text ?? "none" }
+      let isSame = Set(texts).count == 1
+      table.append(
+        [.init(label)] + texts.dropLast().map { .init($0) }
+          + [.init(isChange && isSame ? "the same" : texts[texts.count - 1], isMarked: !isSame)])
+    }
+    let hours = new.mean(Metrics.cost.hours)
+    let sessions = new.mean(Metrics.arrivals.sessions) / new.mean(Metrics.monthlyCost.simulatedShare) * 24 / hours
+    let bytes = new.total / new.mean(Metrics.investment.perGB) * 1e9
+    let demand = [
+      designs.last?.equipment.first { $0.label == Equipment.members }.map { "\($0.text) members" },
+      hours >= 24 && sessions.isFinite ? "\(DisplayNumber.count(sessions)) sessions a day" : nil,
+      bytes.isFinite ? "\(Equipment.bytes(bytes)) delivered a month" : nil,
+    ].compactMap(\.self)
+    return (table.rows.isEmpty ? [] : [.markedTable(table)])
+      + (demand.isEmpty ? [] : [.remark("For \(demand.joined(separator: ", ")).")])
   }
 
   /// - Parameter figure: adds the chart of the stress test to the page.
   func sections(figure: (BarChart) -> ReportPage.Item) -> [ReportPage.Section] {
     [
-      .init("What would overturn it", risks(figure: figure)), .init("Where the difference comes from", sources),
-      .init("Prices", prices),
+      .init("Where the difference comes from", sources), .init("What another price would change", prices),
+      .init("What another audience or catalog would change", risks(figure: figure)),
     ].filter { !$0.items.isEmpty }
   }
 
   private func risks(figure: (BarChart) -> ReportPage.Item) -> [ReportPage.Item] {
     let outcomes = StressOutcome.all(of: decision)
-    let untested = new.total.isFinite ? "Another audience or catalog was not tested; compare --stress does that." : nil
-    let sentences =
-      advice.breakEvens.map { $0.capitalisedFirst + "." }
-      + [advice.stress ?? untested, advice.unpriced, advice.oracle, advice.concern].compactMap(\.self)
-    var items: [ReportPage.Item] = sentences.isEmpty ? [] : [.sentences(sentences)]
-    items += decision.candidates.configurations[winner].warnings.map {
-      .remark("For the winner, \($0.code): \($0.text).")
+    guard !outcomes.isEmpty else {
+      return new.total.isFinite ? [.paragraph("This was not tested; compare --stress does that.")] : []
     }
-    guard !outcomes.isEmpty else { return items }
     var table = MarkedTable([
       .init("if", .text), .init("saving a year, whole platform"), .init("the recommendation", .text),
     ])
@@ -85,7 +96,7 @@ struct DecisionSections {
         .init(outcome.stress.words.condition), .init(outcome.saving.map { Money.text($0.mean) } ?? ""), .init(result),
       ])
     }
-    return items + [.sideBySide([.markedTable(table)], [figure(chart(outcomes))])]
+    return [.sideBySide([.markedTable(table)], [figure(chart(outcomes))])]
   }
 
   private func chart(_ outcomes: [StressOutcome]) -> BarChart {
@@ -154,7 +165,7 @@ struct DecisionSections {
       let saving = advice.decision.winner.flatMap(advice.decision.saving)
       let interval = saving?.halfWidth.flatMap { $0 > 0 ? " ± \(Money.text($0, digits: 2))" : nil } ?? ""
       table.append([
-        .init(advice.assumptionWords), .init(DecisionSections(advice)?.headline ?? advice.sentences.joined()),
+        .init(advice.assumptionWords), .init(advice.headline),
         .init(saving.map { Money.text($0.mean) + interval } ?? ""),
       ])
     }

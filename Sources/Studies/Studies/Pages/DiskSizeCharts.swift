@@ -6,8 +6,8 @@ import TextFormats
 struct DiskSizeCharts {
   let charts: [(name: String, chart: LineChart)]
 
-  init(_ results: ComparisonResults) {
-    let settings = VariedSettings(results.configurations.map(\.name))
+  init(_ choices: RankedChoices) {
+    let settings = VariedSettings(choices.results.configurations.map(\.settings))
     guard let disk = settings.paths.firstIndex(where: { $0.hasPrefix("cdn.") && $0.hasSuffix(".disk") }),
       settings.paths.contains(where: { $0.hasSuffix(".policy") })
     else {
@@ -24,8 +24,8 @@ struct DiskSizeCharts {
     let lines = names.enumerated().filter { names.firstIndex(of: $1) == $0 }.map(\.element)
 
     func chart(_ title: String, _ metric: String, factor: Double, y: ChartAxis) -> LineChart? {
-      let means = results.rows.filter { $0.metric == metric }.map(\.mean)
-      guard means.count == names.count else { return nil }
+      let known = Metrics.all.first { $0.name == metric && choices.results.contains($0) }
+      guard let means = known.map(choices.figures(of:)) else { return nil }
       let series = lines.map { line in
         let members = names.indices.filter { names[$0] == line }.sorted { sizes[$0] < sizes[$1] }
         return LineChart.Series(line, members.map { ChartPoint(sizes[$0] / unitBytes, means[$0] * factor) })

@@ -6,10 +6,10 @@ import SimEngine
 struct HotTitleCharts {
   private(set) var charts: [(name: String, chart: TradeOffChart)] = []
 
-  init(_ results: ComparisonResults, choices: RankedChoices) {
-    let settings = VariedSettings(results.configurations.map(\.name))
+  init(_ choices: RankedChoices) {
+    let settings = choices.settings
     guard settings.paths.contains(where: { $0.hasPrefix("cdn.hot_titles") }),
-      let cost = Self.axis(Metrics.monthlyCost.total, "cost per month", results)
+      let cost = Self.axis(Metrics.monthlyCost.total, "cost per month", choices)
     else { return }
     let drawn = [
       ("startup", "mean start-up time", Metrics.startupDelays.mean),
@@ -17,7 +17,7 @@ struct HotTitleCharts {
       ("origin-link", "peak use of the origin's link", Metrics.originLink.peakUse),
     ]
     for (name, words, metric) in drawn {
-      guard let harm = Self.axis(metric, words, results) else { continue }
+      guard let harm = Self.axis(metric, words, choices) else { continue }
       let unbeaten = choices.order.filter { own in
         !choices.order.contains {
           cost.values[$0].value < cost.values[own].value && harm.values[$0].value <= harm.values[own].value
@@ -36,10 +36,12 @@ struct HotTitleCharts {
   }
 
   /// `nil` unless every configuration has the metric.
-  private static func axis(_ metric: Metric, _ words: String, _ results: ComparisonResults) -> (
+  private static func axis(_ metric: Metric, _ words: String, _ choices: RankedChoices) -> (
     axis: ChartAxis, values: [BarChart.Value]
   )? {
-    let estimates = results.values(of: metric).map { Estimate(known: $0) }
+    let estimates = zip(choices.figures(of: metric), choices.results.values(of: metric)).map {
+      (mean: $0, halfWidth: Estimate(known: $1).halfWidth)
+    }
     guard !estimates.isEmpty, estimates.allSatisfy(\.mean.isFinite) else { return nil }
     let scale = MetricColumn(metric, estimates.map(\.mean))
     let values = estimates.map {

@@ -17,23 +17,20 @@ struct PlatformLimit {
   /// The limits that some figures tell of.
   init(_ figures: MetricSummary) { self.figures = figures }
 
-  /// What limits the platform.
-  ///
-  /// Where nothing does, what was nearest to its limit; `nil` where nothing is measured.
-  var sentence: String? {
-    let found = findings
-    if !found.isEmpty { return "Bottleneck: \(found.joined(separator: "; "))." }
-    return nearest.map {
-      "No bottleneck: the busiest resource was \($0.name), at \(percent($0.use)) peak utilisation."
+  /// The first bottleneck and what to do about it, as a clause; `nil` where nothing is measured.
+  var clause: String? {
+    if let first = findings.first {
+      return first + (full.first?.contains("link") == true ? " (simrun headroom sizes the links)" : "")
     }
+    return nearest.map { "nothing reached its limit, and the busiest resource was \($0.name), at \(percent($0.use))" }
   }
 
-  /// The same for a line that is headed as such.
+  /// All that limits the platform; where nothing does, what was nearest to its limit.
   var summary: String? {
-    let found = findings
-    if !found.isEmpty { return found.joined(separator: "; ") }
-    return nearest.map { "none; the busiest resource was \($0.name), at \(percent($0.use)) peak utilisation" }
+    bottlenecks ?? nearest.map { "none; the busiest resource was \($0.name), at \(percent($0.use))" }
   }
+
+  var bottlenecks: String? { findings.isEmpty ? nil : findings.joined(separator: "; ") }
 
   /// The resources at their limit, and then the viewers who left; without a resource, abandonment is no bottleneck.
   private var findings: [String] {

@@ -56,6 +56,16 @@ struct PlatformPicture {
     return PlatformDrawing("\(title), up to \(time)", regions: drawn, links: links)
   }
 
+  /// Whether a site has failed, or the sites differ by half in their traffic or by 15 points in their utilisation.
+  static func sitesDiffer(in drawing: PlatformDrawing) -> Bool {
+    let sites = drawing.regions.flatMap(\.sites)
+    let (rates, uses) = (sites.map(\.gbps), sites.map(\.use))
+    guard let slowest = rates.min(), let fastest = rates.max(), let least = uses.min(), let most = uses.max() else {
+      return false
+    }
+    return sites.contains(where: \.hasFailed) || fastest > 1.5 * slowest || most - least > 0.15
+  }
+
   private func parts(_ metric: Metric) -> [ResultFolder.Series] {
     folder.series.filter {
       $0.key.component == metric.component && $0.key.metric == metric.name && $0.key.entity != "all"

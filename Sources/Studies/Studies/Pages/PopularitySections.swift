@@ -36,7 +36,9 @@ struct PopularitySections {
   }
 
   /// `nil` for results without popularity.csv, or without plays.
-  func ranks(addingTo charts: inout [ReportFiles.NamedChart]) throws -> ReportPage.Section? {
+  func ranks(addingTo charts: inout [ReportFiles.NamedChart]) throws -> (
+    figure: ReportPage.Item, table: ReportPage.Section
+  )? {
     let file = PlatformResults.popularityTableName + ".csv"
     let bands = try folder.records(file).filter { $0["configuration"] == configuration }.grouped(by: "first_rank")
     guard bands.contains(where: { $0.mean("plays") > 0 }) else { return nil }
@@ -63,13 +65,11 @@ struct PopularitySections {
         column("hot_play_share", "plays on the hot side")
       ]
     let remark =
-      "Titles are ranked by their demand in the measured period. Each hit ratio is that of one row of the table."
-    return ReportPage.Section(
-      "Popularity",
-      [
-        .figure(chart, remark: remark, dataFile: file, chartFile: "charts/popularity.svg"),
-        .markedTable(Self.table("ranks", ranks, columns)),
-      ], isFolded: true)
+      "Titles are ranked by their demand in the measured period. Each hit ratio is that of the titles since the rank before."
+    return (
+      .figure(chart, remark: remark, dataFile: file, chartFile: "charts/popularity.svg"),
+      .init("Popularity", [.markedTable(Self.table("ranks", ranks, columns))], isFolded: true)
+    )
   }
 
   /// A table of the columns that have any value.

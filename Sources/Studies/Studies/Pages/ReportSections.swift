@@ -7,11 +7,11 @@ import Findings
 enum ReportSections {
   static let all = [viewers, startup, devices, frames, days, delivery, links, services, cluster, ingest, cost]
 
-  /// What a page begins with: the first five of these that a run has.
+  /// What a page begins with: the first three of these that a run has.
   static let atAGlance: [FigureLayout] = {
     let order: [ReportChart] = [
-      .concurrency, .startup, .pictureQuality, .rebuffering, .dailyHitRatio, .occupancy, .upstreamTraffic,
-      .originTraffic, .hitRatio, .unavailability, .redirections,
+      .concurrency, .edgeTraffic, .rebuffering, .dailyHitRatio, .upstreamTraffic, .originTraffic, .hitRatio,
+      .unavailability, .redirections,
       .clusterCommands, .slots, .backlog, .workers, .published, .serviceLatency, .serviceUtilisation,
     ]
     let figures = all.flatMap(\.figures)
@@ -183,10 +183,12 @@ enum ReportSections {
         .coreHours, "Core-hours by outcome", axis: "work", by: "outcome", form: .bars),
     ])
 
+  static let monthlyCost = FigureLayout(
+    .cost, "Monthly cost of the whole platform", axis: "cost per month", by: "component", form: .bars)
+
   private static let cost = SectionLayout(
     "Cost", tables: ["cost"],
     [
-      FigureLayout(.cost, "Monthly cost of the whole platform", axis: "cost per month", by: "component", form: .bars),
       FigureLayout(.periodCost, "Cost of the measured period", axis: "cost", by: "component", form: .bars),
       FigureLayout(
         .providerCost, "Cost of the measured period, by provider", axis: "cost", by: "provider", form: .bars,

@@ -48,73 +48,71 @@ package struct RunReport {
     var plotter = ReportPlotter(
       folder: folder, groups: [group] + others, timeAxis: timeline.axis, spans: timeline.spans)
     var charts: [ReportFiles.NamedChart] = []
-    let verdict = RunVerdict(folder: folder, runs: group.runs, timeline: timeline)
-    var sections = [
-      ReportPage.Section(
-        "",
-        [.sentences(verdict.sentences)] + folder.warnings.pageItems + [
-          .keyFigures(verdict.keyFigures), .curves(try curves(&plotter)),
-        ] + eventRemarks + samplingRemarks)
-    ]
-    let viewers = ViewerSections(folder: folder, configuration: folder.configurations.first ?? "", timeline: timeline)
-    if let incidents = try viewers.incidents() { sections.append(incidents) }
-    let popularity = PopularitySections(folder: folder, configuration: viewers.configuration)
-    if let sides = popularity.sides { sections.append(sides) }
+    let configuration = folder.configurations.first ?? ""
+    let figures = MetricSummary(folder: folder, runs: group.runs)
+    let summary = RunSummary(figures: figures)
+    let effects = try FailureEffects(timeline, figures: figures) { name in
+      try folder.records("\(name).csv").filter { $0["configuration"] == configuration }
+    }
+    let verdict = RunVerdict(figures: figures, effects: effects)
+    var opening = (verdict.sentence.map { [ReportPage.Item.lead($0)] } ?? []) + [.keyFigures(verdict.keyFigures)]
+    opening += folder.warnings.pageItems()
+    if let chart = try timelineChart(&plotter) {
+      charts.append(.init(name: "timeline", chart: chart))
+      opening.append(.timeline(chart))
+    }
+    let limit = PlatformLimit(figures).bottlenecks.map { [Fact("Bottleneck", $0)] } ?? []
+    let others = summary.topics.filter { !["", "Viewers", "CDN", "Cost"].contains($0.label) }
+    let events = effects.facts().map { Fact($0.label.isEmpty ? "Other failures" : $0.label, $0.text) } + limit + others
+    var sections = [ReportPage.Section("", opening)]
+    if !events.isEmpty { sections.append(.init("What happened", [.facts(events)])) }
     if let against = try AgainstSection.section(of: folder, timeAxis: timeline.axis) {
       sections.append(against.section)
       charts += against.charts
     }
-    if let first = group.runs.first, let drawing = try PlatformPicture(folder, run: first).drawing(timeline) {
-      charts.append(.init(name: "platform", chart: drawing))
-      sections.append(
-        ReportPage.Section(
-          "Platform",
-          [
-            .figure(
-              drawing,
-              remark:
-                "Circle size shows a site's traffic, or what it was before a failure; the ring shows link utilisation.",
-              dataFile: "timeseries.csv", chartFile: "charts/platform.svg")
-          ]))
+    let popularity = PopularitySections(folder: folder, configuration: configuration)
+    let ranks = try popularity.ranks(addingTo: &charts)
+    var bytesAndCost = [ReportPage.Item]()
+    if let chart = verdict.sources { bytesAndCost.append(Self.figure(chart, "sources", "summary.csv", &charts)) }
+    bytesAndCost += ranks.map { [$0.figure] } ?? []
+    if case .chart(let chart, _)? = try plotter.drawing(ReportSections.monthlyCost) {
+      bytesAndCost.append(Self.figure(chart, ReportSections.monthlyCost.file, "summary.csv", &charts))
     }
-    sections += try viewers.places()
-    if let ranks = try popularity.ranks(addingTo: &charts) { sections.append(ranks) }
+    if !summary.doubts.isEmpty { bytesAndCost.append(.remark(summary.doubts.joined(separator: " "))) }
+    if !bytesAndCost.isEmpty { sections.append(.init("Where the bytes came from, and what they cost", bytesAndCost)) }
+    if let sides = popularity.sides { sections.append(sides) }
+    if let first = group.runs.first, let drawing = try PlatformPicture(folder, run: first).drawing(timeline) {
+      let remark =
+        "Circle size shows a site's traffic, or what it was before a failure; the ring shows link utilisation."
+      let figure = Self.figure(drawing, "platform", "timeseries.csv", remark: remark, &charts)
+      sections.append(.init("Platform", [figure], isFolded: !PlatformPicture.sitesDiffer(in: drawing)))
+    }
+    let viewers = ViewerSections(folder: folder, configuration: configuration, timeline: timeline)
+    sections += try viewers.places() + [viewers.incidents(), ranks?.table].compactMap(\.self)
+    let errors = figures.hasSamplingErrors ? [ReportPage.Item.remark("Intervals are 95 % sampling errors.")] : []
+    sections.append(.init("Summary", [.facts(summary.details)] + errors, isFolded: true))
     for layout in ReportSections.all {
       if let section = try section(layout, &plotter, &charts) { sections.append(section) }
     }
     if let section = leftovers(&plotter, &charts) { sections.append(section) }
-    sections.append(files)
+    sections = sections.filter { !$0.isFolded } + sections.filter(\.isFolded) + [files]
     return (
       ReportPage(title: title, subtitle: subtitle, identity: identity, sections: sections), charts
     )
   }
 
-  /// The bands of the small charts, which have no room for their names.
-  private var eventRemarks: [ReportPage.Item] {
-    let events = timeline.spans.prefix(Self.markLimit).map { span in
-      let colour = [.warmup: "grey", .failure: "red"][span.kind] ?? "blue"
-      return "\(span.name) (\(colour), from \(timeline.text(span.range.lowerBound)))"
-    }
-    return events.isEmpty ? [] : [.remark("Bands: \(events.joined(separator: "; ")).")]
+  private static func figure(
+    _ chart: any Chart, _ name: String, _ data: String, remark: String = "", _ charts: inout [ReportFiles.NamedChart]
+  ) -> ReportPage.Item {
+    charts.append(.init(name: name, chart: chart))
+    return .figure(chart, remark: remark, dataFile: data, chartFile: "charts/\(name).svg")
   }
 
-  /// Who was played, and what was left out.
-  private var samplingRemarks: [ReportPage.Item] {
-    let figures = MetricSummary(folder: folder, runs: group.runs)
-    let errors = figures.hasSamplingErrors ? " Intervals are 95 % sampling errors." : ""
-    let remarks: [String?] = [
-      figures.line(.played).map { "Played: \($0).\(errors)" },
-      figures.line(.notModelled).map { "This is a cache run. Not modelled: \($0)." },
-      figures.mean(Metrics.engine.oracle).map { _ in "Placement is an oracle: \(EngineMetrics.oracleNote)." },
-    ]
-    return remarks.compactMap { $0.map { .remark($0) } }
-  }
-
-  /// What is seen at a glance: the first five figures that the run has, with what was measured where there is that.
-  private func curves(_ plotter: inout ReportPlotter) throws -> [LineChart] {
+  /// The first three metrics over time that the run has, with what was measured where there is that.
+  private func timelineChart(_ plotter: inout ReportPlotter) throws -> TimelineChart? {
     let measured = try AgainstSection.measured(in: folder)
     var curves: [LineChart] = []
-    for layout in ReportSections.atAGlance where curves.count < Self.curveCount {
+    for layout in ReportSections.atAGlance where curves.count < 3 {
       guard case .chart(let chart, _)? = try plotter.drawing(layout), var curve = chart as? LineChart else { continue }
       if layout.metrics.count == 1, let line = measured[layout.metrics[0].fullName] {
         // Short times are drawn in milliseconds.
@@ -122,10 +120,8 @@ package struct RunReport {
       }
       curves.append(curve)
     }
-    return curves
+    return curves.isEmpty ? nil : TimelineChart("The run over time", charts: curves)
   }
-
-  private static let curveCount = 5
 
   private func section(
     _ layout: SectionLayout, _ plotter: inout ReportPlotter, _ charts: inout [ReportFiles.NamedChart]
@@ -141,10 +137,7 @@ package struct RunReport {
       case .sentence(let sentence): sentences.append(sentence)
       case .table(let title, let table): tablesShown += [.paragraph(title), .table(table)]
       case .chart(let chart, let remark):
-        charts.append(.init(name: figure.file, chart: chart))
-        figures.append(
-          .figure(
-            chart, remark: remark, dataFile: figure.form.dataFile, chartFile: "charts/\(figure.file).svg"))
+        figures.append(Self.figure(chart, figure.file, figure.form.dataFile, remark: remark, &charts))
       }
     }
     guard !figures.isEmpty || !sentences.isEmpty || !tablesShown.isEmpty else { return nil }
@@ -192,9 +185,7 @@ package struct RunReport {
         "\(component): \(text.name)".capitalisedFirst, axis: text.name,
         metrics: [ChartedMetric(component: row.key.component, metric: row.key.metric, label: nil)])
       guard let drawing = try? plotter.drawing(layout), case .chart(let chart, let remark) = drawing else { continue }
-      charts.append(.init(name: layout.file, chart: chart))
-      items.append(
-        .figure(chart, remark: remark, dataFile: "timeseries.csv", chartFile: "charts/\(layout.file).svg"))
+      items.append(Self.figure(chart, layout.file, "timeseries.csv", remark: remark, &charts))
     }
     return items.isEmpty ? nil : ReportPage.Section("Other metrics", items, isFolded: true)
   }
@@ -342,6 +333,7 @@ package struct RunReport {
       ("sites.csv", "one row per edge site: location and capacity"),
       ("audience.csv", "viewer metrics by region and site, with their standard errors"),
       ("incidents.csv", "affected and other sites before, during and after each failure"),
+      ("effects.csv", "what each failure changed, and its noise"),
       ("popularity.csv", "plays, bytes and hit ratio by popularity rank"),
       ("hot_titles.csv", "titles that entered and left the hot set each night"),
       ("cdn.csv", "tiers and sites: requests, hits, causes of misses, evictions"),

@@ -1,122 +1,56 @@
-// The first thing on a report: what happened, in a few sentences with figures, and the figures once more, large.
-
 import Findings
 import Reporting
 
-/// What a run came to, in words.
+/// The top of a run's page: one sentence, and the figures that a reader compares between reports.
 struct RunVerdict {
-  private let folder: ResultFolder
-  private let runs: [Int]
-  private let figures: MetricSummary
-  private let timeline: ScenarioTimeline
-  private var axis: ChartAxis { timeline.axis }
+  let figures: MetricSummary
+  let effects: FailureEffects
 
-  /// The verdict on some runs of a folder; `timeline` tells how times are called, and what fails.
-  init(folder: ResultFolder, runs: [Int], timeline: ScenarioTimeline) {
-    self.folder = folder
-    self.runs = runs
-    figures = MetricSummary(folder: folder, runs: runs)
-    self.timeline = timeline
+  private static let mostTiles = 6
+  /// A page shows the first of these that the run has.
+  private static let tiles = [
+    (Metrics.viewers.concurrencyPeak, "peak concurrent viewers"),
+    (Metrics.startupDelays.median, "median start-up time"),
+    (Metrics.playback.rebufferRatio, "rebuffering ratio"), (Metrics.live.median, "median live latency"),
+    (Metrics.edge.byteHitRatio, "edge byte hit ratio"), (Metrics.monthlyCost.total, "a month, whole platform"),
+    (Metrics.playback.meanBitrate, "mean bit rate"), (Metrics.edgeLinks.peakUse, "peak link utilisation, at {where}"),
+    (Metrics.origin.peakTraffic, "peak origin traffic"), (Metrics.arrivals.sessions, "sessions"),
+    (Metrics.cluster.unavailable, "with unavailable slots"), (Metrics.cluster.lostWrites, "acknowledged writes lost"),
+    (Metrics.cluster.failedCommands, "failed commands"), (Metrics.cluster.writeLatest, "p99 write latency"),
+    (Metrics.publication.publishLate, "p95 time to publish"),
+  ]
+
+  /// Whether anything reached its limit, and whether viewers noticed the failures.
+  var sentence: String? {
+    let clauses = [effects.verdict, PlatformLimit(figures).clause].compactMap(\.self)
+    return clauses.isEmpty ? nil : clauses.joined(separator: "; ").capitalisedFirst + "."
   }
 
-  /// A sentence for each topic that the run has.
-  var sentences: [String] {
-    [audience, start, playback, live, delivery, failures, PlatformLimit(figures).sentence, cost].compactMap { $0 }
-  }
-
-  // MARK: - Sentences
-
-  private var audience: String? {
-    guard let sessions = figures.mean(Metrics.arrivals.sessions) else { return nil }
-    guard let peak = figures.mean(Metrics.viewers.concurrencyPeak) else {
-      guard let sent = figures.text(Metrics.edge.edgeBytes), let upstream = figures.text(Metrics.upstream.bytes) else {
-        return nil
-      }
-      return figures.placed(
-        "In {period}, the edge sent \(sent) to \(figures.whole(sessions)) sessions, and fetched or filled \(upstream).",
-        Metrics.cost.hours)
-    }
-    var text = "\(figures.whole(sessions)) sessions, with a peak of \(figures.whole(peak)) concurrent viewers"
-    if let moment = peakMoment(Metrics.viewers.concurrency) { text += ", at \(moment)" }
-    if let whole = figures.mean(Metrics.viewers.wholeConcurrencyPeak) {
-      text += " (\(figures.whole(Double(DisplayNumber.significant(whole, digits: 3)) ?? whole)) on the whole platform)"
-    }
-    return text + "."
-  }
-
-  private var start: String? {
-    guard let median = figures.text(Metrics.startupDelays.median), let late = figures.text(Metrics.startupDelays.late)
-    else { return nil }
-    let lost = figures.mean(Metrics.viewers.leftAtStartup) ?? 0
-    return "Median start-up time was \(median), p95 \(late); "
-      + (lost > 0
-        ? "\(figures.whole(lost)) sessions were abandoned before video start."
-        : "no session was abandoned before video start.")
-  }
-
-  private var playback: String? {
-    guard let ratio = figures.text(Metrics.playback.rebufferRatio),
-      let rate = figures.text(Metrics.playback.meanBitrate)
-    else { return nil }
-    let lost = figures.mean(Metrics.viewers.leftInStall) ?? 0
-    let stalls =
-      figures.mean(Metrics.playback.rebufferRatio) == 0
-      ? "Playback never rebuffered" : "Rebuffering took \(ratio) of the viewing time"
-    let jumped = figures.mean(Metrics.viewers.leftAfterJump) ?? 0
-    return "\(stalls), at a mean bit rate of \(rate); " + (lost > 0 ? "\(figures.whole(lost)) sessions" : "no sessions")
-      + " were abandoned while rebuffering" + (jumped > 0 ? ", \(figures.whole(jumped)) after a seek." : ".")
-  }
-
-  private var live: String? {
-    guard let median = figures.text(Metrics.live.median), let late = figures.text(Metrics.live.late),
-      let requests = figures.text(Metrics.live.originRequests)
-    else { return nil }
-    return "Median live latency was \(median), p95 \(late); the origin received \(requests) requests per new segment."
-  }
-
-  private var delivery: String? {
-    guard let bytes = figures.text(Metrics.edge.byteHitRatio), let requests = figures.text(Metrics.edge.hitRatio) else {
-      return nil
-    }
-    var text = "The edge hit ratio was \(requests) by requests and \(bytes) by bytes"
-    if let peak = figures.text(Metrics.origin.peakTraffic) {
-      text += "; origin traffic peaked at \(peak)"
-      if let moment = peakMoment(Metrics.origin.traffic) { text += ", at \(moment)" }
-    }
-    return text + "."
-  }
-
-  private var cost: String? { BillText.month(figures).map { "Cost: \($0)." } }
-
-  /// What failures cost in the first run.
-  private var failures: String? {
-    guard let first = runs.first,
-      let leaving = folder.timeSeries(Metrics.viewers.leaving.component, Metrics.viewers.leaving.name)
-    else { return nil }
-    return FailureLosses(
-      timeline, leaving: leaving.points[first].filter { $0.y.isFinite }.map { (endS: $0.x, perSecond: $0.y) }
-    ).text(figures, axis: axis).map { "Failures: \($0)." }
-  }
-
-  /// When a series was highest in the first run; after the warm-up, as the figure that it is told with.
-  private func peakMoment(_ metric: Metric) -> String? {
-    guard let first = runs.first, let points = folder.timeSeries(metric.component, metric.name)?.points[first] else {
-      return nil
-    }
-    let highest = points.filter { $0.x > timeline.warmup && $0.y.isFinite }.max { $0.y < $1.y }
-    return highest.map { timeline.text($0.x) }
-  }
-
-  // MARK: - Large figures
-
-  /// What a reader compares between reports.
   var keyFigures: [(value: String, meaning: String)] {
-    Metrics.all.flatMap { metric in
-      metric.shown.compactMap { shown in
-        guard case .tile(let words) = shown, let (value, halfWidth, unit) = figures.split(metric) else { return nil }
-        let meaning = figures.placed(words, metric)
-        return (value + unit, meaning + (halfWidth.map { ", ± \($0)\(unit)" } ?? ""))
+    let all = Self.tiles.compactMap { metric, words in
+      figures.split(metric, hasSamplingError: false).map { value, halfWidth, unit in
+        (value + unit, figures.placed(words, metric) + (halfWidth.map { ", ± \($0)\(unit)" } ?? ""))
       }
     }
+    return Array(all.prefix(Self.mostTiles))
+  }
+
+  /// The share of the bytes that each tier supplied to the edge sites' viewers; `nil` without such traffic.
+  var sources: BarChart? {
+    guard figures.mean(Metrics.edge.byteHitRatio) != nil else { return nil }
+    let tiers = [
+      ("edge", Metrics.edge.byteHitRatio), ("regional", Metrics.regional.byteHitRatio),
+      ("shield", Metrics.shield.byteHitRatio),
+    ]
+    var (shares, rest) = ([(name: String, percent: Double)](), 100.0)
+    for case (let name, let hits?) in tiers.map({ ($0, figures.mean($1)) }) {
+      shares.append((name, rest * hits))
+      rest *= 1 - hits
+    }
+    shares.append(("origin", rest))
+    return BarChart(
+      "Bytes requested at the edge sites, by source", x: "tier", y: ChartAxis("share", unit: "%"),
+      categories: shares.map { "\($0.name) (\(DisplayNumber.significant($0.percent, digits: 3)) %)" },
+      series: [.init("bytes", shares.map { .init($0.percent) })])
   }
 }

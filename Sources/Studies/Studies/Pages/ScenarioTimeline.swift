@@ -9,9 +9,9 @@ import TextFormats
 struct ScenarioTimeline {
   /// The events, by time.
   let spans: [LineChart.Span]
-  /// Those of them that are failures.
-  let failures: [LineChart.Span]
-  /// What else fails in the scenario, but was not simulated: sites that 'scale.fraction' leaves out.
+  /// The name of each failure by its number, and the share of the capacity that it leaves.
+  private(set) var declaredFailures: [Int: (name: String, remaining: Double?)] = [:]
+  /// What fails in the scenario, but was not simulated: sites that 'scale.fraction' leaves out.
   let failuresLeftOut: [LineChart.Span]
   /// The axis of simulated time: the time of day where the scenario names one, else time since the start.
   let axis: ChartAxis
@@ -70,6 +70,7 @@ struct ScenarioTimeline {
           Self.collect(failure, name: "", on: clock, into: &leftOut)
         } else {
           Self.collect(failure, name: "", on: clock, into: &failed)
+          declaredFailures[index] = (failed.last?.name ?? what, failure["remaining"].flatMap { Double($0.plainText) })
         }
       }
     }
@@ -80,7 +81,6 @@ struct ScenarioTimeline {
         .sorted { ($0.range.lowerBound, $0.name) < ($1.range.lowerBound, $1.name) }
     }
     spans = inOrder(found + (isCachesOnly ? failed : []))
-    failures = inOrder(failed)
     failuresLeftOut = inOrder(leftOut)
   }
 

@@ -1,4 +1,5 @@
 import Reporting
+import TextFormats
 
 /// A row of a results table, whose fields are found by the names of their columns.
 struct TableRecord {
@@ -17,6 +18,13 @@ extension ResultFolder {
     guard let table = try table(file) else { return [] }
     let columns = Dictionary(table.columns.enumerated().map { ($1, $0) }, uniquingKeysWith: min)
     return table.rows.map { TableRecord(columns: columns, fields: $0) }
+  }
+}
+
+extension Table {
+  var records: [TableRecord] {
+    let places = Dictionary(columns.enumerated().map { ($1.name, $0) }, uniquingKeysWith: Swift.min)
+    return rows.map { TableRecord(columns: places, fields: $0.map(\.plainText)) }
   }
 }
 

@@ -65,7 +65,7 @@ struct ViewerSections {
     guard !items.isEmpty else { return nil }
     let remark =
       "Before and after last as long as the failure. Viewers count at the site that serves them (incidents.csv)."
-    return ReportPage.Section("Failures", items + [.remark(remark)])
+    return ReportPage.Section("Before, during and after each failure", items + [.remark(remark)], isFolded: true)
   }
 
   private static func name(of row: TableRecord) -> String {
@@ -90,9 +90,11 @@ struct ViewerSections {
     return [("region", "Regions"), ("site", "Sites")].compactMap { level, title in
       let own = rows.filter { $0[0]["level"] == level }
       guard own.count > 1 else { return nil }
-      var items = [ReportPage.Item.markedTable(table(Array(own.prefix(Self.mostSites)), level: level, platform))]
+      let table = table(Array(own.prefix(Self.mostSites)), level: level, platform)
+      var items = [ReportPage.Item.markedTable(table)]
+      let isFolded = level == "site" || !table.rows.joined().contains(where: \.isMarked)
       if own.count > Self.mostSites { items.append(.remark("audience.csv has all \(own.count) sites.")) }
-      return ReportPage.Section(title, items + (hasErrors ? [.remark(remark)] : []), isFolded: level == "site")
+      return ReportPage.Section(title, items + (hasErrors ? [.remark(remark)] : []), isFolded: isFolded)
     }
   }
 

@@ -41,26 +41,50 @@ package struct ExplainStudy {
       (lines, hasOtherViewers) = (rows.map { Line(row: $0, simulated: nil) }, false)
       return
     }
-    try OutputDirectory.recover(folder)
+    let results = try ResultFolder(folder)
+    let runs = results.runs(of: try Self.configuration(of: file, in: results))
+    func value(_ component: String, _ entity: String, _ metric: String) -> Double? {
+      let values = runs.compactMap { results.figure(component, metric, entity: entity)?.values[$0] }
+      return Estimate(known: values).count > 0 ? Estimate(known: values).mean : nil
+    }
     let run = try RunManifest.readIfIntact(in: folder)
-    let summary = try Summary(path: folder + "/summary.csv")
     let scale = PlatformScale(scenario: file.scenario)
-    let keptShare = summary.value("engine", "all", "kept_share") ?? scale.keptShare
-    let sites = summary.value("engine", "all", "simulated_sites") ?? Double(scale.keptSites)
-    // A run whose viewers take turns tells the services of all of them.
-    let toldSites = summary.value("engine", "all", "told_sites") ?? sites
+    let keptShare = value("engine", "all", "kept_share") ?? scale.keptShare
+    let sites = value("engine", "all", "simulated_sites") ?? Double(scale.keptSites)
+    // In exact mode the services see all sites.
+    let toldSites = value("engine", "all", "told_sites") ?? sites
     // Sites differ in their viewers.
     let toldShare = toldSites == Double(scale.toldSites) ? scale.toldShare : keptShare * toldSites / sites
     let observed =
-      summary.value("cost", "all", "cost_hours").map { $0 * 3_600 }
+      value("cost", "all", "cost_hours").map { $0 * 3_600 }
       ?? (file.scenario.duration - file.scenario.warmup).seconds
     hasOtherViewers = run?.root["scenario"]?["viewers"].map { Self.differ($0, file.scenario.viewers) } ?? false
     lines = rows.map { row in
       let simulated = row.source?.simulated(
         keptShare: keptShare, toldShare: toldShare, observedSeconds: observed,
-        value: summary.value)
+        value: value)
       return Line(row: row, simulated: simulated)
     }
+  }
+
+  /// The only configuration of a folder, or the one whose settings the scenario has.
+  private static func configuration(of file: ScenarioFile, in folder: ResultFolder) throws -> String {
+    let names = folder.configurations
+    guard names.count > 1 else { return names.first ?? "" }
+    let own = names.first { name in
+      let settings = ResultFiles.Configuration(named: name, in: folder.manifest).settings
+      let overrides = settings.filter { !$0.path.isEmpty }.map { ScenarioOverride(path: $0, value: $1, origin: name) }
+      let isOwnFile = settings.allSatisfy {
+        !$0.path.isEmpty || ("/" + file.path).hasSuffix("/" + $0.value) || file.path == $0.value
+      }
+      return isOwnFile && (try? file.with(overrides))?.equals(file) == true
+    }
+    guard let own else {
+      throw InputError(
+        InputPlace(source: folder.path), "none of its \(names.count) configurations has the settings of this scenario",
+        suggestion: "choose one with --set, such as \(names[0])")
+    }
+    return own
   }
 
   /// Whether stored viewer settings differ from a scenario's; keys that were added since count with their defaults.
@@ -89,30 +113,4 @@ package struct ExplainStudy {
   }
 
   private static let texts = ["quantity", "unit", "formula", "may_differ_because"]
-}
-
-/// The values of a summary.csv, each averaged over the runs in it.
-private struct Summary {
-  private var values: [String: (sum: Double, count: Int)] = [:]
-
-  init(path: String) throws {
-    let names = ["component", "entity", "metric", "value"]
-    let reader = try TableReader(TextInput(path: path), columns: names)
-    let columns = try reader.header.find(names, others: .ignore).required
-    while let row = try reader.next() {
-      // Where nothing was observed the field is empty.
-      guard let value = Double(try row.quantity(columns[3])) else { continue }
-      let key = Self.key(row[columns[0]], row[columns[1]], row[columns[2]])
-      values[key, default: (0, 0)].sum += value
-      values[key, default: (0, 0)].count += 1
-    }
-  }
-
-  func value(_ component: String, _ entity: String, _ metric: String) -> Double? {
-    values[Self.key(component, entity, metric)].map { $0.sum / Double($0.count) }
-  }
-
-  private static func key(_ component: String, _ entity: String, _ metric: String) -> String {
-    "\(component)\n\(entity)\n\(metric)"
-  }
 }

@@ -71,10 +71,9 @@ package struct RunStudy {
     let progressLine = SharedProgressLine(title: scenario.name, isQuiet: isQuiet)
     let outcome = try study.run(reusing: finished) { progressLine.update(fraction: $0, events: $1) }
     progressLine.finish()
-    let configurations = [
-      ResultFiles.Configuration(
-        name: study.configuration, replications: outcome.replications, unfinished: outcome.unfinished)
-    ]
+    var base = ResultFiles.Configuration(scenario, name: study.configuration, replications: outcome.replications)
+    base.unfinished = outcome.unfinished
+    let configurations = [base]
     let warnings = configurations[0].warnings
     let machine = ProcessMeasure(since: start)
     let replications = outcome.replications
@@ -103,9 +102,7 @@ package struct RunStudy {
     let interruption = isComplete ? nil : "interrupted"
     return Outcome(
       summary: EndSummary(
-        scenario: scenario, timeline: ScenarioTimeline(scenario: Scenario.settings.resolved(scenario)),
-        outcome: outcome, warnings: warnings,
-        interruption: interruption, machine: machine, directory: output.path),
+        scenario: scenario, outcome: outcome, warnings: warnings, interruption: interruption, machine: machine),
       eventProfile: outcome.eventProfile, interruption: interruption, isWritten: isWritten, savedRuns: savedRuns,
       warnings: warnings)
   }

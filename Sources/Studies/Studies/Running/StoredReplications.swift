@@ -20,32 +20,33 @@ struct StoredReplications {
 
   /// Gives each row of a table to the replication that it belongs to.
   mutating func read(_ file: String, _ input: TextInput) throws {
+    let name = String(file.prefix { $0 != "." })
+    if name == "summary" || name == "timeseries" {
+      return try MetricReader.read(input, source: file, isSeries: name == "timeseries") { row in
+        guard let number = UInt64(row.run.replication) else { return }
+        let rows = row.time == nil ? \Replication.summary : \Replication.timeseries
+        kept[row.run.configuration]?[number]?[keyPath: rows].append(MetricRow(row))
+      }
+    }
     let identity = ResultFiles.identityColumns
     let reader = try TableReader(input, columns: identity)
     guard reader.header.names.starts(with: identity) else {
       throw InputError(InputPlace(source: file, line: 1), "this is not a results table")
     }
     let columns = Array(reader.header.names.dropFirst(identity.count))
-    let name = String(file.prefix { $0 != "." })
     while let row = try reader.next() {
       let configuration = row[1]
       guard let number = UInt64(row[2]), var replication = kept[configuration]?[number] else { continue }
       kept[configuration]?[number] = nil
-      switch name {
-      case "summary": replication.summary.append(try metric(row, from: 4, at: nil))
-      case "timeseries": replication.timeseries.append(try metric(row, from: 4, at: 3))
-      default:
-        if replication.tables.last?.name != name {
-          replication.tables.append(Replication.NamedTable(name: name, rows: Table(columns)))
-        }
-        // As text, so that they are written again as they were.
-        replication.tables[replication.tables.count - 1].rows.append(
-          row.texts.dropFirst(identity.count).map { .text($0) })
+      if replication.tables.last?.name != name {
+        replication.tables.append(Replication.NamedTable(name: name, rows: Table(columns)))
       }
+      // As text, so that they are written again as they were.
+      replication.tables[replication.tables.count - 1].rows.append(
+        row.texts.dropFirst(identity.count).map { .text($0) })
       kept[configuration]?[number] = replication
     }
     // A table without rows for a replication is still one of its tables.
-    guard name != "summary", name != "timeseries" else { return }
     for configuration in kept.keys.sorted() {
       for number in (kept[configuration] ?? [:]).keys.sorted()
       where kept[configuration]?[number]?.tables.last?.name != name {
@@ -53,10 +54,21 @@ struct StoredReplications {
       }
     }
   }
+}
 
-  private func metric(_ row: CSVRow, from first: Int, at time: Int?) throws -> MetricRow {
-    MetricRow(
-      component: row[first], entity: row[first + 1], metric: row[first + 2], unit: row[first + 3],
-      value: row[first + 4].isEmpty ? .nan : try row.double(first + 4), timeS: try time.map { try row.double($0) })
+extension MetricRow {
+  init(_ row: MetricReader.Row) {
+    self.init(
+      component: row.key.component, entity: row.key.entity, metric: row.key.metric, unit: row.unit, value: row.value,
+      timeS: row.time)
+  }
+}
+
+extension Replication {
+  /// A stored run of which only the summary and the deviations of its subsamples are needed.
+  init(number: String, summary: [MetricRow], deviations: Table) {
+    self.init(
+      number: UInt64(number) ?? 0, digest: 0, events: 0, isComplete: true, reached: .zero, summary: summary,
+      timeseries: [], tables: [.init(name: PlatformResults.subsampleTableName, rows: deviations)])
   }
 }

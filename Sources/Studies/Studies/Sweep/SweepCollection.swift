@@ -130,19 +130,16 @@ package struct SweepCollection {
     ComparisonResults?, unpaired: Int
   ) {
     let folder = try ResultFolder(directory.path)
-    var seen: Set<String> = []
-    let planned = design.lines.map { SweepDesign.value(of: "configuration", in: $0) ?? ResultFiles.baseName }
-      .filter { seen.insert($0).inserted }
+    let planned = runs.configurations
     guard planned.count > 1, folder.configurations.count == planned.count else { return (nil, 0) }
     var place = 0
     if let baseline {
       guard
-        let found = planned.firstIndex(where: { name in
-          name == baseline || name.split(separator: " ").contains { $0.hasSuffix("=\(baseline)") }
-        })
+        let found = planned.firstIndex(where: { $0.name == baseline || $0.settings.contains { $0.value == baseline } })
       else {
         throw Mismatch(
-          description: "no configuration has the value '\(baseline)'; there are \(planned.joined(separator: ", "))")
+          description:
+            "no configuration has the value '\(baseline)'; there are \(planned.map(\.name).joined(separator: ", "))")
       }
       place = found
     }
@@ -151,8 +148,8 @@ package struct SweepCollection {
     let names = (unvaried ?? []).split(separator: 0x0A, omittingEmptySubsequences: false).map {
       String(decoding: $0, as: UTF8.self)
     }
-    results.own = planned.firstIndex(of: names[0])
-    results.unchanged = Array(names.dropFirst())
+    results.own = planned.firstIndex { $0.name == names[0] }
+    results.unchanged = planned.filter { names.dropFirst().contains($0.name) }
     results.takeScope(scenario: runs.finished.first?.manifest["scenario"], warnings: commandWarnings(of: runs))
     return (results, folder.runs.count - planned.count * results.replications)
   }

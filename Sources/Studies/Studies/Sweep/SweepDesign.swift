@@ -95,6 +95,20 @@ package struct SweepDesign: Sendable {
     }
   }
 
+  /// The configurations, each with the last `--set` options of its lines, from which its name was made.
+  var configurations: [(name: String, settings: [ExperimentDesign.Setting])] {
+    var seen: Set<String> = []
+    return lines.compactMap { line in
+      let name = Self.value(of: "configuration", in: line) ?? ResultFiles.baseName
+      guard seen.insert(name).inserted else { return nil }
+      let settings = zip(line, line.dropFirst()).filter { $0.0 == "--set" }.map { _, text -> ExperimentDesign.Setting in
+        (String(text.prefix { $0 != "=" }), String(text.drop { $0 != "=" }.dropFirst()))
+      }
+      let own = settings.indices.map { Array(settings[$0...]) }.first { ExperimentDesign.name($0) == name }
+      return (name, own ?? [("", name)])
+    }
+  }
+
   /// The value of an option in a line.
   static func value(of option: String, in line: [String]) -> String? {
     guard let place = line.lastIndex(of: "--\(option)"), place + 1 < line.count else { return nil }

@@ -25,6 +25,16 @@ struct SweepRuns {
   /// The lines without a usable result.
   var missing: [Int] { Set(1...design.lines.count).subtracting(finished.map(\.line)).sorted() }
 
+  /// The planned configurations, with the equipment that their finished runs have recorded.
+  var configurations: [ResultFiles.Configuration] {
+    let manifests = Dictionary(finished.map { ($0.entries.first?.configuration, $0.manifest) }) { first, _ in first }
+    return design.configurations.map { name, settings in
+      var configuration = ResultFiles.Configuration(named: name, in: manifests[name])
+      configuration.settings = settings
+      return configuration
+    }
+  }
+
   /// - Throws: `SweepCollection.Mismatch` if runs differ, and it is not known which of them are current.
   init(_ design: SweepDesign) throws {
     self.design = design
@@ -62,9 +72,8 @@ struct SweepRuns {
 
   private func checkVersions() throws {
     guard let first = finished.first else { return }
-    let variesSeed = SweepDesign.value(of: "configuration", in: design.lines[0])?.split(separator: " ")
-      .contains { $0.hasPrefix("seed=") }
-    for key in ["tool_version", "git_revision", "seed_scheme"] + (variesSeed == true ? [] : ["seed"]) {
+    let variesSeed = design.configurations[0].settings.contains { $0.path == "seed" }
+    for key in ["tool_version", "git_revision", "seed_scheme"] + (variesSeed ? [] : ["seed"]) {
       guard let other = finished.first(where: { $0.manifest[key] != first.manifest[key] }) else { continue }
       throw Self.mismatch(
         "\(key) is \(first.manifest[key]?.plainText ?? "?") in line \(first.line) "
@@ -115,6 +124,7 @@ struct SweepRuns {
     // Other builds may have made the runs, so no comparison may reuse them.
     manifest.machine.program = ""
     manifest.runs = entries
+    manifest.configurations = configurations.map(\.json)
     manifest.inputs = finished.flatMap { RunInput.list(in: $0.manifest) }.withoutRepeats.map(\.json)
     return manifest
   }

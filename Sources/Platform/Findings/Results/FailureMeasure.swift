@@ -1,0 +1,130 @@
+import PlatformCore
+import Scenarios
+import SimEngine
+
+/// A metric of effects.csv: something that a failure can make worse.
+package struct FailureMeasure: Sendable {
+  /// A ratio in one window or in several, and the number of independent viewers or sessions behind it.
+  struct Sample {
+    var sum = 0.0
+    var base = 0.0
+    var units = 0.0
+
+    var ratio: Double { sum / base }
+  }
+
+  /// What some sites and the origin did in a window.
+  struct Window {
+    let totals: SiteCounters
+    let origin: OriginCounters
+    let seconds: Double
+    /// The utilisation of the busiest of their links.
+    let linkUse: Double
+    /// The viewers that one played viewer stands for.
+    let weight: Double
+
+    var playedViewers: Double { totals.sessionNs / 1e9 / seconds / weight }
+    /// A cache run does not count its viewers, so they are estimated from its traffic, at 4 Mbit/s each.
+    var viewers: Double { Double(totals.carriedBytes) * 8 / seconds / 4e6 }
+  }
+
+  enum Kind {
+    /// A mean over viewers, or over the sessions that began, with the standard deviation of one of them.
+    case overViewers(deviation: @Sendable (_ mean: Double) -> Double)
+    case overSessions(deviation: @Sendable (_ mean: Double) -> Double)
+    /// A share of the viewers' time, all of which one viewer can cause.
+    case shareOfViewingTime
+    /// Events; effects.csv has their number during the failure.
+    case count
+    /// A share of the windows.
+    case shareOfWindows
+  }
+
+  package let name: String
+  package let unit: String
+  /// What a sentence calls it; that of a count follows the number.
+  package let words: String
+  /// Whether viewers notice it.
+  package let concernsViewers: Bool
+  let better: Better
+  let kind: Kind
+  /// The least change that is reported, whatever the noise: absolute, and relative to the usual value.
+  let least: (absolute: Double, relative: Double)
+  let sample: @Sendable (Window) -> Sample
+
+  package var isCount: Bool { if case .count = kind { true } else { false } }
+
+  package static let all = [
+    traffic, fullLink, fullOriginLink, byteHits, originShare, rebuffering, bitrate, startup, exits, abandonment,
+  ]
+
+  static let traffic = FailureMeasure(
+    name: "edge_gbps", unit: "Gbit/s", words: "traffic", concernsViewers: false, better: .more,
+    kind: .overViewers { $0 }, least: (0, 0.3)
+  ) { Sample(sum: Double($0.totals.carriedBytes) * 8e-9, base: $0.seconds, units: $0.viewers) }
+  static let fullLink = FailureMeasure(
+    name: "edge_full_share", unit: "", words: "time with a full link", concernsViewers: false, better: .less,
+    kind: .shareOfWindows, least: (0.2, 0)
+  ) { Sample(sum: $0.linkUse >= ResourceUse.full ? $0.seconds : 0, base: $0.seconds) }
+  static let fullOriginLink = FailureMeasure(
+    name: "origin_full_share", unit: "", words: "time with a full origin link", concernsViewers: false, better: .less,
+    kind: .shareOfWindows, least: (0.2, 0)
+  ) { Sample(sum: $0.origin.link.linkUse >= ResourceUse.full ? $0.seconds : 0, base: $0.seconds) }
+  static let byteHits = FailureMeasure(
+    name: "byte_hit_ratio", unit: "", words: "byte hits", concernsViewers: false, better: .more,
+    kind: .overViewers { _ in 0.4 }, least: (0.02, 0)
+  ) { Sample(sum: Double($0.totals.cache.hitBytes), base: Double($0.totals.cache.requestedBytes), units: $0.viewers) }
+  static let originShare = FailureMeasure(
+    name: "origin_share", unit: "", words: "origin traffic per byte delivered", concernsViewers: false, better: .less,
+    kind: .overViewers { _ in 0.4 }, least: (0.01, 0.25)
+  ) { Sample(sum: Double($0.origin.link.carriedBytes), base: Double($0.totals.carriedBytes), units: $0.viewers) }
+  static let rebuffering = FailureMeasure(
+    name: "rebuffer_ratio", unit: "", words: "rebuffering", concernsViewers: true, better: .less,
+    kind: .shareOfViewingTime, least: (0.0005, 0.25)
+  ) {
+    let stalled = Double($0.totals.stallNs)
+    return Sample(sum: stalled, base: stalled + Double($0.totals.playNs), units: $0.playedViewers)
+  }
+  static let bitrate = FailureMeasure(
+    name: "mean_bitrate_kbps", unit: "kbit/s", words: "bit rate", concernsViewers: true, better: .more,
+    kind: .overViewers { 0.5 * $0 }, least: (0, 0.03)
+  ) { Sample(sum: $0.totals.playedKbit, base: Double($0.totals.playNs) / 1e9, units: $0.playedViewers) }
+  static let startup = FailureMeasure(
+    name: "startup_mean_s", unit: "s", words: "start-up time", concernsViewers: true, better: .less,
+    kind: .overSessions { $0 }, least: (0.05, 0.05)
+  ) {
+    let starts = Double($0.totals.starts)
+    return Sample(sum: Double($0.totals.startupNs) / 1e9, base: starts, units: starts / $0.weight)
+  }
+  static let exits = FailureMeasure(
+    name: "left_at_startup", unit: "", words: "sessions never played", concernsViewers: true, better: .less,
+    kind: .count, least: (0, 0.25)
+  ) {
+    let lost = Double($0.totals.lostAtStartup)
+    return Sample(sum: lost, base: lost + Double($0.totals.starts), units: lost / $0.weight)
+  }
+  static let abandonment = FailureMeasure(
+    name: "left_in_stall", unit: "", words: "viewers left while waiting", concernsViewers: true, better: .less,
+    kind: .count, least: (0, 0.25)
+  ) {
+    let lost = Double($0.totals.lostInStall + $0.totals.lostAfterJump)
+    return Sample(sum: lost, base: $0.totals.sessionNs / 1e9, units: lost / $0.weight)
+  }
+
+  /// What a kind of failure can change at the sites that it hits.
+  static func of(_ failure: any FailureKind) -> [FailureMeasure] {
+    let playback = [rebuffering, bitrate, startup, exits, abandonment]
+    return switch failure {
+    case _ where failure.cutsOffSites: [traffic, rebuffering, exits, abandonment]
+    case is EdgeLinkFailure: [fullLink] + playback
+    case is EdgeCacheFailure, is EdgeServerFailure: [byteHits] + playback
+    case is RegionalCacheFailure: [originShare, fullOriginLink] + playback
+    case is OriginLinkFailure: [fullOriginLink] + playback
+    case is OriginFailure, is ProviderFailure, is EncoderFailure: playback
+    default: [startup, exits]
+    }
+  }
+
+  /// What changes at the sites that take over viewers.
+  static let ofReceivers = [fullLink, byteHits, rebuffering, bitrate, startup, exits, abandonment]
+}

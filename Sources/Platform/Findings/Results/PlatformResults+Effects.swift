@@ -1,0 +1,76 @@
+import PlatformCore
+import Scenarios
+import SimEngine
+
+extension PlatformResults {
+  package static let effectTableName = "effects"
+
+  /// The windows that a failure is compared with, unless it lasts longer.
+  private static let referenceWindows = 15
+  /// Viewers who have to wait leave within this time.
+  private static let patience = SimDuration.seconds(60)
+
+  /// effects.csv: what each failure changed, and whether that exceeds the noise.
+  func effectTable(_ incidents: [Incident]) -> ComponentTable {
+    let columns = [
+      "failure", "what", "start_s", "end_s", "group", "phase", "metric", "unit", "expected", "observed", "noise",
+      "is_significant",
+    ]
+    let rows = incidents.flatMap { effectRows(of: $0, among: incidents) }
+    return ComponentTable(name: Self.effectTableName, columns: columns, rows: rows)
+  }
+
+  private func effectRows(of incident: Incident, among all: [Incident]) -> [[ComponentTable.Field]] {
+    let reference = referenceWindows(of: incident, among: all)
+    let end = incident.span.upperBound
+    let following = windows.filter { $0.seconds > 0 && $0.from >= end && $0.from < end + Self.patience }
+    func sampled(_ windows: [ObservedWindow], _ members: [Int], withProviders: Bool) -> [FailureMeasure.Window] {
+      let weight = Double(members.map { sites[$0].sampling.rate }.max() ?? 1)
+      return windows.map { window in
+        let each = members.map { window.sites[$0] }
+        return FailureMeasure.Window(
+          totals: (each + (withProviders ? window.providers : [])).reduce(SiteCounters(), +), origin: window.origin,
+          seconds: window.seconds, linkUse: each.map(\.linkUse).max() ?? 0, weight: weight)
+      }
+    }
+    func rows(
+      _ group: String, _ members: [Int], _ phase: String, _ phaseWindows: [ObservedWindow], _ measures: [FailureMeasure]
+    ) -> [[ComponentTable.Field]] {
+      guard !members.isEmpty, !phaseWindows.isEmpty else { return [] }
+      let withProviders = incident.kind is ProviderFailure || members.count == sites.count
+      let phases = [reference, phaseWindows, following]
+      let own = phases.map { sampled($0, members, withProviders: withProviders) }
+      let others = phases.map { sampled($0, incident.others, withProviders: false) }
+      return measures.filter { !isCachesOnly || !$0.concernsViewers }.compactMap { measure in
+        func windows(_ parts: [[FailureMeasure.Window]]) -> FailureEffect.Windows {
+          .init(before: parts[0], during: parts[1] + (measure.isCount ? parts[2] : []))
+        }
+        let hasControl = !incident.others.isEmpty && !measure.name.hasPrefix("origin_")
+        return FailureEffect(measure, of: windows(own), control: hasControl ? windows(others) : nil).map { effect in
+          incident.fields + [group, phase, measure.name, measure.unit].map { .text($0) }
+            + [effect.expected, effect.observed, effect.noise].map { .number($0) }
+            + [.integer(effect.isSignificant ? 1 : 0)]
+        }
+      }
+    }
+    let coldReturn = incident.kind is EdgeSiteFailure ? incident.after : []
+    return rows("affected", incident.affected, "during", incident.during, FailureMeasure.of(incident.kind))
+      + rows("receiving", incident.receiving, "during", incident.during, FailureMeasure.ofReceivers)
+      + rows("affected", incident.affected, "after", coldReturn, [.byteHits])
+  }
+
+  /// The last windows before a failure, or those after it where the run begins with it.
+  ///
+  /// The warm-up and other failures are left out if three windows remain.
+  private func referenceWindows(of incident: Incident, among all: [Incident]) -> [ObservedWindow] {
+    let known = windows.filter { $0.seconds > 0 }
+    let count = max(Self.referenceWindows, incident.during.count)
+    let before = known.filter { $0.to <= incident.span.lowerBound }
+    guard !before.isEmpty else { return Array(known.filter { $0.from >= incident.span.upperBound }.prefix(count)) }
+    let calm = before.filter { window in
+      !all.contains { window.to > $0.span.lowerBound && window.from < $0.span.upperBound }
+    }
+    let candidates = [calm.filter { $0.from >= .zero + scenario.warmup }, Array(calm.dropFirst()), calm]
+    return (candidates.first { $0.count >= 3 } ?? (calm.isEmpty ? before : calm)).suffix(count)
+  }
+}

@@ -1,0 +1,48 @@
+package import TextFormats
+
+extension SettingsTrait {
+  /// The key changes what caches store or cost, but not what viewers request: a shadow replay can vary it.
+  package static let variesInShadows = SettingsTrait("varies in shadows")
+
+  /// What a sentence calls the key; `{}` stands for the group or list item that contains it.
+  static func called(_ words: String) -> SettingsTrait { SettingsTrait("words", value: words) }
+  /// What stands for a group in the words of its keys, instead of its name.
+  static func prefix(_ words: String) -> SettingsTrait { SettingsTrait("prefix", value: words) }
+}
+
+/// Whether a planner decides the value of a scenario key, or has to guess it.
+package enum KeyRole: String, Sendable {
+  case choice
+  /// Prices, audience, popularity, failures, and how the platform is simulated.
+  case assumption
+}
+
+/// What the scenario's tables declare about a path, written as `--vary` takes it.
+package struct ScenarioKey: Sendable {
+  private let steps: [SettingsStep]
+
+  private static let table = Scenario.settings
+
+  package init(_ path: String) { steps = Self.table.steps(of: path) }
+
+  /// `nil` for what is no key, such as the name of a scenario file.
+  package var declaredRole: KeyRole? { steps.compactMap { $0["role"] }.last.flatMap(KeyRole.init) }
+  package var role: KeyRole { declaredRole ?? .choice }
+  package var variesInShadows: Bool { steps.contains { $0.traits.contains(.variesInShadows) } }
+
+  /// The key for readers who do not know the scenario format: `edge cache policy`, `disk of site paris`.
+  package var words: String {
+    guard let last = steps.last else { return "" }
+    let owner = steps.dropLast().map(Self.name).filter { !$0.isEmpty }
+    if last.item == nil, let words = last["words"] { return words.replacing("{}", with: owner.last ?? "") }
+    let own = last.item == nil ? last.key.replacing("_", with: " ") : Self.name(of: last)
+    if let parent = steps.dropLast().last, parent.item != nil { return "\(own) of \(Self.name(of: parent))" }
+    return (owner + [own]).joined(separator: " ")
+  }
+
+  /// A group or list item inside the words of a key; items are counted from 1.
+  private static func name(of step: SettingsStep) -> String {
+    let name = step["prefix"] ?? step.key.replacing("_", with: " ")
+    return step.item.map { item in "\(name) \(Int(item).map { "\($0 &+ 1)" } ?? item)" } ?? name
+  }
+}

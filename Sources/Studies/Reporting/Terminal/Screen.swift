@@ -1,0 +1,108 @@
+import Glibc
+import TextFormats
+
+/// A short statement with a label in front: `Saves  $669,000 a year`.
+package struct Fact: Sendable, Equatable {
+  package var label: String
+  package var text: String
+
+  package init(_ label: String, _ text: String) {
+    self.label = label
+    self.text = text
+  }
+}
+
+/// Text for a terminal of some width: paragraphs that wrap at words, labelled lines, and tables.
+package struct Screen: Sendable {
+  package let width: Int
+  package private(set) var text = ""
+
+  package static let defaultWidth = 100
+  private static let leastWidth = 40
+
+  /// The width of the terminal behind a file descriptor; elsewhere that of `COLUMNS`, or 100.
+  package static func width(of descriptor: Int32 = STDOUT_FILENO) -> Int {
+    var size = winsize()
+    let columns = ioctl(descriptor, UInt(TIOCGWINSZ), &size) == 0 && size.ws_col > 0 ? Int(size.ws_col) : nil
+    return columns ?? getenv("COLUMNS").flatMap { Int(String(cString: $0)) }.flatMap { $0 > 0 ? $0 : nil }
+      ?? defaultWidth
+  }
+
+  package init(width: Int = Screen.width()) { self.width = max(Self.leastWidth, width) }
+
+  /// Adds an empty line, unless there is one.
+  package mutating func gap() { if !text.isEmpty, !text.hasSuffix("\n\n") { text += "\n" } }
+
+  /// Adds a paragraph whose further lines are indented by `hanging`.
+  package mutating func paragraph(_ words: String, hanging: Int = 0) { add(words, after: "", hanging: hanging) }
+
+  /// Adds facts with their texts aligned.
+  package mutating func facts(_ facts: [Fact], indent: Int = 0) {
+    let column = indent + (facts.map(\.label.displayWidth).max() ?? 0) + 2
+    for fact in facts {
+      add(fact.text, after: (String(repeating: " ", count: indent) + fact.label).padded(to: column), hanging: column)
+    }
+  }
+
+  /// Adds some rows of a table; the columns that do not fit are dropped, or follow below if it `continues`.
+  package mutating func table(_ table: MarkedTable, rows: [Int]? = nil, continues: Bool = false) {
+    text += table.text(rows: rows, width: width, continues: continues)
+  }
+
+  /// Adds the last line of a command: where its results are.
+  package mutating func location(_ folder: String, hasPage: Bool) {
+    text += hasPage ? "Report: \(folder)/report.html\n" : "Results: \(folder)\n"
+  }
+
+  private mutating func add(_ words: String, after start: String, hanging: Int) {
+    var line = start
+    var isEmpty = true
+    for word in Self.words(words) {
+      // A word that is wider than the screen, such as a path, stays whole so that it can be copied.
+      if !isEmpty, line.displayWidth + 1 + word.displayWidth > width {
+        text += line + "\n"
+        line = String(repeating: " ", count: hanging)
+        isEmpty = true
+      }
+      line += (isEmpty ? "" : " ") + word
+      isEmpty = false
+    }
+    text += line + "\n"
+  }
+
+  private static let units: Set<Substring> = [
+    "%", "ms", "s", "min", "h", "d", "kB", "MB", "GB", "TB", "PB", "Mbit/s", "Gbit/s", "million", "billion",
+  ]
+
+  /// The pieces between which a line may break: an amount stays with its unit and its interval.
+  private static func words(_ text: String) -> [String] {
+    var words: [String] = []
+    for word in text.safeForTerminal.split(whereSeparator: { $0 == " " || $0 == "\n" || $0 == "\t" }) {
+      let isUnit = words.last?.last?.isNumber == true && units.contains(word.prefix { !",;:.)".contains($0) })
+      if !words.isEmpty, isUnit || word == "+-" || words.last?.hasSuffix("+-") == true {
+        words[words.count - 1] += " " + word
+      } else {
+        words.append(String(word))
+      }
+    }
+    return words
+  }
+}
+
+extension String {
+  /// The columns that the text takes on a terminal: two for East Asian characters and emoji.
+  var displayWidth: Int {
+    guard !utf8.allSatisfy({ $0 < 0x80 }) else { return utf8.count }
+    let wide: [ClosedRange<UInt32>] = [
+      0x1100...0x115F, 0x2E80...0xA4CF, 0xAC00...0xD7A3, 0xF900...0xFAFF, 0xFF00...0xFF60, 0x1F300...0x3FFFD,
+    ]
+    return reduce(0) { sum, character in
+      sum + (wide.contains { $0.contains(character.unicodeScalars.first?.value ?? 0) } ? 2 : 1)
+    }
+  }
+
+  func padded(to width: Int, isLeft: Bool = true) -> String {
+    let space = String(repeating: " ", count: Swift.max(0, width - displayWidth))
+    return isLeft ? self + space : space + self
+  }
+}

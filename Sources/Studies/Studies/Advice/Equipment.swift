@@ -1,0 +1,40 @@
+import Reporting
+import Scenarios
+
+/// What has to be bought or rented for a scenario's whole platform, and for how many members.
+enum Equipment {
+  /// The label of the audience.
+  static let members = "members"
+
+  static func list(_ scenario: Scenario) -> [Fact] {
+    guard scenario.kind == .platform else { return [] }
+    let (cdn, edge) = (scenario.cdn, scenario.cdn.edge)
+    var facts = [Fact("edge sites", edge.ownsSites ? DisplayNumber.count(Double(edge.sites)) : "none")]
+    if edge.ownsSites {
+      /// The sum over the sites, and the value of each where that is the same.
+      func total(_ text: (Double) -> String, _ value: (Int) -> Double) -> String {
+        let values = (0..<max(1, edge.listed.count)).map(value)
+        let sum = text(values.reduce(0, +) * Double(edge.sites) / Double(values.count))
+        return edge.sites > 1 && Set(values).count == 1 ? "\(sum) (\(text(values[0])) a site)" : sum
+      }
+      facts += [
+        Fact("edge servers", total(DisplayNumber.count) { Double(edge.cache(ofSite: $0).servers) }),
+        Fact("edge disks", total(bytes) { Double(edge.cache(ofSite: $0).diskBytes) }),
+        Fact("edge links", total(rate) { Double(scenario.edgeBitsPerSecond(ofSite: $0)) }),
+      ]
+    }
+    func size(_ tier: MidTierSettings) -> String {
+      "\(bytes(Double(tier.cache.diskBytes))) and \(rate(Double(tier.linkBitsPerSecond)))"
+    }
+    let others: [(String, String?)] = [
+      ("regional caches", cdn.regional.map { "\(scenario.regionalCount), each with \(size($0.tier))" }),
+      ("origin shield", cdn.shield.map(size)), ("origin link", rate(Double(scenario.network.originBitsPerSecond))),
+      ("providers", cdn.providers.isEmpty ? nil : cdn.providers.map(\.name).joined(separator: ", ")),
+      (members, scenario.viewers.recording == nil ? DisplayNumber.count(Double(scenario.viewers.memberships)) : nil),
+    ]
+    return facts + others.compactMap { label, text in text.map { Fact(label, $0) } }
+  }
+
+  static func bytes(_ count: Double) -> String { DisplayNumber.scaled(count, unit: "B") }
+  private static func rate(_ bitsPerSecond: Double) -> String { DisplayNumber.scaled(bitsPerSecond, unit: "bit/s") }
+}

@@ -1,0 +1,76 @@
+import Findings
+package import Reporting
+import TextFormats
+
+// A comparison on a terminal: the answer, the ranking, and what to doubt.
+
+extension RankedChoices {
+  /// The rows of the table and the decisions that one screen has room for.
+  private static let (mostRows, mostDecisions) = (12, 5)
+
+  static let noChoice = "No recommendation: these designs differ in assumptions, which cannot be chosen"
+
+  /// - Parameter isVerbose: whether everything is shown that one screen leaves out.
+  package func screen(name: String, isVerbose: Bool = false, width: Int = Screen.width()) -> Screen {
+    var screen = Screen(width: width)
+    screen.paragraph("\(name): \(title)" + (extent.map { "; \($0)" } ?? ""))
+    screen.gap()
+    addAnswer(to: &screen, isVerbose: isVerbose)
+    screen.gap()
+    let shown = isVerbose ? Array(rows.indices) : shownRows
+    let full = table()
+    screen.table(
+      isVerbose || full.fits(screen.width) ? full : table(hasReasons: false),
+      rows: shown + (rows.count..<full.rows.count), continues: isVerbose)
+    if shown.count < rows.count { screen.paragraph("... and \(rows.count - shown.count) more in \(Self.fileName)") }
+    screen.gap()
+    let doubts = [legend("*")].compactMap(\.self) + doubts
+    if !doubts.isEmpty { screen.paragraph(doubts.joined(separator: " ")) }
+    if isVerbose { for note in notes { screen.paragraph(note, hanging: 2) } }
+    // The caller reports failed plug-ins as errors.
+    let warnings = warnings.filter { $0.code != RunWarning.failedPlugin }
+    for line in warnings.lines(isComplete: isVerbose, naming: subject) { screen.paragraph(line, hanging: 2) }
+    return screen
+  }
+
+  private func addAnswer(to screen: inout Screen, isVerbose: Bool) {
+    let all = recommendations
+    if all.isEmpty, !decisions.isEmpty { screen.paragraph(Self.noChoice, hanging: 2) }
+    for advice in all.prefix(isVerbose ? all.count : Self.mostDecisions) {
+      let condition = decisions.count > 1 ? "With \(advice.assumptionWords). " : ""
+      screen.paragraph(condition + advice.headline, hanging: 2)
+      let isBrief = all.count > 1 && !isVerbose
+      let facts = isBrief ? Array(advice.money.prefix(1)) : advice.money + advice.facts
+      screen.facts(facts + (isVerbose ? advice.details : []), indent: 2)
+    }
+    if !isVerbose, all.count > Self.mostDecisions {
+      screen.paragraph("... and \(all.count - Self.mostDecisions) more in \(AdviceFiles.recommendation)")
+    }
+  }
+
+  /// The first rows, and the reference of the first decision.
+  private var shownRows: [Int] {
+    guard order.count > Self.mostRows else { return Array(rows.indices) }
+    let reference = rows.firstIndex(where: \.isReference) ?? 0
+    return (Array(0..<Self.mostRows - 1) + [max(reference, Self.mostRows - 1)])
+  }
+
+  /// The warnings of all designs, those of the best first.
+  var warnings: [RunWarning] {
+    results.warnings.filter { $0.configuration == nil || $0.code == RunWarning.failedPlugin }
+      + rows.flatMap { designs[$0.design].warnings }
+  }
+
+  /// The designs that a warning concerns, by their rows.
+  func subject(_ names: [String]) -> String {
+    let concerned = rows.filter { names.contains(designs[$0.design].name) }
+    if concerned.count == rows.count { return "all designs" }
+    if concerned.isEmpty { return ComparisonResults.list(names) }
+    let numbers = concerned.compactMap(\.number)
+    let parts = [
+      numbers.isEmpty ? nil : "\(numbers.count == 1 ? "row" : "rows") \(Self.list(numbers))",
+      numbers.count < concerned.count ? "today" : nil,
+    ]
+    return parts.compactMap(\.self).joined(separator: " and ")
+  }
+}

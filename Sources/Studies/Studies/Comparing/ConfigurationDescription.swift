@@ -1,0 +1,70 @@
+import Reporting
+import Scenarios
+import TextFormats
+
+// A configuration's settings and equipment, as run.json stores them under `configurations`.
+
+extension ResultFiles.Configuration {
+  /// A configuration of a scenario; without settings it is called `base`, unless a name is given.
+  init(
+    _ scenario: Scenario, settings: [ExperimentDesign.Setting] = [], name: String? = nil,
+    replications: [Replication] = []
+  ) {
+    self.init(
+      name: name ?? (settings.isEmpty ? ResultFiles.baseName : ExperimentDesign.name(settings)),
+      replications: replications, settings: settings, equipment: Equipment.list(scenario))
+  }
+
+  var json: JSONValue {
+    func object(_ pairs: [(String, String)]) -> JSONValue { .object(pairs.map { .init($0, .text($1)) }) }
+    return [
+      "name": .text(name), "settings": object(settings.map { ($0.path, $0.value) }),
+      "equipment": object(equipment.map { ($0.label, $0.text) }),
+    ]
+  }
+
+  /// What a run.json says about a configuration, without its replications.
+  init(named name: String, in manifest: JSONValue?) {
+    func pairs(_ value: JSONValue?) -> [(path: String, value: String)] {
+      guard case .object(let members)? = value else { return [] }
+      return members.map { ($0.key, $0.value.plainText) }
+    }
+    var entry: JSONValue?
+    if case .array(let entries)? = manifest?["configurations"] { entry = entries.first { $0["name"] == .text(name) } }
+    self.init(
+      name: name, replications: [], settings: entry.map { pairs($0["settings"]) } ?? Self.legacySettings(name),
+      equipment: pairs(entry?["equipment"]).map { Fact($0.path, $0.value) })
+  }
+
+  /// Releases up to 0.5.0 stored only the name; a piece that begins with no key belongs to the value before it.
+  static func legacySettings(_ name: String) -> [ExperimentDesign.Setting] {
+    var settings: [ExperimentDesign.Setting] = []
+    for piece in name.split(separator: " ", omittingEmptySubsequences: false) {
+      if let match = piece.prefixMatch(of: /([a-z][\w.\-\[\]]*)=(?!=)/) {
+        settings.append((String(match.1), String(piece[match.range.upperBound...])))
+      } else if settings.isEmpty {
+        settings.append(("", String(piece)))
+      } else {
+        settings[settings.count - 1].value += " \(piece)"
+      }
+    }
+    return settings
+  }
+}
+
+/// Separates the choices among some settings from the assumptions.
+struct KeyRoles {
+  private let assumptions: Set<String>
+
+  init(_ settings: [[ExperimentDesign.Setting]]) {
+    assumptions = Set(settings.joined().map(\.path)).filter { ScenarioKey($0).role == .assumption }
+  }
+
+  func part(_ role: KeyRole, of settings: [ExperimentDesign.Setting]) -> [ExperimentDesign.Setting] {
+    settings.filter { assumptions.contains($0.path) == (role == .assumption) }
+  }
+
+  func name(_ role: KeyRole, of settings: [ExperimentDesign.Setting]) -> String {
+    ExperimentDesign.name(part(role, of: settings))
+  }
+}

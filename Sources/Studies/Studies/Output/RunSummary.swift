@@ -1,0 +1,111 @@
+import Findings
+import Reporting
+
+/// The figures of a run by topic, for the terminal and the page.
+struct RunSummary {
+  let figures: MetricSummary
+
+  /// The sessions and their peak; `nil` without viewers.
+  var audience: String? {
+    phrases([
+      ("{} sessions", Metrics.arrivals.sessions), ("at most {} at once", Metrics.viewers.concurrencyPeak),
+      ("{} on the whole platform", Metrics.viewers.wholeConcurrencyPeak),
+    ])
+  }
+
+  /// The main figures, about a line for each topic that the run has.
+  var topics: [Fact] {
+    let topics: [(String, String?)] = [
+      ("Demand", figures.line(.demand)), ("Viewers", playback), ("", losses),
+      ("Live", figures.line(.live).map { "latency \($0)" }), ("CDN", delivery), ("Placement", figures.line(.placement)),
+      ("Steering", figures.line(.steering)), ("Hot set", figures.line(.hotTitles)),
+      ("Providers", figures.line(.overflow)), ("Cluster", cluster), ("Ingest", ingest), ("Cost", cost),
+    ]
+    return topics.compactMap { label, text in text.map { Fact(label, $0) } }
+  }
+
+  /// Every figure that a metric declares for the summary.
+  var details: [Fact] {
+    let investment = figures.mean(Metrics.investment.total).flatMap { $0 > 0 ? Money.text($0) : nil }
+    let perGB = figures.text(Metrics.investment.perGB).map { "; with its write-off, a GB costs \($0)" } ?? ""
+    let lines: [(String, String?)] =
+      SummaryLine.allCases.filter { $0 != .warning && $0 != .coldCache }.map { ($0.rawValue, figures.line($0)) } + [
+        ("cost", BillText.month(figures)), ("cost parts", BillText.split(figures)),
+        ("investment", investment.map { $0 + perGB }),
+      ]
+    return lines.compactMap { label, text in text.map { Fact(label, $0) } }
+  }
+
+  /// What could make the figures wrong, a short sentence each.
+  var doubts: [String] {
+    [BillText.doubts(figures), figures.line(.notModelled).map { "Not modelled: \($0)." }].compactMap(\.self)
+  }
+
+  /// The phrases whose metrics the run has, with `{}` replaced by the value.
+  private func phrases(_ phrases: [(String, Metric)], separator: String = ", ") -> String? {
+    let texts = phrases.compactMap { words, metric in figures.phrase(words, metric, hasSamplingError: false) }
+    return texts.isEmpty ? nil : texts.joined(separator: separator)
+  }
+
+  private var playback: String? {
+    let startup = phrases(
+      [("start-up {}", Metrics.startupDelays.median), ("(p95 {})", Metrics.startupDelays.late)], separator: " ")
+    let playback = Metrics.playback
+    let others = phrases([
+      ("rebuffering {}", playback.rebufferRatio), ("{}", playback.meanBitrate), ("MOS {}", playback.opinion),
+    ])
+    return others.map { [startup, $0].compactMap(\.self).joined(separator: ", ") }
+  }
+
+  private var losses: String? {
+    guard let new = figures.mean(Metrics.arrivals.sessions), new > 0, playback != nil,
+      let unplayed = figures.mean(Metrics.viewers.leftAtStartup)
+    else { return nil }
+    let left = [Metrics.viewers.leftInStall, Metrics.viewers.leftAfterJump].reduce(0) { $0 + (figures.mean($1) ?? 0) }
+    guard unplayed + left > 0 else { return nil }
+    let all = new + (figures.mean(Metrics.viewers.earlierSessions) ?? 0)
+    return "\(Recommendation.percent(unplayed / new, digits: 2)) never played, "
+      + "\(Recommendation.percent(left / all, digits: 2)) left while waiting"
+  }
+
+  private var delivery: String? {
+    // The peak is a five-minute mean, so it would contradict the limit of a link that was full for less.
+    let wasFull = figures.mean(Metrics.edgeLinks.fullTime) ?? 0 > 0
+    return phrases(
+      [("{} of bytes hit at the edge", Metrics.edge.byteHitRatio)]
+        + (wasFull ? [] : [("links at most {} full", Metrics.edgeLinks.peakUse)])
+        + [("origin at most {}", Metrics.origin.peakTraffic)], separator: "; ")
+  }
+
+  private var cluster: String? {
+    let cluster = Metrics.cluster
+    // Without viewers, the commands are what the run is about.
+    let load = [
+      ("{} commands", cluster.commands), ("{} failed", cluster.failedCommands),
+      ("p99 of writes {}", cluster.writeLatest),
+    ]
+    let events = [
+      ("{} slots migrated", cluster.movedSlots), ("{} failover{s}", cluster.elections),
+      ("partly unavailable for {}", cluster.unavailable), ("{} MOVED/s", cluster.moved), ("{} ASK/s", cluster.asked),
+    ]
+    return phrases(
+      (audience == nil ? load : []) + events.filter { figures.mean($0.1) ?? 0 > 0 }
+        + [("{} acknowledged write{s} lost", cluster.lostWrites)])
+  }
+
+  private var ingest: String? {
+    let troubles = [
+      ("{} failed", Metrics.ingest.failed), ("{} late", Metrics.publication.missed),
+      ("{} play{s} lost to late publication", Metrics.earlyPlays.lost),
+    ]
+    return phrases(
+      [("{} title{s} published", Metrics.ingest.published)] + troubles.filter { figures.mean($0.1) ?? 0 > 0 })
+  }
+
+  private var cost: String? {
+    let isPart = figures.mean(Metrics.monthlyCost.simulatedShare) ?? 1 < 0.9999
+    return phrases([("{} a month" + (isPart ? " for the whole platform" : ""), Metrics.monthlyCost.total)]).map {
+      $0 + (BillText.split(figures, limit: 3).map { ": \($0)" } ?? "")
+    }
+  }
+}
