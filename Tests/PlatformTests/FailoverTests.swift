@@ -5,6 +5,7 @@ import TextFormats
 
 @testable import Findings
 @testable import PlatformCore
+@testable import PlayerModel
 
 @Suite("Failover")
 struct FailoverTests {
@@ -120,6 +121,27 @@ struct FailoverTests {
     let first = try #require(results.requests?.filter { $0.outcome == .unanswered }.map(\.at).min())
     let move = try #require(results.requests?.filter { $0.outcome == .steered }.map(\.at).min())
     #expect(abs((move - first).seconds - 83) < 1)
+  }
+
+  @Test(
+    "hls.js waits up to two minutes for a download that has begun, unless a lower rung would end sooner",
+    arguments: [
+      (#"["4Mbit/s", "4010kbit/s", "4020kbit/s"]"#, true), (#"["100kbit/s", "200kbit/s", "4Mbit/s"]"#, false),
+    ])
+  func begunDownloads(rungs: String, waits: Bool) throws {
+    let results = try Self.watching(
+      .exact, Self.failure(), "player.abr=hls.js@1.6", "player.cmcd_sample=1", "catalog.rungs=\(rungs)",
+      #"viewers.access=[{"share": 1, "rate": "8Mbit/s"}]"#)
+    let attempts = Dictionary(grouping: results.requests?.filter { $0.outcome == .unanswered } ?? [], by: \.session.number)
+    let gaps = attempts.values.map { $0.map(\.at.seconds).sorted() }.filter { $0.count > 1 }.map { $0[1] - $0[0] }
+    #expect(gaps.contains { abs($0 - 10) < 0.5 } && gaps.allSatisfy { $0 < 121 }, "\(gaps)")
+    #expect(gaps.contains { $0 > 11 && $0 < 60 } != waits && (!waits || gaps.contains { $0 > 110 }), "\(gaps)")
+  }
+
+  @Test("Shaka pauses for 1.1 s before it starts over on a live stream")
+  func shakaLivePause() {
+    let retries = RequestRetries.shaka.live(for: .shaka, isLowLatency: false)
+    #expect((1...4).map { retries.delay(afterFailures: $0).milliseconds } == [1_000, 1_100, 1_000, 1_100])
   }
 
   @Test("Media3 retries while it has a buffer, and a timeout does not change its pathway", arguments: Fidelity.allCases)

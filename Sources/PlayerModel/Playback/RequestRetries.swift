@@ -22,6 +22,8 @@ package struct RequestRetries: Sendable, Equatable {
   package private(set) var timeout = SimDuration.seconds(10)
   /// The same for a download that had begun, where the player watches its progress.
   package private(set) var stallTimeout: SimDuration?
+  /// The longest time from a request to its last byte, where `timeout` ends with the first byte.
+  package private(set) var loadTimeout: SimDuration?
   /// Retries of one request; `nil` for as many as the viewer has patience for.
   private(set) var limit: Int?
   /// The delay before the first retry, and how much longer each further one is.
@@ -37,12 +39,14 @@ package struct RequestRetries: Sendable, Equatable {
   private(set) var isLimitFixed = false
 
   private static let longestDelay = SimDuration.seconds(5)
-  private static let delayOfNewRound = SimDuration.milliseconds(100)
+  /// Shaka Player waits `baseDelay` before it reports the failure (streaming_engine.js), and 0.1 s more until it retries.
+  private static let delayOfNewRound = SimDuration.milliseconds(1_100)
 
-  /// Replaces both timeouts.
+  /// Replaces all timeouts.
   package mutating func fix(timeout: SimDuration) {
     self.timeout = timeout
     stallTimeout = nil
+    loadTimeout = nil
   }
 
   /// Makes the player give up after exactly so many retries, on any stream.
@@ -85,8 +89,8 @@ package struct RequestRetries: Sendable, Equatable {
     timeout: .seconds(20), limit: 3, delay: .seconds(1), pathwayChange: .afterLastAttempt, repeatsURL: true)
   /// hls.js: `fragLoadPolicy` in config.ts, error-controller.ts and content-steering-controller.ts.
   static let hlsJs = RequestRetries(
-    timeout: .seconds(10), limit: 4, exhaustion: .triesOtherRenditions, pathwayChange: .afterLastAttempt,
-    pathwayPenalty: .seconds(300))
+    timeout: .seconds(10), loadTimeout: .seconds(120), limit: 4, exhaustion: .triesOtherRenditions,
+    pathwayChange: .afterLastAttempt, pathwayPenalty: .seconds(300))
   /// Shaka Player: `connectionTimeout`, `stallTimeout`, `maxAttempts` and `baseDelay` in net/backoff.js.
   static let shaka = RequestRetries(timeout: .seconds(10), stallTimeout: .seconds(5), limit: 1, delay: .seconds(1))
   /// Media3: the timeouts of DefaultHttpDataSource, Loader, and DefaultLoadErrorHandlingPolicy.

@@ -49,7 +49,7 @@ extension EdgeSiteState {
     audience.observer.totals.siteFailures += 1
     for slot in audience.viewers.presentSlots {
       let viewer = audience.viewers.at(slot)
-      viewer.pointee.isCutOff = viewer.pointee.download.phase == .onLink
+      viewer.pointee.cutOffWaitS = viewer.pointee.download.phase == .onLink ? cutOffWaitS(slot: slot, at: now) : 0
       reconnect(slot: slot, at: now)
     }
   }
@@ -73,10 +73,10 @@ extension EdgeSiteState {
   /// - Returns: `false` for any other request.
   mutating func divertsRequest(slot: UInt32, at now: SimTime) -> Bool {
     let viewer = audience.viewers.at(slot)
-    let isCutOff = viewer.pointee.isCutOff
-    viewer.pointee.isCutOff = false
+    let cutOffWaitS = viewer.pointee.cutOffWaitS
+    viewer.pointee.cutOffWaitS = 0
     if isLost, steering.playersFailOver, viewer.pointee.timeouts > 0, retries(of: viewer).repeatsURL {
-      awaitTimeout(slot: slot, isCutOff: false, at: now)
+      awaitTimeout(slot: slot, at: now)
       return true
     }
     let left = viewer.pointee.displacedFrom
@@ -93,7 +93,7 @@ extension EdgeSiteState {
       return false
     }
     if !steering.manifestDrops(index, for: viewer.pointee, at: now) || !failOver(slot: slot, at: now) {
-      awaitTimeout(slot: slot, isCutOff: isCutOff, at: now)
+      awaitTimeout(slot: slot, cutOffWaitS: cutOffWaitS, at: now)
     }
     return true
   }

@@ -21,15 +21,34 @@ extension EdgeSiteState {
     return buffer.dryTime.map { max(.zero, $0 - now) }
   }
 
+  /// How long a player waits for the rest of a download that stops now, in seconds; 0 for its usual timeout.
+  ///
+  /// A player that only limits the whole download waits for that limit, unless its ABR algorithm gives up earlier.
+  mutating func cutOffWaitS(slot: UInt32, at now: SimTime) -> UInt8 {
+    let viewer = audience.viewers.at(slot)
+    let retries = retries(of: viewer)
+    guard let limit = retries.loadTimeout else { return UInt8(retries.stallTimeout?.seconds ?? 0) }
+    let received = audience.sentBytes(slot: slot, at: now)
+    guard received > 0 else { return 0 }
+    let title = audience.profile.title(of: viewer.pointee.choice)
+    let seen = viewer.pointee.download.seen(
+      segment: viewer.pointee.player.segment, receivedBytes: received, roundTrip: viewer.pointee.roundTrip)
+    let longest = max(1, Int((seen.requestedAt + limit - now).seconds))
+    let abandoned = (1..<longest).first {
+      viewer.pointee.player.considerAbandon(seen, at: now + .seconds(Double($0)), title: title) != nil
+    }
+    return UInt8(clamping: abandoned ?? longest)
+  }
+
   /// A request gets no response.
   ///
   /// TCP retransmits after 1, 3, 7, ... seconds (RFC 6298), so a site that recovers may still answer before the timeout.
   ///
-  /// - Parameter isCutOff: whether part of the response had arrived.
-  mutating func awaitTimeout(slot: UInt32, isCutOff: Bool, at now: SimTime) {
+  /// - Parameter cutOffWaitS: if not 0, replaces the timeout, because part of the response had arrived.
+  mutating func awaitTimeout(slot: UInt32, cutOffWaitS: UInt8 = 0, at now: SimTime) {
     let viewer = audience.viewers.at(slot)
     let retries = retries(of: viewer)
-    let timeout = (isCutOff ? retries.stallTimeout : nil) ?? retries.timeout
+    let timeout = cutOffWaitS > 0 ? SimDuration.seconds(Double(cutOffWaitS)) : retries.timeout
     audience.observer.turnedAway(&viewer.pointee, slot: slot, .unanswered, at: now)
     let recovery = (steering.outage(of: index, at: now)?.upperBound ?? now) - now
     let earliestError = hasUsedAllAttempts(viewer) ? .zero : timeout

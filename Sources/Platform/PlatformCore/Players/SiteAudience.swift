@@ -247,7 +247,7 @@ struct SiteAudience {
   }
 
   /// Payload that the edge has sent of a viewer's segment, on whichever link that is.
-  private mutating func sentBytes(slot: UInt32, at now: SimTime) -> Int64 {
+  mutating func sentBytes(slot: UInt32, at now: SimTime) -> Int64 {
     let viewer = viewers.at(slot)
     return isPredicting
       ? viewer.pointee.download.sentBytes(over: &viewer.pointee.viewerEvents.link, profile: profile.tcp, at: now)

@@ -74,8 +74,8 @@ package struct Viewer: BitwiseCopyable {
   var displacedFrom = Viewer.stays
   /// Requests in a row that have timed out.
   var timeouts: UInt8 = 0
-  /// Whether the site fell silent in the middle of the present download.
-  var isCutOff = false
+  /// Seconds for which the player waits for a download in the middle of which the site fell silent; 0 for its usual timeout.
+  var cutOffWaitS: UInt8 = 0
   /// Seconds into the session before which the player does not return to the place that it has left.
   var returnsFromS: UInt16 = 0
   /// Stalls that the edge has been told of, where cmcd.csv lists the viewer's requests.
