@@ -6,12 +6,13 @@ struct LadderBuilder {
   struct Period {
     var video: [MediaLadder.Representation] = []
     var audio: [MediaLadder.Representation] = []
-    /// The audio in each of the languages that were asked for; the default audio where the period lacks one.
+    /// The audio in each of the further languages; `audio` where the period lacks one, and none if the video holds it.
     var languages: [[MediaLadder.Representation]] = []
   }
 
   private let presentation: Presentation
   private let source: String
+  private let preference: AudioPreference
   private let languages: [String]
   private var loader: SegmentLoader
   private var reader: RungReader
@@ -19,9 +20,12 @@ struct LadderBuilder {
   private(set) var omissions: Omissions
   /// What had to be assumed, each once.
   private(set) var assumptions: [String] = []
+  /// The tags of the audio tracks that are played, in any language.
+  private(set) var playedLanguages: [LanguageTag] = []
   var firstMissing: String? { reader.firstMissing }
 
-  init(_ presentation: Presentation, manifest path: String, languages: [String]) {
+  init(_ presentation: Presentation, manifest path: String, audio: AudioPreference, languages: [String]) {
+    preference = audio
     self.languages = languages
     self.presentation = presentation
     source = path
@@ -54,9 +58,10 @@ struct LadderBuilder {
   }
 
   private mutating func period(_ tracks: [PresentationTrack], isOnly: Bool) throws -> Period {
-    var choice = PlayerChoice(tracks, format: presentation.format)
+    var choice = PlayerChoice(tracks, format: presentation.format, audio: preference)
     var (main, kind) = (choice.track(of: .video)?.representations ?? [], MediaKind.video)
-    var audio = choice.track(of: .audio)?.representations ?? []
+    let played = choice.track(of: .audio)
+    var audio = played?.representations ?? []
     if tracks.contains(where: { $0.kind == .video || $0.kind == .audio }) {
       choice.leaveOut(.metadata)
     } else {
@@ -65,10 +70,13 @@ struct LadderBuilder {
     }
     choice.leaveOut(.subtitles)
     let dubs = languages.map { language in
-      var other = PlayerChoice(tracks, format: presentation.format)
-      return other.track(of: .audio, language: language)?.representations ?? []
+      let wanted = AudioPreference(language: language, channels: preference.channels)
+      var other = PlayerChoice(tracks, format: presentation.format, audio: wanted)
+      return other.track(of: .audio).flatMap { wanted.isMet(by: $0) ? $0 : nil }
     }
-    for (id, reason) in choice.leftOut where !dubs.joined().contains(where: { $0.id == id }) {
+    playedLanguages += ([played] + dubs).compactMap { $0.map { LanguageTag($0.language) } }
+    let dubbed = Set(dubs.flatMap { $0?.representations.map(\.id) ?? [] })
+    for (id, reason) in choice.leftOut where !dubbed.contains(id) {
       omissions.add(id, because: reason)
     }
     for index in main.indices { try load(&main[index], isOnlyPeriod: isOnly) }
@@ -76,10 +84,15 @@ struct LadderBuilder {
 
     var period = Period()
     period.audio = try rungs(audio, kind: .audio, beside: main, audioRate: 0)
-    for var dub in dubs {
-      for index in dub.indices { try load(&dub[index], isOnlyPeriod: isOnly) }
-      let own = try self.rungs(dub, kind: .audio, beside: main, audioRate: 0)
-      period.languages.append(own.isEmpty ? period.audio : own)
+    for dub in dubs {
+      var list = dub?.representations ?? []
+      if dub == nil || list.map(\.place) == audio.map(\.place) && list.map(\.id) == audio.map(\.id) {
+        period.languages.append(period.audio)
+        continue
+      }
+      for index in list.indices { try load(&list[index], isOnlyPeriod: isOnly) }
+      let own = try self.rungs(list, kind: .audio, beside: main, audioRate: 0)
+      period.languages.append(own.isEmpty && !list.isEmpty ? period.audio : own)
     }
     // The BANDWIDTH of an HLS variant includes its audio rendition.
     let audioRate = presentation.format == .hls ? period.audio.first?.measuredBandwidth ?? 0 : 0

@@ -75,10 +75,10 @@ public struct MediaLadder: Sendable {
   public let format: Presentation.Format
   /// The representations from which a player chooses, video before audio, in the order of the manifest.
   public let representations: [Representation]
-  /// The languages that the manifest names for its audio, sorted.
-  package let languages: [String]
-  /// The best audio in each language that was asked for and is among these.
-  package private(set) var audioByLanguage: [String: Representation] = [:]
+  /// The tags of the manifest's audio tracks, each once.
+  package let languages: [LanguageTag]
+  /// The best audio in each further language that the title has; `nil` where the video segments hold it.
+  package private(set) var audioByLanguage: [String: Representation?] = [:]
   /// What was left out and why, and what had to be assumed; one line each.
   package let notes: [String]
   /// Where the sizes come from, as one line.
@@ -99,7 +99,7 @@ public struct MediaLadder: Sendable {
   /// Audio representations, lowest declared bandwidth first.
   public var audio: [Representation] { sorted(.audio) }
 
-  /// The audio that players take: the best of the default track.
+  /// The audio that players take: the best of the chosen track.
   package var playedAudio: Representation? { audio.last }
 
   /// The bit rates that players see of ascending representations, in bit/s.
@@ -129,25 +129,35 @@ public struct MediaLadder: Sendable {
   public init(manifest path: String) throws { try self.init(text: Presentation.text(ofManifest: path), manifest: path) }
 
   /// The same for a manifest that has been read already.
-  package init(text: [UInt8], manifest path: String, languages wanted: [String] = []) throws {
-    let presentation = try Presentation(text: text, source: path)
-    let named = Set(presentation.tracks.filter { $0.kind == .audio }.map(\.language)).subtracting(["", "und"])
-    let wanted = wanted.filter(named.contains)
-    languages = named.sorted()
-    var builder = LadderBuilder(presentation, manifest: path, languages: wanted)
+  ///
+  /// - Parameters:
+  ///   - audio: chooses the audio among `representations`.
+  ///   - wanted: further languages, for `audioByLanguage`.
+  package init(
+    text: [UInt8], manifest path: String, audio: AudioPreference = AudioPreference(), languages wanted: [String] = []
+  ) throws {
+    let presentation = try Presentation(text: text, source: path, audio: audio)
+    let tags = presentation.periods.joined().filter { $0.kind == .audio }.map { LanguageTag($0.language) }
+    languages = Set(tags).filter { $0.primary != nil }.sorted { $0.description < $1.description }
+    var builder = LadderBuilder(presentation, manifest: path, audio: audio, languages: wanted)
     let periods = try builder.periods()
     var starts = [RationalTime.zero]
     for period in periods { starts.append(starts[starts.count - 1].plus((period.video + period.audio)[0].duration)) }
     var notes = builder.omissions.lines + builder.assumptions
+    func isPlayed(_ tag: LanguageTag) -> Bool { builder.playedLanguages.contains { tag.closeness(of: $0) != nil } }
+    if let language = audio.language, !isPlayed(language) {
+      let offer = languages.isEmpty ? "names no language" : "has \(Omissions.list(languages.map(\.description)))"
+      notes.append("no audio in '\(language)', so the default track is played; the manifest \(offer)")
+    }
     format = presentation.format
     representations =
       try Self.joined(periods.map(\.video), starts: starts, source: path, notes: &notes)
       + Self.joined(periods.map(\.audio), starts: starts, source: path, notes: &notes)
     self.notes = notes
     sizeNote = Self.sizeNote(representations, firstMissing: builder.firstMissing)
-    for (index, language) in wanted.enumerated() {
+    for (index, language) in wanted.enumerated() where isPlayed(LanguageTag(language)) {
       let rungs = try Self.joined(periods.map { $0.languages[index] }, starts: starts, source: path, notes: &notes)
-      audioByLanguage[language] = Self.order(rungs).last.map { rungs[$0] }
+      audioByLanguage.updateValue(Self.order(rungs).last.map { rungs[$0] }, forKey: language)
     }
   }
 

@@ -2,7 +2,7 @@ extension Presentation {
   /// The tracks of each period, in order of time.
   var periods: [[PresentationTrack]] {
     var periods: [[PresentationTrack]] = []
-    for track in tracks {
+    for track in muxedAudio + tracks {
       if let last = periods.last?.first, last.periodStart == track.periodStart {
         periods[periods.count - 1].append(track)
       } else {
@@ -21,7 +21,7 @@ extension Presentation {
   public func choices(of kind: MediaKind) -> [PresentationTrack?] {
     periods.map { period in
       var choice = PlayerChoice(period, format: format)
-      return choice.track(of: kind)
+      return choice.track(of: kind).flatMap { $0.isMuxed ? nil : $0 }
     }
   }
 }
@@ -30,29 +30,41 @@ extension Presentation {
 struct PlayerChoice {
   private let period: [PresentationTrack]
   private let format: Presentation.Format
+  private let audio: AudioPreference
   private(set) var leftOut: [(id: String, reason: String)] = []
 
-  init(_ period: [PresentationTrack], format: Presentation.Format) {
+  init(_ period: [PresentationTrack], format: Presentation.Format, audio: AudioPreference = AudioPreference()) {
     self.period = period
     self.format = format
+    self.audio = audio
   }
 
-  /// The track of a kind that is played, by a viewer who may ask for a language.
-  mutating func track(of kind: MediaKind, language: String? = nil) -> PresentationTrack? {
-    let playable = playableTracks(of: kind).filter { language == nil || $0.language == language }
-    guard let best = playable.indices.max(by: { playable[$0].rank < playable[$1].rank }) else { return nil }
+  /// The track of a kind that is played.
+  mutating func track(of kind: MediaKind) -> PresentationTrack? {
+    let playable = playableTracks(of: kind)
+    let best =
+      kind == .audio ? audio.best(of: playable) : playable.indices.max { playable[$0].rank < playable[$1].rank }
+    guard let best else { return nil }
     var chosen = playable[best]
     for (index, other) in playable.enumerated() where index != best {
-      if other.name != chosen.name, chosen.switchesTo.contains(other.name) || other.switchesTo.contains(chosen.name) {
+      let isSwitchable = chosen.switchesTo.contains(other.name) || other.switchesTo.contains(chosen.name)
+      if other.name != chosen.name, isSwitchable, kind != .audio || other.hasLanguage(of: chosen) {
         chosen.representations += other.representations
       } else {
         leaveOut(other, because: reason(against: other, chosen: chosen))
       }
     }
-    let codec = CodecNames.family(chosen.representations[0].codecs)
+    let fits = chosen.representations.map { kind == .audio ? audio.fit(ofChannels: $0.assumedChannels) : 0 }
+    guard let lead = fits.indices.max(by: { fits[$0] < fits[$1] }).map({ chosen.representations[$0] }) else {
+      return chosen
+    }
+    let codec = CodecNames.family(lead.codecs)
     var seen: Set<String> = []
     keep(in: &chosen) { representation in
       let own = CodecNames.family(representation.codecs)
+      if kind == .audio, representation.assumedChannels > lead.assumedChannels {
+        return Self.reason(channels: representation.assumedChannels, chosen: lead.assumedChannels)
+      }
       if !codec.isEmpty, !own.isEmpty, own != codec { return "another codec than \(codec)" }
       let key = "\(representation.bandwidth) \(representation.width ?? 0) \(representation.height ?? 0) "
       return seen.insert(key + representation.frameRate).inserted
@@ -69,28 +81,41 @@ struct PlayerChoice {
   }
 
   private mutating func playableTracks(of kind: MediaKind) -> [PresentationTrack] {
-    // In HLS the audio beside the video is that of the best variant's group; without one it comes in the same segments.
-    var group: String?
-    if format == .hls, kind == .audio {
-      var other = self
-      group = other.track(of: .video)?.representations.max { $0.bandwidth < $1.bandwidth }?.playlist?.soundGroup
-    }
+    let group = format == .hls && kind == .audio ? audioGroup : nil
     var playable: [PresentationTrack] = []
     for var track in period where track.kind == kind {
       let unknown = track.unknownProperties.first.map { "players would have to know the EssentialProperty \($0)" }
       let isForeign = group.map { track.name.isEmpty || track.name != $0 } ?? false
       keep(in: &track) { $0.exclusion ?? unknown ?? (isForeign ? "another audio group" : nil) }
-      if !track.representations.isEmpty { playable.append(track) }
+      if !track.representations.isEmpty || track.isMuxed && group == track.name { playable.append(track) }
     }
     return playable
   }
 
+  /// HLS: the group of the best variant, or another one if only that has the language; `nil` without video.
+  ///
+  /// It is empty if the audio comes in the same segments as the video.
+  private var audioGroup: String? {
+    var other = self
+    let own = other.track(of: .video)?.representations.max { $0.bandwidth < $1.bandwidth }?.playlist?.soundGroup
+    let groups = period.filter { $0.kind == .audio && audio.isMet(by: $0) }.map(\.name)
+    guard let own, !own.isEmpty, !groups.contains(own) else { return own }
+    return groups.first ?? own
+  }
+
   private func reason(against other: PresentationTrack, chosen: PresentationTrack) -> String {
+    if !other.language.isEmpty, !other.hasLanguage(of: chosen) { return "another language" }
     if other.selectionPriority < chosen.selectionPriority { return "a lower selectionPriority" }
+    if format == .hls, other.role != chosen.role { return "not the default audio of its group" }
     if case .other(let role) = other.role, other.role != chosen.role { return "the role \(role), not main" }
-    if other.language != chosen.language, !other.language.isEmpty { return "another language" }
+    let channels = [other, chosen].compactMap { $0.representations.first?.assumedChannels }
+    if other.kind == .audio, channels.count == 2, channels[0] != channels[1] {
+      return Self.reason(channels: channels[0], chosen: channels[1])
+    }
     return "another \(other.kind.rawValue) track, to which players do not switch by themselves"
   }
+
+  private static func reason(channels: Int, chosen: Int) -> String { "\(channels) channels instead of \(chosen)" }
 
   private mutating func leaveOut(_ track: PresentationTrack, because reason: String) {
     leftOut += track.representations.map { ($0.id, reason) }
@@ -112,5 +137,7 @@ struct PlayerChoice {
 
 extension PresentationTrack {
   /// Players take the first track of the highest rank.
-  fileprivate var rank: (UInt64, Int) { (selectionPriority, role == .main ? 2 : role == .none ? 1 : 0) }
+  fileprivate var rank: (UInt64, Int) { (selectionPriority, role.precedence) }
+
+  fileprivate func hasLanguage(of other: Self) -> Bool { LanguageTag(language) == LanguageTag(other.language) }
 }

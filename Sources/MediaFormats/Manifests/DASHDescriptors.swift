@@ -22,22 +22,48 @@ struct DASHDescriptors {
   /// A track for the set, without representations.
   func track(_ kind: MediaKind) throws(InputError) -> PresentationTrack {
     var track = PresentationTrack(kind: kind)
-    track.language = set["lang"] ?? ""
+    track.language = set["lang"] ?? set.all("ContentComponent").compactMap { $0["lang"] }.first ?? ""
     track.name = set["id"] ?? ""
     track.place = set.place
     track.unknownProperties = Self.unknownProperties(set)
     track.selectionPriority = try set.unsigned("selectionPriority") ?? 1
     track.switchesTo = set.all("SupplementalProperty").filter { $0["schemeIdUri"] == Self.switching }
       .flatMap { ($0["value"] ?? "").split(separator: ",").map { String($0.trimmed) } }
-    let roles = set.all("Role").compactMap { $0["value"] }
-    // An audio description is often marked as main, too; value 1 of the TV-Anytime scheme means the same.
-    let isAccessibility = set.all("Accessibility").contains {
-      ["description", "sign"].contains($0["value"]) || $0["value"] == "1" && kind == .audio
-    }
-    track.role =
-      isAccessibility
-      ? .other("accessibility") : roles.contains("main") ? .main : roles.first.map { .other($0) } ?? .none
+    track.role = role(of: kind)
     return track
+  }
+
+  private func role(of kind: MediaKind) -> PresentationTrack.Role {
+    let roles = set.all("Role").compactMap { $0["value"] }
+    // In the TV-Anytime scheme, 1 is audio for the visually impaired and 2 for the hard of hearing.
+    let isAccessibility = set.all("Accessibility").contains {
+      ["description", "sign", "enhanced-audio-intelligibility"].contains($0["value"])
+        || ["1", "2"].contains($0["value"]) && kind == .audio
+    }
+    if isAccessibility { return .other("accessibility") }
+    // A description is often marked as main or alternate, too.
+    if let special = roles.first(where: ["description", "commentary"].contains) { return .other(special) }
+    return roles.contains("main") ? .main : roles.first.map { .other($0) } ?? .none
+  }
+
+  /// The audio channels of a Representation; `nil` if no known scheme gives them.
+  func channels(of node: XMLNode) -> Int? {
+    (node.all("AudioChannelConfiguration") + set.all("AudioChannelConfiguration")).lazy.compactMap {
+      Self.channels(scheme: $0["schemeIdUri"] ?? "", value: String(($0["value"] ?? "").trimmed))
+    }.first
+  }
+
+  private static func channels(scheme: String, value: String) -> Int? {
+    if scheme.contains("dolby") {
+      // E-AC-3 has a bit for each location of a speaker, and some locations are pairs (ETSI TS 102 366, chanmap).
+      guard value.count == 4, let mask = UInt16(value, radix: 16) else { return nil }
+      return mask.nonzeroBitCount + (mask & 0x0674).nonzeroBitCount
+    }
+    guard let number = Int(value), number > 0 else { return nil }
+    guard scheme.hasSuffix("cicp:ChannelConfiguration") else { return number }
+    // The layouts 1 to 20 of ISO/IEC 23091-3.
+    let counts = [1, 2, 3, 4, 5, 6, 8, 2, 3, 4, 7, 8, 24, 8, 12, 10, 12, 14, 12, 14]
+    return number <= counts.count ? counts[number - 1] : nil
   }
 
   /// What a Representation holds.

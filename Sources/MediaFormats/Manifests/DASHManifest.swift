@@ -89,6 +89,7 @@ struct DASHManifest {
         try budget.spend(representation.segments.count, at: node.place)
         representation.exclusion = content.isImage ? "thumbnails" : descriptors.exclusion(of: node)
         representation.isImage = content.isImage
+        representation.channels = descriptors.channels(of: node)
         let row = tracks.firstIndex { $0.kind == content.kind } ?? tracks.count
         if row == tracks.count {
           tracks.append(try descriptors.track(content.kind))

@@ -1,20 +1,20 @@
-/// Which variants and renditions of a master playlist one player uses (RFC 8216 section 4.3.4.1.1).
+/// Which variants of a master playlist one player uses (RFC 8216 section 4.3.4.1.1).
 ///
 /// A master playlist repeats each video playlist for every audio group. A player stays with one audio codec and one video
-/// range, and takes the default rendition of its group.
+/// range, and takes the group whose channels it prefers.
 struct HLSChoice {
   private let playlist: HLSMasterPlaylist
   /// For each variant the reason why it is not used; `nil` if it is.
   private(set) var exclusions: [String?]
-  /// For each audio group the position of the rendition that is played.
+  /// For each audio group the position of its default rendition.
   private var defaults: [String: Int] = [:]
 
-  init(_ playlist: HLSMasterPlaylist) {
+  init(_ playlist: HLSMasterPlaylist, audio: AudioPreference) {
     self.playlist = playlist
     exclusions = playlist.variants.map { _ in nil }
     for (index, rendition) in playlist.renditions.enumerated() where rendition.type == "AUDIO" {
-      if let best = defaults[rendition.group], playlist.renditions[best].preference >= rendition.preference { continue }
-      defaults[rendition.group] = index
+      let best = defaults[rendition.group].map { playlist.renditions[$0].role.precedence } ?? -1
+      if rendition.role.precedence > best { defaults[rendition.group] = index }
     }
     let hasVideo = playlist.variants.contains { !$0.isAudioOnly }
     var candidates: [Int] = []
@@ -25,19 +25,13 @@ struct HLSChoice {
         candidates.append(index)
       }
     }
-    exclude(among: candidates)
+    exclude(among: candidates, audio: audio)
   }
 
-  /// Why a rendition is not used; `nil` if it is the default of an audio group.
-  func exclusion(ofRendition index: Int) -> String? {
-    let rendition = playlist.renditions[index]
-    if rendition.type == "VIDEO", !playlist.variants.isEmpty { return "an alternative video rendition" }
-    return rendition.type == "AUDIO" && defaults[rendition.group] != index ? "not the default audio of its group" : nil
-  }
-
-  private mutating func exclude(among candidates: [Int]) {
+  private mutating func exclude(among candidates: [Int], audio: AudioPreference) {
     let variants = playlist.variants
-    guard let first = candidates.first(where: { !isSurround(variants[$0]) }) ?? candidates.first else { return }
+    let fits = variants.map { audio.fit(ofChannels: channels(of: $0)) }
+    guard let first = candidates.max(by: { fits[$0] < fits[$1] }) else { return }
     let lead = variants[first]
     var groups: [String: [Int]] = [:]
     for index in candidates { groups[variants[index].audioGroup, default: []].append(variants[index].height ?? 0) }
@@ -62,10 +56,9 @@ struct HLSChoice {
     }
   }
 
-  /// Players start with stereo unless the device asks for more.
-  private func isSurround(_ variant: HLSMasterPlaylist.Variant) -> Bool {
-    let channels = defaults[variant.audioGroup].flatMap { playlist.renditions[$0].channels }
-    return channels.map { $0 > 2 } ?? ["ac-3", "ec-3", "ac-4"].contains(CodecNames.soundFamily(variant.codecs))
+  private func channels(of variant: HLSMasterPlaylist.Variant) -> Int {
+    defaults[variant.audioGroup].flatMap { playlist.renditions[$0].channels }.map { max(1, $0) }
+      ?? AudioPreference.usualChannels(codecs: variant.codecs)
   }
 }
 
@@ -76,6 +69,9 @@ extension HLSMasterPlaylist.Variant {
 }
 
 extension HLSMasterPlaylist.Rendition {
-  /// Higher for the rendition that a player without a language setting takes.
-  fileprivate var preference: Int { isDefault ? 2 : isAutoselected ? 1 : 0 }
+  /// The role that DASH would give it.
+  var role: PresentationTrack.Role {
+    if isAccessibility { return .other("accessibility") }
+    return isDefault ? .main : isAutoselected ? .none : .other("alternate")
+  }
 }

@@ -48,6 +48,8 @@ public struct HLSMasterPlaylist: Sendable {
     var isAutoselected = false
     /// Number of audio channels, where it is given.
     var channels: Int?
+    /// True for an audio description, or for other audio that is meant for accessibility.
+    var isAccessibility = false
 
     /// A rendition.
     public init(type: String, group: String, name: String) {
@@ -149,6 +151,7 @@ public struct HLSMasterPlaylist: Sendable {
     rendition.isDefault = attributes["DEFAULT"] == "YES"
     rendition.isAutoselected = attributes["AUTOSELECT"] == "YES"
     rendition.channels = attributes["CHANNELS"].flatMap { Int($0.prefix { $0 != "/" }) }
+    rendition.isAccessibility = type == "AUDIO" && attributes["CHARACTERISTICS"]?.contains("accessibility") == true
     return rendition
   }
 }

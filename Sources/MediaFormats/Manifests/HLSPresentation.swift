@@ -2,12 +2,12 @@ import TextFormats
 
 /// Playlists as a `Presentation`.
 enum HLSPresentation {
-  static func parse(_ bytes: [UInt8], source: String) throws(InputError) -> Presentation {
+  static func parse(_ bytes: [UInt8], source: String, audio: AudioPreference) throws(InputError) -> Presentation {
     var variables = HLSVariables()
     let lines = try HLSLine.lines(bytes, source: source, variables: &variables)
     var presentation =
       HLSMasterPlaylist.isMaster(lines)
-      ? try master(HLSMasterPlaylist(lines: lines), source: source)
+      ? try master(HLSMasterPlaylist(lines: lines), source: source, audio: audio)
       : media(try HLSMediaPlaylist(lines: lines, source: source), source: source)
     presentation.variables = variables.values
     for name in variables.unresolved {
@@ -33,7 +33,9 @@ enum HLSPresentation {
   /// Variants with pictures are one track, those of sound alone another; so is every rendition.
   ///
   /// Segments come from the child playlists.
-  static func master(_ playlist: HLSMasterPlaylist, source: String) throws(InputError) -> Presentation {
+  static func master(
+    _ playlist: HLSMasterPlaylist, source: String, audio: AudioPreference
+  ) throws(InputError) -> Presentation {
     var presentation = Presentation(format: .hls)
     for (uri, reason) in playlist.auxiliary { presentation.omissions.add(uri, because: reason) }
     guard !playlist.variants.isEmpty || playlist.renditions.contains(where: { $0.uri != nil }) else {
@@ -41,9 +43,10 @@ enum HLSPresentation {
         InputPlace(source: source, line: 1, column: 1),
         "the master playlist has no EXT-X-STREAM-INF" + presentation.omissions.explanation)
     }
-    let choice = HLSChoice(playlist)
+    let choice = HLSChoice(playlist, audio: audio)
     var main = PresentationTrack(kind: .video)
     var sound = PresentationTrack(kind: .audio)
+    sound.role = .main
     for (index, variant) in playlist.variants.enumerated() {
       var representation = Representation(id: variant.uri, bandwidth: variant.bandwidth, codecs: variant.codecs)
       representation.averageBandwidth = variant.averageBandwidth
@@ -61,20 +64,26 @@ enum HLSPresentation {
       }
     }
     presentation.tracks += [main, sound].filter { !$0.representations.isEmpty }
-    for (index, rendition) in playlist.renditions.enumerated() {
-      guard let uri = rendition.uri else { continue }
+    for rendition in playlist.renditions {
       let kind: MediaKind
       switch rendition.type {
       case "AUDIO": kind = .audio
       case "VIDEO": kind = .video
       default: kind = .subtitles
       }
-      var representation = Representation(id: uri, bandwidth: 0)
-      representation.playlist = HLSChild(uri: uri, role: "media \(rendition.type) \(rendition.group) \(rendition.name)")
-      representation.exclusion = choice.exclusion(ofRendition: index)
       var track = PresentationTrack(kind: kind)
       track.name = rendition.group
       track.language = rendition.language
+      if kind == .audio { track.role = rendition.role }
+      guard let uri = rendition.uri else {
+        track.isMuxed = true
+        if kind == .audio { presentation.muxedAudio.append(track) }
+        continue
+      }
+      var representation = Representation(id: uri, bandwidth: 0)
+      representation.playlist = HLSChild(uri: uri, role: "media \(rendition.type) \(rendition.group) \(rendition.name)")
+      representation.channels = rendition.channels
+      if kind == .video, !playlist.variants.isEmpty { representation.exclusion = "an alternative video rendition" }
       track.representations = [representation]
       presentation.tracks.append(track)
     }

@@ -23,6 +23,8 @@ public struct Presentation: Sendable {
   public var duration: RationalTime?
   /// Tracks in the order of the manifest; a DASH period starts new ones.
   public var tracks: [PresentationTrack] = []
+  /// HLS: the audio renditions that have no playlist, because the segments of the variants hold them.
+  var muxedAudio: [PresentationTrack] = []
   /// Parts of the manifest that did not become tracks.
   var omissions = Omissions()
   /// HLS: the variables that media playlists may import.
@@ -64,13 +66,29 @@ public struct PresentationTrack: Sendable {
   public var declaredSegmentCount: Int?
   /// The choices, in the order of the manifest.
   public var representations: [Representation] = []
-  /// What the track is for (DASH).
+  /// What the track is for.
   var role = Role.none
+  /// HLS: whether it is audio within the video segments, and so has no representations.
+  var isMuxed = false
 
   enum Role: Equatable {
     case main
     case none
     case other(String)
+
+    /// Higher for the role that players take first.
+    var precedence: Int {
+      switch self {
+      case .main: 4
+      case .none: 3
+      case .other("dub"): 2
+      case .other("alternate"): 1
+      case .other: 0
+      }
+    }
+
+    /// Whether it is the programme itself, and not a description, a commentary or the like.
+    var isGeneral: Bool { precedence > 0 }
   }
 
   /// A track without representations.
@@ -117,6 +135,8 @@ public struct Representation: Sendable {
   public var index: ResourceRange?
   /// Segments in order of time.
   public var segments: SegmentSequence
+  /// Audio channels, where the manifest gives them.
+  var channels: Int?
   /// Where the manifest describes it.
   var place: InputPlace?
   /// Why players do not use it for regular playback; `nil` if they may.

@@ -24,9 +24,14 @@ extension Presentation {
   ///
   /// - Throws: `InputError` with line and column.
   public init(text bytes: [UInt8], source: String) throws(InputError) {
+    try self.init(text: bytes, source: source, audio: AudioPreference())
+  }
+
+  /// - Parameter audio: decides between the variants of an HLS master playlist that differ in their audio.
+  init(text bytes: [UInt8], source: String, audio: AudioPreference) throws(InputError) {
     let bytes = try Self.decoded(bytes, source: source)
     switch ManifestSyntax(bytes) {
-    case .playlist: self = try HLSPresentation.parse(bytes, source: source)
+    case .playlist: self = try HLSPresentation.parse(bytes, source: source, audio: audio)
     case .xml:
       let root = try XMLParser.parse(bytes, source: source)
       switch root.name {

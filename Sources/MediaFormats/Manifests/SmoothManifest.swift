@@ -76,6 +76,7 @@ struct SmoothManifest {
       id: "\(track.name)-\(index)", bandwidth: Int(clamping: bitrate), codecs: quality.fourCC)
     representation.width = try small(level, level["MaxWidth"] == nil ? "Width" : "MaxWidth")
     representation.height = try small(level, level["MaxHeight"] == nil ? "Height" : "MaxHeight")
+    representation.channels = quality.channels
     representation.smooth = quality
     representation.place = level.place
     return representation

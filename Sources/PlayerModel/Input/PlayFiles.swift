@@ -1,6 +1,6 @@
 // The files that the verb `play` takes, told apart by their content.
 
-internal import MediaFormats
+package import MediaFormats
 internal import SimEngine
 internal import TextFormats
 
@@ -16,15 +16,20 @@ extension PlayTitle {
     try self.init(text: InputFile.text(path), path: path, segmentMs: segmentMs)
   }
 
-  /// The same for the text of a file that has been read already.
-  package init(text bytes: [UInt8], path: String, segmentMs: Double = assumedSegmentMs) throws {
+  /// The same for the text of a file that has been read already, with a choice of the audio.
+  package init(
+    text bytes: [UInt8], path: String, segmentMs: Double = assumedSegmentMs, audio: AudioPreference = AudioPreference()
+  ) throws {
     if Presentation.isManifest(head: bytes) {
-      try self.init(ladder: MediaLadder(text: bytes, manifest: path), source: path)
-    } else if JSONText.begins(bytes, with: "{") {
+      try self.init(ladder: MediaLadder(text: bytes, manifest: path, audio: audio), source: path)
+      return
+    }
+    if JSONText.begins(bytes, with: "{") {
       try self.init(sabreMovie: bytes, source: path)
     } else {
       try self.init(chunkBytes: bytes, source: path, segmentMs: segmentMs)
     }
+    if audio != AudioPreference() { notes.append("--language and --channels have no effect without a manifest") }
   }
 
   /// Takes the video of a ladder, cut like its lowest rung; of a ladder without video the audio.

@@ -1,3 +1,4 @@
+import MediaFormats
 import PlayerModel
 import Reporting
 import TextFormats
@@ -62,6 +63,8 @@ enum PlayVerb {
           + "payload only."),
       .value(
         "audio", "RATE", "Audio bit rate, for example 128kbit/s; the manifest's by default."),
+      .value("language", "TAG", "Language of the audio, for example de; the manifest's default track by default."),
+      .value("channels", "N", "Audio channels that the player prefers, for example 6 for 5.1; 2 by default."),
       .value("movie-length", "DURATION", "Length of the title; shorter tables repeat."),
       .flag("live", "Play the title as a live stream."),
       .value("target", "DURATION", "Target live latency, for example 3s; the player's own by default."),
@@ -94,11 +97,11 @@ enum PlayVerb {
     }
     let options = try options(invocation)
     let path = try needed("title")
-    let title =
-      try options.live.map {
-        try PlayTitle(path: path, segmentMs: ($0.chunkSeconds ?? LiveOptions.standardChunk) * 1000)
-      }
-      ?? PlayTitle(path: path)
+    let audio = AudioPreference(
+      language: invocation.text("language"), channels: try invocation.integer("channels", in: 1...64).map { Int($0) })
+    let chunkMs = options.live.map { ($0.chunkSeconds ?? LiveOptions.standardChunk) * 1000 }
+    let title = try PlayTitle(
+      text: InputFile.text(path), path: path, segmentMs: chunkMs ?? PlayTitle.assumedSegmentMs, audio: audio)
     MediaVerbs.report(title.notes, about: path)
     if let path = invocation.text("against") {
       let log = try PlayerLog(path: path, title: title)

@@ -74,6 +74,9 @@ enum ScenarioOptions {
     return shortened
   }
 
+  /// Shared by all scenarios of the command.
+  private static let inputs = InputCache()
+
   private static func read(
     _ path: String, _ overrides: [ScenarioOverride], varying variations: [ExperimentDesign.Variation]
   )
@@ -81,14 +84,16 @@ enum ScenarioOptions {
   {
     let document = try ScenarioFile.document(at: path)
     do {
-      return try ScenarioFile(document, overrides: overrides)
+      return try ScenarioFile(document, overrides: overrides, inputs: inputs)
     } catch {
       let first = variations.map { key, values in
         var override = ScenarioOverride(path: key, value: values[0], origin: "--vary \(key)=\(values[0])")
         override.isDefault = true
         return override
       }
-      guard !first.isEmpty, let file = try? ScenarioFile(document, overrides: overrides + first) else { throw error }
+      guard !first.isEmpty, let file = try? ScenarioFile(document, overrides: overrides + first, inputs: inputs) else {
+        throw error
+      }
       return file
     }
   }

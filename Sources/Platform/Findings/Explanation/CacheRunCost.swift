@@ -14,7 +14,7 @@ struct CacheRunCost {
     let catalog = Catalog.shared(
       scenario: scenario, pattern: pattern, identity: RunIdentity(seed: UInt64(scenario.seed)))
     let segments =
-      (Audience(scenario: scenario).sessionS + scenario.player.bufferTarget.seconds) / pattern.segmentDuration.seconds
+      (Audience(scenario: scenario).sessionS + scenario.player.bufferTarget.seconds) / catalog.meanSegmentSeconds
     let work = CacheRunWork(scenario: scenario, catalog: catalog, segmentsPerSession: segments.isFinite ? segments : 0)
     cacheSeconds = work.requests * 0.25e-6 + work.siteWindows * 100e-6 + work.rankedFiles * 20e-9
     seconds = work.sessions * RunTime.Cost.drawnVisit + cacheSeconds + RunTime.ingest(in: scenario) + RunTime.Cost.run

@@ -20,7 +20,7 @@ struct Delivery {
     var sent = 0.0
     for title in 0..<catalog.titleCount where catalog.popularity.weights[title] > 0 {
       func mean(_ rungs: [Double]) -> Double {
-        let rates = catalog.codecRates.flatMap { rate in rungs.map { $0 * rate } }
+        let rates = catalog.ratesByRepresentation(rungs: rungs)
         return zip(demand.viewerShares.shares(ofTitle: title), rates).reduce(0) { $0 + $1.0 * $1.1 }
           * catalog.complexity(ofTitle: title)
       }
@@ -50,7 +50,7 @@ struct Delivery {
         source: .init("player", "mean_bitrate_kbps", per: .none),
         caution: "ABR algorithms start low and stay below the highest rung that fits"),
       ExplanationRow(
-        "segment_requests", "1/s", downloading / pattern.segmentDuration.seconds,
+        "segment_requests", "1/s", downloading / demand.segmentS,
         "(concurrency + sessions x early exit share x buffer) / segment length",
         source: .init("cdn", "requests", per: .shareAndTime),
         caution: "short views discard less than a whole buffer; abandoned downloads are requested twice"),

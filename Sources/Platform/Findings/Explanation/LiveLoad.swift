@@ -49,7 +49,7 @@ struct LiveLoad {
     let audio = catalog.encode(ofTitle: 0).audioBitsPerSecond
     let shares = RepresentationShares(viewers: scenario.viewers, catalog: catalog) { $0 + audio <= $1 }
       .shares(ofTitle: 0)
-    let rates = catalog.codecRates.flatMap { rate in catalog.encode(ofTitle: 0).meanRates.map { $0 * rate } }
+    let rates = catalog.ratesByRepresentation(rungs: catalog.encode(ofTitle: 0).meanRates)
     return zip(shares, rates).reduce(audio) { $0 + $1.0 * $1.1 }
   }
 }

@@ -14,7 +14,7 @@ struct MediaDemand {
 
   init(scenario: Scenario, pattern: SegmentPattern) {
     catalog = Catalog.shared(scenario: scenario, pattern: pattern, identity: RunIdentity(seed: UInt64(scenario.seed)))
-    (bufferS, segmentS) = (scenario.player.bufferTarget.seconds, pattern.segmentDuration.seconds)
+    (bufferS, segmentS) = (scenario.player.bufferTarget.seconds, catalog.meanSegmentSeconds)
     audio = catalog.encode(ofTitle: 0).audioBitsPerSecond
     // Each viewer plays the best file that device and access carry.
     viewerShares = RepresentationShares(viewers: scenario.viewers, catalog: catalog, knowsComplexity: true) { [audio] in

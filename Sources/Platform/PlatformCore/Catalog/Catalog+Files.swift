@@ -8,9 +8,11 @@ import SimEngine
 extension Catalog {
   /// The files that a title has.
   func files(ofTitle title: Int) -> [Int] {
-    (0..<representationCount + encode(ofTitle: title).trackShares.count).filter {
-      $0 >= representationCount || isEncoded(title: title, codec: $0 / renditionCount)
+    let encode = encode(ofTitle: title)
+    let video = (0..<representationCount).filter {
+      $0 % renditionCount < encode.renditionCount && isEncoded(title: title, codec: $0 / renditionCount)
     }
+    return video + encode.trackShares.indices.compactMap { audioFile(ofTitle: title, track: $0).map { Int($0) } }
   }
 
   /// A title as a player sees it: in one codec, up to the quality that its device shows.
@@ -117,17 +119,19 @@ extension Catalog {
     return encode(ofTitle: title).trackOfLanguage[language]
   }
 
-  /// The file of a track; `nil` if the title has no separate audio.
+  /// The file of a track; `nil` if the video segments hold it.
   @inline(__always)
   func audioFile(ofTitle title: Int, track: Int) -> UInt8? {
-    tables[Int(titles[title].encode)].isMuxed ? nil : UInt8(truncatingIfNeeded: representationCount + track)
+    let table = tables + Int(titles[title].encode)
+    let isInVideo = table.pointee.isMuxed || Int(table.pointee.trackInVideo) == track
+    return isInVideo ? nil : UInt8(truncatingIfNeeded: representationCount + track)
   }
 
   /// The real requests that one for an audio object stands for, as a mean over the plays; 0 without separate audio.
   package var requestsPerAudioObject: Double {
     var requests = 0.0
     var objects = 0.0
-    for title in 0..<firstLiveTitle where audioFile(ofTitle: title, track: 0) != nil {
+    for title in 0..<firstLiveTitle where !encode(ofTitle: title).table.isMuxed {
       let weight = max(1e-30, popularity.weights[title]) * Double(segments(ofTitle: title))
       requests += weight * encode(ofTitle: title).audioPerVideo
       objects += weight
@@ -140,12 +144,28 @@ extension Catalog {
   /// The mean sizes of a video segment over all representations at complexity 1, and of its audio.
   var meanBytes: (video: Double, audio: Double) {
     var sums = (video: 0.0, audio: 0.0)
+    var videoFiles = 0
     for encode in encodes.dropLast() {
-      sums.video += (0..<representationCount).reduce(0) { $0 + encode.table.mean(ofColumn: $1) }
-      sums.audio += encode.table.mean(ofColumn: representationCount)
+      let files = (0..<representationCount).filter { $0 % renditionCount < encode.renditionCount }
+      videoFiles += files.count
+      sums.video += files.reduce(0) { $0 + encode.table.mean(ofColumn: $1) }
+      let track = encode.trackShares.indices.first { $0 != Int(encode.table.trackInVideo) } ?? 0
+      sums.audio += encode.table.mean(ofColumn: representationCount + track)
     }
-    let divisor = 8 * Double(encodes.count - 1)
-    return (sums.video / Double(representationCount) / divisor, sums.audio / divisor)
+    return (sums.video / Double(videoFiles) / 8, sums.audio / Double(encodes.count - 1) / 8)
+  }
+
+  /// The length of a played segment in seconds: the plays' media time over their segments.
+  package var meanSegmentSeconds: Double {
+    let first = segmentDuration(ofTitle: 0)
+    guard (0..<regularCount).contains(where: { segmentDuration(ofTitle: $0) != first }) else { return first.seconds }
+    var sums = (seconds: 0.0, segments: 0.0)
+    for title in 0..<regularCount {
+      let played = max(1e-30, popularity.weights[title]) * Double(segments(ofTitle: title))
+      sums.seconds += played * segmentDuration(ofTitle: title).seconds
+      sums.segments += played
+    }
+    return sums.seconds / sums.segments
   }
 
   package var meanSegmentBytes: Double { max(1, meanBytes.video + meanBytes.audio) }
@@ -153,14 +173,17 @@ extension Catalog {
   /// The segments of all video files on demand.
   package var segmentCount: Int {
     (0..<firstLiveTitle).reduce(0) { sum, title in
-      sum + segments(ofTitle: title) * renditionCount * codecRates.indices.count { isEncoded(title: title, codec: $0) }
+      let codecs = codecRates.indices.count { isEncoded(title: title, codec: $0) }
+      return sum + segments(ofTitle: title) * renditionCount(ofTitle: title) * codecs
     }
   }
 
   /// The highest nominal video bit rate of any title, in kbit/s.
   package var topBitrateKbps: Double {
     let rates = (0..<titleCount).lazy.flatMap { title in
-      self.codecRates.indices.map { self.view(title: title, codec: $0, qualities: self.renditionCount).ladder }
+      self.codecRates.indices.map {
+        self.view(title: title, codec: $0, qualities: self.renditionCount(ofTitle: title)).ladder
+      }
     }
     return rates.map { $0.bitrateKbps($0.top) }.max() ?? 0
   }

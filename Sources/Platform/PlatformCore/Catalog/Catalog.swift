@@ -32,12 +32,10 @@ package final class Catalog: Sendable {
   /// How many of the most popular titles are there in each codec; `nil` if not even new ones are.
   private let titlesInCodec: [Int?]
   let languageShares: [Double]
-  /// The opinion score of each rendition, as a mean over the plays.
-  private let scores: [Double]
 
-  /// Video renditions of one codec.
+  /// Video renditions of one codec in the longest ladder. Other titles leave the highest numbers unused.
   let renditionCount: Int
-  /// Video files of a title that is there in every codec.
+  /// Video files of a title that has that ladder in every codec.
   let representationCount: Int
   /// The same with the audio files, which come last.
   let fileCount: Int
@@ -46,9 +44,19 @@ package final class Catalog: Sendable {
   @inline(__always)
   func representation(rendition: Int, codec: Int) -> Int { codec * renditionCount + rendition }
 
-  /// The opinion score of a representation's video, which is the same in every codec.
-  func score(of representation: Int) -> Double {
-    scores[representation % renditionCount]
+  /// Video renditions of one codec in a title's own ladder.
+  func renditionCount(ofTitle title: Int) -> Int { encode(ofTitle: title).renditionCount }
+
+  /// The opinion score of a file's video, which is the same in every codec.
+  @inline(__always)
+  func score(of key: SegmentKey) -> Double {
+    let rendition = key.representation < renditionCount ? key.representation : key.representation % renditionCount
+    return tables[Int(titles[key.title].encode)].ladder.score(rendition)
+  }
+
+  /// The bit rate of each video file of a title with these rungs; 0 for the files that it lacks.
+  package func ratesByRepresentation(rungs: [Double]) -> [Double] {
+    codecRates.flatMap { rate in (0..<renditionCount).map { $0 < rungs.count ? rungs[$0] * rate : 0 } }
   }
 
   /// Whether a title is there in a codec.
@@ -105,15 +113,9 @@ package final class Catalog: Sendable {
       $0.titles > 0 ? Int(($0.titles * Double(settings.titles)).rounded()) : nil
     }
     languageShares = settings.audio.languageShares
-    renditionCount = media.videoBytes.count
+    renditionCount = encodes.reduce(0) { max($0, $1.renditionCount) }
     representationCount = renditionCount * codecRates.count
     fileCount = representationCount + (encodes.map(\.trackShares.count).max() ?? 0)
-    var plays = encodes.map { _ in 0.0 }
-    for (title, weight) in zip(list.titles, popularity.rankWeights) { plays[Int(title.encode)] += weight }
-    let total = plays.reduce(0, +)
-    scores = media.videoBytes.indices.map { rendition in
-      zip(encodes, plays).reduce(0) { $0 + $1.0.table.ladder.score(rendition) * ($1.1 / total) }
-    }
   }
 
   deinit { tables.deallocate() }

@@ -14,6 +14,8 @@ package final class Encode: Sendable {
   /// The rendition that an HLS master playlist lists first.
   let firstVariant: Int?
   let hasScenes: Bool
+  /// The video renditions of one codec.
+  var renditionCount: Int { meanRates.count }
 
   /// The audio track for the viewers of each language, and the share of the viewers of each track; both empty if the audio
   /// has no files of its own.
@@ -30,19 +32,22 @@ package final class Encode: Sendable {
   /// The encodes of the titles on demand, then that of live channels, which have no scenes and no separate audio.
   static func all(_ media: SegmentPattern, _ settings: CatalogSettings) -> [Encode] {
     let patterns = [media] + media.others
-    let isMultilingual = Set(patterns.flatMap { $0.separateAudio?.languages ?? [] }).count > 1
+    let isMultilingual = patterns.areMultilingual
+    let columns = patterns.reduce(0) { max($0, $1.videoBytes.count) }
     // Primes above every automatic sampling rate; one encode alone needs hours of scenes.
     let sceneRows = patterns.count <= 16 ? 4_093 : 1_009
     return patterns.enumerated().map { number, pattern in
       let scenes =
         settings.hasScenes && pattern.isShortSample
         ? SceneModel.factors(count: sceneRows, segment: pattern.segmentDuration, encode: number) : nil
-      return Encode(pattern, settings, scenes: scenes, isMultilingual: isMultilingual, isLive: false)
-    } + [Encode(media, settings, scenes: nil, isMultilingual: isMultilingual, isLive: true)]
+      return Encode(pattern, settings, columns: columns, scenes: scenes, isMultilingual: isMultilingual, isLive: false)
+    } + [Encode(media, settings, columns: columns, scenes: nil, isMultilingual: isMultilingual, isLive: true)]
   }
 
+  /// - Parameter columns: the renditions of the catalog's longest ladder.
   private init(
-    _ media: SegmentPattern, _ settings: CatalogSettings, scenes: [Double]?, isMultilingual: Bool, isLive: Bool
+    _ media: SegmentPattern, _ settings: CatalogSettings, columns: Int, scenes: [Double]?, isMultilingual: Bool,
+    isLive: Bool
   ) {
     let seconds = media.segmentDuration.seconds
     let rungs = settings.rungsBitsPerSecond
@@ -62,14 +67,17 @@ package final class Encode: Sendable {
     }
     let isSeparate = media.separateAudio != nil || settings.audio.bitsPerSecond != nil
     let isMuxed = isLive || !isSeparate
-    let audioBytes = zip(tracks, shares).reduce(0.0) { $0 + Double($1.0.reduce(0, +)) * $1.1 }
+    let audioBytes = zip(tracks, shares).reduce(0.0) { $0 + Double($1.0.bytes.reduce(0, +)) * $1.1 }
     let audioKbps = audioBytes * 8e-3 / media.length.seconds
     trackOfLanguage = isMuxed ? [] : numbers
     trackShares = isMuxed ? [] : shares
     audioBitsPerSecond = audioKbps * 1_000
     audioPerVideo =
       settings.audio.segmentNs.map { seconds * 1e9 / Double($0) } ?? media.separateAudio?.segmentsPerVideo ?? 1
-    audioScore = audioKbps > 0 ? P1203Curves.audio(.aaclc, kbps: audioKbps) : Self.scoreWithoutAudio
+    // The rate of a track within the video is not known, so it is taken to sound like the others.
+    let trackInVideo = tracks.firstIndex(where: \.isMuxed)
+    let knownShare = 1 - (trackInVideo.map { shares[$0] } ?? 0)
+    audioScore = audioKbps > 0 ? P1203Curves.audio(.aaclc, kbps: audioKbps / knownShare) : Self.scoreWithoutAudio
 
     // Other codecs look the same: `codecs` gives the bit rates at which they do.
     let scores = means.indices.map { rung -> Double in
@@ -85,36 +93,40 @@ package final class Encode: Sendable {
       if let scenes { return scenes.map { $0 * means[rung] * seconds / 8 } }
       return media.videoBytes[rung].map { Double($0) * (means[rung] / ownRates[rung]) }
     }
-    let video = settings.allCodecs.flatMap { codec in bytes.map { sizes in sizes.map { $0 * codec.rate * 8 } } }
-    let least: Int64 = isMuxed ? 0 : 1
-    let audio = tracks.map { track in bytes[0].indices.map { Double(max(least, track[$0 % track.count])) * 8 } }
-    table = SizeTable(ladder: ladder.view(), video: video, audio: audio, isMuxed: isMuxed)
+    let video = settings.allCodecs.flatMap { codec in
+      (0..<columns).map { rung in bytes[min(rung, bytes.count - 1)].map { $0 * codec.rate * 8 } }
+    }
+    let audio = tracks.map { track in
+      let least: Int64 = isMuxed || track.isMuxed ? 0 : 1
+      return bytes[0].indices.map { Double(max(least, track.bytes[$0 % track.bytes.count])) * 8 }
+    }
+    table = SizeTable(ladder: ladder.view(), video: video, audio: audio, isMuxed: isMuxed, trackInVideo: trackInVideo)
   }
 
   deinit { table.deallocate() }
 
-  /// The bytes of each track's segments, and the track of each language.
+  /// The tracks, and the number of the track of each language.
   ///
   /// - Parameter isMultilingual: whether the manifests have several languages. A title that lacks one then plays its default
-  ///   track; otherwise every language is a copy of that track.
+  ///   track; otherwise that language is a copy of the track.
   private static func audioTracks(of media: SegmentPattern, _ settings: AudioSettings, isMultilingual: Bool) -> (
-    tracks: [[Int64]], numbers: [Int]
+    tracks: [SeparateAudio.Track], numbers: [Int]
   ) {
-    let constant = settings.bitsPerSecond.map { rate in
-      [Int64](repeating: Int64(nearest: Double(rate) * media.segmentDuration.seconds / 8), count: media.patternLength)
-    }
-    guard isMultilingual, !settings.languages.isEmpty, let audio = media.separateAudio else {
-      let numbers = Array(settings.languageShares.indices)
-      return (numbers.map { _ in constant ?? media.audioBytes }, numbers)
-    }
+    let audio = media.separateAudio
+    let standard = audio?.standard ?? SeparateAudio.Track(id: "", bytes: media.audioBytes)
+    let sharesDefault = audio != nil && isMultilingual || standard.isMuxed
     var tracks: [SeparateAudio.Track] = []
-    let numbers = settings.languages.map { language in
-      let track = audio.byLanguage[language.name] ?? audio.standard
+    let numbers = (settings.languages.isEmpty ? [""] : settings.languages.map(\.name)).map { language in
+      let copy = SeparateAudio.Track(id: "copy for \(language)", bytes: standard.bytes)
+      let track = audio?.byLanguage[language] ?? (sharesDefault ? standard : copy)
       if let known = tracks.firstIndex(of: track) { return known }
       tracks.append(track)
       return tracks.count - 1
     }
-    return (tracks.map { constant ?? $0.bytes }, numbers)
+    guard let rate = settings.bitsPerSecond else { return (tracks, numbers) }
+    let size = Int64(nearest: Double(rate) * media.segmentDuration.seconds / 8)
+    let constant = [Int64](repeating: size, count: media.patternLength)
+    return (tracks.map { SeparateAudio.Track(id: $0.id, bytes: constant) }, numbers)
   }
 
   private static func pictures(of media: SegmentPattern, heights: [Int]) -> [PictureSize] {

@@ -34,15 +34,19 @@ extension SegmentPattern {
         place, "the segments of representation \(lowest.id) last \(seconds) s, which is not a usable duration")
     }
     let times = isWholeTitle ? lowest.boundaries : (0...count).map { Double($0) * seconds }
-    func track(_ audio: MediaLadder.Representation) -> SeparateAudio.Track {
+    func track(_ audio: MediaLadder.Representation?) -> SeparateAudio.Track {
+      guard let audio else {
+        return SeparateAudio.Track(id: "", bytes: Array(repeating: 0, count: count), isMuxed: true)
+      }
       var bytes = audio.bytes(between: times)
       // Audio often ends with a fragment of its own, just after the video.
       if isWholeTitle { bytes[count - 1] += audio.bytes - bytes.reduce(0, +) }
       return SeparateAudio.Track(id: audio.id, bytes: bytes.map { Int64($0) })
     }
-    let audio = ladder.playedAudio.map { audio in
+    let dubs = ladder.audioByLanguage.sorted { $0.key < $1.key }.compactMap(\.value)
+    let audio = (ladder.playedAudio ?? dubs.first).map { audio in
       SeparateAudio(
-        standard: track(audio), byLanguage: ladder.audioByLanguage.mapValues(track), languages: ladder.languages,
+        standard: track(ladder.playedAudio), byLanguage: ladder.audioByLanguage.mapValues(track),
         segmentsPerVideo: audio.isCut(at: times) ? 1 : Double(audio.segments.count) / Double(lowest.segments.count))
     }
     var sizes = video.map { $0.bytes(between: times).map { Int64(max(1, $0)) } }
@@ -59,6 +63,8 @@ extension SegmentPattern {
       audioBytes: audio?.standard.bytes ?? Array(repeating: 0, count: count),
       pictures: order.map { PictureSize(width: video[$0].width, height: video[$0].height) })
     separateAudio = audio
+    languages = ladder.languages
+    foundLanguages = Set(ladder.audioByLanguage.keys)
     let declared = MediaLadder.declaredRates(of: video).map { Double($0) }
     if order == Array(video.indices), declared[0] > 0 { declaredRates = declared }
     firstVariant = ladder.firstVariant.flatMap(order.firstIndex)

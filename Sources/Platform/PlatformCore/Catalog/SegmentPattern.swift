@@ -1,4 +1,5 @@
 public import IngestModel
+package import MediaFormats
 public import PlayerModel
 public import SimEngine
 
@@ -24,7 +25,11 @@ public struct SegmentPattern: Sendable, Equatable {
   package var declaredRates: [Double] = []
   /// `nil` if `audioBytes` come within the video segments.
   package var separateAudio: SeparateAudio?
-  /// The further encodes of a catalog, which have as many renditions.
+  /// The tags of the manifest's audio tracks.
+  package var languages: [LanguageTag] = []
+  /// The languages that were asked for and that the title has, in files of their own or within the video.
+  package var foundLanguages: Set<String> = []
+  /// The further encodes of a catalog, each with its own ladder.
   package var others: [SegmentPattern] = []
   /// How many of the first encodes are taken in turn by titles that have none of their own.
   package var sharedEncodes = 1
@@ -97,18 +102,25 @@ public struct SegmentPattern: Sendable, Equatable {
   }
 }
 
+extension [SegmentPattern] {
+  /// Whether the manifests name several languages, or one of them offers several variants of a language.
+  package var areMultilingual: Bool {
+    contains { $0.languages.count > 1 } || Set(flatMap { $0.languages.map(\.primary) }).count > 1
+  }
+}
+
 /// The audio of a packaged title that has files of its own, cut like the video.
 package struct SeparateAudio: Sendable, Equatable {
   package struct Track: Sendable, Equatable {
     var id: String
     package var bytes: [Int64]
+    /// Whether the video segments hold this track, so that its own sizes are zero.
+    var isMuxed = false
   }
 
   var standard: Track
-  /// The tracks of the languages that were asked for.
+  /// The tracks of the languages that were asked for and found.
   package var byLanguage: [String: Track]
-  /// All languages that the manifest names.
-  package var languages: [String]
   /// Its real segments for each video segment.
   var segmentsPerVideo: Double
 }

@@ -3,13 +3,16 @@ import PlayerModel
 
 /// The segment sizes of one encode in bits, with running sums; it borrows the storage of its `Encode`.
 ///
-/// Rows are the positions of a pattern that titles repeat. Columns are the video files, then the audio tracks.
+/// Rows are the positions of a pattern that titles repeat. Columns are the video files, then the audio tracks. All tables
+/// of a catalog have the video columns of its longest ladder; those above a shorter ladder repeat its top rung.
 struct SizeTable: BitwiseCopyable {
   let ladder: LadderView
   let rows: Int
   let videoFiles: Int
   /// Whether the first audio track comes within the video segments.
   let isMuxed: Bool
+  /// Where other tracks have files: the one that the video sizes include, and that is never requested; else -1.
+  let trackInVideo: Int8
   /// Row by row.
   let video: UnsafeMutablePointer<Double>
   /// Track by track.
@@ -17,10 +20,11 @@ struct SizeTable: BitwiseCopyable {
   /// Column by column: the sum before each row, and that of all rows.
   private let sums: UnsafeMutablePointer<Double>
 
-  init(ladder: LadderView, video files: [[Double]], audio tracks: [[Double]], isMuxed: Bool) {
+  init(ladder: LadderView, video files: [[Double]], audio tracks: [[Double]], isMuxed: Bool, trackInVideo: Int?) {
     precondition(!files.isEmpty && !tracks.isEmpty, "a table has video, and audio that may be silent")
     self.ladder = ladder
     self.isMuxed = isMuxed
+    self.trackInVideo = Int8(trackInVideo ?? -1)
     rows = files[0].count
     videoFiles = files.count
     video = .allocate(capacity: (files.count + tracks.count) * (2 * rows + 1))

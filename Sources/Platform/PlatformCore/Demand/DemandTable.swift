@@ -11,7 +11,7 @@ public struct DemandTable: Sendable {
   public let requests: [[Int32]]
   /// Bytes of the rendition of each title that is asked for most.
   public let fileBytes: [Int64]
-  /// The rendition that those bytes belong to, in the codec that every title has.
+  /// The rendition that those bytes belong to in the first title, in the codec that every title has.
   public let rendition: Int
 
   /// Draws a table.
@@ -60,15 +60,22 @@ public struct DemandTable: Sendable {
     fileBytes = files.bytes
   }
 
-  /// The rendition that the largest share of the viewers' accesses carry, and the size of each title in it.
+  /// The size of each title in the rendition of its ladder that most viewers' accesses carry, and that of the first title.
   static func countedFiles(viewers: ViewerSettings, catalog: Catalog) -> (rendition: Int, bytes: [Int64]) {
-    let viewerShares = FileRanking.viewerShares(viewers: viewers, catalog: catalog).shares(ofTitle: 0)
-    let shares = (0..<catalog.renditionCount).map { rendition in
-      catalog.codecRates.indices.reduce(0) {
-        $0 + viewerShares[catalog.representation(rendition: rendition, codec: $1)]
+    let viewerShares = FileRanking.viewerShares(viewers: viewers, catalog: catalog)
+    var byEncode = [Int?](repeating: nil, count: catalog.encodes.count)
+    let renditions = (0..<catalog.titleCount).map { title in
+      // Live channels have the ladder of the first encode.
+      let encode = title < catalog.firstLiveTitle ? Int(catalog.titles[title].encode) : 0
+      if let known = byEncode[encode] { return known }
+      let byFile = viewerShares.shares(ofTitle: title)
+      let shares = (0..<catalog.renditionCount).map { rendition in
+        catalog.codecRates.indices.reduce(0) { $0 + byFile[catalog.representation(rendition: rendition, codec: $1)] }
       }
+      let rendition = shares.indices.reduce(0) { shares[$1] > shares[$0] ? $1 : $0 }
+      byEncode[encode] = rendition
+      return rendition
     }
-    let rendition = shares.indices.reduce(0) { shares[$1] > shares[$0] ? $1 : $0 }
-    return (rendition, (0..<catalog.titleCount).map { catalog.fileBytes(title: $0, representation: rendition) })
+    return (renditions[0], renditions.enumerated().map { catalog.fileBytes(title: $0, representation: $1) })
   }
 }

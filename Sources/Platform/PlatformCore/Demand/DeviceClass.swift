@@ -8,9 +8,7 @@ struct DeviceClass: Sendable {
   /// Numbers of the codecs that it decodes, best liked first.
   let codecs: [Int]
   /// Renditions that it asks for, counted from the lowest; at least one.
-  fileprivate let qualitiesByEncode: [Int]
-  /// Those of the first encode.
-  var qualities: Int { qualitiesByEncode[0] }
+  let qualitiesByEncode: [Int]
   /// How fast it decodes.
   let settings: DeviceSettings
 
@@ -54,7 +52,11 @@ extension PlayerProfile {
   /// The number of renditions that a session may request.
   @inline(__always)
   func qualities(of plan: SessionPlan) -> Int {
-    plan.qualities.map(Int.init) ?? devices[plan.device].qualities(title: plan.title, catalog: catalog)
+    guard let listed = plan.qualities else {
+      return devices[plan.device].qualities(title: plan.title, catalog: catalog)
+    }
+    // Templates and later episodes take the limit over from another title.
+    return min(Int(listed), catalog.renditionCount(ofTitle: plan.title))
   }
 
   /// A viewer keeps the language from episode to episode.

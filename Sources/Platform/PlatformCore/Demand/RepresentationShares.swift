@@ -26,7 +26,8 @@ package struct RepresentationShares {
       let encode = catalog.encode(ofTitle: title)
       for group in groups {
         let codec = devices[group.device].codec(title: title, catalog: catalog)
-        let best = (0..<(group.qualities ?? devices[group.device].qualities(title: title, catalog: catalog))).last {
+        let qualities = group.qualities ?? devices[group.device].qualities(title: title, catalog: catalog)
+        let best = (0..<min(qualities, encode.renditionCount)).last {
           fits(encode.nominalRates[$0] * catalog.codecRates[codec] * complexity, group.bitsPerSecond)
         }
         shares[catalog.representation(rendition: best ?? 0, codec: codec)] += group.share

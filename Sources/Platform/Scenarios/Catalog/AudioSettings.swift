@@ -4,6 +4,7 @@ package import TextFormats
 package struct AudioSettings: SettingsGroup, Equatable {
   package var bitsPerSecond: Int64?
   package var segmentNs: Int64?
+  package var channels = 2
   package var languages: [LanguageSettings] = []
 
   package static let mostLanguages = 16
@@ -19,6 +20,10 @@ package struct AudioSettings: SettingsGroup, Equatable {
       .value(
         "segment", \.segmentNs, .optional(.quantity(.duration, 100_000_000...600_000_000_000), initial: 2_000_000_000),
         "Length of an audio segment, which gives the number of requests; if omitted, the manifest's, or that of the video."
+      )
+      .integer(
+        "channels", \.channels, 1...64,
+        "Channels that players prefer where a manifest offers a choice: 2 for stereo, 6 for 5.1."
       )
       .list("languages", \.languages, 0...mostLanguages, "Languages that viewers choose; each is a track of its own.")
       .check { audio, places in
@@ -40,7 +45,10 @@ package struct LanguageSettings: SettingsGroup, Equatable {
 
   package static var settings: SettingsTable<LanguageSettings> {
     SettingsTable<LanguageSettings>("One language of the audio.")
-      .text("name", \.name, "Its tag in the manifests, such as \"de\"; any name if they have only one language.")
+      .text(
+        "name", \.name,
+        "Its tag, such as \"de\", which also finds deu and de-DE; any name if the media have only one language."
+      )
       .number("share", \.share, 0...1_000_000, "Weight among the viewers; the weights need not add up to 1.")
       .required("name", "share")
   }

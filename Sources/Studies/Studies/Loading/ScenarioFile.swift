@@ -8,7 +8,6 @@ package import Platform
 package import Scenarios
 package import SimEngine
 package import TextFormats
-import ViewingData
 
 /// A scenario ready to run: decoded, checked, its media measured.
 package struct ScenarioFile: Sendable {
@@ -32,8 +31,10 @@ package struct ScenarioFile: Sendable {
   private(set) var overrides: [ScenarioOverride] = []
   /// The simulated time after which it and all its variants stop.
   private var cutoff: SimDuration?
-  private let tableTexts: [String: [UInt8]]
-  private let recordings: [[String]: SessionRecording]
+  /// What it has read, for its variants.
+  private let inputCache: InputCache
+  /// The hash of the segment sizes of each encode.
+  private let sizeHashes: [String]
   /// The text with overrides, from which configurations of a comparison are made.
   let document: JSONText
 
@@ -54,13 +55,13 @@ package struct ScenarioFile: Sendable {
   }
 
   /// The scenario of a text that has been read.
-  package init(_ document: JSONText, overrides: [ScenarioOverride]) throws {
-    self = try Self.load(document, overrides, variantOf: nil)
+  package init(_ document: JSONText, overrides: [ScenarioOverride], inputs: InputCache = InputCache()) throws {
+    self = try Self.load(document, overrides, variantOf: nil, inputs: inputs)
   }
 
   /// The same scenario with further overrides.
   package func with(_ overrides: [ScenarioOverride]) throws -> ScenarioFile {
-    let file = try Self.load(document, overrides, variantOf: self)
+    let file = try Self.load(document, overrides, variantOf: self, inputs: inputCache)
     guard let cutoff else { return file }
     guard let shortened = file.ending(after: cutoff) else {
       throw InputError(
@@ -70,16 +71,15 @@ package struct ScenarioFile: Sendable {
     return shortened
   }
 
-  private static func load(_ text: JSONText, _ overrides: [ScenarioOverride], variantOf base: ScenarioFile?) throws
-    -> ScenarioFile
-  {
+  private static func load(
+    _ text: JSONText, _ overrides: [ScenarioOverride], variantOf base: ScenarioFile?, inputs: InputCache
+  ) throws -> ScenarioFile {
     let loaded = try OpenedFiles.recording {
-      // A variant takes some tables from memory.
+      // A variant also has what the earlier overrides have read.
       OpenedFiles.note(base?.openedFiles ?? [])
       var document = text
-      try document.apply(overrides, scenarioAt: text.source)
-      return try ScenarioFile(
-        path: text.source, document: document, tableTexts: base?.tableTexts ?? [:], recordings: base?.recordings ?? [:])
+      try document.apply(overrides, scenarioAt: text.source, inputs: inputs)
+      return try ScenarioFile(path: text.source, document: document, inputs: inputs)
     }
     var file = loaded.value
     file.openedFiles = loaded.files
@@ -107,69 +107,63 @@ package struct ScenarioFile: Sendable {
     return file
   }
 
-  private init(
-    path: String, document: JSONText, tableTexts: [String: [UInt8]] = [:],
-    recordings: [[String]: SessionRecording] = [:]
-  ) throws {
-    var tables = try ScenarioTables(document, beside: path, texts: tableTexts, recordings: recordings)
+  private init(path: String, document: JSONText, inputs: InputCache) throws {
+    var tables = try ScenarioTables(document, beside: path, inputs: inputs)
     var scenario = try SettingsDecoder.decode(Scenario.self, from: tables.counted)
     tables.fillTitles(&scenario)
-    pattern = try scenario.kind == .platform ? Self.pattern(of: &scenario, document, path: path) : .none
+    if scenario.kind == .platform {
+      let media = try CatalogMedia(&scenario.catalog, in: document, beside: path, inputs: inputs)
+      try Self.check(&scenario, against: media, path: path)
+      pattern = try Self.pattern(of: scenario, media, path: path, inputs: inputs)
+      sizeHashes = media.titles.map(\.sizesSHA256)
+    } else {
+      pattern = .none
+      sizeHashes = []
+    }
     try tables.fill(&scenario)
     var notes: [String] = []
-    edgeTrace = try Self.edgeTrace(of: scenario, beside: path, in: document, notes: &notes)
-    try Self.readLines(of: &scenario, beside: path, notes: &notes)
-    self.tableTexts = tables.texts
-    self.recordings = tables.recordings
+    edgeTrace = try Self.edgeTrace(of: scenario, beside: path, in: document, inputs: inputs, notes: &notes)
+    try Self.readLines(of: &scenario, beside: path, inputs: inputs, notes: &notes)
+    inputCache = inputs
     self.path = path
     self.document = document
     self.scenario = scenario
     self.notes = notes
   }
 
-  /// Measures the media that a scenario names, and gives packaged titles their lengths.
-  private static func pattern(of scenario: inout Scenario, _ document: JSONText, path: String) throws -> SegmentPattern
-  {
-    let media = try CatalogMedia(&scenario.catalog, in: document, beside: path)
+  /// Checks a scenario against its media, and drops heights that belong to a replaced ladder.
+  private static func check(_ scenario: inout Scenario, against media: CatalogMedia, path: String) throws {
+    if media.areOutdated(heights: scenario.catalog.heights) { scenario.catalog.heights = [] }
+    media.reportNotes()
+    try media.checkLanguages()
+    try media.checkLadders(of: scenario.catalog)
+    try checkRules(of: scenario, media.document, path: path, qualities: media.mostRungs)
     media.warnOfUnusedSettings(in: scenario)
-    let manifest = media.paths[0]
-    let place = media.place(of: "manifest")
+  }
+
+  /// The segment sizes, with the keyframes and frames that the scenario needs.
+  private static func pattern(
+    of scenario: Scenario, _ media: CatalogMedia, path: String, inputs: InputCache
+  ) throws -> SegmentPattern {
     var pattern = media.pattern
-    if let media = scenario.ingest?.chunks.media, !media.isEmpty {
-      let place = document.root["ingest"]?["chunks"]?["media"]?.place ?? InputPlace(source: path)
-      let keyframes = try KeyframeTimes(path: Self.path(of: media, beside: path))
-      guard let source = KeyframeSource(keyframes) else {
-        throw InputError(place, "the video of \(media) has zero duration")
+    if let name = scenario.ingest?.chunks.media, !name.isEmpty {
+      let place = media.document.root["ingest"]?["chunks"]?["media"]?.place ?? InputPlace(source: path)
+      let file = Self.path(of: name, beside: path)
+      guard let source = KeyframeSource(try inputs.value(of: [file]) { try KeyframeTimes(path: file) }) else {
+        throw InputError(place, "the video of \(name) has zero duration")
       }
       pattern.keyframes = source
     }
     if scenario.player.frameSample > 0 {
       guard scenario.catalog.hasManifest else {
-        throw InputError(place, "player.frame_sample needs the frames of real media")
+        throw InputError(media.place(of: "manifest"), "player.frame_sample needs the frames of real media")
       }
-      pattern.frames = try FramePattern(manifest: manifest, segmentDuration: pattern.segmentDuration)
-    }
-    if let message = pattern.objection(toRungs: scenario.catalog.rungsBitsPerSecond) {
-      let place = document.root["catalog"]?["rungs"]?.place ?? InputPlace(source: path, path: "catalog.rungs")
-      throw InputError(
-        place, message,
-        suggestion:
-          "\(manifest) has \(pattern.videoBytes.count); for another ladder, set 'catalog.manifest' to a title file "
-          + "like scenarios/media/seven-rungs.json (docs/scenarios.md)")
-    }
-    if let message = pattern.objection(toHeights: scenario.catalog.heights) {
-      let place = document.root["catalog"]?["heights"]?.place ?? InputPlace(source: path, path: "catalog.heights")
-      throw InputError(place, message, suggestion: "\(manifest) has \(pattern.videoBytes.count) video renditions")
-    }
-    try checkRules(of: scenario, document, path: path, qualities: pattern.videoBytes.count)
-    let files = max(1, scenario.catalog.codecs.count) * pattern.videoBytes.count + media.audioFiles
-    if files > SegmentPattern.mostRepresentations {
-      let place = document.root["catalog"]?["codecs"]?.place ?? InputPlace(source: path, path: "catalog.codecs")
-      throw InputError(
-        place,
-        "\(scenario.catalog.codecs.count) codecs of \(pattern.videoBytes.count) renditions"
-          + (media.audioFiles > 0 ? " and the audio" : "") + " are \(files) files per "
-          + "title, more than \(SegmentPattern.mostRepresentations)")
+      let manifest = media.titles[0].path
+      let segment = pattern.segmentDuration
+      let frames: FramePattern = try inputs.value(of: [manifest, "\(segment.nanoseconds)"]) {
+        try FramePattern(manifest: manifest, segmentDuration: segment)
+      }
+      pattern.frames = frames
     }
     return pattern
   }
@@ -189,14 +183,15 @@ package struct ScenarioFile: Sendable {
   }
 
   private static func edgeTrace(
-    of scenario: Scenario, beside path: String, in document: JSONText, notes: inout [String]
+    of scenario: Scenario, beside path: String, in document: JSONText, inputs: InputCache, notes: inout [String]
   ) throws -> CapacityTrace? {
     let name = scenario.network.edgeTrace
     guard !name.isEmpty else { return nil }
     let place = document.root["network"]?["edge_trace"]?.place ?? InputPlace(source: path, path: "network.edge_trace")
     let units = try TraceUnits(scenario.network.edgeTraceUnits)
+    let file = Self.path(of: name, beside: path)
     let recorded = try reading(askedForBy: place) {
-      try ThroughputTrace(path: Self.path(of: name, beside: path), units: units)
+      try inputs.value(of: [file, scenario.network.edgeTraceUnits]) { try ThroughputTrace(path: file, units: units) }
     }
     notes.append("\(recorded.source): \(recorded.summary), scaled to network.edge_link")
     let trace = try CapacityTrace(recorded)
@@ -226,13 +221,7 @@ extension ScenarioFile {
     var hash = SHA256()
     hash.update(Scenario.settings.resolved(scenario).text().utf8)
     for file in openedFiles { hash.update(" \(file.checksum)".utf8) }
-    // The checksum of a media file covers only its ends.
-    for media in [pattern] + pattern.others {
-      hash.update("\(media.segmentDuration.nanoseconds) \(media.videoBytes) \(media.audioBytes)".utf8)
-      for language in scenario.catalog.audio.languages {
-        hash.update("\(media.separateAudio?.byLanguage[language.name]?.bytes ?? [])".utf8)
-      }
-    }
+    hash.update(sizeHashes.joined().utf8)
     if let keyframes = pattern.keyframes { hash.update("\(keyframes)".utf8) }
     return hash.hexadecimal()
   }

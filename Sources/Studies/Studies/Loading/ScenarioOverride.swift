@@ -34,13 +34,13 @@ extension JSONText {
   /// Replaces values of a scenario.
   ///
   /// The file's mix of players hides `player.abr`, so setting that alone removes the mix.
-  mutating func apply(_ overrides: [ScenarioOverride], scenarioAt file: String) throws {
+  mutating func apply(_ overrides: [ScenarioOverride], scenarioAt file: String, inputs: InputCache) throws {
     var sites: SiteNumbers?
     for override in overrides {
       var path = override.path
       if path.hasPrefix(Self.sitesPath + ".") || path.hasPrefix(Self.sitesPath + "[") {
         let place = InputPlace(source: override.origin, path: path)
-        let known = try sites ?? listSites(scenarioAt: file, askedForBy: place)
+        let known = try sites ?? listSites(scenarioAt: file, askedForBy: place, inputs: inputs)
         path = try Self.sitesPath + known.numbered(path.dropFirst(Self.sitesPath.count), at: place)
         let key = path.split(whereSeparator: ".[]".contains).dropFirst(4).first
         sites = key == nil || key == "name" ? nil : known
@@ -58,10 +58,14 @@ extension JSONText {
   /// The sites by name.
   ///
   /// A table of sites becomes a list first, so that the resolved scenario shows the change.
-  private mutating func listSites(scenarioAt file: String, askedForBy place: InputPlace) throws -> SiteNumbers {
+  private mutating func listSites(
+    scenarioAt file: String, askedForBy place: InputPlace, inputs: InputCache
+  ) throws -> SiteNumbers {
     if let node = root["cdn"]?["edge"]?["sites"], case .text(let name) = node.content {
       let source = ScenarioFile.path(of: name, beside: file)
-      let bytes = try ScenarioFile.reading(askedForBy: node.place) { try InputFile.text(source) }
+      let bytes = try ScenarioFile.reading(askedForBy: node.place) {
+        try inputs.value(of: [source]) { try InputFile.text(source) }
+      }
       root.replace(["cdn", "edge", "sites"], with: try SiteSettings.settings.list(fromTable: bytes, source: source))
     }
     guard case .array(let sites)? = root["cdn"]?["edge"]?["sites"]?.content else {

@@ -11,11 +11,7 @@ struct ScenarioTables {
   /// The scenario's text with what tables list in the place of their names, so that every rule about it holds.
   private(set) var counted: JSONText
 
-  /// The texts of the tables by their paths, so that a variant of the scenario does not read a pipe again.
-  private(set) var texts: [String: [UInt8]]
-
-  /// The same for tables of sessions, by their path and the names of the sites and titles.
-  private(set) var recordings: [[String]: SessionRecording]
+  private let inputs: InputCache
   private let path: String
   private var siteTable = ""
   /// Whether a table or packaged titles give the lengths; `counted` then has a placeholder for them.
@@ -26,13 +22,9 @@ struct ScenarioTables {
   ///
   /// - Parameter path: the scenario's; names are relative to its folder.
   /// - Throws: `FileError` for a missing table, `InputError` with its line.
-  init(
-    _ document: JSONText, beside path: String, texts: [String: [UInt8]] = [:],
-    recordings: [[String]: SessionRecording] = [:]
-  ) throws {
-    self.recordings = recordings
+  init(_ document: JSONText, beside path: String, inputs: InputCache) throws {
     counted = document
-    self.texts = texts
+    self.inputs = inputs
     self.path = path
     if let node = document.root["cdn"]?["edge"]?["sites"], case .text(let name) = node.content {
       let (source, bytes) = try read(name, askedForBy: node.place)
@@ -42,10 +34,10 @@ struct ScenarioTables {
     }
     if let node = document.root["catalog"]?["titles"], case .text(let name) = node.content {
       let (source, bytes) = try read(name, askedForBy: node.place)
-      titles = (name, try ListedTitle.table(bytes, source: source))
+      titles = (name, try inputs.value(of: [source]) { try ListedTitle.table(bytes, source: source) })
       try counted.set(path: "catalog.titles", to: "\(titles?.rows.count ?? 0)", origin: source)
     }
-    let packaged = try CatalogMedia.expandFolders(in: &counted, beside: path)
+    let packaged = try ManifestFolders.expand(in: &counted, beside: path, inputs: inputs)
     if packaged > 0, document.root["catalog"]?["titles"] == nil {
       try counted.set(path: "catalog.titles", to: "\(packaged)", origin: path)
     }
@@ -65,10 +57,9 @@ struct ScenarioTables {
     else { return }
     let isHere = node.place.source != document.source && access(name, F_OK) == 0
     let source = isHere ? name : ScenarioFile.path(of: name, beside: path)
-    let bytes =
-      try texts[source]
-      ?? ScenarioFile.reading(askedForBy: node.place) { try InputFile.text(source, limit: FormulaText.largestFile) }
-    texts[source] = bytes
+    let bytes = try ScenarioFile.reading(askedForBy: node.place) {
+      try inputs.value(of: [source]) { try InputFile.text(source, limit: FormulaText.largestFile) }
+    }
     counted.root.replace(
       ["cdn", tier, "policy"], with: JSONNode(.text(try formula.inlining(bytes, source: source)), at: node.place))
   }
@@ -109,12 +100,11 @@ struct ScenarioTables {
     )
     let source = try source(of: table, askedForBy: place("viewers", key))
     let name = [source] + siteNames + [""] + titleNames
-    let recording =
-      try recordings[name]
-      ?? ScenarioFile.reading(askedForBy: place("viewers", key)) {
+    let recording = try ScenarioFile.reading(askedForBy: place("viewers", key)) {
+      try inputs.value(of: name) {
         try SessionTable(TextInput(path: source), sites: siteNames, titles: titleNames).read()
       }
-    recordings[name] = recording
+    }
     scenario.use(recording)
     let conflicts = scenario.conflictsWithRecording.map { keys, message, suggestion in
       InputDiagnostic(place: place(keys), message: message, suggestion: suggestion)
@@ -122,7 +112,9 @@ struct ScenarioTables {
     if !conflicts.isEmpty { throw InputError(conflicts) }
     if !content.isEmpty {
       let (source, bytes) = try read(content, askedForBy: place("cdn", "edge", "content"))
-      scenario.cdn.edge.content = try ListedContent.table(bytes, source: source, sites: siteNames, titles: titleNames)
+      scenario.cdn.edge.content = try inputs.value(of: [source] + name) {
+        try ListedContent.table(bytes, source: source, sites: siteNames, titles: titleNames)
+      }
     }
   }
 
@@ -134,10 +126,11 @@ struct ScenarioTables {
     return ScenarioFile.path(of: name, beside: path)
   }
 
-  private mutating func read(_ name: String, askedForBy place: InputPlace) throws -> (source: String, bytes: [UInt8]) {
+  private func read(_ name: String, askedForBy place: InputPlace) throws -> (source: String, bytes: [UInt8]) {
     let source = try source(of: name, askedForBy: place)
-    let bytes = try texts[source] ?? ScenarioFile.reading(askedForBy: place) { try InputFile.text(source) }
-    texts[source] = bytes
+    let bytes = try ScenarioFile.reading(askedForBy: place) {
+      try inputs.value(of: [source]) { try InputFile.text(source) }
+    }
     return (source, bytes)
   }
 }

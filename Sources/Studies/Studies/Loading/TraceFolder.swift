@@ -55,12 +55,14 @@ package enum TraceFolder {
 extension ScenarioFile {
   /// Reads the traces that access classes name; a class gets their mean rate, for estimates and placement.
   static func readLines(
-    of scenario: inout Scenario, beside path: String, notes: inout [String]
+    of scenario: inout Scenario, beside path: String, inputs: InputCache, notes: inout [String]
   ) throws {
     for (index, access) in scenario.viewers.access.enumerated() where !access.traces.isEmpty {
       let (key, folder) = ("viewers.access[\(index)]", Self.path(of: access.traces, beside: path))
       let traces = try reading(askedForBy: InputPlace(source: path, path: "\(key).traces")) {
-        try TraceFolder.read(folder, units: TraceUnits(access.traceUnits))
+        try inputs.value(of: [folder, access.traceUnits]) {
+          try TraceFolder.read(folder, units: TraceUnits(access.traceUnits))
+        }
       }
       let mean = min(1e12, max(1e3, TraceFolder.meanRate(traces)))
       scenario.viewers.access[index].recorded = traces

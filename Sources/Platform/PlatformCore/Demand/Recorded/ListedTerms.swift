@@ -11,8 +11,8 @@ final class ListedTerms: Sendable {
   let accessMbps: [Double]
   /// The classes whose lines all have that rate.
   private let exactAccesses: [Int]
-  /// By rung: the device class that stops there, else the next better one, else the best.
-  private let deviceOfRung: [Int]
+  /// By encode and rung: the device class that stops there, else the next better one, else the best.
+  private let deviceOfRung: [[Int]]
   /// The media that a player requests beyond what is watched.
   let aheadS: Double
 
@@ -24,18 +24,23 @@ final class ListedTerms: Sendable {
     accessMbps = access.map { Double($0.bitsPerSecond) / 1e6 }
     exactAccesses = access.indices.filter { access[$0].hasOneRate }
     aheadS = scenario.player.bufferTarget.seconds
-    deviceOfRung = (0..<catalog.renditionCount).map { rung in
-      devices.indices.filter { devices[$0].qualities > rung }.min { devices[$0].qualities < devices[$1].qualities }
-        ?? devices.indices.max { devices[$0].qualities < devices[$1].qualities } ?? 0
+    deviceOfRung = catalog.encodes.enumerated().map { number, encode in
+      let limits = devices.map { $0.qualitiesByEncode[number] }
+      return (0..<encode.renditionCount).map { rung in
+        limits.indices.filter { limits[$0] > rung }.min { limits[$0] < limits[$1] }
+          ?? limits.indices.max { limits[$0] < limits[$1] } ?? 0
+      }
     }
   }
 
   /// The number of renditions that the player may request; `nil` where that is not known.
   func qualities(of session: RecordedSession) -> Int? {
-    session.topRung < 0 ? nil : min(catalog.renditionCount, Int(session.topRung) + 1)
+    session.topRung < 0 ? nil : min(catalog.renditionCount(ofTitle: Int(session.title)), Int(session.topRung) + 1)
   }
 
-  func device(of session: RecordedSession) -> Int? { qualities(of: session).map { deviceOfRung[$0 - 1] } }
+  func device(of session: RecordedSession) -> Int? {
+    qualities(of: session).map { deviceOfRung[Int(catalog.titles[Int(session.title)].encode)][$0 - 1] }
+  }
 
   /// The access class whose rate is nearest by ratio; `nil` where the rate is not known.
   func accessClass(of session: RecordedSession) -> Int? {
@@ -52,7 +57,7 @@ final class ListedTerms: Sendable {
 
   /// The highest rendition that a player of a session settles on.
   func rendition(of session: RecordedSession) -> Int {
-    let qualities = qualities(of: session) ?? devices[0].qualities
+    let qualities = qualities(of: session) ?? devices[0].qualities(title: Int(session.title), catalog: catalog)
     guard let access = accessClass(of: session) else { return qualities - 1 }
     let carried = accessMbps[access] * 0.9e6 / catalog.complexity(ofTitle: Int(session.title))
     return catalog.encode(ofTitle: Int(session.title)).nominalRates.prefix(qualities).lastIndex { $0 <= carried } ?? 0

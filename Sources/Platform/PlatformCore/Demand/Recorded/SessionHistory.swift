@@ -231,10 +231,11 @@ struct SessionHistory {
     guard !row.isAudio || row.rung < tracks.count else { return }
     let representation =
       row.isAudio
-      ? terms.catalog.representationCount + tracks[row.rung] : min(row.rung, terms.catalog.renditionCount - 1)
+      ? terms.catalog.audioFile(ofTitle: row.title, track: tracks[row.rung]).map { Int($0) }
+      : min(row.rung, terms.catalog.renditionCount(ofTitle: row.title) - 1)
     let first = Int((row.fromS / length).rounded())
     let end = min(terms.catalog.segments(ofTitle: row.title), Int((row.toS / length).rounded()))
-    guard first < end else { return }
+    guard let representation, first < end else { return }
     for segment in first..<end {
       body(SegmentKey(title: row.title, representation: representation, segment: segment))
     }

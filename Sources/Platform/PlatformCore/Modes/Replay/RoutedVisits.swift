@@ -104,10 +104,8 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
     for (index, parts) in parts.enumerated() {
       totals[index].titles.add(requested[index].titles)
       totals[index].measuredNs += requested[index].measuredNs
-      for (representation, count) in requested[index].measuredSegments.enumerated() {
-        totals[index].measuredSegments += Double(count)
-        totals[index].measuredScores += Double(count) * plan.model.profile.catalog.score(of: representation)
-      }
+      totals[index].measuredSegments += Double(requested[index].measuredSegments)
+      totals[index].measuredScores += requested[index].measuredScores
       for place in parts.keys.sorted() {
         guard let position = positions[place], let part = parts[place] else { continue }
         let isFirst = served[position].isEmpty
@@ -127,7 +125,7 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
     empty.measured = SimTime.zero + plan.scenario.warmup..<SimTime.zero + plan.scenario.duration
     if !isHistory {
       empty.titles = RankedPlays(plan.ranks)
-      empty.measuredSegments = Array(repeating: 0, count: plan.model.profile.catalog.representationCount)
+      empty.catalog = plan.model.profile.catalog
     }
     requested = []
     nonisolated(unsafe) let otherWork = otherWork

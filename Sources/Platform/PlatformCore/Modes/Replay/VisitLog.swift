@@ -32,8 +32,11 @@ struct VisitLog: VisitSink, Sendable {
   /// The period in which watch time is counted, and that time.
   var measured = SimTime.zero..<SimTime.zero
   private(set) var measuredNs: Int128 = 0
-  /// The segments that were delivered in that period, by representation; empty if they are not counted.
-  var measuredSegments: [Int] = []
+  /// The segments that were delivered in that period, and the sum of their opinion scores.
+  private(set) var measuredSegments = 0
+  private(set) var measuredScores = 0.0
+  /// The catalog that gives these scores; `nil` if segments are not counted.
+  var catalog: Catalog?
   /// The number of the first title that is a premiere.
   var firstPremiere = Int.max
 
@@ -103,9 +106,12 @@ struct VisitLog: VisitSink, Sendable {
         }
       }
     }
-    if !measuredSegments.isEmpty, measured.contains(run.time(ofSegment: 0)), offset > 0 || !isStranded {
+    if let catalog, measured.contains(run.time(ofSegment: 0)), offset > 0 || !isStranded {
       titles.count(bytes: Int64(run.segmentBytes) * Int64(count), of: run.next.title)
-      if !run.isAbandoned { measuredSegments[run.next.representation] += count }
+      if !run.isAbandoned {
+        measuredSegments += count
+        measuredScores += Double(count) * catalog.score(of: run.next)
+      }
     }
     var period = period(at: run.time(ofSegment: 0))
     var counted = 0

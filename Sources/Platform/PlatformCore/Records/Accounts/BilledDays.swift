@@ -55,7 +55,7 @@ struct BilledDays: Sendable {
     day.viewers.premiere = nil
     for region in day.regions.indices { day.regions[region].premiere = nil }
     let sessions = ViewerSample.expectedSessions(day) * (1 + day.cdn.history / .day)
-    let requests = sessions * scenario.regularSessionS / catalog.segmentDuration(ofTitle: 0).seconds
+    let requests = sessions * scenario.regularSessionS / catalog.meanSegmentSeconds
     let coarsest = SegmentSample.residentSegments(scenario: day, catalog: catalog) / leastResident
     let rate = SegmentSample.prime(atMost: min(997, requests / sampledRequests, coarsest))
     day.cdn.chosenSampleRate = max(rate, SegmentSample.rate(scenario: scenario, catalog: catalog))
