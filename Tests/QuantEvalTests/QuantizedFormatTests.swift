@@ -46,6 +46,40 @@ struct QuantizedFormatTests {
     }
   }
 
+  @Test(
+    "a linear Resize of bytes has the results of onnxruntime 1.32, with the channels first or last",
+    arguments: [
+      (false, [77, 77, 77, 77], [77, 77, 77, 77, 76, 76, 77, 77, 77, 77, 77, 77, 77, 77, 77]),
+      (true, [77, 77, 77, 77], [77, 77, 77, 77, 77, 77, 77, 77, 77, 77, 77, 77, 77, 77, 77]),
+      (false, [0, 255, 100, 13], [0, 127, 255, 10, 120, 230, 50, 92, 134, 90, 63, 37, 100, 56, 13]),
+      (true, [0, 255, 100, 13], [0, 127, 255, 9, 120, 230, 50, 92, 134, 89, 63, 37, 100, 56, 13]),
+    ] as [(Bool, [Float], [Float])])
+  func integerResize(hasChannelsLast: Bool, pixels: [Float], expected: [Float]) throws {
+    let shape = hasChannelsLast ? [1, 2, 2, 1] : [1, 1, 2, 2]
+    let model = OnnxText(
+      opset: 21, input: shape.map { Int64($0) },
+      steps: [
+        Step("QuantizeLinear", ["x", "one"], "q"), Step("Resize", ["q", "", "s"], "r", [("mode", .text("linear"))]),
+        Step("DequantizeLinear", ["r", "one"], "y"),
+      ], floats: [("one", [], [1]), ("s", [4], hasChannelsLast ? [1, 2.5, 1.5, 1] : [1, 1, 2.5, 1.5])])
+    #expect(try model.output(Tensor(shape: shape, values: pixels)).values == expected)
+  }
+
+  @Test(
+    "scales in blocks, and scales of zero or less, have the results of onnxruntime 1.32", arguments: ["x", "w"],
+    [(2, [0.5, 2, 1], [0, 1, 0, 510, 2]), (0, [0, 0, -2, 4, 1], [0, 0, -4, 700, 2])] as [(Int64, [Float], [Float])])
+  func unusualScales(input: String, test: (blockSize: Int64, scales: [Float], expected: [Float])) throws {
+    let values: [Float] = [0, 1.2, -3, 700, 2.5]
+    let blocks: [(String, OnnxText.Attribute)] = [("block_size", .integer(test.blockSize))]
+    let model = OnnxText(
+      opset: 21, input: [1, 5],
+      steps: [
+        Step("QuantizeLinear", [input, "s"], "q", blocks), Step("DequantizeLinear", ["q", "s"], "d", blocks),
+        Step("Sub", ["x", "x"], "zero"), Step("Add", ["zero", "d"], "y"),
+      ], floats: [("w", [1, 5], values), ("s", test.blockSize > 0 ? [1, 3] : [5], test.scales)])
+    #expect(try model.output(Tensor(shape: [1, 5], values: values)).values == test.expected)
+  }
+
   @Test("every float16 is kept, and every tie between two goes to the even one")
   func halfRounding() {
     let values = (0...0x7C00).map { OnnxTensor.half(UInt16($0)) }

@@ -1,30 +1,65 @@
 internal import TextFormats
 
-/// Weights with one scale and zero point for each block along an axis.
+/// Tensors with one scale and zero point for each block along an axis.
 ///
-/// They are dequantized when the model is read.
+/// Weights are quantized and dequantized when the model is read.
 enum BlockQuantizationForm: OnnxForm {
   static let types: [String] = []
   static let microsoftTypes = ["GatherBlockQuantized", "MatMulNBits"]
 
   static func read(_ node: OnnxNode, _ reader: inout OnnxReader) throws(InputError) {
-    let size = node.integer("block_size", 128)
-    guard (1...1 << 24).contains(size) else { throw reader.error(node, "the block size \(size) is out of range") }
+    let size = try blockSize(node, reader)
     let bits = node.integer("bits", 4)
     guard [2, 4, 8].contains(bits) else {
       throw reader.error(node, "weights of \(bits) bits are not supported", suggestion: "2, 4 or 8 bits")
     }
-    switch node.type {
-    case "MatMulNBits": try readMatMul(node, size: size, bits: bits, &reader)
-    case "GatherBlockQuantized": try readGather(node, size: size, bits: bits, &reader)
-    case "DequantizeLinear":
-      let blocks = Blocks(
-        size: size, axis: node.integer("axis", 1), scales: try reader.required(node, input: 1, "scale"),
-        zeroPoints: try reader.constant(node, input: 2, "zero point")?.values)
-      let weight = try blocks.dequantized(reader.required(node, input: 0, "blocked input"), node, reader)
-      try reader.setConstant(node, [weight])
-    default: throw reader.error(node, "blocks are supported for stored weights only")
+    if node.type == "MatMulNBits" {
+      try readMatMul(node, size: size, bits: bits, &reader)
+    } else {
+      try readGather(node, size: size, bits: bits, &reader)
     }
+  }
+
+  /// Reads a QuantizeLinear or a DequantizeLinear with `block_size`.
+  ///
+  /// - Parameter type: The type of its integers.
+  static func readLinear(_ node: OnnxNode, type: OnnxTensor.ElementType, _ reader: inout OnnxReader) throws(InputError)
+  {
+    let blocks = Blocks(
+      size: try blockSize(node, reader), axis: node.integer("axis", 1),
+      scales: try reader.required(node, input: 1, "scale"),
+      zeroPoints: try reader.constant(node, input: 2, "zero point")?.values)
+    let (scales, zeroPoints) = try blocks.expanded(to: reader.shape(node, input: 0), node, reader)
+    let isQuantizing = node.type == "QuantizeLinear"
+    let range = type.range ?? (.min, .max)
+    // Whatever a scale of zero quantizes comes back as zero.
+    let steps: [(name: String, operation: any Operator, operand: Tensor?)] =
+      isQuantizing
+      ? [
+        ("scaled", Pairwise.divide, ElementwiseKernel.map(scales) { $0 == 0 ? 1 : $0 }),
+        ("rounded", Pointwise.round, nil),
+        ("shifted", Pairwise.add, zeroPoints),
+        ("clipped", Pointwise.clip(minimum: Float(range.0), maximum: Float(range.1)), nil),
+      ]
+      : [("centered", Pairwise.subtract, zeroPoints), ("scaled", Pairwise.multiply, scales)]
+    let outputType = isQuantizing ? type : .float
+    if let stored = reader.values(node.input(0))?.first {
+      // The graph keeps its constants, so the steps of a weight stay out of it.
+      let result = steps.reduce(stored) { $1.operation.compute([$0] + [$1.operand].compactMap(\.self)) }
+      return try reader.setConstant(node, [result], type: outputType)
+    }
+    var input = node.input(0)
+    for (number, step) in steps.enumerated() {
+      let inputs = [input] + [step.operand].compactMap { $0.map { reader.constant(of: node, "\(step.name)-by", $0) } }
+      if number == steps.count - 1 { return try reader.append(node, step.operation, inputs: inputs, type: outputType) }
+      input = try reader.appendPart(node, step.name, step.operation, inputs: inputs)
+    }
+  }
+
+  private static func blockSize(_ node: OnnxNode, _ reader: OnnxReader) throws(InputError) -> Int {
+    let size = node.integer("block_size", 128)
+    guard (1...1 << 24).contains(size) else { throw reader.error(node, "the block size \(size) is out of range") }
+    return size
   }
 
   private static func readMatMul(
@@ -127,7 +162,7 @@ enum BlockQuantizationForm: OnnxForm {
   }
 }
 
-/// The scales and zero points of one weight.
+/// The scales and zero points of one tensor.
 private struct Blocks {
   let size: Int
   let axis: Int
@@ -135,20 +170,26 @@ private struct Blocks {
   var zeroPoints: [Float]?
 
   func dequantized(_ levels: Tensor, _ node: OnnxNode, _ reader: OnnxReader) throws(InputError) -> Tensor {
-    guard let axis = try? Shapes.axis(axis, of: levels.shape.count), levels.count > 0 else {
-      throw reader.error(node, "a weight of shape \(levels.shape) has no blocks along axis \(axis)")
+    let (scales, zeroPoints) = try expanded(to: levels.shape, node, reader)
+    return Pairwise.multiply.compute([Pairwise.subtract.compute([levels, zeroPoints]), scales])
+  }
+
+  /// The scale and the zero point of each element of a tensor.
+  func expanded(to whole: [Int], _ node: OnnxNode, _ reader: OnnxReader) throws(InputError) -> (Tensor, Tensor) {
+    guard let axis = try? Shapes.axis(axis, of: whole.count), !whole.contains(0) else {
+      throw reader.error(node, "a tensor of shape \(whole) has no blocks along axis \(axis)")
     }
-    var shape = levels.shape
+    try reader.checkConstant(node, whole)
+    var shape = whole
     shape[axis] = (shape[axis] + size - 1) / size
     guard scales.shape == shape, zeroPoints?.count ?? scales.count == scales.count else {
       throw reader.error(node, "blocks of \(size) need scales and zero points of shape \(shape)")
     }
     guard scales.values.allSatisfy(\.isFinite) else { throw reader.error(node, "a scale is not finite") }
-    let blocks = (0..<levels.shape[axis]).map { $0 / size }
+    let blocks = (0..<whole[axis]).map { $0 / size }
     func expanded(_ values: [Float]) -> Tensor {
       Rearrangement.pick(Tensor(shape: shape, values: values), axis: axis, blocks)
     }
-    let centered = zeroPoints.map { Pairwise.subtract.compute([levels, expanded($0)]) } ?? levels
-    return Pairwise.multiply.compute([centered, expanded(scales.values)])
+    return (expanded(scales.values), zeroPoints.map(expanded) ?? Tensor(shape: [], values: [0]))
   }
 }

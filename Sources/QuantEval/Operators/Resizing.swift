@@ -16,6 +16,8 @@ struct Resizing: Operator {
   var rounding: String
   /// The slope that the cubic has one pixel away, a in Keys, "Cubic convolution interpolation", 1981.
   var slope: Float = -0.75
+  /// How integers are interpolated; `nil` for floats.
+  var integers: IntegerInterpolation?
 
   static let coordinateNames = ["half_pixel", "pytorch_half_pixel", "align_corners", "asymmetric"]
   static let roundingNames = ["round_prefer_floor", "round_prefer_ceil", "floor", "ceil"]
@@ -31,6 +33,14 @@ struct Resizing: Operator {
 
   func compute(_ inputs: [Tensor]) -> Tensor {
     var result = inputs[0]
+    if let integers {
+      let places = integers.axes.map { axis in
+        let extent = result.shape[axis]
+        guard extents[axis] != 0 else { return (0..<extent).map { Float($0) } }
+        return (0..<extents[axis]).map { place($0, of: extents[axis], in: extent, scale: scales[axis]) }
+      }
+      return integers.resized(result, places: places)
+    }
     for axis in extents.indices where extents[axis] != 0 {
       let extent = result.shape[axis]
       let places = (0..<extents[axis]).map { place($0, of: extents[axis], in: extent, scale: scales[axis]) }
@@ -150,9 +160,16 @@ extension Resizing: OnnxOperator {
       extents[axis] == 0 || targets.allSatisfy { $0[axis] == extents[axis] }
     }
     guard isFixed else { throw reader.error(node, "it resizes the batch") }
-    let own = Resizing(
+    var own = Resizing(
       extents: extents, scales: scales, mode: mode, coordinates: coordinates, rounding: rounding,
       slope: node.float("cubic_coeff_a", -0.75))
+    if mode != .nearest, reader.isWhole(node.inputs[0]) {
+      guard mode == .linear else {
+        throw reader.error(node, "a cubic Resize of integers is not supported", suggestion: "dequantize its input")
+      }
+      let isByte = [.uint8, .int8].contains(reader.type(of: node.inputs[0]))
+      own.integers = IntegerInterpolation(resizing: extents.map { $0 != 0 }, isByte: isByte)
+    }
     try reader.append(node, own, inputs: [node.inputs[0]])
   }
 

@@ -49,7 +49,8 @@ public struct StoredQuantization: Sendable, Hashable {
   /// round(x / scale) + zero point, saturated.
   func quantized(_ x: Tensor) -> Tensor {
     perElement(x) { value, scale, zero in
-      let level = AffineQuantizer.rounded(value / scale) + zero
+      // Quantizers give a scale of zero to a channel whose weights are all zero.
+      let level = AffineQuantizer.rounded(value == 0 ? 0 : value / scale) + zero
       return min(max(level, Float(minimum)), Float(maximum))
     }
   }
@@ -80,9 +81,7 @@ extension OnnxReader {
     _ node: OnnxNode, scale input: Int, axis: Int, type: OnnxTensor.ElementType
   ) throws(InputError) -> StoredQuantization {
     let scales = try required(node, input: input, "scale").values
-    guard scales.allSatisfy({ $0.isFinite && $0 > 0 }), !scales.isEmpty else {
-      throw error(node, "a scale is not a positive number")
-    }
+    guard scales.allSatisfy(\.isFinite), !scales.isEmpty else { throw error(node, "a scale is not finite") }
     var zeroPoints = try constant(node, input: input + 1, "zero point")?.values ?? [0]
     if zeroPoints.count == 1 { zeroPoints = Array(repeating: zeroPoints[0], count: scales.count) }
     guard zeroPoints.count == scales.count, zeroPoints.allSatisfy({ $0.magnitude < 0x1p24 }) else {
@@ -107,8 +106,8 @@ extension Quantizing: OnnxOperator {
   static let microsoftTypes = types
 
   static func read(_ node: OnnxNode, _ reader: inout OnnxReader) throws(InputError) {
-    guard node.integer("block_size", 0) == 0 else { return try BlockQuantizationForm.read(node, &reader) }
-    if node.type == "DequantizeLinear", !node.input(1).isEmpty, reader.values(node.input(1)) == nil {
+    let hasBlocks = node.integer("block_size", 0) != 0
+    if !hasBlocks, node.type == "DequantizeLinear", !node.input(1).isEmpty, reader.values(node.input(1)) == nil {
       return try DynamicQuantizationForm.readDequantization(node, &reader)
     }
     // Without a zero point the type is uint8, or since opset 21 what output_dtype says.
@@ -117,7 +116,8 @@ extension Quantizing: OnnxOperator {
     let type =
       isQuantizing
       ? reader.type(of: node.inputs.count > 2 ? node.inputs[2] : "") ?? declared ?? .uint8
-      : reader.type(of: node.inputs[0]) ?? .uint8
+      : reader.type(of: node.input(0)) ?? .uint8
+    guard !hasBlocks else { return try BlockQuantizationForm.readLinear(node, type: type, &reader) }
     let own = try reader.quantization(node, scale: 1, axis: node.integer("axis", 1), type: type)
     if isQuantizing {
       try reader.append(node, Quantizing(stored: own), inputs: [node.inputs[0]], type: type)
