@@ -21,15 +21,21 @@ public struct SignalComparison: Sendable {
   /// Takes in more values; sums are in double, in order.
   public mutating func add(_ expected: [Float], _ found: [Float]) {
     precondition(expected.count == found.count, "\(found.count) values beside \(expected.count)")
-    count += expected.count
-    for (a, b) in zip(expected, found) {
-      let (a, b) = (Double(a), Double(b))
-      product += a * b
-      reference += a * a
-      other += b * b
-      error += (a - b) * (a - b)
-    }
+    for (a, b) in zip(expected, found) { add(a, b) }
   }
+
+  @inline(__always)
+  mutating func add(_ expected: Float, _ found: Float) {
+    let (a, b) = (Double(expected), Double(found))
+    count += 1
+    product += a * b
+    reference += a * a
+    other += b * b
+    error += (a - b) * (a - b)
+  }
+
+  /// The sum of the squares of the reference.
+  var referenceEnergy: Double { reference }
 
   /// The cosine of the angle between the two; 1 if both are zero, 0 if one is.
   public var cosine: Double {
@@ -67,6 +73,8 @@ public struct ModelScore: Sendable {
   public let logits: SignalComparison
   /// Present if the outputs are embeddings.
   package let embedding: EmbeddingScore?
+  /// The worst channel or slice of the output, and those that were lost.
+  package let parts: OutputParts
 
   /// Scores logits.
   public init(_ found: Tensor, float expected: Tensor, labels: [Int]) {
@@ -87,6 +95,7 @@ public struct ModelScore: Sendable {
     }
     embedding = kind == .embeddings ? EmbeddingScore(found, reference: expected) : nil
     logits = SignalComparison(expected, found)
+    parts = OutputParts(found, reference: expected, kind: kind, overall: logits)
   }
 
   /// Share of rows that are right; NaN without labels.

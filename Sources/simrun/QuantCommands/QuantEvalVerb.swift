@@ -13,7 +13,8 @@ enum QuantEvalVerb {
       last ("exported"), with its size and, where python3 has onnxruntime, milliseconds per row. Divergence rules \
       (kl-...) leave tensors with few distinct values on min-max and say so; kl-...:unguarded applies them as the \
       tools do. easyquant:guarded keeps min-max where EasyQuant's search does not help on held-back calibration rows. \
-      For a file that is already quantized, use quant compare.
+      A warning names the channels of the output whose loss the overall SQNR hides. For a file that is already \
+      quantized, use quant compare.
 
       With --task abr or popularity and --scenario the network is evaluated in the simulator, against the float model \
       on the same sessions, with 95 % intervals of the paired differences; --sparsity prunes it too.
@@ -48,6 +49,7 @@ enum QuantEvalVerb {
         "layers-only", "Export only what the table scores: weights and inputs of layers, all else in float."),
       .value("outputs", "DIR", completion: .folder, "Write the outputs of each configuration as .npy."),
       .flag("int4", "Store exported weights of at most 4 bits as int4, two in a byte (opset 21)."),
+      .repeated("fail-if", "EXPR", "Exit with status 3 if a configuration meets COLUMN < > <= >= NUMBER."),
       OutputFormat.option, .flag("quiet", short: "q", "No progress, and no warnings about layers."),
     ],
     examples: [
@@ -58,6 +60,7 @@ enum QuantEvalVerb {
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let configurations = try configurations(invocation)
+    let conditions = try QuantCondition.all(invocation, columns: QuantTables.testedColumns)
     try refuseIgnored(invocation)
     try checkDynamic(configurations, invocation)
     QuantData.endAtOnce()
@@ -80,10 +83,17 @@ enum QuantEvalVerb {
       rounds: Int(try invocation.integer("rounds", in: 1...100) ?? 1))
     if !invocation.flag("quiet") { study.easyQuant.observer = EasyQuantProgress().report }
     study.outputKind = try QuantData.outputKind(invocation, network, hasLabels: !rows.labels.isEmpty)
+    for condition in conditions { try condition.checkApplies(to: QuantTables.grid(study, []), invocation) }
     let warnings = study.warnings(configurations)
     let outcomes = configurations.map { study.outcome($0) }
     let export = try QuantExport(study, outcomes, invocation)
-    try OutputFormat.show(QuantTables.grid(study, outcomes, export: export), invocation)
+    let grid = QuantTables.grid(study, outcomes, export: export)
+    try OutputFormat.show(grid, invocation)
+    var scored = outcomes.map { (name: name($0.configuration), score: $0.score) }
+    if let export, let score = export.score { scored.append(("\(name(export.configuration)) (exported)", score)) }
+    let losses = scored.compactMap { PartColumns.warning($0.score, of: $0.name) }
+    let failures = conditions.flatMap { $0.failures(in: grid, names: scored.map(\.name)) }
+    for warning in losses { complain("warning: \(warning)") }
     if !invocation.flag("quiet") {
       for warning in warnings + (export?.warnings ?? []) { complain("warning: \(warning)") }
     }
@@ -93,9 +103,15 @@ enum QuantEvalVerb {
       let deepRows = try invocation.integer("deep-rows", in: 2...Int64(Int32.max)).map { Int($0) }
       let stored = QuantData.quantizedWarning(network, path: model).map { [$0] } ?? []
       try QuantPage.write(
-        study, outcomes, model: model, warnings: stored + warnings, deepRows: deepRows, to: OutputDirectory(folder))
+        study, outcomes, model: model, warnings: losses + failures + stored + warnings, deepRows: deepRows,
+        to: OutputDirectory(folder))
     }
-    return .success
+    for failure in failures { complain("simrun: \(failure)") }
+    return failures.isEmpty ? .success : .thresholdNotMet
+  }
+
+  private static func name(_ configuration: EvaluationConfiguration) -> String {
+    "\(configuration.precision) \(configuration.granularity.rawValue) \(configuration.methodName)"
   }
 
   private static func refuseIgnored(_ invocation: Invocation) throws {
@@ -105,7 +121,7 @@ enum QuantEvalVerb {
       invocation,
       [
         "data", "labels", "out", "export-qdq", "outputs", "keep-float", "calibration", "calibration-rows",
-        "bias-correction", "equalize", "output-kind",
+        "bias-correction", "equalize", "output-kind", "fail-if",
       ], unless: !hasTask, "with --task")
     try QuantData.refuse(
       invocation, ["alpha", "beta", "steps", "rounds"],

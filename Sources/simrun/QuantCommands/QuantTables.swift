@@ -9,29 +9,34 @@ extension Table.Cell {
 
 /// The tables of `quant eval`.
 enum QuantTables {
-  /// The outcome with the most rows right; of equals the one with the least noise.
+  /// The outcome with the most rows right; of equals the one with the fewest lost parts, and then the least noise.
   static func best(_ outcomes: [EvaluationStudy.Outcome]) -> EvaluationStudy.Outcome? {
-    outcomes.max {
-      ($0.score.correct, $0.score.logits.signalToNoise_dB) < ($1.score.correct, $1.score.logits.signalToNoise_dB)
+    func rank(_ score: ModelScore) -> (Int, Int, Double) {
+      (score.correct, -score.parts.lost.count, score.logits.signalToNoise_dB)
     }
+    return outcomes.max { rank($0.score) < rank($1.score) }
   }
+
+  private static let nameColumns = ["wbits", "abits", "weights", "activation"]
+  private static let scoreColumns = [
+    "correct", "total", "accuracy", "agree_with_fp32", "logit_cosine", "logit_sqnr_db", "top5_accuracy", "logit_mse",
+    "size_bytes", "runtime_ms", "pooled_cosine", "neighbour_overlap",
+  ]
+  /// The columns of the grid that `--fail-if` can test; only an exported file has a run time.
+  static let testedColumns = scoreColumns.filter { $0 != "runtime_ms" } + PartColumns.numbers
 
   /// A row a configuration, the float model first and what was exported last.
   static func grid(
     _ study: EvaluationStudy, _ outcomes: [EvaluationStudy.Outcome], export: QuantExport? = nil
   ) -> Table {
-    var table = Table(
-      [
-        "wbits", "abits", "weights", "activation", "correct", "total", "accuracy", "agree_with_fp32", "logit_cosine",
-        "logit_sqnr_db", "top5_accuracy", "logit_mse", "size_bytes", "runtime_ms", "pooled_cosine", "neighbour_overlap",
-      ], text: ["wbits", "abits", "weights", "activation"])
+    var table = Table(nameColumns + scoreColumns + PartColumns.names, text: nameColumns + [PartColumns.text])
     func append(_ names: [Table.Cell], _ score: ModelScore, bytes: Int, milliseconds: Double? = nil) {
       table.append(
         names + cells(score) + [
           score.total == 0 ? .empty : .number(Double(score.correctInFive) / Double(score.total)),
           .number(score.logits.meanSquaredError), .integer(Int64(bytes)), .metric(milliseconds),
           .metric(score.embedding?.pooledCosine), .metric(score.embedding?.neighbourOverlap),
-        ])
+        ] + PartColumns.cells(score))
     }
     let stored = study.original.storedFormat
     append(

@@ -50,14 +50,20 @@ struct QuantVerdict {
     "\(outcome.configuration.granularity.rawValue) \(outcome.configuration.methodName)"
   }
 
-  /// By right answers where classes are known, else by agreement with the float network; ties by noise.
+  /// By right answers where classes are known, then by lost parts and agreement with the float network; ties by noise.
   private func isBetter(_ one: ModelScore, _ other: ModelScore) -> Bool {
     if one.total > 0, one.correct != other.correct { return one.correct > other.correct }
+    if one.parts.lost.count != other.parts.lost.count { return one.parts.lost.count < other.parts.lost.count }
     if !one.agreement.isNaN, one.agreement != other.agreement { return one.agreement > other.agreement }
     return one.logits.signalToNoise_dB > other.logits.signalToNoise_dB
   }
 
   private func told(_ score: ModelScore) -> String {
+    let lost = score.parts.lost.count
+    return figures(score) + (lost > 0 ? ", but \(lost) of \(score.parts.extent) parts of the output lost" : "")
+  }
+
+  private func figures(_ score: ModelScore) -> String {
     if score.agreement.isNaN { return "\(DisplayNumber.fixed(score.logits.signalToNoise_dB, decimals: 1)) dB SQNR" }
     let agreement = "\(DisplayNumber.significant(score.agreement * 100, digits: 3)) % agreement with float"
     guard score.total > 0 else { return agreement }

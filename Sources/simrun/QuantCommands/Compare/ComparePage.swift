@@ -49,6 +49,9 @@ struct ComparePage {
       (size(model), "size"), (decibels(model.score.logits), "output SQNR"),
       (cosine(model.score.logits.cosine), "cosine"),
     ]
+    if let worst = model.score.parts.worst {
+      figures.insert((decibels(worst.signalToNoise_dB), "SQNR of the worst part"), at: 2)
+    }
     if !model.score.agreement.isNaN {
       figures.append(("\(percent(model.score.agreement)) %", "top-1 agreement by \(unit)"))
     }
@@ -68,6 +71,10 @@ struct ComparePage {
       "Format: \(format.name), stored with \(format.weightBits)-bit weights and \(format.activationBits)-bit layer inputs. "
         + "Its size is \(percent(model.sizeRatio)) % of the original's \(size(original))."
     ]
+    if let worst = model.score.parts.worst, worst.signalToNoise_dB < Self.exact_dB {
+      let verdict = model.score.parts.lost.isEmpty ? "" : " That part is lost, whatever the overall SQNR says."
+      sentences.append("The worst part of the output is \(worst.name): \(decibels(worst.signalToNoise_dB)).\(verdict)")
+    }
     if let accuracy = model.accuracy {
       let interval = accuracy.interval
       sentences.append(
@@ -137,7 +144,10 @@ struct ComparePage {
   }
 
   private func decibels(_ signal: SignalComparison) -> String {
-    guard signal.isFinite else { return "overflow" }
-    return signal.noiseShare == 0 ? "exact" : "\(DisplayNumber.fixed(signal.signalToNoise_dB, decimals: 1)) dB"
+    signal.isFinite ? decibels(signal.signalToNoise_dB) : "overflow"
+  }
+
+  private func decibels(_ value: Double) -> String {
+    value.isFinite ? "\(DisplayNumber.fixed(value, decimals: 1)) dB" : value > 0 ? "exact" : "overflow"
   }
 }

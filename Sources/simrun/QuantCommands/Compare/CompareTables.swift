@@ -3,14 +3,16 @@ import TextFormats
 
 /// The tables of `quant compare`.
 enum CompareTables {
+  static let numericColumns = CompareColumn.allCases.map(\.rawValue) + PartColumns.numbers
+
   static func summary(_ models: [ComparedModel]) -> Table {
     let texts = ["model", "quantization"]
-    var table = Table(texts + CompareColumn.allCases.map(\.rawValue), text: texts)
+    var table = Table(texts + numericColumns + [PartColumns.text], text: texts + [PartColumns.text])
     for model in models {
       let numbers = CompareColumn.allCases.map { column -> Table.Cell in
         column.value(of: model).map { column.isCount ? .integer(Int64($0)) : .number($0) } ?? .empty
       }
-      table.append([.text(model.path), .text(model.format.name)] + numbers)
+      table.append([.text(model.path), .text(model.format.name)] + numbers + PartColumns.cells(model.score))
     }
     return table
   }

@@ -46,16 +46,6 @@ enum CompareColumn: String, CaseIterable {
 
   var isCount: Bool { [.weightBits, .activationBits, .size, .total, .nonFinite].contains(self) }
 
-  /// What a run needs for the column to have values.
-  var requirement: String {
-    switch self {
-    case .agreement: "an output of class scores (see --output-kind)"
-    case .pooledCosine: "an output of embeddings (see --output-kind)"
-    case .neighbourOverlap: "an output of embeddings (see --output-kind) and at least four rows"
-    default: "labels"
-    }
-  }
-
   /// Returns `nil` if the metric does not apply or cannot be computed.
   func value(of model: ComparedModel) -> Double? {
     let value: Double? =

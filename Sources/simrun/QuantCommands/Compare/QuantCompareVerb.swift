@@ -10,7 +10,8 @@ enum QuantCompareVerb {
       Runs all files on the same rows and prints one row for each other file: its kind of quantization, its size with \
       external data, and the SQNR and cosine of its output. Class scores also get their top-1 agreement, by row or by \
       unmasked token. Embeddings get the cosine of the pooled vectors and the overlap of nearest neighbours. With \
-      labels, one for each row or token, the accuracy loss is given with a paired 95 % interval.
+      labels, one for each row or token, the accuracy loss is given with a paired 95 % interval. The SQNR of \
+      the output's worst channel is given too, and a warning names the channels whose loss the overall SQNR hides.
 
       QDQ, QOperator, dynamic, MatMulNBits and float16 files are read. They must have the inputs and outputs of the \
       original.
@@ -39,7 +40,7 @@ enum QuantCompareVerb {
     ])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
-    let conditions = try invocation.texts("fail-if").map { try CompareCondition($0, invocation) }
+    let conditions = try QuantCondition.all(invocation, columns: CompareTables.numericColumns)
     try QuantData.refuse(invocation, ["deep-rows"], unless: invocation.isGiven("out"), "without --out")
     try QuantData.refuseOtherFormatOptions(invocation)
     let deepRows = try invocation.integer("deep-rows", in: 1...Int64(Int32.max)).map { Int($0) }
@@ -51,7 +52,7 @@ enum QuantCompareVerb {
     let rows = try QuantData.uncheckedRows(invocation, for: original)
     let reference = try reference(original, rows, invocation)
     let baseline = ComparedModel(path, original, outputs: reference.outputs, reference, original: original)
-    for condition in conditions { try condition.checkApplies(to: baseline, invocation) }
+    for condition in conditions { try condition.checkApplies(to: CompareTables.summary([baseline]), invocation) }
     settings.originalInputs = original.inputs.map(\.name)
     let models = try invocation.operands("OTHER").map { path in
       let other = try OnnxReader.network(file: path, settings: settings).foldingBatchNormalization()
@@ -63,10 +64,11 @@ enum QuantCompareVerb {
       }
       return model
     }
-    try OutputFormat.show(CompareTables.summary(models), invocation)
+    let summary = CompareTables.summary(models)
+    try OutputFormat.show(summary, invocation)
     let warnings = warnings(baseline, models)
     for warning in warnings { complain("warning: \(warning)") }
-    let failures = conditions.flatMap { condition in models.compactMap(condition.failure) }
+    let failures = conditions.flatMap { $0.failures(in: summary, names: models.map(\.path)) }
     if let folder = invocation.text("out") {
       let page = ComparePage(original: baseline, models: models, reference: reference, warnings: warnings + failures)
       try OutputDirectory(folder).store(.quantCompare, page.write)
@@ -99,6 +101,7 @@ enum QuantCompareVerb {
       warnings.append("the original, \(original.path), is itself quantized (\(original.format.name))")
     }
     for model in models {
+      if let warning = PartColumns.warning(model.score, of: model.path) { warnings.append(warning) }
       let overflow = model.layers.first { !$0.graphwise.isFinite }
       if model.nonFinite > 0 {
         warnings.append(

@@ -1,0 +1,82 @@
+import Reporting
+import Studies
+import TextFormats
+
+/// A condition of `--fail-if` on the table of `quant compare` or `quant eval`, such as `sqnr_db < 20`.
+struct QuantCondition {
+  private let text: String
+  private let column: String
+  private let comparison: Threshold.Comparison
+  private let limit: Double
+
+  /// - Parameter columns: The numeric columns of the table.
+  static func all(_ invocation: Invocation, columns: [String]) throws -> [QuantCondition] {
+    try invocation.texts("fail-if").map { try QuantCondition($0, columns: columns, invocation) }
+  }
+
+  private init(_ text: String, columns: [String], _ invocation: Invocation) throws {
+    let comparison = Threshold.Comparison.allCases.first { text.contains($0.rawValue) }
+    let sides = text.split(separator: comparison?.rawValue ?? "<", omittingEmptySubsequences: false).map {
+      $0.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+    }
+    guard let comparison, sides.count == 2, let limit = Double(sides[1]), limit.isFinite else {
+      throw invocation.error(
+        "fail-if", "'\(text)' is not COLUMN < > <= >= NUMBER", suggestion: "--fail-if 'lost_parts > 0'")
+    }
+    guard columns.contains(sides[0]) else {
+      throw invocation.error(
+        "fail-if", "there is no numeric column '\(sides[0])'",
+        suggestion: NameSuggestion.phrase(for: sides[0], in: columns) ?? columns.joined(separator: ", "))
+    }
+    self.text = text
+    column = sides[0]
+    self.comparison = comparison
+    self.limit = limit
+  }
+
+  /// Refuses a condition on a column that is empty for the original, the first row, because it could never fail.
+  func checkApplies(to table: Table, _ invocation: Invocation) throws {
+    guard values(in: table).first == .some(nil) else { return }
+    let requirement =
+      switch column {
+      case "agreement", "agree_with_fp32": "an output of class scores (see --output-kind)"
+      case "pooled_cosine": "an output of embeddings (see --output-kind)"
+      case "neighbour_overlap": "an output of embeddings (see --output-kind) and at least four rows"
+      case "worst_part_sqnr_db", "lost_parts": PartColumns.requirement
+      default: "labels"
+      }
+    throw invocation.error("fail-if", "\(column) needs \(requirement)")
+  }
+
+  /// A message for each row that meets the condition.
+  ///
+  /// A value that overflow has left undefined meets every condition.
+  ///
+  /// - Parameter names: Those of the last rows of the table, which are the ones that are tested.
+  func failures(in table: Table, names: [String]) -> [String] {
+    zip(names, values(in: table).suffix(names.count)).compactMap { name, value in
+      guard let value else { return "threshold met: \(text) (\(name): undefined)" }
+      let isMet =
+        switch comparison {
+        case .less: value < limit
+        case .atMost: value <= limit
+        case .more: value > limit
+        case .atLeast: value >= limit
+        }
+      return isMet ? "threshold met: \(text) (\(name): \(DisplayNumber.significant(value)))" : nil
+    }
+  }
+
+  private func values(in table: Table) -> [Double?] {
+    guard let index = table.columns.firstIndex(where: { $0.name == column }) else {
+      preconditionFailure("the condition was checked against the table's columns")
+    }
+    return table.rows.map { row in
+      switch row[index] {
+      case .integer(let value): Double(value)
+      case .number(let value) where !value.isNaN: value
+      default: nil
+      }
+    }
+  }
+}
