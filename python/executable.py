@@ -39,7 +39,7 @@ class ExecutableHook(BuildHookInterface):  # type: ignore[type-arg]
         build_data["force_include"][str(repository / "scenarios")] = "simrun/scenarios"
         build_data["shared_scripts"][str(Path(self.root) / "launcher.py")] = "simrun"
         self.licenses = tempfile.mkdtemp()
-        subprocess.run(["bash", repository / "scripts/collect-licenses", self.licenses], check=True)
+        self.collect_licenses(executable, repository)
         build_data["force_include"][self.licenses] = f"simrun-{self.metadata.version}.dist-info/licenses"
         machine = platform.machine()
         tags = [f"linux_{machine}"]
@@ -51,6 +51,15 @@ class ExecutableHook(BuildHookInterface):  # type: ignore[type-arg]
     def finalize(self, version: str, build_data: dict[str, Any], artifact_path: str) -> None:
         if self.licenses:
             shutil.rmtree(self.licenses)
+
+    def collect_licenses(self, executable: Path, repository: Path) -> None:
+        """Takes the licences that were installed with the executable, or else those on this machine."""
+        installed = executable.resolve().parent.parent / "share/simrun/licenses"
+        if (installed / "NOTICE").is_file():
+            shutil.copytree(installed, self.licenses, dirs_exist_ok=True)
+            return
+        options = ["--partial"] if os.environ.get("SIMRUN") else []
+        subprocess.run(["bash", repository / "scripts/collect-licenses", *options, self.licenses], check=True)
 
     @staticmethod
     def build(repository: Path) -> Path:
