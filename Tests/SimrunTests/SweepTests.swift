@@ -96,6 +96,23 @@ struct SweepTests {
     #expect(try zip(run(), first).allSatisfy { $0 != $1 })
   }
 
+  @Test(
+    "the Kubernetes recipe stops waiting when the Job completes, fails or is gone",
+    arguments: ["echo SuccessCriteriaMet Complete", "echo FailureTarget Failed", "false"])
+  func kubernetesWait(answer: String) throws {
+    let job = try String(contentsOfFile: Tool.path("scripts/kubernetes/sweep.yaml"), encoding: .utf8)
+    let loop = try #require(job.firstMatch(of: /while .*\n.*done/)).0.replacing("#", with: "")
+    let result = try Scratch().shell(
+      """
+      waits=0
+      kubectl() { [ $waits -lt 2 ] || \(answer); }
+      sleep() { waits=$((waits + 1)); [ $waits -lt 9 ] || exit 1; }
+      \(loop)
+      echo "waited $waits times"
+      """)
+    #expect(result.output.hasSuffix("waited 2 times\n"))
+  }
+
   @Test("the Job's memory limit is half as much again as its scenario needs, also with s3fifo")
   func slowTierJobMemory() throws {
     let job = try String(contentsOfFile: Tool.path("scripts/kubernetes/sweep.yaml"), encoding: .utf8)

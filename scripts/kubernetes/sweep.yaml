@@ -2,8 +2,11 @@
 #
 #   simrun sweep plan scenarios/peak.json --vary cdn.edge.disk=4TB,8TB --replications 20 --out reports/disks
 #   sed "s|SWEEP|reports/disks|; s|LINES|$(wc -l < reports/disks/design.txt)|" scripts/kubernetes/sweep.yaml | kubectl apply -f -
-#   kubectl wait --for=condition=complete --timeout=24h job/simrun-sweep
+#   while state=$(kubectl get job/simrun-sweep -o 'jsonpath={.status.conditions[?(@.status=="True")].type}') &&
+#     ! echo "$state" | grep -Ew 'Complete|Failed'; do sleep 10; done
 #   simrun sweep collect reports/disks
+#
+# The loop ends when the Job has completed or failed. After a failure, `collect` names the missing lines.
 #
 # The claim `simulations` holds the folder in which the sweep was planned: scenarios/ and reports/. The image is that of
 # `make image`. Lines whose results stand are left at once, so after a failure delete the Job and apply it again.
