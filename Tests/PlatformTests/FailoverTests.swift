@@ -123,6 +123,13 @@ struct FailoverTests {
     #expect(abs((move - first).seconds - 83) < 1)
   }
 
+  /// For each session, the seconds between its first two unanswered requests.
+  private static func firstWaits(_ results: PlatformResults) -> [Double] {
+    let attempts = Dictionary(
+      grouping: results.requests?.filter { $0.outcome == .unanswered } ?? [], by: \.session.number)
+    return attempts.values.map { $0.map(\.at.seconds).sorted() }.filter { $0.count > 1 }.map { $0[1] - $0[0] }
+  }
+
   @Test(
     "hls.js waits up to two minutes for a download that has begun, unless a lower rung would end sooner",
     arguments: [
@@ -130,12 +137,20 @@ struct FailoverTests {
     ])
   func begunDownloads(rungs: String, waits: Bool) throws {
     let results = try Self.watching(
-      .exact, Self.failure(), "player.abr=hls.js@1.6", "player.cmcd_sample=1", "catalog.rungs=\(rungs)",
+      .exact, Self.failure(), "cdn.edge.sites=1", "player.abr=hls.js@1.6", "player.cmcd_sample=1",
+      "catalog.rungs=\(rungs)",
       #"viewers.access=[{"share": 1, "rate": "8Mbit/s"}]"#)
-    let attempts = Dictionary(grouping: results.requests?.filter { $0.outcome == .unanswered } ?? [], by: \.session.number)
-    let gaps = attempts.values.map { $0.map(\.at.seconds).sorted() }.filter { $0.count > 1 }.map { $0[1] - $0[0] }
+    let gaps = Self.firstWaits(results)
     #expect(gaps.contains { abs($0 - 10) < 0.5 } && gaps.allSatisfy { $0 < 121 }, "\(gaps)")
     #expect(gaps.contains { $0 > 11 && $0 < 60 } != waits && (!waits || gaps.contains { $0 > 110 }), "\(gaps)")
+  }
+
+  @Test("Shaka gives up a download that has begun after 5 s, and any other request after 10 s")
+  func stalledDownloads() throws {
+    let results = try Self.watching(
+      .exact, Self.failure(), "cdn.edge.sites=1", "player.abr=shaka@5.2", "player.cmcd_sample=1",
+      #"viewers.access=[{"share": 1, "rate": "8Mbit/s"}]"#)
+    #expect(Set(Self.firstWaits(results).map { $0.rounded() }) == [5 + 1, 10 + 1])
   }
 
   @Test("Shaka pauses for 1.1 s before it starts over on a live stream")

@@ -54,7 +54,7 @@ struct UnequalLadderTests {
   @Test("players reach the top of each ladder, and never go beyond it", arguments: Fidelity.allCases)
   func requests(fidelity: Fidelity) throws {
     let live = #"live=[{"name": "final", "audience": {"viewers": 10, "rise": "10s"}}]"#
-    let results = try run("fidelity=\(fidelity.rawValue)", "player.cmcd_sample=0.2", "viewers.memberships=400", live)
+    let results = try run("fidelity=\(fidelity.rawValue)", "player.cmcd_sample=1", "viewers.memberships=400", live)
     var tops = [Int](repeating: 0, count: 5)
     for request in results.requests ?? [] {
       let ladder = request.key.title < 12 ? request.key.title % 4 : 4

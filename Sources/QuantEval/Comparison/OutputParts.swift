@@ -38,11 +38,10 @@ package struct OutputParts: Sendable {
     extent = lost.first.map { reference.shape[$0.axis] } ?? 0
   }
 
-  /// The axes that may hold channels: the first after the rows and the last, but not the height or width of an image.
+  /// The axes that may hold channels: the first after the rows and the last, but of three not the height or width.
   static func channelAxes(of shape: [Int]) -> [Int] {
     var axes = shape.indices.dropFirst().filter { shape[$0] > 1 }
-    if shape.count == 4 && axes.count > 1 || axes.count == 3 {
-      if shape.count == 4 { axes = [1, 2, 3] }
+    if axes.count == 3 {
       // Height and width are the two neighbours that are more alike.
       func ratio(_ axis: Int) -> Double {
         Double(max(shape[axis], shape[axes[1]])) / Double(min(shape[axis], shape[axes[1]]))
@@ -53,7 +52,7 @@ package struct OutputParts: Sendable {
       axes = [axes[0], axes[axes.count - 1]]
     }
     let count = shape.reduce(1, *)
-    return axes.filter { shape[$0] > 1 && count / shape[$0] >= leastValues }
+    return axes.filter { count / shape[$0] >= leastValues }
   }
 
   /// The sums and extremes of one part.

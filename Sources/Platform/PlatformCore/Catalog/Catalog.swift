@@ -33,7 +33,7 @@ package final class Catalog: Sendable {
   private let titlesInCodec: [Int?]
   let languageShares: [Double]
 
-  /// Video renditions of one codec in the longest ladder. Other titles leave the highest numbers unused.
+  /// Video renditions of one codec in the longest ladder; other titles leave the highest numbers unused.
   let renditionCount: Int
   /// Video files of a title that has that ladder in every codec.
   let representationCount: Int

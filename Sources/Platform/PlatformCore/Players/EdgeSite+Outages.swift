@@ -47,19 +47,20 @@ extension EdgeSiteState {
   mutating func siteFails(at now: SimTime) {
     isLost = true
     audience.observer.totals.siteFailures += 1
-    for slot in audience.viewers.presentSlots {
-      let viewer = audience.viewers.at(slot)
-      viewer.pointee.cutOffWaitS = viewer.pointee.download.phase == .onLink ? cutOffWaitS(slot: slot, at: now) : 0
-      reconnect(slot: slot, at: now)
-    }
+    for slot in audience.viewers.presentSlots { reconnect(slot: slot, at: now) }
   }
 
   /// A download broke off, or the wait for it: half a round trip later the player knows, and asks for the segment over a
   /// new connection.
   private mutating func reconnect(slot: UInt32, at now: SimTime) {
+    let viewer = audience.viewers.at(slot)
+    // The servers of a lost site fail before `isLost` is set.
+    if viewer.pointee.download.phase == .onLink, steering.outage(of: index, at: now) != nil {
+      viewer.pointee.cutOffWaitS = cutOffWaitS(slot: slot, at: now)
+    }
     guard giveUpRequest(slot: slot, at: now) else { return }
     audience.observer.totals.brokenDownloads += 1
-    audience.reconnect(slot: slot, at: now + audience.viewers.at(slot).pointee.halfRoundTrip)
+    audience.reconnect(slot: slot, at: now + viewer.pointee.halfRoundTrip)
   }
 
   /// Whether a viewer's next requests may fail, end a failover, or lead back to a recovered place.

@@ -89,7 +89,7 @@ struct CacheRunRecord {
     }
     snapshots[snapshots.count - 1].totals.playNs = visits.measuredNs
     snapshots[snapshots.count - 1].totals.playedScore =
-      Double(visits.measuredNs) / 1e9 * visits.measuredScores / max(1, visits.measuredSegments)
+      Double(visits.measuredNs) / 1e9 * visits.measuredScores / max(1, visits.measuredMediaS)
     return SiteResults(
       index: link, name: topology.links[link].name, sampling: SiteSampling(), snapshots: snapshots,
       observations: flow.observations, startupDelays: LogLinearHistogram(), downloadTimes: LogLinearHistogram(),

@@ -18,7 +18,7 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
     /// The time that its viewers watch in the measured period.
     var measuredNs: Int128 = 0
     /// The segments that they get in that period, and the sum of their opinion scores.
-    var measuredSegments = 0.0
+    var measuredMediaS = 0.0
     var measuredScores = 0.0
 
     init(windows: Int) {
@@ -104,7 +104,7 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
     for (index, parts) in parts.enumerated() {
       totals[index].titles.add(requested[index].titles)
       totals[index].measuredNs += requested[index].measuredNs
-      totals[index].measuredSegments += Double(requested[index].measuredSegments)
+      totals[index].measuredMediaS += requested[index].measuredMediaS
       totals[index].measuredScores += requested[index].measuredScores
       for place in parts.keys.sorted() {
         guard let position = positions[place], let part = parts[place] else { continue }

@@ -32,10 +32,10 @@ struct VisitLog: VisitSink, Sendable {
   /// The period in which watch time is counted, and that time.
   var measured = SimTime.zero..<SimTime.zero
   private(set) var measuredNs: Int128 = 0
-  /// The segments that were delivered in that period, and the sum of their opinion scores.
-  private(set) var measuredSegments = 0
+  /// The seconds of media that were delivered in that period, and the sum of their opinion scores.
+  private(set) var measuredMediaS = 0.0
   private(set) var measuredScores = 0.0
-  /// The catalog that gives these scores; `nil` if segments are not counted.
+  /// The catalog that gives these scores; `nil` if they are not counted.
   var catalog: Catalog?
   /// The number of the first title that is a premiere.
   var firstPremiere = Int.max
@@ -109,8 +109,9 @@ struct VisitLog: VisitSink, Sendable {
     if let catalog, measured.contains(run.time(ofSegment: 0)), offset > 0 || !isStranded {
       titles.count(bytes: Int64(run.segmentBytes) * Int64(count), of: run.next.title)
       if !run.isAbandoned {
-        measuredSegments += count
-        measuredScores += Double(count) * catalog.score(of: run.next)
+        let seconds = Double(count) * catalog.segmentDuration(ofTitle: run.next.title).seconds
+        measuredMediaS += seconds
+        measuredScores += seconds * catalog.score(of: run.next)
       }
     }
     var period = period(at: run.time(ofSegment: 0))
