@@ -47,19 +47,20 @@ extension EdgeSiteState {
   mutating func siteFails(at now: SimTime) {
     isLost = true
     audience.observer.totals.siteFailures += 1
-    for slot in audience.viewers.presentSlots {
-      let viewer = audience.viewers.at(slot)
-      viewer.pointee.isCutOff = viewer.pointee.download.phase == .onLink
-      reconnect(slot: slot, at: now)
-    }
+    for slot in audience.viewers.presentSlots { reconnect(slot: slot, at: now) }
   }
 
   /// A download broke off, or the wait for it: half a round trip later the player knows, and asks for the segment over a
   /// new connection.
   private mutating func reconnect(slot: UInt32, at now: SimTime) {
+    let viewer = audience.viewers.at(slot)
+    // The servers of a lost site fail before `isLost` is set.
+    if viewer.pointee.download.phase == .onLink, steering.outage(of: index, at: now) != nil {
+      viewer.pointee.cutOffWaitS = cutOffWaitS(slot: slot, at: now)
+    }
     guard giveUpRequest(slot: slot, at: now) else { return }
     audience.observer.totals.brokenDownloads += 1
-    audience.reconnect(slot: slot, at: now + audience.viewers.at(slot).pointee.halfRoundTrip)
+    audience.reconnect(slot: slot, at: now + viewer.pointee.halfRoundTrip)
   }
 
   /// Whether a viewer's next requests may fail, end a failover, or lead back to a recovered place.
@@ -73,10 +74,10 @@ extension EdgeSiteState {
   /// - Returns: `false` for any other request.
   mutating func divertsRequest(slot: UInt32, at now: SimTime) -> Bool {
     let viewer = audience.viewers.at(slot)
-    let isCutOff = viewer.pointee.isCutOff
-    viewer.pointee.isCutOff = false
+    let cutOffWaitS = viewer.pointee.cutOffWaitS
+    viewer.pointee.cutOffWaitS = 0
     if isLost, steering.playersFailOver, viewer.pointee.timeouts > 0, retries(of: viewer).repeatsURL {
-      awaitTimeout(slot: slot, isCutOff: false, at: now)
+      awaitTimeout(slot: slot, at: now)
       return true
     }
     let left = viewer.pointee.displacedFrom
@@ -93,7 +94,7 @@ extension EdgeSiteState {
       return false
     }
     if !steering.manifestDrops(index, for: viewer.pointee, at: now) || !failOver(slot: slot, at: now) {
-      awaitTimeout(slot: slot, isCutOff: isCutOff, at: now)
+      awaitTimeout(slot: slot, cutOffWaitS: cutOffWaitS, at: now)
     }
     return true
   }
