@@ -77,7 +77,7 @@ struct ViewingDataTests {
       ("time,title,watch_time\n2026-03-12 20:00,a,45\n", "seconds or minutes"),
       ("date,title,plays\n2026-03-12,a,many\n", "input:2"), ("date,title,plays\nsoon,a,1\n", "not a date"),
       ("date,what,plays\n2026-03-12,a,1\n", "--columns title="), ("date,title,plays\n", "no row"),
-      ("date,title,plays\n1970-01-01,a,1\n2026-03-12,a,1\n", "two years"),
+      ("time,title\n1.77327E+12,a\n", "rounded"), ("title,2026-03-01,2026-03-02,2026-03-03\na,1,2,3\n", "unpivot"),
       ("date,title,plays\n2026-03-12,a,900000000000\n", "limit"),
     ])
   func refusals(text: String, cause: String) throws {

@@ -2,9 +2,32 @@ package import TextFormats
 
 /// What the user says about session exports and tables of daily plays.
 package struct ExportOptions: Sendable {
+  /// What one row is; the raw values are those of `--rows`.
+  package enum RowKind: String, CaseIterable, Sendable {
+    case sessions
+    /// The plays of a title in a period.
+    case counts
+    /// The plays of a title so far.
+    case totals
+  }
+
+  /// The part of a record that is fitted.
+  package struct Part: Sendable {
+    /// Seconds since 1970 on the local clock; `to` is the end of the part.
+    package var from: Double?
+    package var to: Double?
+    /// Hours from the start.
+    package var hours: ClosedRange<Double>?
+  }
+
   /// By role: the name or number of the column, or `none`.
   private(set) var columns: [ColumnRole: (name: String, unit: ColumnUnit?)] = [:]
+  /// `nil` to decide by the values.
+  package var rows: RowKind?
+  package var part = Part()
   package var dateOrder: DateOrder?
+  /// The sites that the user has named, which are never merged.
+  package var keptSites: [String] = []
   /// For titles and sessions whose own values the table lacks.
   package var lengthS: Double?
   package var kbps: Double?
@@ -32,30 +55,5 @@ package struct ExportOptions: Sendable {
         throw InputError(place, "the role '\(entry.role.rawValue)' is given twice")
       }
     }
-  }
-
-  /// Whether a text of `--columns` names a role that access logs do not have.
-  package static func describesViewing(_ columns: String) -> Bool {
-    let roles: [ColumnRole] = [.title, .plays, .watch, .meanWatch, .position, .length, .country, .device]
-    return columns.split(separator: ",").contains { pair in roles.contains { pair.hasPrefix($0.rawValue) } }
-  }
-
-  /// Whether the beginning of a text is viewing data and not an access log.
-  package static func isViewingData(sample: [UInt8]) -> Bool {
-    guard let rows = try? TextInput(decoded: sample).exportRows(givenNames: []) else { return false }
-    let keys = rows.names.map(TableLayout.key)
-    let roles = Set(keys.filter { !$0.hasPrefix("duration") }.compactMap { ColumnRole.meanings[$0]?.role })
-    let hasViewing = !roles.isDisjoint(with: [.watch, .meanWatch, .plays])
-    let hasRequests =
-      keys.contains { ["objid", "bytes", "bytessent", "bodybytessent", "scbytes"].contains($0) }
-      || rows.sample.prefix(100).count(where: isRequest) * 2 > min(100, rows.sample.count)
-    return hasRequests ? hasViewing && roles.contains(.title) : hasViewing || roles.contains(.title)
-  }
-
-  /// Whether a row has the URL of a media segment, or any URL and the status of a successful response.
-  private static func isRequest(_ cells: [String]) -> Bool {
-    let urls = cells.filter { $0.hasPrefix("/") || $0.hasPrefix("http") || $0.hasPrefix("GET ") }
-    return !urls.isEmpty && cells.contains { $0 == "200" || $0 == "206" }
-      || urls.contains { url in [".m4s", ".m4v", ".m4a", ".ts", ".cmf"].contains { url.contains($0) } }
   }
 }

@@ -8,14 +8,15 @@ extension FitStudy {
   func openFirst() throws -> (input: TextInput, isViewingData: Bool)? {
     guard let path = logs.first?.path else { return nil }
     let input = try TextInput(path: path)
-    if columns.map(ExportOptions.describesViewing) == true { return (input, true) }
+    if columns.map(ExportOptions.describesViewing) == true || exportOptions.rows != nil { return (input, true) }
     guard logOptions.format == nil else { return (input, false) }
     let sample = try input.sample().text
     if sample.lazy.filter({ $0 > 0x20 }).starts(with: "[{".utf8) {
       throw InputError(
         InputPlace(source: path), "this is a JSON array, not JSON Lines", suggestion: "convert it: jq -c '.[]' FILE")
     }
-    return (input, ExportOptions.isViewingData(sample: sample))
+    let describesLog = !patterns.isEmpty || logOptions.key != nil || columns?.contains(/url|request|bytes/) == true
+    return (input, ExportOptions.isViewingData(sample: sample, byDefault: !describesLog))
   }
 
   /// Reads session exports or tables of daily plays; this is the first 80 % of the progress.
@@ -30,37 +31,55 @@ extension FitStudy {
     }
     var options = exportOptions
     if let columns { try options.setColumns(columns) }
+    options.part.from = from
+    options.part.to = to
+    options.part.hours = hours
+    options.keptSites = disks.map(\.site) + logs.compactMap(\.site)
     var reader = ExportReader(options)
     for (index, log) in logs.enumerated() {
       let input = index == 0 ? first : try TextInput(path: log.path)
       try reader.read(input, site: log.site) { bytes in
         let share = input.stream.fileBytes > 0 ? Double(bytes) / Double(input.stream.fileBytes) : 0
-        try report(0.5 * (Double(index) + share) / Double(logs.count))
+        try report(0.45 * (Double(index) + share) / Double(logs.count))
       }
     }
-    let period = try ExportPeriod(reader, hours: hours) { Double(timeZone.offset(atUnixSeconds: Int64($0))) }
-    let catalog = try ExportCatalog(reader, period: period)
-    let sessions = try ExportSessions(reader, period: period, catalog: catalog) { try report(0.55 + 0.25 * $0) }
-    if let disk = disks.first(where: { !sessions.siteNames.contains($0.site) }) {
+    let record = try ExportRecord(&reader) {
+      Double(timeZone.offset(atUnixSeconds: Int64($0)))
+    } progress: {
+      try report(0.45 + 0.15 * $0)
+    }
+    let period = record.period
+    let ladder = ExportLadder(record)
+    let sessions = try ExportSessions(record, ladder: ladder) { try report(0.6 + 0.2 * $0) }
+    if let disk = disks.first(where: { !record.sites.names.contains($0.site) }) {
       throw InputError(
         InputPlace(source: "--disk \(disk.site)"), "there is no site '\(disk.site)'",
-        suggestion: "the table has the sites \(sessions.siteNames.sorted().joined(separator: ", ").shortened(to: 300))")
+        suggestion: "the table has the sites \(record.sites.names.sorted().joined(separator: ", ").shortened(to: 300))")
     }
     if period.emptyDays > 0 {
       InputWarnings.post(
         source, "\(period.emptyDays) of the days from \(period.dates) have no plays, and are simulated without any",
-        suggestion: "check for missing files and wrong dates, or choose a part with --hours")
+        suggestion: "check for missing files and wrong dates, or choose a part with --from and --to")
     }
-    if options.kbps != nil, catalog.ladder.isMeasured {
+    let unusable = record.ledger[.noTitle].rows + record.ledger[.noTime].rows
+    if unusable * 10 > record.rowCount {
+      InputWarnings.post(
+        record.ledger.firstPlace(.noTitle) ?? record.ledger.firstPlace(.noTime) ?? source,
+        "\(unusable * 100 / record.rowCount) % of the rows have no title or no time, so their traffic is missing",
+        suggestion: "choose other columns with --columns, or scale the rest with viewers.record.audience")
+    }
+    if timeZone.name != LocalTime.utc.name, !period.isConverted {
+      InputWarnings.post(source, "--time-zone has no effect: the table has only dates, or local times without a zone")
+    }
+    if options.kbps != nil, ladder.isMeasured {
       InputWarnings.post(
         source, "--bitrate has no effect: the table has bit rates", suggestion: "--columns bitrate=none")
     }
-    if options.lengthS != nil, catalog.assumedLengths == 0 {
+    if options.lengthS != nil, record.lengths.assumed == 0 {
       InputWarnings.post(
         source, "--length has no effect: every title has a length", suggestion: "--columns length=none")
     }
-    return FittedExport(
-      reader: reader, period: period, catalog: catalog, sessions: sessions, options: options, disks: disks)
+    return FittedExport(record: record, ladder: ladder, sessions: sessions, options: options, disks: disks)
   }
 
   /// Reports the share of the work that is done.

@@ -32,6 +32,9 @@ package struct FitStudy: Sendable {
   package var disks: [(site: String, bytes: Int64)] = []
   /// The part of the log that is fitted, in hours after its beginning; `nil` for all of it.
   package var hours: ClosedRange<Double>?
+  /// The same by dates, in seconds since 1970 on the local clock; `to` is the end of the part.
+  package var from: Double?
+  package var to: Double?
   /// Up to which hour viewers come of whom only the arrival is taken from the log; `nil` for a fit that foretells nothing.
   package var foretellUntil: Double?
   package var timeZone = LocalTime.utc
@@ -49,7 +52,23 @@ package struct FitStudy: Sendable {
   private static let mostHours = 2 * 366 * 24.0
 
   /// The hours of the logs that are fitted.
-  private func part(of length: Double) throws(InputError) -> ClosedRange<Double> {
+  ///
+  /// - Parameter begin: the Unix time at which they begin.
+  private func part(of length: Double, from begin: Double) throws(InputError) -> ClosedRange<Double> {
+    if from != nil || to != nil {
+      func hour(_ local: Double) -> Double {
+        (local - Double(timeZone.offset(atUnixSeconds: Int64(local))) - begin) / 3_600
+      }
+      let (first, last) = (max(0, from.map(hour) ?? 0), min(length, to.map(hour) ?? length))
+      guard first < last else {
+        throw InputError(
+          InputPlace(source: from == nil ? "--to" : "--from"), "the logs have no request in the chosen period",
+          suggestion:
+            "they begin at \(DateText.isoText(microseconds: Int64(begin * 1e6))), and last \(DisplayNumber.significant(length)) h"
+        )
+      }
+      return first...last
+    }
     guard let hours else { return 0...length }
     let whole = DisplayNumber.significant(length)
     guard hours.lowerBound < length else {
@@ -79,7 +98,7 @@ package struct FitStudy: Sendable {
       let notes = try output.store(scenario: fitted.scenario(named: output.name)) { folder in
         try fitted.writeTables(to: folder) { try report(0.8 + 0.2 * $0) }
       }
-      return fitted.findings + notes
+      return ExportStatement(fitted).lines + notes
     }
     let scenario = try fitLogs(first: first?.input, name: output.name)
     let notes = try output.store(scenario: scenario.json) { folder in
@@ -130,16 +149,19 @@ package struct FitStudy: Sendable {
     var length = Double((max(begin, last - Self.ragged) / Self.window + 1) * Self.window - begin) / 3.6e9
     // A log of whole days lacks a few quiet minutes, or has a few more in which the last sessions end.
     if case let days = (length / 24).rounded(), days >= 1, abs(length - 24 * days) <= 0.25 { length = 24 * days }
-    let part = try self.part(of: length)
+    let part = try self.part(of: length, from: Double(begin) / 1e6)
     guard min(length, foretellUntil ?? part.upperBound) - part.lowerBound <= Self.mostHours else {
       throw InputError(
         source,
         "the logs reach from \(DateText.isoText(microseconds: first)) to \(DateText.isoText(microseconds: last))",
-        suggestion: "a fit covers up to two years; choose a part with --hours, or check the times with simrun logs")
+        suggestion:
+          "a fit covers up to two years; choose a part with --from and --to, or check the times with simrun logs")
     }
     let (start, end) = (begin + Int64(part.lowerBound * 3.6e9), begin + Int64(part.upperBound * 3.6e9))
     var log = whole
-    if hours != nil { log.requests.removeAll { $0.begin < start - Self.ragged || $0.begin >= end } }
+    if hours != nil || from != nil || to != nil {
+      log.requests.removeAll { $0.begin < start - Self.ragged || $0.begin >= end }
+    }
     let found = ViewingSessions(log)
     guard !found.sessions.isEmpty else {
       throw InputError(

@@ -4,29 +4,41 @@ import TextFormats
 import ViewingData
 import ViewingExports
 
-/// A session export or a table of daily plays as the files of a scenario, and in words.
+/// A session export or a table of daily plays as the files of a scenario.
 struct FittedExport {
-  let reader: ExportReader
-  let period: ExportPeriod
-  let catalog: ExportCatalog
+  let record: ExportRecord
+  let ladder: ExportLadder
   let sessions: ExportSessions
   let options: ExportOptions
   let disks: [(site: String, bytes: Int64)]
 
   private static let segmentS = 4.0
 
-  private var record: FittedRecord {
+  private var period: ExportPeriod { record.period }
+
+  var keys: FittedRecord {
     FittedRecord(
       curves: sessions.curves, lengthS: period.lengthS, audience: sessions.audience,
       assumesDailyCurve: period.stepS >= 86_400)
   }
 
   /// The numbers of the sites that have sessions, the largest first.
-  private var sites: [Int] {
+  var sites: [Int] {
     sessions.sites.indices.filter { sessions.sites[$0].sessions > 0 }.sorted {
-      (sessions.sites[$1].sessions, sessions.siteNames[$0]) < (sessions.sites[$0].sessions, sessions.siteNames[$1])
+      (sessions.sites[$1].sessions, record.sites.names[$0]) < (sessions.sites[$0].sessions, record.sites.names[$1])
     }
   }
+
+  /// The numbers of the titles that have sessions, the most played first.
+  var titles: [Int] {
+    let names = record.titleNames
+    let uses = sessions.titles
+    return uses.indices.filter { uses[$0].sessions > 0 }.sorted {
+      (uses[$1].sessions, names[$0]) < (uses[$0].sessions, names[$1])
+    }
+  }
+
+  var assumesDisk: Bool { sites.contains { site in !disks.contains { $0.site == record.sites.names[site] } } }
 
   private static func twoDigits(_ value: Double) -> Int64 {
     var unit = 1.0
@@ -35,7 +47,7 @@ struct FittedExport {
   }
 
   /// A disk on which policies differ: 15 % of the played files.
-  private var disk: String {
+  var disk: String {
     Quantity.text(baseUnits: Self.twoDigits(min(1e17, max(1e8, 0.15 * sessions.playedBytes))), .byteSize)
   }
 
@@ -48,28 +60,31 @@ struct FittedExport {
 
   func writeTables(to output: OutputDirectory, progress: (Double) throws -> Void) throws {
     var titles = Table(["name", "length_s", "weight", "kind", "segment_s", "rate"], text: ["name", "kind"])
-    let played = zip(catalog.titles, catalog.ladder.rates).filter { $0.0.plays > 0 }
-    for (title, rate) in played.sorted(by: { ($1.0.plays, $0.0.name) < ($0.0.plays, $1.0.name) }) {
-      titles.append([.text(title.name), .number(title.lengthS), .number(title.plays), .empty, .empty, .number(rate)])
+    for title in self.titles {
+      titles.append([
+        .text(record.titleNames[title]), .number(record.lengths.seconds[title]),
+        .number(Double(sessions.titles[title].sessions) * sessions.audience), .empty, .empty,
+        .number(ladder.rates[title]),
+      ])
     }
     try output.write(titles, to: "titles.csv")
 
-    let region = reader.has(.country) ? ["region"] : []
+    let region = record.has(.country) ? ["region"] : []
     var table = Table(["name", "share", "disk"] + region, text: ["name", "disk", "region"])
     for site in sites {
-      let name = sessions.siteNames[site]
+      let name = record.sites.names[site]
       let share = (Double(sessions.sites[site].sessions) / Double(sessions.count) * 1e4).rounded(.up) / 1e4
       let disk = disks.last { $0.site == name }.map { Table.Cell.text(Quantity.text(baseUnits: $0.bytes, .byteSize)) }
       table.append([.text(name), .number(share), disk ?? .empty] + region.map { _ in .text(name) })
     }
     try output.write(table, to: "sites.csv")
 
-    let ladder: JSONValue = [
+    let manifest: JSONValue = [
       "segment_duration_ms": .number(Self.segmentS * 1_000),
-      "bitrates_kbps": .array(catalog.ladder.kbps.map { .number($0) }),
-      "segment_sizes_bits": [.array(catalog.ladder.kbps.map { .integer(Int64($0 * 1_000 * Self.segmentS)) })],
+      "bitrates_kbps": .array(ladder.kbps.map { .number($0) }),
+      "segment_sizes_bits": [.array(ladder.kbps.map { .integer(Int64($0 * 1_000 * Self.segmentS)) })],
     ]
-    try output.write(ladder.text() + "\n", to: "ladder.json")
+    try output.write(manifest.text() + "\n", to: "ladder.json")
 
     let file = try output.file("sessions.csv")
     try sessions.writeTable { bytes, done in
@@ -80,17 +95,18 @@ struct FittedExport {
   }
 
   func scenario(named name: String) -> JSONValue {
-    let lengthS = min(365 * 86_400, period.lengthS)
+    let lengthS = period.lengthS
+    let kind = record.rowKind == .sessions ? "a session export" : "counts of plays"
     let peaks = sessions.sites.map(\.peakMegabits)
     var viewers: JSONValue = [
       "sessions": "sessions.csv",
       "memberships": .integer(
-        Int64(sessions.viewers ?? 1 + Int(Double(sessions.count) * 86_400 / max(86_400, period.lengthS)))),
+        Int64(record.viewers ?? 1 + Int(Double(sessions.count) * 86_400 / max(86_400, period.lengthS)))),
       "sample_rate": "auto",
     ]
-    record.addKeys(to: &viewers)
-    if catalog.ladder.isMeasured || options.kbps != nil {
-      let mbps = max(50, Int((catalog.ladder.kbps.last ?? 0) * (catalog.ladder.rates.max() ?? 1) / 200))
+    keys.addKeys(to: &viewers)
+    if ladder.isMeasured || options.kbps != nil {
+      let mbps = max(50, Int((ladder.kbps.last ?? 0) * (ladder.rates.max() ?? 1) / 200))
       viewers["//access"] = "assumed: fast enough for each session to get its bit rate"
       viewers["access"] = [["share": 1, "rate": .text("\(mbps)Mbit/s")]]
     } else {
@@ -101,12 +117,12 @@ struct FittedExport {
     }
     return [
       "format_version": .integer(FormatVersion.scenario.current), "name": .text(name),
-      "description": .text("Fitted to \(kind) from \(period.dates)."), "fidelity": "caches", "start": record.start,
-      "weekday": record.weekday, "duration": FittedRecord.duration(lengthS),
+      "description": .text("Fitted to \(kind) from \(period.dates)."), "fidelity": "caches", "start": keys.start,
+      "weekday": keys.weekday, "duration": FittedRecord.duration(lengthS),
       "warmup": FittedRecord.duration(lengthS - min(7 * 86_400, (lengthS / 2).rounded(.up))),
       "catalog": [
         "manifest": "ladder.json", "titles": "titles.csv",
-        "heights": .array(catalog.ladder.kbps.map { .integer(FittedScenario.usualHeight(kbps: $0)) }),
+        "heights": .array(ladder.kbps.map { .integer(FittedScenario.usualHeight(kbps: $0)) }),
       ],
       "viewers": viewers, "//player": "assumed", "player": ["abr": "throughput", "buffer": "20s"],
       "//network": "assumed: ample",
@@ -120,61 +136,5 @@ struct FittedExport {
         ]
       ],
     ]
-  }
-
-  // MARK: - In words
-
-  private var kind: String { reader.has(.plays) ? "counts of plays" : "a session export" }
-
-  var findings: [String] {
-    let shares = sites.prefix(8).map { site in
-      let percent = Double(sessions.sites[site].sessions) / Double(sessions.count) * 100
-      return "\(sessions.siteNames[site].shortened(to: 40)) \(DisplayNumber.significant(percent, digits: 3)) %"
-    }
-    let watched = DisplayNumber.significant(sessions.watchedS / Double(sessions.count), digits: 3)
-    var lines = ["format      \(kind), \(reader.rowCount) rows"] + reader.columnSummaries.map { "columns     \($0)" }
-    lines += [
-      "recorded    \(record.days), \(period.dates)",
-      "sessions    \(sessions.count), \(watched) s watched on average"
-        + (sessions.viewers.map { ", by \($0) viewers" } ?? ""),
-      "titles      \(catalog.titles.count { $0.plays > 0 })",
-      "sites       \(shares.joined(separator: ", "))" + (sites.count > 8 ? " and \(sites.count - 8) more" : ""),
-      "ladder      \(catalog.ladder.kbps.map { NumberText.shortest($0) }.joined(separator: ", ")) kbit/s",
-    ]
-    return lines + record.findings + assumptions.map { "assumed     \($0)" }
-      + reader.skippedRows.map { "skipped     \($0)" }
-  }
-
-  private var assumptions: [String] {
-    let lengthS = NumberText.shortest(catalog.assumedLengthS)
-    let all: [(applies: Bool, text: String)] = [
-      (
-        sessions.audience > 1,
-        "one play in \(Int(sessions.audience)) is written; viewers.record.audience restores the rest"
-      ),
-      (period.stepS > 86_400, "each row covers a week, and its plays are spread evenly over the days"),
-      (
-        catalog.estimatedLengths > 0,
-        "the lengths of \(catalog.estimatedLengths) titles, from their watch times (--length)"
-      ),
-      (catalog.assumedLengths > 0, "a length of \(lengthS) s for \(catalog.assumedLengths) titles (--length)"),
-      (
-        sessions.assumedWatchTimes > 0,
-        "the watch times of \(sessions.assumedWatchTimes) sessions: half of the title on average"
-      ),
-      (sessions.shortened > 0, "\(sessions.shortened) sessions that are longer than their title end with it"),
-      (!reader.has(.position), "every session starts at the beginning of its title"),
-      (
-        !catalog.ladder.isMeasured && options.kbps == nil,
-        "the ladder and the viewers' lines (--bitrate)" + (reader.has(.device) ? "; phones stop at 3000 kbit/s" : "")
-      ),
-      (reader.has(.country), "one site for each country; --columns country=none makes one for all"),
-      (
-        sites.contains { site in !disks.contains { $0.site == sessions.siteNames[site] } },
-        "a disk of \(disk) at each site, which holds 15 % of the played files (cdn.edge.disk, --disk)"
-      ),
-      (true, "segments of 4 s, a buffer of 20 s, ample links and default prices (cdn.prices)"),
-    ]
-    return all.filter(\.applies).map(\.text)
   }
 }

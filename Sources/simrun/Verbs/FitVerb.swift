@@ -10,11 +10,11 @@ enum FitVerb {
     "fit", "Fit a scenario to access logs, a session export or daily plays.",
     discussion: """
       Recognises the kind of file, and writes the scenario with titles.csv, sessions.csv, sites.csv and ladder.json. \
-      Prints what was read, assumed and skipped. A run that is longer than the record extends it.
+      Prints what was read, dropped and assumed. A run that is longer than the record extends it.
 
-      A session export (CSV or JSON Lines) needs a start time and a title; daily plays need a date, a title and a \
-      count. Their roles for --columns are time, title, plays, watch, mean_watch, position, length, bitrate, device, \
-      viewer, site and country. A suffix gives the unit, as in watch_ms, length_min or bitrate_kbps.
+      A session export (CSV or JSON Lines) needs a time and a title; daily plays need a date, a title and a count. \
+      Their roles for --columns are time, end_time, title, plays, watch, mean_watch, position, end_position, length, \
+      bitrate, device, view, viewer, live, site and country. A suffix gives the unit, as in watch_ms or bitrate_kbps.
 
       Access logs also give content.csv, and their metrics in measured/. For logs of up to a day, a run draws similar \
       sessions; --set viewers.sessions=sessions.csv replays the logged ones.
@@ -38,8 +38,14 @@ enum FitVerb {
         "Time zone of the scenario's clock: a name such as Europe/Berlin, or an offset such as +02:00; UTC by default."),
       .choice(
         "date-order", ["auto", "dmy", "mdy"], "Order of day and month in viewing data with dates like 01/02/2026."),
+      .choice(
+        "rows", ["auto"] + ExportOptions.RowKind.allCases.map(\.rawValue),
+        "What a row of viewing data is: a session, the plays of a period, or a running total; found from the values."),
       .value("length", "DURATION", "Length of the titles for which viewing data gives none."),
       .value("bitrate", "RATE", "Bit rate of all sessions, for viewing data without bit rates."),
+      .value(
+        "from", "DATE", "The first day to use, like 2026-01-31, on the scenario's clock; a time of day may follow."),
+      .value("to", "DATE", "The last day to use, or the time at which the part ends."),
       .value("hours", "A:B", "Use only this part of the logs, in hours from their start."),
       .value(
         "foretell", "HOUR",
@@ -73,6 +79,7 @@ enum FitVerb {
     study.columns = invocation.text("columns")
     do { study.logOptions = try LogsVerb.logOptions(invocation) } catch { study.logColumnsError = error }
     study.exportOptions.dateOrder = ["dmy": .dayFirst, "mdy": .monthFirst][invocation.text("date-order") ?? ""]
+    study.exportOptions.rows = invocation.text("rows").flatMap(ExportOptions.RowKind.init)
     study.exportOptions.lengthS = try invocation.quantity("length", .duration, in: 1_000_000_000...86_400_000_000_000)
       .map { Double($0) / 1e9 }
     study.exportOptions.kbps = try invocation.quantity("bitrate", .bitRate, in: 10_000...500_000_000).map {
@@ -94,7 +101,13 @@ enum FitVerb {
       }
       study.timeZone = zone
     }
+    study.from = try date("from", invocation)
+    study.to = try date("to", invocation)
+    if let from = study.from, let to = study.to, from >= to { throw invocation.error("to", "it is before --from") }
     if let text = invocation.text("hours") {
+      guard study.from == nil, study.to == nil else {
+        throw invocation.error("hours", "cannot be combined with --from or --to")
+      }
       let sides = text.split(separator: ":", omittingEmptySubsequences: false).map { Double($0) }
       guard sides.count == 2, let first = sides[0], let last = sides[1], first >= 0, first < last else {
         throw invocation.error("hours", "'\(text)' is not a range of hours", suggestion: "--hours 0:4")
@@ -115,6 +128,18 @@ enum FitVerb {
     reading.end()
     for line in findings { print(line) }
     return .success
+  }
+
+  /// Seconds since 1970 on the local clock; a date without a time ends at the next midnight if it is that of `--to`.
+  private static func date(_ option: String, _ invocation: Invocation) throws -> Double? {
+    guard let text = invocation.text(option) else { return nil }
+    guard text.wholeMatch(of: /\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d)?)?/) != nil,
+      case .time(let microseconds) = Array(text.utf8).withUnsafeBytes({ DateText.read($0) })
+    else {
+      throw invocation.error(
+        option, "'\(text)' is not a date", suggestion: "--\(option) 2026-01-31, or 2026-01-31T18:00")
+    }
+    return Double(microseconds) / 1e6 + (option == "to" && !text.contains(":") ? 86_400 : 0)
   }
 
   private static func pair(_ text: String, _ option: String, _ invocation: Invocation) throws -> (String, String) {

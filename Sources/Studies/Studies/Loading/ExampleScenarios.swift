@@ -64,7 +64,7 @@ package struct ExampleScenarios {
 
   /// The files that a scenario names, each with the rest of its subfolder, and then the scenario itself.
   private func files(of name: String) throws -> [String] {
-    if name == Self.export.name { return [Self.export.file] }
+    if name == Self.export.name { return [Self.export.file, "mux-\(Self.export.file)"] }
     let scenario = try read(name)
     let usesDefaultMedia = scenario["kind"] != "cluster" && scenario["catalog"]?["manifest"] == nil
     // A file may also be a parameter, as in `neural:model=learned/abr.onnx`.

@@ -16,9 +16,18 @@ struct ExportTimes {
   mutating func read(_ cell: UnsafeRawBufferPointer, number: Double?, at place: () -> InputPlace) throws(InputError)
     -> SIMD2<Double>?
   {
-    if let number { return read(number: number).map(SIMD2.init(repeating:)) }
+    if let number {
+      guard let seconds = Self.seconds(number: number) else { return nil }
+      if number > 1e8, Self.seconds(digits: number) == nil { hasUnixTimes = true }
+      return SIMD2(repeating: seconds)
+    }
     let isYearFirst = cell.count > 4 && cell[..<4].allSatisfy { $0 &- 0x30 < 10 }
-    if isYearFirst { return Self.seconds(cell, order: nil).map(SIMD2.init(repeating:)) }
+    if isYearFirst {
+      let seconds =
+        cell.count == 7
+        ? (Array(cell) + "-01".utf8).withUnsafeBytes { Self.seconds($0, order: nil) } : Self.seconds(cell, order: nil)
+      return seconds.map(SIMD2.init(repeating:))
+    }
     if let shown = DateOrder(shownBy: cell) {
       guard order ?? shown == shown else {
         throw InputError(
@@ -39,20 +48,45 @@ struct ExportTimes {
     return SIMD2(day, month)
   }
 
-  /// The element of the values of `read` that holds.
-  func choice() throws(InputError) -> Int {
+  /// Whether the second of the values of `read` holds.
+  func isMonthFirst() throws(InputError) -> Bool {
     if order == nil, let ambiguity { throw ambiguity }
-    return order == .monthFirst ? 1 : 0
+    return order == .monthFirst
   }
 
   /// A date such as 20261231, a spreadsheet's day number, or a Unix time in any unit; all from 1990 to 2100.
-  private mutating func read(number: Double) -> Double? {
+  static func seconds(number: Double) -> Double? {
     if 32_874...73_051 ~= number { return ((number - 25_569) * 86_400).rounded() }
-    if 19_900_101...21_000_101 ~= number, let digits = Int(exactly: number) {
-      return Array("\(digits)T000000".utf8).withUnsafeBytes { Self.seconds($0, order: nil) }
-    }
-    hasUnixTimes = true
+    if let seconds = seconds(digits: number) { return seconds }
     return [1, 1e3, 1e6, 1e9].lazy.map { number / $0 }.first { 6.3e8...4.1e9 ~= $0 }
+  }
+
+  /// Reads 20261231, also with the hour, the minute and the second after it.
+  private static func seconds(digits number: Double) -> Double? {
+    guard
+      19_900_101...21_000_101 ~= number || 2e9..<2.1e9 ~= number || 2e11..<2.1e11 ~= number || 2e13..<2.1e13 ~= number,
+      let digits = Int(exactly: number).map({ "\($0)" })
+    else { return nil }
+    let text = "\(digits.prefix(8))T\((digits.dropFirst(8) + "000000").prefix(6))"
+    return Array(text.utf8).withUnsafeBytes { seconds($0, order: nil) }
+  }
+
+  static func isDate(_ text: String) -> Bool { seconds(text: text) != nil }
+
+  /// A day if a column has only dates, an hour if it has only whole hours, and else 0.
+  static func step(of column: ColumnSample) -> Double {
+    let times =
+      column.content == .number ? column.numbers.compactMap(seconds(number:)) : column.filled.compactMap(seconds(text:))
+    return [86_400.0, 3_600].first { step in
+      !times.isEmpty && times.allSatisfy { $0.truncatingRemainder(dividingBy: step) == 0 }
+    } ?? 0
+  }
+
+  /// Reads a date in either order of day and month.
+  private static func seconds(text: String) -> Double? {
+    Array((text.utf8.count == 7 ? text + "-01" : text).utf8).withUnsafeBytes {
+      seconds($0, order: .dayFirst) ?? seconds($0, order: .monthFirst)
+    }
   }
 
   private static func seconds(_ cell: UnsafeRawBufferPointer, order: DateOrder?) -> Double? {

@@ -21,7 +21,7 @@ extension TextInput {
     var start: UInt8?
     while start == nil, let line = try lines.nextLine() { start = firstByte(ofData: line) }
     return start == UInt8(ascii: "{")
-      ? try JSONLinesRows(self, sample: sample) : try CSVRows(self, givenNames: givenNames)
+      ? try JSONLinesRows(self, sample: sample) : try CSVRows(self, sample: sample, givenNames: givenNames)
   }
 }
 
@@ -32,13 +32,22 @@ private func firstByte(ofData line: UnsafeRawBufferPointer) -> UInt8? {
 
 private final class CSVRows: ExportRows {
   private let reader: TableReader
+  let names: [String]
 
-  init(_ input: TextInput, givenNames: [String]) throws {
+  init(_ input: TextInput, sample: [UInt8], givenNames: [String]) throws {
     let given = givenNames.map(TableLayout.key)
-    reader = try TableReader(input, TableLayout.Hints { given.contains($0) || ColumnRole.meanings[$0] != nil })
+    var hints = TableLayout.Hints { given.contains($0) || ColumnRole.meanings[$0] != nil }
+    // A first row with a date and no known name is data.
+    let start = TableLayout(sample: Array(sample.prefix(16_384)), isWholeInput: false, hints)
+    let isBare =
+      1...2
+      ~= start.names.count { ExportTimes.isDate($0) || Double($0).flatMap(ExportTimes.seconds(number:)) ?? 0 > 1.1e9 }
+      && !start.names.contains { ColumnRole.meanings[TableLayout.key($0)] != nil }
+    if isBare { hints = TableLayout.Hints(allowsBareData: true, delimiter: start.delimiter) { _ in false } }
+    reader = try TableReader(input, hints)
+    names = reader.header.names.isEmpty ? start.names.indices.map { "column \($0 + 1)" } : reader.header.names
   }
 
-  var names: [String] { reader.header.names }
   var sample: [[String]] { reader.layout.rows }
   var marks: DecimalMarks { reader.layout.marks }
   var line: Int { reader.line }

@@ -9,8 +9,8 @@ struct UnitInference {
   private struct Histogram {
     private var weights = [Double](repeating: 0, count: 1 << 11)
 
-    mutating func add(_ value: Float, weight: Float) {
-      if value > 0 { weights[Int(value.bitPattern >> 20)] += Double(weight) }
+    mutating func add(_ value: Float, weight: Double) {
+      if value > 0, value.isFinite { weights[Int(value.bitPattern >> 20)] += weight }
     }
 
     /// The upper quartile, which neither brief views nor a few wild values move; `nil` without values.
@@ -28,24 +28,33 @@ struct UnitInference {
   private var watch = Histogram()
   private var length = Histogram()
   private var position = Histogram()
+  private var endPosition = Histogram()
   private var bitrate = Histogram()
 
   mutating func add(_ row: ExportRow) {
     watch.add(row.watch, weight: row.plays)
     length.add(row.length, weight: row.plays)
     position.add(row.position, weight: row.plays)
+    endPosition.add(row.endPosition, weight: row.plays)
     bitrate.add(row.bitrate, weight: row.plays)
   }
 
   /// Gives every column with values its unit.
   ///
   /// - Throws: `InputError` if several units are plausible, or none is.
-  func resolve(_ columns: inout ExportColumns, source: String) throws(InputError) {
+  func resolve(_ columns: inout ExportColumns) throws(InputError) {
+    let source = columns.place.source
+    if columns.hasCounts, columns[.plays] == nil, let sum = columns[.watch], sum.unit == nil {
+      throw InputError(
+        InputPlace(source: source, path: "column \(sum.index + 1)"),
+        "'\(sum.name)' seems to sum up the watch time of several sessions, and has no unit",
+        suggestion: Self.options(.watch, ColumnRole.watch.units, sum) + ", or --rows sessions")
+    }
     let watchRole: ColumnRole = columns[.watch] == nil ? .meanWatch : .watch
     func units(_ role: ColumnRole, _ value: Double?, in plausible: ClosedRange<Double>) -> [ColumnUnit] {
       guard let value, let column = columns[role] else { return [] }
       guard let unit = column.unit else { return role.units.filter { plausible ~= value * $0.factor } }
-      if !(plausible.lowerBound / 3...plausible.upperBound * 3).contains(value * unit.factor) {
+      if columns.vendor == nil, !(plausible.lowerBound / 3...plausible.upperBound * 3).contains(value * unit.factor) {
         InputWarnings.post(
           InputPlace(source: source),
           "the column '\(column.name)' is read as \(unit.words[0]), but its values of about \(Self.text(value)) are unlikely",
@@ -80,10 +89,20 @@ struct UnitInference {
     try choose(watchRole, watch.typical, among: watchUnits)
     try choose(.length, length.typical, among: lengthUnits)
     try choose(.bitrate, bitrate.typical, among: units(.bitrate, bitrate.typical, in: 90...80_000))
-    guard columns[.position]?.unit == nil else { return }
     let lengthS = length.typical.map { $0 * (columns[.length]?.unit?.factor ?? 1) }
     let positions = lengthS.map { 0.03 * $0...1.5 * $0 } ?? 10...14_400
-    try choose(.position, position.typical, among: units(.position, position.typical, in: positions))
+    if columns[.position]?.unit == nil {
+      try choose(.position, position.typical, among: units(.position, position.typical, in: positions))
+    }
+    // A view that began at the start ends at its watch time.
+    guard columns[.endPosition]?.unit == nil, let watched = watch.typical else { return }
+    let watchedS = watched * (columns[watchRole]?.unit?.factor ?? 1)
+    let ends = units(.endPosition, endPosition.typical, in: 0.5 * watchedS...20 * watchedS)
+    if ends.count == 1 || columns.isGiven(.endPosition) {
+      try choose(.endPosition, endPosition.typical, among: ends)
+    } else {
+      columns[.endPosition] = nil
+    }
   }
 
   private static func text(_ value: Double) -> String {

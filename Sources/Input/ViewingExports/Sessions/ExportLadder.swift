@@ -12,22 +12,22 @@ package struct ExportLadder {
   /// By title: the first estimate of `rates`, by which sessions are assigned to rungs.
   private var scales: [Double]
 
-  init(_ reader: ExportReader, period: ExportPeriod) throws {
-    kbps = reader.options.kbps.map { [$0] } ?? [400, 900, 1_750, 3_000, 5_800]
-    rates = reader.titles.names.map { _ in 1 }
+  package init(_ record: ExportRecord) {
+    kbps = record.options.kbps.map { [$0] } ?? [400, 900, 1_750, 3_000, 5_800]
+    rates = record.titleNames.map { _ in 1 }
     scales = rates
-    guard reader.has(.bitrate), let found = try Self.scales(reader, period: period) else { return }
+    guard record.has(.bitrate), let found = Self.scales(record) else { return }
     scales = found
     isMeasured = true
     // In eighths of an octave.
     var histogram = [(seconds: Double, kilobits: Double)](repeating: (0, 0), count: 1 << 11)
-    try reader.forEachBitrate(in: period) { row, recorded in
+    record.forEachBitrate { row, recorded in
       let scaled = (recorded / found[Int(row.title)]).rounded(.up)
       histogram[Int(Float(scaled).bitPattern >> 20)].seconds += row.weight
       histogram[Int(Float(scaled).bitPattern >> 20)].kilobits += row.weight * scaled
     }
     kbps = Self.ladder(histogram.filter { $0.seconds > 0 })
-    try fitRates(reader, period: period)
+    fitRates(record)
   }
 
   /// The rung that is nearest to the bit rate of a row, by ratio; `nil` if the row has none.
@@ -39,9 +39,9 @@ package struct ExportLadder {
   /// Separates per-title encoding from the choice of rungs; `nil` if no row has a bit rate.
   ///
   /// A title's highest bit rate is its top rung if it has so many rows that one of them very likely reached that rung.
-  private static func scales(_ reader: ExportReader, period: ExportPeriod) throws -> [Double]? {
-    var titles = reader.titles.names.map { _ in (rows: 0, highest: 0.0) }
-    try reader.forEachBitrate(in: period) { row, kbps in
+  private static func scales(_ record: ExportRecord) -> [Double]? {
+    var titles = record.titleNames.map { _ in (rows: 0, highest: 0.0) }
+    record.forEachBitrate { row, kbps in
       titles[Int(row.title)].rows += 1
       titles[Int(row.title)].highest = max(titles[Int(row.title)].highest, kbps)
     }
@@ -49,7 +49,7 @@ package struct ExportLadder {
     let frequent = titles.filter { $0.rows >= 10 }
     guard !frequent.isEmpty else { return titles.map { _ in 1 } }
     var belowTop = 0
-    try reader.forEachBitrate(in: period) { row, kbps in
+    record.forEachBitrate { row, kbps in
       if case let title = titles[Int(row.title)], title.rows >= 10, kbps < 0.85 * title.highest { belowTop += 1 }
     }
     let chance = max(1e-9, Double(belowTop) / Double(frequent.reduce(0) { $0 + $1.rows }))
@@ -77,12 +77,12 @@ package struct ExportLadder {
   }
 
   /// Scales each title so that its sessions, played at their rungs, have the recorded bytes.
-  private mutating func fitRates(_ reader: ExportReader, period: ExportPeriod) throws {
+  private mutating func fitRates(_ record: ExportRecord) {
     var kilobits = rates.map { _ in (recorded: 0.0, atRungs: 0.0) }
     var plays = kbps.map { _ in 0.0 }
-    try reader.forEachBitrate(in: period) { row, recorded in
+    record.forEachBitrate { row, recorded in
       let rung = rung(of: row) ?? 0
-      plays[rung] += Double(row.plays)
+      plays[rung] += row.plays
       kilobits[Int(row.title)].recorded += row.weight * recorded
       kilobits[Int(row.title)].atRungs += row.weight * kbps[rung]
     }
@@ -93,10 +93,10 @@ package struct ExportLadder {
   }
 }
 
-extension ExportReader {
-  fileprivate func forEachBitrate(in period: ExportPeriod, _ body: (ExportRow, _ kbps: Double) -> Void) throws {
-    try forEach { time, row in
-      if period.contains(time), let kbps = row.kbps { body(row, kbps) }
+extension ExportRecord {
+  fileprivate func forEachBitrate(_ body: (ExportRow, _ kbps: Double) -> Void) {
+    forEach { row in
+      if let kbps = row.kbps { body(row, kbps) }
     }
   }
 }

@@ -7,9 +7,6 @@ struct ExportCells {
   let hasPlainNumbers: Bool
   let source: String
 
-  /// What exports write for a missing number.
-  private static let missing: Set = ["null", "na", "n/a", "nan", "none", "-", "\\n", "#n/a", "unknown"]
-
   /// `nil` for an empty cell, and for no column.
   subscript(column: Int?) -> UnsafeRawBufferPointer? {
     guard let column, column < cells.count, !cells[column].isEmpty else { return nil }
@@ -39,21 +36,42 @@ struct ExportCells {
     return Double(plain).flatMap { $0.isFinite ? $0 : nil }
   }
 
-  /// A quantity in the unit of its column; NaN if it is missing, which some vendors write as -1.
+  /// A quantity in the unit of its column; NaN if it is missing, which some vendors write as a negative number.
   ///
   /// - Parameter isClock: whether the column has durations such as `1:02:03`, which are returned in seconds.
-  func quantity(_ column: Int?, isClock: Bool = false, isWhole: Bool = false) throws(InputError) -> Float {
+  func quantity(_ column: Int?, isClock: Bool = false) throws(InputError) -> Float {
+    let value = try value(column, isClock: isClock)
+    return 0...1e15 ~= value ? Float(value) : .nan
+  }
+
+  /// A watch time in the unit of its column; NaN if it is missing or -1, and infinite if it is impossible.
+  func watchTime(_ column: Int?, isClock: Bool) throws(InputError) -> Float {
+    let value = try value(column, isClock: isClock)
+    return 0...1e15 ~= value ? Float(value) : value.isNaN || value == -1 ? .nan : .infinity
+  }
+
+  /// A number of plays; NaN if it is missing or -1.
+  func count(_ column: Int) throws(InputError) -> Double {
+    let value = try value(column, isClock: false, isWhole: true)
+    if value.isNaN || value == -1 { return .nan }
+    guard 0...1e15 ~= value, value == value.rounded() else {
+      throw error(column, isNo: "a whole number from 0 to 1e15")
+    }
+    return value
+  }
+
+  private func value(_ column: Int?, isClock: Bool, isWhole: Bool = false) throws(InputError) -> Double {
     guard let column, self[column] != nil else { return .nan }
-    let value = isClock ? text(column).flatMap(Self.seconds) : try number(column, isWhole: isWhole)
-    if let value, 0...1e15 ~= value { return Float(value) }
-    if value == -1 || Self.missing.contains(text(column)?.lowercased() ?? "") { return .nan }
-    throw error(column, isNo: isClock ? "a duration like the others, such as 1:02:03" : "a number from 0 to 1e15")
+    if let value = isClock ? text(column).flatMap(Self.seconds) : try number(column, isWhole: isWhole) { return value }
+    if CellWords.isPlaceholder(text(column) ?? "") { return .nan }
+    if isClock, let value = try number(column), value <= 0 { return value }
+    throw error(column, isNo: isClock ? "a duration like the others, such as 1:02:03" : "a number")
   }
 
   /// Reads `h:mm:ss` and `m:ss`.
   static func seconds(ofClock text: String) -> Double? {
     let parts = text.split(separator: ":", omittingEmptySubsequences: false).map { Double($0) ?? .nan }
     let seconds = parts.reduce(0) { $0 * 60 + $1 }
-    return 2...3 ~= parts.count && seconds.isFinite ? seconds : nil
+    return 2...3 ~= parts.count && seconds.isFinite ? (text.hasPrefix("-") ? -abs(seconds) : seconds) : nil
   }
 }

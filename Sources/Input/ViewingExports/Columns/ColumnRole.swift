@@ -1,8 +1,15 @@
 /// What a column of a session export or of a table of daily plays means; the raw values are those of `--columns`.
 package enum ColumnRole: String, CaseIterable, Sendable {
-  case time, title, plays, watch
+  case time
+  case endTime = "end_time"
+  case title, plays, watch
   case meanWatch = "mean_watch"
-  case position, length, bitrate, device, viewer, site, country
+  case position
+  case endPosition = "end_position"
+  case length, bitrate, device, view, viewer, live, site, country
+
+  /// What the name of a column says; a lower rank is preferred.
+  typealias Meaning = (role: ColumnRole, unit: ColumnUnit?, rank: Int)
 
   /// Column names as `TableLayout.key` spells them, without a unit, the preferred ones first.
   private var names: String {
@@ -11,15 +18,18 @@ package enum ColumnRole: String, CaseIterable, Sendable {
       """
       viewstart starttime starttimeunixtime starttimeunix sessionstart sessionstarttime starttimestamp startedat started \
       start playstart playbackstart inittime initat playedat viewedat watchedat eventtimestamp eventtime timestamp datetime \
-      time ts startdate date day eventdate viewdate reportdate
+      time ts startdate date day eventdate viewdate reportdate datecreated datehour week month
       """
+    case .endTime:
+      "viewend endtime endtimeunix sessionend sessionendtime endedat ended stopped stoppedat stoptime finishedat end"
     case .title:
       """
-      videoid contentid titleid assetid mediaid movieid episodeid itemid video content asset title videotitle assetname \
-      contenttitle contentname videoname titlename mediatitle movie film programme program
+      videoid contentid titleid assetid mediaid movieid episodeid itemid ratingkey video content asset fulltitle \
+      title videotitle assetname contenttitle contentname videoname titlename mediatitle itemname episodetitle episodename \
+      movie film programme program
       """
     case .plays:
-      "plays views playcount viewcount videoviews videoplays totalplays totalviews streams starts sessions count"
+      "plays views playcount viewcount videoviews videoplays totalplays totalviews streams starts sessions count engagedviews"
     case .watch:
       """
       viewtotalcontentplaybacktime viewplayingtime playingtime effectiveplaytime effectivetime playtime \
@@ -28,6 +38,11 @@ package enum ColumnRole: String, CaseIterable, Sendable {
       """
     case .meanWatch: "averageviewduration avgviewduration averagewatchtime avgwatchtime meanwatchtime meanwatch"
     case .position: "startposition resumeposition initialposition startplayhead startoffset from position offset"
+    case .endPosition:
+      """
+      viewmaxplayheadposition endposition maxplayheadposition maxplayhead maxposition lastposition stopposition \
+      finalposition endplayhead lastplayhead playheadposition playhead
+      """
     case .length:
       """
       videoduration playersourceduration contentduration mediaduration assetduration titleduration contentlength \
@@ -36,6 +51,9 @@ package enum ColumnRole: String, CaseIterable, Sendable {
     case .bitrate: "weightedaveragebitrate averagebitrate avgbitrate meanbitrate videobitrate bitrate"
     case .device:
       "viewerdevicecategory devicecategory devicetype devicehardwaretype deviceclass device deviceos platform"
+    case .view: "viewid convivasessionid playsessionid playbacksessionid playid sessionid"
+    case .live:
+      "streamtype videostreamtype liveorondemand islive live playersourceislive playbacktype contenttype mediatype itemtype"
     case .viewer: "vieweruserid viewerid userid muxviewerid subscriberid accountid customerid viewer user"
     case .site: "site siteid sitename viewcdnedgepop edgepop pop edge edgesite"
     case .country: "country countrycode viewercountry geocountry countryname geography"
@@ -45,16 +63,33 @@ package enum ColumnRole: String, CaseIterable, Sendable {
   /// The units that its numbers may have.
   var units: [ColumnUnit] {
     switch self {
-    case .time: [.seconds, .milliseconds]
-    case .watch, .meanWatch, .position, .length: [.seconds, .milliseconds, .minutes, .hours]
+    case .time, .endTime: [.seconds, .milliseconds]
+    case .watch, .meanWatch, .position, .endPosition, .length: [.seconds, .milliseconds, .minutes, .hours]
     case .bitrate: [.bps, .kbps, .mbps]
     default: []
     }
   }
 
-  /// The role, the unit and the preference of every known column name.
-  static let meanings: [String: (role: ColumnRole, unit: ColumnUnit?, rank: Int)] = {
-    var meanings: [String: (role: ColumnRole, unit: ColumnUnit?, rank: Int)] = [:]
+  /// How the name of a count may end.
+  static let countEndings = [
+    "views", "plays", "streams", "starts", "sessions", "viewcount", "playcount", "aufrufe", "abrufe", "wiedergaben",
+    "vues",
+    "visualizaciones", "reproducciones",
+  ]
+  /// The columns that tell episodes of the same name apart.
+  static let episodeParts = [
+    "series", "seriesname", "seriestitle", "videoseries", "show", "showname", "showtitle", "grandparenttitle", "season",
+    "seasonnumber", "parenttitle", "episode", "episodenumber",
+  ]
+  /// The flags of views that never played.
+  static let failureFlags = [
+    "exitbeforevideostart", "exitbeforevideostarts", "ebvs", "videostartupfailure", "videostartfailure", "vsf",
+    "startuperror",
+  ]
+
+  /// The meaning of every known column name.
+  static let meanings: [String: Meaning] = {
+    var meanings: [String: Meaning] = [:]
     for role in allCases {
       // "duration" may also be the length of the title; `ExportColumns` decides.
       let names = role.names.split(separator: " ").map(String.init) + (role == .watch ? ["duration"] : [])

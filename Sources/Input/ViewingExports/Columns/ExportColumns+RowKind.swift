@@ -1,0 +1,118 @@
+import TextFormats
+
+// Whether a row is one session, or sums up several.
+
+extension ExportColumns {
+  /// Sets `hasCounts`, and finds a count of an unknown name.
+  ///
+  /// - Throws: `InputError` with the options that choose, if the values allow two readings.
+  mutating func chooseRowKind() throws(InputError) {
+    if options.rows == .sessions {
+      guard !isGiven(.plays) || self[.plays] == nil else {
+        throw InputError(InputPlace(source: "--rows sessions"), "a session has no count, but --columns names 'plays'")
+      }
+      self[.plays] = nil
+      return
+    }
+    if options.rows == nil, !isGiven(.plays), countDescribesSessions { self[.plays] = nil }
+    if self[.plays] == nil { try findCount() }
+    hasCounts = hasCounts || self[.plays] != nil
+    if options.rows == nil { try refuseListOfTitles() }
+  }
+
+  /// The time between rows if they have only dates or whole hours, and else 0.
+  var timeStep: Double {
+    guard let timeOfDay else { return (sample(.time) ?? sample(.endTime)).map(ExportTimes.step) ?? 0 }
+    let clock = samples[timeOfDay.index]
+    return clock.content == .number
+      || clock.filled.allSatisfy { $0.drop { $0 != ":" }.allSatisfy { ":0".contains($0) } }
+      ? 3_600 : 0
+  }
+
+  /// The columns that may split the plays of a title and a time, such as the country and the device.
+  var dimensions: [ColumnSample] {
+    let named = [ColumnRole.site, .country, .device, .live].compactMap(sample)
+    return named
+      + unassigned.filter {
+        [.text, .flag, .empty].contains($0.content) && $0.meaning?.role != .title
+          && $0.distinct <= max(8, $0.values.count / 4)
+      }
+  }
+
+  private var namesViewers: Bool { [ColumnRole.view, .viewer].contains { sample($0)?.filled.isEmpty == false } }
+
+  /// Whether the count stands beside single sessions, as a title's counter does, or as a 1 in every row.
+  private var countDescribesSessions: Bool {
+    guard let plays = sample(.plays), plays.content == .number else { return false }
+    let isOne = plays.numbers.allSatisfy { !($0 > 1) } && self[.watch] != nil
+    guard namesViewers else { return isOne && timeStep == 0 && plays.numbers.count >= 20 }
+    return isOne || sample(.view)?.filled.isEmpty == false || timeStep == 0
+  }
+
+  /// Sessions would share a title, a time and all dimensions now and then; sums never do.
+  private enum Evidence {
+    case sessions, sums, neither
+  }
+
+  private var evidence: Evidence {
+    guard timeStep > 0, !namesViewers, let title = sample(.title), let time = sample(.time) ?? sample(.endTime) else {
+      return .sessions
+    }
+    let parts =
+      [time] + dimensions.filter { !$0.isAttribute(of: title) }
+      + [timeOfDay].compactMap { $0.map { samples[$0.index] } }
+    let rows = title.values.indices.filter { !title.values[$0].isEmpty }
+    let cells = rows.map { row in parts.map { $0.values[row] } }
+    let keys = zip(rows, cells).map { row, cell in
+      cell + ([title.index] + titlePrefixes).map { samples[$0].values[row] }
+    }
+    guard Set(keys).count == rows.count else { return .sessions }
+    func pairs(_ values: [some Hashable]) -> Double {
+      var seen: [AnyHashable: Double] = [:]
+      return values.reduce(0) { sum, value in
+        seen[value, default: 0] += 1
+        return sum + seen[value, default: 1] - 1
+      }
+    }
+    let expectedRepeats = pairs(rows.map { title.values[$0] }) * pairs(cells) / max(1, pairs(rows.map { _ in 0 }))
+    return expectedRepeats >= 5 || rows.count >= 200 * Set(cells).count ? .sums : .neither
+  }
+
+  private mutating func findCount() throws(InputError) {
+    guard let title = sample(.title), !title.values.isEmpty else { return }
+    let evidence = options.rows == nil ? evidence : .sums
+    let amounts = unassigned.filter {
+      !isGiven(.plays) && $0.content == .number && $0.meaning == nil && !$0.isNamedAsID && !$0.hasTimes
+    }
+    let named = amounts.filter { $0.hasWholeNumbers && ColumnRole.countEndings.contains(where: $0.key.hasSuffix) }
+    let varying = amounts.filter { !$0.isAttribute(of: title) }
+    let counts = named.isEmpty ? varying.filter(\.hasWholeNumbers) : named
+    let isCount =
+      named.isEmpty ? evidence == .sums && self[.watch] == nil : options.rows != nil || timeStep > 0 && !namesViewers
+    if isCount, counts.count == 1 {
+      self[.plays] = column(counts[0], isGuess: true)
+    } else if evidence == .sums, named.isEmpty, self[.watch] != nil {
+      hasCounts = !isGiven(.plays) || options.rows != nil
+    } else if isCount && !counts.isEmpty || evidence != .sessions && self[.watch] == nil && !varying.isEmpty {
+      let shown = (counts.isEmpty ? varying : counts).prefix(4)
+      let choices = shown.map { "--columns \($0.hasWholeNumbers ? "plays" : "watch_h")=\($0.option)" }
+      throw InputError(
+        place,
+        "a row may be one session, or sum up several in \(shown.map { "'\($0.name)'" }.joined(separator: " or "))",
+        suggestion: (choices + ["--rows sessions"]).joined(separator: " or "))
+    } else if options.rows != nil {
+      throw InputError(
+        place, "no column has a count or a watch time; \(columnList)", suggestion: "--columns plays=COLUMN")
+    }
+  }
+
+  /// A list of titles with their dates of release would put all plays of a title on one day.
+  private func refuseListOfTitles() throws(InputError) {
+    guard hasCounts, let title = sample(.title), let time = sample(.time), title.distinct >= 20,
+      title.distinct == title.filled.count, time.distinct * 4 > title.distinct
+    else { return }
+    throw InputError(
+      place, "each title has only one row, so '\(time.name)' may be the date of its release, and not of its plays",
+      suggestion: "export the plays by day and title, or confirm the dates with --rows counts")
+  }
+}

@@ -1,0 +1,206 @@
+import TextFormats
+
+/// The columns that are read from a file: those that the user names, and otherwise the best by names and values.
+struct ExportColumns {
+  struct Column {
+    let index: Int
+    let name: String
+    var unit: ColumnUnit?
+    /// Whether its role or its unit was inferred from the values.
+    var isGuess = false
+    /// Whether it has durations such as `1:02:03`.
+    var isClock = false
+  }
+
+  let samples: [ColumnSample]
+  let vendor: Vendor?
+  let options: ExportOptions
+  /// The header.
+  let place: InputPlace
+  private var columns: [ColumnRole: Column] = [:]
+  /// The column with the time of day or the hour, where the time column has only the date.
+  var timeOfDay: Column?
+  /// The columns of the series and the season, where the title is only the name of an episode.
+  var titlePrefixes: [Int] = []
+  /// The column with a name for people, where the title is an id.
+  var titleLabel: Int?
+  /// Whether a row sums up several plays.
+  var hasCounts = false
+
+  subscript(role: ColumnRole) -> Column? {
+    get { columns[role] }
+    set { columns[role] = newValue }
+  }
+
+  init(_ rows: any ExportRows, options: ExportOptions, source: String) throws(InputError) {
+    samples = ColumnSample.all(of: rows)
+    vendor = Vendor(keys: samples.map(\.key))
+    place = InputPlace(source: source, line: max(1, rows.line))
+    self.options = options
+    try takeGivenColumns()
+    try takeColumnsByName()
+    try chooseTimeAndTitle()
+    chooseSite()
+    chooseDuration()
+    choosePosition()
+    chooseStreamType()
+    if self[.watch] != nil { self[.meanWatch] = nil }
+    try chooseRowKind()
+    try refuseTruncatedIDs()
+  }
+
+  func sample(_ role: ColumnRole) -> ColumnSample? { self[role].map { samples[$0.index] } }
+  func isGiven(_ role: ColumnRole) -> Bool { options.columns[role] != nil }
+
+  func column(_ sample: ColumnSample, isGuess: Bool = false) -> Column {
+    let isClock = sample.filled.contains { ExportCells.seconds(ofClock: $0) != nil }
+    return Column(
+      index: sample.index, name: sample.name,
+      unit: isClock ? .seconds : sample.meaning?.unit ?? vendor?.unit(of: sample.key), isGuess: isGuess,
+      isClock: isClock)
+  }
+
+  /// The columns without a role.
+  var unassigned: [ColumnSample] {
+    let taken = ColumnRole.allCases.map { self[$0]?.index } + [timeOfDay?.index, titleLabel] + titlePrefixes
+    return samples.filter { !taken.contains($0.index) }
+  }
+
+  /// The columns whose names suit a role and whose values do not contradict it, the best first.
+  func candidates(_ role: ColumnRole) -> [ColumnSample] {
+    let given = ColumnRole.allCases.filter { $0 != role && isGiven($0) }.map { self[$0]?.index }
+    // Vendors export every column, including those that a customer leaves empty.
+    func rank(_ sample: ColumnSample) -> Int {
+      (sample.meaning?.rank ?? 0) + (sample.content == .empty ? 2_000 : sample.filledShare < 0.5 ? 1_000 : 0)
+    }
+    return samples.filter {
+      $0.meaning?.role == role && !given.contains($0.index) && (role.units.isEmpty || !$0.isFlag)
+        && ($0.content != .date || role.units.isEmpty || role == .time || role == .endTime)
+    }.sorted { rank($0) < rank($1) }
+  }
+
+  private mutating func takeGivenColumns() throws(InputError) {
+    for role in ColumnRole.allCases {
+      guard let given = options.columns[role], given.name != "none" else { continue }
+      let index = samples.firstIndex { $0.key == TableLayout.key(given.name) } ?? UInt16(given.name).map { Int($0) - 1 }
+      guard let index, samples.indices.contains(index) else {
+        throw InputError(
+          place, "there is no column '\(given.name)'",
+          suggestion: NameSuggestion.phrase(for: given.name, in: samples.map(\.name)) ?? columnList)
+      }
+      var chosen = column(samples[index])
+      if !chosen.isClock { chosen.unit = given.unit ?? chosen.unit }
+      chosen.unit = chosen.unit.flatMap { role.units.contains($0) ? $0 : nil }
+      self[role] = chosen
+    }
+  }
+
+  private mutating func takeColumnsByName() throws(InputError) {
+    for role in ColumnRole.allCases where !isGiven(role) {
+      guard let best = candidates(role).first else { continue }
+      guard samples.count(where: { $0.key == best.key }) == 1 else {
+        throw InputError(
+          place, "the column '\(best.name)' appears twice", suggestion: "--columns \(role.rawValue)=\(best.index + 1)")
+      }
+      self[role] = column(best)
+    }
+    if !isGiven(.endTime), sample(.endTime)?.hasTimes == false { self[.endTime] = nil }
+    // One value in all rows is a default, and no id.
+    for role in [ColumnRole.view, .viewer] where !isGiven(role) {
+      if let ids = sample(role), ids.distinct == 1, ids.filled.count >= 500 { self[role] = nil }
+    }
+  }
+
+  /// Takes the site if most players report it, and else the country.
+  private mutating func chooseSite() {
+    if let site = sample(.site), !isGiven(.site), !site.values.isEmpty,
+      self[.country] != nil ? isGiven(.country) || site.filledShare < 0.8 : site.filledShare < 0.2
+    {
+      self[.site] = nil
+    }
+    if self[.site] != nil { self[.country] = nil }
+  }
+
+  /// A column called duration is the length if it is the same in all rows of a title, and else the watch time.
+  private mutating func chooseDuration() {
+    let rank = ColumnRole.meanings["duration"]?.rank
+    guard vendor != .tautulli, let title = sample(.title),
+      let duration = candidates(.watch).first(where: { $0.key.contains("duration") && $0.meaning?.rank == rank }),
+      !isGiven(.watch) || self[.watch]?.index != duration.index
+    else { return }
+    let isWatch = self[.watch]?.index == duration.index
+    if isWatch { self[.watch]?.isGuess = true }
+    let isLength =
+      vendor == .youTube
+      || duration.isDetermined(by: title) && (!isWatch || duration.isAttribute(of: title) || self[.plays] != nil)
+    guard isLength, self[.length] == nil, !isGiven(.length) else { return }
+    if isWatch { self[.watch] = nil }
+    self[.length] = column(duration, isGuess: vendor != .youTube)
+  }
+
+  /// A column called position is where the view ended if it is never less than the watch time.
+  private mutating func choosePosition() {
+    guard let position = sample(.position), let watch = sample(.watch), !isGiven(.position), !isGiven(.endPosition),
+      self[.endPosition] == nil, ["position", "offset"].contains(where: position.key.hasPrefix)
+    else { return }
+    let ratio = self[.watch]?.unit.flatMap { unit in self[.position]?.unit.map { unit.factor / $0.factor } } ?? 1
+    let pairs = zip(position.numbers, watch.numbers).filter { $0 >= 0 && $1 > 0 }
+    guard pairs.count >= 20, pairs.count(where: { $0 < 0.9 * ratio * $1 }) * 10 <= pairs.count else { return }
+    self[.endPosition] = column(position, isGuess: true)
+    self[.position] = nil
+  }
+
+  /// Prefers a column that shows live rows, even if its name is unknown.
+  private mutating func chooseStreamType() {
+    guard !isGiven(.live) else { return }
+    let named = candidates(.live)
+    let unnamed = unassigned.filter {
+      $0.meaning == nil && $0.distinct <= 6 && $0.filled.contains(where: CellWords.isOnDemand)
+    }
+    func showsLive(_ sample: ColumnSample) -> Bool {
+      sample.filled.contains { CellWords.isLive($0) || sample.isFlag && CellWords.truth($0) == true }
+    }
+    if let shown = (named + unnamed).first(where: showsLive) {
+      self[.live] = column(shown, isGuess: shown.meaning == nil)
+    }
+  }
+
+  /// A spreadsheet keeps 15 digits of a number, and writes zeros for the rest.
+  private func refuseTruncatedIDs() throws(InputError) {
+    for role in [ColumnRole.title, .view] {
+      guard let ids = sample(role), ids.distinct >= 5, ids.content == .number,
+        ids.filled.allSatisfy({ $0.utf8.count >= 17 && $0.utf8.dropFirst(15).allSatisfy { $0 == UInt8(ascii: "0") } })
+      else { continue }
+      throw Self.roundedID(ids.filled[0], in: ids.name, role: role, at: place)
+    }
+  }
+
+  static func roundedID(_ id: String, in name: String, role: ColumnRole, at place: InputPlace) -> InputError {
+    InputError(
+      place, "a spreadsheet has rounded the ids in the column '\(name)', as in '\(id.shortened(to: 40))'",
+      suggestion: "use the file as it was exported, or --columns \(role.rawValue)=\(role == .title ? "COLUMN" : "none")"
+    )
+  }
+
+  /// Whether times without a zone are UTC and not local times.
+  var isUTC: Bool { vendor == .mux || sample(.time)?.key.hasSuffix("utc") == true }
+
+  var columnList: String {
+    "the columns are \(samples.prefix(30).map(\.name).joined(separator: ", ").shortened(to: 400))"
+  }
+
+  /// Each role with its column and unit.
+  var summary: [String] {
+    ColumnRole.allCases.compactMap { role in
+      guard let column = self[role], samples[column.index].content != .empty else { return nil }
+      if role == .endTime, self[.time] != nil, !watchesUntilEnd { return nil }
+      var names = [column.name]
+      if role == .time, let timeOfDay { names.append(timeOfDay.name) }
+      if role == .title { names.insert(contentsOf: titlePrefixes.map { samples[$0].name }, at: 0) }
+      let unit = role == .time || role == .endTime ? nil : column.unit?.rawValue
+      let notes = [unit, column.isGuess ? "guess" : nil].compactMap(\.self)
+      return "\(role.rawValue)=\(names.joined(separator: " and "))"
+        + (notes.isEmpty ? "" : " (\(notes.joined(separator: ", ")))")
+    }
+  }
+}

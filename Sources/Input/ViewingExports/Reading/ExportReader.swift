@@ -1,0 +1,114 @@
+package import TextFormats
+
+/// Reads session exports and tables of daily plays, each in one pass, into a temporary file.
+package struct ExportReader {
+  /// The files that have the same header; they are read in the same way.
+  private struct Format {
+    let header: [String]
+    var columns: ExportColumns
+    var units = UnitInference()
+  }
+
+  let options: ExportOptions
+  private(set) var parser: RowParser
+  /// Whether the times are in UTC, and not in local time without a zone.
+  private(set) var isUTC = false
+  private(set) var ledger = RowLedger()
+  private(set) var rowCount = 0
+  private var rows = RowStore()
+  private var formats: [Format] = []
+  /// By file: its place in `formats`; `nil` for a file without rows.
+  private var formatNumbers: [Int?] = []
+
+  package init(_ options: ExportOptions) {
+    self.options = options
+    parser = RowParser(dateOrder: options.dateOrder)
+  }
+
+  var source: InputPlace { InputPlace(source: ledger.sources.first ?? "") }
+  var allColumns: [ExportColumns] { formats.map(\.columns) }
+  var hasCounts: Bool { formats.first?.columns.hasCounts ?? false }
+
+  func has(_ role: ColumnRole) -> Bool { formats.contains { $0.columns[role] != nil } }
+
+  /// Reads one file.
+  ///
+  /// - Parameters:
+  ///   - site: replaces the file's own sites.
+  ///   - progress: is given the stored bytes that have been read.
+  package mutating func read(_ input: TextInput, site: String?, progress: (Int64) throws -> Void) throws {
+    let table = try input.exportRows(givenNames: options.columns.values.map(\.name))
+    let file = UInt16(ledger.sources.count)
+    ledger.sources.append(input.source)
+    let number = try format(of: table, source: input.source)
+    formatNumbers.append(number)
+    guard let number else { return }
+    let layout = RowParser.Layout(formats[number].columns)
+    let hasPlainNumbers = table.marks.isPlain
+    while let cells = try table.next() {
+      let cells = ExportCells(cells: cells, rows: table, hasPlainNumbers: hasPlainNumbers, source: input.source)
+      var row = try parser.row(cells, layout, site: site)
+      row.file = file
+      row.line = UInt32(clamping: table.line)
+      rowCount += 1
+      if rowCount.isMultiple(of: 16_384) { try progress(input.stream.readBytes) }
+      if row.time.isNaN {
+        ledger.add(row.omission ?? .noTime, row)
+        continue
+      }
+      if row.omission == nil { formats[number].units.add(row) }
+      try rows.append(row)
+    }
+    let time = formats[number].columns.samples[layout.timeOfDay ?? layout.time].filled.first ?? ""
+    isUTC = isUTC || formats[number].columns.isUTC || parser.times.hasUnixTimes || ExportTimes.hasZone(time)
+  }
+
+  /// The place of a table's header in `formats`; `nil` if it has no rows.
+  private mutating func format(of table: any ExportRows, source: String) throws -> Int? {
+    let clocks = table.names.indices.filter { column in
+      table.sample.prefix(20).contains { column < $0.count && ExportCells.seconds(ofClock: $0[column]) != nil }
+    }
+    let header = table.names + clocks.map { "\($0)" }
+    if let known = formats.firstIndex(where: { $0.header == header }) { return known }
+    if table.sample.isEmpty, try table.next() == nil { return nil }
+    let columns = try ExportColumns(table, options: options, source: source)
+    if let first = formats.first?.columns {
+      guard first.hasCounts == columns.hasCounts, (first[.plays] == nil) == (columns[.plays] == nil) else {
+        throw InputError(
+          InputPlace(source: source), "sessions, counts of plays and sums of watch time cannot be fitted together")
+      }
+    }
+    formats.append(Format(header: header, columns: columns))
+    return formats.count - 1
+  }
+
+  /// Hands over the rows, with their values in seconds and kbit/s, and their start positions.
+  ///
+  /// - Throws: `InputError` if a unit or the order of day and month is ambiguous.
+  mutating func takeRows() throws -> RowStore {
+    let isMonthFirst = try parser.times.isMonthFirst()
+    for number in formats.indices {
+      let units = formats[number].units
+      try units.resolve(&formats[number].columns)
+    }
+    let factors = formatNumbers.map { number in
+      func factor(_ role: ColumnRole) -> Double? { number.flatMap { formats[$0].columns[role]?.unit?.factor } }
+      return (
+        watch: factor(.watch) ?? factor(.meanWatch) ?? 1, position: factor(.position) ?? 1,
+        endPosition: factor(.endPosition) ?? .nan, length: factor(.length) ?? 1, bitrate: factor(.bitrate) ?? 1
+      )
+    }
+    let sumsWatchTime = hasCounts && !has(.plays)
+    defer { rows = RowStore() }
+    return try rows.changed { row in
+      let factor = factors[Int(row.file)]
+      if isMonthFirst { row.time += Double(row.daysIfMonthFirst) * 86_400 }
+      if sumsWatchTime { row.plays = (row.plays * factor.watch).rounded() }
+      row.watch = Float(Double(row.watch) * factor.watch)
+      row.position = Float(Double(row.position) * factor.position)
+      row.endPosition = Float(Double(row.endPosition) * factor.endPosition)
+      row.length = Float(Double(row.length) * factor.length)
+      row.bitrate = Float(Double(row.bitrate) * factor.bitrate)
+    }
+  }
+}

@@ -1,0 +1,282 @@
+import AccessLogs
+import SimEngine
+import TextFormats
+
+/// Turns the cells of a row into values, and numbers the titles and sites of all files.
+struct RowParser {
+  /// The indices of the columns, for the loop over the rows.
+  struct Layout {
+    typealias Duration = (index: Int?, isClock: Bool)
+    let hasCounts: Bool
+    let time: Int
+    let timeOfDay: Int?
+    /// Set if the watch time is the time from the start to the end.
+    let endTime: Int?
+    let title: Int
+    let titlePrefixes: [Int]
+    let titleLabel: Int?
+    let plays: Int?
+    let watch: Duration
+    /// Columns in the unit of `watch` that stand in for an empty cell.
+    let otherWatches: [Int]
+    let isWatchMean: Bool
+    /// Whether an empty watch time means that nothing was played.
+    let isEmptyUnplayed: Bool
+    /// Flags, each with the value that says that nothing was played.
+    let failures: [(index: Int, value: Bool)]
+    let position: Duration
+    let endPosition: Duration
+    let length: Duration
+    let bitrate: Int?
+    let device: Int?
+    let viewer: Int?
+    let view: Int?
+    /// Whether a viewer and a time identify a view.
+    let hasExactTimes: Bool
+    /// Whether the id is that of a visit, in which each start is another view.
+    let isVisitID: Bool
+    let live: Int?
+    let isLiveFlag: Bool
+    let site: Int?
+    let dimensions: [Int]
+
+    init(_ columns: ExportColumns) {
+      func duration(_ role: ColumnRole) -> Duration { (columns[role]?.index, columns[role]?.isClock ?? false) }
+      let isMux = columns.vendor == .mux && columns.sample(.watch)?.key.hasPrefix("view") == true
+      hasCounts = columns.hasCounts
+      time = (columns[.time] ?? columns[.endTime])?.index ?? 0
+      timeOfDay = columns.timeOfDay?.index
+      endTime = columns.watchesUntilEnd ? columns[.endTime]?.index : nil
+      title = columns[.title]?.index ?? 0
+      titlePrefixes = columns.titlePrefixes
+      titleLabel = columns.titleLabel
+      plays = columns[.plays]?.index
+      isWatchMean = columns[.watch] == nil
+      watch = duration(isWatchMean ? .meanWatch : .watch)
+      // Mux's watch_time includes the wait for a video that never starts.
+      otherWatches = columns.candidates(.watch).filter { isMux && $0.key.hasPrefix("view") && $0.meaning?.unit == nil }
+        .map(\.index)
+      isEmptyUnplayed =
+        isMux && !columns.samples.contains { $0.key == "watched" } && columns.sample(.watch)?.content != .empty
+      failures = columns.unassigned.compactMap { sample in
+        if sample.key == "plays" { return (sample.index, false) }
+        if ColumnRole.failureFlags.contains(sample.key) { return (sample.index, true) }
+        return columns[.watch] != nil && ["watched", "played"].contains(sample.key) ? (sample.index, false) : nil
+      }
+      position = duration(.position)
+      endPosition = duration(.endPosition)
+      length = duration(.length)
+      bitrate = columns[.bitrate]?.index
+      device = columns[.device]?.index
+      viewer = columns[.viewer]?.index
+      view = columns[.view]?.index
+      hasExactTimes = columns.timeStep == 0
+      isVisitID =
+        !columns.isGiven(.view) && columns.sample(.view)?.key == "sessionid"
+        && columns.sample(.time)?.key.contains("start") == true
+      live = columns[.live]?.index
+      isLiveFlag = columns.isGiven(.live) || columns.sample(.live)?.isFlag == true
+      site = (columns[.site] ?? columns[.country])?.index
+      dimensions = columns.hasCounts ? columns.dimensions.map(\.index) : []
+    }
+  }
+
+  /// What a short cell says, whatever its column.
+  private struct Words {
+    var isPlaceholder = true
+    var isTotal = false
+    var isAll = false
+    var isLive = false
+    var isPhone = false
+    var truth: Bool?
+  }
+
+  private(set) var titles = ColumnNames(ignoresCase: false)
+  /// By title: its name for people, or an empty text.
+  private(set) var labels: [String] = []
+  private(set) var sites = ColumnNames(ignoresCase: true)
+  private(set) var times: ExportTimes
+  /// By the hash of a cell, so that most rows need no strings.
+  private var titleNumbers: [UInt64: Int32] = [:]
+  private var siteNumbers: [UInt64: Int32] = [:]
+  private var knownWords: [UInt64: Words] = [:]
+  private var placeholderTitles: [Bool] = []
+
+  private static let titleLimit = 2_000_000
+  private static let siteLimit = 10_000
+
+  init(dateOrder: DateOrder?) { times = ExportTimes(order: dateOrder) }
+
+  /// The values of a row; one without a time has only its omission.
+  ///
+  /// - Parameter site: replaces the file's own sites.
+  mutating func row(_ cells: ExportCells, _ layout: Layout, site: String?) throws -> ExportRow {
+    var row = ExportRow()
+    guard let start = try time(cells, layout.time, timeOfDay: layout.timeOfDay) else {
+      row.time = .nan
+      row.omission = words(cells[layout.time]).isTotal ? .total : .noTime
+      return row
+    }
+    row.time = start[0]
+    row.daysIfMonthFirst = Int16(((start[1] - start[0]) / 86_400).rounded())
+    row.title = try title(cells, layout)
+    row.site = try self.site(cells, layout.site, given: site)
+    row.watch = try cells.watchTime(layout.watch.index, isClock: layout.watch.isClock)
+    for column in layout.otherWatches where row.watch.isNaN { row.watch = try cells.watchTime(column, isClock: false) }
+    if let column = layout.endTime, let end = try time(cells, column, timeOfDay: nil) {
+      let seconds = abs(end[0] - start[0]) <= abs(end[1] - start[1]) ? end[0] - start[0] : end[1] - start[1]
+      row.watch = seconds < 0 ? .infinity : Float(seconds)
+    }
+    row.position = try cells.quantity(layout.position.index, isClock: layout.position.isClock)
+    row.endPosition = try cells.quantity(layout.endPosition.index, isClock: layout.endPosition.isClock)
+    row.length = try cells.quantity(layout.length.index, isClock: layout.length.isClock)
+    row.bitrate = try cells.quantity(layout.bitrate)
+    row.isPhone = words(cells[layout.device]).isPhone
+    let viewer = try id(cells, layout.viewer, role: .viewer)
+    row.viewer = viewer == 0 ? 0 : max(1, UInt32(truncatingIfNeeded: viewer))
+    if placeholderTitles[Int(row.title)] { row.omission = .noTitle }
+    if case let type = words(cells[layout.live]), type.isLive || layout.isLiveFlag && type.truth == true {
+      row.omission = .live
+    }
+    if layout.hasCounts {
+      try addCounts(to: &row, cells, layout)
+      return row
+    }
+    row.identity = try id(cells, layout.view, role: .view)
+    if row.identity != 0, layout.isVisitID { row.identity = StreamKey.mixed(row.identity ^ row.time.bitPattern) }
+    if row.identity == 0, viewer != 0, layout.hasExactTimes {
+      row.identity = StreamKey.mixed(viewer ^ row.time.bitPattern)
+    }
+    if row.watch == 0
+      || !(row.watch > 0 && row.watch.isFinite)
+        && (layout.isEmptyUnplayed && row.watch.isNaN
+          || layout.failures.contains { words(cells[$0.index]).truth == $0.value })
+    {
+      row.omission = .neverPlayed
+    }
+    return row
+  }
+
+  private mutating func addCounts(to row: inout ExportRow, _ cells: ExportCells, _ layout: Layout) throws {
+    if let column = layout.plays {
+      row.plays = try cells.count(column)
+      if !layout.isWatchMean, row.plays > 0 { row.watch = Float(Double(row.watch) / row.plays) }
+    } else {
+      row.plays = row.watch.isFinite ? Double(row.watch) : .nan
+      row.watch = .nan
+    }
+    if row.plays.isNaN {
+      row.plays = 0
+      row.omission = .noCount
+    }
+    for (number, column) in layout.dimensions.enumerated() {
+      let words = words(cells[column])
+      row.identity &+= cells[column].map { NameTable.hash($0) } ?? 0
+      if words.isTotal || words.isAll && column == layout.site { row.omission = .total }
+      if words.isAll || words.isPlaceholder { row.openDimensions |= 1 << UInt16(number % 16) }
+    }
+  }
+
+  /// Seconds since 1970 if the day comes first and if the month does; `nil` for a placeholder and the label of a sum.
+  private mutating func time(_ cells: ExportCells, _ column: Int, timeOfDay: Int?) throws -> SIMD2<Double>? {
+    guard let cell = cells[column] else { return nil }
+    guard !CellWords.isRounded(cell) || cell.count > 12 else {
+      throw cells.error(
+        column, isNo: "a time, because a spreadsheet has rounded it", suggestion: "use the file as it was exported")
+    }
+    let number = try cells.number(column)
+    guard let date = try times.read(cell, number: number, at: { cells.place(column) }) else {
+      if case let words = words(cell), words.isTotal || words.isPlaceholder || number == 0 || number == -1 {
+        return nil
+      }
+      throw cells.error(column, isNo: "a date", suggestion: "write it like 2026-01-31 20:15:00, or as a Unix time")
+    }
+    guard let timeOfDay else { return date }
+    if let hour = cells[timeOfDay].flatMap({ PlainNumber.read($0, allowsPoint: false) }), hour < 24 {
+      return date + hour * 3_600
+    }
+    if words(cells[timeOfDay]).isTotal { return nil }
+    guard let clock = cells[timeOfDay].flatMap(DateText.readTimeOfDay) else {
+      throw cells.error(timeOfDay, isNo: "a time of day")
+    }
+    return date + Double(clock) / 1e6
+  }
+
+  private mutating func title(_ cells: ExportCells, _ layout: Layout) throws -> Int32 {
+    let cell = cells[layout.title]
+    var hash = cell.map { NameTable.hash($0) } ?? 0
+    for column in layout.titlePrefixes { hash = cells[column].map { NameTable.hash($0, seed: hash) } ?? hash }
+    if let known = titleNumbers[hash] { return known }
+    try refuseRounded(cells, layout.title, role: .title)
+    let name = cells.text(layout.title) ?? ""
+    let isPlaceholder = CellWords.isPlaceholder(name)
+    let prefixes = isPlaceholder ? [] : layout.titlePrefixes.compactMap(cells.text)
+    let number = titles.number(of: (prefixes + [name]).joined(separator: " - "))
+    guard number < Self.titleLimit else {
+      throw InputError(cells.place(layout.title), "more than \(Self.titleLimit) titles, which is the limit")
+    }
+    if number == labels.count {
+      labels.append(cells.text(layout.titleLabel) ?? "")
+      placeholderTitles.append(isPlaceholder)
+    }
+    titleNumbers[hash] = number
+    return number
+  }
+
+  private mutating func site(_ cells: ExportCells, _ column: Int?, given: String?) throws -> Int32 {
+    guard given == nil, let column else { return sites.number(of: given == "all" ? "site-all" : given ?? "edge") }
+    let hash = cells[column].map { NameTable.hash($0) } ?? 0
+    if let known = siteNumbers[hash] { return known }
+    // NA is Namibia, or North America.
+    let name = cells.text(column).flatMap { $0 == "NA" || !CellWords.isPlaceholder($0) ? $0 : nil } ?? "unknown"
+    let number = sites.number(of: name == "all" ? "site-all" : name)
+    guard number < Self.siteLimit else {
+      throw InputError(
+        cells.place(column), "more than \(Self.siteLimit) sites, which is the limit",
+        suggestion: "--columns site=none,country=none makes one site")
+    }
+    siteNumbers[hash] = number
+    return number
+  }
+
+  /// The hash of an id; 0 if it is missing.
+  private func id(_ cells: ExportCells, _ column: Int?, role: ColumnRole) throws(InputError) -> UInt64 {
+    guard let column, let cell = cells[column] else { return 0 }
+    try refuseRounded(cells, column, role: role)
+    let isMissing =
+      cell.contains { $0 &- UInt8(ascii: "1") < 9 }
+      ? cell.elementsEqual("-1".utf8)
+      : cell.allSatisfy { "0-".utf8.contains($0) } || CellWords.isPlaceholder(String(decoding: cell, as: UTF8.self))
+    return isMissing ? 0 : NameTable.hash(cell)
+  }
+
+  private func refuseRounded(_ cells: ExportCells, _ column: Int, role: ColumnRole) throws(InputError) {
+    guard let cell = cells[column], CellWords.isRounded(cell) else { return }
+    throw ExportColumns.roundedID(
+      cells.text(column) ?? "", in: cells.rows.names[column].shortened(to: 60), role: role, at: cells.place(column))
+  }
+
+  private mutating func words(_ cell: UnsafeRawBufferPointer?) -> Words {
+    guard let cell else { return Words() }
+    let hash = NameTable.hash(cell)
+    if let known = knownWords[hash] { return known }
+    let text = String(decoding: cell, as: UTF8.self)
+    let name = text.lowercased()
+    let words = Words(
+      isPlaceholder: CellWords.isPlaceholder(text),
+      isTotal: CellWords.isTotal(text) || CellWords.subject(ofSubtotal: text) != nil, isAll: CellWords.isAll(text),
+      isLive: CellWords.isLive(text),
+      isPhone: ["phone", "mobile", "handheld"].contains { name.contains($0) } || ["ios", "android"].contains(name),
+      truth: CellWords.truth(text))
+    if knownWords.count < 100_000 { knownWords[hash] = words }
+    return words
+  }
+}
+
+extension ExportColumns {
+  /// Whether the watch time is the time from the start to the end, for lack of a column.
+  var watchesUntilEnd: Bool {
+    !hasCounts && self[.watch] == nil && self[.time] != nil && sample(.endTime)?.hasTimes == true && timeOfDay == nil
+      && timeStep == 0
+  }
+}
