@@ -140,6 +140,31 @@ struct ExportRowTests {
     #expect(try fit(["time,title"] + rows, options: "--from 2030-01-01").result.errors.contains("2026-03-02 to"))
   }
 
+  @Test(
+    "other layouts of 300 sessions of 10 titles give those sessions",
+    arguments: [
+      ("time,title,watch_s", ["T,N,W", "T,N,W"]), ("id,time,title,watch_s", ["I,T,N,9", "I,T,N,W"]),
+      ("time,title,event", ["T,N,play", "T,N,pause", "T,N,stop"]), ("time,title,watch_s,views", ["T,N,W,5000"]),
+      ("time,content_id,title,watch_s", ["T,I,N,W"]), ("time,title,watch_s", ["T,N,W", "T,Total,W"]),
+    ])
+  func layouts(header: String, rows: [String]) throws {
+    let lines = (0..<300).flatMap { view in
+      let cells: [Substring: String] = [
+        "T": "\(Self.evening + 61 * view)", "I": "v\(view)", "N": "t\(view % 10)", "W": "\(100 + view)",
+      ]
+      return rows.map { $0.split(separator: ",").map { cells[$0] ?? String($0) }.joined(separator: ",") }
+    }
+    let fitted = try fit([header] + lines)
+    #expect(fitted.sessions.count == 300 && fitted.distinct("title") == 10, fitted.said)
+    if header.contains("watch") { #expect(fitted.column("watch_s") == Array(100..<400), fitted.said) }
+  }
+
+  @Test("a watch time that does not grow with the count is a mean")
+  func meanWatchTime() throws {
+    let fitted = try fit(Self.daily("date,title,plays,watch_s") { _, title in ["\(1 << title),600"] })
+    #expect(abs(fitted.column("watch_s").reduce(0, +) - 310 * 600) < 310, fitted.said)
+  }
+
   @Test("the plays of a month are spread over its days")
   func months() throws {
     let fitted = try fit(["month,title,plays", "2026-01,a,3100", "2026-02,a,2800"])

@@ -61,12 +61,12 @@ struct RandomExport {
 
   /// The texts of its files.
   mutating func files() -> [String] {
-    let views = Self.demand.flatMap { rows(of: $0) }
-    let rows = vendor == .youTube ? counts(of: views) : views.map { (time: $0.start, text: line($0)) }
+    let views: [View] = Self.demand.flatMap { rows(of: $0) }
+    let lines = vendor == .youTube ? counts(of: views) : views.map { (time: $0.start, text: line($0)) }
     let periods = defects.contains(.overlap) ? [-1..<5, 3..<Self.days] : [-1..<Self.days]
     return periods.map { days in
       let times = Self.firstDay + days.lowerBound * 86_400..<Self.firstDay + days.upperBound * 86_400
-      return ([header] + rows.filter { times ~= $0.time }.map(\.text)).joined(separator: "\n") + "\n"
+      return ([header] + lines.filter { times ~= $0.time }.map(\.text)).joined(separator: "\n") + "\n"
     }
   }
 

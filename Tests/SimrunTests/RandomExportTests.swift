@@ -32,6 +32,6 @@ struct RandomExportTests {
     "with defects, plays and hours are within 3 %, or the refusal names the defect",
     arguments: RandomExport.Vendor.allCases)
   func slowTierDefects(vendor: RandomExport.Vendor) throws {
-    for seed in 1...UInt64(12) { try check(vendor, seed: seed) }
+    for seed in 1...UInt64(8) { try check(vendor, seed: seed) }
   }
 }

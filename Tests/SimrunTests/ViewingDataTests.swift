@@ -41,7 +41,7 @@ struct ViewingDataTests {
       1,b,DE,1773273900,1200000,3000,/b
       2,a,FR,1773345600,600000,1000,/a
       2,a,FR,1773345601,0,0,/a
-      1,b,DE,1773445800,2400000,3000,/b
+      3,b,DE,1773445800,2400000,3000,/b
       """,
       """
       Date;Time;Title;Effective Playtime;Avg. Bitrate (Mbps);Country

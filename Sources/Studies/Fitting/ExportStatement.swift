@@ -136,6 +136,7 @@ struct ExportStatement {
     case .overlap: return "also in an overlapping file"
     case .total: return "totals of other rows"
     case .firstTotal: return "first readings of running totals, with earlier plays"
+    case .otherEvent: return "other events than the start of a play"
     case .neverPlayed: return "views that never played"
     case .live:
       return "live\(plays)"

@@ -69,6 +69,9 @@ package struct ExportRecord {
     } else {
       rowKind = .sessions
       if reader.has(.view) || reader.has(.viewer) { store = try RepeatedViews.merged(store, ledger: &ledger) }
+      if !reader.has(.view), !reader.has(.viewer), columns.allSatisfy({ $0.timeStep == 0 }) {
+        store = try RepeatedRows.merged(store, ledger: &ledger)
+      }
       hasEndTimes = !reader.has(.time) || columns.allSatisfy(\.mayHaveEndTimes) && EndTimes.areShown(by: store)
       if hasEndTimes { store = try store.changed { $0.time -= min(4 * 3_600, $0.watchedS) } }
     }

@@ -7,7 +7,9 @@ enum RepeatedViews {
   private static let longestPauseS = 1_800.0
 
   static func merged(_ rows: RowStore, ledger: inout RowLedger) throws -> RowStore {
-    let groups = try RowGroups(rows) { $0.identity == 0 ? nil : RowGroups.key($0.identity, UInt64($0.title)) }
+    let groups = try RowGroups(rows) {
+      $0.identity == 0 || $0.omission == .otherEvent ? nil : RowGroups.key($0.identity, UInt64($0.title))
+    }
     let areParts = areParts(groups)
     return try groups.rewritten { group in
       guard group.count > 1 else { return }

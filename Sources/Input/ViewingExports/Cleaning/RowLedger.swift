@@ -4,7 +4,8 @@ package import TextFormats
 package struct RowLedger {
   /// In the order in which they are listed.
   package enum Reason: UInt8, CaseIterable, BitwiseCopyable {
-    case repeated, overlap, total, firstTotal, neverPlayed, live, noTitle, noTime, noCount, strayDate, outsidePeriod
+    case repeated, overlap, total, firstTotal, otherEvent, neverPlayed, live, noTitle, noTime, noCount, strayDate,
+      outsidePeriod
     case impossibleWatch, stuckWatch, longerThanTitle, wrongLength, startFromEnd, startFromEarlierView
 
     package var dropsRow: Bool { rawValue <= Self.outsidePeriod.rawValue }

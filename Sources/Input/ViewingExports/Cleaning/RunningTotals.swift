@@ -13,12 +13,13 @@ struct RunningTotals {
 
   init(_ rows: RowStore) throws {
     series = try RowGroups(rows, includesSingles: true) {
-      $0.omission == .noCount ? nil : RowGroups.key(UInt64($0.title), UInt64($0.site), $0.identity)
+      RowGroups.key(UInt64($0.title), UInt64($0.site), $0.identity)
     }
     series.forEach { group in
-      let readings = Self.readings(group)
+      // A counter reads 0 on a day on which it could not be fetched.
+      let readings = Self.readings(group).enumerated().filter { $0 == 0 || $1.plays > 0 }.map(\.element)
       let before = rises
-      firstTime = min(firstTime, readings[0].time)
+      firstTime = min(firstTime, group[0].time)
       for (earlier, later) in zip(readings, readings.dropFirst()) {
         steps += 1
         if later.time - earlier.time < 43_200 { stepsUnderHalfADay += 1 }
@@ -46,10 +47,11 @@ struct RunningTotals {
     let stepS = stepsUnderHalfADay * 2 > steps ? 3_600.0 : 86_400
     func slot(_ time: Double) -> Int { Int((time / stepS).rounded(.down)) }
     return try series.rewritten { group in
+      guard group.contains(where: { $0.omission != .noCount }) else { return }
       var readings = Self.withoutDips(Self.readings(group))
       // A counter that appears later, and is not far above its next increase, belongs to a new title.
       let increase = readings.count > 1 ? readings[1].plays - readings[0].plays : 0
-      if slot(readings[0].time) > slot(firstTime), readings[0].plays <= 5 * increase {
+      if slot(group[0].time) > slot(firstTime), readings[0].plays <= 5 * increase {
         var zero = readings[0]
         zero.time -= stepS
         zero.plays = 0
@@ -57,7 +59,7 @@ struct RunningTotals {
       } else {
         ledger.add(.firstTotal, readings[0])
       }
-      group = []
+      group.removeAll { $0.omission != .noCount }
       for (earlier, later) in zip(readings, readings.dropFirst()) where later.plays > earlier.plays {
         let plays = later.plays - earlier.plays
         let watchedS = later.watchedS - earlier.watchedS
@@ -77,7 +79,7 @@ struct RunningTotals {
   /// One row for each time.
   private static func readings(_ group: [ExportRow]) -> [ExportRow] {
     var readings: [ExportRow] = []
-    for row in group {
+    for row in group where row.omission != .noCount {
       if readings.last?.time == row.time {
         readings[readings.count - 1].plays += row.plays
       } else {

@@ -61,6 +61,14 @@ enum CellWords {
     return ["vod", "demand", "replay", "record", "catchup", "archive"].contains { key.contains($0) }
   }
 
+  /// The event that begins a play; `play` also follows a pause, so it comes last.
+  static func startEvent(among events: [String]) -> String? {
+    let starts = [
+      "videostart", "viewstart", "playbackstart", "playstart", "mediastart", "start", "started", "videoplay", "play",
+    ]
+    return starts.lazy.compactMap { start in events.first { TableLayout.key($0) == start } }.first
+  }
+
   /// Whether a cell is a long number that has lost its last digits, like `6.31235E+12`.
   static func isRounded(_ cell: UnsafeRawBufferPointer) -> Bool {
     let sign = cell.count - 3

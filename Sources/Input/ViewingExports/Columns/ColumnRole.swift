@@ -6,7 +6,7 @@ package enum ColumnRole: String, CaseIterable, Sendable {
   case meanWatch = "mean_watch"
   case position
   case endPosition = "end_position"
-  case length, bitrate, device, view, viewer, live, site, country
+  case length, bitrate, device, view, viewer, live, event, site, country
 
   /// What the name of a column says; a lower rank is preferred.
   typealias Meaning = (role: ColumnRole, unit: ColumnUnit?, rank: Int)
@@ -41,7 +41,7 @@ package enum ColumnRole: String, CaseIterable, Sendable {
     case .endPosition:
       """
       viewmaxplayheadposition endposition maxplayheadposition maxplayhead maxposition lastposition stopposition \
-      finalposition endplayhead lastplayhead playheadposition playhead
+      finalposition endplayhead lastplayhead playheadposition playhead bookmark
       """
     case .length:
       """
@@ -51,9 +51,10 @@ package enum ColumnRole: String, CaseIterable, Sendable {
     case .bitrate: "weightedaveragebitrate averagebitrate avgbitrate meanbitrate videobitrate bitrate"
     case .device:
       "viewerdevicecategory devicecategory devicetype devicehardwaretype deviceclass device deviceos platform"
-    case .view: "viewid convivasessionid playsessionid playbacksessionid playid sessionid"
+    case .view: "viewid convivasessionid playsessionid playbacksessionid playid sessionid id"
     case .live:
       "streamtype videostreamtype liveorondemand islive live playersourceislive playbacktype contenttype mediatype itemtype"
+    case .event: "eventname eventtype event eventaction action"
     case .viewer: "vieweruserid viewerid userid muxviewerid subscriberid accountid customerid viewer user"
     case .site: "site siteid sitename viewcdnedgepop edgepop pop edge edgesite"
     case .country: "country countrycode viewercountry geocountry countryname geography"

@@ -31,7 +31,7 @@ extension ExportColumns {
 
   /// The columns that may split the plays of a title and a time, such as the country and the device.
   var dimensions: [ColumnSample] {
-    let named = [ColumnRole.site, .country, .device, .live].compactMap(sample)
+    let named = [ColumnRole.site, .country, .device, .live, .event].compactMap(sample)
     return named
       + unassigned.filter {
         [.text, .flag, .empty].contains($0.content) && $0.meaning?.role != .title
@@ -45,7 +45,13 @@ extension ExportColumns {
   private var countDescribesSessions: Bool {
     guard let plays = sample(.plays), plays.content == .number else { return false }
     let isOne = plays.numbers.allSatisfy { !($0 > 1) } && self[.watch] != nil
-    guard namesViewers else { return isOne && timeStep == 0 && plays.numbers.count >= 20 }
+    guard namesViewers else {
+      let watches = zip(plays.numbers, sample(.watch)?.numbers ?? [])
+      let isCounter =
+        self[.watch] != nil && sample(.title).map(plays.isAttribute) == true
+        || watches.count(where: >) * 2 > plays.numbers.count
+      return (isOne || isCounter) && timeStep == 0 && plays.numbers.count >= 20
+    }
     return isOne || sample(.view)?.filled.isEmpty == false || timeStep == 0
   }
 

@@ -36,6 +36,10 @@ extension ExportColumns {
         : other.meaning != nil || repeats && other.distinct <= 3 * title.distinct
       if isFiner, title.isDetermined(by: other) { title = other }
     }
+    // Some title is played twice in hundreds of sessions, so an id that never repeats is that of the row.
+    if title.distinct >= 200, title.distinct == title.filled.count, timeStep == 0, self[.plays] == nil {
+      title = named.first { $0.distinct * 2 <= $0.filled.count } ?? title
+    }
     if title.index != self[.title]?.index { self[.title] = column(title, isGuess: true) }
     let isID = title.isNamedAsID || vendor == .youTube
     if isID {

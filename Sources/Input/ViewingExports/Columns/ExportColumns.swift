@@ -24,6 +24,8 @@ struct ExportColumns {
   var titlePrefixes: [Int] = []
   /// The column with a name for people, where the title is an id.
   var titleLabel: Int?
+  /// The value of the event column in the rows that are plays.
+  private(set) var startEvent: String?
   /// Whether a row sums up several plays.
   var hasCounts = false
 
@@ -45,7 +47,10 @@ struct ExportColumns {
     choosePosition()
     chooseStreamType()
     if self[.watch] != nil { self[.meanWatch] = nil }
+    chooseViewID()
     try chooseRowKind()
+    chooseMeanOrSum()
+    try chooseEvent()
     try refuseTruncatedIDs()
   }
 
@@ -162,6 +167,40 @@ struct ExportColumns {
     }
     if let shown = (named + unnamed).first(where: showsLive) {
       self[.live] = column(shown, isGuess: shown.meaning == nil)
+    }
+  }
+
+  /// A column called id is the view's only if it is not the title's, and does not number the rows of a table of counts.
+  private mutating func chooseViewID() {
+    guard let ids = sample(.view), ids.key == "id", !isGiven(.view), let title = sample(.title) else { return }
+    if timeStep > 0 || self[.plays] != nil || ids.isDetermined(by: title) { self[.view] = nil }
+  }
+
+  /// A watch time beside a count is a mean if it does not grow with the count.
+  private mutating func chooseMeanOrSum() {
+    guard let plays = sample(.plays), let watch = sample(.watch), !isGiven(.watch), vendor == nil else { return }
+    let rows = zip(plays.numbers, watch.numbers).filter { $0 > 0 && $1 > 0 }.sorted(by: <)
+    guard rows.count >= 40 else { return }
+    func medians(_ rows: ArraySlice<(Double, Double)>) -> (plays: Double, watch: Double) {
+      (rows.map(\.0).sorted()[rows.count / 2], rows.map(\.1).sorted()[rows.count / 2])
+    }
+    let few = medians(rows.prefix(rows.count / 4))
+    let many = medians(rows.suffix(rows.count / 4))
+    guard many.plays >= 4 * few.plays, 0.5...1.5 ~= many.watch / few.watch else { return }
+    self[.meanWatch] = column(watch, isGuess: true)
+    self[.watch] = nil
+  }
+
+  /// Of a player's events, only the starts are plays; sessions with a watch time have it in their other events.
+  private mutating func chooseEvent() throws(InputError) {
+    guard let events = sample(.event) else { return }
+    startEvent = CellWords.startEvent(among: events.filled)
+    if isGiven(.event), startEvent == nil {
+      throw InputError(place, "the column '\(events.name)' has no event like 'start' or 'play' in its first rows")
+    }
+    if !isGiven(.event), startEvent == nil || !hasCounts && self[.watch] != nil {
+      self[.event] = nil
+      startEvent = nil
     }
   }
 

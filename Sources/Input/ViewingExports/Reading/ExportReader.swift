@@ -43,7 +43,7 @@ package struct ExportReader {
     let number = try format(of: table, source: input.source)
     formatNumbers.append(number)
     guard let number else { return }
-    let layout = RowParser.Layout(formats[number].columns)
+    let layout = RowLayout(formats[number].columns)
     let hasPlainNumbers = table.marks.isPlain
     while let cells = try table.next() {
       let cells = ExportCells(cells: cells, rows: table, hasPlainNumbers: hasPlainNumbers, source: input.source)

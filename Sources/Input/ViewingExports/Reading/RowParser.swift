@@ -4,83 +4,6 @@ import TextFormats
 
 /// Turns the cells of a row into values, and numbers the titles and sites of all files.
 struct RowParser {
-  /// The indices of the columns, for the loop over the rows.
-  struct Layout {
-    typealias Duration = (index: Int?, isClock: Bool)
-    let hasCounts: Bool
-    let time: Int
-    let timeOfDay: Int?
-    /// Set if the watch time is the time from the start to the end.
-    let endTime: Int?
-    let title: Int
-    let titlePrefixes: [Int]
-    let titleLabel: Int?
-    let plays: Int?
-    let watch: Duration
-    /// Columns in the unit of `watch` that stand in for an empty cell.
-    let otherWatches: [Int]
-    let isWatchMean: Bool
-    /// Whether an empty watch time means that nothing was played.
-    let isEmptyUnplayed: Bool
-    /// Flags, each with the value that says that nothing was played.
-    let failures: [(index: Int, value: Bool)]
-    let position: Duration
-    let endPosition: Duration
-    let length: Duration
-    let bitrate: Int?
-    let device: Int?
-    let viewer: Int?
-    let view: Int?
-    /// Whether a viewer and a time identify a view.
-    let hasExactTimes: Bool
-    /// Whether the id is that of a visit, in which each start is another view.
-    let isVisitID: Bool
-    let live: Int?
-    let isLiveFlag: Bool
-    let site: Int?
-    let dimensions: [Int]
-
-    init(_ columns: ExportColumns) {
-      func duration(_ role: ColumnRole) -> Duration { (columns[role]?.index, columns[role]?.isClock ?? false) }
-      let isMux = columns.vendor == .mux && columns.sample(.watch)?.key.hasPrefix("view") == true
-      hasCounts = columns.hasCounts
-      time = (columns[.time] ?? columns[.endTime])?.index ?? 0
-      timeOfDay = columns.timeOfDay?.index
-      endTime = columns.watchesUntilEnd ? columns[.endTime]?.index : nil
-      title = columns[.title]?.index ?? 0
-      titlePrefixes = columns.titlePrefixes
-      titleLabel = columns.titleLabel
-      plays = columns[.plays]?.index
-      isWatchMean = columns[.watch] == nil
-      watch = duration(isWatchMean ? .meanWatch : .watch)
-      // Mux's watch_time includes the wait for a video that never starts.
-      otherWatches = columns.candidates(.watch).filter { isMux && $0.key.hasPrefix("view") && $0.meaning?.unit == nil }
-        .map(\.index)
-      isEmptyUnplayed =
-        isMux && !columns.samples.contains { $0.key == "watched" } && columns.sample(.watch)?.content != .empty
-      failures = columns.unassigned.compactMap { sample in
-        if sample.key == "plays" { return (sample.index, false) }
-        if ColumnRole.failureFlags.contains(sample.key) { return (sample.index, true) }
-        return columns[.watch] != nil && ["watched", "played"].contains(sample.key) ? (sample.index, false) : nil
-      }
-      position = duration(.position)
-      endPosition = duration(.endPosition)
-      length = duration(.length)
-      bitrate = columns[.bitrate]?.index
-      device = columns[.device]?.index
-      viewer = columns[.viewer]?.index
-      view = columns[.view]?.index
-      hasExactTimes = columns.timeStep == 0
-      isVisitID =
-        !columns.isGiven(.view) && columns.sample(.view)?.key == "sessionid"
-        && columns.sample(.time)?.key.contains("start") == true
-      live = columns[.live]?.index
-      isLiveFlag = columns.isGiven(.live) || columns.sample(.live)?.isFlag == true
-      site = (columns[.site] ?? columns[.country])?.index
-      dimensions = columns.hasCounts ? columns.dimensions.map(\.index) : []
-    }
-  }
-
   /// What a short cell says, whatever its column.
   private struct Words {
     var isPlaceholder = true
@@ -100,7 +23,8 @@ struct RowParser {
   private var titleNumbers: [UInt64: Int32] = [:]
   private var siteNumbers: [UInt64: Int32] = [:]
   private var knownWords: [UInt64: Words] = [:]
-  private var placeholderTitles: [Bool] = []
+  /// By title: why it is none.
+  private var titleOmissions: [RowLedger.Reason?] = []
 
   private static let titleLimit = 2_000_000
   private static let siteLimit = 10_000
@@ -110,7 +34,7 @@ struct RowParser {
   /// The values of a row; one without a time has only its omission.
   ///
   /// - Parameter site: replaces the file's own sites.
-  mutating func row(_ cells: ExportCells, _ layout: Layout, site: String?) throws -> ExportRow {
+  mutating func row(_ cells: ExportCells, _ layout: RowLayout, site: String?) throws -> ExportRow {
     var row = ExportRow()
     guard let start = try time(cells, layout.time, timeOfDay: layout.timeOfDay) else {
       row.time = .nan
@@ -134,10 +58,11 @@ struct RowParser {
     row.isPhone = words(cells[layout.device]).isPhone
     let viewer = try id(cells, layout.viewer, role: .viewer)
     row.viewer = viewer == 0 ? 0 : max(1, UInt32(truncatingIfNeeded: viewer))
-    if placeholderTitles[Int(row.title)] { row.omission = .noTitle }
+    row.omission = titleOmissions[Int(row.title)]
     if case let type = words(cells[layout.live]), type.isLive || layout.isLiveFlag && type.truth == true {
       row.omission = .live
     }
+    if layout.event != nil, cells[layout.event]?.elementsEqual(layout.startEvent) != true { row.omission = .otherEvent }
     if layout.hasCounts {
       try addCounts(to: &row, cells, layout)
       return row
@@ -157,7 +82,7 @@ struct RowParser {
     return row
   }
 
-  private mutating func addCounts(to row: inout ExportRow, _ cells: ExportCells, _ layout: Layout) throws {
+  private mutating func addCounts(to row: inout ExportRow, _ cells: ExportCells, _ layout: RowLayout) throws {
     if let column = layout.plays {
       row.plays = try cells.count(column)
       if !layout.isWatchMean, row.plays > 0 { row.watch = Float(Double(row.watch) / row.plays) }
@@ -202,13 +127,15 @@ struct RowParser {
     return date + Double(clock) / 1e6
   }
 
-  private mutating func title(_ cells: ExportCells, _ layout: Layout) throws -> Int32 {
+  private mutating func title(_ cells: ExportCells, _ layout: RowLayout) throws -> Int32 {
     let cell = cells[layout.title]
     var hash = cell.map { NameTable.hash($0) } ?? 0
     for column in layout.titlePrefixes { hash = cells[column].map { NameTable.hash($0, seed: hash) } ?? hash }
     if let known = titleNumbers[hash] { return known }
     try refuseRounded(cells, layout.title, role: .title)
-    let name = cells.text(layout.title) ?? ""
+    var name = cells.text(layout.title) ?? ""
+    // A data frame turns the ids of a column with gaps into floating-point numbers.
+    if layout.isTitleID, name.hasSuffix(".0"), name.dropLast(2).allSatisfy(\.isNumber) { name.removeLast(2) }
     let isPlaceholder = CellWords.isPlaceholder(name)
     let prefixes = isPlaceholder ? [] : layout.titlePrefixes.compactMap(cells.text)
     let number = titles.number(of: (prefixes + [name]).joined(separator: " - "))
@@ -217,7 +144,7 @@ struct RowParser {
     }
     if number == labels.count {
       labels.append(cells.text(layout.titleLabel) ?? "")
-      placeholderTitles.append(isPlaceholder)
+      titleOmissions.append(isPlaceholder ? .noTitle : CellWords.isTotal(name) ? .total : nil)
     }
     titleNumbers[hash] = number
     return number
@@ -270,13 +197,5 @@ struct RowParser {
       truth: CellWords.truth(text))
     if knownWords.count < 100_000 { knownWords[hash] = words }
     return words
-  }
-}
-
-extension ExportColumns {
-  /// Whether the watch time is the time from the start to the end, for lack of a column.
-  var watchesUntilEnd: Bool {
-    !hasCounts && self[.watch] == nil && self[.time] != nil && sample(.endTime)?.hasTimes == true && timeOfDay == nil
-      && timeStep == 0
   }
 }

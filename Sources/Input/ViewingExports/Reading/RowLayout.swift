@@ -1,0 +1,91 @@
+/// The indices of the columns, for the loop over the rows.
+struct RowLayout {
+  typealias Duration = (index: Int?, isClock: Bool)
+  let hasCounts: Bool
+  let time: Int
+  let timeOfDay: Int?
+  /// Set if the watch time is the time from the start to the end.
+  let endTime: Int?
+  let title: Int
+  let isTitleID: Bool
+  let titlePrefixes: [Int]
+  let titleLabel: Int?
+  let plays: Int?
+  let watch: Duration
+  /// Columns in the unit of `watch` that stand in for an empty cell.
+  let otherWatches: [Int]
+  let isWatchMean: Bool
+  /// Whether an empty watch time means that nothing was played.
+  let isEmptyUnplayed: Bool
+  /// Flags, each with the value that says that nothing was played.
+  let failures: [(index: Int, value: Bool)]
+  let position: Duration
+  let endPosition: Duration
+  let length: Duration
+  let bitrate: Int?
+  let device: Int?
+  let viewer: Int?
+  let view: Int?
+  /// Whether a viewer and a time identify a view.
+  let hasExactTimes: Bool
+  /// Whether the id may be that of a visit or of a file's row, so that each start is another view.
+  let isVisitID: Bool
+  let live: Int?
+  let isLiveFlag: Bool
+  let event: Int?
+  let startEvent: [UInt8]
+  let site: Int?
+  let dimensions: [Int]
+
+  init(_ columns: ExportColumns) {
+    func duration(_ role: ColumnRole) -> Duration { (columns[role]?.index, columns[role]?.isClock ?? false) }
+    let isMux = columns.vendor == .mux && columns.sample(.watch)?.key.hasPrefix("view") == true
+    hasCounts = columns.hasCounts
+    time = (columns[.time] ?? columns[.endTime])?.index ?? 0
+    timeOfDay = columns.timeOfDay?.index
+    endTime = columns.watchesUntilEnd ? columns[.endTime]?.index : nil
+    title = columns[.title]?.index ?? 0
+    isTitleID = columns.sample(.title)?.isNamedAsID ?? false
+    titlePrefixes = columns.titlePrefixes
+    titleLabel = columns.titleLabel
+    plays = columns[.plays]?.index
+    isWatchMean = columns[.watch] == nil
+    watch = duration(isWatchMean ? .meanWatch : .watch)
+    // Mux's watch_time includes the wait for a video that never starts.
+    otherWatches = columns.candidates(.watch).filter { isMux && $0.key.hasPrefix("view") && $0.meaning?.unit == nil }
+      .map(\.index)
+    isEmptyUnplayed =
+      isMux && !columns.samples.contains { $0.key == "watched" } && columns.sample(.watch)?.content != .empty
+    failures = columns.unassigned.compactMap { sample in
+      if sample.key == "plays" { return (sample.index, false) }
+      if ColumnRole.failureFlags.contains(sample.key) { return (sample.index, true) }
+      return columns[.watch] != nil && ["watched", "played"].contains(sample.key) ? (sample.index, false) : nil
+    }
+    position = duration(.position)
+    endPosition = duration(.endPosition)
+    length = duration(.length)
+    bitrate = columns[.bitrate]?.index
+    device = columns[.device]?.index
+    viewer = columns[.viewer]?.index
+    view = columns[.view]?.index
+    hasExactTimes = columns.timeStep == 0
+    isVisitID =
+      !columns.isGiven(.view)
+      && (columns.sample(.view)?.key == "id"
+        || columns.sample(.view)?.key == "sessionid" && columns.sample(.time)?.key.contains("start") == true)
+    event = columns[.event]?.index
+    startEvent = Array((columns.startEvent ?? "").utf8)
+    live = columns[.live]?.index
+    isLiveFlag = columns.isGiven(.live) || columns.sample(.live)?.isFlag == true
+    site = (columns[.site] ?? columns[.country])?.index
+    dimensions = columns.hasCounts ? columns.dimensions.map(\.index) : []
+  }
+}
+
+extension ExportColumns {
+  /// Whether the watch time is the time from the start to the end, for lack of a column.
+  var watchesUntilEnd: Bool {
+    !hasCounts && self[.watch] == nil && self[.time] != nil && sample(.endTime)?.hasTimes == true && timeOfDay == nil
+      && timeStep == 0
+  }
+}
