@@ -16,7 +16,7 @@ struct RecordedDemandTests {
     try TestPlatform.run(TestRecord.scenario(sessions, overrides), jobs: jobs)
   }
 
-  @Test("shares and own titles that the table contradicts are reported, and change nothing")
+  @Test("shares and own titles that the table contradicts change nothing, and own titles are reported")
   func contradictedKeys() throws {
     func scenario(share: Int, own: Double) throws -> Scenario {
       try TestRecord.scenario(
@@ -29,7 +29,7 @@ struct RecordedDemandTests {
     let plain = try scenario(share: 2, own: 0)
     let changed = try scenario(share: 6, own: 0.5)
     #expect(UnusedKeys(plain).contradicted.isEmpty)
-    #expect(UnusedKeys(changed).contradicted == ["regions[0].own_titles", "cdn.edge.sites[1].share"])
+    #expect(UnusedKeys(changed).contradicted == ["regions[0].own_titles"])
     #expect(try TestPlatform.run(changed).value("byte_hit_ratio") == TestPlatform.run(plain).value("byte_hit_ratio"))
   }
 

@@ -2,7 +2,6 @@ import CDNModel
 import PlayerModel
 import SimEngine
 import TextFormats
-import ViewingData
 
 /// The keys of a scenario that cannot change a result, given its other values.
 package struct UnusedKeys {
@@ -167,10 +166,10 @@ package struct UnusedKeys {
       "with cdn.edge.content or viewers.like, caches start as the table's sessions would leave them",
       if: scenario.startsWithRecordedContent && scenario.cdn.edge.cache.prefill != .popular)
     add(["cdn.edge.content"], "cdn.history warms the caches", if: scenario.cdn.history > .zero)
-    addSites(recorded: period.recording.totals)
+    addSites()
   }
 
-  private mutating func addSites(recorded totals: RecordTotals) {
+  private mutating func addSites() {
     for (number, region) in scenario.regions.enumerated() {
       let key = "regions[\(number)].own_titles"
       add([key], "the table of sessions gives the titles")
@@ -180,15 +179,9 @@ package struct UnusedKeys {
     guard scenario.viewers.premiere == nil, scenario.regions.allSatisfy({ $0.premiere == nil }), !hasLiveViewers,
       scenario.simulatedEdgeSites == scenario.cdn.edge.sites
     else { return }
-    let shares = scenario.cdn.edge.listed.compactMap(\.share)
-    let keys = shares.indices.map { "cdn.edge.sites[\($0)].share" }
-    all += keys.map { ($0, "the table of sessions gives the viewers of each site") }
-    let sum = shares.reduce(0, +)
-    let excess = shares.enumerated().map { site, share in
-      share / sum - Double(site < totals.bySite.count ? totals.bySite[site] : 0) / Double(totals.count)
+    all += scenario.cdn.edge.listed.indices.map {
+      ("cdn.edge.sites[\($0)].share", "the table of sessions gives the viewers of each site")
     }
-    // `simrun fit` writes the table's own shares, rounded.
-    if let most = zip(excess, keys).max(by: <), most.0 > 0.02 { contradicted.append(most.1) }
   }
 
   private mutating func addLive() {

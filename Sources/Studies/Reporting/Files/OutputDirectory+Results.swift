@@ -65,6 +65,14 @@ extension OutputDirectory {
   /// Whether the checksums of the folder list a file.
   package func hasChecksum(of name: String) -> Bool { OutputChecksums(in: path).entries[name] != nil }
 
+  /// Whether a file differs from what simrun wrote; `nil` unless the checksums of its folder list it.
+  package static func isEdited(_ file: String) -> Bool? {
+    let name = file.split(separator: "/").last.map(String.init) ?? file
+    return OutputChecksums(in: file.dropLast(name.count) + ".").entries[name].map {
+      $0.checksum != OutputChecksums.checksum(of: file)
+    }
+  }
+
   /// Files of the folder, and the subfolder that keeps them.
   package struct Backup {
     package let names: [String]

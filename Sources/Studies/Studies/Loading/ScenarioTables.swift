@@ -115,6 +115,7 @@ struct ScenarioTables {
         try SessionTable(TextInput(path: source), sites: siteNames, titles: titleNames).read()
       }
     recordings[name] = recording
+    RecordedTableChecks(scenario: scenario, totals: recording.totals, path: path, document: counted).warn()
     scenario.use(recording)
     let conflicts = scenario.conflictsWithRecording.map { keys, message, suggestion in
       InputDiagnostic(place: place(keys), message: message, suggestion: suggestion)
