@@ -27,6 +27,10 @@ enum AdviceFiles {
       ofBills("reference_cost_per_gb") { $1.mean(Metrics.investment.perGB) },
       ofBills("investment") { $0.prices.isEmpty ? nil : $0.investment(from: $1) },
       ofBills("payback_months") { $0.paybackMonths(from: $1) },
+      .number("saving_low") { $0.recordedSaving?.range.lowerBound },
+      .number("saving_high") { $0.recordedSaving?.range.upperBound },
+      .number("plays_per_day") { $0.recordedSaving?.playsPerDay },
+      .number("no_saving_at_audience") { $0.recordedSaving?.breakEvenAudience },
     ]
     return Table(decisions, columns)
   }

@@ -135,13 +135,17 @@ struct Decision {
 
   /// Dollars a year that a candidate costs less than the reference.
   func saving(of candidate: Int) -> Estimate? {
-    change(Metrics.monthlyCost.total, to: candidate).map(\.difference).map { monthly in
+    if candidate == winner, let recorded = recordedSaving {
+      return Estimate(count: candidates.replications, mean: recorded.perYear, halfWidth: nil)
+    }
+    return change(Metrics.monthlyCost.total, to: candidate).map(\.difference).map { monthly in
       Estimate(count: monthly.count, mean: 0 - 12 * monthly.mean, halfWidth: monthly.halfWidth.map { 12 * $0 })
     }
   }
 
   /// The bills of two candidates, over the replications that both have.
   func bills(_ one: Int, _ other: Int) -> (PricedBill, PricedBill) {
+    if one == winner, other == reference, let recorded = recordedSaving { return recorded.bills }
     let count = min(runs[one].count, runs[other].count)
     return (PricedBill(runs[one].prefix(count)), PricedBill(runs[other].prefix(count)))
   }

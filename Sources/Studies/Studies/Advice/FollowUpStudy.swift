@@ -2,9 +2,11 @@ import CDNModel
 import Platform
 import Reporting
 import Scenarios
+import SimEngine
 import TextFormats
 
-/// Makes the extra runs of a finished comparison: the unchanged scenario, the repetitions, and the stress tests.
+/// Makes the extra runs of a finished comparison: the unchanged scenario, the repetitions, the stress tests, and the
+/// parts of a record.
 struct FollowUpStudy {
   private typealias Configuration = CompareStudy.Configuration
 
@@ -43,6 +45,7 @@ struct FollowUpStudy {
     try simulate(references.map { try add(reference: $0) }, 0..<study.replications, for: "the unchanged scenario")
     if study.repeatsFinalists { try repeatFinalists() }
     if study.stresses { try stressFinalists() }
+    try runRecord()
   }
 
   /// Gives a reference the samples of the comparison, unless it needs finer ones.
@@ -96,6 +99,57 @@ struct FollowUpStudy {
         }
       }
     }
+  }
+
+  /// Runs each winner and its reference over a whole repetition of their record, and near the audience without a saving.
+  private mutating func runRecord() throws {
+    for decision in decisions {
+      for (part, measured) in recordParts(of: decision) { try run(decision, in: part, measuring: measured) }
+    }
+    for decision in decisions {
+      let periods = recordParts(of: decision).map(\.measured)
+      guard let factor = decision.recordedSaving?.proportionalBreakEven, let first = periods.first,
+        let last = periods.last
+      else { continue }
+      // A much larger audience would take longer than the comparison.
+      try run(
+        decision, in: .otherAudience, measuring: first.lowerBound..<last.upperBound, audience: min(4, max(0.01, factor))
+      )
+    }
+  }
+
+  private func recordParts(of decision: Decision) -> [(part: RecordPart, measured: Range<Double>)] {
+    guard let winner = decision.winner, winner != decision.reference, !decision.firstRanking.isSame,
+      let new = files[decision.name(winner)], let old = files[decision.name(decision.reference)],
+      !RecordPart.all(of: new.scenario).isEmpty
+    else { return [] }
+    return RecordPart.all(of: old.scenario)
+  }
+
+  private mutating func run(
+    _ decision: Decision, in part: RecordPart, measuring period: Range<Double>, audience: Double = 1
+  ) throws {
+    var wanted: [Configuration] = []
+    do {
+      for candidate in [decision.reference, decision.winner ?? decision.reference] {
+        let name = decision.name(candidate)
+        guard let file = files[name] else { return }
+        if audience == 1, period == file.scenario.warmup.seconds..<file.scenario.duration.seconds {
+          for run in decision.runs[candidate].prefix(study.replications) {
+            results.extra.add(run, of: part.name(of: name), under: nil, input: "")
+          }
+          continue
+        }
+        let scaled = audience == 1 ? [] : Stress.audience(of: file.scenario, times: audience)
+        let changed = try file.with(RecordPart.overrides(measuring: period, audience: scaled))
+        wanted.append(Configuration(name: part.name(of: name), file: changed))
+        if separate.contains(name) { separate.insert(part.name(of: name)) }
+      }
+      wanted = try CompareStudy.sharingRates(wanted)
+    } catch let error as InputError {
+      return warn(of: error, in: "the \(part.rawValue)")
+    }
+    try simulate(wanted, 0..<study.replications, for: "the \(part.rawValue)")
   }
 
   /// `nil` where the stress does not apply.

@@ -59,6 +59,7 @@ struct Recommendation {
     ]
     if let end = endOfRange(best, style) { lines.append(end) }
     if best != reference, decision.saving(of: best)?.halfWidth != nil { lines.append(coverage) }
+    if let recorded = decision.recordedSaving { lines += [recorded.rangeSentence, recorded.audienceSentence] }
     if let objection = decision.objections[reference] {
       lines.append("The reference, \(decision.words(reference)), is not eligible: \(objection.text).")
     }
@@ -75,14 +76,17 @@ struct Recommendation {
     if !decision.isByCost { text += ", by \(ranking.name)" }
     guard let change = decision.change(Metrics.monthlyCost.total, to: best), let saving = decision.saving(of: best)
     else { return text + "." }
-    text += ", at \(Money.text(change.alternativeMean)) a month"
+    let bills = decision.recordedSaving?.bills
+    text += ", at \(Money.text(bills?.0.total ?? change.alternativeMean)) a month"
     guard best != reference else {
       return text + (best < rows.count ? "." : "; no configuration of the table is better.")
     }
     if abs(saving.mean) <= 1e-8 * change.baselineMean { return text + ", the same as \(referenceName)." }
     var size = Money.text(abs(saving.mean)) + " a year"
     if let half = saving.halfWidth { size += " (+- \(Money.text(half, digits: 2)))" }
-    if let share = change.relativeDifference { size += ", or \(Self.percent(abs(share)))," }
+    if let share = bills.map({ saving.mean / 12 / $1.total }) ?? change.relativeDifference {
+      size += ", or \(Self.percent(abs(share))),"
+    }
     return text + ", which \(saving.mean > 0 ? "saves \(size) against" : "costs \(size) more than") \(referenceName)."
   }
 

@@ -273,8 +273,10 @@ package struct CompareStudy {
       total += runs
       // Which configurations become finalists is not known yet, so the first ones stand for them.
       guard index < Decision.mostFinalists else { continue }
+      let parts = index < 2 ? RecordPart.all(of: configuration.file.scenario).count : 0
       let extra =
-        runs * ((repeatsFinalists ? FollowUpStudy.replications - 1 : 0) + (stresses ? Stress.allCases.count : 0))
+        runs
+        * ((repeatsFinalists ? FollowUpStudy.replications - 1 : 0) + (stresses ? Stress.allCases.count : 0) + parts)
       try cost.add(configuration.file, runs: extra, asShadows: usesShadows && index > 0)
       total += extra
     }
