@@ -34,6 +34,9 @@ struct Decision {
   /// The rivals with exactly the winner's result, which no further run would tell apart.
   private(set) var twins: [Int] = []
 
+  /// The winner's saving, where the demand is recorded.
+  private(set) var recordedSaving: RecordedSaving?
+
   var assumption: String { ExperimentDesign.name(assumptions) }
   var hasIntervals: Bool { firstRanking.hasIntervals || isRepeated && !candidates.hasUnlikeSites }
   var reference: Int { candidates.baseline }
@@ -125,8 +128,14 @@ struct Decision {
     winner = best
     twins = equals.filter { $0 != best }
     // The interval of the saving decides about the reference, so that the two never disagree.
-    let beatsReference = change(criterion.metric, to: best)?.difference.interval?.contains(0) == false
-    rivals = (subset.contenders + unrepeated).filter { $0 != best && !($0 == reference && beatsReference) }
+    var beatsReference = change(criterion.metric, to: best)?.difference.interval?.contains(0) == false
+    var contenders = subset.contenders + unrepeated
+    recordedSaving = RecordedSaving(self)
+    if isByCost, let range = recordedSaving?.range, objections[reference] == nil {
+      beatsReference = range.lowerBound > 0
+      contenders.append(reference)
+    }
+    rivals = contenders.withoutRepeats.filter { $0 != best && !($0 == reference && beatsReference) }
   }
 
   /// The eligible candidates with fewer changes than the winner, the best first.
@@ -148,16 +157,25 @@ struct Decision {
 
   /// The one figure of each candidate that is shown everywhere; NaN where a run lacks the metric.
   ///
-  /// The criterion and the monthly cost are means over the repetitions. A candidate that was not repeated keeps its place
-  /// between the finalists that were next to it in the first run.
+  /// The criterion and the monthly cost are means over the repetitions, and on recorded demand the cost is that of the whole
+  /// record. A candidate without these runs keeps its place between those that have them.
   func figures(of metric: Metric) -> [Double] {
     func mean(_ runs: [Replication]) -> Double {
       let values = runs.map { $0.value(metric) ?? .nan }
       return values.allSatisfy(\.isFinite) ? Estimate(known: values).mean : .nan
     }
-    let first = candidates.configurations.map { mean($0.replications) }
-    guard isRepeated, metric == criterion.metric || metric == Metrics.monthlyCost.total else { return first }
-    let repeated = runs.map { $0.count == runs[reference].count ? mean($0) : .nan }
+    let isCost = metric == Metrics.monthlyCost.total
+    var figures = candidates.configurations.map { mean($0.replications) }
+    if isRepeated, isCost || metric == criterion.metric {
+      figures = Self.placed(figures, among: runs.map { $0.count == runs[reference].count ? mean($0) : .nan })
+    }
+    guard isCost, let (new, old) = recordedSaving?.bills else { return figures }
+    return Self.placed(
+      figures, among: runs.indices.map { $0 == winner ? new.total : $0 == reference ? old.total : .nan })
+  }
+
+  /// The better figures, with those that are NaN interpolated from the order and distances of the first ones.
+  private static func placed(_ first: [Double], among repeated: [Double]) -> [Double] {
     let anchors = zip(first, repeated).filter { $0.isFinite && $1.isFinite }.sorted(by: <)
     return zip(first, repeated).map { value, mean in
       let (below, above) = (anchors.last { $0.0 <= value }, anchors.first { $0.0 > value })
@@ -181,13 +199,17 @@ struct Decision {
 
   /// Dollars a year that a candidate costs less than the reference.
   func saving(of candidate: Int) -> Estimate? {
-    change(Metrics.monthlyCost.total, to: candidate).map(\.difference).map { monthly in
+    if candidate == winner, let recorded = recordedSaving {
+      return Estimate(count: candidates.replications, mean: recorded.perYear, halfWidth: nil)
+    }
+    return change(Metrics.monthlyCost.total, to: candidate).map(\.difference).map { monthly in
       Estimate(count: monthly.count, mean: 0 - 12 * monthly.mean, halfWidth: monthly.halfWidth.map { 12 * $0 })
     }
   }
 
   /// The bills of two candidates, over the replications that both have.
   func bills(_ one: Int, _ other: Int) -> (PricedBill, PricedBill) {
+    if one == winner, other == reference, let recorded = recordedSaving { return recorded.bills }
     let count = min(runs[one].count, runs[other].count)
     return (PricedBill(runs[one].prefix(count)), PricedBill(runs[other].prefix(count)))
   }

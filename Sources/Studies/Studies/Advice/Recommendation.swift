@@ -74,7 +74,7 @@ struct Recommendation {
       (decision.isAgainstScenario ? "Today" : "Baseline", decision.objections[reference]?.text),
       ("Holds while", priceRanges), ("Range", endOfRange(winner)), ("Stress test", stress),
     ]
-    return facts.compactMap { label, text in text.map { Fact(label, $0) } }
+    return (decision.recordedSaving?.facts ?? []) + facts.compactMap { label, text in text.map { Fact(label, $0) } }
   }
 
   /// The design with fewer changes, and whether it is as good.
