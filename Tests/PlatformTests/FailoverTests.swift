@@ -150,7 +150,9 @@ struct FailoverTests {
     let results = try Self.watching(
       .exact, Self.failure(), "cdn.edge.sites=1", "player.abr=shaka@5.2", "player.cmcd_sample=1",
       #"viewers.access=[{"share": 1, "rate": "8Mbit/s"}]"#)
-    #expect(Set(Self.firstWaits(results).map { $0.rounded() }) == [5 + 1, 10 + 1])
+    // Each retry follows a delay of 1 s.
+    let waits: [Int] = Set(Self.firstWaits(results).map { Int($0.rounded()) }).sorted()
+    #expect(waits == [6, 11])
   }
 
   @Test("Shaka pauses for 1.1 s before it starts over on a live stream")
