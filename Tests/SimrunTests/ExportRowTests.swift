@@ -38,6 +38,8 @@ struct ExportRowTests {
   func unknownCount() throws {
     let one = try fit(Self.daily("date,title,n") { day, title in ["\((day + title) % 5)"] })
     #expect(one.sessions.count == 100 && one.result.errors.isEmpty, one.said)
+    let split = try fit(Self.daily("date,title,n") { day, _ in ["\(day)", "7"] })
+    #expect(split.result.errors.contains("--columns plays=n or --rows sessions"), split.said)
     let two = Self.daily("date,title,n,m") { day, title in ["\((day + title) % 5),\(day % 3)"] }
     let refused = try fit(two)
     #expect(refused.result.errors.contains("--columns plays=n or --columns plays=m or --rows sessions"), refused.said)

@@ -55,15 +55,9 @@ extension ExportColumns {
     return isOne || sample(.view)?.filled.isEmpty == false || timeStep == 0
   }
 
-  /// Sessions would share a title, a time and all dimensions now and then; sums never do.
-  private enum Evidence {
-    case sessions, sums, neither
-  }
-
-  private var evidence: Evidence {
-    guard timeStep > 0, !namesViewers, let title = sample(.title), let time = sample(.time) ?? sample(.endTime) else {
-      return .sessions
-    }
+  /// Whether no two rows share a title, a time and all dimensions, although so many sessions would now and then.
+  private var lacksRepeats: Bool {
+    guard let title = sample(.title), let time = sample(.time) ?? sample(.endTime) else { return false }
     let parts =
       [time] + dimensions.filter { !$0.isAttribute(of: title) }
       + [timeOfDay].compactMap { $0.map { samples[$0.index] } }
@@ -72,7 +66,7 @@ extension ExportColumns {
     let keys = zip(rows, cells).map { row, cell in
       cell + ([title.index] + titlePrefixes).map { samples[$0].values[row] }
     }
-    guard Set(keys).count == rows.count else { return .sessions }
+    guard Set(keys).count == rows.count else { return false }
     func pairs(_ values: [some Hashable]) -> Double {
       var seen: [AnyHashable: Double] = [:]
       return values.reduce(0) { sum, value in
@@ -81,12 +75,13 @@ extension ExportColumns {
       }
     }
     let expectedRepeats = pairs(rows.map { title.values[$0] }) * pairs(cells) / max(1, pairs(rows.map { _ in 0 }))
-    return expectedRepeats >= 5 || rows.count >= 200 * Set(cells).count ? .sums : .neither
+    return expectedRepeats >= 5 || rows.count >= 200 * Set(cells).count
   }
 
   private mutating func findCount() throws(InputError) {
     guard let title = sample(.title), !title.values.isEmpty else { return }
-    let evidence = options.rows == nil ? evidence : .sums
+    let maySum = options.rows != nil || timeStep > 0 && !namesViewers
+    let areSums = options.rows != nil || maySum && lacksRepeats
     let amounts = unassigned.filter {
       !isGiven(.plays) && $0.content == .number && $0.meaning == nil && !$0.isNamedAsID && !$0.hasTimes
     }
@@ -94,12 +89,12 @@ extension ExportColumns {
     let varying = amounts.filter { !$0.isAttribute(of: title) }
     let counts = named.isEmpty ? varying.filter(\.hasWholeNumbers) : named
     let isCount =
-      named.isEmpty ? evidence == .sums && self[.watch] == nil : options.rows != nil || timeStep > 0 && !namesViewers
+      named.isEmpty ? areSums && self[.watch] == nil : maySum
     if isCount, counts.count == 1 {
       self[.plays] = column(counts[0], isGuess: true)
-    } else if evidence == .sums, named.isEmpty, self[.watch] != nil {
+    } else if areSums, named.isEmpty, self[.watch] != nil {
       hasCounts = !isGiven(.plays) || options.rows != nil
-    } else if isCount && !counts.isEmpty || evidence != .sessions && self[.watch] == nil && !varying.isEmpty {
+    } else if isCount && !counts.isEmpty || maySum && self[.watch] == nil && !varying.isEmpty {
       let shown = (counts.isEmpty ? varying : counts).prefix(4)
       let choices = shown.map { "--columns \($0.hasWholeNumbers ? "plays" : "watch_h")=\($0.option)" }
       throw InputError(
