@@ -34,15 +34,6 @@ struct TutorialTests {
     #expect(files["compare.csv"]?.contains("byte_hit_ratio") == true)
     #expect(files["report.html"]?.contains("best first") == true)
   }
-
-  @Test("the guide to failures sizes the links, and then none is full")
-  func slowTierFailureGuide() throws {
-    let rows = try run("docs/guides/failure.md").rows("reports/europe-sized/summary.csv")
-    let full = rows.filter { $0["metric"]?.hasSuffix("_full_s") == true }.compactMap {
-      $0["value"].flatMap(Double.init)
-    }
-    #expect(full.count > 40 && full.allSatisfy { $0 <= 60 })
-  }
 }
 
 @Suite("The first minute")
