@@ -86,11 +86,17 @@ struct RunSummary {
     ]
     let events = [
       ("{} slots migrated", cluster.movedSlots), ("{} failover{s}", cluster.elections),
-      ("partly unavailable for {}", cluster.unavailable), ("{} MOVED/s", cluster.moved), ("{} ASK/s", cluster.asked),
+      ("unavailable slots for {}", cluster.unavailable),
     ]
-    return phrases(
-      (audience == nil ? load : []) + events.filter { figures.mean($0.1) ?? 0 > 0 }
-        + [("{} acknowledged write{s} lost", cluster.lostWrites)])
+    // Redirections are measured as rates, and only a platform records its measured period.
+    let redirections = [("MOVED", cluster.moved), ("ASK", cluster.asked)].compactMap { name, metric -> String? in
+      guard let rate = figures.mean(metric), rate > 0 else { return nil }
+      return figures.mean(Metrics.cost.hours).map { "\(DisplayNumber.count(rate * $0 * 3_600)) \(name)" }
+        ?? figures.phrase("{} \(name)/s", metric)
+    }
+    guard let lost = phrases([("{} acknowledged write{s} lost", cluster.lostWrites)]) else { return nil }
+    let others = phrases((audience == nil ? load : []) + events.filter { figures.mean($0.1) ?? 0 > 0 })
+    return ([others].compactMap(\.self) + redirections + [lost]).joined(separator: ", ")
   }
 
   private var ingest: String? {

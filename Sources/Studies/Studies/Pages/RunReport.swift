@@ -63,7 +63,9 @@ package struct RunReport {
     }
     let limit = PlatformLimit(figures).bottlenecks.map { [Fact("Bottleneck", $0)] } ?? []
     let others = summary.topics.filter { !["", "Viewers", "CDN", "Cost"].contains($0.label) }
-    let events = effects.facts().map { Fact($0.label.isEmpty ? "Other failures" : $0.label, $0.text) } + limit + others
+    let failures = effects.facts()
+    let rest = failures.contains { !$0.label.isEmpty } ? "Other failures" : "Failures"
+    let events = failures.map { Fact($0.label.isEmpty ? rest : $0.label, $0.text) } + limit + others
     var sections = [ReportPage.Section("", opening)]
     if !events.isEmpty { sections.append(.init("What happened", [.facts(events)])) }
     if let against = try AgainstSection.section(of: folder, timeAxis: timeline.axis) {
