@@ -33,7 +33,7 @@ struct PinnedRunTests {
     let found = try [TestWeek.lru.get(), TestWeek.nightly.get(), TestPlatform.run(recorded)].map(Self.fingerprint)
     #expect(
       found == [
-        "bd452a60426dfdbd 5bf17181cadc25a0", "8594a87fea064e82 f2acf92c5a79b121", "679b319519ea7df2 dc605713b7872ec7",
+        "bd452a60426dfdbd 77b7e8bb664b20b1", "8594a87fea064e82 c3b20fdfe235d52f", "679b319519ea7df2 e9a509cbfe2cc313",
       ])
   }
 

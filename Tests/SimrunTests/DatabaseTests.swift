@@ -32,7 +32,7 @@ struct DatabaseTests {
     let scratch = try Scratch()
     let folder = "\(scratch.path)/a"
     for extra in [["--replications", "2"], ["--set", "player.abr=throughput"]] {
-      let listing = ["--set", "player.cmcd_sample=0.02"]
+      let listing = ["--set", "player.cmcd_sample=0.02", "--set", "network.edge_link=3Gbit/s"]
       let result = try Tool.call([smoke, "--until", "12min", "--sqlite", "--quiet", "--out", folder] + listing + extra)
       #expect(result.status == 0, "\(result.errors)")
     }

@@ -55,7 +55,7 @@ struct InputRecordTests {
   func pipe() throws {
     let result = try Scratch.withInputs().shell(
       """
-      go() { simrun run base.json --until 20s --no-html -o o --set catalog.titles=/dev/stdin | grep -c reused; }
+      go() { simrun run base.json --until 20s --no-html -o o --set catalog.titles=/dev/stdin | grep -c Reused; }
       cat titles.csv | go; cat titles.csv | go; (cat titles.csv; echo) | go
       """)
     #expect(result.output == "0\n1\n0\n", "\(result.errors)")

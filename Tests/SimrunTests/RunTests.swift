@@ -108,12 +108,12 @@ struct RunTests {
       #expect(result.status == 0, "\(result.errors)")
       return result.output
     }
-    #expect(try !run("2", "a").contains("reused"))
+    #expect(try !run("2", "a").contains("Reused"))
     #expect(try run("4", "a").contains("2 of 4 replications from the output folder"))
-    #expect(try !run("4", "b", "--jobs", "1").contains("reused"))
+    #expect(try !run("4", "b", "--jobs", "1").contains("Reused"))
     #expect(try scratch.tables("a") == scratch.tables("b"))
     // Another seed is another run.
-    #expect(try !run("4", "a", "--seed", "9").contains("reused"))
+    #expect(try !run("4", "a", "--seed", "9").contains("Reused"))
   }
 
   @Test("a damaged table is simulated again, never taken over")
@@ -125,12 +125,12 @@ struct RunTests {
     _ = try run()
     let whole = try scratch.tables("a")
     _ = try scratch.write("scenario,configuration\n\"", to: "a/cdn.csv")
-    #expect(try !run().contains("reused"))
+    #expect(try !run().contains("Reused"))
     #expect(try scratch.tables("a") == whole)
     // An edit that leaves the table readable.
     _ = try scratch.write(
       try #require(whole["summary.csv"]).replacing(",hit_ratio,", with: ",mine,"), to: "a/summary.csv")
-    #expect(try !run().contains("reused"))
+    #expect(try !run().contains("Reused"))
     #expect(try scratch.tables("a") == whole)
   }
 
@@ -198,8 +198,8 @@ struct RunTests {
     let media = Tool.path("scenarios/media/manifest.mpd")
     let copy = try scratch.write(
       resolved.output.replacingOccurrences(of: "media/manifest.mpd", with: media), to: "copy.json")
-    let first = try Tool.call(smoke, "--until", "6min", "-v", "--out", "\(scratch.path)/a")
-    let second = try Tool.call(copy, "--until", "6min", "-v", "--out", "\(scratch.path)/b")
+    let first = try Tool.call(smoke, "--until", "6min", "--out", "\(scratch.path)/a")
+    let second = try Tool.call(copy, "--until", "6min", "--out", "\(scratch.path)/b")
     let digest = { (result: Tool.Result) in result.output.split(separator: "\n").first { $0.contains("digest") } }
     #expect(digest(first) != nil)
     #expect(digest(first) == digest(second))

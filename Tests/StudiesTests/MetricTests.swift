@@ -7,7 +7,7 @@ import Testing
 
 @Suite("Where metrics are shown")
 struct MetricShowingTests {
-  private static let figures = ReportSections.all.flatMap(\.figures)
+  private static let figures = ReportSections.all.flatMap(\.figures) + [ReportSections.monthlyCost]
 
   @Test("every chart that metrics name is drawn once, and from a table that has them", arguments: ReportChart.allCases)
   func charts(chart: ReportChart) throws {

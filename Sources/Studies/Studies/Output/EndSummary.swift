@@ -43,6 +43,7 @@ package struct EndSummary: Sendable {
       screen.gap()
     }
     screen.paragraph((summary.doubts + method(figures)).joined(separator: " "))
+    screen.facts([Fact("digest", RunManifest.text(digest: ResultFiles.digest(of: replications)))], indent: 2)
     for line in warnings.lines() { screen.paragraph(line, hanging: 2) }
     return screen
   }
@@ -80,9 +81,7 @@ package struct EndSummary: Sendable {
     let events = DisplayNumber.scaled(outcome.replications.reduce(0) { $0 + Double($1.events) })
     // A run of the caches has no events.
     let work = (scenario.runsCachesOnly ? "" : "\(events) events, ") + "\(machine.peakMemoryBytes / 1_000_000) MB"
-    let digests = outcome.replications.map { RunManifest.text(digest: $0.digest) }
-    return (simplifications.map { [Fact("assumes", $0)] } ?? [])
-      + [Fact("run", work), Fact("digest", digests.joined(separator: " "))]
+    return (simplifications.map { [Fact("assumes", $0)] } ?? []) + [Fact("run", work)]
   }
 
   /// What makes the viewers of a scenario luckier than real ones, with the keys that change it.

@@ -128,13 +128,11 @@ package struct ResultFiles {
     arguments: [String], machine: ProcessMeasure, isComplete: Bool = true
   ) throws -> RunManifest {
     let all = configurations.flatMap(\.replications)
-    var digest = RunDigest()
-    for replication in all { digest.merge(digestValue: replication.digest, events: replication.events) }
     var manifest = RunManifest(
       toolVersion: version.number, gitRevision: version.revision, arguments: arguments, scenarioName: scenario.name,
       scenario: Scenario.settings.resolved(scenario), seed: seed, seedScheme: StreamKey.scheme,
       replications: configurations.map(\.replications.count).max() ?? 0,
-      digest: all.count == 1 ? all[0].digest : digest.value, eventCount: all.reduce(0) { $0 + $1.events },
+      digest: Self.digest(of: all), eventCount: all.reduce(0) { $0 + $1.events },
       status: isComplete ? .complete : .incomplete, machine: machine)
     manifest.tables = tables
     manifest.configurations = (configurations + references).map(\.json)
@@ -147,6 +145,13 @@ package struct ResultFiles {
     }
     try directory.write(manifest.text, to: Self.manifestName)
     return manifest
+  }
+
+  /// The one digest of some runs.
+  static func digest(of runs: [Replication]) -> UInt64 {
+    var digest = RunDigest()
+    for run in runs { digest.merge(digestValue: run.digest, events: run.events) }
+    return runs.count == 1 ? runs[0].digest : digest.value
   }
 
   /// Metrics as the tables have them.

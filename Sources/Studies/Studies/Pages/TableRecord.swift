@@ -23,6 +23,7 @@ extension ResultFolder {
 
 extension Table {
   var records: [TableRecord] {
+    // determinism: `columns` is the table's array here
     let places = Dictionary(columns.enumerated().map { ($1.name, $0) }, uniquingKeysWith: Swift.min)
     return rows.map { TableRecord(columns: places, fields: $0.map(\.plainText)) }
   }
