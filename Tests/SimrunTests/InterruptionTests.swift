@@ -71,7 +71,7 @@ struct InterruptionTests {
         study.arguments, in: scratch, signal: signal, runs: runs, delay: random.below(study.runs > 0 ? 30 : 150))
       #expect([0, 130, SIGKILL].contains(result.status), "\(result.errors)")
       // A reader completes a replacement that was cut short.
-      #expect(try Tool.call("explain", "tiny.json", "--against", "o", in: scratch.path).status == 0)
+      #expect(try scratch.shell("simrun explain tiny.json --set cdn.edge.disk=1GB --against o").status == 0)
       let tables = try scratch.tables("o")
       if tables == complete { break }
       saved.formUnion(seen)
