@@ -113,7 +113,7 @@ struct PlayTests {
   func slowTierEdgeTrace() throws {
     let link = "network.edge_link=300Mbit/s"
     let early = try run(manifest(), trace: "0 6\n5 0.5\n10 8\n", "--set", link)
-    #expect(early.errors.contains("in s and Mbit/s: 10 s, mean 4.25 Mbit/s"))
+    #expect(early.errors.unwrapped.contains("in s and Mbit/s: 10 s, mean 4.25 Mbit/s"))
     #expect(try run(manifest(), trace: "7200 6\n7205 0.5\n7210 8\n", "--set", link).summary == early.summary)
     #expect(
       try run(manifest(), trace: "0 6\n5000 0.5\n10000 8\n", "--set", link, "--set", "network.edge_trace_units=ms")

@@ -15,13 +15,9 @@ struct StudyVerbTests {
     }
     let fine = try compare("origin_bytes.relative_difference > 0", jobs: "1", out: "a")
     #expect(fine.status == 0, "\(fine.errors)")
-    #expect(
-      fine.output.hasPrefix("smoke: 2 configurations ranked by cost, best first (3 replications with the same viewers)")
-    )
-    #expect(
-      fine.output.contains(
-        #/\nOrigin traffic: best with edge.disk=40GB, [0-9.]+ % \+- [0-9.]+ % less than the baseline/#),
-      "\(fine.output)")
+    #expect(fine.output.hasPrefix("smoke: 2 designs ranked by cost, best first"))
+    #expect(fine.output.contains("\nRecommended: keep today's design\n"))
+    #expect(fine.output.contains(#/\n2  5GB +\$[0-9,]+ +\+[0-9.]+ % /#), "\(fine.output)")
     let bad = try compare("origin_bytes.relative_difference < 0", jobs: "2", out: "b")
     #expect(bad.status == 3)
     #expect(try scratch.tables("a") == scratch.tables("b"))
@@ -86,7 +82,7 @@ struct StudyVerbTests {
       line.firstMatch(of: #/(?:lru|s3fifo|placement) +([0-9.]+)/#).flatMap { Double($0.1) }
     }
     #expect(traffic.count == 9 && traffic == traffic.sorted(), "\(result.output)")
-    #expect(lines[12...13].contains { $0.hasPrefix("Origin traffic: ") })
+    #expect(lines[2].hasSuffix(", by origin traffic") || lines[3].hasSuffix("traffic"))
     #expect(try compare("--rank-by", "sessions").errors.contains("viewers.sessions cannot be ranked"))
     #expect(try compare("--rank-by", "orgin_bytes").errors.contains("origin_bytes"))
   }
