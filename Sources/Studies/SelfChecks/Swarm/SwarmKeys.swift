@@ -6,10 +6,10 @@ import TextFormats
 /// Draws values for any key of the schema, so that random scenarios reach the keys that nobody has thought of.
 enum SwarmKeys {
   private static let draws = 12
-  /// Keys that say what a random run is.
+  /// Keys that say what a random run is, and the choice of audio channels, which the media of a swarm do not offer.
   private static let fixed: Set = [
     "kind", "seed", "start", "duration", "warmup", "fidelity", "vary", "replications", "format_version",
-    "output.interval",
+    "output.interval", "catalog.audio.channels",
   ]
   /// Keys, by the end of their path, that multiply the work of a run: only their lowest value is drawn.
   private static let sizes = [
