@@ -1,6 +1,6 @@
 import TextFormats
 
-// Tells viewing data from access logs.
+// Distinguishes viewing data from access logs.
 
 extension ExportOptions {
   /// Whether a text of `--columns` names a role that access logs do not have.

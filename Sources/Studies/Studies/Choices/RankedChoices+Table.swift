@@ -28,7 +28,7 @@ extension RankedChoices {
       let text = Self.format(metric, values)
       let texts = values.map(text)
       let hasBounds = metric == Metrics.edge.byteHitRatio && !bounds.isEmpty
-      // A column that tells no two designs apart, or repeats another one, says nothing.
+      // A column is left out if it is the same for all designs, or repeats another one.
       guard index == 0 || hasOwnColumns || hasBounds || Set(texts).count > 1 && !shown.contains(texts) else { continue }
       shown.append(texts)
       if index > 0, !hasBounds { optional.append((importance(of: metric), headings.count)) }
