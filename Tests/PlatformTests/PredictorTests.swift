@@ -62,32 +62,14 @@ struct PredictorTests {
     #expect(predictor.tally[.fetches] == 1)
   }
 
-  @Test("a visit gets the answers that a player gets")
+  @Test("a player finds what a visit has fetched earlier in the window, and not what it fetches later")
   func visits() {
-    edge.store(key, bytes: edge.bytes(of: key), at: .zero)
-    var (ofPlayer, ofVisit, held) = (predictor(), predictor(), HeldAnswer())
-    for position in 0..<30 { _ = request(key.advanced(by: position), &ofPlayer, &held, at: Double(position)) }
-    let pace = VisitRun.Pace(at: .zero, step: .seconds(1))
-    var run = VisitRun(next: key, count: 30, segmentBytes: 1_000, download: pace, playback: pace)
-    var answers = ofVisit.makeSampleAnswers()
-    ofVisit.request(30, of: &run, &answers)
-    #expect(ofVisit.tally.hits == 7 && ofPlayer.tally.hits == 7 && ofVisit.tally.requestedBytes == 30_000)
-    #expect(ofVisit.log.map(\.key) == ofPlayer.log.map(\.key) && ofVisit.log.map(\.at) == ofPlayer.log.map(\.at))
-    #expect(ofVisit.fetches.reduce(0) { $0 + Int($1.count) } == ofPlayer.fetches.count)
-  }
-
-  @Test("visits that enter a file between samples hit as often as the samples of the window, and log nothing")
-  func sharedAnswers() {
-    for sample in [key, key.advanced(by: 7)] { edge.store(sample, bytes: edge.bytes(of: sample), at: .zero) }
-    var predictor = predictor()
-    var answers = predictor.makeSampleAnswers()
-    let pace = VisitRun.Pace(at: .zero, step: .seconds(1))
-    // Eight samples, of which two hit; then eight visits whose own next sample is stored.
-    for first in (0..<8).map({ $0 * 7 }) + Array(repeating: 1, count: 8) {
-      var run = VisitRun(next: key.advanced(by: first), count: 1, segmentBytes: 1_000, download: pace, playback: pace)
-      predictor.request(1, of: &run, &answers)
+    let answers = [9, 10.001, 30].map { seconds in
+      var (predictor, held) = (predictor(), HeldAnswer())
+      predictor.visits.setSamples([LoggedRequest(key, at: .seconds(10), isVisit: true)])
+      return request(key, &predictor, &held, at: seconds)
     }
-    #expect(predictor.tally.requests == 16 && predictor.tally.hits == 4 && predictor.log.count == 8)
+    #expect(answers.map(\.source) == [.fetch, .fetch, .disk] && answers.map(\.isCoalesced) == [false, true, false])
   }
 
   @Test("a middle tier fetches a segment once for two sites, and forgets that after two windows")

@@ -84,30 +84,29 @@ struct ViewerSampleTests {
     #expect(throws: (any Error).self) { try TestPlatform.scenario("viewers.sample_rate=0") }
   }
 
-  @Test("a site plays everyone if its link may fill, by its size, a failure, cross traffic or a link that it shares")
-  func links() throws {
-    #expect(try sample().sampledSites == 4)
-    #expect(try sample(Self.unequalLinks).reasons == [nil, .edgeLink, nil, nil])
-    let failure =
-      #"failures=[{"at": "20:05", "what": "edge-link", "which": [2], "remaining": 0.01, "duration": "10s"}]"#
-    #expect(try sample(failure).reasons == [nil, nil, .edgeLink, nil])
-    #expect(try sample(#"network.cross_traffic={"share": 0.99}"#).sampledSites == 0)
-    func shared(_ capacity: String) throws -> [ViewerSample.Reason?] {
-      try sample(#"network.shared_links=[{"name": "ix", "capacity": "\#(capacity)", "sites": ["edge-0", "edge-3"]}]"#)
-        .reasons
-    }
-    #expect(try shared("4Gbit/s") == [.edgeLink, nil, nil, .edgeLink])
-    #expect(try shared("100Gbit/s") == [nil, nil, nil, nil])
+  /// The rates that "auto" chooses for four sites of some 50,000 viewers each.
+  private func automaticRates(_ overrides: String...) throws -> [Int] {
+    let scenario = try TestPlatform.scenario(
+      Self.platform + ["viewers.sample_rate=auto", "viewers.memberships=40000000", "network.edge_link=100Tbit/s"]
+        + overrides)
+    let sample = ViewerSample(scenario: scenario, pattern: TestPlatform.pattern, edgeTrace: nil, seed: 1)
+    return (0..<4).map(sample.rate(ofSite:))
   }
 
-  @Test("steering costs nothing unless it may be needed, and then both ends play everyone")
-  func steering() throws {
-    #expect(try sample(#"cdn.steering={"above": 0.8}"#).sampledSites == 4)
-    #expect(try sample(Self.siteFailure).reasons == [.edgeLink, nil, nil, nil])
-    #expect(try sample(Self.siteFailure, "cdn.steering={}").reasons == [.edgeLink, .steering, .steering, nil])
-    let busy = #"cdn.edge.sites=[{}, {}, {}, {"link": "8Gbit/s"}]"#
-    #expect(
-      try sample(busy, #"cdn.steering={"above": 0.2, "candidates": 1}"#).reasons == [nil, nil, .steering, .steering])
+  @Test("\"auto\" plays more viewers only where a link may fill with few of them, and everywhere if viewers move")
+  func links() throws {
+    let ample = try automaticRates()[0]
+    let small = #"cdn.edge.sites=[{"share": 1000}, {"share": 1, "link": "1Gbit/s"}, {"share": 1000}, {"share": 1000}]"#
+    let rates = try automaticRates(small)
+    #expect(rates[1] < ample && rates == [ample, rates[1], ample, ample])
+    #expect(try Set(automaticRates(small, #"cdn.steering={"above": 0.8}"#)).count == 1)
+    #expect(try automaticRates(small, #"cdn.steering={"above": 0.8}"#)[0] <= rates[1])
+    #expect(try automaticRates(#"cdn.steering={"above": 0.8}"#) == [ample, ample, ample, ample])
+  }
+
+  @Test("a given rate holds on full links and with steering")
+  func givenRate() throws {
+    #expect(try sample(Self.unequalLinks, Self.siteFailure, "cdn.steering={}").sampledSites == 4)
   }
 
   @Test("live viewers, a failing upstream tier and exact mode have everyone played")
@@ -162,27 +161,10 @@ struct ViewerSampleTests {
     let alone = try TestPlatform.run(scenario, identity: identity)
     identity.checksRollback = true
     let together = try TestPlatform.run(scenario, jobs: 3, identity: identity)
-    #expect(alone.digest == together.digest && alone.value("viewer_sampled_sites") == 3)
+    #expect(alone.digest == together.digest && alone.value("viewer_sampled_sites") == 4)
     #expect(
       (alone.summary + alone.timeseries).map(\.value.bitPattern)
         == (together.summary + together.timeseries).map(\.value.bitPattern))
-  }
-
-  @Test(
-    "a full edge link and a failed site cost their viewers what they do when everyone is played",
-    arguments: [([unequalLinks], "edge-1"), ([siteFailure], "edge-0"), ([siteFailure, "cdn.steering={}"], "edge-1")])
-  func slowTierTrouble(overrides: [String], site: String) throws {
-    let (calm, whole, sampled) = (try run(rate: 1), try run(rate: 1, overrides), try run(rate: 31, overrides))
-    #expect(sampled.value("viewer_sampled_sites") > 0 && sampled.value("viewer_sample_rate", entity: site) == 1)
-    #expect(sampled.value("sampled_sites_over_link") == 0 && sampled.value("sampled_sites_steered") == 0)
-    func harm(_ results: PlatformResults) -> Double {
-      abs(results.value("edge_gbps", entity: site) / calm.value("edge_gbps", entity: site) - 1)
-    }
-    #expect(harm(whole) > 0.05 && abs(harm(sampled) - harm(whole)) < 0.01)
-    for (metric, bound) in [("mean_bitrate_kbps", 0.01), ("rebuffer_ratio", 0.1)] {
-      #expect(abs(sampled.value(metric, entity: site) / whole.value(metric, entity: site) - 1) < bound, "\(metric)")
-    }
-    expectViewersAgree(sampled, with: whole)
   }
 
   @Test("a full origin link is found, and the run repeats with everyone played")
@@ -191,13 +173,6 @@ struct ViewerSampleTests {
     let (whole, sampled) = (try run(rate: 1, narrow), try run(rate: 31, narrow))
     #expect(whole.value("origin_full_s") > 0 && sampled.value("fully_played_upstream_link") == 10)
     #expect(sampled.digest == whole.digest)
-  }
-
-  @Test("a sampled site that exceeds its link after all gets a warning")
-  func warning() throws {
-    let results = try run(rate: 31, [Self.unequalLinks]) { $0.viewerSample = try sample() }
-    #expect(results.value("sampled_sites_over_link") == 1)
-    #expect(results.value("sampled_sites_over_link", entity: "edge-1") == 1)
   }
 
   @Test("quantiles weight a session by the rate of its site, and tables keep their share of the sessions")

@@ -23,12 +23,16 @@ final class Assembly {
   let steering: Steering
   /// How viewers move between sites; `nil` where nobody does.
   let handover: SessionHandover?
+  /// The visits that it shares with other runs of a comparison.
+  var sharedVisits: SharedVisits?
   /// The request log, if it is kept for shadow replays.
   private(set) var recording: RecordedLog?
   private let catalog: Catalog
   private let plan: WorldPlan
   private let historyTraffic: PlatformTraffic?
   private var history: CacheHistory? { plan.history }
+  /// The links of the middle tiers, then that of the origin.
+  var upstreamLinks: [CapacitySchedule] { (plan.topology.middle + [plan.topology.origin]).map(plan.upstreamLink) }
   /// Whether all of the history has passed through the caches; `nil` before it begins.
   private var isWarm: Bool?
 
@@ -60,7 +64,7 @@ final class Assembly {
     }
     origin = Origin(
       EgressPartition(
-        scenario: scenario, catalog: catalog, times: plan.firstByteTimes,
+        scenario: scenario, catalog: catalog, times: plan.firstByteTimes, link: plan.upstreamLink(plan.topology.origin),
         scale: scale, directory: plan.directory, run: identity))
     plan.goLive(sites: sites, providers: providers, middle: middle, origin: origin)
     components = try plan.components()
@@ -106,7 +110,7 @@ final class Assembly {
     let ranks = sites.isEmpty ? nil : plan.ranks
     (sites + providers).each(jobs: options.jobs) { $0.state.open(playing: sample, model: plan.visits, ranks: ranks) }
     options.phases.begin(.players)
-    let scheduler = scenario.runsFast ? WindowScheduler(self, options: options) : nil
+    let scheduler = scenario.runsFast ? WindowScheduler(self, playing: sample, options: options) : nil
     let (reached, obstacle) =
       scheduler?.run(until: end, keepsGoing: goesOn) ?? (runExactly(until: end, jobs: options.jobs, goesOn), nil)
     recording?.append((sites + providers).map { $0.state.requests.takeLog() })

@@ -2,7 +2,8 @@ package import NetModel
 package import Scenarios
 import Synchronization
 
-/// Worlds with the same visits, which share their playback templates and one pass through the history.
+/// Worlds with the same visits, which share their playback templates, one pass through the history, and
+/// the visits of the run where these do not depend on the caches.
 package final class WorldBatch: @unchecked Sendable {
   private let scenarios: [Scenario]
   private let pattern: SegmentPattern
@@ -46,6 +47,11 @@ package final class WorldBatch: @unchecked Sendable {
       }
       if let assembly = try? world.get().assembly { assemblies.append(assembly) }
       worlds.append(world)
+    }
+    let visits = SharedVisits()
+    for assembly in assemblies {
+      assembly.sharedVisits = visits
+      visits.expectRun()
     }
     Assembly.warm(assemblies, jobs: jobs, keepsGoing: keepsGoing)
   }

@@ -133,6 +133,25 @@ final class WorldPlan {
 
   // MARK: - Tiers above the edge
 
+  /// The simulated capacity of the link of a middle tier or of the origin.
+  ///
+  /// `scale.viewers` shrinks it with the traffic that grows with the audience. A live stream or a premiere crosses it
+  /// once for each cache below, however few watch, and keeps its room.
+  func upstreamLink(_ number: Int) -> CapacitySchedule {
+    let link = topology.links[number]
+    var rate = link.capacity * link.keptShare
+    if scenario.scale.viewers < 1 {
+      let premiere = (catalog.regularCount..<catalog.firstLiveTitle).map {
+        Double(catalog.originBytes(ofTitle: $0)) * 8 / catalog.length(ofTitle: $0).seconds
+      }.max()
+      let once =
+        scenario.hasLiveViewers ? .infinity : (premiere ?? 0) * Double(topology.links.count { $0.parent == number })
+      rate += (1 - scenario.scale.viewers) * min(once, rate / scenario.scale.viewers)
+    }
+    let faults = number == topology.origin ? scenario.faults(of: OriginLinkFailure.self) : []
+    return CapacitySchedule(.constant(BitRate(bitsPerSecond: rate)), faults: faults)
+  }
+
   /// Regional caches, then the shield.
   func middleTiers(_ caches: CacheHierarchy) -> [MidTierPartition] {
     let regional = scenario.cdn.regional?.tier ?? MidTierSettings()
@@ -144,9 +163,9 @@ final class WorldPlan {
         clients: shield == nil
           ? clientsOfServices
           : DownstreamClients(latency: regional.originLatency, sites: scenario.latenciesToOrigin(directory)),
-        keptShare: topology.links[link].keptShare)
+        link: upstreamLink(link))
       return MidTierPartition(
-        EgressPartition(position, scenario: scenario, settings: shield ?? regional, cache: cache, run: identity))
+        EgressPartition(position, scenario: scenario, cache: cache, run: identity))
     }
   }
 

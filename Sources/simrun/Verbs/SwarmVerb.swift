@@ -49,8 +49,10 @@ enum SwarmVerb {
     for option in ["kind", "fidelity"] where agreement != nil && invocation.isGiven(option) {
       throw invocation.error(option, "cannot be combined with --agree")
     }
-    func list(_ seeds: Range<Int>) -> ExitStatus {
-      for seed in seeds { print(agreement?.commands(seed: seed).joined(separator: "\n") ?? swarm.command(seed: seed)) }
+    func list(_ seeds: Range<Int>) throws -> ExitStatus {
+      for seed in seeds {
+        print(try agreement?.commands(seed: seed).joined(separator: "\n") ?? swarm.command(seed: seed))
+      }
       return .success
     }
     let seeds: ClosedRange<Int64> = 1...1_000_000_000
@@ -58,7 +60,7 @@ enum SwarmVerb {
       for option in ["seeds", "from", "jobs", "quiet"] where invocation.isGiven(option) {
         throw invocation.error(option, "cannot be combined with --seed")
       }
-      if invocation.flag("list") { return list(Int(seed)..<Int(seed) + 1) }
+      if invocation.flag("list") { return try list(Int(seed)..<Int(seed) + 1) }
       func invariants() -> (text: String, hasFailed: Bool) {
         let finding = swarm.finding(seed: Int(seed))
         return (finding.text, finding.failure != nil)
@@ -70,7 +72,7 @@ enum SwarmVerb {
     }
     let first = Int(try invocation.integer("from", in: seeds) ?? 1)
     let count = Int(try invocation.integer("seeds", in: 1...1_000_000) ?? 50)
-    if invocation.flag("list") { return list(first..<first + count) }
+    if invocation.flag("list") { return try list(first..<first + count) }
     let arguments =
       ["swarm", path] + (fidelity == .fast ? ["--fidelity", "fast"] : [])
       + (kind.map { ["--kind", $0.rawValue] } ?? []) + (agreement == nil ? [] : ["--agree"])

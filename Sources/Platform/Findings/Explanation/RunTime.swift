@@ -26,7 +26,7 @@ package struct RunTime {
     static let livePiece = 0.5e-6
     static let encodingTask = 1.6e-6
     static let drawnVisit = 1.6e-6
-    static let visitSegment = 18e-9
+    static let visitSegment = 8e-9
     static let historyRequest = 0.16e-6
     /// With its fetches in flight, and their load on the upstream links.
     static let runRequest = 0.4e-6
@@ -69,7 +69,8 @@ package struct RunTime {
     let lookups = requests * Cost.runRequest + historyRequests * Cost.historyRequest
     cacheSeconds = lookups * factor + history.drawnSessions * Cost.drawnVisit + snapshots
     let backEnd = scenario.services == nil ? 0 : sessions * scale.toldShare / scale.keptShare * Cost.backEndSession
-    let playedSegment = sample.sampledSites > 0 ? Cost.playedSegment : Cost.validatedSegment
+    let sampledSegment = sample.busyShare * Cost.exactSegment + (1 - sample.busyShare) * Cost.playedSegment
+    let playedSegment = sample.sampledSites > 0 ? sampledSegment : Cost.validatedSegment
     let segment =
       scenario.runsFast
       ? played * playedSegment + (1 - played) * Cost.visitSegment : Cost.exactSegment * (isPlain ? 1 : 3)
@@ -80,7 +81,8 @@ package struct RunTime {
     row = ExplanationRow(
       "run_time", "CPU s", seconds,
       "segments, visits, cache requests, history, back-end sessions and encoding tasks, each at its cost on one server core",
-      caution: "machines differ; full links and failures run exactly, which takes several times as long")
+      caution:
+        "machines differ; failures, and full links with everyone played, run exactly and take several times as long")
   }
 
   /// The time for the live viewers of the whole platform.

@@ -5,6 +5,7 @@ package struct ViewerSampleSpan: Sendable {
   /// The value of `viewers.sample_rate`, or that of the one site.
   let rate: Int
   let sites: [(sampling: SiteSampling, reason: ViewerSample.Reason?)]
+  var providers: [SiteSampling] = []
 
   func count(where isCounted: (SiteSampling) -> Bool) -> Double { Double(sites.count { isCounted($0.sampling) }) }
   func count(_ reason: ViewerSample.Reason) -> Double { Double(sites.count { $0.reason == reason }) }
@@ -22,8 +23,8 @@ package struct ViewerSampleMetrics: MetricGroup {
     "viewer_sampled_sites", "sites at which viewers were sampled", .line(.played, "at {} site{s}"), .shadows
   ) { $0.count { $0.rate > 1 } }
   package let backEnd = Self.fullSites("back_end", .backEnd, "that the back end sees")
-  package let edgeLink = Self.fullSites("edge_link", .edgeLink, "whose link may fill", isNamed: true)
-  package let steering = Self.fullSites("steering", .steering, "that steering may involve", isNamed: true)
+  package let edgeLink = Self.fullSites("edge_link", .edgeLink, "whose link may fill with few viewers", isNamed: true)
+  package let steering = Self.fullSites("steering", .steering, "that may exchange viewers with those", isNamed: true)
   package let live = Self.fullSites("live", .liveViewers, "with live viewers")
   package let upstreamFailure = Self.fullSites("upstream_failure", .upstreamFailure, "because an upstream tier fails")
   package let upstreamLink = Self.fullSites("upstream_link", .upstreamLink, "because an upstream link fills")
@@ -31,20 +32,24 @@ package struct ViewerSampleMetrics: MetricGroup {
   package let export = Self.fullSites("export", .export, "for the export")
   package let playedSessions = Measure<ViewerSampleSpan>(
     "played_sessions", "sessions that were played, warm-up included", .line(.played, "{} sessions in all")
-  ) { $0.sites.reduce(0) { $0 + Double($1.sampling.playedSessions) } }
+  ) { ($0.sites.map(\.sampling) + $0.providers).reduce(0) { $0 + Double($1.playedSessions) } }
   package let exceededLinks = Measure<ViewerSampleSpan>(
     "sampled_sites_over_link", "sampled sites whose traffic reached the capacity of their link",
-    in: [.summary, .eachSummary],
-    .line(.warning, "{} sampled site{s} filled the edge link, such as {where}, and " + Self.remedy), .quietAtZero,
-    .namesParts
+    in: [.summary, .eachSummary], .quietAtZero
   ) { $0.count(where: \.exceededLink) }
   package let steered = Measure<ViewerSampleSpan>(
     "sampled_sites_steered", "sampled sites to or from which viewers were steered", in: [.summary, .eachSummary],
-    .line(.warning, "viewers were steered at {} sampled site{s}, such as {where}, and " + Self.remedy), .quietAtZero,
-    .namesParts
+    .quietAtZero
   ) { $0.count(where: \.wasSteered) }
-
-  package static let remedy = "the results do not show the effect; repeat with --set viewers.sample_rate=1"
+  package let fewPlayers = Measure<ViewerSampleSpan>(
+    "sampled_links_few_players",
+    "links to viewers that were nearly full with fewer than \(ViewerSample.leastPlayers) players on them",
+    in: [.summary, .eachSummary],
+    .line(
+      .warning,
+      "{} nearly full link{s}, such as that of {where}, had fewer than \(ViewerSample.leastPlayers) players, so start-up "
+        + "and rebuffering may be off there (lower viewers.sample_rate)"), .quietAtZero, .namesParts
+  ) { Double(($0.sites.map(\.sampling) + $0.providers).count(where: \.hasFewPlayers)) }
 
   private static func fullSites(_ name: String, _ reason: ViewerSample.Reason, _ words: String, isNamed: Bool = false)
     -> Measure<ViewerSampleSpan>

@@ -46,7 +46,7 @@ struct ObservedWindow: Sendable {
     }
     let each = results.map(totals)
     sites = SiteWindows(count: each.count) { each[$0] }
-    total = each.reduce(SiteCounters(), +)
+    total = each.reduce(into: SiteCounters()) { $0.add($1) }
     providers = others.map(totals)
     everyone = providers.reduce(total, +)
     active = (results + others).reduce(0) { $0 + $1.snapshots[end].active }

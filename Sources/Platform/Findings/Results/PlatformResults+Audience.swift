@@ -33,7 +33,8 @@ extension PlatformResults {
 
   /// audience.csv: the viewers of the platform, of each region and of each site, with the standard errors of the metrics.
   ///
-  /// A viewer counts at the site that serves them. Sites without `regions` are grouped by their regional cache.
+  /// A viewer counts at the site that serves them, and the platform includes those at providers. Sites
+  /// without `regions` are grouped by their regional cache.
   var audienceTables: [ComponentTable] {
     guard sites.count > 1 else { return [] }
     let map = RegionalMap(scenario: scenario)
@@ -44,11 +45,12 @@ extension PlatformResults {
     let members = Dictionary(grouping: sites.indices) { regions[$0] }
     let peaks = sites.indices.map { accounts.peakUtilisation(of: [$0]) }
     func row(_ level: String, _ name: String, region: String = "", _ group: [Int]) -> [ComponentTable.Field] {
-      let totals = group.reduce(SiteCounters()) { $0 + observed.sites[$1] }
-      let subsamples = viewerSubsamples(of: group.map { sites[$0] })
+      let atSites = group.reduce(SiteCounters()) { $0 + observed.sites[$1] }
+      let totals = level == "platform" ? observed.everyone : atSites
+      let subsamples = viewerSubsamples(of: group.map { sites[$0] } + (level == "platform" ? providers : []))
       return [
         .text(level), .text(name), .text(region), .integer(totals.arrivals),
-        .number(Double(totals.cache.hitBytes) / Double(totals.cache.requestedBytes)),
+        .number(Double(atSites.cache.hitBytes) / Double(atSites.cache.requestedBytes)),
         .number(group.map { peaks[$0] }.max()),
       ]
         + ViewerColumn.all.flatMap { column -> [ComponentTable.Field] in

@@ -14,7 +14,12 @@ extension PlatformResults {
   var viewerSampleRows: [MetricRow] {
     guard viewerSample.rate > 1 else { return [] }
     let each = zip(sites, viewerSample.reasons).map { (sampling: $0.sampling, reason: $1) }
-    var rows = Metrics.viewerSample.rows(of: ViewerSampleSpan(rate: viewerSample.rate, sites: each), in: .summary)
+    let all = ViewerSampleSpan(rate: viewerSample.rate, sites: each, providers: providers.map(\.sampling))
+    var rows = Metrics.viewerSample.rows(of: all, in: .summary)
+    for provider in providers where provider.sampling.hasFewPlayers {
+      let span = ViewerSampleSpan(rate: provider.sampling.rate, sites: [], providers: [provider.sampling])
+      rows += Metrics.viewerSample.rows(of: span, entity: provider.name, in: .eachSummary)
+    }
     for (site, found) in zip(sites, each) {
       rows += Metrics.viewerSample.rows(
         of: ViewerSampleSpan(rate: found.sampling.rate, sites: [found]), entity: site.name, in: .eachSummary)

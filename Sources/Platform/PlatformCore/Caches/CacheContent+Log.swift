@@ -41,6 +41,7 @@ extension CacheContent {
         guard !key.isWhole, !isBackground else { continue }
         if controls.coalesces(revalidation: kind == .revalidation) {
           tally[.coalesced] += count
+          if entry.isVisit { ofVisits.coalesced += count }
         } else {
           if passesAllOn || entry.kind != .awaitedDemand { upstream.append(LoggedRequest(key, kind, at: entry.at)) }
           if kind == .revalidation {
@@ -53,7 +54,10 @@ extension CacheContent {
         continue
       }
       if isBackground { tally[.backgroundRevalidations] += count }
-      if passesAllOn || entry.kind != .awaitedDemand { upstream.append(LoggedRequest(key, kind, at: entry.at)) }
+      if passesAllOn || entry.kind != .awaitedDemand {
+        upstream.append(LoggedRequest(key, kind, at: entry.at, isVisit: entry.isVisit))
+      }
+      if entry.isVisit, !isBackground { ofVisits.upstreamRequests += count }
       tally[kind == .revalidation ? .revalidations : .fetches] += count
       let fetch = PendingFetches.Fetch(key, isRevalidation: kind == .revalidation, on: server)
       if end == nil {
@@ -93,14 +97,6 @@ extension CacheContent {
         ExpectedRequest($0.key, bytes: $0.kind == .demand ? bytes(of: $0.key) : nil, now: $0.at.nanoseconds)
       })
     return certain.count
-  }
-
-  /// Consumes the log of a window that cannot be rolled back, while its samples are still in the processor's cache.
-  ///
-  /// The commit goes on from there.
-  func consumeEarly(_ log: inout [LoggedRequest], until end: SimTime) {
-    log.sortByTime()
-    consumedEarly = (log.count, consume(log, until: end))
   }
 
   /// Applies an entry; returns the request that it makes necessary upstream, and the answer of the servers, if any.

@@ -46,8 +46,8 @@ final class CacheContent: @unchecked Sendable {
   @exclusivity(unchecked) var prefetched = PrefetchLedger()
   /// Fetches of the log that have not arrived yet.
   @exclusivity(unchecked) var pending = PendingFetches()
-  /// How many entries of the present window's log it has consumed ahead of the commit, and the misses among them.
-  var consumedEarly = (entries: 0, misses: [LoggedRequest]())
+  /// The part of `tally` that visits have caused, for `PredictionAudit`.
+  @exclusivity(unchecked) var ofVisits = (upstreamRequests: Int64(0), coalesced: Int64(0))
   @exclusivity(unchecked) var loads = LoggedLoads()
   /// Detects a sample that is too small for the policy; `nil` for policies that scale.
   @exclusivity(unchecked) var turnover: AdmissionTurnover?
@@ -205,6 +205,7 @@ final class CacheContent: @unchecked Sendable {
     writtenBeforeStart = servers.reactiveWrittenBytes
     tally = CacheTally()
     offered = (0, 0)
+    ofVisits = (0, 0)
     fills.totals = FillTotals()
   }
 
@@ -236,6 +237,7 @@ final class CacheContent: @unchecked Sendable {
     var observation = CacheObservation(residentBytes: servers.residentBytes)
     (observation.fills, observation.history) = (fills.totals + (planner?.totals(at: now) ?? FillTotals()), history)
     observation.hitsByRank = hitsByRank
+    observation.version = version
     observation.counted.add(sampled, times: Int64(sample.rate))
     if servers.count > 1 {
       observation.serverBytes = allServers.map { servers.requestedBytes(of: $0) * Int64(sample.rate) }

@@ -6,6 +6,10 @@ struct CacheObservation: Sendable {
   var counted = CacheTally()
   /// All requests as they were predicted; `nil` in exact mode.
   var predicted: CacheTally?
+  /// The bytes that visits have requested, without premieres; `nil` where everyone is played.
+  var regularBytes: Int64?
+  /// Changes with every failure of the cache.
+  var version: UInt8 = 0
   /// Live segments, which lie beside the cache and are counted in full.
   var live = CacheTally()
   /// Above the edge: the on-demand segments that were put on the link, and their bytes.
@@ -25,8 +29,15 @@ struct CacheObservation: Sendable {
 ///
 /// Counted misses are unbiased, but a minute of one site has only some hundred of them. Predicted misses are smooth, but
 /// slightly biased. So the totals of the warm-up and of the rest of the run are the counted ones, and each is spread over
-/// its windows in proportion to the predictions. No window gets more misses than it had requests.
+/// its windows in proportion to the predictions. Visits predict nothing, so with them `CountedShapes` gives the
+/// proportions. No window gets more misses than it had requests.
 struct CacheCurves {
+  /// Numbers for each window that are proportional to the requests above the edge, and to the misses.
+  struct Shape {
+    let requested: [Int64]
+    let missed: [Int64]
+  }
+
   /// Whether predictions shape the curves; otherwise the counts of each window do.
   let usesPredictions: Bool
   /// Index of the observation that ends the warm-up.
@@ -41,14 +52,18 @@ struct CacheCurves {
   /// Running totals of the on-demand requests at each observation.
   ///
   /// - Parameter seesEveryRequest: whether the predicted requests are all there were, as at the edge.
-  func totals(_ observations: [CacheObservation], seesEveryRequest: Bool) -> [CacheTally] {
+  func totals(_ observations: [CacheObservation], seesEveryRequest: Bool, shape: Shape? = nil) -> [CacheTally] {
     let predicted = observations.compactMap(\.predicted)
     guard !predicted.isEmpty else { return observations.map(\.counted) }
     let (counts, predictions) = (Self.windows(observations.map(\.counted)), Self.windows(predicted))
     let cut = endOfWarmup.map { $0 + 1 } ?? 0
     var sum = CacheTally()
     return [0..<cut, cut..<counts.count].flatMap { span in
-      reconcile(Array(counts[span]), with: Array(predictions[span]), seesEveryRequest)
+      reconcile(
+        Array(counts[span]), with: Array(predictions[span]), seesEveryRequest,
+        shape.map {
+          Shape(requested: seesEveryRequest ? [] : Array($0.requested[span]), missed: Array($0.missed[span]))
+        })
     }.map { window in
       sum.add(window)
       return sum
@@ -63,7 +78,9 @@ struct CacheCurves {
     }
   }
 
-  private func reconcile(_ counted: [CacheTally], with predicted: [CacheTally], _ seesEveryRequest: Bool)
+  private func reconcile(
+    _ counted: [CacheTally], with predicted: [CacheTally], _ seesEveryRequest: Bool, _ given: Shape?
+  )
     -> [CacheTally]
   {
     var result = counted
@@ -71,8 +88,8 @@ struct CacheCurves {
     func curve(_ tallies: [CacheTally], _ indices: [Int]) -> [Int64] {
       tallies.map { tally in indices.reduce(0) { $0 + tally.values[$1] } }
     }
-    func spread(_ indices: [Int], atMost limits: [Int64]? = nil) -> [Int64] {
-      Self.spread(curve(counted, indices).reduce(0, +), like: curve(shape, indices), atMost: limits)
+    func spread(_ indices: [Int], like weights: [Int64]?) -> [Int64] {
+      Self.spread(curve(counted, indices).reduce(0, +), like: weights ?? curve(shape, indices), atMost: nil)
     }
     func set(_ index: Int, _ values: [Int64]) {
       for (at, value) in values.enumerated() { result[at].values[index] = value }
@@ -92,12 +109,12 @@ struct CacheCurves {
     for (index, memory) in [(CacheTally.requests, CacheTally.Counter.memoryHits), (CacheTally.bytes, .memoryHitBytes)] {
       let all = EdgeOutcome.allCases.map(index)
       let (hitIndices, missIndices) = (Array(all.prefix(2)), Array(all.dropFirst(2)))
-      let requested = seesEveryRequest ? curve(predicted, all) : spread(all)
+      let requested = seesEveryRequest ? curve(predicted, all) : spread(all, like: given?.requested)
       var missed = curve(counted, missIndices).reduce(0, +)
       if correctsMisses, case let sampled = curve(counted, all).reduce(0, +), 2 * missed > sampled {
         missed += Int64((2 * Double(missed) / Double(sampled) - 1) * Double(requested.reduce(0, +) - sampled))
       }
-      let misses = Self.spread(missed, like: curve(shape, missIndices), atMost: requested)
+      let misses = Self.spread(missed, like: given?.missed ?? curve(shape, missIndices), atMost: requested)
       let hits = zip(requested, misses).map(-)
       // Health misses first: they belong to the windows of a failure.
       divide(misses, among: missIndices.reversed())
@@ -108,7 +125,9 @@ struct CacheCurves {
         CacheTally.index(memory),
         Self.spread(Int64((share * Double(hits.reduce(0, +))).rounded()), like: inMemory, atMost: hits))
     }
-    for index in [.fetches, .fetched, .fetchedBytes].map(CacheTally.index) { set(index, spread([index])) }
+    for index in [.fetches, .fetched, .fetchedBytes].map(CacheTally.index) {
+      set(index, spread([index], like: given?.missed))
+    }
     if seesEveryRequest {
       let requests = CacheTally.index(.audioRequests)
       let misses = CacheTally.index(.audioMisses)

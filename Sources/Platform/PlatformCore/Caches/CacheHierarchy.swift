@@ -12,7 +12,9 @@ final class CacheHierarchy: @unchecked Sendable {
   let middle: [CacheContent]
   let regionalNumbers: [Int]
   /// The sampled fetches that reached the origin, not scaled.
-  private var sampledAtOrigin = CacheTally()
+  private(set) var sampledAtOrigin = CacheTally()
+  /// The video samples among them that visits have caused in a played run, until they are taken.
+  var visitsAtOrigin: [LoggedRequest] = []
 
   init(sites: [Int], edges: [CacheContent], regionalNumbers: [Int], middle: [CacheContent]) {
     (self.sites, self.edges, self.regionalNumbers, self.middle) = (sites, edges, regionalNumbers, middle)
@@ -78,11 +80,9 @@ final class CacheHierarchy: @unchecked Sendable {
       to: CacheContent?, log: [LoggedRequest]
     )] {
       let misses = ReplicationPool.map(count: logs.count, jobs: jobs) { index in
-        let (consumed, misses) = caches[index].consumedEarly
-        caches[index].consumedEarly = (0, [])
-        var log = consumed == 0 ? logs[index] : Array(logs[index].dropFirst(consumed))
+        var log = logs[index]
         log.sortByTime()
-        let upstream = misses + caches[index].consume(log, until: end, passesAllOn: upstreamLogs == nil)
+        let upstream = caches[index].consume(log, until: end, passesAllOn: upstreamLogs == nil)
         observe?(first + index, upstream)
         return upstream + caches[index].takeFillLog()
       }
@@ -99,6 +99,10 @@ final class CacheHierarchy: @unchecked Sendable {
       for (cache, log) in senders.reversed() { cache.inheritStaleness(of: log) }
       for cache in middle { cache.servedStale = [:] }
       if end != nil { for (_, log) in sent { countAtOrigin(log) } }
+      guard upstreamLogs != nil else { return }
+      visitsAtOrigin = sent.flatMap(\.log).filter {
+        $0.isVisit && $0.kind == .demand && edges[0].sample.isVideo($0.key)
+      }
     }
   }
 

@@ -20,15 +20,16 @@ struct LoggedRequest: BitwiseCopyable, Sendable {
     case sessionStart
   }
 
-  /// The key in the low 58 bits, the kind above.
+  /// The key in the low 58 bits, the kind in the next three, and `isVisit` above.
   private let word: UInt64
   /// The time in the high 56 bits, which span over a year in each direction, and the transfer time in the low 8.
   private let stamp: Int64
 
   /// - Parameter transferTime: how long the edge takes to send the segment to the viewer.
   @inline(__always)
-  init(_ key: SegmentKey, _ kind: Kind = .demand, at: SimTime, transferTime: SimDuration = .zero) {
-    word = key.rawValue | UInt64(kind.rawValue) << 58
+  init(_ key: SegmentKey, _ kind: Kind = .demand, at: SimTime, transferTime: SimDuration = .zero, isVisit: Bool = false)
+  {
+    word = key.rawValue | UInt64(kind.rawValue) << 58 | (isVisit ? 1 << 61 : 0)
     // A floating-point number of milliseconds, with four bits each for the exponent and the significand.
     let code = transferTime > .zero ? Float(transferTime.milliseconds).bitPattern >> 19 : 0
     stamp = at.nanoseconds << 8 | Int64(UInt8(clamping: Int64(code) - Self.codeOfOneMillisecond))
@@ -37,7 +38,9 @@ struct LoggedRequest: BitwiseCopyable, Sendable {
   private static var codeOfOneMillisecond: Int64 { 127 << 4 }
 
   @inline(__always) var key: SegmentKey { SegmentKey(rawValue: word & (1 << 58 - 1)) }
-  @inline(__always) var kind: Kind { Kind(rawValue: UInt8(truncatingIfNeeded: word >> 58)).unsafelyUnwrapped }
+  @inline(__always) var kind: Kind { Kind(rawValue: UInt8(truncatingIfNeeded: word >> 58 & 7)).unsafelyUnwrapped }
+  /// Whether a visit has caused it, so that nobody has predicted its answer.
+  @inline(__always) var isVisit: Bool { word >> 61 != 0 }
   @inline(__always) var at: SimTime { SimTime(nanoseconds: stamp >> 8) }
 
   /// The transfer time, rounded down by up to 6 % and at most a minute; zero at upstream tiers.

@@ -20,17 +20,17 @@ struct TierPosition {
   let upstream: Upstream
   /// Who asks it.
   let clients: DownstreamClients
-  /// Share of the whole cache's link that is simulated.
-  let keptShare: Double
+  /// The simulated capacity of its link.
+  let link: CapacitySchedule
 }
 
 extension EgressPartition where Tier == CacheTier {
   /// A cache of the middle tiers.
   init(
-    _ position: TierPosition, scenario: Scenario, settings: MidTierSettings, cache: CacheContent, run: RunIdentity
+    _ position: TierPosition, scenario: Scenario, cache: CacheContent, run: RunIdentity
   ) {
     var egress = SegmentEgress(
-      capacity: BitRate(bitsPerSecond: Double(settings.linkBitsPerSecond) * position.keptShare),
+      position.link,
       fetchRate: BitRate(bitsPerSecond: Double(scenario.network.fetchBitsPerSecond)), clients: position.clients,
       backing: run.queue)
     for (change, time) in cache.schedule.takeAll() { egress.schedule(.cacheChanges(change), at: time) }

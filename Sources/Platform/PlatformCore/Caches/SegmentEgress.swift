@@ -64,17 +64,16 @@ struct SegmentEgress: ~Copyable {
   private var before = (carried: Int64(0), possible: 0.0)
 
   /// - Parameters:
-  ///   - capacity: what the link is built for.
-  ///   - course: what is left of it over the run; `nil` if it always has all.
+  ///   - link: its capacity over the run.
   ///   - fetchRate: the rate that one fetch reaches at most.
   init(
-    capacity: BitRate, course: CapacitySchedule? = nil, fetchRate: BitRate, clients: DownstreamClients,
+    _ link: CapacitySchedule, fetchRate: BitRate, clients: DownstreamClients,
     backing: QueueBacking
   ) {
     self.clients = clients
     self.fetchRate = fetchRate
     wholeFetchRate = Int64(fetchRate.bitsPerSecond) + 1
-    clock = LinkClock(course ?? CapacitySchedule(.constant(capacity), faults: []), caps: [fetchRate], backing: backing)
+    clock = LinkClock(link, caps: [fetchRate], backing: backing)
   }
 
   /// The link's capacity changes.
@@ -127,8 +126,8 @@ struct SegmentEgress: ~Copyable {
   /// was mostly waiting for it to be made.
   ///
   /// - Parameters:
-  ///   - segments: 0 for a manifest; a visit fetches several at once.
-  ///   - span: the time over which a visit's segments are spread.
+  ///   - segments: 0 for a manifest; a fill fetches several at once.
+  ///   - span: the time over which a fill's segments are spread.
   @inline(__always)
   mutating func sendPredicted(
     bytes: Int64, segments: Int = 1, at time: SimTime, over span: SimDuration = .zero, after wait: SimDuration? = nil

@@ -25,7 +25,9 @@ package struct SegmentSample: Sendable {
   /// Disjoint subsamples, whose spread gives the error estimate.
   package static let groups = 8
   /// The highest automatic rates; played viewers read the caches through the next sample, which must be near.
-  private static let highestRates = (fast: 61, cachesOnly: 997)
+  private static let highestRates = (fast: 61.0, withVisits: 251.0, cachesOnly: 997.0)
+  /// Above the first of these, a run keeps so many sampled requests, and a typical file so many samples.
+  private static let leastSamples = (ofRun: 1e6, ofFile: 2.0)
   private static let largestAudioFactor = 13
   /// Samples that the smallest cache should have room for.
   package static let leastResident = 15_000.0
@@ -60,8 +62,19 @@ package struct SegmentSample: Sendable {
     guard scenario.samplesCaches else { return 1 }
     if let chosen = scenario.cdn.sampleRate { return chosen }
     let room = residentSegments(scenario: scenario, catalog: catalog)
-    let highest = scenario.runsCachesOnly ? highestRates.cachesOnly : highestRates.fast
-    return prime(atMost: min(Double(highest), room / leastResident))
+    return prime(atMost: min(highestRate(scenario: scenario, catalog: catalog), room / leastResident))
+  }
+
+  private static func highestRate(scenario: Scenario, catalog: Catalog) -> Double {
+    if scenario.runsCachesOnly { return highestRates.cachesOnly }
+    guard ViewerSample.rate(of: scenario) > 1, ViewerSample.reasonToPlayEveryone(in: scenario) == nil else {
+      return highestRates.fast
+    }
+    let requests = ViewerSample.expectedSessions(scenario) * scenario.regularSessionS / catalog.meanSegmentSeconds
+    let segments = (0..<catalog.regularCount).reduce(0) { $0 + catalog.segments(ofTitle: $1) }
+    let perFile = Double(segments) / Double(max(1, catalog.regularCount))
+    return max(
+      highestRates.fast, min(highestRates.withVisits, requests / leastSamples.ofRun, perFile / leastSamples.ofFile))
   }
 
   /// Rates are prime, or 1, so that they do not alias with the pattern that segment sizes repeat.

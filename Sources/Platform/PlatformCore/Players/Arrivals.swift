@@ -13,7 +13,7 @@ struct Arrivals {
   /// Draws of all streams so far, for the digest.
   private(set) var draws: UInt64 = 0
 
-  private let replication: UInt16
+  let replication: UInt16
   /// For each planner the arrivals that are played; empty where all are.
   private var played: [PlayedArrivals] = []
 

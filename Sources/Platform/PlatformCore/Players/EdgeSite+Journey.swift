@@ -33,18 +33,13 @@ extension EdgeSiteState {
     let ref = audience.insert(Viewer(plan, named: name, at: now, profile: audience.profile), at: now)
     let viewer = audience.viewers.at(ref.slot)
     arrivals.count(draws: sessionSetup.meet(&viewer.pointee))
-    let isAtHome = Int(name.home) == index
-    if !isAtHome, !steering.reroutes(episodeOf: viewer.pointee, at: index, displacedFrom: Int(displacedFrom), now) {
-      viewer.pointee.displacedFrom = displacedFrom
-    } else if steering.sendsNewcomers {
-      steering.route(newcomer: &viewer.pointee, at: index, now)
-    }
+    steering.route(newSession: &viewer.pointee, at: index, displacedFrom: displacedFrom, now)
     audience.observer.arrived(viewer.pointee)
     audience.observer.titles.countPlay(
       of: plan.title, side: steering.titles?.hotSets[Int(name.home)].side(of: plan.title, at: now))
     audience.scheduleTimer(slot: ref.slot, at: now)
     // A viewer who was steered here goes on with the next episode directly.
-    guard isAtHome else { return audience.begin(slot: ref.slot, at: now) }
+    guard Int(name.home) == index else { return audience.begin(slot: ref.slot, at: now) }
     sessionSetup.arrives(ref, positionKey: arrivals.positionKey(of: name, at: index), &audience, &outbox, at: now)
   }
 
@@ -69,7 +64,7 @@ extension EdgeSiteState {
     }
     for session in earlier.pausing { callers?.add(episode: session.plan, at: session.at) }
     let pausing = Dictionary(grouping: earlier.pausing) { arrivals.isPlayed($0.number, of: arrivals.all.count) }
-    visits?.letIn(unplayed, pausing: pausing[false] ?? [], at: &self)
+    visits?.sessions.letIn(unplayed, pausing: pausing[false] ?? [])
     unscheduledEpisodes = (pausing[true] ?? []).map {
       NextEpisode(plan: $0.plan, name: arrivals.name($0.number, of: arrivals.all.count, site: index), at: $0.at)
     }

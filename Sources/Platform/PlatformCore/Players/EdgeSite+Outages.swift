@@ -182,8 +182,10 @@ extension EdgeSiteState {
 
   /// What the site's link has carried by now, for those who decide by load.
   mutating func loadReport(at now: SimTime) -> SiteLoads.Report {
-    SiteLoads.Report(
-      carriedBytes: audience.carriedBytes(at: now) + (visits?.wireBytes ?? 0),
+    let played = audience.carriedBytes(at: now)
+    let abandoned = audience.observer.totals.abandonedBytes
+    return SiteLoads.Report(
+      carriedBytes: visits?.carriedBytes(besides: played, abandonedBytes: abandoned) ?? played,
       possibleBytes: audience.clock.possibleBytes(at: now),
       isLost: isLost)
   }

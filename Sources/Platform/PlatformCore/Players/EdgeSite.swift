@@ -95,7 +95,11 @@ struct EdgeSiteState: PartitionState {
       audience.observer.subsamplesQuantiles = sample.rate > 1
     }
     if case let rate = sample.rate(ofSite: index), rate > 1 {
-      visits = SiteVisits(arrivals.demand, playedOneIn: rate, isPrefetched: node.prefetches, model: model)
+      let sessions = VisitSessions(
+        site: index, VisitStream(arrivals.demand, playedOneIn: rate, isPrefetched: node.prefetches, model: model),
+        profile: model.profile, steering: steering, startups: sessionSetup.board,
+        sample: node.prefetches ? nil : node.cache.sample, ranks: ranks, replication: arrivals.replication)
+      visits = SiteVisits(sessions, playedOneIn: rate, profile: model.profile)
       callers = sessionSetup.delegateCalls(of: arrivals.demand, model: model)
       arrivals.play(oneIn: rate)
     }
@@ -246,8 +250,8 @@ struct EdgeSiteState: PartitionState {
     audience.observe(at: now)
     var observation = requests.observe(at: now)
     observation.live = liveTally
+    visits?.snapshot(into: &observation)
     observations.append(observation)
-    visits?.snapshot(at: now)
 
     audience.observer.totals.refused = node.counters.refused
     audience.observer.totals.bypasses = node.upstream.bypasses + (audience.live?.upstream.bypasses ?? 0)
@@ -271,13 +275,15 @@ struct EdgeSiteState: PartitionState {
     if audience.observer.snapshots.last?.at != end { takeSnapshot(at: end) }
     let observer = audience.endObservation(at: end)
     if audience.isPredicting { audience.checkPlayers(&record, at: end) }
+    let snapshots = visits?.merged(into: observer.snapshots) ?? observer.snapshots
     let sampling = SiteSampling(
       rate: visits?.rate ?? 1, playedSessions: observer.totals.arrivals, subsamples: observer.subsamples,
-      exceededLink: visits?.exceededLink ?? false,
-      wasSteered: visits != nil && observer.totals.steeredAway + observer.totals.steeredHere > 0)
+      exceededLink: visits?.link.peakLoad ?? 0 >= 0.95,
+      wasSteered: visits != nil && snapshots.last.map { $0.totals.steeredAway + $0.totals.steeredHere > 0 } == true,
+      hasFewPlayers: visits?.link.playersWhenFull ?? .infinity < Double(ViewerSample.leastPlayers))
     return SiteResults(
       index: index, name: name, sampling: sampling,
-      snapshots: visits?.merged(into: observer.snapshots) ?? observer.snapshots, observations: observations,
+      snapshots: snapshots, observations: observations,
       startupDelays: observer.startupDelays,
       downloadTimes: observer.downloadTimes.seconds, firstByteTimes: observer.firstByteTimes.seconds,
       records: observer.sessions,

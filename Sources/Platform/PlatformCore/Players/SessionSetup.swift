@@ -31,7 +31,7 @@ struct SessionSetup {
   /// Whether the services hear of the site's viewers; if not, start-ups follow `SampledStartups`.
   private var asksServices: Bool
   /// Where start-ups are copied from; `nil` in exact mode, and without services.
-  private let board: SampledStartups?
+  let board: SampledStartups?
   private let copies: StreamKey
   /// Start-ups that have ended here, for `SampledStartups`.
   private var concluded: [SampledStartups.Course] = []
@@ -109,18 +109,6 @@ struct SessionSetup {
       viewer.pointee.patience.forgetLook()
       audience.scheduleTimer(slot: ref.slot, at: now)
     }
-  }
-
-  /// The same for a visit.
-  func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> SessionStart {
-    let mayResume = !plan.visit.watchesHighlights
-    guard let course = board?.course(at: now, resumes: mayResume && plan.firstSegment > 0, &stream) else {
-      return SessionStart(at: now, patience: plan.startupPatience)
-    }
-    guard course.isAdmitted else { return SessionStart(at: .distantFuture, patience: course.length) }
-    return SessionStart(
-      at: now + course.length, patience: max(course.patience, course.length),
-      startsFromBeginning: mayResume && course.startUp.hasNoPosition)
   }
 
   /// A start-up has ended, one way or the other: others may go like it.

@@ -267,6 +267,9 @@ final class PlayerProfile: Sendable {
   /// Round-trip time that each access class adds to the way to the site.
   let accessRoundTrips: [SimDuration]
   let lines: AccessLines
+  /// The nominal rate of each access class in kbit/s, and the mean rate of all lines in bit/s.
+  private let accessKbps: [Double]
+  let meanLineRate: Double
   /// The start-up steps of each device class; empty where the scenario has none.
   let startupSteps: [[StartupStepSettings?]]
   let episodes: EpisodeChains?
@@ -282,6 +285,8 @@ final class PlayerProfile: Sendable {
     edgeBuffer = StandingQueue(length: scenario.network.edgeBuffer, control: tcp.congestionControl)
     accessRoundTrips = scenario.viewers.accessClasses.map(\.roundTrip)
     lines = AccessLines(scenario)
+    accessKbps = scenario.viewers.accessClasses.map { Double($0.bitsPerSecond) / 1e3 }
+    meanLineRate = scenario.viewers.meanLineRate
     let common = (scenario.viewers.startup ?? StartupSettings()).steps
     startupSteps =
       scenario.viewers.hasStartupSteps
@@ -322,6 +327,12 @@ final class PlayerProfile: Sendable {
   /// The level of the buffer below which a download is watched.
   @inline(__always)
   func watchedLevel(_ choice: Viewer.Choice) -> SimDuration { players[choice.playerIndex].watchedLevel }
+
+  /// Roughly the bit rate that a session takes on an ample link, in kbit/s; the same for players and visits.
+  func weight(title: Int, codec: Int, qualities: Int, access: Int) -> Double {
+    let ladder = catalog.view(title: title, codec: codec, qualities: qualities).ladder
+    return min(ladder.bitrateKbps(ladder.top), 0.7 * accessKbps[access])
+  }
 
   /// The title of a viewer as the player sees it.
   @inline(__always)

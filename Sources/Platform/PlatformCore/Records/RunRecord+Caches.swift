@@ -13,15 +13,38 @@ extension RunRecord {
     let curves = CacheCurves(
       usesPredictions: usesPredictions && (fastMode?.sampling.rate ?? 1) > 1, endOfWarmup: endOfWarmup,
       limitsLinks: !isShadow)
-    for index in sites.indices { sites[index].settle(curves) }
+    let shapes =
+      curves.usesPredictions && viewerSample.sampledSites > 0
+      ? CountedShapes(
+        sites: sites.map(\.observations), middle: (regionals + [shield].compactMap(\.self)).map(\.observations),
+        sampleRate: fastMode?.sampling.rate ?? 1) : nil
+    let topology = Topology(scenario)
+    /// By link: running totals of what the caches below it have fetched and filled.
+    var requested = topology.links.map { _ in origin.snapshots.map { _ in Int64(0) } }
+    func pass(_ bytes: [Int64], upFrom link: Int) {
+      guard shapes != nil, let parent = topology.links[link].parent else { return }
+      requested[parent] = zip(requested[parent], bytes).map(+)
+    }
+    func settle(_ place: inout SiteResults, _ curves: CacheCurves, isSite: Bool) {
+      place.settle(curves, shapes?.shape(ofPlace: place.observations, isSite: isSite))
+      pass(place.snapshots.map { $0.totals.cache[.fetchedBytes] + $0.totals.fills.bytes }, upFrom: place.index)
+    }
+    func settle(_ tier: inout RegionalResults, link: Int) {
+      tier.settle(curves, shapes?.shape(ofTier: tier.observations, requested: requested[link]))
+      pass(tier.snapshots.map { $0.totals.cache[.fetchedBytes] }, upFrom: link)
+    }
+    for index in sites.indices { settle(&sites[index], curves, isSite: true) }
     for (index, point) in zip(providers.indices, scenario.providerPoints) {
       var own = curves
       own.correctsMisses = point.isOrigin
-      providers[index].settle(own)
+      settle(&providers[index], own, isSite: false)
     }
-    for index in regionals.indices { regionals[index].settle(curves) }
-    shield?.settle(curves)
-    origin.settle(curves)
+    for (index, link) in zip(regionals.indices, topology.regionals) { settle(&regionals[index], link: link) }
+    if var tier = shield.take() {
+      settle(&tier, link: topology.regionals.upperBound)
+      shield = tier
+    }
+    origin.settle(curves, shapes?.shape(ofTier: origin.observations, requested: requested[topology.origin]))
     estimateSamplingError()
   }
 
@@ -40,8 +63,8 @@ extension RunRecord {
 }
 
 extension SiteResults {
-  fileprivate mutating func settle(_ curves: CacheCurves) {
-    for (index, var tally) in curves.totals(observations, seesEveryRequest: true).enumerated() {
+  fileprivate mutating func settle(_ curves: CacheCurves, _ shape: CacheCurves.Shape?) {
+    for (index, var tally) in curves.totals(observations, seesEveryRequest: true, shape: shape).enumerated() {
       let observation = observations[index]
       tally.add(observation.live)
       (snapshots[index].totals.cache, snapshots[index].totals.fills) = (tally, observation.fills)
@@ -52,8 +75,8 @@ extension SiteResults {
 }
 
 extension RegionalResults {
-  fileprivate mutating func settle(_ curves: CacheCurves) {
-    let tallies = curves.totals(observations, seesEveryRequest: false)
+  fileprivate mutating func settle(_ curves: CacheCurves, _ shape: CacheCurves.Shape?) {
+    let tallies = curves.totals(observations, seesEveryRequest: false, shape: shape)
     for (index, var tally) in tallies.enumerated() {
       tally.add(observations[index].live)
       snapshots[index].totals.cache = tally
@@ -66,8 +89,8 @@ extension RegionalResults {
 }
 
 extension OriginResults {
-  fileprivate mutating func settle(_ curves: CacheCurves) {
-    let tallies = curves.totals(observations, seesEveryRequest: false)
+  fileprivate mutating func settle(_ curves: CacheCurves, _ shape: CacheCurves.Shape?) {
+    let tallies = curves.totals(observations, seesEveryRequest: false, shape: shape)
     for (index, link) in EgressObservation.corrected(links, to: tallies, observations, curves).enumerated() {
       snapshots[index].totals.link = link
       if observations[index].isEstimated { snapshots[index].totals.revalidations = tallies[index][.revalidated] }

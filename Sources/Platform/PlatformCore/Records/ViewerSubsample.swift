@@ -33,6 +33,8 @@ package struct SiteSampling: Sendable {
   package var exceededLink = false
   /// Whether it was sampled, and viewers were steered to or from it.
   package var wasSteered = false
+  /// Whether its link was nearly full with fewer than `ViewerSample.leastPlayers` on it.
+  package var hasFewPlayers = false
 }
 
 extension RunningTotals {

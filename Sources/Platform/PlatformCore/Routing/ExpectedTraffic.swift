@@ -10,9 +10,10 @@ struct ExpectedTraffic {
     var seconds = 0.0
     var bytes = 0.0
 
-    mutating func session(_ plan: SessionPlan, from start: SimTime, to end: SimTime, firstRun: VisitRun?) {
+    mutating func session(_ arrival: VisitArrival, _ outcome: VisitModel.Outcome, firstRun: VisitRun?) -> VisitRef? {
       sessions += 1
-      seconds += (end - start).seconds
+      seconds += (outcome.leavesAt - arrival.at).seconds
+      return nil
     }
 
     mutating func request(_ count: Int, of run: inout VisitRun) {

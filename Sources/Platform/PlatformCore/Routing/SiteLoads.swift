@@ -69,6 +69,11 @@ final class SiteLoads: @unchecked Sendable {
     return next == 0 || site >= loads.count ? nil : plans[next - 1].plan.courses[site]
   }
 
+  /// The same if a plan was made at that very time.
+  func course(ofSite site: Int, madeAt time: SimTime) -> SteeringPlan.Course? {
+    plans.last?.from == time ? course(ofSite: site, at: time) : nil
+  }
+
   /// What becomes of a site's viewers by every plan that held from `time` on.
   func courses(ofSite site: Int, since time: SimTime) -> [SteeringPlan.Course] {
     let first = max(0, plans.partitioningIndex { $0.from > time } - 1)

@@ -30,14 +30,14 @@ extension Steering {
   var playersFailOver: Bool { timing.by == .manifest }
 
   /// Whether a viewer's steering manifest has dropped a place, so that the player does not wait for it.
-  func manifestDrops(_ place: Int, for viewer: Viewer, at now: SimTime) -> Bool {
+  func manifestDrops(_ place: Int, for viewer: some Steerable, at now: SimTime) -> Bool {
     playersFailOver && isDropped(place, at: lastLookup(by: viewer, at: now))
   }
 
   /// Where a viewer goes who gets no response from a place; `nil` if the viewer knows no other.
   ///
   /// That is the viewer's own site, or else the places of the load plan, the nearest sites, the provider, or any site.
-  func failover(for viewer: Viewer, from failed: Int, at now: SimTime) -> Int? {
+  func failover(for viewer: some Steerable, from failed: Int, at now: SimTime) -> Int? {
     guard failsOver else { return nil }
     let (lookup, home) = (lastLookup(by: viewer, at: now), Int(viewer.name.home))
     func isListed(_ place: Int) -> Bool {
@@ -65,7 +65,7 @@ extension Steering {
   }
 
   /// Whether a viewer has learnt that a place works again.
-  func hasRecovered(_ place: Int, for viewer: Viewer, at now: SimTime) -> Bool {
+  func hasRecovered(_ place: Int, for viewer: some Steerable, at now: SimTime) -> Bool {
     let lookup = lastLookup(by: viewer, at: now)
     if viewer.returnsFromS > 0, (lookup - viewer.arrivedAt).seconds < Double(viewer.returnsFromS) { return false }
     return !outages[place].contains { $0.lowerBound <= now && $0.upperBound + timing.detection > lookup }

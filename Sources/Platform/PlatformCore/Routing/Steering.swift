@@ -7,6 +7,20 @@
 import Scenarios
 import SimEngine
 
+/// What steering reads and changes of a viewer, who is played or a visit; see `Viewer` for the properties.
+protocol Steerable {
+  var name: RequestRecord.Session { get }
+  var arrivedAt: SimTime { get }
+  var title: Int { get }
+  var returnsFromS: UInt16 { get }
+  var displacedFrom: UInt16 { get set }
+  var goesTo: UInt16 { get set }
+}
+
+extension Viewer: Steerable {
+  var title: Int { Int(choice.title) }
+}
+
 /// Where viewers go whose site is lost or too full: one map for all sites.
 struct Steering {
   /// When each site, and behind them each provider, does not respond; in time order and without overlaps.
@@ -68,18 +82,18 @@ struct Steering {
   /// What a viewer's draw is for.
   enum Purpose: UInt64 {
     case always = 1
-    case age, failoverTarget, moves, loss
+    case age, failoverTarget, moves, loss, givesUp
   }
 
   /// A number from 0 to 1 that belongs to a viewer, the same whatever the platform does.
-  func draw(_ viewer: Viewer, _ purpose: Purpose, _ round: UInt64 = 0) -> Double {
+  func draw(_ viewer: some Steerable, _ purpose: Purpose, _ round: UInt64 = 0) -> Double {
     let name = UInt64(viewer.name.home) << 32 ^ UInt64(viewer.name.process) << 56 ^ viewer.name.number
     let key = StreamKey.mixed(StreamKey.mixed(name) ^ purpose.rawValue << 32 ^ round)
     return Double(key >> 11) * 0x1p-53
   }
 
   /// When the answer that a viewer has was given: the resolver's last DNS lookup, or the last steering manifest.
-  func lastLookup(by viewer: Viewer, at now: SimTime) -> SimTime {
+  func lastLookup(by viewer: some Steerable, at now: SimTime) -> SimTime {
     let ttl = timing.timeToLive.nanoseconds
     let first = timing.by == .manifest ? viewer.arrivedAt.nanoseconds : -Int64(draw(viewer, .age) * Double(ttl))
     return now - .nanoseconds((now.nanoseconds - first) % ttl)
@@ -88,16 +102,32 @@ struct Steering {
   /// Whether anybody may be sent elsewhere on coming.
   var sendsNewcomers: Bool { constantShare > 0 || movesViewers }
 
+  /// Routes a new session; a next episode away from home usually stays where the last one was.
+  ///
+  /// - Parameter displacedFrom: for a next episode, the failed place that the viewer has left.
+  func route(
+    newSession viewer: inout some Steerable, at current: Int, displacedFrom: UInt16, _ now: SimTime,
+    since start: SimTime? = nil
+  ) {
+    if Int(viewer.name.home) != current,
+      !reroutes(episodeOf: viewer, at: current, displacedFrom: Int(displacedFrom), now)
+    {
+      viewer.displacedFrom = displacedFrom
+    } else if sendsNewcomers {
+      route(newcomer: &viewer, at: current, now, since: start)
+    }
+  }
+
   /// Sends a new session to the place that its lookup names, with its first request.
   ///
   /// - Parameters:
   ///   - current: where the viewer is; only a next episode can begin away from home.
   ///   - start: when the session began, if that was before the run.
-  func route(newcomer viewer: inout Viewer, at current: Int, _ now: SimTime, since start: SimTime? = nil) {
+  func route(newcomer viewer: inout some Steerable, at current: Int, _ now: SimTime, since start: SimTime? = nil) {
     let site = Int(viewer.name.home)
     let lookup = lastLookup(by: viewer, at: now)
     var place = site
-    if let provider = titles?.provider(ofTitle: Int(viewer.choice.title), site: site, at: start ?? now) {
+    if let provider = titles?.provider(ofTitle: viewer.title, site: site, at: start ?? now) {
       place = provider
     } else if constantShare > 0, let provider = providers[site], draw(viewer, .always) < constantShare {
       place = provider
@@ -111,16 +141,16 @@ struct Steering {
   }
 
   /// Whether a next episode that begins away from home is routed anew, because its title or the last one has a provider.
-  func reroutes(episodeOf viewer: Viewer, at current: Int, displacedFrom: Int, _ now: SimTime) -> Bool {
+  func reroutes(episodeOf viewer: some Steerable, at current: Int, displacedFrom: Int, _ now: SimTime) -> Bool {
     guard let titles else { return false }
     let site = Int(viewer.name.home)
     return titles.isProvider(current, ofSite: site) || titles.isProvider(displacedFrom, ofSite: site)
-      || !titles.hotSets[site].isOnEdge(Int(viewer.choice.title), at: now)
+      || !titles.hotSets[site].isOnEdge(viewer.title, at: now)
   }
 
   /// Where a viewer is sent who watches at a site, asks for the way again in the interval that begins now, and has to move;
   /// `nil` for who stays.
-  func destination(ofWatching viewer: Viewer, _ course: SteeringPlan.Course, at now: SimTime) -> Int? {
+  func destination(ofWatching viewer: some Steerable, _ course: SteeringPlan.Course, at now: SimTime) -> Int? {
     guard let settings, let board else { return nil }
     func asked(by time: SimTime) -> Int64 { (time - viewer.arrivedAt).nanoseconds / settings.timeToLive.nanoseconds }
     let round = asked(by: now + board.interval)

@@ -2,101 +2,90 @@ import NetModel
 import Scenarios
 import SimEngine
 
-/// Finds the sites whose viewers may affect each other or move, from a forecast of their traffic.
+/// Finds the links to viewers that may fill, and how many viewers they have then, from a forecast of their traffic.
 ///
-/// It errs on the side of finding too many: such a site only costs time, whereas one that is missed gives wrong results.
+/// It only decides how many viewers are played. The run itself finds out when a link is full.
 struct SiteRisks {
-  private let scenario: Scenario
-  /// In bit/s, by site and minute: the expected traffic with a margin, and the least capacity of the edge link.
-  private let demand: [[Double]]
-  private let capacity: [[Double]]
-  /// The mean rate of an access line, and the highest bit rate of a typical stream.
-  private let lineRate: Double
-  private static let streamRate = 10e6
+  struct Risk {
+    /// The fewest simultaneous viewers on the link while it may be full.
+    var viewers = Double.infinity
+    /// The share of the site's traffic that falls into that time.
+    var trafficShare = 0.0
+  }
+
+  /// By site.
+  private(set) var sites: [Risk]
+  /// The fewest viewers whom the origin serves while they may fill its link.
+  private(set) var viewersAtOrigin = Double.infinity
 
   /// For the forecast's own error, and for replications that draw another catalog.
   private static let margin = 1.1
-  /// Standard deviations of a site's traffic that it is taken to reach.
-  private static let deviations = 4.0
+  /// The utilisation from which on a link may be full for moments.
+  private static let busyFrom = 0.75
 
-  init(scenario: Scenario, forecast: TrafficForecast, edgeTrace: CapacityTrace?) {
-    self.scenario = scenario
-    demand = forecast.rates.map { $0.map { $0 * Self.margin } }
-    let access = scenario.viewers.access
-    lineRate =
-      access.reduce(0) { $0 + $1.share * Double($1.bitsPerSecond) } / access.reduce(0) { $0 + $1.share }
-    capacity = forecast.rates.enumerated().map { site, rates in
-      var link = CapacitySchedule(worstCaseOf: scenario, site: site, trace: edgeTrace)
-      return rates.indices.map { minute in
+  init(scenario: Scenario, forecast: TrafficForecast, edgeTrace: CapacityTrace?, movesViewers: Bool) {
+    let demand = forecast.rates.map { $0.map { $0 * Self.margin } }
+    let minutes = demand[0].indices
+    func leastCapacities(_ link: CapacitySchedule) -> [Double] {
+      var link = link
+      return minutes.map { minute in
         let start = SimTime.zero + TrafficForecast.step * Int64(minute)
         return link.leastCapacity(in: start..<min(start + TrafficForecast.step, .zero + scenario.duration))
       }
     }
-  }
-
-  /// The most that a load reaches which is the sum of independent flows at a rate (Campbell's theorem).
-  private static func peak(of mean: Double, inFlowsOf rate: Double) -> Double {
-    mean + deviations * (mean * rate).squareRoot()
-  }
-
-  /// The sites whose own link, or a link that they share, may fill at some moment.
-  var linksThatMayFill: Set<Int> {
-    let peaks = demand.map { $0.map { Self.peak(of: $0, inFlowsOf: lineRate) } }
-    var sites = Set(peaks.indices.filter { zip(peaks[$0], capacity[$0]).contains(where: >) })
-    let firstLimits = SharedLinks(scenario: scenario).limits(capacities: capacity.map { $0[0] })
-    sites.formUnion(peaks.indices.filter { peaks[$0][0] > firstLimits[$0] })
-    for link in scenario.simulatedLinks {
-      let needs = peaks[0].indices.map { minute in link.members.reduce(0) { $0 + peaks[$1][minute] } }
-      if needs.contains(where: { $0 * SharedLinks.growth > link.capacity }) { sites.formUnion(link.members) }
+    let capacity = demand.indices.map {
+      leastCapacities(CapacitySchedule(worstCaseOf: scenario, site: $0, trace: edgeTrace))
     }
-    return sites
-  }
-
-  /// The sites from which or to which viewers may be steered.
-  var sitesThatMaySteer: Set<Int> {
-    scenario.titleRouting == nil ? sitesThatMayExchangeViewers.union(sitesThatMayOverflow) : Set(demand.indices)
-  }
-
-  /// By how much a site's mean traffic of a minute may exceed a share of its capacity, at most.
-  private func excess(ofSite site: Int, above share: Double) -> Double {
-    zip(demand[site], capacity[site]).map { Self.peak(of: $0, inFlowsOf: Self.streamRate) - share * $1 }.max() ?? 0
-  }
-
-  private func fails(_ site: Int) -> Bool { !scenario.downtimes(ofSite: site).isEmpty }
-
-  private var sitesThatMayOverflow: [Int] {
-    guard let overflow = scenario.cdn.overflow else { return [] }
-    let isPlatformBusy = demand[0].indices.contains { minute in
-      let load = Self.peak(of: demand.reduce(0) { $0 + $1[minute] }, inFlowsOf: Self.streamRate)
-      return load > overflow.above * capacity.reduce(0) { $0 + $1[minute] }
+    let lineRate = scenario.viewers.meanLineRate
+    func peak(_ rate: Double) -> Double { SampledLink.peak(of: rate, inFlowsOf: lineRate) }
+    /// A link whose viewers can go elsewhere keeps only as many as fill it.
+    func viewers(_ rate: Double, on capacity: [Double]) -> Double {
+      let most = movesViewers ? Self.busyFrom * (capacity.max() ?? 0) : .infinity
+      return min(rate / Self.margin, most) / Self.margin / forecast.ratePerViewer
     }
-    return demand.indices.filter { site in
-      scenario.overflowPoint(ofSite: site) != nil
-        && (overflow.share > 0 || fails(site)
-          || (overflow.of == .platform ? isPlatformBusy : excess(ofSite: site, above: overflow.above) > 0))
-    }
-  }
-
-  /// Failed and busy sites, and the nearest others; one of these that gets too busy by it passes viewers on in turn.
-  private var sitesThatMayExchangeViewers: Set<Int> {
-    guard let steering = scenario.cdn.steering else { return [] }
-    let neighbourhood = Neighbourhood(scenario: scenario, sites: demand.count)
-    /// What each site would send away; negative while it has room.
-    var surplus = demand.indices.map { site in
-      fails(site)
-        ? excess(ofSite: site, above: 0) : steering.above.map { excess(ofSite: site, above: $0) } ?? -.infinity
-    }
-    var senders = demand.indices.filter { surplus[$0] > 0 }
-    var (sites, next) = (Set(senders), 0)
-    while next < senders.count {
-      let sender = senders[next]
-      for receiver in neighbourhood.nearest(to: sender, steering.candidates, where: { surplus[$0] <= 0 }) {
-        sites.insert(receiver)
-        surplus[receiver] += surplus[sender]
-        if surplus[receiver] > 0 { senders.append(receiver) }
+    // Any site may have to take all that the failed and the busy ones send away.
+    let steered = minutes.map { minute in
+      guard let steering = scenario.cdn.steering else { return 0.0 }
+      return demand.indices.reduce(0) { sum, site in
+        let limit = capacity[site][minute] > 0 ? (steering.above ?? .infinity) * capacity[site][minute] : 0
+        return sum + max(0, demand[site][minute] - limit)
       }
-      next += 1
     }
-    return sites
+    var sharesFullLink = demand.map { $0.map { _ in false } }
+    for link in scenario.simulatedLinks {
+      for minute in minutes {
+        let need = link.members.reduce(steered[minute]) { $0 + peak(demand[$1][minute]) }
+        for site in link.members where need * SharedLinks.growth > link.capacity { sharesFullLink[site][minute] = true }
+      }
+    }
+    sites = demand.indices.map { site in
+      var risk = Risk()
+      let total = demand[site].reduce(1, +)
+      for minute in minutes where demand[site][minute] > 0 {
+        let (own, available) = (demand[site][minute], capacity[site][minute])
+        if peak(own) > available || sharesFullLink[site][minute] {
+          risk.viewers = min(risk.viewers, viewers(own, on: capacity[site]))
+          risk.trafficShare += own / total
+        } else if peak(own + steered[minute]) > available {
+          risk.viewers = min(risk.viewers, viewers(own + steered[minute], on: capacity[site]))
+        }
+      }
+      return risk
+    }
+    guard scenario.providerPoints.contains(where: \.isOrigin) else { return }
+    let rate = Double(scenario.network.originBitsPerSecond) * PlatformScale(scenario: scenario).keptShare
+    let origin = leastCapacities(
+      CapacitySchedule(.constant(BitRate(bitsPerSecond: rate)), faults: scenario.faults(of: OriginLinkFailure.self)))
+    for minute in minutes {
+      let all = demand.reduce(0) { $0 + $1[minute] }
+      if peak(all) > origin[minute] { viewersAtOrigin = min(viewersAtOrigin, viewers(all, on: origin)) }
+    }
+  }
+}
+
+extension ViewerSettings {
+  /// The mean rate of an access line, in bit/s.
+  var meanLineRate: Double {
+    accessClasses.reduce(0) { $0 + $1.share * Double($1.bitsPerSecond) } / accessClasses.reduce(0) { $0 + $1.share }
   }
 }

@@ -14,15 +14,21 @@ struct TrafficForecast {
 
   private struct Sink: VisitSink {
     var bytes: Int64 = 0
+    var segments = 0
 
     mutating func request(_ count: Int, of run: inout VisitRun) {
-      if !run.isAbandoned { bytes += Int64(run.segmentBytes) * Int64(count) }
+      if !run.isAbandoned {
+        bytes += Int64(run.segmentBytes) * Int64(count)
+        segments += count
+      }
       run.advance(by: count)
     }
   }
 
   /// In bit/s on the wire, by site and minute.
   let rates: [[Double]]
+  /// The mean rate of one viewer.
+  let ratePerViewer: Double
 
   private struct Inputs: Equatable {
     let scenario: Scenario
@@ -47,30 +53,32 @@ struct TrafficForecast {
   init(_ plan: WorldPlan) {
     let scenario = plan.scenario
     var pilots: [Int: (share: Double, rates: [Double])] = [:]
+    var sink = Sink()
     rates = plan.directory.sites.map { site in
       let (region, share) = (scenario.regionNumber(ofSite: site), plan.share(ofSite: site))
-      guard plan.recorded == nil else { return Self.pilot(of: site, share: share, plan) }
+      guard plan.recorded == nil else { return Self.pilot(of: site, share: share, plan, &sink) }
       if pilots[region] == nil {
         let largest = plan.directory.sites.filter { scenario.regionNumber(ofSite: $0) == region }.map(plan.share).max()
         let peak = ArrivalRates(scenario: scenario, ofSite: site, share: 1).regular.knots.map(\.perSecond).max() ?? 0
         let share = min(largest ?? share, Self.pilotRate / peak)
-        pilots[region] = (share, Self.pilot(of: site, share: share, plan))
+        pilots[region] = (share, Self.pilot(of: site, share: share, plan, &sink))
       }
       return pilots[region].map { pilot in pilot.rates.map { pilot.share > 0 ? $0 * share / pilot.share : 0 } } ?? []
     }
+    let watchedS = Double(sink.segments) * plan.catalog.meanSegmentSeconds
+    ratePerViewer = max(1, Double(plan.profile.tcp.wireBytes(payload: sink.bytes)) * 8 / max(1, watchedS))
   }
 
-  private static func pilot(of site: Int, share: Double, _ plan: WorldPlan) -> [Double] {
+  private static func pilot(of site: Int, share: Double, _ plan: WorldPlan, _ sink: inout Sink) -> [Double] {
     let stream = VisitStream(plan.demand.sessions(ofSite: site, share: share), model: plan.visits)
-    var sink = Sink()
     if var earlier = plan.earlierViewers(ofSite: site, share: share) {
       while let visit = earlier.next() { stream.add(underway: visit, &sink) }
     }
     let steps = (plan.scenario.duration.nanoseconds - 1) / step.nanoseconds + 1
     return (1...steps).map { number in
-      sink.bytes = 0
+      let before = sink.bytes
       stream.advance(to: .zero + step * number, &sink)
-      return Double(plan.profile.tcp.wireBytes(payload: sink.bytes)) * 8 / step.seconds
+      return Double(plan.profile.tcp.wireBytes(payload: sink.bytes - before)) * 8 / step.seconds
     }
   }
 }

@@ -2,9 +2,9 @@ package import NetModel
 package import Scenarios
 import SimEngine
 
-/// Who is played in a run: one viewer in `rate`, and everyone at the sites that have a reason for it.
+/// Who is played in a run: one viewer in so many at each site.
 ///
-/// It is decided before the run, and is the same in all replications.
+/// It is decided before the run, and is the same in all replications. Where viewers move, all places have one rate.
 package struct ViewerSample: Sendable, Equatable {
   /// Why a site plays everyone.
   package enum Reason: Sendable, CaseIterable {
@@ -14,37 +14,74 @@ package struct ViewerSample: Sendable, Equatable {
     case upstreamFailure
     /// An earlier attempt found an upstream link nearly full.
     case upstreamLink
+    /// With `"auto"`: its link may fill with too few viewers for a sample.
     case edgeLink
+    /// It may exchange viewers with such a site.
     case steering
     /// No longer occurs; its metric is kept for conditions that use it.
     case backEnd
   }
 
-  package private(set) var rate: Int
+  /// The value of `viewers.sample_rate`, with `"auto"` resolved for links that cannot fill.
+  private let nominalRate: Int
+  /// By site.
+  private var rates: [Int]
   /// By site; `nil` where viewers are sampled, or `rate` is 1.
   package private(set) var reasons: [Reason?]
+  /// The share of the played segments that is expected on links which may be full.
+  package private(set) var busyShare = 0.0
+  private var movesViewers = false
 
+  /// The simultaneous players that a link needs to behave like the whole one.
+  package static let leastPlayers = 100
+  /// `"auto"` keeps so many, as long as that takes no more than these sessions.
+  private static let amplePlayers = 400.0
+  private static let cheapSessions = 40_000.0
   /// The sessions that `"auto"` plays at least: on the whole platform, and in a slice.
   private static let automaticSessions = 145_000.0
   private static let leastSessions = 20_000.0
 
   /// Decides from the scenario's demand and failures.
   package init(scenario: Scenario, pattern: SegmentPattern, edgeTrace: CapacityTrace?, seed: UInt64) {
-    rate = Self.rate(of: scenario)
-    reasons = Array(repeating: nil, count: scenario.kind == .platform ? scenario.simulatedEdgeSites : 0)
-    guard rate > 1 else { return }
+    nominalRate = Self.rate(of: scenario)
+    rates = Array(repeating: nominalRate, count: scenario.kind == .platform ? scenario.simulatedEdgeSites : 0)
+    reasons = rates.map { _ in nil }
+    guard nominalRate > 1, !rates.isEmpty else { return }
     if let reason = Self.reasonToPlayEveryone(in: scenario) {
       playEveryone(because: reason)
       return
     }
+    movesViewers = scenario.titleRouting != nil || Steering(scenario: scenario, sites: rates.count).movesViewers
     let forecast = TrafficForecast.shared(scenario: scenario, pattern: pattern, seed: seed)
-    let risks = SiteRisks(scenario: scenario, forecast: forecast, edgeTrace: edgeTrace)
-    let (mayFill, maySteer) = (risks.linksThatMayFill, risks.sitesThatMaySteer)
-    reasons = reasons.indices.map { site in
-      if mayFill.contains(site) { return .edgeLink }
-      return maySteer.contains(site) ? .steering : nil
+    let risks = SiteRisks(scenario: scenario, forecast: forecast, edgeTrace: edgeTrace, movesViewers: movesViewers)
+    let shares = Array(scenario.cdn.edge.siteShares.prefix(rates.count))
+    if scenario.viewers.sampleRate == nil {
+      let affected = zip(shares, risks.sites).filter { movesViewers || $1.viewers.isFinite }.reduce(0) { $0 + $1.0 }
+      let cheap = Self.expectedSessions(scenario) * affected / shares.reduce(0, +) / Self.cheapSessions
+      for (site, risk) in risks.sites.enumerated() {
+        let viewers = min(risk.viewers, risks.viewersAtOrigin)
+        let highest = min(viewers / Double(Self.leastPlayers), max(viewers / Self.amplePlayers, cheap))
+        lower(site, to: Int(max(1, min(highest, Double(nominalRate)))), because: .edgeLink)
+      }
+      equalise()
     }
+    let played = zip(shares, rates).map { $0 / Double($1) }
+    busyShare = zip(played, risks.sites).reduce(0) { $0 + $1.0 * $1.1.trafficShare } / played.reduce(1e-30, +)
   }
+
+  private mutating func lower(_ site: Int, to rate: Int, because reason: Reason?) {
+    guard rate < rates[site] else { return }
+    rates[site] = rate
+    if rate == 1 { reasons[site] = reason }
+  }
+
+  private mutating func equalise() {
+    guard movesViewers, let lowest = rates.min() else { return }
+    for site in rates.indices { lower(site, to: lowest, because: .steering) }
+  }
+
+  /// The highest rate of any site; the nominal one if everyone is played.
+  package var rate: Int { sampledSites > 0 ? rates.max() ?? 1 : nominalRate }
 
   /// The value of `viewers.sample_rate`, with `"auto"` resolved.
   package static func rate(of scenario: Scenario) -> Int {
@@ -68,18 +105,18 @@ package struct ViewerSample: Sendable, Equatable {
     return premieres * sites + demand.regular.expectedArrivals(until: end) * sites
   }
 
-  private static func reasonToPlayEveryone(in scenario: Scenario) -> Reason? {
+  static func reasonToPlayEveryone(in scenario: Scenario) -> Reason? {
     if !scenario.runsFast { return .exactMode }
     // A channel's audience is spread over all sites.
-    if scenario.live.contains(where: { $0.audience.viewers > 0 }) { return .liveViewers }
+    if scenario.hasLiveViewers { return .liveViewers }
     return scenario.hasUpstreamOutage ? .upstreamFailure : nil
   }
 
-  /// One viewer in so many is played at a site.
-  package func rate(ofSite site: Int) -> Int { site < reasons.count && reasons[site] == nil ? rate : 1 }
+  /// One viewer in so many is played at a site or a provider.
+  package func rate(ofSite site: Int) -> Int { site < rates.count ? rates[site] : rates.first ?? 1 }
 
   /// The number of sites at which viewers are sampled.
-  package var sampledSites: Int { reasons.indices.count { rate(ofSite: $0) > 1 } }
+  package var sampledSites: Int { rates.count { $0 > 1 } }
 
   /// The share of the simulated viewers that is played.
   package func playedShare(of scenario: Scenario) -> Double {
@@ -90,13 +127,21 @@ package struct ViewerSample: Sendable, Equatable {
   }
 
   package mutating func playEveryone(because reason: Reason) {
-    if sampledSites > 0 { reasons = reasons.map { _ in reason } }
+    guard sampledSites > 0 else { return }
+    rates = rates.map { _ in 1 }
+    reasons = reasons.map { _ in reason }
   }
 
-  /// Plays everyone wherever another configuration of a comparison does, unless that one runs in exact mode.
-  package mutating func include(fullSitesOf other: ViewerSample) {
-    for (site, reason) in zip(reasons.indices, other.reasons) where rate(ofSite: site) > 1 && reason != .exactMode {
-      reasons[site] = reason
+  /// Also plays whoever another configuration of a comparison does, unless that one runs in exact mode.
+  package mutating func include(playersOf other: ViewerSample) {
+    for (site, reason) in zip(rates.indices, other.reasons) where other.nominalRate > 1 && reason != .exactMode {
+      lower(site, to: other.rates[site], because: reason)
     }
+    movesViewers = movesViewers || other.movesViewers
+    equalise()
   }
+}
+
+extension Scenario {
+  package var hasLiveViewers: Bool { live.contains { $0.audience.viewers > 0 } }
 }

@@ -24,6 +24,8 @@ final class VisitModel: Sendable {
     var leavesAt: SimTime
     /// Whether the viewer saw all that they came for.
     var isWatched = false
+    /// Set by `VisitStream`.
+    var hasNextEpisode = false
   }
 
   let profile: PlayerProfile
@@ -91,13 +93,7 @@ final class VisitModel: Sendable {
   func setSizes(of runs: inout [VisitRun], from first: Int) {
     runs.withUnsafeMutableBufferPointer { runs in
       for index in first..<runs.count { catalog.preloadSizes(from: runs[index].next, count: runs[index].count) }
-      for index in first..<runs.count {
-        let key = runs[index].next
-        let count = runs[index].count
-        var bytes = catalog.bytes(from: key, count: count)
-        if let file = runs[index].audioFile { bytes += catalog.bytes(from: key.inFile(file), count: count) }
-        runs[index].segmentBytes = Int32(clamping: bytes / Int64(count))
-      }
+      for index in first..<runs.count { runs[index].setSize(from: catalog) }
     }
   }
 

@@ -2,6 +2,14 @@ import CDNModel
 import Scenarios
 import SimEngine
 
+/// Names a session in the table of a `VisitSink`.
+struct VisitRef: BitwiseCopyable {
+  let slot: UInt32
+  let serial: UInt32
+
+  var bits: UInt64 { UInt64(slot) << 32 | UInt64(serial) }
+}
+
 /// Successive segments of one file that a visit has yet to request.
 ///
 /// A player requests segments as fast as they arrive until its buffer is full, and from then on at the pace of playback.
@@ -39,10 +47,20 @@ struct VisitRun: BitwiseCopyable {
   var entersFile = true
   /// Whether the downloads are abandoned, and repeated by another run in a lower quality.
   var isAbandoned = false
-  /// No audio segment from `next` up to this one is sampled.
-  var nextAudioSample: Int32 = 0
-  /// What the caches are taken to answer, in a fast run.
-  var held = HeldAnswer()
+  /// No segment from `next` up to this one is sampled, in its file or its audio; 0 if that is not known.
+  var nextSample: Int32 = 0
+  /// Its session, for sinks that keep a table of them.
+  var session = VisitRef(slot: 0, serial: 0)
+
+  /// The bytes of all its segments.
+  @inline(__always) var bytes: Int64 { Int64(segmentBytes) * Int64(count) }
+
+  @inline(__always)
+  mutating func setSize(from catalog: borrowing Catalog) {
+    var bytes = catalog.bytes(from: next, count: count)
+    if let audioFile { bytes += catalog.bytes(from: next.inFile(audioFile), count: count) }
+    segmentBytes = Int32(clamping: bytes / Int64(count))
+  }
 
   /// When a segment is requested, counted from the next one.
   @inline(__always)

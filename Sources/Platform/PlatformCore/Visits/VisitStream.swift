@@ -2,15 +2,28 @@ import CDNModel
 import Scenarios
 import SimEngine
 
+/// The start of a session that is not played.
+struct VisitArrival {
+  let plan: SessionPlan
+  let at: SimTime
+  /// What a played session would be named by.
+  let process: UInt8
+  let number: UInt64
+  /// For a next episode, the session before it.
+  var previous: VisitRef?
+}
+
 /// What takes the visits of a `VisitStream`: the history, a site of a fast run, or the forecast of a site's traffic.
 protocol VisitSink {
   /// When the services let a session start.
   mutating func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> SessionStart
   /// A session has arrived; `firstRun` may lack its size, and is `nil` if the session requests nothing.
-  mutating func session(_ plan: SessionPlan, from start: SimTime, to end: SimTime, firstRun: VisitRun?)
-  /// The runs whose requests before `end` are about to be made.
-  mutating func prepare(for runs: UnsafeBufferPointer<VisitRun>, before end: SimTime)
-  /// Requests the next segments of a run, and advances it.
+  ///
+  /// - Returns: what its runs and its next episode refer to it by, if the sink needs that.
+  mutating func session(_ arrival: VisitArrival, _ outcome: VisitModel.Outcome, firstRun: VisitRun?) -> VisitRef?
+  /// Whether the viewer of a session is still there for the next episode.
+  func goesOn(_ session: VisitRef) -> Bool
+  /// Requests the next segments of a run, and advances it; those that it leaves are due again in the next step.
   mutating func request(_ count: Int, of run: inout VisitRun)
 }
 
@@ -19,8 +32,8 @@ extension VisitSink {
     SessionStart(at: now, patience: plan.startupPatience)
   }
 
-  func session(_ plan: SessionPlan, from start: SimTime, to end: SimTime, firstRun: VisitRun?) {}
-  func prepare(for runs: UnsafeBufferPointer<VisitRun>, before end: SimTime) {}
+  func session(_ arrival: VisitArrival, _ outcome: VisitModel.Outcome, firstRun: VisitRun?) -> VisitRef? { nil }
+  func goesOn(_ session: VisitRef) -> Bool { true }
 }
 
 /// The sessions of one site that are not played, as visits.
@@ -42,12 +55,8 @@ final class VisitStream: @unchecked Sendable {
     let variants: PlaybackTemplates.Variants
   }
 
-  private typealias Session = (plan: SessionPlan, at: SimTime)
-
   /// Sessions that are begun together.
   private static let sessionBatch = 24
-  /// Runs that are prepared together: so few that what is loaded for them stays in the first-level cache.
-  private static let runBatch = 256
 
   let hotSets: HotSets?
   private let model: VisitModel
@@ -56,12 +65,12 @@ final class VisitStream: @unchecked Sendable {
   private let start: SimDuration
   private let followsEverySwitch: Bool
   private let publications: Publications?
-  @exclusivity(unchecked) private var episodes = WaitingList<SessionPlan>()
+  @exclusivity(unchecked) private var episodes = WaitingList<VisitArrival>()
   /// The runs that are under way, and those that begin in a later step, such as after a seek.
   @exclusivity(unchecked) private var runs: [VisitRun] = []
   @exclusivity(unchecked) private var laterRuns = WaitingList<VisitRun>()
   /// Working memory.
-  @exclusivity(unchecked) private var arrived: [Session] = []
+  @exclusivity(unchecked) private var arrived: [VisitArrival] = []
   @exclusivity(unchecked) private var starts: [Start] = []
 
   /// - Parameters:
@@ -94,38 +103,59 @@ final class VisitStream: @unchecked Sendable {
       visit.plan, arrivedAt: .zero - visit.ago, admission: nil,
       followsEverySwitch: followsEverySwitch, &stream, into: &runs)
     for index in first..<runs.count { runs[index].advance(by: runs[index].count(before: .zero)) }
-    route(from: first, title: visit.plan.title, at: .zero - visit.ago)
-    sink.session(
-      visit.plan, from: .zero - visit.ago, to: outcome.leavesAt, firstRun: runs[first...].first { $0.count > 0 })
-    planNextEpisode(after: visit.plan, outcome)
+    let arrival = VisitArrival(
+      plan: visit.plan, at: .zero - visit.ago, process: UInt8(processes.count), number: visit.number)
+    announce(arrival, outcome, runsFrom: first, &sink)
   }
 
   /// Adds the next episode of a viewer who is between two when the run starts.
-  func add(pausing session: SessionSequence.Session) { episodes.add(session.plan, at: session.at) }
+  func add(pausing session: SessionSequence.Session) {
+    episodes.add(
+      VisitArrival(plan: session.plan, at: session.at, process: UInt8(processes.count), number: session.number),
+      at: session.at)
+  }
 
   /// Ends the visits that the edge serves.
   func endVisits() {
     runs.removeAll { $0.sideOffEdge == nil }
     laterRuns.removeAll { run, _ in run.sideOffEdge == nil }
-    episodes.removeAll { plan, time in hotSets?.isOnEdge(plan.title, at: time) != false }
+    episodes.removeAll { episode, time in hotSets?.isOnEdge(episode.plan.title, at: time) != false }
   }
 
-  /// Marks the runs of a new session, which keeps its route to its end.
+  /// Hands a new session to the sink, marks its runs, and plans its next episode.
   @inline(__always)
-  private func route(from first: Int, title: Int, at start: SimTime) {
-    guard let side = hotSets?.sideOffEdge(of: title, at: start) else { return }
-    for index in first..<runs.count { runs[index].sideOffEdge = side }
+  private func announce(
+    _ arrival: VisitArrival, _ outcome: VisitModel.Outcome, runsFrom first: Int, _ sink: inout some VisitSink
+  ) {
+    // A session keeps the route of its title to its end.
+    if let side = hotSets?.sideOffEdge(of: arrival.plan.title, at: arrival.at) {
+      for index in first..<runs.count { runs[index].sideOffEdge = side }
+    }
+    let next = model.nextEpisode(after: arrival.plan, outcome)
+    var outcome = outcome
+    outcome.hasNextEpisode = next != nil
+    let firstRun = (first..<runs.count).first { runs[$0].count > 0 }.map { runs[$0] }
+    let session = sink.session(arrival, outcome, firstRun: firstRun)
+    if let session { for index in first..<runs.count { runs[index].session = session } }
+    guard let next else { return }
+    episodes.add(
+      VisitArrival(
+        plan: next.plan, at: next.at, process: arrival.process,
+        number: EpisodeChains.number(arrival.number, episode: next.plan.visit.episode), previous: session),
+      at: next.at)
   }
 
   /// Hands over all sessions and requests from the last call up to `end`; they are not in time order.
   func advance(to end: SimTime, _ sink: inout some VisitSink) {
     laterRuns.take(before: end) { run, _ in runs.append(run) }
     request(from: 0, before: end, &sink)
-    for index in processes.indices { arrive(&processes[index], before: end, &sink) }
+    for index in processes.indices { arrive(&processes[index], UInt8(index), before: end, &sink) }
     // An episode may lead to another within the same step.
     repeat {
       beginArrived(before: end, &sink)
-      episodes.take(before: end) { arrived.append(($0, $1)) }
+      episodes.take(before: end) { episode, _ in
+        if episode.previous.map(sink.goesOn) ?? true { arrived.append(episode) }
+      }
     } while !arrived.isEmpty
   }
 
@@ -134,25 +164,21 @@ final class VisitStream: @unchecked Sendable {
     var count = runs.count
     runs.withUnsafeMutableBufferPointer { runs in
       // Backwards, so that the run which fills a gap has had its turn.
-      for upper in stride(from: runs.count, to: first, by: -Self.runBatch) {
-        let batch = max(first, upper - Self.runBatch)..<upper
-        sink.prepare(for: UnsafeBufferPointer(rebasing: runs[batch]), before: end)
-        for index in batch.reversed() {
-          let due = runs[index].count(before: end)
-          if due > 0 { sink.request(due, of: &runs[index]) }
-          if runs[index].count > 0 {
-            if due > 0 { continue }
-            laterRuns.add(runs[index], at: runs[index].time(ofSegment: 0))
-          }
-          count -= 1
-          runs[index] = runs[count]
+      for index in (first..<runs.count).reversed() {
+        let due = runs[index].count(before: end)
+        if due > 0 { sink.request(due, of: &runs[index]) }
+        if runs[index].count > 0 {
+          if due > 0 { continue }
+          laterRuns.add(runs[index], at: runs[index].time(ofSegment: 0))
         }
+        count -= 1
+        runs[index] = runs[count]
       }
     }
     runs.removeLast(runs.count - count)
   }
 
-  private func arrive(_ process: inout Process, before end: SimTime, _ sink: inout some VisitSink) {
+  private func arrive(_ process: inout Process, _ index: UInt8, before end: SimTime, _ sink: inout some VisitSink) {
     guard process.nextArrival ?? end < end else { return }
     let planner = process.demand.planner
     while let at = process.nextArrival, at < end {
@@ -160,7 +186,8 @@ final class VisitStream: @unchecked Sendable {
       let recorded = process.demand.arrivals.session
       process.nextArrival = process.demand.arrivals.next().map { $0 + start }
       if process.played?.contains(number) == true { continue }
-      arrived.append((planner.plan(arrival: number, at: at, recorded: recorded), at))
+      let plan = planner.plan(arrival: number, at: at, recorded: recorded)
+      arrived.append(VisitArrival(plan: plan, at: at, process: index, number: number))
       if arrived.count == Self.sessionBatch { beginArrived(before: end, &sink) }
     }
   }
@@ -177,10 +204,11 @@ final class VisitStream: @unchecked Sendable {
     arrived.removeAll(keepingCapacity: true)
   }
 
-  private func begin(_ sessions: UnsafeBufferPointer<Session>, _ sink: inout some VisitSink) {
+  private func begin(_ sessions: UnsafeBufferPointer<VisitArrival>, _ sink: inout some VisitSink) {
     starts.removeAll(keepingCapacity: true)
     for index in sessions.indices { model.preload(title: sessions[index].plan.title) }
-    for (plan, now) in sessions {
+    for index in sessions.indices {
+      let (plan, now) = (sessions[index].plan, sessions[index].at)
       var stream = RandomStream(plan.visit.key(.visit))
       var admission = sink.admission(of: plan, at: now, &stream)
       if let publications { admission.at = max(admission.at, publications.start(of: plan.title, for: plan.visit)) }
@@ -188,21 +216,14 @@ final class VisitStream: @unchecked Sendable {
       starts.append(Start(stream: stream, admission: admission, variants: variants))
     }
     for start in starts { model.preload(start.variants) }
-    for (index, (plan, now)) in sessions.enumerated() {
+    for index in sessions.indices {
       var start = starts[index]
       let first = runs.count
       let outcome = model.play(
-        plan, start.variants, arrivedAt: now, admission: start.admission, followsEverySwitch: followsEverySwitch,
-        &start.stream, into: &runs)
-      route(from: first, title: plan.title, at: now)
-      sink.session(plan, from: now, to: outcome.leavesAt, firstRun: first < runs.count ? runs[first] : nil)
-      planNextEpisode(after: plan, outcome)
+        sessions[index].plan, start.variants, arrivedAt: sessions[index].at, admission: start.admission,
+        followsEverySwitch: followsEverySwitch, &start.stream, into: &runs)
+      announce(sessions[index], outcome, runsFrom: first, &sink)
     }
-  }
-
-  @inline(__always)
-  private func planNextEpisode(after plan: SessionPlan, _ outcome: VisitModel.Outcome) {
-    if let next = model.nextEpisode(after: plan, outcome) { episodes.add(next.plan, at: next.at) }
   }
 }
 

@@ -14,7 +14,11 @@ package struct AgreementStudy: Sendable {
   package init(around file: ScenarioFile) { self.file = file }
 
   /// The commands that run the shortcut and the reference of a seed.
-  package func commands(seed: Int) -> [String] { ShortcutPair(seed: seed, around: file).commands }
+  package func commands(seed: Int) throws -> [String] {
+    let pair = ShortcutPair(seed: seed, around: file)
+    try pair.writeInputs()
+    return pair.commands
+  }
 
   /// What a seed has found, in several lines.
   package func finding(seed: Int) -> (text: String, hasFailed: Bool) {
@@ -23,6 +27,7 @@ package struct AgreementStudy: Sendable {
     var verdict: String
     var hasFailed = false
     do {
+      try pair.writeInputs()
       let first = try pair.run(seed: seed)
       values = first.values
       if first.warnings.isEmpty, !values.allSatisfy(\.agrees) {

@@ -1,3 +1,5 @@
+import CDNModel
+import Scenarios
 import SimEngine
 
 /// A random platform such as a user might describe: four sites with some two thousand viewers in the evening.
@@ -8,6 +10,8 @@ struct OrdinaryPlatform {
   private(set) var settings: [String] = []
   /// Another configuration of the caches, for a shadow.
   private(set) var otherCaches = ""
+  /// Further values, which fill links to viewers or move the viewers.
+  private(set) var load: [String] = []
   private var stream: RandomStream
   private var failures = [
     #""edge-site","which":[1]"#, #""edge-site","which":[0],"keeps_content":true"#, #""edge-link","which":[2]"#,
@@ -16,7 +20,12 @@ struct OrdinaryPlatform {
     #""origin-link","remaining":0.5"#,
   ]
 
-  private static let policies = ["lru", "s3fifo", "arc", "fifo", "wtinylfu", "slru"]
+  /// The eviction policies that a platform can run; placement is drawn separately.
+  private static let policies = PolicyRegistry.standard.names.filter { name in
+    var cache = CacheSettings()
+    (cache.policy, cache.diskBytes) = (name, 1 << 30)
+    return (try? cache.makeCache(seed: 0).pinnedCapacityBytes) == 0
+  }
   private static let excludePlacement = ["cdn.edge.admission=second-hit", "cdn.edge.spread=segment"]
 
   init(seed: Int) {
@@ -45,6 +54,36 @@ struct OrdinaryPlatform {
     drawHotTitles()
     drawIngest()
     drawMedia()
+    let ordinary = settings
+    drawLoad()
+    load = Array(settings.dropFirst(ordinary.count))
+    settings = ordinary
+  }
+
+  /// A site wants about 2 Gbit/s of its link of 10.
+  private mutating func drawLoad() {
+    func failure(_ what: String) -> String { #"[{"at":"20:12","duration":"8min","what":\#(what)}]"# }
+    set("network.edge_link_factor", "1")
+    set("failures", "[]")
+    switch stream.below(7) {
+    case 0: set("network.edge_link_factor", "0.1", "0.15", "0.22")
+    case 1: set("network.shared_links", #"[{"name":"ring","regions":["x"],"capacity":"\#(pick(["2", "3"]))Gbit/s"}]"#)
+    case 2: set("failures", failure(#""edge-link","which":[0,1],"remaining":\#(pick(["0.03", "0.12"]))"#))
+    case 3:
+      set("network.edge_link_factor", "0.25", "1")
+      set("cdn.steering.ttl", "10s", "60s")
+      set("failures", failure(#""edge-site","which":\#(pick(["[1]", "[0,2]"]))"#))
+    case 4:
+      set("cdn.edge.sites.a.link", "1500Mbit/s")
+      set("cdn.steering.above", "0.7", "0.9")
+    case 5:
+      set("network.edge_link_factor", "0.15", "0.22")
+      set("cdn.providers", #"[{"name":"vendor","contracts":[{"per_gb":[{"price":0.02}]}]}]"#)
+      set("cdn.overflow", #"{"above":0.85}"#, #"{"above":0.7,"of":"platform"}"#)
+    default:
+      set("cdn.hot_titles.share", "0.1", "0.4")
+      maybe("network.edge_link_factor", "0.1", chance: 0.4)
+    }
   }
 
   private mutating func drawMedia() {

@@ -15,12 +15,12 @@ struct ShortcutPair {
     case slice = "a slice against the whole"
     case bill = "an evening's bill against a week's"
     case headroom = "headroom against the played failure"
+    case sampledUnderLoad = "sampled viewers with full links, steering or routing against everyone played"
 
     /// The warnings that name a limit of this shortcut.
     fileprivate var excuses: [String] {
       switch self {
-      case .sampledViewers: ["slow-misses", "sampled-link-full", "sampled-steering"]
-      case .headroom: ["slow-misses"]
+      case .sampledViewers, .sampledUnderLoad, .headroom: ["slow-misses"]
       case .cacheRun:
         [
           "slow-misses", "overloaded-link", "viewers-would-leave", "instant-overflow", "omits_prefetch",
@@ -40,6 +40,7 @@ struct ShortcutPair {
   private var common: [String]
   private var shortcut: [String] = []
   private var reference: [String] = []
+  private var record: OrdinaryRecord?
 
   /// The link whose worst failure is played, once the first run of `headroom` has chosen it.
   private var checkedLink: String?
@@ -48,7 +49,7 @@ struct ShortcutPair {
   private static let metrics: [(name: String, bound: ComparedValue.Bound, shrinks: Bool)] = [
     ("byte_hit_ratio", .hitRatio, false), ("edge_gbps", .total, true), ("provider_gbps", .total, true),
     ("origin_gbps", .total, true), ("edge_utilisation_peak", .peak, false), ("origin_peak_gbps", .peak, true),
-    ("cost_per_month", .total, false), ("audio_requests", .total, true),
+    ("cost_per_month", .total, false), ("audio_requests", .total, true), ("mean_bitrate_kbps", .total, false),
   ]
 
   /// Successive seeds take the kinds in turn.
@@ -59,8 +60,14 @@ struct ShortcutPair {
     kind = Kind.allCases[(seed - 1) % Kind.allCases.count]
     common = platform.settings
     if let media = SwarmMedia.override(around: base, seed: seed) { common.append("\(media.path)=\(media.value)") }
+    // The table covers only the time of the run, which the other kinds leave.
+    if ![.bill, .headroom].contains(kind) { record = OrdinaryRecord(seed: seed) }
+    if let record { common = record.settings(replacing: common) }
     switch kind {
     case .sampledViewers: shortcut = ["viewers.sample_rate=10"]
+    case .sampledUnderLoad:
+      common += platform.load
+      shortcut = ["viewers.sample_rate=10"]
     case .cacheRun: shortcut = ["fidelity=caches"]
     case .shadow: reference = [platform.otherCaches]
     case .slice: shortcut = ["scale.fraction=0.5"]
@@ -77,6 +84,9 @@ struct ShortcutPair {
       common.removeAll { $0.hasPrefix("ingest.planned=") }
     }
   }
+
+  /// Writes the files that the commands read.
+  func writeInputs() throws(FileError) { try record?.write() }
 
   /// The command lines of the shortcut and of the reference; that of a played failure is known only after a run.
   var commands: [String] {
@@ -118,6 +128,7 @@ struct ShortcutPair {
     let values = Self.metrics.compactMap { name, bound, shrinks -> ComparedValue? in
       func row(of run: Replication) -> MetricRow? { run.summary.first { $0.metric == name && $0.entity == "all" } }
       guard kind != .bill || name == "cost_per_month", let wanted = row(of: expected) else { return nil }
+      if name == "mean_bitrate_kbps", kind != .sampledViewers, kind != .sampledUnderLoad { return nil }
       guard kind != .shadow || Metrics.metric(wanted.component, name)?.shown.contains(.shadows) == true else {
         return nil
       }

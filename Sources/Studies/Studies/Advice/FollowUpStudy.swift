@@ -60,7 +60,7 @@ struct FollowUpStudy {
       file = try file.with([.commonRate(common, at: path)])
     }
     var sample = file.viewerSample
-    if sample.rate > 1 { sample.include(fullSitesOf: peer.viewerSample) }
+    if sample.rate > 1 { sample.include(playersOf: peer.viewerSample) }
     file = file.playing(sample)
     if study.usesShadows,
       file.sampleRate != peer.sampleRate || !peer.varied.allSatisfy({ ShadowComparison.canVary($0.path) })

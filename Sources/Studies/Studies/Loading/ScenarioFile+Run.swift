@@ -50,6 +50,7 @@ extension ScenarioFile {
     options.reserveMemory = { restarted, sample in
       guard let need = try? memory(for: restarted, playing: sample) else { return false }
       reservation.change(to: max(need, reservation.gigabytes))
+      ExpectedCost.announceRestart(of: self, as: restarted, playing: sample, gigabytes: need)
       return true
     }
     let world =

@@ -13,9 +13,31 @@ extension ScenarioFile {
   package static func warningsOfShortcuts(in configurations: [ScenarioFile]) -> [RunWarning] {
     let checks: [(ScenarioFile) -> RunWarning?] = [
       { SliceCheck.warning(for: $0.scenario) }, { SliceCheck.warningOfSharedParts(in: $0.scenario) },
-      \.warningOfSlowMisses,
+      \.warningOfSlowMisses, \.warningOfFewerViewers, \.warningOfBilledRefills,
     ]
     return checks.compactMap { configurations.lazy.compactMap($0).first }
+  }
+
+  /// What a cache misses once weighs more among fewer viewers, and it has fewer requests to learn from.
+  private var warningOfFewerViewers: RunWarning? {
+    guard scenario.kind == .platform, scenario.scale.viewers < 1, ViewerSample.expectedSessions(scenario) > 0,
+      scenario.cdn.tiers.contains(where: { $0.cache.reactiveBytes > 0 })
+    else { return nil }
+    let upstream = scenario.hasLiveViewers ? ", and upstream links look emptier than they are" : ""
+    let cure = scenario.hasLiveViewers || scenario.runsCachesOnly ? "set it to 1" : "use viewers.sample_rate instead"
+    return RunWarning(
+      "fewer-viewers",
+      "scale.viewers also shrinks the demand on the caches, so hit ratios of titles on demand may be up to ten points "
+        + "too low\(upstream) (\(cure))")
+  }
+
+  private var warningOfBilledRefills: RunWarning? {
+    scenario.refillIntervalOfBilledDay.map { interval in
+      RunWarning(
+        "billed-refills",
+        "the day behind the monthly bill refills only every \(MetricSummary.duration(interval.seconds)) to save time, so "
+          + "its fill traffic may be too low (--days 2 keeps cdn.edge.refill)")
+    }
   }
 
   private var warningOfSlowMisses: RunWarning? {

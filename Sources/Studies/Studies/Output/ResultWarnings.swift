@@ -6,8 +6,7 @@ extension MetricSummary {
   /// The warnings that follow from metrics, by code; their texts are the metrics' lines of the summary.
   static let warningKinds: [(code: String, metrics: [Metric])] = [
     ("overloaded-link", [Metrics.cacheRuns.overloadedLinks, Metrics.cacheRuns.overload]),
-    ("sampled-link-full", [Metrics.viewerSample.exceededLinks]),
-    ("sampled-steering", [Metrics.viewerSample.steered]),
+    ("few-players", [Metrics.viewerSample.fewPlayers]),
     ("viewers-would-leave", [Metrics.visitLimits.lostViewers]),
     ("instant-overflow", [Metrics.visitLimits.overflowSwing]),
     ("shadow-origin-outage", [Metrics.visitLimits.shadowOutage]),

@@ -18,6 +18,16 @@ package struct ExpectedCost {
     gigabytes = max(gigabytes, try file.memory())
   }
 
+  /// Tells the user why a run begins again and what that takes, if it is long.
+  static func announceRestart(
+    of file: ScenarioFile, as scenario: Scenario, playing sample: ViewerSample, gigabytes: Double
+  ) {
+    let time = RunTime(scenario: scenario, pattern: file.pattern, sample: sample)
+    let reason = scenario.runsFast ? "an upstream link is full, so everyone is played" : "the run needs exact mode"
+    ExpectedCost(cpuSeconds: time.seconds, gigabytes: gigabytes).announce(
+      "\(scenario.name) restarts: \(reason)", runs: 1)
+  }
+
   /// Tells the user on standard error, if the runs are long.
   func announce(_ title: String, runs: Int) {
     guard cpuSeconds >= Self.longFrom else { return }

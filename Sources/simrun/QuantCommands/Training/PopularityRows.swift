@@ -32,7 +32,15 @@ struct RequestHistory: Sendable {
   /// up to 10; hours since the last request, over 48; hours known, over 48, up to 2; log10 of the file's gigabytes;
   /// log(1 + requests of the site in the last hour), over 10.
   func features(siteLastHour: Double, siteLastDay: Double, fileBytes: Int64) -> [Float] {
-    func sum(_ count: Int) -> Double { hours.suffix(count).reduce(0) { $0 + Double($1) } }
+    // This module is not optimised, which makes `suffix` and `reduce` far slower than a plain loop.
+    func sum(_ count: Int) -> Double {
+      var (index, total) = (hours.count > count ? hours.count - count : 0, 0.0)
+      while index < hours.count {
+        total += Double(hours[index])
+        index += 1
+      }
+      return total
+    }
     func logarithm(_ value: Double) -> Float { Float(DeterministicMath.log1p(max(0, value))) }
     var features = [1, 2, 3, 6, 12, 24, 48].map { logarithm(sum($0)) }
     features += [averages.fast, averages.middle, averages.slow].map(logarithm)
@@ -51,6 +59,7 @@ struct RequestHistory: Sendable {
 struct SiteHistory: Sendable {
   private var titles: [RequestHistory]
   private var totals: [Double] = []
+  private var lastDay = 0.0
   private let fileBytes: [Int64]
 
   /// Nothing seen yet of titles with these files.
@@ -64,12 +73,13 @@ struct SiteHistory: Sendable {
     for (title, count) in requests.enumerated() { titles[title].add(count) }
     totals.append(requests.reduce(0, +))
     if totals.count > RequestHistory.window { totals.removeFirst() }
+    lastDay = totals.suffix(24).reduce(0, +)
   }
 
   /// Features of a title now.
   func features(title: Int) -> [Float] {
     titles[title].features(
-      siteLastHour: totals.last ?? 0, siteLastDay: totals.suffix(24).reduce(0, +), fileBytes: fileBytes[title])
+      siteLastHour: totals.last ?? 0, siteLastDay: lastDay, fileBytes: fileBytes[title])
   }
 }
 

@@ -13,13 +13,11 @@ typealias Origin = StatePartition<EgressPartition<OriginTier>>
 extension EgressPartition where Tier == OriginTier {
   /// The origin of a platform.
   init(
-    scenario: Scenario, catalog: Catalog, times: FirstByteTimes, scale: PlatformScale,
+    scenario: Scenario, catalog: Catalog, times: FirstByteTimes, link: CapacitySchedule, scale: PlatformScale,
     directory: PartitionDirectory, run: RunIdentity
   ) {
-    let capacity = BitRate(bitsPerSecond: Double(scenario.network.originBitsPerSecond) * scale.keptShare)
     let egress = SegmentEgress(
-      capacity: capacity,
-      course: CapacitySchedule(.constant(capacity), faults: scenario.faults(of: OriginLinkFailure.self)),
+      link,
       fetchRate: scenario.originFetchRate,
       clients: DownstreamClients(
         latency: scenario.cdn.latencyBelowOrigin ?? scenario.network.backhaulLatency,
@@ -45,6 +43,8 @@ struct OriginTier: EgressTier, ~Copyable {
   private var mispredictions = Mispredictions()
   var mispredictedRequests: Int64 { mispredictions.requests + service.queueing.requests }
   var requests = OriginRequests()
+  /// The reads of the object store that visits cause in the present window, in time order; `bytes` are those of one.
+  var storeReads: ArraySlice<PredictedFetch> = []
   private var totals = OriginCounters()
 
   init(_ service: consuming OriginService, catalog: Catalog) {
@@ -140,8 +140,9 @@ struct OriginTier: EgressTier, ~Copyable {
     var all = Array(fetches.joined())
     all.sort(byTime: \.storeTime)
     for fetch in all {
+      readStore(before: fetch.storeTime)
       guard fetch.spanMs == 0 else {
-        answer(visit: fetch, &egress)
+        answer(fill: fetch, &egress)
         continue
       }
       let bytes = fetch.bytes > 0 ? Int64(fetch.bytes) : bytes(of: fetch.key)
@@ -172,8 +173,17 @@ struct OriginTier: EgressTier, ~Copyable {
     }
   }
 
-  /// Sends the segments that a visit fetches at once.
-  private mutating func answer(visit fetch: PredictedFetch, _ egress: inout SegmentEgress) {
+  /// Loads the object store with the reads of the visits; their bytes on the link are counted at the end of the run.
+  mutating func readStore(before time: SimTime) {
+    while let read = storeReads.first, read.at < time {
+      storeReads.removeFirst()
+      let found = service.firstBytes(of: read.key, count: Int(read.count), bytes: Int64(read.bytes), at: read.at)
+      mispredictions.add(requests: Int64(found.throttled))
+    }
+  }
+
+  /// Sends the segments that a fill fetches at once.
+  private mutating func answer(fill fetch: PredictedFetch, _ egress: inout SegmentEgress) {
     let (bytes, count) = (Int64(fetch.bytes), Int(fetch.count))
     let (wait, throttled) = service.firstBytes(of: fetch.key, count: count, bytes: fetch.meanBytes, at: fetch.storeTime)
     mispredictions.add(requests: Int64(throttled))
@@ -208,8 +218,8 @@ struct OriginTier: EgressTier, ~Copyable {
 extension PredictedFetch {
   /// When the object store is asked.
   ///
-  /// A visit's segments are asked for together, at a random moment between the first and the last of them. At the
-  /// first, all visits would meet the store's rate limit in the first seconds of each window.
+  /// A fill's segments are asked for together, at a random moment between the first and the last of them. At the
+  /// first, all fills would meet the store's rate limit in the first seconds of each window.
   fileprivate var storeTime: SimTime {
     at + span * (Int64(count - 1) * Int64(StreamKey.mixed(key.rawValue) >> 54)) / (Int64(count) << 10)
   }

@@ -8,6 +8,8 @@ struct CapacitySchedule: Sendable {
   private let faults: [FaultCourse]
   /// What a link that others share leaves of it, in bit/s.
   var limit = Double.infinity
+  /// The part of that which the players of a sample have.
+  var playersPart = 1.0
 
   init(_ player: CapacityPlayer, faults: [FaultCourse]) {
     self.player = player
@@ -16,8 +18,7 @@ struct CapacitySchedule: Sendable {
 
   /// The capacity from `time` on; times must not go back.
   mutating func capacity(at time: SimTime) -> BitRate {
-    let own = ownCapacity(at: time)
-    return own.bitsPerSecond > limit ? BitRate(bitsPerSecond: limit) : own
+    BitRate(bitsPerSecond: min(ownCapacity(at: time).bitsPerSecond, limit) * playersPart)
   }
 
   /// The same but for what others leave of it.

@@ -14,20 +14,10 @@ extension CachePredictor {
       fetches[index].bytes = Int32(clamping: Int64(fetches[index].bytes) + bytes)
       tally[.fetchedBytes] += bytes
     }
-    logAudio(from: key, count: 1) { _ in now }
-  }
-
-  /// Counts successive audio requests, and logs the samples that they request or prefetch.
-  @inline(__always)
-  mutating func logAudio(from key: SegmentKey, count: Int, time: (_ position: Int) -> SimTime) {
-    tally[.audioRequests] &+= Int64(count)
-    let reach =
-      prefetchDepth == 0 ? count : min(count + prefetchDepth, catalog.segments(ofTitle: key.title) - key.segment)
+    tally[.audioRequests] &+= 1
+    let reach = prefetchDepth == 0 ? 1 : min(1 + prefetchDepth, catalog.segments(ofTitle: key.title) - key.segment)
     sample.forEach(from: key, count: reach, entersFile: false) { sampled, position in
-      if prefetchDepth > 0, position > 0 {
-        log.append(LoggedRequest(sampled, .prefetch, at: time(max(0, position - prefetchDepth))))
-      }
-      if position < count { log.append(LoggedRequest(sampled, at: time(position))) }
+      log.append(LoggedRequest(sampled, position > 0 ? .prefetch : .demand, at: now))
     }
   }
 

@@ -40,17 +40,17 @@ struct CachePredictor {
   unowned(unsafe) let cache: CacheContent
   unowned(unsafe) let catalog: Catalog
   let sample: SegmentSample
-  private(set) var prefixSegments = 0
+  private var prefixSegments = 0
   private let path: FetchPath
   private let diskLatency: SimDuration
   let prefetchDepth: Int
   let firstPremiere: Int
   /// The sum of the versions of the caches on the path.
-  private(set) var version: UInt8 = 0
+  private var version: UInt8 = 0
   /// Whether only a share of the servers works.
   private var isDegraded = false
   /// Whether that is not so, and nothing is prefetched.
-  private(set) var isPlain = false
+  private var isPlain = false
   /// Whether the tiers above run exactly: then the caller sends the fetches, and reports when they end.
   private(set) var fetchesAreExact = false
   private var fetched = SegmentTable<Fetch>()
@@ -64,8 +64,8 @@ struct CachePredictor {
   /// The sampled requests of this window, and its fetches.
   var log: [LoggedRequest] = []
   var fetches: [PredictedFetch] = []
-  /// The fetches of visits that the next tier serves from its disk or its memory; only their sums matter.
-  var upstreamHits = (disk: UpstreamHits(), memory: UpstreamHits())
+  /// What the visits request in this window.
+  var visits = VisitRequests()
   /// Prefetches for the caller to send, while fetches are exact.
   var exactPrefetches: [SegmentRequest] = []
   /// All requests since the start of the run, as predicted.
@@ -236,6 +236,13 @@ struct CachePredictor {
     } else if !cache.pending.isEmpty, let arrival = cache.pending.arrival(of: key), arrival < .distantFuture {
       rest = arrival - now
       isStored = answer.source == .revalidation || cache.wouldStore(key, earlierMisses: 0)
+    } else if let (time, isRepeated) = visits.request(ofSample: key, before: now) {
+      let upstream = cache.upstreamAnswers(key, standIn: key, at: now)
+      rest = time + path.time(answer.source, key, bytes: cache.bytes(of: key), upstream) - now
+      isStored = answer.source == .revalidation || cache.wouldStore(key, earlierMisses: isRepeated ? 1 : 0)
+    } else if key.title >= firstPremiere, !key.isWhole, !sample.contains(key), visits.covers(premiere: key) {
+      rest = .zero
+      isStored = cache.wouldStore(key, earlierMisses: 1)
     } else {
       return nil
     }

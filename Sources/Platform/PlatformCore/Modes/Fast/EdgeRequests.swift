@@ -28,11 +28,6 @@ struct EdgeRequests {
   /// Returns the request log since the last call.
   mutating func takeLog() -> [LoggedRequest] { predictor?.log.takeAll() ?? exactLog?.takeAll() ?? [] }
 
-  /// Has the cache consume the log of a window ahead of the commit.
-  mutating func consumeLog(until end: SimTime) {
-    predictor?.consumeLog(until: end)
-  }
-
   /// What the request of a viewer finds.
   ///
   /// - Parameter bytes: those of the video and its audio.
@@ -93,8 +88,6 @@ struct EdgeRequests {
 }
 
 extension CachePredictor {
-  fileprivate mutating func consumeLog(until end: SimTime) { cache.consumeEarly(&log, until: end) }
-
   /// Answers a request outside the per-segment loop; in an exact window the node makes the fetches.
   fileprivate mutating func request(
     _ key: SegmentKey, bytes: Int64, of viewer: UnsafeMutablePointer<Viewer>, slot: UInt32, through node: CacheFetcher,

@@ -12,18 +12,17 @@ import PlayerModel
 import SimEngine
 
 extension EdgeSiteState {
-  /// Brings the viewers who watch to `end`; the site's own clock is there already.
+  /// Brings the viewers who watch to `end`; the site's own clock is there already, and so are its visits.
   ///
   /// - Parameter checksRollback: predicts the window twice, with a rollback in between.
-  mutating func runWindow(to end: SimTime, _ workspace: WindowWorkspace, checksRollback: Bool, _ phases: PhaseTimes) {
+  mutating func runWindow(to end: SimTime, _ workspace: WindowWorkspace, checksRollback: Bool) {
     guard let start = windows?.boundary, end > start else { return }
-    takeIn(before: end)
     requests.predictor?.beginWindow(fetchesAreExact: false)
-    // Visits go first, so that the players find what they have fetched.
-    runVisits(in: start..<end, phases)
     record.windowBegins()
     // Answers to exact fetches come through the queue, and cannot be rolled back.
     var isValid = node.fetchesInFlight == 0 && !(audience.live != nil && windows?.backsOff() == true)
+    // The visits have shown whether the link may fill, so a sample of players needs no validation.
+    if visits?.link.playersPart != nil { isValid = false }
     if isValid {
       if checksRollback { predictTentatively(start..<end, workspace).restore(&self) }
       if visits == nil {
@@ -32,7 +31,6 @@ extension EdgeSiteState {
         if !isValid { checkpoint.restore(&self) }
       } else {
         predict(start..<end, saving: nil)
-        phases.measureOnThisThread(.caches) { requests.consumeLog(until: end) }
       }
       if audience.live != nil { windows?.predictionEnded(isValid: isValid) }
     }
@@ -45,16 +43,6 @@ extension EdgeSiteState {
       scheduleEpisodes()
     }
     audience.live?.predictedCache?.reach(end)
-  }
-
-  /// Makes the requests of the sessions that are not played, if there are any.
-  mutating func runVisits(in window: Range<SimTime>, _ phases: PhaseTimes) {
-    guard let visits else { return }
-    if let callers { audience.observer.totals.lateServiceAnswers = callers.lateAnswers }
-    phases.measureOnThisThread(.visits) { visits.request(in: window, at: &self) }
-    visits.checkLink(
-      in: window, playedBytes: audience.carriedBytes(at: window.upperBound),
-      capacity: windows?.leastCapacity.bitsPerSecond ?? .infinity)
   }
 
   /// Predicts a window; returns the site as it was before.
@@ -136,11 +124,11 @@ extension EdgeSiteState {
     guard let state = windows else { return }
     if mode == .exactPlatform { requests.predictor?.beginWindow(fetchesAreExact: true) }
     audience.unsentBytes = 0
+    var link = state.capacitySchedule
+    link.playersPart = visits?.link.playersPart ?? 1
     let shared = SiteClock(
       LinkClock(
-        state.capacitySchedule, caps: audience.profile.lines.linkCaps, buffer: audience.profile.edgeBuffer,
-        backing: state.backing
-      ))
+        link, caps: audience.profile.lines.linkCaps, buffer: audience.profile.edgeBuffer, backing: state.backing))
     shared.clock.followCourse(at: start, next: .linkChange)
     shared.clock.link.setQueuedBytes(state.queuedBytes, at: start)
     windows?.possibleBytesBefore = shared.clock.possibleBytes(at: start)

@@ -8,7 +8,7 @@ struct PredictedFetch: BitwiseCopyable {
   /// 0 for live segments and manifests, whose sizes the live programme knows.
   var bytes: Int32 = 0
   var upstream = UpstreamAnswers()
-  /// A visit fetches so many segments from `key` on, `bytes` in all, spread over so many milliseconds; 0 for a single fetch.
+  /// A fill fetches so many segments from `key` on, `bytes` in all, spread over so many milliseconds; 0 for a single fetch.
   var count: UInt8 = 1
   var spanMs: UInt16 = 0
 

@@ -5,7 +5,7 @@ struct PredictedTransfers {
   /// One transfer at a steady rate.
   struct Transfer: BitwiseCopyable {
     let bytes: Int64
-    /// None for a manifest, and several for a visit.
+    /// None for a manifest, and several for a fill.
     let segments: Int64
     /// In bit/s.
     let rate: Int64

@@ -1,6 +1,6 @@
 import SimEngine
 
-/// Compares what the viewers were told about sampled requests with what the caches count when they consume the log.
+/// Compares what the played viewers were told about sampled requests with what the caches count when they consume the log.
 ///
 /// Cache totals are counted and stay right in any case. Mispredictions show in the waits of viewers and in the load of
 /// upstream links. A hit that is predicted for one viewer and counted for another cancels out.
@@ -20,6 +20,10 @@ struct PredictionAudit {
   private var waits: Int64 = 0
   /// What one of these counts for: itself, and once more for each half second that a fetch takes on average.
   private var weight = 1.0
+  /// The error that is tolerated in any case.
+  ///
+  /// A few players have few samples, so there it counts in samples.
+  private var leastError = Self.harmless
   /// Counted less predicted, at the end of the last window.
   private var last = (upstreamRequests: Int64(0), coalesced: Int64(0))
 
@@ -31,8 +35,10 @@ struct PredictionAudit {
       guard let predictor = site.state.requests.predictor else { continue }
       let (counted, rate) = (site.state.node.cache.tally, Int64(site.state.node.cache.sample.rate))
       let awaited = counted[.fetches] + counted[.revalidations] - counted[.backgroundRevalidations]
-      upstream += rate * (awaited - predictor.sampled.upstreamRequests)
-      joined += rate * (counted[.coalesced] - predictor.sampled.coalesced)
+      let ofVisits = site.state.node.cache.ofVisits
+      upstream += rate * (awaited - ofVisits.upstreamRequests - predictor.sampled.upstreamRequests)
+      joined += rate * (counted[.coalesced] - ofVisits.coalesced - predictor.sampled.coalesced)
+      if site.state.visits != nil { leastError = Self.harmless * Double(rate) }
       (fetches, seconds) = (fetches + predictor.sampled.upstreamRequests, seconds + predictor.sampled.fetchTime)
       requests += predictor.tally.requests + site.state.liveTally.requests
     }
@@ -58,7 +64,8 @@ struct PredictionAudit {
   ///
   /// - Parameter progress: the share of the run that is over.
   func obstacle(tolerance: Double, progress: Double) -> AheadObstacle? {
-    let allowed = max(Self.harmless / Double(max(1, requests)), tolerance / progress)
+    let allowed = max(
+      leastError * (leastError > Self.harmless ? weight : 1) / Double(max(1, requests)), tolerance / progress)
     return waitingShare > allowed
       ? .waitingFetches : evictedShare * weight > Self.evictionLeeway * allowed ? .restlessCache : nil
   }

@@ -46,4 +46,14 @@ final class SampledStartups: @unchecked Sendable {
     let first = max(0, min(next - Self.neighbours / 2, known.count - Self.neighbours))
     return courses[kind][first + stream.below(min(Self.neighbours, known.count))]
   }
+
+  /// When a visit may start, if it fares like somebody who came at about the same time.
+  func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> SessionStart? {
+    let mayResume = !plan.visit.watchesHighlights
+    guard let course = course(at: now, resumes: mayResume && plan.firstSegment > 0, &stream) else { return nil }
+    guard course.isAdmitted else { return SessionStart(at: .distantFuture, patience: course.length) }
+    return SessionStart(
+      at: now + course.length, patience: max(course.patience, course.length),
+      startsFromBeginning: mayResume && course.startUp.hasNoPosition)
+  }
 }

@@ -4,10 +4,17 @@ import CDNModel
 ///
 /// A hash table with linear probing. Every predicted miss looks here, and a `Dictionary` would spend most of that time on
 /// hashing.
-struct SegmentTable<Value: BitwiseCopyable> {
+struct SegmentTable<Value: BitwiseCopyable & Sendable>: Sendable {
   /// Empty, or a power of two of which at most half is in use.
   private var slots: [(key: SegmentKey, value: Value?)] = []
   private(set) var count = 0
+
+  init() {}
+
+  init(capacity: Int) {
+    let size = 1 << (Int.bitWidth - (2 * capacity).leadingZeroBitCount)
+    slots = Array(repeating: (SegmentKey(rawValue: 0), nil), count: size)
+  }
 
   @inline(__always)
   subscript(key: SegmentKey) -> Value? { count == 0 ? nil : slots[slot(of: key)].value }

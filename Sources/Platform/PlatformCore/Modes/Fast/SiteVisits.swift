@@ -2,135 +2,121 @@ import CDNModel
 import NetModel
 import SimEngine
 
-/// The visits of a site at which one viewer in `rate` is played, and what they have counted.
+/// The visits at a site or a provider at which one viewer in `rate` is played, and what they have counted.
 ///
-/// Visits request through the site's predictor, as its players do. Such a site never rolls back, so this is a class.
+///     VisitSessions of any site --batches--> bit rate ceiling, if the link is full --> LoggedVisits --> the cache's log
+///
+/// Visits read no cache and never roll back, so this is a class.
 final class SiteVisits {
-  /// Running totals of the visits.
-  struct Totals {
-    var arrivals: Int64 = 0
-    var alreadyThere: Int64 = 0
-    var deviceArrivals: [Int64]
-    var sessionNs = 0.0
-    var active = 0
-    var requests: Int64 = 0
+  /// Running totals.
+  private struct Totals {
+    var sessions = VisitCounters()
+    var requests = VisitTotals()
+    var deliveredSegments: Int64 = 0
     var codecBytes: [Int64]
-    /// The segments that were downloaded whole, and their bytes.
-    var segments: Int64 = 0
-    var segmentBytes: Int64 = 0
-  }
-
-  private struct Sink: VisitSink {
-    let sessionSetup: SessionSetup
-    let window: Range<SimTime>
-    var predictor: CachePredictor
-    var totals: Totals
-    var departures: [SimTime]
-    var titles: RankedPlays
-    var answers: SampleAnswers
-
-    mutating func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> SessionStart {
-      sessionSetup.admission(of: plan, at: now, &stream)
-    }
-
-    mutating func session(_ plan: SessionPlan, from start: SimTime, to end: SimTime, firstRun: VisitRun?) {
-      if start < .zero {
-        totals.alreadyThere += 1
-      } else {
-        totals.arrivals += 1
-        titles.countPlay(of: plan.title, side: nil)
-        totals.deviceArrivals[plan.device] += 1
-      }
-      totals.sessionNs += Double((max(.zero, end) - max(.zero, start)).nanoseconds)
-      departures.append(end)
-      if let run = firstRun { predictor.sessionStarts(with: run.next, at: max(start, window.lowerBound)) }
-    }
-
-    mutating func prepare(for runs: UnsafeBufferPointer<VisitRun>, before end: SimTime) {
-      predictor.preload(for: runs, before: end, answers)
-    }
-
-    @inline(__always)
-    mutating func request(_ count: Int, of run: inout VisitRun) {
-      totals.requests += Int64(count)
-      let bytes = Int64(run.segmentBytes) * Int64(count)
-      titles.count(bytes: bytes, of: run.next.title)
-      predictor.request(count, of: &run, &answers)
-      totals.codecBytes[Int(run.codec)] += bytes
-      if !run.isAbandoned {
-        (totals.segments, totals.segmentBytes) = (totals.segments + Int64(count), totals.segmentBytes + bytes)
-      }
-    }
+    var active = 0
+    /// Of players and visits together.
+    var carriedBytes: Int64 = 0
   }
 
   let rate: Int
-  private let stream: VisitStream
+  /// The sessions that arrive here, wherever they are served.
+  var sessions: VisitSessions
+  /// What the sessions of all sites ask of this place in the present window, and what its own ask of others.
+  private var incoming: VisitBatch?
+  var outgoing: [VisitBatch] = []
+  /// The windows of another run that take the place of its own, and the windows so far if they are kept for one.
+  var replayed: ArraySlice<LoggedVisits>?
+  var recorded: [LoggedVisits]?
+  private(set) var link: SampledLink
   private let profile: PlayerProfile
-  /// Its `sessionNs` includes the time that the present visits have yet to stay.
   private var totals: Totals
-  private var departures: [SimTime] = []
   /// The totals at each snapshot of the site.
   private var snapshots: [Totals] = []
-  /// What visits and players together had requested at the last window boundary, in bytes on the wire.
-  private var lastWireBytes: Int64 = 0
-  /// Whether the site's traffic has reached the capacity of its link in some window.
-  private(set) var exceededLink = false
 
-  /// A link is full from this mean utilisation of a window on, as in the reports.
-  private static let fullFrom = 0.95
-
-  init(_ demand: [SiteDemand], playedOneIn rate: Int, isPrefetched: Bool, model: VisitModel) {
-    (self.rate, profile, stream) = (
-      rate, model.profile, VisitStream(demand, playedOneIn: rate, isPrefetched: isPrefetched, model: model)
-    )
-    totals = Totals(
-      deviceArrivals: profile.devices.map { _ in 0 }, codecBytes: profile.catalog.codecRates.map { _ in 0 })
+  init(_ sessions: VisitSessions, playedOneIn rate: Int, profile: PlayerProfile) {
+    self.sessions = sessions
+    self.rate = rate
+    self.profile = profile
+    link = SampledLink(
+      playedOneIn: rate, wireFactor: Double(profile.tcp.wireBytes(payload: 1_000_000_000)) / 1e9,
+      lineRate: profile.meanLineRate)
+    totals = Totals(codecBytes: profile.catalog.codecRates.map { _ in 0 })
   }
 
-  /// Bytes that the visits have put on the edge link.
-  var wireBytes: Int64 { profile.tcp.wireBytes(payload: totals.segmentBytes) }
-
-  /// Lets in viewers who came before the run.
-  func letIn(_ visits: [EarlierViewers.Visit], pausing: [SessionSequence.Session], at site: inout EdgeSiteState) {
-    withSink(in: .zero..<(.zero), at: &site) { sink in for visit in visits { stream.add(underway: visit, &sink) } }
-    pausing.forEach(stream.add)
+  /// Draws the requests of the site's own sessions in a window.
+  func draw(_ window: Range<SimTime>, places: [PlaceState]) {
+    guard replayed == nil else { return }
+    outgoing = sessions.draw(window, places: places)
+    incoming = outgoing.removeFirst()
   }
 
-  /// Makes the requests of a window.
-  func request(in window: Range<SimTime>, at site: inout EdgeSiteState) {
-    withSink(in: window, at: &site) { stream.advance(to: window.upperBound, &$0) }
-    departures.removeAll { $0 < window.upperBound }
-    site.requests.predictor?.sendUpstreamHits(in: window)
+  /// Takes what the sessions of another site ask of this place, after its own have been drawn.
+  func receive(_ batch: VisitBatch) { incoming?.add(batch) }
+
+  /// The bytes that the visits want in the window that has been drawn.
+  var wantedBytes: Int64 { incoming?.audience.wantedBytes ?? 0 }
+
+  /// Serves the visits of a window, before the players of the site reach its end.
+  func serve(_ window: Range<SimTime>, at site: inout EdgeSiteState) {
+    let known = replayed?.popFirst()
+    guard var batch = incoming.take() ?? known?.batch, let windows = site.windows,
+      var predictor = site.requests.predictor.take()
+    else { preconditionFailure("visits are drawn for every window of fast mode") }
+    var schedule = windows.capacitySchedule
+    let demand = SampledLink.Demand(
+      seconds: window.seconds, visits: batch.audience, leastCapacity: windows.leastCapacity.bitsPerSecond,
+      possibleBytes: schedule.possibleBytes(in: window))
+    if let allowed = link.begin(demand, playersWeight: { site.audience.weight }) {
+      BitRateCeiling(profile.catalog, windowStart: window.lowerBound)
+        .lower(&batch.runs, from: Double(batch.audience.wantedBytes), to: allowed)
+    }
+    var logged = known ?? LoggedVisits(batch, in: window, for: predictor)
+    if predictor.logsSessionStarts { predictor.log += logged.batch.sessionStarts }
+    predictor.log += logged.entries
+    predictor.visits = logged.premieres
+    predictor.visits.setSamples(logged.entries)
+    site.requests.predictor = predictor
+    site.audience.observer.titles.add(logged.batch.titles)
+    totals.sessions.add(logged.batch.counters)
+    totals.requests.add(logged.totals)
+    totals.deliveredSegments += logged.deliveredSegments
+    totals.codecBytes.add(logged.codecBytes)
+    totals.active = logged.batch.audience.active
+    if recorded != nil {
+      logged.compact()
+      recorded?.append(logged)
+    }
   }
 
-  private func withSink(in window: Range<SimTime>, at site: inout EdgeSiteState, _ body: (inout Sink) -> Void) {
-    guard let predictor = site.requests.predictor.take() else { preconditionFailure("only fast mode has visits") }
-    var sink = Sink(
-      sessionSetup: site.sessionSetup, window: window, predictor: predictor,
-      totals: totals, departures: departures, titles: site.audience.observer.titles,
-      answers: predictor.makeSampleAnswers())
-    departures = []
-    body(&sink)
-    site.audience.observer.titles = sink.titles
-    (site.requests.predictor, totals, departures) = (sink.predictor, sink.totals, sink.departures)
-  }
-
-  /// Compares the traffic of a window with the link's capacity, in bit/s.
-  func checkLink(in window: Range<SimTime>, playedBytes: Int64, capacity: Double) {
-    let (bytes, seconds) = (wireBytes + playedBytes, (window.upperBound - window.lowerBound).seconds)
-    // The requests of a few seconds say little about the mean.
-    if seconds >= 1, Double(bytes - lastWireBytes) * 8 > Self.fullFrom * capacity * seconds { exceededLink = true }
-    lastWireBytes = bytes
+  /// Ends a window, when the players have reached its end.
+  func follow(_ players: borrowing SiteAudience, isLost: Bool) {
+    let own = players.observer.totals
+    if isLost || link.playersPart != nil { recorded = nil }
+    totals.carriedBytes = carriedBytes(besides: own.carriedBytes, abandonedBytes: own.abandonedBytes)
+    link.end(
+      SampledLink.Players(
+        carriedBytes: own.carriedBytes, deliveredBytes: own.segmentBytes,
+        gaveUp: own.lostAtStartup + own.lostInStall + own.lostAfterJump, steeredAway: own.steeredAway),
+      present: players.viewers.count, isLost: isLost)
   }
 
   // MARK: - Results
 
-  func snapshot(at now: SimTime) {
-    var seen = totals
-    for end in departures where end >= now {
-      (seen.active, seen.sessionNs) = (seen.active + 1, seen.sessionNs - Double((end - now).nanoseconds))
-    }
-    snapshots.append(seen)
+  /// The bytes that the link has carried by the end of the present window, from those of the players.
+  ///
+  /// What a full link could not carry counts for the next window.
+  func carriedBytes(besides played: Int64, abandonedBytes: Int64) -> Int64 {
+    // Only players know how much of an abandoned download has arrived.
+    let visits = profile.tcp.wireBytes(payload: totals.requests.deliveredBytes + abandonedBytes * Int64(rate - 1))
+    return min(played + visits, totals.carriedBytes + Int64(min(link.demand?.possibleBytes ?? 0, 1e18)))
+  }
+
+  /// Keeps the totals, and adds the requests to an observation of the cache.
+  func snapshot(into observation: inout CacheObservation) {
+    snapshots.append(totals)
+    observation.predicted?.add(CacheTraffic(requested: totals.requests.all).tally)
+    observation.regularBytes = totals.requests.regularBytes
   }
 
   /// The snapshots of all viewers, from those of the played ones.
@@ -138,26 +124,43 @@ final class SiteVisits {
   /// Sessions, requests and bytes are the sums of players and visits. What only players know counts `rate` times.
   func merged(into played: [SiteSnapshot]) -> [SiteSnapshot] {
     zip(played, snapshots).map { snapshot, visits in
-      let own = snapshot.totals
+      let (own, sessions) = (snapshot.totals, visits.sessions)
       var all = own.times(rate)
       all.lateServiceAnswers = own.lateServiceAnswers
-      (all.possibleBytes, all.siteFailures, all.serverFailures) = (
-        own.possibleBytes, own.siteFailures, own.serverFailures
-      )
-      (all.steeredAway, all.steeredHere) = (own.steeredAway, own.steeredHere)
-      (all.returnedAway, all.returnedHere) = (own.returnedAway, own.returnedHere)
-      (all.arrivals, all.alreadyThere) = (own.arrivals + visits.arrivals, own.alreadyThere + visits.alreadyThere)
-      (all.sessionNs, all.requests) = (own.sessionNs + visits.sessionNs, own.requests + visits.requests)
-      (all.segments, all.segmentBytes) = (own.segments + visits.segments, own.segmentBytes + visits.segmentBytes)
-      // Only players know how much of an abandoned download has arrived.
-      let unplayedBytes = visits.segmentBytes + all.abandonedBytes - own.abandonedBytes
-      all.carriedBytes = own.carriedBytes + profile.tcp.wireBytes(payload: unplayedBytes)
+      all.possibleBytes = own.possibleBytes
+      all.siteFailures = own.siteFailures
+      all.serverFailures = own.serverFailures
+      all.steeredAway = own.steeredAway + sessions.steeredAway
+      all.steeredHere = own.steeredHere + sessions.steeredHere
+      all.returnedAway = own.returnedAway + sessions.returnedAway
+      all.returnedHere = own.returnedHere + sessions.returnedHere
+      all.arrivals = own.arrivals + sessions.arrivals
+      all.alreadyThere = own.alreadyThere + sessions.alreadyThere
+      all.sessionNs = own.sessionNs + sessions.sessionNs
+      all.requests = own.requests + visits.requests.all.segments
+      all.segments = own.segments + visits.deliveredSegments
+      all.segmentBytes = own.segmentBytes + visits.requests.deliveredBytes
+      all.carriedBytes = visits.carriedBytes
       all.codecBytes = zip(own.codecBytes, visits.codecBytes).map(+)
-      for device in own.devices.indices {
-        all.devices[device].arrivals = own.devices[device].arrivals + visits.deviceArrivals[device]
+      for (device, arrivals) in zip(own.devices.indices, sessions.deviceArrivals) {
+        all.devices[device].arrivals = own.devices[device].arrivals + arrivals
       }
       let active = snapshot.active + visits.active
       return SiteSnapshot(at: snapshot.at, totals: all, active: active, activePeak: active, residentBytes: 0)
+    }
+  }
+}
+
+extension SiteAudience {
+  /// The sum of the `PlayerProfile.weight` of the viewers who are served here.
+  fileprivate var weight: Double {
+    viewers.presentSlots.reduce(0) { sum, slot in
+      guard viewers.at(slot).pointee.goesTo == Viewer.stays else { return sum }
+      let choice = viewers.at(slot).pointee.choice
+      return sum
+        + profile.weight(
+          title: Int(choice.title), codec: Int(choice.codec), qualities: Int(choice.qualities),
+          access: Int(choice.accessClass))
     }
   }
 }

@@ -4,8 +4,8 @@ import SimEngine
 /// Answers requests at a regional cache or the shield in fast mode, without changing the cache.
 ///
 /// A request brings the answers that its viewer holds for every tier. Viewers of different sites cannot see each other's
-/// fetches within a window, so a segment that this tier has fetched lately is not fetched again. The segments that a visit
-/// fetches at once take the answer that it holds.
+/// fetches within a window, so a segment that this tier has fetched lately is not fetched again. The segments that a fill
+/// fetches at once take one answer.
 struct TierPredictor {
   private let cache: CacheContent
   /// Segments fetched in this window and in the one before, with their misses and arrival times.

@@ -26,7 +26,7 @@ enum WindowMode {
 /// Runs a platform in fast mode, window by window.
 ///
 ///     session starts of the sites that the back end sees, services, cluster, ingest: exactly
-///       '--> predict   every site: its visits and viewers read the caches, and log their requests
+///       '--> predict   every site: its visits log their requests; its players read the caches, and log theirs
 ///            validate  edge links (a site repeats the window), then upstream links (the run restarts)
 ///            commit    edge caches --> regional caches --> shield consume the logs
 ///
@@ -46,18 +46,16 @@ final class WindowScheduler {
   private let tiers: [any PlatformPartition]
   /// The sites whose viewers the services see.
   private let backEndSites: [EdgeSite]
-  /// Whether some sessions are visits.
-  private let hasVisits: Bool
+  /// `nil` if everyone is played.
+  private let visits: PlatformVisits?
   private let workspaces = Mutex<[WindowWorkspace]>([])
 
   /// While tiers fail or links are full, a mispredicted hit saves a viewer a long wait, so caches are updated more often.
   private static let longestExactWindow = SimDuration.seconds(15)
   /// The utilisation of an upstream link from which on fetches may delay each other.
   private static let busyFrom = 0.6
-  /// The same from which on it counts as full in a run with visits, whose fetches are spread more evenly than real ones.
-  private static let fullWithVisitsFrom = 0.9
 
-  init(_ platform: Assembly, options: RunOptions) {
+  init(_ platform: Assembly, playing sample: ViewerSample, options: RunOptions) {
     (self.platform, self.options) = (platform, options)
     periods = ExactPeriods(fullLinks: options.fullLinks, detours: platform.scenario.detours)
     observation = ObservationSchedule(scenario: platform.scenario)
@@ -65,7 +63,7 @@ final class WindowScheduler {
     longestWindow = platform.scenario.longestWindow
     sites = platform.sites + platform.providers
     tiers = platform.middle + [platform.origin]
-    hasVisits = sites.contains { $0.state.visits != nil }
+    visits = PlatformVisits(platform, playing: sample, options: options)
     backEndSites = sites.filter { $0.state.index < platform.sites.count && platform.scale.asksServices($0.state.index) }
   }
 
@@ -78,13 +76,16 @@ final class WindowScheduler {
       options.phases.begin(.backEnd)
       startSessions(in: window)
       options.phases.begin(.players)
+      visits?.begin(window)
       switch mode {
       case .predicted: predict(window)
       case .exact: runExactly(window)
       }
       options.phases.begin(.caches)
-      if mode == .predicted || hasVisits { sendFetches(window) }
+      let atOrigin = mode == .predicted ? sendFetches(window) : nil
       commit(window)
+      sendToOrigin(atOrigin, in: window)
+      visits?.end(window)
       platform.partitions.exchange(after: window.upperBound - start)
       if let obstacle = obstacle(after: window, end: end) { return (window.upperBound, obstacle) }
       start = window.upperBound
@@ -123,13 +124,20 @@ final class WindowScheduler {
 
   // MARK: - The two modes
 
+  /// Does all of a site's window that does not depend on its mode.
+  private func begin(_ window: Range<SimTime>, at site: EdgeSite) {
+    site.run(before: window.upperBound)
+    site.state.takeIn(before: window.upperBound)
+    // Visits go first, so that the players find what they have fetched.
+    visits?.serve(window, at: site)
+  }
+
   private func predict(_ window: Range<SimTime>) {
     for group in platform.handover?.groups(from: window.lowerBound) ?? [sites] {
       group.each(jobs: options.jobs) { site in
-        site.run(before: window.upperBound)
+        begin(window, at: site)
         let workspace = workspaces.withLock { $0.popLast() } ?? WindowWorkspace()
-        site.state.runWindow(
-          to: window.upperBound, workspace, checksRollback: platform.identity.checksRollback, options.phases)
+        site.state.runWindow(to: window.upperBound, workspace, checksRollback: platform.identity.checksRollback)
         workspaces.withLock { $0.append(workspace) }
       }
       platform.handover?.handOver()
@@ -137,8 +145,8 @@ final class WindowScheduler {
     platform.handover?.settle(at: window.upperBound)
   }
 
-  /// Puts the predicted fetches on the upstream links, tier by tier.
-  private func sendFetches(_ window: Range<SimTime>) {
+  /// Puts the predicted fetches on the upstream links, tier by tier; returns those that reach the origin.
+  private func sendFetches(_ window: Range<SimTime>) -> [[PredictedFetch]] {
     var sent = sites.map {
       (to: $0.state.node.cache.parent, fetches: $0.state.requests.predictor?.fetches.takeAll() ?? [])
     }
@@ -155,8 +163,18 @@ final class WindowScheduler {
       sent = sent.filter { sender in !tier.contains { $0.state.tier.node.cache === sender.to } }
       sent += tier.map { ($0.state.tier.node.cache.parent, $0.state.tier.requests.predictor?.fetches.takeAll() ?? []) }
     }
-    platform.origin.state.answer(sent.map(\.fetches), in: window)
     for cache in platform.middle { cache.state.tier.predictedLiveCache?.segments.reach(window.upperBound) }
+    return sent.map(\.fetches)
+  }
+
+  /// Has the origin answer after the commit, which tells what the visits have fetched from it.
+  ///
+  /// - Parameter fetches: `nil` after an exact window.
+  private func sendToOrigin(_ fetches: [[PredictedFetch]]?, in window: Range<SimTime>) {
+    platform.origin.state.tier.storeReads = visits?.storeReads(in: window)[...] ?? []
+    if let fetches { platform.origin.state.answer(fetches, in: window) }
+    platform.origin.state.tier.readStore(before: .distantFuture)
+    audit.update(sites: sites, middle: platform.middle, origin: platform.origin, mode: mode)
   }
 
   private func runExactly(_ window: Range<SimTime>) {
@@ -167,8 +185,7 @@ final class WindowScheduler {
     // A cache fails or returns at a boundary only. That must happen before the sites begin to read it.
     for tier in tiers { tier.run(before: start + .nanoseconds(1)) }
     sites.each(jobs: options.jobs) { site in
-      site.run(before: end)
-      site.state.takeIn(before: end)
+      begin(window, at: site)
       site.state.beginExactWindow(at: start, mode: .exactPlatform)
     }
     let running: [any PlatformPartition] = sites + tiers
@@ -176,10 +193,7 @@ final class WindowScheduler {
     _ = platform.partitions.run(
       running, until: end, lookahead: platform.scenario.lookahead, jobs: options.jobs, delay: end - start,
       sparing: running.count)
-    sites.each(jobs: options.jobs) { site in
-      site.state.endExactWindow(at: end)
-      site.state.runVisits(in: window, options.phases)
-    }
+    sites.each(jobs: options.jobs) { $0.state.endExactWindow(at: end) }
     for cache in platform.middle { cache.state.endExactWindow(at: end) }
     platform.origin.state.endExactWindow(at: end)
     platform.handover?.handOver()
@@ -197,12 +211,11 @@ final class WindowScheduler {
     platform.caches.countAtOrigin(platform.origin.state.tier.requests.log.takeAll())
     platform.origin.state.tier.requests.counted = platform.caches.originTally
     for site in sites { site.state.audience.observer.export?.commit() }
-    audit.update(sites: sites, middle: platform.middle, origin: platform.origin, mode: mode)
   }
 
   private func obstacle(after window: Range<SimTime>, end: SimTime) -> AheadObstacle? {
     if platform.origin.state.isCrowded || platform.middle.contains(where: { $0.state.isCrowded })
-      || hasVisits && upstreamUtilisation > Self.fullWithVisitsFrom
+      || visits?.isUpstreamFull == true
     {
       return .fullLink(from: window.lowerBound)
     }

@@ -17,9 +17,18 @@ struct VisitTotals: Sendable {
     regularBytes += Int64(Double(other.regularBytes) * share)
     deliveredBytes += Int64(Double(other.deliveredBytes) * share)
   }
+
+  /// Adds so many segments of a run.
+  @inline(__always)
+  mutating func add(_ segments: Int64, of run: VisitRun, isRegular: Bool) {
+    let bytes = Int64(run.segmentBytes) * segments
+    all.add(Transfers(segments: segments, bytes: bytes, audioSegments: run.audioFile == nil ? 0 : segments))
+    if isRegular { regularBytes += bytes }
+    if !run.isAbandoned { deliveredBytes += bytes }
+  }
 }
 
-/// The requests of one site's visits in one step of a replay: the log of the sampled ones, and the totals of all.
+/// The requests of one site's visits in a step of a replay or a window of a run: the log of the sampled ones, and the totals of all.
 struct VisitLog: VisitSink, Sendable {
   var entries: [LoggedRequest] = []
   /// For each period of the step: what goes to the edge.
@@ -39,6 +48,8 @@ struct VisitLog: VisitSink, Sendable {
   var catalog: Catalog?
   /// The number of the first title that is a premiere.
   var firstPremiere = Int.max
+  /// How many segments the cache fetches ahead of a request, and the catalog that knows where files end.
+  var prefetch: (depth: Int, catalog: Catalog)?
 
   /// The periods of the edge, then those of each side's provider.
   private var allTotals: [VisitTotals]
@@ -83,29 +94,48 @@ struct VisitLog: VisitSink, Sendable {
       ? 0 : min(ends.count - 1, 1 + Int((time - ends[0]).nanoseconds / TrafficAccounts.interval.nanoseconds))
   }
 
-  mutating func session(_ plan: SessionPlan, from arrival: SimTime, to end: SimTime, firstRun: VisitRun?) {
+  mutating func session(_ session: VisitArrival, _ outcome: VisitModel.Outcome, firstRun: VisitRun?) -> VisitRef? {
+    let (title, arrival, end) = (session.plan.title, session.at, outcome.leavesAt)
     let offset = offset(of: firstRun?.sideOffEdge)
     if arrival >= .zero { allTotals[offset + period(at: arrival)].arrivals += 1 }
-    if measured.contains(arrival) { titles.countPlay(of: plan.title, side: hotSets?.side(of: plan.title, at: arrival)) }
-    guard let firstRun, offset > 0 || !isStranded else { return }
+    if measured.contains(arrival) { titles.countPlay(of: title, side: hotSets?.side(of: title, at: arrival)) }
+    guard let firstRun, offset > 0 || !isStranded else { return nil }
     measuredNs += Int128(max(0, (min(end, measured.upperBound) - max(arrival, measured.lowerBound)).nanoseconds))
-    guard offset == 0 else { return }
-    starts?.append(LoggedRequest(firstRun.next, .sessionStart, at: max(start, arrival)))
+    if offset == 0 { starts?.append(LoggedRequest(firstRun.next, .sessionStart, at: max(start, arrival))) }
+    return nil
+  }
+
+  /// Logs the samples among the next segments of a run.
+  @inline(__always)
+  mutating func logSamples(_ count: Int, of run: VisitRun) {
+    log(count, from: run.next, entersFile: run.entersFile, of: run)
+    if let file = run.audioFile { log(count, from: run.next.inFile(file), entersFile: false, of: run) }
+  }
+
+  @inline(__always)
+  private mutating func log(_ count: Int, from first: SegmentKey, entersFile: Bool, of run: VisitRun) {
+    sample.forEach(from: first, count: count, entersFile: entersFile) { key, position in
+      let time = max(start, run.time(ofSegment: position))
+      entries.append(LoggedRequest(key, at: time, transferTime: run.download.step, isVisit: true))
+    }
+    if prefetch != nil { logPrefetches(count, from: first, of: run) }
+  }
+
+  @inline(never)
+  private mutating func logPrefetches(_ count: Int, from first: SegmentKey, of run: VisitRun) {
+    guard let (depth, catalog) = prefetch else { return }
+    let reach = min(count + depth, catalog.segments(ofTitle: first.title) - first.segment)
+    sample.forEach(from: first, count: reach, entersFile: false) { key, position in
+      for asker in max(0, position - depth)..<min(count, position) {
+        entries.append(LoggedRequest(key, .prefetch, at: max(start, run.time(ofSegment: asker)), isVisit: true))
+      }
+    }
   }
 
   @inline(__always)
   mutating func request(_ count: Int, of run: inout VisitRun) {
     let offset = offset(of: run.sideOffEdge)
-    if offset == 0 {
-      sample.forEach(from: run.next, count: count, entersFile: run.entersFile) { key, position in
-        entries.append(LoggedRequest(key, at: run.time(ofSegment: position)))
-      }
-      if let file = run.audioFile {
-        sample.forEach(from: run.next.inFile(file), count: count, entersFile: false) { key, position in
-          entries.append(LoggedRequest(key, at: run.time(ofSegment: position)))
-        }
-      }
-    }
+    if offset == 0 { logSamples(count, of: run) }
     if let catalog, measured.contains(run.time(ofSegment: 0)), offset > 0 || !isStranded {
       titles.count(bytes: Int64(run.segmentBytes) * Int64(count), of: run.next.title)
       if !run.isAbandoned {
@@ -118,12 +148,7 @@ struct VisitLog: VisitSink, Sendable {
     var counted = 0
     while counted < count {
       let reached = period == ends.count - 1 ? count : min(count, run.count(before: ends[period]))
-      let bytes = Int64(run.segmentBytes) * Int64(reached - counted)
-      let segments = Int64(reached - counted)
-      allTotals[offset + period].all.add(
-        Transfers(segments: segments, bytes: bytes, audioSegments: run.audioFile == nil ? 0 : segments))
-      if run.next.title < firstPremiere { allTotals[offset + period].regularBytes += bytes }
-      if !run.isAbandoned { allTotals[offset + period].deliveredBytes += bytes }
+      allTotals[offset + period].add(Int64(reached - counted), of: run, isRegular: run.next.title < firstPremiere)
       counted = reached
       period += 1
     }

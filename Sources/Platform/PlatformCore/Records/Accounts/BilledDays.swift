@@ -52,6 +52,7 @@ struct BilledDays: Sendable {
   /// A cache run of one day from the end of the warm-up on, without the scenario's events.
   private static func normalDay(of scenario: Scenario, catalog: Catalog) -> Scenario {
     var day = scenario.cacheRun(measuring: .day, after: scenario.warmup)
+    day.cdn.edge.refillInterval = scenario.refillIntervalOfBilledDay ?? day.cdn.edge.refillInterval
     day.viewers.premiere = nil
     for region in day.regions.indices { day.regions[region].premiere = nil }
     let sessions = ViewerSample.expectedSessions(day) * (1 + day.cdn.history / .day)
@@ -74,6 +75,20 @@ extension Scenario {
     run.isCutShort = false
     if viewers.recording == nil { run.viewers.earlier = max(viewers.earlier, .seconds(3 * 3_600)) }
     return run
+  }
+
+  /// The longer interval between the refills of a separately billed day; `nil` if the scenario's own takes little time.
+  ///
+  /// Each refill forecasts all titles at every site. The day has at most ten times the refills of the run, and 48 or more.
+  package var refillIntervalOfBilledDay: SimDuration? {
+    let edge = cdn.edge
+    guard kind == .platform, edge.placesFiles, edge.forecasterKind == .periodic, billedDaysOfRun == nil else {
+      return nil
+    }
+    let forecasts = Double(catalog.titles * simulatedEdgeSites) * (edge.forecaster.hasPrefix("learned") ? 10 : 1)
+    let refills = max(48, 10 * (duration / edge.refillInterval), 500_000 / max(1, forecasts))
+    let interval = SimDuration.seconds(60 * (1_440 / refills).rounded(.down))
+    return interval > edge.refillInterval ? interval : nil
   }
 
   /// The simulated failures that may affect viewers, each from its start to the end of its recovery ramp.

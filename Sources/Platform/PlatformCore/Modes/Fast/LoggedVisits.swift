@@ -1,0 +1,47 @@
+import CDNModel
+import SimEngine
+
+/// What the visits at a place have requested in one window.
+struct LoggedVisits: Sendable {
+  /// Without its runs.
+  private(set) var batch: VisitBatch
+  /// The sampled requests, in no order.
+  private(set) var entries: [LoggedRequest] = []
+  private(set) var premieres = VisitRequests()
+  private(set) var totals = VisitTotals()
+  private(set) var deliveredSegments: Int64 = 0
+  private(set) var codecBytes: [Int64]
+
+  init(_ batch: VisitBatch, in window: Range<SimTime>, for predictor: CachePredictor) {
+    var log = VisitLog(from: window.lowerBound, ends: [window.upperBound], predictor.sample, withSessions: false)
+    if predictor.prefetchDepth > 0 { log.prefetch = (predictor.prefetchDepth, predictor.catalog) }
+    let firstPremiere = predictor.firstPremiere
+    var (totals, titles, premieres, delivered) = (VisitTotals(), batch.titles, VisitRequests(), 0)
+    var bytesByCodec = InlineArray<8, Int64>(repeating: 0)
+    batch.runs.withUnsafeBufferPointer { runs in
+      for index in runs.indices {
+        let run = runs[index]
+        if run.entersFile || run.next.segment + run.count > run.nextSample { log.logSamples(run.count, of: run) }
+        if run.next.title >= firstPremiere { premieres.add(premiere: run) }
+        totals.add(Int64(run.count), of: run, isRegular: run.next.title < firstPremiere)
+        titles.count(bytes: run.bytes, of: run.next.title)
+        bytesByCodec[Int(run.codec)] += run.bytes
+        if !run.isAbandoned { delivered += run.count }
+      }
+    }
+    self.batch = batch
+    self.batch.runs = []
+    self.batch.titles = titles
+    self.totals = totals
+    self.premieres = premieres
+    entries = log.entries
+    deliveredSegments = Int64(delivered)
+    codecBytes = predictor.catalog.codecRates.indices.map { bytesByCodec[$0] }
+  }
+
+  /// Gives back the spare capacity of its arrays, before it is kept for long.
+  mutating func compact() {
+    entries = entries.withUnsafeBufferPointer { [LoggedRequest]($0) }
+    batch.sessionStarts = batch.sessionStarts.withUnsafeBufferPointer { [LoggedRequest]($0) }
+  }
+}

@@ -1,0 +1,154 @@
+import CDNModel
+import NetModel
+import Scenarios
+import SimEngine
+
+/// What the visits of all sites have in common in a fast run: their way to other places, and their load upstream.
+final class PlatformVisits {
+  private let platform: Assembly
+  private let options: RunOptions
+  /// Edge sites, then providers.
+  private let sites: [EdgeSite]
+  private(set) var places: [PlaceState]
+  /// Of the middle tiers, then of the origin.
+  private var loads: [(counted: CountedLoad, link: CapacitySchedule)]
+  /// The providers whose viewers the origin serves, over its own link.
+  private let atOrigin: [EdgeSite]
+  /// The bytes that the caches have fetched from the origin so far, and their recent rate in bit/s.
+  private var cacheFetches = (bytes: 0.0, rate: 0.0)
+  private var originCapacity = Double.infinity
+  /// Set while this run records its visits for others.
+  private var recordsUnder: SharedVisits.Conditions?
+
+  /// The share of the origin's link that caches may take while it is full of viewers; their fetches are not slowed down.
+  private static let mostCacheFetches = 0.1
+  /// The time over which their rate is averaged.
+  private static let memoryS = 300.0
+
+  /// `nil` if everyone is played.
+  init?(_ platform: Assembly, playing sample: ViewerSample, options: RunOptions) {
+    sites = platform.sites + platform.providers
+    guard sites.contains(where: { $0.state.visits != nil }) else { return nil }
+    self.platform = platform
+    self.options = options
+    places = sites.map { _ in PlaceState() }
+    let counted = CountedLoad(sampleRate: platform.caches.edges[0].sample.rate)
+    loads = platform.upstreamLinks.map { (counted, $0) }
+    atOrigin = zip(platform.providers, platform.scenario.providerPoints).filter(\.1.isOrigin).map(\.0)
+    // Otherwise windows, routes or start-ups may depend on the players.
+    guard sample.sampledSites == platform.sites.count, platform.handover == nil, platform.scenario.detours.isEmpty,
+      let shared = platform.sharedVisits
+    else { return }
+    let conditions = SharedVisits.Conditions(
+      viewers: sample, sampleRate: platform.caches.edges[0].sample.rate,
+      prefetchDepth: platform.scenario.cdn.edge.prefetch, longestWindow: platform.scenario.longestWindow)
+    let (replays, records) = shared.begin(conditions)
+    for (site, windows) in zip(sites, replays ?? []) { site.state.visits?.replayed = windows?[...] }
+    guard records else { return }
+    recordsUnder = conditions
+    for site in sites { site.state.visits?.recorded = [] }
+  }
+
+  /// Hands the recording over at the end of the run, or drops it as soon as no other run can use it.
+  private func passOnRecording(at time: SimTime) {
+    guard let conditions = recordsUnder, let shared = platform.sharedVisits else { return }
+    let isWanted = shared.hasWaitingRuns
+    guard !isWanted || time == .zero + platform.scenario.duration else { return }
+    let recording = sites.map { $0.state.visits?.recorded.take() }
+    if isWanted { shared.keep(recording, under: conditions) }
+    recordsUnder = nil
+  }
+
+  /// Begins a window.
+  ///
+  /// Where viewers move, the visits of all sites are drawn now; otherwise each site draws its own.
+  func begin(_ window: Range<SimTime>) {
+    let (steering, now) = (platform.steering, window.lowerBound)
+    places = sites.indices.map { place in
+      let course = steering.board?.course(ofSite: place, madeAt: now)
+      return PlaceState(
+        isLost: steering.isLost(place, at: now), leavingShare: sites[place].state.visits?.link.leavingShare ?? 0,
+        course: course?.movingShare ?? 0 > 0 ? course : nil)
+    }
+    guard steering.movesViewers else { return }
+    sites.each(jobs: options.jobs) { site in
+      options.phases.measureOnThisThread(.visits) { site.state.visits?.draw(window, places: places) }
+    }
+    for site in sites {
+      for batch in site.state.visits?.outgoing.takeAll() ?? [] { sites[batch.place].state.visits?.receive(batch) }
+    }
+    divideOriginLink(in: window)
+  }
+
+  /// Makes the visits' requests at a place, whose own clock has reached the end of the window.
+  func serve(_ window: Range<SimTime>, at site: EdgeSite) {
+    guard let visits = site.state.visits else { return }
+    if let callers = site.state.callers { site.state.audience.observer.totals.lateServiceAnswers = callers.lateAnswers }
+    options.phases.measureOnThisThread(.visits) {
+      if !platform.steering.movesViewers { visits.draw(window, places: places) }
+      visits.serve(window, at: &site.state)
+    }
+  }
+
+  /// Gives the viewers at the origin what the caches leave of its link, by their demand.
+  private func divideOriginLink(in window: Range<SimTime>) {
+    guard !atOrigin.isEmpty else { return }
+    var link = loads[loads.count - 1].link
+    originCapacity = link.possibleBytes(in: window) * 8 / window.seconds
+    let left = max(originCapacity - cacheFetches.rate, originCapacity * (1 - Self.mostCacheFetches))
+    let demands = atOrigin.map { Double(1 + ($0.state.visits?.wantedBytes ?? 0)) }
+    for (provider, demand) in zip(atOrigin, demands) {
+      // The origin's link counts payload, and a link to viewers the bytes on the wire.
+      let rate = provider.state.audience.profile.tcp.wireBytes(payload: Int64(left * demand / demands.reduce(0, +)))
+      provider.state.limit(to: Double(rate), at: window.lowerBound)
+    }
+  }
+
+  /// Ends a window whose logs the caches have consumed.
+  func end(_ window: Range<SimTime>) {
+    for (site, place) in zip(sites, places) { site.state.visits?.follow(site.state.audience, isLost: place.isLost) }
+    passOnRecording(at: window.upperBound)
+    let rate = Double(platform.caches.edges[0].sample.rate)
+    for (index, tally) in (platform.caches.middle.map(\.tally) + [platform.caches.sampledAtOrigin]).enumerated() {
+      let possible = loads[index].counted.totals.possibleBytes + loads[index].link.possibleBytes(in: window)
+      loads[index].counted.add(
+        CountedLoad.Totals(
+          at: window.upperBound, samples: tally.requests - tally[.unsent],
+          bytes: Double(tally.requestedBytes - tally[.unsentBytes]) * rate, possibleBytes: possible))
+    }
+    let ofViewers = atOrigin.reduce(0) { $0 + Double($1.state.node.cache.tally[.fetchedBytes]) * rate }
+    let bytes = loads[loads.count - 1].counted.totals.bytes - ofViewers
+    let memory = min(Self.memoryS, window.lowerBound.seconds)
+    cacheFetches = (bytes, ((bytes - cacheFetches.bytes) * 8 + cacheFetches.rate * memory) / (window.seconds + memory))
+  }
+
+  /// Whether fetches of the caches wait for a full link, which visits cannot follow.
+  var isUpstreamFull: Bool {
+    let slowsCaches = atOrigin.isEmpty || cacheFetches.rate > Self.mostCacheFetches * originCapacity
+    return loads.dropLast(slowsCaches ? 0 : 1).contains(where: \.counted.isFull)
+  }
+
+  /// The reads of the origin's object store that the visits have caused in a window, in time order.
+  ///
+  /// A sample stands for the segments around it, which viewers request a few at a time.
+  func storeReads(in window: Range<SimTime>) -> [PredictedFetch] {
+    let sampled = platform.caches.visitsAtOrigin.takeAll()
+    guard platform.scenario.services?.objectStore != nil else { return [] }
+    let (cache, length) = (platform.caches.edges[0], (window.upperBound - window.lowerBound).nanoseconds)
+    var reads: [PredictedFetch] = []
+    for entry in sampled {
+      let bytes = Int32(clamping: cache.bytes(of: entry.key))
+      for first in stride(from: 0, to: cache.sample.rate, by: Self.readsAtOnce) {
+        let draw = StreamKey.mixed(entry.key.rawValue ^ StreamKey.mixed(UInt64(entry.at.nanoseconds + Int64(first))))
+        reads.append(
+          PredictedFetch(
+            key: entry.key, at: window.lowerBound + .nanoseconds(Int64(draw % UInt64(length))), bytes: bytes,
+            count: UInt8(min(Self.readsAtOnce, cache.sample.rate - first))))
+      }
+    }
+    reads.sort(byTime: \.at)
+    return reads
+  }
+
+  private static let readsAtOnce = 16
+}

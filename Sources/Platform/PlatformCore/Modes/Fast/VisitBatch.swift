@@ -1,0 +1,68 @@
+import SimEngine
+
+/// What visits add to the counters of a site or a provider, as running totals.
+struct VisitCounters: RunningTotals {
+  static let counters = CounterLayout(VisitCounters())
+
+  var arrivals: Int64 = 0
+  var alreadyThere: Int64 = 0
+  var deviceArrivals: [Int64] = []
+  var sessionNs = 0.0
+  var steeredAway: Int64 = 0
+  var steeredHere: Int64 = 0
+  var returnedAway: Int64 = 0
+  var returnedHere: Int64 = 0
+}
+
+/// The visits at a site or a provider in one window.
+struct VisitAudience {
+  /// Those who were there at some time, and the sum of their `PlayerProfile.weight`.
+  var present = 0
+  var weight = 0.0
+  /// Of these, those who gave up as they would on an ample link, and those who are still there at the end.
+  var gaveUp = 0
+  var active = 0
+  /// Those who have left because the place does not respond, and watch elsewhere.
+  var displaced = 0
+  /// The bytes that they would get on an ample link.
+  var wantedBytes: Int64 = 0
+
+  mutating func add(_ other: VisitAudience) {
+    present += other.present
+    weight += other.weight
+    gaveUp += other.gaveUp
+    active += other.active
+    displaced += other.displaced
+    wantedBytes += other.wantedBytes
+  }
+}
+
+/// What the visits of one site ask of one place in a window.
+struct VisitBatch {
+  /// The number of the site or the provider.
+  let place: Int
+  /// Each has the segments that are due in the window.
+  var runs: [VisitRun] = []
+  var sessionStarts: [LoggedRequest] = []
+  var counters = VisitCounters()
+  var audience = VisitAudience()
+  var titles = RankedPlays()
+
+  /// Adds the batch of another site for the same place.
+  mutating func add(_ other: VisitBatch) {
+    runs += other.runs
+    sessionStarts += other.sessionStarts
+    counters.add(other.counters)
+    audience.add(other.audience)
+    titles.add(other.titles)
+  }
+}
+
+/// What the visits of all sites know of a site or a provider in a window.
+struct PlaceState {
+  var isLost = false
+  /// The share of its visits that gives up now, because its players did in the last window.
+  var leavingShare = 0.0
+  /// The steering plan that was just made, if it moves viewers who watch.
+  var course: SteeringPlan.Course?
+}

@@ -1,0 +1,278 @@
+import CDNModel
+import Scenarios
+import SimEngine
+
+/// The sessions of one site that are not played: where each is served, and whether it has given up.
+///
+/// They are steered by the rules and with the random draws of players, so a viewer goes to the same place whether played
+/// or not. Only the timing is coarser: a visit changes its place at a window boundary.
+struct VisitSessions {
+  private struct Session: Steerable, BitwiseCopyable {
+    let name: RequestRecord.Session
+    let arrivedAt: SimTime
+    let leavesAt: SimTime
+    let titleNumber: Int32
+    let weight: Float
+    /// Tells it from earlier sessions in its slot; 0 while the slot is free.
+    var serial: UInt32
+    var place: UInt16
+    var displacedFrom = Viewer.stays
+    var goesTo = Viewer.stays
+    let givesUp: Bool
+    /// Whether the slot is kept, so that the next episode finds the viewer's place.
+    var awaitsEpisode: Bool
+
+    var title: Int { Int(titleNumber) }
+    var returnsFromS: UInt16 { 0 }
+  }
+
+  private let home: Int
+  private let replication: UInt16
+  private let stream: VisitStream
+  private let profile: PlayerProfile
+  private let steering: Steering
+  private let startups: SampledStartups?
+  /// The sample of the caches; `nil` if they prefetch, and so see more than the requested samples.
+  private let sample: SegmentSample?
+  private let noPlays: RankedPlays
+
+  private var sessions: [Session] = []
+  private var freeSlots: [UInt32] = []
+  private var lastSerial: UInt32 = 0
+  /// Whether every session so far is served at home to its end, so that requests need not look theirs up.
+  private var isUndisturbed: Bool
+
+  private var window = SimTime.zero..<SimTime.zero
+  private var places: [PlaceState] = []
+  /// The batches of the present window, and the index of each place's; that of the site itself comes first.
+  private var batches: [VisitBatch] = []
+  private var batchOfPlace: [Int?]
+  /// The runs of the first batch, which gets nearly all, apart for speed.
+  private var own: VisitBatch
+  private var lastRunCount = 0
+
+  init(
+    site: Int, _ stream: VisitStream, profile: PlayerProfile, steering: Steering, startups: SampledStartups?,
+    sample: SegmentSample?, ranks: PopularityRanks?, replication: UInt16
+  ) {
+    home = site
+    self.stream = stream
+    self.profile = profile
+    self.steering = steering
+    self.startups = startups
+    self.sample = sample
+    self.replication = replication
+    noPlays = RankedPlays(ranks)
+    own = VisitBatch(place: site)
+    isUndisturbed = !steering.movesViewers
+    batchOfPlace = steering.outages.map { _ in nil }
+    _ = batch(for: site)
+  }
+
+  /// Lets in viewers who came before the run.
+  mutating func letIn(_ visits: [EarlierViewers.Visit], pausing: [SessionSequence.Session]) {
+    let stream = stream
+    for visit in visits { stream.add(underway: visit, &self) }
+    pausing.forEach(stream.add)
+  }
+
+  /// Returns what the sessions ask of each place in the next window.
+  mutating func draw(_ window: Range<SimTime>, places: [PlaceState]) -> [VisitBatch] {
+    self.window = window
+    self.places = places
+    if steering.movesViewers || places[home].isLost || places[home].leavingShare > 0 { followPlayers() }
+    own.runs.reserveCapacity(lastRunCount + lastRunCount / 8)
+    let stream = stream
+    stream.advance(to: window.upperBound, &self)
+    countSessions()
+    lastRunCount = own.runs.count
+    batches[0].runs = own.runs
+    batches[0].audience.wantedBytes = own.audience.wantedBytes
+    own = VisitBatch(place: home)
+    let drawn = batches
+    for batch in drawn { batchOfPlace[batch.place] = nil }
+    batches = []
+    _ = batch(for: home)
+    return drawn
+  }
+
+  /// The index of a place's batch, which is begun if there is none.
+  @inline(__always)
+  private mutating func batch(for place: Int) -> Int {
+    if let index = batchOfPlace[place] { return index }
+    var batch = VisitBatch(place: place, titles: noPlays)
+    batch.counters.deviceArrivals = profile.devices.map { _ in 0 }
+    batches.append(batch)
+    batchOfPlace[place] = batches.count - 1
+    return batches.count - 1
+  }
+
+  private mutating func free(_ slot: Int) {
+    sessions[slot].serial = 0
+    freeSlots.append(UInt32(slot))
+  }
+
+  // MARK: - Departures and routes
+
+  /// Ends the share of the sessions that gives up, and moves those that are steered.
+  private mutating func followPlayers() {
+    isUndisturbed = false
+    let now = window.lowerBound
+    for slot in sessions.indices where sessions[slot].serial != 0 && sessions[slot].leavesAt >= now {
+      var session = sessions[slot]
+      var leaving = places[Int(session.place)].leavingShare
+      if session.displacedFrom != Viewer.stays, places[Int(session.displacedFrom)].isLost {
+        leaving += places[Int(session.displacedFrom)].leavingShare
+      }
+      if leaving > 0, steering.draw(session, .givesUp, StreamKey.mixed(UInt64(now.nanoseconds))) < leaving {
+        free(slot)
+        continue
+      }
+      if let course = places[Int(session.place)].course,
+        let place = steering.destination(ofWatching: session, course, at: now)
+      {
+        move(&session, to: place)
+      }
+      failOverOrReturn(&session)
+      sessions[slot] = session
+    }
+  }
+
+  /// A viewer who fails over within the window makes up for the wait, so all its requests go to the new place.
+  private mutating func failOverOrReturn(_ session: inout Session) {
+    let middle = window.lowerBound + (window.upperBound - window.lowerBound) / 2
+    if session.displacedFrom != Viewer.stays,
+      steering.hasRecovered(Int(session.displacedFrom), for: session, at: max(middle, session.arrivedAt))
+    {
+      move(&session, to: Int(session.displacedFrom))
+    }
+    guard places[Int(session.place)].isLost,
+      let place = steering.failover(for: session, from: Int(session.place), at: window.upperBound - .nanoseconds(1))
+    else { return }
+    if session.displacedFrom == Viewer.stays { session.displacedFrom = session.place }
+    move(&session, to: place)
+  }
+
+  private mutating func move(_ session: inout Session, to place: Int) {
+    let returns = place == Int(session.displacedFrom)
+    if returns { session.displacedFrom = Viewer.stays }
+    guard place != Int(session.place) else { return }
+    let (from, to) = (batch(for: Int(session.place)), batch(for: place))
+    batches[from].counters.steeredAway += 1
+    batches[to].counters.steeredHere += 1
+    if returns {
+      batches[from].counters.returnedAway += 1
+      batches[to].counters.returnedHere += 1
+    }
+    session.place = UInt16(place)
+  }
+
+  /// Counts the sessions of the window at their places, and frees the slots of those that have ended.
+  private mutating func countSessions() {
+    let (start, end) = (window.lowerBound, window.upperBound)
+    func count(_ session: Session, in audience: inout VisitAudience, _ sessionNs: inout Double) {
+      audience.present += 1
+      audience.weight += Double(session.weight)
+      if session.leavesAt >= end { audience.active += 1 } else if session.givesUp { audience.gaveUp += 1 }
+      sessionNs += Double((min(end, session.leavesAt) - max(start, session.arrivedAt)).nanoseconds)
+    }
+    var atHome = (audience: VisitAudience(), sessionNs: 0.0)
+    for slot in sessions.indices where sessions[slot].serial != 0 {
+      let session = sessions[slot]
+      if session.leavesAt < end, !session.awaitsEpisode { free(slot) }
+      guard session.leavesAt >= start else { continue }
+      if Int(session.place) == home {
+        count(session, in: &atHome.audience, &atHome.sessionNs)
+      } else {
+        let index = batch(for: Int(session.place))
+        var sessionNs = 0.0
+        count(session, in: &batches[index].audience, &sessionNs)
+        batches[index].counters.sessionNs += sessionNs
+      }
+      if session.displacedFrom != Viewer.stays, places[Int(session.displacedFrom)].isLost {
+        batches[batch(for: Int(session.displacedFrom))].audience.displaced += 1
+      }
+    }
+    batches[0].audience.add(atHome.audience)
+    batches[0].counters.sessionNs += atHome.sessionNs
+  }
+}
+
+extension VisitSessions: VisitSink {
+  func admission(of plan: SessionPlan, at now: SimTime, _ stream: inout RandomStream) -> SessionStart {
+    startups?.admission(of: plan, at: now, &stream) ?? SessionStart(at: now, patience: plan.startupPatience)
+  }
+
+  @inline(__always)
+  func goesOn(_ ref: VisitRef) -> Bool { sessions[Int(ref.slot)].serial == ref.serial }
+
+  mutating func session(_ arrival: VisitArrival, _ outcome: VisitModel.Outcome, firstRun: VisitRun?) -> VisitRef? {
+    let (plan, now) = (arrival.plan, max(.zero, arrival.at))
+    lastSerial = lastSerial == .max ? 1 : lastSerial + 1
+    let weight = firstRun.map {
+      profile.weight(
+        title: plan.title, codec: Int($0.codec), qualities: profile.qualities(of: plan), access: plan.accessClass)
+    }
+    var session = Session(
+      name: RequestRecord.Session(
+        home: UInt32(home), process: arrival.process, replication: replication, number: arrival.number),
+      arrivedAt: arrival.at, leavesAt: outcome.leavesAt, titleNumber: Int32(plan.title), weight: Float(weight ?? 0),
+      serial: lastSerial, place: UInt16(home), givesUp: !outcome.isWatched, awaitsEpisode: outcome.hasNextEpisode)
+    var displacedFrom = Viewer.stays
+    if let slot = arrival.previous.map({ Int($0.slot) }) {
+      (session.place, displacedFrom) = (sessions[slot].place, sessions[slot].displacedFrom)
+      sessions[slot].awaitsEpisode = false
+    }
+    count(arrival, at: Int(session.place))
+    if steering.movesViewers, firstRun != nil {
+      steering.route(
+        newSession: &session, at: Int(session.place), displacedFrom: displacedFrom, now,
+        since: arrival.at < .zero ? arrival.at : nil)
+      if session.goesTo != Viewer.stays { move(&session, to: Int(session.goesTo)) }
+      if !places.isEmpty { failOverOrReturn(&session) }
+    }
+    if let firstRun {
+      batches[batch(for: Int(session.place))].sessionStarts.append(
+        LoggedRequest(firstRun.next, .sessionStart, at: max(now, window.lowerBound)))
+    }
+    let slot = freeSlots.popLast() ?? UInt32(sessions.count)
+    if Int(slot) == sessions.count { sessions.append(session) } else { sessions[Int(slot)] = session }
+    return VisitRef(slot: slot, serial: lastSerial)
+  }
+
+  private mutating func count(_ arrival: VisitArrival, at place: Int) {
+    let (index, title) = (batch(for: place), arrival.plan.title)
+    guard arrival.at >= .zero else { return batches[index].counters.alreadyThere += 1 }
+    batches[index].counters.arrivals += 1
+    batches[index].counters.deviceArrivals[arrival.plan.device] += 1
+    batches[index].titles.countPlay(of: title, side: steering.titles?.hotSets[home].side(of: title, at: arrival.at))
+  }
+
+  @inline(__always)
+  mutating func request(_ count: Int, of run: inout VisitRun) {
+    var index = 0
+    if !isUndisturbed {
+      guard goesOn(run.session) else { return run.count = 0 }
+      let place = Int(sessions[Int(run.session.slot)].place)
+      // The requests wait until the viewer fails over, or the place is back.
+      if places[place].isLost { return }
+      index = batch(for: place)
+    }
+    if run.entersFile || run.nextSample < run.next.segment, let sample {
+      let audio = run.audioFile.map { sample.next(from: run.next.inFile($0)) }
+      run.nextSample = Int32(min(sample.next(from: run.next), audio ?? .max))
+    }
+    var due = run
+    due.count = count
+    if index == 0 { own.add(due) } else { batches[index].add(due) }
+    run.advance(by: count)
+  }
+}
+
+extension VisitBatch {
+  @inline(__always)
+  fileprivate mutating func add(_ run: VisitRun) {
+    runs.append(run)
+    if !run.isAbandoned { audience.wantedBytes += run.bytes }
+  }
+}

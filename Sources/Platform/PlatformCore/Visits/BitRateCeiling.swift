@@ -1,0 +1,72 @@
+import CDNModel
+import PlayerModel
+import SimEngine
+
+/// Lowers the renditions of the visits on a full link, until their bytes are those that the link gives them.
+///
+/// A full link limits rates and not rungs, so a demanding title falls further than an easy one. One ceiling on the bit
+/// rate is fitted for each window. Each run has its own random factor on it, as players differ in what they get.
+struct BitRateCeiling {
+  private let catalog: Catalog
+  private let salt: UInt64
+
+  /// Quantiles of the factor, which is lognormal.
+  private static let factors = (0..<64).map {
+    DeterministicMath.exp(0.15 * DeterministicMath.normalQuantile((Double($0) + 0.5) / 64))
+  }
+  /// The ceilings that are tried: 128 to the octave, from 1 kbit/s on.
+  private static let levels = 24 * 128
+
+  init(_ catalog: Catalog, windowStart: SimTime) {
+    self.catalog = catalog
+    salt = StreamKey.mixed(UInt64(bitPattern: windowStart.nanoseconds))
+  }
+
+  /// Changes the runs of a window so that they deliver about `target` bytes in place of `wanted`.
+  ///
+  /// If even the lowest renditions are too much, viewers stall, and a share of the runs is dropped.
+  func lower(_ runs: inout [VisitRun], from wanted: Double, to target: Double) {
+    var savings = [Int64](repeating: 0, count: Self.levels)
+    for run in runs where !run.isAbandoned {
+      var lowered = run
+      while let level = level(of: lowered, draw: draw(for: run)) {
+        let before = lowered.bytes
+        stepDown(&lowered)
+        savings[level] += before - lowered.bytes
+      }
+    }
+    var (ceiling, left) = (Self.levels, wanted)
+    while ceiling > 0, left - Double(savings[ceiling - 1]) / 2 > target {
+      ceiling -= 1
+      left -= Double(savings[ceiling])
+    }
+    let keptShare = ceiling == 0 ? target / left : 1
+    for index in runs.indices.reversed() {
+      let draw = draw(for: runs[index])
+      guard Double(draw >> 11) * 0x1p-53 < keptShare else {
+        runs.replaceWithLast(at: index)
+        continue
+      }
+      while let level = level(of: runs[index], draw: draw), level >= ceiling { stepDown(&runs[index]) }
+    }
+  }
+
+  private func draw(for run: VisitRun) -> UInt64 { StreamKey.mixed(salt ^ run.session.bits) }
+
+  /// The highest ceiling at which a run leaves its rendition; `nil` for the lowest rendition.
+  @inline(__always)
+  private func level(of run: VisitRun, draw: UInt64) -> Int? {
+    let rendition = run.next.representation - catalog.representation(rendition: 0, codec: Int(run.codec))
+    guard rendition > 0 else { return nil }
+    let ladder = catalog.view(title: run.next.title, codec: Int(run.codec), qualities: rendition + 1).ladder
+    let kbps = Float(max(1, ladder.bitrateKbps(rendition) / Self.factors[Int(draw & 63)]))
+    return min(Self.levels - 1, Int((kbps.bitPattern - Float(1).bitPattern) >> 16))
+  }
+
+  @inline(__always)
+  private func stepDown(_ run: inout VisitRun) {
+    run.next = run.next.inFile(UInt8(run.next.representation - 1))
+    run.nextSample = 0
+    run.setSize(from: catalog)
+  }
+}
