@@ -160,7 +160,9 @@ struct AdviceTests {
     #expect(Set(rows.map { $0["resource"] }) == ["link", "server", "disk"])
     for row in rows {
       try call("run", limits + ["--set", row["audience"] ?? "", "--no-html"], into: "b")
-      #expect(try abs(metric(row["metric"] ?? "", of: row["entity"] ?? "", in: "b") - 1) < 0.05, "\(row)")
+      #expect(
+        try abs(metric(row["metric"] ?? "", of: row["entity"] ?? "", in: "b") / number(row["limit"]) - 1) < 0.05,
+        "\(row)")
       #expect(number(row["month"]) == (12 * log(number(row["audience_factor"])) / log(1.7)).rounded(.up))
     }
   }

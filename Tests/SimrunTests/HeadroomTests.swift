@@ -34,8 +34,9 @@ struct HeadroomTests {
     let (worst, added) = (number(before["b"], "worst_peak_gbps"), number(before["b"], "add_gbps"))
     #expect(before["b"]?["worst_failure"] == "a" && before["origin"]?["worst_failure"] == "west")
     #expect(abs(worst / (number(before["a"], "normal_peak_gbps") + number(before["b"], "normal_peak_gbps")) - 1) < 0.05)
-    #expect(
-      added >= worst / 0.8 - 2 && added < worst / 0.8 - 1.9 && number(before["b"], "add_cost_per_month") == 100 * added)
+    let ports = number(before["b"], "add_ports_gbps")
+    #expect(added >= worst / 0.8 - 2 && added < worst / 0.8 - 1.9)
+    #expect(ports >= added && number(before["b"], "add_cost_per_month") == 100 * ports)
     let failure = try scratch.rows("h/failures.csv").first { $0["failure"] == "a" }
     #expect(abs(number(failure, "unserved_gbps") - (worst - 2)) < 1e-6)
     let additions = try String(contentsOfFile: "\(scratch.path)/h/additions.txt", encoding: .utf8)

@@ -21,6 +21,7 @@ package struct UnusedKeys {
     for (key, reason) in scenario.unusedIngestKeys { add([key], reason) }
     if !scenario.cdn.edge.ownsSites { addEdge() }
     addSteering()
+    addPrices()
     for (key, cache) in scenario.cdn.tiers { addCache(cache, at: key) }
     addPlacement()
     addLive()
@@ -71,17 +72,29 @@ package struct UnusedKeys {
 
   private mutating func addEdge() {
     let reason = "the platform has no sites"
-    let edge = EdgeSettings.settings.leafPaths.filter { !$0.hasPrefix("sites") && !$0.hasPrefix("live") }
+    let edge = EdgeSettings.settings.leafPaths.filter { !["sites", "owned", "live"].contains(where: $0.hasPrefix) }
     add(edge, in: "cdn.edge", reason)
-    add(["above", "of", "share", "regions"], in: "cdn.overflow", reason)
+    for site in scenario.cdn.edge.listed.indices {
+      add(["disk", "servers", "link"], in: "cdn.edge.sites[\(site)]", reason)
+    }
+    add(["owned"], in: "cdn.edge", "'sites' is 0", if: !scenario.cdn.edge.hasSites)
+    add(["above", "of"], in: "cdn.overflow", reason)
+    add(
+      ["share", "regions"], in: "cdn.overflow", "the only provider serves everyone",
+      if: scenario.cdn.providers.count < 2)
+    add(["regions"], in: "cdn.overflow", reason, if: scenario.cdn.givenOverflow?.share == 0)
+    add(["edge_server", "per_circuit", "by_site"], in: "cdn.prices.owned", reason)
     add(["edge_link", "edge_link_factor"], in: "network", reason)
   }
 
   private mutating func addSteering() {
     let (cdn, group) = (scenario.cdn, "cdn.steering")
+    let sites = 0..<max(1, cdn.edge.listed.count)
+    let points = scenario.providerPoints
+    let used = Set(sites.flatMap(scenario.usedProviderPoints).map { points[$0].number })
     let measuresLoad = cdn.overflow != nil || !scenario.network.sharedLinks.isEmpty
     let (isAlone, hasThreshold) = (scenario.simulatedEdgeSites < 2, cdn.steering?.above != nil)
-    add([group], "there is no second site to steer to", if: isAlone && !measuresLoad)
+    add([group], "there is no second site to steer to", if: isAlone && !measuresLoad && (used.isEmpty || !hasDowntime))
     add([group], "no site fails, and 'above' is not set", if: !hasDowntime && !hasThreshold && !measuresLoad)
     add(
       ["detection", "by", "ttl", "interval", "extra_round_trip"], in: group, "in a cache run, viewers move at once",
@@ -95,14 +108,24 @@ package struct UnusedKeys {
       ["extra_round_trip"], in: group, "the sites have coordinates", if: cdn.edge.listed.contains { $0.latitude != nil }
     )
     for (number, provider) in cdn.providers.enumerated() {
-      let isUsed = cdn.overflow.map { $0.to.isEmpty ? number == 0 : $0.to == provider.name } ?? false
+      let isUsed = used.contains(number) || !cdn.edge.ownsSites && hasDowntime
       add(
         ["hit_ratio", "extra_round_trip", "origin_latency"], in: "cdn.providers[\(number)]",
-        "cdn.overflow sends nobody there", if: !isUsed && cdn.hotTitles?.uses(provider.name) != true)
+        "it has no share, and cdn.overflow sends nobody there",
+        if: !isUsed && cdn.hotTitles?.uses(provider.name) != true)
       add(
         ["extra_round_trip", "origin_latency"], in: "cdn.providers[\(number)]", "a cache run has no latencies",
         if: scenario.runsCachesOnly)
     }
+  }
+
+  private mutating func addPrices() {
+    guard let owned = scenario.cdn.prices.owned else { return }
+    let peering = [owned.peering] + owned.bySite.map(\.peering)
+    let contracts = owned.perCircuit.flatMap { $0 == "peering" ? peering : [owned.backbone] }
+    add(
+      ["cdn.prices.owned.per_circuit"], "these contracts have no price per Mbit/s",
+      if: !contracts.isEmpty && contracts.allSatisfy { $0?.perMbps ?? 0 == 0 })
   }
 
   private mutating func addCache(_ cache: CacheSettings, at key: String) {

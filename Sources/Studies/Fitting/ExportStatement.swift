@@ -206,7 +206,7 @@ struct ExportStatement {
         fitted.assumesDisk,
         "a disk of \(fitted.disk) at each site, for 15 % of the played files (--disk, cdn.edge.disk)"
       ),
-      (true, "segments of 4 s, a buffer of 20 s, ample links and default prices (cdn.prices)"),
+      (true, "segments of 4 s, a buffer of 20 s, ample links and prices (cdn.prices, cdn.providers)"),
     ]
     return all.filter(\.applies).map(\.text)
   }

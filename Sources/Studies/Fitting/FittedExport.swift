@@ -129,12 +129,10 @@ struct FittedExport {
       "network": [
         "edge_link": link(peakMegabits: peaks.max() ?? 0), "origin_link": link(peakMegabits: peaks.reduce(0, +)),
       ],
-      "cdn": [
-        "edge": [
-          "sites": "sites.csv", "//disk": "assumed for sites without their own: 15 % of the played files",
-          "disk": .text(disk), "policy": "lru", "prefill": "empty", "forecaster": "nightly",
-        ]
-      ],
+      "cdn": FittedPrices.cdn(edge: [
+        "sites": "sites.csv", "//disk": "assumed for sites without their own: 15 % of the played files",
+        "disk": .text(disk), "policy": "lru", "prefill": "empty", "forecaster": "nightly",
+      ]),
     ]
   }
 }

@@ -209,7 +209,7 @@ struct FittedScenario {
       "buffer": .text("\(Int(sessions.bufferS))s"),
     ]
     scenario["network"] = ["tcp": ["//header_bytes": "logs count payload only", "header_bytes": 0]]
-    scenario["cdn"] = ["edge": edge]
+    scenario["cdn"] = FittedPrices.cdn(edge: edge)
     scenario["output"] = ["interval": seconds > 300 * 86_400 ? "600s" : "300s"]
     return scenario
   }
@@ -258,7 +258,7 @@ struct FittedScenario {
     }
     lines += ["recorded    \(record.days)"] + record.findings + disksInWords
     lines.append(
-      "assumed     latencies, ABR algorithm and patience; link capacities and prices are defaults until you set "
+      "assumed     latencies, ABR algorithm and patience; link capacities and prices, until you set "
         + "network.edge_link (or the column link of sites.csv) and cdn.prices")
     lines.append("intervals   95 % confidence")
     return lines + log.leftOut.map { "skipped     \($0)" }

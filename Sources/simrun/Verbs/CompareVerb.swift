@@ -18,7 +18,7 @@ enum CompareVerb {
     operands: [
       Operand("SCENARIO", "A scenario file; of several, the first is the reference.", count: 1...100, completion: .file)
     ],
-    options: ScenarioOptions.options + PluginOptions.options + [
+    options: ScenarioOptions.options + PluginOptions.options + ScenarioOptions.capacity + [
       .repeated("vary", "PATH=V1,V2,...", "A key and its values; several give every combination."),
       .value(
         "replications", "N",
@@ -38,7 +38,7 @@ enum CompareVerb {
       .flag(
         "stress",
         "Repeat the finalists with half and twice the audience and the catalog, and with slower and faster changes of "
-          + "popularity. Writes stress.csv."),
+          + "popularity. A finalist over a limit pays for the capacity that it lacks. Writes stress.csv."),
       rankOption, .repeated("metric", "M", "Show only this metric; the main ones by default."),
       .repeated("fail-if", "EXPR", "Exit with status 3 if a configuration meets METRIC.FIELD < > <= >= NUMBER."),
       .value("out", "DIR", short: "o", completion: .folder, "Output folder; reports/NAME-compare by default."),
@@ -84,7 +84,8 @@ enum CompareVerb {
     guard Set(paths).count == paths.count else { throw invocation.error("the same scenario is given twice") }
     let files = try paths.map {
       try ScenarioOptions.file(
-        invocation, path: $0, isVaried: true, varying: variations(invocation, allowsRanges: true))
+        invocation, path: $0, isVaried: true, varying: variations(invocation, allowsRanges: true),
+        with: ScenarioOptions.capacityOverrides(invocation))
     }
     let study = try study(of: files, invocation)
     let file = files.first { $0.path == study.configurations[study.baseline].file.path } ?? files[0]

@@ -3,25 +3,22 @@ import Scenarios
 import Studies
 import TextFormats
 
-/// `simrun headroom SCENARIO`: the capacity that links need for a failure.
+/// `simrun headroom SCENARIO`: the ports, servers and disks that a platform needs for a failure.
 enum HeadroomVerb {
   static let verb = Verb(
-    "headroom", "Size the links for the failure of any one site or regional cache.",
+    "headroom", "Size ports, servers and disks for the failure of any one site or regional cache.",
     discussion: """
       Simulates the caches of the scenario, without playing viewers. Then each site and each regional cache fails in turn \
-      at the week's peak, its traffic moves as cdn.steering says, and a site returns with an empty disk. \
+      at the peak of the week or record, its traffic moves as cdn.steering says, and a site returns with an empty disk. \
       Writes headroom.csv (links), failures.csv, \
       additions.txt (the advice as --set options), run.json and report.html.
       """,
     operands: [Operand("SCENARIO", "A scenario file.", completion: .file)],
-    options: ScenarioOptions.options.filter { $0.name != ScenarioOptions.exact.name } + [
-      .value("target", "SHARE", "Utilisation that no link should exceed in a failure; 0.8 by default."),
-      .value(
-        "port-sizes", "GBPS,...", "Port sizes in Gbit/s to which additions are rounded up; 1,10,100,400 by default."),
+    options: ScenarioOptions.options.filter { $0.name != ScenarioOptions.exact.name } + ScenarioOptions.capacity + [
       .value(
         "growth", "RATE",
-        "Yearly growth of the audience, such as 30%. Lists the month in which each link, server and disk reaches its limit "
-          + "within three years, and what its upgrade costs (growth.csv)."),
+        "Yearly growth of the audience, such as 30%. Lists the month in which each link, server and disk reaches the target "
+          + "within three years, what its upgrade costs (growth.csv), and each month's bill (growth_bill.csv)."),
       .value("out", "DIR", short: "o", completion: .folder, "Output folder; reports/NAME-headroom by default."),
       ForceOption.folder,
       .choice("format", TableFormat.allCases.map(\.rawValue), short: "f", "Print the table of links in this format."),
@@ -37,12 +34,12 @@ enum HeadroomVerb {
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     try SummaryOption.begin(invocation)
-    let file = try ScenarioOptions.file(invocation, isExact: false, isVaried: true)
+    let file = try ScenarioOptions.file(
+      invocation, isExact: false, isVaried: true, with: ScenarioOptions.capacityOverrides(invocation))
     // The analysis uses these keys even where a run of the scenario would not.
     ScenarioOptions.warnOfUnusedOverrides(
       in: [file], except: ["cdn.steering", "cdn.overflow", "cdn.providers", "live"])
-    let (target, isQuiet) = (try invocation.number("target", in: 0.01...1) ?? 0.8, invocation.flag("quiet"))
-    let portSizes = try invocation.numbers("port-sizes", in: 0.001...1e6)
+    let isQuiet = invocation.flag("quiet")
     let growth = try invocation.measure("growth", .fraction, in: 0.001...4)
     let jobs = try ScenarioOptions.jobs(invocation)
     let output = try OutputDirectory(invocation.text("out") ?? "reports/\(file.scenario.name)-headroom")
@@ -50,8 +47,7 @@ enum HeadroomVerb {
     Interruption.startPolling()
     let progress = SharedProgress(title: file.scenario.name, total: 1, isQuiet: isQuiet)
     defer { progress.end() }
-    let study = try HeadroomStudy(
-      file, target: target, portSizes: portSizes, growth: growth, jobs: jobs, progress: progress.finished)
+    let study = try HeadroomStudy(file, growth: growth, jobs: jobs, progress: progress.finished)
     progress.end()
     try study.write(
       to: output, hasPage: !invocation.flag("no-html"), arguments: Array(CommandLine.arguments.dropFirst()),

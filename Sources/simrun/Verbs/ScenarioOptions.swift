@@ -25,6 +25,25 @@ enum ScenarioOptions {
     .value("jobs", "N", short: "j", "Threads; all processors by default. Results do not depend on it."),
   ]
 
+  /// Those of the verbs that plan capacity; they stand for the keys of `cdn.capacity`.
+  static let capacity: [Option] = [
+    .value("target", "SHARE", "Utilisation that added capacity is sized for, in place of cdn.capacity.target (0.8)."),
+    .value(
+      "port-sizes", "GBPS,...",
+      "Ports that can be bought, in Gbit/s, in place of cdn.capacity.port_sizes (1,10,100,400)."),
+  ]
+
+  static func capacityOverrides(_ invocation: Invocation) throws -> [ScenarioOverride] {
+    let sizes = try invocation.numbers("port-sizes", in: 0.001...1e6).map { "\"\(Int64(($0 * 1e9).rounded()))bit/s\"" }
+    let values = [
+      ("target", "target", try invocation.number("target", in: 0.01...1).map { "\($0)" }),
+      ("port-sizes", "port_sizes", sizes.isEmpty ? nil : "[\(sizes.joined(separator: ","))]"),
+    ]
+    return values.compactMap { option, key, value in
+      value.map { ScenarioOverride(path: "cdn.capacity.\(key)", value: $0, origin: "--\(option)") }
+    }
+  }
+
   /// The arguments that lead another process to the same scenario.
   static func arguments(_ invocation: Invocation) -> [String] {
     var arguments = [invocation.required("SCENARIO")]
@@ -43,15 +62,16 @@ enum ScenarioOptions {
   ///   - isExact: for verbs that have no `--exact`.
   ///   - isVaried: whether configurations are made from it, which decide whether an override has an effect.
   ///   - variations: those of `--vary`, whose values the scenario may need in order to be valid.
+  ///   - extra: the overrides that the verb's own options stand for.
   static func file(
     _ invocation: Invocation, path: String? = nil, isExact: Bool? = nil, isVaried: Bool = false,
-    varying variations: [ExperimentDesign.Variation] = []
+    varying variations: [ExperimentDesign.Variation] = [], with extra: [ScenarioOverride] = []
   ) throws -> ScenarioFile {
     let isExact = isExact ?? invocation.flag("exact")
     var overrides = try invocation.assignments("set").map {
       ScenarioOverride(path: $0.path, value: $0.value, origin: "--set \($0.path)=\($0.value)")
     }
-    overrides = try overridesOfDays(invocation, isExact: isExact, besides: overrides) + overrides
+    overrides = try overridesOfDays(invocation, isExact: isExact, besides: overrides) + overrides + extra
     if let seed = try invocation.integer("seed", in: 0...Int64.max) {
       overrides.append(ScenarioOverride(path: "seed", value: "\(seed)", origin: "--seed \(seed)"))
     }

@@ -1,39 +1,55 @@
 import CDNModel
-import PlatformCore
-import Scenarios
+package import PlatformCore
+package import Scenarios
 import SimEngine
 
-extension HardwareLoad {
-  /// - Parameter peakBitsPerSecond: the egress of the whole cache, as if all servers were as busy as the busiest.
-  fileprivate init(_ cache: CacheSettings, peakBitsPerSecond: Double, writtenPerDay: Double) {
-    let writes = cache.diskBytes > 0 ? writtenPerDay / Double(cache.diskBytes) : nil
-    self.init(
-      serverUse: cache.serverBitsPerSecond.map { peakBitsPerSecond / Double(cache.servers) / Double($0) },
-      writeUse: cache.driveWritesPerDay.flatMap { limit in writes.map { $0 / limit } }, driveWritesPerDay: writes)
-  }
-}
-
 extension PlatformResults {
-  /// Rows of summary.csv: the load on servers and disks, with the writes of an average day.
+  /// The load on each link of the platform's own: the busiest five minutes, and the writes of an average day.
+  ///
+  /// A site's link has to carry its own viewers too, where it was so busy that they were sent elsewhere.
+  package var peakLoads: [PeakLoad] {
+    let all = [peakAccounts, billingMonth.week]
+    let shedsLoad = scenario.cdn.steering?.above != nil || scenario.cdn.overflow != nil
+    return topology.links.enumerated().compactMap { number, link in
+      guard link.kind != .provider, link.kind != .edge || scenario.cdn.edge.ownsSites else { return nil }
+      func peak(_ value: (TrafficAccounts) -> Double) -> Double { all.reduce(0) { max($0, value($1)) } }
+      let sent = peak { $0.peak(.sent, of: [number]) } / link.keptShare
+      var load = PeakLoad(
+        link: link, linkRate: peak { $0.peakUtilisation(of: [number]) } * link.capacity, serverRate: sent)
+      load.writtenBytesPerDay = billingMonth.traffic(.written, of: [number]).gigabytes * 1e9 / 30 / link.keptShare
+      guard link.kind == .edge else { return load }
+      load.imbalance = observed.sites[number].serverImbalance
+      guard shedsLoad else { return load }
+      let own = 1 - scenario.providerShares(ofSite: number).reduce(0) { $0 + $1.share }
+      let demand = peak {
+        zip($0.rows, $0.periods).reduce(0) {
+          max($0, $1.0[number].demand * 8 / ($1.1.upperBound - $1.1.lowerBound).seconds)
+        }
+      }
+      load.linkRate = max(load.linkRate, own * demand / link.keptShare)
+      return load
+    }
+  }
+
+  /// The input of `Headroom`, if these are the results of the `headroomRun` of a scenario.
+  package func normalLoad(of scenario: Scenario, pattern: SegmentPattern) -> NormalLoad {
+    NormalLoad(peakAccounts, of: scenario, liveRate: scenario.live.isEmpty ? 0 : LiveLoad.meanRate(scenario, pattern))
+  }
+
+  /// Rows of summary.csv: the load on servers and disks, and the capacity that would bring all loads within the target.
   var hardwareRows: [MetricRow] {
-    let loads = topology.caches.compactMap(hardwareLoad)
+    let peaks = peakLoads
+    let loads = peaks.filter { $0.link.cache != nil }.map { load in
+      let uses = HardwareLoad(
+        serverUse: load.use(of: .server), writeUse: load.use(of: .disk), driveWritesPerDay: load.driveWritesPerDay)
+      return (name: load.link.name, load: uses)
+    }
     func highest(_ value: (HardwareLoad) -> Double?) -> Double? { loads.compactMap { value($0.load) }.max() }
     let all = HardwareLoad(
       serverUse: highest(\.serverUse), writeUse: highest(\.writeUse), driveWritesPerDay: highest(\.driveWritesPerDay))
     return Metrics.hardware.rows(of: all, in: .summary)
       + loads.flatMap { Metrics.hardware.rows(of: $0.load, entity: $0.name, in: .eachSummary) }
-  }
-
-  private func hardwareLoad(of number: Int) -> (name: String, load: HardwareLoad)? {
-    let link = topology.links[number]
-    guard let cache = link.cache else { return nil }
-    let peak = max(accounts.peak(.sent, of: [number]), billingMonth.week.peak(.sent, of: [number]))
-    let imbalance = link.kind == .edge ? observed.sites[number].serverImbalance : 1
-    let written = billingMonth.traffic(.written, of: [number]).gigabytes * 1e9 / 30
-    return (
-      link.name,
-      HardwareLoad(cache, peakBitsPerSecond: peak * imbalance / link.keptShare, writtenPerDay: written / link.keptShare)
-    )
+      + Metrics.capacity.rows(of: CapacityPlan(peaks, of: scenario), in: .summary)
   }
 
   /// Rows of summary.csv: the links whose demand exceeds their capacity.
@@ -42,7 +58,7 @@ extension PlatformResults {
   var overloadRows: [MetricRow] {
     let demands =
       [billingMonth.week].filter { _ in billingMonth.basis != .run || isCachesOnly }
-      + (isCachesOnly || isShadow ? [accounts] : [])
+      + (isCachesOnly || isShadow ? [peakAccounts] : [])
     let overloads = topology.links.enumerated().map { number, link in
       (name: link.name, use: demands.reduce(0) { max($0, $1.peakUtilisation(of: [number])) })
     }.filter { $0.use > 1.0001 }

@@ -2,41 +2,43 @@ import CDNModel
 import PlatformCore
 import Scenarios
 
-/// What one contract costs.
+/// The quantities that one contract bills in a month of the whole platform.
 struct ContractBill: Sendable {
-  /// For a month of the whole platform, and the rate in Mbit/s that it is billed by.
-  private(set) var month = 0.0
-  private(set) var billedMbps = 0.0
-  /// The part of `month` that pays for requests.
-  private(set) var forRequests = 0.0
-  /// For the measured period of the simulated part: its hours of the rate and the commitment, and its share of the bytes beyond.
-  private(set) var period = 0.0
-
-  init() {}
-
-  /// - Parameters:
-  ///   - traffic: that of the simulated part, which has `keptShare` of the viewers.
-  ///   - bytes: those of the measured period.
-  init(
-    _ settings: ContractSettings, traffic: BillingMonth.Traffic, bytes: Int64, seconds: Double,
-    keptShare: Double, requestsPerGB: Double = 0
-  ) {
-    let (contract, months) = (settings.contract, seconds / BillingMonth.seconds)
-    let gigabytes = traffic.gigabytes
-    forRequests = gigabytes / keptShare * requestsPerGB * settings.perMillionRequests / 1e6
-    let used = forRequests + contract.volumePrice(gigabytes: gigabytes / keptShare) - contract.volumePrice(gigabytes: 0)
-    billedMbps = contract.billedRate(of: traffic.samples.map { ($0.mbps / keptShare, $0.count) })
-    month = contract.volumePrice(gigabytes: gigabytes / keptShare) + billedMbps * contract.perMbps + forRequests
-    let volumeShare = gigabytes > 0 ? Double(bytes) / 1e9 / gigabytes : 0
-    period = (used * volumeShare + (month - used) * months) * keptShare
+  struct Charge {
+    /// The key of its price within the contract.
+    let key: String
+    let price: Double
+    let quantity: Double
+    /// The part of the quantity that is paid by the hour, whatever the traffic of that hour is.
+    let standing: Double
+    var tier: (number: Int, aboveGB: Double)?
   }
 
-  static func + (left: ContractBill, right: ContractBill) -> ContractBill {
-    var sum = left
-    sum.month += right.month
-    sum.billedMbps += right.billedMbps
-    sum.forRequests += right.forRequests
-    sum.period += right.period
-    return sum
+  let gigabytes: Double
+  /// Each volume tier, and then the billed rate.
+  private(set) var charges: [Charge] = []
+
+  /// - Parameters:
+  ///   - circuits: the simulated traffic, in the parts of which each has its own percentile.
+  ///   - keptShare: the share of all traffic that this is.
+  init(_ settings: ContractSettings, circuits: [BillingMonth.Traffic], keptShare: Double) {
+    var contract = settings.contract
+    gigabytes = circuits.reduce(0) { $0 + $1.gigabytes } / keptShare
+    let steps = contract.steps
+    for (number, step) in steps.enumerated() {
+      let end = number + 1 < steps.count ? steps[number + 1].aboveGB : .infinity
+      func inTier(_ volume: Double) -> Double { max(0, min(volume, end) - step.aboveGB) }
+      charges.append(
+        Charge(
+          key: steps.count == 1 ? "per_gb.0.price" : "per_gb", price: step.perGB,
+          quantity: inTier(max(gigabytes, contract.committedGB)), standing: inTier(contract.committedGB),
+          tier: steps.count == 1 ? nil : (number, step.aboveGB)))
+    }
+    // The committed rate is for all circuits together.
+    let committed = contract.committedMbps
+    contract.committedMbps = 0
+    let used = circuits.reduce(0) { $0 + contract.billedRate(of: $1.samples) } / keptShare
+    let rate = max(committed, used)
+    charges.append(Charge(key: "per_mbps", price: contract.perMbps, quantity: rate, standing: rate))
   }
 }

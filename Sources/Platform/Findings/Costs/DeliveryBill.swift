@@ -30,37 +30,48 @@ package enum CostPart: String, CaseIterable, Sendable {
 
 /// Dollars by part; a platform has only some of the parts.
 struct Costs: Sendable {
-  private var dollars = [Double?](repeating: nil, count: CostPart.allCases.count)
+  private var dollars: [CostPart: Double] = [:]
 
-  /// The parts that are priced per GB.
-  init(_ cost: DeliveryCost) {
-    (self[.egress], self[.midgress], self[.fill]) = (cost.egress, cost.midgress, cost.fill)
-    (self[.storage], self[.diskWrites]) = (cost.storage, cost.diskWrites)
+  init(_ lines: [BillLine], _ cost: (BillLine) -> Double) {
+    for line in lines { dollars[line.part, default: 0] += cost(line) }
   }
 
-  subscript(part: CostPart) -> Double? {
-    get { dollars[CostPart.allCases.firstIndex(of: part) ?? 0] }
-    set { dollars[CostPart.allCases.firstIndex(of: part) ?? 0] = newValue }
-  }
+  subscript(part: CostPart) -> Double? { dollars[part] }
 
   func sum(of parts: [CostPart]) -> Double { parts.reduce(0) { $0 + (self[$1] ?? 0) } }
   var total: Double { sum(of: CostPart.allCases) }
 }
 
-/// What the delivery costs.
+/// What the delivery costs; every figure of money is a sum over its lines.
 package struct DeliveryBill: Sendable {
+  let lines: [BillLine]
+  /// The traffic that no price applies to, in GB a month of the whole platform.
+  let unpriced: [(words: String, gigabytes: Double)]
+  /// Whether the scenario marks all prices as assumptions.
+  let isAssumed: Bool
+
   /// The measured period of the simulated part.
   let volume: DeliveryVolume
   let hours: Double
-  let period: Costs
   /// The part of the volume's fills that was made before the run.
   let earlierFillBytes: Int64
 
-  /// A month of the whole platform.
-  let month: Costs
-  /// The share of it that has default prices, or prices that are marked as assumed.
-  let assumedShare: Double
   /// How the month was arrived at.
   let billingMonth: BillingMonth
   let keptShare: Double
+
+  var period: Costs { Costs(lines, \.period) }
+  /// A month of the whole platform.
+  var month: Costs { Costs(lines, \.month) }
+
+  /// The share of the month that has default prices, or prices that are marked as assumed.
+  var assumedShare: Double { lines.month > 0 ? lines.filter { isAssumed || $0.isDefault }.month / lines.month : 0 }
+
+  /// The lines of the contract of a provider or a shared link.
+  func lines(ofContract link: Int) -> [BillLine] { lines.filter { $0.contractLink == link } }
+
+  /// The cost of the measured period, by the link that causes it.
+  func periodByLink(count: Int) -> [Double] {
+    lines.flatMap(\.shares).reduce(into: Array(repeating: 0, count: count)) { $0[$1.link] += $1.dollars }
+  }
 }

@@ -4,40 +4,59 @@ import Scenarios
 import SimEngine
 
 extension PlatformResults {
-  /// The bill for the traffic of some links under a contract.
-  ///
-  /// - Parameter bytes: that traffic in the measured period.
-  func contractBill(
-    _ contract: ContractSettings, _ flow: TrafficAccounts.Flow = .sent, of links: [Int], bytes: Int64,
-    keptShare: Double? = nil
-  ) -> ContractBill {
-    ContractBill(
-      contract, traffic: billingMonth.traffic(flow, of: links, days: contract.days), bytes: bytes,
-      seconds: observed.seconds,
-      keptShare: keptShare ?? scale.keptShare, requestsPerGB: requestsPerGB(flow, of: links))
+  package static let billTableName = "bill"
+
+  /// The bill of the measured period and of a month, at the prices of the scenario.
+  var bill: DeliveryBill {
+    let billing = Billing(run: self)
+    return DeliveryBill(
+      lines: billing.lines, unpriced: billing.unpriced, isAssumed: scenario.cdn.prices.areAssumed, volume: periodVolume,
+      hours: observed.seconds / 3_600, earlierFillBytes: earlierFillBytes.reduce(0, +), billingMonth: billingMonth,
+      keptShare: scale.keptShare)
   }
 
-  /// The video and audio requests for each GB on some links in the measured period; if these were idle, those of all viewers.
-  private func requestsPerGB(_ flow: TrafficAccounts.Flow, of links: [Int]) -> Double {
-    func ratio(video: Int64, audio: Int64, bytes: Int64) -> Double? {
-      bytes > 0 && video > 0 ? (Double(video) + Double(audio) * requestsPerAudioObject) / Double(bytes) * 1e9 : nil
+  /// The monthly cost of the same platform with a multiple of all its traffic.
+  package func monthlyCost(audience: Double) -> Double { Billing(run: self, audience: audience).lines.month }
+
+  /// Rows of summary.csv: the investment, the cost per GB, the monthly bill by price, and what has no price.
+  func priceRows(_ bill: DeliveryBill) -> [MetricRow] {
+    let gigabytes = Billing(run: self).gigabytes(.sent, of: Array(topology.places))
+    let investment = Investment(lines: bill.lines, costPerGB: gigabytes > 0 ? bill.lines.month / gigabytes : .nan)
+    var rows = Metrics.investment.rows(of: investment, in: .summary)
+    var byName = Dictionary(grouping: bill.lines.filter { $0.price > 0 }, by: \.name)
+    for name in bill.lines.map(\.name) {
+      guard let lines = byName.removeValue(forKey: name) else { continue }
+      rows += Metrics.prices.rows(
+        of: PriceLine(lines: lines, isAssumed: bill.isAssumed), entity: name.entity, in: .eachSummary)
     }
-    func served(_ totals: SiteCounters) -> Double? {
-      ratio(video: totals.requests, audio: totals.cache[.audioRequests], bytes: totals.carriedBytes)
+    return rows + bill.unpriced.flatMap { Metrics.unpriced.rows(of: $0.gigabytes, entity: $0.words, in: .eachSummary) }
+  }
+
+  /// bill.csv: the lines that cost something, and the traffic that has no price.
+  var billTables: [ComponentTable] {
+    guard !sites.isEmpty else { return [] }
+    let bill = bill
+    var rows = bill.lines.filter { $0.month > 0 || $0.period > 0 }.map { line -> [ComponentTable.Field] in
+      let words = line.name.words
+      let key = line.name.key + (line.tier.map { ".\($0.number).price" } ?? "")
+      return [
+        .text(line.part.rawValue), .text(words.subject), .number(line.tier?.aboveGB), .number(line.quantity),
+        .number(line.price), .text("$ " + (line.tier == nil ? words.unit : "per GB")), .number(line.lifetimeMonths),
+        .number(line.month), .number(line.period), .text(key),
+        .text(line.isDefault ? "default" : bill.isAssumed ? "assumed" : "given"),
+      ]
     }
-    func missed(_ cache: CacheTally) -> Double? {
-      ratio(
-        video: cache.requests - cache.hits, audio: cache[.audioMisses], bytes: cache.requestedBytes - cache.hitBytes)
+    rows += bill.unpriced.map { words, gigabytes -> [ComponentTable.Field] in
+      [
+        .text(""), .text(words), .number(nil), .number(gigabytes), .number(0), .text("$ per GB"), .number(nil),
+        .number(0), .number(0), .text(""), .text("missing"),
+      ]
     }
-    let own: Double?
-    if links == [topology.origin] {
-      own = missed(middleTiers.last?.cache ?? observed.total.cache)
-    } else {
-      let places = observed.sites + observed.providers
-      let totals = links.reduce(into: SiteCounters()) { $0.add(places[$1]) }
-      own = flow == .sent ? served(totals) : missed(totals.cache)
-    }
-    return own ?? served(observed.everyone) ?? 0
+    let columns = [
+      "part", "item", "tier_above_gb", "quantity", "price", "price_unit", "write_off_months", "cost_per_month",
+      "cost_of_period", "price_key", "price_source",
+    ]
+    return [ComponentTable(name: Self.billTableName, columns: columns, rows: rows)]
   }
 
   /// By site: the bytes of the last night's fill that the measured period pays for, besides its own fills.
@@ -48,80 +67,26 @@ extension PlatformResults {
     return zip(lives.lastNightFills, observed.sites).map { max(0, Int64(Double($0) * share) - $1.fills.bytes) }
   }
 
-  var ownedCost: OwnedCDNCost? {
-    guard let prices = scenario.cdn.prices.owned,
-      var cost = OwnedCDNCost(scenario, media: media, keptShare: scale.keptShare, seconds: observed.seconds)
-    else { return nil }
-    let fills = earlierFillBytes.reduce(0, +)
-    let edge = Array(topology.sites)
-    cost.peering = prices.peering.map { contractBill($0, of: edge, bytes: observed.total.carriedBytes) }
-    cost.backbone = prices.backbone.map {
-      contractBill($0, .upstream, of: edge, bytes: observed.total.upstreamBytes + fills)
-    }
-    cost.transit = prices.transit.map {
-      contractBill($0, of: [topology.origin], bytes: observed.origin.link.sentBytes + (regional == nil ? fills : 0))
-    }
-    return cost
+  /// The measured period of a site or a provider.
+  func counters(of place: Int) -> SiteCounters {
+    topology.sites.contains(place) ? observed.sites[place] : observed.providers[place - topology.sites.count]
   }
 
-  /// The bill of the measured period and of a month, at the prices of the scenario.
-  var bill: DeliveryBill {
-    let volume = periodVolume
-    var (period, month) = (Costs(DeliveryCost(volume, prices: prices)), monthlyCosts)
-    ownedCost?.add(toPeriod: &period, month: &month)
-    let providerBills = providerSpans.map(\.bill)
-    let vendors = scenario.providerPoints.count { !$0.isOrigin }
-    let contracts: [(CostPart, [ContractBill])] = [
-      (.sharedLinks, sharedLinkBills.map(\.bill)), (.overflow, Array(providerBills.prefix(vendors))),
-      (.originDelivery, Array(providerBills.dropFirst(vendors))),
-    ]
-    for (part, bills) in contracts
-    where !bills.isEmpty {
-      let sum = bills.reduce(ContractBill(), +)
-      (period[part], month[part]) = (sum.period, sum.month)
-    }
-    let defaults = DeliveryPrices()
-    let byDefault: [(CostPart, KeyPath<DeliveryPrices, Double>)] = [
-      (.egress, \.egressPerGB), (.midgress, \.midgressPerGB), (.fill, \.fillPerGB), (.storage, \.storagePerGBMonth),
-      (.diskWrites, \.diskWritePerGB),
-    ]
-    let assumed =
-      scenario.cdn.prices.areAssumed
-      ? CostPart.allCases : byDefault.filter { prices[keyPath: $1] == defaults[keyPath: $1] }.map(\.0)
-    return DeliveryBill(
-      volume: volume, hours: observed.seconds / 3_600, period: period, earlierFillBytes: earlierFillBytes.reduce(0, +),
-      month: month, assumedShare: month.total > 0 ? month.sum(of: assumed) / month.total : 0,
-      billingMonth: billingMonth, keptShare: scale.keptShare)
+  /// The measured period of a regional cache or the shield.
+  func middleCounters(of link: Int) -> RegionalCounters {
+    let tier = topology.regionals.contains(link) ? regional : shield
+    return tier?.observed(cache: topology.links[link].number) ?? RegionalCounters()
   }
-
-  private var middleTiers: [RegionalCounters] { [regional, shield].compactMap { $0?.observed } }
 
   private var periodVolume: DeliveryVolume {
     var volume = DeliveryVolume()
-    let (total, middle, earlierFills) = (observed.total, middleTiers, earlierFillBytes.reduce(0, +))
-    volume.egressBytes = total.carriedBytes
+    let (total, earlierFills) = (observed.total, earlierFillBytes.reduce(0, +))
+    let middle = [regional, shield].compactMap { $0?.observed }
     volume.mediaBytes = observed.everyone.segmentBytes + observed.everyone.abandonedBytes
     volume.originBytes = observed.origin.link.sentBytes
     volume.midgressBytes = middle.reduce(total.cache[.fetchedBytes]) { $0 + $1.cache[.fetchedBytes] }
-    volume.fillBytes = total.fills.bytes + earlierFills
     volume.diskWriteBytes = middle.reduce(total.diskWrittenBytes + earlierFills) { $0 + $1.cache[.writtenBytes] }
-    let disks = (regionalDiskBytes + edgeDiskBytes).reduce(shieldDiskBytes, +)
-    volume.storedByteSeconds = Double(disks) * observed.seconds
     volume.deliveredHours = Double(observed.everyone.playNs) / 3.6e12
     return volume
-  }
-
-  /// The parts that are priced per GB, for a month of the whole platform.
-  private var monthlyCosts: Costs {
-    func gigabytes(_ flow: TrafficAccounts.Flow, of links: some Sequence<Int>) -> Double {
-      billingMonth.traffic(flow, of: Array(links)).gigabytes / scale.keptShare
-    }
-    var costs = Costs(DeliveryCost(DeliveryVolume()))
-    costs[.egress] = gigabytes(.sent, of: topology.sites) * prices.egressPerGB
-    costs[.midgress] = gigabytes(.fetched, of: topology.caches) * prices.midgressPerGB
-    costs[.fill] = gigabytes(.filled, of: topology.sites) * prices.fillPerGB
-    costs[.diskWrites] = gigabytes(.written, of: topology.caches) * prices.diskWritePerGB
-    costs[.storage] = Equipment(platformOf: scenario).diskBytes / 1e9 * prices.storagePerGBMonth
-    return costs
   }
 }

@@ -113,14 +113,16 @@ struct Delivery {
 
   /// What goes to another provider, where one takes what sites have no room for.
   private static func overflow(_ scenario: Scenario, egress: Double) -> ExplanationRow? {
-    guard let overflow = scenario.cdn.overflow else { return nil }
+    guard scenario.cdn.overflow != nil || !scenario.cdn.providers.allSatisfy(\.hasNoShare) else { return nil }
+    let overflow = scenario.cdn.overflow ?? OverflowSettings()
     let sites = scenario.cdn.edge.sites
     let shares = scenario.cdn.edge.siteShares
     let loads = (0..<min(sites, 100_000)).map { site in
       (
         rate: shares[site] * egress / Double(sites),
         limit: overflow.above * Double(scenario.edgeBitsPerSecond(ofSite: site)),
-        mayGo: scenario.overflowPoint(ofSite: site) != nil
+        mayGo: scenario.overflowPoint(ofSite: site) != nil,
+        fixed: scenario.providerShares(ofSite: site).reduce(0.0) { $0 + $1.share }
       )
     }
     let (rate, limit) = loads.reduce((0.0, 0.0)) { ($0.0 + $1.rate, $0.1 + $1.limit) }
@@ -128,8 +130,8 @@ struct Delivery {
       overflow.of == .platform
       ? max(0, rate - limit) : loads.reduce(0) { $0 + ($1.mayGo ? max(0, $1.rate - $1.limit) : 0) }
     return ExplanationRow(
-      "overflow", "Gbit/s", max(beyond, overflow.share * rate) / 1e9,
-      "load above 'cdn.overflow.above', or the fixed overflow share",
+      "overflow", "Gbit/s", max(beyond, loads.reduce(0) { $0 + $1.fixed * $1.rate }) / 1e9,
+      "load above 'cdn.overflow.above', or the shares of the providers",
       source: .init("cdn", "provider_gbps", per: .share),
       caution: "follows the peak, not the mean, and includes the traffic of failed sites")
   }

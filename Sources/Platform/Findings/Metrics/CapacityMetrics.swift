@@ -26,6 +26,33 @@ package struct HardwareMetrics: MetricGroup {
   ) { $0.writeUse ?? .nan }
 }
 
+/// What the whole platform has to buy so that the loads of a run stay within `cdn.capacity.target`.
+package struct CapacityPlanMetrics: MetricGroup {
+  package typealias Subject = CapacityPlan
+
+  package let target = Measure<CapacityPlan>("capacity_target", "utilisation that capacity is planned for", .shadows) {
+    $0.target
+  }
+  package let ports = Measure<CapacityPlan>(
+    "capacity_add_gbps", "port capacity to add, to stay within the target", unit: "Gbit/s", better: .less, .shadows
+  ) { $0.amount(of: .link) / 1e9 }
+  package let servers = Measure<CapacityPlan>(
+    "capacity_add_servers", "servers to add, to stay within the target", better: .less, .shadows
+  ) { $0.amount(of: .server) }
+  package let disks = Measure<CapacityPlan>(
+    "capacity_add_disk_bytes", "disk space to add, to keep drive writes within the target", unit: "bytes",
+    better: .less,
+    .shadows
+  ) { $0.amount(of: .disk) }
+  package let monthly = Measure<CapacityPlan>(
+    "capacity_add_cost_per_month", "monthly cost of the capacity to add, with its write-off", unit: "$", better: .less,
+    .shadows
+  ) { $0.monthly }
+  package let investment = Measure<CapacityPlan>(
+    "capacity_add_investment", "purchase price of the capacity to add", unit: "$", better: .less, .shadows
+  ) { $0.investment }
+}
+
 /// The highest values of the windows that no failure affects.
 package struct NormalPeaks: Sendable {
   let originGbps: Double

@@ -34,11 +34,13 @@ package enum Metrics {
   package static let sharedLinks = MetricList("network", SharedLinkMetrics())
   package static let originLink = MetricList("network", OriginLinkMetrics())
   package static let hardware = MetricList("cdn", HardwareMetrics())
+  package static let capacity = MetricList("cost", CapacityPlanMetrics())
   package static let normalPeaks = MetricList("network", NormalPeakMetrics())
   package static let monthlyCost = MetricList("cost", MonthlyCostMetrics())
   package static let cost = MetricList("cost", CostMetrics())
   package static let investment = MetricList("cost", InvestmentMetrics())
   package static let prices = MetricList("cost", PriceMetrics())
+  package static let unpriced = MetricList("cost", UnpricedMetrics())
   package static let providers = MetricList("cdn", ProviderMetrics())
   package static let hotTitles = MetricList("hot_titles", HotTitleMetrics())
   package static let titleSides = MetricList("hot_titles", TitleSideMetrics())
@@ -80,7 +82,8 @@ package enum Metrics {
     shield.all, shieldDays.all, origin.all, objectStore.all, edgeLinks.all,
     sharedLinks.all,
     originLink.all, hardware.all, normalPeaks.all, monthlyCost.all, cost.all, investment.all, prices.all,
-    providers.all, providerCost.all, hotTitles.all, titleSides.all, gatewayCalls.all, gatewayLatency.all, gateway.all,
+    unpriced.all, capacity.all, providers.all, providerCost.all, hotTitles.all, titleSides.all, gatewayCalls.all,
+    gatewayLatency.all, gateway.all,
     relationalCalls.all,
     relationalLatency.all, relational.all, historyCalls.all, historyLatency.all, hints.all, history.all,
     searchCalls.all, searchLatency.all, search.all, searchIndex.all, cluster.all, nodes.all, ingest.all,

@@ -1,12 +1,8 @@
-/// One price of a scenario, and the part of the monthly bill that is proportional to it.
+/// The lines of the bill that are proportional to one price of a scenario.
 package struct PriceLine: Sendable {
-  /// The scenario key, followed for the contract of a provider or a link by a space and that name.
-  let name: String
-  let price: Double
-  /// Dollars a month, including the write-off of the purchase.
-  let monthly: Double
-  var purchase = 0.0
-  var isAssumed = false
+  let lines: [BillLine]
+  /// Whether the scenario marks all prices as assumptions.
+  let isAssumed: Bool
 }
 
 /// The monthly bill by price; the lines add up to `cost_per_month`, so other prices need no new run.
@@ -15,24 +11,37 @@ package struct PriceMetrics: MetricGroup {
 
   package let price = Measure<PriceLine>(
     "price", "a price in dollars, by scenario key; of volume tiers, the highest", in: .eachSummary, .shadows
-  ) { $0.price }
+  ) { $0.lines.reduce(0) { max($0, $1.price) } }
   package let monthly = Measure<PriceLine>(
     "price_per_month", "part of the monthly cost that is proportional to a price", unit: "$", in: .eachSummary, .shadows
-  ) { $0.monthly }
+  ) { $0.lines.month }
   package let purchase = Measure<PriceLine>(
     "price_investment", "part of the investment that is proportional to a price", unit: "$", in: .eachSummary, .shadows,
-    when: { $0.purchase > 0 }
-  ) { $0.purchase }
+    when: { $0.lines.investment > 0 }
+  ) { $0.lines.investment }
   package let isAssumed = Measure<PriceLine>(
     "price_assumed", "whether a price is a default, or marked as assumed", in: .eachSummary, .shadows,
-    when: { $0.isAssumed }
+    when: { $0.isAssumed || $0.lines[0].isDefault }
   ) { _ in 1 }
+  package let isDefault = Measure<PriceLine>(
+    "price_default", "whether a price has its default value", in: .eachSummary, .shadows,
+    when: { $0.lines[0].isDefault }
+  ) { _ in 1 }
+}
+
+/// The traffic that no price of the scenario applies to.
+package struct UnpricedMetrics: MetricGroup {
+  package typealias Subject = Double
+
+  package let bytes = Measure<Double>(
+    "unpriced_bytes_per_month", "monthly traffic of the whole platform that costs nothing, by kind", unit: "bytes",
+    in: .eachSummary, .shadows
+  ) { $0 * 1e9 }
 }
 
 /// What the whole platform costs to buy, and for each GB.
 package struct Investment: Sendable {
-  let dollars: Double
-  let lifetimeMonths: Double
+  let lines: [BillLine]
   let costPerGB: Double
 }
 
@@ -44,8 +53,8 @@ package struct InvestmentMetrics: MetricGroup {
   ) { $0.costPerGB }
   package let total = Measure<Investment>(
     "investment", "purchase price of the whole platform", unit: "$", better: .less, .shadows
-  ) { $0.dollars }
+  ) { $0.lines.investment }
   package let writeOff = Measure<Investment>(
     "write_off_per_month", "part of the monthly cost that writes off the investment", unit: "$", .shadows
-  ) { $0.dollars / $0.lifetimeMonths }
+  ) { $0.lines.filter { $0.lifetimeMonths != nil }.month }
 }

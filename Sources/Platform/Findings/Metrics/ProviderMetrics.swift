@@ -8,7 +8,7 @@ package struct ProviderSpan: Sendable {
   let seconds: Double
   /// Mean rates of five minutes each, in Mbit/s.
   var samples: [Double] = []
-  var bill = ContractBill()
+  var bill: [BillLine] = []
 
   init(_ totals: SiteCounters, seconds: Double) {
     self.totals = totals
@@ -42,7 +42,7 @@ package struct ProviderMetrics: MetricGroup {
   ) { Double($0.totals.cache.hitBytes) / Double($0.totals.cache.requestedBytes) }
   package let billedRate = Measure<ProviderSpan>(
     "provider_billed_mbps", "rate billed by providers", unit: "Mbit/s", in: [.summary, .eachSummary], .cacheRuns
-  ) { $0.bill.billedMbps }
+  ) { $0.bill.reduce(0) { $0 + ($1.name.key.hasSuffix(".per_mbps") ? $1.quantity : 0) } }
   package let monthlyBill = Measure<ProviderSpan>(
     "provider_month", "monthly bill of providers", unit: "$", in: [.summary, .eachSummary],
     .line(.overflow, "{} per month"), .cacheRuns

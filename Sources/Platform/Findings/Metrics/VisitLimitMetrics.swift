@@ -23,7 +23,9 @@ package struct VisitLimits: Sendable {
       ? steering.detection + steering.timeToLive > Self.bridged
       : scenario.player.models.contains { $0.retries.repeatsURL }
     let failsOverSlowly =
-      isLate && (scenario.cdn.steering != nil || scenario.cdn.overflow != nil || scenario.titleRouting != nil)
+      isLate
+      && (scenario.cdn.steering != nil || !scenario.cdn.providers.allSatisfy(\.hasNoShare)
+        || scenario.cdn.overflow != nil || scenario.titleRouting != nil)
     let lostS = scenario.failures.map(\.kind).reduce(0.0) { sum, failure in
       let stalls =
         failure is OriginFailure || failure is OriginLinkFailure

@@ -87,45 +87,27 @@ public struct CDNRow: Sendable, Equatable {
 
   /// Bytes read from disk for hits.
   public var diskReadBytes: Int64 { tier == "origin" ? 0 : hitBytes - memoryHitBytes }
-
-  /// The part of the bill that this row causes; what tiers send each other is paid by the one that fetches.
-  mutating func bill(_ prices: DeliveryPrices, diskBytes: Int64, seconds: Double, earlierFillBytes: Int64 = 0) {
-    var volume = DeliveryVolume()
-    volume.egressBytes = tier == "edge" ? sentBytes : 0
-    volume.midgressBytes = fetchedBytes
-    volume.fillBytes = fillBytes + earlierFillBytes
-    volume.diskWriteBytes = diskWrittenBytes + earlierFillBytes
-    volume.storedByteSeconds = Double(diskBytes) * seconds
-    cost = DeliveryCost(volume, prices: prices).total
-  }
 }
 
 extension PlatformResults {
   /// The tiers of the CDN over the observed time.
   public var cdn: [CDNRow] {
     if sites.isEmpty { return [] }
-    let earlierFills = earlierFillBytes
-    var all = row(
-      "all", observed.total, residentBytes: observed.residentBytes.reduce(0, +), firstByteTimes,
-      diskBytes: edgeDiskBytes.reduce(0, +), earlierFillBytes: earlierFills.reduce(0, +))
+    var all = row("all", observed.total, residentBytes: observed.residentBytes.reduce(0, +), firstByteTimes)
     all.serverImbalance = serverImbalance
+    let costs = bill.periodByLink(count: topology.links.count)
+    all.cost = costs[topology.sites].reduce(0, +)
     var rows = [all]
-    for (site, counters) in observed.sites.enumerated() {
-      rows.append(
-        row(
-          sites[site].name, counters, residentBytes: observed.residentBytes[site], sites[site].firstByteTimes,
-          diskBytes: edgeDiskBytes[site], earlierFillBytes: earlierFills[site]))
-    }
-    for (provider, span) in zip(providers, providerSpans) {
+    for (link, place) in (sites + providers).enumerated() {
+      let isSite = topology.sites.contains(link)
       var row = row(
-        provider.name, span.totals, residentBytes: 0, provider.firstByteTimes, diskBytes: 0)
-      row.tier = "provider"
-      row.cost = span.bill.period
+        place.name, counters(of: link), residentBytes: isSite ? observed.residentBytes[link] : 0, place.firstByteTimes)
+      if !isSite { row.tier = "provider" }
+      row.cost = costs[link]
       rows.append(row)
     }
-    rows += regional?.cdn(prices, diskBytes: regionalDiskBytes, seconds: observed.seconds) ?? []
-    rows += shield?.cdn(prices, diskBytes: [shieldDiskBytes], seconds: observed.seconds) ?? []
-    ownedCost?.allocate(to: &rows)
+    rows += regional?.cdn(costs: Array(costs[topology.regionals])) ?? []
+    rows += shield?.cdn(costs: [costs[topology.origin - 1]]) ?? []
     // The origin holds every segment.
     var last = CDNRow(tier: "origin", entity: "all")
     last.requests = observed.origin.link.sent
@@ -135,6 +117,7 @@ extension PlatformResults {
     last.refused = observed.origin.failures
     last.sentBytes = observed.origin.link.sentBytes
     last.firstByteTimes = origin.firstByteTimes
+    last.cost = costs[topology.origin]
     return rows + [last]
   }
 
@@ -142,8 +125,7 @@ extension PlatformResults {
   var serverImbalance: Double { observed.sites.reduce(1) { max($0, $1.serverImbalance) } }
 
   private func row(
-    _ entity: String, _ counters: SiteCounters, residentBytes: Int64, _ firstBytes: LogLinearHistogram,
-    diskBytes: Int64, earlierFillBytes: Int64 = 0
+    _ entity: String, _ counters: SiteCounters, residentBytes: Int64, _ firstBytes: LogLinearHistogram
   ) -> CDNRow {
     var row = CDNRow(tier: "edge", entity: entity, counters.cache)
     row.sentBytes = counters.carriedBytes
@@ -156,7 +138,6 @@ extension PlatformResults {
     row.steeredAway = counters.steeredAway
     row.steeredHere = counters.steeredHere
     row.serverImbalance = counters.serverImbalance
-    row.bill(prices, diskBytes: diskBytes, seconds: observed.seconds, earlierFillBytes: earlierFillBytes)
     return row
   }
 }

@@ -86,7 +86,7 @@ extension PlatformResults {
       }) {
         return Array(sites.indices)
       }
-      return sites.indices.filter { scenario.overflowPoint(ofSite: $0).map { isMeant(points[$0].number) } == true }
+      return sites.indices.filter { scenario.usedProviderPoints(ofSite: $0).contains { isMeant(points[$0].number) } }
     }
     let map = RegionalMap(scenario: scenario)
     return sites.indices.filter { !(kind is RegionalCacheFailure) || isMeant(map.regional(of: $0)) }

@@ -56,7 +56,7 @@ extension PlatformResults {
     let nights = hotSetChanges.filter { $0.at >= min(observed.from, reached - .day) }
     var rows = Metrics.hotTitles.rows(
       of: HotTitleSpan(playShare: Double(hotPlays) / Double(plays), changes: nights), in: .summary)
-    let spans = Array(zip(scenario.providerPoints.map(\.provider.name), providerSpans))
+    let spans = Array(zip(scenario.providerPoints.map(\.provider.name), providerSpans(bill)))
     for side in TitleSide.allCases where settings.hot != settings.rest {
       let isEdge = settings[side] == HotTitleSettings.edge
       // The overflow of the edge belongs to its side.

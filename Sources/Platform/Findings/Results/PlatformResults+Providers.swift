@@ -6,12 +6,11 @@ import SimEngine
 
 extension PlatformResults {
   /// The providers over the observed time, with their bills.
-  var providerSpans: [ProviderSpan] {
-    zip(providers.indices, scenario.providerPoints).map { number, point in
-      var span = ProviderSpan(observed.providers[number], seconds: observed.seconds)
-      let link = [topology.providers.lowerBound + number]
-      span.samples = accounts.rates(.sent, of: link).map { $0 / 1e6 }
-      span.bill = contractBill(point.contract, of: link, bytes: observed.providers[number].carriedBytes)
+  func providerSpans(_ bill: DeliveryBill) -> [ProviderSpan] {
+    topology.providers.map { link in
+      var span = ProviderSpan(counters(of: link), seconds: observed.seconds)
+      span.samples = accounts.rates(.sent, of: [link]).map { $0 / 1e6 }
+      span.bill = bill.lines(ofContract: link)
       return span
     }
   }
@@ -21,13 +20,15 @@ extension PlatformResults {
     var all = ProviderSpan(observed.providers.reduce(SiteCounters(), +), seconds: observed.seconds)
     let count = spans.first?.samples.count ?? 0
     all.samples = (0..<count).map { place in spans.reduce(0) { $0 + $1.samples[place] } }
-    all.bill = spans.map(\.bill).reduce(ContractBill(), +)
+    all.bill = spans.flatMap(\.bill)
     return all
   }
 
   /// Rows of summary.csv.
   func providerRows(_ bill: DeliveryBill) -> [MetricRow] {
-    let (spans, links) = (providerSpans, sharedLinkBills)
+    let spans = providerSpans(bill)
+    let links = topology.shared.map { (name: topology.links[$0].name, bill: bill.lines(ofContract: $0)) }
+      .filter { !$0.bill.isEmpty }
     if spans.isEmpty && links.isEmpty { return [] }
     var rows = spans.isEmpty ? [] : Metrics.providers.rows(of: together(spans), in: .summary)
     for (provider, span) in zip(providers, spans) {

@@ -32,15 +32,4 @@ extension PlatformResults {
         entity: link.settings.name, in: .eachSeries, at: window.to)
     }
   }
-
-  /// The bills of the shared links that have a contract.
-  var sharedLinkBills: [(name: String, bill: ContractBill)] {
-    sharedLinks.compactMap { link in
-      link.settings.contract.map { contract in
-        let bill = contractBill(
-          contract, of: link.members, bytes: link.carriedBytes(in: observed), keptShare: link.keptShare)
-        return (link.settings.name, bill)
-      }
-    }
-  }
 }

@@ -83,7 +83,7 @@ extension PlatformResults {
     Array(
       [
         siteTables, audienceTables, incidentTables, frameTables, components.flatMap(\.tables), subsampleTables,
-        popularityTables,
+        popularityTables, billTables,
       ].joined())
   }
 

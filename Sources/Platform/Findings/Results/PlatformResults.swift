@@ -48,6 +48,8 @@ public final class PlatformResults: Sendable {
   let billingMonth: BillingMonth
   /// The accounts of the measured period.
   package let accounts: TrafficAccounts
+  /// Those that limits and capacity rest on: a cache run of a record also has the demand of its warm-up.
+  let peakAccounts: TrafficAccounts
   var topology: Topology { accounts.topology }
   let grid: ObservationGrid
   let ranks: PopularityRanks?
@@ -93,13 +95,7 @@ public final class PlatformResults: Sendable {
   /// The tiers between edge and origin, if there are any.
   let regional: RegionalTier?
   let shield: RegionalTier?
-  let prices: DeliveryPrices
   let media: BilledMedia
-  /// Disks that the simulated sites pay for, in bytes: of each edge site, and their part of each regional cache and of
-  /// the shield.
-  let edgeDiskBytes: [Int64]
-  let regionalDiskBytes: [Int64]
-  let shieldDiskBytes: Int64
   let components: [ComponentResults]
   /// How viewers ran ahead of the clock, if they did.
   let ahead: FastModeTotals?
@@ -151,22 +147,14 @@ public final class PlatformResults: Sendable {
     let wholeRun = run.accounts(in: grid)
     let accounts = wholeRun.filter { $0.lowerBound >= measuredFrom }
     self.accounts = accounts
+    peakAccounts =
+      scenario.runsCachesOnly && scenario.viewers.recording != nil ? wholeRun.warmed(before: measuredFrom) : accounts
     billingMonth = BillingMonth(run, accounts: wholeRun)
     regional = RegionalTier(tier: "regional", caches: run.regionals, warmup: scenario.warmup, grid: grid)
     shield = RegionalTier(tier: "shield", caches: run.shield.map { [$0] } ?? [], warmup: scenario.warmup, grid: grid)
     components =
       [regional, shield].compactMap { $0?.results(accounts) } + run.components.map { $0.results(of: scenario) }
-    prices = scenario.cdn.prices.prices
     media = BilledMedia(scenario, catalog: catalog)
-    let map = RegionalMap(scenario: scenario)
-    edgeDiskBytes = sites.map {
-      Int64(Double(scenario.cdn.edge.cache(ofSite: $0.index).diskBytes) * scenario.scale.viewers)
-    }
-    regionalDiskBytes = (0..<map.kept).map {
-      Int64(
-        Double(scenario.cdn.regional?.tier.cache.diskBytes ?? 0) * scenario.keptShare(of: map.sites(of: $0)))
-    }
-    shieldDiskBytes = Int64(Double(scenario.cdn.shield?.cache.diskBytes ?? 0) * scale.keptShare)
     partitionDigests = run.logs.map(\.digest)
     tracedEvents = run.logs.flatMap(\.trace)
     eventProfile = EventKindProfile.all(of: run.logs)

@@ -83,29 +83,32 @@ struct RegionalTier: Sendable {
     }
   }
 
+  /// The measured period of one cache.
+  func observed(cache number: Int) -> RegionalCounters { totals(from: cut, to: moments.count - 1, of: caches[number]) }
+
   /// Rows of cdn.csv: the tier, then each cache.
-  func cdn(_ prices: DeliveryPrices, diskBytes: [Int64], seconds: Double) -> [CDNRow] {
+  func cdn(costs: [Double]) -> [CDNRow] {
     func row(
-      _ entity: String, _ totals: RegionalCounters, resident: Int64, _ firstBytes: LogLinearHistogram, disk: Int64
+      _ entity: String, _ totals: RegionalCounters, resident: Int64, _ firstBytes: LogLinearHistogram, cost: Double
     ) -> CDNRow {
       var row = CDNRow(tier: tier, entity: entity, totals.cache)
       (row.refused, row.sentBytes) = (totals.refused, totals.link.sentBytes)
       row.residentBytes = resident
       row.firstByteTimes = firstBytes
-      row.bill(prices, diskBytes: disk, seconds: seconds)
+      row.cost = cost
       return row
     }
     let last = moments.count - 1
     let resident = caches.map { $0.snapshots[last].residentBytes }
     var firstBytes = LogLinearHistogram()
     for cache in caches { firstBytes.merge(cache.firstByteTimes) }
-    let all = row("all", observed, resident: resident.reduce(0, +), firstBytes, disk: diskBytes.reduce(0, +))
+    let all = row("all", observed, resident: resident.reduce(0, +), firstBytes, cost: costs.reduce(0, +))
     guard tier != caches[0].name else { return [all] }
     return [all]
       + caches.enumerated().map { position, cache in
         row(
-          cache.name, totals(from: cut, to: last, of: cache), resident: resident[position], cache.firstByteTimes,
-          disk: diskBytes[position])
+          cache.name, observed(cache: position), resident: resident[position], cache.firstByteTimes,
+          cost: costs[position])
       }
   }
 }

@@ -75,6 +75,7 @@ struct SiteGroups {
         && scenario.cdn.edge.cache(ofSite: $0) == scenario.cdn.edge.cache(ofSite: $1)
         && scenario.edgeBitsPerSecond(ofSite: $0) == scenario.edgeBitsPerSecond(ofSite: $1)
         && providers($0) == providers($1)
+        && scenario.providerShares(ofSite: $0).elementsEqual(scenario.providerShares(ofSite: $1), by: ==)
     }
   }
 

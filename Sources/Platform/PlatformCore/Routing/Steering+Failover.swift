@@ -36,7 +36,8 @@ extension Steering {
 
   /// Where a viewer goes who gets no response from a place; `nil` if the viewer knows no other.
   ///
-  /// That is the viewer's own site, or else the places of the load plan, the nearest sites, the provider, or any site.
+  /// That is another provider with a share, the viewer's own site, or else the places of the load plan, the nearest sites,
+  /// the providers, or any site.
   func failover(for viewer: Viewer, from failed: Int, at now: SimTime) -> Int? {
     guard failsOver else { return nil }
     let (lookup, home) = (lastLookup(by: viewer, at: now), Int(viewer.name.home))
@@ -45,8 +46,12 @@ extension Steering {
       return !isDropped(place, at: lookup) && !(playersFailOver && hasTried)
     }
     if isListed(failed) { return nil }
+    let (always, draw) = (draw(viewer, .always), draw(viewer, .loss))
+    let usual = shares.route(ofSite: home)
+    let share = usual.contains { $0.place == failed } ? draw * usual.total : always
+    if let provider = shares.provider(ofSite: home, draw: share, where: isListed) { return provider }
+    guard shares.ownsSites else { return nil }
     if isListed(home) { return home }
-    let draw = draw(viewer, .loss)
     if let planned = board?.course(ofSite: home, at: now)?.afterLoss, let last = planned.last,
       let place = planned.place(draw: min(draw, last.upTo * 0.999_999), where: isListed)
     {
@@ -61,6 +66,7 @@ extension Steering {
     let nearest = neighbourhood.nearest(to: home, settings?.candidates ?? 0, where: isListed)
     if !nearest.isEmpty { return nearest }
     if let provider = providers[home], isListed(provider) { return [provider] }
+    if case let route = shares.route(ofSite: home, where: isListed), !route.isEmpty { return route.map(\.place) }
     return settings == nil ? [] : (0..<siteCount).first(where: isListed).map { [$0] } ?? []
   }
 

@@ -21,9 +21,9 @@ struct Steering {
   /// What decides by load; `nil` where only a loss does, or a share at all times.
   let board: SiteLoads?
   let neighbourhood: Neighbourhood
-  /// The provider for the viewers of each site, and the share of them who go there at all times.
+  /// The provider for the overflow of each site, and those that take a share of its viewers at all times.
   let providers: [Int?]
-  let constantShare: Double
+  let shares: ProviderShares
   let titles: TitleRouting?
   /// How much longer the round trip to each provider is.
   private let providerRoundTrips: [SimDuration]
@@ -41,10 +41,10 @@ struct Steering {
       (0..<sites).map(scenario.downtimes(ofSite:))
       + points.map { $0.isOrigin ? [] : scenario.downtimes(ofProvider: $0.number) }
     let overflow = scenario.cdn.overflow
-    let sitesFailOver = (settings != nil || overflow != nil) && outages.contains { !$0.isEmpty }
+    shares = ProviderShares(scenario, sites: sites)
+    let sitesFailOver = (settings != nil || overflow != nil || !shares.isEmpty) && outages.contains { !$0.isEmpty }
     let titlesFailOver = titles != nil && outages[sites...].contains { !$0.isEmpty }
     failsOver = sitesFailOver || titlesFailOver
-    constantShare = overflow?.share ?? 0
     guard settings?.above != nil || overflow != nil || !scenario.network.sharedLinks.isEmpty else {
       board = nil
       return
@@ -86,7 +86,7 @@ struct Steering {
   }
 
   /// Whether anybody may be sent elsewhere on coming.
-  var sendsNewcomers: Bool { constantShare > 0 || movesViewers }
+  var sendsNewcomers: Bool { movesViewers }
 
   /// Sends a new session to the place that its lookup names, with its first request.
   ///
@@ -99,7 +99,7 @@ struct Steering {
     var place = site
     if let provider = titles?.provider(ofTitle: Int(viewer.choice.title), site: site, at: start ?? now) {
       place = provider
-    } else if constantShare > 0, let provider = providers[site], draw(viewer, .always) < constantShare {
+    } else if let provider = shares.provider(ofSite: site, draw: draw(viewer, .always)) {
       place = provider
     } else if let course = board?.course(ofSite: site, at: lookup) {
       place = course.newcomers.place(draw: draw(viewer, .failoverTarget)) { !isDropped($0, at: lookup) } ?? site
@@ -142,5 +142,5 @@ struct Steering {
   }
 
   /// Whether viewers ever go from one site to another, or to a provider.
-  var movesViewers: Bool { failsOver || board != nil || titles != nil }
+  var movesViewers: Bool { failsOver || board != nil || titles != nil || !shares.isEmpty }
 }

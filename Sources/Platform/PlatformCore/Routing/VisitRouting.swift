@@ -3,7 +3,7 @@ import SimEngine
 
 /// Where the traffic of each site's visits is served: the state in which the steering of players settles.
 ///
-///     demand --> fixed share of a provider --> failover --> neighbours with headroom --> overflow
+///     demand --> shares of the providers --> failover --> neighbours with headroom --> overflow
 struct VisitRouting {
   /// The places that serve the viewers of a site; whatever is missing to a sum of 1 is not served.
   typealias Route = [(place: Int, share: Double)]
@@ -25,7 +25,11 @@ struct VisitRouting {
 
   /// Whether the viewers of a site have nowhere to go.
   func isStranded(_ site: Int, without lost: Set<Int>) -> Bool {
-    lost.contains(site) && steering.providers[site].map(lost.contains) != false
+    guard !lost.isEmpty, steering.shares.route(ofSite: site, where: { !lost.contains($0) }).isEmpty else {
+      return false
+    }
+    guard steering.shares.ownsSites else { return true }
+    return lost.contains(site) && steering.providers[site].map(lost.contains) != false
       && (steering.settings == nil || (0..<steering.siteCount).allSatisfy(lost.contains))
   }
 
@@ -33,15 +37,19 @@ struct VisitRouting {
   ///
   /// - Parameter demand: by site, with rates and capacities in one unit; `nil` for sites that are routed separately.
   func routes(_ demand: [SiteLoad?], without lost: Set<Int> = []) -> [Route] {
+    let shares = demand.indices.map { site in
+      demand[site] == nil ? [] : steering.shares.route(ofSite: site) { !lost.contains($0) }
+    }
+    guard steering.shares.ownsSites else { return shares }
     let providers = steering.providers.map { $0.flatMap { lost.contains($0) ? nil : $0 } }
-    let fixed = providers.map { $0 == nil ? 0 : steering.constantShare }
+    let fixed = shares.map { min(1, $0.total) }
     var loads = demand.indices.map { site in
       SiteLoad(
         rate: (demand[site]?.rate ?? 0) * (1 - fixed[site]), capacity: demand[site]?.capacity ?? 0,
         isLost: demand[site] == nil || lost.contains(site))
     }
     let failed = demand.indices.filter { demand[$0] != nil && lost.contains($0) }
-    let failovers = failOver(failed, &loads, providers)
+    let failovers = failOver(failed, &loads, providers, without: lost)
     let onward = balance(loads, providers, isWholePlatform: !demand.contains { $0 == nil })
     return demand.indices.map { site in
       guard demand[site] != nil else { return [] }
@@ -51,13 +59,14 @@ struct VisitRouting {
           route.append((second.place, (1 - fixed[site]) * first.share * second.share))
         }
       }
-      if let provider = providers[site] { route.append((provider, fixed[site])) }
-      return route.filter { $0.share > 0 }
+      return (route + shares[site]).filter { $0.share > 0 }
     }
   }
 
   /// Moves the load of failed sites, as `Steering.failover` moves players.
-  private func failOver(_ failed: [Int], _ loads: inout [SiteLoad], _ providers: [Int?]) -> [Int: Route] {
+  private func failOver(_ failed: [Int], _ loads: inout [SiteLoad], _ providers: [Int?], without lost: Set<Int>)
+    -> [Int: Route]
+  {
     guard !failed.isEmpty else { return [:] }
     let plan = steering.board.map { SteeringPlan(loads, $0.rules, steering.neighbourhood, providers: providers) }
     var routes: [Int: Route] = [:]
@@ -66,7 +75,7 @@ struct VisitRouting {
       if let failoverTargets = plan?.courses[site].afterLoss, let total = failoverTargets.last?.upTo {
         route = zip([0] + failoverTargets.map(\.upTo), failoverTargets).map { ($1.place, ($1.upTo - $0) / total) }
       } else {
-        let places = steering.fallbacks(of: site) { $0 < loads.count ? !loads[$0].isLost : providers[site] != nil }
+        let places = steering.fallbacks(of: site) { $0 < loads.count ? !loads[$0].isLost : !lost.contains($0) }
         route = places.map { ($0, 1 / Double(places.count)) }
       }
       for (place, share) in route where place < loads.count { loads[place].rate += share * loads[site].rate }

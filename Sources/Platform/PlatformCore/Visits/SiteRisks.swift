@@ -54,8 +54,11 @@ struct SiteRisks {
 
   /// The sites from which or to which viewers may be steered.
   var sitesThatMaySteer: Set<Int> {
-    scenario.titleRouting == nil ? sitesThatMayExchangeViewers.union(sitesThatMayOverflow) : Set(demand.indices)
+    scenario.titleRouting == nil
+      ? sitesThatMayExchangeViewers.union(sitesThatMayOverflow + sitesWithShares) : Set(demand.indices)
   }
+
+  private var sitesWithShares: [Int] { demand.indices.filter { !scenario.providerShares(ofSite: $0).isEmpty } }
 
   /// By how much a site's mean traffic of a minute may exceed a share of its capacity, at most.
   private func excess(ofSite site: Int, above share: Double) -> Double {

@@ -24,7 +24,8 @@ public struct CDNSettings: SettingsGroup, Equatable {
     }
     set { givenOverflow = newValue }
   }
-  private var givenOverflow: OverflowSettings?
+  /// The key `overflow`, as it was written.
+  package var givenOverflow: OverflowSettings?
   /// `nil` if the title does not decide where a viewer is served.
   package var hotTitles: HotTitleSettings?
   /// The origin that holds every title.
@@ -37,6 +38,7 @@ public struct CDNSettings: SettingsGroup, Equatable {
   package var lastFill = SimDuration.seconds(4 * 3_600)
   /// What moving and keeping bytes costs.
   public var prices = PriceSettings()
+  package var capacity = CapacitySettings()
 
   /// One edge tier over one origin.
   public init() {}
@@ -85,6 +87,8 @@ public struct CDNSettings: SettingsGroup, Equatable {
       )
       .group("prices", \.prices, "Prices of traffic and storage, in dollars.")
       .marked(.assumption, .prefix("price of"), .variesInShadows)
+      .group("capacity", \.capacity, "The target utilisation of capacity plans, and the sizes that can be bought.")
+      .marked(.assumption, .variesInShadows)
       .check { cdn, places in
         guard cdn.shield != nil, cdn.regional == nil else { return [] }
         return [

@@ -6,13 +6,16 @@ public import TextFormats
 public struct EdgeSettings: SettingsGroup, Equatable {
   /// Edge sites of the whole platform.
   public var sites = 1
-  /// Without sites of its own, a platform has one that costs nothing and sends all viewers to a provider.
-  package private(set) var ownsSites = true
+  /// Without sites of its own, a platform has placeholders that cost nothing and send all viewers to providers.
+  package var ownsSites: Bool { hasSites && isOwned }
+  /// Whether the key `sites` is above 0, and the key `owned`.
+  private(set) var hasSites = true
+  private var isOwned = true
   /// The key `sites`.
   private var ownedSites: Int {
-    get { ownsSites ? sites : 0 }
+    get { hasSites ? sites : 0 }
     set {
-      ownsSites = newValue > 0
+      hasSites = newValue > 0
       sites = max(1, newValue)
     }
   }
@@ -54,9 +57,14 @@ public struct EdgeSettings: SettingsGroup, Equatable {
       .countTableOrList(
         "sites", \.ownedSites, \.siteTable, \.listed, 0...1_000_000,
         "Edge sites of the whole platform: a number of equal sites, a list of sites, or a table with the keys of "
-          + "such a list as columns. With 0, a provider serves all viewers."
+          + "such a list as columns. With 0, providers serve all viewers."
       )
       .marked(.prefix("site"), .called("edge sites"))
+      .flag(
+        "owned", \.isOwned,
+        "Whether the sites are built. If not, they only say where the viewers are, and providers serve all of them."
+      )
+      .marked(.called("own sites"))
       .text(
         "content", \.contentTable,
         "Table of the initial cache content, as simrun fit writes it; requires a table of sessions."

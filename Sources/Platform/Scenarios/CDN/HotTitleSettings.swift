@@ -93,7 +93,7 @@ extension Scenario {
           key, "there is no provider '\(settings[side])'",
           NameSuggestion.phrase(for: settings[side], in: names) ?? "use one of \(names.joined(separator: ", "))")
       } else if settings[side] == HotTitleSettings.edge, !cdn.edge.ownsSites {
-        report(key, "\"edge\" needs edge sites, and 'cdn.edge.sites' is 0", "name a provider, or \"origin\"")
+        report(key, "\"edge\" \(needsSites)", "name a provider, or \"origin\"")
       }
     }
   }

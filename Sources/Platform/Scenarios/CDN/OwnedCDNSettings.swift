@@ -11,6 +11,8 @@ package struct OwnedCDNSettings: SettingsGroup, Equatable {
   package var peering: ContractSettings?
   package var backbone: ContractSettings?
   package var transit: ContractSettings?
+  package var perCircuit: [String] = []
+  package var bySite: [SitePrices] = []
   package var fixedMonth = 0.0
   package var setup = 0.0
   package var encodingPerHour = 0.0
@@ -37,6 +39,13 @@ package struct OwnedCDNSettings: SettingsGroup, Equatable {
       .optionalGroup("peering", \.peering, "Contract for the traffic from edge sites to viewers.")
       .optionalGroup("backbone", \.backbone, "Contract for the traffic into edge sites: misses and fills.")
       .optionalGroup("transit", \.transit, "Contract for the traffic from the origin.")
+      .texts(
+        "per_circuit", \.perCircuit, 0...2,
+        "The contracts, of \"peering\" and \"backbone\", that bill the sum of each site's own percentile, instead of the "
+          + "percentile of all sites together."
+      )
+      .list("by_site", \.bySite, 0...10_000, "Sites or regions with their own prices for servers, ports and peering.")
+      .marked(.prefix("site prices"))
       .number("fixed_month", \.fixedMonth, 0...1e12, "Fixed costs per month, such as staff and licences.")
       .number("setup", \.setup, 0...1e12, "One-off cost of building the platform, written off like its hardware.")
       .number(
@@ -54,6 +63,9 @@ package struct OwnedCDNSettings: SettingsGroup, Equatable {
           ("peering", owned.peering), ("backbone", owned.backbone), ("transit", owned.transit),
         ].compactMap {
           $1?.regions.isEmpty == false ? places.finding("\($0).regions", "this contract covers all regions") : nil
+        }
+        for (place, name) in owned.perCircuit.enumerated() where name != "peering" && name != "backbone" {
+          findings.append(places.finding("per_circuit[\(place)]", "must be \"peering\" or \"backbone\""))
         }
         if Set(owned.encodingFactors.map(\.codec)).count < owned.encodingFactors.count {
           findings.append(places.finding("encoding_factors", "a codec is listed twice"))

@@ -14,6 +14,11 @@ public struct ProviderSettings: SettingsGroup, Equatable {
   public var originLatency = SimDuration.milliseconds(30)
   /// What it is paid; regions without a contract of their own have the first.
   public var contracts: [ContractSettings] = []
+  /// Share of the viewers that it serves at all times; `nil` where none is given.
+  package var share: Double?
+  package var regionShares: [RegionShare] = []
+
+  package var hasNoShare: Bool { share == nil && regionShares.isEmpty }
 
   /// One that hits 95 % and asks for nothing.
   public init() {}
@@ -38,7 +43,17 @@ public struct ProviderSettings: SettingsGroup, Equatable {
         "contracts", \.contracts, 0...100, "Contracts; regions without their own use the first."
       )
       .marked(.assumption)
+      .value(
+        "share", \.share, .optional(.fraction(0...1), initial: 0.5),
+        "Share of the viewers that it serves at all times. Own sites serve the rest; without them, the first provider "
+          + "that has no share does."
+      )
+      .list("region_shares", \.regionShares, 0...1_000, "Its shares in single regions, in place of 'share'.")
       .required("name")
+      .check { provider, places in
+        Set(provider.regionShares.map(\.region)).count < provider.regionShares.count
+          ? [places.finding("region_shares", "a region is listed twice")] : []
+      }
   }
 }
 
@@ -74,7 +89,7 @@ public struct ContractSettings: SettingsGroup, Equatable {
       .number("per_mbps", \.perMbps, 0...1_000_000, "Monthly price per Mbit/s of the billed rate.")
       .number(
         "per_million_requests", \.perMillionRequests, 0...1_000_000,
-        "Price per million segment requests, video and audio."
+        "Price per million requests: video and audio segments, manifests and playlists."
       )
       .bitRate(
         "committed_rate", \.committedBitsPerSecond, 0...1_000_000_000_000_000,
@@ -99,6 +114,9 @@ public struct ContractSettings: SettingsGroup, Equatable {
         ]
       }
   }
+
+  /// Whether any traffic costs money.
+  package var hasPrice: Bool { perMbps > 0 || perMillionRequests > 0 || perGB.contains { $0.price > 0 } }
 
   /// The contract as the cost model takes it.
   package var contract: DeliveryContract {

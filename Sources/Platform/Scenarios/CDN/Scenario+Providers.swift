@@ -60,35 +60,51 @@ extension Scenario {
 
   private func contradictionsWithoutSites(_ object: (String, String, String?) -> Void) {
     if cdn.providers.isEmpty {
-      object("cdn.edge.sites", "must be at least 1, unless a provider serves the viewers", "add 'cdn.providers'")
+      let message =
+        cdn.edge.hasSites
+        ? "the platform has no sites of its own, so it needs a provider"
+        : "must be at least 1, unless a provider serves the viewers"
+      object("cdn.edge.sites", message, "add 'cdn.providers'")
     }
-    var keys = failures.indices.filter { index in
-      let kind = failures[index].kind
-      return kind.cutsOffSites || kind is EdgeLinkFailure || kind is ProviderFailure
-    }.map { "failures[\($0)]" }
+    var keys = failures.indices.filter { failures[$0].kind.cutsOffSites || failures[$0].kind is EdgeLinkFailure }
+      .map { "failures[\($0)]" }
     if cdn.regional != nil { keys.append("cdn.regional") }
     if !network.sharedLinks.isEmpty { keys.append("network.shared_links") }
-    for key in keys { object(key, "needs edge sites, and 'cdn.edge.sites' is 0", "remove it") }
+    for key in keys { object(key, needsSites, "remove it") }
+  }
+
+  /// The message for a key that has no meaning without own sites.
+  var needsSites: String {
+    "needs edge sites, and " + (cdn.edge.hasSites ? "the platform has none of its own" : "'cdn.edge.sites' is 0")
+  }
+
+  /// Reports a region that no site is in.
+  func check(region: String, at key: String, _ report: (String, String, String?) -> Void) {
+    let regions = cdn.edge.listed.map(\.region).filter { !$0.isEmpty }
+    guard !regions.contains(region) else { return }
+    let hint =
+      cdn.edge.hasSites
+      ? "sites have a 'region' in 'cdn.edge.sites'" : "list sites with their regions, and set cdn.edge.owned=false"
+    report(
+      key, "no site is in a region '\(region)'",
+      regions.isEmpty ? hint : NameSuggestion.phrase(for: region, in: regions))
   }
 
   /// What speaks against providers and overflow.
   func contradictionsOfProviders(_ object: (String, String, String?) -> Void) {
     if !cdn.edge.ownsSites { contradictionsWithoutSites(object) }
     checkHotTitles(object)
+    checkProviderShares(object)
+    checkSitePrices(object)
     let names = cdn.providers.map(\.name)
-    let regions = cdn.edge.listed.map(\.region).filter { !$0.isEmpty }
     func check(_ wanted: [String], at key: String) {
-      for (place, region) in wanted.enumerated() where !regions.contains(region) {
-        let suggestion =
-          regions.isEmpty
-          ? "sites have a 'region' in 'cdn.edge.sites'" : NameSuggestion.phrase(for: region, in: regions)
-        object("\(key)[\(place)]", "no site is in a region '\(region)'", suggestion)
-      }
+      for (place, region) in wanted.enumerated() { self.check(region: region, at: "\(key)[\(place)]", object) }
     }
     for (number, provider) in cdn.providers.enumerated() {
       if names.firstIndex(of: provider.name) != number {
         object("cdn.providers[\(number)].name", "two providers are called '\(provider.name)'", nil)
       }
+      check(provider.regionShares.map(\.region), at: "cdn.providers[\(number)].region_shares")
       for (place, contract) in provider.contracts.enumerated() {
         check(contract.regions, at: "cdn.providers[\(number)].contracts[\(place)].regions")
       }

@@ -129,7 +129,7 @@ struct ShortcutPair {
 
   /// Plays the worst failure of one link at the predicted time, and compares all links for which it is the worst.
   private mutating func compareHeadroom(_ own: ScenarioFile, seed: Int) throws -> ([ComparedValue], [RunWarning]) {
-    let study = try HeadroomStudy(own, target: 1, jobs: 1)
+    let study = try HeadroomStudy(own, jobs: 1)
     let raised = study.headroom.links.filter { $0.cause != nil }
     guard !raised.isEmpty else { throw InputError(InputPlace(source: own.path), "no failure raises any peak") }
     let chosen = raised.first { $0.link.name == checkedLink } ?? raised[seed / Kind.allCases.count % raised.count]

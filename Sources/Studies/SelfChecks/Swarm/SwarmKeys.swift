@@ -11,6 +11,11 @@ enum SwarmKeys {
     "kind", "seed", "start", "duration", "warmup", "fidelity", "vary", "replications", "format_version",
     "output.interval", "catalog.audio.channels",
   ]
+  /// The beginnings of keys for vendors, site prices and capacity plans, whose random values other tests draw.
+  private static let fixedPrefixes =
+    [
+      "cdn.capacity.", "cdn.edge.owned", "cdn.prices.owned.per_circuit", "cdn.prices.owned.by_site",
+    ] + (0..<3).flatMap { ["cdn.providers[\($0)].share", "cdn.providers[\($0)].region_shares"] }
   /// Keys, by the end of their path, that multiply the work of a run: only their lowest value is drawn.
   private static let sizes = [
     "memberships", "sessions_per_day", "premiere.sessions", "audience.viewers", "titles", "cdn.history", "earlier",
@@ -24,7 +29,8 @@ enum SwarmKeys {
     var (file, overrides) = (file, [ScenarioOverride]())
     for _ in 0..<draws {
       let keys = Scenario.settings.alternatives(in: file.scenario).filter { key in
-        !fixed.contains(key.path) && (file.scenario.kind == .platform || key.path.hasPrefix("cluster"))
+        !fixed.contains(key.path) && !fixedPrefixes.contains(where: key.path.hasPrefix)
+          && (file.scenario.kind == .platform || key.path.hasPrefix("cluster"))
       }
       let (path, values) = keys[stream.below(keys.count)]
       let value = sizes.contains(where: path.hasSuffix) ? values[0] : values[stream.below(values.count)]

@@ -62,7 +62,7 @@ enum AdviceFiles {
   static func stresses(_ decisions: [Decision]) -> Table {
     var table = Table([
       "assumption", "stress", "configuration", "reference", "result", "winner", "objection", "saving_per_year",
-      "half_width_95", "regret_per_year",
+      "half_width_95", "regret_per_year", "cure_per_month",
     ])
     for decision in decisions {
       for outcome in StressOutcome.all(of: decision) {
@@ -71,7 +71,9 @@ enum AdviceFiles {
           decision.name(decision.reference), outcome.result.rawValue, decision.name(outcome.best),
           outcome.objection?.text ?? "",
         ]
-        let numbers = [outcome.saving?.mean, outcome.saving?.halfWidth, outcome.regret]
+        let numbers = [
+          outcome.saving?.mean, outcome.saving?.halfWidth, outcome.regret, outcome.objection?.cure?.monthly,
+        ]
         table.append(texts.map(Table.Cell.text) + numbers.map(Table.Cell.known))
       }
     }

@@ -103,7 +103,7 @@ struct Decision {
     var objections: [Int: Objection] = [:]
     for index in runs.indices {
       objections[index] = Objection(
-        limit: checksLimits ? Objection.exceededLimit(in: runs[index]) : nil, harm: harm[index],
+        runs: checksLimits ? runs[index] : [], harm: harm[index],
         isOracle: choosesOracle && candidates.isOracle(index))
     }
     let repeated = runs.indices.filter { runs[$0].count > candidates.replications }

@@ -29,10 +29,22 @@ enum Equipment {
     let others: [(String, String?)] = [
       ("regional caches", cdn.regional.map { "\(scenario.regionalCount), each with \(size($0.tier))" }),
       ("origin shield", cdn.shield.map(size)), ("origin link", rate(Double(scenario.network.originBitsPerSecond))),
-      ("providers", cdn.providers.isEmpty ? nil : cdn.providers.map(\.name).joined(separator: ", ")),
+      ("providers", providers(of: scenario)),
       (members, scenario.viewers.recording == nil ? DisplayNumber.count(Double(scenario.viewers.memberships)) : nil),
     ]
     return facts + others.compactMap { label, text in text.map { Fact(label, $0) } }
+  }
+
+  /// The providers, each with its share of the viewers at the sites where it has one.
+  private static func providers(of scenario: Scenario) -> String? {
+    let points = scenario.providerPoints
+    let all = (0..<max(1, scenario.cdn.edge.listed.count)).flatMap(scenario.providerShares)
+    let names = scenario.cdn.providers.enumerated().map { number, provider in
+      let shares = all.filter { points[$0.point].number == number }.map(\.share)
+      let ends = [shares.min(), shares.max()].compactMap { $0.map { Recommendation.percent($0) } }.withoutRepeats
+      return provider.name + (ends.isEmpty ? "" : " (\(ends.joined(separator: " to ")))")
+    }
+    return names.isEmpty ? nil : names.joined(separator: ", ")
   }
 
   static func bytes(_ count: Double) -> String { DisplayNumber.scaled(count, unit: "B") }

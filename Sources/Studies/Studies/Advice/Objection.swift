@@ -4,20 +4,30 @@ import SimEngine
 /// Why a configuration cannot be recommended.
 struct Objection {
   let limit: String?
+  /// What would bring a configuration that is over a limit within the target.
+  let cure: Purchase?
   let harm: String?
   let isOracle: Bool
 
   /// `nil` if nothing speaks against it.
-  init?(limit: String?, harm: String?, isOracle: Bool) {
+  ///
+  /// - Parameter runs: those in which limits are checked.
+  init?(runs: [Replication], harm: String?, isOracle: Bool) {
+    let limit = Self.exceededLimit(in: runs)
     guard limit != nil || harm != nil || isOracle else { return nil }
     self.limit = limit
+    cure = limit == nil ? nil : Purchase(for: runs)
     self.harm = harm
     self.isOracle = isOracle
   }
 
   var text: String {
     [limit, harm, isOracle ? "oracle" : nil].compactMap(\.self).joined(separator: ", ")
+      + (cure.map { "; add \($0.text)" } ?? "")
   }
+
+  /// Its kinds, and the price of the cure.
+  var brief: String { Self.kinds(of: [self], separator: ", ") + (cure?.price.map { "; cure \($0)" } ?? "") }
 
   /// What some objections are about: `over a limit or worse for viewers`.
   static func kinds(of objections: some Collection<Objection>, separator: String = " or ") -> String {
@@ -30,7 +40,7 @@ struct Objection {
   }
 
   /// The limits of hardware and links that a configuration exceeds; `nil` if there are none.
-  static func exceededLimit(in runs: [Replication]) -> String? {
+  private static func exceededLimit(in runs: [Replication]) -> String? {
     let metrics = [Metrics.hardware.serverUse, Metrics.hardware.writeUse, Metrics.cacheRuns.overload]
     guard metrics.contains(where: { metric in Estimate(known: runs.compactMap { $0.value(metric) }).mean > 1 }) else {
       return nil

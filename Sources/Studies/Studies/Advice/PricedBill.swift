@@ -11,31 +11,9 @@ struct Price: Hashable {
   static func == (one: Price, other: Price) -> Bool { one.name == other.name && one.value == other.value }
   func hash(into hasher: inout Hasher) { hasher.combine(name) }
 
-  var key: String { String(name.prefix { $0 != " " }) }
-
+  var key: String { PriceName(entity: name).key }
   /// What is paid for, and by what unit.
-  var words: (subject: String, unit: String) {
-    let parts = key.split(separator: ".").map(String.init)
-    if let known = Self.terms[parts.last ?? ""] { return known }
-    let owner = key.hasPrefix("cdn.origin.") ? "the origin" : name.dropFirst(key.count + 1)
-    let subject = !owner.isEmpty ? "traffic at \(owner)" : parts.dropFirst(3).first ?? key
-    let unit = [
-      "per_mbps": "per Mbit/s a month", "per_gb": "per GB in the dearest tier",
-      "per_million_requests": "per million requests",
-    ][parts.last ?? ""]
-    return (subject == "transit" ? "origin transit" : subject, unit ?? "per GB")
-  }
-
-  private static let terms: [String: (subject: String, unit: String)] = [
-    "egress_per_gb": ("traffic to viewers", "per GB"), "midgress_per_gb": ("traffic between tiers", "per GB"),
-    "fill_per_gb": ("pre-positioning", "per GB"), "storage_per_gb_month": ("disk space", "per GB a month"),
-    "disk_write_per_gb": ("disk wear", "per GB written"), "edge_server": ("an edge server", "to buy"),
-    "regional_server": ("a regional server", "to buy"), "server_month": ("running a server", "a month"),
-    "disk_per_tb": ("disk space", "per TB"), "port_per_gbps": ("port capacity", "per Gbit/s a month"),
-    "fixed_month": ("fixed overhead", "a month"), "setup": ("the set-up", "once"),
-    "encoding_per_hour": ("encoding", "per hour and codec"),
-    "origin_storage_per_gb_month": ("origin storage", "per GB a month"),
-  ]
+  var words: (subject: String, unit: String) { PriceName(entity: name).words }
 }
 
 /// The mean monthly bill of some replications, by price.

@@ -80,7 +80,9 @@ extension Recommendation {
     if decision.candidates.contains(Metrics.regional.byteHitRatio), lacks("backbone", "midgress") {
       missing.append("traffic between the tiers (backbone)")
     }
-    if decision.settings.paths.contains("") || varies("cdn.overflow"), lacks("fixed_month") {
+    if decision.settings.paths.contains("")
+      || ["cdn.overflow", "cdn.providers", "cdn.edge.owned"].contains(where: varies), lacks("fixed_month")
+    {
       missing.append("staff and other fixed costs (fixed_month)")
     }
     return missing.isEmpty
@@ -123,11 +125,17 @@ extension Recommendation {
     }
     let cases: [(String, [Stress])] = [
       ("ties if", outcomes.filter { $0.result == .ties }.map(\.stress)),
-      ("loses if", outcomes.filter { $0.result == .loses && $0.objection?.limit == nil }.map(\.stress)),
-      ("exceeds a limit if", outcomes.filter { $0.objection?.limit != nil }.map(\.stress)),
+      ("loses if", outcomes.filter { $0.result == .loses }.map(\.stress)),
     ]
     for (verb, stresses) in cases where !stresses.isEmpty {
       clauses.append("\(verb) \(stresses.map(\.words.condition).joined(separator: " or "))")
+    }
+    let overloaded = outcomes.filter { $0.objection?.limit != nil }
+    if !overloaded.isEmpty {
+      let dearest = overloaded.compactMap(\.objection?.cure).max { $0.monthly < $1.monthly }
+      let price = dearest?.price.map { "\(overloaded.count > 1 ? "up to " : "")\($0), included" } ?? "no price given"
+      clauses.append(
+        "needs more capacity if \(overloaded.map(\.stress.words.condition).joined(separator: " or ")) (\(price))")
     }
     if let regret = outcomes.filter({ $0.result != .wins }).compactMap(\.regret).max(), regret > 0 {
       clauses.append("costs at most \(Money.text(regret, digits: 2)) a year more than the best finalist")

@@ -65,16 +65,45 @@ struct Recommendation {
   /// What else could change the decision.
   var facts: [Fact] {
     guard let winner else {
-      let isOverLimit = decision.winner == nil && decision.objections.values.contains { $0.limit != nil }
-      let limit = decision.objections[reference]?.limit.map { "\(decision.words(reference)) has \($0); " } ?? ""
-      return isOverLimit ? [Fact("Limits", limit + "simrun headroom sizes the links")] : []
+      let limit = decision.objections[reference]?.limit.map { Fact("Limits", "\(decision.words(reference)) has \($0)") }
+      let cheapest = cured.first.map {
+        Fact("Cheapest", "\(decision.words($0.index)), with \($0.cure.text)")
+      }
+      return decision.winner == nil ? [limit, cheapest].compactMap(\.self) : []
     }
     let facts: [(String, String?)] = [
       ("Simpler", simpler), ("Viewers", effectOnViewers(winner)), ("Certainty", certainty),
       (decision.isAgainstScenario ? "Today" : "Baseline", decision.objections[reference]?.text),
-      ("Holds while", priceRanges), ("Range", endOfRange(winner)), ("Stress test", stress),
+      ("Capacity", capacity(winner)), ("Holds while", priceRanges), ("Range", endOfRange(winner)),
+      ("Stress test", stress),
     ]
     return (decision.recordedSaving?.facts ?? []) + facts.compactMap { label, text in text.map { Fact(label, $0) } }
+  }
+
+  /// What the winner lacks to stay within the target, and the design over a limit that would beat it once cured.
+  private func capacity(_ best: Int) -> String? {
+    let costs = decision.figures(of: Metrics.monthlyCost.total)
+    let own = Purchase(for: decision.runs[best])
+    let isFull = decision.runs[best].contains { $0.value(Metrics.edgeLinks.fullTime) ?? 0 > 0 }
+    let rival = cured.first.flatMap { decision.isByCost && $0.total < costs[best] ? $0 : nil }
+    let clauses = [
+      own.map { "to stay within \(Self.percent($0.target)), add \(isFull ? "at least " : "")\($0.text)" },
+      rival.map {
+        "\(decision.words($0.index)) would cost \(Money.text(costs[best] - $0.total)) a month less, even with \($0.cure.text)"
+      },
+    ].compactMap(\.self)
+    return clauses.isEmpty ? nil : clauses.joined(separator: "; ")
+  }
+
+  /// The designs against which only a limit speaks, by their monthly cost with its cure.
+  private var cured: [(index: Int, cure: Purchase, total: Double)] {
+    let costs = decision.figures(of: Metrics.monthlyCost.total)
+    return costs.indices.compactMap { index in
+      guard let objection = decision.objections[index], objection.harm == nil, !objection.isOracle,
+        let cure = objection.cure, cure.monthly > 0
+      else { return nil }
+      return (index, cure, costs[index] + cure.monthly)
+    }.sorted { ($0.total, $0.index) < ($1.total, $1.index) }
   }
 
   /// The design with fewer changes, and whether it is as good.

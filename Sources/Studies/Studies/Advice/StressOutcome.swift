@@ -1,6 +1,9 @@
+import Findings
 import SimEngine
 
 /// How the winner of a decision fares under another assumption.
+///
+/// A finalist that exceeds a limit there competes with the price of its cure.
 struct StressOutcome {
   enum Result: String {
     case wins
@@ -34,15 +37,20 @@ struct StressOutcome {
     guard let chosen = finalists.firstIndex(where: { $0 == decision.winner }),
       let reference = finalists.firstIndex(of: decision.reference)
     else { return nil }
-    var results = ComparisonResults(configurations: finalists.map { all[$0] }, baseline: reference)
-    results.own = decision.isAgainstScenario ? reference : nil
-    var stressed = Decision(results, members: finalists, assumptions: decision.assumptions, by: decision.criterion)
-    objection = stressed.objections[chosen]
-    // A larger audience may need larger links, whichever finalist is chosen.
-    if stressed.winner == nil {
-      stressed = Decision(
-        results, members: finalists, assumptions: decision.assumptions, by: decision.criterion, checksLimits: false)
+    func decide(checksLimits: Bool) -> Decision {
+      var results = ComparisonResults(configurations: finalists.map { all[$0] }, baseline: reference)
+      results.own = decision.isAgainstScenario ? reference : nil
+      return Decision(
+        results, members: finalists, assumptions: decision.assumptions, by: decision.criterion,
+        checksLimits: checksLimits)
     }
+    let objections = decide(checksLimits: true).objections
+    for (place, index) in finalists.enumerated() {
+      guard let cure = objections[place]?.cure else { continue }
+      all[index].replications = all[index].replications.map { $0.costing(more: cure.monthly) }
+    }
+    let stressed = decide(checksLimits: false)
+    objection = objections[chosen]
     guard let winner = stressed.winner else { return nil }
     let saving = stressed.saving(of: chosen)
     self.stress = stress
@@ -51,5 +59,19 @@ struct StressOutcome {
     regret = stressed.saving(of: winner).map { $0.mean - (saving?.mean ?? .nan) }
     result =
       winner == chosen ? .wins : stressed.firstRanking.hasIntervals && stressed.rivals.contains(chosen) ? .ties : .loses
+  }
+}
+
+extension Replication {
+  /// The same run with a higher monthly cost.
+  fileprivate func costing(more dollars: Double) -> Replication {
+    var run = self
+    let total = Metrics.monthlyCost.total
+    run.summary = summary.map { row in
+      guard row.metric == total.name, row.component == total.component else { return row }
+      return MetricRow(
+        component: row.component, entity: row.entity, metric: row.metric, unit: row.unit, value: row.value + dollars)
+    }
+    return run
   }
 }

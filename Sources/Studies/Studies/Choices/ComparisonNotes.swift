@@ -45,7 +45,9 @@ extension RankedChoices {
       results.hasShadows ? "The effect on viewers was not simulated (--shadow)." : nil,
       all.contains { !$0.decision.isAgainstScenario } ? "The unchanged scenario was not run, and may be better." : nil,
     ]
-    return (doubts + all.flatMap { [$0.unpriced, $0.oracle] }).compactMap(\.self).withoutRepeats
+    let prices = PriceDoubts(
+      designs: rows.map { (designs[$0.design].name, MetricSummary(designs[$0.design].replications)) }, subject: subject)
+    return (doubts + prices.sentences + all.flatMap { [$0.unpriced, $0.oracle] }).compactMap(\.self).withoutRepeats
   }
 
   /// How the comparison was simulated, a sentence or two each.

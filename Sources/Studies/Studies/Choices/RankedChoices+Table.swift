@@ -109,7 +109,7 @@ extension RankedChoices {
 
   private func remark(_ row: Row, hasReasons: Bool) -> String {
     let isOracle = row.objection?.isOracle != true && designs[row.design].isOracle
-    let objection = row.objection.map { hasReasons ? $0.text : Objection.kinds(of: [$0], separator: ", ") }
+    let objection = row.objection.map { hasReasons ? $0.text : $0.brief }
     return [isOracle ? "oracle" : nil, objection].compactMap(\.self).joined(separator: "; ")
   }
 }

@@ -15,20 +15,23 @@ extension RankedChoices {
     let texts = ["configuration", "ranked_by", "objection"]
     var table = Table(
       ["rank", "configuration", "is_baseline", "is_scenario", "is_contender", "ranked_by", "objection"]
-        + columns.map { metric in Metrics.all.count { $0.name == metric.name } > 1 ? metric.fullName : metric.name },
+        + columns.map { metric in Metrics.all.count { $0.name == metric.name } > 1 ? metric.fullName : metric.name }
+        + ["cure_per_month"],
       text: texts)
     for row in rows {
       guard let number = row.number else { continue }
       let flags = [row.design == results.baseline, row.design == results.own, row.isContender]
       let identity: [Table.Cell] = [.integer(Int64(number)), .text(designs[row.design].name)]
       let verdict: [Table.Cell] = [.text(columns.first?.fullName ?? ""), .text(row.objection?.text ?? "")]
-      table.append(identity + flags.map { .integer($0 ? 1 : 0) } + verdict + row.figures.map { .known($0) })
+      table.append(
+        identity + flags.map { .integer($0 ? 1 : 0) } + verdict
+          + (row.figures + [row.objection?.cure?.monthly]).map { .known($0) })
     }
     for bound in results.boundRows {
       let rows = bound.configurations.count < order.count ? " for " + Self.list(bound.configurations.map(number)) : ""
       table.append(
         [.empty, .text(bound.name + rows), .integer(0), .integer(0), .integer(0), .text(""), .text("")]
-          + columns.map { $0 == Metrics.edge.byteHitRatio ? .known(bound.byteHitRatio) : .empty })
+          + columns.map { $0 == Metrics.edge.byteHitRatio ? .known(bound.byteHitRatio) : .empty } + [.empty])
     }
     return table
   }

@@ -4,91 +4,131 @@ import Reporting
 import Scenarios
 import TextFormats
 
-/// The result of `headroom --growth`: its table, its part of the page, and its text for a terminal.
+/// The result of `headroom --growth`: its tables, its part of the page, and its text for a terminal.
 struct GrowthReport {
-  static let fileName = "growth.csv"
+  static let (fileName, billName) = ("growth.csv", "growth_bill.csv")
 
   let study: GrowthStudy
-  let prices: PriceSettings
-  let portSizes: [Double]
+  /// Whether some failure leaves viewers unserved, however large the links are.
+  let strandsViewers: Bool
 
-  private static let terminalRows = 6
-
-  private func upgrade(_ shortage: GrowthStudy.Shortage) -> (text: String, purchase: Double, monthly: Double) {
-    shortage.resource.upgrade(from: shortage.finalUse, prices: prices, portSizes: portSizes)
-  }
+  private static let terminalRows = 4
 
   /// growth.csv.
   var file: Table {
     let columns: [RecordColumn<GrowthStudy.Shortage>] = [
-      .count("month") { study.month(of: $0.factor) }, .text("resource", \.resource.kind.rawValue),
-      .text("entity", \.resource.link.name), .number("audience_factor") { $0.factor },
+      .count("month") { study.month(of: $0.factor) }, .text("resource", \.order.resource.rawValue),
+      .text("entity", \.order.link.name), .number("audience_factor") { $0.factor },
       .text("audience") { ExperimentDesign.name(study.audience($0.factor)) },
-      .text("metric", \.resource.metric.name), .number("limit") { $0.resource.limit },
-      .number("utilisation_today") { $0.useToday * $0.resource.limit },
-      .number("utilisation_then") { shortage in shortage.simulatedUse.map { $0 * shortage.resource.limit } },
-      .text("upgrade") { upgrade($0).text }, .number("investment") { upgrade($0).purchase },
-      .number("cost_per_month") { upgrade($0).monthly },
+      .text("metric") { Self.metric(of: $0.order).name }, .number("limit") { $0.limit },
+      .number("utilisation_today") { $0.today.normal }, .number("utilisation_then") { $0.simulated?.normal },
+      .text("upgrade", \.order.text), .number("investment") { $0.order.investment },
+      .number("cost_per_month") { $0.order.monthly }, .number("worst_utilisation_today") { $0.today.worst },
     ]
     return Table(study.shortages, columns)
   }
 
-  private func name(_ resource: LimitedResource) -> String {
-    let kinds: [LimitedResource.Kind: String] = [.server: "server throughput", .disk: "disk endurance"]
-    return "\(kinds[resource.kind] ?? "link") at \(resource.link.name)"
+  /// growth_bill.csv: a row for each month.
+  var billFile: Table {
+    let columns: [RecordColumn<Int>] = [
+      .count("month") { $0 }, .number("audience_factor") { study.factor(inMonth: $0) },
+      .number("upgrades_per_month") { study.upgrades(inMonth: $0) }, .number("cost_per_month") { cost(of: $0...$0) },
+      .number("cost_so_far") { cost(of: 1...$0) },
+    ]
+    return Table(Array(1...study.months), columns)
+  }
+
+  private func cost(of months: ClosedRange<Int>) -> Double {
+    months.reduce(0) { $0 + study.bills[$1] + study.upgrades(inMonth: $1) }
+  }
+
+  /// The row of summary.csv that has the utilisation in normal operation.
+  private static func metric(of order: CapacityPlan.Order) -> Metric {
+    switch (order.resource, order.link.kind) {
+    case (.server, _): Metrics.hardware.serverUse
+    case (.disk, _): Metrics.hardware.writeUse
+    case (_, .edge): Metrics.edgeLinks.peakUse
+    case (_, .shared): Metrics.sharedLinks.peakUse
+    case (_, .regional): Metrics.regional.peakUse
+    case (_, .shield): Metrics.shield.peakUse
+    case (_, .origin), (_, .provider): Metrics.originLink.peakUse
+    }
+  }
+
+  private func name(_ order: CapacityPlan.Order) -> String {
+    let kinds: [CapacityPlan.Resource: String] = [.server: "server throughput", .disk: "disk endurance"]
+    return "\(kinds[order.resource] ?? "link") at \(order.link.name)"
   }
 
   private var answer: String {
-    let opening = "With \(Recommendation.percent(study.rate)) more viewers a year, "
-    guard let first = study.shortages.first else {
-      return opening + "nothing reaches its limit within \(study.months) months."
+    "With \(Recommendation.percent(study.rate)) more viewers a year, the next 12 months cost \(Money.text(cost(of: 1...12))), "
+      + "and the next \(study.months) cost \(Money.text(cost(of: 1...study.months))). "
+      + "A month costs \(Money.text(study.bills[0])) today."
+  }
+
+  private var upgrades: String {
+    let target = Recommendation.percent(study.plan.target)
+    guard let first = study.shortages.first, let purchase = Purchase(study.plan) else {
+      return "No load reaches \(target) within \(study.months) months"
+        + (strandsViewers ? ", but a failure leaves viewers unserved." : ".")
     }
     let month = study.month(of: first.factor)
-    let upgrades = study.shortages.map(upgrade)
-    let monthly = upgrades.reduce(0) { $0 + $1.monthly }
-    let purchase = upgrades.reduce(0) { $0 + $1.purchase }
-    let text =
-      opening
-      + "the \(name(first.resource)) reaches its limit first, \(month == 0 ? "already today" : "in month \(month)")."
-    guard monthly > 0 else { return text }
-    return text + " The upgrades for \(study.months) months add \(Money.text(monthly)) a month"
-      + (purchase > 0 ? ", including the write-off of \(Money.text(purchase)) of hardware" : "")
-      + (prices.areAssumed ? ", at assumed prices." : ".")
+    return "The \(name(first.order)) reaches \(target) first, \(month == 0 ? "already today" : "in month \(month)"). "
+      + "The upgrades for \(study.months) months are \(purchase.items())"
+      + (purchase.fullPrice.map { ", for \($0)." } ?? ", without a price.")
   }
 
   private var note: String {
-    "Growth assumes no failure, and that earlier upgrades are made. Each upgrade lasts until month \(study.months). "
-      + (study.shortages.contains { $0.resource.limit < 1 }
-        ? "A limit below 100 % is where viewers are sent elsewhere. " : "")
-      + "Servers and disks count only if they have server_throughput and drive_writes_per_day."
+    "Loads are those of the worst failure. Each upgrade lasts until month \(study.months), and is in the bill from its "
+      + "month on. Each month is billed with the audience at its end."
+  }
+
+  /// - Parameter step: the months of a row.
+  private func billTable(step: Int) -> MarkedTable {
+    let headings =
+      step == 1
+      ? ["month", "audience", "upgrades", "bill"] : ["months", "audience then", "upgrades then", "last month", "total"]
+    var table = MarkedTable(headings.map { .init($0) })
+    for first in stride(from: 1, through: study.months, by: step) {
+      let last = min(study.months, first + step - 1)
+      let dollars = [study.upgrades(inMonth: last), cost(of: last...last), cost(of: first...last)]
+      let texts =
+        [
+          first == last ? "\(last)" : "\(first)-\(last)",
+          "x \(DisplayNumber.fixed(study.factor(inMonth: last), decimals: 2))",
+        ]
+        + dollars.map { Money.text($0) }
+      table.append(texts.prefix(headings.count).map { .init($0) })
+    }
+    return table
   }
 
   private var table: MarkedTable {
     let audience = study.audience(1).first.map { ScenarioKey($0.path).words } ?? "audience"
     var table = MarkedTable([
-      .init("month"), .init("resource", .text), .init("load today"), .init("limit"), .init("\(audience) then"),
+      .init("month"), .init("resource", .text), .init("worst load today"), .init("\(audience) then"),
       .init("add", .text), .init("to buy"), .init("a month"),
     ])
     for shortage in study.shortages {
-      let upgrade = upgrade(shortage)
-      let limit = shortage.resource.limit
+      let order = shortage.order
       let texts = [
-        (shortage.simulatedUse == nil ? "about " : "") + "\(study.month(of: shortage.factor))", name(shortage.resource),
-        Recommendation.percent(shortage.useToday * limit, digits: 2), Recommendation.percent(limit),
-        study.audience(shortage.factor).first?.value ?? "", upgrade.text,
-        upgrade.purchase > 0 ? Money.text(upgrade.purchase) : "",
-        upgrade.monthly > 0 ? Money.text(upgrade.monthly) : "no price",
+        (shortage.simulated == nil ? "about " : "") + "\(study.month(of: shortage.factor))", name(order),
+        Recommendation.percent(shortage.today.worst, digits: 2), study.audience(shortage.factor).first?.value ?? "",
+        order.text, order.investment > 0 ? Money.text(order.investment) : "",
+        order.monthly > 0 ? Money.text(order.monthly) : "no price",
       ]
       table.append(texts.map { .init($0) })
     }
-    table.optionalColumns = [4, 3, 2, 6]
+    table.optionalColumns = [3, 2, 5]
     return table
   }
 
   func add(to screen: inout Screen, isVerbose: Bool) {
     let rows = Array(study.shortages.indices.prefix(isVerbose ? .max : Self.terminalRows))
-    screen.paragraph(answer)
+    screen.paragraph("\(answer) \(Self.billName) has each month.")
+    screen.table(billTable(step: isVerbose ? 1 : 12), continues: isVerbose)
     screen.gap()
+    screen.paragraph(upgrades)
     if !rows.isEmpty { screen.table(table, rows: rows, continues: isVerbose) }
     if case let more = study.shortages.count - rows.count, more > 0 {
       screen.paragraph("... and \(more) more in \(Self.fileName)")
@@ -97,8 +137,14 @@ struct GrowthReport {
     screen.gap()
   }
 
-  var section: ReportPage.Section {
+  var sections: [ReportPage.Section] {
     let rows: [ReportPage.Item] = study.shortages.isEmpty ? [] : [.markedTable(table)]
-    return .init("Growth", [.lead(answer)] + rows + [.remark(note), .links([(Self.fileName, "these limits")])])
+    let links = ReportPage.Item.links([(Self.fileName, "the upgrades"), (Self.billName, "the bill of each month")])
+    return [
+      .init(
+        "Growth",
+        [.lead(answer), .markedTable(billTable(step: 12)), .paragraph(upgrades)] + rows + [.remark(note), links]),
+      .init("The bill of each month", [.markedTable(billTable(step: 1))], isFolded: true),
+    ]
   }
 }

@@ -21,29 +21,32 @@ package struct HeadroomReport {
   private static func number(_ value: Double) -> String { DisplayNumber.significant(value, digits: 3) }
   private static func gbps(_ rate: Double) -> String { "\(number(rate / 1e9)) Gbit/s" }
   private var target: String { "\(Self.number(100 * study.target)) %" }
-  private var short: [Headroom.LinkNeed] { study.links.filter { study.addition($0) > 0 } }
-  private var addedGbps: Double { short.reduce(0) { $0 + study.addition($1) } }
+  private var purchase: Purchase? { Purchase(study.plan) }
+  private var portCount: Int { study.plan.orders.count { $0.resource == .link } }
+  private var assumed: String { scenario.cdn.prices.areAssumed ? ", at assumed prices" : "" }
 
   // MARK: - Words
 
   private var headline: String {
-    guard short.isEmpty else {
+    let when = scenario.cdn.edge.ownsSites ? " in any single failure" : ""
+    if let purchase {
       return
-        "Add \(DisplayNumber.significant(addedGbps)) Gbit/s to \(short.count) of \(study.links.count) links, to keep "
-        + "each within \(target) in any single failure"
+        "Add \(purchase.items(ports: "to \(portCount) of \(study.links.count) links")), to keep each within \(target)\(when)"
     }
     return study.failures.contains { $0.unserved > 0 }
       ? "Larger links would not help: they stay within \(target), but a failure leaves viewers unserved"
-      : "No link needs more capacity: all stay within \(target) in any single failure"
+      : "No link needs more capacity: all stay within \(target)\(when)"
   }
 
-  private var cost: String? {
-    guard let price = study.portPrice, !short.isEmpty else { return nil }
-    return "\(Money.text(price * addedGbps)) a month" + (scenario.cdn.prices.areAssumed ? ", at assumed prices" : "")
+  private var subtitle: String {
+    let peak = scenario.viewers.recording == nil ? "the week's peak" : "the record's peak"
+    return scenario.name + ": "
+      + (scenario.cdn.edge.ownsSites
+        ? "each site and each regional cache fails in turn, at \(peak)" : "no own sites, at \(peak)")
   }
 
   private var facts: [Fact] {
-    [("Today", effects), ("Steering", noSteering), ("Servers", servers)].compactMap { label, text in
+    [("Today", effects), ("Steering", noSteering)].compactMap { label, text in
       text.map { Fact(label, $0) }
     }
   }
@@ -65,27 +68,48 @@ package struct HeadroomReport {
   }
 
   private var noSteering: String? {
-    let stranded = (0..<scenario.simulatedEdgeSites).count { scenario.overflowPoint(ofSite: $0) == nil }
+    let stranded = (0..<scenario.simulatedEdgeSites).count { scenario.usedProviderPoints(ofSite: $0).isEmpty }
     guard scenario.cdn.steering == nil, stranded > 0 else { return nil }
     return "without cdn.steering, the viewers of a failed site "
       + (scenario.cdn.overflow == nil ? "" : "outside cdn.overflow.regions ") + "go unserved whatever the links are"
   }
 
-  /// Sites whose servers could not send the worst peak.
-  private var servers: String? {
-    let names = study.links.filter { need in
-      let cache = need.link.cache
-      return cache?.serverBitsPerSecond.map { need.worstPeak > Double($0) * Double(cache?.servers ?? 1) } ?? false
-    }.map(\.link.name)
-    guard !names.isEmpty else { return nil }
-    return "more are needed at \(names.prefix(5).joined(separator: ", "))"
-      + (names.count > 5 ? " and \(names.count - 5) more" : "") + ": the worst peak exceeds their server_throughput"
+  /// What could need more capacity than the plan has.
+  private var omissions: String? {
+    let (cdn, caches) = (scenario.cdn, study.links.compactMap(\.link.cache))
+    let overflows = cdn.edge.ownsSites && cdn.overflow?.above ?? 1 < study.target
+    let all: [(applies: Bool, words: String)] = [
+      (cdn.edge.ownsSites && cdn.edge.prefetch > 0, "prefetching"),
+      (caches.contains { $0.serverBitsPerSecond == nil }, "servers without server_throughput"),
+      (study.figures.mean(Metrics.providers.bytes) ?? 0 > 0, "the failure of a provider"),
+      (overflows, "the overflow above cdn.overflow.above"),
+      (study.growth != nil && !scenario.live.isEmpty, "the bill of live channels"),
+    ]
+    let words = all.filter(\.applies).map(\.words)
+    return words.isEmpty ? nil : "Left out: \(words.joined(separator: ", "))."
+  }
+
+  /// The prices that the additions lack.
+  private var missingPrices: String? {
+    let owned = scenario.cdn.prices.owned ?? OwnedCDNSettings()
+    let keys = (study.growth?.study.plan ?? study.plan).orders.filter { $0.monthly == 0 }.compactMap {
+      order -> String? in
+      switch order.resource {
+      case .link: owned.portPerGbps > 0 ? nil : "port_per_gbps"
+      case .server: order.link.kind != .edge ? "regional_server" : owned.edgeServer > 0 ? nil : "edge_server"
+      case .disk: "disk_per_tb"
+      }
+    }
+    return keys.isEmpty
+      ? nil : "Set cdn.prices.owned.\(keys.withoutRepeats.joined(separator: " and ")) to price the additions."
   }
 
   private var method: [String] {
-    [
-      "Peaks are five-minute means in \(MetricSummary.duration((study.simulated.duration - study.simulated.warmup).seconds)) "
-        + "from \(timeline.text(study.simulated.warmup.seconds)). A worst peak is the demand if no link were too small.",
+    let start = scenario.viewers.recording == nil ? study.simulated.warmup : .zero
+    return [
+      "Peaks are five-minute means in \(MetricSummary.duration((study.simulated.duration - start).seconds)) "
+        + "from \(timeline.text(start.seconds)). A worst peak is the demand if no link were too small.",
+      "Disks are sized only for their drive_writes_per_day.",
       study.simulated.weekday == scenario.weekday
         ? nil
         : "The run and its events were moved to start on \(study.simulated.weekday.rawValue), so that it has the week's peak.",
@@ -96,31 +120,34 @@ package struct HeadroomReport {
   private var doubts: [String] {
     let (kept, all) = (scenario.simulatedEdgeSites, scenario.cdn.edge.sites)
     return [
-      kept < all ? "Only \(kept) of \(all) sites were analysed, because of scale.fraction." : nil,
+      kept < all
+        ? "Only \(kept) of \(all) sites were analysed, because of scale.fraction"
+          + (scenario.cdn.edge.listed.isEmpty ? "; totals are for all." : ".") : nil,
       scenario.live.isEmpty
         ? nil : "Live audiences count in full and at their highest bit rate, on edge and shared links.",
-      study.portPrice == nil ? "Set cdn.prices.owned.port_per_gbps to price the additions." : nil,
-    ].compactMap(\.self)
+      omissions, missingPrices, study.growth == nil ? nil : BillText.doubts(study.figures),
+    ].compactMap(\.self) + (study.growth == nil ? [] : PriceDoubts(designs: [("", study.figures)]).sentences)
   }
 
   // MARK: - Tables
 
   private func table(_ links: some Sequence<Headroom.LinkNeed>) -> MarkedTable {
-    var table = MarkedTable(
-      [
-        .init("link", .text), .init("kind", .text), .init("capacity"), .init("normal peak"), .init("worst peak"),
-        .init("utilisation"), .init("if this fails", .text), .init("add"), .init("as ports", .text),
-      ] + (study.portPrice == nil ? [] : [.init("a month")]))
-    table.optionalColumns = [1, 8, 4] + (study.portPrice == nil ? [] : [9]) + [3]
+    var table = MarkedTable([
+      .init("link", .text), .init("kind", .text), .init("capacity"), .init("normal peak"), .init("worst peak"),
+      .init("utilisation"), .init("if this fails", .text), .init("add", .text), .init("a month"),
+    ])
+    table.optionalColumns = [1, 4, 3, 2, 6]
     for need in links {
-      let added = study.addition(need)
+      let orders = study.orders(at: need.link)
+      let monthly = orders.reduce(0) { $0 + $1.monthly }
       let rates = [need.link.capacity, need.normalPeak, need.worstPeak].map { Self.number($0 / 1e9) }
-      let texts =
+      let texts: [String] =
         [need.link.name, need.link.kind.rawValue] + rates + [
           DisplayNumber.fixed(100 * need.worstPeak / need.link.capacity, decimals: 0) + " %",
           (need.cause ?? "") + (need.isAtReturn ? " (return)" : ""),
-          added > 0 ? DisplayNumber.significant(added) : "", study.ports(need).text,
-        ] + (study.portPrice.map { [added > 0 ? Money.text($0 * added) : ""] } ?? [])
+          orders.map { $0.resource == .link ? $0.ports : $0.text }.joined(separator: ", "),
+          monthly > 0 ? Money.text(monthly) : "",
+        ]
       table.append(texts.map { .init($0) })
     }
     table.isSortable = true
@@ -149,13 +176,14 @@ package struct HeadroomReport {
   /// - Parameter isVerbose: whether everything is shown that one screen leaves out.
   package func screen(isVerbose: Bool = false, width: Int = Screen.width()) -> Screen {
     var screen = Screen(width: width)
-    screen.paragraph("\(scenario.name): each site and each regional cache fails in turn, at the week's peak")
+    screen.paragraph(subtitle)
     screen.gap()
     study.growth?.add(to: &screen, isVerbose: isVerbose)
     screen.paragraph(headline, hanging: 2)
-    screen.facts((cost.map { [Fact("Costs", $0)] } ?? []) + facts, indent: 2)
+    screen.facts((purchase?.fullPrice.map { [Fact("Costs", $0 + assumed)] } ?? []) + facts, indent: 2)
     screen.gap()
-    let links = study.links
+    let short = study.links.filter { !study.orders(at: $0.link).isEmpty }
+    let links = short + study.links.filter { study.orders(at: $0.link).isEmpty }
     let count = isVerbose ? links.count : study.growth == nil ? min(Self.terminalRows, max(3, short.count)) : 3
     screen.table(table(links.prefix(count)), continues: isVerbose)
     if links.count > count { screen.paragraph("... and \(links.count - count) more in \(HeadroomStudy.linksName)") }
@@ -181,14 +209,8 @@ package struct HeadroomReport {
       categories: drawn.map(\.link.name),
       series: [series("normal peak", \.normalPeak), series("worst failure", \.worstPeak)])
     chart.target = 100 * study.target
-    var figures = [("\(DisplayNumber.significant(addedGbps)) Gbit/s", "to add, on \(short.count) links")]
-    if let price = study.portPrice {
-      figures.append(
-        (
-          Money.text(price * addedGbps),
-          "a month for them" + (scenario.cdn.prices.areAssumed ? ", at assumed prices" : "")
-        ))
-    }
+    var figures = [(purchase?.items() ?? "nothing", "to add")]
+    if let purchase, purchase.monthly > 0 { figures.append((Money.text(purchase.monthly), "a month for it" + assumed)) }
     figures += [
       (Self.gbps(study.failures.map(\.unserved).max() ?? 0), "unserved in the worst failure today"),
       (Self.gbps(study.failures.map(\.overflow).max() ?? 0), "most overflow to a third-party CDN today"),
@@ -199,7 +221,7 @@ package struct HeadroomReport {
     ]
     var page = ReportPage(
       title: headline,
-      subtitle: "\(scenario.name): each site and each regional cache fails in turn, at the week's peak.",
+      subtitle: subtitle + ".",
       sections: [
         .init(
           "",
@@ -216,7 +238,7 @@ package struct HeadroomReport {
       page.subtitle = ""
       page.sections[0].title = "Failures, with today's audience"
       page.sections[0].items.insert(.lead(headline + "."), at: 0)
-      page.sections.insert(growth.section, at: 0)
+      page.sections.insert(contentsOf: growth.sections, at: 0)
     }
     try ReportFiles.write(page, [.init(name: "headroom", chart: chart)], to: directory)
   }

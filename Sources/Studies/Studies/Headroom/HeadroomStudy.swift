@@ -5,16 +5,13 @@ package import Scenarios
 import SimEngine
 package import TextFormats
 
-/// `simrun headroom`: how much capacity each link needs to survive the failure of any one site or regional cache.
+/// `simrun headroom`: the ports, servers and disks that a platform needs to survive the failure of any one site or regional cache.
 package final class HeadroomStudy {
   let file: ScenarioFile
-  /// The utilisation that no link should exceed in any failure.
-  let target: Double
+  let plan: CapacityPlan
   package let headroom: Headroom
   /// The cache run that the failures start from.
   package let simulated: Scenario
-  /// The sizes of the ports that can be bought, in Gbit/s.
-  private let portSizes: [Double]
   /// `nil` unless a growth rate was given.
   private(set) var growth: GrowthReport?
   /// The warnings of the run of the caches.
@@ -28,10 +25,9 @@ package final class HeadroomStudy {
   /// Simulates the caches of the scenario without its failures, and then each failure in turn.
   ///
   /// - Throws: `InputError` for a scenario without a platform, `Interrupted`.
-  package init(
-    _ file: ScenarioFile, target: Double, portSizes: [Double] = [], growth rate: Double? = nil, jobs: Int,
-    progress: (Double) -> Void = { _ in }
-  ) throws {
+  package init(_ file: ScenarioFile, growth rate: Double? = nil, jobs: Int, progress: (Double) -> Void = { _ in })
+    throws
+  {
     guard file.scenario.kind == .platform else {
       throw InputError(InputPlace(source: file.path, path: "kind"), "a cluster-only scenario has no links to size")
     }
@@ -39,52 +35,40 @@ package final class HeadroomStudy {
       throw InputError(
         InputPlace(source: file.path, path: "viewers.memberships"), "there is no audience that could grow")
     }
-    // The run and its failures are one step each, and the runs of larger audiences take the rest.
-    let steps = rate == nil ? 2.0 : 10
+    // The runs of larger audiences take most of the time.
+    let share = rate == nil ? 1 : 0.2
     let caches = file.changed { $0 = $0.headroomRun }
+    let today = try WorstLoads(file, jobs: jobs) { progress($0 * share) }
+    self.file = file
     simulated = caches.scenario
-    self.portSizes = portSizes.isEmpty ? PortOrder.defaultSizes : portSizes
     input = caches.inputSHA256
-    let results = try caches.run(RunIdentity(seed: UInt64(file.scenario.seed)), jobs: jobs) { run in
-      progress(run.time.sinceStart / run.end.sinceStart / steps)
-      return !Interruption.requested
-    }
-    try Interruption.check()
-    (self.file, self.target) = (file, target)
-    let found = try Headroom(
-      results.normalLoad(of: file.scenario, pattern: file.pattern), pattern: file.pattern, edgeTrace: file.edgeTrace,
-      identity: results.identity, jobs: jobs
-    ) { done in
-      progress((1 + done) / steps)
-      return !Interruption.requested
-    }
-    guard let found else { throw Interrupted() }
-    headroom = found
-    run = ResultFiles.Configuration(name: ResultFiles.baseName, replications: [Replication(results)])
+    headroom = today.headroom
+    plan = CapacityPlan(today.loads, of: file.scenario)
+    run = ResultFiles.Configuration(name: ResultFiles.baseName, replications: [Replication(today.results)])
     warnings = run.warnings
     guard let rate else { return }
-    let study = try GrowthStudy(file, rate: rate, links: links, today: MetricSummary(run.replications), jobs: jobs) {
-      progress((2 + (steps - 2) * $0) / steps)
-    }
-    growth = GrowthReport(study: study, prices: file.scenario.cdn.prices, portSizes: self.portSizes)
+    let study = try GrowthStudy(file, rate: rate, today: today, jobs: jobs) { progress(share + (1 - share) * $0) }
+    growth = GrowthReport(study: study, strandsViewers: headroom.failures.contains { $0.unserved > 0 })
   }
 
-  /// The capacity to add to a link, in Gbit/s: whole ones, or two digits of a smaller link.
+  var target: Double { plan.target }
+  var figures: MetricSummary { MetricSummary(run.replications) }
+
+  /// The capacity that a link lacks, in Gbit/s: whole ones, or two digits of a smaller link.
   func addition(_ need: Headroom.LinkNeed) -> Double {
     var parts = 1.0
     while need.worstPeak / target / 1e9 * parts < 10, parts < 1e6 { parts *= 10 }
     return max(0, ((need.worstPeak / target - need.link.capacity) / 1e9 * parts).rounded(.up) / parts)
   }
 
-  /// The same in whole ports.
-  func ports(_ need: Headroom.LinkNeed) -> PortOrder { PortOrder(atLeast: addition(need), sizes: portSizes) }
-
-  /// The monthly price of a Gbit/s; `nil` where ports are free.
-  var portPrice: Double? { file.scenario.cdn.prices.owned.flatMap { $0.portPerGbps > 0 ? $0.portPerGbps : nil } }
+  /// All that is bought for a link and the cache behind it.
+  func orders(at link: PlatformLink) -> [CapacityPlan.Order] {
+    CapacityPlan.Resource.allCases.compactMap { plan.order($0, at: link) }
+  }
 
   /// The links, the one with the highest utilisation in a failure first.
   var links: [Headroom.LinkNeed] {
-    headroom.links.filter { $0.link.kind != .edge || file.scenario.cdn.edge.ownsSites }.sorted {
+    headroom.links.sorted {
       $0.worstPeak / $0.link.capacity > $1.worstPeak / $1.link.capacity
     }
   }
@@ -92,39 +76,54 @@ package final class HeadroomStudy {
   /// Normal operation, and then the failures, the worst first.
   var failures: [Headroom.FailureEffect] {
     headroom.failures.prefix(1)
-      + headroom.failures.dropFirst().filter { _ in file.scenario.cdn.edge.ownsSites }.sorted {
+      + headroom.failures.dropFirst().sorted {
         ($0.unserved, $0.overflow, $0.displaced) > ($1.unserved, $1.overflow, $1.displaced)
       }
   }
 
   /// The values for `--set` that make the additions; links that share a key all get the largest.
   var overrides: [String] {
-    var rates: [(path: String, rate: Double)] = []
-    for need in headroom.links where addition(need) > 0 {
-      let factor = need.link.kind == .edge ? file.scenario.network.edgeLinkFactor : 1
-      let (path, rate) = (path(of: need.link), (need.link.capacity + addition(need) * 1e9) / factor)
-      if let known = rates.firstIndex(where: { $0.path == path }) {
-        rates[known].rate = max(rates[known].rate, rate)
+    let scenario = file.scenario
+    var values: [(path: String, resource: CapacityPlan.Resource, amount: Double)] = []
+    for order in plan.orders {
+      let (link, isEdge) = (order.link, order.link.kind == .edge)
+      let amount =
+        switch order.resource {
+        case .link: (link.capacity + order.amount) / (isEdge ? scenario.network.edgeLinkFactor : 1)
+        case .server: Double(link.cache?.servers ?? 0) + order.amount
+        case .disk: (Double(link.cache?.diskBytes ?? 0) + order.amount) / (isEdge ? scenario.cdn.edge.diskFactor : 1)
+        }
+      let path = path(of: order.resource, at: link)
+      if let known = values.firstIndex(where: { $0.path == path }) {
+        values[known].amount = max(values[known].amount, amount)
       } else {
-        rates.append((path, rate))
+        values.append((path, order.resource, amount))
       }
     }
-    return rates.map { "\($0.path)=\(Quantity.text(baseUnits: Int64(($0.rate / 1e3).rounded()) * 1_000, .bitRate))" }
+    return values.map { path, resource, amount in
+      let rounded = Int64(min(1e15, (amount / 1e3).rounded())) * 1_000
+      return "\(path)="
+        + (resource == .server
+          ? "\(Int(amount))" : Quantity.text(baseUnits: rounded, resource == .link ? .bitRate : .byteSize))
+    }
   }
 
-  private func path(of link: PlatformLink) -> String {
+  private func path(of resource: CapacityPlan.Resource, at link: PlatformLink) -> String {
+    let key = resource == .server ? "servers" : resource.rawValue
     switch link.kind {
     case .edge:
-      guard !file.scenario.cdn.edge.listed.isEmpty else { return "network.edge_link" }
+      guard !file.scenario.cdn.edge.listed.isEmpty else {
+        return resource == .link ? "network.edge_link" : "cdn.edge.\(key)"
+      }
       // The list is pasted into a shell, so a site with an unusual name goes by its number.
-      if link.name.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9_-]*/) != nil { return "cdn.edge.sites.\(link.name).link" }
+      if link.name.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9_-]*/) != nil { return "cdn.edge.sites.\(link.name).\(key)" }
       // Names take precedence over numbers.
       var number = "\(link.number)"
       while file.scenario.cdn.edge.listed.contains(where: { $0.name == number }) { number = "0" + number }
-      return "cdn.edge.sites.\(number).link"
+      return "cdn.edge.sites.\(number).\(key)"
     case .shared: return "network.shared_links.\(link.number).capacity"
-    case .regional: return "cdn.regional.link"
-    case .shield: return "cdn.shield.link"
+    case .regional: return "cdn.regional.\(key)"
+    case .shield: return "cdn.shield.\(key)"
     case .origin, .provider: return "network.origin_link"
     }
   }
@@ -134,18 +133,25 @@ package final class HeadroomStudy {
     var table = Table(
       [
         "link", "kind", "capacity_gbps", "normal_peak_gbps", "worst_peak_gbps", "worst_utilisation", "worst_failure",
-        "worst_t_s", "add_gbps", "add_cost_per_month", "add_ports_gbps", "add_ports", "worst_phase",
+        "worst_t_s", "add_gbps", "add_cost_per_month", "add_ports_gbps", "add_ports", "worst_phase", "add_servers",
+        "add_disk_bytes", "add_investment", "add_total_cost_per_month",
       ], text: ["link", "kind", "worst_failure", "add_ports", "worst_phase"])
+    let pricesPorts = file.scenario.cdn.prices.owned?.portPerGbps ?? 0 > 0
     for need in links {
-      let rates = [
-        need.link.capacity / 1e9, need.normalPeak / 1e9, need.worstPeak / 1e9, need.worstPeak / need.link.capacity,
+      let (link, ports, all) = (need.link, plan.order(.link, at: need.link), orders(at: need.link))
+      let rates = [link.capacity / 1e9, need.normalPeak / 1e9, need.worstPeak / 1e9, need.worstPeak / link.capacity]
+      let portCost = ports?.monthly ?? 0
+      let others: [Double] = [
+        plan.order(.server, at: link)?.amount ?? 0, plan.order(.disk, at: link)?.amount ?? 0,
+        all.reduce(0) { $0 + $1.investment }, all.reduce(0) { $0 + $1.monthly },
+      ]
+      let cells: [Table.Cell] = [
+        .text(need.cause ?? ""), .number(need.worstAt.seconds), .number(addition(need)),
+        .known(pricesPorts || portCost > 0 ? portCost : nil), .number((ports?.amount ?? 0) / 1e9),
+        .text(ports?.ports ?? ""), .text(need.cause == nil ? "" : need.isAtReturn ? "return" : "outage"),
       ]
       table.append(
-        [.text(need.link.name), .text(need.link.kind.rawValue)] + rates.map { .number($0) } + [
-          .text(need.cause ?? ""), .number(need.worstAt.seconds), .number(addition(need)),
-          .known(portPrice.map { $0 * addition(need) }), .number(ports(need).gbps), .text(ports(need).text),
-          .text(need.cause == nil ? "" : need.isAtReturn ? "return" : "outage"),
-        ])
+        [.text(link.name), .text(link.kind.rawValue)] + rates.map { .number($0) } + cells + others.map { .number($0) })
     }
     return table
   }
@@ -175,7 +181,10 @@ package final class HeadroomStudy {
     try directory.store(.headroom, last: Self.linksName) { folder in
       try folder.write(failureTable, to: Self.failuresName)
       try folder.write(overrides.map { "--set \($0)\n" }.joined(), to: Self.overridesName)
-      if let growth { try folder.write(growth.file, to: GrowthReport.fileName) }
+      if let growth {
+        try folder.write(growth.file, to: GrowthReport.fileName)
+        try folder.write(growth.billFile, to: GrowthReport.billName)
+      }
       if hasPage { try HeadroomReport(self).write(to: folder) }
       try ResultFiles(directory: folder, scenario: file.scenario, seed: UInt64(file.scenario.seed)).writeManifest(
         [run], inputs: [input], files: file.inputs, warnings: warnings, tables: [], version: version,

@@ -58,7 +58,11 @@ struct RecordedTableChecks {
   /// `fit` gives each country a region of its own name.
   private func checkRegions() {
     let cdn = scenario.cdn
-    guard scenario.regions.isEmpty, cdn.providers.isEmpty, cdn.steering == nil, cdn.regional == nil,
+    let pricesByRegion =
+      cdn.providers.contains { !$0.regionShares.isEmpty || $0.contracts.contains { !$0.regions.isEmpty } }
+      || cdn.prices.owned?.bySite.isEmpty == false
+    guard scenario.regions.isEmpty, !pricesByRegion, cdn.overflow?.regions.isEmpty != false, cdn.steering == nil,
+      cdn.regional == nil,
       scenario.network.sharedLinks.isEmpty, !cdn.edge.placesFiles,
       let site = cdn.edge.listed.firstIndex(where: { !$0.region.isEmpty && $0.region != $0.name }),
       let place = place(ofSite: site, "region"), isEdited(cdn.edge.siteTable) == true

@@ -1,5 +1,6 @@
 import CDNModel
 import Glibc
+import Reporting
 import Scenarios
 import SimEngine
 import TextFormats
@@ -32,6 +33,7 @@ struct ScenarioTables {
       counted.root.replace(
         ["cdn", "edge", "sites"], with: try SiteSettings.settings.list(fromTable: bytes, source: source))
     }
+    try listViewerSites(of: document)
     if let node = document.root["catalog"]?["titles"], case .text(let name) = node.content {
       let (source, bytes) = try read(name, askedForBy: node.place)
       titles = (name, try inputs.value(of: [source]) { try ListedTitle.table(bytes, source: source) })
@@ -46,6 +48,29 @@ struct ScenarioTables {
       try counted.set(path: "catalog.lengths", to: "[{\"share\": 1, \"mean\": \"10min\"}]", origin: path)
     }
     for tier in ["edge", "regional", "shield"] { try inlineFormula(of: tier, in: document) }
+  }
+
+  /// With no sites of its own, a platform takes the places of its viewers from its table of sessions.
+  ///
+  /// As in a fitted scenario, the largest comes first, and each is a region of its own name.
+  private mutating func listViewerSites(of document: JSONText) throws {
+    guard let node = document.root["cdn"]?["edge"]?["sites"], Double(node.value.plainText) == 0 else { return }
+    let tables = ["sessions", "like"].compactMap { document.root["viewers"]?[$0] }
+    guard let table = tables.first(where: { $0.value != "" }), case .text(let name) = table.content else { return }
+    let source = try source(of: name, askedForBy: table.place)
+    let counts = try ScenarioFile.reading(askedForBy: table.place) {
+      try inputs.value(of: [source]) { () -> [String: Int] in
+        let reader = try TableReader(TextInput(path: source), columns: ["arrived_s", "site"])
+        let column = try reader.header.find(["site"], optional: []).required[0]
+        var counts: [String: Int] = [:]
+        while let row = try reader.next() { counts[row[column], default: 0] += 1 }
+        return counts
+      }
+    }
+    let names = counts.keys.filter { !$0.isEmpty }.sorted { (counts[$1] ?? 0, $0) < (counts[$0] ?? 0, $1) }
+    let sites = JSONValue.array((names.isEmpty ? ["viewers"] : names).map { ["name": .text($0), "region": .text($0)] })
+    try counted.set(path: "cdn.edge.sites", to: sites.text(), origin: node.place.source)
+    try counted.set(path: "cdn.edge.owned", to: "false", origin: node.place.source)
   }
 
   /// Replaces the name of a formula's file by its content, so that the resolved scenario says what was run.
@@ -111,7 +136,7 @@ struct ScenarioTables {
       InputDiagnostic(place: place(keys), message: message, suggestion: suggestion)
     }
     if !conflicts.isEmpty { throw InputError(conflicts) }
-    if !content.isEmpty {
+    if !content.isEmpty, scenario.cdn.edge.ownsSites {
       let (source, bytes) = try read(content, askedForBy: place("cdn", "edge", "content"))
       scenario.cdn.edge.content = try inputs.value(of: [source] + name) {
         try ListedContent.table(bytes, source: source, sites: siteNames, titles: titleNames)

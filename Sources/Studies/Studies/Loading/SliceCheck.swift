@@ -89,6 +89,9 @@ package enum SliceCheck {
     compare("own_titles", of: regions) { $0.ownTitles > 0 ? $0.name : "" }
     compare("premiere", of: regions) { $0.premiere == nil ? "" : $0.name }
     compare("cdn.overflow", of: sites, scenario.overflowPoint(ofSite:))
+    compare("the shares of cdn.providers", of: sites) {
+      scenario.providerShares(ofSite: $0).map { [Double($0.point), $0.share] }
+    }
     compare("the contracts of cdn.hot_titles", of: sites) { site in
       TitleSide.allCases.map { scenario.providerPoint(of: $0, site: site) }
     }

@@ -1,6 +1,7 @@
 import Findings
 import Reporting
 import SimEngine
+import TextFormats
 
 /// The monthly bill in words.
 enum BillText {
@@ -49,8 +50,40 @@ enum BillText {
       return basis(figures).map { "The monthly cost is \($0)." }
     }
     guard let assumed = figures.mean(metrics.assumedShare), assumed >= 0.005 else { return nil }
-    return assumed > 0.9995
-      ? "Prices are assumed." : "\(Recommendation.percent(assumed)) of the bill has default prices."
+    if assumed > 0.9995 { return "Prices are assumed." }
+    // `PriceDoubts` names the larger ones.
+    return PriceDoubts.defaults(in: figures).isEmpty
+      ? "\(Recommendation.percent(assumed)) of the bill has default prices." : nil
+  }
+
+  /// The lines of a configuration's bill, as means over its replications; `nil` for results without them.
+  static func table(in folder: ResultFolder, of configuration: String) throws -> MarkedTable? {
+    let rows = try folder.records(PlatformResults.billTableName + ".csv").filter {
+      $0["configuration"] == configuration
+    }
+    guard !rows.isEmpty else { return nil }
+    let runs = Double(folder.runs(of: configuration).count)
+    func mean(_ rows: [TableRecord], _ column: String) -> Double { rows.mean(column) * Double(rows.count) / runs }
+    var table = MarkedTable([
+      .init("a month of the whole platform", .text), .init("quantity"), .init("price", .text), .init("cost"),
+    ])
+    for same in rows.grouped(by: "item", "price_key", "write_off_months") {
+      let line = same[0]
+      let tier = line.number("tier_above_gb").map { ", from \(Equipment.bytes($0 * 1e9))" } ?? ""
+      let price =
+        Money.text(line.number("price") ?? 0, digits: 6) + line["price_unit"].dropFirst()
+        + (line.number("write_off_months").map { ", over \(Recommendation.months($0))" } ?? "")
+        + (line["price_source"] == "default" ? " (default)" : "")
+      let quantity = mean(same, "quantity")
+      let texts = [
+        line["item"] + tier,
+        quantity < 100 ? DisplayNumber.significant(quantity, digits: 3) : DisplayNumber.count(quantity),
+        line["price_source"] == "missing" ? "none per GB" : price, Money.text(mean(same, "cost_per_month")),
+      ]
+      table.append(texts.map { .init($0) })
+    }
+    table.append(["total", "", "", Money.text(mean(rows, "cost_per_month"))].map { .init($0, isMarked: true) })
+    return table
   }
 
   /// The share of each part, the largest first; `nil` without a bill.

@@ -82,6 +82,7 @@ package struct ResultFiles {
   ) throws {
     _ = try RunManifest.readIfIntact(in: output.path)
     var names = ["summary.csv", "timeseries.csv", "cdn.csv", "sessions.csv", manifestName]
+    if scenario?.kind == .platform { names.append("bill.csv") }
     if scenario?.cdn.edge.listed.isEmpty == false { names.append("sites.csv") }
     if hasPage { names.append(ReportFiles.pageName) }
     try output.checkReplaceable(names, by: kind)

@@ -19,7 +19,7 @@ struct RunSummary {
       ("Demand", figures.line(.demand)), ("Viewers", playback), ("", losses),
       ("Live", figures.line(.live).map { "latency \($0)" }), ("CDN", delivery), ("Placement", figures.line(.placement)),
       ("Steering", figures.line(.steering)), ("Hot set", figures.line(.hotTitles)),
-      ("Providers", figures.line(.overflow)), ("Cluster", cluster), ("Ingest", ingest), ("Cost", cost),
+      ("Providers", providers), ("Cluster", cluster), ("Ingest", ingest), ("Cost", cost),
     ]
     return topics.compactMap { label, text in text.map { Fact(label, $0) } }
   }
@@ -38,7 +38,8 @@ struct RunSummary {
 
   /// What could make the figures wrong, a short sentence each.
   var doubts: [String] {
-    [BillText.doubts(figures), figures.line(.notModelled).map { "Not modelled: \($0)." }].compactMap(\.self)
+    [BillText.doubts(figures)].compactMap(\.self) + PriceDoubts(designs: [("", figures)]).sentences
+      + [figures.line(.notModelled).map { "Not modelled: \($0)." }].compactMap(\.self)
   }
 
   /// The phrases whose metrics the run has, with `{}` replaced by the value.
@@ -75,6 +76,12 @@ struct RunSummary {
       [("{} of bytes hit at the edge", Metrics.edge.byteHitRatio)]
         + (wasFull ? [] : [("links at most {} full", Metrics.edgeLinks.peakUse)])
         + [("origin at most {}", Metrics.origin.peakTraffic)], separator: "; ")
+  }
+
+  /// `nil` where no provider has carried or cost anything, and nothing could overflow to one.
+  private var providers: String? {
+    let isUsed = [Metrics.providers.bytes, Metrics.providers.monthlyBill].contains { figures.mean($0) ?? 0 > 0 }
+    return isUsed || figures.mean(Metrics.visitLimits.overflowSwing) != nil ? figures.line(.overflow) : nil
   }
 
   private var cluster: String? {

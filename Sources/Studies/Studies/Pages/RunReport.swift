@@ -80,6 +80,7 @@ package struct RunReport {
     if case .chart(let chart, _)? = try plotter.drawing(ReportSections.monthlyCost) {
       bytesAndCost.append(Self.figure(chart, ReportSections.monthlyCost.file, "summary.csv", &charts))
     }
+    bytesAndCost += try BillText.table(in: folder, of: configuration).map { [.markedTable($0)] } ?? []
     if !summary.doubts.isEmpty { bytesAndCost.append(.remark(summary.doubts.joined(separator: " "))) }
     if !bytesAndCost.isEmpty { sections.append(.init("Where the bytes came from, and what they cost", bytesAndCost)) }
     if let sides = popularity.sides { sections.append(sides) }
@@ -332,6 +333,7 @@ package struct RunReport {
       ("summary.csv", "metrics of the platform and its parts, excluding the warm-up"),
       ("timeseries.csv", "metrics of every time window"),
       ("against.csv", "measured and simulated values"),
+      ("bill.csv", "the lines of the bill: quantity, price and cost"),
       ("sites.csv", "one row per edge site: location and capacity"),
       ("audience.csv", "viewer metrics by region and site, with their standard errors"),
       ("incidents.csv", "affected and other sites before, during and after each failure"),

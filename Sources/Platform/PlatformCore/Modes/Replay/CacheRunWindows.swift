@@ -3,38 +3,51 @@ import SimEngine
 
 /// The windows in which a replay of visits is observed; they do not depend on `output.interval`.
 ///
-/// What is measured or billed has windows of five minutes, and the rest of a warm-up has hours. Only a few numbers are kept
+/// What is measured or billed has windows of five minutes, and the rest of a warm-up has hours. A record's warm-up has
+/// five minutes too, because it may hold the peak, unless that takes too much memory. Only a few numbers are kept
 /// of each. All counters are kept at the *snapshots*: the end of each day, of the warm-up and of the run.
 struct CacheRunWindows: Sendable {
   let start: SimTime
-  /// The time from which on windows have five minutes.
+  /// The start of what is measured or billed.
   let detailedFrom: SimTime
+  /// The start of the accounts.
+  let accountsFrom: SimTime
   /// The end of each window.
   private(set) var ends: [SimTime] = []
   /// The numbers of the windows that end with a snapshot.
   private(set) var snapshots: [Int] = []
 
+  /// The most windows of five minutes in a record's warm-up, of all sites together.
+  private static let mostRecordWindows = 500_000.0
+
   /// Those of a cache run.
   init(_ scenario: Scenario, until end: SimTime) {
     let cut = SimTime.zero + scenario.warmup
+    let detailedFrom = min(cut, scenario.billedDaysOfRun?.lowerBound ?? scenario.firstEvent)
+    let accountsFrom = scenario.viewers.recording == nil ? detailedFrom : .zero
+    let count = scenario.warmup / TrafficAccounts.interval * Double(scenario.simulatedEdgeSites)
     self.init(
-      .zero..<end, cut: cut, detailedFrom: min(cut, scenario.billedDaysOfRun?.lowerBound ?? scenario.firstEvent))
+      .zero..<end, cut: cut, detailedFrom: detailedFrom, accountsFrom: accountsFrom,
+      hoursUntil: count > Self.mostRecordWindows ? detailedFrom : accountsFrom)
   }
 
   /// Those of the last days of a history.
   init(lastDays days: Int) {
     let start = SimTime.zero - .day * Int64(days)
-    self.init(start..<SimTime.zero, cut: start, detailedFrom: start)
+    self.init(start..<SimTime.zero, cut: start, detailedFrom: start, accountsFrom: start, hoursUntil: start)
   }
 
-  private init(_ period: Range<SimTime>, cut: SimTime, detailedFrom: SimTime) {
+  private init(
+    _ period: Range<SimTime>, cut: SimTime, detailedFrom: SimTime, accountsFrom: SimTime, hoursUntil: SimTime
+  ) {
     self.detailedFrom = detailedFrom
+    self.accountsFrom = accountsFrom
     start = period.lowerBound
     var time = start
     while time < period.upperBound {
       let snapshot = min(period.upperBound, time.next(.day), time < cut ? cut : period.upperBound)
       let hour = time.next(.seconds(3_600))
-      time = min(snapshot, hour <= detailedFrom ? hour : time.next(TrafficAccounts.interval))
+      time = min(snapshot, hour <= hoursUntil ? hour : time.next(TrafficAccounts.interval))
       if time == snapshot { snapshots.append(ends.count) }
       ends.append(time)
     }

@@ -39,6 +39,7 @@ struct FailureTrials {
   ///
   /// - Parameter keepsGoing: told the share of the work that is done.
   func missRatios(of trials: [FailureTrial], keepsGoing: (Double) -> Bool) throws -> [[Double?]]? {
+    guard !trials.isEmpty else { return [] }
     let originals = trials.indices.map { index in trials.firstIndex { areAlike($0, trials[index]) } ?? index }
     let distinct = trials.indices.filter { originals[$0] == $0 }.sorted {
       (trials[$0].period.lowerBound, $0) < (trials[$1].period.lowerBound, $1)

@@ -57,13 +57,13 @@ package struct Headroom: Sendable {
       failures[0].note(load.outcome(in: period, by: load.routes(in: period, isAmple: false)), normal: nil, topology)
     }
     for link in links.indices { links[link].normalPeak = links[link].worstPeak }
-    for failed in Array(topology.sites) + topology.regionals {
+    for failed in load.fallible {
       failures.append(FailureEffect(failed: topology.links[failed]))
       for (trial, found) in zip(trials, ratios) where trial.failed == failed {
         add(trial, found, to: load, normal: normal)
       }
     }
-    links.removeAll { $0.link.kind == .provider }
+    links.removeAll { $0.link.kind == .provider || $0.link.kind == .edge && !load.scenario.cdn.edge.ownsSites }
   }
 
   /// Each site fails at the peak of its region, and each regional cache at its own; also at the peak before a premiere.
@@ -71,15 +71,14 @@ package struct Headroom: Sendable {
     let accounts = load.accounts
     let topology = load.topology
     let firstEvent = load.scenario.headroomRun.firstEvent
-    let candidates = [
-      Array(accounts.periods.indices),
-      accounts.periods.indices.filter { accounts.periods[$0].upperBound <= firstEvent },
-    ]
+    // The warm-up of a very large record has periods of an hour, which are too long for a trial.
+    let short = accounts.periods.indices.filter { accounts.periods[$0].seconds < 1_800 }
+    let candidates = [short, short.filter { accounts.periods[$0].upperBound <= firstEvent }]
     let regions = topology.sites.map {
       load.scenario.viewers.recording == nil ? load.scenario.regionNumber(ofSite: $0) : $0
     }
     var peaks: [[Int]: [Int]] = [:]
-    return (Array(topology.sites) + topology.regionals).flatMap { failed in
+    return load.fallible.flatMap { failed in
       let isSite = topology.sites.contains(failed)
       let peers =
         isSite
@@ -130,8 +129,7 @@ package struct Headroom: Sendable {
       if trial.phase == .outage { asBuilt.rates[trial.failed] = 0 }
       failures[failures.count - 1].note(asBuilt, normal: normal[period], topology)
     }
-    failures[failures.count - 1].displaced =
-      normal.reduce(0) { max($0, $1[trial.failed]) } / load.scenario.scale.viewers
+    failures[failures.count - 1].displaced = normal.reduce(0) { max($0, $1[trial.failed]) }
   }
 }
 

@@ -3,7 +3,7 @@ import SimEngine
 
 /// The accounts of a platform in which nothing fails, and what other routes and miss ratios make of them.
 package struct NormalLoad {
-  /// One period; all values are in bit/s, for the simulated viewers.
+  /// One period; all values are in bit/s, for the simulated sites.
   struct Outcome {
     /// By link, with live and cross traffic.
     var rates: [Double]
@@ -16,6 +16,8 @@ package struct NormalLoad {
   let scenario: Scenario
   let accounts: TrafficAccounts
   var topology: Topology { accounts.topology }
+  /// The links of the sites and regional caches that can fail.
+  var fallible: [Int] { scenario.cdn.edge.ownsSites ? Array(topology.sites) + topology.regionals : [] }
   private let routing: VisitRouting
   /// By period: the live bytes of one of equal sites, which a cache run leaves out.
   private let live: [Double]
@@ -28,7 +30,7 @@ package struct NormalLoad {
     routing = VisitRouting(scenario)
     live = accounts.periods.map { period in
       let viewers = audiences.filter { $0.during.overlaps(period) }.reduce(0) { $0 + $1.viewers }
-      return Double(viewers) * liveRate / 8 * period.seconds * scenario.scale.viewers / Double(scenario.cdn.edge.sites)
+      return Double(viewers) * liveRate / 8 * period.seconds / Double(scenario.cdn.edge.sites)
     }
   }
 

@@ -2,7 +2,9 @@ package import Scenarios
 import SimEngine
 
 extension Scenario {
-  /// The cache run that `Headroom` starts from: at least a day around the week's peak, in which no load is steered away.
+  /// The cache run that `Headroom` starts from: at least a day around the week's peak, or the whole record.
+  ///
+  /// It has all viewers, whatever `scale.viewers` is, and no load is steered away.
   package var headroomRun: Scenario {
     let measured = duration - warmup
     let hasWeek = Set(viewers.weekly).count > 1
@@ -10,7 +12,8 @@ extension Scenario {
     if let record = RecordedPeriod(self) {
       // The days of a record cannot be chosen, so the run goes through them.
       let days = hasWeek ? 7 : max(1, min(7, Int64((record.lengthS - record.run.lowerBound) / 86_400)))
-      run = cacheRun(measuring: max(measured, .day * days), after: warmup)
+      let restS = min(365 * 86_400, record.lengthS - record.run.lowerBound) - warmup.seconds
+      run = cacheRun(measuring: max(measured, .day * days, .seconds(restS)), after: warmup)
     } else {
       // A short run becomes the warm-up, so that its events recur whole a day later.
       let zones = regions.map(\.timeZone)
@@ -19,7 +22,8 @@ extension Scenario {
       if hasWeek, measured < .day * 7 { run.weekday = run.weekdayWithPeak }
     }
     run.cdn.steering?.above = nil
-    run.cdn.overflow?.above = 1e12
+    run.cdn.givenOverflow?.above = 1e12
+    run.scale.viewers = 1
     return run
   }
 

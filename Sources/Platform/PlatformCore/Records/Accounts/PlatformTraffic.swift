@@ -97,9 +97,9 @@ final class PlatformTraffic {
     return windows.possibleBytes(of: CapacitySchedule(.constant(rate), faults: faults))
   }
 
-  /// The accounts of the windows of five minutes.
+  /// The accounts of what is measured or billed, and of a record's warm-up.
   var accounts: TrafficAccounts {
-    let detailed = windows.ends.indices.filter { windows.ends[$0] > windows.detailedFrom }
+    let detailed = windows.ends.indices.filter { windows.ends[$0] > windows.accountsFrom }
     // The history has all viewers, and accounts have the simulated ones.
     let factor = windows.start < .zero ? scenario.scale.viewers : 1
     let wire = topology.wireFactor * factor

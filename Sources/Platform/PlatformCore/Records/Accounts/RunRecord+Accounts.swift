@@ -20,14 +20,20 @@ extension RunRecord {
         return entry
       }
     }
-    // Players are counted where they are served, so overflow is attributed to its sites by their shares.
+    // Players are counted where they are served, so a provider's traffic is attributed to its sites by their shares.
     for (provider, point) in zip(topology.providers, scenario.providerPoints)
     where scenario.titleRouting?.uses(point.provider.name) != true {
-      let clients = topology.sites.filter { scenario.overflowPoint(ofSite: $0) == topology.links[provider].number }
-      let shares = clients.reduce(0) { $0 + topology.shares[$1] }
-      for period in periods.indices where shares > 0 {
-        for site in clients {
-          accounts.rows[period][site].demand += accounts.rows[period][provider].sent * topology.shares[site] / shares
+      let number = topology.links[provider].number
+      var weights = topology.sites.map { site in
+        topology.shares[site] * (scenario.providerShares(ofSite: site).first { $0.point == number }?.share ?? 0)
+      }
+      if weights.allSatisfy({ $0 == 0 }) {
+        weights = topology.sites.map { scenario.overflowPoint(ofSite: $0) == number ? topology.shares[$0] : 0 }
+      }
+      let sum = weights.reduce(0, +)
+      for period in periods.indices where sum > 0 {
+        for site in topology.sites {
+          accounts.rows[period][site].demand += accounts.rows[period][provider].sent * weights[site] / sum
         }
         accounts.rows[period][provider].demand = 0
       }

@@ -75,6 +75,31 @@ package struct TrafficAccounts: Sendable {
     return TrafficAccounts(topology: topology, periods: kept.map { periods[$0] }, rows: kept.map { rows[$0] })
   }
 
+  /// The same demand, as if the caches had been warm before a time too.
+  ///
+  /// An earlier period misses and fills no more than the later ones do on average at that hour of the day.
+  package func warmed(before warm: SimTime) -> TrafficAccounts {
+    func hour(_ period: Int) -> Int { Int(periods[period].lowerBound.seconds / 3_600) % 24 }
+    var means = Array(repeating: topology.links.map { _ in LinkTraffic() }, count: 24)
+    var seconds = Array(repeating: 0.0, count: 24)
+    for period in periods.indices where periods[period].lowerBound >= warm {
+      seconds[hour(period)] += periods[period].seconds
+      for link in topology.caches { means[hour(period)][link].add(rows[period][link], times: 1) }
+    }
+    var result = self
+    for period in periods.indices where periods[period].lowerBound < warm && seconds[hour(period)] > 0 {
+      var (row, ratios) = (rows[period], [Int: Double]())
+      for link in topology.caches {
+        let mean = means[hour(period)][link]
+        row[link].filled = min(row[link].filled, mean.filled * periods[period].seconds / seconds[hour(period)])
+        if mean.sent > 0 { ratios[link] = min(row[link].missRatio, mean.missRatio) }
+      }
+      result.rows[period] = topology.traffic(
+        like: row, serving: topology.places.map { row[$0].sent }, missRatios: ratios)
+    }
+    return result
+  }
+
   /// The same traffic in other periods; that of a period is spread evenly over it.
   func resampled(to others: [Range<SimTime>]) -> TrafficAccounts {
     let resampled = others.map { other in

@@ -1,0 +1,128 @@
+import CDNModel
+package import PlatformCore
+package import Scenarios
+
+/// The highest load on a link and on the cache behind it, with all of their viewers.
+package struct PeakLoad: Sendable {
+  package let link: PlatformLink
+  /// What the link and the cache's servers have to carry, in bit/s.
+  package var linkRate: Double
+  package var serverRate: Double
+  /// The load of the busiest server, relative to the mean.
+  var imbalance = 1.0
+  var writtenBytesPerDay = 0.0
+
+  /// The share of a resource's capacity that this takes; `nil` where the scenario gives no limit.
+  package func use(of resource: CapacityPlan.Resource) -> Double? {
+    guard resource != .link else { return linkRate / link.capacity }
+    guard let cache = link.cache else { return nil }
+    return resource == .server
+      ? cache.serverBitsPerSecond.map { serverRate * imbalance / Double(cache.servers) / Double($0) }
+      : cache.driveWritesPerDay.flatMap { limit in driveWritesPerDay.map { $0 / limit } }
+  }
+
+  var driveWritesPerDay: Double? {
+    link.cache.flatMap { $0.diskBytes > 0 ? writtenBytesPerDay / Double($0.diskBytes) : nil }
+  }
+}
+
+/// The ports, servers and disks that bring some loads within `cdn.capacity.target`, in the sizes that can be bought.
+///
+/// `headroom`, `--growth` and the limits of a comparison differ only in the loads that they give it.
+package struct CapacityPlan: Sendable {
+  package enum Resource: String, CaseIterable, Sendable {
+    case link, server, disk
+  }
+
+  /// What is bought for one resource of one link.
+  package struct Order: Sendable {
+    package let resource: Resource
+    package let link: PlatformLink
+    package let count: Double
+    /// That of each: a port in bit/s, a disk in bytes, and 1 for a server.
+    package let size: Double
+    /// Dollars; the monthly cost includes the write-off of the investment.
+    package let investment: Double
+    package let monthly: Double
+    /// The equal sites or caches that it stands for, with those that are not simulated.
+    package let copies: Double
+
+    package var amount: Double { count * size }
+  }
+
+  /// Beyond this many ports the next size is taken, if there is one.
+  private static let mostPorts = 4.0
+  /// Hashing loads servers unevenly, so the busiest of several is planned for this multiple of their mean.
+  private static let plannedImbalance = CacheSettings().loadFactor
+
+  package let target: Double
+  package private(set) var orders: [Order] = []
+
+  package var investment: Double { orders.reduce(0) { $0 + $1.investment * $1.copies } }
+  package var monthly: Double { orders.reduce(0) { $0 + $1.monthly * $1.copies } }
+
+  /// The bit/s, servers or bytes that the whole platform gets.
+  package func amount(of resource: Resource) -> Double {
+    orders.reduce(0) { $0 + ($1.resource == resource ? $1.amount * $1.copies : 0) }
+  }
+
+  package func order(_ resource: Resource, at link: PlatformLink) -> Order? {
+    orders.first { $0.resource == resource && $0.link.kind == link.kind && $0.link.number == link.number }
+  }
+
+  package init(_ loads: [PeakLoad], of scenario: Scenario) {
+    target = scenario.cdn.capacity.target
+    // Equal sites differ only by chance, and have one key: each gets what the busiest needs. So do their regional caches.
+    let equals: [PlatformLink.Kind: Int] =
+      scenario.cdn.edge.listed.isEmpty ? [.edge: scenario.cdn.edge.sites, .regional: scenario.regionalCount] : [:]
+    let byKind = Dictionary(grouping: loads, by: \.link.kind)
+    for resource in Resource.allCases {
+      func need(_ load: PeakLoad) -> Double { Self.shortfall(of: resource, load, target: scenario.cdn.capacity.target) }
+      let largest = byKind.mapValues { $0.reduce(0) { max($0, need($1)) } }
+      for load in loads {
+        let kind = load.link.kind
+        let needed = equals[kind] == nil ? need(load) : largest[kind, default: 0]
+        guard needed > 0 else { continue }
+        let copies = equals[kind].map { Double($0) / Double(byKind[kind, default: []].count) } ?? 1
+        orders.append(Self.order(resource, atLeast: needed, at: load.link, copies: copies, scenario))
+      }
+    }
+  }
+
+  /// The bit/s, servers or bytes that are missing.
+  private static func shortfall(of resource: Resource, _ load: PeakLoad, target: Double) -> Double {
+    guard let use = load.use(of: resource), use > target * (1 + 1e-9) else { return 0 }
+    return switch resource {
+    case .link: (use / target - 1) * load.link.capacity
+    case .server: (use / target * max(1, plannedImbalance / load.imbalance) - 1) * Double(load.link.cache?.servers ?? 0)
+    case .disk: (use / target - 1) * Double(load.link.cache?.diskBytes ?? 0)
+    }
+  }
+
+  private static func order(
+    _ resource: Resource, atLeast needed: Double, at link: PlatformLink, copies: Double, _ scenario: Scenario
+  ) -> Order {
+    let capacity = scenario.cdn.capacity
+    let sizes = (resource == .link ? capacity.portSizes : resource == .disk ? [capacity.diskBytes] : [1]).map {
+      Double($0)
+    }
+    // The members of a link aggregation group have one speed. The least capacity wins, and then the fewest ports.
+    let choices = sizes.map { (count: (needed / $0 * (1 - 1e-12)).rounded(.up), size: $0) }
+    let best = choices.filter { $0.count <= mostPorts || $0.size == sizes.max() }
+      .min { ($0.count * $0.size, $0.count) < ($1.count * $1.size, $1.count) }
+    let (count, size) = best ?? choices[0]
+    let isEdge = link.kind == .edge
+    let owned = isEdge ? scenario.ownedPrices(ofSite: link.number) : scenario.cdn.prices.owned ?? OwnedCDNSettings()
+    let server = isEdge ? owned.edgeServer : owned.regionalServer
+    let price: (once: Double, monthly: Double) =
+      switch resource {
+      case .link: (0, owned.portPerGbps / 1e9)
+      case .server: (server, owned.monthlyCost(ofServer: server))
+      case .disk: ((owned.diskPerTB ?? 0) / 1e12, scenario.cdn.prices.prices.storagePerGBMonth / 1e9)
+      }
+    func dollars(_ price: Double) -> Double { (count * size * price * 1e9).rounded() / 1e9 }
+    return Order(
+      resource: resource, link: link, count: count, size: size, investment: dollars(price.once),
+      monthly: dollars(price.monthly), copies: copies)
+  }
+}

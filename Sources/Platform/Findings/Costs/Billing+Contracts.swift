@@ -1,0 +1,165 @@
+import CDNModel
+import PlatformCore
+import Scenarios
+import SimEngine
+
+extension Billing {
+  /// The traffic that a contract applies to.
+  private struct Usage {
+    var flow = TrafficAccounts.Flow.sent
+    let links: [Int]
+    /// The share of the contract's viewers that these links have.
+    let keptShare: Double
+    /// Who pays for the measured period; nobody if these links only stand for others.
+    let payers: Weights
+    /// The bytes of that period, if they are not those of the payers.
+    var bytes: Double?
+    var isPerCircuit = false
+  }
+
+  var ownedContractLines: [BillLine] {
+    guard let owned = scenario.cdn.prices.owned else { return [] }
+    let (edge, kept) = (Array(topology.sites), run.scale.keptShare)
+    var all: [BillLine] = []
+    for (entry, sites) in siteGroups(by: \.peering) where !sites.isEmpty {
+      let simulated = sites.filter(topology.sites.contains)
+      // Sites of which none is simulated are taken to be like the simulated ones.
+      let share =
+        simulated.isEmpty
+        ? kept * Double(topology.shares.count) / sites.reduce(0) { $0 + topology.shares[$1] }
+        : scenario.keptShare(of: sites)
+      let usage = Usage(
+        links: simulated.isEmpty ? edge : simulated, keptShare: share, payers: weights(.sent, of: simulated),
+        isPerCircuit: owned.perCircuit.contains("peering"))
+      all += lines(.peering, ownedName("peering", entry: entry), peering(of: entry), usage)
+    }
+    let backbone = Usage(
+      flow: .upstream, links: edge, keptShare: kept, payers: weights(.upstream, of: edge),
+      isPerCircuit: owned.perCircuit.contains("backbone"))
+    let fills = run.regional == nil ? run.earlierFillBytes.reduce(0, +) : 0
+    let transit = Usage(
+      links: [topology.origin], keptShare: kept, payers: topTier,
+      bytes: Double(run.observed.origin.link.sentBytes + fills))
+    return all + lines(.backbone, ownedName("backbone"), owned.backbone, backbone)
+      + lines(.originTransit, ownedName("transit"), owned.transit, transit)
+  }
+
+  private func peering(of entry: Int?) -> ContractSettings? {
+    scenario.cdn.prices.owned.flatMap { owned in entry.map { owned.bySite[$0].peering } ?? owned.peering }
+  }
+
+  /// Those of shared links and providers.
+  var otherContractLines: [BillLine] {
+    var all: [BillLine] = []
+    for number in topology.shared {
+      let link = topology.links[number]
+      let usage = Usage(links: link.members, keptShare: link.keptShare, payers: weights(.sent, of: link.members))
+      let name = PriceName("network.shared_links.\(link.number).contract", of: link.name)
+      all += lines(.sharedLinks, name, scenario.network.sharedLinks[link.number].contract, usage, contractLink: number)
+    }
+    let points = scenario.providerPoints
+    for (index, (link, point)) in zip(topology.providers, points).enumerated() {
+      let contract = points[..<index].count { $0.number == point.number }
+      let name =
+        point.isOrigin
+        ? PriceName("cdn.origin.contract")
+        : PriceName("cdn.providers.\(point.number).contracts.\(contract)", of: point.name)
+      let usage = Usage(
+        links: [link], keptShare: run.scale.keptShare, payers: [(link, 1)], bytes: weights(.sent, of: [link])[0].bytes)
+      var own = lines(point.isOrigin ? .originDelivery : .overflow, name, point.contract, usage, contractLink: link)
+      if point.isOrigin, scenario.cdn.origin.contract == nil {
+        own[0].name = PriceName("cdn.prices.egress_per_gb")
+        own[0].isDefault = own[0].price == PriceSettings().egressPerGB
+      }
+      all += own
+    }
+    return all
+  }
+
+  private func lines(
+    _ part: CostPart, _ name: PriceName, _ contract: ContractSettings?, _ usage: Usage, contractLink: Int? = nil
+  ) -> [BillLine] {
+    guard let contract else { return [] }
+    let circuits = (usage.isPerCircuit ? usage.links.map { [$0] } : [usage.links]).map {
+      run.billingMonth.traffic(usage.flow, of: $0, days: contract.days)
+    }
+    let bill = ContractBill(contract, circuits: circuits, keptShare: usage.keptShare / audience)
+    let measuredGB = (usage.bytes ?? usage.payers.reduce(0) { $0 + $1.bytes }) / 1e9
+    let isMeasured = !usage.payers.isEmpty
+    func line(_ key: String, _ price: Double, month: Double, period: Double) -> BillLine {
+      BillLine(
+        part: part, name: PriceName("\(name.key).\(key)", of: name.owner), price: price, quantity: month,
+        contractLink: contractLink, shares: isMeasured ? shares(of: price * period, by: usage.payers) : [])
+    }
+    // The measured period pays for its hours of what is standing, and for its share of the bytes beyond.
+    let volumeShare = bill.gigabytes > 0 ? measuredGB / bill.gigabytes : 0
+    let charges = bill.charges.map { charge in
+      let period = (charge.quantity - charge.standing) * volumeShare + charge.standing * months * usage.keptShare
+      var own = line(charge.key, charge.price, month: charge.quantity, period: period)
+      own.tier = charge.tier
+      return own
+    }
+    let (perGB, playlists) = requests(usage.flow, of: usage.links)
+    // The playlists of a scheduled event count once, like its traffic.
+    let recurs = run.billingMonth.extendsLive || run.billingMonth.repeatsEvents
+    let monthlyPlaylists = playlists * (recurs && volumeShare > 0 ? 1 / volumeShare : audience / usage.keptShare)
+    let fees = line(
+      "per_million_requests", contract.perMillionRequests, month: (bill.gigabytes * perGB + monthlyPlaylists) / 1e6,
+      period: (measuredGB * perGB + playlists) / 1e6)
+    return charges + [fees]
+  }
+
+  /// The requests on some links in the measured period: the live manifests and playlists, and the others for each GB.
+  ///
+  /// Each session also loads one manifest. Links that were idle have as many requests per GB as all viewers.
+  private func requests(_ flow: TrafficAccounts.Flow, of links: [Int]) -> (perGB: Double, playlists: Double) {
+    let everyone = run.observed.everyone
+    func ratio(video: Int64, audio: Int64, bytes: Int64) -> Double? {
+      bytes > 0 && video > 0 ? (Double(video) + Double(audio) * run.requestsPerAudioObject) / Double(bytes) * 1e9 : nil
+    }
+    func served(_ totals: SiteCounters) -> Double? {
+      ratio(video: totals.requests, audio: totals.cache[.audioRequests], bytes: totals.carriedBytes)
+        .map { $0 + Double(everyone.arrivals) / Double(everyone.carriedBytes) * 1e9 }
+    }
+    func missed(_ cache: CacheTally) -> Double {
+      ratio(
+        video: cache.requests - cache.hits, audio: cache[.audioMisses], bytes: cache.requestedBytes - cache.hitBytes)
+        ?? served(everyone) ?? 0
+    }
+    guard links != [topology.origin] else {
+      let cache = (run.shield ?? run.regional)?.observed.cache ?? run.observed.total.cache
+      return (missed(cache), Double(run.observed.origin.manifestRequests))
+    }
+    let totals = links.reduce(into: SiteCounters()) { $0.add(run.counters(of: $1)) }
+    guard flow == .sent else { return (missed(totals.cache), Double(totals.live.manifestFetches)) }
+    return (served(totals) ?? served(everyone) ?? 0, Double(totals.live.manifests))
+  }
+
+  /// The traffic that no price applies to.
+  var unpriced: [(words: String, gigabytes: Double)] {
+    let (prices, links) = (scenario.cdn.prices, topology.links)
+    func paysUpstream(_ link: Int) -> Bool {
+      links[link].kind == .edge && prices.owned?.backbone?.hasPrice == true
+        || links[link].parent == topology.origin && prices.owned?.transit?.hasPrice == true
+    }
+    let shared = run.sharedLinks.filter { $0.settings.contract?.hasPrice == true }.flatMap(\.members)
+    var traffic: [(words: String, flow: TrafficAccounts.Flow, links: [Int])] = []
+    for (entry, sites) in siteGroups(by: \.peering)
+    where prices.egressPerGB == 0 && peering(of: entry)?.hasPrice != true {
+      let free = Set(sites.filter(topology.sites.contains)).subtracting(shared).sorted()
+      traffic.append(("delivery by \(entry == nil ? "own sites" : ownedName("", entry: entry).owner)", .sent, free))
+    }
+    let points = Array(zip(topology.providers, scenario.providerPoints))
+    for (link, point) in points where !point.contract.hasPrice {
+      traffic.append(("delivery by \(point.isOrigin ? "the origin" : "provider \(point.name)")", .sent, [link]))
+    }
+    let misses = topology.caches.filter { prices.midgressPerGB == 0 && !paysUpstream($0) }
+    let vendors = points.filter { !$1.isOrigin && !paysUpstream($0) }.map(\.0)
+    traffic += [
+      ("traffic between the tiers", .fetched, misses.filter { links[$0].parent != topology.origin }),
+      ("traffic from the origin", .fetched, vendors + misses.filter { links[$0].parent == topology.origin }),
+      ("pre-positioning", .filled, topology.sites.filter { prices.fillPerGB == 0 && !paysUpstream($0) }),
+    ]
+    return traffic.map { ($0.words, gigabytes($0.flow, of: $0.links)) }.filter { $0.1 > 0 }
+  }
+}

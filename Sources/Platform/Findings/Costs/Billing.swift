@@ -1,0 +1,114 @@
+import CDNModel
+import PlatformCore
+import Scenarios
+import SimEngine
+
+/// Makes the lines of the bill from a run's accounts and its scenario's prices.
+struct Billing {
+  /// The bytes of each of some links in the measured period, by which a cost is divided among them.
+  typealias Weights = [(link: Int, bytes: Double)]
+
+  let run: PlatformResults
+  /// A factor on the traffic of the month.
+  var audience = 1.0
+
+  var scenario: Scenario { run.scenario }
+  var topology: Topology { run.topology }
+  /// The measured period.
+  var months: Double { run.observed.seconds / BillingMonth.seconds }
+
+  var lines: [BillLine] { volumeLines + equipmentLines + overheadLines + ownedContractLines + otherContractLines }
+
+  /// A month of the whole platform on some links.
+  func gigabytes(_ flow: TrafficAccounts.Flow, of links: [Int]) -> Double {
+    run.billingMonth.traffic(flow, of: links).gigabytes / run.scale.keptShare * audience
+  }
+
+  func weights(_ flow: TrafficAccounts.Flow, of links: some Sequence<Int>) -> Weights {
+    let earlierFills = run.earlierFillBytes
+    return links.map { link in
+      let isPlace = topology.places.contains(link)
+      let cache = isPlace ? run.counters(of: link).cache : run.middleCounters(of: link).cache
+      let earlier = topology.sites.contains(link) ? earlierFills[link] : 0
+      let fills = isPlace ? run.counters(of: link).fills.bytes + earlier : 0
+      let bytes: Int64 =
+        switch flow {
+        case .sent: run.counters(of: link).carriedBytes
+        case .fetched: cache[.fetchedBytes]
+        case .filled: fills
+        case .upstream: cache[.fetchedBytes] + fills
+        case .written: isPlace ? run.counters(of: link).diskWrittenBytes + earlier : cache[.writtenBytes]
+        }
+      return (link, Double(bytes))
+    }
+  }
+
+  /// Divides a cost of the measured period; what no link causes goes to the origin.
+  func shares(of dollars: Double, by weights: Weights) -> [BillLine.Share] {
+    let sum = weights.reduce(0) { $0 + $1.bytes }
+    return sum > 0 ? weights.map { ($0.link, dollars * $0.bytes / sum) } : [(topology.origin, dollars)]
+  }
+
+  /// The own caches that fetch from the origin.
+  var topTier: Weights {
+    weights(.fetched, of: topology.caches.filter { topology.links[$0].parent == topology.origin })
+  }
+
+  private var volumeLines: [BillLine] {
+    let (prices, sites) = (scenario.cdn.prices.prices, Array(topology.sites))
+    func line(
+      _ part: CostPart, _ key: String, _ price: KeyPath<DeliveryPrices, Double>, _ flow: TrafficAccounts.Flow,
+      _ links: [Int]
+    ) -> BillLine {
+      BillLine(
+        part: part, name: PriceName("cdn.prices.\(key)"), price: prices[keyPath: price],
+        quantity: gigabytes(flow, of: links), isDefault: prices[keyPath: price] == DeliveryPrices()[keyPath: price],
+        shares: weights(flow, of: links).map { ($0.link, $0.bytes / 1e9 * prices[keyPath: price]) })
+    }
+    return [
+      line(.egress, "egress_per_gb", \.egressPerGB, .sent, sites),
+      line(.midgress, "midgress_per_gb", \.midgressPerGB, .fetched, topology.caches),
+      line(.fill, "fill_per_gb", \.fillPerGB, .filled, sites),
+      line(.diskWrites, "disk_write_per_gb", \.diskWritePerGB, .written, topology.caches),
+    ]
+  }
+
+  /// What belongs to no cache or link.
+  private var overheadLines: [BillLine] {
+    guard let owned = scenario.cdn.prices.owned else { return [] }
+    let (media, lifetime) = (run.media, Double(owned.lifetimeMonths))
+    let items: [(CostPart, String, price: Double, quantity: Double, lifetime: Double?)] = [
+      (.fixed, "fixed_month", owned.fixedMonth, 1, nil), (.fixed, "setup", owned.setup, 1, lifetime),
+      (.encoding, "encoding_per_hour", owned.encodingPerHour, media.catalogHours, lifetime),
+      (.encoding, "encoding_per_hour", owned.encodingPerHour, media.releasedHoursPerMonth, nil),
+      (.originStorage, "origin_storage_per_gb_month", owned.originStoragePerGBMonth, media.originGB, nil),
+    ]
+    return items.filter { $0.price * $0.quantity > 0 }.map { part, key, price, quantity, lifetime in
+      var line = BillLine(
+        part: part, name: PriceName("cdn.prices.owned.\(key)"), price: price, quantity: quantity,
+        lifetimeMonths: lifetime)
+      line.shares = shares(of: line.month * months * run.scale.keptShare, by: weights(.sent, of: topology.sites))
+      return line
+    }
+  }
+
+  /// The sites of the whole platform, by the entry of `by_site` that gives them a price; `nil` for the general price.
+  func siteGroups<Price>(by price: KeyPath<SitePrices, Price?>) -> [(entry: Int?, sites: [Int])] {
+    let all = Array(0..<scenario.cdn.edge.sites)
+    guard scenario.cdn.edge.ownsSites, let entries = scenario.cdn.prices.owned?.bySite, !entries.isEmpty else {
+      return [(nil, all)]
+    }
+    let groups = Dictionary(grouping: all) { scenario.priceEntry(ofSite: $0, for: price) }
+    return [(nil, groups[nil] ?? [])] + entries.indices.compactMap { entry in groups[entry].map { (entry, $0) } }
+  }
+
+  /// The name of a key of `cdn.prices.owned`, or of one of its `by_site`.
+  func ownedName(_ key: String, entry: Int? = nil) -> PriceName {
+    guard let entry, let prices = scenario.cdn.prices.owned?.bySite[entry] else {
+      return PriceName("cdn.prices.owned.\(key)")
+    }
+    let names = prices.regions + prices.sites
+    let owner = names.count > 2 ? "\(names[0]) and \(names.count - 1) more" : names.joined(separator: " and ")
+    return PriceName("cdn.prices.owned.by_site.\(entry).\(key)", of: owner)
+  }
+}

@@ -1,0 +1,34 @@
+import TextFormats
+
+/// The prices that a fitted scenario starts with, for its user to edit; docs/scenario-sources.md gives their sources.
+enum FittedPrices {
+  /// The group `cdn`: own sites with their prices, and two vendors that serve nobody yet.
+  static func cdn(edge: JSONValue) -> JSONValue {
+    [
+      "edge": edge,
+      "//providers":
+        "assumed; with cdn.edge.sites=0 the first serves everyone, except the shares that others are given",
+      "providers": [
+        vendor("first", [(0, 0.085), (10, 0.08), (50, 0.06), (150, 0.04), (500, 0.03), (1_024, 0.025), (5_120, 0.02)]),
+        vendor("second", [(0, 0.08), (10, 0.055), (150, 0.03), (500, 0.02)]),
+      ],
+      "//prices": "assumed, for sites of your own; put in yours, and remove 'assumed'",
+      "prices": [
+        "assumed": true, "egress_per_gb": 0, "midgress_per_gb": 0, "fill_per_gb": 0,
+        "owned": [
+          "edge_server": 10_000, "regional_server": 20_000, "server_month": 200, "disk_per_tb": 150,
+          "port_per_gbps": 10,
+          "peering": ["per_mbps": 0.05], "backbone": ["per_mbps": 0.1], "transit": ["per_mbps": 0.3], "setup": 0,
+          "fixed_month": 0,
+        ],
+      ],
+    ]
+  }
+
+  private static func vendor(_ name: String, _ tiers: [(aboveTB: Int, price: Double)]) -> JSONValue {
+    let steps = tiers.map { tier -> JSONValue in ["above": .text("\(tier.aboveTB)TB"), "price": .number(tier.price)] }
+    return [
+      "name": .text(name), "contracts": [["per_gb": .array(steps), "commitment": "0TB", "per_million_requests": 0]],
+    ]
+  }
+}

@@ -1,0 +1,74 @@
+import Findings
+import Reporting
+
+/// The totals of a capacity plan, and their words.
+struct Purchase {
+  let target: Double
+  let gbps: Double
+  let servers: Double
+  let diskBytes: Double
+  /// Dollars; the monthly cost includes the write-off of the investment.
+  let monthly: Double
+  let investment: Double
+
+  /// `nil` if nothing has to be bought.
+  init?(_ plan: CapacityPlan) {
+    guard !plan.orders.isEmpty else { return nil }
+    target = plan.target
+    gbps = plan.amount(of: .link) / 1e9
+    servers = plan.amount(of: .server)
+    diskBytes = plan.amount(of: .disk)
+    monthly = plan.monthly
+    investment = plan.investment
+  }
+
+  /// The plan of the replication that needs most; `nil` if none needs anything.
+  init?(for runs: [Replication]) {
+    let metrics = Metrics.capacity
+    let order = [metrics.monthly, metrics.ports, metrics.servers, metrics.disks, metrics.investment, metrics.target]
+    let plans = runs.map { run in order.map { run.value($0) ?? 0 } }
+    guard let most = plans.max(by: { $0.lexicographicallyPrecedes($1) }), most[1...3].contains(where: { $0 > 0 }) else {
+      return nil
+    }
+    monthly = most[0]
+    gbps = most[1]
+    servers = most[2]
+    diskBytes = most[3]
+    investment = most[4]
+    target = most[5]
+  }
+
+  /// `20 Gbit/s of ports and 2 servers`.
+  func items(ports: String = "of ports") -> String {
+    let parts = [
+      gbps > 0 ? "\(DisplayNumber.significant(gbps)) Gbit/s \(ports)" : nil, servers > 0 ? Self.servers(servers) : nil,
+      diskBytes > 0 ? "\(Equipment.bytes(diskBytes)) of disk" : nil,
+    ].compactMap(\.self)
+    return parts.count < 3 ? parts.joined(separator: " and ") : "\(parts[0]), \(parts[1]) and \(parts[2])"
+  }
+
+  /// `nil` if it has no price.
+  var price: String? { monthly > 0 ? "\(Money.text(monthly)) a month" : nil }
+
+  /// The price with the investment that it writes off.
+  var fullPrice: String? {
+    price.map { $0 + (investment > 0 ? ", including the write-off of \(Money.text(investment)) of hardware" : "") }
+  }
+
+  var text: String { items() + (price.map { " for \($0)" } ?? " (no price given)") }
+
+  static func servers(_ count: Double) -> String { DisplayNumber.count(count) + (count == 1 ? " server" : " servers") }
+}
+
+extension CapacityPlan.Order {
+  /// `2 x 10`, in Gbit/s.
+  var ports: String { "\(DisplayNumber.significant(count)) x \(DisplayNumber.significant(size / 1e9))" }
+
+  var text: String {
+    switch resource {
+    case .link: "\(ports) Gbit/s"
+    case .server: Purchase.servers(count)
+    case .disk: "\(DisplayNumber.significant(amount / 1e12)) TB"
+    }
+  }
+}
