@@ -55,6 +55,10 @@ final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, Pref
   @exclusivity(unchecked) private var policy: Policy
   @exclusivity(unchecked) private var numbers = KeyedSlab<NumberRecord>()
   @exclusivity(unchecked) private var clock: Int64 = 0
+  /// The time that the policy sees; it never goes back.
+  @exclusivity(unchecked) private var time = ElapsedClock()
+  /// The times of the last admission, and of the last one that found the content within the capacity.
+  @exclusivity(unchecked) private var admissions = (last: Int64(0), lastWithRoom: Int64(0))
   @exclusivity(unchecked) private var admitted: UInt64 = 0
   private var evictedBefore: UInt64 = 0
   /// Numbers in use at which the next sweep for forgotten objects is due.
@@ -74,7 +78,7 @@ final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, Pref
 
   private func request(_ number: Int32, _ key: SegmentKey, _ bytes: Int64, _ now: Int64) -> CacheRequest {
     var request = CacheRequest(id: number, bytes: bytes, index: clock, key: key.rawValue)
-    request.time = now / 1000
+    request.time = time.advance(to: now / 1000)
     if Policy.readsVideo {
       (request.video, request.isProbe) = (VideoSegment(key, in: setup.titles), key.isWhole && bytes == 1)
     }
@@ -103,7 +107,11 @@ final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, Pref
       number = numbers.insert(NumberRecord(keyWord: key.rawValue, chain: -1))
       policy.reserve(objects: Int(number) + 1)
     }
-    let stored = policy.admit(request(number, key, bytes, now))
+    let request = request(number, key, bytes, now)
+    let stored = policy.admit(request)
+    admissions.last = request.time
+    // A policy that evicts late also rounds sizes up to blocks.
+    if policy.residentBytes <= capacity + 2 * bytes + 65_536 { admissions.lastWithRoom = request.time }
     if stored { admitted += 1 }
     return stored
   }
@@ -136,6 +144,7 @@ final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, Pref
     guard let copy, let other = other as? PolicyStore else { preconditionFailure("stores of one policy are copied") }
     copy(&policy, other.policy)
     numbers = other.numbers.copy()
+    (time, admissions) = (other.time, other.admissions)
     (clock, admitted, evictedBefore, sweepAt) = (other.clock, other.admitted, other.evictedBefore, other.sweepAt)
   }
 
@@ -144,7 +153,12 @@ final class PolicyStore<Policy: EvictionPolicy & ~Copyable>: ReactiveStore, Pref
     return number >= 0 && policy.contains(number)
   }
 
-  var residentBytes: Int64 { min(policy.residentBytes, capacity) }
+  /// A policy may evict late, but one that is overfull for an hour, and by as much again, shows that and breaks an invariant.
+  var residentBytes: Int64 {
+    let isOverdue = admissions.last - admissions.lastWithRoom > 3_600_000_000 && policy.residentBytes > 2 * capacity
+    return isOverdue ? policy.residentBytes : min(policy.residentBytes, capacity)
+  }
+
   var residentCount: Int { policy.residentCount }
   var evictions: UInt64 { evictedBefore + admitted - UInt64(policy.residentCount) }
 

@@ -90,6 +90,11 @@ final class WorldPlan {
   /// The simulated viewers of a site, relative to all viewers of one of equal sites.
   func share(ofSite site: Int) -> Double { topology.shares[site] * scenario.scale.viewers }
 
+  /// All arrival processes of a site during the run.
+  func sessions(ofSite site: Int, share: Double) -> [SiteDemand] {
+    demand.sessions(ofSite: site, share: share) + generator.liveSessions(ofSite: site, share: share)
+  }
+
   func earlierViewers(ofSite site: Int, share: Double) -> EarlierViewers? {
     guard scenario.viewers.earlier > .zero else { return nil }
     return EarlierViewers(demand, site: site, share: share, length: scenario.viewers.earlier)
@@ -99,16 +104,13 @@ final class WorldPlan {
     let edge = scenario.cdn.edge
     return directory.sites.map { index in
       let share = share(ofSite: index)
-      let live = LiveCrowd.processes(
-        of: scenario, site: index, share: share, catalog: catalog,
-        audience: audiences[scenario.regionNumber(ofSite: index)], players: players, identity: identity)
       return EdgeSite(
         EdgeSiteState(
           index: index, name: edge.name(ofSite: index), scenario: scenario, profile: profile,
           node: CacheFetcher(
             caches.edges[index], settings: CacheNodeSettings(scenario, prefetch: edge.prefetch),
             upstream: upstream(ofSite: index)),
-          demand: demand.sessions(ofSite: index, share: share) + live,
+          demand: sessions(ofSite: index, share: share),
           earlier: earlierViewers(ofSite: index, share: share),
           sessionSetup: SessionSetup(
             scenario: scenario, publications: publications, scale: scale, directory: directory, site: index,

@@ -40,7 +40,9 @@ extension Scenario {
     return Omission.allCases.filter { omission in
       switch omission {
       case .viewers: true
-      case .live: !live.isEmpty
+      case .live:
+        live.contains { $0.advertising != nil || $0.audience.rewinds != nil }
+          || failures.contains { $0.kind is EncoderFailure }
       case .backEnd: services != nil || cluster != nil || ingest != nil && !publishesIntoCatalog
       case .prefetch: cdn.edge.prefetch > 0
       case .serverLoads: (edges + [cdn.regional?.tier.cache, cdn.shield?.cache]).contains { $0?.servers ?? 1 > 1 }
@@ -51,8 +53,14 @@ extension Scenario {
 
   /// The scenario without what a run of the caches leaves out.
   package var withoutOmissions: Scenario {
-    var kept = self
-    kept.live = []
+    var kept = withoutIdleChannels
+    kept.failures.removeAll { $0.kind is EncoderFailure }
+    for (number, channel) in kept.live.enumerated() {
+      kept.live[number].advertising = nil
+      // An event comes on the last day, and any other channel is watched from the start.
+      kept.live[number].start = channel.isEvent ? channel.start ?? start.nanoseconds : nil
+      if !channel.isEvent { (kept.live[number].audience.at, kept.live[number].audience.halfTime) = (nil, nil) }
+    }
     kept.services = nil
     kept.cluster = nil
     if !publishesIntoCatalog { kept.ingest = nil }

@@ -81,6 +81,8 @@ public struct Scenario: SettingsGroup, Equatable {
   public var replications = 1
   /// Whether `--until` has shortened the run; it is not a key.
   package var isCutShort = false
+  /// Whether a cache run has its events when they first come, as a played run does; it is not a key.
+  package var hasEventsOnFirstDay = false
   /// Version of the file format.
   package var formatVersion = FormatVersion.scenario.current
 
@@ -295,20 +297,6 @@ public struct Scenario: SettingsGroup, Equatable {
         object("\(key).premiere", "no viewer waits for a premiere", "add 'viewers.premiere'")
       }
     }
-  }
-}
-
-extension Scenario {
-  /// Simulated time at which a time of day first comes; in a cache run, at which it last comes.
-  package func moment(_ clock: SimDuration) -> SimTime {
-    let first = sinceStart(clock)
-    let days = runsCachesOnly ? max(0, (duration - first).nanoseconds - 1) / SimDuration.day.nanoseconds : 0
-    return .zero + first + .day * days
-  }
-
-  /// Time from the start of the run to the next time that a clock shows `time`.
-  func sinceStart(_ time: SimDuration) -> SimDuration {
-    time >= start ? time - start : time + .milliseconds(86_400_000) - start
   }
 }
 

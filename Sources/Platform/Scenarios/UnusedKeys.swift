@@ -37,7 +37,7 @@ package struct UnusedKeys {
     }
   }
 
-  private var hasLiveViewers: Bool { scenario.live.contains { $0.audience.viewers > 0 } }
+  private var hasLiveViewers: Bool { scenario.hasLiveViewers }
   private var hasOriginFailure: Bool {
     scenario.failures.contains { $0.kind is OriginFailure || $0.kind.cutsOffOrigin }
   }
@@ -47,13 +47,13 @@ package struct UnusedKeys {
     let servesViewers = scenario.originProvider != nil
     let originKeys =
       servesViewers
-      ? ["service", "service_cv", "retry_after", "extra_round_trip"].map { "cdn.origin.\($0)" } : ["cdn.origin"]
+      ? ["service", "service_cv", "on_error", "retry_after", "extra_round_trip"].map { "cdn.origin.\($0)" } : ["cdn.origin"]
     let tierKeys = scenario.cdn.tiers.flatMap { tier in
       ["coalescing", "lock_timeout"].map { "\(tier.key).\($0)" }
     }
     add(
       tierKeys + originKeys + [
-        "cdn.edge.prefetch", "live", "services",
+        "cdn.edge.prefetch", "cdn.edge.live", "services",
         "cluster", "viewers.sample_rate",
       ], "a cache run does not model it", if: scenario.runsCachesOnly)
     add(["cdn.sample_rate", "viewers.sample_rate"], "exact mode samples nothing", if: !scenario.samplesCaches)
@@ -63,7 +63,10 @@ package struct UnusedKeys {
     if let titles = scenario.cdn.hotTitles, titles.usedSides.count == 1 {
       add(["at", titles.share == 0 ? "hot" : "rest"], in: "cdn.hot_titles", "all titles are on one side")
     }
-    add(["cdn.origin.retry_after"], "the origin does not fail", if: !hasOriginFailure)
+    add(["on_error", "retry_after"], in: "cdn.origin", "the origin does not fail", if: !hasOriginFailure)
+    add(
+      ["cdn.origin.retry_after"], "the edge passes errors on, unless cdn.origin.on_error is retry",
+      if: scenario.cdn.origin.onError == .pass && !scenario.cdn.edge.placesFiles)
     add(
       ["cdn.origin.service_cv"], "services.object_store.first_byte replaces it",
       if: scenario.services?.objectStore != nil)
@@ -216,6 +219,13 @@ package struct UnusedKeys {
       if: !scenario.live.contains { $0.tooEarly == .refused })
     for (number, channel) in scenario.live.enumerated() {
       let key = "live[\(number)]"
+      add(
+        ["advertising", "clock_error", "too_early", "manifest_bytes", "audience.rewinds"], in: key,
+        "a cache run does not model it", if: scenario.runsCachesOnly)
+      add(
+        ["start", "audience.at", "audience.half_time"], in: key,
+        "in a cache run, a channel without a length has its audience from the start",
+        if: scenario.runsCachesOnly && !channel.isEvent)
       add([key], "the channel has no viewers", if: channel.audience.viewers == 0)
       add(
         ["parts"], in: key, "only hls.js requests parts, at low latency",

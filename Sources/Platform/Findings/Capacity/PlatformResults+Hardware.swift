@@ -32,9 +32,7 @@ extension PlatformResults {
   }
 
   /// The input of `Headroom`, if these are the results of the `headroomRun` of a scenario.
-  package func normalLoad(of scenario: Scenario, pattern: SegmentPattern) -> NormalLoad {
-    NormalLoad(peakAccounts, of: scenario, liveRate: scenario.live.isEmpty ? 0 : LiveLoad.meanRate(scenario, pattern))
-  }
+  package func normalLoad(of scenario: Scenario) -> NormalLoad { NormalLoad(peakAccounts, of: scenario) }
 
   /// Rows of summary.csv: the load on servers and disks, and the capacity that would bring all loads within the target.
   var hardwareRows: [MetricRow] {

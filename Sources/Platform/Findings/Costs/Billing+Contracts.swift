@@ -100,13 +100,18 @@ extension Billing {
       return own
     }
     let (perGB, playlists) = requests(usage.flow, of: usage.links)
-    // The playlists of a scheduled event count once, like its traffic.
-    let recurs = run.billingMonth.extendsLive || run.billingMonth.repeatsEvents
-    let monthlyPlaylists = playlists * (recurs && volumeShare > 0 ? 1 / volumeShare : audience / usage.keptShare)
+    let monthlyPlaylists = playlists > 0 ? playlists * liveFactor * audience / usage.keptShare : 0
     let fees = line(
       "per_million_requests", contract.perMillionRequests, month: (bill.gigabytes * perGB + monthlyPlaylists) / 1e6,
       period: (measuredGB * perGB + playlists) / 1e6)
     return charges + [fees]
+  }
+
+  /// The live traffic of the month, relative to that of the measured period.
+  private var liveFactor: Double {
+    let places = Array(topology.places)
+    let measured = run.accounts.rows.reduce(0) { sum, row in places.reduce(sum) { $0 + row[$1].live } }
+    return run.billingMonth.traffic(.live, of: places).gigabytes * 1e9 / max(1, measured)
   }
 
   /// The requests on some links in the measured period: the live manifests and playlists, and the others for each GB.

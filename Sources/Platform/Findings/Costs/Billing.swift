@@ -38,6 +38,7 @@ struct Billing {
         case .filled: fills
         case .upstream: cache[.fetchedBytes] + fills
         case .written: isPlace ? run.counters(of: link).diskWrittenBytes + earlier : cache[.writtenBytes]
+        case .live: Int64(run.accounts.rows.reduce(0) { $0 + $1[link].live })
         }
       return (link, Double(bytes))
     }

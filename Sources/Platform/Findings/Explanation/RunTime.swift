@@ -24,6 +24,7 @@ package struct RunTime {
     static let validatedSegment = 0.9e-6
     static let liveSegment = 2e-6
     static let livePiece = 0.5e-6
+    static let liveVisitSegment = 3e-9
     static let encodingTask = 1.6e-6
     static let drawnVisit = 1.6e-6
     static let visitSegment = 8e-9
@@ -76,7 +77,7 @@ package struct RunTime {
       ? played * playedSegment + (1 - played) * Cost.visitSegment : Cost.exactSegment * (isPlain ? 1 : 3)
     // Without days of history, the bill needs a day of visits.
     let billedDay = scenario.cdn.history < .day * 2 ? scenario.sessionsPerDay * scale.keptShare * Cost.drawnVisit : 0
-    let others = Self.live(in: scenario) * scale.keptShare + Self.ingest(in: scenario) + Cost.run
+    let others = Self.live(in: scenario, playedShare: played) + Self.ingest(in: scenario) + Cost.run
     seconds = segments * segment + cacheSeconds + backEnd + billedDay + others
     row = ExplanationRow(
       "run_time", "CPU s", seconds,
@@ -85,15 +86,11 @@ package struct RunTime {
         "machines differ; failures, and full links with everyone played, run exactly and take several times as long")
   }
 
-  /// The time for the live viewers of the whole platform.
-  private static func live(in scenario: Scenario) -> Double {
-    scenario.live.reduce(0) { sum, channel in
-      let onAir = scenario.timeOnAir(of: channel)
-      let arrival = channel.audience.at.map { scenario.moment(SimDuration(nanoseconds: $0)) } ?? onAir.begins
-      let watched = max(0, min(onAir.ends.seconds, scenario.duration.seconds) - arrival.seconds)
-      let perSecond = Cost.liveSegment / channel.segment.seconds + Cost.livePiece / channel.piece.seconds
-      return sum + Double(channel.audience.viewers) * watched * perSecond
-    }
+  /// The time for the live viewers.
+  private static func live(in scenario: Scenario, playedShare: Double) -> Double {
+    let live = ViewerSample.expectedLive(scenario)
+    let visits = live.sessions * Cost.drawnVisit + live.segments * Cost.liveVisitSegment
+    return playedShare * (live.segments * Cost.liveSegment + live.pieces * Cost.livePiece) + (1 - playedShare) * visits
   }
 
   /// The time for the regular uploads.

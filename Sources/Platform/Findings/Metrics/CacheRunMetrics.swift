@@ -37,7 +37,7 @@ package struct CacheRunMetrics: MetricGroup {
     switch omission {
     case .viewers: "viewer metrics and the effects of full links"
     case .steering: "steering and overflow (a failed site serves nobody)"
-    case .live: "live channels"
+    case .live: "ad breaks, rewinds and encoder failures of live channels"
     case .backEnd: "the back end (services, session cluster, and ingest that no viewer waits for)"
     case .originFailures: "failures of the origin"
     case .prefetch: "prefetching"

@@ -17,9 +17,9 @@ package struct MonthlyCostMetrics: MetricGroup {
   }
   package let isExtrapolated = Measure<DeliveryBill>(
     "cost_month_extrapolated",
-    "whether the monthly cost is a rough estimate: a continuous live channel or a run that was cut short, extended by the daily curve",
+    "whether the monthly cost is a rough estimate: a run that was cut short, extended by the daily curve",
     .shadows
-  ) { $0.billingMonth.basis == .dailyCurve || $0.billingMonth.extendsLive ? 1 : 0 }
+  ) { $0.billingMonth.basis == .dailyCurve ? 1 : 0 }
   package let simulatedDays = Measure<DeliveryBill>(
     "cost_simulated_days", "whole simulated days that the monthly cost rests on", .shadows
   ) { Double($0.billingMonth.simulatedDays) }

@@ -25,7 +25,7 @@ package struct ViewerSampleMetrics: MetricGroup {
   package let backEnd = Self.fullSites("back_end", .backEnd, "that the back end sees")
   package let edgeLink = Self.fullSites("edge_link", .edgeLink, "whose link may fill with few viewers", isNamed: true)
   package let steering = Self.fullSites("steering", .steering, "that may exchange viewers with those", isNamed: true)
-  package let live = Self.fullSites("live", .liveViewers, "with live viewers")
+  package let live = Self.fullSites("live", .liveViewers, "because a live channel has ad breaks or a failing encoder")
   package let upstreamFailure = Self.fullSites("upstream_failure", .upstreamFailure, "because an upstream tier fails")
   package let upstreamLink = Self.fullSites("upstream_link", .upstreamLink, "because an upstream link fills")
   package let exactMode = Self.fullSites("exact_mode", .exactMode, "because exact mode ignores viewers.sample_rate")

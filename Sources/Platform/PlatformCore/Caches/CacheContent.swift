@@ -209,6 +209,12 @@ final class CacheContent: @unchecked Sendable {
     fills.totals = FillTotals()
   }
 
+  /// The broken invariant, if the cache holds more than its disk, or did at the end of a day of the history.
+  var overfullDisk: String? {
+    let most = history.reduce(servers.residentBytes) { max($0, $1.residentBytes) }
+    return most > diskBytes ? "a cache held \(most) bytes on a disk of \(diskBytes)" : nil
+  }
+
   /// Adds the present state to `history`.
   func markHistory(at now: SimTime) {
     let rate = Int64(sample.rate)

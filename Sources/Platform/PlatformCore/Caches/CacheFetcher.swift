@@ -165,6 +165,7 @@ final class CacheFetcher {
       SegmentRequest(key: key, isConditional: request.isConditional || cache.servers.isStored(key)), at: now, &outbox)
   }
 
+  var passesErrors: Bool { settings.passesErrors }
   var prefetches: Bool { settings.prefetch.depth > 0 }
 
   func prefetchTargets(after key: SegmentKey) -> [SegmentKey] {
@@ -233,7 +234,7 @@ final class CacheFetcher {
         count(reply.request.key) { $0.staleOnError += Int64(concerned.count) }
         return .serves
       }
-      guard let retryAfter = settings.retryAfter else {
+      guard let retryAfter = settings.retryAfter, reply.outcome == .lost || !settings.passesErrors else {
         count(reply.request.key) { $0.refusalsPassedOn += 1 }
         takeConcerned(by: reply)
         return .refuses
@@ -356,7 +357,7 @@ final class CacheFetcher {
 
   /// What does not hold of the cache, if anything.
   var contradiction: String? {
-    if cache.servers.residentBytes > cache.diskBytes { return "the cache holds more than its disk" }
+    if let overfull = cache.overfullDisk { return overfull }
     if counters.unaskedAnswers > 0 { return "\(counters.unaskedAnswers) answers came that nobody had asked for" }
     var asked: Int64 = 0
     var over: Int64 = 0

@@ -6,6 +6,8 @@ import SimEngine
 struct CacheNodeSettings {
   /// How long it waits before it asks again for what the origin failed to give; `nil`: it passes refusals on.
   var retryAfter: SimDuration?
+  /// Whether it passes the errors of the origin on all the same; it still goes past a lost parent, and retries fills.
+  var passesErrors = false
   /// What it prefetches.
   var prefetch = SegmentPrefetch(depth: 0)
 }
@@ -13,7 +15,7 @@ struct CacheNodeSettings {
 extension CacheNodeSettings {
   /// The settings of an edge site.
   init(_ scenario: Scenario, prefetch: Int) {
-    self.init(retryAfter: scenario.cdn.origin.retryAfter, prefetch: SegmentPrefetch(depth: prefetch))
+    self.init(retryAfter: scenario.cdn.origin.retryAfter, passesErrors: scenario.cdn.origin.onError == .pass, prefetch: SegmentPrefetch(depth: prefetch))
   }
 }
 

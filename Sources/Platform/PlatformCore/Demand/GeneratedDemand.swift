@@ -37,6 +37,13 @@ final class GeneratedDemand: DemandSource, @unchecked Sendable {
     return processes
   }
 
+  /// The arrival processes of the live channels, which follow those of titles on demand.
+  func liveSessions(ofSite site: Int, share: Double) -> [SiteDemand] {
+    LiveCrowd.processes(
+      of: scenario, site: site, share: share, catalog: catalog,
+      audience: audiences[scenario.regionNumber(ofSite: site)], players: players, identity: identity)
+  }
+
   func sessions(ofSite site: Int, share: Double, before length: SimDuration) -> SiteDemand {
     ArrivalRates(scenario: scenario.before(length), ofSite: site, share: share).processes(
       site: site, catalog: catalog, audience: audiences[scenario.regionNumber(ofSite: site)], sessionSample: 0,

@@ -119,6 +119,13 @@ struct SessionPlanner {
 
   /// The plan of the session with the given arrival number.
   func plan(arrival: UInt64, at time: SimTime, recorded: RecordedSession? = nil) -> SessionPlan {
+    var plan = wishes(arrival: arrival, at: time, recorded: recorded)
+    live?.complete(&plan, key: key, arrival: arrival, at: time)
+    return plan
+  }
+
+  @inline(__always)
+  private func wishes(arrival: UInt64, at time: SimTime, recorded: RecordedSession?) -> SessionPlan {
     var visit = ViewerStreams(key: key.child(arrival))
     var stream = RandomStream(key.child(arrival))
     // Every session takes the same draws in the same order, whichever of them it ends up using.

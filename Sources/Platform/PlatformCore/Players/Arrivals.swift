@@ -64,9 +64,7 @@ struct Arrivals {
     let recorded = processes[process].session
     /// In its place: a copy of the planner would count references to all its tables.
     func drawn(by planner: inout SessionPlanner) -> SessionPlan {
-      var plan = planner.plan(arrival: number, at: now, recorded: recorded)
-      planner.live?.complete(&plan, key: planner.key, arrival: number, at: now)
-      return plan
+      planner.plan(arrival: number, at: now, recorded: recorded)
     }
     let plan = drawn(by: &planners[process])
     draws &+= plan.draws

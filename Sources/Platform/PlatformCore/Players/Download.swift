@@ -102,6 +102,12 @@ struct Download: BitwiseCopyable {
   /// Everything that can be watched has been asked for.
   mutating func rest() { phase = .idle }
 
+  /// The request has failed; events that were planned for it are void.
+  mutating func awaitsRetry() {
+    number &+= 1
+    phase = .asked
+  }
+
   /// The request is at the edge.
   mutating func reachesEdge(bytes: Int64) {
     phase = .atCache

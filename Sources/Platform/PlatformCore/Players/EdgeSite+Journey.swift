@@ -99,6 +99,7 @@ extension EdgeSiteState {
     viewer.pointee.download.isMiss = finding.isFetched
     audience.observer.reachesCache(&viewer.pointee, slot: slot, finding, bytes: bytes, at: now)
     if let wait = finding.readyAfter { return audience.answer(slot: slot, after: wait, at: now) }
+    scheduleTimeout(slot: slot, at: now)
     if finding.source == .coalesced, let timeout = node.cache.controls.lockTimeout {
       scheduleLockTimeout(slot: slot, at: now + timeout)
     }
@@ -125,7 +126,9 @@ extension EdgeSiteState {
       while let slot = node.nextServed() { audience.answer(slot: slot, at: now) }
     case .asksAgain(let wait): audience.clock.queue.schedule(.askAgain(reply.request), at: now + wait)
     case .waits: break
-    case .refuses: preconditionFailure("an edge site asks until it is answered")
+    case .refuses:
+      requests.fetchFailed(reply.request, at: now)
+      while let slot = node.nextServed() { requestFails(slot: slot, at: now) }
     }
   }
 

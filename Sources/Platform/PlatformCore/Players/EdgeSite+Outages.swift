@@ -89,10 +89,7 @@ extension EdgeSiteState {
       move(slot: slot, to: Int(viewer.pointee.goesTo), after: sessionSetup.latency, at: now)
       return true
     }
-    guard isLost else {
-      viewer.pointee.timeouts = 0
-      return false
-    }
+    guard isLost else { return false }
     if !steering.manifestDrops(index, for: viewer.pointee, at: now) || !failOver(slot: slot, at: now) {
       awaitTimeout(slot: slot, cutOffWaitS: cutOffWaitS, at: now)
     }

@@ -1,4 +1,4 @@
-// Timeouts and retries of requests to a site that has failed, by the logic of each player.
+// Timeouts and retries of requests to a site or an origin that has failed, by the logic of each player.
 
 import PlayerModel
 import Scenarios
@@ -61,6 +61,32 @@ extension EdgeSiteState {
     if retries.exhaustion == .failsWhenStarved, hasUsedAllAttempts(viewer), let left = timeToStarve(viewer, at: now) {
       wait = min(wait, max(earliestError, left))
     }
+    audience.plan(
+      .retry(audience.viewers.ref(slot), number: viewer.pointee.download.number), slot: slot, at: now + wait)
+  }
+
+  /// The default of nginx's `proxy_read_timeout`.
+  private static let upstreamTimeout = SimDuration.seconds(60)
+
+  /// Limits the wait of a request for the tier above, if the origin may be silent in that time.
+  mutating func scheduleTimeout(slot: UInt32, at now: SimTime) {
+    guard !node.cache.originOutages.isEmpty, node.passesErrors else { return }
+    let viewer = audience.viewers.at(slot)
+    let end = now + min(retries(of: viewer).timeout, Self.upstreamTimeout)
+    guard node.cache.originOutages.contains(where: { $0.overlaps(now..<end) }) else { return }
+    expect(.timesOut(audience.viewers.ref(slot), number: viewer.pointee.download.number), at: end)
+  }
+
+  /// A request that waits at the cache gets an error from upstream, or times out.
+  mutating func requestFails(slot: UInt32, at now: SimTime) {
+    let viewer = audience.viewers.at(slot)
+    giveUpRequest(slot: slot, at: now)
+    viewer.pointee.download.awaitsRetry()
+    viewer.pointee.timeouts = UInt8(clamping: Int(viewer.pointee.timeouts) + 1)
+    let retries = retries(of: viewer)
+    // A plain algorithm has no delay of its own, and would ask again with every round trip.
+    let delay = retries.delay(afterFailures: Int(viewer.pointee.timeouts))
+    let wait = viewer.pointee.halfRoundTrip + (retries.delay(afterFailures: 2) > .zero ? delay : .seconds(1))
     audience.plan(
       .retry(audience.viewers.ref(slot), number: viewer.pointee.download.number), slot: slot, at: now + wait)
   }

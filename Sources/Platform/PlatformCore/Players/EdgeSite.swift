@@ -99,7 +99,7 @@ struct EdgeSiteState: PartitionState {
         site: index, VisitStream(arrivals.demand, playedOneIn: rate, isPrefetched: node.prefetches, model: model),
         profile: model.profile, steering: steering, startups: sessionSetup.board,
         sample: node.prefetches ? nil : node.cache.sample, ranks: ranks, replication: arrivals.replication)
-      visits = SiteVisits(sessions, playedOneIn: rate, profile: model.profile)
+      visits = SiteVisits(sessions, playedOneIn: rate, model: model)
       callers = sessionSetup.delegateCalls(of: arrivals.demand, model: model)
       arrivals.play(oneIn: rate)
     }
@@ -173,6 +173,8 @@ struct EdgeSiteState: PartitionState {
       if isCurrent(viewer, request: number, .atCache) { audience.sendChunk(slot: viewer.slot, at: now) }
     case .lockExpires(let viewer, let number):
       if isCurrent(viewer, request: number, .atCache) { lockExpires(slot: viewer.slot, at: now) }
+    case .timesOut(let viewer, let number):
+      if isCurrent(viewer, request: number, .atCache) { requestFails(slot: viewer.slot, at: now) }
     case .jump(let viewer): if audience.viewers.isPresent(viewer) { viewerJumps(viewer, at: now) }
 
     case .answered(let reply): answered(reply, at: now)

@@ -160,6 +160,7 @@ struct SiteAudience {
   /// The edge has the segment that a viewer asked for.
   mutating func serve(slot: UInt32, at now: SimTime) {
     let viewer = viewers.at(slot)
+    viewer.pointee.timeouts = 0
     if let live, live.holds(viewer.pointee.choice) { return serveLive(slot: slot, at: now, live) }
     viewer.pointee.download.serve(
       route: linkClass(of: viewer, at: now), owner: slot, roundTrip: viewer.pointee.roundTrip, profile: profile.tcp,

@@ -33,6 +33,9 @@ enum SiteEvent: PartitionEvent {
   /// A viewer has waited long enough for the answer to somebody else's request.
   case lockExpires(ViewerRef, number: UInt32)
 
+  /// A player has waited long enough for a request that the edge cannot answer, because the origin is silent.
+  case timesOut(ViewerRef, number: UInt32)
+
   /// The tier above answers.
   case answered(SegmentReply)
   /// Time to ask again for what the origin failed to give.
@@ -95,6 +98,7 @@ enum SiteEvent: PartitionEvent {
     case .chunkComes(let viewer, _): EventMark(31, "chunkComes", target: viewer.slot)
     case .nextEpisode(let number): EventMark(32, "nextEpisode", target: number)
     case .lineSent(let viewer, _): EventMark(33, "lineSent", target: viewer.slot)
+    case .timesOut(let viewer, _): EventMark(35, "timesOut", target: viewer.slot)
     case .retry(let viewer, _): EventMark(34, "retry", target: viewer.slot)
     }
   }
@@ -102,7 +106,7 @@ enum SiteEvent: PartitionEvent {
   /// Whether another place has a part in it: a tier above, or the site that a viewer comes from.
   var comesFromElsewhere: Bool {
     switch self {
-    case .answered, .askAgain, .moved: true
+    case .answered, .askAgain, .moved, .timesOut: true
     default: false
     }
   }

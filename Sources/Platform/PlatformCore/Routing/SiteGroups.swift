@@ -25,6 +25,8 @@ struct SiteGroups {
     let balances = scenario.cdn.steering?.above != nil || scenario.cdn.overflow?.of == .platform
     guard all.count > 1, failsOver || balances, !period.isEmpty else { return }
     joinExchangingSites(world, routing, during: period, onlyInFailures: !balances)
+    // The expected traffic has no live viewers, who may fill any site.
+    if scenario.runsCachesOnly, scenario.hasLiveViewers { join(Array(world.topology.sites)) }
     exchanging = Set(all.filter { $0.contains(where: exchanging.contains) }.joined())
     for site in exchanging.sorted() { twins[site] = site }
   }

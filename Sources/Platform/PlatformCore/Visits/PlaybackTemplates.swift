@@ -35,6 +35,7 @@ final class PlaybackTemplates: @unchecked Sendable {
   private let scenario: Scenario
   private let profile: PlayerProfile
   private let idlePlayers = Mutex<[TemplatePlayer]>([])
+  private let identity: RunIdentity
   private let key: StreamKey
   private let roundTrip: LognormalShape
   private let devices: Int
@@ -53,11 +54,12 @@ final class PlaybackTemplates: @unchecked Sendable {
   init(scenario: Scenario, profile: PlayerProfile, identity: RunIdentity) {
     let (catalog, viewers) = (profile.catalog, scenario.viewers)
     (self.scenario, self.profile, key) = (scenario, profile, identity.key(entity: "viewers", purpose: "templates"))
+    self.identity = identity
     roundTrip = LognormalShape(mean: Double(viewers.roundTrip.mean.nanoseconds), cv: viewers.roundTrip.cv)
     devices = profile.devices.count
     players = scenario.player.models.count
     limits = viewers.recording?.totals.topRungs.isEmpty == false ? catalog.renditionCount + 1 : 1
-    var places = [Int32](repeating: 0, count: catalog.firstLiveTitle)
+    var places = [Int32](repeating: 0, count: catalog.titleCount)
     let classes = Self.classes(of: catalog)
     classCount = classes.count
     for titles in classes {
@@ -113,7 +115,7 @@ final class PlaybackTemplates: @unchecked Sendable {
   /// Titles with the same encode, codecs and segment length whose bit rates are within a quarter of an octave, by bit rate.
   private static func classes(of catalog: Catalog) -> [[Int]] {
     var (numbers, classes) = ([[Int]: Int](), [[Int]]())
-    for title in 0..<catalog.firstLiveTitle {
+    for title in 0..<catalog.titleCount {
       let name =
         title < singleTitles || catalog.isPremiere(title)
         ? [title]
@@ -150,7 +152,9 @@ final class PlaybackTemplates: @unchecked Sendable {
   func variants(for plan: borrowing SessionPlan, draw: Int) -> Variants {
     let (titles, part) = Int(places[plan.title]).quotientAndRemainder(dividingBy: Self.parts)
     let line = plan.accessClass * limits + Int(plan.qualities ?? 0)
-    let number = ((line * devices + plan.device) * players + plan.player) * classCount + titles
+    // The players of live channels follow those of titles on demand, in the same order.
+    let player = plan.player < players ? plan.player : plan.player % players
+    let number = ((line * devices + plan.device) * players + player) * classCount + titles
     let group = groups[number]
     let mask = group.isDrawn ? Int(group.count - 1) : 0
     let member = group.isDrawn ? draw & mask : part
@@ -196,7 +200,7 @@ final class PlaybackTemplates: @unchecked Sendable {
     let place = titles * Self.parts + member % Self.parts
     let number = Int(groups[group].firstSlot) + member
     let count = Int(groups[group].count)
-    let player = idlePlayers.withLock { $0.popLast() } ?? TemplatePlayer(scenario: scenario, profile: profile)
+    let player = idlePlayers.withLock { $0.popLast() } ?? TemplatePlayer(scenario: scenario, profile: profile, identity: identity)
     defer { idlePlayers.withLock { $0.append(player) } }
     // Random shifts, and an odd stride, keep title, line and round-trip time independent of each other.
     let groupKey = key.child(UInt64(group))
@@ -212,6 +216,7 @@ final class PlaybackTemplates: @unchecked Sendable {
       player: kind % players, roundTrip: SessionPlanner.roundTrip(roundTrip, &stream), firstSegment: 0,
       watch: profile.catalog.length(ofTitle: playedTitles[place]), startupPatience: Self.patience,
       stallPatience: Self.patience, draws: 0, samples: [], visit: ViewerStreams(key: visit))
+    plan.player += players * max(0, plan.title - profile.catalog.firstLiveTitle + 1)
     plan.qualities = limit > 0 ? UInt8(limit) : nil
     // Aligned, a template takes two cache lines.
     let new = UnsafeMutableRawPointer.allocate(byteCount: MemoryLayout<PlaybackTemplate>.size, alignment: 64)

@@ -63,8 +63,11 @@ struct SiteRisks {
       let total = demand[site].reduce(1, +)
       for minute in minutes where demand[site][minute] > 0 {
         let (own, available) = (demand[site][minute], capacity[site][minute])
-        if peak(own) > available || sharesFullLink[site][minute] {
-          risk.viewers = min(risk.viewers, viewers(own, on: capacity[site]))
+        let bursts = forecast.liveViewers[site][minute] * lineRate
+        if peak(own) + bursts > available || sharesFullLink[site][minute] {
+          // The first minutes of a crowd have few viewers, and little weight.
+          let rate = peak(own) > available ? own : max(own, (demand[site].max() ?? 0) / 2)
+          risk.viewers = min(risk.viewers, viewers(rate, on: capacity[site]))
           risk.trafficShare += own / total
         } else if peak(own + steered[minute]) > available {
           risk.viewers = min(risk.viewers, viewers(own + steered[minute], on: capacity[site]))

@@ -1,3 +1,4 @@
+import CDNModel
 import NetModel
 import PlayerModel
 import Scenarios
@@ -16,8 +17,22 @@ final class TemplatePlayer: @unchecked Sendable {
   @exclusivity(unchecked) private var audience: SiteAudience
   /// The requests since the start or the seek; of those for one segment only the last.
   @exclusivity(unchecked) private var requests: [Request] = []
+  /// The segment with which they begin.
+  private var firstSegment = 0
+  /// The way of live segments, without latencies; `nil` where nothing is live.
+  private let liveFetches: LiveFetchTimes?
 
-  init(scenario: Scenario, profile: PlayerProfile) {
+  init(scenario: Scenario, profile: PlayerProfile, identity: RunIdentity) {
+    var plain = scenario
+    for number in plain.live.indices {
+      plain.live[number].audience.fromBeginning = 0
+      plain.live[number].clockError = .zero
+    }
+    liveFetches = LiveProgramme(scenario: plain, catalog: profile.catalog, identity: identity).map {
+      LiveFetchTimes(
+        $0, catalog: profile.catalog, latency: .zero, rate: scenario.originFetchRate,
+        source: .origin(FirstByteTimes(scenario: scenario, run: identity)))
+    }
     audience = SiteAudience(
       profile: profile,
       clock: LinkClock(
@@ -27,10 +42,27 @@ final class TemplatePlayer: @unchecked Sendable {
       mode: .predicted)
   }
 
-  /// Plays a title from its beginning, and then seeks back to it.
+  /// Gives the audience an empty cache for a live channel; returns when a viewer can join that at its edge.
+  private func goLive(for plan: SessionPlan) -> SimTime {
+    audience.live = nil
+    guard let liveFetches, plan.title >= liveFetches.programme.firstTitle else { return .zero }
+    let live = LiveEdge(
+      liveFetches.programme, settings: LiveEdgeSettings(), controls: CacheControls(CacheSettings()),
+      upstream: Upstream(PartitionIndex(0), latency: .zero), retryAfter: nil, fetchTime: .zero)
+    live.predictedCache = PredictedLiveCache(liveFetches)
+    audience.live = live
+    let stream = liveFetches.programme.stream(ofTitle: plan.title)
+    let target = audience.profile.players[plan.player].live?.target ?? .zero
+    // Viewers come at any moment of a segment.
+    let phase = Int64(plan.visit.key(.visit).bits % UInt64(stream.segmentDuration.nanoseconds))
+    return max(.zero, stream.ready(segment: 0) + target) + .nanoseconds(phase)
+  }
+
+  /// Plays a title from its beginning, and then seeks back to it; a live channel from its edge.
   func template(of plan: SessionPlan) -> PlaybackTemplate {
     let (profile, name) = (audience.profile, RequestRecord.Session(home: 0, process: 0, replication: 0, number: 0))
-    let ref = audience.insert(Viewer(plan, named: name, at: .zero, profile: profile), at: .zero)
+    let start = goLive(for: plan)
+    let ref = audience.insert(Viewer(plan, named: name, at: start, profile: profile), at: start)
     defer { audience.viewers.remove(ref.slot) }
     let viewer = audience.viewers.at(ref.slot)
     let (segment, segments) = (
@@ -38,10 +70,13 @@ final class TemplatePlayer: @unchecked Sendable {
     )
     // As `SiteAudience.begin` does, but the start never fails: visits draw that for themselves.
     viewer.pointee.stage = .watching
-    viewer.pointee.download.connect(at: .zero, roundTrip: viewer.pointee.roundTrip, profile: profile.tcp)
-    audience.scheduleTimer(slot: ref.slot, at: .zero)
-    audience.planRequest(slot: ref.slot, from: .zero + StartupSteps(of: viewer, profile).total)
-    let played = play(ref, segments: min(segments, PlaybackTemplate.longest), from: .zero)
+    viewer.pointee.download.connect(at: start, roundTrip: viewer.pointee.roundTrip, profile: profile.tcp)
+    audience.scheduleTimer(slot: ref.slot, at: start)
+    let ready = start + StartupSteps(of: viewer, profile).total
+    audience.joinLive(slot: ref.slot, at: ready)
+    firstSegment = viewer.pointee.player.segment
+    audience.planRequest(slot: ref.slot, from: ready)
+    let played = play(ref, segments: min(segments, firstSegment + PlaybackTemplate.longest), from: start)
     var template = PlaybackTemplate(choices: requests.isEmpty ? [.init()] : requests.map(\.choice))
     (template.start, template.longestStall) = (played.ramp, played.longestStall)
     template.length = segment * Int64(template.choices.count)
@@ -52,6 +87,7 @@ final class TemplatePlayer: @unchecked Sendable {
     template.fillStep = max(.milliseconds(1), min(segment, step))
 
     template.afterSeek = template.start
+    if audience.live != nil { return template }
     let now = viewer.pointee.clock(played.end)
     guard viewer.pointee.player.buffer.phase(at: now) == .playing, !viewer.pointee.player.buffer.holds(.zero, at: now)
     else {
@@ -72,6 +108,7 @@ final class TemplatePlayer: @unchecked Sendable {
   ) {
     let (slot, viewer) = (ref.slot, audience.viewers.at(ref.slot))
     var (firstFrame, longestStall, now) = (SimTime?.none, (length: SimDuration.zero, at: SimDuration.zero), start)
+    let skipped = audience.profile.catalog.mediaTime(segments: firstSegment, ofTitle: viewer.pointee.title)
     requests.removeAll(keepingCapacity: true)
     steps: while viewer.pointee.player.segment < segments,
       let step = viewer.pointee.nextStep(as: ref, before: .distantFuture)
@@ -85,12 +122,14 @@ final class TemplatePlayer: @unchecked Sendable {
         if firstFrame == nil {
           if transition != .none { firstFrame = arrival }
         } else if let dry = buffer.waitingSince ?? buffer.dryTime, arrival - dry > longestStall.length {
-          longestStall = (arrival - dry, buffer.downloaded)
+          longestStall = (arrival - dry, buffer.downloaded - skipped)
         }
       case .event(let event, let time):
         now = time
         switch event {
         case .request: request(of: viewer, slot: slot, at: now)
+        case .chunkComes where viewer.pointee.download.phase == .atCache: audience.sendChunk(slot: slot, at: now)
+        case .firstByte where viewer.pointee.download.phase == .atCache: audience.serve(slot: slot, at: now)
         case .windowOpens where viewer.pointee.download.phase == .onLink: audience.release(slot: slot, at: now)
         case .progress where viewer.pointee.download.phase == .onLink: _ = audience.checkProgress(slot: slot, at: now)
         case .look(_, let number):
@@ -108,16 +147,28 @@ final class TemplatePlayer: @unchecked Sendable {
   }
 
   private func request(of viewer: UnsafeMutablePointer<Viewer>, slot: UInt32, at now: SimTime) {
-    let (catalog, download) = (audience.profile.catalog, viewer.pointee.download)
-    let abandoned = requests.count > viewer.pointee.player.segment ? requests.last?.choice : nil
-    requests.removeLast(max(0, requests.count - viewer.pointee.player.segment))
+    let catalog = audience.profile.catalog
+    if !audience.isWithinSegment(slot) { note(viewer) }
+    guard let live = audience.live else {
+      let bytes = viewer.pointee.choice.transferBytes(of: viewer.pointee.key(catalog), catalog)
+      viewer.pointee.download.reachesEdge(bytes: bytes)
+      return audience.serve(slot: slot, at: now)
+    }
+    let liveViewer = live.liveViewers.at(slot)
+    if !liveViewer.pointee.goesOn { liveViewer.pointee.chunks = 0 }
+    let key = live.object(of: viewer, slot: slot, in: viewer.pointee.key(catalog), audience.profile)
+    _ = live.predictedCache?.ask(key, by: slot, liveViewer: liveViewer, store: 0, inTurn: true, at: now)
+    audience.sendChunk(slot: slot, at: now)
+  }
+
+  private func note(_ viewer: UnsafeMutablePointer<Viewer>) {
+    let (download, position) = (viewer.pointee.download, max(0, viewer.pointee.player.segment - firstSegment))
+    let abandoned = requests.count > position ? requests.last?.choice : nil
+    requests.removeLast(max(0, requests.count - position))
     requests.append(
       Request(
         choice: .init(quality: download.quality, abandoned: abandoned?.abandoned ?? abandoned?.quality),
         sentAt: download.sentAt,
         bufferLevel: viewer.pointee.player.buffer.level(at: viewer.pointee.clock(download.sentAt))))
-    let bytes = viewer.pointee.choice.transferBytes(of: viewer.pointee.key(catalog), catalog)
-    viewer.pointee.download.reachesEdge(bytes: bytes)
-    audience.serve(slot: slot, at: now)
   }
 }

@@ -11,15 +11,21 @@ struct TrafficForecast {
   static let step = SimDuration.seconds(60)
   /// Arrivals a second at the pilot's peak; they keep its noise at about 2 %.
   private static let pilotRate = 2.0
+  private static let pilotLiveViewers = 2_500.0
 
   private struct Sink: VisitSink {
     var bytes: Int64 = 0
-    var segments = 0
+    /// The media time of those bytes, and that of the live channels alone.
+    var watchedS = 0.0
+    var liveS = 0.0
+    let catalog: Catalog
 
     mutating func request(_ count: Int, of run: inout VisitRun) {
       if !run.isAbandoned {
         bytes += Int64(run.segmentBytes) * Int64(count)
-        segments += count
+        let seconds = catalog.mediaTime(segments: count, ofTitle: run.next.title).seconds
+        watchedS += seconds
+        if run.next.title >= catalog.firstLiveTitle { liveS += seconds }
       }
       run.advance(by: count)
     }
@@ -27,6 +33,8 @@ struct TrafficForecast {
 
   /// In bit/s on the wire, by site and minute.
   let rates: [[Double]]
+  /// The live viewers, by site and minute.
+  let liveViewers: [[Double]]
   /// The mean rate of one viewer.
   let ratePerViewer: Double
 
@@ -52,33 +60,40 @@ struct TrafficForecast {
 
   init(_ plan: WorldPlan) {
     let scenario = plan.scenario
-    var pilots: [Int: (share: Double, rates: [Double])] = [:]
-    var sink = Sink()
-    rates = plan.directory.sites.map { site in
+    var pilots: [Int: (share: Double, minutes: [Minute])] = [:]
+    var sink = Sink(catalog: plan.catalog)
+    let minutes = plan.directory.sites.map { site in
       let (region, share) = (scenario.regionNumber(ofSite: site), plan.share(ofSite: site))
       guard plan.recorded == nil else { return Self.pilot(of: site, share: share, plan, &sink) }
       if pilots[region] == nil {
         let largest = plan.directory.sites.filter { scenario.regionNumber(ofSite: $0) == region }.map(plan.share).max()
         let peak = ArrivalRates(scenario: scenario, ofSite: site, share: 1).regular.knots.map(\.perSecond).max() ?? 0
-        let share = min(largest ?? share, Self.pilotRate / peak)
+        let live = scenario.live.reduce(0) { $0 + Double($1.audience.viewers) } / Double(scenario.cdn.edge.sites)
+        let share = min(largest ?? share, 1 / (peak / Self.pilotRate + live / Self.pilotLiveViewers))
         pilots[region] = (share, Self.pilot(of: site, share: share, plan, &sink))
       }
-      return pilots[region].map { pilot in pilot.rates.map { pilot.share > 0 ? $0 * share / pilot.share : 0 } } ?? []
+      guard let pilot = pilots[region] else { return [] }
+      let factor = pilot.share > 0 ? share / pilot.share : 0
+      return pilot.minutes.map { ($0.rate * factor, $0.liveViewers * factor) }
     }
-    let watchedS = Double(sink.segments) * plan.catalog.meanSegmentSeconds
-    ratePerViewer = max(1, Double(plan.profile.tcp.wireBytes(payload: sink.bytes)) * 8 / max(1, watchedS))
+    rates = minutes.map { $0.map(\.rate) }
+    liveViewers = minutes.map { $0.map(\.liveViewers) }
+    ratePerViewer = max(1, Double(plan.profile.tcp.wireBytes(payload: sink.bytes)) * 8 / max(1, sink.watchedS))
   }
 
-  private static func pilot(of site: Int, share: Double, _ plan: WorldPlan, _ sink: inout Sink) -> [Double] {
-    let stream = VisitStream(plan.demand.sessions(ofSite: site, share: share), model: plan.visits)
+  private typealias Minute = (rate: Double, liveViewers: Double)
+
+  private static func pilot(of site: Int, share: Double, _ plan: WorldPlan, _ sink: inout Sink) -> [Minute] {
+    let stream = VisitStream(plan.sessions(ofSite: site, share: share), model: plan.visits)
     if var earlier = plan.earlierViewers(ofSite: site, share: share) {
       while let visit = earlier.next() { stream.add(underway: visit, &sink) }
     }
     let steps = (plan.scenario.duration.nanoseconds - 1) / step.nanoseconds + 1
     return (1...steps).map { number in
-      let before = sink.bytes
+      let before = (bytes: sink.bytes, liveS: sink.liveS)
       stream.advance(to: .zero + step * number, &sink)
-      return Double(plan.profile.tcp.wireBytes(payload: sink.bytes - before)) * 8 / step.seconds
+      let bits = Double(plan.profile.tcp.wireBytes(payload: sink.bytes - before.bytes)) * 8
+      return (bits / step.seconds, (sink.liveS - before.liveS) / step.seconds)
     }
   }
 }

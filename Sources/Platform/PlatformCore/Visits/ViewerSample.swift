@@ -10,6 +10,7 @@ package struct ViewerSample: Sendable, Equatable {
   package enum Reason: Sendable, CaseIterable {
     case exactMode
     case export
+    /// A live channel has ad breaks or a failing encoder.
     case liveViewers
     case upstreamFailure
     /// An earlier attempt found an upstream link nearly full.
@@ -52,12 +53,12 @@ package struct ViewerSample: Sendable, Equatable {
       return
     }
     movesViewers = scenario.titleRouting != nil || Steering(scenario: scenario, sites: rates.count).movesViewers
-    let forecast = TrafficForecast.shared(scenario: scenario, pattern: pattern, seed: seed)
+    let forecast = TrafficForecast.shared(scenario: scenario.withoutIdleChannels, pattern: pattern, seed: seed)
     let risks = SiteRisks(scenario: scenario, forecast: forecast, edgeTrace: edgeTrace, movesViewers: movesViewers)
     let shares = Array(scenario.cdn.edge.siteShares.prefix(rates.count))
     if scenario.viewers.sampleRate == nil {
       let affected = zip(shares, risks.sites).filter { movesViewers || $1.viewers.isFinite }.reduce(0) { $0 + $1.0 }
-      let cheap = Self.expectedSessions(scenario) * affected / shares.reduce(0, +) / Self.cheapSessions
+      let cheap = Self.workInSessions(scenario) * affected / shares.reduce(0, +) / Self.cheapSessions
       for (site, risk) in risks.sites.enumerated() {
         let viewers = min(risk.viewers, risks.viewersAtOrigin)
         let highest = min(viewers / Double(Self.leastPlayers), max(viewers / Self.amplePlayers, cheap))
@@ -87,7 +88,7 @@ package struct ViewerSample: Sendable, Equatable {
   package static func rate(of scenario: Scenario) -> Int {
     guard scenario.kind == .platform, !scenario.runsCachesOnly else { return 1 }
     if let given = scenario.viewers.sampleRate { return given }
-    let sessions = expectedSessions(scenario)
+    let sessions = workInSessions(scenario)
     let whole = automaticRate(sessions: sessions / PlatformScale(scenario: scenario).keptShare)
     return Int(max(1, min(Double(whole), sessions / leastSessions)))
   }
@@ -105,10 +106,30 @@ package struct ViewerSample: Sendable, Equatable {
     return premieres * sites + demand.regular.expectedArrivals(until: end) * sites
   }
 
+  /// The live sessions at the simulated sites, and the segments and the chunks that they get during the run.
+  package static func expectedLive(_ scenario: Scenario) -> (sessions: Double, segments: Double, pieces: Double) {
+    let kept = PlatformScale(scenario: scenario).keptShare
+    return scenario.live.reduce((0, 0, 0)) { sum, channel in
+      let onAir = scenario.timeOnAir(of: channel)
+      let arrival = channel.audience.at.map { scenario.moment(.nanoseconds($0)) } ?? onAir.begins
+      let viewers = Double(channel.audience.viewers) * kept
+      let seconds = viewers * max(0, min(onAir.ends.seconds, scenario.duration.seconds) - arrival.seconds)
+      return (sum.0 + viewers, sum.1 + seconds / channel.segment.seconds, sum.2 + seconds / channel.piece.seconds)
+    }
+  }
+
+  /// The work of playing everyone, in sessions on demand; one of these takes as long as 105 live segments or 420 chunks.
+  private static func workInSessions(_ scenario: Scenario) -> Double {
+    let live = expectedLive(scenario)
+    return expectedSessions(scenario) + live.segments / 105 + live.pieces / 420
+  }
+
   static func reasonToPlayEveryone(in scenario: Scenario) -> Reason? {
     if !scenario.runsFast { return .exactMode }
-    // A channel's audience is spread over all sites.
-    if scenario.hasLiveViewers { return .liveViewers }
+    let watched = scenario.withoutIdleChannels
+    if watched.live.contains(where: { $0.advertising != nil }) || watched.failures.contains(where: { $0.kind is EncoderFailure }) {
+      return .liveViewers
+    }
     return scenario.hasUpstreamOutage ? .upstreamFailure : nil
   }
 
@@ -140,8 +161,4 @@ package struct ViewerSample: Sendable, Equatable {
     movesViewers = movesViewers || other.movesViewers
     equalise()
   }
-}
-
-extension Scenario {
-  package var hasLiveViewers: Bool { live.contains { $0.audience.viewers > 0 } }
 }

@@ -29,6 +29,8 @@ final class VisitModel: Sendable {
   }
 
   let profile: PlayerProfile
+  /// `nil` where nothing is live.
+  let live: LiveVisits?
   private let catalog: Catalog
   private let templates: PlaybackTemplates
   private let seeks: SeekSettings?
@@ -42,8 +44,9 @@ final class VisitModel: Sendable {
   init(scenario: Scenario, profile: PlayerProfile, identity: RunIdentity) {
     (self.profile, catalog, seeks) = (profile, profile.catalog, scenario.viewers.seeks)
     recording = scenario.viewers.recording
+    live = LiveVisits(scenario: scenario, profile: profile, identity: identity)
     templates = PlaybackTemplates(scenario: scenario, profile: profile, identity: identity)
-    codecs = (0..<(profile.catalog.codecRates.count > 1 ? profile.catalog.firstLiveTitle : 0)).flatMap { title in
+    codecs = (0..<(profile.catalog.codecRates.count > 1 ? profile.catalog.titleCount : 0)).flatMap { title in
       profile.devices.map { UInt8($0.codec(title: title, catalog: profile.catalog)) }
     }
     startFailures = profile.devices.indices.map { device in
@@ -98,7 +101,25 @@ final class VisitModel: Sendable {
   }
 
   /// Appends the runs of a session without their sizes.
+  @inline(__always)
   func play(
+    _ plan: SessionPlan, _ variants: PlaybackTemplates.Variants, arrivedAt: SimTime, admission: SessionStart?,
+    followsEverySwitch: Bool, _ stream: inout RandomStream, into runs: inout [VisitRun]
+  ) -> Outcome {
+    guard plan.title >= catalog.firstLiveTitle, let live, var admission, admission.at < .distantFuture else {
+      return watch(
+        plan, variants, arrivedAt: arrivedAt, admission: admission, followsEverySwitch: followsEverySwitch, &stream,
+        into: &runs)
+    }
+    var plan = plan
+    admission.at = admission.at + live.join(&plan, at: admission.at + templates[variants].pointee.start.firstRequest, &stream)
+    admission.startsFromBeginning = false
+    let first = runs.count
+    defer { for index in first..<runs.count { runs[index].player = UInt8(plan.player) } }
+    return watch(plan, variants, arrivedAt: arrivedAt, admission: admission, followsEverySwitch: false, &stream, into: &runs)
+  }
+
+  private func watch(
     _ plan: SessionPlan, _ variants: PlaybackTemplates.Variants, arrivedAt: SimTime, admission: SessionStart?,
     followsEverySwitch: Bool, _ stream: inout RandomStream, into runs: inout [VisitRun]
   ) -> Outcome {
@@ -129,7 +150,9 @@ final class VisitModel: Sendable {
       let action = listed?.next()
       if let action {
         wait = max(.zero, .seconds(action.atS) - playback.playhead)
-      } else if listed == nil, let seeks, playback.now < seeksUntil, !plan.visit.watchesHighlights {
+      } else if listed == nil, let seeks, playback.now < seeksUntil, !plan.visit.watchesHighlights,
+        plan.title < catalog.firstLiveTitle
+      {
         wait += .seconds(min(1e7, stream.exponential(mean: 3_600 / seeks.perHour)))
       } else {
         wait = playback.remaining

@@ -36,6 +36,8 @@ struct VisitRun: BitwiseCopyable {
   /// The mean size of the run's segments with their audio, in bytes.
   var segmentBytes: Int32 = 0
   var codec: UInt8 = 0
+  /// The player, as an index into those of the profile; set for live channels only.
+  var player: UInt8 = 0
   /// The file of the audio that is requested with each segment, if it is separate.
   var audioFile: UInt8?
   /// The side of its session, if `cdn.hot_titles` sends that to a provider.

@@ -76,7 +76,7 @@ public struct CDNSettings: SettingsGroup, Equatable {
       .integer(
         "sample_rate", \.chosenSampleRate, 0...1_000,
         "Except in exact mode, caches see one in this many segments, with disks scaled to match. Use a prime; 1 gives "
-          + "exact caches. 0 chooses the largest prime that leaves the smallest disk 15,000 samples: up to 61, or up to "
+          + "exact caches. 0 chooses the largest prime that leaves the smallest disk 15,000 samples: up to 61 (251 in large runs with sampled viewers), or up to "
           + "997 with \"fidelity\": \"caches\"."
       )
       .marked(.assumption)
@@ -122,6 +122,15 @@ extension CDNSettings {
 
 /// The origin: an object store that holds every segment.
 public struct OriginSettings: SettingsGroup, Equatable {
+  /// What an edge cache does when the origin fails a request.
+  package enum ErrorHandling: String, CaseIterable, Sendable {
+    /// It passes the error on to the player, as nginx does.
+    case pass
+    /// It holds the request, and asks again until it is answered.
+    case retry
+  }
+
+  package var onError = ErrorHandling.pass
   /// Mean time from a request to the first byte.
   public var service = SimDuration.milliseconds(20)
   /// Coefficient of variation of that time (lognormal).
@@ -142,9 +151,15 @@ public struct OriginSettings: SettingsGroup, Equatable {
         "service", \.service.nanoseconds, 0...60_000_000_000, "Mean time to first byte (TTFB)."
       )
       .number("service_cv", \.serviceCV, 0...10, "Coefficient of variation of that time (lognormal).")
+      .choice(
+        "on_error", \.onError,
+        "What the edge does when the origin fails: pass (the player gets the error, and retries or gives up) or retry "
+          + "(the edge holds the request, and the player only waits)."
+      )
+      .marked(.assumption)
       .duration(
         "retry_after", \.retryAfter.nanoseconds, 1_000_000...600_000_000_000,
-        "Delay before a failed origin request is retried."
+        "Delay before the edge retries a failed fill, or any failed request with on_error=retry."
       )
       .duration(
         "extra_round_trip", \.extraRoundTrip.nanoseconds, 0...10_000_000_000,

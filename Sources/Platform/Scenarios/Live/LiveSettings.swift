@@ -81,7 +81,7 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
       .value(
         "length", \.length,
         .optional(.quantity(.duration, 1_000_000_000...2_592_000_000_000_000), initial: 7_200_000_000_000),
-        "Duration; if omitted, longer than the run."
+        "Duration of an event, which is billed once; if omitted, the channel is on air and watched all month."
       )
       .marked(.assumption)
       .duration("segment", \.segment.nanoseconds, 100_000_000...60_000_000_000, "Segment duration.")
@@ -354,7 +354,8 @@ extension Scenario {
 
   /// When a channel begins, or the run if it has been on before, and when it is over.
   package func timeOnAir(of channel: LiveChannelSettings) -> (begins: SimTime, ends: SimTime) {
-    let begins = channel.start.map { moment(SimDuration(nanoseconds: $0)) } ?? .zero
+    let begins = moment(channel.start.map { SimDuration(nanoseconds: $0) } ?? start)
+    if channel.start == nil, !channel.isEvent { return (.zero, .distantFuture) }
     return (begins, channel.length.map { begins + SimDuration(nanoseconds: $0) } ?? .distantFuture)
   }
 

@@ -41,7 +41,7 @@ public struct PlayerSettings: SettingsGroup, Equatable {
       .text(
         "abr", \.abr,
         "ABR algorithm or player preset: \(AbrName.allCases.map(\.rawValue).joined(separator: ", ")), with "
-          + "fixed:q=K and neural:model=FILE[,precision=w8a8]."
+          + "fixed:q=K and neural:model=FILE[,precision=w8a8]. On live channels, bola runs as dynamic."
       )
       .marked(.called("ABR algorithm"))
       .list(
@@ -131,6 +131,14 @@ extension PlayerSettings {
   ///
   /// - Precondition: the settings have been checked.
   package var models: [PlayerModel.PlayerSettings] { mix.isEmpty ? [model(abr)] : mix.map { model($0.player) } }
+
+  /// The same on a live channel, where the default is `dynamic`.
+  ///
+  /// BOLA reads only the buffer, which at the live edge rises and falls by a segment, and so would switch with every
+  /// segment. dash.js therefore uses its throughput rule until the buffer is long enough, as `dynamic` does.
+  package var liveModels: [PlayerModel.PlayerSettings] {
+    mix.isEmpty && abr == Self().abr ? [model(AbrName.dynamic.rawValue)] : models
+  }
 
   /// Time that each player takes for a choice on a device; zero for rules that ask no network.
   package func decisionTimes(device: String) -> [SimDuration] {

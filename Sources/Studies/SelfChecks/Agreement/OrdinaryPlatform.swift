@@ -12,6 +12,9 @@ struct OrdinaryPlatform {
   private(set) var otherCaches = ""
   /// Further values, which fill links to viewers or move the viewers.
   private(set) var load: [String] = []
+  /// A live channel; and a live event, a premiere or a failure that outlasts the run.
+  private(set) var channel: [String] = []
+  private(set) var longEvent: [String] = []
   private var stream: RandomStream
   private var failures = [
     #""edge-site","which":[1]"#, #""edge-site","which":[0],"keeps_content":true"#, #""edge-link","which":[2]"#,
@@ -54,10 +57,45 @@ struct OrdinaryPlatform {
     drawHotTitles()
     drawIngest()
     drawMedia()
+    load = drawApart { $0.drawLoad() }
+    channel = drawApart { $0.drawChannel(length: $0.pick([nil, "20min", "2h"])) }
+    longEvent = drawApart { $0.drawLongEvent() }
+  }
+
+  /// Returns the values that `draw` sets, and leaves `settings` as it was.
+  private mutating func drawApart(_ draw: (inout Self) -> Void) -> [String] {
     let ordinary = settings
-    drawLoad()
-    load = Array(settings.dropFirst(ordinary.count))
-    settings = ordinary
+    defer { settings = ordinary }
+    draw(&self)
+    return Array(settings.dropFirst(ordinary.count))
+  }
+
+  private mutating func drawChannel(length: String?) {
+    set("live", #"[{"name":"match","start":"20:04","audience":{"viewers":\#(pick(["600", "1500"]))}}]"#)
+    if let length { set("live.0.length", length) }
+    maybe("live.0.audience.at", "20:06")
+    maybe("live.0.latency", "4s", "12s", "30s", chance: 0.6)
+    maybe("live.0.parts", "ranges")
+    maybe("live.0.audience.from_beginning", "0.2")
+    maybe("live.0.audience.drop_out", "0.4")
+    if length != nil { maybe("live.0.audience.half_time", #"{"at":"20:14","length":"4min"}"#, chance: 0.3) }
+    // Live channels beside failing caches need exact mode, and a cache run has no ad breaks.
+    set("failures", "[]", "[]", #"[{"at":"20:12","duration":"6min","what":"edge-link","which":[2],"remaining":0.7}]"#)
+  }
+
+  private mutating func drawLongEvent() {
+    switch stream.below(4) {
+    case 0, 1:
+      drawChannel(length: pick(["90min", "3h", "30h"]))
+      // Enough to matter in a monthly bill.
+      set("viewers.memberships", "500")
+    case 2:
+      set("viewers.premiere", #"{"at":"20:25","sessions":1500,"length":"2h"}"#)
+      set("viewers.memberships", "500")
+    default:
+      let what = pick(failures.filter { !$0.hasPrefix(#""origin"#) })
+      set("failures", #"[{"at":"20:25","duration":"\#(pick(["5h", "60h"]))","what":\#(what)}]"#)
+    }
   }
 
   /// A site wants about 2 Gbit/s of its link of 10.
@@ -109,7 +147,7 @@ struct OrdinaryPlatform {
     }
   }
 
-  private mutating func pick(_ values: [String]) -> String { values[stream.below(values.count)] }
+  private mutating func pick<Value>(_ values: [Value]) -> Value { values[stream.below(values.count)] }
 
   private mutating func set(_ path: String, _ values: String...) { settings.append("\(path)=\(pick(values))") }
 
@@ -165,7 +203,7 @@ struct OrdinaryPlatform {
 
   private mutating func drawCaches() {
     set("cdn", #"{"history":"1d","sample_rate":61}"#)
-    maybe("cdn.origin", #"{"service":"5ms"}"#, #"{"service":"60ms","service_cv":0.5}"#, #"{"retry_after":"3s"}"#)
+    maybe("cdn.origin", #"{"service":"5ms"}"#, #"{"service":"60ms","service_cv":0.5}"#, #"{"on_error":"retry","retry_after":"3s"}"#)
     maybe("cdn.origin.service", "1500ms", chance: 0.03)
     set("cdn.edge.disk", "300GB", "600GB")
     drawCache("cdn.edge")

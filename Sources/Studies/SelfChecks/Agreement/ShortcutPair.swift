@@ -16,19 +16,22 @@ struct ShortcutPair {
     case bill = "an evening's bill against a week's"
     case headroom = "headroom against the played failure"
     case sampledUnderLoad = "sampled viewers with full links, steering or routing against everyone played"
+    case sampledLive = "sampled live viewers against everyone played"
+    case liveCacheRun = "a cache run with live viewers against everyone played"
+    case longEvent = "the bill of a run that an event outlasts against a week's"
 
     /// The warnings that name a limit of this shortcut.
     fileprivate var excuses: [String] {
       switch self {
-      case .sampledViewers, .sampledUnderLoad, .headroom: ["slow-misses"]
-      case .cacheRun:
+      case .sampledViewers, .sampledUnderLoad, .sampledLive, .headroom: ["slow-misses"]
+      case .cacheRun, .liveCacheRun:
         [
           "slow-misses", "overloaded-link", "viewers-would-leave", "instant-overflow", "omits_prefetch",
           "omits_server_loads",
         ]
       case .shadow: ["slow-misses", "shadow-link-full", "shadow-origin-outage"]
       case .slice: [RunWarning.unlikeSites, "partial-slice"]
-      case .bill: [RunWarning.coldCache]
+      case .bill, .longEvent: [RunWarning.coldCache]
       }
     }
   }
@@ -61,13 +64,23 @@ struct ShortcutPair {
     common = platform.settings
     if let media = SwarmMedia.override(around: base, seed: seed) { common.append("\(media.path)=\(media.value)") }
     // The table covers only the time of the run, which the other kinds leave.
-    if ![.bill, .headroom].contains(kind) { record = OrdinaryRecord(seed: seed) }
+    if ![.bill, .headroom, .longEvent].contains(kind) { record = OrdinaryRecord(seed: seed) }
     if let record { common = record.settings(replacing: common) }
     switch kind {
     case .sampledViewers: shortcut = ["viewers.sample_rate=10"]
     case .sampledUnderLoad:
       common += platform.load
       shortcut = ["viewers.sample_rate=10"]
+    case .sampledLive:
+      common += platform.channel
+      shortcut = ["viewers.sample_rate=10"]
+    case .liveCacheRun:
+      // A cache run does not see that the bursts of live viewers lower their bit rates on a link with headroom.
+      common += platform.channel + ["network.edge_link_factor=4", "network.shared_links=[]"]
+      shortcut = ["fidelity=caches"]
+    case .longEvent:
+      common += platform.longEvent + ["cdn.history=3d"]
+      reference = ["fidelity=caches", "duration=10d", "warmup=0s"]
     case .cacheRun: shortcut = ["fidelity=caches"]
     case .shadow: reference = [platform.otherCaches]
     case .slice: shortcut = ["scale.fraction=0.5"]
@@ -127,8 +140,8 @@ struct ShortcutPair {
     let share = PlatformScale(scenario: own.scenario).keptShare
     let values = Self.metrics.compactMap { name, bound, shrinks -> ComparedValue? in
       func row(of run: Replication) -> MetricRow? { run.summary.first { $0.metric == name && $0.entity == "all" } }
-      guard kind != .bill || name == "cost_per_month", let wanted = row(of: expected) else { return nil }
-      if name == "mean_bitrate_kbps", kind != .sampledViewers, kind != .sampledUnderLoad { return nil }
+      guard kind != .bill && kind != .longEvent || name == "cost_per_month", let wanted = row(of: expected) else { return nil }
+      if name == "mean_bitrate_kbps", !shortcut.contains("viewers.sample_rate=10") { return nil }
       guard kind != .shadow || Metrics.metric(wanted.component, name)?.shown.contains(.shadows) == true else {
         return nil
       }

@@ -6,10 +6,11 @@ import TextFormats
 /// Draws values for any key of the schema, so that random scenarios reach the keys that nobody has thought of.
 enum SwarmKeys {
   private static let draws = 12
-  /// Keys that say what a random run is, and the choice of audio channels, which the media of a swarm do not offer.
+  /// Keys that say what a random run is, the choice of audio channels, which the media of a swarm do not offer, and
+  /// the handling of errors, which `swarm --agree` draws.
   private static let fixed: Set = [
     "kind", "seed", "start", "duration", "warmup", "fidelity", "vary", "replications", "format_version",
-    "output.interval", "catalog.audio.channels",
+    "output.interval", "catalog.audio.channels", "cdn.origin.on_error",
   ]
   /// The beginnings of keys for vendors, site prices and capacity plans, whose random values other tests draw.
   private static let fixedPrefixes =

@@ -20,7 +20,7 @@ struct GrowthStudy {
     /// Its utilisation today, and in the run with that audience if one was made.
     let today: Use
     let simulated: Use?
-    /// The utilisation in normal operation that leaves room for the worst failure and for live audiences.
+    /// The utilisation in normal operation that leaves room for the worst failure.
     let limit: Double
   }
 

@@ -83,7 +83,6 @@ package struct HeadroomReport {
       (caches.contains { $0.serverBitsPerSecond == nil }, "servers without server_throughput"),
       (study.figures.mean(Metrics.providers.bytes) ?? 0 > 0, "the failure of a provider"),
       (overflows, "the overflow above cdn.overflow.above"),
-      (study.growth != nil && !scenario.live.isEmpty, "the bill of live channels"),
     ]
     let words = all.filter(\.applies).map(\.words)
     return words.isEmpty ? nil : "Left out: \(words.joined(separator: ", "))."
@@ -123,8 +122,6 @@ package struct HeadroomReport {
       kept < all
         ? "Only \(kept) of \(all) sites were analysed, because of scale.fraction"
           + (scenario.cdn.edge.listed.isEmpty ? "; totals are for all." : ".") : nil,
-      scenario.live.isEmpty
-        ? nil : "Live audiences count in full and at their highest bit rate, on edge and shared links.",
       omissions, missingPrices, study.growth == nil ? nil : BillText.doubts(study.figures),
     ].compactMap(\.self) + (study.growth == nil ? [] : PriceDoubts(designs: [("", study.figures)]).sentences)
   }

@@ -16,7 +16,7 @@ struct WorstLoads {
   init(_ file: ScenarioFile, jobs: Int, progress: (Double) -> Void) throws {
     let results = try Self.normalRun(of: file, jobs: jobs) { progress($0 / 2) }
     let found = try Headroom(
-      results.normalLoad(of: file.scenario, pattern: file.pattern), pattern: file.pattern, edgeTrace: file.edgeTrace,
+      results.normalLoad(of: file.scenario), pattern: file.pattern, edgeTrace: file.edgeTrace,
       identity: results.identity, jobs: jobs
     ) { done in
       progress((1 + done) / 2)

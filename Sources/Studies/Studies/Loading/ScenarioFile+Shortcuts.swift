@@ -13,7 +13,8 @@ extension ScenarioFile {
   package static func warningsOfShortcuts(in configurations: [ScenarioFile]) -> [RunWarning] {
     let checks: [(ScenarioFile) -> RunWarning?] = [
       { SliceCheck.warning(for: $0.scenario) }, { SliceCheck.warningOfSharedParts(in: $0.scenario) },
-      \.warningOfSlowMisses, \.warningOfFewerViewers, \.warningOfBilledRefills,
+      \.warningOfSlowMisses, \.warningOfFewerViewers, \.warningOfBilledRefills, \.warningOfLongFailure,
+      \.warningOfEndlessEvent,
     ]
     return checks.compactMap { configurations.lazy.compactMap($0).first }
   }
@@ -24,7 +25,7 @@ extension ScenarioFile {
       scenario.cdn.tiers.contains(where: { $0.cache.reactiveBytes > 0 })
     else { return nil }
     let upstream = scenario.hasLiveViewers ? ", and upstream links look emptier than they are" : ""
-    let cure = scenario.hasLiveViewers || scenario.runsCachesOnly ? "set it to 1" : "use viewers.sample_rate instead"
+    let cure = scenario.runsCachesOnly ? "set it to 1" : "use viewers.sample_rate instead"
     return RunWarning(
       "fewer-viewers",
       "scale.viewers also shrinks the demand on the caches, so hit ratios of titles on demand may be up to ten points "
@@ -38,6 +39,26 @@ extension ScenarioFile {
         "the day behind the monthly bill refills only every \(MetricSummary.duration(interval.seconds)) to save time, so "
           + "its fill traffic may be too low (--days 2 keeps cdn.edge.refill)")
     }
+  }
+
+  private var warningOfLongFailure: RunWarning? {
+    guard scenario.kind == .platform, !scenario.isCutShort, scenario.hasUnbilledFailureTime else { return nil }
+    let days = Int(Scenario.longestBilledFailure / .day)
+    return RunWarning(
+      "long-failure",
+      "a failure outlasts the run, and the monthly bill has only its first \(days) days (a run with enough --days has all of it)")
+  }
+
+  /// A channel with a time of day looks like an event, and costs hundreds of times as much without a length.
+  private var warningOfEndlessEvent: RunWarning? {
+    let number = scenario.live.firstIndex { channel in
+      channel.audience.viewers > 0 && !channel.isEvent && (channel.start != nil || channel.audience.at != nil)
+    }
+    guard scenario.kind == .platform, let number else { return nil }
+    return RunWarning(
+      "no-length",
+      "live[\(number)] has no length, so it is billed as on air and watched all month (for an event, set "
+        + "live[\(number)].length)")
   }
 
   private var warningOfSlowMisses: RunWarning? {

@@ -64,6 +64,11 @@ struct EdgeRequests {
     predictor?.fetchEnded(reply.request.key, reply.outcome, at: now) ?? node.keep(reply, at: now, &outbox)
   }
 
+  /// A fetch or a revalidation has failed, and is not made again.
+  mutating func fetchFailed(_ request: SegmentRequest, at now: SimTime) {
+    predictor?.fetchEnded(request.key, nil, at: now)
+  }
+
   /// Repeats a fetch that has failed, unless nobody waits for it any more.
   mutating func retry(_ request: SegmentRequest, at now: SimTime, _ outbox: inout Outbox) {
     if !node.askAgain(request, at: now, &outbox) { predictor?.fetchEnded(request.key, nil, at: now) }

@@ -153,7 +153,8 @@ extension EdgeSiteState {
   /// Schedules an event that another partition has a part in.
   mutating func expect(_ event: SiteEvent, at time: SimTime) {
     switch (event, audience.mode) {
-    case (.answered, .predicted), (.askAgain, .predicted): windows?.awaited.append((event, time))
+    case (.answered, .predicted), (.askAgain, .predicted), (.timesOut, .predicted):
+      windows?.awaited.append((event, time))
     default: audience.clock.queue.schedule(event, at: time)
     }
   }

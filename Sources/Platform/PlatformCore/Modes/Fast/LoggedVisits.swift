@@ -11,19 +11,28 @@ struct LoggedVisits: Sendable {
   private(set) var totals = VisitTotals()
   private(set) var deliveredSegments: Int64 = 0
   private(set) var codecBytes: [Int64]
+  /// The live objects that no visit had requested here before.
+  private(set) var newLiveObjects: [SegmentKey] = []
 
-  init(_ batch: VisitBatch, in window: Range<SimTime>, for predictor: CachePredictor) {
+  init(_ batch: VisitBatch, in window: Range<SimTime>, for predictor: CachePredictor, live: LiveVisits?, fetched: inout FetchedLiveObjects) {
     var log = VisitLog(from: window.lowerBound, ends: [window.upperBound], predictor.sample, withSessions: false)
     if predictor.prefetchDepth > 0 { log.prefetch = (predictor.prefetchDepth, predictor.catalog) }
-    let firstPremiere = predictor.firstPremiere
+    let (firstPremiere, firstLiveTitle) = (predictor.firstPremiere, predictor.catalog.firstLiveTitle)
+    var newObjects: [SegmentKey] = []
     var (totals, titles, premieres, delivered) = (VisitTotals(), batch.titles, VisitRequests(), 0)
     var bytesByCodec = InlineArray<8, Int64>(repeating: 0)
     batch.runs.withUnsafeBufferPointer { runs in
       for index in runs.indices {
         let run = runs[index]
-        if run.entersFile || run.next.segment + run.count > run.nextSample { log.logSamples(run.count, of: run) }
-        if run.next.title >= firstPremiere { premieres.add(premiere: run) }
-        totals.add(Int64(run.count), of: run, isRegular: run.next.title < firstPremiere)
+        if run.next.title >= firstLiveTitle, let live {
+          totals.add(Int64(run.count), ofLive: run, live)
+          let (first, perSegment) = live.objects(of: run)
+          fetched.request(run.count * perSegment, from: first) { newObjects += (0..<$1).map($0.advanced) }
+        } else {
+          if run.entersFile || run.next.segment + run.count > run.nextSample { log.logSamples(run.count, of: run) }
+          if run.next.title >= firstPremiere { premieres.add(premiere: run) }
+          totals.add(Int64(run.count), of: run, isRegular: run.next.title < firstPremiere)
+        }
         titles.count(bytes: run.bytes, of: run.next.title)
         bytesByCodec[Int(run.codec)] += run.bytes
         if !run.isAbandoned { delivered += run.count }
@@ -35,6 +44,7 @@ struct LoggedVisits: Sendable {
     self.totals = totals
     self.premieres = premieres
     entries = log.entries
+    newLiveObjects = newObjects.sorted()
     deliveredSegments = Int64(delivered)
     codecBytes = predictor.catalog.codecRates.indices.map { bytesByCodec[$0] }
   }

@@ -59,6 +59,8 @@ struct SampledLink {
   private static let nearlyFullFrom = 0.9
   /// Players who use less of their part are not held back by it, and differ from the visits only by chance.
   private static let limitingFrom = 0.85
+  /// With this share of live viewers, their bursts hold players back at any mean utilisation.
+  private static let burstyFrom = 0.1
   /// The time over which the players' traffic is averaged, and that over which the demand of a very short window is.
   private static let memoryS = (players: 30.0, demand: 1.0)
 
@@ -85,8 +87,11 @@ struct SampledLink {
     let wanted = Double(demand.visits.wantedBytes)
     let bits = wanted * wireFactor * 8 * rate / (rate - 1)
     wantedRate = (bits + wantedRate * Self.memoryS.demand) / (demand.seconds + Self.memoryS.demand)
+    // Live viewers all ask at the moment at which a segment is ready.
+    let burst = Double(demand.visits.live) * lineRate * rate / (rate - 1)
+    let liveShare = Double(demand.visits.live) / Double(max(1, demand.visits.present))
     let mayFill =
-      Self.peak(of: wantedRate, inFlowsOf: lineRate) > demand.leastCapacity || use.ofShare > Self.nearlyFullFrom
+      Self.peak(of: wantedRate, inFlowsOf: lineRate) + burst > demand.leastCapacity || use.ofShare > Self.nearlyFullFrom
     guard mayFill, demand.possibleBytes > 0 else {
       (playersPart, recent) = (nil, Recent())
       return nil
@@ -96,8 +101,8 @@ struct SampledLink {
     share = weight > 0 ? weight / (weight + demand.visits.weight) : 0
     let load = wantedRate * demand.seconds / 8 / demand.possibleBytes
     // Random peaks shrink only with the square root of the share, and so does the headroom that absorbs them (Halfin
-    // and Whitt, Operations Research 29, 1981).
-    let headroom = max(0, 1 - max(load, use.ofShare))
+    // and Whitt, Operations Research 29, 1981). The bursts of live viewers shrink in proportion.
+    let headroom = max(0, 1 - max(load, use.ofShare)) * (1 - liveShare)
     playersPart = share > 0 ? share + headroom * (share.squareRoot() - share) : 1 / rate
     peakLoad = max(peakLoad, load)
     if load >= Self.nearlyFullFrom {
@@ -106,7 +111,7 @@ struct SampledLink {
     }
     let possible = demand.possibleBytes * (1 - share) / wireFactor
     var allowed = possible * (recent.carried > 0 ? min(1, recent.played / recent.carried) : 1)
-    if use.ofPart > Self.limitingFrom, recent.wanted > 0, recent.possible > 0 {
+    if use.ofPart > Self.limitingFrom || liveShare > Self.burstyFrom, recent.wanted > 0, recent.possible > 0 {
       // The first holds while the demand rises, and the second while it falls.
       allowed = min(allowed, recent.played * max(wanted / recent.wanted, possible / recent.possible))
     }

@@ -30,14 +30,17 @@ final class SiteVisits {
   var recorded: [LoggedVisits]?
   private(set) var link: SampledLink
   private let profile: PlayerProfile
+  private let live: LiveVisits?
+  private var fetchedLive = FetchedLiveObjects()
   private var totals: Totals
   /// The totals at each snapshot of the site.
   private var snapshots: [Totals] = []
 
-  init(_ sessions: VisitSessions, playedOneIn rate: Int, profile: PlayerProfile) {
+  init(_ sessions: VisitSessions, playedOneIn rate: Int, model: VisitModel) {
     self.sessions = sessions
     self.rate = rate
-    self.profile = profile
+    profile = model.profile
+    live = model.live
     link = SampledLink(
       playedOneIn: rate, wireFactor: Double(profile.tcp.wireBytes(payload: 1_000_000_000)) / 1e9,
       lineRate: profile.meanLineRate)
@@ -71,12 +74,13 @@ final class SiteVisits {
       BitRateCeiling(profile.catalog, windowStart: window.lowerBound)
         .lower(&batch.runs, from: Double(batch.audience.wantedBytes), to: allowed)
     }
-    var logged = known ?? LoggedVisits(batch, in: window, for: predictor)
+    var logged = known ?? LoggedVisits(batch, in: window, for: predictor, live: live, fetched: &fetchedLive)
     if predictor.logsSessionStarts { predictor.log += logged.batch.sessionStarts }
     predictor.log += logged.entries
     predictor.visits = logged.premieres
     predictor.visits.setSamples(logged.entries)
     site.requests.predictor = predictor
+    totals.requests.liveFetches.add(site.fetchLive(logged.newLiveObjects, from: window.lowerBound))
     site.audience.observer.titles.add(logged.batch.titles)
     totals.sessions.add(logged.batch.counters)
     totals.requests.add(logged.totals)
@@ -116,6 +120,7 @@ final class SiteVisits {
   func snapshot(into observation: inout CacheObservation) {
     snapshots.append(totals)
     observation.predicted?.add(CacheTraffic(requested: totals.requests.all).tally)
+    observation.live.add(CacheTraffic(requested: totals.requests.live, fetched: totals.requests.liveFetches).tally)
     observation.regularBytes = totals.requests.regularBytes
   }
 
@@ -137,7 +142,10 @@ final class SiteVisits {
       all.arrivals = own.arrivals + sessions.arrivals
       all.alreadyThere = own.alreadyThere + sessions.alreadyThere
       all.sessionNs = own.sessionNs + sessions.sessionNs
-      all.requests = own.requests + visits.requests.all.segments
+      all.requests = own.requests + visits.requests.all.segments + visits.requests.live.segments
+      all.live.requests = own.live.requests + visits.requests.live.segments
+      all.live.fetches = own.live.fetches + visits.requests.liveFetches.segments
+      all.live.manifestFetches = own.live.manifestFetches
       all.segments = own.segments + visits.deliveredSegments
       all.segmentBytes = own.segmentBytes + visits.requests.deliveredBytes
       all.carriedBytes = visits.carriedBytes

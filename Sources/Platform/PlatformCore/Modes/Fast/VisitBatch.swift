@@ -19,6 +19,8 @@ struct VisitAudience {
   /// Those who were there at some time, and the sum of their `PlayerProfile.weight`.
   var present = 0
   var weight = 0.0
+  /// Those among them who watch live.
+  var live = 0
   /// Of these, those who gave up as they would on an ample link, and those who are still there at the end.
   var gaveUp = 0
   var active = 0
@@ -30,6 +32,7 @@ struct VisitAudience {
   mutating func add(_ other: VisitAudience) {
     present += other.present
     weight += other.weight
+    live += other.live
     gaveUp += other.gaveUp
     active += other.active
     displaced += other.displaced

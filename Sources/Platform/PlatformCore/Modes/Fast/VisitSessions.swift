@@ -170,8 +170,10 @@ struct VisitSessions {
   /// Counts the sessions of the window at their places, and frees the slots of those that have ended.
   private mutating func countSessions() {
     let (start, end) = (window.lowerBound, window.upperBound)
+    let firstLiveTitle = profile.catalog.firstLiveTitle
     func count(_ session: Session, in audience: inout VisitAudience, _ sessionNs: inout Double) {
       audience.present += 1
+      if session.title >= firstLiveTitle { audience.live += 1 }
       audience.weight += Double(session.weight)
       if session.leavesAt >= end { audience.active += 1 } else if session.givesUp { audience.gaveUp += 1 }
       sessionNs += Double((min(end, session.leavesAt) - max(start, session.arrivedAt)).nanoseconds)
@@ -231,7 +233,7 @@ extension VisitSessions: VisitSink {
       if session.goesTo != Viewer.stays { move(&session, to: Int(session.goesTo)) }
       if !places.isEmpty { failOverOrReturn(&session) }
     }
-    if let firstRun {
+    if let firstRun, plan.title < profile.catalog.firstLiveTitle {
       batches[batch(for: Int(session.place))].sessionStarts.append(
         LoggedRequest(firstRun.next, .sessionStart, at: max(now, window.lowerBound)))
     }

@@ -75,9 +75,7 @@ final class CacheLedger: @unchecked Sendable {
     var observation = cache.observe(at: now)
     observation.counted.subtract(first.counted)
     observations.append(observation)
-    if violations.isEmpty, cache.servers.residentBytes > cache.diskBytes {
-      violations.append("at \(now) a cache held \(cache.servers.residentBytes) bytes on a disk of \(cache.diskBytes)")
-    }
+    if violations.isEmpty, let overfull = cache.overfullDisk { violations.append("by \(now) \(overfull)") }
   }
 
   /// The broken invariants of the cache and of its settled traffic.

@@ -10,6 +10,7 @@ package struct SiteTraffic: Sendable {
   let deliveredBytes: Int64
   let carriedBytes: Int64
   let possibleBytes: Double
+  let manifests: Int64
 
   /// The same among all that a site can count.
   package var counters: SiteCounters {
@@ -19,6 +20,7 @@ package struct SiteTraffic: Sendable {
     (counters.segmentBytes, counters.carriedBytes, counters.possibleBytes) = (
       deliveredBytes, carriedBytes, possibleBytes
     )
+    counters.live.manifests = manifests
     return counters
   }
 }
@@ -69,7 +71,7 @@ struct CacheRunRecord {
         arrivals: Int64(visits.demand[window].arrivals), cache: flow.windows[window],
         deliveredBytes: visits.served[window].deliveredBytes,
         carriedBytes: world.profile.tcp.wireBytes(payload: visits.served[window].deliveredBytes),
-        possibleBytes: visits.possibleBytes[window])
+        possibleBytes: visits.possibleBytes[window], manifests: Int64(visits.served[window].manifests))
     }
     var sum = SiteCounters()
     var sessions = 0.0

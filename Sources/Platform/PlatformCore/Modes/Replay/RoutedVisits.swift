@@ -49,6 +49,7 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
   /// The sites whose visits are drawn, their streams, and the number of each site's stream.
   private let drawn: [Int]
   private var streams: [VisitStream] = []
+  private var fetchedLive: [FetchedLiveObjects]
   private let streamOfSite: [Int]
   private var links: [CapacitySchedule]
   private var strandedFor: [SimDuration]
@@ -75,6 +76,7 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
     withSessions = hierarchies.contains { isHistory ? $0.edges[0].servers.readsVideo : $0.edges[0].countsSessions }
     streamOfSite = sources.compactMap { streamOfSource[$0] }
     links = plan.links(of: sites, inHistory: isHistory)
+    fetchedLive = drawn.map { _ in FetchedLiveObjects() }
     strandedFor = drawn.map { _ in .zero }
     totals = Array(repeating: Site(windows: windows.ends.count), count: sites.count)
   }
@@ -122,6 +124,7 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
     let isStranded = drawn.map { plan.routing.isStranded($0, without: lost) }
     var empty = VisitLog(from: step.lowerBound, ends: ends, sample, withSessions: withSessions)
     empty.firstPremiere = plan.model.profile.catalog.regularCount
+    empty.live = isHistory ? nil : plan.model.live
     empty.measured = SimTime.zero + plan.scenario.warmup..<SimTime.zero + plan.scenario.duration
     if !isHistory {
       empty.titles = RankedPlays(plan.ranks)
@@ -138,6 +141,7 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
       let index = task - otherWork.count
       var log = empty
       let site = drawn[index]
+      log.fetchedLive = fetchedLive[index]
       log.isStranded = isStranded[index]
       if !lost.isEmpty {
         log.failedSides = TitleSide.allCases.filter {
@@ -151,6 +155,7 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
       return (stream: stream, log: log)
     }.compactMap(\.self)
     streams = results.map(\.stream)
+    fetchedLive = results.map(\.log.fetchedLive)
     requested = streamOfSite.map { results[$0].log }
     for index in drawn.indices {
       strandedFor[index] = isStranded[index] ? strandedFor[index] + (step.upperBound - step.lowerBound) : .zero
@@ -188,9 +193,12 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
       for (place, share) in found[sites[index]] {
         if let position = positions[place] {
           totals[position].served[window].add(own, times: share)
+          // Viewers from elsewhere want the same live segments as the site's own.
+          if position == index { totals[index].served[window].liveFetches.add(own.liveFetches) }
         } else {
           totals[index].offloaded[place, default: windows.ends.map { _ in VisitTotals() }][window].add(
             own, times: share)
+          totals[index].offloaded[place]?[window].liveFetches.add(own.liveFetches)
         }
       }
     }

@@ -18,7 +18,10 @@ extension Scenario {
       // A short run becomes the warm-up, so that its events recur whole a day later.
       let zones = regions.map(\.timeZone)
       let days: Int64 = hasWeek && (zones.max() ?? 0) - (zones.min() ?? 0) > 2 ? 2 : 1
-      run = cacheRun(measuring: max(measured, .day * days), after: measured < .day ? duration : warmup)
+      var calm = self
+      calm.failures = []
+      let events = calm.endOfEvents.sinceStart
+      run = cacheRun(measuring: max(measured, .day * days, measured < .day ? events : .zero), after: measured < .day ? events : warmup)
       if hasWeek, measured < .day * 7 { run.weekday = run.weekdayWithPeak }
     }
     run.cdn.steering?.above = nil

@@ -5,15 +5,23 @@ import SimEngine
 /// What some visits have requested in a period.
 struct VisitTotals: Sendable {
   var arrivals = 0.0
+  /// On demand.
   var all = Transfers()
   /// Without premieres, which a cache misses only once however many viewers they have.
   var regularBytes: Int64 = 0
-  /// Without abandoned downloads.
+  /// Of both kinds, without abandoned downloads.
   var deliveredBytes: Int64 = 0
+  var live = Transfers()
+  /// The manifests and playlists of live channels.
+  var manifests = 0.0
+  /// What a cache fetches for those live requests; it does not grow with the viewers, and `add` leaves it out.
+  var liveFetches = Transfers()
 
   mutating func add(_ other: VisitTotals, times share: Double = 1) {
     arrivals += other.arrivals * share
     all.add(other.all * share)
+    live.add(other.live * share)
+    manifests += other.manifests * share
     regularBytes += Int64(Double(other.regularBytes) * share)
     deliveredBytes += Int64(Double(other.deliveredBytes) * share)
   }
@@ -25,6 +33,15 @@ struct VisitTotals: Sendable {
     all.add(Transfers(segments: segments, bytes: bytes, audioSegments: run.audioFile == nil ? 0 : segments))
     if isRegular { regularBytes += bytes }
     if !run.isAbandoned { deliveredBytes += bytes }
+  }
+
+  /// The same for a live channel.
+  mutating func add(_ segments: Int64, ofLive run: VisitRun, _ model: LiveVisits) {
+    let bytes = Int64(run.segmentBytes) * segments
+    live.add(Transfers(segments: segments * Int64(model.objects(of: run).perSegment), bytes: bytes))
+    guard !run.isAbandoned else { return }
+    deliveredBytes += bytes
+    manifests += Double(segments) * model.manifestsPerSegment(of: run)
   }
 }
 
@@ -48,6 +65,9 @@ struct VisitLog: VisitSink, Sendable {
   var catalog: Catalog?
   /// The number of the first title that is a premiere.
   var firstPremiere = Int.max
+  /// `nil` where nothing is live, and what the site has fetched of it so far.
+  var live: LiveVisits?
+  var fetchedLive = FetchedLiveObjects()
   /// How many segments the cache fetches ahead of a request, and the catalog that knows where files end.
   var prefetch: (depth: Int, catalog: Catalog)?
 
@@ -101,8 +121,23 @@ struct VisitLog: VisitSink, Sendable {
     if measured.contains(arrival) { titles.countPlay(of: title, side: hotSets?.side(of: title, at: arrival)) }
     guard let firstRun, offset > 0 || !isStranded else { return nil }
     measuredNs += Int128(max(0, (min(end, measured.upperBound) - max(arrival, measured.lowerBound)).nanoseconds))
-    if offset == 0 { starts?.append(LoggedRequest(firstRun.next, .sessionStart, at: max(start, arrival))) }
+    if offset == 0, !isLive(firstRun) { starts?.append(LoggedRequest(firstRun.next, .sessionStart, at: max(start, arrival))) }
     return nil
+  }
+
+  @inline(__always)
+  private func isLive(_ run: VisitRun) -> Bool { run.next.title >= firstPremiere && live?.programme.holds(run.next) == true }
+
+  /// Counts some segments of a live run, from a position on, in a period.
+  @inline(never)
+  private mutating func countLive(_ count: Int, from position: Int, of run: VisitRun, in period: Int) {
+    guard let live else { return }
+    allTotals[period].add(Int64(count), ofLive: run, live)
+    let (first, perSegment) = live.objects(of: run)
+    var objects: Int64 = 0
+    fetchedLive.request(count * perSegment, from: first.advanced(by: position * perSegment)) { objects += Int64($1) }
+    allTotals[period].liveFetches.add(
+      Transfers(segments: objects, bytes: objects * Int64(run.segmentBytes) / Int64(perSegment)))
   }
 
   /// Logs the samples among the next segments of a run.
@@ -135,7 +170,8 @@ struct VisitLog: VisitSink, Sendable {
   @inline(__always)
   mutating func request(_ count: Int, of run: inout VisitRun) {
     let offset = offset(of: run.sideOffEdge)
-    if offset == 0 { logSamples(count, of: run) }
+    let isLive = isLive(run)
+    if offset == 0, !isLive { logSamples(count, of: run) }
     if let catalog, measured.contains(run.time(ofSegment: 0)), offset > 0 || !isStranded {
       titles.count(bytes: Int64(run.segmentBytes) * Int64(count), of: run.next.title)
       if !run.isAbandoned {
@@ -148,7 +184,11 @@ struct VisitLog: VisitSink, Sendable {
     var counted = 0
     while counted < count {
       let reached = period == ends.count - 1 ? count : min(count, run.count(before: ends[period]))
-      allTotals[offset + period].add(Int64(reached - counted), of: run, isRegular: run.next.title < firstPremiere)
+      if isLive {
+        countLive(reached - counted, from: counted, of: run, in: period)
+      } else {
+        allTotals[offset + period].add(Int64(reached - counted), of: run, isRegular: run.next.title < firstPremiere)
+      }
       counted = reached
       period += 1
     }

@@ -12,6 +12,7 @@ final class VisitPlan: @unchecked Sendable {
   let groups: SiteGroups
   let titleRouting: TitleRouting?
   let ranks: PopularityRanks
+  private let generator: GeneratedDemand
   private let edgeTrace: CapacityTrace?
   private let identity: RunIdentity
 
@@ -20,6 +21,7 @@ final class VisitPlan: @unchecked Sendable {
     topology = world.topology
     model = world.visits
     demand = world.demand
+    generator = world.generator
     routing = VisitRouting(world.scenario)
     groups = SiteGroups(world, routing: routing)
     titleRouting = world.titleRouting
@@ -40,7 +42,8 @@ final class VisitPlan: @unchecked Sendable {
   func runVisits(ofSite site: Int, _ log: inout VisitLog) -> VisitStream {
     let share = topology.shares[site] * scenario.scale.viewers
     let stream = VisitStream(
-      demand.sessions(ofSite: site, share: share), hotSets: titleRouting?.hotSets[site], model: model)
+      demand.sessions(ofSite: site, share: share) + generator.liveSessions(ofSite: site, share: share),
+      hotSets: titleRouting?.hotSets[site], model: model)
     guard scenario.viewers.earlier > .zero else { return stream }
     var earlier = EarlierViewers(demand, site: site, share: share, length: scenario.viewers.earlier)
     while let visit = earlier.next() { stream.add(underway: visit, &log) }

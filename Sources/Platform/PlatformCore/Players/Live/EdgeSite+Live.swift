@@ -51,7 +51,22 @@ extension EdgeSiteState {
       audience.observer.reachesCache(&viewer.pointee, slot: slot, finding, bytes: bytes, at: now)
     }
     audience.sendChunk(slot: slot, at: now)
+    scheduleTimeout(slot: slot, at: now)
     if isAtLock(slot, live), let timeout = live.lockTimeout { scheduleLockTimeout(slot: slot, at: now + timeout) }
+  }
+
+  /// Fetches live objects for the visits, each as soon as it exists; returns those that no player had fetched.
+  mutating func fetchLive(_ keys: [SegmentKey], from start: SimTime) -> Transfers {
+    var fetched = Transfers()
+    guard let live = audience.live, let course = live.predictedCache?.course else { return fetched }
+    for key in keys {
+      let time = max(start, live.programme.stream(ofTitle: key.title).firstChunkReady(ofSegment: key.segment))
+      let found = live.predictedCache?.request(key, by: .max, store: node.cache.store(ofLive: key), at: time)
+      guard found?.isNew == true else { continue }
+      requests.fetchLive(key, at: course.reaches(sentAt: time))
+      fetched.add(Transfers(segments: 1, bytes: live.programme.bytes(of: key, audience.profile.catalog)))
+    }
+    return fetched
   }
 
   private mutating func askForManifests(at now: SimTime, _ live: LiveEdge) {
@@ -122,7 +137,11 @@ extension EdgeSiteState {
       live.upstream.ask(reply.request, at: now, &outbox)
       return
     case .failed:
-      audience.clock.queue.schedule(.askAgain(reply.request), at: now + live.retryAfter)
+      if let delay = live.retryAfter { return audience.clock.queue.schedule(.askAgain(reply.request), at: now + delay) }
+      live.liveCache.isRefused(key, isMissing: false, at: now)
+      while let waiter = live.liveCache.nextToServe() {
+        if isWaiting(waiter) { requestFails(slot: waiter.viewer.slot, at: now) }
+      }
       return
     case .missing:
       live.liveCache.isRefused(key, at: now)

@@ -139,10 +139,10 @@ struct LiveCache<Waiter> {
   }
 
   /// The tier above refuses a request; `nextToServe` names those who get that answer too.
-  mutating func isRefused(_ key: SegmentKey, at now: SimTime) {
+  mutating func isRefused(_ key: SegmentKey, isMissing: Bool = true, at now: SimTime) {
     served.removeAll(keepingCapacity: true)
     handedOut = 0
-    if settings.notFoundLife > .zero { missing[key] = now + settings.notFoundLife }
+    if isMissing, settings.notFoundLife > .zero { missing[key] = now + settings.notFoundLife }
     guard var entry = entries.removeValue(forKey: key) else { return }
     served = entry.waiting + entry.locked
     guard !entry.own.isEmpty else { return }

@@ -1,6 +1,6 @@
 import PlayerModel
 import Scenarios
-package import SimEngine
+import SimEngine
 
 /// The viewers of a live channel at one site: how many come when, and until when each of them stays.
 ///
@@ -93,13 +93,9 @@ struct LiveCrowd: Sendable {
 }
 
 extension Scenario {
-  /// The audience of each live channel, from its first arrival to the end of the broadcast.
-  package var liveAudiences: [(viewers: Int, during: ClosedRange<SimTime>, isScheduled: Bool)] {
-    zip(live, liveStreams).map { channel, stream in
-      let (schedule, begins) = (schedule(of: channel), gathering(of: channel, stream))
-      let ends = schedule.begins + schedule.start(ofSegment: schedule.segmentCount)
-      return (channel.audience.viewers, begins...max(begins, ends), channel.audience.at != nil)
-    }
+  /// When the first viewers of each live event come.
+  var liveEventStarts: [SimTime] {
+    zip(live, liveStreams).filter { $0.0.isEvent && $0.0.audience.viewers > 0 }.map(gathering)
   }
 
   /// When the first viewers of a channel come.

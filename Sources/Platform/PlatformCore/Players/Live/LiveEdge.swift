@@ -44,8 +44,8 @@ final class LiveEdge {
   var liveCache: LiveCache<Waiter>
   @exclusivity(unchecked)
   var upstream: Upstream
-  /// How long it waits before it asks again for what the origin failed to give.
-  let retryAfter: SimDuration
+  /// How long it waits before it asks again for what the origin failed to give; `nil` if it passes errors on.
+  let retryAfter: SimDuration?
   /// For how long the edge answers with one, at least as long as it takes to get the next.
   private let manifestLife: SimDuration
 
@@ -60,7 +60,7 @@ final class LiveEdge {
   /// - Parameter fetchTime: how long the edge waits for a manifest.
   init(
     _ programme: LiveProgramme, settings: LiveEdgeSettings, controls: CacheControls, upstream: Upstream,
-    retryAfter: SimDuration, fetchTime: SimDuration
+    retryAfter: SimDuration?, fetchTime: SimDuration
   ) {
     var settings = settings
     if !controls.coalesces { settings.coalescing = .none }

@@ -201,7 +201,7 @@ extension Scenario {
     // A new one takes the way to the origin.
     let playlistLife = cdn.edge.live.playlistLife + fetch.time
     return zip(live, liveStreams).flatMap { channel, stream in
-      player.models.map { model in
+      player.liveModels.map { model in
         var settings = model
         // A plain rule plays a live stream as soon as there is something to show, unless the scenario says more.
         if !model.abr.isProduct, player.startupBuffer == nil { settings.startThreshold = .zero }

@@ -197,7 +197,8 @@ extension WorldPlan {
   func goLive(sites: [EdgeSite], providers: [EdgeSite], middle: [MidTierPartition], origin: Origin) {
     defer { if scenario.runsFast { foreseeLive(sites: sites, providers: providers, middle: middle) } }
     guard let programme = LiveProgramme(scenario: scenario, catalog: catalog, identity: identity) else { return }
-    let (retryAfter, service) = (scenario.cdn.origin.retryAfter, scenario.cdn.origin.service)
+    let retryAfter = scenario.cdn.origin.onError == .retry ? scenario.cdn.origin.retryAfter : nil
+    let service = scenario.cdn.origin.service
     let regional = scenario.cdn.regional?.tier.originLatency ?? .zero
     for (index, site) in sites.enumerated() {
       site.state.audience.live = LiveEdge(

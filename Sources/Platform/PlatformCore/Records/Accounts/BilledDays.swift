@@ -3,64 +3,96 @@ import NetModel
 package import Scenarios
 package import SimEngine
 
-/// Whole days of visits without one-off events, for the bill of a run that has none of its own.
+/// What the bill of a run needs beyond the run: whole days without events, and the rest of the events that outlast it.
 struct BilledDays: Sendable {
-  let accounts: TrafficAccounts
+  /// `nil` if the run has such days of its own.
+  private(set) var days: TrafficAccounts?
   /// See `PlatformTraffic.growth`.
-  let growth: Double
+  private(set) var growth = 0.0
+  /// From the end of the run on; `nil` if all events end within it.
+  private(set) var restOfEvents: TrafficAccounts?
 
   /// A separate day samples about this many requests, unless the smallest disk then holds fewer samples than this.
   private static let sampledRequests = 500_000.0
   private static let leastResident = 100.0
 
-  private init(_ traffic: PlatformTraffic) {
-    accounts = traffic.accounts
+  private mutating func take(days traffic: PlatformTraffic) {
+    days = traffic.accounts
     growth = traffic.growth
   }
 
-  /// Gives records of the same viewers the days that their bills need: those of the history, or a separate one.
+  /// Gives records of the same viewers what their bills need; the days are those of the history, or a separate one.
   ///
   /// - Parameter histories: the traffic of each record's history.
-  /// - Returns: for each scenario its days, if it needs any and `keepsGoing` has not stopped them.
+  /// - Returns: for each scenario as much as `keepsGoing` has not stopped.
   static func of(
     _ scenarios: [Scenario], histories: [PlatformTraffic?], in world: WorldPlan, jobs: Int, keepsGoing: () -> Bool
   ) throws(PolicyFailure) -> [BilledDays?] {
-    var days = [BilledDays?](repeating: nil, count: scenarios.count)
-    var separate: [Int: [(index: Int, day: Scenario)]] = [:]
-    for (index, scenario) in scenarios.enumerated() where scenario.kind == .platform && scenario.billedDaysOfRun == nil
-    {
-      // Forecasters other than the nightly one make no fills in the history.
+    var billed = scenarios.map { _ in BilledDays() }
+    var days = [Scenario?](repeating: nil, count: scenarios.count)
+    var events = days
+    for (index, scenario) in scenarios.enumerated() where scenario.kind == .platform {
+      if !scenario.isCutShort { events[index] = wholeEvents(of: scenario) }
+      guard scenario.billedDaysOfRun == nil else { continue }
+      // The history has no live viewers, and forecasters other than the nightly one make no fills in it.
       let refills = scenario.cdn.edge.placesFiles && scenario.cdn.edge.forecasterKind == .periodic
-      if let history = histories[index], scenario.billedDaysOfHistory > 0, !refills {
+      if let history = histories[index], scenario.billedDaysOfHistory > 0, !refills, !scenario.hasContinuousChannel {
         history.finish()
-        days[index] = BilledDays(history)
+        billed[index].take(days: history)
       } else if !scenario.isCutShort {
-        let day = normalDay(of: scenario, catalog: world.catalog)
-        separate[day.cdn.chosenSampleRate, default: []].append((index, day))
+        days[index] = normalDay(of: scenario)
       }
     }
-    for batch in separate.keys.sorted().compactMap({ separate[$0] }) {
-      let run = try CacheRun(
-        batch.map(\.day), pattern: world.pattern, edgeTrace: world.edgeTrace, identity: world.identity)
-      let traffic = run.traffic(skipsEqualGroups: true, jobs: jobs) { _ in keepsGoing() }
-      for (member, found) in zip(batch, traffic ?? []) { days[member.index] = BilledDays(found.traffic) }
-      if let failure = run.pluginFailure, scenarios.count == 1 { throw failure }
+    func simulate(_ runs: [Scenario?], _ take: (Int, PlatformTraffic) -> Void) throws(PolicyFailure) {
+      var batches: [Int: [(index: Int, run: Scenario)]] = [:]
+      for case (let index, var run?) in runs.enumerated() {
+        run.cdn.edge.refillInterval = scenarios[index].refillIntervalOfBilledDay ?? run.cdn.edge.refillInterval
+        run.cdn.chosenSampleRate = sampleRate(of: run, beside: scenarios[index], catalog: world.catalog)
+        batches[run.cdn.chosenSampleRate, default: []].append((index, run))
+      }
+      for batch in batches.keys.sorted().compactMap({ batches[$0] }) {
+        let run = try CacheRun(
+          batch.map(\.run), pattern: world.pattern, edgeTrace: world.edgeTrace, identity: world.identity)
+        let traffic = run.traffic(skipsEqualGroups: batch[0].run.failures.isEmpty, jobs: jobs) { _ in keepsGoing() }
+        for (member, found) in zip(batch, traffic ?? []) { take(member.index, found.traffic) }
+        if let failure = run.pluginFailure, scenarios.count == 1 { throw failure }
+      }
     }
-    return days
+    try simulate(days) { billed[$0].take(days: $1) }
+    try simulate(events) { index, traffic in
+      billed[index].restOfEvents = traffic.accounts.filter { $0.lowerBound >= .zero + scenarios[index].duration }
+    }
+    return billed
   }
 
   /// A cache run of one day from the end of the warm-up on, without the scenario's events.
-  private static func normalDay(of scenario: Scenario, catalog: Catalog) -> Scenario {
+  private static func normalDay(of scenario: Scenario) -> Scenario {
     var day = scenario.cacheRun(measuring: .day, after: scenario.warmup)
-    day.cdn.edge.refillInterval = scenario.refillIntervalOfBilledDay ?? day.cdn.edge.refillInterval
+    day.live.removeAll(where: \.isEvent)
     day.viewers.premiere = nil
     for region in day.regions.indices { day.regions[region].premiere = nil }
-    let sessions = ViewerSample.expectedSessions(day) * (1 + day.cdn.history / .day)
-    let requests = sessions * scenario.regularSessionS / catalog.meanSegmentSeconds
-    let coarsest = SegmentSample.residentSegments(scenario: day, catalog: catalog) / leastResident
-    let rate = SegmentSample.prime(atMost: min(997, requests / sampledRequests, coarsest))
-    day.cdn.chosenSampleRate = max(rate, SegmentSample.rate(scenario: scenario, catalog: catalog))
     return day
+  }
+
+  /// The scenario as a cache run up to the end of its events; `nil` if they end within its own.
+  private static func wholeEvents(of scenario: Scenario) -> Scenario? {
+    let rest = scenario.endOfEvents.sinceStart - scenario.duration
+    guard rest > .zero else { return nil }
+    var run = scenario.cacheRun(measuring: rest, after: scenario.duration)
+    run.failures = scenario.failures
+    run.hasEventsOnFirstDay = true
+    return run
+  }
+
+  private static func sampleRate(of run: Scenario, beside scenario: Scenario, catalog: Catalog) -> Int {
+    // The events of a few minutes are sampled as coarsely as the day, and take that much less time.
+    var day = run
+    day.duration = max(run.duration, scenario.warmup + .day)
+    let sessions = ViewerSample.expectedSessions(day) * (1 + run.cdn.history / .day)
+    let requests = sessions * scenario.regularSessionS / catalog.meanSegmentSeconds
+    let coarsest = SegmentSample.residentSegments(scenario: run, catalog: catalog) / leastResident
+    let rate = SegmentSample.prime(atMost: min(997, requests / sampledRequests, coarsest))
+    return max(rate, SegmentSample.rate(scenario: scenario, catalog: catalog))
   }
 }
 
@@ -101,14 +133,13 @@ extension Scenario {
     }
   }
 
-  /// The start of the first failure, premiere or scheduled live event; the end of the run if there is none.
+  /// The start of the first failure, premiere or live event; the end of the run if there is none.
   var firstEvent: SimTime {
     let demand = ArrivalRates(scenario: self)
     let premieres = [demand.premiere, demand.ownPremiere].compactMap { rate in
       rate.flatMap { $0.expectedArrivals(until: .infinity) > 0 ? SimTime.seconds($0.knots[0].timeS) : nil }
     }
-    let live = runsCachesOnly ? [] : liveAudiences.filter(\.isScheduled).map(\.during.lowerBound)
-    return (failureSpans.map(\.during.lowerBound) + premieres + live).reduce(.zero + duration, min)
+    return (failureSpans.map(\.during.lowerBound) + premieres + liveEventStarts).reduce(.zero + duration, min)
   }
 
   /// The whole days before the first event that the bill of a long run rests on; whole weeks if the weekdays differ.

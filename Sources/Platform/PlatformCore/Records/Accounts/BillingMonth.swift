@@ -30,8 +30,6 @@ package struct BillingMonth: Sendable {
   package private(set) var week: TrafficAccounts
   /// The share of their requested bytes by which the caches still grew; 0 for days of the run, which has its own check.
   package private(set) var cacheGrowth = 0.0
-  /// Whether a continuous live channel is extended by the daily curve.
-  package private(set) var extendsLive = false
   /// Whether a run that was cut short has only periods with events, which then count as normal.
   package private(set) var repeatsEvents = false
   /// The week with all that is extended by the daily curve.
@@ -42,6 +40,10 @@ package struct BillingMonth: Sendable {
     let scenario = record.scenario
     let firstEvent = scenario.firstEvent
     events = accounts.filter { $0.upperBound > firstEvent }
+    if let rest = record.billedDays?.restOfEvents {
+      events.periods += rest.periods
+      events.rows += rest.rows
+    }
     week = accounts.filter { _ in false }
     normal = week
     var days = week
@@ -49,10 +51,10 @@ package struct BillingMonth: Sendable {
       basis = .run
       simulatedDays = Int((own.seconds / 86_400).rounded())
       days = accounts.resampled(to: TrafficAccounts.periods(from: own.lowerBound, days: simulatedDays))
-    } else if let billed = record.billedDays, let start = billed.accounts.periods.first?.lowerBound {
+    } else if let billed = record.billedDays, let normal = billed.days, let start = normal.periods.first?.lowerBound {
       basis = start < .zero ? .history : .separateDay
-      simulatedDays = billed.accounts.periods.count / TrafficAccounts.periodsPerDay
-      days = billed.accounts.resampled(to: TrafficAccounts.periods(from: start, days: simulatedDays))
+      simulatedDays = normal.periods.count / TrafficAccounts.periodsPerDay
+      days = normal.resampled(to: TrafficAccounts.periods(from: start, days: simulatedDays))
       cacheGrowth = billed.growth
     } else {
       basis = .dailyCurve
@@ -70,7 +72,6 @@ package struct BillingMonth: Sendable {
     let isWholeWeeks = simulatedDays.isMultiple(of: 7) || Set(scenario.viewers.weekly).count == 1
     week = isWholeWeeks ? days : days.week(by: curves, VisitRouting(scenario))
     normal = week
-    if basis != .run { addContinuousChannels(of: record, measured: measured.periods, by: curves) }
   }
 
   /// The month of some links together.
@@ -94,21 +95,6 @@ package struct BillingMonth: Sendable {
   }
 
   // MARK: - Rough estimates
-
-  private mutating func addContinuousChannels(of record: RunRecord, measured: [Range<SimTime>], by curves: DemandCurves)
-  {
-    let period = measured[0].lowerBound..<record.reached
-    var all = 0.0
-    var continuous = 0.0
-    for audience in record.scenario.liveAudiences {
-      let onAir = (audience.during.lowerBound..<audience.during.upperBound).clamped(to: period)
-      all += Double(audience.viewers) * onAir.seconds
-      if !audience.isScheduled { continuous += Double(audience.viewers) * onAir.seconds }
-    }
-    guard continuous > 0 else { return }
-    extendsLive = true
-    normal.add(record.liveTraffic(normal.topology), measuredIn: measured, by: curves) { _ in all / continuous }
-  }
 
   private mutating func extend(_ measured: TrafficAccounts, of scenario: Scenario, by curves: DemandCurves) {
     let firstEvent = scenario.firstEvent
@@ -147,9 +133,12 @@ extension TrafficAccounts {
     week.periods = Self.periods(from: periods[0].lowerBound, days: 7)
     for index in periods.count..<week.periods.count {
       var row = rows[index % periods.count]
+      let liveShare = topology.liveShare(of: row)
       for place in topology.places {
         let level = curves.level(of: place, in: periods[index % periods.count])
-        if level > 0 { row[place].demand *= curves.level(of: place, in: week.periods[index]) / level }
+        // A live channel has the same audience on every day.
+        let regular = row[place].demand * (1 - liveShare)
+        if level > 0 { row[place].demand += regular * (curves.level(of: place, in: week.periods[index]) / level - 1) }
       }
       let routes = routing.routes(topology.sites.map { SiteLoad(rate: row[$0].demand, capacity: row[$0].possible) })
       week.rows.append(topology.traffic(like: row, serving: topology.served(row, by: routes)))

@@ -34,10 +34,13 @@ final class PlatformTraffic {
       sites[site] = own
       caches[site] = ledgers[index].settle(
         own.served.map(\.all), weights: own.served.map(\.regularBytes), breaks: ledgers[index].faults)
+      caches[site]?.addLive(own.served.map { ($0.live, $0.liveFetches) }, in: windows)
     }
     let middle = topology.caches(above: numbers)
     for (link, ledger) in zip(middle, ledgers.suffix(middle.count)) {
-      caches[link] = ledger.settle(requests(at: link).transfers, weights: nil, breaks: ledgers.flatMap(\.faults))
+      let requests = requests(at: link)
+      caches[link] = ledger.settle(requests.transfers, weights: nil, breaks: ledgers.flatMap(\.faults))
+      caches[link]?.addLive(requests.live.map { ($0.all, $0.distinct) }, in: windows)
     }
   }
 
@@ -52,6 +55,7 @@ final class PlatformTraffic {
     }
     for provider in topology.providers { add(provider: provider) }
     atOrigin = requests(at: topology.origin)
+    for (window, live) in atOrigin.live.enumerated() { atOrigin.transfers[window].add(live.all) }
   }
 
   /// A provider has its stated hit ratio.
@@ -62,7 +66,10 @@ final class PlatformTraffic {
     let downtimes = scenario.originDowntimes
     var own = RoutedVisits.Site(windows: windows.ends.count)
     for site in topology.sites {
-      for (window, totals) in (sites[site]?.offloaded[provider] ?? []).enumerated() { own.served[window].add(totals) }
+      for (window, totals) in (sites[site]?.offloaded[provider] ?? []).enumerated() {
+        own.served[window].add(totals)
+        own.served[window].liveFetches = own.served[window].liveFetches.covering(totals.liveFetches)
+      }
       for (window, totals) in (sites[site]?.routedByTitle[provider] ?? []).enumerated() {
         own.served[window].add(totals)
         own.demand[window].deliveredBytes += totals.deliveredBytes
@@ -76,6 +83,7 @@ final class PlatformTraffic {
     }
     sites[provider] = own
     caches[provider] = CacheFlow(traffic, in: windows)
+    caches[provider]?.addLive(own.served.map { ($0.live, $0.liveFetches) }, in: windows)
   }
 
   private func requests(at link: Int) -> UpstreamRequests {
@@ -84,6 +92,8 @@ final class PlatformTraffic {
       guard let sent = caches[lower]?.upstream else { continue }
       for window in windows.ends.indices {
         requests.transfers[window].add(sent.transfers[window])
+        requests.live[window].all.add(sent.live[window].all)
+        requests.live[window].distinct = requests.live[window].distinct.covering(sent.live[window].distinct)
         requests.revalidations[window] += sent.revalidations[window]
       }
     }
@@ -116,7 +126,9 @@ final class PlatformTraffic {
           site.map { Double($0.served[window].deliveredBytes) * wire } ?? Double(traffic.requested.bytes) * factor
         entry.fetched = Double(traffic.fetched.bytes) * factor
         entry.filled = Double(traffic.filled.bytes) * factor
-        entry.stored = flow == nil ? 0 : entry.fetched * storedShares[window]
+        entry.live = min(entry.sent, Double(traffic.live.requested.bytes) * (site == nil ? factor : wire))
+        entry.liveFetched = Double(traffic.live.fetched.bytes) * factor
+        entry.stored = flow == nil ? 0 : (entry.fetched - entry.liveFetched) * storedShares[window]
         return entry
       }
     }

@@ -15,8 +15,8 @@ extension RunRecord {
     guard !sites.isEmpty else { return TrafficAccounts(topology: topology, periods: [], rows: []) }
     var accounts = TrafficAccounts(topology, periods: periods) { link in
       grid.accounts.map { span in
-        var entry = totals(of: link, at: span.end)
-        if let start = span.start { entry.add(totals(of: link, at: start), times: -1) }
+        var entry = totals(of: link, at: span.end, topology)
+        if let start = span.start { entry.add(totals(of: link, at: start, topology), times: -1) }
         return entry
       }
     }
@@ -42,20 +42,24 @@ extension RunRecord {
   }
 
   /// The running totals of a link at a snapshot.
-  private func totals(of link: Int, at index: Int) -> LinkTraffic {
+  private func totals(of link: Int, at index: Int, _ topology: Topology) -> LinkTraffic {
     var entry = LinkTraffic()
     var cache = CacheTally()
+    var live: CacheTally?
     let number = link - sites.count - providers.count
     if number < 0 {
-      let totals = (link < sites.count ? sites[link].snapshots : providers[link - sites.count].snapshots)[index].totals
+      let place = link < sites.count ? sites[link] : providers[link - sites.count]
+      let totals = place.snapshots[index].totals
+      live = place.observations[index].live
       entry.sent = Double(totals.carriedBytes)
       entry.demand = entry.sent
       entry.possible = totals.possibleBytes
       entry.filled = Double(totals.fills.bytes)
       cache = totals.cache
     } else {
-      let tier =
-        number < regionals.count ? regionals[number].snapshots : number == regionals.count ? shield?.snapshots : nil
+      let results = number < regionals.count ? regionals[number] : number == regionals.count ? shield : nil
+      let tier = results?.snapshots
+      live = results?.observations[index].live
       let egress = tier?[index].totals.link ?? origin.snapshots[index].totals.link
       entry.sent = Double(egress.carriedBytes)
       entry.possible = egress.possibleBytes
@@ -63,24 +67,9 @@ extension RunRecord {
     }
     entry.fetched = Double(cache[.fetchedBytes])
     entry.stored = Double(cache[.writtenBytes])
+    entry.live = Double(live?.requestedBytes ?? 0) * (number < 0 ? topology.wireFactor : 1)
+    entry.liveFetched = Double(live?[.fetchedBytes] ?? 0)
     return entry
-  }
-
-  /// The live traffic of each link in the measured period of a played run.
-  func liveTraffic(_ topology: Topology) -> [LinkTraffic] {
-    let cut = origin.snapshots.map(\.at).endOfWarmup(scenario.warmup)
-    let observations =
-      (sites + providers).map(\.observations) + (regionals + [shield].compactMap(\.self)).map(\.observations)
-    var row = [LinkTraffic](repeating: LinkTraffic(), count: topology.links.count)
-    var missRatios: [Int: Double] = [:]
-    for (link, observed) in observations.enumerated() {
-      var live = observed[observed.count - 1].live
-      if let cut { live.subtract(observed[cut].live) }
-      row[link].sent = Double(live.requestedBytes) * (topology.places.contains(link) ? topology.wireFactor : 1)
-      row[link].fetched = Double(live[.fetchedBytes])
-      missRatios[link] = row[link].missRatio
-    }
-    return topology.traffic(like: row, serving: topology.places.map { row[$0].sent }, missRatios: missRatios)
   }
 
   /// The factor by which unused prefetches raised the fetches of the edge in the measured period.

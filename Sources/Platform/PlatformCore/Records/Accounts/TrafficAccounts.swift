@@ -11,8 +11,12 @@ package struct LinkTraffic: Sendable {
   package var fetched = 0.0
   package var stored = 0.0
   package var filled = 0.0
+  /// The live part of what it carries, and of the misses; a cache fetches each live segment once.
+  package var live = 0.0
+  package var liveFetched = 0.0
 
-  package var missRatio: Double { sent > 0 ? fetched / sent : 0 }
+  /// Of the titles on demand.
+  package var missRatio: Double { sent > live ? (fetched - liveFetched) / (sent - live) : 0 }
   /// 0 while the link can carry nothing.
   package var utilisation: Double { possible > 0 ? sent / possible : 0 }
 
@@ -23,6 +27,8 @@ package struct LinkTraffic: Sendable {
     fetched += other.fetched * factor
     stored += other.stored * factor
     filled += other.filled * factor
+    live += other.live * factor
+    liveFetched += other.liveFetched * factor
   }
 }
 
@@ -34,6 +40,8 @@ package struct TrafficAccounts: Sendable {
     case upstream
     /// Stored misses and fills.
     case written
+    /// The live part of `sent`.
+    case live
   }
 
   package static var interval: SimDuration { .seconds(300) }
@@ -54,6 +62,7 @@ package struct TrafficAccounts: Sendable {
         case .fetched: sum + row[link].fetched
         case .filled: sum + row[link].filled
         case .upstream: sum + row[link].fetched + row[link].filled
+        case .live: sum + row[link].live
         case .written: sum + row[link].stored + row[link].filled
         }
       }
@@ -152,17 +161,28 @@ extension Topology {
     return served
   }
 
+  /// The live share of what viewers get in a period.
+  func liveShare(of row: [LinkTraffic]) -> Double {
+    min(1, places.reduce(0) { $0 + row[$1].live } / places.reduce(1) { $0 + row[$1].sent })
+  }
+
   /// A period in which the places serve other bytes.
   ///
   /// Caches keep their miss ratios, except those that are given.
   func traffic(like row: [LinkTraffic], serving served: [Double], missRatios: [Int: Double] = [:]) -> [LinkTraffic] {
     var result = row
-    for link in 0...origin { result[link].sent = link < served.count ? served[link] : 0 }
+    let liveShare = liveShare(of: row)
+    for link in 0...origin {
+      result[link].sent = link < served.count ? served[link] : 0
+      result[link].live = result[link].sent * (row[link].sent > 0 ? min(1, row[link].live / row[link].sent) : liveShare)
+    }
     for link in 0..<origin {
-      let fetched = result[link].sent * (missRatios[link] ?? links[link].providerMissRatio ?? row[link].missRatio)
-      result[link].stored *= row[link].fetched > 0 ? fetched / row[link].fetched : 0
-      result[link].fetched = fetched
-      result[links[link].parent ?? origin].sent += fetched + result[link].filled
+      let ratio = missRatios[link] ?? links[link].providerMissRatio ?? row[link].missRatio
+      let (missed, before) = ((result[link].sent - result[link].live) * ratio, row[link].fetched - row[link].liveFetched)
+      result[link].stored *= before > 0 ? missed / before : 0
+      result[link].fetched = missed + row[link].liveFetched
+      result[links[link].parent ?? origin].sent += result[link].fetched + result[link].filled
+      result[links[link].parent ?? origin].live += row[link].liveFetched
     }
     sumSharedLinks(in: &result)
     return result
