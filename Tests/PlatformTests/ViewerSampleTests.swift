@@ -109,10 +109,12 @@ struct ViewerSampleTests {
     #expect(try sample(Self.unequalLinks, Self.siteFailure, "cdn.steering={}").sampledSites == 4)
   }
 
-  @Test("live viewers, a failing upstream tier and exact mode have everyone played")
+  @Test("ad breaks, a failing upstream tier and exact mode have everyone played")
   func everyone() throws {
-    #expect(
-      try sample(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#).reasons.allSatisfy { $0 == .liveViewers })
+    let channel = #"live=[{"name": "news", "audience": {"viewers": 100}}]"#
+    let breaks = #"live.0.advertising={"breaks": [{"at": "20:03", "length": "1min"}]}"#
+    #expect(try sample(channel, breaks).reasons.allSatisfy { $0 == .liveViewers })
+    #expect(try sample(channel).sampledSites == 4)
     let failure = #"failures=[{"at": "20:03", "what": "regional-cache", "which": [0], "duration": "1min"}]"#
     #expect(try sample(failure).reasons.allSatisfy { $0 == .upstreamFailure })
     #expect(try sample("fidelity=exact").reasons.allSatisfy { $0 == .exactMode })

@@ -108,7 +108,8 @@ struct SampledViewersTests {
   func liveCost() throws {
     let times = try [100_000, 400_000].map { viewers in
       let result = try Tool.call(
-        "explain", Tool.path("scenarios/match.json"), "--set", "live[0].audience.viewers=\(viewers)")
+        "explain", Tool.path("scenarios/match.json"), "--set", "live[0].audience.viewers=\(viewers)",
+        "--set", "viewers.sample_rate=50")
       return try #require(result.output.firstMatch(of: /run_time,([\d.]+)/).flatMap { Double($0.1) })
     }
     #expect((3...4).contains(times[1] / times[0]))

@@ -38,7 +38,7 @@ struct SwarmTests {
     #expect(swarm.status == 0, "\(swarm.output)")
   }
 
-  @Test("each shortcut agrees with its reference", arguments: 1...7)
+  @Test("each shortcut agrees with its reference", arguments: 1...10)
   func slowTierAgreement(seed: Int) throws {
     let swarm = try Tool.call("swarm", Self.scenario, "--agree", "--from", "\(seed)", "--seeds", "1")
     #expect(swarm.output.hasSuffix("0 failed, 0 excused by a warning (0 of them slices)\n"), "\(swarm.output)")

@@ -47,7 +47,8 @@ package struct UnusedKeys {
     let servesViewers = scenario.originProvider != nil
     let originKeys =
       servesViewers
-      ? ["service", "service_cv", "on_error", "retry_after", "extra_round_trip"].map { "cdn.origin.\($0)" } : ["cdn.origin"]
+      ? ["service", "service_cv", "on_error", "retry_after", "extra_round_trip"].map { "cdn.origin.\($0)" }
+      : ["cdn.origin"]
     let tierKeys = scenario.cdn.tiers.flatMap { tier in
       ["coalescing", "lock_timeout"].map { "\(tier.key).\($0)" }
     }

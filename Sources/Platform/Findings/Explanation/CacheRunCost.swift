@@ -17,7 +17,9 @@ struct CacheRunCost {
       (Audience(scenario: scenario).sessionS + scenario.player.bufferTarget.seconds) / catalog.meanSegmentSeconds
     let work = CacheRunWork(scenario: scenario, catalog: catalog, segmentsPerSession: segments.isFinite ? segments : 0)
     cacheSeconds = work.requests * 0.25e-6 + work.siteWindows * 100e-6 + work.rankedFiles * 20e-9
-    seconds = (work.sessions + ViewerSample.expectedLive(scenario).sessions) * RunTime.Cost.drawnVisit + cacheSeconds + RunTime.ingest(in: scenario) + RunTime.Cost.run
+    seconds =
+      (work.sessions + ViewerSample.expectedLive(scenario).sessions) * RunTime.Cost.drawnVisit + cacheSeconds
+      + RunTime.ingest(in: scenario) + RunTime.Cost.run
     gigabytes = (35e6 + work.titles * 300 + work.placementBytes + work.cacheBytes + work.siteWindows * 2e3) / 1e9
   }
 }

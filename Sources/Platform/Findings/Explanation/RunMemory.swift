@@ -40,7 +40,9 @@ package struct RunMemory {
     whole.warmup = .zero
     let (audience, scale) = (Audience(scenario: whole), PlatformScale(scenario: scenario))
     let stored = Self.storedSegments(scenario: scenario, demand: demand, audience: audience, scale: scale)
-    let (sessionBytes, concurrent) = (MemoryLayout<Viewer>.stride, audience.concurrency * scale.keptShare + ViewerSample.expectedLive(scenario).sessions)
+    let (sessionBytes, concurrent) = (
+      MemoryLayout<Viewer>.stride, audience.concurrency * scale.keptShare + ViewerSample.expectedLive(scenario).sessions
+    )
     let (rate, cdn) = (SegmentSample.rate(scenario: scenario, catalog: demand.catalog), scenario.cdn)
     let fixed = Self.programBytes + HistoryWork(scenario: scenario).bufferBytes(sampleRate: rate)
     if scenario.runsFast {

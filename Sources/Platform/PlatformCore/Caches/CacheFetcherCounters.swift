@@ -15,7 +15,9 @@ struct CacheNodeSettings {
 extension CacheNodeSettings {
   /// The settings of an edge site.
   init(_ scenario: Scenario, prefetch: Int) {
-    self.init(retryAfter: scenario.cdn.origin.retryAfter, passesErrors: scenario.cdn.origin.onError == .pass, prefetch: SegmentPrefetch(depth: prefetch))
+    self.init(
+      retryAfter: scenario.cdn.origin.retryAfter, passesErrors: scenario.cdn.origin.onError == .pass,
+      prefetch: SegmentPrefetch(depth: prefetch))
   }
 }
 

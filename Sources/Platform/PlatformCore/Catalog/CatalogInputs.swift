@@ -33,7 +33,8 @@ extension CatalogInputs {
     settings = scenario.catalog
     premiere = scenario.viewers.premiere
     regionalPremieres = scenario.ownPremieres
-    live = scenario.runsCachesOnly && !scenario.live.isEmpty ? scenario.withoutOmissions.liveTitles : scenario.liveTitles
+    live =
+      scenario.runsCachesOnly && !scenario.live.isEmpty ? scenario.withoutOmissions.liveTitles : scenario.liveTitles
   }
 }
 

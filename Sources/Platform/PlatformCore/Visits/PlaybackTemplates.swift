@@ -200,7 +200,8 @@ final class PlaybackTemplates: @unchecked Sendable {
     let place = titles * Self.parts + member % Self.parts
     let number = Int(groups[group].firstSlot) + member
     let count = Int(groups[group].count)
-    let player = idlePlayers.withLock { $0.popLast() } ?? TemplatePlayer(scenario: scenario, profile: profile, identity: identity)
+    let player =
+      idlePlayers.withLock { $0.popLast() } ?? TemplatePlayer(scenario: scenario, profile: profile, identity: identity)
     defer { idlePlayers.withLock { $0.append(player) } }
     // Random shifts, and an odd stride, keep title, line and round-trip time independent of each other.
     let groupKey = key.child(UInt64(group))

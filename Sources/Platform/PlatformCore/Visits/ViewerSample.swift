@@ -127,7 +127,9 @@ package struct ViewerSample: Sendable, Equatable {
   static func reasonToPlayEveryone(in scenario: Scenario) -> Reason? {
     if !scenario.runsFast { return .exactMode }
     let watched = scenario.withoutIdleChannels
-    if watched.live.contains(where: { $0.advertising != nil }) || watched.failures.contains(where: { $0.kind is EncoderFailure }) {
+    if watched.live.contains(where: { $0.advertising != nil })
+      || watched.failures.contains(where: { $0.kind is EncoderFailure })
+    {
       return .liveViewers
     }
     return scenario.hasUpstreamOutage ? .upstreamFailure : nil

@@ -112,11 +112,13 @@ final class VisitModel: Sendable {
         into: &runs)
     }
     var plan = plan
-    admission.at = admission.at + live.join(&plan, at: admission.at + templates[variants].pointee.start.firstRequest, &stream)
+    admission.at =
+      admission.at + live.join(&plan, at: admission.at + templates[variants].pointee.start.firstRequest, &stream)
     admission.startsFromBeginning = false
     let first = runs.count
     defer { for index in first..<runs.count { runs[index].player = UInt8(plan.player) } }
-    return watch(plan, variants, arrivedAt: arrivedAt, admission: admission, followsEverySwitch: false, &stream, into: &runs)
+    return watch(
+      plan, variants, arrivedAt: arrivedAt, admission: admission, followsEverySwitch: false, &stream, into: &runs)
   }
 
   private func watch(

@@ -140,7 +140,9 @@ struct ShortcutPair {
     let share = PlatformScale(scenario: own.scenario).keptShare
     let values = Self.metrics.compactMap { name, bound, shrinks -> ComparedValue? in
       func row(of run: Replication) -> MetricRow? { run.summary.first { $0.metric == name && $0.entity == "all" } }
-      guard kind != .bill && kind != .longEvent || name == "cost_per_month", let wanted = row(of: expected) else { return nil }
+      guard kind != .bill && kind != .longEvent || name == "cost_per_month", let wanted = row(of: expected) else {
+        return nil
+      }
       if name == "mean_bitrate_kbps", !shortcut.contains("viewers.sample_rate=10") { return nil }
       guard kind != .shadow || Metrics.metric(wanted.component, name)?.shown.contains(.shadows) == true else {
         return nil

@@ -46,7 +46,8 @@ extension ScenarioFile {
     let days = Int(Scenario.longestBilledFailure / .day)
     return RunWarning(
       "long-failure",
-      "a failure outlasts the run, and the monthly bill has only its first \(days) days (a run with enough --days has all of it)")
+      "a failure outlasts the run, and the monthly bill has only its first \(days) days (a run with enough --days has all of it)"
+    )
   }
 
   /// A channel with a time of day looks like an event, and costs hundreds of times as much without a length.

@@ -14,7 +14,10 @@ struct LoggedVisits: Sendable {
   /// The live objects that no visit had requested here before.
   private(set) var newLiveObjects: [SegmentKey] = []
 
-  init(_ batch: VisitBatch, in window: Range<SimTime>, for predictor: CachePredictor, live: LiveVisits?, fetched: inout FetchedLiveObjects) {
+  init(
+    _ batch: VisitBatch, in window: Range<SimTime>, for predictor: CachePredictor, live: LiveVisits?,
+    fetched: inout FetchedLiveObjects
+  ) {
     var log = VisitLog(from: window.lowerBound, ends: [window.upperBound], predictor.sample, withSessions: false)
     if predictor.prefetchDepth > 0 { log.prefetch = (predictor.prefetchDepth, predictor.catalog) }
     let (firstPremiere, firstLiveTitle) = (predictor.firstPremiere, predictor.catalog.firstLiveTitle)

@@ -21,7 +21,9 @@ extension Scenario {
       var calm = self
       calm.failures = []
       let events = calm.endOfEvents.sinceStart
-      run = cacheRun(measuring: max(measured, .day * days, measured < .day ? events : .zero), after: measured < .day ? events : warmup)
+      run = cacheRun(
+        measuring: max(measured, .day * days, measured < .day ? events : .zero),
+        after: measured < .day ? events : warmup)
       if hasWeek, measured < .day * 7 { run.weekday = run.weekdayWithPeak }
     }
     run.cdn.steering?.above = nil

@@ -121,12 +121,16 @@ struct VisitLog: VisitSink, Sendable {
     if measured.contains(arrival) { titles.countPlay(of: title, side: hotSets?.side(of: title, at: arrival)) }
     guard let firstRun, offset > 0 || !isStranded else { return nil }
     measuredNs += Int128(max(0, (min(end, measured.upperBound) - max(arrival, measured.lowerBound)).nanoseconds))
-    if offset == 0, !isLive(firstRun) { starts?.append(LoggedRequest(firstRun.next, .sessionStart, at: max(start, arrival))) }
+    if offset == 0, !isLive(firstRun) {
+      starts?.append(LoggedRequest(firstRun.next, .sessionStart, at: max(start, arrival)))
+    }
     return nil
   }
 
   @inline(__always)
-  private func isLive(_ run: VisitRun) -> Bool { run.next.title >= firstPremiere && live?.programme.holds(run.next) == true }
+  private func isLive(_ run: VisitRun) -> Bool {
+    run.next.title >= firstPremiere && live?.programme.holds(run.next) == true
+  }
 
   /// Counts some segments of a live run, from a position on, in a period.
   @inline(never)

@@ -178,7 +178,9 @@ extension Topology {
     }
     for link in 0..<origin {
       let ratio = missRatios[link] ?? links[link].providerMissRatio ?? row[link].missRatio
-      let (missed, before) = ((result[link].sent - result[link].live) * ratio, row[link].fetched - row[link].liveFetched)
+      let (missed, before) = (
+        (result[link].sent - result[link].live) * ratio, row[link].fetched - row[link].liveFetched
+      )
       result[link].stored *= before > 0 ? missed / before : 0
       result[link].fetched = missed + row[link].liveFetched
       result[links[link].parent ?? origin].sent += result[link].fetched + result[link].filled

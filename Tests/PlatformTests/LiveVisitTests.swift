@@ -1,0 +1,68 @@
+import CDNModel
+import Scenarios
+import SimEngine
+import Testing
+
+@testable import Findings
+@testable import PlatformCore
+
+@Suite("Live viewers as visits")
+struct LiveVisitTests {
+  /// A final with 600 viewers at two sites, who want about 2.5 Gbit/s in all.
+  static let final = [
+    "fidelity=fast", "duration=8min", "warmup=2min", "viewers.premiere=null", "viewers.memberships=0",
+    #"viewers.access=[{"share": 1, "rate": "30Mbit/s", "rate_cv": 0.3}]"#, "network.edge_link=50Gbit/s",
+    "cdn.history=0s",
+    #"live=[{"name": "final", "start": "20:00", "length": "30min", "audience": {"viewers": 600, "rise": "30s", "fall": "30s"}}]"#,
+  ]
+
+  private func run(_ overrides: [String], jobs: Int = 1) throws -> PlatformResults {
+    try TestPlatform.run(Self.final + overrides, jobs: jobs)
+  }
+
+  @Test(
+    "they count in full at the edge, and once upstream",
+    arguments: [["viewers.sample_rate=10"], ["fidelity=caches"]])
+  func traffic(shortcut: [String]) throws {
+    let (whole, visits) = (try run([]), try run(shortcut))
+    #expect(abs(visits.value("edge_bytes") / whole.value("edge_bytes") - 1) < 0.03)
+    #expect(abs(visits.value("concurrency_mean") / whole.value("concurrency_mean") - 1) < 0.03)
+    #expect(abs(visits.value("origin_bytes") / whole.value("origin_bytes") - 1) < 0.2)
+    let tenfold = try run(shortcut + ["live.0.audience.viewers=6000"])
+    #expect(abs(tenfold.value("edge_bytes") / visits.value("edge_bytes") / 10 - 1) < 0.05)
+    #expect(tenfold.value("origin_bytes") < 1.5 * visits.value("origin_bytes"))
+  }
+
+  @Test("on a busy link they follow the players, with any number of threads")
+  func slowTierBusyLink() throws {
+    let busy = ["network.edge_link=900Mbit/s"]
+    let (whole, sampled) = (try run(busy), try run(busy + ["viewers.sample_rate=4"]))
+    #expect(sampled.value("viewer_sampled_sites") == 2)
+    for metric in ["edge_bytes", "mean_bitrate_kbps"] {
+      #expect(abs(sampled.value(metric) / whole.value(metric) - 1) < 0.06, "\(metric)")
+    }
+    #expect(try sampled.value("edge_bytes") < 0.8 * run(["viewers.sample_rate=4"]).value("edge_bytes"))
+    #expect(try sampled.digest == run(busy + ["viewers.sample_rate=4"], jobs: 3).digest)
+  }
+
+  @Test("the default player keeps its quality on an ample link, where plain BOLA switches with every few segments")
+  func defaultPlayer() throws {
+    let small = ["live.0.audience.viewers=30"]
+    let standard = try run(small)
+    let preset = try run(small + ["player.abr=dash.js@5.1"])
+    let plain = try run(small + [#"player.mix=[{"player": "bola", "share": 1}]"#])
+    #expect(abs(standard.value("mean_bitrate_kbps") / preset.value("mean_bitrate_kbps") - 1) < 0.05)
+    #expect(standard.value("switches_per_hour") < 60 && plain.value("switches_per_hour") > 300)
+  }
+
+  @Test("each live object is new once, in whatever order it is requested")
+  func fetchedObjects() {
+    var (objects, new) = (FetchedLiveObjects(), [Int]())
+    for wanted in [10..<14, 12..<16, 20..<22, 3..<5, 4..<21, 0..<25, 7..<9] {
+      objects.request(wanted.count, from: SegmentKey(title: 1, representation: 0, segment: wanted.lowerBound)) {
+        new += $0.segment..<$0.segment + $1
+      }
+    }
+    #expect(new.sorted() == Array(0..<25))
+  }
+}
