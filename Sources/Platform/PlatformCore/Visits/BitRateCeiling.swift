@@ -16,6 +16,8 @@ struct BitRateCeiling {
   }
   /// The ceilings that are tried: 128 to the octave, from 1 kbit/s on.
   private static let levels = 24 * 128
+  /// So many runs fit the ceiling within half a percent.
+  private static let fittedRuns = 20_000
 
   init(_ catalog: Catalog, windowStart: SimTime) {
     self.catalog = catalog
@@ -27,7 +29,11 @@ struct BitRateCeiling {
   /// If even the lowest renditions are too much, viewers stall, and a share of the runs is dropped.
   func lower(_ runs: inout [VisitRun], from wanted: Double, to target: Double) {
     var savings = [Int64](repeating: 0, count: Self.levels)
-    for run in runs where !run.isAbandoned {
+    var fitted: Int64 = 0
+    for index in stride(from: 0, to: runs.count, by: max(1, runs.count / Self.fittedRuns)) {
+      let run = runs[index]
+      guard !run.isAbandoned else { continue }
+      fitted += run.bytes
       var lowered = run
       while let level = level(of: lowered, draw: draw(for: run)) {
         let before = lowered.bytes
@@ -35,7 +41,8 @@ struct BitRateCeiling {
         savings[level] += before - lowered.bytes
       }
     }
-    var (ceiling, left) = (Self.levels, wanted)
+    let target = target * (Double(fitted) / wanted)
+    var (ceiling, left) = (Self.levels, Double(fitted))
     while ceiling > 0, left - Double(savings[ceiling - 1]) / 2 > target {
       ceiling -= 1
       left -= Double(savings[ceiling])

@@ -87,15 +87,21 @@ struct OrdinaryPlatform {
     switch stream.below(4) {
     case 0, 1:
       drawChannel(length: pick(["90min", "3h", "30h"]))
-      // Enough to matter in a monthly bill.
-      set("viewers.memberships", "500")
+      letEventDecideBill()
     case 2:
       set("viewers.premiere", #"{"at":"20:25","sessions":1500,"length":"2h"}"#)
-      set("viewers.memberships", "500")
+      letEventDecideBill()
     default:
       let what = pick(failures.filter { !$0.hasPrefix(#""origin"#) })
       set("failures", #"[{"at":"20:25","duration":"\#(pick(["5h", "60h"]))","what":\#(what)}]"#)
     }
+  }
+
+  /// Few other viewers, and a price for each GB: a percentile would hide a short event, and bill their chance peaks.
+  private mutating func letEventDecideBill() {
+    set("viewers.memberships", "500")
+    set("cdn.prices", #"{"egress_per_gb":0.02,"midgress_per_gb":0}"#)
+    set("network.shared_links", "[]")
   }
 
   /// A site wants about 2 Gbit/s of its link of 10.

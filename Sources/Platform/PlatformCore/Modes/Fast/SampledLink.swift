@@ -62,7 +62,9 @@ struct SampledLink {
   /// With this share of live viewers, their bursts hold players back at any mean utilisation.
   private static let burstyFrom = 0.1
   /// The time over which the players' traffic is averaged, and that over which the demand of a very short window is.
-  private static let memoryS = (players: 30.0, demand: 1.0)
+  ///
+  /// Live players cannot pause for long between downloads, so a few segments show what they get.
+  private static let memoryS = (players: 30.0, livePlayers: 4.0, demand: 1.0)
 
   /// - Parameter lineRate: the mean rate of an access line, in bit/s.
   init(playedOneIn rate: Int, wireFactor: Double, lineRate: Double) {
@@ -89,7 +91,7 @@ struct SampledLink {
     wantedRate = (bits + wantedRate * Self.memoryS.demand) / (demand.seconds + Self.memoryS.demand)
     // Live viewers all ask at the moment at which a segment is ready.
     let burst = Double(demand.visits.live) * lineRate * rate / (rate - 1)
-    let liveShare = Double(demand.visits.live) / Double(max(1, demand.visits.present))
+    let liveShare = demand.visits.liveShare
     let mayFill =
       Self.peak(of: wantedRate, inFlowsOf: lineRate) + burst > demand.leastCapacity || use.ofShare > Self.nearlyFullFrom
     guard mayFill, demand.possibleBytes > 0 else {
@@ -128,7 +130,8 @@ struct SampledLink {
     if let playersPart, share > 0 {
       let carried = Double(totals.carriedBytes - players.carriedBytes)
       use = (carried / (share * demand.possibleBytes), carried / (playersPart * demand.possibleBytes))
-      let (kept, toVisits) = (Self.memoryS.players / (Self.memoryS.players + demand.seconds), (1 - share) / share)
+      let memory = Self.memoryS.players + (Self.memoryS.livePlayers - Self.memoryS.players) * demand.visits.liveShare
+      let (kept, toVisits) = (memory / (memory + demand.seconds), (1 - share) / share)
       recent = Recent(
         played: recent.played * kept + Double(totals.deliveredBytes - players.deliveredBytes) * toVisits,
         carried: recent.carried * kept + carried / wireFactor * toVisits,

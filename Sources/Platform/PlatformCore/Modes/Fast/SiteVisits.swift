@@ -80,7 +80,7 @@ final class SiteVisits {
     predictor.visits = logged.premieres
     predictor.visits.setSamples(logged.entries)
     site.requests.predictor = predictor
-    totals.requests.liveFetches.add(site.fetchLive(logged.newLiveObjects, from: window.lowerBound))
+    totals.requests.liveFetches.add(site.fetchLive(logged.newLiveObjects, in: window))
     site.audience.observer.titles.add(logged.batch.titles)
     totals.sessions.add(logged.batch.counters)
     totals.requests.add(logged.totals)

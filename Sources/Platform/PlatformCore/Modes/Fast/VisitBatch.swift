@@ -29,6 +29,8 @@ struct VisitAudience {
   /// The bytes that they would get on an ample link.
   var wantedBytes: Int64 = 0
 
+  var liveShare: Double { Double(live) / Double(max(1, present)) }
+
   mutating func add(_ other: VisitAudience) {
     present += other.present
     weight += other.weight

@@ -56,14 +56,18 @@ extension EdgeSiteState {
   }
 
   /// Fetches live objects for the visits, each as soon as it exists; returns those that no player had fetched.
-  mutating func fetchLive(_ keys: [SegmentKey], from start: SimTime) -> Transfers {
+  mutating func fetchLive(_ keys: [SegmentKey], in window: Range<SimTime>) -> Transfers {
     var fetched = Transfers()
     guard let live = audience.live, let course = live.predictedCache?.course else { return fetched }
     for key in keys {
-      let time = max(start, live.programme.stream(ofTitle: key.title).firstChunkReady(ofSegment: key.segment))
+      let ready = live.programme.stream(ofTitle: key.title).firstChunkReady(ofSegment: key.segment)
+      let time = max(window.lowerBound, ready)
       let found = live.predictedCache?.request(key, by: .max, store: node.cache.store(ofLive: key), at: time)
       guard found?.isNew == true else { continue }
-      requests.fetchLive(key, at: course.reaches(sentAt: time))
+      // Older segments are requested throughout the window; all at its start would be a burst on the links above.
+      let draw = StreamKey.mixed(key.rawValue ^ StreamKey.mixed(UInt64(index)))
+      let spread = ready < time ? draw % UInt64((window.upperBound - time).nanoseconds) : 0
+      requests.fetchLive(key, at: course.reaches(sentAt: time + .nanoseconds(Int64(spread))))
       fetched.add(Transfers(segments: 1, bytes: live.programme.bytes(of: key, audience.profile.catalog)))
     }
     return fetched
