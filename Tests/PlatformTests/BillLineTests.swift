@@ -102,8 +102,9 @@ struct BillLineTests {
           {"sites": ["a"], "server_month": 0, "port_per_gbps": 0, "peering": {}}]}
         """#
       ])
-    #expect(isClose(run.value("cost_per_month_servers"), (2 * 1_200 + 6_000) / 60 + 0 + 50 + 200))
-    #expect(isClose(run.value("cost_per_month_ports"), (2 + 0.5) * 10) && run.value("investment") == 8_400)
+    // Servers for $8,400 are written off over 60 months, and cost $0, $50 and $200 to run.
+    #expect(isClose(run.value("cost_per_month_servers"), 390))
+    #expect(isClose(run.value("cost_per_month_ports"), 25) && run.value("investment") == 8_400)
     let sent = run.cdn.filter { $0.tier == "edge" }.map { Double($0.sentBytes) * 30 }
     #expect(abs(run.value("cost_per_month_peering") / ((sent[2] + sent[3]) / 1e9 * 0.01) - 1) < 1e-6)
     #expect(abs(run.value("unpriced_bytes_per_month", entity: "delivery by a") / sent[1] - 1) < 1e-6)

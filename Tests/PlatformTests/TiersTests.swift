@@ -44,8 +44,15 @@ struct TiersTests {
       #expect(try row(results, "regional").residentBytes > 1_950_000_000)
       #expect(try row(results, "shield").residentBytes > 950_000_000)
     }
-    #expect(whole.regionalDiskBytes == [2_000_000_000] && slice.regionalDiskBytes == [500_000_000])
-    #expect(whole.shieldDiskBytes == 1_000_000_000 && slice.shieldDiskBytes == 250_000_000)
+    /// The GB of the regional cache and of the shield that the measured period pays for.
+    func paid(_ results: PlatformResults) throws -> [Double] {
+      let line = try #require(results.bill.lines.first { $0.part == .storage })
+      let perGB = line.price * results.observed.seconds / (30 * 86_400)
+      return line.shares.filter { results.topology.middle.contains($0.link) }.map {
+        ($0.dollars / perGB * 1e6).rounded() / 1e6
+      }
+    }
+    #expect(try paid(whole) == [2, 1] && paid(slice) == [0.5, 0.25])
   }
 
   @Test("a bound on the load of a server spreads the requests more evenly than hashing alone")

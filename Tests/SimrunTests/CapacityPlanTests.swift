@@ -7,7 +7,7 @@ struct CapacityPlanTests {
   private let own = Tool.path("Tests/Fixtures/advice/own.json")
   /// A link, servers and disks that are all too small at the site `east`.
   private let tight = [
-    "network.edge_link=300Mbit/s", "cdn.edge.server_throughput=200Mbit/s", "cdn.edge.drive_writes_per_day=3",
+    "network.edge_link=300Mbit/s", "cdn.edge.server_throughput=100Mbit/s", "cdn.edge.drive_writes_per_day=3",
   ].flatMap { ["--set", $0] }
 
   init() throws { scratch = try Scratch() }
@@ -91,12 +91,13 @@ struct CapacityPlanTests {
 
   @Test("a stress test judges the winner with the price of its cure")
   func slowTierStress() throws {
-    let vary = ["--vary", "cdn.edge.owned=false,true", "--baseline", "false", "--replications", "1"]
-    let output = try call(["compare", own, "--set", "cdn.edge.owned=true", "--stress"] + vary, into: "c")
+    let vary = ["--vary", "cdn.edge.owned=false,true", "--replications", "1"]
+    let platform = [own, "--set", "network.edge_link=500Mbit/s"]
+    let output = try call(["compare"] + platform + ["--stress"] + vary, into: "c")
     let row = try scratch.rows("c/stress.csv").first { $0["stress"] == "double-audience" }
     #expect(row?["result"] == "wins" && row?["regret_per_year"] == "0")
     #expect(output.contains("needs more capacity if the audience doubles"), "\(output)")
-    try call(["run", own, "--set", "viewers.memberships=8000"], into: "r")
+    try call(["run"] + platform + ["--set", "viewers.memberships=8000"], into: "r")
     let cure = try metric("capacity_add_cost_per_month", in: "r")
     #expect(cure > 0 && row?["cure_per_month"].flatMap(Double.init) == cure)
   }

@@ -82,6 +82,10 @@ package struct UnusedKeys {
     add(
       ["share", "regions"], in: "cdn.overflow", "the only provider serves everyone",
       if: scenario.cdn.providers.count < 2)
+    let target = scenario.cdn.providers.first { $0.name == scenario.cdn.givenOverflow?.to }
+    add(
+      ["to"], in: "cdn.overflow", "without sites nothing overflows, and that provider has its own share",
+      if: target?.share != nil && scenario.cdn.givenOverflow?.share == 0)
     add(["regions"], in: "cdn.overflow", reason, if: scenario.cdn.givenOverflow?.share == 0)
     add(["edge_server", "per_circuit", "by_site"], in: "cdn.prices.owned", reason)
     add(["edge_link", "edge_link_factor"], in: "network", reason)

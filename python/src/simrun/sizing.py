@@ -25,6 +25,7 @@ class Headroom:
     changes: dict[str, str]
     page: Path
     growth: pd.DataFrame | None = None
+    growth_bill: pd.DataFrame | None = None
 
 
 def headroom(
@@ -42,7 +43,8 @@ def headroom(
 ) -> Headroom:
     """The capacity that each link needs to stay within ``target`` if any one site or regional cache fails.
 
-    With a yearly ``growth``, such as 0.3 or ``"30%"``, the table ``growth`` says when each resource reaches its limit.
+    With a yearly ``growth``, such as 0.3 or ``"30%"``, the table ``growth`` says when each resource reaches the target,
+    and ``growth_bill`` what each month costs.
     """
     source = Source(scenario)
     differences = {"changes": dict(changes or {}), "target": target, "days": days, "seed": seed, "until": until}
@@ -54,7 +56,8 @@ def headroom(
     additions = [line.split()[1].split("=") for line in (folder / "additions.txt").read_text("utf-8").splitlines()]
     links, failures = read_table(folder / "headroom.csv"), read_table(folder / "failures.csv")
     limits = None if growth is None else read_table(folder / "growth.csv")
-    return Headroom(links, failures, {path: value for path, value in additions}, folder / "report.html", limits)
+    bill = None if growth is None else read_table(folder / "growth_bill.csv")
+    return Headroom(links, failures, {path: value for path, value in additions}, folder / "report.html", limits, bill)
 
 
 @dataclass(frozen=True)

@@ -52,8 +52,8 @@ package struct CapacityPlan: Sendable {
 
   /// Beyond this many ports the next size is taken, if there is one.
   private static let mostPorts = 4.0
-  /// Hashing loads servers unevenly, so the busiest of several is planned for this multiple of their mean.
-  private static let plannedImbalance = CacheSettings().loadFactor
+  /// The busiest of several servers is planned for `load_factor` times their mean, but for no more than this.
+  private static let mostImbalance = 2.0
 
   package let target: Double
   package private(set) var orders: [Order] = []
@@ -92,10 +92,12 @@ package struct CapacityPlan: Sendable {
   /// The bit/s, servers or bytes that are missing.
   private static func shortfall(of resource: Resource, _ load: PeakLoad, target: Double) -> Double {
     guard let use = load.use(of: resource), use > target * (1 + 1e-9) else { return 0 }
+    let cache = load.link.cache ?? CacheSettings()
+    let unevenness = max(1, min(cache.loadFactor, mostImbalance) / load.imbalance)
     return switch resource {
     case .link: (use / target - 1) * load.link.capacity
-    case .server: (use / target * max(1, plannedImbalance / load.imbalance) - 1) * Double(load.link.cache?.servers ?? 0)
-    case .disk: (use / target - 1) * Double(load.link.cache?.diskBytes ?? 0)
+    case .server: (use / target * unevenness - 1) * Double(cache.servers)
+    case .disk: (use / target - 1) * Double(cache.diskBytes)
     }
   }
 

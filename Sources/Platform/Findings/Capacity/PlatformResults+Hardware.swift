@@ -19,6 +19,8 @@ extension PlatformResults {
       load.writtenBytesPerDay = billingMonth.traffic(.written, of: [number]).gigabytes * 1e9 / 30 / link.keptShare
       guard link.kind == .edge else { return load }
       load.imbalance = observed.sites[number].serverImbalance
+      // Visits do not spill over to the next server, whereas viewers do.
+      if isCachesOnly, let bound = link.cache?.loadFactor { load.imbalance = min(load.imbalance, bound) }
       guard shedsLoad else { return load }
       let own = 1 - scenario.providerShares(ofSite: number).reduce(0) { $0 + $1.share }
       let demand = peak {

@@ -113,7 +113,7 @@ struct Delivery {
 
   /// What goes to another provider, where one takes what sites have no room for.
   private static func overflow(_ scenario: Scenario, egress: Double) -> ExplanationRow? {
-    guard scenario.cdn.overflow != nil || !scenario.cdn.providers.allSatisfy(\.hasNoShare) else { return nil }
+    guard scenario.cdn.overflow != nil || scenario.cdn.providers.contains(where: \.takesShare) else { return nil }
     let overflow = scenario.cdn.overflow ?? OverflowSettings()
     let sites = scenario.cdn.edge.sites
     let shares = scenario.cdn.edge.siteShares

@@ -24,7 +24,7 @@ package struct VisitLimits: Sendable {
       : scenario.player.models.contains { $0.retries.repeatsURL }
     let failsOverSlowly =
       isLate
-      && (scenario.cdn.steering != nil || !scenario.cdn.providers.allSatisfy(\.hasNoShare)
+      && (scenario.cdn.steering != nil || scenario.cdn.providers.contains(where: \.takesShare)
         || scenario.cdn.overflow != nil || scenario.titleRouting != nil)
     let lostS = scenario.failures.map(\.kind).reduce(0.0) { sum, failure in
       let stalls =

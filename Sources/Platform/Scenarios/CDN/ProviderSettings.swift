@@ -18,7 +18,8 @@ public struct ProviderSettings: SettingsGroup, Equatable {
   package var share: Double?
   package var regionShares: [RegionShare] = []
 
-  package var hasNoShare: Bool { share == nil && regionShares.isEmpty }
+  /// Whether it serves some viewers at all times.
+  package var takesShare: Bool { share ?? 0 > 0 || regionShares.contains { $0.share > 0 } }
 
   /// One that hits 95 % and asks for nothing.
   public init() {}

@@ -62,7 +62,7 @@ extension Scenario {
 
   /// Checks that the shares of each region leave nobody out, and count nobody twice.
   func checkProviderShares(_ report: (String, String, String?) -> Void) {
-    guard let last = cdn.providers.lastIndex(where: { !$0.hasNoShare }) else { return }
+    guard let last = cdn.providers.lastIndex(where: { $0.share != nil || !$0.regionShares.isEmpty }) else { return }
     let key = "cdn.providers[\(last)].\(cdn.providers[last].share == nil ? "region_shares" : "share")"
     for region in Set((0..<max(1, cdn.edge.listed.count)).map(region(ofSite:))).sorted() {
       let shares = givenShares(in: region)

@@ -42,12 +42,22 @@ extension RankedChoices {
     let doubts: [String?] = [
       figures.line(.demand).map { "Demand: \($0)." }, BillText.doubts(figures),
       figures.line(.notModelled).map { "Not modelled: \($0)." },
-      results.hasShadows ? "The effect on viewers was not simulated (--shadow)." : nil,
+      capacityDoubt, results.hasShadows ? "The effect on viewers was not simulated (--shadow)." : nil,
       all.contains { !$0.decision.isAgainstScenario } ? "The unchanged scenario was not run, and may be better." : nil,
     ]
     let prices = PriceDoubts(
       designs: rows.map { (designs[$0.design].name, MetricSummary(designs[$0.design].replications)) }, subject: subject)
     return (doubts + prices.sentences + all.flatMap { [$0.unpriced, $0.oracle] }).compactMap(\.self).withoutRepeats
+  }
+
+  /// The peaks of a part of the viewers are higher by chance, and so is the capacity that they seem to need.
+  private var capacityDoubt: String? {
+    let share = baselineFigures.mean(Metrics.monthlyCost.simulatedShare) ?? 1
+    let shown = rows.filter { $0.objection?.cure != nil || $0.number == 1 }
+    guard share < 0.9999, shown.contains(where: { Purchase(for: designs[$0.design].replications) != nil }) else {
+      return nil
+    }
+    return "The capacity to add is scaled up from the peaks of \(Recommendation.percent(share)) of the viewers."
   }
 
   /// How the comparison was simulated, a sentence or two each.

@@ -61,7 +61,7 @@ struct ScenarioTables {
     let counts = try ScenarioFile.reading(askedForBy: table.place) {
       try inputs.value(of: [source]) { () -> [String: Int] in
         let reader = try TableReader(TextInput(path: source), columns: ["arrived_s", "site"])
-        let column = try reader.header.find(["site"], optional: []).required[0]
+        let column = try reader.header.find(["site"], optional: [], others: .ignore).required[0]
         var counts: [String: Int] = [:]
         while let row = try reader.next() { counts[row[column], default: 0] += 1 }
         return counts
