@@ -41,11 +41,14 @@ struct AudioTests {
     #expect(abs(results.value("cost_per_month_origin_storage") - 208.26) < 1e-6)
   }
 
-  @Test("a contract bills the requests of both tracks", arguments: ["fidelity=exact", "fidelity=caches"])
+  @Test(
+    "a contract bills the requests of both tracks, and a manifest for each session",
+    arguments: ["fidelity=exact", "fidelity=caches"])
   func price(fidelity: String) throws {
     let results = try run([fidelity, "catalog.audio.segment=2s", "cdn.prices.owned.peering.per_million_requests=1000"])
     #expect(results.value("audio_requests") == 2 * results.value("requests"))
-    #expect(abs(results.value("cost_peering") - 3 * results.value("requests") / 1_000) < 1e-6)
+    let requests = 3 * results.value("requests") + results.value("sessions")
+    #expect(abs(results.value("cost_peering") - requests / 1_000) < 1e-6)
   }
 
   @Test(

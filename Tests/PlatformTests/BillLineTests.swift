@@ -30,7 +30,7 @@ struct BillLineTests {
     let vendors =
       #"[{"name": "v", "contracts": [\#(contract())]}, {"name": "w", "share": 0.3, "contracts": [\#(contract())]}]"#
     let base =
-      Self.day + keys.map { "cdn.prices.owned.\($0)=\(1_000 * price())" } + ["cdn.providers=\(vendors)"]
+      Self.day + keys.map { "cdn.prices.owned.\($0)=\(400 * price())" } + ["cdn.providers=\(vendors)"]
       + ["peering", "backbone", "transit"].map { "cdn.prices.owned.\($0)=\(contract())" }
     var parts: [[String]] = [
       ["cdn.prices.owned.disk_per_tb=150"], ["scale.fraction=0.67"], ["scale.viewers=0.5"],
@@ -143,9 +143,9 @@ struct BillLineTests {
       "cdn.edge.sites=0", #"cdn.providers=[{"name": "v", "contracts": [{"per_million_requests": 1000000}]}]"#,
       #"live=[{"name": "final", "latency": "20s", "audience": {"viewers": 20, "at": "20:00", "rise": "20s"}}]"#,
     ])
-    let all = run.observed.everyone
+    let all = run.observed.providers[0]
     let segments = Double(all.requests) + Double(all.cache[.audioRequests]) * run.requestsPerAudioObject
     #expect(all.live.manifests > 500)
-    #expect(isClose(run.value("cost_overflow"), segments + Double(all.live.manifests + all.arrivals)))
+    #expect(isClose(run.value("cost_overflow"), segments + Double(all.live.manifests) + run.value("sessions")))
   }
 }

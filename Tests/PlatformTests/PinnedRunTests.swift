@@ -33,7 +33,7 @@ struct PinnedRunTests {
     let found = try [TestWeek.lru.get(), TestWeek.nightly.get(), TestPlatform.run(recorded)].map(Self.fingerprint)
     #expect(
       found == [
-        "bd452a60426dfdbd 77b7e8bb664b20b1", "8594a87fea064e82 c3b20fdfe235d52f", "679b319519ea7df2 e9a509cbfe2cc313",
+        "bd452a60426dfdbd e285eee856fdbc07", "8594a87fea064e82 c44d9afe4cd183df", "42c61a40ef6e3160 3604c6814f010a7b",
       ])
   }
 
@@ -41,35 +41,35 @@ struct PinnedRunTests {
   func plain() throws {
     let results = try run()
     #expect(results.value("exact_minutes") == 0)
-    #expect(Self.fingerprint(results) == "08210d621fa6c67b 49e282094f41ecd5")
+    #expect(Self.fingerprint(results) == "08210d621fa6c67b f5cd2b36db68f3c9")
   }
 
   @Test("sampled viewers, after a history")
   func sampledViewers() throws {
     let results = try run("viewers.sample_rate=5", "cdn.history=20min", "viewers.seeks={}")
     #expect(results.value("viewer_sampled_sites") == 2)
-    #expect(Self.fingerprint(results) == "391c338399570825 8ab4d56a733ab8a1")
+    #expect(Self.fingerprint(results) == "391c338399570825 7d71aa05953a4415")
   }
 
   @Test("a full edge link")
   func fullEdgeLink() throws {
     let results = try run("network.edge_link=1500Mbit/s")
     #expect(results.value("exact_minutes") > 0 && results.value("edge_full_s") > 0)
-    #expect(Self.fingerprint(results) == "4c12c2472b670961 847cdd30a6392c4d")
+    #expect(Self.fingerprint(results) == "4c12c2472b670961 d31c0b1fb7f6d041")
   }
 
   @Test("a regional outage")
   func regionalOutage() throws {
     let results = try run(#"failures=[{"at": "20:03", "what": "regional-cache", "which": [0], "duration": "1min"}]"#)
     #expect(results.value("bypassed_fetches") > 0)
-    #expect(Self.fingerprint(results) == "c103e169cb4b260d 49358f7f8107c12d")
+    #expect(Self.fingerprint(results) == "c103e169cb4b260d b14a80d5a41be850")
   }
 
   @Test("a live channel")
   func live() throws {
     let results = try run(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#)
     #expect(results.observed.total.live.fetches > 0)
-    #expect(Self.fingerprint(results) == "a0b5a55f0ec2c1af c4fe0437b7dca1a8")
+    #expect(Self.fingerprint(results) == "a0b5a55f0ec2c1af 5dd561a1ff2014e0")
   }
 
   @Test("a shadow with placement and failed caches")
@@ -94,6 +94,6 @@ struct PinnedRunTests {
     #expect(try replay.run(jobs: 1, keepsGoing: { _ in true }, take: { shadows.append(try PlatformResults($0)) }))
     let shadow = try #require(shadows.first)
     #expect(shadow.value("fill_bytes") > 0)
-    #expect(Self.fingerprint(shadow) == "ad48c3ae6d7670d1 c59bcc40367005cb")
+    #expect(Self.fingerprint(shadow) == "ad48c3ae6d7670d1 953dd46d876b5598")
   }
 }

@@ -48,7 +48,7 @@ struct TiersTests {
     func paid(_ results: PlatformResults) throws -> [Double] {
       let line = try #require(results.bill.lines.first { $0.part == .storage })
       let perGB = line.price * results.observed.seconds / (30 * 86_400)
-      return line.shares.filter { results.topology.middle.contains($0.link) }.map {
+      return line.shares.filter { results.topology.middle.contains($0.link) && $0.dollars > 0 }.map {
         ($0.dollars / perGB * 1e6).rounded() / 1e6
       }
     }

@@ -33,7 +33,7 @@ struct VendorTests {
           {"name": "a", "contracts": [{"per_gb": [{"price": 0.02}, {"above": "5TB", "price": 0.01}], "commitment": "2TB"}]},
           {"name": "b", "share": 0.3, "contracts": [{"per_gb": [{"price": 0.03}], "commitment": "1TB"}]},
           {"name": "c", "share": 0.2, "contracts": [{"per_gb": [{"price": 0.005}], "commitment": "900TB"}]}]
-        """#, #"failures=[{"at": "1d", "what": "provider", "which": ["b"], "duration": "1d"}]"#,
+        """#, #"failures=[{"at": "00:00", "what": "provider", "which": ["b"], "duration": "1d"}]"#,
       ])
     let gigabytes = run.accounts.rows.map { $0[0].demand / 1e9 }
     let (normal, failed) = (gigabytes[..<288].reduce(0, +), gigabytes[288...].reduce(0, +))

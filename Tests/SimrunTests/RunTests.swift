@@ -16,7 +16,8 @@ struct RunTests {
     var (a, b, c) = (try scratch.files("a"), try scratch.files("b"), try scratch.files("c"))
     #expect(
       a.keys.sorted() == [
-        "audience.csv", "cdn.csv", "popularity.csv", "report.html", "run.json", "sessions.csv", "summary.csv",
+        "audience.csv", "bill.csv", "cdn.csv", "popularity.csv", "report.html", "run.json", "sessions.csv",
+        "summary.csv",
         "timeseries.csv",
       ])
     let digest = { (files: [String: String]) in
@@ -169,7 +170,8 @@ struct RunTests {
     let files = try scratch.files("peak")
     #expect(
       files.keys.sorted() == [
-        "audience.csv", "cdn.csv", "cluster_events.csv", "cmcd.csv", "ingest.csv", "popularity.csv", "report.html",
+        "audience.csv", "bill.csv", "cdn.csv", "cluster_events.csv", "cmcd.csv", "ingest.csv", "popularity.csv",
+        "report.html",
         "run.json",
         "sessions.csv",
         "summary.csv",
