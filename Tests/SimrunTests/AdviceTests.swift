@@ -163,7 +163,7 @@ struct AdviceTests {
       #expect(
         try abs(metric(row["metric"] ?? "", of: row["entity"] ?? "", in: "b") / number(row["limit"]) - 1) < 0.05,
         "\(row)")
-      #expect(number(row["month"]) == (12 * log(number(row["audience_factor"])) / log(1.7)).rounded(.up))
+      #expect(number(row["month"]) == (12 * log(number(row["audience_factor"])) / log(1.7) - 1e-9).rounded(.up))
     }
   }
 }

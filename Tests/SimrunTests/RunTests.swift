@@ -110,7 +110,7 @@ struct RunTests {
       return result.output
     }
     #expect(try !run("2", "a").contains("Reused"))
-    #expect(try run("4", "a").contains("2 of 4 replications from the output folder"))
+    #expect(try run("4", "a").unwrapped.contains("2 of 4 replications from the output folder"))
     #expect(try !run("4", "b", "--jobs", "1").contains("Reused"))
     #expect(try scratch.tables("a") == scratch.tables("b"))
     // Another seed is another run.

@@ -3,7 +3,9 @@ import TextFormats
 /// The prices that a fitted scenario starts with, for its user to edit; docs/scenario-sources.md gives their sources.
 enum FittedPrices {
   /// The group `cdn`: own sites with their prices, and two vendors that serve nobody yet.
-  static func cdn(edge: JSONValue) -> JSONValue {
+  ///
+  /// - Parameter hasLinks: whether the scenario sizes its links; the default ones are too large to pay for.
+  static func cdn(edge: JSONValue, hasLinks: Bool = true) -> JSONValue {
     [
       "edge": edge,
       "//providers":
@@ -19,7 +21,7 @@ enum FittedPrices {
         "assumed": true, "egress_per_gb": 0, "midgress_per_gb": 0, "fill_per_gb": 0,
         "owned": [
           "edge_server": 10_000, "regional_server": 20_000, "server_month": 200, "disk_per_tb": 150,
-          "port_per_gbps": 10,
+          "port_per_gbps": .number(hasLinks ? 10 : 0),
           "peering": ["per_mbps": 0.05], "backbone": ["per_mbps": 0.1], "transit": ["per_mbps": 0.3], "setup": 0,
           "fixed_month": 0,
         ],

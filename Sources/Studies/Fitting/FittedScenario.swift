@@ -209,7 +209,7 @@ struct FittedScenario {
       "buffer": .text("\(Int(sessions.bufferS))s"),
     ]
     scenario["network"] = ["tcp": ["//header_bytes": "logs count payload only", "header_bytes": 0]]
-    scenario["cdn"] = FittedPrices.cdn(edge: edge)
+    scenario["cdn"] = FittedPrices.cdn(edge: edge, hasLinks: false)
     scenario["output"] = ["interval": seconds > 300 * 86_400 ? "600s" : "300s"]
     return scenario
   }

@@ -82,7 +82,7 @@ struct GrowthStudy {
 
   /// The month in which the audience reaches a factor; 0 for today.
   func month(of factor: Double) -> Int {
-    min(months, Int((12 * DeterministicMath.log(factor) / DeterministicMath.log(1 + rate)).rounded(.up)))
+    min(months, Int((12 * DeterministicMath.log(factor) / DeterministicMath.log(1 + rate) - 1e-9).rounded(.up)))
   }
 
   /// The audience at the end of a month, relative to today's.
