@@ -30,7 +30,7 @@ struct BillLineTests {
     let vendors =
       #"[{"name": "v", "contracts": [\#(contract())]}, {"name": "w", "share": 0.3, "contracts": [\#(contract())]}]"#
     let base =
-      Self.day + keys.map { "cdn.prices.owned.\($0)=\(1_000 * price())" } + ["cdn.providers=\(vendors)"]
+      Self.day + keys.map { "cdn.prices.owned.\($0)=\(400 * price())" } + ["cdn.providers=\(vendors)"]
       + ["peering", "backbone", "transit"].map { "cdn.prices.owned.\($0)=\(contract())" }
     var parts: [[String]] = [
       ["cdn.prices.owned.disk_per_tb=150"], ["scale.fraction=0.67"], ["scale.viewers=0.5"],
@@ -102,8 +102,9 @@ struct BillLineTests {
           {"sites": ["a"], "server_month": 0, "port_per_gbps": 0, "peering": {}}]}
         """#
       ])
-    #expect(isClose(run.value("cost_per_month_servers"), (2 * 1_200 + 6_000) / 60 + 0 + 50 + 200))
-    #expect(isClose(run.value("cost_per_month_ports"), (2 + 0.5) * 10) && run.value("investment") == 8_400)
+    // Servers for $8,400 are written off over 60 months, and cost $0, $50 and $200 to run.
+    #expect(isClose(run.value("cost_per_month_servers"), 390))
+    #expect(isClose(run.value("cost_per_month_ports"), 25) && run.value("investment") == 8_400)
     let sent = run.cdn.filter { $0.tier == "edge" }.map { Double($0.sentBytes) * 30 }
     #expect(abs(run.value("cost_per_month_peering") / ((sent[2] + sent[3]) / 1e9 * 0.01) - 1) < 1e-6)
     #expect(abs(run.value("unpriced_bytes_per_month", entity: "delivery by a") / sent[1] - 1) < 1e-6)
@@ -142,9 +143,9 @@ struct BillLineTests {
       "cdn.edge.sites=0", #"cdn.providers=[{"name": "v", "contracts": [{"per_million_requests": 1000000}]}]"#,
       #"live=[{"name": "final", "latency": "20s", "audience": {"viewers": 20, "at": "20:00", "rise": "20s"}}]"#,
     ])
-    let all = run.observed.everyone
+    let all = run.observed.providers[0]
     let segments = Double(all.requests) + Double(all.cache[.audioRequests]) * run.requestsPerAudioObject
     #expect(all.live.manifests > 500)
-    #expect(isClose(run.value("cost_overflow"), segments + Double(all.live.manifests + all.arrivals)))
+    #expect(isClose(run.value("cost_overflow"), segments + Double(all.live.manifests) + run.value("sessions")))
   }
 }

@@ -16,7 +16,8 @@ struct RunTests {
     var (a, b, c) = (try scratch.files("a"), try scratch.files("b"), try scratch.files("c"))
     #expect(
       a.keys.sorted() == [
-        "audience.csv", "cdn.csv", "popularity.csv", "report.html", "run.json", "sessions.csv", "summary.csv",
+        "audience.csv", "bill.csv", "cdn.csv", "popularity.csv", "report.html", "run.json", "sessions.csv",
+        "summary.csv",
         "timeseries.csv",
       ])
     let digest = { (files: [String: String]) in
@@ -109,7 +110,7 @@ struct RunTests {
       return result.output
     }
     #expect(try !run("2", "a").contains("Reused"))
-    #expect(try run("4", "a").contains("2 of 4 replications from the output folder"))
+    #expect(try run("4", "a").unwrapped.contains("2 of 4 replications from the output folder"))
     #expect(try !run("4", "b", "--jobs", "1").contains("Reused"))
     #expect(try scratch.tables("a") == scratch.tables("b"))
     // Another seed is another run.
@@ -169,7 +170,8 @@ struct RunTests {
     let files = try scratch.files("peak")
     #expect(
       files.keys.sorted() == [
-        "audience.csv", "cdn.csv", "cluster_events.csv", "cmcd.csv", "ingest.csv", "popularity.csv", "report.html",
+        "audience.csv", "bill.csv", "cdn.csv", "cluster_events.csv", "cmcd.csv", "ingest.csv", "popularity.csv",
+        "report.html",
         "run.json",
         "sessions.csv",
         "summary.csv",
