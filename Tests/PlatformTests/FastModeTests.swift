@@ -86,7 +86,7 @@ struct FastModeTests {
   func originOutage(duration: String) throws {
     let outage = [
       "duration=2min", "warmup=0s", "catalog.titles=1", "viewers.premiere=null", "cdn.regional=null",
-      "cdn.edge.prefill=popular", "cdn.sample_rate=1",
+      "cdn.edge.prefill=popular", "cdn.sample_rate=1", "cdn.origin.on_error=retry",
       #"failures=[{"at": "20:00:30", "what": "edge-cache", "remaining": 0, "duration": "10s"},"#
         + #"{"at": "20:00:25", "what": "origin", "duration": "\#(duration)"}]"#,
     ]

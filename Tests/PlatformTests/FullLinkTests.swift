@@ -11,7 +11,7 @@ struct FullLinkTests {
   /// Two sites whose 800 viewers each want about 3.5 Gbit/s.
   static let platform = [
     "fidelity=fast", "duration=12min", "warmup=2min", "viewers.premiere=null", "viewers.earlier=1h",
-    "viewers.memberships=30000", "viewers.sessions_per_day=6", "viewers.diurnal=[]", "catalog.titles=400",
+    "viewers.memberships=30000", "viewers.sessions_per_day=6", "catalog.titles=400",
     #"catalog.lengths=[{"share": 1, "mean": "30min"}]"#, "catalog.complexity_cv=0.35",
     #"catalog.rungs=["400kbit/s", "900kbit/s", "1750kbit/s", "3Mbit/s", "5800kbit/s"]"#, "player.abr=media3",
     #"viewers.access=[{"share": 3, "rate": "8Mbit/s", "rate_cv": 0.3}, {"share": 7, "rate": "50Mbit/s", "rate_cv": 0.3}]"#,

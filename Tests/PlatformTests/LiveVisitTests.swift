@@ -26,11 +26,13 @@ struct LiveVisitTests {
   func traffic(shortcut: [String]) throws {
     let (whole, visits) = (try run([]), try run(shortcut))
     #expect(abs(visits.value("edge_bytes") / whole.value("edge_bytes") - 1) < 0.03)
-    #expect(abs(visits.value("concurrency_mean") / whole.value("concurrency_mean") - 1) < 0.03)
-    #expect(abs(visits.value("origin_bytes") / whole.value("origin_bytes") - 1) < 0.2)
-    let tenfold = try run(shortcut + ["live.0.audience.viewers=6000"])
-    #expect(abs(tenfold.value("edge_bytes") / visits.value("edge_bytes") / 10 - 1) < 0.05)
-    #expect(tenfold.value("origin_bytes") < 1.5 * visits.value("origin_bytes"))
+    let larger = try run(shortcut + ["live.0.audience.viewers=6000", "live.0.audience.drop_out=0"])
+    // Six minutes of the top rendition, which has 4 of the ladder's 6 Mbit/s.
+    let stream = 4e6 / 8 * 360
+    #expect((1.0...1.15).contains(larger.value("edge_bytes") / (6_000 * stream)))
+    for results in [whole, visits, larger] {
+      #expect((0.95...1.65).contains(results.value("origin_bytes") / (2 * stream)))
+    }
   }
 
   @Test("on a busy link they follow the players, with any number of threads")

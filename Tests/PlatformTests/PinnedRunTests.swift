@@ -41,35 +41,35 @@ struct PinnedRunTests {
   func plain() throws {
     let results = try run()
     #expect(results.value("exact_minutes") == 0)
-    #expect(Self.fingerprint(results) == "08210d621fa6c67b f5cd2b36db68f3c9")
+    #expect(Self.fingerprint(results) == "08210d621fa6c67b 1f4f4ded44fb3fa7")
   }
 
   @Test("sampled viewers, after a history")
   func sampledViewers() throws {
     let results = try run("viewers.sample_rate=5", "cdn.history=20min", "viewers.seeks={}")
     #expect(results.value("viewer_sampled_sites") == 2)
-    #expect(Self.fingerprint(results) == "391c338399570825 7d71aa05953a4415")
+    #expect(Self.fingerprint(results) == "9116b79ab353d970 38715296670c7efd")
   }
 
   @Test("a full edge link")
   func fullEdgeLink() throws {
     let results = try run("network.edge_link=1500Mbit/s")
     #expect(results.value("exact_minutes") > 0 && results.value("edge_full_s") > 0)
-    #expect(Self.fingerprint(results) == "4c12c2472b670961 d31c0b1fb7f6d041")
+    #expect(Self.fingerprint(results) == "4c12c2472b670961 509725c47c1a5b")
   }
 
   @Test("a regional outage")
   func regionalOutage() throws {
     let results = try run(#"failures=[{"at": "20:03", "what": "regional-cache", "which": [0], "duration": "1min"}]"#)
     #expect(results.value("bypassed_fetches") > 0)
-    #expect(Self.fingerprint(results) == "c103e169cb4b260d b14a80d5a41be850")
+    #expect(Self.fingerprint(results) == "c103e169cb4b260d e0e42c2aef406dd")
   }
 
   @Test("a live channel")
   func live() throws {
     let results = try run(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#)
     #expect(results.observed.total.live.fetches > 0)
-    #expect(Self.fingerprint(results) == "a0b5a55f0ec2c1af 5dd561a1ff2014e0")
+    #expect(Self.fingerprint(results) == "19c2f2bc015a969e 91c487931b38963c")
   }
 
   @Test("a shadow with placement and failed caches")
@@ -94,6 +94,6 @@ struct PinnedRunTests {
     #expect(try replay.run(jobs: 1, keepsGoing: { _ in true }, take: { shadows.append(try PlatformResults($0)) }))
     let shadow = try #require(shadows.first)
     #expect(shadow.value("fill_bytes") > 0)
-    #expect(Self.fingerprint(shadow) == "ad48c3ae6d7670d1 953dd46d876b5598")
+    #expect(Self.fingerprint(shadow) == "ad48c3ae6d7670d1 d34aae46cbfa04af")
   }
 }

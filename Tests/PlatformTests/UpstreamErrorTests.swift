@@ -10,7 +10,7 @@ struct UpstreamErrorTests {
   /// Patient viewers of dash.js, whose caches hold next to nothing.
   private static let platform = [
     "duration=7min", "viewers.premiere=null", "viewers.memberships=600", "viewers.earlier=1h", "cdn.edge.disk=20MB",
-    "network.origin_link=10Gbit/s", "player.abr=dash.js@5.1", "viewers.patience.stall_mean=10h",
+    "network.origin_link=10Gbit/s", "player.abr=dash.js@5.1", "viewers.patience.stall_mean=1h",
   ]
   private static let errors = #"failures=[{"at": "20:03", "what": "origin", "duration": "150s"}]"#
   private static let silence = #"failures=[{"at": "20:03", "what": "origin-link", "remaining": 0, "duration": "200s"}]"#

@@ -44,7 +44,7 @@ struct WholeEventTests {
   @Test("a failure of 60 hours is billed for 60 hours", arguments: [[], ["fidelity=caches", "duration=5d"]])
   func longFailure(run: [String]) throws {
     let platform = [
-      "viewers.premiere=null", "viewers.memberships=200", "viewers.earlier=1h", "viewers.diurnal=[]",
+      "viewers.premiere=null", "viewers.memberships=200", "viewers.earlier=1h",
       "cdn.prices.egress_per_gb=1", #"cdn.providers=[{"name": "vendor", "contracts": [{"per_gb": [{"price": 1}]}]}]"#,
       #"cdn.overflow={"above": 0.9}"#,
       #"failures=[{"at": "20:05", "what": "edge-site", "duration": "60h", "keeps_content": true}]"#,

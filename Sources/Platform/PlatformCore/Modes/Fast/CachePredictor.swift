@@ -246,6 +246,8 @@ struct CachePredictor {
     } else {
       return nil
     }
+    // A revalidation during an outage may fail, which only the exact request finds out.
+    if fetchesAreExact, answer.source == .revalidation, !isStored { return nil }
     answer.isCoalesced = rest > .zero
     if !answer.isCoalesced, isStored { answer.becomeHit() }
     return answer.isCoalesced ? rest : nil
