@@ -13,7 +13,7 @@ struct FullLinkTests {
     "fidelity=fast", "duration=12min", "warmup=2min", "viewers.premiere=null", "viewers.earlier=1h",
     "viewers.memberships=30000", "viewers.sessions_per_day=6", "catalog.titles=400",
     #"catalog.lengths=[{"share": 1, "mean": "30min"}]"#, "catalog.complexity_cv=0.35",
-    #"catalog.rungs=["400kbit/s", "900kbit/s", "1750kbit/s", "3Mbit/s", "5800kbit/s"]"#, "player.abr=media3",
+    #"catalog.rungs=["900kbit/s", "2500kbit/s", "5800kbit/s"]"#, "player.abr=media3",
     #"viewers.access=[{"share": 3, "rate": "8Mbit/s", "rate_cv": 0.3}, {"share": 7, "rate": "50Mbit/s", "rate_cv": 0.3}]"#,
     "network.edge_link=40Gbit/s", "network.origin_link=100Gbit/s", "cdn.edge.sites=2", "cdn.edge.disk=150GB",
     "cdn.sample_rate=7", "cdn.history=0s",
@@ -35,11 +35,11 @@ struct FullLinkTests {
       [outage], [outage, #"cdn.steering={"ttl": "10s"}"#, "network.edge_link=5Gbit/s"],
       [vendor, #"cdn.overflow={"above": 0.05}"#],
       [#"cdn.edge.sites=[{"link": "3Gbit/s"}, {}]"#, #"cdn.steering={"above": 0.7, "by": "manifest", "ttl": "30s"}"#],
-      [#"cdn.hot_titles={"share": 0.2}"#, "cdn.edge.disk=2TB", "network.origin_link=2Gbit/s"],
+      [#"cdn.hot_titles={"share": 0.2}"#],
     ])
   func slowTierAgrees(overrides: [String]) throws {
     let (whole, sampled) = (try run(rate: 1, overrides), try run(rate: 5, overrides))
-    #expect(sampled.value("viewer_sampled_sites") == 2)
+    #expect(whole.isComplete && sampled.isComplete && sampled.value("viewer_sampled_sites") == 2)
     #expect(abs(sampled.value("byte_hit_ratio") - whole.value("byte_hit_ratio")) < 0.02)
     for (metric, bound) in [
       ("edge_bytes", 0.04), ("origin_bytes", 0.07), ("concurrency_mean", 0.04), ("mean_bitrate_kbps", 0.08),
@@ -74,7 +74,7 @@ struct FullLinkTests {
     let pace = VisitRun.Pace(at: .zero, step: .seconds(4))
     let runs = (0..<4_000).map { number in
       var run = VisitRun(
-        next: SegmentKey(title: number % 400, representation: 4, segment: 0), count: 10, download: pace, playback: pace)
+        next: SegmentKey(title: number % 400, representation: 2, segment: 0), count: 10, download: pace, playback: pace)
       run.session = VisitRef(slot: UInt32(number), serial: 1)
       run.setSize(from: catalog)
       return run

@@ -97,7 +97,8 @@ struct OutageTests {
     let failure = #"failures=[{ "at": "20:03", "what": "origin", "remaining": 0.5, "duration": "3min" }]"#
     // A link with room for all: nothing else makes anybody wait.
     let base =
-      ["cdn.edge.disk=300MB", "cdn.edge.ttl=1min", "network.origin_link=50Gbit/s"] + (isTiered ? [Self.regional] : [])
+      ["cdn.edge.disk=300MB", "cdn.edge.ttl=1min", "network.origin_link=50Gbit/s", "cdn.origin.on_error=retry"]
+      + (isTiered ? [Self.regional] : [])
     let results = try run(base + [failure])
     #expect(results.value("origin_failures") > 20)
     let edge = try #require(results.cdn.first { $0.tier == "edge" && $0.entity == "all" })

@@ -235,14 +235,16 @@ struct ViewerSampleTests {
     let (whole, sampled) = (try run(rate: 1, services), try run(rate: 31, services))
     #expect(sampled.value("fully_played_back_end") == 0 && whole.value("left_at_startup") > whole.value("sessions") / 4)
     for (component, metric) in [
-      ("gateway", "utilisation"), ("gateway", "requests_per_s"),
-      ("object_store", "requests"), ("viewers", "concurrency_mean"),
+      ("gateway", "utilisation"), ("gateway", "requests_per_s"), ("viewers", "concurrency_mean"),
     ] {
       let values = [whole, sampled].map {
         $0.summary.first { $0.component == component && $0.metric == metric }?.value ?? .nan
       }
       #expect(abs(values[1] / values[0] - 1) < (component == "viewers" ? 0.01 : 0.05), "\(component): \(values)")
     }
+    // With everyone played, the store sees only the predicted fetches; the origin's requests are counted.
+    let reads = try #require(sampled.summary.first { $0.component == "object_store" && $0.metric == "requests" })
+    #expect(abs(reads.value / whole.value("origin_requests") - 1) < 0.02)
     #expect(sampled.value("throttled") == whole.value("throttled"))
   }
 }

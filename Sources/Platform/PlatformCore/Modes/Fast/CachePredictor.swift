@@ -235,7 +235,9 @@ struct CachePredictor {
       isStored = fetch.isStored
     } else if !cache.pending.isEmpty, let arrival = cache.pending.arrival(of: key), arrival < .distantFuture {
       rest = arrival - now
-      isStored = answer.source == .revalidation || cache.wouldStore(key, earlierMisses: 0)
+      isStored =
+        answer.source == .revalidation
+        ? cache.upstreamExpiry(of: key, at: arrival) == nil : cache.wouldStore(key, earlierMisses: 0)
     } else if let (time, isRepeated) = visits.request(ofSample: key, before: now) {
       let upstream = cache.upstreamAnswers(key, standIn: key, at: now)
       rest = time + path.time(answer.source, key, bytes: cache.bytes(of: key), upstream) - now
