@@ -88,20 +88,20 @@ struct SampledViewersTests {
   }
 
   @Test(
-    "where one configuration needs everyone played, all play everyone",
+    "a full upstream link in one configuration has everyone played in all, and a full edge link does not",
     arguments: [
-      (wideOrigin, "network.edge_link=300Gbit/s,200Mbit/s", "fully_played_edge_link"),
-      (wideEdge, "network.origin_link=100Gbit/s,100Mbit/s", "fully_played_upstream_link"),
+      (wideOrigin, "network.edge_link=300Gbit/s,200Mbit/s", 2.0),
+      (wideEdge, "network.origin_link=100Gbit/s,100Mbit/s", 0.0),
     ])
-  func slowTierSharedSample(wide: [String], varied: String, reason: String) throws {
+  func slowTierSharedSample(wide: [String], varied: String, sampledSites: Double) throws {
     let scratch = try Scratch()
     let result = try Tool.call(
       ["compare"] + Self.platform + wide + Self.sampled + ["--vary", varied, "--no-html", "-o", "out"],
       in: scratch.path)
     #expect(result.status == 0, "\(result.errors)")
     let table = try scratch.files("out")["compare.csv"]
-    #expect(try column("mean", of: "viewer_sampled_sites", in: table) == [0, 0])
-    #expect(try column("mean", of: reason, in: table) == [2, 2])
+    #expect(try column("mean", of: "viewer_sampled_sites", in: table) == [sampledSites, sampledSites])
+    if sampledSites == 0 { #expect(try column("mean", of: "fully_played_upstream_link", in: table) == [2, 2]) }
   }
 
   @Test("the expected time grows with the live audience")
