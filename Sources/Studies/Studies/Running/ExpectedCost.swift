@@ -18,7 +18,7 @@ package struct ExpectedCost {
     gigabytes = max(gigabytes, try file.memory())
   }
 
-  /// Tells the user why a run begins again and what that takes, if it is long.
+  /// Reports why a run restarts and its expected cost, if it is long.
   static func announceRestart(
     of file: ScenarioFile, as scenario: Scenario, playing sample: ViewerSample, gigabytes: Double
   ) {

@@ -1,6 +1,6 @@
 import SimEngine
 
-/// Tells from the sampled requests on an upstream link whether it is full.
+/// Decides from the sampled requests on an upstream link whether it is full.
 ///
 /// One window has too few samples for that. The last 1, 2, 4, ... windows are therefore tried in turn, and the link is
 /// full if it was over 90 % in one of these periods, and over 70 % beyond the sampling error.

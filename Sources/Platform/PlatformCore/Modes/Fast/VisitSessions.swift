@@ -13,7 +13,7 @@ struct VisitSessions {
     let leavesAt: SimTime
     let titleNumber: Int32
     let weight: Float
-    /// Tells it from earlier sessions in its slot; 0 while the slot is free.
+    /// Distinguishes it from earlier sessions in its slot; 0 while the slot is free.
     var serial: UInt32
     var place: UInt16
     var displacedFrom = Viewer.stays

@@ -167,7 +167,7 @@ final class WindowScheduler {
     return sent.map(\.fetches)
   }
 
-  /// Has the origin answer after the commit, which tells what the visits have fetched from it.
+  /// Runs the origin after the commit, because only then is it known what the visits fetched from it.
   ///
   /// - Parameter fetches: `nil` after an exact window.
   private func sendToOrigin(_ fetches: [[PredictedFetch]]?, in window: Range<SimTime>) {
