@@ -9,4 +9,4 @@
 //   Checks/     descriptions, tables, and the cross-check of manifests with media
 //   Writing/    boxes, initialisation segments, fragments, indexes, manifests, byte-exact rewriting
 //
-// docs/media.md says what is supported and why it is built this way.
+// docs/reference/media.md says what is supported and why it is built this way.

@@ -151,7 +151,7 @@ struct WorkloadTests {
     "photo traffic sized for the published FIFO ratios has the published gains of better policies",
     .enabled(if: Build.isOptimised))
   func slowTierPhotoTiers() throws {
-    // docs/models/cdn.md, "Photo traffic", has the command line of this workload.
+    // docs/reference/cache-policies.md, "Photo traffic", has the command line of this workload.
     var parameters = WorkloadTests.independent(titles: 90_000, requests: 1_000_000, exponent: 1.1)
     parameters.dailyDrift = 0.05
     parameters.segmentSeconds = 1

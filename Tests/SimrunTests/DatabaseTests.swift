@@ -27,7 +27,7 @@ struct DatabaseTests {
     return rows
   }
 
-  @Test("every query of docs/results.md finds something in a database of two runs")
+  @Test("every query of docs/reference/output-files.md finds something in a database of two runs")
   func slowTierQueries() throws {
     let scratch = try Scratch()
     let folder = "\(scratch.path)/a"
@@ -37,7 +37,7 @@ struct DatabaseTests {
       #expect(result.status == 0, "\(result.errors)")
     }
     let database = "\(folder)/results.sqlite"
-    let page = try String(contentsOfFile: Tool.path("docs/results.md"), encoding: .utf8)
+    let page = try String(contentsOfFile: Tool.path("docs/reference/output-files.md"), encoding: .utf8)
     let queries = page.matches(of: #/```sql\n([^`]+)```/#).map { String($0.1) }
     #expect(queries.count == 11)
     for query in queries { #expect(try !rows(query, in: database).isEmpty, "\(query)") }

@@ -79,11 +79,11 @@ struct DocumentationTests {
     #expect(try pages().filter { $0.hasPrefix("docs/") && !linked.contains($0) } == [])
   }
 
-  @Test("the manual and the generated help use standard terms; only the glossary lists the others")
+  @Test("the manual and the generated help use standard terms; only the page of legacy names lists the others")
   func termsInPages() throws {
     for page in try pages() {
       let found = legacyPhrases(in: try text(Tool.path(page)))
-      #expect(found.isEmpty == (page != "docs/glossary.md"), "\(page): \(found)")
+      #expect(found.isEmpty == (page != "docs/reference/legacy-names.md"), "\(page): \(found)")
     }
   }
 

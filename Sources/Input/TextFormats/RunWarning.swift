@@ -2,7 +2,7 @@ import Synchronization
 
 /// Something that a reader must know before trusting results; run.json has a list of them.
 package struct RunWarning: Hashable, Sendable {
-  /// The kind of warning, such as `cold-cache`; docs/results.md lists the codes.
+  /// The kind of warning, such as `cold-cache`; docs/reference/output-files.md lists the codes.
   package var code: String
   /// The configuration that it concerns; `nil` for all.
   package var configuration: String?

@@ -10,7 +10,7 @@ extension CapacityTrace {
   /// Window over which the packets of a Mahimahi trace are counted, because a fluid has no packets.
   private static let mahimahiWindowMs = 100.0
 
-  /// Reads a trace in any format of docs/media.md, with the units that the file states or suggests.
+  /// Reads a trace in any format of docs/reference/media.md, with the units that the file states or suggests.
   ///
   /// - Throws: `FileError`, or `InputError` with the place of what is wrong.
   public static func read(file path: String) throws -> CapacityTrace { try CapacityTrace(ThroughputTrace(path: path)) }

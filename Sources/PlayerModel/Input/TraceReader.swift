@@ -12,7 +12,7 @@ public enum RecordedNetwork: Sendable, Equatable {
   /// Latency that traces without one get when they are played as periods: Pensieve's 80 ms for its round trip.
   public static let assumedLatencyMs = 80.0
 
-  /// Reads a trace in any format of docs/media.md, telling the format by its content.
+  /// Reads a trace in any format of docs/reference/media.md, telling the format by its content.
   /// - Throws: `InputError` with the place.
   public init(bytes: [UInt8], source: String) throws(InputError) {
     try self.init(ThroughputTrace(bytes: bytes, source: source))

@@ -5,7 +5,7 @@ internal import SimEngine
 extension PlayerSettings {
   /// A player as its makers configured it, or a rule with the default buffer.
   ///
-  /// Sources, agreement with the real ones and what is left out stand in docs/models/players.md, section "Presets".
+  /// docs/reference/players.md, section "Presets", gives their sources and what is left out.
   public static func standard(for abr: AbrName) -> PlayerSettings {
     var settings = PlayerSettings()
     settings.abr = abr

@@ -1,6 +1,8 @@
 import TextFormats
 
-/// The prices that a fitted scenario starts with, for its user to edit; docs/scenario-sources.md gives their sources.
+/// The prices that a fitted scenario starts with, for its user to edit.
+///
+/// docs/reference/scenario-sources.md gives their sources.
 enum FittedPrices {
   /// The group `cdn`: own sites with their prices, and two vendors that serve nobody yet.
   ///

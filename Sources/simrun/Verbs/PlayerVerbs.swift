@@ -18,8 +18,8 @@ enum PlayVerb {
       With --against the preset is compared with the log of a real player: a table with one row per request and the \
       columns number, rung, bytes, request_s, first_byte_s, end_s, buffer_at_request_s and outcome (played, replaced, \
       abandoned). First the ABR algorithm predicts each quality from the real history. Then, with --network, the \
-      whole session is played over the real player's network. docs/models/players.md shows how to record such a log \
-      in a browser.
+      whole session is played over the real player's network. docs/reference/players.md shows how to record such a \
+      log in a browser.
 
       With --live the title loops as a live stream. The viewer joins --target behind the live edge, and the table \
       reports the latency. Targets below three segments use low-latency chunked delivery. docs/models/live.md \

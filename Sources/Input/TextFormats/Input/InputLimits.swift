@@ -1,4 +1,4 @@
-/// Sizes beyond which input is refused; docs/input.md lists them for users.
+/// Sizes beyond which input is refused; docs/reference/input.md lists them for users.
 package enum InputLimits {
   /// One line, or one table row with quoted line breaks.
   package static let lineBytes = 16 << 20

@@ -5,7 +5,7 @@ import SimEngine
 ///     factor = clamp(1 + 0.39 z, 0.05, 2.2)
 ///
 /// z has variance 1: white noise, and two AR(1) processes for shots and for scenes. The constants were fitted to the ten
-/// Netflix titles of Andrew Reed's dashem (docs/scenario-sources.md).
+/// Netflix titles of Andrew Reed's dashem (docs/reference/scenario-sources.md).
 enum SceneModel {
   private static let cv = 0.39
   private static let limits = 0.05...2.2

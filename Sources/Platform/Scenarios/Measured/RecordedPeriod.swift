@@ -61,7 +61,7 @@ extension Scenario {
 }
 
 extension ReleaseSettings {
-  /// The releases that are assumed after a short record; docs/scenario-sources.md gives their source.
+  /// The releases that are assumed after a short record; docs/reference/scenario-sources.md gives their source.
   package static func assumed(titles: Int) -> ReleaseSettings {
     var releases = ReleaseSettings()
     releases.perDay = 0.002 * Double(titles)

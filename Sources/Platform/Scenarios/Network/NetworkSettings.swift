@@ -63,7 +63,8 @@ public struct NetworkSettings: SettingsGroup, Equatable {
       .group("tcp", \.tcp, "TCP between players and edge.")
       .text(
         "edge_trace", \.edgeTrace,
-        "Throughput trace (docs/media.md), relative to the scenario file. Every edge link follows it from its own "
+        "Throughput trace (docs/reference/media.md), relative to the scenario file. Every edge link follows it "
+          + "from its own "
           + "offset, scaled to a mean of 'edge_link'."
       )
       .marked(.assumption)
