@@ -134,8 +134,8 @@ public struct Scenario: SettingsGroup, Equatable {
       .choice(
         "fidelity", \.mode,
         "exact: every request is an event. fast: viewers are simulated one at a time against sampled caches, with a "
-          + "fallback to exact mode where links are full (docs/fast-mode.md). caches: a cache run, which has no players and "
-          + "may last weeks (docs/cache-runs.md)."
+          + "fallback to exact mode where links are full. caches: a cache run, which has no players and "
+          + "may last weeks (docs/modes.md)."
       )
       .marked(.assumption)
       .group("catalog", \.catalog, "Titles and their media.")
