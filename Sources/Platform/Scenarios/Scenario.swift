@@ -6,7 +6,7 @@ public import TextFormats
 /// What is simulated: the decoded scenario file, every value checked, every default filled in; a property a key.
 ///
 /// The tables in this folder are the single description of the file: they decode it, print its JSON Schema and its
-/// documentation. docs/scenarios.md gives the source of each number in the scenarios that come with simrun.
+/// documentation. docs/reference/scenario-sources.md gives the source of each number in the shipped scenarios.
 public struct Scenario: SettingsGroup, Equatable {
   /// Short name; it names the default results folder.
   public var name = ""

@@ -4,7 +4,7 @@ import SimEngine
 
 /// The Markov model of access lines, fitted to throughput traces.
 ///
-/// docs/models/production.md gives the method.
+/// docs/reference/media.md gives the method.
 package struct LineFit {
   /// Rates are averaged over blocks of so many seconds, and a block's state is its rate over the trace's mean.
   private static let blockS = 12.0

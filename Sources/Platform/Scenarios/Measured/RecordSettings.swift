@@ -14,7 +14,7 @@ package struct RecordSettings: SettingsGroup, Equatable {
 
   package static var settings: SettingsTable<RecordSettings> {
     let day = SimDuration.day.nanoseconds
-    return SettingsTable<RecordSettings>("How the table of 'sessions' or 'like' is used (docs/models/demand.md).")
+    return SettingsTable<RecordSettings>("How the table of 'sessions' or 'like' is used (docs/models/viewers.md).")
       .value(
         "length", \.length, .optional(.quantity(.duration, 1_000_000_000...(3_660 * day)), initial: day),
         "Period that the table covers; a longer run extends it. If omitted, it is inferred from the arrivals."

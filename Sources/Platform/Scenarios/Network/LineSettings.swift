@@ -41,7 +41,7 @@ package struct LineSettings: SettingsGroup, Equatable {
     .groupOrValue(\.preset, .choice) { $0.states.isEmpty && $0.outages == nil }
   }
 
-  /// The parameters with those of the preset filled in; docs/models/production.md gives their source.
+  /// The parameters with those of the preset filled in; docs/reference/scenario-sources.md has their source.
   package var resolved: (states: [LineStateSettings], outages: LineOutageSettings?) {
     typealias State = LineStateSettings
     let standard: (states: [State], outages: LineOutageSettings?) =
