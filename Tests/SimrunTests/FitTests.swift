@@ -180,14 +180,14 @@ struct FitTests {
     #expect(fit.status == 0, "\(fit.errors)")
   }
 
-  @Test("every command of docs/your-platform.md does what it should, in order")
+  @Test("every command of docs/guides/own-data.md does what it should, in order")
   func slowTierPage() throws {
     let scratch = try Scratch()
     for name in ["muc1", "ber2"] {
       try FileManager.default.copyItem(
         atPath: Tool.path("Tests/Fixtures/logs/\(name).log.gz"), toPath: "\(scratch.path)/\(name).log.gz")
     }
-    let page = try String(contentsOfFile: Tool.path("docs/your-platform.md"), encoding: .utf8)
+    let page = try String(contentsOfFile: Tool.path("docs/guides/own-data.md"), encoding: .utf8)
     let blocks = page.matches(of: #/```sh\n([^`]+)```/#).map { String($0.1) }
     #expect(blocks.count == 6)
     for block in blocks {
