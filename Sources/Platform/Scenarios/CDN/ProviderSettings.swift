@@ -180,7 +180,9 @@ public struct OverflowSettings: SettingsGroup, Equatable {
       .text("to", \.to, "Name of the provider; if omitted, the first of 'cdn.providers'.")
       .fraction("above", \.above, 0...10, "Edge link utilisation above which new viewers overflow.")
       .choice("of", \.of, "Which utilisation counts: that of the viewer's own site, or of all sites together.")
-      .fraction("share", \.share, "Share of viewers always sent there.")
+      .fraction(
+        "share", \.share, "Share of viewers sent there at any load. Without own sites, the providers serve all viewers."
+      )
       .marked(.called("share of viewers at the third-party CDN"))
       .texts("regions", \.regions, 0...1_000, "Regions whose viewers may overflow; if omitted, all.")
   }

@@ -64,8 +64,7 @@ public struct NetworkSettings: SettingsGroup, Equatable {
       .text(
         "edge_trace", \.edgeTrace,
         "Throughput trace (docs/reference/media.md), relative to the scenario file. Every edge link follows it "
-          + "from its own "
-          + "offset, scaled to a mean of 'edge_link'."
+          + "from its own offset, scaled to a mean of 'edge_link'."
       )
       .marked(.assumption)
       .text(

@@ -30,7 +30,10 @@ public struct DeviceSettings: SettingsGroup, Equatable {
       .text("name", \.name, "Name in the results.")
       .number("share", \.share, 0...1_000_000, "Weight of the class; the weights need not add up to 1.")
       .texts("codecs", \.codecs, 1...8, "Codecs that it decodes, in order of preference, named as in catalog.codecs.")
-      .integer("height", \.height, 1...100_000, "Largest video height that it requests, in pixels.")
+      .integer(
+        "height", \.height, 1...100_000,
+        "Largest video height that it requests, in pixels. It needs heights from the manifest or from catalog.heights."
+      )
       .duration(
         "picture_time", \.pictureTime.nanoseconds, 0...1_000_000_000, "Fixed part of the time to decode a frame."
       )

@@ -104,7 +104,7 @@ public struct ViewerSettings: SettingsGroup, Equatable {
         "sample_rate", \.chosenSampleRate, .numberOrName(1...highestSampleRate),
         "In fast mode, one viewer in this many is played, and the others only load caches and links. \"auto\" plays "
           + "about 150,000 sessions of the whole platform, and at least 20,000 of a slice. "
-          + "Sites whose link may fill play everyone (docs/modes.md)."
+          + "It plays more where a link may fill (docs/modes.md)."
       )
       .required("memberships", "access")
       .check { viewers, places in
