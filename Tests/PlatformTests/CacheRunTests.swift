@@ -187,6 +187,15 @@ struct CacheRunTests {
     #expect(failure.allSatisfy { unannounced[$0] > 120_000 }, "a burst of unknown cause stays visible")
   }
 
+  @Test("a trend in few misses reaches the ends of the run")
+  func smoothingKeepsTrend() {
+    let missed = (0..<30).map { window in
+      Transfers(segments: Int64(60 - window * 4 / 3), bytes: Int64(60 - window * 4 / 3) * 1_000)
+    }
+    let curve = MissCurve.smoothed(missed, weights: missed.map { _ in 200_000 }, breaks: [])
+    #expect(abs(curve[0] - 60_000) < 5_000 && abs(curve[29] - 22_000) < 5_000, "the mean is 41,000")
+  }
+
   @Test("a disk that is still filling gets a warning with its occupancy and the history that it needs")
   func coldDisks() throws {
     #expect(try TestWeek.lru.get().value("history_needed_days") == 0)

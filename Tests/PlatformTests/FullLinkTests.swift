@@ -50,6 +50,29 @@ struct FullLinkTests {
     #expect(calm.value("edge_bytes") > 1.03 * whole.value("edge_bytes") || sampled.value("steered_sessions") > 100)
   }
 
+  @Test("viewers of one title share a rendition on a full link, if their players follow the throughput alone")
+  func slowTierThroughputRule() throws {
+    let overrides = ["network.edge_link=1500Mbit/s", "player.abr=throughput", "cdn.edge.disk=2TB", "catalog.titles=60"]
+    let (whole, sampled) = (try run(rate: 1, overrides), try run(rate: 5, overrides))
+    #expect(whole.isComplete && sampled.isComplete)
+    #expect(abs(sampled.value("byte_hit_ratio") - whole.value("byte_hit_ratio")) < 0.015)
+  }
+
+  @Test("players switch down when the origin serves them over a full link, whether everyone is played or a sample")
+  func slowTierFullOrigin() throws {
+    let overrides = [
+      #"cdn.hot_titles={"share": 0.05}"#, "cdn.edge.disk=2TB", "cdn.edge.prefill=popular",
+      "network.origin_link=3Gbit/s",
+    ]
+    let whole = try run(rate: 1, overrides + ["fidelity=exact"])
+    let sampled = try run(rate: 5, overrides)
+    #expect(whole.isComplete && sampled.isComplete && sampled.value("viewer_sampled_sites") == 2)
+    #expect(whole.value("origin_peak_gbps") > 2.9 && whole.value("rebuffer_ratio") < 0.01)
+    for (metric, bound) in [("origin_bytes", 0.06), ("mean_bitrate_kbps", 0.08)] {
+      #expect(abs(sampled.value(metric) / whole.value(metric) - 1) < bound, "\(metric)")
+    }
+  }
+
   @Test("a full link carries no more than it can, and its results do not depend on the threads")
   func capacity() throws {
     let overrides = Self.fullLink + [Self.vendor, #"cdn.overflow={"share": 0.1}"#]
@@ -71,6 +94,7 @@ struct FullLinkTests {
   func ceiling() throws {
     let scenario = try TestPlatform.scenario(Self.platform)
     let catalog = Catalog.shared(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
+    let profile = PlayerProfile(scenario: scenario, catalog: catalog)
     let pace = VisitRun.Pace(at: .zero, step: .seconds(4))
     let runs = (0..<4_000).map { number in
       var run = VisitRun(
@@ -82,7 +106,7 @@ struct FullLinkTests {
     func bytes(_ runs: [VisitRun]) -> Double { runs.reduce(0) { $0 + Double($1.bytes) } }
     func lowered(to share: Double) -> [VisitRun] {
       var lowered = runs
-      BitRateCeiling(catalog, windowStart: .zero).lower(&lowered, from: bytes(runs), to: share * bytes(runs))
+      BitRateCeiling(profile, windowStart: .zero).lower(&lowered, from: bytes(runs), to: share * bytes(runs))
       #expect(abs(bytes(lowered) / bytes(runs) / share - 1) < 0.04)
       return lowered
     }

@@ -44,6 +44,20 @@ struct HeadroomTests {
     #expect(after.values.allSatisfy { number($0, "worst_utilisation") <= 0.8 && number($0, "add_gbps") == 0 })
   }
 
+  @Test("the scenario's own failure of two sites gets the capacity that it would need")
+  func slowTierIncident() throws {
+    let scratch = try Scratch()
+    let failure = #"failures=[{"at": "20:05", "what": "edge-site", "which": [0, 2], "duration": "5min"}]"#
+    let result = try Tool.call(["headroom"] + platform(in: scratch) + ["--set", failure, "-o", "h"], in: scratch.path)
+    let text = result.output.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+    let line = try #require(
+      text.firstMatch(of: /failure of 2 sites at 20:05 would load b to (\d+) %.* needs (\S+) Gbit/))
+    let sites = try scratch.rows("h/headroom.csv").filter { $0["kind"] == "edge" }
+    let all = sites.reduce(0) { $0 + number($1, "normal_peak_gbps") }
+    #expect(abs((Double(line.1) ?? 0) / 100 * 2 / all - 1) < 0.06, "b takes the viewers of all three sites")
+    #expect(abs((Double(line.2) ?? 0) * 0.8 / all - 1) < 0.06)
+  }
+
   @Test("a site that returns empty loads its regional cache, and additions are rounded to ports")
   func slowTierColdReturn() throws {
     let scratch = try Scratch()

@@ -10,6 +10,7 @@ enum HeadroomVerb {
     discussion: """
       Simulates the caches of the scenario, without playing viewers. Then each site and each regional cache fails in turn \
       at the peak of the week or record, its traffic moves as cdn.steering says, and a site returns with an empty disk. \
+      If several sites of the scenario fail at once, it also says what their neighbours would need. \
       Writes headroom.csv (links), failures.csv, \
       additions.txt (the advice as --set options), run.json and report.html.
       """,

@@ -94,6 +94,16 @@ extension Catalog {
     tables[Int(title.encode)].preload(file: key.representation, position: Int(title.patternStart) + key.segment)
   }
 
+  /// For segments that are read one by one; each has its size in another cache line.
+  @inline(__always)
+  func preloadEachSize(from key: SegmentKey, count: Int) {
+    let title = titles[key.title]
+    let (table, first) = (tables[Int(title.encode)], Int(title.patternStart) + key.segment)
+    for position in stride(from: first, to: first + count, by: 1) {
+      table.preload(file: key.representation, position: position)
+    }
+  }
+
   @inline(__always)
   func preloadSizes(from key: SegmentKey, count: Int) {
     let title = titles[key.title]

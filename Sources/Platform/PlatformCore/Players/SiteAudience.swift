@@ -30,6 +30,8 @@ struct SiteAudience {
   let load = LinkLoad()
   /// What live viewers have on top; `nil` where nothing is live.
   var live: LiveEdge?
+  /// `nil` unless the origin serves these viewers.
+  var originDelivery: OriginDelivery?
   /// Bytes on the wire that were released and had not been sent when everybody reached the last border; and those that
   /// never were, because their download was given up.
   var unsentBytes: Int64 = 0
@@ -220,11 +222,11 @@ struct SiteAudience {
     let viewer = viewers.at(slot)
     let buffered = viewer.pointee.player.buffer.downloaded
     observer.playback(of: &viewer.pointee, untilSegmentAt: arrival, title)
-    let (transition, next) = viewer.pointee.player.advance(
-      viewer.pointee.download.seen(
-        segment: viewer.pointee.player.segment, receivedBytes: viewer.pointee.download.bytes,
-        roundTrip: viewer.pointee.roundTrip),
-      at: arrival, settings: settings, title: title)
+    var transfer = viewer.pointee.download.seen(
+      segment: viewer.pointee.player.segment, receivedBytes: viewer.pointee.download.bytes,
+      roundTrip: viewer.pointee.roundTrip)
+    if !isPredicting, let originDelivery { transfer = originDelivery.correct(transfer) }
+    let (transition, next) = viewer.pointee.player.advance(transfer, at: arrival, settings: settings, title: title)
     let isReplacement = viewer.pointee.player.buffer.downloaded == buffered
     observer.segmentArrived(at: viewer, slot: slot, transition, isReplacement: isReplacement, arrival)
     if transition != .none { scheduleTimer(slot: slot, at: arrival) }

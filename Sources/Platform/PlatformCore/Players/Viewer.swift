@@ -270,6 +270,8 @@ final class PlayerProfile: Sendable {
   /// The nominal rate of each access class in kbit/s, and the mean rate of all lines in bit/s.
   private let accessKbps: [Double]
   let meanLineRate: Double
+  /// See `BitRateCeiling.factors`.
+  let ceilingFactors: [Double]
   /// The start-up steps of each device class; empty where the scenario has none.
   let startupSteps: [[StartupStepSettings?]]
   let episodes: EpisodeChains?
@@ -287,6 +289,7 @@ final class PlayerProfile: Sendable {
     lines = AccessLines(scenario)
     accessKbps = scenario.viewers.accessClasses.map { Double($0.bitsPerSecond) / 1e3 }
     meanLineRate = scenario.viewers.meanLineRate
+    ceilingFactors = BitRateCeiling.factors(of: scenario.player)
     let common = (scenario.viewers.startup ?? StartupSettings()).steps
     startupSteps =
       scenario.viewers.hasStartupSteps

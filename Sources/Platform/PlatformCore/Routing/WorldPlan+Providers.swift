@@ -33,6 +33,7 @@ extension WorldPlan {
             steering: steering,
             capacitySchedule: CapacitySchedule(scenario: plain, site: index, trace: nil, run: identity),
             replays: FrameReplays(scenario: scenario, pattern: pattern.frames), run: identity)))
+      if point.isOrigin { sites.last?.state.audience.originDelivery = OriginDelivery(scenario, point: point) }
     }
     return sites
   }

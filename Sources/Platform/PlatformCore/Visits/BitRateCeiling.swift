@@ -1,5 +1,6 @@
 import CDNModel
 import PlayerModel
+import Scenarios
 import SimEngine
 
 /// Lowers the renditions of the visits on a full link, until their bytes are those that the link gives them.
@@ -8,20 +9,39 @@ import SimEngine
 /// rate is fitted for each window. Each run has its own random factor on it, as players differ in what they get.
 struct BitRateCeiling {
   private let catalog: Catalog
+  private let factors: [Double]
   private let salt: UInt64
 
-  /// Quantiles of the factor, which is lognormal.
-  private static let factors = (0..<64).map {
-    DeterministicMath.exp(0.15 * DeterministicMath.normalQuantile((Double($0) + 0.5) / 64))
-  }
   /// The ceilings that are tried: 128 to the octave, from 1 kbit/s on.
   private static let levels = 24 * 128
   /// So many runs fit the ceiling within half a percent.
   private static let fittedRuns = 20_000
 
-  init(_ catalog: Catalog, windowStart: SimTime) {
-    self.catalog = catalog
+  init(_ profile: PlayerProfile, windowStart: SimTime) {
+    catalog = profile.catalog
+    factors = profile.ceilingFactors
     salt = StreamKey.mixed(UInt64(bitPattern: windowStart.nanoseconds))
+  }
+
+  /// The 64 quantiles of the random factor, which is lognormal, for a mix of players.
+  static func factors(of player: Scenarios.PlayerSettings) -> [Double] {
+    let shares = player.mix.isEmpty ? [1] : player.mix.map(\.share)
+    let variance = zip(player.models, shares).reduce(0) { $0 + $1.1 * sigma(of: $1.0.abr) * sigma(of: $1.0.abr) }
+    let mixed = (variance / max(1e-30, shares.reduce(0, +))).squareRoot()
+    return (0..<64).map { DeterministicMath.exp(mixed * DeterministicMath.normalQuantile((Double($0) + 0.5) / 64)) }
+  }
+
+  /// How much the bit rates of players differ who get the same throughput; fitted to hit ratios with everyone played.
+  ///
+  /// A rule that follows the throughput alone gives all viewers of a title the same rendition, which the cache then
+  /// serves. Rules that hold on to a rendition, or also read the buffer, spread them over several.
+  private static func sigma(of rule: AbrName) -> Double {
+    switch rule {
+    case .throughput, .shaka: 0.03
+    case .bola: 0.07
+    case .dashJs: 0.25
+    default: 0.15
+    }
   }
 
   /// Changes the runs of a window so that they deliver about `target` bytes in place of `wanted`.
@@ -66,7 +86,7 @@ struct BitRateCeiling {
     let rendition = run.next.representation - catalog.representation(rendition: 0, codec: Int(run.codec))
     guard rendition > 0 else { return nil }
     let ladder = catalog.view(title: run.next.title, codec: Int(run.codec), qualities: rendition + 1).ladder
-    let kbps = Float(max(1, ladder.bitrateKbps(rendition) / Self.factors[Int(draw & 63)]))
+    let kbps = Float(max(1, ladder.bitrateKbps(rendition) / factors[Int(draw & 63)]))
     return min(Self.levels - 1, Int((kbps.bitPattern - Float(1).bitPattern) >> 16))
   }
 

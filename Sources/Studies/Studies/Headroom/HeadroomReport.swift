@@ -46,7 +46,7 @@ package struct HeadroomReport {
   }
 
   private var facts: [Fact] {
-    [("Today", effects), ("Steering", noSteering)].compactMap { label, text in
+    [("Today", effects), ("Incident", incident), ("Steering", noSteering)].compactMap { label, text in
       text.map { Fact(label, $0) }
     }
   }
@@ -65,6 +65,27 @@ package struct HeadroomReport {
     }
     return "if \(name) fails, \(lost)"
       + (losses(all[0]).map { "; without any failure, \($0)" } ?? "")
+  }
+
+  /// What the scenario's failure of several sites needs, for which the additions are not sized.
+  private var incident: String? {
+    guard let incident = study.headroom.incident,
+      let worst = incident.peaks.max(by: { $0.rate / $0.link.capacity < $1.rate / $1.link.capacity })
+    else { return nil }
+    func percent(_ use: Double) -> String { DisplayNumber.fixed(100 * use, decimals: 0) + " %" }
+    let start = ScenarioTimeline(scenario: Scenario.settings.resolved(scenario)).text(incident.start.seconds)
+    let today =
+      "at this peak, the scenario's failure of \(incident.sites) sites at \(start) would load \(worst.link.name) to "
+      + percent(worst.rate / worst.link.capacity)
+    let enlarged = incident.peaks.map { link, rate in
+      (rate: rate, use: rate / (link.capacity + (study.plan.order(.link, at: link)?.amount ?? 0)))
+    }
+    let highest = enlarged.reduce(0) { max($0, $1.use) }
+    let added = portCount > 0 ? "; with the additions, the busiest link is at \(percent(highest))" : ""
+    let short = enlarged.filter { $0.use > study.target }
+    guard let most = short.map(\.rate).max() else { return today + added }
+    let needing = short.count == 1 ? "1 link needs" : "\(short.count) links need up to"
+    return today + added + "; \(needing) \(Self.gbps(most / study.target)) to stay within \(target)"
   }
 
   private var noSteering: String? {
@@ -112,7 +133,7 @@ package struct HeadroomReport {
       study.simulated.weekday == scenario.weekday
         ? nil
         : "The run and its events were moved to start on \(study.simulated.weekday.rawValue), so that it has the week's peak.",
-      scenario.failures.isEmpty ? nil : "The scenario's own failures were left out.",
+      scenario.failures.isEmpty ? nil : "The additions are not sized for the scenario's own failures.",
     ].compactMap(\.self)
   }
 

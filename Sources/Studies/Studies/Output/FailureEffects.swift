@@ -24,18 +24,19 @@ struct FailureEffects {
     hasViewers = figures.mean(Metrics.cacheRuns.cachesOnly) == nil
     let groups = try table(PlatformResults.effectTableName).grouped(by: "failure")
     failures = groups.sorted { $0.mean("start_s") < $1.mean("start_s") }.map { rows in
-      func sites(_ group: String) -> String? {
+      func sites(_ group: String, counted: String = "sites") -> String? {
         incidents.first { $0["failure"] == rows[0]["failure"] && $0["group"] == group }.map { row in
           row["names"] == "all"
             ? "all sites"
-            : Int(row["sites"]) ?? 0 > 3 ? "\(row["sites"]) sites" : row["names"].replacing(";", with: ", ")
+            : Int(row["sites"]) ?? 0 > 3 ? "\(row["sites"]) \(counted)" : row["names"].replacing(";", with: ", ")
         }
       }
       let significant = rows.grouped(by: "group", "phase", "metric").filter { $0.mean("is_significant") > 0.5 }
       var effects: [String] = []
       for (group, phase) in [("affected", "during"), ("receiving", "during"), ("affected", "after")] {
         let texts = significant.filter { $0[0]["group"] == group && $0[0]["phase"] == phase }.compactMap(Self.words)
-        let place = phase == "after" ? "afterwards, " : group == "receiving" ? "at \(sites(group) ?? ""), " : ""
+        let receivers = sites(group, counted: "sites that took the viewers") ?? ""
+        let place = phase == "after" ? "afterwards, " : group == "receiving" ? "at \(receivers), " : ""
         if !texts.isEmpty { effects.append(place + texts.joined(separator: ", ")) }
       }
       var isNoticed = significant.contains { Self.measure(of: $0)?.concernsViewers == true }

@@ -134,7 +134,8 @@ struct ScenarioTimeline {
       } else if kinds.contains(member.key), case .text(let text) = member.value {
         words = text
       } else if ["which", "nodes"].contains(member.key), case .array(let numbers) = member.value {
-        targets += numbers.map(\.plainText)
+        let names = numbers.map(\.plainText)
+        targets += names.count > 3 ? [names[0], "and \(names.count - 1) more"] : names
       } else if ["site", "node", "target", "region", "component", "link", "tier"].contains(member.key) {
         switch member.value {
         case .text(let text): targets.append(text)

@@ -31,6 +31,8 @@ extension SiteAudience {
     let lowest = viewer.pointee.key(profile.catalog).at(0).rawValue - UInt64(viewer.pointee.download.quality) << 24
     let catalog = profile.catalog
     let audioFile = viewer.pointee.choice.audioFile(catalog)
+    let due = (limit - viewer.pointee.viewerEvents.requestAt).nanoseconds / title.segmentDuration.nanoseconds
+    catalog.preloadEachSize(from: viewer.pointee.key(catalog), count: min(32, Int(due) + 1))
 
     var run = SegmentRun(observer)
     var request: (quality: Int, sentAt: SimTime)? = (

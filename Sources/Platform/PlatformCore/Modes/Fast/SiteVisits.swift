@@ -71,7 +71,7 @@ final class SiteVisits {
       seconds: window.seconds, visits: batch.audience, leastCapacity: windows.leastCapacity.bitsPerSecond,
       possibleBytes: schedule.possibleBytes(in: window))
     if let allowed = link.begin(demand, playersWeight: { site.audience.weight }) {
-      BitRateCeiling(profile.catalog, windowStart: window.lowerBound)
+      BitRateCeiling(profile, windowStart: window.lowerBound)
         .lower(&batch.runs, from: Double(batch.audience.wantedBytes), to: allowed)
     }
     var logged = known ?? LoggedVisits(batch, in: window, for: predictor, live: live, fetched: &fetchedLive)

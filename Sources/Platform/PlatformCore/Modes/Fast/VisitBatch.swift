@@ -70,4 +70,7 @@ struct PlaceState {
   var leavingShare = 0.0
   /// The steering plan that was just made, if it moves viewers who watch.
   var course: SteeringPlan.Course?
+
+  /// Whether any of its viewers may have to move or give up.
+  var disturbsViewers: Bool { isLost || leavingShare > 0 || course != nil }
 }

@@ -40,7 +40,10 @@ struct VisitSessions {
   private var freeSlots: [UInt32] = []
   private var lastSerial: UInt32 = 0
   /// Whether every session so far is served at home to its end, so that requests need not look theirs up.
-  private var isUndisturbed: Bool
+  private var isUndisturbed = true
+  /// The places that served the sessions in the last window, and whether any session waits to return to a failed place.
+  private var usedPlaces: [Int] = []
+  private var hasDisplaced = false
 
   private var window = SimTime.zero..<SimTime.zero
   private var places: [PlaceState] = []
@@ -64,7 +67,6 @@ struct VisitSessions {
     self.replication = replication
     noPlays = RankedPlays(ranks)
     own = VisitBatch(place: site)
-    isUndisturbed = !steering.movesViewers
     batchOfPlace = steering.outages.map { _ in nil }
     _ = batch(for: site)
   }
@@ -80,7 +82,9 @@ struct VisitSessions {
   mutating func draw(_ window: Range<SimTime>, places: [PlaceState]) -> [VisitBatch] {
     self.window = window
     self.places = places
-    if steering.movesViewers || places[home].isLost || places[home].leavingShare > 0 { followPlayers() }
+    if hasDisplaced || (usedPlaces + batches.map(\.place)).contains(where: { places[$0].disturbsViewers }) {
+      followPlayers()
+    }
     own.runs.reserveCapacity(lastRunCount + lastRunCount / 8)
     let stream = stream
     stream.advance(to: window.upperBound, &self)
@@ -90,7 +94,8 @@ struct VisitSessions {
     batches[0].audience.wantedBytes = own.audience.wantedBytes
     own = VisitBatch(place: home)
     let drawn = batches
-    for batch in drawn { batchOfPlace[batch.place] = nil }
+    usedPlaces = drawn.map(\.place)
+    for place in usedPlaces { batchOfPlace[place] = nil }
     batches = []
     _ = batch(for: home)
     return drawn
@@ -157,6 +162,7 @@ struct VisitSessions {
     let returns = place == Int(session.displacedFrom)
     if returns { session.displacedFrom = Viewer.stays }
     guard place != Int(session.place) else { return }
+    isUndisturbed = false
     let (from, to) = (batch(for: Int(session.place)), batch(for: place))
     batches[from].counters.steeredAway += 1
     batches[to].counters.steeredHere += 1
@@ -179,6 +185,7 @@ struct VisitSessions {
       sessionNs += Double((min(end, session.leavesAt) - max(start, session.arrivedAt)).nanoseconds)
     }
     var atHome = (audience: VisitAudience(), sessionNs: 0.0)
+    hasDisplaced = false
     for slot in sessions.indices where sessions[slot].serial != 0 {
       let session = sessions[slot]
       if session.leavesAt < end, !session.awaitsEpisode { free(slot) }
@@ -191,7 +198,9 @@ struct VisitSessions {
         count(session, in: &batches[index].audience, &sessionNs)
         batches[index].counters.sessionNs += sessionNs
       }
-      if session.displacedFrom != Viewer.stays, places[Int(session.displacedFrom)].isLost {
+      guard session.displacedFrom != Viewer.stays else { continue }
+      hasDisplaced = true
+      if places[Int(session.displacedFrom)].isLost {
         batches[batch(for: Int(session.displacedFrom))].audience.displaced += 1
       }
     }
@@ -232,6 +241,7 @@ extension VisitSessions: VisitSink {
         since: arrival.at < .zero ? arrival.at : nil)
       if session.goesTo != Viewer.stays { move(&session, to: Int(session.goesTo)) }
       if !places.isEmpty { failOverOrReturn(&session) }
+      if session.displacedFrom != Viewer.stays { hasDisplaced = true }
     }
     if let firstRun, plan.title < profile.catalog.firstLiveTitle {
       batches[batch(for: Int(session.place))].sessionStarts.append(

@@ -32,6 +32,8 @@ package struct Headroom: Sendable {
   }
 
   package private(set) var links: [LinkNeed]
+  /// `nil` unless several sites of the scenario fail at once.
+  package let incident: IncidentLoad?
   /// Normal operation first.
   package private(set) var failures: [FailureEffect]
 
@@ -48,6 +50,7 @@ package struct Headroom: Sendable {
     guard let ratios = try FailureTrials(run: run, jobs: jobs).missRatios(of: trials, keepsGoing: keepsGoing) else {
       return nil
     }
+    incident = IncidentLoad(load)
     links = topology.links.map { LinkNeed(link: $0) }
     failures = [FailureEffect(failed: nil)]
     for period in periods {
