@@ -57,7 +57,7 @@ struct SampledLink {
   private var nearlyFull = (seconds: 0.0, viewerSeconds: 0.0)
 
   private static let nearlyFullFrom = 0.9
-  /// Players who use less of their part are not held back by it, and differ from the visits only by chance.
+  /// Players who use less of their part are seldom held back by it, and differ from the visits by chance.
   private static let limitingFrom = 0.85
   /// With this share of live viewers, their bursts hold players back at any mean utilisation.
   private static let burstyFrom = 0.1
@@ -113,7 +113,11 @@ struct SampledLink {
     }
     let possible = demand.possibleBytes * (1 - share) / wireFactor
     var allowed = possible * (recent.carried > 0 ? min(1, recent.played / recent.carried) : 1)
-    if use.ofPart > Self.limitingFrom || liveShare > Self.burstyFrom, recent.wanted > 0, recent.possible > 0 {
+    // On a small link, players are also held back at a lower utilisation; that shows once it exceeds chance.
+    let chance = (rate / Double(max(1, demand.visits.present))).squareRoot()
+    let isLimiting =
+      use.ofPart > Self.limitingFrom || liveShare > Self.burstyFrom || recent.played < (1 - chance) * recent.wanted
+    if isLimiting, recent.wanted > 0, recent.possible > 0 {
       // The first holds while the demand rises, and the second while it falls.
       allowed = min(allowed, recent.played * max(wanted / recent.wanted, possible / recent.possible))
     }
