@@ -137,6 +137,17 @@ struct PolicyTests {
     #expect(edge.evictions == 3)
   }
 
+  @Test("every policy evicts from initial content, before it has seen any request")
+  func overfullPrefill() throws {
+    for name in PolicyRegistry.standard.names where !["belady", "belady-size", "static-top", "nginx"].contains(name) {
+      var edge = try EdgeCache(try EdgePolicy(name), capacityBytes: 100_000)
+      let keys = (0..<1_000).map { SegmentKey(title: $0, representation: 0, segment: 0) }
+      for key in keys { edge.prefill(key, bytes: 500) }
+      let resident = keys.count { edge.contains($0) }
+      #expect(resident <= 200 && (resident > 0 || name.contains("placement")), "\(name)")
+    }
+  }
+
   @Test("every policy and admission of the registry runs at an edge site under its own key space")
   func slowTierPoliciesAtTheEdge() throws {
     for name in PolicyRegistry.standard.names {

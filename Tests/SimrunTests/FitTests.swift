@@ -179,21 +179,4 @@ struct FitTests {
       "fit", "--site", "muc1=begun.log", "--site", "muc1=ended.log", "-o", "a.json", in: scratch.path)
     #expect(fit.status == 0, "\(fit.errors)")
   }
-
-  @Test("every command of docs/guides/own-data.md does what it should, in order")
-  func slowTierPage() throws {
-    let scratch = try Scratch()
-    for name in ["muc1", "ber2"] {
-      try FileManager.default.copyItem(
-        atPath: Tool.path("Tests/Fixtures/logs/\(name).log.gz"), toPath: "\(scratch.path)/\(name).log.gz")
-    }
-    let page = try String(contentsOfFile: Tool.path("docs/guides/own-data.md"), encoding: .utf8)
-    let blocks = page.matches(of: #/```sh\n([^`]+)```/#).map { String($0.1) }
-    #expect(blocks.count == 6)
-    for block in blocks {
-      let script = "set -eu\nPATH=\(Tool.executable.deletingLastPathComponent().path):$PATH\n" + block
-      let result = try Tool.shell(script, in: scratch.path)
-      #expect(result.status == 0, "\(block)\n\(result.output)\n\(result.errors)")
-    }
-  }
 }

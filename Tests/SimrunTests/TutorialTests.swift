@@ -1,36 +1,23 @@
 import Foundation
 import Testing
 
-/// The tutorial and the guides are run by scripts/check-guides, which also compares their output.
+/// The README, the tutorial and the guides are run by scripts/check-guides, which also compares their output.
 @Suite("Commands in the manual")
 struct TutorialTests {
-  /// Runs the `sh` blocks of a page in order, in a folder with a copy of the scenarios.
-  ///
-  /// `make` only prints its recipes, which checks that the target exists.
-  private func run(_ page: String) throws -> Scratch {
+  @Test("every command of the page on studies succeeds, and they lead to a comparison with its page and CSV file")
+  func slowTierCommands() throws {
     let scratch = try Scratch()
     try FileManager.default.copyItem(atPath: Tool.path("scenarios"), toPath: "\(scratch.path)/scenarios")
-    let text = try String(contentsOfFile: Tool.path(page), encoding: .utf8)
-    let blocks = text.matches(of: #/```sh\n([^`]+)```/#).map { String($0.1) }
-    #expect(!blocks.isEmpty)
-    for block in blocks {
+    let text = try String(contentsOfFile: Tool.path("docs/studies.md"), encoding: .utf8)
+    for block in text.matches(of: #/```sh\n([^`]+)```/#).map({ String($0.1) }) {
       // `set -e` spares a command behind `!`; such a line must fail, so its success is turned into an end.
       let script =
         "set -eu\nPATH=\(Tool.executable.deletingLastPathComponent().path):$PATH\n"
-        + "make() { command make --dry-run -C '\(Tool.root.path)' \"$@\"; }\n"
         + block.replacing(#/(?m)^! (.+)$/#) { "if \($0.1); then exit 99; fi" }
       let result = try Tool.shell(script, in: scratch.path)
       #expect(result.status == 0, "\(block)\n\(result.output)\n\(result.errors)")
-      if page == "README.md", block.hasPrefix("simrun compare") { OneScreenTests.check(result.output + result.errors) }
     }
-    return scratch
-  }
-
-  @Test(
-    "every command of a page succeeds, and they lead to a comparison with its page and CSV file",
-    arguments: [("README.md", "peak-compare"), ("docs/studies.md", "disks")])
-  func slowTierCommands(page: String, folder: String) throws {
-    let files = try run(page).files("reports/\(folder)")
+    let files = try scratch.files("reports/disks")
     #expect(files["compare.csv"]?.contains("byte_hit_ratio") == true)
     #expect(files["report.html"]?.contains("best first") == true)
   }

@@ -54,7 +54,8 @@ struct HyperbolicPolicy: EvictionPolicy, ~Copyable, @unchecked Sendable {
   /// The sampled object of lowest uses / age; the first one drawn among equals.
   private mutating func chooseVictim(now: Int64) -> Int32 {
     residents.sample(into: drawn)
-    var victim: Int32 = -1
+    // Objects that were admitted since the last request have an infinite rate, and may be all that were drawn.
+    var victim = drawn[0]
     var lowest = Double.infinity
     for id in drawn {
       let use = residents[id]
