@@ -38,6 +38,23 @@ struct DecisionTests {
     #expect(output.contains("Best so far: ") && output.contains("one replication is too few"), "\(output)")
   }
 
+  @Test("an overload in the scenario's failure rules a design out only if another design avoids it")
+  func slowTierOverloadInFailure() throws {
+    let scratch = try Scratch()
+    let failure = #"failures=[{"at": "20:06", "what": "edge-link", "remaining": 0.1, "duration": "10min"}]"#
+    func compare(_ vary: String, links: String = "4Gbit/s") throws -> String {
+      let settings = ["fidelity=caches", "duration=1d", "warmup=0s", "network.edge_link=\(links)", failure]
+      return try call(
+        ["compare", Tool.path("scenarios/smoke.json")] + settings.flatMap { ["--set", $0] }
+          + ["--vary", vary, "--replications", "1"], in: scratch
+      ).unwrapped
+    }
+    let alike = try compare("cdn.edge.disk=40GB,400GB")
+    #expect(!alike.contains("over a limit") && !alike.contains("No recommendation") && alike.contains("overloads"))
+    #expect(try compare("network.edge_link=4Gbit/s,100Gbit/s").contains("over a limit"))
+    #expect(try compare("cdn.edge.disk=40GB,400GB", links: "100Mbit/s").contains("every design is over a limit"))
+  }
+
   @Test("the only eligible configuration is not said to lead in cost")
   func onlyEligible() throws {
     let vary = ["--vary", "cdn.edge.server_throughput=10Mbit/s,10Gbit/s", "--replications", "2"]

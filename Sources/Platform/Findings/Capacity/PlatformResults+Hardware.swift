@@ -56,27 +56,36 @@ extension PlatformResults {
   ///
   /// Played viewers slow down instead.
   var overloadRows: [MetricRow] {
-    let demands =
-      [billingMonth.week].filter { _ in billingMonth.basis != .run || isCachesOnly }
-      + (isCachesOnly || isShadow ? [peakAccounts] : [])
-    let overloads = topology.links.enumerated().map { number, link in
-      (name: link.name, use: demands.reduce(0) { max($0, $1.peakUtilisation(of: [number])) })
-    }.filter { $0.use > 1.0001 }
-    return Metrics.cacheRuns.rows(of: CacheRunExtent(overloads: overloads.map(\.use)), in: .summary)
+    let week = [billingMonth.week].filter { _ in billingMonth.basis != .run || isCachesOnly }
+    let own = isCachesOnly || isShadow ? [peakAccounts] : []
+    func overloaded(in demands: [TrafficAccounts]) -> [(name: String, use: Double)] {
+      topology.links.enumerated().map { number, link in
+        (name: link.name, use: demands.reduce(0) { max($0, $1.peakUtilisation(of: [number])) })
+      }.filter { $0.use > 1.0001 }
+    }
+    let overloads = overloaded(in: week + own)
+    var extent = CacheRunExtent(overloads: overloads.map(\.use))
+    if !scenario.failureSpans.isEmpty { extent.normalOverloads = overloaded(in: week + own.map(outsideFailures)).count }
+    return Metrics.cacheRuns.rows(of: extent, in: .summary)
       + overloads.flatMap {
         Metrics.cacheRuns.rows(of: CacheRunExtent(overloads: [$0.use]), entity: $0.name, in: .eachSummary)
       }
   }
 
-  /// Rows of summary.csv: peaks outside the failures, each of which is taken to need its duration again to recover.
-  var normalPeakRows: [MetricRow] {
+  /// The periods outside the failures, each of which is taken to need its duration again to recover.
+  private func outsideFailures(_ accounts: TrafficAccounts) -> TrafficAccounts {
     let failures = scenario.failureSpans.map(\.during)
-    let normal = accounts.filter { period in
+    return accounts.filter { period in
       !failures.contains {
         $0.lowerBound < period.upperBound && period.lowerBound < $0.upperBound + ($0.upperBound - $0.lowerBound)
       }
     }
-    guard !failures.isEmpty else { return [] }
+  }
+
+  /// Rows of summary.csv: peaks outside the failures.
+  var normalPeakRows: [MetricRow] {
+    guard !scenario.failureSpans.isEmpty else { return [] }
+    let normal = outsideFailures(accounts)
     // If the failures cover the run, the billed days are all that is known of normal traffic.
     let known = normal.periods.isEmpty ? billingMonth.week : normal
     guard !known.periods.isEmpty else { return [] }

@@ -5,6 +5,8 @@ package struct CacheRunExtent: Sendable {
   var omissions: [Omission] = []
   /// The peak utilisation of each such link.
   var overloads: [Double]?
+  /// How many of them are also overloaded while nothing fails; `nil` without failures.
+  var normalOverloads: Int?
 }
 
 /// The extent of a cache run, and the links that are too small for the demand of any run.
@@ -32,6 +34,11 @@ package struct CacheRunMetrics: MetricGroup {
     .line(.warning, "up to {} at {where}"),
     .namesParts, .shadows, when: { $0.overloads != nil }
   ) { $0.overloads?.max() ?? .nan }
+  package let normallyOverloadedLinks = Measure<CacheRunExtent>(
+    "overloaded_links_normal",
+    "links whose demand exceeds their capacity outside the failures and the recovery from them",
+    .shadows, when: { $0.normalOverloads != nil }
+  ) { Double($0.normalOverloads ?? 0) }
 
   private static func words(_ omission: Omission) -> String {
     switch omission {

@@ -6,12 +6,14 @@ import SimEngine
 /// Lowers the renditions of the visits on a full link, until their bytes are those that the link gives them.
 ///
 /// A full link limits rates and not rungs, so a demanding title falls further than an easy one. One ceiling on the bit
-/// rate is fitted for each window. Each run has its own random factor on it, as players differ in what they get.
+/// rate is fitted for each window. Each run has its own random factor on it, as players differ in what they get. A
+/// smaller factor belongs to the title, because its viewers download the same segments and so tend to choose alike.
 struct BitRateCeiling {
   private let catalog: Catalog
   private let factors: [Double]
   private let salt: UInt64
 
+  private static let titleFactors = quantiles(sigma: 0.05)
   /// The ceilings that are tried: 128 to the octave, from 1 kbit/s on.
   private static let levels = 24 * 128
   /// So many runs fit the ceiling within half a percent.
@@ -23,12 +25,15 @@ struct BitRateCeiling {
     salt = StreamKey.mixed(UInt64(bitPattern: windowStart.nanoseconds))
   }
 
-  /// The 64 quantiles of the random factor, which is lognormal, for a mix of players.
+  /// The 64 quantiles of a run's factor, which is lognormal, for a mix of players.
   static func factors(of player: Scenarios.PlayerSettings) -> [Double] {
     let shares = player.mix.isEmpty ? [1] : player.mix.map(\.share)
     let variance = zip(player.models, shares).reduce(0) { $0 + $1.1 * sigma(of: $1.0.abr) * sigma(of: $1.0.abr) }
-    let mixed = (variance / max(1e-30, shares.reduce(0, +))).squareRoot()
-    return (0..<64).map { DeterministicMath.exp(mixed * DeterministicMath.normalQuantile((Double($0) + 0.5) / 64)) }
+    return quantiles(sigma: (variance / max(1e-30, shares.reduce(0, +))).squareRoot())
+  }
+
+  private static func quantiles(sigma: Double) -> [Double] {
+    (0..<64).map { DeterministicMath.exp(sigma * DeterministicMath.normalQuantile((Double($0) + 0.5) / 64)) }
   }
 
   /// How much the bit rates of players differ who get the same throughput; fitted to hit ratios with everyone played.
@@ -86,7 +91,8 @@ struct BitRateCeiling {
     let rendition = run.next.representation - catalog.representation(rendition: 0, codec: Int(run.codec))
     guard rendition > 0 else { return nil }
     let ladder = catalog.view(title: run.next.title, codec: Int(run.codec), qualities: rendition + 1).ladder
-    let kbps = Float(max(1, ladder.bitrateKbps(rendition) / factors[Int(draw & 63)]))
+    let ofTitle = Self.titleFactors[Int(StreamKey.mixed(UInt64(run.next.title)) & 63)]
+    let kbps = Float(max(1, ladder.bitrateKbps(rendition) / (factors[Int(draw & 63)] * ofTitle)))
     return min(Self.levels - 1, Int((kbps.bitPattern - Float(1).bitPattern) >> 16))
   }
 

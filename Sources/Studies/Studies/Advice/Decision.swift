@@ -100,11 +100,13 @@ struct Decision {
     let harm = criterion.guardsViewers ? candidates.harmToViewers : [:]
     // Where every candidate has an oracle, it is not what is being chosen.
     let choosesOracle = !runs.indices.allSatisfy(candidates.isOracle)
+    // Nor is it the overload in a failure, where no candidate stays within all limits.
+    let toleratesFailures = runs.allSatisfy { Objection.exceededLimit(in: $0) != nil }
     var objections: [Int: Objection] = [:]
     for index in runs.indices {
       objections[index] = Objection(
         runs: checksLimits ? runs[index] : [], harm: harm[index],
-        isOracle: choosesOracle && candidates.isOracle(index))
+        isOracle: choosesOracle && candidates.isOracle(index), toleratesFailures: toleratesFailures)
     }
     let repeated = runs.indices.filter { runs[$0].count > candidates.replications }
     self.runs = runs

@@ -11,9 +11,11 @@ struct Objection {
 
   /// `nil` if nothing speaks against it.
   ///
-  /// - Parameter runs: those in which limits are checked.
-  init?(runs: [Replication], harm: String?, isOracle: Bool) {
-    let limit = Self.exceededLimit(in: runs)
+  /// - Parameters:
+  ///   - runs: those in which limits are checked.
+  ///   - toleratesFailures: whether links may be overloaded by the scenario's failures.
+  init?(runs: [Replication], harm: String?, isOracle: Bool, toleratesFailures: Bool = false) {
+    let limit = Self.exceededLimit(in: runs, toleratesFailures: toleratesFailures)
     guard limit != nil || harm != nil || isOracle else { return nil }
     self.limit = limit
     cure = limit == nil ? nil : Purchase(for: runs)
@@ -40,8 +42,10 @@ struct Objection {
   }
 
   /// The limits of hardware and links that a configuration exceeds; `nil` if there are none.
-  private static func exceededLimit(in runs: [Replication]) -> String? {
-    let metrics = [Metrics.hardware.serverUse, Metrics.hardware.writeUse, Metrics.cacheRuns.overload]
+  static func exceededLimit(in runs: [Replication], toleratesFailures: Bool = false) -> String? {
+    let sparesLinks = toleratesFailures && runs.allSatisfy { $0.value(Metrics.cacheRuns.normallyOverloadedLinks) == 0 }
+    let metrics =
+      [Metrics.hardware.serverUse, Metrics.hardware.writeUse] + (sparesLinks ? [] : [Metrics.cacheRuns.overload])
     guard metrics.contains(where: { metric in Estimate(known: runs.compactMap { $0.value(metric) }).mean > 1 }) else {
       return nil
     }
