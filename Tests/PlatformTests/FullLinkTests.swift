@@ -118,6 +118,12 @@ struct FullLinkTests {
     #expect(
       meanRung(of: some.filter { catalog.complexity(ofTitle: $0.next.title) > 1.2 }) + 0.5
         < meanRung(of: some.filter { catalog.complexity(ofTitle: $0.next.title) < 0.8 }))
+    var retried = runs
+    BitRateCeiling(profile, windowStart: .zero)
+      .lower(&retried, from: bytes(runs), to: 0.6 * bytes(runs), abandonedShare: 0.03)
+    let attempts = retried.filter(\.isAbandoned)
+    #expect(abs(attempts.count - 1_200) < 120 && attempts.allSatisfy { $0.count == 1 && $0.next.representation > 0 })
+    #expect(bytes(retried.filter { !$0.isAbandoned }) == bytes(some))
     let few = lowered(to: 0.03)
     #expect(few.count < runs.count / 2 && meanRung(of: few) == 0)
   }

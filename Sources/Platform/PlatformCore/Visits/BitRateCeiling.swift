@@ -52,35 +52,64 @@ struct BitRateCeiling {
   /// Changes the runs of a window so that they deliver about `target` bytes in place of `wanted`.
   ///
   /// If even the lowest renditions are too much, viewers stall, and a share of the runs is dropped.
-  func lower(_ runs: inout [VisitRun], from wanted: Double, to target: Double) {
-    var savings = [Int64](repeating: 0, count: Self.levels)
-    var fitted: Int64 = 0
-    for index in stride(from: 0, to: runs.count, by: max(1, runs.count / Self.fittedRuns)) {
-      let run = runs[index]
-      guard !run.isAbandoned else { continue }
-      fitted += run.bytes
-      var lowered = run
-      while let level = level(of: lowered, draw: draw(for: run)) {
-        let before = lowered.bytes
-        stepDown(&lowered)
-        savings[level] += before - lowered.bytes
-      }
-    }
-    let target = target * (Double(fitted) / wanted)
-    var (ceiling, left) = (Self.levels, Double(fitted))
-    while ceiling > 0, left - Double(savings[ceiling - 1]) / 2 > target {
-      ceiling -= 1
-      left -= Double(savings[ceiling])
-    }
-    let keptShare = ceiling == 0 ? target / left : 1
+  ///
+  /// - Parameter abandonedShare: the downloads that players give up, for each one that they complete. Caches fetch these
+  ///   segments too, so lowered runs request as many in the rendition above their own.
+  func lower(_ runs: inout [VisitRun], from wanted: Double, to target: Double, abandonedShare: Double = 0) {
+    let (ceiling, keptShare, abandonChance) = fit(runs, to: target / wanted, abandonedShare: abandonedShare)
+    var abandoned: [VisitRun] = []
     for index in runs.indices.reversed() {
       let draw = draw(for: runs[index])
       guard Double(draw >> 11) * 0x1p-53 < keptShare else {
         runs.replaceWithLast(at: index)
         continue
       }
-      while let level = level(of: runs[index], draw: draw), level >= ceiling { stepDown(&runs[index]) }
+      var above: SegmentKey?
+      while let level = level(of: runs[index], draw: draw), level >= ceiling {
+        above = runs[index].next
+        stepDown(&runs[index])
+      }
+      guard let above, !runs[index].isAbandoned,
+        Double(StreamKey.mixed(draw) >> 11) * 0x1p-53 < abandonChance * Double(runs[index].count)
+      else { continue }
+      var attempt = runs[index]
+      (attempt.next, attempt.count, attempt.isAbandoned, attempt.entersFile) = (above, 1, true, false)
+      attempt.setSize(from: catalog)
+      abandoned.append(attempt)
     }
+    runs += abandoned
+  }
+
+  /// Finds the ceiling that leaves a share of the bytes, from a sample of the runs.
+  ///
+  /// - Returns: also the share of the runs that stays, and the chance that a lowered segment follows an abandoned one.
+  private func fit(
+    _ runs: [VisitRun], to share: Double, abandonedShare: Double
+  ) -> (ceiling: Int, keptShare: Double, abandonChance: Double) {
+    /// By ceiling: the bytes that it saves beyond the next higher one, and the segments that it is the first to lower.
+    var steps = [Transfers](repeating: Transfers(), count: Self.levels)
+    var (left, missingAbandons) = (0.0, 0.0)
+    for index in stride(from: 0, to: runs.count, by: max(1, runs.count / Self.fittedRuns)) {
+      var run = runs[index]
+      missingAbandons += Double(run.count) * (run.isAbandoned ? -1 : abandonedShare)
+      guard !run.isAbandoned else { continue }
+      left += Double(run.bytes)
+      var segments = Int64(run.count)
+      while let level = level(of: run, draw: draw(for: run)) {
+        let before = run.bytes
+        stepDown(&run)
+        steps[level].add(Transfers(segments: segments, bytes: before - run.bytes))
+        segments = 0
+      }
+    }
+    let target = share * left
+    var (ceiling, lowered) = (Self.levels, 0.0)
+    while ceiling > 0, left - Double(steps[ceiling - 1].bytes) / 2 > target {
+      ceiling -= 1
+      left -= Double(steps[ceiling].bytes)
+      lowered += Double(steps[ceiling].segments)
+    }
+    return (ceiling, ceiling == 0 ? target / left : 1, missingAbandons / max(1, lowered))
   }
 
   private func draw(for run: VisitRun) -> UInt64 { StreamKey.mixed(salt ^ run.session.bits) }

@@ -18,6 +18,9 @@ struct SampledLink {
   struct Players {
     var carriedBytes: Int64 = 0
     var deliveredBytes: Int64 = 0
+    /// The downloads that they have completed, and those that they have given up for a lower quality.
+    var segments: Int64 = 0
+    var abandoned: Int64 = 0
     var gaveUp: Int64 = 0
     var steeredAway: Int64 = 0
   }
@@ -29,6 +32,9 @@ struct SampledLink {
     var carried = 0.0
     var wanted = 0.0
     var possible = 0.0
+    /// The players' own downloads.
+    var segments = 0.0
+    var abandoned = 0.0
   }
 
   /// The players' part of the link in this window; `nil` while it cannot fill.
@@ -80,6 +86,9 @@ struct SampledLink {
   var playersWhenFull: Double? {
     nearlyFull.seconds > 0 ? nearlyFull.viewerSeconds / nearlyFull.seconds / (rate - 1) : nil
   }
+
+  /// The downloads that the players have lately given up, for each one that they completed.
+  var abandonedShare: Double { recent.abandoned / max(1, recent.segments) }
 
   /// Begins a window; returns the bytes that the visits get, or `nil` if they get all that they want.
   ///
@@ -140,7 +149,9 @@ struct SampledLink {
         played: recent.played * kept + Double(totals.deliveredBytes - players.deliveredBytes) * toVisits,
         carried: recent.carried * kept + carried / wireFactor * toVisits,
         wanted: recent.wanted * kept + Double(demand.visits.wantedBytes),
-        possible: recent.possible * kept + demand.possibleBytes * (1 - share) / wireFactor)
+        possible: recent.possible * kept + demand.possibleBytes * (1 - share) / wireFactor,
+        segments: recent.segments * kept + Double(totals.segments - players.segments),
+        abandoned: recent.abandoned * kept + Double(totals.abandoned - players.abandoned))
     }
     displacedPlayers = isLost ? displacedPlayers + totals.steeredAway - players.steeredAway : 0
     guard playersPart != nil || isLost else { return (leavingShare, excessDepartures) = (0, 0) }

@@ -72,7 +72,7 @@ final class SiteVisits {
       possibleBytes: schedule.possibleBytes(in: window))
     if let allowed = link.begin(demand, playersWeight: { site.audience.weight }) {
       BitRateCeiling(profile, windowStart: window.lowerBound)
-        .lower(&batch.runs, from: Double(batch.audience.wantedBytes), to: allowed)
+        .lower(&batch.runs, from: Double(batch.audience.wantedBytes), to: allowed, abandonedShare: link.abandonedShare)
     }
     var logged = known ?? LoggedVisits(batch, in: window, for: predictor, live: live, fetched: &fetchedLive)
     if predictor.logsSessionStarts { predictor.log += logged.batch.sessionStarts }
@@ -100,7 +100,8 @@ final class SiteVisits {
     totals.carriedBytes = carriedBytes(besides: own.carriedBytes, abandonedBytes: own.abandonedBytes)
     link.end(
       SampledLink.Players(
-        carriedBytes: own.carriedBytes, deliveredBytes: own.segmentBytes,
+        carriedBytes: own.carriedBytes, deliveredBytes: own.segmentBytes, segments: own.segments,
+        abandoned: own.abandonedDownloads,
         gaveUp: own.lostAtStartup + own.lostInStall + own.lostAfterJump, steeredAway: own.steeredAway),
       present: players.viewers.count, isLost: isLost)
   }
