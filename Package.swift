@@ -116,7 +116,7 @@ let package = Package(
       [
         "PlatformCore", "Scenarios", "SimEngine", "TextFormats", "CDNModel", "ClusterModel", "PlayerModel",
         "BackendModel", "IngestModel",
-      ], isCold: true),
+      ]),
 
     // What library users import.
     module("Platform/Platform", ["PlatformCore", "Scenarios", "Findings", "PlayerModel", "SimEngine"], isCold: true),

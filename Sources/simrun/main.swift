@@ -4,8 +4,9 @@ import Glibc
 import Reporting
 import TextFormats
 
+let arguments = Array(CommandLine.arguments.dropFirst())
+HugePages.restart(for: arguments)
 Interruption.install()
 OpenedFiles.startProtecting()
 QuantVerbs.installModels()
-let arguments = Array(CommandLine.arguments.dropFirst())
 exit(Simrun.run(arguments).rawValue)

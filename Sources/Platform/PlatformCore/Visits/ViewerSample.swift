@@ -39,7 +39,7 @@ package struct ViewerSample: Sendable, Equatable {
   private static let amplePlayers = 400.0
   private static let cheapSessions = 40_000.0
   /// The sessions that `"auto"` plays at least: on the whole platform, and in a slice.
-  private static let automaticSessions = 145_000.0
+  private static let automaticSessions = 141_000.0
   private static let leastSessions = 20_000.0
 
   /// Decides from the scenario's demand and failures.

@@ -26,7 +26,7 @@ struct LoggedVisits: Sendable {
     var bytesByCodec = InlineArray<8, Int64>(repeating: 0)
     batch.runs.withUnsafeBufferPointer { runs in
       for index in runs.indices {
-        let run = runs[index]
+        var run: VisitRun { runs[index] }
         if run.next.title >= firstLiveTitle, let live {
           totals.add(Int64(run.count), ofLive: run, live)
           let (first, perSegment) = live.objects(of: run)

@@ -184,13 +184,29 @@ struct VisitSessions {
       if session.leavesAt >= end { audience.active += 1 } else if session.givesUp { audience.gaveUp += 1 }
       sessionNs += Double((min(end, session.leavesAt) - max(start, session.arrivedAt)).nanoseconds)
     }
-    var atHome = (audience: VisitAudience(), sessionNs: 0.0)
+    // Nearly all sessions are at home for the whole window, and need only be counted.
+    var (steady, others) = (VisitAudience(), [Int]())
+    let home = UInt16(home)
+    sessions.withUnsafeBufferPointer { sessions in
+      for slot in sessions.indices where sessions[slot].serial != 0 {
+        guard sessions[slot].leavesAt >= end, sessions[slot].arrivedAt <= start, sessions[slot].place == home,
+          sessions[slot].displacedFrom == Viewer.stays, sessions[slot].title < firstLiveTitle
+        else {
+          others.append(slot)
+          continue
+        }
+        steady.present += 1
+        steady.weight += Double(sessions[slot].weight)
+      }
+    }
+    steady.active = steady.present
+    var atHome = (audience: steady, sessionNs: Double(steady.present) * Double((end - start).nanoseconds))
     hasDisplaced = false
-    for slot in sessions.indices where sessions[slot].serial != 0 {
+    for slot in others {
       let session = sessions[slot]
       if session.leavesAt < end, !session.awaitsEpisode { free(slot) }
       guard session.leavesAt >= start else { continue }
-      if Int(session.place) == home {
+      if session.place == home {
         count(session, in: &atHome.audience, &atHome.sessionNs)
       } else {
         let index = batch(for: Int(session.place))
@@ -270,21 +286,28 @@ extension VisitSessions: VisitSink {
       if places[place].isLost { return }
       index = batch(for: place)
     }
-    if run.entersFile || run.nextSample < run.next.segment, let sample {
+    var nextSample = run.nextSample
+    if run.entersFile || nextSample < run.next.segment, let sample {
       let audio = run.audioFile.map { sample.next(from: run.next.inFile($0)) }
-      run.nextSample = Int32(min(sample.next(from: run.next), audio ?? .max))
+      nextSample = Int32(min(sample.next(from: run.next), audio ?? .max))
     }
-    var due = run
-    due.count = count
-    if index == 0 { own.add(due) } else { batches[index].add(due) }
+    if index == 0 {
+      own.add(count, of: run, nextSample: nextSample)
+    } else {
+      batches[index].add(count, of: run, nextSample: nextSample)
+    }
+    run.nextSample = nextSample
     run.advance(by: count)
   }
 }
 
 extension VisitBatch {
+  /// Adds the next segments of a run.
   @inline(__always)
-  fileprivate mutating func add(_ run: VisitRun) {
+  fileprivate mutating func add(_ count: Int, of run: VisitRun, nextSample: Int32) {
+    // A run that is changed before it is copied makes the copy wait for these stores.
     runs.append(run)
-    if !run.isAbandoned { audience.wantedBytes += run.bytes }
+    runs.withUnsafeMutableBufferPointer { ($0[$0.count - 1].count, $0[$0.count - 1].nextSample) = (count, nextSample) }
+    if !run.isAbandoned { audience.wantedBytes += Int64(run.segmentBytes) * Int64(count) }
   }
 }

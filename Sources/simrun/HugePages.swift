@@ -1,0 +1,30 @@
+import Glibc
+
+/// Puts the heap of a simulation on transparent huge pages, which saves about a tenth of the time of a large run.
+///
+/// glibc offers this only as a tunable that it reads when a process starts, so the process replaces itself once. Any
+/// value of GLIBC_TUNABLES, even an empty one, prevents that.
+enum HugePages {
+  private static let (variable, tunable) = ("GLIBC_TUNABLES", "glibc.malloc.hugetlb=1")
+  private static let verbs = ["run", "compare", "headroom"]
+
+  /// Starts the process again if that helps; otherwise, and in the new process, it returns.
+  static func restart(for arguments: [String]) {
+    guard getenv(variable) == nil, let first = arguments.first, verbs.contains(first) || first.hasSuffix(".json"),
+      areGivenOnRequest, case let path = SourceRevision.executablePath
+    else { return }
+    // A program that is started through the dynamic loader has the loader as its executable.
+    guard path.split(separator: "/").last?.hasPrefix("ld-") == false else { return }
+    setenv(variable, tunable, 1)
+    execv(path, CommandLine.unsafeArgv)
+    unsetenv(variable)
+  }
+
+  /// Whether the kernel uses huge pages only where a program asks for them; in its other modes the tunable does nothing.
+  private static var areGivenOnRequest: Bool {
+    guard let file = fopen("/sys/kernel/mm/transparent_hugepage/enabled", "r") else { return false }
+    defer { fclose(file) }
+    var line = [CChar](repeating: 0, count: 64)
+    return fgets(&line, Int32(line.count), file) != nil && strstr(line, "[madvise]") != nil
+  }
+}
