@@ -189,9 +189,8 @@ struct CacheRunTests {
 
   @Test("a trend in few misses reaches the ends of the run")
   func smoothingKeepsTrend() {
-    let missed = (0..<30).map { window in
-      Transfers(segments: Int64(60 - window * 4 / 3), bytes: Int64(60 - window * 4 / 3) * 1_000)
-    }
+    let counts: [Int64] = (0..<30).map { (window: Int64) in 60 - window * 4 / 3 }
+    let missed = counts.map { Transfers(segments: $0, bytes: $0 * 1_000) }
     let curve = MissCurve.smoothed(missed, weights: missed.map { _ in 200_000 }, breaks: [])
     #expect(abs(curve[0] - 60_000) < 5_000 && abs(curve[29] - 22_000) < 5_000, "the mean is 41,000")
   }
