@@ -1,6 +1,6 @@
 import Glibc
 
-/// Puts the heap of a simulation on transparent huge pages, which saves about a tenth of the time of a large run.
+/// Puts the heap of a simulation on transparent huge pages, which makes a large run up to a tenth faster.
 ///
 /// glibc offers this only as a tunable that it reads when a process starts, so the process replaces itself once. Any
 /// value of GLIBC_TUNABLES, even an empty one, prevents that.
@@ -10,7 +10,12 @@ enum HugePages {
 
   /// Starts the process again if that helps; otherwise, and in the new process, it returns.
   static func restart(for arguments: [String]) {
-    guard getenv(variable) == nil, let first = arguments.first, verbs.contains(first) || first.hasSuffix(".json"),
+    if let value = getenv(variable) {
+      // Plug-ins and other children keep their own allocator settings.
+      if String(cString: value) == tunable { unsetenv(variable) }
+      return
+    }
+    guard let first = arguments.first, verbs.contains(first) || first.hasSuffix(".json"),
       areGivenOnRequest, case let path = SourceRevision.executablePath
     else { return }
     // A program that is started through the dynamic loader has the loader as its executable.

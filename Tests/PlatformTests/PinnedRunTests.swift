@@ -33,7 +33,7 @@ struct PinnedRunTests {
     let found = try [TestWeek.lru.get(), TestWeek.nightly.get(), TestPlatform.run(recorded)].map(Self.fingerprint)
     #expect(
       found == [
-        "bd452a60426dfdbd e285eee856fdbc07", "8594a87fea064e82 c44d9afe4cd183df", "42c61a40ef6e3160 3604c6814f010a7b",
+        "c4b2f20dcc4083a0 9a3bf3e42eefded5", "fcbf4d70f8a6bbff 1b0abcabe6a944f7", "012122aab101cb00 8b1e79a563a9c5b3",
       ])
   }
 
@@ -41,35 +41,35 @@ struct PinnedRunTests {
   func plain() throws {
     let results = try run()
     #expect(results.value("exact_minutes") == 0)
-    #expect(Self.fingerprint(results) == "08210d621fa6c67b 1f4f4ded44fb3fa7")
+    #expect(Self.fingerprint(results) == "08210d621fa6c67b c6dca04716619edd")
   }
 
   @Test("sampled viewers, after a history")
   func sampledViewers() throws {
     let results = try run("viewers.sample_rate=5", "cdn.history=20min", "viewers.seeks={}")
     #expect(results.value("viewer_sampled_sites") == 2)
-    #expect(Self.fingerprint(results) == "9116b79ab353d970 38715296670c7efd")
+    #expect(Self.fingerprint(results) == "9116b79ab353d970 7703a69e5a6448f")
   }
 
   @Test("a full edge link")
   func fullEdgeLink() throws {
     let results = try run("network.edge_link=1500Mbit/s")
     #expect(results.value("exact_minutes") > 0 && results.value("edge_full_s") > 0)
-    #expect(Self.fingerprint(results) == "4c12c2472b670961 509725c47c1a5b")
+    #expect(Self.fingerprint(results) == "4c12c2472b670961 13918c976feb6a37")
   }
 
   @Test("a regional outage")
   func regionalOutage() throws {
     let results = try run(#"failures=[{"at": "20:03", "what": "regional-cache", "which": [0], "duration": "1min"}]"#)
     #expect(results.value("bypassed_fetches") > 0)
-    #expect(Self.fingerprint(results) == "c103e169cb4b260d e0e42c2aef406dd")
+    #expect(Self.fingerprint(results) == "c103e169cb4b260d 9d0ead787974238a")
   }
 
   @Test("a live channel")
   func live() throws {
     let results = try run(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#)
     #expect(results.observed.total.live.fetches > 0)
-    #expect(Self.fingerprint(results) == "19c2f2bc015a969e 91c487931b38963c")
+    #expect(Self.fingerprint(results) == "19c2f2bc015a969e 4d03d888bbeb9d3f")
   }
 
   @Test("a shadow with placement and failed caches")
@@ -94,6 +94,6 @@ struct PinnedRunTests {
     #expect(try replay.run(jobs: 1, keepsGoing: { _ in true }, take: { shadows.append(try PlatformResults($0)) }))
     let shadow = try #require(shadows.first)
     #expect(shadow.value("fill_bytes") > 0)
-    #expect(Self.fingerprint(shadow) == "ad48c3ae6d7670d1 d34aae46cbfa04af")
+    #expect(Self.fingerprint(shadow) == "ad48c3ae6d7670d1 77f0d3a7fa91c235")
   }
 }

@@ -66,9 +66,11 @@ struct InputRecordTests {
     let result = try Tool.shell(
       "grep -rlE 'O_RDONLY|fopen[(]' . --include='*.swift' | xargs grep -L OpenedFiles.note | xargs -n1 basename | sort",
       in: Tool.path("Sources"))
-    // These read a folder, the time zones, the checksums themselves, a folder again, and /proc.
+    // These read a folder, /sys, the time zones, the checksums themselves, a folder again, and /proc.
     #expect(
-      result.output == "AtomicFile.swift\nLocalTime.swift\nOpenedFile.swift\nOutputFile.swift\nProcessLimits.swift\n")
+      result.output
+        == "AtomicFile.swift\nHugePages.swift\nLocalTime.swift\nOpenedFile.swift\nOutputFile.swift\nProcessLimits.swift\n"
+    )
   }
 
   @Test(

@@ -17,6 +17,7 @@ package struct IncidentLoad: Sendable {
       (start: start, lost: topology.sites.filter { downtimes[$0].contains { $0.contains(start) } })
     }
     func share(_ sites: [Int]) -> Double { sites.reduce(0) { $0 + topology.shares[$1] } }
+    // determinism: the outages are sorted by their start.
     guard let largest = outages.filter({ $0.lost.count > 1 }).max(by: { share($0.lost) < share($1.lost) }) else {
       return nil
     }
