@@ -50,12 +50,30 @@ struct FullLinkTests {
     #expect(calm.value("edge_bytes") > 1.03 * whole.value("edge_bytes") || sampled.value("steered_sessions") > 100)
   }
 
-  @Test("viewers of one title share a rendition on a full link, if their players follow the throughput alone")
-  func slowTierThroughputRule() throws {
-    let overrides = ["network.edge_link=1500Mbit/s", "player.abr=throughput", "cdn.edge.disk=2TB", "catalog.titles=60"]
-    let (whole, sampled) = (try run(rate: 1, overrides), try run(rate: 5, overrides))
-    #expect(whole.isComplete && sampled.isComplete)
-    #expect(abs(sampled.value("byte_hit_ratio") - whole.value("byte_hit_ratio")) < 0.015)
+  @Test("viewers of one title share a rendition on a full link more often if their players follow the throughput alone")
+  func spreadOfRenditions() throws {
+    /// The share of the viewers that has the most common rendition of its title.
+    func agreement(_ player: String) throws -> Double {
+      let scenario = try TestPlatform.scenario(Self.platform + ["player.abr=\(player)"])
+      let catalog = Catalog.shared(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
+      let pace = VisitRun.Pace(at: .zero, step: .seconds(4))
+      var runs = (0..<4_000).map { (number: Int) in
+        var run = VisitRun(
+          next: SegmentKey(title: number % 100, representation: 2, segment: 0), count: 10, download: pace,
+          playback: pace)
+        run.session = VisitRef(slot: UInt32(number), serial: 1)
+        run.setSize(from: catalog)
+        return run
+      }
+      let wanted = runs.reduce(0.0) { $0 + Double($1.bytes) }
+      BitRateCeiling(PlayerProfile(scenario: scenario, catalog: catalog), windowStart: .zero)
+        .lower(&runs, from: wanted, to: 0.6 * wanted)
+      var counts = [[Int]](repeating: [0, 0, 0], count: 100)
+      for run in runs { counts[run.next.title][run.next.representation] += 1 }
+      return Double(counts.compactMap { $0.max() }.reduce(0, +)) / Double(runs.count)
+    }
+    let (alike, spread) = (try agreement("throughput"), try agreement("dash.js"))
+    #expect(alike > 0.93 && spread < alike - 0.08)
   }
 
   @Test("players switch down when the origin serves them over a full link, whether everyone is played or a sample")

@@ -42,8 +42,9 @@ struct DecisionTests {
   func slowTierOverloadInFailure() throws {
     let scratch = try Scratch()
     let failure = #"failures=[{"at": "20:06", "what": "edge-link", "remaining": 0.1, "duration": "10min"}]"#
-    func compare(_ vary: String, links: String = "4Gbit/s") throws -> String {
-      let settings = ["fidelity=caches", "duration=1d", "warmup=0s", "network.edge_link=\(links)", failure]
+    func compare(_ vary: String, links: String? = "4Gbit/s") throws -> String {
+      let settings =
+        ["fidelity=caches", "duration=1d", "warmup=0s", failure] + (links.map { ["network.edge_link=\($0)"] } ?? [])
       return try call(
         ["compare", Tool.path("scenarios/smoke.json")] + settings.flatMap { ["--set", $0] }
           + ["--vary", vary, "--replications", "1"], in: scratch
@@ -51,7 +52,7 @@ struct DecisionTests {
     }
     let alike = try compare("cdn.edge.disk=40GB,400GB")
     #expect(!alike.contains("over a limit") && !alike.contains("No recommendation") && alike.contains("overloads"))
-    #expect(try compare("network.edge_link=4Gbit/s,100Gbit/s").contains("over a limit"))
+    #expect(try compare("network.edge_link=4Gbit/s,100Gbit/s", links: nil).contains("over a limit"))
     #expect(try compare("cdn.edge.disk=40GB,400GB", links: "100Mbit/s").contains("every design is over a limit"))
   }
 

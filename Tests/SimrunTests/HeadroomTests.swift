@@ -54,8 +54,9 @@ struct HeadroomTests {
       text.firstMatch(of: /failure of 2 sites at 20:05 would load b to (\d+) %.* needs (\S+) Gbit/))
     let sites = try scratch.rows("h/headroom.csv").filter { $0["kind"] == "edge" }
     let all = sites.reduce(0) { $0 + number($1, "normal_peak_gbps") }
-    #expect(abs((Double(line.1) ?? 0) / 100 * 2 / all - 1) < 0.06, "b takes the viewers of all three sites")
-    #expect(abs((Double(line.2) ?? 0) * 0.8 / all - 1) < 0.06)
+    let load = (Double(line.1) ?? 0) / 100 * 2
+    #expect((0.9 * all...all).contains(load), "b takes the viewers of three sites, whose peaks are at different times")
+    #expect(abs((Double(line.2) ?? 0) * 0.8 / load - 1) < 0.01)
   }
 
   @Test("a site that returns empty loads its regional cache, and additions are rounded to ports")

@@ -35,7 +35,9 @@ package struct EndSummary: Sendable {
     let failures = effects.facts(limit: isVerbose ? .max : Self.mostFailures).enumerated().map { index, fact in
       Fact(index == 0 ? "Failures" : "", fact.label.isEmpty ? fact.text : "\(fact.label), \(fact.text)")
     }
-    screen.facts(summary.topics + failures + (PlatformLimit(figures).summary.map { [Fact("Limit", $0)] } ?? []))
+    // A failure that viewers noticed already says how many of them were lost.
+    let limit = PlatformLimit(figures, namesLosses: isVerbose || !effects.isNoticed)
+    screen.facts(summary.topics + failures + (limit.summary.map { [Fact("Limit", $0)] } ?? []))
     screen.gap()
     if isVerbose {
       screen.facts(summary.details + details, indent: 2)

@@ -93,6 +93,8 @@ struct FailureEffects {
     return facts
   }
 
+  var isNoticed: Bool { failures.contains(where: \.isNoticed) }
+
   /// Whether viewers noticed, as a clause; `nil` without failures or without viewers.
   var verdict: String? {
     guard hasViewers, !failures.isEmpty else { return nil }

@@ -6,6 +6,7 @@ import Reporting
 /// Finds what limits the platform in the figures of a run.
 struct PlatformLimit {
   private let figures: MetricSummary
+  private let namesLosses: Bool
 
   /// From this share on, failures and losses are worth telling.
   private static let notable = 0.001
@@ -15,7 +16,12 @@ struct PlatformLimit {
   private static let mostNamed = 3
 
   /// The limits that some figures tell of.
-  init(_ figures: MetricSummary) { self.figures = figures }
+  ///
+  /// - Parameter namesLosses: whether the shares of all sessions that were abandoned follow the resources.
+  init(_ figures: MetricSummary, namesLosses: Bool = true) {
+    self.figures = figures
+    self.namesLosses = namesLosses
+  }
 
   /// The first bottleneck and what to do about it, as a clause; `nil` where nothing is measured.
   var clause: String? {
@@ -36,7 +42,7 @@ struct PlatformLimit {
   private var findings: [String] {
     let resources =
       full + Self.exceededRatings(figures) + [queue, failures, starts, commands, deadlines].compactMap(\.self)
-    let concernsViewers = resources.count > (deadlines == nil ? 0 : 1)
+    let concernsViewers = namesLosses && resources.count > (deadlines == nil ? 0 : 1)
     return resources + (concernsViewers ? [lostAtStart, lostInStall].compactMap(\.self) : [])
   }
 
