@@ -155,7 +155,7 @@ struct AheadTests {
     ] {
       #expect(abs(fast.value(metric) / exact.value(metric) - 1) < 0.01, "\(metric)")
     }
-    let (mine, theirs) = (fast.sites[0], exact.sites[0])
+    let (mine, theirs) = (fast.played[0], exact.played[0])
     #expect(abs(mine.downloadTimes.mean / theirs.downloadTimes.mean - 1) < 0.003)
     #expect(abs(mine.firstByteTimes.mean / theirs.firstByteTimes.mean - 1) < 0.01)
     #expect(fast.events * 5 < exact.events)
@@ -168,7 +168,7 @@ struct AheadTests {
       "cdn.edge.prefill=popular", "catalog.complexity_cv=0", "output.interval=15s", "player.abr=bola",
       "player.buffer=60s", #"viewers.access=[{"share": 1, "rate": "4800kbit/s"}]"#,
     ])
-    let (mine, theirs) = (fast.sites[0].snapshots, exact.sites[0].snapshots)
+    let (mine, theirs) = (fast.played[0].snapshots, exact.played[0].snapshots)
     let apart = zip(mine, theirs).map { abs($0.totals.carriedBytes - $1.totals.carriedBytes) }
     #expect(apart.count == 40 && apart.allSatisfy { $0 < 100 }, "\(apart)")
   }

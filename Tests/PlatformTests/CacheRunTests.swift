@@ -54,6 +54,30 @@ struct CacheRunTests {
     #expect(seeking.isComplete && seeking.value("edge_bytes") > 2 * plain.value("edge_bytes"))
   }
 
+  @Test("the metrics are those of the accounts, and there are no events and no times to first byte")
+  func readsAccounts() throws {
+    let results = try TestWeek.nightly.get()
+    func bytes(_ flow: TrafficAccounts.Flow, of links: Range<Int>) -> Double {
+      results.accounts.rates(flow, of: Array(links)).reduce(0, +) * 300 / 8
+    }
+    let topology = results.topology
+    #expect(abs(results.value("upstream_bytes") / bytes(.upstream, of: topology.sites) - 1) < 1e-9)
+    #expect(abs(results.value("regional_bytes") / bytes(.sent, of: topology.regionals) - 1) < 1e-9)
+    #expect(abs(results.value("origin_bytes") / bytes(.upstream, of: topology.regionals) - 1) < 1e-9)
+    #expect(results.events == 0 && results.partitionDigests.count == 5 && results.played.isEmpty)
+    #expect(results.cdn.allSatisfy { $0.firstByteTimes?.quantile(0.5).isNaN == true })
+  }
+
+  @Test("a run of a few hours without a warm-up warns of empty disks, and not of prefilled ones")
+  func coldStart() throws {
+    func unfilled(prefill: String) throws -> Bool {
+      let edge = #"cdn.edge={"sites": 1, "disk": "2TB", "prefill": "\#(prefill)"}"#
+      let results = try TestWeek.run(["duration=6h", "warmup=0s", "cdn.regional=null", edge])
+      return results.summary.contains { $0.metric == Metrics.coldCaches.all[0].name && $0.value > 0 }
+    }
+    #expect(try unfilled(prefill: "empty") && !unfilled(prefill: "popular"))
+  }
+
   @Test("there are cache, link and cost metrics by day and by five minutes, and none of viewers")
   func tables() throws {
     let results = try TestWeek.lru.get()

@@ -40,7 +40,7 @@ struct FrameTests {
   @Test("replays agree with the players of the crowd: frames follow the first segment, and stalls are the same")
   func agreement() throws {
     let run = try Self.run([])
-    let records = run.sites.flatMap(\.replays.records)
+    let records = run.played.flatMap(\.replays.records)
     #expect(records.count > 50)
     for record in records {
       #expect(record.video.isConserved)

@@ -312,7 +312,7 @@ struct LiveTests {
       "player.request_timeout=1s",
       #"failures=[{ "at": "20:02", "what": "edge-site", "which": [0], "duration": "1min" }]"#)
     #expect(results.value("left_in_stall") == 0 && results.value("latency_p95_s") < 8)
-    #expect(results.sites[0].snapshots.last?.totals.steeredAway ?? 0 > 15)
+    #expect(results.played[0].snapshots.last?.totals.steeredAway ?? 0 > 15)
   }
 
   // MARK: - Time shift

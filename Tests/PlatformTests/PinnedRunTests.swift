@@ -33,7 +33,7 @@ struct PinnedRunTests {
     let found = try [TestWeek.lru.get(), TestWeek.nightly.get(), TestPlatform.run(recorded)].map(Self.fingerprint)
     #expect(
       found == [
-        "c4b2f20dcc4083a0 9a3bf3e42eefded5", "fcbf4d70f8a6bbff 1b0abcabe6a944f7", "012122aab101cb00 8b1e79a563a9c5b3",
+        "1060e2ea3afc4761 9a3bf3e42eefded5", "b80a295f5b22500b 1b0abcabe6a944f7", "7401538e799aab31 8b1e79a563a9c5b3",
       ])
   }
 

@@ -75,7 +75,7 @@ extension PlatformResults {
   /// The measured period of a regional cache or the shield.
   func middleCounters(of link: Int) -> RegionalCounters {
     let tier = topology.regionals.contains(link) ? regional : shield
-    return tier?.observed(cache: topology.links[link].number) ?? RegionalCounters()
+    return tier?.measured[topology.links[link].number] ?? RegionalCounters()
   }
 
   private var periodVolume: DeliveryVolume {

@@ -123,12 +123,17 @@ package final class MetricList<Group: MetricGroup>: Sendable {
   /// - Parameters:
   ///   - tables: those metrics that stand in this table.
   ///   - time: end of the window, for time series.
+  ///   - isCacheRun: whether to compute only the metrics that need no players.
   func rows(
-    of subject: Group.Subject, entity: String = "all", in tables: MetricTables, at time: SimTime? = nil
+    of subject: Group.Subject, entity: String = "all", in tables: MetricTables, at time: SimTime? = nil,
+    isCacheRun: Bool = false
   ) -> [MetricRow] {
     var rows: [MetricRow] = []
-    for place in places[Int(tables.rawValue)] where measures[place].isPresent(subject) {
+    for place in places[Int(tables.rawValue)] {
       let (metric, measure) = (all[place], measures[place])
+      guard !isCacheRun || metric.shown.contains(where: { $0 == .shadows || $0 == .cacheRuns }),
+        measure.isPresent(subject)
+      else { continue }
       let value = measure.value(subject)
       if !(value > 0), tables == .eachSummary, metric.shown.contains(.namesParts) { continue }
       rows.append(

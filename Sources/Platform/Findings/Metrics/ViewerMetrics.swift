@@ -135,7 +135,8 @@ package struct PlaybackMetrics: MetricGroup {
   package let pictureQuality = Measure<DeviceCounters>(
     "picture_quality", "video quality on the VMAF scale", better: .more,
     in: [.summary, .series, .eachSummary, .devices],
-    .comparison, .comparedOverTime, .line(.quality, "video quality {}/100"), .chart(.pictureQuality), .samplingError
+    .comparison, .comparedOverTime, .line(.quality, "video quality {}/100"), .chart(.pictureQuality), .samplingError,
+    .cacheRuns
   ) { PictureScore.quality(opinion: $0.playedScore / (Double($0.playNs) / 1e9)) }
   package let hoursPlayed = Measure<DeviceCounters>(
     "hours_played", "hours watched", unit: "h", better: .more, in: [.summary, .devices], .samplingError

@@ -28,21 +28,20 @@ struct CacheLives: Sendable {
   /// The bytes that have been requested at least once grow with this power of the time, or more slowly.
   private static let growthExponent = 0.75
 
-  init(_ record: RunRecord) {
-    let (scenario, cdn) = (record.scenario, record.scenario.cdn)
-    var caches = record.sites.map {
-      Life(tier: "edge", name: $0.name, settings: cdn.edge.cache(ofSite: $0.index), history: $0.history, run: $0.marks)
-    }
-    for (tier, settings, results) in [
-      ("regional", cdn.regional?.tier, record.regionals), ("shield", cdn.shield, [record.shield].compactMap(\.self)),
-    ] {
-      guard let settings else { continue }
-      caches += results.map {
-        Life(tier: tier, name: $0.name, settings: settings.cache, history: $0.history, run: $0.marks)
+  init(_ links: [Int], of topology: Topology, _ counters: any RunCounters, in scenario: Scenario) {
+    caches = links.compactMap { number in
+      let (link, marks) = (topology.links[number], counters.marks(of: number))
+      return link.cache.map {
+        Life(tier: link.kind.rawValue, name: link.name, settings: $0, history: marks.history, run: marks.run)
       }
     }
-    (self.caches, history, warmup) = (caches, cdn.history, scenario.warmup)
+    (history, warmup) = (scenario.cdn.history, scenario.warmup)
     hasEvents = !scenario.failures.isEmpty || scenario.viewers.premiere != nil || !scenario.ownPremieres.isEmpty
+  }
+
+  /// The bytes that each cache of a tier holds at the end.
+  func residentBytes(in tier: String) -> [Int64] {
+    caches.filter { $0.tier == tier }.map { $0.run.last?.residentBytes ?? 0 }
   }
 
   /// The bytes that each site has filled on the last day of the history.

@@ -47,7 +47,7 @@ extension PlatformResults {
     func row(_ level: String, _ name: String, region: String = "", _ group: [Int]) -> [ComponentTable.Field] {
       let atSites = group.reduce(SiteCounters()) { $0 + observed.sites[$1] }
       let totals = level == "platform" ? observed.everyone : atSites
-      let subsamples = viewerSubsamples(of: group.map { sites[$0] } + (level == "platform" ? providers : []))
+      let subsamples = viewerSubsamples(of: level == "platform" || played.isEmpty ? played : group.map { played[$0] })
       return [
         .text(level), .text(name), .text(region), .integer(totals.arrivals),
         .number(Double(atSites.cache.hitBytes) / Double(atSites.cache.requestedBytes)),
@@ -62,7 +62,7 @@ extension PlatformResults {
     for (site, region) in regions.enumerated() where !region.isEmpty && members[region]?.first == site {
       rows.append(row("region", region, region: region, members[region] ?? []))
     }
-    rows += sites.indices.map { row("site", sites[$0].name, region: regions[$0], [$0]) }
+    rows += sites.indices.map { row("site", siteNames[$0], region: regions[$0], [$0]) }
     let columns = ["level", "entity", "region", "sessions", "byte_hit_ratio", "edge_utilisation_peak"]
     return [
       ComponentTable(

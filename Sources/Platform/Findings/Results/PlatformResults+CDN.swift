@@ -54,7 +54,7 @@ public struct CDNRow: Sendable, Equatable {
   public var diskWrittenBytes: Int64 = 0
   /// Bytes resident at the end.
   public var residentBytes: Int64 = 0
-  /// From request to first byte: at players for the edge, at the tier itself for the others.
+  /// From request to first byte: at players for the edge, at the tier itself for the others; empty in a cache run.
   public var firstByteTimes: LogLinearHistogram?
   /// Bytes of the busiest server over the mean of a site's servers, at the worst site.
   public var serverImbalance: Double?
@@ -93,21 +93,24 @@ extension PlatformResults {
   /// The tiers of the CDN over the observed time.
   public var cdn: [CDNRow] {
     if sites.isEmpty { return [] }
-    var all = row("all", observed.total, residentBytes: observed.residentBytes.reduce(0, +), firstByteTimes)
+    let resident = lives.residentBytes(in: "edge")
+    var all = row("all", observed.total, residentBytes: resident.reduce(0, +), firstByteTimes)
     all.serverImbalance = serverImbalance
     let costs = bill.periodByLink(count: topology.links.count)
     all.cost = costs[topology.sites].reduce(0, +)
     var rows = [all]
-    for (link, place) in (sites + providers).enumerated() {
+    for (link, name) in siteNames.enumerated() {
       let isSite = topology.sites.contains(link)
       var row = row(
-        place.name, counters(of: link), residentBytes: isSite ? observed.residentBytes[link] : 0, place.firstByteTimes)
+        name, counters(of: link), residentBytes: isSite ? resident[link] : 0,
+        isCachesOnly ? LogLinearHistogram() : played[link].firstByteTimes)
       if !isSite { row.tier = "provider" }
       row.cost = costs[link]
       rows.append(row)
     }
-    rows += regional?.cdn(costs: Array(costs[topology.regionals])) ?? []
-    rows += shield?.cdn(costs: [costs[topology.origin - 1]]) ?? []
+    for case let tier? in [regional, shield] {
+      rows += tier.cdn(residentBytes: lives.residentBytes(in: tier.tier), costs: Array(costs[tier.links]))
+    }
     // The origin holds every segment.
     var last = CDNRow(tier: "origin", entity: "all")
     last.requests = observed.origin.link.sent
@@ -116,7 +119,7 @@ extension PlatformResults {
     last.hitBytes = observed.origin.link.sentBytes
     last.refused = observed.origin.failures
     last.sentBytes = observed.origin.link.sentBytes
-    last.firstByteTimes = origin.firstByteTimes
+    last.firstByteTimes = origin?.firstByteTimes ?? LogLinearHistogram()
     last.cost = costs[topology.origin]
     return rows + [last]
   }

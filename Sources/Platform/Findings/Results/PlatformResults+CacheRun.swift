@@ -1,3 +1,4 @@
+import CDNModel
 import PlatformCore
 import Scenarios
 import SimEngine
@@ -5,23 +6,22 @@ import SimEngine
 // The tables of a run with "fidelity": "caches". It has no viewer metrics, and has the caches day by day instead.
 
 extension PlatformResults {
-  /// The summary, from the rows that any run would have.
-  func cacheRunSummary(from rows: [MetricRow]) -> [MetricRow] {
-    var kept = rows.filter(\.isOfCacheRuns) + Metrics.arrivals.rows(of: observed.total.playback, in: .summary)
-    func upstream(_ counters: SiteCounters, of sites: [Int]) -> SiteSpan {
-      var span = SiteSpan(counters, seconds: observed.seconds)
-      span.upstreamPeakGbps = accounts.peak(.upstream, of: sites) / 1e9
-      return span
+  var cacheRunSummary: [MetricRow] {
+    var (edge, each) = (edgeSpan, sites.map(span(of:)))
+    edge.upstreamPeakGbps = accounts.peak(.upstream, of: Array(sites)) / 1e9
+    for site in sites { each[site].upstreamPeakGbps = accounts.peak(.upstream, of: [site]) / 1e9 }
+    var rows = codecRows + Metrics.edge.rows(of: edge, in: .summary, isCacheRun: true)
+    rows += linkRows(edge) + engineRows + recordRows
+    for (name, span) in zip(siteNames, each) {
+      rows += Metrics.edge.rows(of: span, entity: name, in: .eachSummary, isCacheRun: true)
+      rows += Metrics.edgeLinks.rows(of: span, entity: name, in: .eachSummary)
     }
-    kept += Metrics.upstream.rows(of: upstream(observed.total, of: Array(topology.sites)), in: .summary)
-    for (index, site) in sites.enumerated() {
-      kept += Metrics.upstream.rows(
-        of: upstream(observed.sites[index], of: [index]), entity: site.name, in: .eachSummary)
-    }
-    kept += Metrics.playback.rows(of: observed.total.playback, in: .summary)
-      .filter { $0.metric == Metrics.playback.pictureQuality.name }
-    kept += Metrics.cacheRuns.rows(of: CacheRunExtent(omissions: omissions), in: .summary)
-    return kept + visitLimitRows
+    rows += billRows + componentRows
+    rows +=
+      Metrics.arrivals.rows(of: observed.total.playback, in: .summary) + Metrics.upstream.rows(of: edge, in: .summary)
+    rows += zip(siteNames, each).flatMap { Metrics.upstream.rows(of: $1, entity: $0, in: .eachSummary) }
+    rows += Metrics.playback.rows(of: observed.total.playback, in: .summary, isCacheRun: true)
+    return rows + Metrics.cacheRuns.rows(of: CacheRunExtent(omissions: omissions), in: .summary) + visitLimitRows
   }
 
   /// Rows of summary.csv on what visits cannot do; they concern a played run if its bill rests on visits.
@@ -53,51 +53,30 @@ extension PlatformResults {
       }
     }
     rows += components.flatMap(\.timeseries) + (regional?.linkSeries ?? [])
-    rows += dayRows(
-      Metrics.edgeDays, "edge",
-      sites.map { site in
-        site.snapshots.map {
-          (
-            $0.at,
-            CacheDay(cache: $0.totals.cache, fillBytes: $0.totals.fills.bytes, residentBytes: Double($0.residentBytes))
-          )
-        }
-      })
+    rows += dayRows(Metrics.edgeDays, of: sites)
     for case (let metrics, let tier?) in [(Metrics.regionalDays, regional), (Metrics.shieldDays, shield)] {
-      rows += dayRows(
-        metrics, tier.tier,
-        tier.caches.map { cache in
-          cache.snapshots.map { ($0.at, CacheDay(cache: $0.totals.cache, residentBytes: Double($0.residentBytes))) }
-        })
+      rows += dayRows(metrics, of: tier.links)
     }
     return rows
   }
 
-  /// - Parameter totals: for each cache of the tier, its running totals at its snapshots.
-  private func dayRows(_ metrics: MetricList<DayMetrics>, _ tier: String, _ totals: [[(at: SimTime, totals: CacheDay)]])
-    -> [MetricRow]
-  {
-    let caches = lives.caches.filter { $0.tier == tier }
-    let ends = totals.map { $0.filter { $0.at.nanoseconds % SimDuration.day.nanoseconds == 0 } }
+  /// Some caches together and one by one, on each whole day.
+  private func dayRows(_ metrics: MetricList<DayMetrics>, of links: Range<Int>) -> [MetricRow] {
+    let (caches, ends) = (topology.links[links], links.map { cacheRun?.days(of: $0) ?? [] })
     return ends[0].enumerated().flatMap { number, end in
-      let days = zip(caches, ends).map { life, ends in
-        var day = ends[number].totals
+      let days = zip(caches, ends).map { link, ends in
+        let (totals, mark) = ends[number]
+        var day = CacheDay(
+          cache: totals, fillBytes: mark.fillBytes, residentBytes: Double(mark.residentBytes),
+          diskBytes: Double(link.cache?.diskBytes ?? 0))
         if number > 0 {
-          day.cache.subtract(ends[number - 1].totals.cache)
-          day.fillBytes -= ends[number - 1].totals.fillBytes
+          day.cache.subtract(ends[number - 1].totals)
+          day.fillBytes -= ends[number - 1].mark.fillBytes
         }
-        day.diskBytes = Double(life.settings.diskBytes)
         return day
       }
-      return metrics.rows(of: days.reduce(CacheDay(), +), in: .series, at: end.at)
-        + zip(caches, days).flatMap { metrics.rows(of: $1, entity: $0.name, in: .eachSeries, at: end.at) }
+      return metrics.rows(of: days.reduce(CacheDay(), +), in: .series, at: end.mark.at)
+        + zip(caches, days).flatMap { metrics.rows(of: $1, entity: $0.name, in: .eachSeries, at: end.mark.at) }
     }
-  }
-}
-
-extension MetricRow {
-  fileprivate var isOfCacheRuns: Bool {
-    component == "ingest"
-      || Metrics.metric(component, metric)?.shown.contains { $0 == .shadows || $0 == .cacheRuns } == true
   }
 }

@@ -25,7 +25,7 @@ extension PlatformResults {
     let end = incident.span.upperBound
     let following = windows.filter { $0.seconds > 0 && $0.from >= end && $0.from < end + Self.patience }
     func sampled(_ windows: [ObservedWindow], _ members: [Int], withProviders: Bool) -> [FailureMeasure.Window] {
-      let weight = Double(members.map { sites[$0].sampling.rate }.max() ?? 1)
+      let weight = Double(playedSites.filter { members.contains($0.index) }.map(\.sampling.rate).max() ?? 1)
       return windows.map { window in
         let each = members.map { window.sites[$0] }
         return FailureMeasure.Window(

@@ -6,7 +6,7 @@ import SimEngine
 // Sessions at frame level: what the decoder and the renderer made of the segments.
 
 extension PlatformResults {
-  private var frameRecords: [FrameRecord] { sites.flatMap(\.replays.records) }
+  private var frameRecords: [FrameRecord] { playedSites.flatMap(\.replays.records) }
 
   /// Rows of summary.csv about the sessions that were played again.
   var frameRows: [MetricRow] {
@@ -45,7 +45,7 @@ extension PlatformResults {
     }
     var stages = ComponentTable(
       name: "frame_stages", columns: ["site", "process", "session", "t_ms", "component", "stage", "detail"])
-    for site in sites {
+    for site in playedSites {
       guard let record = site.replays.records.first else { continue }
       for stage in site.replays.stages {
         stages.rows.append([

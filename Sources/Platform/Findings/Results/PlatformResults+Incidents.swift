@@ -46,7 +46,7 @@ extension PlatformResults {
       let groups = [("affected", incident.affected), ("receiving", incident.receiving), ("other", incident.others)]
       var rows: [[ComponentTable.Field]] = []
       for (group, members) in groups where !members.isEmpty {
-        let names = members.count == sites.count ? "all" : members.map { sites[$0].name }.joined(separator: ";")
+        let names = members.count == sites.count ? "all" : members.map { siteNames[$0] }.joined(separator: ";")
         for (phase, windows) in phases where !windows.isEmpty {
           let fields = Self.fields(windows) { window in members.map { window.sites[$0] } }
           rows.append(
@@ -54,7 +54,7 @@ extension PlatformResults {
         }
       }
       if incident.during.contains(where: { $0.providers.contains { $0.carriedBytes > 0 } }) {
-        let names = providers.map(\.name).joined(separator: ";")
+        let names = providerNames.joined(separator: ";")
         for (phase, windows) in phases where !windows.isEmpty {
           let fields = Self.fields(windows, hasLinks: false, \.providers)
           rows.append(incident.fields + [.text("third-party"), .integer(0), .text(names), .text(phase)] + fields)

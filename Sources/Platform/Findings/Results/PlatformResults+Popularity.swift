@@ -6,7 +6,9 @@ extension PlatformResults {
   package static let popularityTableName = "popularity"
   package static let hotTitleTableName = "hot_titles"
 
-  private var rankedPlays: RankedPlays { (sites + providers).reduce(into: RankedPlays()) { $0.add($1.titles) } }
+  private var rankedPlays: RankedPlays {
+    siteNames.indices.reduce(into: RankedPlays()) { $0.add(counters.titles(of: $1)) }
+  }
 
   /// The sum over the on-demand titles.
   private func total(_ counts: PopularityRanks.Counts) -> Int64 {
@@ -17,7 +19,7 @@ extension PlatformResults {
   var popularityTables: [ComponentTable] {
     guard let ranks else { return [] }
     let counts = rankedPlays
-    let caches = sites.compactMap(\.hitsByRank)
+    let caches = sites.compactMap(counters.hitsByRank)
     func ratio(_ part: Int64, _ whole: Int64) -> ComponentTable.Field {
       .number(whole > 0 ? Double(part) / Double(whole) : nil)
     }
@@ -67,7 +69,7 @@ extension PlatformResults {
         plays: side == .hot ? hotPlays : plays - hotPlays,
         totals: own.reduce(isEdge ? observed.total : SiteCounters()) { $0 + $1.totals },
         monthlyCost: own.reduce(isEdge ? bill.month.sum(of: Self.edgeParts) : 0) { $0 + $1.bill.month })
-      rows += Metrics.titleSides.rows(of: span, entity: side.name, in: .eachSummary)
+      rows += Metrics.titleSides.rows(of: span, entity: side.name, in: .eachSummary, isCacheRun: isCachesOnly)
     }
     return rows
   }

@@ -31,27 +31,27 @@ extension PlatformResults {
       .filter { !$0.bill.isEmpty }
     if spans.isEmpty && links.isEmpty { return [] }
     var rows = spans.isEmpty ? [] : Metrics.providers.rows(of: together(spans), in: .summary)
-    for (provider, span) in zip(providers, spans) {
-      rows += Metrics.providers.rows(of: span, entity: provider.name, in: .eachSummary)
+    for (name, span) in zip(providerNames, spans) {
+      rows += Metrics.providers.rows(of: span, entity: name, in: .eachSummary)
     }
     let own = bill.period.sum(
       of: CostPart.allCases.filter { ![.sharedLinks, .overflow, .originDelivery].contains($0) })
     rows += Metrics.providerCost.rows(of: own, entity: "own sites", in: .eachSummary)
     for link in links { rows += Metrics.providerCost.rows(of: link.bill.period, entity: link.name, in: .eachSummary) }
-    for (provider, span) in zip(providers, spans) {
-      rows += Metrics.providerCost.rows(of: span.bill.period, entity: provider.name, in: .eachSummary)
+    for (name, span) in zip(providerNames, spans) {
+      rows += Metrics.providerCost.rows(of: span.bill.period, entity: name, in: .eachSummary)
     }
     return rows
   }
 
   /// Rows of timeseries.csv for one window.
   func providerRows(_ window: ObservedWindow) -> [MetricRow] {
-    if providers.isEmpty { return [] }
+    if providerNames.isEmpty { return [] }
     let all = ProviderSpan(window.providers.reduce(SiteCounters(), +), seconds: window.seconds)
     var rows = Metrics.providers.rows(of: all, in: .series, at: window.to)
-    for (provider, totals) in zip(providers, window.providers) {
+    for (name, totals) in zip(providerNames, window.providers) {
       rows += Metrics.providers.rows(
-        of: ProviderSpan(totals, seconds: window.seconds), entity: provider.name, in: .eachSeries, at: window.to)
+        of: ProviderSpan(totals, seconds: window.seconds), entity: name, in: .eachSeries, at: window.to)
     }
     return rows
   }

@@ -13,20 +13,20 @@ extension PlatformResults {
   /// The rows that say who was played, and the standard errors.
   var viewerSampleRows: [MetricRow] {
     guard viewerSample.rate > 1 else { return [] }
-    let each = zip(sites, viewerSample.reasons).map { (sampling: $0.sampling, reason: $1) }
-    let all = ViewerSampleSpan(rate: viewerSample.rate, sites: each, providers: providers.map(\.sampling))
+    let each = zip(playedSites, viewerSample.reasons).map { (sampling: $0.sampling, reason: $1) }
+    let all = ViewerSampleSpan(rate: viewerSample.rate, sites: each, providers: playedProviders.map(\.sampling))
     var rows = Metrics.viewerSample.rows(of: all, in: .summary)
-    for provider in providers where provider.sampling.hasFewPlayers {
+    for provider in playedProviders where provider.sampling.hasFewPlayers {
       let span = ViewerSampleSpan(rate: provider.sampling.rate, sites: [], providers: [provider.sampling])
       rows += Metrics.viewerSample.rows(of: span, entity: provider.name, in: .eachSummary)
     }
-    for (site, found) in zip(sites, each) {
+    for (site, found) in zip(playedSites, each) {
       rows += Metrics.viewerSample.rows(
         of: ViewerSampleSpan(rate: found.sampling.rate, sites: [found]), entity: site.name, in: .eachSummary)
     }
     guard viewerSample.sampledSites > 0 else { return rows + Metrics.samplingErrors.rows(of: [:], in: .summary) }
     var errors: [String: Double] = [:]
-    for (metric, values) in viewerMetrics(of: viewerSubsamples(of: sites + providers)) {
+    for (metric, values) in viewerMetrics(of: viewerSubsamples(of: played)) {
       errors[metric.name] = Self.standardError(of: values)
     }
     return rows + Metrics.samplingErrors.rows(of: errors, in: .summary)
@@ -35,8 +35,9 @@ extension PlatformResults {
   /// subsamples.csv: by how much each subsample's value of a metric differs from the mean of all.
   var subsampleTables: [ComponentTable] {
     guard isCachesOnly ? ahead?.run.sampling.rate ?? 1 > 1 : viewerSample.rate > 1, !sites.isEmpty else { return [] }
-    let subsamples = viewerSubsamples(of: sites + providers)
-    let metrics = (isShadow || isCachesOnly ? [] : viewerMetrics(of: subsamples)) + cacheMetrics(viewers: subsamples)
+    let subsamples = viewerSubsamples(of: played)
+    let metrics =
+      (isShadow || subsamples.isEmpty ? [] : viewerMetrics(of: subsamples)) + cacheMetrics(viewers: subsamples)
     let rows = metrics.filter { $1.allSatisfy(\.isFinite) }.flatMap { metric, values in
       let mean = values.reduce(0, +) / Double(values.count)
       return values.enumerated().map { number, value -> [ComponentTable.Field] in
@@ -59,7 +60,7 @@ extension PlatformResults {
 
   /// The subsamples of some sites, each weighted so that it stands for all their viewers; none if they kept none.
   func viewerSubsamples(of places: [SiteResults]) -> [ViewerSubsample] {
-    guard places.allSatisfy({ !$0.sampling.subsamples.isEmpty }) else { return [] }
+    guard !places.isEmpty, places.allSatisfy({ !$0.sampling.subsamples.isEmpty }) else { return [] }
     let byRate = Dictionary(grouping: places.map(\.sampling), by: \.rate).sorted { $0.key < $1.key }
     return (0..<ViewerSubsample.count).map { number in
       // determinism: the groups are sorted by rate

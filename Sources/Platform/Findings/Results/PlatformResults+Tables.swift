@@ -7,15 +7,15 @@ import SimEngine
 extension PlatformResults {
   /// Every summary value, the platform first, then the sites.
   public var summary: [MetricRow] {
-    let extent = RunExtent(
-      events: events, sites: sites.isEmpty ? nil : scale.keptSites, keptShare: scale.keptShare, ahead: ahead,
-      beganAgain: beganAgain, isKeptExact: isKeptExact, isShadow: isShadow, hasOracle: hasOracle)
-    let engine = Metrics.engine.rows(of: extent, in: .summary)
-    guard !sites.isEmpty else { return engine + components.flatMap(\.summary) }
+    guard !sites.isEmpty else { return engineRows + components.flatMap(\.summary) }
+    return isCachesOnly ? cacheRunSummary : playedSummary
+  }
+
+  private var playedSummary: [MetricRow] {
     let whole = self.whole
     let total = whole.totals
-    let edge = providers.isEmpty ? whole : edgeSpan
-    let origin = originSpan
+    var edge = whole
+    edge.totals = observed.total
     var rows = Metrics.arrivals.rows(of: total.playback, in: .summary)
     rows += Metrics.viewers.rows(of: whole, in: .summary)
     if hasServices { rows += Metrics.serviceUse.rows(of: whole, in: .summary) }
@@ -28,24 +28,19 @@ extension PlatformResults {
     }
     rows += Metrics.forecasts.rows(of: whole.hitForecast, entity: "hits", in: .eachSummary)
     rows += Metrics.forecasts.rows(of: whole.missForecast, entity: "misses", in: .eachSummary)
-    rows += deviceRows + frameRows
-    rows += Metrics.edge.rows(of: edge, in: .summary)
-    rows += Metrics.outages.rows(of: whole, in: .summary)
-    rows += Metrics.origin.rows(of: origin, in: .summary)
-    rows += Metrics.edgeLinks.rows(of: edge, in: .summary) + sharedLinkRows
-    rows += Metrics.originLink.rows(of: origin, in: .summary)
-    rows += engine + viewerSampleRows
-    if let use = RecordUse(scenario) { rows += Metrics.record.rows(of: use, in: .summary) }
-    for site in sites.indices { rows += siteRows(span(of: site), of: site, in: .eachSummary) }
-    let bill = bill
-    rows += Metrics.monthlyCost.rows(of: bill, in: .summary) + Metrics.cost.rows(of: bill, in: .summary)
-    rows += priceRows(bill)
-    rows += hotTitleRows(bill)
-    rows += providerRows(bill) + hardwareRows + normalPeakRows + overloadRows
-    if let store = self.origin.objectStore { rows += Metrics.objectStore.rows(of: store, in: .summary) }
-    rows +=
-      components.flatMap(\.summary) + (isComplete ? lives.warningRows(billedGrowth: billingMonth.cacheGrowth) : [])
-    return isCachesOnly ? cacheRunSummary(from: rows) : rows + visitLimitRows
+    rows += deviceRows + codecRows + frameRows
+    rows += Metrics.edge.rows(of: edge, in: .summary) + Metrics.outages.rows(of: whole, in: .summary)
+    rows += linkRows(edge) + engineRows + viewerSampleRows + recordRows
+    for site in sites {
+      var span = span(of: site)
+      span.concurrencyPeak = played[site].snapshots[((grid.measured.start ?? -1) + 1)...].reduce(0) {
+        max($0, $1.activePeak)
+      }
+      rows += siteRows(span, of: site, in: .eachSummary)
+    }
+    rows += billRows
+    if let store = origin?.objectStore { rows += Metrics.objectStore.rows(of: store, in: .summary) }
+    return rows + componentRows + visitLimitRows
   }
 
   /// The time series: one value a window and metric, warm-up included, by time.
@@ -89,6 +84,37 @@ extension PlatformResults {
 
   // MARK: - Parts
 
+  var engineRows: [MetricRow] {
+    let extent = RunExtent(
+      events: events, sites: sites.isEmpty ? nil : scale.keptSites, keptShare: scale.keptShare, ahead: ahead,
+      beganAgain: beganAgain, isKeptExact: isKeptExact, isShadow: isShadow, hasOracle: hasOracle)
+    return Metrics.engine.rows(of: extent, in: .summary, isCacheRun: isCachesOnly)
+  }
+
+  /// The origin and all links.
+  func linkRows(_ edge: SiteSpan) -> [MetricRow] {
+    let origin = originSpan
+    return Metrics.origin.rows(of: origin, in: .summary, isCacheRun: isCachesOnly)
+      + Metrics.edgeLinks.rows(of: edge, in: .summary) + sharedLinkRows
+      + Metrics.originLink.rows(of: origin, in: .summary)
+  }
+
+  var recordRows: [MetricRow] { RecordUse(scenario).map { Metrics.record.rows(of: $0, in: .summary) } ?? [] }
+
+  /// Costs and capacity.
+  var billRows: [MetricRow] {
+    let bill = bill
+    let totals = Metrics.monthlyCost.rows(of: bill, in: .summary) + Metrics.cost.rows(of: bill, in: .summary)
+    return Array(
+      [totals, priceRows(bill), hotTitleRows(bill), providerRows(bill), hardwareRows, normalPeakRows, overloadRows]
+        .joined())
+  }
+
+  /// The middle tiers, the back end and cold caches.
+  var componentRows: [MetricRow] {
+    components.flatMap(\.summary) + (isComplete ? lives.warningRows(billedGrowth: billingMonth.cacheGrowth) : [])
+  }
+
   /// Viewers of live channels, where there are any.
   private func liveRows(
     _ window: ObservedWindow, found: LiveFindings? = nil, in table: MetricTables, at time: SimTime? = nil
@@ -102,7 +128,7 @@ extension PlatformResults {
   private func siteRows(
     _ span: SiteSpan, of site: Int, in table: MetricTables, at time: SimTime? = nil
   ) -> [MetricRow] {
-    let name = sites[site].name
+    let name = siteNames[site]
     return Metrics.viewers.rows(of: span, entity: name, in: table, at: time)
       + Metrics.playback.rows(of: span.totals.playback, entity: name, in: table, at: time)
       + Metrics.edge.rows(of: span, entity: name, in: table, at: time)
@@ -117,7 +143,7 @@ extension PlatformResults {
     }
   }
 
-  /// What the viewers with each class of devices got, and what each codec cost; nothing where there is one of each.
+  /// What the viewers with each class of devices got; nothing where there is one class.
   private var deviceRows: [MetricRow] {
     var rows: [MetricRow] = []
     if deviceNames.count > 1 {
@@ -126,12 +152,14 @@ extension PlatformResults {
         rows += Metrics.playback.rows(of: playback, entity: "device-\(device)", in: .devices)
       }
     }
-    if codecNames.count > 1 {
-      for (codec, bytes) in zip(codecNames, observed.total.codecBytes) {
-        rows += Metrics.codecs.rows(of: bytes, entity: "codec-\(codec)", in: .eachSummary)
-      }
-    }
     return rows
+  }
+
+  /// The bytes of each codec, where there are several.
+  var codecRows: [MetricRow] {
+    zip(codecNames.count > 1 ? codecNames : [], observed.total.codecBytes).flatMap { codec, bytes in
+      Metrics.codecs.rows(of: bytes, entity: "codec-\(codec)", in: .eachSummary)
+    }
   }
 
   // MARK: - What metrics are computed from
@@ -147,19 +175,28 @@ extension PlatformResults {
     return span
   }
 
-  /// The own sites over the observed time, where others carry viewers too.
-  private var edgeSpan: SiteSpan {
-    var span = whole
-    span.totals = observed.total
+  /// The traffic and the caches of the own sites over the observed time.
+  var edgeSpan: SiteSpan {
+    var span = siteSpan(observed.total, seconds: observed.seconds)
+    for window in observedWindows {
+      span.link.add(window.sites.reduce(0) { max($0, $1.linkUse) }, seconds: window.seconds)
+    }
+    span.link.peak = accounts.peakUtilisation(of: Array(topology.sites))
+    span.core.add(observed.sites.reduce(0) { max($0, coreUse($1)) }, seconds: observed.seconds)
+    span.serverImbalance = serverImbalance
     return span
   }
 
   /// All viewers over the observed time, wherever they were.
   private var whole: SiteSpan {
-    var span = siteSpan(observed.everyone, seconds: observed.seconds)
-    span.earlierSessions = observed.earlier
-    let places = (sites + providers).map(\.snapshots)
-    for (start, end) in isCachesOnly ? [] : grid.steps {
+    var span = edgeSpan
+    span.totals = observed.everyone
+    let places = played.map(\.snapshots)
+    // Before the first window there were those whom the run began with.
+    span.earlierSessions =
+      Int(observed.everyone.alreadyThere)
+      + (grid.measured.start.map { start in places.reduce(0) { $0 + $1[start].active } } ?? 0)
+    for (start, end) in grid.steps {
       // Everybody is counted at the end of a window, as the peaks of the sites need not come together; but never were there
       // fewer at some moment than on average.
       let sessionNs = places.reduce(0) { sum, seen in
@@ -169,16 +206,10 @@ extension PlatformResults {
       span.concurrencyPeak = max(
         span.concurrencyPeak, places.reduce(0) { $0 + $1[end].active }, Int((mean - 1e-6).rounded(.up)))
     }
-    for window in observedWindows {
-      span.link.add(window.sites.reduce(0) { max($0, $1.linkUse) }, seconds: window.seconds)
-    }
-    span.link.peak = accounts.peakUtilisation(of: Array(topology.sites))
     // Shares of sites in a table add up to 1 but for rounding.
     if scale.keptShare < 0.9999, isLikeTheRest {
       span.wholeConcurrencyPeak = Double(span.concurrencyPeak) / scale.keptShare
     }
-    span.core.add(observed.sites.reduce(0) { max($0, coreUse($1)) }, seconds: observed.seconds)
-    span.serverImbalance = serverImbalance
     span.startupDelays = startupDelays
     span.downloadTimes = downloadTimes
     span.firstByteTimes = firstByteTimes
@@ -186,9 +217,8 @@ extension PlatformResults {
   }
 
   /// One site over the observed time.
-  private func span(of site: Int) -> SiteSpan {
+  func span(of site: Int) -> SiteSpan {
     var span = siteSpan(observed.sites[site], seconds: observed.seconds)
-    span.concurrencyPeak = observed.sitePeaks[site]
     for window in observedWindows { span.link.add(window.sites[site].linkUse, seconds: window.seconds) }
     span.link.peak = accounts.peakUtilisation(of: [site])
     span.core.add(coreUse(observed.sites[site]), seconds: observed.seconds)

@@ -21,9 +21,9 @@ public final class PlatformResults: Sendable {
   public let isComplete: Bool
   /// What an earlier run of the scenario came upon, and when, so that this one began again, event by event.
   public let beganAgain: (because: AheadObstacle, at: SimTime)?
-  /// Events handled by all partitions.
+  /// Events handled by all partitions; a cache run has none.
   public let events: UInt64
-  /// Digest of every event of every partition.
+  /// Digest of every event of every partition, or of the traffic of a cache run.
   public let digest: RunDigest
   /// Digests of the partitions, sites first, with their checkpoints if the run kept them.
   public let partitionDigests: [RunDigest]
@@ -61,7 +61,7 @@ public final class PlatformResults: Sendable {
   /// Whether only the caches are those of this scenario.
   let isShadow: Bool
   /// Whether nobody was played, and what else was left out then.
-  let isCachesOnly: Bool
+  var isCachesOnly: Bool { cacheRun != nil }
   let omissions: [Omission]
   /// Whether some tier places files by the true demand.
   let hasOracle: Bool
@@ -85,13 +85,18 @@ public final class PlatformResults: Sendable {
   let requestsPerAudioObject: Double
   let windows: [ObservedWindow]
   let observed: ObservedWindow
-  let sites: [SiteResults]
-  /// Networks of others that carried viewers.
-  let providers: [SiteResults]
+  let counters: any RunCounters
+  /// The accounts of a cache run.
+  let cacheRun: CacheRunAccounts?
+  /// The numbers of the simulated sites; none in a scenario of a cluster or of ingest alone.
+  let sites: Range<Int>
+  /// What players have found at each site and then at each provider; empty in a cache run.
+  let played: [SiteResults]
   let sharedLinks: [SimulatedLink]
   /// Tables about sites that are described one by one.
   let siteTables: [ComponentTable]
-  let origin: OriginResults
+  /// What the origin of a played run has found.
+  let origin: OriginResults?
   /// The tiers between edge and origin, if there are any.
   let regional: RegionalTier?
   let shield: RegionalTier?
@@ -107,12 +112,26 @@ public final class PlatformResults: Sendable {
   public init(_ run: RunRecord, beganAgain: (because: AheadObstacle, at: SimTime)? = nil) throws(BrokenInvariants) {
     self.beganAgain = beganAgain ?? run.restart
     (isShadow, viewerSample) = (run.isShadow, run.viewerSample)
-    (isCachesOnly, omissions, hasOracle) = (
-      run.scenario.runsCachesOnly, run.omissions, run.scenario.placesByOracle && !run.sites.isEmpty
-    )
-    lives = CacheLives(run)
     let (scenario, scale, catalog, reached) = (run.scenario, run.scale, run.catalog, run.reached)
-    let (sites, providers, origin) = (run.sites, run.providers, run.origin)
+    let (counters, places) = (run.counters, run.sites + run.providers)
+    (self.scenario, self.counters, cacheRun, played) = (scenario, counters, run.cacheRun, places)
+    origin = run.cacheRun == nil ? run.origin : nil
+    var violations = places.flatMap(\.violations) + run.origin.violations
+    violations += (run.regionals + [run.shield].compactMap(\.self)).flatMap(\.violations)
+    violations += (run.cacheRun?.violations ?? []) + run.components.flatMap(\.violations)
+    let moments = counters.moments
+    if places.contains(where: { $0.snapshots.map(\.at) != moments }) {
+      violations.append("sites and origin were not observed at the same moments")
+    }
+    if !violations.isEmpty { throw BrokenInvariants(claims: violations) }
+
+    let grid = ObservationGrid(moments, of: scenario)
+    let wholeRun = run.accounts(in: grid)
+    let (topology, hasSites) = (wholeRun.topology, scenario.kind == .platform)
+    let (sites, placeCount) = hasSites ? (topology.sites, topology.places.count) : (0..<0, 0)
+    (self.grid, self.sites) = (grid, sites)
+    (omissions, hasOracle) = (run.omissions, scenario.placesByOracle && hasSites)
+    lives = CacheLives(hasSites ? topology.caches : [], of: topology, counters, in: scenario)
     ahead = FastModeTotals(run)
     scenarioName = scenario.name
     placesFiles = scenario.cdn.edge.placesFiles
@@ -127,12 +146,9 @@ public final class PlatformResults: Sendable {
     isComplete = reached >= .zero + scenario.duration && !run.wasInterrupted
     ranks = run.ranks
     hotSetChanges = run.hotSetChanges
-    self.sites = sites
-    self.providers = providers
     sharedLinks = scenario.simulatedLinks
     siteTables = scenario.siteTables(simulated: sites.count)
-    let places = sites + providers
-    siteNames = places.map(\.name)
+    siteNames = topology.links[..<placeCount].map(\.name)
     let live = places.compactMap(\.live)
     isLikeTheRest =
       scenario.scale.fraction == 1
@@ -140,22 +156,23 @@ public final class PlatformResults: Sendable {
     isKeptExact = scenario.settingThatNeedsExactMode != nil
     channelNames = scenario.live.map(\.name)
     liveFindings = live.isEmpty ? nil : live.reduce(into: LiveFindings()) { $0.merge($1) }
-    self.origin = origin
-    let moments = origin.snapshots.map(\.at)
-    let measuredFrom = moments.endOfWarmup(scenario.warmup).map { moments[$0] } ?? .zero
-    grid = ObservationGrid(moments, of: scenario)
-    let wholeRun = run.accounts(in: grid)
+    let measuredFrom = grid.measured.start.map { moments[$0] } ?? .zero
     let accounts = wholeRun.filter { $0.lowerBound >= measuredFrom }
     self.accounts = accounts
     peakAccounts =
       scenario.runsCachesOnly && scenario.viewers.recording != nil ? wholeRun.warmed(before: measuredFrom) : accounts
     billingMonth = BillingMonth(run, accounts: wholeRun)
-    regional = RegionalTier(tier: "regional", caches: run.regionals, warmup: scenario.warmup, grid: grid)
-    shield = RegionalTier(tier: "shield", caches: run.shield.map { [$0] } ?? [], warmup: scenario.warmup, grid: grid)
+    func tier(_ links: Range<Int>, _ played: [RegionalResults]) -> RegionalTier? {
+      guard hasSites, !links.isEmpty else { return nil }
+      return RegionalTier(links, of: topology, counters, grid: grid, firstByteTimes: played.map(\.firstByteTimes))
+    }
+    regional = tier(topology.regionals, run.regionals)
+    shield = tier(topology.regionals.upperBound..<topology.origin, [run.shield].compactMap(\.self))
     components =
-      [regional, shield].compactMap { $0?.results(accounts) } + run.components.map { $0.results(of: scenario) }
+      [regional, shield].compactMap { $0?.results(accounts, isCacheRun: run.cacheRun != nil) }
+      + run.components.map { $0.results(of: scenario) }
     media = BilledMedia(scenario, catalog: catalog)
-    partitionDigests = run.logs.map(\.digest)
+    partitionDigests = run.cacheRun?.digests ?? run.logs.map(\.digest)
     tracedEvents = run.logs.flatMap(\.trace)
     eventProfile = EventKindProfile.all(of: run.logs)
     events = run.logs.reduce(0) { $0 + $1.digest.eventCount }
@@ -177,28 +194,20 @@ public final class PlatformResults: Sendable {
     downloadTimes = downloads
     firstByteTimes = firstBytes
 
-    var violations = places.flatMap(\.violations) + origin.violations
-    violations += (run.regionals + [run.shield].compactMap(\.self)).flatMap(\.violations)
-    violations += run.components.flatMap(\.violations)
-    if !isCachesOnly, places.contains(where: { $0.snapshots.map(\.at) != moments }) {
-      violations.append("sites and origin were not observed at the same moments")
+    windows = grid.series.map { span in
+      ObservedWindow(span, of: counters, sites: sites, places: placeCount) { counters.place($0, in: span) }
     }
-    var windows: [ObservedWindow] = []
-    for span in grid.series {
-      windows.append(
-        isCachesOnly
-          ? ObservedWindow(trafficIn: span, sites: sites, providers: providers, origin: origin)
-          : ObservedWindow(
-            from: span.start, to: span.end, sites: sites, providers: providers, origin: origin))
+    let measured = (0..<placeCount).map(counters.measured(place:))
+    observed = ObservedWindow(grid.measured, of: counters, sites: sites, places: placeCount) { measured[$0] }
+    if !places.isEmpty, observed.everyone.steeredHere > observed.everyone.steeredAway, scenario.warmup == .zero {
+      throw BrokenInvariants(claims: ["more viewers came from other sites than went there"])
     }
-    self.windows = windows
-    observed = ObservedWindow(after: scenario.warmup, sites: sites, providers: providers, origin: origin)
-    self.scenario = scenario
-    if observed.everyone.steeredHere > observed.everyone.steeredAway, scenario.warmup == .zero, !isCachesOnly {
-      violations.append("more viewers came from other sites than went there")
-    }
-    if !violations.isEmpty { throw BrokenInvariants(claims: violations) }
   }
+
+  /// What players have found at the sites, and at the providers.
+  var playedSites: ArraySlice<SiteResults> { played.prefix(sites.count) }
+  var playedProviders: ArraySlice<SiteResults> { played.dropFirst(sites.count) }
+  var providerNames: ArraySlice<String> { siteNames.dropFirst(sites.count) }
 
   /// What viewers who ran ahead came upon; the run ended with that stretch, which may have been its last anyway.
   public var obstacle: AheadObstacle? { ahead?.obstacle }

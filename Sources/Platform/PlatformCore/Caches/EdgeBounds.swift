@@ -137,14 +137,9 @@ final class EdgeBounds {
 extension RunRecord {
   /// The edge byte hit ratio that the run would have had with so many missed on-demand bytes.
   package func edgeByteHitRatio(missing bytes: Int64) -> Double {
-    var (requested, missed) = (Int64(0), bytes)
-    for site in sites {
-      let endOfWarmup = site.snapshots.map(\.at).endOfWarmup(scenario.warmup)
-      for case (let index?, let sign) in [(site.snapshots.indices.last, Int64(1)), (endOfWarmup, -1)] {
-        requested += sign * site.snapshots[index].totals.cache.requestedBytes
-        missed += sign * (site.observations[index].live.requestedBytes - site.observations[index].live.hitBytes)
-      }
-    }
+    let (counters, sites) = (counters, 0..<scenario.simulatedEdgeSites)
+    let requested = sites.reduce(0) { $0 + counters.measured(place: $1).cache.requestedBytes }
+    let missed = sites.reduce(bytes) { $0 + counters.measuredLiveMissBytes(at: $1) }
     return 1 - Double(min(missed, requested)) / Double(requested)
   }
 }

@@ -8,6 +8,8 @@ package struct ObservationGrid: Sendable {
   /// Two snapshots by their numbers; `nil` stands for the start of the run.
   package typealias Span = (start: Int?, end: Int)
 
+  /// The measured period.
+  package let measured: Span
   /// The windows of the time series.
   package private(set) var series: [Span] = []
   /// The measured period in the shortest windows that every output interval has: minutes, in a played run of up to a day.
@@ -17,6 +19,7 @@ package struct ObservationGrid: Sendable {
 
   package init(_ moments: [SimTime], of scenario: Scenario) {
     let cut = moments.endOfWarmup(scenario.warmup)
+    measured = (cut, moments.count - 1)
     let length = scenario.windowLength
     let step = scenario.observationStep
     let isCacheRun = scenario.runsCachesOnly

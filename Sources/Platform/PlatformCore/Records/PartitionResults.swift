@@ -29,25 +29,21 @@ package struct SiteResults: Sendable {
   package let repeatedTime: SimDuration?
   /// What it found out about live viewers; `nil` where nothing was live.
   package var live: LiveFindings?
-  /// In a run of the caches: each window of the origin's snapshots; the site's own are those of whole days.
-  package var traffic: [SiteTraffic] = []
-  package var titles = RankedPlays()
-
-  package var hitsByRank: RankedHits? { observations.last?.hitsByRank }
+  var titles = RankedPlays()
 }
 
 /// What the origin found.
 package struct OriginResults: Sendable {
-  package var snapshots: [OriginSnapshot]
+  package var snapshots: [OriginSnapshot] = []
   /// The on-demand requests and the link at each snapshot, from which its totals are settled.
-  var observations: [CacheObservation]
-  let links: [EgressObservation]
+  var observations: [CacheObservation] = []
+  var links: [EgressObservation] = []
   /// Invariants that broke, in order.
-  package let violations: [String]
+  package var violations: [String] = []
   /// From the arrival of a fetch to its first byte since the warm-up, in seconds.
-  package let firstByteTimes: LogLinearHistogram
+  package var firstByteTimes = LogLinearHistogram()
   /// What the object store did, where there is one.
-  package let objectStore: ObjectStoreSpan?
+  package var objectStore: ObjectStoreSpan?
   /// Fetches that the origin works on.
-  package let fetchesAtOrigin: Int
+  package var fetchesAtOrigin = 0
 }

@@ -49,7 +49,7 @@ extension RunRecord {
   }
 
   /// Estimates the error of the edge's byte hit ratio in the measured period.
-  mutating func estimateSamplingError() {
+  private mutating func estimateSamplingError() {
     var (edge, requestedBytes) = (CacheTally(), Int64(0))
     for site in sites {
       let endOfWarmup = site.snapshots.map(\.at).endOfWarmup(scenario.warmup)

@@ -2,7 +2,9 @@ package import CDNModel
 package import Scenarios
 public import SimEngine
 
-/// What the partitions of one run have seen, as they left it; Findings makes metrics and tables of it.
+/// What one run has counted; Findings makes metrics and tables of it.
+///
+/// A played run has the results of its partitions. A cache run has no partitions, and has `cacheRun` instead.
 public struct RunRecord: Sendable {
   package var scenario: Scenario
   /// How much of the platform was simulated.
@@ -14,21 +16,21 @@ public struct RunRecord: Sendable {
   public let reached: SimTime
   /// Who was played.
   package let viewerSample: ViewerSample
-  package var sites: [SiteResults]
+  package var sites: [SiteResults] = []
   /// Networks of others that carried viewers.
-  package var providers: [SiteResults]
-  package var origin: OriginResults
-  package var regionals: [RegionalResults]
+  package var providers: [SiteResults] = []
+  package var origin = OriginResults()
+  package var regionals: [RegionalResults] = []
   package var shield: RegionalResults?
   package let components: [ComponentRecord]
   /// What ended a run in fast mode before its time.
-  package let obstacle: AheadObstacle?
+  package var obstacle: AheadObstacle?
   /// Every event of every partition, sites first.
-  package let logs: [EventLog]
+  package var logs: [EventLog] = []
   /// The request log, if it was kept for shadow replays.
   var recording: RecordedLog?
   /// The requests of the sites that were chosen for an export.
-  package var exports: [RequestExport]
+  package var exports: [RequestExport] = []
   /// `nil` in exact mode.
   package var fastMode: FastModeRecord?
   /// What made a run in fast mode restart in exact mode, and when it was found.
@@ -40,7 +42,7 @@ public struct RunRecord: Sendable {
   /// Why a plug-in failed; the counts of the caches then mean nothing.
   package var pluginFailure: PolicyFailure?
   /// The accounts of a cache run; those of a played run follow from its snapshots.
-  var visitAccounts: TrafficAccounts?
+  package var cacheRun: CacheRunAccounts?
   /// The days that the bill of a short run rests on.
   var billedDays: BilledDays?
   /// Whether the run reached its end, but was interrupted while those days were simulated.

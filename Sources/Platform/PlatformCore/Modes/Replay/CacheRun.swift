@@ -76,7 +76,22 @@ package struct CacheRun {
   }
 
   private func record(of number: Int, _ found: Findings) -> RunRecord {
-    var record = CacheRunRecord(world: world, traffic: found.traffic).record(sampling: found.sampling)
+    let (scenario, topology) = (found.traffic.scenario, found.traffic.topology)
+    let accounts = CacheRunAccounts(found.traffic, tcp: world.profile.tcp)
+    let reached = accounts.moments[accounts.moments.count - 1]
+    var record = RunRecord(
+      scenario: scenario, scale: world.scale, catalog: world.catalog, identity: world.identity, reached: reached,
+      viewerSample: ViewerSample(scenario: scenario, pattern: world.pattern, edgeTrace: nil, seed: world.identity.seed),
+      components: reached == .zero + scenario.duration ? world.ingestRecords : [])
+    record.cacheRun = accounts
+    if var sampling = found.sampling {
+      sampling.estimateError(
+        from: topology.sites.reduce(into: CacheTally()) { $0.add(accounts.sampled(at: $1)) },
+        requestedBytes: topology.sites.reduce(0) { $0 + accounts.measured(place: $1).cache.requestedBytes })
+      record.fastMode = FastModeRecord(sampling: sampling, exactFrom: nil, waitingShare: 0, evictedShare: 0)
+    }
+    record.ranks = world.ranks
+    record.hotSetChanges = world.titleRouting?.changes ?? []
     record.omissions = scenarios[number].omissions
     record.pluginFailure = batches.plans[number].pluginFailure.value
     return record

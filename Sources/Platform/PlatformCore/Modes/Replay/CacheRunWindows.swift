@@ -61,6 +61,8 @@ struct CacheRunWindows: Sendable {
     return time >= start && index < ends.count ? index : nil
   }
 
+  var snapshotTimes: [SimTime] { snapshots.map { ends[$0] } }
+
   /// The windows from each snapshot to the next.
   var spans: [Range<Int>] { zip([-1] + snapshots, snapshots).map { $0 + 1..<$1 + 1 } }
 

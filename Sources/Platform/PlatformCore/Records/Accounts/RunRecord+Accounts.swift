@@ -5,11 +5,10 @@ import SimEngine
 extension RunRecord {
   /// The accounts of the run itself.
   package func accounts(in grid: ObservationGrid) -> TrafficAccounts {
-    let moments = origin.snapshots.map(\.at)
+    let moments = counters.moments
     let periods = grid.accounts.map { ($0.start.map { moments[$0] } ?? .zero)..<moments[$0.end] }
-    if let visitAccounts {
-      return visitAccounts.resampled(
-        to: periods.filter { $0.lowerBound >= visitAccounts.periods.first?.lowerBound ?? reached })
+    if let traffic = cacheRun?.traffic {
+      return traffic.resampled(to: periods.filter { $0.lowerBound >= traffic.periods.first?.lowerBound ?? reached })
     }
     let topology = Topology(scenario)
     guard !sites.isEmpty else { return TrafficAccounts(topology: topology, periods: [], rows: []) }
