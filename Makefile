@@ -1,6 +1,7 @@
 # make run    install what is missing, build, simulate scenarios/peak.json
 # make test   the same set-up, then the tests of every module
 # make test-slow   the long statistical and fidelity studies: test functions whose names begin with `slowTier`
+# make test-release   the sweeps over many seeds, keys or policies, whose names begin with `releaseTier`
 # make test ONLY=PlatformTests   some of the tests (ONLY=A,B), and only what they need is built
 # make test ONLY=PlatformTests FILTER=LiveTests   of these, the suites or tests whose names match
 # make install   the executable, its manual page, completions and scenarios under PREFIX (/usr/local)
@@ -11,7 +12,7 @@
 # make reference   docs/reference, after a change of a command, a scenario key or a metric
 # make pictures   docs/images; needs Chromium
 # make lint   swift-format, ruff, mypy and shellcheck, as CI runs them
-# make release-check   test the packages and the Slurm recipe, which CI leaves out
+# make release-check   test-release, the packages and the Slurm recipe, which CI leaves out
 # make api-check   fail if a public declaration of a release was removed or changed, or a client of a release fails
 
 SWIFT ?= swift
@@ -23,6 +24,7 @@ BUILD_FLAGS = -c release -debug-info-format $(DEBUG_INFO) -Xswiftc -enable-testi
 ALLOCATOR = $(firstword $(wildcard /usr/lib/*/libmimalloc.so))
 BUILD = $(if $(ALLOCATOR),LD_PRELOAD=$(ALLOCATOR) MIMALLOC_LARGE_OS_PAGES=1) $(SWIFT) build $(BUILD_FLAGS)
 SLOW_TESTS = slowTier
+RELEASE_TESTS = releaseTier
 export SWIFT_BACKTRACE = enable=no
 # Package.swift then compiles the modules without hot loops unoptimised.
 export SIMRUN_MAKE = 1
@@ -33,7 +35,7 @@ endif
 
 PREFIX ?= /usr/local
 
-.PHONY: run build test test-slow test-build api-check lint format bench clean dependencies static install deb wheel image example
+.PHONY: run build test test-slow test-release test-build api-check lint format bench clean dependencies static install deb wheel image example
 .PHONY: reference pictures release-check
 
 run: build
@@ -49,24 +51,27 @@ build: dependencies
 	$(BUILD) --target Scenarios
 	$(BUILD) --product simrun
 
-test test-slow test-build: export SIMRUN_ONLY = $(ONLY)
+test test-slow test-release test-build: export SIMRUN_ONLY = $(ONLY)
 
 # The product of all tests needs everything but the benchmarks.
 test-build: dependencies
 	$(BUILD) --product simrunPackageTests
 
-# A filter selects from both tiers.
+# A filter selects from all tiers.
 test: test-build
-	@scripts/run-tests $(SWIFT) test $(BUILD_FLAGS) --skip-build $(if $(FILTER),--filter '$(FILTER)',--skip '$(SLOW_TESTS)')
+	@scripts/run-tests $(SWIFT) test $(BUILD_FLAGS) --skip-build $(if $(FILTER),--filter '$(FILTER)',--skip '$(SLOW_TESTS)|$(RELEASE_TESTS)')
 
 test-slow: test-build
 	@scripts/run-tests $(SWIFT) test $(BUILD_FLAGS) --skip-build --filter '$(SLOW_TESTS)'
+
+test-release: test-build
+	@scripts/run-tests $(SWIFT) test $(BUILD_FLAGS) --skip-build --filter '$(RELEASE_TESTS)'
 
 api-check: build
 	scripts/api-check
 	scripts/test-clients
 
-release-check: static
+release-check: test-release static
 	scripts/release-check
 
 lint:

@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # Runs the steps of .ci/run and scripts/release-check, and prints the time of each. Source it, then call `step`.
 
-step_times=()
-skipped=()
+step_files=$(mktemp -d)
+touch "$step_files/times" "$step_files/skipped"
+background_group=
 
 # step COMMAND...: ends the script if the command fails.
 step() {
@@ -16,10 +17,28 @@ optional() {
   timed "$*" timeout --kill-after=30s "$limit" "$@" || status=$?
   case $status in
     0) ;;
-    77) skipped+=("$*") ;;
+    77) echo "SKIPPED, not checked on this machine: $*" >> "$step_files/skipped" ;;
     124 | 137) echo "$* did not end within $limit" >&2; exit 1 ;;
     *) echo "$* failed with status $status" >&2; exit 1 ;;
   esac
+}
+
+# start_background COMMAND...: runs a step, or a function of several, while the script continues. One runs at a time.
+start_background() {
+  # Job control gives it a process group, so that all its processes can be stopped.
+  set -m
+  ("$@") > "$step_files/background" 2>&1 < /dev/null &
+  background_group=$!
+  set +m
+}
+
+# finish_background: waits for those steps and prints their output. It ends the script if one has failed.
+finish_background() {
+  local status=0
+  wait "$background_group" || status=$?
+  background_group=
+  cat "$step_files/background"
+  [ "$status" = 0 ] || exit 1
 }
 
 # timed NAME COMMAND...
@@ -27,20 +46,20 @@ timed() {
   local name=$1 status=0 log wall user system TIMEFORMAT='%0R %0U %0S'
   shift
   echo "== $name"
-  log=$(mktemp)
+  log=$(mktemp -p "$step_files")
   { time "$@" 2>&3 3>&- || status=$?; } 3>&2 2> "$log"
   read -r wall user system < "$log"
-  rm -f "$log"
-  step_times+=("$(printf '%6d s %6d CPU s  %s' "$wall" $((user + system)) "$name")")
-  echo "== ${step_times[-1]}"
+  printf '%6d s %6d CPU s  %s\n' "$wall" $((user + system)) "$name" | tee -a "$step_files/times" | sed 's/^/== /'
   return "$status"
 }
 
 print_steps() {
-  local check
-  printf '%s\n' "== time of each step" ${step_times[@]+"${step_times[@]}"}
+  if [ -n "$background_group" ]; then kill -- "-$background_group" 2> /dev/null || true; fi
+  echo "== time of each step; some ran at the same time"
+  cat "$step_files/times"
   printf '%6d s in all\n' "$SECONDS"
-  for check in ${skipped[@]+"${skipped[@]}"}; do echo "SKIPPED, not checked on this machine: $check"; done
+  cat "$step_files/skipped"
+  rm -rf "$step_files"
 }
 
 trap print_steps EXIT

@@ -97,7 +97,7 @@ struct GoldenTests {
   }
 
   @Test("policies that draw buckets have the misses of five seeds of the reference", .enabled(if: Build.isOptimised))
-  func slowTierRandomisedRows() throws {
+  func releaseTierRandomisedRows() throws {
     let names = ["beladySize": "belady-size", "hyperbolic": "hyperbolic", "random": "random"]
     // The reference gives least and greatest of five seeds that it does not name: one of ours lies as near as they do.
     try GoldenTests.compareSeeds(names, seeds: 1...1) { misses, row in

@@ -163,8 +163,13 @@ struct SampledCacheTests {
   private static let onlinePolicies = PolicyRegistry.standard.entries.filter { !$0.seesFuture && !$0.needsCensus }
     .map(\.description.name)
 
-  @Test("every registered policy has the hit ratio of its exact cache, or the run warns", arguments: onlinePolicies)
-  func slowTierScales(policy: String) throws {
+  @Test("a policy has the hit ratio of its exact cache, or the run warns", arguments: ["lru", "s3fifo", "video-aware"])
+  func slowTierScales(policy: String) throws { try checkScaling(of: policy) }
+
+  @Test("the same holds for every registered policy", arguments: onlinePolicies)
+  func releaseTierScales(policy: String) throws { try checkScaling(of: policy) }
+
+  private func checkScaling(of policy: String) throws {
     let exact = try replay(policy, disk: "200GB", rate: 1)
     // The bound holds for the mean of six samples.
     let samples = try [7, 11, 13, 17, 19, 23].map { try replay(policy, disk: "200GB", rate: $0) }

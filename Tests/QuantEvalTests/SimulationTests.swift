@@ -109,7 +109,7 @@ struct SimulationTests {
   }
 
   @Test("every configuration of the grid gives the reference's accuracy and noise", arguments: ThresholdTests.models)
-  func slowTierGrid(model: String) throws {
+  func releaseTierGrid(model: String) throws {
     let bench = try Bench(model)
     let expected = try ReferenceFiles.expected("\(model)_quant.json")
     // Ranges of inputs, which take longest, are the same for any weights.

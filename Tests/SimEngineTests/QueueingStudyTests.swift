@@ -14,7 +14,7 @@ import Testing
   #endif
 
   @Test("every row of the table of closed forms lies where the intervals say")
-  func slowTierAgreesWithClosedForms() throws {
+  func releaseTierAgreesWithClosedForms() throws {
     var compared = 0
     var covered = 0
     for row in try Reference.table("net/queueing.csv") {

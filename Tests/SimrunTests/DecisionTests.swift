@@ -44,7 +44,8 @@ struct DecisionTests {
     let failure = #"failures=[{"at": "20:06", "what": "edge-link", "remaining": 0.1, "duration": "10min"}]"#
     func compare(_ vary: String, links: String? = "4Gbit/s") throws -> String {
       let settings =
-        ["fidelity=caches", "duration=1d", "warmup=0s", failure] + (links.map { ["network.edge_link=\($0)"] } ?? [])
+        ["fidelity=caches", "duration=1d", "warmup=0s", "cdn.sample_rate=97", failure]
+        + (links.map { ["network.edge_link=\($0)"] } ?? [])
       return try call(
         ["compare", Tool.path("scenarios/smoke.json")] + settings.flatMap { ["--set", $0] }
           + ["--vary", vary, "--replications", "1"], in: scratch

@@ -11,7 +11,7 @@ struct HeadroomTests {
       "cdn.edge.sites=\(try scratch.write(sites.replacing(";c", with: ";c d"), to: "sites.csv"))",
       "viewers.premiere=null",
       "viewers.earlier=2h", #"cdn.steering={"candidates": 1, "ttl": "5s"}"#, #"cdn.regional={"disk": "100GB"}"#,
-      #"cdn.prices.owned={"port_per_gbps": 100}"#, "network.origin_link=20Gbit/s",
+      #"cdn.prices.owned={"port_per_gbps": 100}"#, "network.origin_link=20Gbit/s", "cdn.sample_rate=31",
     ]
     return [Tool.path("scenarios/smoke.json")] + settings.flatMap { ["--set", $0] }
   }

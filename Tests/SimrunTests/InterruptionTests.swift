@@ -89,7 +89,7 @@ struct InterruptionTests {
   func slowTierRandomMoments(study: Study) throws { try check(study, seed: 1) }
 
   @Test("the same holds for further seeds", arguments: studies, 2..<12 as Range<UInt64>)
-  func slowTierRandomMoments(study: Study, seed: UInt64) throws { try check(study, seed: seed) }
+  func releaseTierRandomMoments(study: Study, seed: UInt64) throws { try check(study, seed: seed) }
 
   @Test("the baseline of a comparison is on disk while the other configuration runs, and is used again")
   func baseline() throws {

@@ -35,9 +35,14 @@ struct OneScreenTests {
     #expect(verbose.contains("Each design ran once") && verbose.split(separator: "\n").allSatisfy { $0.count <= 80 })
   }
 
-  @Test("a run with every part of the platform, and headroom", arguments: [80, 100])
-  func slowTierRunAndHeadroom(width: Int) throws {
+  @Test("a run with every part of the platform, and headroom")
+  func slowTierRunAndHeadroom() throws {
+    // The second width reuses the results of the first.
     let scratch = try Scratch()
+    for width in [80, 100] { try checkRunAndHeadroom(width: width, in: scratch) }
+  }
+
+  private func checkRunAndHeadroom(width: Int, in scratch: Scratch) throws {
     let peak =
       "\(Tool.path("scenarios/peak.json")) --set scale.fraction=0.012 --set scale.viewers=0.02 --set cdn.history=1h"
     let run = Self.check(try scratch.shell("COLUMNS=\(width) simrun run \(peak) --no-html 2>&1").output, width: width)

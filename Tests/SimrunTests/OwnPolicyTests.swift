@@ -4,6 +4,9 @@ import Testing
 @Suite("Formulas, plug-ins and bounds on the command line")
 struct OwnPolicyTests {
   private static let weeks = platform("viewers.memberships=100", "cdn.edge.disk=5GB") + ["--days", "1"]
+  /// Fewer requests, for the tests in which a plug-in answers each of them.
+  private static let fewViewers =
+    platform("viewers.memberships=25", "viewers.premiere=null", "cdn.edge.disk=2GB") + ["--days", "1"]
   private static let evening =
     platform(
       "fidelity=fast", "warmup=1min", "scale.viewers=0.1", "network.origin_link=100Gbit/s",
@@ -58,11 +61,11 @@ struct OwnPolicyTests {
     arguments: [
       ["cdn.edge.servers=1"], ["cdn.edge.prefill=popular", "cdn.edge.prefix_segments=2", "cdn.edge.servers=3"],
       ["cdn.edge.admission=second-hit", "cdn.edge.ttl=1h"],
-      [#"failures=[{"at":"19:00","what":"edge-site","duration":"10min"}]"#, "start=00:00", "viewers.premiere=null"],
+      [#"failures=[{"at":"19:00","what":"edge-site","duration":"10min"}]"#, "start=00:00"],
     ])
   func slowTierCacheRun(settings: [String]) throws {
     let result = try compare(
-      Self.weeks + settings.flatMap { ["--set", $0] }, repeats: settings.count == 1, "--plugin", "mine.py:LRU",
+      Self.fewViewers + settings.flatMap { ["--set", $0] }, repeats: settings.count == 1, "--plugin", "mine.py:LRU",
       "--vary",
       "cdn.edge.policy=lru,plugin:mine")
     #expect(result.status == 0, "\(result.errors)")
@@ -93,7 +96,7 @@ struct OwnPolicyTests {
     _ = try scratch.write("class Bad:\n\(methods)    def evict(self, _): \(body)\n", to: "bad.py")
     let timeout = body.contains("sleep") ? "5s" : "60s"
     let result = try compare(
-      Self.weeks, repeats: body == "return 12345", "--plugin", "bad.py", "--plugin-timeout", timeout, "--vary",
+      Self.fewViewers, repeats: body == "return 12345", "--plugin", "bad.py", "--plugin-timeout", timeout, "--vary",
       "cdn.edge.policy=plugin:bad,lru,fifo")
     #expect(result.status == 1 && result.errors.contains(words), "\(result.errors)")
     #expect(try Set(cacheCounts().keys) == ["cdn.edge.policy=lru", "cdn.edge.policy=fifo"])
@@ -170,7 +173,7 @@ struct OwnPolicyTests {
   }
 
   @Test("the memory estimate counts the title tables of video-aware")
-  func slowTierMemory() throws {
+  func releaseTierMemory() throws {
     let gigabytes = try ["fifo", "video-aware"].map { policy in
       let output = try call("explain", Tool.path("scenarios/ugc.json"), "--set", "cdn.edge.policy=\(policy)").output
       return try #require(output.firstMatch(of: /run_memory,([\d.]+),GB/).flatMap { Double($0.1) })
@@ -181,7 +184,7 @@ struct OwnPolicyTests {
 
   @Test("a changed plug-in is run again")
   func slowTierChanged() throws {
-    let arguments = Self.weeks + ["--plugin", "mine.py", "--vary", "cdn.edge.policy=fifo,plugin:mine"]
+    let arguments = Self.fewViewers + ["--plugin", "mine.py", "--vary", "cdn.edge.policy=fifo,plugin:mine"]
     _ = try compare(arguments)
     #expect(try cacheCounts()["cdn.edge.policy=fifo"] != cacheCounts()["cdn.edge.policy=plugin:mine"])
     #expect(try Tool.shell("sed -i 's/self.order.move_to_end.*/pass/' mine.py", in: scratch.path).status == 0)

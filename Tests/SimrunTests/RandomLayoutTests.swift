@@ -32,7 +32,7 @@ struct RandomLayoutTests {
   func layouts() throws { try check(seeds: 0..<40) }
 
   @Test("the same holds for 200 further layouts")
-  func slowTierLayouts() throws { try check(seeds: 40..<240) }
+  func releaseTierLayouts() throws { try check(seeds: 40..<240) }
 
   @Test("the reference logs get no warning, and logs shows the evidence")
   func slowTierReferenceLogs() throws {

@@ -37,7 +37,7 @@ struct FailureEffectTests {
   }
 
   @Test("a link that is cut but stays large enough has an effect in at most 2 of 20 seeds", arguments: modes)
-  func slowTierNoEffect(mode: [String]) throws {
+  func releaseTierNoEffect(mode: [String]) throws {
     // Every other seed has no unaffected site to compare with.
     let reports = try (1...20).map {
       report(try run(mode + [cut(to: 0.9, which: $0 % 2 == 0 ? "[]" : "[1]")], seed: $0))

@@ -61,7 +61,7 @@ struct KeyEffectTests {
   }
 
   @Test("changing a key changes the result that the table names, in its direction", arguments: entries)
-  func slowTierEffect(entry: Entry) throws {
+  func releaseTierEffect(entry: Entry) throws {
     _ = Self.models
     // The first tier of a price list begins at zero.
     let path = entry.key.replacing("per_gb[].above", with: "per_gb[1].above").replacing(/\[[a-z-]*\]/, with: "[0]")

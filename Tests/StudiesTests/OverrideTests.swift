@@ -61,7 +61,7 @@ struct OverrideTests {
   }
 
   @Test("--set, --vary and an edit agree for every key, on a short scenario and on its full copy")
-  func slowTierEveryKey() throws {
+  func releaseTierEveryKey() throws {
     let base = try Self.file(Self.short())
     #expect(try walk(base.scenario, below: "", base: base) > 250)
   }
