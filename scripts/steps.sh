@@ -47,7 +47,8 @@ timed() {
   shift
   echo "== $name"
   log=$(mktemp -p "$step_files")
-  { time "$@" 2>&3 3>&- || status=$?; } 3>&2 2> "$log"
+  # The subshell keeps the CPU time of a background step that ends meanwhile out of this one.
+  (time "$@" 2>&3 3>&-) 3>&2 2> "$log" || status=$?
   read -r wall user system < "$log"
   printf '%6d s %6d CPU s  %s\n' "$wall" $((user + system)) "$name" | tee -a "$step_files/times" | sed 's/^/== /'
   return "$status"

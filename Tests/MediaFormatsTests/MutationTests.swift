@@ -69,7 +69,7 @@ struct MutationTests {
   #endif
 
   @Test("no mutated input crashes a parser, breaks a promise, or takes a second")
-  func slowTierMutants() throws {
+  func releaseTierMutants() throws {
     let corpus = Self.corpus
     #expect(corpus.count >= 15)
     var mutator = Mutator(seed: 2026)

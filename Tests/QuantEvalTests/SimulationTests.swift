@@ -227,7 +227,7 @@ struct SimulationTests {
   }
 
   @Test("EasyQuant's search ends at the reference's scales", arguments: ThresholdTests.models)
-  func slowTierEasyQuant(model: String) throws {
+  func releaseTierEasyQuant(model: String) throws {
     let bench = try Bench(model)
     let expected = try ReferenceFiles.expected("\(model)_quant.json")
     var indices = (same: 0, total: 0)

@@ -155,7 +155,7 @@ struct HostileScenarioTests {
   }
 
   @Test("every key that the schema knows refuses what is wrong everywhere, wherever it stands")
-  func slowTierEveryKey() throws {
+  func releaseTierEveryKey() throws {
     let schema = try #require(
       try JSONSerialization.jsonObject(with: Data(try Tool.call("schema").output.utf8)) as? [String: Any])
     // What an editor reads there is nothing to simrun.

@@ -258,7 +258,7 @@ struct OwnPolicyTests {
   }
 
   @Test("on the library video-aware misses 5 % fewer bytes than the best classic policy, and writes half as much")
-  func slowTierLibrary() throws {
+  func releaseTierLibrary() throws {
     let policies = ["video-aware", "lru", "s3fifo", "arc", "wtinylfu"]
     _ = try compare(
       [Tool.path("scenarios/library.json"), "--seed", "7", "--set", "scale.fraction=0.05", "--no-html"], "--vary",

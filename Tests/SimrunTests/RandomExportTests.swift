@@ -31,7 +31,7 @@ struct RandomExportTests {
   @Test(
     "with defects, plays and hours are within 3 %, or the refusal names the defect",
     arguments: RandomExport.Vendor.allCases)
-  func slowTierDefects(vendor: RandomExport.Vendor) throws {
+  func releaseTierDefects(vendor: RandomExport.Vendor) throws {
     for seed in 1...UInt64(8) { try check(vendor, seed: seed) }
   }
 }

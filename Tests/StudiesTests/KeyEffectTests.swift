@@ -126,7 +126,7 @@ struct KeyEffectTests {
   }
 
   @Test("random scenarios break no relation", arguments: [Fidelity.exact, .fast])
-  func slowTierRelations(fidelity: Fidelity) throws {
+  func releaseTierRelations(fidelity: Fidelity) throws {
     let swarm = SwarmStudy(
       around: try ScenarioFile(path: "\(Self.folder)/../../../scenarios/smoke.json"), fidelity: fidelity)
     for seed in Self.lines(of: "swarm-seeds.txt").compactMap({ Int($0) }) {

@@ -107,7 +107,7 @@ struct OverrideTests {
   }
 
   @Test("without any one group of keys, a scenario runs or is refused", arguments: ["exact", "fast", "caches"])
-  func slowTierOmittedGroups(fidelity: String) throws {
+  func releaseTierOmittedGroups(fidelity: String) throws {
     let small = [
       ("fidelity", fidelity), ("duration", "20s"), ("viewers.memberships", "600"), ("cdn.edge.prefill", "empty"),
     ]

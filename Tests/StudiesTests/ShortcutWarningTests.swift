@@ -72,7 +72,7 @@ struct ShortcutWarningTests {
   }
 
   @Test("the platforms of swarm --agree are valid")
-  func slowTierOrdinaryPlatforms() throws {
+  func releaseTierOrdinaryPlatforms() throws {
     for seed in 1..<500 {
       let platform = OrdinaryPlatform(seed: seed)
       #expect(throws: Never.self) { try [file(platform.settings), file(platform.settings + [platform.otherCaches])] }
