@@ -59,6 +59,14 @@ struct HeadroomTests {
     #expect(abs((Double(line.2) ?? 0) * 0.8 / load - 1) < 0.01)
   }
 
+  @Test("larger links do not help if all sites fail together")
+  func slowTierIncidentOfAllSites() throws {
+    let scratch = try Scratch()
+    let failure = #"failures=[{"at": "20:05", "what": "edge-site", "which": [0, 1, 2], "duration": "5min"}]"#
+    let result = try Tool.call(["headroom"] + platform(in: scratch) + ["--set", failure, "-o", "h"], in: scratch.path)
+    #expect(result.output.unwrapped.contains("failure of 3 sites at 20:05 raises the peak of no other site"))
+  }
+
   @Test("a site that returns empty loads its regional cache, and additions are rounded to ports")
   func slowTierColdReturn() throws {
     let scratch = try Scratch()

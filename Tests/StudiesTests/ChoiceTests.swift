@@ -11,7 +11,8 @@ import Testing
 struct ChoiceTests {
   /// A comparison of made-up figures: for each configuration cost, origin bytes, bit rate and stalls, one a replication.
   private func results(
-    _ names: [String], cost: [[Double]], quality: [[Double]], baseline: Int = 0
+    _ names: [String], cost: [[Double]], quality: [[Double]], baseline: Int = 0,
+    more: (Int) -> [(Metric, Double)] = { _ in [] }
   ) -> ComparisonResults {
     ComparisonResults(
       configurations: names.indices.map { index in
@@ -26,7 +27,7 @@ struct ChoiceTests {
               summary: [
                 row(Metrics.playback.rebufferRatio, 0), row(Metrics.playback.opinion, quality[index][number]),
                 row(Metrics.cost.hours, 3.5), row(Metrics.cost.total, cost[index][number]),
-              ], timeseries: [], tables: [])
+              ] + more(index).map(row), timeseries: [], tables: [])
           }, settings: ResultFiles.Configuration.legacySettings(names[index]))
       }, baseline: baseline)
   }
@@ -102,6 +103,24 @@ struct ChoiceTests {
     #expect(text.contains("1 s is the smallest cluster node timeout tested"))
     #expect(text.contains(#/unavailability +against baseline\n1  1s +2.00 s +-88.2 %\n2  15s/#), "\(text)")
     #expect(results(hasViewers: true).rankedMetrics == [Metrics.playback.rebufferRatio])
+  }
+
+  @Test("objections that do not fit the table follow below it, whole", arguments: [80, 100])
+  func longObjections(width: Int) {
+    let names = ["25Gbit/s", "14Gbit/s", "18Gbit/s"].map { "network.edge_link=\($0)" }
+    let compared = results(names, cost: [[478], [448], [461]], quality: [[4.2], [3.7], [3.9]]) { design in
+      [
+        (Metrics.cacheRuns.overload, [0.8, 1.5, 1.2][design]), (Metrics.capacity.ports, [0, 5_000, 2_500][design]),
+        (Metrics.capacity.monthly, [0, 50_000, 25_000][design]),
+        (Metrics.playback.pictureQuality, [4.4, 3.9, 4.1][design]),
+      ]
+    }
+    let text = RankedChoices(compared).screen(name: "x", width: width).text
+    #expect(!text.contains("...") && text.contains(#/\n2  14Gbit/s .* 3\.70* +ruled out\n/#), "\(text)")
+    let words = text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+    #expect(words.contains("Over a limit: rows 2-3 (cure $25,000 to $50,000 a month). Worse for viewers: rows 2-3."))
+    let verbose = RankedChoices(compared).screen(name: "x", isVerbose: true, width: width).text
+    #expect(!verbose.contains("...") && verbose.contains("\nRuled out, row 2: link at 150"), "\(verbose)")
   }
 
   @Test("what is dearer and better is not beaten, what is dearer and worse is")

@@ -18,13 +18,15 @@ extension RankedChoices {
     addAnswer(to: &screen, isVerbose: isVerbose)
     screen.gap()
     let shown = isVerbose ? Array(rows.indices) : shownRows
-    let full = table()
-    screen.table(
-      isVerbose || full.fits(screen.width) ? full : table(hasReasons: false),
-      rows: shown + (rows.count..<full.rows.count), continues: isVerbose)
+    let preferred: [ObjectionDetail] = isVerbose ? [.figures] : [.figures, .kinds]
+    let detail = preferred.first { table(objections: $0).fits(screen.width) } ?? .markOnly
+    let ranking = table(objections: detail)
+    screen.table(ranking, rows: shown + (rows.count..<ranking.rows.count), continues: isVerbose)
     if shown.count < rows.count { screen.paragraph("... and \(rows.count - shown.count) more in \(Self.fileName)") }
     screen.gap()
-    let doubts = [legend("*")].compactMap(\.self) + doubts
+    let marked = detail == .markOnly ? shown.map { rows[$0] } : []
+    if isVerbose { for line in objectionLines(of: marked) { screen.paragraph(line, hanging: 2) } }
+    let doubts = (isVerbose ? [] : objectionSummary(of: marked)) + [legend("*")].compactMap(\.self) + doubts
     if !doubts.isEmpty { screen.paragraph(doubts.joined(separator: " ")) }
     if isVerbose { for note in notes { screen.paragraph(note, hanging: 2) } }
     // The caller reports failed plug-ins as errors.
@@ -48,6 +50,24 @@ extension RankedChoices {
     }
   }
 
+  /// Why each of some rows is ruled out, with the figures.
+  private func objectionLines(of marked: [Row]) -> [String] {
+    marked.compactMap { row in row.objection.map { "Ruled out, \(subject(of: [row])): \($0.text)" } }
+  }
+
+  /// A sentence for each kind of objection, so that the length hardly grows with the number of rows.
+  private func objectionSummary(of marked: [Row]) -> [String] {
+    let over = marked.filter { $0.objection?.limit != nil }
+    let worse = marked.filter { $0.objection?.harm != nil }
+    let prices = over.compactMap { $0.objection?.cure?.monthly }.filter { $0 > 0 }
+    let range = [prices.min(), prices.max()].compactMap { $0.map { Money.text($0) } }.withoutRepeats
+    let cure = range.isEmpty ? "" : " (cure \(range.joined(separator: " to ")) a month)"
+    return [
+      over.isEmpty ? nil : "Over a limit: \(subject(of: over))\(cure).",
+      worse.isEmpty ? nil : "Worse for viewers: \(subject(of: worse)).",
+    ].compactMap(\.self)
+  }
+
   /// The first rows, and the reference of the first decision.
   private var shownRows: [Int] {
     guard order.count > Self.mostRows else { return Array(rows.indices) }
@@ -64,8 +84,11 @@ extension RankedChoices {
   /// The designs that a warning concerns, by their rows.
   func subject(_ names: [String]) -> String {
     let concerned = rows.filter { names.contains(designs[$0.design].name) }
+    return concerned.isEmpty ? ComparisonResults.list(names) : subject(of: concerned)
+  }
+
+  private func subject(of concerned: [Row]) -> String {
     if concerned.count == rows.count { return "all designs" }
-    if concerned.isEmpty { return ComparisonResults.list(names) }
     let numbers = concerned.compactMap(\.number)
     let parts = [
       numbers.isEmpty ? nil : "\(numbers.count == 1 ? "row" : "rows") \(Self.list(numbers))",

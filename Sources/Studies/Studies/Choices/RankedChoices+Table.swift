@@ -6,10 +6,13 @@ import TextFormats
 // The ranking as a table for people.
 
 extension RankedChoices {
+  /// How much the table says about why a design cannot be recommended.
+  enum ObjectionDetail {
+    case figures, kinds, markOnly
+  }
+
   /// A row for each design: its settings, its figures, and its change against the reference.
-  ///
-  /// - Parameter hasReasons: whether an objection has its figures, or only its kind.
-  func table(hasReasons: Bool = true) -> MarkedTable {
+  func table(objections detail: ObjectionDetail = .figures) -> MarkedTable {
     let bounds = results.boundRows
     var headings = [Table.Column("")] + settings.keys.map { Table.Column($0.isEmpty ? "scenario" : $0, .text) }
     var fields = rows.map { row in
@@ -41,7 +44,7 @@ extension RankedChoices {
     let numbers = bounds.map { bound in
       bound.configurations.count < order.count ? "for \(Self.list(bound.configurations.map(number)))" : ""
     }
-    add(Table.Column("", .text), rows.map { .init(remark($0, hasReasons: hasReasons)) }, bounds: numbers)
+    add(Table.Column("", .text), rows.map { .init(remark($0, detail)) }, bounds: numbers)
     var table = MarkedTable(headings)
     for cells in fields { table.append(cells) }
     table.optionalColumns = optional.sorted { ($0.rank, $1.column) < ($1.rank, $0.column) }.map(\.column)
@@ -107,9 +110,15 @@ extension RankedChoices {
     return "\(sign)\(DisplayNumber.fixed(percent, decimals: percent < 0.1 ? 3 : percent < 100 ? 1 : 0)) %"
   }
 
-  private func remark(_ row: Row, hasReasons: Bool) -> String {
+  private func remark(_ row: Row, _ detail: ObjectionDetail) -> String {
+    let objection: String? = row.objection.map {
+      switch detail {
+      case .figures: $0.text
+      case .kinds: $0.brief
+      case .markOnly: $0.limit == nil && $0.harm == nil ? "oracle" : "ruled out"
+      }
+    }
     let isOracle = row.objection?.isOracle != true && designs[row.design].isOracle
-    let objection = row.objection.map { hasReasons ? $0.text : $0.brief }
     return [isOracle ? "oracle" : nil, objection].compactMap(\.self).joined(separator: "; ")
   }
 }

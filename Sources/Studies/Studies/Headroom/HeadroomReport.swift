@@ -69,14 +69,14 @@ package struct HeadroomReport {
 
   /// What the scenario's failure of several sites needs, for which the additions are not sized.
   private var incident: String? {
-    guard let incident = study.headroom.incident,
-      let worst = incident.peaks.max(by: { $0.rate / $0.link.capacity < $1.rate / $1.link.capacity })
-    else { return nil }
+    guard scenario.cdn.edge.ownsSites, let incident = study.headroom.incident else { return nil }
     func percent(_ use: Double) -> String { DisplayNumber.fixed(100 * use, decimals: 0) + " %" }
     let start = ScenarioTimeline(scenario: Scenario.settings.resolved(scenario)).text(incident.start.seconds)
-    let today =
-      "at this peak, the scenario's failure of \(incident.sites) sites at \(start) would load \(worst.link.name) to "
-      + percent(worst.rate / worst.link.capacity)
+    let failure = "the scenario's failure of \(incident.sites) sites at \(start)"
+    guard let worst = incident.peaks.max(by: { $0.rate / $0.link.capacity < $1.rate / $1.link.capacity }) else {
+      return "\(failure) raises the peak of no other site, so larger links would not help in it"
+    }
+    let today = "at this peak, \(failure) would load \(worst.link.name) to " + percent(worst.rate / worst.link.capacity)
     let enlarged = incident.peaks.map { link, rate in
       (rate: rate, use: rate / (link.capacity + (study.plan.order(.link, at: link)?.amount ?? 0)))
     }

@@ -9,7 +9,7 @@ package struct IncidentLoad: Sendable {
   /// The links whose peak it raises, with their highest demand in bit/s if no link were too small.
   package let peaks: [(link: PlatformLink, rate: Double)]
 
-  /// `nil` if no two sites are down at once, or no link takes their viewers.
+  /// `nil` if no two sites are down at once.
   init?(_ load: NormalLoad) {
     let topology = load.topology
     let downtimes = topology.sites.map(load.scenario.downtimes(ofSite:))
@@ -34,6 +34,5 @@ package struct IncidentLoad: Sendable {
       guard link.kind == .edge || link.kind == .shared, failed[number] > 1.001 * normal[number] else { return nil }
       return (link, failed[number] / link.keptShare)
     }
-    if peaks.isEmpty { return nil }
   }
 }
