@@ -52,6 +52,13 @@ struct RecordedSavingTests {
     }
   }
 
+  @Test("with a failure the range is assumed, although two weeks are recorded")
+  func slowTierAssumedRange() throws {
+    let failure = #"--set 'failures=[{"at": "21:00", "what": "edge-link", "remaining": 0.9, "duration": "1h"}]'"#
+    let text = try recommendation(fitted(), failure).text.unwrapped
+    #expect(text.contains("assumed, because this run cannot compare two weeks of the record"), "\(text)")
+  }
+
   @Test("at the audience that it names, nothing is saved")
   func slowTierBreakEvenAudience() throws {
     let scratch = try fitted()

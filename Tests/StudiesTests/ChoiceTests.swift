@@ -12,7 +12,7 @@ struct ChoiceTests {
   /// A comparison of made-up figures: for each configuration cost, origin bytes, bit rate and stalls, one a replication.
   private func results(
     _ names: [String], cost: [[Double]], quality: [[Double]], baseline: Int = 0,
-    more: (Int) -> [(Metric, Double)] = { _ in [] }
+    more: (_ design: Int, _ replication: Int) -> [(Metric, Double)] = { _, _ in [] }
   ) -> ComparisonResults {
     ComparisonResults(
       configurations: names.indices.map { index in
@@ -27,7 +27,7 @@ struct ChoiceTests {
               summary: [
                 row(Metrics.playback.rebufferRatio, 0), row(Metrics.playback.opinion, quality[index][number]),
                 row(Metrics.cost.hours, 3.5), row(Metrics.cost.total, cost[index][number]),
-              ] + more(index).map(row), timeseries: [], tables: [])
+              ] + more(index, number).map(row), timeseries: [], tables: [])
           }, settings: ResultFiles.Configuration.legacySettings(names[index]))
       }, baseline: baseline)
   }
@@ -108,7 +108,7 @@ struct ChoiceTests {
   @Test("objections that do not fit the table follow below it, whole", arguments: [80, 100])
   func longObjections(width: Int) {
     let names = ["25Gbit/s", "14Gbit/s", "18Gbit/s"].map { "network.edge_link=\($0)" }
-    let compared = results(names, cost: [[478], [448], [461]], quality: [[4.2], [3.7], [3.9]]) { design in
+    let compared = results(names, cost: [[478], [448], [461]], quality: [[4.2], [3.7], [3.9]]) { design, _ in
       [
         (Metrics.cacheRuns.overload, [0.8, 1.5, 1.2][design]), (Metrics.capacity.ports, [0, 5_000, 2_500][design]),
         (Metrics.capacity.monthly, [0, 50_000, 25_000][design]),
@@ -121,6 +121,19 @@ struct ChoiceTests {
     #expect(words.contains("Over a limit: rows 2-3 (cure $25,000 to $50,000 a month). Worse for viewers: rows 2-3."))
     let verbose = RankedChoices(compared).screen(name: "x", isVerbose: true, width: width).text
     #expect(!verbose.contains("...") && verbose.contains("\nRuled out, row 2: link at 150"), "\(verbose)")
+  }
+
+  @Test("a saving of fixed costs has no interval from rounding errors")
+  func fixedSaving() throws {
+    let traffic = [10_000.1, 33_333.3, 70_000.7]
+    let costs = [194_000.3, 0.1].map { fixed in traffic.map { $0 + fixed } }
+    let names = ["100Gbit/s", "10Gbit/s"].map { "network.edge_link=\($0)" }
+    let compared = results(names, cost: costs, quality: [[4, 4, 4], [4, 4, 4]]) {
+      [(Metrics.monthlyCost.total, costs[$0][$1])]
+    }
+    try #require(Set(zip(costs[0], costs[1]).map(-)).count > 1)
+    let saving = try #require(RankedChoices(compared).decisions.first?.saving(of: 1))
+    #expect(abs(saving.mean - 12 * 194_000.2) < 1e-3 && saving.halfWidth == 0)
   }
 
   @Test("what is dearer and better is not beaten, what is dearer and worse is")

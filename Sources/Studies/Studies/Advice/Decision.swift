@@ -205,7 +205,9 @@ struct Decision {
       return Estimate(count: candidates.replications, mean: recorded.perYear, halfWidth: nil)
     }
     return change(Metrics.monthlyCost.total, to: candidate).map(\.difference).map { monthly in
-      Estimate(count: monthly.count, mean: 0 - 12 * monthly.mean, halfWidth: monthly.halfWidth.map { 12 * $0 })
+      // If only fixed costs differ, the replications differ by rounding errors alone.
+      let halfWidth = monthly.halfWidth.map { $0 > 1e-9 * abs(monthly.mean) ? 12 * $0 : 0 }
+      return Estimate(count: monthly.count, mean: 0 - 12 * monthly.mean, halfWidth: halfWidth)
     }
   }
 
