@@ -12,17 +12,54 @@
 # make reference   docs/reference, after a change of a command, a scenario key or a metric
 # make pictures   docs/images; needs Chromium
 # make lint   swift-format, ruff, mypy and shellcheck, as CI runs them
-# make release-check   test-release, the packages and the Slurm recipe, which CI leaves out
+# make release-check   test-release, the packages, the other ways to build and the Slurm recipe, which CI leaves out
 # make api-check   fail if a public declaration of a release was removed or changed, or a client of a release fails
+#
+# PARALLEL=0  build without the deprecated flag; the default on toolchains that were not tested with it
+# WERROR=1    treat warnings as errors, as CI does
+# JOBS=N      compiler jobs at once; by default one for each processor, as far as the available memory allows
+# A change of PARALLEL or WERROR compiles everything again, so set them in the environment.
 
 SWIFT ?= swift
+# The toolchains on which the parallel build below was tested, newest first.
+TESTED_TOOLCHAINS = 6.3.1
+
+SYSTEM := $(shell uname -s)
+ifneq ($(SYSTEM),Linux)
+$(info simrun builds only on Linux, not on $(SYSTEM). Run make in the official Swift container:)
+$(info )
+$(info docker run --rm -it -v "$$PWD:/simrun" -w /simrun swift:$(firstword $(TESTED_TOOLCHAINS)) \
+  sh -c 'apt-get update && apt-get install -y make && $(strip make $(MAKECMDGOALS))')
+$(info )
+$(error this system is not Linux)
+endif
+
+# SwiftPM starts a module only when those below it are fully optimised, which leaves most processors idle. With these
+# flags it emits each module's interface in seconds, and then compiles all modules side by side.
+#   --use-integrated-swift-driver   SwiftPM schedules each compiler job itself. The flag is deprecated, and a later
+#                                   toolchain may drop it, so only tested toolchains use it by default.
+#   -emit-module-separately-wmo     An interface is a job of its own.
+#   -disable-cmo                    An interface does not depend on optimised code. @inlinable still works.
+#   -driver-filelist-threshold      Commands name no temporary files, which would make every new build plan compile again.
+PARALLEL_FLAGS = --use-integrated-swift-driver -Xswiftc -emit-module-separately-wmo -Xswiftc -disable-cmo \
+  -Xswiftc -driver-filelist-threshold=100000
+TOOLCHAIN := $(shell $(SWIFT) --version 2> /dev/null | sed -n 's/.*(swift-\(.*\)-RELEASE).*/\1/p')
+PARALLEL ?= $(if $(filter $(TOOLCHAIN),$(TESTED_TOOLCHAINS)),1,0)
+
+# A newer compiler may warn where ours does not, so warnings are errors only on request.
+WERROR ?= 0
+$(foreach name,PARALLEL WERROR,$(if $(filter 0 1,$($(name))),,$(error $(name) is 0 or 1, not '$($(name))')))
+
 # Debug information takes a quarter of the compiler's time. For a debugger or a profiler: make build DEBUG_INFO=dwarf
 DEBUG_INFO ?= none
+JOBS ?= $(shell scripts/build-jobs)
 # One build serves the executable, the tests and the packages: -enable-testing changes neither results nor speed.
-BUILD_FLAGS = -c release -debug-info-format $(DEBUG_INFO) -Xswiftc -enable-testing
+BUILD_FLAGS = $(strip -c release -debug-info-format $(DEBUG_INFO) -Xswiftc -enable-testing \
+  $(if $(filter 1,$(PARALLEL)),$(PARALLEL_FLAGS)) $(if $(filter 1,$(WERROR)),-Xswiftc -warnings-as-errors))
 # The compiler needs about a tenth less time with mimalloc. Without that library the build is the same, only slower.
-ALLOCATOR = $(firstword $(wildcard /usr/lib/*/libmimalloc.so))
-BUILD = $(if $(ALLOCATOR),LD_PRELOAD=$(ALLOCATOR) MIMALLOC_LARGE_OS_PAGES=1) $(SWIFT) build $(BUILD_FLAGS)
+ALLOCATOR = $(filter /%,$(shell { cc -print-file-name=libmimalloc.so || clang -print-file-name=libmimalloc.so; } 2> /dev/null))
+BUILD = $(if $(ALLOCATOR),LD_PRELOAD=$(abspath $(ALLOCATOR)) MIMALLOC_LARGE_OS_PAGES=1) \
+  $(SWIFT) build $(BUILD_FLAGS) --jobs $(JOBS)
 SLOW_TESTS = slowTier
 RELEASE_TESTS = releaseTier
 export SWIFT_BACKTRACE = enable=no
@@ -46,15 +83,15 @@ run: build
 	@echo "Compare cache policies:  .build/release/simrun compare scenarios/library.json \\"
 	@echo "                           --vary cdn.edge.policy=lru,s3fifo,hot-title-placement"
 
-# First the modules that PlatformCore waits for, so that QuantEval compiles beside PlatformCore instead of delaying it.
 build: dependencies
-	$(BUILD) --target Scenarios
 	$(BUILD) --product simrun
 
 test test-slow test-release test-build: export SIMRUN_ONLY = $(ONLY)
 
-# The product of all tests needs everything but the benchmarks.
+# The product of all tests needs everything but the benchmarks. SimrunTests imports the executable's module, which the
+# parallel build emits only when it is asked for that target.
 test-build: dependencies
+	$(if $(findstring SimrunTests,$(or $(ONLY),SimrunTests)),$(BUILD) --target simrun)
 	$(BUILD) --product simrunPackageTests
 
 # A filter selects from all tiers.

@@ -12,7 +12,6 @@ let settings: [SwiftSetting] = [
   .enableUpcomingFeature("ExistentialAny"),
   .enableUpcomingFeature("MemberImportVisibility"),
   .enableUpcomingFeature("InternalImportsByDefault"),
-  .treatAllWarnings(as: .error),
 ]
 
 /// For hot loops: no run-time checks of exclusive access.
@@ -21,11 +20,7 @@ let settings: [SwiftSetting] = [
 let unchecked: [SwiftSetting] = [.unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release))]
 
 /// For code that computes little: no optimisation, which compiles in a quarter of the time.
-///
-/// The interface is emitted in the same pass as the code, as the compiler does by itself where it optimises.
-let unoptimised: [SwiftSetting] = [
-  .unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"], .when(configuration: .release))
-]
+let unoptimised: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration: .release))]
 
 /// A module in Sources, or in one of its groups.
 ///

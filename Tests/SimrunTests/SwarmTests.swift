@@ -15,7 +15,7 @@ struct SwarmTests {
   }
 
   @Test("the platforms that it draws are valid, and keep their invariants", arguments: ["exact", "fast"])
-  func releaseTierPlatforms(fidelity: String) throws {
+  func slowTierPlatforms(fidelity: String) throws {
     let swarm = try Tool.call("swarm", Self.scenario, "--fidelity", fidelity, "--seeds", "7", "--quiet")
     #expect(swarm.output == "7 scenarios, 0 failed\n")
     let listed = try Tool.call("swarm", Self.scenario, "--fidelity", fidelity, "--seed", "2", "--list").output
@@ -25,7 +25,7 @@ struct SwarmTests {
   @Test(
     "relations hold with catch-up, resyncs, moved and earlier viewers, and a reshard that outlasts the run",
     arguments: [1060, 1084, 1117, 1127, 1162, 2239, 2242, 3014])
-  func releaseTierRelations(seed: Int) throws {
+  func slowTierRelations(seed: Int) throws {
     let swarm = try swarmOnOneLadder("--seed", "\(seed)")
     #expect(swarm.status == 0, "\(swarm.output)")
   }
@@ -33,18 +33,13 @@ struct SwarmTests {
   @Test(
     "relations hold in fast mode with varying lines, replaced segments, tiny links, few sampled segments and endless seeks",
     arguments: [5062, 5187, 5208, 6123, 6130, 6295, 6327, 7421, 7438, 8453, 9001, 9238, 9284, 11436])
-  func releaseTierFastRelations(seed: Int) throws {
+  func slowTierFastRelations(seed: Int) throws {
     let swarm = try swarmOnOneLadder("--fidelity", "fast", "--seed", "\(seed)")
     #expect(swarm.status == 0, "\(swarm.output)")
   }
 
-  @Test("a cache run, and sampled viewers on a full link, agree with their references", arguments: [2, 7])
-  func slowTierAgreement(seed: Int) throws { try checkAgreement(seed: seed) }
-
   @Test("each shortcut agrees with its reference", arguments: 1...10)
-  func releaseTierAgreement(seed: Int) throws { try checkAgreement(seed: seed) }
-
-  private func checkAgreement(seed: Int) throws {
+  func slowTierAgreement(seed: Int) throws {
     let swarm = try Tool.call("swarm", Self.scenario, "--agree", "--from", "\(seed)", "--seeds", "1")
     #expect(swarm.output.hasSuffix("0 failed, 0 excused by a warning (0 of them slices)\n"), "\(swarm.output)")
     #expect(swarm.output.contains("% (bound ") && swarm.output.contains("--agree --seed \(seed)\n"))

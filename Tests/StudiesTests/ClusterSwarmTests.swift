@@ -12,7 +12,7 @@ import TextFormats
 @Suite("Cluster swarm")
 struct ClusterSwarmTests {
   @Test("whatever happens to a cluster, its invariants hold", arguments: 1...60)
-  func releaseTierInvariants(seed: Int) throws {
+  func slowTierInvariants(seed: Int) throws {
     var swarm = ClusterSwarm(seed: seed)
     let text = """
       {

@@ -61,7 +61,7 @@ struct KeyEffectTests {
   }
 
   @Test("changing a key changes the result that the table names, in its direction", arguments: entries)
-  func releaseTierEffect(entry: Entry) throws {
+  func slowTierEffect(entry: Entry) throws {
     _ = Self.models
     // The first tier of a price list begins at zero.
     let path = entry.key.replacing("per_gb[].above", with: "per_gb[1].above").replacing(/\[[a-z-]*\]/, with: "[0]")
@@ -126,7 +126,7 @@ struct KeyEffectTests {
   }
 
   @Test("random scenarios break no relation", arguments: [Fidelity.exact, .fast])
-  func releaseTierRelations(fidelity: Fidelity) throws {
+  func slowTierRelations(fidelity: Fidelity) throws {
     let swarm = SwarmStudy(
       around: try ScenarioFile(path: "\(Self.folder)/../../../scenarios/smoke.json"), fidelity: fidelity)
     for seed in Self.lines(of: "swarm-seeds.txt").compactMap({ Int($0) }) {

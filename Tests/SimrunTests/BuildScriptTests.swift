@@ -1,0 +1,114 @@
+import Foundation
+import Testing
+
+/// Runs the Makefile and its scripts on a made-up system, whose programs only record that they were called.
+@Suite("Build scripts")
+struct BuildScriptTests {
+  private let scratch: Scratch
+
+  init() throws {
+    scratch = try Scratch()
+    let tools = "bash sh env make sed grep cat mktemp rm"
+    let setup = try Tool.shell(
+      "mkdir bin && for tool in \(tools); do ln -s \"$(command -v $tool)\" bin/; done "
+        + "&& cp -r '\(Tool.path("Makefile"))' '\(Tool.path("scripts"))' .", in: scratch.path)
+    try #require(setup.status == 0, "\(setup.errors)")
+    try install("uname", "echo Linux")
+    try install("id", "echo 0")
+    try install("nproc", "echo 8")
+    try install("pkg-config", "exit 1")
+    try installCompiler(lacking: [])
+    try installSwift("swift-6.3.1-RELEASE")
+  }
+
+  private func install(_ name: String, _ script: String) throws {
+    let path = try scratch.write("#!/bin/sh\n\(script)\n", to: "bin/\(name)")
+    try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: path)
+  }
+
+  /// A C compiler that cannot link these libraries until apt-get has run.
+  private func installCompiler(lacking libraries: [String]) throws {
+    let checks = libraries.map { "case \" $* \" in *' -l\($0) '*) exit 1 ;; esac" }
+    try install("cc", (["[ -e apt.log ] && exit 0"] + checks).joined(separator: "\n"))
+  }
+
+  private func installSwift(_ tag: String) throws {
+    try install("swift", "if [ \"$1\" = --version ]; then echo 'Swift version 6 (\(tag))'; else echo \"swift $*\"; fi")
+  }
+
+  private func call(_ command: String) throws -> Tool.Result {
+    try Tool.shell("bin/env -i PATH=\"$PWD/bin\" \(command)", in: scratch.path)
+  }
+
+  @Test("with all libraries, make goes on to the compiler, and does not call apt-get for mimalloc")
+  func librariesPresent() throws {
+    #expect(try call("make -s build").output.hasPrefix("swift build "))
+    try install("apt-get", "echo \"$*\" >> apt.log")
+    #expect(try call("make -s build").status == 0)
+    #expect(!FileManager.default.fileExists(atPath: scratch.path + "/apt.log"))
+  }
+
+  @Test("without apt-get, the missing libraries are named with their packages")
+  func librariesMissing() throws {
+    try installCompiler(lacking: ["gsl", "lzma"])
+    let result = try call("make -s build")
+    #expect(result.status != 0 && result.output.isEmpty)
+    #expect(result.errors.contains("development files of: GSL, xz."))
+    #expect(result.errors.contains("dnf install gsl-devel xz-devel\n") && result.errors.contains("pacman -S gsl xz\n"))
+  }
+
+  @Test("apt-get installs only what is missing, and mimalloc may fail")
+  func installsWithApt() throws {
+    try installCompiler(lacking: ["bz2"])
+    try install("apt-get", "echo \"$*\" >> apt.log; case \"$*\" in *mimalloc*) exit 100 ;; esac")
+    #expect(try call("make -s build").output.hasPrefix("swift build "))
+    #expect(try call("grep -c 'recommends libbz2-dev$' apt.log").output == "1\n")
+  }
+
+  @Test("another system than Linux gets the command for the container")
+  func otherSystem() throws {
+    try install("uname", "echo Darwin")
+    let result = try call("make test")
+    #expect(result.status != 0 && !result.output.contains("swift build"))
+    #expect(result.output.contains("docker run ") && result.output.contains("&& make test'\n"))
+  }
+
+  @Test(
+    "the deprecated flag is the default only on a tested toolchain",
+    arguments: [
+      ("swift-6.3.1-RELEASE", "", true), ("swift-6.3.1-RELEASE", "PARALLEL=0", false),
+      ("swift-6.3.10-RELEASE", "", false), ("LLVM 1a2b, Swift 3c4d", "", false),
+      ("swift-6.2-RELEASE", "PARALLEL=1", true),
+    ])
+  func deprecatedFlag(tag: String, variable: String, isUsed: Bool) throws {
+    try installSwift(tag)
+    let command = try call("make -s build \(variable)").output
+    #expect(command.hasPrefix("swift build ") && command.contains("--use-integrated-swift-driver") == isUsed)
+  }
+
+  @Test("the executable and the tests share their flags", arguments: ["", "WERROR=1", "CI=true"])
+  func sharedFlags(variable: String) throws {
+    let commands = try call("\(variable) make -s build test-build JOBS=3").output.split(separator: "\n")
+    let flags = Set(commands.map { $0.components(separatedBy: " --jobs 3 ")[0] })
+    #expect(commands.count >= 2 && flags.count == 1)
+    #expect(flags.first?.contains("-warnings-as-errors") == (variable == "WERROR=1"))
+  }
+
+  @Test("a switch with another value than 0 or 1 is refused")
+  func wrongSwitch() throws {
+    #expect(try call("make -s build PARALLEL=no").errors.contains("PARALLEL is 0 or 1, not 'no'"))
+  }
+
+  @Test(
+    "the jobs are limited by the processors, the available memory and the control group",
+    arguments: [(64, "max", 8), (4, "max", 3), (1, "max", 1), (64, "2700000000", 2)])
+  func jobs(gigabytes: Int, limit: String, expected: Int) throws {
+    for folder in ["proc/self", "sys/fs/cgroup/job/step"] {
+      try FileManager.default.createDirectory(atPath: "\(scratch.path)/\(folder)", withIntermediateDirectories: true)
+    }
+    _ = try scratch.write("MemTotal: 99000000 kB\nMemAvailable:   \(gigabytes)000000 kB\n", to: "proc/meminfo")
+    _ = try scratch.write("0::/job/step\n", to: "proc/self/cgroup")
+    _ = try scratch.write(limit + "\n", to: "sys/fs/cgroup/job/memory.max")
+    #expect(try call("scripts/build-jobs \"$PWD\"").output == "\(expected)\n")
+  }
+}
