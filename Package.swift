@@ -25,7 +25,7 @@ let unoptimised: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration:
 /// A module in Sources, or in one of its groups.
 ///
 /// A cold module has no hot loops, and the Makefile compiles it unoptimised. Code that runs once for every request, log
-/// line or table row does not belong in one.
+/// line or table row does not belong in one. In other modules, long functions that run rarely have `@_optimize(none)`.
 func module(_ path: String, _ dependencies: [Target.Dependency], isCold: Bool = false) -> Target {
   .target(
     name: String(path.split(separator: "/").last ?? ""), dependencies: dependencies, path: "Sources/\(path)",

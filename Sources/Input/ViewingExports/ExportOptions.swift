@@ -35,6 +35,7 @@ package struct ExportOptions: Sendable {
   package init() {}
 
   /// Parses `time=started,title=3,watch_ms=played,country=none`.
+  @_optimize(none)
   package mutating func setColumns(_ text: String) throws(InputError) {
     let known = ColumnRole.allCases.flatMap { role -> [(word: String, role: ColumnRole, unit: ColumnUnit?)] in
       [(role.rawValue, role, nil)] + role.units.map { ("\(role.rawValue)_\($0.rawValue)", role, $0) }

@@ -25,6 +25,7 @@ public struct AbrSpecification: Sendable, Equatable {
 
   /// Reads a rule that stands at a place of a scenario.
   /// - Throws: `InputError` with the nearest name; what loading a network throws.
+  @_optimize(none)
   public init(parsing text: String, at place: InputPlace) throws {
     let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
     guard let name = AbrName(named: parts[0]) else {
@@ -182,6 +183,7 @@ public struct PlayOptions: Sendable, Equatable {
 
   /// Checks the options against each other and a title.
   /// - Throws: `InputError` naming every option that cannot be followed.
+  @_optimize(none)
   func check(title: PlayTitle) throws(InputError) {
     var findings: [InputDiagnostic] = []
     func require(_ holds: Bool, _ option: String, _ message: String) {

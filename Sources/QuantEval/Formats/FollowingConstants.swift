@@ -61,6 +61,7 @@ struct FollowingConstants: Sendable {
   }
 
   /// Puts steps that compute the constants in their place; `nil` if one of them is not there as it was.
+  @_optimize(none)
   func replaced(in constants: [OnnxConstant]) -> (constants: [OnnxConstant], steps: [OnnxWrittenNode])? {
     var places: [String: Int] = [:]
     for (index, constant) in constants.enumerated() { places[constant.name] = index }

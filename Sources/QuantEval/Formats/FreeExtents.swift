@@ -29,6 +29,7 @@ extension OnnxReader {
   /// follow.
   ///
   /// Doubling keeps them multiples of what strides and scales divide them by.
+  @_optimize(none)
   static func freeExtents(
     _ graph: OnnxGraph, _ network: Network, _ inputs: OnnxInputs, read: (ModelSettings) throws -> Network,
     settings: ModelSettings

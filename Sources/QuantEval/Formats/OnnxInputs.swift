@@ -28,6 +28,7 @@ struct OnnxInputs {
 
   /// Works out extents from what the file declares and what the user says.
   /// - Throws: `InputError` naming every extent that is still open.
+  @_optimize(none)
   init(_ values: [OnnxValue], settings: ModelSettings, source: String) throws(InputError) {
     func place(_ name: String) -> InputPlace { InputPlace(source: source, path: "input '\(name)'") }
     let names = values.map(\.name)

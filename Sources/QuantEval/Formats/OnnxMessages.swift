@@ -151,6 +151,7 @@ struct OnnxValue {
   /// Names of symbolic extents, aligned with ``extents``.
   var symbols: [String?] = []
 
+  @_optimize(none)
   init(_ message: WireReader) throws(InputError) {
     var reader = message
     while let field = try reader.next() {

@@ -39,6 +39,7 @@ public struct OnnxReader {
   /// The network in bytes.
   /// - Parameter source: The file that they are from: weights in other files lie beside it.
   /// - Throws: `InputError` as for a file.
+  @_optimize(none)
   public static func network(
     bytes: [UInt8], source: String, settings: ModelSettings = ModelSettings()
   ) throws -> Network {
@@ -70,6 +71,7 @@ public struct OnnxReader {
     (self.source, self.opset, self.settings) = (source, opset, settings)
   }
 
+  @_optimize(none)
   private mutating func network(_ graph: OnnxGraph) throws -> (network: Network, inputs: OnnxInputs) {
     try checkOperators(graph)
     addConstants(graph)
@@ -177,6 +179,7 @@ public struct OnnxReader {
   }
 
   /// Lets computed outputs have the names that the file gives them.
+  @_optimize(none)
   private mutating func nameOutputs(_ outputs: [OnnxValue]) throws -> [String] {
     var names: [String] = []
     for output in outputs where edges[output.name] != nil {

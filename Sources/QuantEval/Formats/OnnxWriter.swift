@@ -73,6 +73,7 @@ public struct OnnxWriter {
     return (steps.bytes, writer.constants)
   }
 
+  @_optimize(none)
   private mutating func model() -> [UInt8] {
     let inputs = addInputs()
     for index in network.nodes.indices { add(index) }
@@ -208,6 +209,7 @@ public struct OnnxWriter {
     return result
   }
 
+  @_optimize(none)
   private mutating func add(_ index: Int) {
     let node = network.nodes[index]
     guard !(node.operation.own is InputPart) else { return }
@@ -255,6 +257,7 @@ public struct OnnxWriter {
     return draft
   }
 
+  @_optimize(none)
   private mutating func add(_ node: Node, _ inputs: [String], as output: String) {
     let draft = draft(node, inputs)
     for constant in draft.constants { _ = add(constant) }

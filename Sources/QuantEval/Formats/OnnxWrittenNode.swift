@@ -55,6 +55,7 @@ extension OnnxConstant {
 }
 
 extension OnnxWrittenNode {
+  @_optimize(none)
   func write(to graph: inout WireWriter) {
     graph.message(1) { message in
       for input in inputs { message.text(1, input) }

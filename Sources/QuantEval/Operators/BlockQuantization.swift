@@ -23,6 +23,7 @@ enum BlockQuantizationForm: OnnxForm {
   /// Reads a QuantizeLinear or a DequantizeLinear with `block_size`.
   ///
   /// - Parameter type: The type of its integers.
+  @_optimize(none)
   static func readLinear(_ node: OnnxNode, type: OnnxTensor.ElementType, _ reader: inout OnnxReader) throws(InputError)
   {
     let blocks = Blocks(

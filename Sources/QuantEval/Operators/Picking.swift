@@ -43,6 +43,7 @@ struct Slicing: Operator {
 extension Slicing: OnnxOperator {
   static let types = ["Slice", "Split"]
 
+  @_optimize(none)
   static func read(_ node: OnnxNode, _ reader: inout OnnxReader) throws(InputError) {
     if node.type == "Split" { return try readSplit(node, &reader) }
     var versions: [[Part?]] = []

@@ -139,6 +139,7 @@ extension Recurrence: OnnxOperator {
   static let types = ["LSTM", "GRU"]
   static let microsoftTypes = ["DynamicQuantizeLSTM"]
 
+  @_optimize(none)
   static func read(_ node: OnnxNode, _ reader: inout OnnxReader) throws(InputError) {
     let cell = Cell(rawValue: node.type) ?? .lstm
     let direction = node.text("direction", "forward")

@@ -110,6 +110,7 @@ struct Resizing: Operator {
 extension Resizing: OnnxOperator {
   static let types = ["Resize", "Upsample"]
 
+  @_optimize(none)
   static func read(_ node: OnnxNode, _ reader: inout OnnxReader) throws(InputError) {
     let name = node.text("mode", "nearest")
     guard let mode = Mode(rawValue: name) else {

@@ -11,6 +11,7 @@ struct ChannelGroups {
   private var parents: [Int] = []
   private var protectedClasses: Set<Int> = []
 
+  @_optimize(none)
   init(_ network: Network) {
     let shapes = (try? NetworkCheck.shapes(of: network, batch: network.fixedBatch ?? 1, source: "")) ?? [:]
     func extent(_ tensor: String) -> Int {

@@ -23,6 +23,7 @@ public struct LayerReport: Sendable {
 
   /// Reports of all layers of a plan, in execution order.
   /// - Parameter logits: The float network's outputs for the rows.
+  @_optimize(none)
   public static func reports(
     _ network: Network, plan: QuantizationPlan, rows: DataRows, logits: Tensor
   ) -> [LayerReport] {

@@ -101,6 +101,7 @@ public struct QuantizationAwareTraining: Sendable {
   }
 
   /// As ``run(train:calibration:test:progress:checkpoint:)``, but leaves it to `save` to build the large checkpoint.
+  @_optimize(none)
   package mutating func train(
     _ train: DataRows, calibration: Tensor, test: DataRows, progress: (Epoch) -> Void, save: (Self) throws -> Void
   ) throws -> (network: Network, plan: QuantizationPlan, epochs: [Epoch]) {

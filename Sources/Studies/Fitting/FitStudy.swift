@@ -108,6 +108,7 @@ package struct FitStudy: Sendable {
     return scenario.findings + notes
   }
 
+  @_optimize(none)
   private func fitLogs(first opened: TextInput?, name: String) throws -> FittedScenario {
     if let logColumnsError { throw logColumnsError }
     if exportOptions.dateOrder != nil || exportOptions.lengthS != nil || exportOptions.kbps != nil {

@@ -94,6 +94,7 @@ struct FittedExport {
     try file.commit()
   }
 
+  @_optimize(none)
   func scenario(named name: String) -> JSONValue {
     let lengthS = period.lengthS
     let kind = record.rowKind == .sessions ? "a session export" : "counts of plays"

@@ -76,6 +76,7 @@ extension FieldTest {
     report(chosen, among: all, rival: rival?.field)
   }
 
+  @_optimize(none)
   private mutating func report(_ chosen: Reading, among all: [Reading], rival: Int?) {
     let (field, first) = (chosen.field, chosen.first)
     let misses =

@@ -98,6 +98,7 @@ extension FieldTest {
     format.refineUnit(candidates.rows)
   }
 
+  @_optimize(none)
   private mutating func report(_ score: SizeScore, among all: [SizeScore], rival: Int?) {
     let (field, agreement) = (score.field, Self.percent(score.agreement))
     let own =

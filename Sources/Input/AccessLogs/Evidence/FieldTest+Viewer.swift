@@ -12,6 +12,7 @@ extension FieldTest {
     var cost: Double { succession.cost }
   }
 
+  @_optimize(none)
   mutating func testViewer() {
     guard sample.requests.count >= Self.leastRequests else { return }
     let agent = format.index(of: [.agent])
@@ -63,6 +64,7 @@ extension FieldTest {
   }
 
   /// The present reading, and those of the other fields of addresses.
+  @_optimize(none)
   private func clientReadings(agents: [UInt64]) -> [Reading] {
     let (direct, forwarded) = (format.index(of: [.client, .clientWithPort]), format.index(of: [.forwardedFor]))
     var readings = [reading(forwarded ?? direct, fallback: forwarded == nil ? nil : direct, agents: agents)]
@@ -91,6 +93,7 @@ extension FieldTest {
   }
 
   /// Takes the field that looks like a user agent and cuts the fewest viewings.
+  @_optimize(none)
   private mutating func testAgent(clients: [UInt64]) {
     let present = format.index(of: [.agent])
     var fields: [Int?] = [present]
@@ -116,6 +119,7 @@ extension FieldTest {
         role: .agent, evidence: "\(place(chosen.field)): \(text(chosen.succession)) in the viewings" + others(rest)))
   }
 
+  @_optimize(none)
   private mutating func report(_ chosen: Reading, among all: [Reading], agents: [UInt64]) {
     func text(_ reading: Reading) -> String {
       "\(Self.percent(reading.succession.share)) with \(reading.succession.labels) viewers"

@@ -38,6 +38,7 @@ package struct LogColumns: Sendable {
   func names(_ key: String) -> Bool { entries.contains { Int($0.column) == nil && TableLayout.key($0.column) == key } }
 
   /// Gives the fields their roles.
+  @_optimize(none)
   func apply(to format: inout LineFormat) throws(InputError) {
     for entry in entries {
       let isClock = entry.role == .time && entries.contains { $0.role == .date }

@@ -25,6 +25,7 @@ package struct LogReport: Sendable {
 
   package init() {}
 
+  @_optimize(none)
   mutating func add(
     _ input: TextInput, _ reading: LineReading, sample: RequestSample, requests: Int, objects: LoggedObjects,
     keys: CacheKeys
@@ -124,6 +125,7 @@ package struct LogReport: Sendable {
   }
 
   /// The long form, as pairs of a label and a line.
+  @_optimize(none)
   package var details: [(label: String, text: String)] {
     var lines: [(label: String, text: String)] = []
     for use in uses {

@@ -78,6 +78,7 @@ extension ExportColumns {
     return expectedRepeats >= 5 || rows.count >= 200 * Set(cells).count
   }
 
+  @_optimize(none)
   private mutating func findCount() throws(InputError) {
     guard let title = sample(.title), !title.values.isEmpty else { return }
     let maySum = options.rows != nil || timeStep > 0 && !namesViewers

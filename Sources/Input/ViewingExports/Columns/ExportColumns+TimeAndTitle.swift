@@ -108,6 +108,7 @@ extension ExportColumns {
 
   // MARK: - Tables that are not recognised
 
+  @_optimize(none)
   private var notRecognised: InputError {
     let missing = [ColumnRole.time, .title].filter { self[$0] == nil && ($0 == .title || self[.endTime] == nil) }
     guard samples.count(where: { ExportTimes.isDate($0.name) }) < 3 else {

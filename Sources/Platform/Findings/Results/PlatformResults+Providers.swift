@@ -25,6 +25,7 @@ extension PlatformResults {
   }
 
   /// Rows of summary.csv.
+  @_optimize(none)
   func providerRows(_ bill: DeliveryBill) -> [MetricRow] {
     let spans = providerSpans(bill)
     let links = topology.shared.map { (name: topology.links[$0].name, bill: bill.lines(ofContract: $0)) }

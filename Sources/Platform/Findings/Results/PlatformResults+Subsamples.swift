@@ -11,6 +11,7 @@ extension PlatformResults {
   package static let subsampleTableName = "subsamples"
 
   /// The rows that say who was played, and the standard errors.
+  @_optimize(none)
   var viewerSampleRows: [MetricRow] {
     guard viewerSample.rate > 1 else { return [] }
     let each = zip(playedSites, viewerSample.reasons).map { (sampling: $0.sampling, reason: $1) }

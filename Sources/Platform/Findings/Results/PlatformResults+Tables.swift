@@ -11,6 +11,7 @@ extension PlatformResults {
     return isCachesOnly ? cacheRunSummary : playedSummary
   }
 
+  @_optimize(none)
   private var playedSummary: [MetricRow] {
     let whole = self.whole
     let total = whole.totals

@@ -109,6 +109,7 @@ public final class PlatformResults: Sendable {
   ///
   /// - Parameter beganAgain: what ended an earlier run of the scenario, and when.
   /// - Throws: `BrokenInvariants` if the run contradicts itself.
+  @_optimize(none)
   public init(_ run: RunRecord, beganAgain: (because: AheadObstacle, at: SimTime)? = nil) throws(BrokenInvariants) {
     self.beganAgain = beganAgain ?? run.restart
     (isShadow, viewerSample) = (run.isShadow, run.viewerSample)

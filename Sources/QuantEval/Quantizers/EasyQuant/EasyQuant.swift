@@ -90,6 +90,7 @@ public struct EasyQuant: Sendable {
   }
 
   /// Calls `body` for each layer, with a function that reports what share of that layer is done.
+  @_optimize(none)
   func forEachLayer(of network: Network, _ body: (_ node: Int, _ progress: (Double) -> Void) -> Void) {
     let nodes = network.quantizableNodes
     let shapes = (try? NetworkCheck.shapes(of: network, batch: network.fixedBatch ?? 1, source: network.name)) ?? [:]

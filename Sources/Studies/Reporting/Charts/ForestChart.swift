@@ -72,6 +72,7 @@ package struct ForestChart: Chart {
   }
 
   /// The elements inside the `svg` element.
+  @_optimize(none)
   package func body(width: Double) -> String {
     var horizontal = axis
     horizontal.includesZero = true

@@ -66,6 +66,7 @@ struct LegacyResults {
   }
 
   /// The tables of a run, a comparison, a sweep or `headroom`.
+  @_optimize(none)
   private static func simulation(in folder: String, presuming presumed: ResultKind) -> Self? {
     guard let manifest = OutputChecksums.json(at: "\(folder)/run.json") else {
       // `fingerprint` writes no run.json, nor did the sweeps of the first releases, and a killed run could lose it.

@@ -137,6 +137,7 @@ package struct RunManifest: Sendable {
   }
 
   /// The text of `run.json`.
+  @_optimize(none)
   package var text: String {
     let json: JSONValue = [
       FormatVersion.key: .integer(FormatVersion.runManifest.current),
