@@ -17,7 +17,7 @@
 #
 # PARALLEL=0  build without the deprecated flag; the default on toolchains that were not tested with it
 # WERROR=1    treat warnings as errors, as CI does
-# JOBS=N      compiler jobs at once; by default one for each processor, as far as the available memory allows
+# JOBS=N      compiler jobs at once; by default two more than processors, as far as the available memory allows
 # A change of PARALLEL or WERROR compiles everything again, so set them in the environment.
 
 SWIFT ?= swift

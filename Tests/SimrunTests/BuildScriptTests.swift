@@ -29,7 +29,7 @@ struct BuildScriptTests {
   /// A C compiler that cannot link these libraries until apt-get has run.
   private func installCompiler(lacking libraries: [String]) throws {
     let checks = libraries.map { "case \" $* \" in *' -l\($0) '*) exit 1 ;; esac" }
-    try install("cc", (["[ -e apt.log ] && exit 0"] + checks).joined(separator: "\n"))
+    try install("cc", (["[ -e apt.log ] && exit 0"] + checks + ["exit 0"]).joined(separator: "\n"))
   }
 
   private func installSwift(_ tag: String) throws {
@@ -101,7 +101,7 @@ struct BuildScriptTests {
 
   @Test(
     "the jobs are limited by the processors, the available memory and the control group",
-    arguments: [(64, "max", 8), (4, "max", 3), (1, "max", 1), (64, "2700000000", 2)])
+    arguments: [(64, "max", 10), (4, "max", 3), (1, "max", 1), (64, "2700000000", 2)])
   func jobs(gigabytes: Int, limit: String, expected: Int) throws {
     for folder in ["proc/self", "sys/fs/cgroup/job/step"] {
       try FileManager.default.createDirectory(atPath: "\(scratch.path)/\(folder)", withIntermediateDirectories: true)
