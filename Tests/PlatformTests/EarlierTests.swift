@@ -44,8 +44,11 @@ struct EarlierTests {
   func history() throws {
     let small = ["viewers.memberships=1200", "cdn.edge.disk=20GB", "cdn.edge.prefill=empty", "viewers.earlier=3h"]
     func hits(_ overrides: [String]) throws -> (first: Double, last: Double) {
-      let ratios = series(try run(small + overrides), "hit_ratio")
-      return (ratios[0], ratios.suffix(5).reduce(0, +) / 5)
+      // One minute of so few viewers is noisy, so three seeds are averaged.
+      let runs = try (1...3).map {
+        series(try TestPlatform.run(Self.steady + small + overrides, identity: RunIdentity(seed: $0)), "hit_ratio")
+      }
+      return (runs.reduce(0) { $0 + $1[0] } / 3, runs.flatMap { $0.suffix(5) }.reduce(0, +) / 15)
     }
     let cold = try hits([])
     let warm = try hits(["cdn.history=1d"])

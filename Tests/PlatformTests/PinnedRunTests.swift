@@ -48,7 +48,7 @@ struct PinnedRunTests {
   func sampledViewers() throws {
     let results = try run("viewers.sample_rate=5", "cdn.history=20min", "viewers.seeks={}")
     #expect(results.value("viewer_sampled_sites") == 2)
-    #expect(Self.fingerprint(results) == "9116b79ab353d970 7703a69e5a6448f")
+    #expect(Self.fingerprint(results) == "59585e390327bd14 719e716472a545fb")
   }
 
   @Test("a full edge link")
@@ -62,7 +62,7 @@ struct PinnedRunTests {
   func regionalOutage() throws {
     let results = try run(#"failures=[{"at": "20:03", "what": "regional-cache", "which": [0], "duration": "1min"}]"#)
     #expect(results.value("bypassed_fetches") > 0)
-    #expect(Self.fingerprint(results) == "c103e169cb4b260d 9d0ead787974238a")
+    #expect(Self.fingerprint(results) == "c103e169cb4b260d 99bf2c8b2bc1a303")
   }
 
   @Test("a live channel")
@@ -72,8 +72,8 @@ struct PinnedRunTests {
     #expect(Self.fingerprint(results) == "19c2f2bc015a969e 4d03d888bbeb9d3f")
   }
 
-  @Test("a shadow with placement and failed caches")
-  func shadow() throws {
+  @Test("a cache run with placement and failed caches")
+  func failedCaches() throws {
     let base =
       Self.platform + [
         """
@@ -84,16 +84,8 @@ struct PinnedRunTests {
     let placement = [
       "cdn.edge.policy=hot-title-placement:pinned-share=0.6", "cdn.edge.forecaster=last-window", "cdn.edge.refill=2min",
     ]
-    var options = RunOptions(jobs: 1)
-    options.recordsLog = true
-    let world = try World(
-      scenario: TestPlatform.scenario(base), pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
-    let replay = try ShadowReplay(
-      world.run(options), pattern: TestPlatform.pattern, scenarios: [TestPlatform.scenario(base + placement)])
-    var shadows: [PlatformResults] = []
-    #expect(try replay.run(jobs: 1, keepsGoing: { _ in true }, take: { shadows.append(try PlatformResults($0)) }))
-    let shadow = try #require(shadows.first)
-    #expect(shadow.value("fill_bytes") > 0)
-    #expect(Self.fingerprint(shadow) == "ad48c3ae6d7670d1 77f0d3a7fa91c235")
+    let results = try TestPlatform.run(TestPlatform.scenario(base + placement + ["fidelity=caches"]))
+    #expect(results.value("fill_bytes") > 0)
+    #expect(Self.fingerprint(results) == "119c0d4f9bed3600 dac6d439b3469342")
   }
 }

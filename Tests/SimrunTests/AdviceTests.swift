@@ -158,7 +158,9 @@ struct AdviceTests {
     try call("headroom", limits + ["--growth", "70%"])
     let rows = try scratch.rows("a/growth.csv")
     #expect(Set(rows.map { $0["resource"] }) == ["link", "server", "disk"])
-    for row in rows {
+    // The limit of a later step is that of the upgraded resource.
+    var seen: Set<[String?]> = []
+    for row in rows where seen.insert([row["resource"], row["entity"]]).inserted {
       try call("run", limits + ["--set", row["audience"] ?? "", "--no-html"], into: "b")
       #expect(
         try abs(metric(row["metric"] ?? "", of: row["entity"] ?? "", in: "b") / number(row["limit"]) - 1) < 0.05,

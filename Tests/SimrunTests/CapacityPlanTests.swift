@@ -58,14 +58,18 @@ struct CapacityPlanTests {
     #expect(try abs(hardware("after") - hardware("before") - price) < 1e-6)
   }
 
-  @Test("--growth buys what headroom advises for the last audience, and bills each month like a run")
+  @Test("--growth buys in steps what headroom advises for each audience, and bills each month like a run")
   func slowTierGrowth() throws {
     let platform = [own, "--set", "cdn.steering={}", "--set", "cdn.edge.server_throughput=1Gbit/s"]
-    try call(["headroom"] + platform + ["--growth", "30%", "--target", "0.7"], into: "g")
-    try call(["headroom"] + platform + ["--set", "viewers.memberships=8788", "--target", "0.7"], into: "h")
-    let price = try numbers("add_total_cost_per_month", in: "h/headroom.csv").reduce(0, +)
-    #expect(try price > 0 && numbers("cost_per_month", in: "g/growth.csv").reduce(0, +) == price)
-    #expect(try numbers("upgrades_per_month", in: "g/growth_bill.csv").last == price)
+    try call(["headroom"] + platform + ["--growth", "30%", "--target", "0.5"], into: "g")
+    let upgrades = try numbers("upgrades_per_month", in: "g/growth_bill.csv")
+    #expect(try abs(numbers("cost_per_month", in: "g/growth.csv").reduce(0, +) - upgrades[35]) < 1e-6)
+    #expect(upgrades[0] < upgrades[35])
+    for (month, members) in [(12, 5_200), (36, 8_788)] {
+      try call(["headroom"] + platform + ["--set", "viewers.memberships=\(members)", "--target", "0.5"], into: "h")
+      let price = try numbers("add_total_cost_per_month", in: "h/headroom.csv").reduce(0, +)
+      #expect(price > 0 && abs(upgrades[month - 1] / price - 1) < 0.2, "month \(month)")
+    }
 
     // The commitment is reached within the first year.
     let buy = [own, "--set", "cdn.edge.sites=0", "--set", "cdn.providers.0.contracts.0.commitment=260TB"]

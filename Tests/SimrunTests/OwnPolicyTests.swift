@@ -221,7 +221,7 @@ struct OwnPolicyTests {
   func slowTierBounds(platform: [String]) throws {
     let platform = platform.map { $0.hasPrefix("cdn.edge.disk") ? "seed=2" : $0 }
     let result = try compare(
-      platform, "--bounds", "--vary", "cdn.edge.policy=fifo,video-aware", "--vary", "cdn.edge.disk=1GB,100TB")
+      platform, "--bounds", "--vary", "cdn.edge.policy=fifo,video-aware", "--vary", "cdn.edge.disk=300MB,100TB")
     #expect(result.status == 0 && result.output.contains("gap closed"), "\(result)")
     let rows = records(try scratch.files("out")["ranking.csv"])
     #expect(rows.map { $0["rank"] } == ["1", "2", "3", "4", "", "", ""])
@@ -230,15 +230,14 @@ struct OwnPolicyTests {
     }
     func ratio(_ name: String) throws -> Double { try #require(row(name)["byte_hit_ratio"].flatMap(Double.init)) }
     let (aware, huge) = (
-      "cdn.edge.policy=video-aware cdn.edge.disk=1GB", "cdn.edge.policy=video-aware cdn.edge.disk=100TB"
+      "cdn.edge.policy=video-aware cdn.edge.disk=300MB", "cdn.edge.policy=video-aware cdn.edge.disk=100TB"
     )
     #expect(try ratio(aware) < ratio("offline bound") && ratio("offline bound") < ratio("infinite"))
-    // In a shadow, requests that wait for a fetch are misses.
     #expect(try (0..<(platform.contains("--shadow") ? 0.02 : 1e-9)).contains(ratio("infinite") - ratio(huge) + 1e-12))
     // LRU is the reference although it was not asked for.
     let share = try #require(row(aware)["gap_closed_share"].flatMap(Double.init))
     let (own, bound) = try (ratio(aware), ratio("offline bound"))
-    #expect(try compare(platform, "--set", "cdn.edge.disk=1GB", "--vary", "cdn.edge.policy=fifo,lru").status == 0)
+    #expect(try compare(platform, "--set", "cdn.edge.disk=300MB", "--vary", "cdn.edge.policy=fifo,lru").status == 0)
     let plain = records(try scratch.files("out")["ranking.csv"]).first { $0["configuration"] == "cdn.edge.policy=lru" }
     let lru = try #require(plain?["byte_hit_ratio"].flatMap(Double.init))
     #expect(abs(share - (own - lru) / (bound - lru)) < 1e-3)

@@ -76,7 +76,7 @@ struct ProductionTests {
     let chosen = try Tool.call(compare + ["--rank-by", "cost_total"], in: scratch.path).output
     #expect(
       rows(chosen).map { $0.contains("300Mbit/s") } == [true, false]
-        && !chosen.contains(/points lower|worse for viewers/), "\(chosen)")
+        && !rows(chosen).joined().contains(/points lower|worse for viewers/), "\(chosen)")
   }
 
   @Test("player.abr given on the command line replaces the scenario's mix of players")

@@ -75,7 +75,8 @@ struct ShadowTests {
   func export(name: String) throws {
     let scratch = try Scratch()
     let result = try Tool.call(
-      ["export"] + Self.platform + ["--history", "--site", "edge-1", "-o", name], in: scratch.path)
+      ["export"] + Self.platform + ["--set", "cdn.sample_rate=1", "--history", "--site", "edge-1", "-o", name],
+      in: scratch.path)
     let lines = result.output.split(separator: "\n").map { $0.split(separator: " ").map(String.init) }
     try #require(result.status == 0 && lines.count == 2, "\(result.errors)")
     let table = rows(try Tool.call(Array(lines[1].dropFirst()), in: scratch.path).output)

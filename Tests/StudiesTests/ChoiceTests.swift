@@ -112,11 +112,11 @@ struct ChoiceTests {
       [
         (Metrics.cacheRuns.overload, [0.8, 1.5, 1.2][design]), (Metrics.capacity.ports, [0, 5_000, 2_500][design]),
         (Metrics.capacity.monthly, [0, 50_000, 25_000][design]),
-        (Metrics.playback.pictureQuality, [4.4, 3.9, 4.1][design]),
+        (Metrics.playback.pictureQuality, [84, 79, 81][design]),
       ]
     }
     let text = RankedChoices(compared).screen(name: "x", width: width).text
-    #expect(!text.contains("...") && text.contains(#/\n2  14Gbit/s .* 3\.70* +ruled out\n/#), "\(text)")
+    #expect(!text.contains("...") && text.contains(#/\n2  14Gbit/s .* 79\.0* +ruled out\n/#), "\(text)")
     let words = text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
     #expect(words.contains("Over a limit: rows 2-3 (cure $25,000 to $50,000 a month). Worse for viewers: rows 2-3."))
     let verbose = RankedChoices(compared).screen(name: "x", isVerbose: true, width: width).text

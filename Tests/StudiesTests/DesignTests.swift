@@ -79,6 +79,17 @@ import Testing
     }
   }
 
+  @Test("a condition that holds only inside the range is found, with both ends", arguments: [nil, "37", "90"])
+  func inside(start: String?) throws {
+    var asked: [String] = []
+    let answer = try FindStudy.search((0...100).map(String.init), promise: Threshold("hit_ratio < 2.5"), from: start) {
+      asked.append($0)
+      return Estimate(replications: [abs(try #require(Double($0)) - 43) / (start == "37" ? 3 : 1)])
+    }
+    #expect([answer.value, answer.upperEnd] == (start == "37" ? ["36", "50"] : ["41", "45"]))
+    #expect(asked[0] == start ?? "0" && asked.count < 25)
+  }
+
   @Test("halving finds what trying every value finds", arguments: 0..<200)
   func exhaustive(number: Int) throws {
     let problem = try Problem(number: number)

@@ -98,11 +98,14 @@ struct ShortcutWarningTests {
     let common = [
       "duration=9min", "scale.viewers=0.1", #"failures=[{"at": "20:03", "what": "origin", "duration": "\#(length)"}]"#,
     ]
-    let runs = try ShadowComparison.replications(
-      of: [file(common), file(common + ["cdn.edge.ttl=1min"])], baseline: 0, number: 0, jobs: 1
-    ) { _ in }
+    let designs = try [("base", common), ("ttl", common + ["cdn.edge.ttl=1min"])].map { name, settings in
+      CompareStudy.Configuration([("", name)], file: try file(settings))
+    }
+    var study = CompareStudy(configurations: designs, replications: 1, jobs: 1)
+    try study.useShadows()
+    let runs = try study.firstReplications()
     let warns = runs.map { MetricSummary([$0]).warnings(of: "").contains { $0.code == "shadow-origin-outage" } }
-    #expect(warns == [false, length == "1min"])
+    #expect(warns[1] == (length == "1min"))
   }
 
   @Test("only what is simulated may be varied")

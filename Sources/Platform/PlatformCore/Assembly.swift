@@ -25,8 +25,6 @@ final class Assembly {
   let handover: SessionHandover?
   /// The visits that it shares with other runs of a comparison.
   var sharedVisits: SharedVisits?
-  /// The request log, if it is kept for shadow replays.
-  private(set) var recording: RecordedLog?
   private let catalog: Catalog
   private let plan: WorldPlan
   private let historyTraffic: PlatformTraffic?
@@ -91,10 +89,6 @@ final class Assembly {
       keepsGoing(
         RunProgress(time: time, end: end, events: { self.partitions.reduce(0) { $0 + $1.log.digest.eventCount } }))
     }
-    if options.recordsLog {
-      recording = RecordedLog()
-      for site in sites + providers { site.state.requests.recordForShadows() }
-    }
     for site in options.exportedSites {
       sites[site].state.audience.observer.export = RequestExport(history, site: site, catalog: catalog)
     }
@@ -113,7 +107,6 @@ final class Assembly {
     let scheduler = scenario.runsFast ? WindowScheduler(self, playing: sample, options: options) : nil
     let (reached, obstacle) =
       scheduler?.run(until: end, keepsGoing: goesOn) ?? (runExactly(until: end, jobs: options.jobs, goesOn), nil)
-    recording?.append((sites + providers).map { $0.state.requests.takeLog() })
     options.phases.begin(.output)
     let regionals = caches.regionalNumbers.count
     nonisolated(unsafe) let edges = sites
@@ -124,7 +117,7 @@ final class Assembly {
       origin: origin.finish(at: reached), regionals: middle.prefix(regionals).map { $0.finish(at: reached) },
       shield: middle.dropFirst(regionals).first?.finish(at: reached),
       components: components.map { $0.finish(at: reached) }, obstacle: obstacle, logs: partitions.map(\.log),
-      recording: recording, exports: sites.compactMap { $0.state.audience.observer.export })
+      exports: sites.compactMap { $0.state.audience.observer.export })
     if let audit = scheduler?.audit {
       record.fastMode = FastModeRecord(
         sampling: SamplingRecord(caches, scenario: scenario), exactFrom: options.fullLinks.min(),
@@ -132,7 +125,7 @@ final class Assembly {
     }
     record.ranks = ranks
     record.hotSetChanges = plan.titleRouting?.changes ?? []
-    record.settleCaches(usesPredictions: !options.recordsLog)
+    record.settleCaches()
     if obstacle == nil, reached == .zero + scenario.duration {
       options.phases.begin(.history)
       var wasInterrupted = false

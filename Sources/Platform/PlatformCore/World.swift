@@ -155,8 +155,6 @@ package struct RunOptions {
   /// Who is played, if that has been decided already.
   package var viewerSample: ViewerSample?
   package var phases = PhaseTimes()
-  /// Whether the request log is kept for shadow replays.
-  package var recordsLog = false
   /// Sites whose every request is kept for an export.
   package var exportedSites: [Int] = []
 

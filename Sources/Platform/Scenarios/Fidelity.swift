@@ -28,29 +28,6 @@ extension Scenario {
   /// Whether the scenario runs in fast mode.
   package var runsFast: Bool { mode == .fast && kind == .platform && settingThatNeedsExactMode == nil }
 
-  /// The setting that keeps a platform in exact mode although it asks for fast mode.
-  package var settingThatNeedsExactMode: String? {
-    guard mode == .fast, kind == .platform else { return nil }
-    // Viewers ask it themselves then.
-    if cluster != nil, services == nil { return "cluster without services" }
-    // Which requests share a fetch then depends on their order.
-    for (key, cache) in cdn.tiers {
-      if !cache.coalesces { return "\(key).coalescing=false" }
-      if cache.lockTimeout != nil { return "\(key).lock_timeout" }
-    }
-    let watched = live.indices.filter { live[$0].audience.viewers > 0 }
-    guard !watched.isEmpty else { return nil }
-    // Live segments are either fetched exactly or predicted, for the whole run.
-    if let failure = failures.firstIndex(where: { $0.kind.divertsFetches || $0.kind is EdgeCacheFailure }) {
-      return "failures[\(failure)] together with live channels"
-    }
-    if cdn.edge.live.coalescing == .none { return "cdn.edge.live.coalescing=none" }
-    return watched.first { channel in
-      live[channel].tooEarly == .refused
-        && (live[channel].clockError > .zero || !failures(of: EncoderFailure.self, at: channel).isEmpty)
-    }.map { "live[\($0)].too_early=refused" }
-  }
-
   /// The times at which fetches go other ways, or are made again, because something has failed.
   package var detours: [Range<SimTime>] {
     let leftOut = failuresLeftOut
@@ -73,7 +50,7 @@ extension Scenario {
 
 extension FailureKind {
   /// The viewers of a lost site go elsewhere, and fetch there as others do.
-  fileprivate var divertsFetches: Bool {
+  var divertsFetches: Bool {
     cutsOffOrigin || Self.refusesRequests && !(self is EdgeSiteFailure || self is ProviderFailure)
   }
 }

@@ -1,9 +1,6 @@
-package import TextFormats
+import TextFormats
 
 extension SettingsTrait {
-  /// The key changes what caches store or cost, but not what viewers request: a shadow replay can vary it.
-  package static let variesInShadows = SettingsTrait("varies in shadows")
-
   /// What a sentence calls the key; `{}` stands for the group or list item that contains it.
   static func called(_ words: String) -> SettingsTrait { SettingsTrait("words", value: words) }
   /// What stands for a group in the words of its keys, instead of its name.
@@ -28,7 +25,8 @@ package struct ScenarioKey: Sendable {
   /// `nil` for what is no key, such as the name of a scenario file.
   package var declaredRole: KeyRole? { steps.compactMap { $0["role"] }.last.flatMap(KeyRole.init) }
   package var role: KeyRole { declaredRole ?? .choice }
-  package var variesInShadows: Bool { steps.contains { $0.traits.contains(.variesInShadows) } }
+  /// Its words without the items of lists.
+  var names: [String] { steps.map(\.key) }
 
   /// The key for readers who do not know the scenario format: `edge cache policy`, `disk of site paris`.
   package var words: String {

@@ -1,19 +1,6 @@
 import CDNModel
 package import SimEngine
 
-/// What a scenario asks for, and a run with `"fidelity": "caches"` leaves out.
-package enum Omission: String, CaseIterable, Sendable {
-  case viewers
-  case steering
-  case live
-  case backEnd = "back_end"
-  case originFailures = "origin_failures"
-  case prefetch
-  case serverLoads = "server_loads"
-  /// This, `steering` and `originFailures` no longer occur; their metric names are kept for conditions that use them.
-  case listedSessions = "listed_sessions"
-}
-
 extension SimDuration {
   package static var day: SimDuration { .seconds(86_400) }
 }
@@ -31,24 +18,6 @@ extension Scenario {
   /// The width of the windows of the time series; a cache run rounds it up to a multiple of five minutes.
   package var windowLength: SimDuration {
     runsCachesOnly ? observationStep * Int64((output.interval / observationStep).rounded(.up)) : output.interval
-  }
-
-  /// What a run of the caches leaves out of this scenario; empty for other runs.
-  package var omissions: [Omission] {
-    guard runsCachesOnly else { return [] }
-    let edges = (0..<max(1, cdn.edge.listed.count)).map { cdn.edge.cache(ofSite: $0) }
-    return Omission.allCases.filter { omission in
-      switch omission {
-      case .viewers: true
-      case .live:
-        live.contains { $0.advertising != nil || $0.audience.rewinds != nil }
-          || failures.contains { $0.kind is EncoderFailure }
-      case .backEnd: services != nil || cluster != nil || ingest != nil && !publishesIntoCatalog
-      case .prefetch: cdn.edge.prefetch > 0
-      case .serverLoads: (edges + [cdn.regional?.tier.cache, cdn.shield?.cache]).contains { $0?.servers ?? 1 > 1 }
-      case .steering, .originFailures, .listedSessions: false
-      }
-    }
   }
 
   /// The scenario without what a run of the caches leaves out.
@@ -71,15 +40,6 @@ extension Scenario {
   /// The policy of each tier.
   package var cachePolicies: [String] {
     [cdn.edge.cache, cdn.regional?.tier.cache, cdn.shield?.cache].compactMap { $0?.policy }
-  }
-
-  /// Why the scenario can run only as a shadow, if that is so.
-  package var objectionToPlugins: String? {
-    guard !runsCachesOnly, let plugin = cachePolicies.first(where: { $0.hasPrefix(PolicyPlugins.prefix) }) else {
-      return nil
-    }
-    return
-      "\(plugin) cannot serve played viewers; use --days, or 'compare --shadow' with another policy as the baseline"
   }
 
   /// Whether some tier places files by the true demand, and fills them free of charge.

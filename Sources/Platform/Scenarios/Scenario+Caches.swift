@@ -5,7 +5,7 @@ extension Scenario {
   package var withDefaultCaches: Scenario {
     let defaults = EdgeSettings()
     var plain = self
-    plain.cdn.edge = EdgeSettings.settings.resetting(.variesInShadows, in: cdn.edge)
+    plain.cdn.edge = EdgeSettings.settings.resetting(Self.edgeKeysThatKeepRequests, in: cdn.edge)
     // No key of a cache changes the visits, except that failures of single servers depend on their number.
     plain.cdn.edge.cache = defaults.cache
     plain.cdn.edge.cache.servers = cdn.edge.cache.servers
@@ -14,4 +14,7 @@ extension Scenario {
     plain.cdn.shield?.cache = defaults.cache
     return plain
   }
+
+  private static let edgeKeysThatKeepRequests = Feature.all.filter(\.keepsRequests).flatMap(\.keys)
+    .map { String($0.trimmingPrefix("cdn.edge.")) }
 }

@@ -81,8 +81,10 @@ public struct Scenario: SettingsGroup, Equatable {
   public var replications = 1
   /// Whether `--until` has shortened the run; it is not a key.
   package var isCutShort = false
-  /// Whether a cache run has its events when they first come, as a played run does; it is not a key.
-  package var hasEventsOnFirstDay = false
+  /// The day of the events in a derived cache run, from 0, if it is not the last possible one; it is not a key.
+  package var eventDay: Int64?
+  /// Whether this cache run stands for a played run in `compare --shadow`; it is not a key.
+  package var isShadow = false
   /// Version of the file format.
   package var formatVersion = FormatVersion.scenario.current
 

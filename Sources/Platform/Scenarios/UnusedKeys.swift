@@ -33,7 +33,9 @@ package struct UnusedKeys {
     guard isUnused else { return }
     for key in keys.map({ group.isEmpty ? $0 : "\(group).\($0)" }) {
       let isHidden = all.contains { [$0.key + ".", $0.key + "["].contains(where: (key + ".").hasPrefix) }
-      if !isHidden { all.append((key, reason)) }
+      guard !isHidden else { continue }
+      all.removeAll { $0.key.hasPrefix(key + ".") || $0.key.hasPrefix(key + "[") }
+      all.append((key, reason))
     }
   }
 
@@ -45,19 +47,7 @@ package struct UnusedKeys {
 
   private mutating func addModes() {
     let servesViewers = scenario.originProvider != nil
-    let originKeys =
-      servesViewers
-      ? ["service", "service_cv", "on_error", "retry_after", "extra_round_trip"].map { "cdn.origin.\($0)" }
-      : ["cdn.origin"]
-    let tierKeys = scenario.cdn.tiers.flatMap { tier in
-      ["coalescing", "lock_timeout"].map { "\(tier.key).\($0)" }
-    }
-    add(
-      tierKeys + originKeys + [
-        "cdn.edge.prefetch", "cdn.edge.live", "services",
-        "cluster", "viewers.sample_rate",
-      ], "a cache run does not model it", if: scenario.runsCachesOnly)
-    add(["cdn.sample_rate", "viewers.sample_rate"], "exact mode samples nothing", if: !scenario.samplesCaches)
+    for (key, reason) in scenario.omittedKeys { add([key], reason) }
     add(
       ["extra_round_trip", "contract"], in: "cdn.origin", "cdn.hot_titles sends nobody to the origin",
       if: !servesViewers)
@@ -91,7 +81,7 @@ package struct UnusedKeys {
       ["to"], in: "cdn.overflow", "without sites nothing overflows, and that provider has its own share",
       if: target?.share != nil && scenario.cdn.givenOverflow?.share == 0)
     add(["regions"], in: "cdn.overflow", reason, if: scenario.cdn.givenOverflow?.share == 0)
-    add(["edge_server", "per_circuit", "by_site"], in: "cdn.prices.owned", reason)
+    add(["edge_server", "per_circuit", "by_site", "setup", "sites_month"], in: "cdn.prices.owned", reason)
     add(["edge_link", "edge_link_factor"], in: "network", reason)
   }
 
@@ -104,9 +94,6 @@ package struct UnusedKeys {
     let (isAlone, hasThreshold) = (scenario.simulatedEdgeSites < 2, cdn.steering?.above != nil)
     add([group], "there is no second site to steer to", if: isAlone && !measuresLoad && (used.isEmpty || !hasDowntime))
     add([group], "no site fails, and 'above' is not set", if: !hasDowntime && !hasThreshold && !measuresLoad)
-    add(
-      ["detection", "by", "ttl", "interval", "extra_round_trip"], in: group, "in a cache run, viewers move at once",
-      if: scenario.runsCachesOnly)
     add(["above", "candidates", "extra_round_trip"], in: group, "there is no second site to steer to", if: isAlone)
     add(["candidates"], in: group, "there is only one other site", if: scenario.simulatedEdgeSites == 2)
     add(["detection"], in: group, "no site or third-party CDN fails", if: !hasDowntime)
@@ -121,9 +108,6 @@ package struct UnusedKeys {
         ["hit_ratio", "extra_round_trip", "origin_latency"], in: "cdn.providers[\(number)]",
         "it has no share, and cdn.overflow sends nobody there",
         if: !isUsed && cdn.hotTitles?.uses(provider.name) != true)
-      add(
-        ["extra_round_trip", "origin_latency"], in: "cdn.providers[\(number)]", "a cache run has no latencies",
-        if: scenario.runsCachesOnly)
     }
   }
 
@@ -189,7 +173,7 @@ package struct UnusedKeys {
       if: period.lengthS >= 7 * 86_400 && scenario.duration - scenario.warmup >= .day * 7)
     add(
       ["complete_share", "partial", "resume_share"], in: "viewers", "the table of sessions gives the watch times",
-      if: viewers.premiere == nil && scenario.regions.allSatisfy { $0.premiere == nil })
+      if: !scenario.hasPremiere)
     add(["catalog.popularity"], "the table of sessions gives the titles")
     add(["releases", "drift"], in: "catalog", "the run ends within the table of sessions", if: !period.isExtended)
     add(
@@ -207,7 +191,7 @@ package struct UnusedKeys {
       if region.ownTitles > 0 { contradicted.append(key) }
     }
     // Shares still divide premieres and live audiences, and scale a slice.
-    guard scenario.viewers.premiere == nil, scenario.regions.allSatisfy({ $0.premiere == nil }), !hasLiveViewers,
+    guard !scenario.hasPremiere, !hasLiveViewers,
       scenario.simulatedEdgeSites == scenario.cdn.edge.sites
     else { return }
     all += scenario.cdn.edge.listed.indices.map {
@@ -224,9 +208,6 @@ package struct UnusedKeys {
       if: !scenario.live.contains { $0.tooEarly == .refused })
     for (number, channel) in scenario.live.enumerated() {
       let key = "live[\(number)]"
-      add(
-        ["advertising", "clock_error", "too_early", "manifest_bytes", "audience.rewinds"], in: key,
-        "a cache run does not model it", if: scenario.runsCachesOnly)
       add(
         ["start", "audience.at", "audience.half_time"], in: key,
         "in a cache run, a channel without a length has its audience from the start",

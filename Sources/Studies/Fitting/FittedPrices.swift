@@ -25,7 +25,7 @@ enum FittedPrices {
           "edge_server": 10_000, "regional_server": 20_000, "server_month": 200, "disk_per_tb": 150,
           "port_per_gbps": .number(hasLinks ? 10 : 0),
           "peering": ["per_mbps": 0.05], "backbone": ["per_mbps": 0.1], "transit": ["per_mbps": 0.3], "setup": 0,
-          "fixed_month": 0,
+          "sites_month": 0, "fixed_month": 0,
         ],
       ],
     ]

@@ -29,8 +29,8 @@ enum CompareVerb {
         "baseline", "V", "The baseline configuration, by its value; the first by default."),
       .flag(
         "shadow",
-        "Simulate the viewers of the baseline only, and replay their requests for the other configurations. Far faster; "
-          + "only for cache settings, and without viewer metrics."),
+        "Rank all configurations by a cache run of the same period, and play only the baseline, for its viewer metrics. "
+          + "Far faster; only for cache settings."),
       .flag(
         "bounds",
         "Add an offline bound and an infinite cache for the edge, and each policy's share of the gap between LRU and the "
@@ -107,7 +107,7 @@ enum CompareVerb {
   ) throws -> ComparisonResults? {
     var study = study
     study.announcesCost = !invocation.flag("quiet")
-    study.original = file
+    study.original = study.original ?? file
     try study.check()
     ScenarioOptions.warnOfUnusedOverrides(in: study.configurations.map(\.file))
     let shown = try metrics(invocation) ?? []
@@ -135,7 +135,8 @@ enum CompareVerb {
         interrupted: { savedRuns = $0 },
         writePage: { results, folder in
           // With a wrong metric the tables are kept, so that the corrected command reuses the runs.
-          guard asked.allSatisfy({ results.contains($0.1) }) else { return }
+          guard asked.allSatisfy({ results.contains($0.0 == "metric" ? $0.1 : results.metric(standingFor: $0.1)) })
+          else { return }
           let choices = RankedChoices(results, metrics: shown, rankedBy: rank)
           try choices.write(to: folder)
           guard !invocation.flag("no-html") else { return }
@@ -152,7 +153,8 @@ enum CompareVerb {
     }
     progress.end()
 
-    for (option, metric) in asked where !results.contains(metric) {
+    for (option, metric) in asked
+    where !results.contains(option == "metric" ? metric : results.metric(standingFor: metric)) {
       throw invocation.error(option, "this scenario has no \(metric.fullName)")
     }
     let warnings = results.warnings.filter { $0.code != RunWarning.failedPlugin }
@@ -210,7 +212,7 @@ enum CompareVerb {
         suggestion: "use --replications N for N runs of each configuration")
     }
     let usesShadows = invocation.flag("shadow")
-    let refused = variations.first { $0.values.count > 1 && !ShadowComparison.canVary($0.path) }
+    let refused = variations.first { $0.values.count > 1 && Feature.of(key: $0.path)?.keepsRequests != true }
     if usesShadows, let refused {
       throw invocation.error(
         "shadow", "'\(refused.path)' is not a cache content setting, so it needs its own simulation",
@@ -241,10 +243,14 @@ enum CompareVerb {
     var study = CompareStudy(
       configurations: configurations, baseline: baseline, replications: given ?? (isSampled ? 1 : 10),
       jobs: try ScenarioOptions.jobs(invocation))
-    study.usesShadows = usesShadows || variesCachesOnly && configurations.allSatisfy(\.file.scenario.runsCachesOnly)
+    if usesShadows {
+      study.original = file
+      try study.useShadows()
+    }
+    study.sharesVisits = variesCachesOnly && study.configurations.allSatisfy(\.file.scenario.runsCachesOnly)
     study.stresses = invocation.flag("stress")
     study.addsBounds = invocation.flag("bounds")
-    guard !study.addsBounds || usesShadows || configurations.allSatisfy(\.file.scenario.runsCachesOnly) else {
+    guard !study.addsBounds || study.configurations.allSatisfy(\.file.scenario.runsCachesOnly) else {
       throw invocation.error("bounds", "needs a replay of the requests", suggestion: "add --shadow or --days")
     }
     return study

@@ -18,8 +18,8 @@ enum HeadroomVerb {
     options: ScenarioOptions.options.filter { $0.name != ScenarioOptions.exact.name } + ScenarioOptions.capacity + [
       .value(
         "growth", "RATE",
-        "Yearly growth of the audience, such as 30%. Lists the month in which each link, server and disk reaches the target "
-          + "within three years, what its upgrade costs (growth.csv), and each month's bill (growth_bill.csv)."),
+        "Yearly growth of the audience, such as 30%. Lists the ports, servers and disks to buy in each month of "
+          + "three years to stay within the target (growth.csv), and each month's bill (growth_bill.csv)."),
       .value("out", "DIR", short: "o", completion: .folder, "Output folder; reports/NAME-headroom by default."),
       ForceOption.folder,
       .choice("format", TableFormat.allCases.map(\.rawValue), short: "f", "Print the table of links in this format."),
@@ -35,8 +35,10 @@ enum HeadroomVerb {
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     try SummaryOption.begin(invocation)
-    let file = try ScenarioOptions.file(
-      invocation, isExact: false, isVaried: true, with: ScenarioOptions.capacityOverrides(invocation))
+    let (file, note) = try HeadroomStudy.widened(
+      ScenarioOptions.file(
+        invocation, isExact: false, isVaried: true, with: ScenarioOptions.capacityOverrides(invocation)))
+    if let note { complain(SummaryOption.wrapped("simrun: \(note)")) }
     // The analysis uses these keys even where a run of the scenario would not.
     ScenarioOptions.warnOfUnusedOverrides(
       in: [file], except: ["cdn.steering", "cdn.overflow", "cdn.providers", "live"])

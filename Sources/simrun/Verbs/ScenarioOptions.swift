@@ -12,7 +12,7 @@ enum ScenarioOptions {
   static let days = Option.value(
     "days", "N",
     "Make a cache run of N days, in place of the scenario's history and duration. The last week is measured, or "
-      + "the last half if that is shorter.")
+      + "the last half if that is shorter. The run is extended if its events need more.")
 
   static let options: [Option] = [
     .value("seed", "N", "Root seed, in place of the scenario's."),
@@ -119,6 +119,9 @@ enum ScenarioOptions {
   }
 
   static func warnOfUnusedOverrides(in configurations: [ScenarioFile], except used: [String] = []) {
+    if let note = ScenarioFile.noteOfExtension(in: configurations) {
+      complain(SummaryOption.wrapped("simrun: \(note)"))
+    }
     for warning in ScenarioFile.warningsOfUnusedOverrides(in: configurations)
     where !used.contains(where: { warning.hasPrefix($0 + " ") }) {
       WarningLog.post(RunWarning("unused-key", warning))

@@ -25,7 +25,7 @@ enum SchemaVerb {
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     if invocation.flag("markdown") {
-      print(Scenario.settings.markdown(title: "Scenario keys"), terminator: "")
+      print(Scenario.settings.markdown(title: "Scenario keys") + "\n" + Feature.markdown, terminator: "")
     } else {
       print(Scenario.settings.schema(title: "simrun scenario").text(indented: true))
     }

@@ -58,10 +58,10 @@ extension SettingsTable {
 }
 
 extension SettingsTable where Group: SettingsGroup {
-  /// A group in which this table's keys with a trait have their defaults.
-  package func resetting(_ trait: SettingsTrait, in group: Group) -> Group {
+  /// A group in which some of this table's keys have their defaults.
+  package func resetting(_ keys: [String], in group: Group) -> Group {
     let defaults = Group()
-    return entries.filter { $0.traits.contains(trait) }.reduce(into: group) { $1.copy(defaults, &$0) }
+    return entries.filter { keys.contains($0.key) }.reduce(into: group) { $1.copy(defaults, &$0) }
   }
 }
 

@@ -4,7 +4,7 @@ package import Scenarios
 
 /// The highest load on a link and on the cache behind it, with all of their viewers.
 package struct PeakLoad: Sendable {
-  package let link: PlatformLink
+  package private(set) var link: PlatformLink
   /// What the link and the cache's servers have to carry, in bit/s.
   package var linkRate: Double
   package var serverRate: Double
@@ -20,6 +20,31 @@ package struct PeakLoad: Sendable {
       ? cache.serverBitsPerSecond.map { serverRate * imbalance / Double(cache.servers) / Double($0) }
       : cache.driveWritesPerDay.flatMap { limit in driveWritesPerDay.map { $0 / limit } }
   }
+
+  /// This load plus a multiple of the difference between two others.
+  package func adding(_ factor: Double, times other: PeakLoad, less base: PeakLoad) -> PeakLoad {
+    var sum = self
+    for rate in [\PeakLoad.linkRate, \.serverRate, \.imbalance, \.writtenBytesPerDay] {
+      sum[keyPath: rate] += factor * (other[keyPath: rate] - base[keyPath: rate])
+    }
+    return sum
+  }
+
+  /// The same load after a purchase.
+  package func upgraded(by order: CapacityPlan.Order) -> PeakLoad {
+    var load = self
+    switch order.resource {
+    case .link: load.link.capacity += order.amount
+    case .disk: load.link.cache?.diskBytes += Int64(order.amount)
+    case .server:
+      load.link.cache?.servers += Int(order.amount)
+      load.imbalance = plannedImbalance
+    }
+    return load
+  }
+
+  /// The busiest of several servers is planned for `load_factor` times their mean, but for no more than twice.
+  fileprivate var plannedImbalance: Double { max(imbalance, min(link.cache?.loadFactor ?? 1, 2)) }
 
   var driveWritesPerDay: Double? {
     link.cache.flatMap { $0.diskBytes > 0 ? writtenBytesPerDay / Double($0.diskBytes) : nil }
@@ -52,8 +77,6 @@ package struct CapacityPlan: Sendable {
 
   /// Beyond this many ports the next size is taken, if there is one.
   private static let mostPorts = 4.0
-  /// The busiest of several servers is planned for `load_factor` times their mean, but for no more than this.
-  private static let mostImbalance = 2.0
 
   package let target: Double
   package private(set) var orders: [Order] = []
@@ -67,14 +90,42 @@ package struct CapacityPlan: Sendable {
   }
 
   package func order(_ resource: Resource, at link: PlatformLink) -> Order? {
-    orders.first { $0.resource == resource && $0.link.kind == link.kind && $0.link.number == link.number }
+    orders.first { $0.resource == resource && $0.link.isSame(as: link) }
+  }
+
+  /// What each resource gets in all: its first order, with the sum of all its orders as one piece.
+  package var totals: [Order] {
+    var totals: [Order] = []
+    var places: [Resource: [PlatformLink.Kind: [Int: Int]]] = [:]
+    for order in orders {
+      guard let place = places[order.resource]?[order.link.kind]?[order.link.number] else {
+        places[order.resource, default: [:]][order.link.kind, default: [:]][order.link.number] = totals.count
+        totals.append(order)
+        continue
+      }
+      let sum = totals[place]
+      totals[place] = Order(
+        resource: sum.resource, link: sum.link, count: 1, size: sum.amount + order.amount,
+        investment: sum.investment + order.investment, monthly: sum.monthly + order.monthly, copies: sum.copies)
+    }
+    return totals
+  }
+
+  /// The kinds of links that differ only by chance and have one key, with their number on the whole platform.
+  package static func equalLinks(of scenario: Scenario) -> [PlatformLink.Kind: Int] {
+    scenario.cdn.edge.listed.isEmpty ? [.edge: scenario.cdn.edge.sites, .regional: scenario.regionalCount] : [:]
+  }
+
+  /// Several purchases together.
+  package init(target: Double, orders: [Order]) {
+    self.target = target
+    self.orders = orders
   }
 
   package init(_ loads: [PeakLoad], of scenario: Scenario) {
     target = scenario.cdn.capacity.target
-    // Equal sites differ only by chance, and have one key: each gets what the busiest needs. So do their regional caches.
-    let equals: [PlatformLink.Kind: Int] =
-      scenario.cdn.edge.listed.isEmpty ? [.edge: scenario.cdn.edge.sites, .regional: scenario.regionalCount] : [:]
+    // Each of equal links gets what the busiest needs.
+    let equals = Self.equalLinks(of: scenario)
     let byKind = Dictionary(grouping: loads, by: \.link.kind)
     for resource in Resource.allCases {
       func need(_ load: PeakLoad) -> Double { Self.shortfall(of: resource, load, target: scenario.cdn.capacity.target) }
@@ -93,7 +144,7 @@ package struct CapacityPlan: Sendable {
   private static func shortfall(of resource: Resource, _ load: PeakLoad, target: Double) -> Double {
     guard let use = load.use(of: resource), use > target * (1 + 1e-9) else { return 0 }
     let cache = load.link.cache ?? CacheSettings()
-    let unevenness = max(1, min(cache.loadFactor, mostImbalance) / load.imbalance)
+    let unevenness = load.plannedImbalance / load.imbalance
     return switch resource {
     case .link: (use / target - 1) * load.link.capacity
     case .server: (use / target * unevenness - 1) * Double(cache.servers)

@@ -8,7 +8,7 @@ extension PlatformResults {
   ///
   /// A site's link has to carry its own viewers too, where it was so busy that they were sent elsewhere.
   package var peakLoads: [PeakLoad] {
-    let all = [peakAccounts, billingMonth.week]
+    let all = [peakAccounts, unmeasuredEvents, billingMonth.week]
     let shedsLoad = scenario.cdn.steering?.above != nil || scenario.cdn.overflow != nil
     return topology.links.enumerated().compactMap { number, link in
       guard link.kind != .provider, link.kind != .edge || scenario.cdn.edge.ownsSites else { return nil }
@@ -23,11 +23,7 @@ extension PlatformResults {
       if isCachesOnly, let bound = link.cache?.loadFactor { load.imbalance = min(load.imbalance, bound) }
       guard shedsLoad else { return load }
       let own = 1 - scenario.providerShares(ofSite: number).reduce(0) { $0 + $1.share }
-      let demand = peak {
-        zip($0.rows, $0.periods).reduce(0) {
-          max($0, $1.0[number].demand * 8 / ($1.1.upperBound - $1.1.lowerBound).seconds)
-        }
-      }
+      let demand = peak { $0.peak(.demand, of: [number]) }
       load.linkRate = max(load.linkRate, own * demand / link.keptShare)
       return load
     }
@@ -57,7 +53,7 @@ extension PlatformResults {
   /// Played viewers slow down instead.
   var overloadRows: [MetricRow] {
     let week = [billingMonth.week].filter { _ in billingMonth.basis != .run || isCachesOnly }
-    let own = isCachesOnly || isShadow ? [peakAccounts] : []
+    let own = (isCachesOnly ? [peakAccounts] : []) + [unmeasuredEvents]
     func overloaded(in demands: [TrafficAccounts]) -> [(name: String, use: Double)] {
       topology.links.enumerated().map { number, link in
         (name: link.name, use: demands.reduce(0) { max($0, $1.peakUtilisation(of: [number])) })
@@ -70,6 +66,27 @@ extension PlatformResults {
       + overloads.flatMap {
         Metrics.cacheRuns.rows(of: CacheRunExtent(overloads: [$0.use]), entity: $0.name, in: .eachSummary)
       }
+  }
+
+  /// Rows of summary.csv: the demand that nobody serves, and what else a recommendation has to know about viewers.
+  var objectionRows: [MetricRow] {
+    func share(_ sum: (TrafficAccounts.Flow) -> Double) -> Double { sum(.unserved) / max(1, sum(.demand)) }
+    let places = Array(topology.places)
+    var demand = UnservedDemand(toleratedQualityLoss: scenario.viewers.toleratedQualityLoss)
+    let failures = scenario.failureSpans
+    if !failures.isEmpty { demand.share = share { billingMonth.traffic($0, of: places).gigabytes * 1e9 } }
+    let outages = failures.filter {
+      scenario.failures[$0.number].kind.cutsOffSites || scenario.failures[$0.number].kind is ProviderFailure
+    }
+    if !outages.isEmpty {
+      let during = billingMonth.events.filter { period in outages.contains { $0.during.overlaps(period) } }
+      demand.shareInOutages = share { flow in
+        zip(during.rates(flow, of: places), during.periods).reduce(0) {
+          $0 + $1.0 * ($1.1.upperBound - $1.1.lowerBound).seconds
+        }
+      }
+    }
+    return Metrics.unserved.rows(of: demand, in: .summary)
   }
 
   /// The periods outside the failures, each of which is taken to need its duration again to recover.

@@ -37,9 +37,10 @@ extension Billing {
       flow: .upstream, links: edge, keptShare: kept, payers: weights(.upstream, of: edge),
       isPerCircuit: owned.perCircuit.contains("backbone"))
     let fills = run.regional == nil ? run.earlierFillBytes.reduce(0, +) : 0
+    let toViewers = topology.pricedOriginDelivery.reduce(0) { $0 + run.counters(of: $1).cache[.fetchedBytes] }
     let transit = Usage(
-      links: [topology.origin], keptShare: kept, payers: topTier,
-      bytes: Double(run.observed.origin.link.sentBytes + fills))
+      flow: .transit, links: [topology.origin], keptShare: kept, payers: topTier,
+      bytes: Double(max(0, run.observed.origin.link.sentBytes + fills - toViewers)))
     return all + lines(.backbone, ownedName("backbone"), owned.backbone, backbone)
       + lines(.originTransit, ownedName("transit"), owned.transit, transit)
   }
@@ -100,7 +101,9 @@ extension Billing {
       return own
     }
     let (perGB, playlists) = requests(usage.flow, of: usage.links)
-    let monthlyPlaylists = playlists > 0 ? playlists * liveFactor * audience / usage.keptShare : 0
+    // A cache fetches each playlist once for any audience.
+    let viewers = usage.flow == .sent ? audience : scenario.scale.viewers
+    let monthlyPlaylists = playlists > 0 ? playlists * liveFactor * viewers / usage.keptShare : 0
     let fees = line(
       "per_million_requests", contract.perMillionRequests, month: (bill.gigabytes * perGB + monthlyPlaylists) / 1e6,
       period: (measuredGB * perGB + playlists) / 1e6)
@@ -155,7 +158,7 @@ extension Billing {
       traffic.append(("delivery by \(entry == nil ? "own sites" : ownedName("", entry: entry).owner)", .sent, free))
     }
     let points = Array(zip(topology.providers, scenario.providerPoints))
-    for (link, point) in points where !point.contract.hasPrice {
+    for (link, point) in points where !point.contract.hasPrice && !(point.isOrigin && paysUpstream(link)) {
       traffic.append(("delivery by \(point.isOrigin ? "the origin" : "provider \(point.name)")", .sent, [link]))
     }
     let misses = topology.caches.filter { prices.midgressPerGB == 0 && !paysUpstream($0) }

@@ -39,6 +39,7 @@ struct Billing {
         case .upstream: cache[.fetchedBytes] + fills
         case .written: isPlace ? run.counters(of: link).diskWrittenBytes + earlier : cache[.writtenBytes]
         case .live: Int64(run.accounts.rows.reduce(0) { $0 + $1[link].live })
+        case .demand, .unserved, .transit: preconditionFailure("no cost is divided by this flow")
         }
       return (link, Double(bytes))
     }
@@ -78,8 +79,10 @@ struct Billing {
   private var overheadLines: [BillLine] {
     guard let owned = scenario.cdn.prices.owned else { return [] }
     let (media, lifetime) = (run.media, Double(owned.lifetimeMonths))
+    let built = scenario.cdn.edge.ownsSites ? 1.0 : 0
     let items: [(CostPart, String, price: Double, quantity: Double, lifetime: Double?)] = [
-      (.fixed, "fixed_month", owned.fixedMonth, 1, nil), (.fixed, "setup", owned.setup, 1, lifetime),
+      (.fixed, "fixed_month", owned.fixedMonth, 1, nil), (.fixed, "sites_month", owned.sitesMonth, built, nil),
+      (.fixed, "setup", owned.setup, built, lifetime),
       (.encoding, "encoding_per_hour", owned.encodingPerHour, media.catalogHours, lifetime),
       (.encoding, "encoding_per_hour", owned.encodingPerHour, media.releasedHoursPerMonth, nil),
       (.originStorage, "origin_storage_per_gb_month", owned.originStoragePerGBMonth, media.originGB, nil),

@@ -18,6 +18,9 @@ extension PlatformResults {
   /// The monthly cost of the same platform with a multiple of all its traffic.
   package func monthlyCost(audience: Double) -> Double { Billing(run: self, audience: audience).lines.month }
 
+  /// The part of the monthly cost that pays for ports, servers and disks.
+  package var monthlyEquipmentCost: Double { Billing(run: self).equipmentLines.month }
+
   /// Rows of summary.csv: the investment, the cost per GB, the monthly bill by price, and what has no price.
   func priceRows(_ bill: DeliveryBill) -> [MetricRow] {
     let gigabytes = Billing(run: self).gigabytes(.sent, of: Array(topology.places))

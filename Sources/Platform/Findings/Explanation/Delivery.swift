@@ -29,7 +29,9 @@ struct Delivery {
       sent += catalog.popularity.weights[title] / popularity * (mean(encode.meanRates) + encode.audioBitsPerSecond)
     }
     let downloading = demand.downloading(audience)
-    let egress = downloading * sent
+    let (own, vendorMisses) = Self.sharesOfDelivery(scenario)
+    let egress = downloading * sent * own
+    let atEdge = own < 1 ? " x the share of the own sites" : ""
     let scale = PlatformScale(scenario: scenario)
     let edgeBytes = Double(scenario.cdn.edge.typicalDiskBytes)
     let edge = CheEstimate(
@@ -50,13 +52,15 @@ struct Delivery {
         source: .init("player", "mean_bitrate_kbps", per: .none),
         caution: "ABR algorithms start low and stay below the highest rung that fits"),
       ExplanationRow(
-        "segment_requests", "1/s", downloading / demand.segmentS,
-        "(concurrency + sessions x early exit share x buffer) / segment length",
+        "segment_requests", "1/s", downloading * own / demand.segmentS,
+        "(concurrency + sessions x early exit share x buffer) / segment length" + atEdge,
         source: .init("cdn", "requests", per: .shareAndTime),
         caution: "short views discard less than a whole buffer; abandoned downloads are requested twice"),
       ExplanationRow(
-        "egress", "Gbit/s", egress / 1e9, "(concurrency + sessions x early exit share x buffer) x (bitrate + audio)",
-        source: .init("network", "edge_gbps", per: .share)),
+        "egress", "Gbit/s", egress / 1e9,
+        "(concurrency + sessions x early exit share x buffer) x (bitrate + audio)" + atEdge,
+        source: .init("network", "edge_gbps", per: .share),
+        caution: scenario.cdn.overflow == nil ? "" : "what overflows to a provider is not subtracted"),
       ExplanationRow(
         "edge_links", "", egress / Self.meanLink(scenario) / 0.8,
         "egress / (80 % of one site's link); the scenario has \(scenario.cdn.edge.sites) sites"),
@@ -71,16 +75,33 @@ struct Delivery {
         "\(Int(hours.rounded())) h of titles x sum of the ladder (\(Int(ladder / 1_000)) kbit/s), "
           + (catalog.codecRates.count == 1 ? "one codec" : "\(catalog.codecRates.count) codecs")),
     ]
-    if let row = Self.overflow(scenario, egress: egress) { rows.insert(row, at: 4) }
-    if let row = Self.fullestLink(scenario, egress: egress) { rows.insert(row, at: 4) }
+    if let row = Self.overflow(scenario, egress: downloading * sent) { rows.insert(row, at: 4) }
+    if let row = Self.fullestLink(scenario, egress: downloading * sent) { rows.insert(row, at: 4) }
     rows.insert(
-      contentsOf: Self.tierRows(scenario, scale, egress: egress, slice: slice, pieces: pieces, edge: edge),
+      contentsOf: Self.tierRows(
+        scenario, scale, egress: egress, vendorMisses: downloading * sent * vendorMisses, slice: slice, pieces: pieces,
+        edge: edge),
       at: rows.count - 1)
     guard scenario.titleRouting != nil else { return }
     for index in rows.indices where !["bitrate", "storage"].contains(rows[index].quantity) {
       rows[index].formula += "; with every title on the edge, without cdn.hot_titles"
       rows[index].source = nil
     }
+  }
+
+  /// The shares of all traffic that the own sites deliver, and that providers with a share fetch from the origin.
+  private static func sharesOfDelivery(_ scenario: Scenario) -> (own: Double, vendorMisses: Double) {
+    let (points, shares) = (scenario.providerPoints, scenario.cdn.edge.siteShares)
+    let sites = 0..<max(1, scenario.cdn.edge.listed.count)
+    let all = sites.reduce(0) { $0 + shares[$1] }
+    var (own, misses) = (1.0, 0.0)
+    for site in sites {
+      for (point, share) in scenario.providerShares(ofSite: site) {
+        own -= shares[site] / all * share
+        misses += shares[site] / all * share * (1 - points[point].provider.hitRatio)
+      }
+    }
+    return (own < 1e-9 ? 0 : own, misses)
   }
 
   /// Capacity of an edge link, on average [bit/s].
@@ -103,7 +124,8 @@ struct Delivery {
     let all = arrivals.reduce(0, +)
     guard all > 0 else { return nil }
     let uses = edge.listed.indices.map { site in
-      arrivals[site] / all * egress / Double(scenario.edgeBitsPerSecond(ofSite: site))
+      arrivals[site] / all * egress * (1 - scenario.providerShares(ofSite: site).reduce(0) { $0 + $1.share })
+        / Double(scenario.edgeBitsPerSecond(ofSite: site))
     }
     guard let most = uses.max(), let site = uses.firstIndex(of: most), most > (uses.min() ?? most) else { return nil }
     return ExplanationRow(
@@ -138,12 +160,15 @@ struct Delivery {
 
   /// The caches above the edge and the origin, as the slice has them and, where that differs, as the platform has.
   private static func tierRows(
-    _ scenario: Scenario, _ scale: PlatformScale, egress: Double, slice: TierCourses, pieces: FilePieces,
+    _ scenario: Scenario, _ scale: PlatformScale, egress: Double, vendorMisses: Double, slice: TierCourses,
+    pieces: FilePieces,
     edge: CheEstimate
   ) -> [ExplanationRow] {
     let caution =
       "rarely played renditions miss most, and these depend on the player; coalesced fetches"
-    let path = "egress x (1 - hit ratio)" + (slice.regionalHit == nil ? "" : " x (1 - regional hit ratio)")
+    let path =
+      "egress x (1 - hit ratio)" + (slice.regionalHit == nil ? "" : " x (1 - regional hit ratio)")
+      + (vendorMisses > 0 ? " + the misses of the providers" : "")
     var rows: [ExplanationRow] = []
     let map = RegionalMap(scenario: scenario)
     let share = (0..<map.kept).reduce(0.0) { $0 + scenario.keptShare(of: map.sites(of: $1)) } / Double(max(1, map.kept))
@@ -157,7 +182,7 @@ struct Delivery {
     }
     rows.append(
       ExplanationRow(
-        "origin_traffic", "Gbit/s", egress * slice.originShare / 1e9,
+        "origin_traffic", "Gbit/s", (egress * slice.originShare + vendorMisses) / 1e9,
         path + (slice.regionalHit != nil && share < 1 ? ", for the slice, divided by the kept share" : ""),
         source: .init("origin", "origin_gbps", per: .share),
         caution: caution + "; a full origin link makes players request less"))
@@ -170,7 +195,8 @@ struct Delivery {
         "regional_hit_ratio_whole", "", whole.regionalHit ?? 0, "the same at scale.fraction 1"))
     rows.append(
       ExplanationRow(
-        "origin_traffic_whole", "Gbit/s", egress * whole.originShare / 1e9, "the same at scale.fraction 1"))
+        "origin_traffic_whole", "Gbit/s", (egress * whole.originShare + vendorMisses) / 1e9,
+        "the same at scale.fraction 1"))
     return rows
   }
 }

@@ -10,7 +10,7 @@ import SimEngine
 package struct RunTime {
   /// In CPU seconds.
   package let seconds: Double
-  /// The part of it that a shadow replay takes again.
+  /// The part of it that a design takes which shares the visits of another.
   package let cacheSeconds: Double
   let row: ExplanationRow
 

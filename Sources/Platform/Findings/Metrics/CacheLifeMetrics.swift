@@ -83,28 +83,27 @@ package struct ColdCacheMetrics: MetricGroup {
 
   package let unfilled = Measure<ColdCaches>(
     "cold_caches", "caches whose disks were still filling when the measured period began",
-    .line(.coldCache, "{} disk{s} had not filled in the warm-up"), .shadows, .quietAtZero
+    .line(.coldCache, "{} disk{s} had not filled in the warm-up"), .quietAtZero
   ) { Double($0.unfilled) }
   package let occupancy = Measure<ColdCaches>(
     "cold_disk_occupancy", "occupancy at that time of the disk that needs the most history",
-    in: [.summary, .eachSummary],
-    .shadows, .namesParts
+    in: [.summary, .eachSummary], .namesParts
   ) { $0.occupancy }
   package let rises = ["edge", "regional", "shield"].map { tier in
     Measure<ColdCaches>(
       "\(tier)_hit_ratio_rise", "rise of the daily \(tier) byte hit ratio, from one quarter of the days to the last",
       unit: "points",
-      .line(.coldCache, "the daily \(tier) hit ratio still rose by {}"), .shadows
+      .line(.coldCache, "the daily \(tier) hit ratio still rose by {}")
     ) { ($0.rises[tier] ?? .nan) * 100 }
   }
   package let neededDays = Measure<ColdCaches>(
     "history_needed_days", "estimate of the history and warm-up that the caches need", unit: "d",
     in: [.summary, .eachSummary],
-    .line(.coldCache, "{where} needs about {} of history"), .shadows, .quietAtZero,
+    .line(.coldCache, "{where} needs about {} of history"), .quietAtZero,
     .namesParts
   ) { $0.neededDays }
   package let billedGrowth = Measure<ColdCaches>(
     "cold_billed_share", "share of a tier's requested bytes that filled empty disk space on the billed days",
-    .line(.coldCache, "on the billed days {} of a tier's requested bytes still filled empty disks"), .shadows
+    .line(.coldCache, "on the billed days {} of a tier's requested bytes still filled empty disks")
   ) { $0.billedGrowth }
 }

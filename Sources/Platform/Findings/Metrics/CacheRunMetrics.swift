@@ -25,19 +25,20 @@ package struct CacheRunMetrics: MetricGroup {
     ) { _ in 1 }
   }
   package let overloadedLinks = Measure<CacheRunExtent>(
-    "overloaded_links", "links whose demand exceeds their capacity, in the run or on the week's busiest day",
-    .line(.warning, "the busiest day overloads {} link{s}"), .quietAtZero, .shadows,
+    "overloaded_links",
+    "links whose demand exceeds their capacity, in the run, in an event or on the week's busiest day",
+    .line(.warning, "the busiest day overloads {} link{s}"), .quietAtZero,
     when: { $0.overloads != nil }
   ) { Double($0.overloads?.count ?? 0) }
   package let overload = Measure<CacheRunExtent>(
     "overload_utilisation", "peak utilisation of the most overloaded link", in: [.summary, .eachSummary],
     .line(.warning, "up to {} at {where}"),
-    .namesParts, .shadows, when: { $0.overloads != nil }
+    .namesParts, when: { $0.overloads != nil }
   ) { $0.overloads?.max() ?? .nan }
   package let normallyOverloadedLinks = Measure<CacheRunExtent>(
     "overloaded_links_normal",
     "links whose demand exceeds their capacity outside the failures and the recovery from them",
-    .shadows, when: { $0.normalOverloads != nil }
+    when: { $0.normalOverloads != nil }
   ) { Double($0.normalOverloads ?? 0) }
 
   private static func words(_ omission: Omission) -> String {

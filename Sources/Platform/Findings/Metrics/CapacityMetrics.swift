@@ -13,16 +13,16 @@ package struct HardwareMetrics: MetricGroup {
   package let serverUse = Measure<HardwareLoad>(
     "server_utilisation_peak", "peak throughput of the busiest server, as a share of server_throughput", better: .less,
     in: [.summary, .eachSummary], .line(.hardware, "servers peak at {} of their throughput ({where})"),
-    .use(of: "the server throughput of {where}"), .shadows, when: { $0.serverUse != nil }
+    .use(of: "the server throughput of {where}"), when: { $0.serverUse != nil }
   ) { $0.serverUse ?? .nan }
   package let driveWrites = Measure<HardwareLoad>(
     "drive_writes_per_day", "drive writes per day (DWPD) of the most written disk", better: .less,
-    in: [.summary, .eachSummary], .shadows, when: { $0.driveWritesPerDay != nil }
+    in: [.summary, .eachSummary], when: { $0.driveWritesPerDay != nil }
   ) { $0.driveWritesPerDay ?? .nan }
   package let writeUse = Measure<HardwareLoad>(
     "drive_write_utilisation", "drive writes of the most written disk, as a share of its limit", better: .less,
     in: [.summary, .eachSummary], .line(.hardware, "disks use {} of their write endurance ({where})"),
-    .use(of: "the write endurance of the disks of {where}"), .shadows, when: { $0.writeUse != nil }
+    .use(of: "the write endurance of the disks of {where}"), when: { $0.writeUse != nil }
   ) { $0.writeUse ?? .nan }
 }
 
@@ -30,26 +30,24 @@ package struct HardwareMetrics: MetricGroup {
 package struct CapacityPlanMetrics: MetricGroup {
   package typealias Subject = CapacityPlan
 
-  package let target = Measure<CapacityPlan>("capacity_target", "utilisation that capacity is planned for", .shadows) {
+  package let target = Measure<CapacityPlan>("capacity_target", "utilisation that capacity is planned for") {
     $0.target
   }
   package let ports = Measure<CapacityPlan>(
-    "capacity_add_gbps", "port capacity to add, to stay within the target", unit: "Gbit/s", better: .less, .shadows
+    "capacity_add_gbps", "port capacity to add, to stay within the target", unit: "Gbit/s", better: .less
   ) { $0.amount(of: .link) / 1e9 }
   package let servers = Measure<CapacityPlan>(
-    "capacity_add_servers", "servers to add, to stay within the target", better: .less, .shadows
+    "capacity_add_servers", "servers to add, to stay within the target", better: .less
   ) { $0.amount(of: .server) }
   package let disks = Measure<CapacityPlan>(
     "capacity_add_disk_bytes", "disk space to add, to keep drive writes within the target", unit: "bytes",
-    better: .less,
-    .shadows
+    better: .less
   ) { $0.amount(of: .disk) }
   package let monthly = Measure<CapacityPlan>(
-    "capacity_add_cost_per_month", "monthly cost of the capacity to add, with its write-off", unit: "$", better: .less,
-    .shadows
+    "capacity_add_cost_per_month", "monthly cost of the capacity to add, with its write-off", unit: "$", better: .less
   ) { $0.monthly }
   package let investment = Measure<CapacityPlan>(
-    "capacity_add_investment", "purchase price of the capacity to add", unit: "$", better: .less, .shadows
+    "capacity_add_investment", "purchase price of the capacity to add", unit: "$", better: .less
   ) { $0.investment }
 }
 
@@ -66,14 +64,13 @@ package struct NormalPeakMetrics: MetricGroup {
 
   package let origin = Measure<NormalPeaks>(
     "origin_normal_peak_gbps", "peak origin egress rate without failures", unit: "Gbit/s", better: .less, .comparison,
-    .line(.origin, "peak {} without failures"), .shadows
+    .line(.origin, "peak {} without failures")
   ) { $0.originGbps }
   package let upstream = Measure<NormalPeaks>(
-    "upstream_normal_peak_gbps", "peak upstream rate of the edge without failures", unit: "Gbit/s", better: .less,
-    .shadows
+    "upstream_normal_peak_gbps", "peak upstream rate of the edge without failures", unit: "Gbit/s", better: .less
   ) { $0.upstreamGbps }
   package let edgeUse = Measure<NormalPeaks>(
     "edge_utilisation_normal_peak", "peak utilisation of the busiest edge link without failures", better: .less,
-    .line(.edgeLinks, "peak {} without failures"), .cacheRuns
+    .line(.edgeLinks, "peak {} without failures")
   ) { $0.edgeUse }
 }

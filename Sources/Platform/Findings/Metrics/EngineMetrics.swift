@@ -14,7 +14,7 @@ package struct RunExtent: Sendable {
   var beganAgain: (because: AheadObstacle, at: SimTime)?
   /// Whether a setting kept a run event by event that was to run ahead of the clock.
   var isKeptExact = false
-  /// Whether the results are those of a shadow replay.
+  /// Whether a cache run stands for a played one, in `compare --shadow`.
   var isShadow = false
   /// Whether some tier places files by the true demand.
   var hasOracle = false
@@ -64,7 +64,7 @@ package struct EngineMetrics: MetricGroup {
   ) {
     Double($0.sites ?? 0)
   }
-  package let keptShare = Measure<RunExtent>("kept_share", "simulated share of the platform", .shadows) {
+  package let keptShare = Measure<RunExtent>("kept_share", "simulated share of the platform", .cacheRuns) {
     $0.keptShare
   }
   package let repeatedShare = Measure<RunExtent>(
@@ -118,12 +118,12 @@ package struct EngineMetrics: MetricGroup {
   ) { _ in 1 }
   package let sampleRate = Measure<RunExtent>(
     "sample_rate", "cache sampling rate: caches see one in this many segments",
-    .line(.sampling, "caches see 1 in {} segments"), .shadows, when: { $0.beganFast }
+    .line(.sampling, "caches see 1 in {} segments"), .cacheRuns, when: { $0.beganFast }
   ) { $0.ahead.map { Double($0.run.sampling.rate) } ?? .nan }
   package let samplingError = Measure<RunExtent>(
     "sampling_error_share",
     "sampling error of the edge byte hit ratio: 95 % half-width, as a share of the bytes",
-    .line(.sampling, "error of the edge byte hit ratio within {} of the bytes"), .shadows, .quietAtZero,
+    .line(.sampling, "error of the edge byte hit ratio within {} of the bytes"), .cacheRuns, .quietAtZero,
     when: { $0.beganFast }
   ) { $0.ahead.map { $0.run.sampling.rate > 1 ? $0.run.sampling.byteHitRatioError : 0 } ?? 0 }
   package let loadsEstimated = Measure<RunExtent>(
@@ -132,14 +132,14 @@ package struct EngineMetrics: MetricGroup {
   ) { $0.ahead?.estimatesLoads == true ? 1 : 0 }
   package let unscalablePolicy = Measure<RunExtent>(
     "unscalable_policy", "tiers whose cache policy does not scale at this sampling rate",
-    .line(.warning, Self.unscalableWarning), .shadows, .quietAtZero, when: { $0.beganFast }
+    .line(.warning, Self.unscalableWarning), .cacheRuns, .quietAtZero, when: { $0.beganFast }
   ) { Double($0.ahead?.run.sampling.unscalableTiers.count ?? 0) }
   package let shadow = Measure<RunExtent>(
-    "shadow", "whether the results replay the requests of another configuration", .shadows, when: { $0.isShadow }
+    "shadow", "whether this design of compare --shadow has only a cache run", .cacheRuns, when: { $0.isShadow }
   ) { _ in 1 }
   package let oracle = Measure<RunExtent>(
     "oracle_placement", "whether placement knew the true demand, and filled free of charge",
-    .line(.placement, "an oracle: " + Self.oracleNote), .shadows, when: { $0.hasOracle }
+    .line(.placement, "an oracle: " + Self.oracleNote), .cacheRuns, when: { $0.hasOracle }
   ) { _ in 1 }
 
   package static let oracleNote =

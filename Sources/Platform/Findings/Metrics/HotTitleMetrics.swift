@@ -16,15 +16,14 @@ package struct HotTitleMetrics: MetricGroup {
   package typealias Subject = HotTitleSpan
 
   package let titles = Measure<HotTitleSpan>(
-    "hot_titles", "titles in the hot set", .line(.hotTitles, "{} title{s}"), .shadows
+    "hot_titles", "titles in the hot set", .line(.hotTitles, "{} title{s}")
   ) { $0.mean(\.hotTitles) }
   package let playShare = Measure<HotTitleSpan>(
-    "hot_play_share", "share of the on-demand plays that were of hot titles", .line(.hotTitles, "{} of the plays"),
-    .shadows
+    "hot_play_share", "share of the on-demand plays that were of hot titles", .line(.hotTitles, "{} of the plays")
   ) { $0.playShare }
   package let changes = Measure<HotTitleSpan>(
     "title_side_changes", "titles that enter or leave the hot set in a night",
-    .line(.hotTitles, "{} change sides a day"), .shadows
+    .line(.hotTitles, "{} change sides a day")
   ) { $0.mean { $0.promoted + $0.demoted } }
 }
 
@@ -39,12 +38,12 @@ package struct TitleSideSpan: Sendable {
 package struct TitleSideMetrics: MetricGroup {
   package typealias Subject = TitleSideSpan
 
-  package let plays = Measure<TitleSideSpan>("side_plays", "plays", in: .eachSummary, .shadows) { Double($0.plays) }
+  package let plays = Measure<TitleSideSpan>("side_plays", "plays", in: .eachSummary, .cacheRuns) { Double($0.plays) }
   package let bytes = Measure<TitleSideSpan>(
-    "side_bytes", "traffic to viewers", unit: "bytes", in: .eachSummary, .shadows
+    "side_bytes", "traffic to viewers", unit: "bytes", in: .eachSummary, .cacheRuns
   ) { Double($0.totals.carriedBytes) }
   package let cost = Measure<TitleSideSpan>(
-    "side_cost_per_month", "monthly cost", unit: "$", better: .less, in: .eachSummary, .shadows
+    "side_cost_per_month", "monthly cost", unit: "$", better: .less, in: .eachSummary, .cacheRuns
   ) { $0.monthlyCost }
   package let viewers = ViewerColumn.all.map { column in
     Measure<TitleSideSpan>(

@@ -228,11 +228,11 @@ package struct EarlyPlayMetrics: MetricGroup {
   package typealias Subject = EarlyPlays
 
   package let lost = Measure<EarlyPlays>(
-    "plays_lost_to_late_publication", "plays lost to late publication", better: .less, .comparison, .cacheRuns,
+    "plays_lost_to_late_publication", "plays lost to late publication", better: .less, .comparison,
     .line(.ingest, "{} play{s} lost to late publication")
   ) { Double($0.lost) }
   package let highlights = Measure<EarlyPlays>(
-    "highlight_plays", "plays of highlights", .cacheRuns, .line(.ingest, "{} play{s} of highlights"),
+    "highlight_plays", "plays of highlights", .line(.ingest, "{} play{s} of highlights"),
     .quietAtZero
   ) { Double($0.highlights) }
 }

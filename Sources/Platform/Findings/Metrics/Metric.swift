@@ -135,7 +135,7 @@ package final class MetricList<Group: MetricGroup>: Sendable {
     var rows: [MetricRow] = []
     for place in places[Int(tables.rawValue)] {
       let (metric, measure) = (all[place], measures[place])
-      guard !isCacheRun || metric.shown.contains(where: { $0 == .shadows || $0 == .cacheRuns }),
+      guard !isCacheRun || metric.shown.contains(.cacheRuns),
         measure.isPresent(subject)
       else { continue }
       let value = measure.value(subject)

@@ -36,6 +36,7 @@ package enum Metrics {
   package static let hardware = MetricList("cdn", HardwareMetrics())
   package static let capacity = MetricList("cost", CapacityPlanMetrics())
   package static let normalPeaks = MetricList("network", NormalPeakMetrics())
+  package static let unserved = MetricList("viewers", UnservedMetrics())
   package static let monthlyCost = MetricList("cost", MonthlyCostMetrics())
   package static let cost = MetricList("cost", CostMetrics())
   package static let investment = MetricList("cost", InvestmentMetrics())
@@ -81,7 +82,7 @@ package enum Metrics {
     regionalDays.all,
     shield.all, shieldDays.all, origin.all, objectStore.all, edgeLinks.all,
     sharedLinks.all,
-    originLink.all, hardware.all, normalPeaks.all, monthlyCost.all, cost.all, investment.all, prices.all,
+    originLink.all, hardware.all, normalPeaks.all, unserved.all, monthlyCost.all, cost.all, investment.all, prices.all,
     unpriced.all, capacity.all, providers.all, providerCost.all, hotTitles.all, titleSides.all, gatewayCalls.all,
     gatewayLatency.all, gateway.all,
     relationalCalls.all,

@@ -10,21 +10,21 @@ package struct PriceMetrics: MetricGroup {
   package typealias Subject = PriceLine
 
   package let price = Measure<PriceLine>(
-    "price", "a price in dollars, by scenario key; of volume tiers, the highest", in: .eachSummary, .shadows
+    "price", "a price in dollars, by scenario key; of volume tiers, the highest", in: .eachSummary
   ) { $0.lines.reduce(0) { max($0, $1.price) } }
   package let monthly = Measure<PriceLine>(
-    "price_per_month", "part of the monthly cost that is proportional to a price", unit: "$", in: .eachSummary, .shadows
+    "price_per_month", "part of the monthly cost that is proportional to a price", unit: "$", in: .eachSummary
   ) { $0.lines.month }
   package let purchase = Measure<PriceLine>(
-    "price_investment", "part of the investment that is proportional to a price", unit: "$", in: .eachSummary, .shadows,
+    "price_investment", "part of the investment that is proportional to a price", unit: "$", in: .eachSummary,
     when: { $0.lines.investment > 0 }
   ) { $0.lines.investment }
   package let isAssumed = Measure<PriceLine>(
-    "price_assumed", "whether a price is a default, or marked as assumed", in: .eachSummary, .shadows,
+    "price_assumed", "whether a price is a default, or marked as assumed", in: .eachSummary,
     when: { $0.isAssumed || $0.lines[0].isDefault }
   ) { _ in 1 }
   package let isDefault = Measure<PriceLine>(
-    "price_default", "whether a price has its default value", in: .eachSummary, .shadows,
+    "price_default", "whether a price has its default value", in: .eachSummary,
     when: { $0.lines[0].isDefault }
   ) { _ in 1 }
 }
@@ -35,7 +35,7 @@ package struct UnpricedMetrics: MetricGroup {
 
   package let bytes = Measure<Double>(
     "unpriced_bytes_per_month", "monthly traffic of the whole platform that costs nothing, by kind", unit: "bytes",
-    in: .eachSummary, .shadows
+    in: .eachSummary
   ) { $0 * 1e9 }
 }
 
@@ -49,12 +49,12 @@ package struct InvestmentMetrics: MetricGroup {
   package typealias Subject = Investment
 
   package let perGB = Measure<Investment>(
-    "cost_per_gb", "monthly cost per GB delivered to viewers", unit: "$/GB", better: .less, .shadows
+    "cost_per_gb", "monthly cost per GB delivered to viewers", unit: "$/GB", better: .less
   ) { $0.costPerGB }
   package let total = Measure<Investment>(
-    "investment", "purchase price of the whole platform", unit: "$", better: .less, .shadows
+    "investment", "purchase price of the whole platform", unit: "$", better: .less
   ) { $0.lines.investment }
   package let writeOff = Measure<Investment>(
-    "write_off_per_month", "part of the monthly cost that writes off the investment", unit: "$", .shadows
+    "write_off_per_month", "part of the monthly cost that writes off the investment", unit: "$"
   ) { $0.lines.filter { $0.lifetimeMonths != nil }.month }
 }

@@ -23,29 +23,29 @@ package struct ProviderMetrics: MetricGroup {
   package let sessions = Measure<ProviderSpan>(
     "provider_sessions", "sessions sent to providers: third-party CDNs, and the origin where it serves viewers",
     in: [.summary, .eachSummary],
-    .line(.overflow, "{} viewers"), .cacheRuns
+    .line(.overflow, "{} viewers")
   ) { Double($0.totals.steeredHere - $0.totals.returnedHere) }
   package let traffic = Measure<ProviderSpan>(
     "provider_gbps", "provider egress rate", unit: "Gbit/s", in: [.summary, .series, .eachSummary, .eachSeries],
-    .chart(.edgeTraffic, as: "providers"), .cacheRuns
+    .chart(.edgeTraffic, as: "providers")
   ) { Double($0.totals.carriedBytes) * 8e-9 / $0.seconds }
   package let peakTraffic = Measure<ProviderSpan>(
     "provider_peak_gbps", "peak provider egress rate", unit: "Gbit/s", in: [.summary, .eachSummary],
-    .line(.overflow, "peak {}"), .cacheRuns
+    .line(.overflow, "peak {}")
   ) { ($0.samples.max() ?? 0) / 1_000 }
   package let bytes = Measure<ProviderSpan>(
     "provider_bytes", "provider traffic", unit: "bytes", better: .less, in: [.summary, .eachSummary],
-    .comparison, .cacheRuns
+    .comparison
   ) { Double($0.totals.carriedBytes) }
   package let hitRatio = Measure<ProviderSpan>(
-    "provider_byte_hit_ratio", "provider byte hit ratio", in: [.summary, .eachSummary], .cacheRuns
+    "provider_byte_hit_ratio", "provider byte hit ratio", in: [.summary, .eachSummary]
   ) { Double($0.totals.cache.hitBytes) / Double($0.totals.cache.requestedBytes) }
   package let billedRate = Measure<ProviderSpan>(
-    "provider_billed_mbps", "rate billed by providers", unit: "Mbit/s", in: [.summary, .eachSummary], .cacheRuns
+    "provider_billed_mbps", "rate billed by providers", unit: "Mbit/s", in: [.summary, .eachSummary]
   ) { $0.bill.reduce(0) { $0 + ($1.name.key.hasSuffix(".per_mbps") ? $1.quantity : 0) } }
   package let monthlyBill = Measure<ProviderSpan>(
     "provider_month", "monthly bill of providers", unit: "$", in: [.summary, .eachSummary],
-    .line(.overflow, "{} per month"), .cacheRuns
+    .line(.overflow, "{} per month")
   ) { $0.bill.month }
 }
 
@@ -54,6 +54,6 @@ package struct ProviderCostMetrics: MetricGroup {
   package typealias Subject = Double
 
   package let cost = Measure<Double>(
-    "cost_by_provider", "delivery cost by provider", unit: "$", in: .eachSummary, .chart(.providerCost), .shadows
+    "cost_by_provider", "delivery cost by provider", unit: "$", in: .eachSummary, .chart(.providerCost)
   ) { $0 }
 }

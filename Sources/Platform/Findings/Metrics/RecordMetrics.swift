@@ -31,27 +31,27 @@ package struct RecordMetrics: MetricGroup {
   package typealias Subject = RecordUse
 
   package let recordedDays = Measure<RecordUse>(
-    "recorded_days", "period that the table of sessions covers", unit: "d", .line(.demand, "{} recorded"), .shadows
+    "recorded_days", "period that the table of sessions covers", unit: "d", .line(.demand, "{} recorded")
   ) { $0.period.lengthS / 86_400 }
   package let extendedDays = Measure<RecordUse>(
     "extended_days", "period by which the table of sessions was extended", unit: "d", .line(.demand, "extended by {}"),
-    .shadows, when: { $0.period.isExtended }
+    when: { $0.period.isExtended }
   ) { ($0.period.run.upperBound - $0.period.lengthS) / 86_400 }
   package let audience = Measure<RecordUse>(
-    "audience_factor", "factor on the recorded sessions", .line(.demand, "{} times the recorded audience"), .shadows,
+    "audience_factor", "factor on the recorded sessions", .line(.demand, "{} times the recorded audience"),
     when: { $0.audience != 1 }
   ) { $0.audience }
   package let warmStart = Measure<RecordUse>(
     "starts_with_recorded_content", "whether the edge caches started with what similar sessions leave in them",
-    .line(.demand, "edge caches prefilled by similar sessions"), .shadows, when: { $0.startsWarm }
+    .line(.demand, "edge caches prefilled by similar sessions"), when: { $0.startsWarm }
   ) { _ in 1 }
   package let assumedChanges = Measure<RecordUse>(
     "assumes_popularity_changes", "whether the record was too short to show how popularity changes",
-    .line(.warning, Self.assumedWarning), .shadows, when: { $0.period.assumesChanges || $0.assumesPast }
+    .line(.warning, Self.assumedWarning), when: { $0.period.assumesChanges || $0.assumesPast }
   ) { _ in 1 }
   package let unplaced = Measure<RecordUse>(
     "before_first_placement_s", "measured time before nightly placement had sessions to count", unit: "s",
-    .line(.warning, Self.unplacedWarning), .shadows, when: { $0.unplaced > .zero }
+    .line(.warning, Self.unplacedWarning), when: { $0.unplaced > .zero }
   ) { $0.unplaced.seconds }
 
   private static let assumedWarning =

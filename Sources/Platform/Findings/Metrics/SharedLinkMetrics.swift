@@ -15,18 +15,18 @@ package struct SharedLinkMetrics: MetricGroup {
   package typealias Subject = SharedLinkSpan
 
   package let traffic = Measure<SharedLinkSpan>(
-    "shared_gbps", "traffic on shared links", unit: "Gbit/s", in: [.eachSummary, .eachSeries], .cacheRuns
+    "shared_gbps", "traffic on shared links", unit: "Gbit/s", in: [.eachSummary, .eachSeries]
   ) { Double($0.carriedBytes) * 8e-9 / $0.seconds }
   package let use = Measure<SharedLinkSpan>(
     "shared_utilisation", "shared link utilisation", in: [.eachSummary, .eachSeries],
-    .chart(.sharedUtilisation), .cacheRuns
+    .chart(.sharedUtilisation)
   ) { $0.use }
   package let peakUse = Measure<SharedLinkSpan>(
     "shared_utilisation_peak", "peak shared link utilisation", in: .eachSummary,
-    .use(of: "the shared link {where}"), .cacheRuns
+    .use(of: "the shared link {where}")
   ) { $0.link.peak }
   package let fullTime = Measure<SharedLinkSpan>(
     "shared_full_s", "time with a full shared link", unit: "s", in: .eachSummary,
-    .full("the shared link{s} {where}"), .cacheRuns
+    .full("the shared link{s} {where}")
   ) { $0.link.fullSeconds }
 }

@@ -6,9 +6,7 @@ package enum Showing: Hashable, Sendable {
   case ranked(RankedColumn)
   /// In the report of a comparison over time, a line a configuration.
   case comparedOverTime
-  /// In the results of a shadow replay, because it follows from the caches alone.
-  case shadows
-  /// In the results of a run of the caches, besides the metrics of shadows.
+  /// In the results of a cache run, where other metrics of its group need players.
   case cacheRuns
   /// With a standard error where viewers are sampled; it must follow from what a `ViewerSubsample` counts.
   case samplingError
@@ -37,7 +35,7 @@ package enum Showing: Hashable, Sendable {
   func filled(component: String) -> Showing {
     func filled(_ text: String) -> String { text.replacing("{component}", with: component) }
     return switch self {
-    case .comparison, .ranked, .comparedOverTime, .shadows, .cacheRuns, .samplingError, .precision, .quiet,
+    case .comparison, .ranked, .comparedOverTime, .cacheRuns, .samplingError, .precision, .quiet,
       .quietAtAllSites, .namesParts:
       self
     case .line(let line, let text): .line(line, filled(text))

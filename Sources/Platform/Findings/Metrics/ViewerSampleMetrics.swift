@@ -1,4 +1,5 @@
 import PlatformCore
+import Scenarios
 
 /// Who was played at one site, or at all of them.
 package struct ViewerSampleSpan: Sendable {
@@ -17,10 +18,10 @@ package struct ViewerSampleMetrics: MetricGroup {
 
   package let rate = Measure<ViewerSampleSpan>(
     "viewer_sample_rate", "viewer sampling rate: one in this many viewers is played", in: [.summary, .eachSummary],
-    .line(.played, "1 in {} viewers"), .shadows
+    .line(.played, "1 in {} viewers")
   ) { Double($0.rate) }
   package let sampledSites = Measure<ViewerSampleSpan>(
-    "viewer_sampled_sites", "sites at which viewers were sampled", .line(.played, "at {} site{s}"), .shadows
+    "viewer_sampled_sites", "sites at which viewers were sampled", .line(.played, "at {} site{s}")
   ) { $0.count { $0.rate > 1 } }
   package let backEnd = Self.fullSites("back_end", .backEnd, "that the back end sees")
   package let edgeLink = Self.fullSites("edge_link", .edgeLink, "whose link may fill with few viewers", isNamed: true)
@@ -56,7 +57,7 @@ package struct ViewerSampleMetrics: MetricGroup {
   {
     Measure(
       "fully_played_\(name)", "fully played sites \(words)", in: [.summary, .eachSummary],
-      .line(.played, "everyone at {} site{s} \(words)" + (isNamed ? " (first {where})" : "")), .shadows, .quietAtZero,
+      .line(.played, "everyone at {} site{s} \(words)" + (isNamed ? " (first {where})" : "")), .quietAtZero,
       .namesParts
     ) { $0.count(reason) }
   }

@@ -8,7 +8,6 @@ package struct VisitLimits: Sendable {
   let scenario: Scenario
   /// The peak utilisation of the busiest edge link.
   let edgeUse: Double
-  let isShadow: Bool
 
   /// Viewers sit out an outage that is shorter than a typical buffer.
   private static let bridged = SimDuration.seconds(20)
@@ -59,7 +58,7 @@ package struct VisitLimits: Sendable {
   }
 }
 
-/// The limits of cache runs, of shadows, and of bills that rest on visits.
+/// The limits of cache runs, and of bills that rest on visits.
 package struct VisitLimitMetrics: MetricGroup {
   package typealias Subject = VisitLimits
 
@@ -81,10 +80,10 @@ package struct VisitLimitMetrics: MetricGroup {
     when: { $0.scenario.cdn.overflow != nil }
   ) { $0.overflowSwing }
   package let shadowOutage = Measure<VisitLimits>(
-    "shadow_origin_outage_s", "time in which the origin was down in a shadow replay", unit: "s",
+    "shadow_origin_outage_s", "time in which the origin was down, with compare --shadow", unit: "s",
     .line(
       .warning,
-      "the origin is down for {} ('failures'), so the baseline's caches decide which viewers stall and leave; "
-        + "compare without --shadow"), .shadows, when: { $0.isShadow && $0.originOutageS > 0 }
+      "the origin is down for {} ('failures'), and a cache run does not show which viewers stall and leave; "
+        + "compare without --shadow"), when: { $0.scenario.isShadow && $0.originOutageS > 0 }
   ) { $0.originOutageS }
 }

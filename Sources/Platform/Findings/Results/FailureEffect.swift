@@ -50,7 +50,9 @@ struct FailureEffect {
       chance = Self.deviations * deviation(expected) / (before.units / count).squareRoot()
     case .overSessions(let deviation):
       chance = Self.deviations * deviation(expected) * (1 / before.units + 1 / during.units).squareRoot()
-    case .shareOfViewingTime: chance = Double(later.count) / during.units
+    case .shareOfViewingTime:
+      // A failed site is soon empty, and its stalls are those of the viewers who were there at the start.
+      chance = 1 / max(during.units / Double(later.count), earlier[earlier.count - 1].units)
     case .count:
       // Poisson counts at the pooled rate, in which each played viewer weighs more than one.
       let pooled = total([before, during])

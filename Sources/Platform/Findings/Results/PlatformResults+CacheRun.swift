@@ -32,7 +32,7 @@ extension PlatformResults {
       + ([.history, .separateDay].contains(billingMonth.basis) ? [billingMonth.week] : [])
     let edgeUse = visited.reduce(0) { max($0, $1.peakUtilisation(of: Array(topology.sites))) }
     return Metrics.visitLimits.rows(
-      of: VisitLimits(scenario: scenario, edgeUse: edgeUse, isShadow: isShadow), in: .summary)
+      of: VisitLimits(scenario: scenario, edgeUse: edgeUse), in: .summary)
   }
 
   /// The time series: the platform in every window, each site in those of the measured period, and each cache by day.

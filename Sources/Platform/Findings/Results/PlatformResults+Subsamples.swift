@@ -38,7 +38,7 @@ extension PlatformResults {
     guard isCachesOnly ? ahead?.run.sampling.rate ?? 1 > 1 : viewerSample.rate > 1, !sites.isEmpty else { return [] }
     let subsamples = viewerSubsamples(of: played)
     let metrics =
-      (isShadow || subsamples.isEmpty ? [] : viewerMetrics(of: subsamples)) + cacheMetrics(viewers: subsamples)
+      (subsamples.isEmpty ? [] : viewerMetrics(of: subsamples)) + cacheMetrics(viewers: subsamples)
     let rows = metrics.filter { $1.allSatisfy(\.isFinite) }.flatMap { metric, values in
       let mean = values.reduce(0, +) / Double(values.count)
       return values.enumerated().map { number, value -> [ComponentTable.Field] in

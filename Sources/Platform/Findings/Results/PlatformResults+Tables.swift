@@ -88,7 +88,7 @@ extension PlatformResults {
   var engineRows: [MetricRow] {
     let extent = RunExtent(
       events: events, sites: sites.isEmpty ? nil : scale.keptSites, keptShare: scale.keptShare, ahead: ahead,
-      beganAgain: beganAgain, isKeptExact: isKeptExact, isShadow: isShadow, hasOracle: hasOracle)
+      beganAgain: beganAgain, isKeptExact: isKeptExact, isShadow: scenario.isShadow, hasOracle: hasOracle)
     return Metrics.engine.rows(of: extent, in: .summary, isCacheRun: isCachesOnly)
   }
 
@@ -107,8 +107,11 @@ extension PlatformResults {
     let bill = bill
     let totals = Metrics.monthlyCost.rows(of: bill, in: .summary) + Metrics.cost.rows(of: bill, in: .summary)
     return Array(
-      [totals, priceRows(bill), hotTitleRows(bill), providerRows(bill), hardwareRows, normalPeakRows, overloadRows]
-        .joined())
+      [
+        totals, priceRows(bill), hotTitleRows(bill), providerRows(bill), hardwareRows, normalPeakRows, overloadRows,
+        objectionRows,
+      ]
+      .joined())
   }
 
   /// The middle tiers, the back end and cold caches.

@@ -50,6 +50,8 @@ public final class PlatformResults: Sendable {
   package let accounts: TrafficAccounts
   /// Those that limits and capacity rest on: a cache run of a record also has the demand of its warm-up.
   let peakAccounts: TrafficAccounts
+  /// The demand of the events outside the measured period, which counts for limits and capacity too.
+  let unmeasuredEvents: TrafficAccounts
   var topology: Topology { accounts.topology }
   let grid: ObservationGrid
   let ranks: PopularityRanks?
@@ -58,8 +60,6 @@ public final class PlatformResults: Sendable {
   let isKeptExact: Bool
   /// Who was played.
   let viewerSample: ViewerSample
-  /// Whether only the caches are those of this scenario.
-  let isShadow: Bool
   /// Whether nobody was played, and what else was left out then.
   var isCachesOnly: Bool { cacheRun != nil }
   let omissions: [Omission]
@@ -112,7 +112,7 @@ public final class PlatformResults: Sendable {
   @_optimize(none)
   public init(_ run: RunRecord, beganAgain: (because: AheadObstacle, at: SimTime)? = nil) throws(BrokenInvariants) {
     self.beganAgain = beganAgain ?? run.restart
-    (isShadow, viewerSample) = (run.isShadow, run.viewerSample)
+    viewerSample = run.viewerSample
     let (scenario, scale, catalog, reached) = (run.scenario, run.scale, run.catalog, run.reached)
     let (counters, places) = (run.counters, run.sites + run.providers)
     (self.scenario, self.counters, cacheRun, played) = (scenario, counters, run.cacheRun, places)
@@ -128,6 +128,7 @@ public final class PlatformResults: Sendable {
 
     let grid = ObservationGrid(moments, of: scenario)
     let wholeRun = run.accounts(in: grid)
+    if case let claims = run.violations(of: wholeRun), !claims.isEmpty { throw BrokenInvariants(claims: claims) }
     let (topology, hasSites) = (wholeRun.topology, scenario.kind == .platform)
     let (sites, placeCount) = hasSites ? (topology.sites, topology.places.count) : (0..<0, 0)
     (self.grid, self.sites) = (grid, sites)
@@ -160,8 +161,7 @@ public final class PlatformResults: Sendable {
     let measuredFrom = grid.measured.start.map { moments[$0] } ?? .zero
     let accounts = wholeRun.filter { $0.lowerBound >= measuredFrom }
     self.accounts = accounts
-    peakAccounts =
-      scenario.runsCachesOnly && scenario.viewers.recording != nil ? wholeRun.warmed(before: measuredFrom) : accounts
+    (peakAccounts, unmeasuredEvents) = run.accountsForLimits(wholeRun, measuredFrom: measuredFrom)
     billingMonth = BillingMonth(run, accounts: wholeRun)
     func tier(_ links: Range<Int>, _ played: [RegionalResults]) -> RegionalTier? {
       guard hasSites, !links.isEmpty else { return nil }

@@ -5,7 +5,7 @@ import SimEngine
 /// The content of one cache of any tier, and what it has counted.
 ///
 /// Requests reach it in time order through `lookup` and `store`: one by one from a `CacheFetcher` in exact mode, and from a
-/// request log (`consume`) in fast mode, in the history and in shadow replays. Viewers in fast mode only `peek`.
+/// request log (`consume`) in fast mode, in the history and in cache runs. Viewers in fast mode only `peek`.
 ///
 /// Sendable because one thread at a time writes to it, and none while others read.
 final class CacheContent: @unchecked Sendable {

@@ -14,7 +14,7 @@ struct CacheObservation: Sendable {
   var live = CacheTally()
   /// Above the edge: the on-demand segments that were put on the link, and their bytes.
   var sent = (segments: Int64(0), bytes: Int64(0))
-  /// Whether `counted` is not a count of what the links carried: in fast mode, and in a shadow replay.
+  /// Whether `counted` is not a count of what the links carried, as in fast mode.
   var isEstimated = false
   var residentBytes: Int64 = 0
   var fills = FillTotals()
@@ -46,8 +46,6 @@ struct CacheCurves {
   ///
   /// The correction grows from none at a miss ratio of a half to all of it at 1, so that a cache without hits shows none.
   var correctsMisses = false
-  /// Whether links carry no more than their capacity; a shadow shows its demand, because its viewers cannot react.
-  var limitsLinks = true
 
   /// Running totals of the on-demand requests at each observation.
   ///

@@ -3,7 +3,7 @@ import NetModel
 import Scenarios
 import SimEngine
 
-/// Builds the caches of a scenario as they are before the history: for a run, or for a shadow replay.
+/// Builds the caches of a scenario as they are before the history.
 ///
 /// Used by one thread at a time.
 final class CachePlan: @unchecked Sendable {

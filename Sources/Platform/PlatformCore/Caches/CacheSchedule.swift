@@ -15,7 +15,7 @@ enum CacheChange: BitwiseCopyable {
 /// The changes that lie ahead of a cache.
 ///
 /// A partition moves them into its event queue, and passes each to `CacheContent.apply` when it is due. Where there is no event
-/// queue, as in a shadow replay, `CacheContent.applyChanges` takes them in the same order.
+/// queue, as in a cache run, `CacheContent.applyChanges` takes them in the same order.
 struct CacheSchedule {
   typealias Entry = (change: CacheChange, at: SimTime)
 

@@ -67,7 +67,7 @@ package struct SegmentSample: Sendable {
 
   private static func highestRate(scenario: Scenario, catalog: Catalog) -> Double {
     if scenario.runsCachesOnly { return highestRates.cachesOnly }
-    guard ViewerSample.rate(of: scenario) > 1, ViewerSample.reasonToPlayEveryone(in: scenario) == nil else {
+    guard ViewerSample.rate(of: scenario) > 1, scenario.reasonToPlayEveryone == nil else {
       return highestRates.fast
     }
     let requests = ViewerSample.expectedSessions(scenario) * scenario.regularSessionS / catalog.meanSegmentSeconds

@@ -98,11 +98,7 @@ extension Scenario {
 
   /// Extra sessions of a premiere at one of so many equal sites.
   fileprivate func rate(of premiere: PremiereSettings, among sites: Double, ahead: Double = 0) -> PiecewiseLinearRate {
-    let day = SimDuration.seconds(86_400)
-    var clock = premiere.at - .seconds(ahead * 3_600)
-    if clock < .zero { clock = clock + day }
-    if clock >= day { clock = clock - day }
-    let releaseS = moment(clock).seconds
+    let releaseS = moment(premiere.timeOfDay(inTimeZone: ahead)).seconds
     let riseS = premiere.rise.seconds
     let fallS = premiere.fall.seconds
     let peakPerSecond = 2 * Double(premiere.sessions) / sites / (riseS + fallS)

@@ -14,6 +14,8 @@ protocol DemandSource: Sendable {
   func sessions(ofSite site: Int, share: Double) -> [SiteDemand]
   /// The regular viewers of a period that ends when the run starts; time zero of the process is the start of the period.
   func sessions(ofSite site: Int, share: Double, before length: SimDuration) -> SiteDemand
+  /// The same for `cdn.history`; generated sessions are independent of those above, or a cache would hold all they want.
+  func history(ofSite site: Int, share: Double, length: SimDuration) -> SiteDemand
   /// The regular sessions of some sites of one region by title: expected, or as recorded. No forecast may read them.
   func plays(atSites sites: [Int], in period: Range<SimTime>) -> [Double]
 

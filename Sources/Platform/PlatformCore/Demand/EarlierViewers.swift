@@ -41,8 +41,7 @@ extension Scenario {
   /// The platform in the time before the run, as far back as that; no premiere is then.
   package func before(_ length: SimDuration) -> Scenario {
     var before = starting(earlierBy: length)
-    before.viewers.premiere = nil
-    for region in before.regions.indices { before.regions[region].premiere = nil }
+    before.removePremieres()
     before.duration = length
     return before
   }

@@ -45,9 +45,18 @@ final class GeneratedDemand: DemandSource, @unchecked Sendable {
   }
 
   func sessions(ofSite site: Int, share: Double, before length: SimDuration) -> SiteDemand {
-    ArrivalRates(scenario: scenario.before(length), ofSite: site, share: share).processes(
+    pastSessions(ofSite: site, share: share, length: length, streams: 2)
+  }
+
+  func history(ofSite site: Int, share: Double, length: SimDuration) -> SiteDemand {
+    pastSessions(ofSite: site, share: share, length: length, streams: 3)
+  }
+
+  private func pastSessions(ofSite site: Int, share: Double, length: SimDuration, streams: UInt64) -> SiteDemand {
+    let past = RunIdentity(seed: identity.seed, replication: identity.replication &+ streams << 32)
+    return ArrivalRates(scenario: scenario.before(length), ofSite: site, share: share).processes(
       site: site, catalog: catalog, audience: audiences[scenario.regionNumber(ofSite: site)], sessionSample: 0,
-      players: players, identity: RunIdentity(seed: identity.seed, replication: identity.replication &+ 2 << 32))[0]
+      players: players, identity: past)[0]
   }
 
   func plays(atSites sites: [Int], in period: Range<SimTime>) -> [Double] {

@@ -199,6 +199,9 @@ extension EdgeSiteState {
       ending == .leftAtStartup && sessionSetup.delayedAfter != nil
       ? viewer.pointee.awaitedPart(at: now, StartupSteps(takenBy: viewer, audience.profile)) : nil
     if ending == .watched { planNextEpisode(of: viewer, at: now) }
+    if ending != .watched, isLost || viewer.pointee.timeouts > 0, let end = endOfOutage(at: now) {
+      audience.observer.leavesUnserved(viewer.pointee, at: now, until: end)
+    }
     sessionSetup.conclude(viewer.pointee, isAdmitted: false, at: now)
     audience.countLive(slot: slot, to: now)
     giveUpRequest(slot: slot, at: now)

@@ -63,6 +63,11 @@ extension EdgeSiteState {
     audience.reconnect(slot: slot, at: now + viewer.pointee.halfRoundTrip)
   }
 
+  /// The end of the present outage of this place or of the origin, if there is one.
+  func endOfOutage(at now: SimTime) -> SimTime? {
+    (steering.outage(of: index, at: now) ?? node.cache.originOutages.first { $0.contains(now) })?.upperBound
+  }
+
   /// Whether a viewer's next requests may fail, end a failover, or lead back to a recovered place.
   func failoverConcerns(_ viewer: UnsafeMutablePointer<Viewer>, at now: SimTime) -> Bool {
     let left = viewer.pointee.displacedFrom

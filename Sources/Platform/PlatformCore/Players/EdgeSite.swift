@@ -292,6 +292,6 @@ struct EdgeSiteState: PartitionState {
       replays: observer.replays, requests: observer.requests.records,
       violations: record.violations + observer.replays.contradictions.map { "site \(index): \($0)" },
       fetchesInFlight: node.fetchesInFlight, repeatedTime: windows?.exactTime,
-      live: audience.live?.findings, titles: observer.titles)
+      live: audience.live?.findings, titles: observer.titles, unserved: observer.unserved)
   }
 }

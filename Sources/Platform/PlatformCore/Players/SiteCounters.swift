@@ -213,6 +213,8 @@ package struct SiteSnapshot: Sendable {
   package var activePeak: Int
   /// Bytes resident in the cache.
   package var residentBytes: Int64
+  /// `totals.segmentBytes` by the home of the viewers.
+  var delivered = HomeBytes()
 }
 
 extension SiteCounters {

@@ -6,9 +6,11 @@ import SimEngine
 ///
 /// Nothing in the model looks in here.
 struct SiteObserver {
-  private let site: Int
+  let site: Int
   private let profile: PlayerProfile
   var totals: SiteCounters
+  var delivered = HomeBytes()
+  private(set) var unserved: [UnservedViewer] = []
   var titles = RankedPlays()
   private(set) var startupDelays = LogLinearHistogram()
   let downloadTimes = SpanHistogram()
@@ -167,6 +169,17 @@ struct SiteObserver {
     forget(viewer, slot: slot)
   }
 
+  /// A viewer gives up in an outage, which ends at a time.
+  mutating func leavesUnserved(_ viewer: Viewer, at now: SimTime, until end: SimTime) {
+    let (choice, rest) = (viewer.choice, viewer.patience.departsAt - viewer.player.buffer.downloaded)
+    guard rest > .zero, end > now else { return }
+    let kbps = profile.weight(
+      title: Int(choice.title), codec: Int(choice.codec), qualities: Int(choice.qualities),
+      access: Int(choice.accessClass))
+    unserved.append(
+      UnservedViewer(home: Int(viewer.name.home), period: now..<now + min(rest, end - now), bytesPerSecond: kbps * 125))
+  }
+
   /// The run is over for a viewer who still watches.
   mutating func remains(_ viewer: Viewer) {
     rate(viewer)
@@ -175,7 +188,10 @@ struct SiteObserver {
 
   /// Everybody who remains has been told of: the last window tells of them, too.
   mutating func endObservation() {
-    if let last = snapshots.indices.last { snapshots[last].totals = totals }
+    if let last = snapshots.indices.last {
+      snapshots[last].totals = totals
+      snapshots[last].delivered = delivered
+    }
   }
 
   /// A viewer is no longer at the site.
@@ -287,6 +303,7 @@ struct SiteObserver {
     let took = now - viewer.pointee.download.sentAt
     totals.segments += 1
     totals.segmentBytes += viewer.pointee.download.bytes
+    delivered.add(viewer.pointee.download.bytes, home: Int(viewer.pointee.name.home), at: site)
     downloadTimes.counts.add(took)
     if case .sought(let began) = transition {
       count(for: viewer.pointee.visit) { totals in
@@ -342,7 +359,8 @@ struct SiteObserver {
   mutating func snapshot(_ totals: SiteCounters, viewers: Int, at now: SimTime) {
     snapshots.append(
       SiteSnapshot(
-        at: now, totals: totals, active: viewers, activePeak: max(activePeak, viewers), residentBytes: 0))
+        at: now, totals: totals, active: viewers, activePeak: max(activePeak, viewers), residentBytes: 0,
+        delivered: delivered))
     activePeak = viewers
   }
 

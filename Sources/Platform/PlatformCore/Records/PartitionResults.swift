@@ -30,6 +30,8 @@ package struct SiteResults: Sendable {
   /// What it found out about live viewers; `nil` where nothing was live.
   package var live: LiveFindings?
   var titles = RankedPlays()
+  /// Of the played viewers only.
+  var unserved: [UnservedViewer] = []
 }
 
 /// What the origin found.

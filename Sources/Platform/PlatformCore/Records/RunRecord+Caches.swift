@@ -4,15 +4,9 @@ import SimEngine
 
 extension RunRecord {
   /// Writes the observations of all caches into the totals of their snapshots.
-  ///
-  /// May be called again after the observations have been replaced by those of a shadow replay.
-  ///
-  /// - Parameter usesPredictions: whether predictions shape the curves of sampled caches; see `CacheCurves`.
-  mutating func settleCaches(usesPredictions: Bool) {
+  mutating func settleCaches() {
     let endOfWarmup = origin.snapshots.map(\.at).endOfWarmup(scenario.warmup)
-    let curves = CacheCurves(
-      usesPredictions: usesPredictions && (fastMode?.sampling.rate ?? 1) > 1, endOfWarmup: endOfWarmup,
-      limitsLinks: !isShadow)
+    let curves = CacheCurves(usesPredictions: (fastMode?.sampling.rate ?? 1) > 1, endOfWarmup: endOfWarmup)
     let shapes =
       curves.usesPredictions && viewerSample.sampledSites > 0
       ? CountedShapes(
@@ -123,8 +117,7 @@ extension EgressObservation {
       var next = counted[index]
       next.sent = max(last.sent, min(next.sent, total.sent))
       next.sentBytes = max(last.sentBytes, min(next.sentBytes, total.sentBytes))
-      let most =
-        !curves.limitsLinks ? .max : last.carriedBytes + Int64(min(next.possibleBytes - last.possibleBytes, 4e18))
+      let most = last.carriedBytes + Int64(min(next.possibleBytes - last.possibleBytes, 4e18))
       next.carriedBytes = max(last.carriedBytes, min(most, next.carriedBytes, total.carriedBytes))
       last = next
       return next

@@ -27,16 +27,12 @@ public struct RunRecord: Sendable {
   package var obstacle: AheadObstacle?
   /// Every event of every partition, sites first.
   package var logs: [EventLog] = []
-  /// The request log, if it was kept for shadow replays.
-  var recording: RecordedLog?
   /// The requests of the sites that were chosen for an export.
   package var exports: [RequestExport] = []
   /// `nil` in exact mode.
   package var fastMode: FastModeRecord?
   /// What made a run in fast mode restart in exact mode, and when it was found.
   package var restart: (because: AheadObstacle, at: SimTime)?
-  /// Whether the caches are those of a shadow replay, and the viewers those of another configuration.
-  package var isShadow = false
   /// What a run of the caches has left out.
   package var omissions: [Omission] = []
   /// Why a plug-in failed; the counts of the caches then mean nothing.

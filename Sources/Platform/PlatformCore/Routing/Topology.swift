@@ -12,7 +12,7 @@ package struct PlatformLink: Sendable {
   package let number: Int
   package let name: String
   /// In bit/s, on the whole platform.
-  package let capacity: Double
+  package var capacity: Double
   /// The share of its viewers that is simulated.
   package let keptShare: Double
   /// The cache that sends over this link, and the link that carries its misses.
@@ -22,6 +22,9 @@ package struct PlatformLink: Sendable {
   package var members: [Int] = []
   /// The bytes that a provider fetches for each byte that it sends.
   var providerMissRatio: Double?
+
+  /// Whether it is the same link of the scenario, with any capacity.
+  package func isSame(as other: PlatformLink) -> Bool { kind == other.kind && number == other.number }
 }
 
 /// The simulated sites, providers, tiers and links of a scenario, with the route from each to the origin.
@@ -37,6 +40,9 @@ package final class Topology: Sendable {
   package let shares: [Double]
   /// The bytes on the wire for each byte that a viewer gets.
   let wireFactor: Double
+  /// The providers that stand for the origin, where it serves viewers, and those of them whose contract has a price.
+  let originDelivery: [Int]
+  package let pricedOriginDelivery: [Int]
 
   /// Sites and providers: whatever serves viewers.
   package var places: Range<Int> { 0..<providers.upperBound }
@@ -56,6 +62,9 @@ package final class Topology: Sendable {
     origin = regionals.upperBound + (scenario.cdn.shield == nil ? 0 : 1)
     shares = scenario.cdn.edge.siteShares
     wireFactor = Double(scenario.network.tcp.profile.wireBytes(payload: 1_000_000_000)) / 1e9
+    let atOrigin = zip(providers, points).filter(\.1.isOrigin)
+    originDelivery = atOrigin.map(\.0)
+    pricedOriginDelivery = atOrigin.filter(\.1.contract.hasPrice).map(\.0)
 
     var links: [PlatformLink] = []
     for site in sites {

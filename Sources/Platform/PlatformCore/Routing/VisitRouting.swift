@@ -118,3 +118,8 @@ struct VisitRouting {
     return routes
   }
 }
+
+extension VisitRouting.Route {
+  /// The share of a site's viewers that no place serves.
+  var unservedShare: Double { total < 1 - 1e-9 ? 1 - total : 0 }
+}

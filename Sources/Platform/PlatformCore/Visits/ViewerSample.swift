@@ -6,22 +6,7 @@ import SimEngine
 ///
 /// It is decided before the run, and is the same in all replications. Where viewers move, all places have one rate.
 package struct ViewerSample: Sendable, Equatable {
-  /// Why a site plays everyone.
-  package enum Reason: Sendable, CaseIterable {
-    case exactMode
-    case export
-    /// A live channel has ad breaks or a failing encoder.
-    case liveViewers
-    case upstreamFailure
-    /// An earlier attempt found an upstream link nearly full.
-    case upstreamLink
-    /// With `"auto"`: its link may fill with too few viewers for a sample.
-    case edgeLink
-    /// It may exchange viewers with such a site.
-    case steering
-    /// No longer occurs; its metric is kept for conditions that use it.
-    case backEnd
-  }
+  package typealias Reason = FullPlayReason
 
   /// The value of `viewers.sample_rate`, with `"auto"` resolved for links that cannot fill.
   private let nominalRate: Int
@@ -48,7 +33,7 @@ package struct ViewerSample: Sendable, Equatable {
     rates = Array(repeating: nominalRate, count: scenario.kind == .platform ? scenario.simulatedEdgeSites : 0)
     reasons = rates.map { _ in nil }
     guard nominalRate > 1, !rates.isEmpty else { return }
-    if let reason = Self.reasonToPlayEveryone(in: scenario) {
+    if let reason = scenario.reasonToPlayEveryone {
       playEveryone(because: reason)
       return
     }
@@ -122,17 +107,6 @@ package struct ViewerSample: Sendable, Equatable {
   private static func workInSessions(_ scenario: Scenario) -> Double {
     let live = expectedLive(scenario)
     return expectedSessions(scenario) + live.segments / 105 + live.pieces / 420
-  }
-
-  static func reasonToPlayEveryone(in scenario: Scenario) -> Reason? {
-    if !scenario.runsFast { return .exactMode }
-    let watched = scenario.withoutIdleChannels
-    if watched.live.contains(where: { $0.advertising != nil })
-      || watched.failures.contains(where: { $0.kind is EncoderFailure })
-    {
-      return .liveViewers
-    }
-    return scenario.hasUpstreamOutage ? .upstreamFailure : nil
   }
 
   /// One viewer in so many is played at a site or a provider.

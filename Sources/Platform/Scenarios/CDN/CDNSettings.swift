@@ -86,9 +86,9 @@ public struct CDNSettings: SettingsGroup, Equatable {
           + "at that time and the announced releases; in a run of more than a day, the true demand of each day."
       )
       .group("prices", \.prices, "Prices of traffic and storage, in dollars.")
-      .marked(.assumption, .prefix("price of"), .variesInShadows)
+      .marked(.assumption, .prefix("price of"))
       .group("capacity", \.capacity, "The target utilisation of capacity plans, and the sizes that can be bought.")
-      .marked(.assumption, .variesInShadows)
+      .marked(.assumption)
       .check { cdn, places in
         guard cdn.shield != nil, cdn.regional == nil else { return [] }
         return [

@@ -83,42 +83,34 @@ public struct CacheSettings: SettingsGroup, Equatable {
   public static var settings: SettingsTable<CacheSettings> {
     SettingsTable<CacheSettings>("One cache of any tier.")
       .bytes("disk", \.diskBytes, 0...1_000_000_000_000_000_000, "Disk size of one cache, summed over its servers.")
-      .marked(.variesInShadows)
       .text(
         "policy", \.policy,
         "Eviction or placement policy: hot-title-placement, lru, s3fifo, video-aware, wtinylfu, ..., with "
           + "parameters after a colon; or your own, as score:FORMULA, score:FILE or plugin:NAME."
       )
-      .marked(.called("{} cache policy"), .variesInShadows)
+      .marked(.called("{} cache policy"))
       .text(
         "admission", \.admission, "Admission filter for missed segments: none, second-hit, size:max=Q, ..."
       )
-      .marked(.variesInShadows)
       .choice(
         "prefill", \.prefill,
         "Initial content of a reactive cache; popular: the most popular files that do not fit into the tiers below."
       )
-      .marked(.assumption, .variesInShadows)
+      .marked(.assumption)
       .integer("servers", \.servers, 1...250, "Servers of one cache, which share its disk and memory equally.")
-      .marked(.variesInShadows)
       .number(
         "load_factor", \.loadFactor, 1...100,
         "Bounded-load limit: requests in flight at one server relative to the mean. Beyond it the next server takes "
           + "the request."
       )
-      .marked(.variesInShadows)
       .choice("spread", \.spread, "Unit that consistent hashing distributes over the servers.")
-      .marked(.variesInShadows)
       .fraction(
         "replica_share", \.replicaShare, 0...1,
         "Share of the bytes that hot-title-placement uses for extra replicas of the most popular files; 0: one copy "
           + "of each file."
       )
-      .marked(.variesInShadows)
       .bytes("memory", \.memoryBytes, 0...1_000_000_000_000_000, "Size of the memory tier in front of the disk.")
-      .marked(.variesInShadows)
       .integer("promotion_hits", \.promotionHits, 1...2, "Disk hits that promote a segment to memory.")
-      .marked(.variesInShadows)
       .duration(
         "disk_latency", \.diskLatency.nanoseconds, 0...10_000_000_000,
         "Time to first byte of a segment read from disk."
@@ -127,7 +119,6 @@ public struct CacheSettings: SettingsGroup, Equatable {
         "ttl", \.timeToLive.nanoseconds, 0...2_592_000_000_000_000,
         "Time to live, after which a stored segment is revalidated upstream; 0s: never revalidate."
       )
-      .marked(.variesInShadows)
       .duration(
         "stale_while_revalidate", \.staleWhileRevalidate.nanoseconds, 0...2_592_000_000_000_000,
         "Time after 'ttl' in which a segment is served at once and revalidated in the background. At the edge it also "
@@ -152,21 +143,17 @@ public struct CacheSettings: SettingsGroup, Equatable {
         "prefix_segments", \.prefixSegments, 0...100_000,
         "Prefix caching: leading segments of each file that are pinned, the most valuable files first."
       )
-      .marked(.variesInShadows)
       .fraction("prefix_share", \.prefixShare, 0...1, "Share of the disk for these prefixes.")
-      .marked(.variesInShadows)
       .value(
         "server_throughput", \.serverBitsPerSecond,
         .optional(.quantity(.bitRate, 1_000...1_000_000_000_000_000), initial: 100_000_000_000),
         "Maximum throughput of one server. It slows nobody down: the run reports its utilisation, and a "
           + "configuration that exceeds it ranks last."
       )
-      .marked(.variesInShadows)
       .value(
         "drive_writes_per_day", \.driveWritesPerDay, .optional(.number(0.001...1e6), initial: 1),
         "Endurance of the disks, in drive writes per day (DWPD). It is checked like server_throughput."
       )
-      .marked(.variesInShadows)
       .check { cache, places in cache.contradictions(places) }
   }
 

@@ -75,39 +75,31 @@ public struct EdgeSettings: SettingsGroup, Equatable {
         "disk_factor", \.diskFactor, 0.001...1_000,
         "Factor on the disk size of every site, for sites that each have their own."
       )
-      .marked(.variesInShadows)
       .text(
         "forecaster", \.forecaster,
         "Popularity forecaster of hot-title-placement; other policies ignore it. nightly (from past days, with fills "
           + "in a daily window), demand (an oracle: it knows the true demand, and fills free of charge), last-window, "
           + "average:weight=0.1, learned:model=FILE,precision=w8a8."
       )
-      .marked(.variesInShadows)
       .duration(
         "refill", \.refillInterval.nanoseconds, 1_000_000_000...86_400_000_000_000,
         "Interval between refills by the forecasters last-window, average and learned."
       )
-      .marked(.variesInShadows)
       .value(
         "inference", \.inference, InferenceSettings.codec,
         "Inference time of a learned forecaster per title, on one core; it delays the fill and the next forecast. "
           + "simrun quant eval measures it (runtime_ms)."
       )
-      .marked(.variesInShadows)
       .bitRate("fill_rate", \.fillBitsPerSecond, 1_000...1_000_000_000_000, "Fill rate of a site.")
-      .marked(.variesInShadows)
       .clock("fill_start", \.fillStart.nanoseconds, "Local time of day at which nightly placement begins to fill.")
-      .marked(.variesInShadows)
       .duration(
         "fill_window", \.fillWindow.nanoseconds, 1_000_000_000...86_400_000_000_000,
         "Time for the fills of nightly placement, each day."
       )
-      .marked(.variesInShadows)
       .duration(
         "fill_payback", \.fillPayback.nanoseconds, 3_600_000_000_000...31_536_000_000_000_000,
         "Nightly placement fills a file only if it is expected to save more than its size within this time."
       )
-      .marked(.variesInShadows)
       .integer(
         "prefetch", \.prefetch, 0...1_000, "Segments prefetched after the one requested."
       )

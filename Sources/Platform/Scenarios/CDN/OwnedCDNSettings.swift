@@ -14,6 +14,7 @@ package struct OwnedCDNSettings: SettingsGroup, Equatable {
   package var perCircuit: [String] = []
   package var bySite: [SitePrices] = []
   package var fixedMonth = 0.0
+  package var sitesMonth = 0.0
   package var setup = 0.0
   package var encodingPerHour = 0.0
   package var encodingFactors: [EncodingFactor] = []
@@ -46,8 +47,15 @@ package struct OwnedCDNSettings: SettingsGroup, Equatable {
       )
       .list("by_site", \.bySite, 0...10_000, "Sites or regions with their own prices for servers, ports and peering.")
       .marked(.prefix("site prices"))
-      .number("fixed_month", \.fixedMonth, 0...1e12, "Fixed costs per month, such as staff and licences.")
-      .number("setup", \.setup, 0...1e12, "One-off cost of building the platform, written off like its hardware.")
+      .number("fixed_month", \.fixedMonth, 0...1e12, "Fixed costs per month of every design, such as licences.")
+      .number(
+        "sites_month", \.sitesMonth, 0...1e12,
+        "Fixed costs per month of all own sites together, such as their staff. A design without sites does not pay them."
+      )
+      .number(
+        "setup", \.setup, 0...1e12,
+        "One-off cost of building the own sites, written off like their hardware. A design without sites does not pay it."
+      )
       .number(
         "encoding_per_hour", \.encodingPerHour, 0...1e6,
         "Price of encoding an hour of a title in one codec, with all its rungs. The catalog is written off "

@@ -53,9 +53,7 @@ public struct SiteSettings: SettingsGroup, Equatable {
         "disk", \.diskBytes, .optional(.quantity(.byteSize, 0...1_000_000_000_000_000_000), initial: 0),
         "Disk size of its cache."
       )
-      .marked(.variesInShadows)
       .value("servers", \.servers, .optional(.integer(1...250), initial: 1), "Servers of its cache.")
-      .marked(.variesInShadows)
       .value(
         "link", \.linkBitsPerSecond, .optional(.quantity(.bitRate, 1_000...1_000_000_000_000_000), initial: 1_000),
         "Capacity of its link; if omitted, 'network.edge_link'."

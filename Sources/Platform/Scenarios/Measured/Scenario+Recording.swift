@@ -7,7 +7,7 @@ extension Scenario {
   /// The shares stay as they are if they divide the viewers of a premiere or a live channel.
   package mutating func use(_ recording: SessionRecording) {
     viewers.recording = recording
-    guard viewers.premiere == nil, live.isEmpty, regions.allSatisfy({ $0.premiere == nil }) else { return }
+    guard !hasPremiere, live.isEmpty else { return }
     let counts = recording.totals.bySite
     for site in cdn.edge.listed.indices {
       cdn.edge.listed[site].share = max(

@@ -51,6 +51,8 @@ public struct ViewerSettings: SettingsGroup, Equatable {
   package var sampleRate: Int? { if case .number(let rate) = chosenSampleRate { rate } else { nil } }
   package var chosenSampleRate = NumberOrName.number(1)
   package static let highestSampleRate = 10_000
+  /// In points of 100.
+  package var toleratedQualityLoss = 1.0
 
   /// A small service without a premiere.
   public init() {}
@@ -105,6 +107,10 @@ public struct ViewerSettings: SettingsGroup, Equatable {
         "In fast mode, one viewer in this many is played, and the others only load caches and links. \"auto\" plays "
           + "about 150,000 sessions of the whole platform, and at least 20,000 of a slice. "
           + "It plays more where a link may fill (docs/modes.md)."
+      )
+      .number(
+        "tolerated_quality_loss", \.toleratedQualityLoss, 0...100,
+        "Points of video quality, of 100, that a design may lose and still be recommended for its cost."
       )
       .required("memberships", "access")
       .check { viewers, places in

@@ -159,7 +159,7 @@ package final class OutputDirectory: Sendable {
   }
 
   /// Removes a file, or a folder with all that is in it, as far as that is possible.
-  static func remove(_ path: String) {
+  package static func remove(_ path: String) {
     if unlink(path) == 0 { return }
     guard let listing = opendir(path) else { return }
     while let entry = readdir(listing) {

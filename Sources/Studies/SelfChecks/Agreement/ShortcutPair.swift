@@ -24,12 +24,11 @@ struct ShortcutPair {
     fileprivate var excuses: [String] {
       switch self {
       case .sampledViewers, .sampledUnderLoad, .sampledLive, .headroom: ["slow-misses"]
-      case .cacheRun, .liveCacheRun:
+      case .cacheRun, .liveCacheRun, .shadow:
         [
           "slow-misses", "overloaded-link", "viewers-would-leave", "instant-overflow", "omits_prefetch",
           "omits_server_loads",
         ]
-      case .shadow: ["slow-misses", "shadow-link-full", "shadow-origin-outage"]
       case .slice: [RunWarning.unlikeSites, "partial-slice"]
       case .bill, .longEvent: [RunWarning.coldCache]
       }
@@ -126,16 +125,13 @@ struct ShortcutPair {
     let (values, warnings) = try kind == .headroom ? compareHeadroom(own, seed: seed) : compareRuns(own, seed: seed)
     let codes =
       (warnings + ScenarioFile.warningsOfShortcuts(in: [own])).map(\.code)
-      + own.scenario.omissions.map { "omits_" + $0.rawValue }
+      + (kind == .shadow ? own.scenario.asCacheRun : own.scenario).omissions.map { "omits_" + $0.rawValue }
     return (values, kind.excuses.filter(codes.contains))
   }
 
   private func compareRuns(_ own: ScenarioFile, seed: Int) throws -> ([ComparedValue], [RunWarning]) {
     let other = try file(reference, seed: seed)
-    let runs =
-      try kind == .shadow
-      ? ShadowComparison.replications(of: [own, other], baseline: 0, number: 0, jobs: 1) { _ in } : [Self.run(own)]
-    let warnings = kind == .shadow ? ShadowComparison.warnings(of: runs) : runs[0].warnings
+    let found = try kind == .shadow ? Self.shadow(of: other, beside: own) : Self.run(own)
     let expected = try Self.run(other)
     let share = PlatformScale(scenario: own.scenario).keptShare
     let values = Self.metrics.compactMap { name, bound, shrinks -> ComparedValue? in
@@ -144,13 +140,21 @@ struct ShortcutPair {
         return nil
       }
       if name == "mean_bitrate_kbps", !shortcut.contains("viewers.sample_rate=10") { return nil }
-      guard kind != .shadow || Metrics.metric(wanted.component, name)?.shown.contains(.shadows) == true else {
-        return nil
-      }
-      let found = runs.last.flatMap(row)?.value ?? .nan
-      return ComparedValue(name: name, bound: bound, runs: [(shrinks ? found / share : found, wanted.value)])
+      let value = row(of: found)?.value ?? .nan
+      return ComparedValue(name: name, bound: bound, runs: [(shrinks ? value / share : value, wanted.value)])
     }
-    return (values, warnings)
+    return (values, found.warnings)
+  }
+
+  /// The results of a design in `compare --shadow`.
+  private static func shadow(of design: ScenarioFile, beside baseline: ScenarioFile) throws -> Replication {
+    let configurations = [("baseline", baseline), ("design", design)].map {
+      CompareStudy.Configuration([("", $0)], file: $1)
+    }
+    var study = CompareStudy(configurations: configurations, replications: 1, jobs: 1)
+    try study.useShadows()
+    study.sharesVisits = true
+    return try study.firstReplications()[1]
   }
 
   /// Plays the worst failure of one link at the predicted time, and compares all links for which it is the worst.

@@ -97,7 +97,9 @@ struct Decision {
       configuration.replications
         + candidates.extra.replications(of: configuration.name).filter { $0.number >= candidates.replications }
     }
-    let harm = criterion.guardsViewers ? candidates.harmToViewers : [:]
+    let harm = candidates.unservedViewers.merging(criterion.guardsViewers ? candidates.harmToViewers : [:]) {
+      $1 + ", " + $0
+    }
     // Where every candidate has an oracle, it is not what is being chosen.
     let choosesOracle = !runs.indices.allSatisfy(candidates.isOracle)
     // Nor is it the overload in a failure, where no candidate stays within all limits.

@@ -18,7 +18,7 @@ struct FollowUpStudy {
   /// The extra runs that the same build has left in the folder.
   private var earlier = ExtraRuns()
   private var known: [String: Configuration]
-  /// The references that cannot replay the requests of the compared configurations.
+  /// The references that cannot share the visits of the compared configurations.
   private var separate: Set<String> = []
   private(set) var results: ComparisonResults
 
@@ -62,8 +62,8 @@ struct FollowUpStudy {
     var sample = file.viewerSample
     if sample.rate > 1 { sample.include(playersOf: peer.viewerSample) }
     file = file.playing(sample)
-    if study.usesShadows,
-      file.sampleRate != peer.sampleRate || !peer.varied.allSatisfy({ ShadowComparison.canVary($0.path) })
+    if study.sharesVisits,
+      file.sampleRate != peer.sampleRate || !peer.varied.allSatisfy({ Feature.of(key: $0.path)?.keepsRequests == true })
     {
       separate.insert(reference.name)
     }
@@ -153,10 +153,9 @@ struct FollowUpStudy {
   }
 
   /// `nil` where the stress does not apply.
-  private func configuration(_ name: String, under stress: Stress?) throws -> Configuration? {
-    guard let plain = known[name], let overrides = stress?.overrides(for: plain.file.scenario) else {
-      return known[name]
-    }
+  private func configuration(_ name: String, under stress: Stress) throws -> Configuration? {
+    guard let plain = known[name] else { return nil }
+    let overrides = stress.overrides(for: plain.file.scenario)
     return overrides.isEmpty ? nil : plain.with(try plain.file.with(overrides))
   }
 
@@ -177,13 +176,8 @@ struct FollowUpStudy {
       part.firstReplication = numbers.lowerBound
       part.replications = numbers.count
       part.addsBounds = false
-      part.usesShadows = study.usesShadows && !isSeparate
-      // Shadows replay the requests of the comparison's baseline.
-      if part.usesShadows, !wanted[0].file.scenario.runsCachesOnly,
-        let baseline = try configuration(study.configurations[study.baseline].name, under: stress)
-      {
-        part.configurations = [baseline] + wanted.filter { $0.name != baseline.name }
-      }
+      part.sharesVisits = study.sharesVisits && !isSeparate
+      part.playedBaseline = nil
       do {
         if stress != nil { part.configurations = try CompareStudy.sharingRates(part.configurations) }
         try part.check()

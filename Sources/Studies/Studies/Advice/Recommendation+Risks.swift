@@ -81,9 +81,10 @@ extension Recommendation {
       missing.append("traffic between the tiers (backbone)")
     }
     if decision.settings.paths.contains("")
-      || ["cdn.overflow", "cdn.providers", "cdn.edge.owned"].contains(where: varies), lacks("fixed_month")
+      || ["cdn.overflow", "cdn.providers", "cdn.edge.owned"].contains(where: varies),
+      lacks("fixed_month", "sites_month")
     {
-      missing.append("staff and other fixed costs (fixed_month)")
+      missing.append("staff and other fixed costs (sites_month, fixed_month)")
     }
     return missing.isEmpty
       ? nil : "Counted as free, without a price in cdn.prices.owned: \(missing.joined(separator: "; "))."

@@ -72,7 +72,8 @@ struct Recommendation {
       return decision.winner == nil ? [limit, cheapest].compactMap(\.self) : []
     }
     let facts: [(String, String?)] = [
-      ("Simpler", simpler), ("Viewers", effectOnViewers(winner)), ("Certainty", certainty),
+      ("Quality", quality(winner)), ("Simpler", simpler), ("Viewers", effectOnViewers(winner)),
+      ("Certainty", certainty),
       (decision.isAgainstScenario ? "Today" : "Baseline", decision.objections[reference]?.text),
       ("Capacity", capacity(winner)), ("Holds while", priceRanges), ("Range", endOfRange(winner)),
       ("Stress test", stress),
@@ -120,21 +121,49 @@ struct Recommendation {
       + (verdict.map { ", which is \($0) less" } ?? "")
   }
 
+  /// The winner's video quality, or what a cheaper design that is ruled out for it would save and lose.
+  private func quality(_ best: Int) -> String? {
+    let (points, costs) = (
+      decision.figures(of: Metrics.playback.pictureQuality), decision.figures(of: Metrics.monthlyCost.total)
+    )
+    func change(_ index: Int) -> String {
+      let (new, old) = (points[index], points[reference])
+      return "\(DisplayNumber.fixed(abs(new - old), decimals: 1)) points \(new < old ? "lower" : "higher") "
+        + "(\(DisplayNumber.fixed(new, decimals: 1)) of 100)"
+    }
+    let tolerated = results.toleratedQualityLoss
+    let cheaper = costs.indices.filter {
+      decision.isByCost && costs[$0] < costs[best] && points[$0] < points[reference] - tolerated
+        && decision.objections[$0]?.harm != nil
+    }
+    let clauses = [
+      ViewerHarm.differ([points[best], points[reference]]) ? "video quality is \(change(best))" : nil,
+      cheaper.min { costs[$0] < costs[$1] }.map {
+        "\(decision.words($0)) would save \(Money.text(12 * (costs[best] - costs[$0]))) a year more, but is \(change($0)), "
+          + "and viewers.tolerated_quality_loss is \(DisplayNumber.significant(tolerated))"
+      },
+    ].compactMap(\.self)
+    return clauses.isEmpty ? nil : clauses.joined(separator: "; ")
+  }
+
   private func effectOnViewers(_ best: Int) -> String? {
     guard best != reference, results.contains(Metrics.edge.byteHitRatio) else { return nil }
-    let metrics = [Metrics.playback.rebufferRatio, Metrics.startupDelays.mean, Metrics.playback.pictureQuality]
+    let metrics = [Metrics.playback.rebufferRatio, Metrics.startupDelays.mean]
     let changes = metrics.compactMap { metric in decision.change(metric, to: best).map { (metric, $0) } }
     // Without intervals, a change of under a per cent counts as none.
     let notable = changes.compactMap { metric, change -> String? in
       guard let share = change.relativeDifference, abs(share) >= (change.difference.halfWidth == nil ? 0.01 : 0.001),
         abs(change.difference.mean) > change.difference.halfWidth ?? 0
       else { return nil }
-      let name = metric == Metrics.playback.pictureQuality ? "video quality" : metric.phrase
-      return "\(name) \(share < 0 ? "falls" : "rises") by \(Self.percent(abs(share), digits: 2))"
+      return "\(metric.phrase) \(share < 0 ? "falls" : "rises") by \(Self.percent(abs(share), digits: 2))"
     }
     if !notable.isEmpty { return notable.joined(separator: ", ") }
     // The doubts of the comparison say where viewers were not simulated.
-    return changes.count > 1 ? "no significant change in rebuffering, start-up time or video quality" : nil
+    guard !changes.isEmpty else { return nil }
+    let points = decision.figures(of: Metrics.playback.pictureQuality)
+    return "no significant change in rebuffering"
+      + (ViewerHarm.differ([points[best], points[reference]])
+        ? " or start-up time" : ", start-up time or video quality")
   }
 
   /// `nil` where the marks of the table say it all.

@@ -38,7 +38,7 @@ package struct UnchangedScenario {
     }
   }
 
-  private static func text(at path: String, in scenario: JSONValue) -> String? {
+  static func text(at path: String, in scenario: JSONValue) -> String? {
     var value: JSONValue? = scenario
     for word in path.split(whereSeparator: ".[]".contains).map(String.init) {
       if case .array(let items)? = value {

@@ -18,6 +18,7 @@ extension CompareStudy {
         throw InputError(InputPlace(source: file.path, path: "kind"), "a cluster cannot be compared with a platform")
       }
       let keys = differences(Scenario.settings.resolved(first), Scenario.settings.resolved(file.scenario), at: "")
+        .filter { key in [first, file.scenario].allSatisfy { matters(key, in: $0) } }
       guard !keys.isEmpty else { continue }
       WarningLog.post(
         RunWarning(
@@ -31,9 +32,17 @@ extension CompareStudy {
       })
   }
 
-  /// The assumptions about demand and about the run in which two resolved scenarios differ.
+  /// An assumption about caches is no difference from a design that has none, or on which it has no effect.
+  private static func matters(_ key: String, in scenario: Scenario) -> Bool {
+    guard key.hasPrefix("cdn.") else { return true }
+    return scenario.cdn.edge.ownsSites && !UnusedKeys(scenario).all.contains { (key + ".").hasPrefix($0.key + ".") }
+  }
+
+  /// The assumptions other than prices in which two resolved scenarios differ.
   private static func differences(_ one: JSONValue, _ other: JSONValue, at path: String) -> [String] {
-    guard one != other, !["name", "description", "output", "cdn", "vary", "replications"].contains(path) else {
+    guard one != other,
+      !["name", "description", "output", "vary", "replications", "cdn.prices", "cdn.capacity"].contains(path)
+    else {
       return []
     }
     switch (one, other) {

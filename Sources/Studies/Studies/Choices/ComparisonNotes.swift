@@ -7,7 +7,7 @@ extension ResultFiles.Configuration {
 }
 
 extension ComparisonResults {
-  /// Whether some configurations are shadow replays.
+  /// Whether only the baseline was played, with `--shadow`.
   package var hasShadows: Bool { contains(Metrics.engine.shadow) }
 
   func isOracle(_ configuration: Int) -> Bool { configurations[configuration].isOracle }
@@ -16,7 +16,8 @@ extension ComparisonResults {
   package var warnings: [RunWarning] {
     let fullLink = RunWarning(
       "shadow-link-full",
-      "a link was full, so the requests depend on the caches and the replays may be off. Compare without --shadow")
+      "a link was full, so viewers would request less than in the cache runs that rank the designs. Compare without "
+        + "--shadow")
     return failures + (hasShadows && wasLinkFull ? [fullLink] : []) + configurations.flatMap(\.warnings)
   }
 
@@ -41,8 +42,8 @@ extension RankedChoices {
     let all = recommendations
     let doubts: [String?] = [
       figures.line(.demand).map { "Demand: \($0)." }, BillText.doubts(figures),
-      figures.line(.notModelled).map { "Not modelled: \($0)." },
-      capacityDoubt, results.hasShadows ? "The effect on viewers was not simulated (--shadow)." : nil,
+      results.hasShadows ? "The effect on viewers was not simulated (--shadow)." : nil,
+      figures.line(.notModelled).map { "Not modelled: \($0)." }, capacityDoubt,
       all.contains { !$0.decision.isAgainstScenario } ? "The unchanged scenario was not run, and may be better." : nil,
     ]
     let prices = PriceDoubts(
@@ -66,7 +67,8 @@ extension RankedChoices {
     let oracles = designs.filter(\.isOracle).map(\.name)
     let notes: [String?] = [
       method, results.boundNote, BillText.basis(figures).map { "The monthly cost is for the whole platform, \($0)." },
-      results.hasShadows ? "The others replay the requests of \(settings.label(results.baseline))." : nil,
+      results.hasShadows
+        ? "All designs are ranked by a cache run, and only \(settings.label(results.baseline)) was played." : nil,
       figures.line(.played).map { "Played: \($0)." },
       oracles.isEmpty ? nil : "Placement is an oracle in \(subject(oracles)): \(EngineMetrics.oracleNote).",
       results.values(of: Metrics.engine.loadsEstimated).joined().contains { $0 > 0 }

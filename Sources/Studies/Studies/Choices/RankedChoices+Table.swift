@@ -63,7 +63,7 @@ extension RankedChoices {
 
   /// A narrow table drops the columns with the lowest value first.
   private func importance(of metric: Metric) -> Int {
-    if hasOwnColumns || metric == Metrics.monthlyCost.total { return 3 }
+    if hasOwnColumns || [Metrics.monthlyCost.total, Metrics.playback.pictureQuality].contains(metric) { return 3 }
     if [Metrics.regional.byteHitRatio, Metrics.upstream.bytes].contains(metric) { return 0 }
     return metric.shown.contains(.ranked(.origin)) ? 1 : 2
   }
@@ -86,7 +86,7 @@ extension RankedChoices {
       Metrics.monthlyCost.total: "cost a month", Metrics.edge.byteHitRatio: "byte hits",
       Metrics.regional.byteHitRatio: "regional hits", Metrics.bounds.closedShare: "gap closed",
       Metrics.origin.bytes: "origin", Metrics.upstream.bytes: "upstream", Metrics.playback.opinion: "MOS",
-      Metrics.playback.rebufferRatio: "rebuffering",
+      Metrics.playback.rebufferRatio: "rebuffering", Metrics.playback.pictureQuality: "quality",
     ]
     if let name = names[metric] { return name }
     guard !metric.name.hasPrefix(Metrics.monthlyCost.total.name), metric.component == Metrics.cost.total.component,

@@ -56,7 +56,9 @@ package struct RankedChoices {
         let places = decision.members + [designs.count]
         designs += decision.candidates.configurations.dropFirst(decision.members.count)
         // An order that was asked for keeps oracles in their place, although they are not recommended.
-        rows += Self.rows(of: decision, at: places, columns: columns) { asked == nil || $0.limit != nil }
+        rows += Self.rows(of: decision, at: places, columns: columns) {
+          asked == nil || $0.limit != nil || $0.harm != nil
+        }
       }
     } else {
       rows = Self.rowsWithoutChoice(results, decisions: decisions, columns: columns)
@@ -72,8 +74,9 @@ package struct RankedChoices {
   private static func columns(of results: ComparisonResults, metrics: [Metric], rankedBy asked: Metric?) -> [Metric] {
     var columns = metrics.isEmpty ? results.rankedMetrics : metrics
     if metrics.isEmpty {
-      // Shadows have no viewer metrics.
-      if results.hasShadows { columns.removeAll { !$0.shown.contains(.shadows) } }
+      if results.hasShadows { columns.removeAll { !results.isKnownForAll($0) } }
+      let qualities = results.values(of: Metrics.playback.pictureQuality).map { Estimate(known: $0).mean }
+      if ViewerHarm.differ(qualities) { columns.append(Metrics.playback.pictureQuality) }
       if results.contains(Metrics.cacheRuns.cachesOnly) { columns.append(Metrics.upstream.bytes) }
       columns += [Metrics.earlyPlays.lost, Metrics.earlyPlays.highlights].filter { metric in
         results.values(of: metric).joined().contains { $0 > 0 }
@@ -86,9 +89,7 @@ package struct RankedChoices {
       columns.removeAll { $0 == Metrics.bounds.closedShare }
       columns.insert(Metrics.bounds.closedShare, at: (columns.firstIndex(of: ratio) ?? 0) + 1)
     }
-    // Results of earlier releases have no monthly cost.
-    let month = Metrics.monthlyCost.total
-    let first = asked == month && !results.contains(month) ? Metrics.cost.total : asked
+    let first = asked.map(results.metric(standingFor:))
     guard let first = first ?? columns.first(where: { $0.better != nil }) else { return columns }
     return [first] + columns.filter { $0 != first }
   }

@@ -1,12 +1,13 @@
 import Findings
 import Reporting
+import Scenarios
 import SimEngine
 
 extension ComparisonResults {
   /// The configurations that are worse for viewers, each with the reason.
   ///
   /// Rebuffering is compared with that of the best opinion score. Video quality is compared with the unchanged scenario if
-  /// that was run, so that a better codec is not compulsory. Shadows have no viewer metrics, and are never among them.
+  /// that was run, so that a better codec is not compulsory.
   var harmToViewers: [Int: String] {
     let real = Set(configurations.indices.filter { !isOracle($0) })
     let oracles = real.isEmpty ? [] : Set(configurations.indices).subtracting(real)
@@ -16,10 +17,13 @@ extension ComparisonResults {
     guard let best = leaders.first else { return [:] }
     let qualities = values(of: Metrics.playback.pictureQuality)
     let stalls = values(of: Metrics.playback.rebufferRatio)
+    // With `--shadow` only the baseline has an opinion score, which does not make it the best.
+    let sharpest = own ?? (hasShadows ? leaders[leaders.count - 1] : best)
     var reasons: [Int: String] = [:]
-    for index in configurations.indices where index != best {
+    for index in configurations.indices where index != best || hasShadows {
       reasons[index] = ViewerHarm.reason(
-        quality: (qualities[own ?? best], qualities[index]), rebuffering: (stalls[best], stalls[index]))
+        quality: (qualities[sharpest], qualities[index]), rebuffering: (stalls[best], stalls[index]),
+        toleratedLoss: toleratedQualityLoss)
     }
     // Lost plays lower the traffic, and so would look like a saving.
     let lost = values(of: Metrics.earlyPlays.lost)
@@ -32,6 +36,34 @@ extension ComparisonResults {
     }
     return reasons
   }
+
+  /// In points of 100.
+  var toleratedQualityLoss: Double {
+    configurations[baseline].replications.first?.value(Metrics.unserved.toleratedQualityLoss)
+      ?? ViewerSettings().toleratedQualityLoss
+  }
+
+  /// The configurations that leave more demand unserved than another one, each with the reason.
+  ///
+  /// Nobody pays for what is not delivered, so these would otherwise win by their traffic or their cost.
+  var unservedViewers: [Int: String] {
+    var reasons: [Int: String] = [:]
+    for (metric, least, period) in [
+      (Metrics.unserved.share, 0.0001, "the month's demand"),
+      (Metrics.unserved.shareInOutages, 0.001, "the demand in the outage"),
+    ] {
+      let shares = values(of: metric)
+      let known = shares.indices.filter { !isOracle($0) && shares[$0].contains(where: \.isFinite) }
+      guard let best = known.min(by: { Estimate(known: shares[$0]).mean < Estimate(known: shares[$1]).mean }) else {
+        continue
+      }
+      for index in shares.indices where ViewerHarm.isHigher((shares[best], shares[index]), byMoreThan: least) {
+        reasons[index] =
+          "\(Recommendation.percent(Estimate(known: shares[index]).mean, digits: 2)) of \(period) unserved"
+      }
+    }
+    return reasons
+  }
 }
 
 /// When a configuration is worse for viewers than another.
@@ -39,13 +71,24 @@ enum ViewerHarm {
   /// The values of the best and of the other configuration, by replication.
   typealias Pair = (best: [Double], other: [Double])
 
-  /// `nil` unless video quality is over 0.1 points of 100 lower, or rebuffering both 10 % and 0.01 points higher.
-  static func reason(quality: Pair, rebuffering: Pair) -> String? {
+  /// Whether some video qualities are far enough apart to be shown.
+  static func differ(_ qualities: [Double]) -> Bool {
+    let known = qualities.filter(\.isFinite)
+    return (known.max() ?? 0) - (known.min() ?? 0) >= 0.1
+  }
+
+  /// Whether a share is higher than the best one by a tenth of that, and by some amount.
+  static func isHigher(_ shares: Pair, byMoreThan least: Double) -> Bool {
+    certainChange(shares).map { best, change in change > 0.1 * best && change > least } ?? false
+  }
+
+  /// `nil` unless video quality is lower by more than the tolerated points, or rebuffering both 10 % and 0.01 points higher.
+  static func reason(quality: Pair, rebuffering: Pair, toleratedLoss: Double) -> String? {
     var faults: [String] = []
-    if let (_, change) = certainChange(quality), change < -0.1 {
+    if let (_, change) = certainChange(quality), change < -toleratedLoss {
       faults.append("video quality \(DisplayNumber.significant(-change, digits: 2)) points lower")
     }
-    if let (best, change) = certainChange(rebuffering), change > 0.1 * best, change > 0.0001 {
+    if isHigher(rebuffering, byMoreThan: 0.0001), let (_, change) = certainChange(rebuffering) {
       faults.append("rebuffering \(DisplayNumber.significant(100 * change, digits: 2)) points higher")
     }
     return faults.isEmpty ? nil : faults.joined(separator: ", ")

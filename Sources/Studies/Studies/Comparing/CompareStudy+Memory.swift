@@ -18,8 +18,7 @@ extension CompareStudy {
   func checkMemory(needs: [Double], of machine: MemoryBudget = .machine) throws {
     let files = configurations.map(\.file)
     let results = resultGigabytes
-    let recordsLog = usesShadows && !files[baseline].scenario.runsCachesOnly
-    let largest = try recordsLog ? ShadowComparison.memory(of: files, baseline: baseline) : needs.max() ?? 0
+    let largest = needs.max() ?? 0
     guard results + largest > machine.gigabytes else { return }
     func rounded(_ value: Double) -> String { DisplayNumber.significant(value, digits: 2) }
     throw InputError(

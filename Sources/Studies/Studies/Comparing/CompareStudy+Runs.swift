@@ -16,7 +16,10 @@ extension CompareStudy {
     return results
   }
 
-  /// The same, as far as it came before an interruption.
+  /// The first replication of each configuration, without any files.
+  package func firstReplications() throws -> [Replication] { try run().configurations.map { $0.replications[0] } }
+
+  /// The same as `run`, as far as it came before an interruption.
   func finishedRuns(
     reusing earlier: FinishedReplications, finished: @escaping @Sendable (Double) -> Void
   ) throws -> ComparisonResults {
@@ -26,7 +29,7 @@ extension CompareStudy {
     // A full upstream link shows only in the run. Where one configuration has had to play everyone, all do.
     let runs = results.configurations.flatMap(\.replications)
     @Sendable func isSampled(_ run: Replication) -> Bool { run.value(Metrics.viewerSample.sampledSites) ?? 0 > 0 }
-    guard results.replications == replications,
+    guard results.replications == replications, playedBaseline == nil,
       runs.contains(where: { $0.value(Metrics.viewerSample.upstreamLink) ?? 0 > 0 }),
       runs.contains(where: isSampled)
     else { return results }
@@ -48,37 +51,33 @@ extension CompareStudy {
     of configurations: [Configuration], reusing earlier: @escaping @Sendable (String, Int) -> Replication?,
     savingIn store: FinishedReplications, finished: @escaping @Sendable (Double) -> Void
   ) throws -> ComparisonResults {
-    let (baseline, usesShadows, addsBounds) = (baseline, usesShadows, addsBounds)
-    // With shadows, all configurations of a replication are one task.
-    let width = usesShadows ? configurations.count : 1
+    let (baseline, addsBounds, played) = (baseline, addsBounds, playedBaseline?.file)
+    // Configurations that share their visits are one task.
+    let width = sharesVisits ? configurations.count : 1
     let total = configurations.count * replications / width
     let jobsEach = max(1, jobs / total)
     let progress = TaskProgress(tasks: total) { finished($0 * Double(width)) }
     let budget = memoryBudget
     let firstReplication = firstReplication
     let histories =
-      try usesShadows
+      try sharesVisits
       ? nil
       : SharedHistories(
         configurations.map(\.file), replications: firstReplication..<firstReplication + replications, jobs: jobs,
         budget: budget
       ) { earlier(configurations[$0].name, $1) != nil }
     let order = histories?.order ?? Array(0..<total)
-    @Sendable func simulate(_ task: Int, number: Int, first: Int) throws -> [Replication] {
-      let files = configurations[first..<first + width].map(\.file)
-      if usesShadows {
-        return try ShadowComparison.replications(
-          of: files, baseline: baseline, number: number, addsBounds: addsBounds, jobs: jobsEach
-        ) { progress.update(task, $0) }
-      }
-      let file = files[0]
+    @Sendable func play(_ file: ScenarioFile, task: Int, number: Int, from done: Double) throws -> Replication {
+      try Interruption.check()
       let identity = RunIdentity(seed: UInt64(file.scenario.seed), replication: UInt64(number))
-      let results = try file.run(identity, jobs: jobsEach, shared: histories?.members[task]) { run in
-        progress.update(task, run.time.sinceStart / run.end.sinceStart)
-        return !Interruption.requested
+      let results = try budget.lending(try file.memory()) { _ in
+        try file.run(identity, jobs: jobsEach, shared: histories?.members[task]) { run in
+          progress.update(task, done + (1 - done) * (run.time.sinceStart / run.end.sinceStart))
+          return !Interruption.requested
+        }
       }
       guard results.isComplete else { throw Interrupted() }
-      return [Replication(results)]
+      return Replication(results)
     }
     // Replication by replication, so that an early look at the progress says the same of every configuration.
     let outcomes = ReplicationPool.map(count: total, jobs: jobs) { position in
@@ -87,19 +86,23 @@ extension CompareStudy {
         defer { progress.update(task, 1) }
         let number = firstReplication + task * width / configurations.count
         let first = task * width % configurations.count
-        if configurations[first].file.scenario.runsCachesOnly {
-          let batches = CacheRunBatches(number: number, addsBounds: addsBounds, jobs: jobsEach, budget: budget)
-          return try batches.run(Array(configurations[first..<first + width]), reusing: earlier, savingIn: store) {
-            progress.update(task, $0)
-          }
+        let (name, file) = (configurations[first].name, configurations[first].file)
+        guard file.scenario.runsCachesOnly else {
+          if let known = earlier(name, number) { return [known] }
+          let run = try play(file, task: task, number: number, from: 0)
+          store.save(run, of: name)
+          return [run]
         }
-        let known = configurations[first..<first + width].compactMap { earlier($0.name, number) }
-        if known.count == width { return known }
-        try Interruption.check()
-        let files = configurations[first..<first + width].map(\.file)
-        let need = try usesShadows ? ShadowComparison.memory(of: files, baseline: baseline) : files[0].memory()
-        let runs = try budget.lending(need) { _ in try simulate(task, number: number, first: first) }
-        for (run, configuration) in zip(runs, configurations[first...]) { store.save(run, of: configuration.name) }
+        let playedAfter = played != nil && (first..<first + width).contains(baseline) ? 0.5 : 1
+        let batches = CacheRunBatches(number: number, addsBounds: addsBounds, jobs: jobsEach, budget: budget)
+        var runs = try batches.run(Array(configurations[first..<first + width]), reusing: earlier, savingIn: store) {
+          progress.update(task, $0 * playedAfter)
+        }
+        if let played, playedAfter < 1, !runs[baseline - first].hasViewerMetrics {
+          let both = runs[baseline - first].adding(played: try play(played, task: task, number: number, from: 0.5))
+          store.save(both, of: configurations[baseline].name)
+          runs[baseline - first] = both
+        }
         return runs
       }
     }

@@ -44,10 +44,11 @@ package struct CompareStudy {
   package var replications: Int
   /// Threads; never changes a result.
   package var jobs: Int
-  /// Whether only the baseline is simulated, and the others replay its requests; in runs of the caches, whether all share
-  /// their visits.
-  package var usesShadows = false
-  /// Whether the results get the bounds of the edge caches; only for shadows and runs of the caches.
+  /// Whether the configurations are cache runs that share their visits.
+  package var sharesVisits = false
+  /// With `--shadow`, the baseline as a played run; it adds the viewer metrics to its cache run.
+  var playedBaseline: Configuration?
+  /// Whether the results get the bounds of the edge caches; only for cache runs.
   package var addsBounds = false
   /// Whether a long comparison says on standard error what it is expected to take.
   package var announcesCost = false
@@ -116,7 +117,8 @@ package struct CompareStudy {
 
   /// One sampling rate for all, so that they meet the same segments and play the same viewers.
   static func sharingRates(_ configurations: [Configuration]) throws -> [Configuration] {
-    let sameSegments = try sharingLowest("cdn.sample_rate", among: configurations, automatic: \.automaticSampleRate)
+    let sameSegments = try sharingLowest(
+      "cdn.sample_rate", among: sharingDuration(configurations), automatic: \.automaticSampleRate)
     return try sharingLowest("viewers.sample_rate", among: sameSegments, automatic: \.automaticViewerSampleRate)
   }
 
@@ -139,8 +141,8 @@ package struct CompareStudy {
   /// - Throws: `InputError` for one that needs more memory than the machine has, or whose caches cannot be built.
   package func check() throws {
     var needs: [Double] = []
-    for (index, configuration) in withSharedViewers.enumerated() {
-      if !usesShadows || index == baseline, let objection = configuration.file.scenario.objectionToPlugins {
+    for configuration in withSharedViewers + [playedBaseline].compactMap(\.self) {
+      if let objection = configuration.file.scenario.objectionToPlugins {
         throw InputError(InputPlace(source: "configuration \(configuration.name)"), objection)
       }
       let cdn = configuration.file.scenario.cdn
@@ -260,14 +262,13 @@ package struct CompareStudy {
 
   /// What the runs of each configuration are made from.
   var inputs: [String] {
-    let scenario = configurations[baseline].file.scenario
-    // Results with shadows are reused only by a comparison with shadows of the same baseline.
-    let shadowOf = usesShadows && !scenario.runsCachesOnly ? configurations[baseline].file.inputSHA256 : nil
+    // Results with `--shadow` are reused only with the same played baseline.
+    let played = playedBaseline?.file.inputSHA256
     return zip(withSharedViewers, configurations).map { configuration, own in
       // Likewise where other configurations make this one play more viewers than it would by itself.
       let sample = configuration.file.viewerSample
       let context = [
-        shadowOf.map { "shadow of \($0)" } ?? (sample == own.file.viewerSample ? nil : "\(sample)"),
+        played.map { "shadow of \($0)" } ?? (sample == own.file.viewerSample ? nil : "\(sample)"),
         addsBounds ? "with bounds" : nil,
       ].compactMap(\.self)
       guard !context.isEmpty else { return configuration.file.inputSHA256 }
@@ -281,7 +282,8 @@ package struct CompareStudy {
     var (cost, total) = (ExpectedCost(), 0)
     for (index, configuration) in shared.enumerated() {
       let runs = (0..<replications).count { !earlier.contains(configuration.name, $0) }
-      try cost.add(configuration.file, runs: runs, asShadows: usesShadows && index != baseline)
+      try cost.add(configuration.file, runs: runs, sharesVisits: sharesVisits && index != baseline)
+      if index == baseline, let playedBaseline { try cost.add(playedBaseline.file, runs: runs) }
       total += runs
       // Which configurations become finalists is not known yet, so the first ones stand for them.
       guard index < Decision.mostFinalists else { continue }
@@ -289,7 +291,7 @@ package struct CompareStudy {
       let extra =
         runs
         * ((repeatsFinalists ? FollowUpStudy.replications - 1 : 0) + (stresses ? Stress.allCases.count : 0) + parts)
-      try cost.add(configuration.file, runs: extra, asShadows: usesShadows && index > 0)
+      try cost.add(configuration.file, runs: extra, sharesVisits: sharesVisits && index > 0)
       total += extra
     }
     cost.announce(configurations[baseline].file.scenario.name, runs: total)

@@ -191,6 +191,18 @@ package struct ComparisonResults: Sendable {
   /// Whether any configuration has a metric.
   package func contains(_ metric: Metric) -> Bool { rows.contains { $0.isOf(metric) } }
 
+  func isKnownForAll(_ metric: Metric) -> Bool { values(of: metric).allSatisfy { $0.contains(where: \.isFinite) } }
+
+  /// The metric that ranks in place of one which these results lack.
+  ///
+  /// Cache runs have video quality but no opinion score, and the results of earlier releases have no monthly cost.
+  package func metric(standingFor asked: Metric) -> Metric {
+    if asked == Metrics.playback.opinion, contains(Metrics.cacheRuns.cachesOnly), !isKnownForAll(asked) {
+      return Metrics.playback.pictureQuality
+    }
+    return asked == Metrics.monthlyCost.total && !contains(asked) ? Metrics.cost.total : asked
+  }
+
   /// The metrics that a reader looks at first, as far as the configurations have them.
   package var firstMetrics: [Metric] { Metrics.all.filter { $0.shown.contains(.comparison) && contains($0) } }
 

@@ -6,9 +6,8 @@ import TextFormats
 
 /// `simrun run --find`: the value of one key from which a promise is kept, or up to which it is.
 ///
-/// The range is halved over rounded values. Every value meets the same viewers (common random numbers), so neighbours
-/// differ by what the value does and hardly by chance. If the promise changes more than once over the range, the answer
-/// is one of these places: it holds there and not next to it.
+/// It starts from the scenario's own value. Every value meets the same viewers (common random numbers), so neighbours
+/// differ by what the value does and hardly by chance.
 package struct FindStudy: Sendable {
   package var file: ScenarioFile
   /// The key that is searched.
@@ -36,10 +35,12 @@ package struct FindStudy: Sendable {
     self.jobs = jobs
   }
 
-  /// Values that are tried at most: both ends, and halvings for the answer and for each end of its interval.
-  package var mostTrials: Int {
-    let count = range.values().count
-    return min(count, 2 + 3 * (Int.bitWidth - (count - 1).leadingZeroBitCount))
+  /// Values that are tried at most.
+  package var mostTrials: Int { ValueSearch.mostTrials(among: range.values(including: ownValue).count) }
+
+  /// The key's value in the scenario, if it is in the range.
+  private var ownValue: String? {
+    UnchangedScenario.text(at: path, in: Scenario.settings.resolved(file.scenario)).flatMap(range.spelling)
   }
 
   /// A value that was tried.
@@ -59,56 +60,28 @@ package struct FindStudy: Sendable {
     package var possible: String?
     /// The same for values that keep it with their whole 95 % interval.
     package var sure: String?
+    /// Where the promise holds only inside the range: the largest value that keeps it, while `value` is the smallest.
+    package var upperEnd: String?
     /// Every value that was tried, in rising order.
     package var trials: [Trial]
   }
 
   /// Looks for the answer.
   ///
-  /// - Parameter trial: what a value comes to; asked once a value.
+  /// - Parameters:
+  ///   - start: the value that is tried first.
+  ///   - shares: where each value lies in the range, from 0 to 1; evenly spaced by default.
+  ///   - trial: returns the estimate of a value; called once for each.
   static func search(
-    _ values: [String], promise: Threshold, trial: (String) throws -> Estimate
-  ) rethrows -> Answer {
-    var known = [Estimate?](repeating: nil, count: values.count)
-    func estimate(_ index: Int) throws -> Estimate {
-      if let estimate = known[index] { return estimate }
-      let estimate = try trial(values[index])
-      known[index] = estimate
-      return estimate
+    _ values: [String], promise: Threshold, from start: String? = nil, shares: [Double]? = nil,
+    trial: (String) throws -> Estimate
+  ) throws -> Answer {
+    try withoutActuallyEscaping(trial) { trial in
+      var search = ValueSearch(
+        values: values, shares: shares ?? values.indices.map { Double($0) / Double(values.count - 1) },
+        promise: promise, trial: trial)
+      return try search.answer(from: start.flatMap(values.firstIndex))
     }
-    let last = values.count - 1
-    // Whichever end is better, even where both keep the promise, or neither: an interval may still reach the limit there.
-    let (lowest, highest) = try (estimate(0).mean, estimate(last).mean)
-    let isSmallest =
-      switch promise.comparison {
-      case .atLeast, .more: highest >= lowest
-      case .atMost, .less: highest <= lowest
-      }
-    func outermost(_ keeps: (Estimate) -> Bool) throws -> String? {
-      // Counted from the end where the promise is kept, if it is anywhere.
-      func holds(_ steps: Int) throws -> Bool { try keeps(estimate(isSmallest ? last - steps : steps)) }
-      guard try holds(0) else { return nil }
-      var (held, broken) = (0, last + 1)
-      if try holds(last) { held = last } else { broken = last }
-      while broken - held > 1 {
-        let middle = (held + broken) / 2
-        if try holds(middle) { held = middle } else { broken = middle }
-      }
-      return values[isSmallest ? last - held : held]
-    }
-    let value = try outermost { promise.holds(for: $0.mean) }
-    let possible = try outermost { estimate in
-      [estimate.mean, estimate.interval?.lowerBound, estimate.interval?.upperBound].contains { bound in
-        bound.map { promise.holds(for: $0) } ?? false
-      }
-    }
-    let sure = try outermost { estimate in
-      guard let interval = estimate.interval else { return false }
-      return promise.holds(for: interval.lowerBound) && promise.holds(for: interval.upperBound)
-    }
-    return Answer(
-      isSmallest: isSmallest, value: value, possible: possible, sure: sure,
-      trials: zip(values, known).compactMap { value, estimate in estimate.map { Trial(value: value, estimate: $0) } })
   }
 }
 
@@ -123,12 +96,12 @@ extension FindStudy {
     in directory: OutputDirectory, arguments: [String], version: ToolVersion, tried: (String) -> Void = { _ in }
   ) throws -> Answer {
     let start = ProcessMeasure.start()
-    let values = range.values()
+    let values = range.values(including: ownValue)
     try ResultFiles.checkReplaceable(directory, by: .find)
     // Both ends are checked before anything is simulated.
     try SliceCheck.refuseVaryingWhatIsLeftOut([values[0], values[values.count - 1]].map { try file($0).scenario })
     var runs: [String: (input: String, replications: [Replication])] = [:]
-    let answer = try Self.search(values, promise: promise) { value in
+    let answer = try Self.search(values, promise: promise, from: ownValue, shares: values.map(range.share)) { value in
       tried(value)
       let file = try self.file(value)
       var study = ReplicationStudy(file, replications: replications, jobs: jobs)
@@ -188,10 +161,13 @@ extension FindStudy {
   package func text(_ answer: Answer) -> String {
     guard let value = answer.value else {
       return "\(path): no value in \(range.text) gives \(promise.text); the closest is \(nearest(answer))\n"
+        + "  \(answer.trials.count) values tried, across the whole range\n"
     }
     var text = "\(path)=\(value) is the \(answer.isSmallest ? "smallest" : "largest") value with \(promise.text)\n"
-    let ends = range.values()
-    if value == (answer.isSmallest ? ends.first : ends.last) {
+    let ends = range.values(including: ownValue)
+    if let upperEnd = answer.upperEnd {
+      text += "  it holds from there up to \(upperEnd), and not beyond\n"
+    } else if value == (answer.isSmallest ? ends.first : ends.last) {
       text += "  it holds over the whole range: search beyond \(value)\n"
     }
     if replications > 1 {

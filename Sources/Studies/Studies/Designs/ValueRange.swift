@@ -60,7 +60,6 @@ package struct ValueRange: Sendable, Equatable {
   /// Where the ends are an order of magnitude apart the way is measured in ratios, so that 1TB..100TB is half done at
   /// 10TB.
   package func value(at share: Double, digits: Int = 2) -> String {
-    let isLogarithmic = lowest > 0 && highest >= 10 * lowest
     let value =
       isLogarithmic
       ? lowest * DeterministicMath.exp(share * DeterministicMath.log(highest / lowest))
@@ -76,6 +75,37 @@ package struct ValueRange: Sendable, Equatable {
       values.append(min(((last / step).rounded(.down) + 1) * step, highest))
     }
     return values.map(text)
+  }
+
+  /// The same with one more value, which has the range's spelling.
+  func values(including value: String?) -> [String] {
+    var all = values()
+    guard let value, !all.contains(value) else { return all }
+    all.insert(value, at: all.firstIndex { share(of: $0) > share(of: value) } ?? all.count)
+    return all
+  }
+
+  /// A value as the range writes it; `nil` if it is of another kind or outside.
+  func spelling(of value: String) -> String? {
+    baseUnits(value).flatMap { (lowest...highest).contains($0) ? text($0) : nil }
+  }
+
+  /// The inverse of `value(at:)`.
+  func share(of value: String) -> Double {
+    let units = baseUnits(value) ?? lowest
+    return isLogarithmic
+      ? DeterministicMath.log(units / lowest) / DeterministicMath.log(highest / lowest)
+      : (units - lowest) / (highest - lowest)
+  }
+
+  private var isLogarithmic: Bool { lowest > 0 && highest >= 10 * lowest }
+
+  private func baseUnits(_ value: String) -> Double? {
+    switch scale {
+    case .whole: Int64(value).map { Double($0) }
+    case .decimal: Double(value).map { ($0 * Self.billion).rounded() }
+    case .quantity(let kind): (try? Quantity.baseUnits(value, kind)).map { Double($0) }
+    }
   }
 
   private static let billion = 1e9

@@ -12,12 +12,22 @@ struct GrowthReport {
   /// Whether some failure leaves viewers unserved, however large the links are.
   let strandsViewers: Bool
 
-  private static let terminalRows = 4
+  /// By month: the monthly cost of all that has been bought.
+  private let upgrades: [Double]
+  private var months: Int { study.growth.months }
+
+  private static let (terminalRows, pageRows) = (4, 300)
+
+  init(study: GrowthStudy, strandsViewers: Bool) {
+    self.study = study
+    self.strandsViewers = strandsViewers
+    upgrades = (0...study.growth.months).map { study.plan(until: $0).monthly }
+  }
 
   /// growth.csv.
   var file: Table {
-    let columns: [RecordColumn<GrowthStudy.Shortage>] = [
-      .count("month") { study.month(of: $0.factor) }, .text("resource", \.order.resource.rawValue),
+    let columns: [RecordColumn<GrowthStudy.Step>] = [
+      .count("month") { $0.month }, .text("resource", \.order.resource.rawValue),
       .text("entity", \.order.link.name), .number("audience_factor") { $0.factor },
       .text("audience") { ExperimentDesign.name(study.audience($0.factor)) },
       .text("metric") { Self.metric(of: $0.order).name }, .number("limit") { $0.limit },
@@ -25,21 +35,21 @@ struct GrowthReport {
       .text("upgrade", \.order.text), .number("investment") { $0.order.investment },
       .number("cost_per_month") { $0.order.monthly }, .number("worst_utilisation_today") { $0.today.worst },
     ]
-    return Table(study.shortages, columns)
+    return Table(study.steps, columns)
   }
 
   /// growth_bill.csv: a row for each month.
   var billFile: Table {
     let columns: [RecordColumn<Int>] = [
-      .count("month") { $0 }, .number("audience_factor") { study.factor(inMonth: $0) },
-      .number("upgrades_per_month") { study.upgrades(inMonth: $0) }, .number("cost_per_month") { cost(of: $0...$0) },
+      .count("month") { $0 }, .number("audience_factor") { study.growth.factor(inMonth: $0) },
+      .number("upgrades_per_month") { upgrades[$0] }, .number("cost_per_month") { cost(of: $0...$0) },
       .number("cost_so_far") { cost(of: 1...$0) },
     ]
-    return Table(Array(1...study.months), columns)
+    return Table(Array(1...months), columns)
   }
 
   private func cost(of months: ClosedRange<Int>) -> Double {
-    months.reduce(0) { $0 + study.bills[$1] + study.upgrades(inMonth: $1) }
+    months.reduce(0) { $0 + study.bills[$1] + upgrades[$1] }
   }
 
   /// The row of summary.csv that has the utilisation in normal operation.
@@ -61,26 +71,26 @@ struct GrowthReport {
   }
 
   private var answer: String {
-    "With \(Recommendation.percent(study.rate)) more viewers a year, the next 12 months cost \(Money.text(cost(of: 1...12))), "
-      + "and the next \(study.months) cost \(Money.text(cost(of: 1...study.months))). "
+    "With \(Recommendation.percent(study.growth.rate)) more viewers a year, the next 12 months cost \(Money.text(cost(of: 1...12))), "
+      + "and the next \(months) cost \(Money.text(cost(of: 1...months))). "
       + "A month costs \(Money.text(study.bills[0])) today."
   }
 
-  private var upgrades: String {
+  private var purchases: String {
     let target = Recommendation.percent(study.plan.target)
-    guard let first = study.shortages.first, let purchase = Purchase(study.plan) else {
-      return "No load reaches \(target) within \(study.months) months"
+    guard let first = study.steps.first, let purchase = Purchase(study.plan) else {
+      return "No load reaches \(target) within \(months) months"
         + (strandsViewers ? ", but a failure leaves viewers unserved." : ".")
     }
-    let month = study.month(of: first.factor)
+    let month = first.month
     return "The \(name(first.order)) reaches \(target) first, \(month == 0 ? "already today" : "in month \(month)"). "
-      + "The upgrades for \(study.months) months are \(purchase.items())"
+      + "By month \(months), the upgrades add up to \(purchase.items())"
       + (purchase.fullPrice.map { ", for \($0)." } ?? ", without a price.")
   }
 
   private var note: String {
-    "Loads are those of the worst failure. Each upgrade lasts until month \(study.months), and is in the bill from its "
-      + "month on. Each month is billed with the audience at its end."
+    "Loads are those of the worst failure. Each upgrade is bought in the month that needs it, and is in the bill "
+      + "from then on. Each month is billed with the audience at its end."
   }
 
   /// - Parameter step: the months of a row.
@@ -89,13 +99,13 @@ struct GrowthReport {
       step == 1
       ? ["month", "audience", "upgrades", "bill"] : ["months", "audience then", "upgrades then", "last month", "total"]
     var table = MarkedTable(headings.map { .init($0) })
-    for first in stride(from: 1, through: study.months, by: step) {
-      let last = min(study.months, first + step - 1)
-      let dollars = [study.upgrades(inMonth: last), cost(of: last...last), cost(of: first...last)]
+    for first in stride(from: 1, through: months, by: step) {
+      let last = min(months, first + step - 1)
+      let dollars = [upgrades[last], cost(of: last...last), cost(of: first...last)]
       let texts =
         [
           first == last ? "\(last)" : "\(first)-\(last)",
-          "x \(DisplayNumber.fixed(study.factor(inMonth: last), decimals: 2))",
+          "x \(DisplayNumber.fixed(study.growth.factor(inMonth: last), decimals: 2))",
         ]
         + dollars.map { Money.text($0) }
       table.append(texts.prefix(headings.count).map { .init($0) })
@@ -103,17 +113,17 @@ struct GrowthReport {
     return table
   }
 
-  private var table: MarkedTable {
+  private func table(_ steps: some Sequence<GrowthStudy.Step>) -> MarkedTable {
     let audience = study.audience(1).first.map { ScenarioKey($0.path).words } ?? "audience"
     var table = MarkedTable([
       .init("month"), .init("resource", .text), .init("worst load today"), .init("\(audience) then"),
       .init("add", .text), .init("to buy"), .init("a month"),
     ])
-    for shortage in study.shortages {
-      let order = shortage.order
+    for step in steps {
+      let order = step.order
       let texts = [
-        (shortage.simulated == nil ? "about " : "") + "\(study.month(of: shortage.factor))", name(order),
-        Recommendation.percent(shortage.today.worst, digits: 2), study.audience(shortage.factor).first?.value ?? "",
+        (step.simulated == nil ? "about " : "") + "\(step.month)", name(order),
+        Recommendation.percent(step.today.worst, digits: 2), study.audience(step.factor).first?.value ?? "",
         order.text, order.investment > 0 ? Money.text(order.investment) : "",
         order.monthly > 0 ? Money.text(order.monthly) : "no price",
       ]
@@ -124,26 +134,29 @@ struct GrowthReport {
   }
 
   func add(to screen: inout Screen, isVerbose: Bool) {
-    let rows = Array(study.shortages.indices.prefix(isVerbose ? .max : Self.terminalRows))
+    // One screen has the first step of each resource.
+    var seen: Set<String> = []
+    let firstSteps = study.steps.filter { seen.insert(name($0.order)).inserted }
+    let rows = isVerbose ? study.steps : Array(firstSteps.prefix(Self.terminalRows))
     screen.paragraph("\(answer) \(Self.billName) has each month.")
     screen.table(billTable(step: isVerbose ? 1 : 12), continues: isVerbose)
     screen.gap()
-    screen.paragraph(upgrades)
-    if !rows.isEmpty { screen.table(table, rows: rows, continues: isVerbose) }
-    if case let more = study.shortages.count - rows.count, more > 0 {
-      screen.paragraph("... and \(more) more in \(Self.fileName)")
+    screen.paragraph(purchases)
+    if !rows.isEmpty { screen.table(table(rows), continues: isVerbose) }
+    if case let more = study.steps.count - rows.count, more > 0 {
+      screen.paragraph("... and \(more) more \(more == 1 ? "step" : "steps") in \(Self.fileName)")
     }
     if isVerbose { screen.paragraph(note) }
     screen.gap()
   }
 
   var sections: [ReportPage.Section] {
-    let rows: [ReportPage.Item] = study.shortages.isEmpty ? [] : [.markedTable(table)]
+    let rows: [ReportPage.Item] = study.steps.isEmpty ? [] : [.markedTable(table(study.steps.prefix(Self.pageRows)))]
     let links = ReportPage.Item.links([(Self.fileName, "the upgrades"), (Self.billName, "the bill of each month")])
     return [
       .init(
         "Growth",
-        [.lead(answer), .markedTable(billTable(step: 12)), .paragraph(upgrades)] + rows + [.remark(note), links]),
+        [.lead(answer), .markedTable(billTable(step: 12)), .paragraph(purchases)] + rows + [.remark(note), links]),
       .init("The bill of each month", [.markedTable(billTable(step: 1))], isFolded: true),
     ]
   }

@@ -130,11 +130,17 @@ package struct HeadroomReport {
       "Peaks are five-minute means in \(MetricSummary.duration((study.simulated.duration - start).seconds)) "
         + "from \(timeline.text(start.seconds)). A worst peak is the demand if no link were too small.",
       "Disks are sized only for their drive_writes_per_day.",
-      study.simulated.weekday == scenario.weekday
-        ? nil
-        : "The run and its events were moved to start on \(study.simulated.weekday.rawValue), so that it has the week's peak.",
+      !study.simulated.events.isEmpty ? "Each event is measured in full, on its own weekday." : nil,
       scenario.failures.isEmpty ? nil : "The additions are not sized for the scenario's own failures.",
     ].compactMap(\.self)
+  }
+
+  /// Says so if the peaks come from more days than the scenario or `--days` measures.
+  private var extensionNote: String? {
+    let (asked, made) = (scenario.duration - scenario.warmup, study.simulated.duration - study.simulated.warmup)
+    guard scenario.runsCachesOnly, asked >= .day, made > asked else { return nil }
+    return
+      "The measured period was extended to \(MetricSummary.duration(made.seconds)), to include the peak and all events."
   }
 
   private var doubts: [String] {
@@ -143,7 +149,7 @@ package struct HeadroomReport {
       kept < all
         ? "Only \(kept) of \(all) sites were analysed, because of scale.fraction"
           + (scenario.cdn.edge.listed.isEmpty ? "; totals are for all." : ".") : nil,
-      omissions, missingPrices, study.growth == nil ? nil : BillText.doubts(study.figures),
+      extensionNote, omissions, missingPrices, study.growth == nil ? nil : BillText.doubts(study.figures),
     ].compactMap(\.self) + (study.growth == nil ? [] : PriceDoubts(designs: [("", study.figures)]).sentences)
   }
 

@@ -45,10 +45,24 @@ package final class HeadroomStudy {
     headroom = today.headroom
     plan = CapacityPlan(today.loads, of: file.scenario)
     run = ResultFiles.Configuration(name: ResultFiles.baseName, replications: [Replication(today.results)])
-    warnings = run.warnings
+    // Overloaded links are the result here, and the bills of growth come from runs with enlarged links.
+    warnings = run.warnings.filter { $0.code != "overloaded-link" }
     guard let rate else { return }
     let study = try GrowthStudy(file, rate: rate, today: today, jobs: jobs) { progress(share + (1 - share) * $0) }
     growth = GrowthReport(study: study, strandsViewers: headroom.failures.contains { $0.unserved > 0 })
+  }
+
+  /// The scenario with a slice that is wide enough for failover, and a note if it had to be widened.
+  package static func widened(_ file: ScenarioFile) throws -> (file: ScenarioFile, note: String?) {
+    let scenario = file.scenario
+    let (kept, needed, all) = (scenario.simulatedEdgeSites, scenario.sitesForFailover, scenario.cdn.edge.sites)
+    guard scenario.kind == .platform, needed > kept else { return (file, nil) }
+    let fraction = ScenarioOverride(
+      path: "scale.fraction", value: "\(Double(needed) / Double(all))", origin: "headroom")
+    return (
+      try file.with([fraction]),
+      "scale.fraction keeps \(kept) of \(all) sites, but viewers fail over to others, so \(needed) are analysed"
+    )
   }
 
   var target: Double { plan.target }
@@ -81,52 +95,8 @@ package final class HeadroomStudy {
       }
   }
 
-  /// The values for `--set` that make the additions; links that share a key all get the largest.
-  var overrides: [String] {
-    let scenario = file.scenario
-    var values: [(path: String, resource: CapacityPlan.Resource, amount: Double)] = []
-    for order in plan.orders {
-      let (link, isEdge) = (order.link, order.link.kind == .edge)
-      let amount =
-        switch order.resource {
-        case .link: (link.capacity + order.amount) / (isEdge ? scenario.network.edgeLinkFactor : 1)
-        case .server: Double(link.cache?.servers ?? 0) + order.amount
-        case .disk: (Double(link.cache?.diskBytes ?? 0) + order.amount) / (isEdge ? scenario.cdn.edge.diskFactor : 1)
-        }
-      let path = path(of: order.resource, at: link)
-      if let known = values.firstIndex(where: { $0.path == path }) {
-        values[known].amount = max(values[known].amount, amount)
-      } else {
-        values.append((path, order.resource, amount))
-      }
-    }
-    return values.map { path, resource, amount in
-      let rounded = Int64(min(1e15, (amount / 1e3).rounded())) * 1_000
-      return "\(path)="
-        + (resource == .server
-          ? "\(Int(amount))" : Quantity.text(baseUnits: rounded, resource == .link ? .bitRate : .byteSize))
-    }
-  }
-
-  private func path(of resource: CapacityPlan.Resource, at link: PlatformLink) -> String {
-    let key = resource == .server ? "servers" : resource.rawValue
-    switch link.kind {
-    case .edge:
-      guard !file.scenario.cdn.edge.listed.isEmpty else {
-        return resource == .link ? "network.edge_link" : "cdn.edge.\(key)"
-      }
-      // The list is pasted into a shell, so a site with an unusual name goes by its number.
-      if link.name.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9_-]*/) != nil { return "cdn.edge.sites.\(link.name).\(key)" }
-      // Names take precedence over numbers.
-      var number = "\(link.number)"
-      while file.scenario.cdn.edge.listed.contains(where: { $0.name == number }) { number = "0" + number }
-      return "cdn.edge.sites.\(number).\(key)"
-    case .shared: return "network.shared_links.\(link.number).capacity"
-    case .regional: return "cdn.regional.\(key)"
-    case .shield: return "cdn.shield.\(key)"
-    case .origin, .provider: return "network.origin_link"
-    }
-  }
+  /// The values for `--set` that make the additions.
+  var overrides: [String] { plan.settings(for: file.scenario).map { "\($0.path)=\($0.value)" } }
 
   /// headroom.csv.
   package var linkTable: Table {

@@ -28,7 +28,7 @@ struct WorstLoads {
     loads = zip(results.peakLoads, found.links).map { normal, need in
       var load = normal
       load.linkRate = need.worstPeak
-      load.serverRate = need.worstPeak
+      load.serverRate = need.worstServerPeak
       return load
     }
   }

@@ -35,8 +35,7 @@ struct RecordedTableChecks {
   private func checkShares() {
     let shares = scenario.cdn.edge.listed.compactMap(\.share)
     // Shares still divide the audiences of premieres and live channels.
-    guard scenario.viewers.premiere == nil, scenario.live.isEmpty, scenario.regions.allSatisfy({ $0.premiere == nil })
-    else { return }
+    guard !scenario.hasPremiere, scenario.live.isEmpty else { return }
     let sum = shares.reduce(0, +)
     let recorded = shares.indices.map {
       Double($0 < totals.bySite.count ? totals.bySite[$0] : 0) / Double(totals.count)

@@ -2,6 +2,7 @@ import CDNModel
 package import Findings
 package import Platform
 import Reporting
+import Scenarios
 import SimEngine
 import TextFormats
 
@@ -59,13 +60,7 @@ extension ScenarioFile {
     // A signal to the whole process group ends a plug-in too.
     if let failure = record.pluginFailure, !Interruption.requested { throw failure }
     guard let obstacle = record.obstacle else { return record }
-    let found =
-      switch obstacle {
-      case .fullLink: "an upstream link is full"
-      case .restlessCache: "a cache turns over within minutes"
-      case .waitingFetches: "many requests are coalesced"
-      case .failingServices: "the services fail many requests"
-      }
+    let found = obstacle.feature.name.lowercased()
     let cause = "\(found) \(Int(record.reached.sinceStart.seconds / 60)) min after the start, which needs "
     var everyone = viewerSample
     everyone.playEveryone(because: .upstreamLink)

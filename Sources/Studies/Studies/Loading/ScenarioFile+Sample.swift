@@ -43,8 +43,7 @@ extension ScenarioFile {
 extension CompareStudy {
   /// The configurations, each of which plays the viewers that any of them does.
   var withSharedViewers: [Configuration] {
-    // Shadows differ from the baseline in their caches only.
-    let own = configurations.map { (usesShadows ? configurations[baseline] : $0).file.viewerSample }
+    let own = configurations.map(\.file.viewerSample)
     return zip(configurations, own).map { configuration, sample in
       var shared = sample
       for other in own where shared.rate > 1 { shared.include(playersOf: other) }

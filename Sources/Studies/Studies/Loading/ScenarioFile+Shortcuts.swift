@@ -11,12 +11,15 @@ extension ScenarioFile {
 
   /// The settings that a slice or visits cannot represent: the first warning of each code.
   package static func warningsOfShortcuts(in configurations: [ScenarioFile]) -> [RunWarning] {
-    let checks: [(ScenarioFile) -> RunWarning?] = [
-      { SliceCheck.warning(for: $0.scenario) }, { SliceCheck.warningOfSharedParts(in: $0.scenario) },
-      \.warningOfSlowMisses, \.warningOfFewerViewers, \.warningOfBilledRefills, \.warningOfLongFailure,
-      \.warningOfEndlessEvent,
+    let checks: [String: (ScenarioFile) -> RunWarning?] = [
+      RunWarning.unlikeSites: { SliceCheck.warning(for: $0.scenario) },
+      "partial-slice": { SliceCheck.warningOfSharedParts(in: $0.scenario) }, "slow-misses": \.warningOfSlowMisses,
+      "fewer-viewers": \.warningOfFewerViewers, "billed-refills": \.warningOfBilledRefills,
+      "long-failure": \.warningOfLongFailure,
     ]
-    return checks.compactMap { configurations.lazy.compactMap($0).first }
+    // The bill of every mode rests on a cache run. The other codes of the table follow from the metrics of a run.
+    let ofTable = Feature.warnings(in: .cacheRun).withoutRepeats.compactMap { checks[$0] }
+    return (ofTable + [\.warningOfEndlessEvent]).compactMap { configurations.lazy.compactMap($0).first }
   }
 
   /// What a cache misses once weighs more among fewer viewers, and it has fewer requests to learn from.
@@ -28,7 +31,7 @@ extension ScenarioFile {
     let cure = scenario.runsCachesOnly ? "set it to 1" : "use viewers.sample_rate instead"
     return RunWarning(
       "fewer-viewers",
-      "scale.viewers also shrinks the demand on the caches, so hit ratios of titles on demand may be up to ten points "
+      "scale.viewers also shrinks the demand on the caches, so VOD hit ratios may be ten points "
         + "too low\(upstream) (\(cure))")
   }
 

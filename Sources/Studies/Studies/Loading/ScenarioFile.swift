@@ -31,6 +31,10 @@ package struct ScenarioFile: Sendable {
   private(set) var overrides: [ScenarioOverride] = []
   /// The simulated time after which it and all its variants stop.
   private var cutoff: SimDuration?
+  /// The period of the file that `--days` or `--shadow` has replaced, for it and all its variants.
+  var writtenPeriod: WrittenPeriod?
+  /// The `duration` that was asked for, and what the user is told if the run lasts longer.
+  var extended: (from: SimDuration, note: String)?
   /// What it has read, for its variants.
   private let inputCache: InputCache
   /// The hash of the segment sizes of each encode.
@@ -85,7 +89,8 @@ package struct ScenarioFile: Sendable {
     file.openedFiles = loaded.files
     file.textChecksum = base?.textChecksum ?? RunInput.checksum(ofScenario: text)
     file.overrides = (base?.overrides ?? []) + overrides
-    return file
+    file.writtenPeriod = base?.writtenPeriod ?? WrittenPeriod(of: text, replacedBy: overrides)
+    return file.withEventsInPlace
   }
 
   /// The same scenario, ended sooner; what would happen later is left out, not an error.

@@ -26,7 +26,7 @@ struct PlatformLimit {
   /// The first bottleneck and what to do about it, as a clause; `nil` where nothing is measured.
   var clause: String? {
     if let first = findings.first {
-      return first + (full.first?.contains("link") == true ? " (simrun headroom sizes the links)" : "")
+      return first + ((full + overload).first?.contains("link") == true ? " (simrun headroom sizes the links)" : "")
     }
     return nearest.map { "nothing reached its limit, and the busiest resource was \($0.name), at \(percent($0.use))" }
   }
@@ -41,7 +41,8 @@ struct PlatformLimit {
   /// The resources at their limit, and then the viewers who left; without a resource, abandonment is no bottleneck.
   private var findings: [String] {
     let resources =
-      full + Self.exceededRatings(figures) + [queue, failures, starts, commands, deadlines].compactMap(\.self)
+      (full.isEmpty ? overload : full) + Self.exceededRatings(figures)
+      + [queue, failures, starts, commands, deadlines].compactMap(\.self)
     let concernsViewers = namesLosses && resources.count > (deadlines == nil ? 0 : 1)
     return resources + (concernsViewers ? [lostAtStart, lostInStall].compactMap(\.self) : [])
   }
@@ -76,6 +77,12 @@ struct PlatformLimit {
       }
       return nil
     }
+  }
+
+  /// A link that is too small for the rest of an event, or for a busier day.
+  private var overload: [String] {
+    guard let use = figures.mean(Metrics.cacheRuns.overload), use > 1 else { return [] }
+    return [figures.placed("the link of {where} is too small outside the measured period", Metrics.cacheRuns.overload)]
   }
 
   /// The resource that was nearest to full in its busiest window.

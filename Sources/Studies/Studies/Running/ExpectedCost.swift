@@ -10,11 +10,11 @@ package struct ExpectedCost {
   /// Runs that are expected to take less need no announcement.
   private static let longFrom = 20.0
 
-  /// Adds runs of a scenario, or shadow replays of it.
-  mutating func add(_ file: ScenarioFile, runs: Int, asShadows: Bool = false) throws {
+  /// Adds runs of a scenario, which may take their visits from another one.
+  mutating func add(_ file: ScenarioFile, runs: Int, sharesVisits: Bool = false) throws {
     guard file.scenario.kind == .platform, runs > 0 else { return }
     let time = RunTime(scenario: file.scenario, pattern: file.pattern, sample: file.viewerSample)
-    cpuSeconds += Double(runs) * (asShadows ? time.cacheSeconds : time.seconds)
+    cpuSeconds += Double(runs) * (sharesVisits ? time.cacheSeconds : time.seconds)
     gigabytes = max(gigabytes, try file.memory())
   }
 

@@ -83,8 +83,7 @@ extension Replication {
     return rows
   }
 
-  /// - Parameter prefixes: those of the columns that stay empty.
-  static func rows(_ cdn: [CDNRow], leavingEmpty prefixes: [String] = []) -> Table {
+  private static func rows(_ cdn: [CDNRow]) -> Table {
     let firstByte = [50, 95, 99].map { percent in
       RecordColumn<CDNRow>.number("first_byte_p\(percent)_ms") { row in
         row.firstByteTimes.map { $0.quantile(Double(percent) / 100) * 1_000 }
@@ -93,11 +92,7 @@ extension Replication {
     let misses = CDNRow.missCauses.enumerated().map { index, cause in
       RecordColumn<CDNRow>.count("miss_\(cause)") { $0.missesByCause[index] }
     }
-    var columns = Array([asked, disks, firstByte, troubles, misses].joined())
-    for (index, column) in columns.enumerated() where prefixes.contains(where: { column.names[0].hasPrefix($0) }) {
-      columns[index] = .number(column.names[0]) { _ in nil }
-    }
-    return Table(cdn, columns)
+    return Table(cdn, Array([asked, disks, firstByte, troubles, misses].joined()))
   }
 
   /// What a cache was asked for, and what it asked for itself.

@@ -116,7 +116,7 @@ extension Scenario {
     return night
   }
 
-  /// The longest window of fast mode and of a shadow replay.
+  /// The longest window of fast mode.
   ///
   /// Files come and go at the start of the window in which they are due, which shows if a minute of fills replaces more
   /// than a hundredth of a disk.

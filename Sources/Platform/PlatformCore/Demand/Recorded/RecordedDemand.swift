@@ -43,6 +43,10 @@ final class RecordedDemand: DemandSource {
     return process
   }
 
+  func history(ofSite site: Int, share: Double, length: SimDuration) -> SiteDemand {
+    sessions(ofSite: site, share: share, before: length)
+  }
+
   private func replaceArrivals(of process: inout SiteDemand, site: Int, share: Double, period: Range<SimTime>) {
     let whole = generator.share(ofSite: site)
     process.arrivals.recorded = SessionCursor(

@@ -78,6 +78,12 @@ extension CapacitySchedule {
     self.init(player, faults: scenario.linkFaults(ofSite: site))
   }
 
+  /// The same link without its trace and its cross traffic.
+  init(withoutCrossTraffic scenario: Scenario, site: Int) {
+    let nominal = Double(scenario.edgeBitsPerSecond(ofSite: site)) * scenario.scale.viewers
+    self.init(.constant(BitRate(bitsPerSecond: nominal)), faults: scenario.linkFaults(ofSite: site))
+  }
+
   /// The same link if its trace or its cross traffic were always at their worst, as in any replication they may be.
   init(worstCaseOf scenario: Scenario, site: Int, trace: CapacityTrace?) {
     var share = 1 - (scenario.network.crossTraffic?.share ?? 0)

@@ -60,7 +60,7 @@ struct CachePredictor {
   /// Whether answers say why they are misses, for the viewer whose turn it is: cmcd.csv lists that.
   var findsCauses = false
   /// Whether the log gets the start of every session, which forecasters and some policies count.
-  var logsSessionStarts: Bool
+  let logsSessionStarts: Bool
   /// The sampled requests of this window, and its fetches.
   var log: [LoggedRequest] = []
   var fetches: [PredictedFetch] = []

@@ -11,22 +11,14 @@ struct EdgeRequests {
   let node: CacheFetcher
   /// `nil` in exact mode.
   var predictor: CachePredictor?
-  /// In exact mode: the request log, if it is recorded for shadow replays.
-  private var exactLog: [LoggedRequest]?
 
   init(_ node: CacheFetcher, scenario: Scenario) {
     self.node = node
     predictor = scenario.runsFast ? CachePredictor(node.cache, prefetchDepth: scenario.cdn.edge.prefetch) : nil
   }
 
-  /// Logs all that a shadow replay needs.
-  mutating func recordForShadows() {
-    if predictor == nil { exactLog = [] }
-    predictor?.logsSessionStarts = true
-  }
-
   /// Returns the request log since the last call.
-  mutating func takeLog() -> [LoggedRequest] { predictor?.log.takeAll() ?? exactLog?.takeAll() ?? [] }
+  mutating func takeLog() -> [LoggedRequest] { predictor?.log.takeAll() ?? [] }
 
   /// What the request of a viewer finds.
   ///
@@ -38,17 +30,9 @@ struct EdgeRequests {
     if let found = predictor?.request(key, bytes: bytes, of: viewer, slot: slot, through: node, at: now, &outbox) {
       return found
     }
-    if viewer.pointee.download.number == 1 {
-      node.cache.sessionStarts(with: key, at: now)
-      exactLog?.append(LoggedRequest(key, .sessionStart, at: now))
-    }
-    exactLog?.append(
-      LoggedRequest(key, at: now, transferTime: viewer.pointee.expectedTransferTime(bytes: bytes, at: now)))
-    exactLog? += node.prefetchTargets(after: key).map { LoggedRequest($0, .prefetch, at: now) }
+    if viewer.pointee.download.number == 1 { node.cache.sessionStarts(with: key, at: now) }
     let finding = node.ask(SegmentRequest(key: key), waiter: slot, at: now, &outbox)
     if let audio = viewer.pointee.choice.audioFile(node.cache.catalog).map(key.inFile) {
-      exactLog?.append(LoggedRequest(audio, at: now))
-      exactLog? += node.prefetchTargets(after: audio).map { LoggedRequest($0, .prefetch, at: now) }
       node.askForAudio(audio, at: now, &outbox)
     }
     return finding

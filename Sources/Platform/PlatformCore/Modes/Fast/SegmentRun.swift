@@ -55,13 +55,14 @@ struct SegmentRun {
 
 extension SiteObserver {
   @inline(always)
-  mutating func count(_ run: inout SegmentRun, title: Int, codec: Int) {
+  mutating func count(_ run: inout SegmentRun, title: Int, codec: Int, home: Int) {
     run.flushFirstBytes()
     titles.count(bytes: run.requestedBytes, of: title)
     totals.requests += run.requests
     if !totals.codecBytes.isEmpty { totals.codecBytes[codec] += run.requestedBytes }
     totals.segments += run.segments
     totals.segmentBytes += run.bytes
+    delivered.add(run.bytes, home: home, at: site)
     totals.releasedWireBytes += run.wireBytes
     totals.segmentWireBytes += run.wireBytes
     compare(expectedNs: Int64(run.hits.expected), tookNs: run.hits.took, isMiss: false)

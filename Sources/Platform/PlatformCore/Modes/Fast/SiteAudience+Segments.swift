@@ -103,7 +103,9 @@ extension SiteAudience {
     }
     guard run.requests > 0 else { return 0 }
 
-    observer.count(&run, title: Int(viewer.pointee.choice.title), codec: Int(viewer.pointee.choice.codec))
+    observer.count(
+      &run, title: Int(viewer.pointee.choice.title), codec: Int(viewer.pointee.choice.codec),
+      home: Int(viewer.pointee.name.home))
     viewer.pointee.viewerEvents.requestIsOver()
     if run.segments > 0 {
       viewer.pointee.download.rest()

@@ -13,6 +13,7 @@ final class SiteVisits {
     var sessions = VisitCounters()
     var requests = VisitTotals()
     var deliveredSegments: Int64 = 0
+    var delivered = HomeBytes()
     var codecBytes: [Int64]
     var active = 0
     /// Of players and visits together.
@@ -85,6 +86,9 @@ final class SiteVisits {
     totals.sessions.add(logged.batch.counters)
     totals.requests.add(logged.totals)
     totals.deliveredSegments += logged.deliveredSegments
+    // A full link lowers the bit rates of all visits alike.
+    totals.delivered.add(
+      batch.wanted, times: Double(logged.totals.deliveredBytes) / Double(max(1, batch.audience.wantedBytes)))
     totals.codecBytes.add(logged.codecBytes)
     totals.active = logged.batch.audience.active
     if recorded != nil {
@@ -129,7 +133,14 @@ final class SiteVisits {
   ///
   /// Sessions, requests and bytes are the sums of players and visits. What only players know counts `rate` times.
   func merged(into played: [SiteSnapshot]) -> [SiteSnapshot] {
-    zip(played, snapshots).map { snapshot, visits in
+    var snapshots = snapshots
+    // A failover that is taken back leaves the window in which it was counted.
+    for index in snapshots.indices.dropLast().reversed() {
+      let (own, next) = (snapshots[index].sessions, snapshots[index + 1].sessions)
+      snapshots[index].sessions.steeredAway = min(own.steeredAway, next.steeredAway)
+      snapshots[index].sessions.steeredHere = min(own.steeredHere, next.steeredHere)
+    }
+    return zip(played, snapshots).map { snapshot, visits in
       let (own, sessions) = (snapshot.totals, visits.sessions)
       var all = own.times(rate)
       all.lateServiceAnswers = own.lateServiceAnswers
@@ -155,7 +166,10 @@ final class SiteVisits {
         all.devices[device].arrivals = own.devices[device].arrivals + arrivals
       }
       let active = snapshot.active + visits.active
-      return SiteSnapshot(at: snapshot.at, totals: all, active: active, activePeak: active, residentBytes: 0)
+      var delivered = visits.delivered
+      delivered.add(snapshot.delivered, times: 1)
+      return SiteSnapshot(
+        at: snapshot.at, totals: all, active: active, activePeak: active, residentBytes: 0, delivered: delivered)
     }
   }
 }

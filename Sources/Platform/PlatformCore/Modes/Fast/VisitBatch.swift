@@ -52,6 +52,8 @@ struct VisitBatch {
   var counters = VisitCounters()
   var audience = VisitAudience()
   var titles = RankedPlays()
+  /// `audience.wantedBytes` by the home of the visits.
+  var wanted = HomeBytes()
 
   /// Adds the batch of another site for the same place.
   mutating func add(_ other: VisitBatch) {
@@ -60,6 +62,7 @@ struct VisitBatch {
     counters.add(other.counters)
     audience.add(other.audience)
     titles.add(other.titles)
+    wanted.add(other.wanted, times: 1)
   }
 }
 

@@ -93,6 +93,10 @@ struct VisitSessions {
     batches[0].runs = own.runs
     batches[0].audience.wantedBytes = own.audience.wantedBytes
     own = VisitBatch(place: home)
+    for index in batches.indices {
+      let (place, bytes) = (batches[index].place, batches[index].audience.wantedBytes)
+      batches[index].wanted.add(bytes, home: home, at: place)
+    }
     let drawn = batches
     usedPlaces = drawn.map(\.place)
     for place in usedPlaces { batchOfPlace[place] = nil }
@@ -125,11 +129,15 @@ struct VisitSessions {
     let now = window.lowerBound
     for slot in sessions.indices where sessions[slot].serial != 0 && sessions[slot].leavesAt >= now {
       var session = sessions[slot]
-      var leaving = places[Int(session.place)].leavingShare
+      let leavingHere = places[Int(session.place)].leavingShare
+      var leaving = leavingHere
       if session.displacedFrom != Viewer.stays, places[Int(session.displacedFrom)].isLost {
         leaving += places[Int(session.displacedFrom)].leavingShare
       }
-      if leaving > 0, steering.draw(session, .givesUp, StreamKey.mixed(UInt64(now.nanoseconds))) < leaving {
+      if leaving > 0, case let draw = steering.draw(session, .givesUp, StreamKey.mixed(UInt64(now.nanoseconds))),
+        draw < leaving
+      {
+        if draw >= leavingHere { takeBackFailover(of: session) }
         free(slot)
         continue
       }
@@ -141,6 +149,13 @@ struct VisitSessions {
       failOverOrReturn(&session)
       sessions[slot] = session
     }
+  }
+
+  /// The players at a failed place show only a window later who has given up there, and so has never moved.
+  private mutating func takeBackFailover(of session: Session) {
+    let (from, to) = (batch(for: Int(session.displacedFrom)), batch(for: Int(session.place)))
+    batches[from].counters.steeredAway -= 1
+    batches[to].counters.steeredHere -= 1
   }
 
   /// A viewer who fails over within the window makes up for the wait, so all its requests go to the new place.

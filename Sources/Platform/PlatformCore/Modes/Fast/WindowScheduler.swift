@@ -1,5 +1,5 @@
 import CDNModel
-import Scenarios
+package import Scenarios
 public import SimEngine
 import Synchronization
 
@@ -13,6 +13,15 @@ public enum AheadObstacle: Sendable, Equatable {
   case waitingFetches
   /// The services failed so many requests that it matters when players write to them.
   case failingServices
+
+  package var feature: Feature {
+    switch self {
+    case .fullLink: .fullUpstreamLink
+    case .restlessCache: .fastTurnover
+    case .waitingFetches: .manyCoalesced
+    case .failingServices: .failingServices
+    }
+  }
 }
 
 /// How a window of a fast run is simulated.
@@ -205,7 +214,6 @@ final class WindowScheduler {
   private func commit(_ window: Range<SimTime>) {
     for site in sites { site.state.audience.countCarriedBytes(at: window.upperBound) }
     let logs = sites.map { $0.state.requests.takeLog() }
-    platform.recording?.append(logs)
     let upstreamLogs = platform.middle.map { $0.state.tier.requests.predictor?.log.takeAll() ?? [] }
     platform.caches.commit(logs, upstreamLogs: upstreamLogs, until: window.upperBound, jobs: options.jobs)
     platform.caches.countAtOrigin(platform.origin.state.tier.requests.log.takeAll())

@@ -72,7 +72,7 @@ final class CacheHistory: Sendable {
     defer { for cache in caches { cache.restartCounters() } }
     let visits = RoutedVisits(plan, for: hierarchies, windows: windows, isHistory: true)
     let replay = CacheReplay(
-      visits, through: hierarchies, from: .zero - length, longestStep: .day, fetches: .instant, jobs: jobs)
+      visits, through: hierarchies, from: .zero - length, longestStep: .day, jobs: jobs)
     var ends: [SimTime] = []
     for end in steps(sample) {
       ends.append(end)

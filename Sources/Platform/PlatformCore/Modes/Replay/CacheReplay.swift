@@ -2,25 +2,10 @@ import CDNModel
 import Scenarios
 import SimEngine
 
-/// Where the request logs of a replay come from: visits, or the recording of a played run.
-protocol RequestSource: AnyObject {
-  /// The next moment at which a step has to end.
-  func nextChange(after time: SimTime) -> SimTime
-  /// The log of each edge cache in the next step.
-  ///
-  /// - Parameter otherWork: tasks for the same threads, all of which have ended on return.
-  func logs(in step: Range<SimTime>, jobs: Int, beside otherWork: [() -> Void]) -> [[LoggedRequest]]
-}
-
-/// Passes request logs through the caches of some configurations; the history, cache runs and shadows all use it.
+/// Passes the requests of visits through the caches of some configurations, in the history and in cache runs.
+///
+/// A missed segment is stored at once, so no request is coalesced.
 final class CacheReplay: @unchecked Sendable {
-  enum Fetches {
-    /// A missed segment is stored at once, so no request is coalesced.
-    case instant
-    /// It is stored when it would arrive, as in a played run.
-    case timed
-  }
-
   let hierarchies: [CacheHierarchy]
   private(set) var now: SimTime
   /// The periods in which nothing can be fetched from the origin; requests that no cache can answer then fail.
@@ -31,19 +16,17 @@ final class CacheReplay: @unchecked Sendable {
   /// Called in each step when its logs are known, and the caches have not consumed them yet.
   var beforeCommit: (() -> Void)?
 
-  private let source: any RequestSource
+  private let source: RoutedVisits
   private let longestStep: SimDuration
-  private let fetches: Fetches
   private let jobs: Int
 
   init(
-    _ source: any RequestSource, through hierarchies: [CacheHierarchy], from start: SimTime, longestStep: SimDuration,
-    fetches: Fetches, jobs: Int
+    _ source: RoutedVisits, through hierarchies: [CacheHierarchy], from start: SimTime, longestStep: SimDuration,
+    jobs: Int
   ) {
     self.source = source
     self.hierarchies = hierarchies
     self.longestStep = longestStep
-    self.fetches = fetches
     self.jobs = jobs
     now = start
   }
@@ -105,7 +88,7 @@ final class CacheReplay: @unchecked Sendable {
       }
     }
     return hierarchy.commitEdges(
-      logs, until: fetches == .timed ? step.upperBound : nil, jobs: max(1, jobs / hierarchies.count)
+      logs, until: nil, jobs: max(1, jobs / hierarchies.count)
     ) {
       index, upstream in
       if !ledgers.isEmpty { ledgers[index].note(upstream, in: step) }

@@ -118,7 +118,7 @@ package struct CacheRun {
   /// The replay of some visits from the start of the run.
   func replay(_ visits: RoutedVisits, through hierarchies: [CacheHierarchy], jobs: Int) -> CacheReplay {
     let replay = CacheReplay(
-      visits, through: hierarchies, from: .zero, longestStep: Self.longestStep, fetches: .instant, jobs: jobs)
+      visits, through: hierarchies, from: .zero, longestStep: Self.longestStep, jobs: jobs)
     replay.originDowntimes = world.scenario.originDowntimes
     return replay
   }

@@ -11,8 +11,10 @@ package struct Headroom: Sendable {
   package struct LinkNeed: Sendable {
     package let link: PlatformLink
     package var normalPeak = 0.0
-    /// The highest demand in any failure, if no link were too small.
+    /// The highest demand in any failure, if no link were too small; with cross traffic at its share of that.
     package var worstPeak = 0.0
+    /// The same for its servers, which cross traffic does not load.
+    package var worstServerPeak = 0.0
     /// The site or regional cache whose failure causes it; `nil` if none raises the peak.
     package var cause: String?
     /// Whether the peak comes when that site returns.
@@ -44,7 +46,7 @@ package struct Headroom: Sendable {
   ) throws {
     let topology = load.topology
     let periods = load.accounts.periods.indices
-    let normal = periods.map { load.outcome(in: $0, by: load.routes(in: $0, isAmple: true)).rates }
+    let normal = periods.map { load.outcome(in: $0, by: load.routes(in: $0, isAmple: true)) }
     let trials = Self.trials(of: load)
     let run = try CacheRun([load.scenario.headroomRun], pattern: pattern, edgeTrace: edgeTrace, identity: identity)
     guard let ratios = try FailureTrials(run: run, jobs: jobs).missRatios(of: trials, keepsGoing: keepsGoing) else {
@@ -55,7 +57,7 @@ package struct Headroom: Sendable {
     failures = [FailureEffect(failed: nil)]
     for period in periods {
       for link in links.indices {
-        links[link].note(normal[period][link], at: load.accounts.periods[period], in: nil, topology)
+        links[link].note(normal[period], link, at: load.accounts.periods[period], in: nil, topology)
       }
       failures[0].note(load.outcome(in: period, by: load.routes(in: period, isAmple: false)), normal: nil, topology)
     }
@@ -69,14 +71,15 @@ package struct Headroom: Sendable {
     links.removeAll { $0.link.kind == .provider || $0.link.kind == .edge && !load.scenario.cdn.edge.ownsSites }
   }
 
-  /// Each site fails at the peak of its region, and each regional cache at its own; also at the peak before a premiere.
+  /// Each site fails at the peak of its region, and each regional cache at its own; also at the peak outside events.
   private static func trials(of load: NormalLoad) -> [FailureTrial] {
     let accounts = load.accounts
     let topology = load.topology
-    let firstEvent = load.scenario.headroomRun.firstEvent
+    let run = load.scenario.headroomRun
+    let events = run.events.map(run.span)
     // The warm-up of a very large record has periods of an hour, which are too long for a trial.
     let short = accounts.periods.indices.filter { accounts.periods[$0].seconds < 1_800 }
-    let candidates = [short, short.filter { accounts.periods[$0].upperBound <= firstEvent }]
+    let candidates = [short, short.filter { !events.contains(where: accounts.periods[$0].overlaps) }]
     let regions = topology.sites.map {
       load.scenario.viewers.recording == nil ? load.scenario.regionNumber(ofSite: $0) : $0
     }
@@ -101,8 +104,10 @@ package struct Headroom: Sendable {
     }
   }
 
-  /// - Parameter normal: the rates without a failure, by period and link.
-  private mutating func add(_ trial: FailureTrial, _ ratios: [Double?], to load: NormalLoad, normal: [[Double]]) {
+  /// - Parameter normal: each period without a failure.
+  private mutating func add(
+    _ trial: FailureTrial, _ ratios: [Double?], to load: NormalLoad, normal: [NormalLoad.Outcome]
+  ) {
     let topology = load.topology
     let lost: Set<Int> = trial.phase == .outage ? [trial.failed] : []
     var missRatios: [Int: Double] = [:]
@@ -114,10 +119,10 @@ package struct Headroom: Sendable {
     let viewerLinks =
       trial.phase == .outage && topology.sites.contains(trial.failed)
       ? trial.touched.filter(topology.sites.contains) : []
-    let worst = viewerLinks.compactMap { link in
-      normal.indices.max {
-        normal[$0][link] + share * normal[$0][trial.failed] < normal[$1][link] + share * normal[$1][trial.failed]
-      }
+    let worst = viewerLinks.flatMap { link in
+      let sent = normal.map { $0.sent[link] + share * $0.sent[trial.failed] }
+      let filled = sent.indices.map { sent[$0] * load.crossFactor(of: link, in: $0) }
+      return [sent, filled].compactMap { rates in rates.indices.max { rates[$0] < rates[$1] } }
     }
     for period in normal.indices where worst.contains(period) || load.accounts.periods[period] == trial.period {
       let time = load.accounts.periods[period]
@@ -125,14 +130,14 @@ package struct Headroom: Sendable {
       let ample = load.outcome(
         in: period, by: load.routes(in: period, without: lost, isAmple: true), missRatios: simulated)
       for link in links.indices where !lost.contains(link) {
-        links[link].note(ample.rates[link], at: time, in: trial, topology)
+        links[link].note(ample, link, at: time, in: trial, topology)
       }
       var asBuilt = load.outcome(
         in: period, by: load.routes(in: period, without: lost, isAmple: false), missRatios: simulated)
       if trial.phase == .outage { asBuilt.rates[trial.failed] = 0 }
-      failures[failures.count - 1].note(asBuilt, normal: normal[period], topology)
+      failures[failures.count - 1].note(asBuilt, normal: normal[period].rates, topology)
     }
-    failures[failures.count - 1].displaced = normal.reduce(0) { max($0, $1[trial.failed]) }
+    failures[failures.count - 1].displaced = normal.reduce(0) { max($0, $1.sent[trial.failed]) }
   }
 }
 
@@ -141,8 +146,11 @@ private let negligibleRate = 1_000.0
 
 extension Headroom.LinkNeed {
   fileprivate mutating func note(
-    _ rate: Double, at period: Range<SimTime>, in trial: FailureTrial?, _ topology: Topology
+    _ outcome: NormalLoad.Outcome, _ number: Int, at period: Range<SimTime>, in trial: FailureTrial?,
+    _ topology: Topology
   ) {
+    let rate = outcome.rates[number]
+    worstServerPeak = max(worstServerPeak, outcome.sent[number] / link.keptShare)
     guard rate / link.keptShare > worstPeak + (trial == nil ? 0 : negligibleRate) else { return }
     worstPeak = rate / link.keptShare
     worstAt = period.upperBound
@@ -155,9 +163,9 @@ extension Headroom.FailureEffect {
   fileprivate mutating func note(_ outcome: NormalLoad.Outcome, normal: [Double]?, _ topology: Topology) {
     // One viewer may be behind several full links, so the excesses of different kinds do not add up.
     var excess: [PlatformLink.Kind: Double] = [:]
-    for (number, (link, rate)) in zip(topology.links, outcome.rates).enumerated() {
+    for (number, (link, rate)) in zip(topology.links, outcome.rates).enumerated() where rate > 0 {
       let capacity = link.capacity * link.keptShare
-      excess[link.kind, default: 0] += max(0, rate - capacity)
+      excess[link.kind, default: 0] += max(0, rate - capacity) * (outcome.sent[number] / rate)
       if rate > (normal?[number] ?? 0) + negligibleRate, rate / capacity > busiest?.use ?? 0 {
         busiest = (link.name, rate / capacity)
       }

@@ -5,7 +5,8 @@ import SimEngine
 package struct NormalLoad {
   /// One period; all values are in bit/s, for the simulated sites.
   struct Outcome {
-    /// By link, with cross traffic.
+    /// By link: what it sends, and the capacity that this fills, of which cross traffic takes a share.
+    var sent: [Double]
     var rates: [Double]
     /// What no place serves.
     var stranded: Double
@@ -35,17 +36,21 @@ package struct NormalLoad {
     return routing.routes(loads, without: lost)
   }
 
+  /// The capacity that a link needs for each bit/s of viewers, because cross traffic takes a share of any link.
+  func crossFactor(of link: Int, in period: Int) -> Double {
+    let entry = accounts.rows[period][link]
+    return entry.possible > 0 ? 1 + entry.cross / entry.possible : 1
+  }
+
   func outcome(in period: Int, by routes: [VisitRouting.Route], missRatios: [Int: Double] = [:]) -> Outcome {
     let row = accounts.rows[period]
     let seconds = accounts.periods[period].seconds
     let served = topology.served(row, by: routes)
-    var bytes = topology.traffic(like: row, serving: served, missRatios: missRatios).map(\.sent)
-    for site in topology.sites {
-      bytes[site] += max(0, topology.possibleBytes(of: site, seconds: seconds) - row[site].possible)
-    }
-    let stranded = topology.places.reduce(0) { $0 + row[$1].demand - served[$1] }
+    let sent = topology.traffic(like: row, serving: served, missRatios: missRatios).map { $0.sent * 8 / seconds }
+    let rates = sent.indices.map { sent[$0] * crossFactor(of: $0, in: period) }
+    let stranded = topology.sites.reduce(0) { $0 + row[$1].demand * routes[$1].unservedShare }
     let overflow = topology.providers.reduce(0) { $0 + served[$1] - row[$1].demand }
     return Outcome(
-      rates: bytes.map { $0 * 8 / seconds }, stranded: stranded * 8 / seconds, overflow: overflow * 8 / seconds)
+      sent: sent, rates: rates, stranded: stranded * 8 / seconds, overflow: overflow * 8 / seconds)
   }
 }

@@ -3,12 +3,14 @@ import Scenarios
 import SimEngine
 
 /// The visits of some groups of sites, in the history or in a cache run, as the request logs of the sites that serve them.
-final class RoutedVisits: RequestSource, @unchecked Sendable {
+final class RoutedVisits: @unchecked Sendable {
   /// What is known of one site without its cache, window by window.
   struct Site: Sendable {
     /// What its own viewers request, and what it serves to anyone.
     var demand: [VisitTotals]
     var served: [VisitTotals]
+    /// The bytes that nobody delivers: of its own viewers without a route, and of the requests that fail here.
+    var unservedBytes: [Double]
     /// What overflows to each provider.
     var offloaded: [Int: [VisitTotals]] = [:]
     /// What `cdn.hot_titles` sends to each provider; it is no part of `demand`.
@@ -25,6 +27,7 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
       demand = Array(repeating: VisitTotals(), count: windows)
       served = demand
       possibleBytes = Array(repeating: 0, count: windows)
+      unservedBytes = possibleBytes
     }
   }
 
@@ -81,8 +84,12 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
     totals = Array(repeating: Site(windows: windows.ends.count), count: sites.count)
   }
 
+  /// The next moment at which a step has to end.
   func nextChange(after time: SimTime) -> SimTime { plan.routing.nextChange(after: time) }
 
+  /// The log of each edge cache in the next step.
+  ///
+  /// - Parameter otherWork: tasks for the same threads, all of which have ended on return.
   func logs(in step: Range<SimTime>, jobs: Int, beside otherWork: [() -> Void] = []) -> [[LoggedRequest]] {
     var ends = [step.upperBound]
     if plan.routing.followsLoad
@@ -122,6 +129,11 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
     _ step: Range<SimTime>, ends: [SimTime], without lost: Set<Int>, jobs: Int, beside otherWork: [() -> Void]
   ) {
     let isStranded = drawn.map { plan.routing.isStranded($0, without: lost) }
+    // Stranded viewers have left by the end of a long outage. Until then, their visits are its unserved demand.
+    for index in drawn.indices {
+      if !isStranded[index], strandedFor[index] >= Self.patience { streams[index].endVisits() }
+      strandedFor[index] = isStranded[index] ? strandedFor[index] + (step.upperBound - step.lowerBound) : .zero
+    }
     var empty = VisitLog(from: step.lowerBound, ends: ends, sample, withSessions: withSessions)
     empty.firstPremiere = plan.model.profile.catalog.regularCount
     empty.live = isHistory ? nil : plan.model.live
@@ -157,10 +169,6 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
     streams = results.map(\.stream)
     fetchedLive = results.map(\.log.fetchedLive)
     requested = streamOfSite.map { results[$0].log }
-    for index in drawn.indices {
-      strandedFor[index] = isStranded[index] ? strandedFor[index] + (step.upperBound - step.lowerBound) : .zero
-      if strandedFor[index] >= Self.patience { streams[index].endVisits() }
-    }
   }
 
   /// Routes one group in one period of a step, and adds to its totals.
@@ -181,6 +189,7 @@ final class RoutedVisits: RequestSource, @unchecked Sendable {
     for index in group {
       let own = requested[index].totals[number]
       totals[index].demand[window].add(own)
+      totals[index].unservedBytes[window] += Double(own.deliveredBytes) * found[sites[index]].unservedShare
       totals[index].possibleBytes[window] += loads[sites[index]]?.capacity ?? 0
       if let titles = plan.titleRouting {
         for side in TitleSide.allCases {

@@ -2,29 +2,28 @@ package import Scenarios
 import SimEngine
 
 extension Scenario {
-  /// The cache run that `Headroom` starts from: at least a day around the week's peak, or the whole record.
+  /// The cache run that `Headroom` starts from: the week's peak and every event on its weekday, or the whole record.
   ///
   /// It has all viewers, whatever `scale.viewers` is, and no load is steered away.
   package var headroomRun: Scenario {
     let measured = duration - warmup
-    let hasWeek = Set(viewers.weekly).count > 1
+    var calm = self
+    calm.failures = []
     var run: Scenario
     if let record = RecordedPeriod(self) {
       // The days of a record cannot be chosen, so the run goes through them.
-      let days = hasWeek ? 7 : max(1, min(7, Int64((record.lengthS - record.run.lowerBound) / 86_400)))
+      let days = hasUnlikeWeekdays ? 7 : max(1, min(7, Int64((record.lengthS - record.run.lowerBound) / 86_400)))
       let restS = min(365 * 86_400, record.lengthS - record.run.lowerBound) - warmup.seconds
-      run = cacheRun(measuring: max(measured, .day * days, .seconds(restS)), after: warmup)
+      let length = max(calm.endOfEvents.sinceStart - warmup, .day * days, .seconds(restS))
+      run = cacheRun(measuring: length, after: warmup, events: .unmoved(withFailures: false))
     } else {
       // A short run becomes the warm-up, so that its events recur whole a day later.
       let zones = regions.map(\.timeZone)
-      let days: Int64 = hasWeek && (zones.max() ?? 0) - (zones.min() ?? 0) > 2 ? 2 : 1
-      var calm = self
-      calm.failures = []
-      let events = calm.endOfEvents.sinceStart
+      let days: Int64 = hasUnlikeWeekdays && (zones.max() ?? 0) - (zones.min() ?? 0) > 2 ? 2 : 1
       run = cacheRun(
-        measuring: max(measured, .day * days, measured < .day ? events : .zero),
-        after: measured < .day ? events : warmup)
-      if hasWeek, measured < .day * 7 { run.weekday = run.weekdayWithPeak }
+        measuring: max(measured, .day * days), after: measured < .day ? calm.endOfEvents.sinceStart : warmup,
+        events: .measured(withFailures: false))
+      if hasUnlikeWeekdays, run.duration - run.warmup < .day * 7 { run = run.includingPeakOfWeek }
     }
     run.cdn.steering?.above = nil
     run.cdn.givenOverflow?.above = 1e12
@@ -32,8 +31,23 @@ extension Scenario {
     return run
   }
 
-  /// The first day of a run whose measured period has the highest expected peaks of the sites.
-  private var weekdayWithPeak: Weekday {
+  /// A cache run on the weekdays with the peak; if it has events, it is extended to them by the shorter way instead.
+  private var includingPeakOfWeek: Scenario {
+    let shifts = shiftsToPeakOfWeek
+    guard !events.isEmpty else {
+      var moved = self
+      moved.weekday = weekday.adding(days: shifts[0])
+      return moved
+    }
+    let later = Int64(shifts.min { min($0, 7 - $0) < min($1, 7 - $1) } ?? 0)
+    guard later > 0 else { return self }
+    return cacheRun(
+      measuring: duration - warmup + .day * min(later, 7 - later), after: warmup,
+      events: later <= 3 ? .unmoved(withFailures: false) : .measured(withFailures: false))
+  }
+
+  /// The days by which the measured period has to move, to have the highest expected peaks of the sites.
+  private var shiftsToPeakOfWeek: [Int] {
     let topology = Topology(self)
     let curves = DemandCurves(self, topology)
     let peaks = (0..<7).map { later in
@@ -43,6 +57,18 @@ extension Scenario {
         sum + topology.shares[site] * periods.reduce(0) { max($0, curves.level(of: site, in: $1)) }
       }
     }
-    return weekday.adding(days: peaks.firstIndex { $0 >= 0.999 * (peaks.max() ?? 0) } ?? 0)
+    return peaks.indices.filter { !(peaks[$0] < 0.999 * (peaks.max() ?? 0)) }
+  }
+
+  /// The fewest sites, at least those of its slice, among which a failed site's viewers move as on the whole platform.
+  package var sitesForFailover: Int {
+    let (kept, all) = (simulatedEdgeSites, cdn.edge.sites)
+    guard kept < all, cdn.edge.ownsSites, let steering = cdn.steering else { return kept }
+    guard !cdn.edge.listed.isEmpty else { return min(all, max(kept, steering.candidates + 1)) }
+    let neighbourhood = Neighbourhood(scenario: self, sites: all)
+    let neighbours = (0..<all).map { neighbourhood.nearest(to: $0, steering.candidates) { _ in true } }
+    return (kept..<all).first { count in
+      neighbours.indices.allSatisfy { site in neighbours[site].allSatisfy { ($0 < count) == (site < count) } }
+    } ?? all
   }
 }

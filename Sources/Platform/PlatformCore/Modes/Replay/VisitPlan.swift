@@ -33,7 +33,7 @@ final class VisitPlan: @unchecked Sendable {
   /// The visits of a site in the history, which has all viewers whatever `scale.viewers` is.
   func historyVisits(ofSite site: Int) -> VisitStream {
     let twin = groups.twins[site]
-    let sessions = demand.sessions(ofSite: twin, share: topology.shares[twin], before: scenario.cdn.history)
+    let sessions = demand.history(ofSite: twin, share: topology.shares[twin], length: scenario.cdn.history)
     return VisitStream(
       [sessions], from: .zero - scenario.cdn.history, hotSets: titleRouting?.hotSets[twin], model: model)
   }

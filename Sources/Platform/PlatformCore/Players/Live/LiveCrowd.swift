@@ -93,11 +93,6 @@ struct LiveCrowd: Sendable {
 }
 
 extension Scenario {
-  /// When the first viewers of each live event come.
-  var liveEventStarts: [SimTime] {
-    zip(live, liveStreams).filter { $0.0.isEvent && $0.0.audience.viewers > 0 }.map(gathering)
-  }
-
   /// When the first viewers of a channel come.
   func gathering(of channel: LiveChannelSettings, _ stream: LiveStream) -> SimTime {
     channel.audience.at.map { moment(SimDuration(nanoseconds: $0)) } ?? max(.zero, stream.begins)

@@ -40,7 +40,7 @@ struct BilledDays: Sendable {
         history.finish()
         billed[index].take(days: history)
       } else if !scenario.isCutShort {
-        days[index] = normalDay(of: scenario)
+        days[index] = scenario.cacheRun(measuring: .day, after: scenario.warmup, events: .none)
       }
     }
     func simulate(_ runs: [Scenario?], _ take: (Int, PlatformTraffic) -> Void) throws(PolicyFailure) {
@@ -65,23 +65,11 @@ struct BilledDays: Sendable {
     return billed
   }
 
-  /// A cache run of one day from the end of the warm-up on, without the scenario's events.
-  private static func normalDay(of scenario: Scenario) -> Scenario {
-    var day = scenario.cacheRun(measuring: .day, after: scenario.warmup)
-    day.live.removeAll(where: \.isEvent)
-    day.viewers.premiere = nil
-    for region in day.regions.indices { day.regions[region].premiere = nil }
-    return day
-  }
-
   /// The scenario as a cache run up to the end of its events; `nil` if they end within its own.
   private static func wholeEvents(of scenario: Scenario) -> Scenario? {
     let rest = scenario.endOfEvents.sinceStart - scenario.duration
     guard rest > .zero else { return nil }
-    var run = scenario.cacheRun(measuring: rest, after: scenario.duration)
-    run.failures = scenario.failures
-    run.hasEventsOnFirstDay = true
-    return run
+    return scenario.cacheRun(measuring: rest, after: scenario.duration, events: .unmoved(withFailures: true))
   }
 
   private static func sampleRate(of run: Scenario, beside scenario: Scenario, catalog: Catalog) -> Int {
@@ -97,18 +85,6 @@ struct BilledDays: Sendable {
 }
 
 extension Scenario {
-  /// The same platform as a cache run without failures, which begins with the viewers of a running service.
-  package func cacheRun(measuring length: SimDuration, after warmup: SimDuration) -> Scenario {
-    var run = self
-    run.mode = .caches
-    run.failures = []
-    run.warmup = warmup
-    run.duration = warmup + length
-    run.isCutShort = false
-    if viewers.recording == nil { run.viewers.earlier = max(viewers.earlier, .seconds(3 * 3_600)) }
-    return run
-  }
-
   /// The longer interval between the refills of a separately billed day; `nil` if the scenario's own takes little time.
   ///
   /// Each refill forecasts all titles at every site. The day has at most ten times the refills of the run, and 48 or more.
@@ -123,25 +99,6 @@ extension Scenario {
     return interval > edge.refillInterval ? interval : nil
   }
 
-  /// The simulated failures that may affect viewers, each from its start to the end of its recovery ramp.
-  package var failureSpans: [(number: Int, during: ClosedRange<SimTime>)] {
-    let leftOut = failuresLeftOut
-    let noticed = failures.indices.filter { publishesIntoCatalog || !(failures[$0].kind is WorkersFailure) }
-    return noticed.filter { !leftOut.contains($0) }.map { number in
-      let (kind, begins) = (failures[number].kind, moment(failures[number].kind.span.at))
-      return (number, begins...begins + kind.span.duration + kind.loss.ramp)
-    }
-  }
-
-  /// The start of the first failure, premiere or live event; the end of the run if there is none.
-  var firstEvent: SimTime {
-    let demand = ArrivalRates(scenario: self)
-    let premieres = [demand.premiere, demand.ownPremiere].compactMap { rate in
-      rate.flatMap { $0.expectedArrivals(until: .infinity) > 0 ? SimTime.seconds($0.knots[0].timeS) : nil }
-    }
-    return (failureSpans.map(\.during.lowerBound) + premieres + liveEventStarts).reduce(.zero + duration, min)
-  }
-
   /// The whole days before the first event that the bill of a long run rests on; whole weeks if the weekdays differ.
   ///
   /// They are as many as are measured, and so may begin in the last day of the warm-up.
@@ -149,7 +106,7 @@ extension Scenario {
     guard duration >= .day else { return nil }
     let end = firstEvent.next(TrafficAccounts.interval) - TrafficAccounts.interval
     var days = Int64(min(max(1, (duration - warmup) / .day), end.sinceStart / .day))
-    if days > 7, Set(viewers.weekly).count > 1 { days -= days % 7 }
+    if days > 7, hasUnlikeWeekdays { days -= days % 7 }
     return days > 0 ? end - .day * days..<end : nil
   }
 

@@ -34,7 +34,8 @@ package struct BillingMonth: Sendable {
   package private(set) var repeatsEvents = false
   /// The week with all that is extended by the daily curve.
   private var normal: TrafficAccounts
-  private var events: TrafficAccounts
+  /// From the first event to the end of the last one.
+  package private(set) var events: TrafficAccounts
 
   package init(_ record: RunRecord, accounts: TrafficAccounts) {
     let scenario = record.scenario
@@ -62,14 +63,16 @@ package struct BillingMonth: Sendable {
     guard !accounts.periods.isEmpty else { return }
     let curves = DemandCurves(scenario, accounts.topology)
     let measured = accounts.filter { $0.upperBound > .zero + scenario.warmup || $0.upperBound == record.reached }
+    events = events.withShareOfLiveFetches(scenario)
+    days = days.withShareOfLiveFetches(scenario)
     // Disks do not shrink with the simulated viewers, who therefore pay only their share of the fills.
     events.scale(fills: scenario.scale.viewers, misses: 1)
     days.scale(fills: basis == .history ? 1 : scenario.scale.viewers, misses: basis == .run ? 1 : record.prefetchFactor)
     if basis == .dailyCurve {
-      extend(measured, of: scenario, by: curves)
+      extend(measured.withShareOfLiveFetches(scenario), of: scenario, by: curves)
       return
     }
-    let isWholeWeeks = simulatedDays.isMultiple(of: 7) || Set(scenario.viewers.weekly).count == 1
+    let isWholeWeeks = simulatedDays.isMultiple(of: 7) || !scenario.hasUnlikeWeekdays
     week = isWholeWeeks ? days : days.week(by: curves, VisitRouting(scenario))
     normal = week
   }

@@ -30,6 +30,7 @@ final class PlatformTraffic {
       var own = totals[index]
       for (window, share) in ledgers[index].failedShares.enumerated() where share > 0 {
         own.served[window].add(totals[index].served[window], times: -min(1, share))
+        own.unservedBytes[window] += Double(totals[index].served[window].deliveredBytes) * min(1, share)
       }
       sites[site] = own
       caches[site] = ledgers[index].settle(
@@ -79,6 +80,7 @@ final class PlatformTraffic {
     for (window, wanted) in own.served.enumerated() {
       let down = downtimes.reduce(0) { $0 + $1.clamped(to: windows[window]).seconds } / windows[window].seconds
       own.served[window].add(wanted, times: -missRatio * down)
+      own.unservedBytes[window] = Double(wanted.deliveredBytes) * missRatio * down
       traffic.append(CacheTraffic(requested: own.served[window].all, fetched: wanted.all * (missRatio * (1 - down))))
     }
     sites[provider] = own
@@ -113,7 +115,7 @@ final class PlatformTraffic {
     // The history has all viewers, and accounts have the simulated ones.
     let factor = windows.start < .zero ? scenario.scale.viewers : 1
     let wire = topology.wireFactor * factor
-    return TrafficAccounts(topology, periods: detailed.map { windows[$0] }) { link in
+    return TrafficAccounts(topology, of: scenario, periods: detailed.map { windows[$0] }) { link in
       let site = sites[link]
       let flow = caches[link]
       let possible = site?.possibleBytes.map { $0 * factor } ?? possibleBytes(of: link)
@@ -122,6 +124,7 @@ final class PlatformTraffic {
         let traffic = flow?.windows[window] ?? CacheTraffic(requested: atOrigin.transfers[window])
         var entry = LinkTraffic(possible: possible[window])
         entry.demand = Double(site?.demand[window].deliveredBytes ?? 0) * wire
+        entry.unserved = (site?.unservedBytes[window] ?? 0) * wire
         entry.sent =
           site.map { Double($0.served[window].deliveredBytes) * wire } ?? Double(traffic.requested.bytes) * factor
         entry.fetched = Double(traffic.fetched.bytes) * factor

@@ -1,6 +1,6 @@
 import CDNModel
 import Scenarios
-import SimEngine
+package import SimEngine
 
 extension RunRecord {
   /// The accounts of the run itself.
@@ -12,32 +12,76 @@ extension RunRecord {
     }
     let topology = Topology(scenario)
     guard !sites.isEmpty else { return TrafficAccounts(topology: topology, periods: [], rows: []) }
-    var accounts = TrafficAccounts(topology, periods: periods) { link in
+    var accounts = TrafficAccounts(topology, of: scenario, periods: periods) { link in
       grid.accounts.map { span in
         var entry = totals(of: link, at: span.end, topology)
         if let start = span.start { entry.add(totals(of: link, at: start, topology), times: -1) }
         return entry
       }
     }
-    // Players are counted where they are served, so a provider's traffic is attributed to its sites by their shares.
-    for (provider, point) in zip(topology.providers, scenario.providerPoints)
-    where scenario.titleRouting?.uses(point.provider.name) != true {
-      let number = topology.links[provider].number
-      var weights = topology.sites.map { site in
-        topology.shares[site] * (scenario.providerShares(ofSite: site).first { $0.point == number }?.share ?? 0)
+    // What `cdn.hot_titles` sends to a provider is the demand of that provider, because no site could take it.
+    let takesTitles =
+      sites.map { _ in false }
+      + scenario.providerPoints.map {
+        scenario.titleRouting?.uses($0.provider.name) == true
       }
-      if weights.allSatisfy({ $0 == 0 }) {
-        weights = topology.sites.map { scenario.overflowPoint(ofSite: $0) == number ? topology.shares[$0] : 0 }
-      }
-      let sum = weights.reduce(0, +)
-      for period in periods.indices where sum > 0 {
-        for site in topology.sites {
-          accounts.rows[period][site].demand += accounts.rows[period][provider].sent * weights[site] / sum
+    for (link, place) in (sites + providers).enumerated() {
+      for (period, span) in grid.accounts.enumerated() {
+        var delivered = takesTitles[link] ? HomeBytes() : place.snapshots[span.end].delivered
+        if let start = span.start, !takesTitles[link] { delivered.add(place.snapshots[start].delivered, times: -1) }
+        // The link also carries headers and abandoned downloads, which are divided like the whole segments.
+        let (sent, total) = (accounts.rows[period][link].sent, delivered.total)
+        accounts.rows[period][link].demand += total >= 1 ? sent * delivered.own / total : sent
+        for (home, bytes) in delivered.sortedGuests where total >= 1 {
+          accounts.rows[period][home].demand += sent * bytes / total
         }
-        accounts.rows[period][provider].demand = 0
+      }
+      for viewer in place.unserved {
+        let rate = viewer.bytesPerSecond * topology.wireFactor * Double(place.sampling.rate)
+        let first = periods.partitioningIndex { $0.upperBound > viewer.period.lowerBound }
+        for period in periods.indices.dropFirst(first).prefix(while: { periods[$0].overlaps(viewer.period) }) {
+          let bytes = rate * viewer.period.clamped(to: periods[period]).seconds
+          accounts.rows[period][viewer.home].demand += bytes
+          accounts.rows[period][viewer.home].unserved += bytes
+        }
       }
     }
     return accounts
+  }
+
+  /// The accounts that limits rest on: the measured period, with the warm-up of a record, and the rest of all events.
+  ///
+  /// A played warm-up is left out, because its viewers slow down on a full link.
+  package func accountsForLimits(_ wholeRun: TrafficAccounts, measuredFrom: SimTime) -> (
+    measured: TrafficAccounts, events: TrafficAccounts
+  ) {
+    var measured = wholeRun.filter { $0.lowerBound >= measuredFrom }
+    var events = wholeRun.filter { _ in false }
+    if cacheRun != nil {
+      let early = scenario.events.map(scenario.span).filter { $0.lowerBound < measuredFrom }
+      if scenario.viewers.recording != nil {
+        measured = wholeRun.warmed(before: measuredFrom)
+      } else if !early.isEmpty {
+        events = wholeRun.warmed(before: measuredFrom).filter {
+          $0.lowerBound < measuredFrom && early.contains(where: $0.overlaps)
+        }
+      }
+      measured = measured.withShareOfLiveFetches(scenario)
+    }
+    events.periods += billedDays?.restOfEvents?.periods ?? []
+    events.rows += billedDays?.restOfEvents?.rows ?? []
+    return (measured, events.withShareOfLiveFetches(scenario))
+  }
+
+  /// What does not balance in the run's own accounts, in its counts by home site, or in the runs for its bill.
+  package func violations(of accounts: TrafficAccounts) -> [String] {
+    let miscounted = (sites + providers).filter { place in
+      place.snapshots.contains {
+        abs($0.delivered.total - Double($0.totals.segmentBytes)) > 1 + 1e-9 * Double($0.totals.segmentBytes)
+      }
+    }
+    return miscounted.map { "the bytes of \($0.name) by home site do not add up to those that it delivered" }
+      + [accounts, billedDays?.days, billedDays?.restOfEvents].flatMap { $0?.violations(in: scenario) ?? [] }
   }
 
   /// The running totals of a link at a snapshot.
@@ -51,7 +95,6 @@ extension RunRecord {
       let totals = place.snapshots[index].totals
       live = place.observations[index].live
       entry.sent = Double(totals.carriedBytes)
-      entry.demand = entry.sent
       entry.possible = totals.possibleBytes
       entry.filled = Double(totals.fills.bytes)
       cache = totals.cache

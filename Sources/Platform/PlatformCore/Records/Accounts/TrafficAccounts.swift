@@ -1,12 +1,19 @@
+package import Scenarios
 package import SimEngine
 
 /// The bytes of one link, and of the cache behind it, in one period.
 package struct LinkTraffic: Sendable {
   /// What the viewers who belong here request, wherever they are served.
   package var demand = 0.0
+  /// The demand that nobody delivers.
+  ///
+  /// All demand is either that, or sent by some place.
+  package var unserved = 0.0
   /// What the link carries, with headers if it goes to viewers, and what it could carry.
   package var sent = 0.0
   package var possible = 0.0
+  /// What cross traffic or a trace takes of the link besides `possible`; negative where a trace exceeds its mean.
+  package var cross = 0.0
   /// Misses, the part of them that is written to disk, and fills.
   package var fetched = 0.0
   package var stored = 0.0
@@ -22,8 +29,10 @@ package struct LinkTraffic: Sendable {
 
   mutating func add(_ other: LinkTraffic, times factor: Double) {
     demand += other.demand * factor
+    unserved += other.unserved * factor
     sent += other.sent * factor
     possible += other.possible * factor
+    cross += other.cross * factor
     fetched += other.fetched * factor
     stored += other.stored * factor
     filled += other.filled * factor
@@ -35,7 +44,9 @@ package struct LinkTraffic: Sendable {
 /// The traffic of the simulated viewers by link and five minutes; bills, limits, peaks and headroom read nothing else.
 package struct TrafficAccounts: Sendable {
   package enum Flow: Sendable {
-    case sent, fetched, filled
+    case demand, unserved, sent, fetched, filled
+    /// What the origin sends, without what it delivers to viewers under a contract of its own.
+    case transit
     /// Misses and fills.
     case upstream
     /// Stored misses and fills.
@@ -58,7 +69,10 @@ package struct TrafficAccounts: Sendable {
     zip(rows, periods).map { row, period in
       let bytes = links.reduce(0.0) { sum, link in
         switch flow {
+        case .demand: sum + row[link].demand
+        case .unserved: sum + row[link].unserved
         case .sent: sum + row[link].sent
+        case .transit: sum + max(0, topology.pricedOriginDelivery.reduce(row[link].sent) { $0 - row[$1].fetched })
         case .fetched: sum + row[link].fetched
         case .filled: sum + row[link].filled
         case .upstream: sum + row[link].fetched + row[link].filled
@@ -132,10 +146,16 @@ package struct TrafficAccounts: Sendable {
 
 extension TrafficAccounts {
   /// - Parameter column: the traffic of a link in each period; shared links are the sums of their sites.
-  init(_ topology: Topology, periods: [Range<SimTime>], column: (_ link: Int) -> [LinkTraffic]) {
+  init(_ topology: Topology, of scenario: Scenario, periods: [Range<SimTime>], column: (_ link: Int) -> [LinkTraffic]) {
     var rows = periods.map { _ in [LinkTraffic](repeating: LinkTraffic(), count: topology.links.count) }
     for link in 0...topology.origin {
       for (period, entry) in column(link).enumerated() { rows[period][link] = entry }
+    }
+    for site in topology.sites where scenario.network.crossTraffic != nil || !scenario.network.edgeTrace.isEmpty {
+      var clear = CapacitySchedule(withoutCrossTraffic: scenario, site: site)
+      for (number, period) in periods.enumerated() {
+        rows[number][site].cross = clear.possibleBytes(in: period) - rows[number][site].possible
+      }
     }
     for (number, period) in periods.enumerated() {
       for link in topology.shared {
@@ -144,6 +164,56 @@ extension TrafficAccounts {
       topology.sumSharedLinks(in: &rows[number])
     }
     self.init(topology: topology, periods: periods, rows: rows)
+  }
+
+  /// The first period that does not balance, if there is one.
+  package func violations(in scenario: Scenario) -> [String] {
+    let crossShare = scenario.network.edgeTrace.isEmpty ? scenario.network.crossTraffic?.share ?? 0 : 1
+    // Shares of whole bytes are rounded down.
+    let rounding = 1e4 * Double(topology.places.count)
+    for (row, period) in zip(rows, periods) {
+      var all = LinkTraffic()
+      for place in topology.places { all.add(row[place], times: 1) }
+      guard abs(all.demand - all.sent - all.unserved) <= 1e-6 * all.demand + rounding else {
+        return [
+          "before \(period.upperBound), a demand of \(all.demand) bytes is not the sum of \(all.sent) sent and "
+            + "\(all.unserved) unserved ones"
+        ]
+      }
+      for site in topology.sites
+      where row[site].cross > (crossShare + 1e-3) * topology.possibleBytes(of: site, seconds: period.seconds) + rounding
+      {
+        return ["before \(period.upperBound), cross traffic took more than its share of \(topology.links[site].name)"]
+      }
+    }
+    return []
+  }
+
+  /// The same traffic, in which the caches fetch only the simulated viewers' share of the live segments.
+  ///
+  /// A cache fetches each live segment once for any audience, so these bytes must not be scaled up with the viewers.
+  package func withShareOfLiveFetches(_ scenario: Scenario) -> TrafficAccounts {
+    let kept = PlatformScale(scenario: scenario).keptShare
+    guard kept < 1, scenario.hasLiveViewers else { return self }
+    var result = self
+    for (period, var row) in rows.enumerated() {
+      for link in 0..<topology.origin {
+        let copies =
+          topology.sites.contains(link)
+          ? Double(scenario.cdn.edge.sites) / Double(topology.sites.count)
+          : topology.regionals.contains(link) ? Double(scenario.regionalCount) / Double(topology.regionals.count) : 1
+        let excess = row[link].liveFetched * (1 - kept * copies)
+        let parent = topology.links[link].parent ?? topology.origin
+        // The origin delivers every byte to its viewers itself.
+        guard !topology.originDelivery.contains(link) else { continue }
+        row[link].fetched -= excess
+        row[link].liveFetched -= excess
+        row[parent].sent = max(0, row[parent].sent - excess)
+        row[parent].live = max(0, row[parent].live - excess)
+      }
+      result.rows[period] = row
+    }
+    return result
   }
 }
 

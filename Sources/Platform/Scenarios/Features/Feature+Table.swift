@@ -1,0 +1,195 @@
+import CDNModel
+import SimEngine
+
+// Every scenario key has an entry here. Fallbacks, omissions, unused keys, warnings and the reference read the table.
+
+extension Feature {
+  package static let all: [Feature] = demand + live + network + caches + routing + backEnd + foundDuringRun
+
+  private static let notModelled = Support.omitted("a cache run does not model it")
+  private static let notSampled = Support.omitted("exact mode samples nothing")
+  private static let slowMisses = Support.approximated(warnings: ["slow-misses"])
+
+  private static func inGroup(_ group: String, _ keys: String...) -> [String] { keys.map { "\(group).\($0)" } }
+
+  private static func inTiers(_ keys: String...) -> [String] {
+    ["cdn.edge", "cdn.regional", "cdn.shield"].flatMap { tier in keys.map { "\(tier).\($0)" } }
+  }
+
+  private static let demand = [
+    Feature(
+      "The run and its output",
+      keys: [
+        "name", "description", "kind", "seed", "start", "weekday", "duration", "warmup", "fidelity", "output", "vary",
+        "replications", "format_version", "viewers.tolerated_quality_loss",
+      ]),
+    Feature(
+      "Slices", keys: ["scale"], exact: .approximated(warnings: ["unlike-sites", "partial-slice", "fewer-viewers"])),
+    Feature(
+      "Sampling of viewers", keys: ["viewers.sample_rate"], exact: notSampled, fast: .simulated, cacheRun: notModelled),
+    Feature("Sampling of caches", keys: ["cdn.sample_rate"], exact: notSampled, fast: .simulated),
+    Feature(
+      "Titles and demand",
+      keys: ["catalog", "regions"]
+        + inGroup(
+          "viewers", "memberships", "sessions_per_day", "diurnal", "weekly", "complete_share", "partial",
+          "resume_share", "devices", "premiere", "earlier", "sessions", "like", "record", "next_episode")),
+    Feature(
+      "Players and their lines",
+      keys: ["player", "network.tcp"] + inGroup("viewers", "access", "round_trip", "patience", "seeks", "startup"),
+      sampled: .approximate, omission: .viewers
+    ) { _ in "player" },
+    Feature("Prices and the capacity plan", keys: ["cdn.prices", "cdn.capacity"], keepsRequests: true),
+  ]
+
+  private static let live = [
+    Feature(
+      "Live channels and their audiences",
+      keys: inGroup(
+        "live[]", "name", "start", "length", "segment", "chunk", "delay", "window", "latency", "delivery", "parts",
+        "manifest_update")
+        + inGroup("live[].audience", "viewers", "at", "rise", "fall", "drop_out", "half_time", "from_beginning"),
+      fast: .approximate),
+    Feature(
+      "Live manifests and early requests",
+      keys: inGroup("live[]", "clock_error", "too_early", "manifest_bytes") + ["cdn.edge.live"], fast: .approximate,
+      cacheRun: notModelled),
+    Feature("Rewinds", keys: ["live[].audience.rewinds"], sampled: .approximate, cacheRun: notModelled, omission: .live)
+    {
+      $0.live.contains { $0.audience.rewinds != nil } ? "rewinds" : nil
+    },
+    Feature(
+      "Ad breaks and failures of encoders", keys: ["live[].advertising"], sampled: .refused, cacheRun: notModelled,
+      omission: .live, playReason: .liveViewers
+    ) { scenario in
+      let watched = scenario.withoutIdleChannels
+      if watched.live.contains(where: { $0.advertising != nil }) { return "advertising" }
+      return watched.failures.contains { $0.kind is EncoderFailure } ? "failures" : nil
+    },
+  ]
+
+  private static let network = [
+    Feature(
+      "Links to viewers",
+      keys: inGroup(
+        "network", "edge_link", "edge_link_factor", "edge_buffer", "edge_trace", "edge_trace_units", "cross_traffic",
+        "shared_links") + ["cdn.edge.sites[].link"], sampled: .approximated(warnings: ["few-players"]),
+      cacheRun: .approximated(warnings: ["overloaded-link"])),
+    Feature(
+      "Upstream links", keys: ["network.origin_link", "cdn.regional.link", "cdn.shield.link"], fast: .approximate,
+      cacheRun: .approximated(warnings: ["overloaded-link"])),
+    Feature(
+      "The time that a miss takes",
+      keys: inGroup("network", "fetch_rate", "backhaul_latency") + inTiers("disk_latency") + [
+        "cdn.regional.origin_latency", "cdn.shield.origin_latency", "cdn.edge.sites[].latency",
+      ], sampled: slowMisses),
+    Feature(
+      "The origin's service and errors",
+      keys: inGroup("cdn.origin", "service", "service_cv", "on_error", "retry_after", "extra_round_trip"),
+      sampled: slowMisses, cacheRun: notModelled),
+  ]
+
+  private static let caches = [
+    Feature(
+      "Sites and tiers",
+      keys: ["cdn.regional.count", "cdn.history", "cdn.last_fill"] + inGroup("cdn.edge", "owned", "content", "sites")
+        + inGroup("cdn.edge.sites[]", "name", "region", "share", "latitude", "longitude", "regional", "neighbours")),
+    Feature(
+      "The content of caches",
+      keys: inTiers(
+        "disk", "policy", "admission", "prefill", "servers", "spread", "replica_share", "memory", "promotion_hits",
+        "ttl", "prefix_segments", "prefix_share", "server_throughput", "drive_writes_per_day")
+        + inGroup("cdn.edge", "disk_factor", "sites[].disk", "sites[].servers"), keepsRequests: true,
+      fast: .approximated(warnings: ["unscalable-policy"])),
+    Feature(
+      "Pre-positioning",
+      keys: inGroup(
+        "cdn.edge", "forecaster", "refill", "inference", "fill_rate", "fill_start", "fill_window", "fill_payback"),
+      keepsRequests: true, fast: .approximate, cacheRun: .approximated(warnings: ["billed-refills"])),
+    Feature("Stale copies", keys: inTiers("stale_while_revalidate", "stale_if_error"), fast: .approximate),
+    Feature("Cache policies in plug-ins", exact: .refused) {
+      $0.cachePolicies.first { $0.hasPrefix(PolicyPlugins.prefix) }
+    },
+    // Viewers ask the cluster themselves then.
+    Feature("A session cluster without services", fast: .refused, cacheRun: notModelled) {
+      $0.cluster != nil && $0.services == nil ? "cluster without services" : nil
+    },
+    // Which requests share a fetch then depends on their order.
+    Feature(
+      "Request coalescing that is off or times out", keys: inTiers("coalescing", "lock_timeout"), fast: .refused,
+      cacheRun: notModelled
+    ) { scenario in
+      scenario.cdn.tiers.first { !$0.cache.coalesces || $0.cache.lockTimeout != nil }.map {
+        $0.key + ($0.cache.coalesces ? ".lock_timeout" : ".coalescing=false")
+      }
+    },
+    Feature("Prefetching", keys: ["cdn.edge.prefetch"], fast: .approximate, cacheRun: notModelled, omission: .prefetch)
+    {
+      $0.cdn.edge.prefetch > 0 ? "cdn.edge.prefetch" : nil
+    },
+    Feature(
+      "Spill-over between servers", keys: inTiers("load_factor"), keepsRequests: true, fast: .approximate,
+      omission: .serverLoads
+    ) {
+      $0.cdn.edge.mostServers > 1 || $0.cdn.tiers.dropFirst().contains { $0.cache.servers > 1 } ? "servers" : nil
+    },
+  ]
+
+  private static let routing = [
+    Feature(
+      "Vendors, and routing by share or title",
+      keys: ["cdn.hot_titles", "cdn.origin.contract"] + inGroup("cdn.overflow", "share", "regions", "to")
+        + inGroup("cdn.providers[]", "name", "hit_ratio", "share", "region_shares", "contracts")),
+    Feature(
+      "Latencies of vendors", keys: inGroup("cdn.providers[]", "extra_round_trip", "origin_latency"),
+      sampled: .approximate, cacheRun: .omitted("a cache run has no latencies")),
+    Feature(
+      "Overflow and steering by load",
+      keys: inGroup("cdn.overflow", "above", "of") + inGroup("cdn.steering", "above", "candidates", "prefer"),
+      cacheRun: .approximated(warnings: ["instant-overflow"])),
+    Feature(
+      "The delay of steering", keys: inGroup("cdn.steering", "detection", "by", "ttl", "interval", "extra_round_trip"),
+      sampled: .approximate, cacheRun: .omitted("in a cache run, viewers move at once")),
+    Feature(
+      "Failures", keys: ["failures"], sampled: .approximate,
+      cacheRun: .approximated(warnings: ["viewers-would-leave", "long-failure"])),
+    Feature(
+      "A regional cache or the origin that is down", sampled: .refused,
+      cacheRun: .approximated(warnings: ["viewers-would-leave"]), playReason: .upstreamFailure
+    ) { $0.hasUpstreamOutage ? "failures" : nil },
+    // Live segments are either fetched exactly or predicted, for the whole run.
+    Feature("Live channels with failing caches or a failing origin", fast: .refused, cacheRun: .approximate) {
+      scenario in
+      guard scenario.hasLiveViewers else { return nil }
+      return scenario.failures.firstIndex { $0.kind.divertsFetches || $0.kind is EdgeCacheFailure }
+        .map { "failures[\($0)] together with live channels" }
+    },
+    Feature("Live channels without request coalescing", fast: .refused, cacheRun: notModelled) {
+      $0.hasLiveViewers && $0.cdn.edge.live.coalescing == .none ? "cdn.edge.live.coalescing=none" : nil
+    },
+    Feature("Early live requests that are refused", fast: .refused, cacheRun: notModelled) { scenario in
+      scenario.live.indices.first { number in
+        let channel = scenario.live[number]
+        return channel.audience.viewers > 0 && channel.tooEarly == .refused
+          && (channel.clockError > .zero || !scenario.failures(of: EncoderFailure.self, at: number).isEmpty)
+      }.map { "live[\($0)].too_early=refused" }
+    },
+  ]
+
+  private static let backEnd = [
+    Feature(
+      "Services and the session cluster", keys: ["services", "cluster", "viewers.services"], fast: .approximate,
+      cacheRun: notModelled, omission: .backEnd
+    ) { $0.services != nil || $0.cluster != nil ? "services" : nil },
+    Feature("Ingest", keys: ["ingest"], cacheRun: .approximate, omission: .backEnd) {
+      $0.ingest != nil && !$0.publishesIntoCatalog ? "ingest" : nil
+    },
+  ]
+
+  // These follow from no key. A run that finds one restarts.
+  package static let fullUpstreamLink = Feature("An upstream link is full", fast: .refused, cacheRun: .approximate)
+  package static let fastTurnover = Feature("A cache turns over within minutes", fast: .refused)
+  package static let manyCoalesced = Feature("Many requests are coalesced", fast: .refused, cacheRun: notModelled)
+  package static let failingServices = Feature("The services fail many requests", fast: .refused, cacheRun: notModelled)
+  private static let foundDuringRun = [fullUpstreamLink, fastTurnover, manyCoalesced, failingServices]
+}

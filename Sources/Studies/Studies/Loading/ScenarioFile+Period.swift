@@ -1,0 +1,79 @@
+import Reporting
+import Scenarios
+import SimEngine
+import TextFormats
+
+/// The mode and the duration of a scenario before an option made it a cache run; they give its events their day.
+struct WrittenPeriod: Sendable {
+  let mode: SimulationMode
+  let duration: SimDuration?
+  /// Whether the cache run stands for that very period.
+  let isShadow: Bool
+
+  /// `nil` unless the overrides are those of `--days` or `--shadow`.
+  init?(of text: JSONText, replacedBy overrides: [ScenarioOverride]) {
+    isShadow = overrides.contains { $0.origin == ScenarioOverride.shadow.origin }
+    guard isShadow || overrides.contains(where: { $0.origin.hasPrefix("--days") }) else { return nil }
+    mode = text.root["fidelity"].flatMap { SimulationMode(rawValue: $0.value.plainText) } ?? .exact
+    duration = text.root["duration"].flatMap { try? Quantity.nanoseconds($0.value.plainText) }.map { .nanoseconds($0) }
+  }
+}
+
+extension ScenarioOverride {
+  /// Makes a played scenario the cache run of the same period.
+  static let shadow = ScenarioOverride(path: "fidelity", value: "caches", origin: "--shadow")
+}
+
+extension ScenarioFile {
+  /// The same scenario, in which a cache run measures its events.
+  ///
+  /// A `duration` that the file states is extended only if it has a day or more, and would not measure an event at all.
+  var withEventsInPlace: ScenarioFile {
+    guard scenario.runsCachesOnly else { return self }
+    var written = scenario
+    written.mode = writtenPeriod?.mode ?? .caches
+    if writtenPeriod?.isShadow == true {
+      return changed {
+        $0 = written.asCacheRun
+        $0.isShadow = true
+      }
+    }
+    written.duration = writtenPeriod?.duration ?? scenario.duration
+    let (events, warmup) = (scenario.events, scenario.warmup)
+    let missesEvent = events.contains { scenario.span(of: $0).upperBound <= .zero + warmup }
+    guard !events.isEmpty, writtenPeriod != nil || scenario.duration >= .day && missesEvent else { return self }
+    let run = written.cacheRun(
+      measuring: scenario.duration - warmup, after: warmup, events: .measured(withFailures: true))
+    var file = changed {
+      $0.duration = run.duration
+      $0.warmup = run.warmup
+      $0.weekday = run.weekday
+    }
+    guard run.duration > scenario.duration || run.warmup < warmup else { return file }
+    func text(_ length: SimDuration) -> String { MetricSummary.duration(length.seconds) }
+    let change =
+      run.duration > scenario.duration
+      ? "the run is extended from \(text(scenario.duration)) to \(text(run.duration))"
+      : "the warm-up is shortened from \(text(warmup)) to \(text(run.warmup))"
+    let purpose = scenario.partlyMeasuredEvents.first.map { "it measures all of \($0.key)" }
+    file.extended = (scenario.duration, "\(change), so that \(purpose ?? "\(events[0].key) keeps its weekday")")
+    return file
+  }
+
+  /// What the user is told if some configurations last longer than was asked for.
+  package static func noteOfExtension(in configurations: [ScenarioFile]) -> String? {
+    configurations.filter { $0.extended != nil }.max { $0.scenario.duration < $1.scenario.duration }?.extended?.note
+  }
+}
+
+extension CompareStudy {
+  /// Extends all configurations as far as any, so that their totals cover the same time.
+  static func sharingDuration(_ configurations: [Configuration]) throws -> [Configuration] {
+    let files = configurations.map(\.file)
+    guard Set(files.map { $0.extended?.from ?? $0.scenario.duration }).count == 1,
+      let longest = files.map(\.scenario.duration).max()
+    else { return configurations }
+    let common = ScenarioOverride(path: "duration", value: "\(Int64(longest.seconds))s", origin: "the longest design")
+    return try configurations.map { $0.file.scenario.duration < longest ? $0.with(try $0.file.with([common])) : $0 }
+  }
+}
