@@ -21,16 +21,19 @@ enum ChildProcess {
     return fingerprint
   }
 
-  /// Runs this executable with further environment variables; its standard error goes to ours.
+  /// Runs this executable with further environment variables; its standard error goes to ours, or into the output.
   ///
   /// The status is that of the exit, or 128 and the number of the signal that ended it.
-  static func run(arguments: [String], environment: [String]) throws -> (output: String, status: Int32) {
+  static func run(arguments: [String], environment: [String], capturesErrors: Bool = false) throws -> (
+    output: String, status: Int32
+  ) {
     var pipeEnds: [Int32] = [0, 0]
     guard pipe(&pipeEnds) == 0 else { throw Failure(description: "no pipe: \(String(cString: strerror(errno)))") }
     var actions = posix_spawn_file_actions_t()
     posix_spawn_file_actions_init(&actions)
     defer { posix_spawn_file_actions_destroy(&actions) }
     posix_spawn_file_actions_adddup2(&actions, pipeEnds[1], STDOUT_FILENO)
+    if capturesErrors { posix_spawn_file_actions_adddup2(&actions, pipeEnds[1], STDERR_FILENO) }
     posix_spawn_file_actions_addclose(&actions, pipeEnds[0])
     posix_spawn_file_actions_addclose(&actions, pipeEnds[1])
 

@@ -3,3 +3,4 @@
 //   Verify/      `simrun verify`: two runs of a scenario give the same events
 //   Swarm/       `simrun swarm`: random scenarios keep their invariants
 //   Agreement/   `simrun swarm --agree`: each shortcut agrees with its reference
+//   Laws/        `simrun swarm --laws`: bills, purchases and winners are consistent

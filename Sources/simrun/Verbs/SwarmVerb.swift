@@ -16,7 +16,9 @@ enum SwarmVerb {
       are caught. Results must stay within their ranges, and must not change with output options or unused parts. \
       A failure prints the command that reproduces it, and the exit status is 1. With --agree, each seed instead draws an \
       ordinary platform with the scenario's media, and compares a shortcut with its reference: sampled viewers, a cache \
-      run, a shadow, a slice, an evening's bill or headroom. It fails if they differ and no warning says why.
+      run, a shadow, a slice, an evening's bill or headroom. It fails if they differ and no warning says why. With \
+      --laws, each seed draws an ordinary platform and checks the advice: run, headroom and compare must agree on the bill, \
+      the purchase and the winner. A violation counts if it recurs with other viewers, and prints its commands.
       """,
     operands: [Operand("SCENARIO", "The scenario to vary.", count: 0...1, completion: .file)],
     options: [
@@ -28,6 +30,8 @@ enum SwarmVerb {
         "fidelity", Fidelity.allCases.map(\.rawValue),
         "With fast, draw scenarios that run in fast mode; exact by default."),
       .flag("agree", "Check the shortcuts against their references."),
+      .flag("laws", "Check the bill, the purchase and the winner against laws that always hold."),
+      .choice("law", LawStudy.names, "With --laws, check only this law."),
       .flag("list", "Print the command of each scenario, and run none."),
       .value("jobs", "N", short: "j", "Parallel processes; one per processor by default."),
       .flag("quiet", short: "q", "Only failures."),
@@ -37,22 +41,62 @@ enum SwarmVerb {
       Example("simrun swarm --seeds 200 --kind cluster", "Clusters alone: faults, partitions, reshards, restarts."),
       Example("simrun swarm --seeds 200 --fidelity fast", "Scenarios in fast mode."),
       Example("simrun swarm --agree --seeds 12", "Each of the six shortcuts on two platforms."),
+      Example("simrun swarm --laws --seeds 10", "The advice for ten platforms."),
       Example("simrun swarm --seed 85 --kind cluster", "Reproduce one seed."),
     ])
 
-  @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
+  /// One of the swarms.
+  private struct Swarm {
+    /// Those that select it in another process.
+    var arguments: [String]
+    var commands: (_ seed: Int) throws -> String
+    var finding: (_ seed: Int) throws -> (text: String, hasFailed: Bool)
+    var summary: (_ findings: [String]) -> String = { _ in "" }
+  }
+
+  private static func swarm(_ invocation: Invocation) throws -> Swarm {
+    if let mode = ["laws", "agree"].first(where: invocation.flag) {
+      for option in ["kind", "fidelity", "agree"] where option != mode && invocation.isGiven(option) {
+        throw invocation.error(option, "cannot be combined with --\(mode)")
+      }
+    }
+    if invocation.flag("laws") {
+      if invocation.operand("SCENARIO") != nil {
+        throw invocation.error("laws", "draws whole platforms, and takes no scenario")
+      }
+      let names = invocation.text("law").map { [$0] } ?? []
+      let laws = LawStudy(only: names) {
+        try ChildProcess.run(arguments: $0, environment: ["SWIFT_BACKTRACE=enable=no"], capturesErrors: true)
+      }
+      return Swarm(
+        arguments: ["--laws"] + names.flatMap { ["--law", $0] }, commands: laws.command, finding: laws.finding)
+    }
+    if invocation.isGiven("law") { throw invocation.error("law", "needs --laws") }
     let path = invocation.operand("SCENARIO") ?? "scenarios/smoke.json"
+    let file = try ScenarioFile(path: path)
+    if invocation.flag("agree") {
+      let agreement = AgreementStudy(around: file)
+      return Swarm(
+        arguments: [path, "--agree"], commands: { try agreement.commands(seed: $0).joined(separator: "\n") },
+        finding: agreement.finding, summary: { ", " + AgreementStudy.summary(of: $0) })
+    }
     let kind = invocation.text("kind").flatMap { Scenario.Kind(rawValue: $0) }
     let fidelity = invocation.text("fidelity").flatMap { Fidelity(rawValue: $0) } ?? .exact
-    let swarm = SwarmStudy(around: try ScenarioFile(path: path), kind: kind, fidelity: fidelity)
-    let agreement = invocation.flag("agree") ? AgreementStudy(around: swarm.file) : nil
-    for option in ["kind", "fidelity"] where agreement != nil && invocation.isGiven(option) {
-      throw invocation.error(option, "cannot be combined with --agree")
-    }
+    let invariants = SwarmStudy(around: file, kind: kind, fidelity: fidelity)
+    return Swarm(
+      arguments: [path] + (fidelity == .fast ? ["--fidelity", "fast"] : [])
+        + (kind.map { ["--kind", $0.rawValue] } ?? []),
+      commands: { invariants.command(seed: $0) },
+      finding: { seed in
+        let finding = invariants.finding(seed: seed)
+        return (finding.text, finding.failure != nil)
+      })
+  }
+
+  @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
+    let swarm = try swarm(invocation)
     func list(_ seeds: Range<Int>) throws -> ExitStatus {
-      for seed in seeds {
-        print(try agreement?.commands(seed: seed).joined(separator: "\n") ?? swarm.command(seed: seed))
-      }
+      for seed in seeds { print(try swarm.commands(seed)) }
       return .success
     }
     let seeds: ClosedRange<Int64> = 1...1_000_000_000
@@ -61,11 +105,7 @@ enum SwarmVerb {
         throw invocation.error(option, "cannot be combined with --seed")
       }
       if invocation.flag("list") { return try list(Int(seed)..<Int(seed) + 1) }
-      func invariants() -> (text: String, hasFailed: Bool) {
-        let finding = swarm.finding(seed: Int(seed))
-        return (finding.text, finding.failure != nil)
-      }
-      let finding = agreement?.finding(seed: Int(seed)) ?? invariants()
+      let finding = try swarm.finding(Int(seed))
       try Interruption.check()
       print(finding.text)
       return finding.hasFailed ? .failure : .success
@@ -73,9 +113,7 @@ enum SwarmVerb {
     let first = Int(try invocation.integer("from", in: seeds) ?? 1)
     let count = Int(try invocation.integer("seeds", in: 1...1_000_000) ?? 50)
     if invocation.flag("list") { return try list(first..<first + count) }
-    let arguments =
-      ["swarm", path] + (fidelity == .fast ? ["--fidelity", "fast"] : [])
-      + (kind.map { ["--kind", $0.rawValue] } ?? []) + (agreement == nil ? [] : ["--agree"])
+    let arguments = ["swarm"] + swarm.arguments
     let isQuiet = invocation.flag("quiet")
     let printer = InOrder()
     Interruption.startPolling()
@@ -85,7 +123,7 @@ enum SwarmVerb {
       return outcome
     }
     let failures = outcomes.count(where: \.hasFailed)
-    let excused = agreement == nil ? "" : ", " + AgreementStudy.summary(of: outcomes.map(\.text))
+    let excused = swarm.summary(outcomes.map(\.text))
     try Interruption.check()
     print("\(count) scenarios, \(failures) failed\(excused)")
     return failures == 0 ? .success : .failure

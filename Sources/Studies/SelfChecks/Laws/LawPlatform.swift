@@ -1,0 +1,267 @@
+import SimEngine
+import TextFormats
+
+/// A random platform for `swarm --laws`: up to four sites or only vendors, and some 1,500 viewers in the evening.
+///
+/// Its scenario plays the first quarter of an hour after 20:00, and its events outlast that. A law changes a copy, and
+/// writes that to a file of its own. Add each new feature of the simulator to these draws.
+struct LawPlatform {
+  struct Site {
+    var name: String
+    var region: String
+    var share: Double
+  }
+
+  struct Vendor {
+    enum Contract: CaseIterable {
+      case flat, tiers, commitment, percentile
+    }
+
+    var name: String
+    var contract: Contract
+    /// Dollars per GB, or for a percentile contract its equivalent.
+    var price: Double
+    var share: Double?
+  }
+
+  enum Event: CaseIterable {
+    case match, premiere, siteFailure, linkFailure
+  }
+
+  /// Empty for a platform that only buys delivery.
+  var sites: [Site] = []
+  /// Whether the scenario gives only the number of sites.
+  var hasEqualSites = false
+  var vendors: [Vendor] = []
+  var event: Event?
+  /// The site that fails.
+  var failing = ""
+  /// Factors on the viewers and on all prices.
+  var audience = 1.0
+  var priceFactor = 1.0
+  /// The capacity of a site's link, relative to its share of the normal peak.
+  var spare: Double
+  var steering: JSONValue?
+  var overflow: JSONValue?
+  var crossTraffic: JSONValue?
+  var regionalCaches = 0
+  var limitsServers = false
+  /// Whether the weekend is half as busy again.
+  var hasWeekend = false
+  var weekday = "friday"
+  var line: String?
+  var hasChannel = false
+  /// Whether the slow laws are checked too.
+  let checksGrowth: Bool
+  let checksSearch: Bool
+  /// What a comparison varies.
+  private(set) var choice = ""
+  /// A value of that choice as `PATH=VALUE`, which is written into the scenario.
+  var applied: String?
+  private let policy: String
+  private let diskGB: Int
+  private var stream: RandomStream
+
+  static let (memberships, topRate) = (20_000.0, 4e6)
+  /// About the peak of these members on a weekday, in bit/s.
+  private static let normalPeak = 5e9
+
+  init(seed: Int) {
+    var stream = RandomStream(StreamKey(seed: UInt64(seed), replication: 0, entity: "swarm", purpose: "laws"))
+    spare = [1.4, 1.8, 3][stream.below(3)]
+    policy = ["lru", "lru", "s3fifo", "sieve"][stream.below(4)]
+    diskGB = [400, 1_000][stream.below(2)]
+    (checksGrowth, checksSearch) = (stream.chance(0.4), stream.chance(0.25))
+    self.stream = stream
+    drawDelivery()
+    drawDemand()
+    let choices =
+      sites.isEmpty
+      ? ["cdn.providers.1.share=0.1,0.5,0.9"]
+      : ["cdn.edge.disk_factor=0.5,1,3", "network.edge_link_factor=0.5,1,2"]
+        + (vendors.isEmpty ? [] : ["cdn.providers.0.share=0,0.3,0.6"])
+        + (canOnlyBuy ? ["cdn.edge.owned=true,false"] : [])
+    choice = pick(choices)
+  }
+
+  private mutating func pick<Value>(_ values: [Value]) -> Value { values[stream.below(values.count)] }
+
+  private mutating func drawVendor(_ name: String, share: Double?) {
+    let contract = pick(Vendor.Contract.allCases + [.flat])
+    vendors.append(Vendor(name: name, contract: contract, price: pick([0.002, 0.005, 0.012]), share: share))
+  }
+
+  private mutating func drawDelivery() {
+    guard stream.chance(0.85) else {
+      drawVendor("acme", share: nil)
+      drawVendor("bolt", share: pick([0.2, 0.4]))
+      return
+    }
+    hasEqualSites = stream.chance(0.3)
+    for (name, region) in [("ams", "north"), ("ber", "north"), ("mad", "south"), ("rom", "south")]
+      .prefix(pick([1, 2, 3, 3, 4, 4]))
+    {
+      sites.append(Site(name: name, region: region, share: hasEqualSites ? 1 : pick([1, 2, 3])))
+    }
+    if sites.count > 1, stream.chance(0.75) {
+      steering = pick([[:], ["candidates": 1], ["candidates": 3, "ttl": "20s"], ["by": "manifest", "above": 0.9]])
+    }
+    if stream.chance(0.5) {
+      drawVendor("acme", share: pick([nil, nil, 0.25]))
+      overflow = pick([nil, [:], ["above": 0.7], ["share": 0.2], ["above": 0.8, "of": "platform"]])
+    }
+    crossTraffic = stream.chance(0.15) ? ["share": 0.2] : nil
+    regionalCaches = min(sites.count, pick([0, 0, 0, 1, 2]))
+    limitsServers = stream.chance(0.3)
+  }
+
+  private mutating func drawDemand() {
+    hasWeekend = stream.chance(0.45)
+    weekday = pick(["tuesday", "saturday", "saturday", "sunday"])
+    line = pick([nil, nil, nil, "fixed", "mobile"])
+    hasChannel = stream.chance(0.12)
+    guard stream.chance(0.7) else { return }
+    event = pick([.match, .match, .premiere] + (sites.count > 1 ? [.siteFailure, .siteFailure, .linkFailure] : []))
+    failing = sites.isEmpty ? "" : pick(sites).name
+  }
+
+  /// Words for what was drawn.
+  var summary: String {
+    let features: [(Bool, String)] = [
+      (!sites.isEmpty, "\(sites.count) \(hasEqualSites ? "equal " : "")\(sites.count == 1 ? "site" : "sites")"),
+      (!vendors.isEmpty, vendors.count == 1 ? "a vendor" : "\(vendors.count) vendors"), (steering != nil, "steering"),
+      (overflow != nil, "overflow"), (regionalCaches > 0, "regional caches"), (event == .match, "a match"),
+      (event == .premiere, "a premiere"), (hasFailure, "a failure"),
+    ]
+    return features.filter(\.0).map(\.1).joined(separator: ", ")
+  }
+
+  /// Whether the scenario stays valid without own sites.
+  private var canOnlyBuy: Bool { !vendors.isEmpty && vendors[0].share == nil && regionalCaches == 0 && !hasFailure }
+
+  var hasFailure: Bool { event == .siteFailure || event == .linkFailure }
+
+  func with(_ change: (inout Self) -> Void) -> Self {
+    var copy = self
+    change(&copy)
+    return copy
+  }
+
+  /// A site's name in the results.
+  func name(ofSite number: Int) -> String { hasEqualSites ? "edge-\(number)" : sites[number].name }
+
+  // MARK: - The scenario
+
+  private static func object(_ members: KeyValuePairs<String, JSONValue?>) -> JSONValue {
+    .object(members.compactMap { key, value in value.map { JSONValue.Member(key, $0) } })
+  }
+
+  private func count(_ number: Double) -> JSONValue { .integer(Int64((number * audience).rounded(.up))) }
+  private func dollars(_ price: Double) -> JSONValue { .number(price * priceFactor) }
+  private static func rate(_ bitsPerSecond: Double) -> JSONValue { .text("\(Int(bitsPerSecond / 1e6))Mbit/s") }
+
+  private func link(of site: Site) -> JSONValue {
+    Self.rate(Self.normalPeak * (hasWeekend ? 1.5 : 1) * spare * site.share / sites.reduce(0) { $0 + $1.share })
+  }
+
+  var scenario: JSONValue {
+    let network = Self.object([
+      "edge_link": sites.first.map(link), "origin_link": "20Gbit/s", "cross_traffic": crossTraffic,
+    ])
+    let catalog: JSONValue = [
+      "titles": 500, "lengths": [["share": 1, "mean": "45min"]], "manifest": "none",
+      "rungs": ["800kbit/s", "2Mbit/s", Self.rate(Self.topRate)],
+    ]
+    let drawn: JSONValue = [
+      "name": "laws", "fidelity": "fast", "start": "19:55", "weekday": .text(weekday), "duration": "20min",
+      "warmup": "5min", "catalog": catalog, "viewers": viewers, "live": live, "network": network, "cdn": cdn,
+      "failures": failures,
+    ]
+    guard let words = applied?.split(separator: "="), words.count == 2 else { return drawn }
+    let value: JSONValue =
+      Double(words[1]).map { .number($0) } ?? (words[1] == "null" ? .null : .flag(words[1] == "true"))
+    return Self.setting(words[0].split(separator: ".")[...], to: value, in: drawn)
+  }
+
+  private static func setting(_ path: ArraySlice<Substring>, to value: JSONValue, in group: JSONValue?) -> JSONValue {
+    guard let key = path.first.map(String.init) else { return value }
+    if case .array(var items)? = group, let index = Int(key) {
+      items[index] = setting(path.dropFirst(), to: value, in: items[index])
+      return .array(items)
+    }
+    let member = JSONValue.Member(key, setting(path.dropFirst(), to: value, in: group?[key]))
+    guard case .object(let members)? = group else { return .object([member]) }
+    return .object(members.filter { $0.key != key } + [member])
+  }
+
+  private var viewers: JSONValue {
+    let access: JSONValue = [
+      ["share": 1, "rate": "3Mbit/s"], Self.object(["share": 4, "rate": "40Mbit/s", "line": line.map { .text($0) }]),
+    ]
+    let premiere: JSONValue = [
+      "at": "20:05", "sessions": count(2_000), "rise": "20min", "fall": "30min", "length": "90min",
+    ]
+    return Self.object([
+      "memberships": count(Self.memberships), "earlier": "2h", "sample_rate": 4, "access": access,
+      "diurnal": [6, 4, 2, 1, 1, 1, 2, 3, 3, 4, 5, 6, 7, 7, 7, 8, 9, 11, 14, 18, 20, 20, 17, 11],
+      "weekly": hasWeekend ? [1, 1, 1, 1, 1, 1.5, 1.5] : nil, "premiere": event == .premiere ? premiere : nil,
+    ])
+  }
+
+  private var live: JSONValue {
+    let match: JSONValue = [
+      "name": "match", "start": "20:05", "length": "2h",
+      "audience": ["viewers": count(1_500), "rise": "20min", "fall": "20min"],
+    ]
+    let channel: JSONValue = ["name": "news", "audience": ["viewers": count(300), "drop_out": 0]]
+    return .array((event == .match ? [match] : []) + (hasChannel ? [channel] : []))
+  }
+
+  private var failures: JSONValue {
+    guard hasFailure, let number = sites.firstIndex(where: { $0.name == failing }) else { return [] }
+    return [
+      Self.object([
+        "at": "20:05", "duration": "3h", "what": event == .siteFailure ? "edge-site" : "edge-link",
+        "which": [.text(name(ofSite: number))], "remaining": event == .linkFailure ? 0.5 : nil,
+      ])
+    ]
+  }
+
+  private var cdn: JSONValue {
+    let listed: [JSONValue] = sites.map {
+      ["name": .text($0.name), "region": .text($0.region), "share": .number($0.share), "link": link(of: $0)]
+    }
+    let edge = Self.object([
+      "sites": hasEqualSites || sites.isEmpty ? .integer(Int64(sites.count)) : .array(listed),
+      "disk": .text("\(diskGB)GB"), "policy": .text(policy), "server_throughput": limitsServers ? "4Gbit/s" : nil,
+      "servers": limitsServers ? 2 : nil,
+    ])
+    let regional: JSONValue = ["count": .integer(Int64(regionalCaches)), "disk": "1TB", "link": "10Gbit/s"]
+    let owned: JSONValue = [
+      "edge_server": dollars(9_000), "regional_server": dollars(9_000), "server_month": dollars(200),
+      "disk_per_tb": dollars(150), "port_per_gbps": dollars(20), "sites_month": dollars(300),
+      "peering": ["per_mbps": dollars(0.1)], "backbone": ["per_mbps": dollars(0.1)],
+      "transit": ["per_mbps": dollars(0.15)],
+    ]
+    let prices: JSONValue = [
+      "egress_per_gb": dollars(0.001), "midgress_per_gb": 0, "fill_per_gb": 0, "disk_write_per_gb": 0, "owned": owned,
+    ]
+    return Self.object([
+      "history": "1d", "edge": edge, "regional": regionalCaches > 0 ? regional : nil, "steering": steering,
+      "providers": .array(vendors.map(provider)), "overflow": overflow, "prices": prices,
+      "capacity": ["port_sizes": ["100Mbit/s", "1Gbit/s", "10Gbit/s"]],
+    ])
+  }
+
+  private func provider(_ vendor: Vendor) -> JSONValue {
+    let price: JSONValue = ["price": dollars(vendor.price)]
+    let contract: JSONValue =
+      switch vendor.contract {
+      case .flat: ["per_gb": [price]]
+      case .tiers: ["per_gb": [price, ["above": "100TB", "price": dollars(vendor.price / 2)]]]
+      case .commitment: ["per_gb": [price], "commitment": "150TB"]
+      case .percentile: ["per_mbps": dollars(vendor.price * 125)]
+      }
+    return Self.object(["name": .text(vendor.name), "share": vendor.share.map { .number($0) }, "contracts": [contract]])
+  }
+}

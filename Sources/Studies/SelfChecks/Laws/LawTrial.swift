@@ -1,0 +1,106 @@
+import Reporting
+import SimEngine
+import Studies
+import TextFormats
+
+/// Runs the commands that the laws need for one platform and one seed, each only once, and collects the violations.
+final class LawTrial {
+  let platform: LawPlatform
+  /// What the current law has run, and found to be wrong.
+  private(set) var commands: [String] = []
+  private(set) var violations: [String] = []
+  private let seed: Int
+  private let folder: OutputDirectory
+  private let outputs: String
+  private let execute: LawStudy.Execute
+  private var files: [String: String] = [:]
+  private var known: [[String]: CommandResults] = [:]
+
+  /// - Parameters:
+  ///   - folder: keeps the scenario files, so that the commands can be repeated.
+  ///   - outputs: the folder for the results of the commands.
+  init(
+    _ platform: LawPlatform, seed: Int, folder: OutputDirectory, outputs: String, execute: @escaping LawStudy.Execute
+  ) {
+    self.platform = platform
+    self.seed = seed
+    self.folder = folder
+    self.outputs = outputs
+    self.execute = execute
+  }
+
+  func check(_ law: Law) throws {
+    (commands, violations) = ([], [])
+    do { try law.check(self) } catch let failure as CommandResults.Failure { violations.append(failure.description) }
+  }
+
+  /// The path of a platform's scenario; its name depends only on its content.
+  func file(_ platform: LawPlatform) throws -> String {
+    let text = platform.scenario.text(indented: true) + "\n"
+    if let path = files[text] { return path }
+    let hash = text.utf8.reduce(UInt32(2_166_136_261)) { ($0 ^ UInt32($1)) &* 16_777_619 }
+    let name = "\(String(hash, radix: 16)).json"
+    try folder.write(text, to: name)
+    files[text] = folder.path(of: name)
+    return folder.path(of: name)
+  }
+
+  /// Runs `simrun VERB` on a variant of the platform, or on the platform itself.
+  ///
+  /// - Parameter days: the value of `--days`; `nil` for none.
+  func simrun(
+    _ verb: String, _ variant: LawPlatform? = nil, days: Int? = 2, set settings: [String] = [],
+    with options: [String] = []
+  ) throws -> CommandResults {
+    let arguments =
+      try [verb, file(variant ?? platform), "--seed", "\(seed)"] + (days.map { ["--days", "\($0)"] } ?? [])
+      + settings.flatMap { ["--set", $0] } + options
+    if case let command = ArgumentLine.text(["simrun"] + arguments), !commands.contains(command) {
+      commands.append(command)
+    }
+    if let results = known[arguments] { return results }
+    let output = "\(outputs)/\(seed)-\(known.count)"
+    let (text, status) = try execute(arguments + ["--jobs", "1", "--no-html", "--quiet", "--force", "--out", output])
+    try Interruption.check()
+    guard status == 0 else {
+      let message = text.split(separator: "\n").joined(separator: " ").shortened(to: 300)
+      throw CommandResults.Failure(
+        description: "simrun \(verb) exits with status \(status): \(message)")
+    }
+    let results = CommandResults(folder: output)
+    known[arguments] = results
+    return results
+  }
+
+  func expect(_ holds: Bool, _ otherwise: @autoclosure () -> String) {
+    if !holds { violations.append(otherwise()) }
+  }
+
+  /// Expects two values to differ by at most a share of the larger one, plus a margin.
+  func expect(_ what: String, _ found: Double, equals wanted: Double, within share: Double, plus margin: Double = 0) {
+    expect(
+      abs(found - wanted) <= share * max(abs(found), abs(wanted)) + margin,
+      "\(what) is \(Self.text(found)) instead of \(Self.text(wanted))")
+  }
+
+  func expect(_ what: String, _ found: Double, atMost limit: Double) {
+    expect(found <= limit, "\(what) is \(Self.text(found)), above \(Self.text(limit))")
+  }
+
+  /// Hardware, delivery and upstream traffic are compared separately, because fixed costs would hide errors.
+  func expectBill(_ what: String, _ found: CommandResults, equals wanted: CommandResults, delivery share: Double = 0.1)
+    throws
+  {
+    let (one, other) = try (found.bill, wanted.bill)
+    expect("the cost of hardware \(what)", one.hardware, equals: other.hardware, within: 0.001)
+    // A line of the bill that is a small part of it may differ more, such as that of a rare overflow.
+    let margin = 0.01 * (other.delivery + other.upstream)
+    expect("the cost of delivery \(what)", one.delivery, equals: other.delivery, within: share, plus: margin)
+    guard try (found.warnings + wanted.warnings).allSatisfy({ $0 != "cold-cache" && $0 != "fewer-viewers" }) else {
+      return
+    }
+    expect("the cost of upstream traffic \(what)", one.upstream, equals: other.upstream, within: 0.4, plus: margin)
+  }
+
+  private static func text(_ number: Double) -> String { DisplayNumber.significant(number, digits: 4) }
+}
