@@ -60,7 +60,7 @@ extension ScenarioFile {
     return file
   }
 
-  /// What the user is told if some configurations last longer than was asked for.
+  /// Returns the message for the user if the run of any configuration was extended.
   package static func noteOfExtension(in configurations: [ScenarioFile]) -> String? {
     configurations.filter { $0.extended != nil }.max { $0.scenario.duration < $1.scenario.duration }?.extended?.note
   }

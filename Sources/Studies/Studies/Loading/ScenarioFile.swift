@@ -33,7 +33,7 @@ package struct ScenarioFile: Sendable {
   private var cutoff: SimDuration?
   /// The period of the file that `--days` or `--shadow` has replaced, for it and all its variants.
   var writtenPeriod: WrittenPeriod?
-  /// The `duration` that was asked for, and what the user is told if the run lasts longer.
+  /// The requested `duration`, and the message for the user if the run was extended.
   var extended: (from: SimDuration, note: String)?
   /// What it has read, for its variants.
   private let inputCache: InputCache
