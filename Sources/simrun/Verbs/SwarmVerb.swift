@@ -31,7 +31,7 @@ enum SwarmVerb {
         "With fast, draw scenarios that run in fast mode; exact by default."),
       .flag("agree", "Check the shortcuts against their references."),
       .flag("laws", "Check the bill, the purchase and the winner against laws that always hold."),
-      .choice("law", LawStudy.names, "With --laws, check only this law."),
+      .value("law", "NAME", "With --laws, check only this law: \(LawStudy.names.joined(separator: ", "))."),
       .flag("list", "Print the command of each scenario, and run none."),
       .value("jobs", "N", short: "j", "Parallel processes; one per processor by default."),
       .flag("quiet", short: "q", "Only failures."),
@@ -65,6 +65,9 @@ enum SwarmVerb {
         throw invocation.error("laws", "draws whole platforms, and takes no scenario")
       }
       let names = invocation.text("law").map { [$0] } ?? []
+      if let name = names.first, !LawStudy.names.contains(name) {
+        throw invocation.error("law", "there is no law '\(name)'", suggestion: LawStudy.names.joined(separator: ", "))
+      }
       let laws = LawStudy(only: names) {
         try ChildProcess.run(arguments: $0, environment: ["SWIFT_BACKTRACE=enable=no"], capturesErrors: true)
       }
