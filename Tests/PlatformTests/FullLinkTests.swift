@@ -108,6 +108,19 @@ struct FullLinkTests {
     #expect(try run(rate: 20, []).value("sampled_links_few_players") == 0)
   }
 
+  @Test("visits give up as many live downloads as players do, and no more on demand")
+  func abandonedLiveDownloads() throws {
+    let settings =
+      Self.fullLink + [
+        "player.abr=bola",
+        #"live=[{"name": "match", "latency": "12s", "audience": {"viewers": 1200, "rise": "10s", "fall": "10s"}}]"#,
+      ]
+    let (everyone, sampled) = (try run(rate: 1, settings), try run(rate: 5, settings))
+    #expect(everyone.value("abandoned_downloads") > 0.05 * everyone.value("requests"))
+    #expect(abs(sampled.value("byte_hit_ratio") - everyone.value("byte_hit_ratio")) < 0.025)
+    #expect(abs(sampled.value("origin_bytes") / everyone.value("origin_bytes") - 1) < 0.06)
+  }
+
   @Test("the ceiling lowers demanding titles first, and meets its target")
   func ceiling() throws {
     let scenario = try TestPlatform.scenario(Self.platform)

@@ -80,7 +80,8 @@ struct OnePlayerTests {
         results.sessions.first { $0.number == first.session.number && $0.site == Int(first.session.home) })
       let half = SimDuration(nanoseconds: first.roundTrip.nanoseconds / 2)
       let network = LinkNetwork(
-        capacity: BitRate(bitsPerSecond: 1e9), caps: scenario.accessCaps, accessClass: session.accessClass,
+        capacity: BitRate(bitsPerSecond: 1e9),
+        caps: scenario.accessCaps(pathRoundTrip: scenario.viewers.roundTrip.mean), accessClass: session.accessClass,
         roundTrip: first.roundTrip, profile: profile.tcp, start: first.at - half, now: first.at - half)
       var alone = TraceSession(
         network: network, settings: profile.players[0],

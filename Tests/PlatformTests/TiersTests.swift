@@ -183,7 +183,7 @@ struct TiersTests {
   @Test(
     "impossible equipment is refused with its place",
     arguments: [
-      (#"cdn.shield={}"#, "cdn.shield"), ("cdn.edge.servers=0", "cdn.edge.servers"),
+      ("cdn.edge.servers=0", "cdn.edge.servers"),
       ("cdn.edge.load_factor=0.5", "cdn.edge.load_factor"), ("cdn.edge.promotion_hits=3", "cdn.edge.promotion_hits"),
       (#"cdn.edge={ "policy": "hot-title-placement", "servers": 2, "spread": "segment" }"#, "whole files"),
       (#"cdn.edge={ "admission": "scnd-hit" }"#, "(cdn.edge.admission)"),

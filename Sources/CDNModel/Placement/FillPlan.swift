@@ -43,6 +43,10 @@ public struct FillStep: Sendable, Equatable {
   public var withdrawals: [SegmentKey]
   /// When its last byte has arrived, in nanoseconds since the window opened.
   public var arrivalNanoseconds: Int64
+
+  package init(file: SegmentKey, bytes: Int64, withdrawals: [SegmentKey], arrivalNanoseconds: Int64) {
+    (self.file, self.bytes, self.withdrawals, self.arrivalNanoseconds) = (file, bytes, withdrawals, arrivalNanoseconds)
+  }
 }
 
 /// What one fill window does to one site: the target placement, and the steps that time allows.

@@ -109,7 +109,7 @@ final class WorldPlan {
           index: index, name: edge.name(ofSite: index), scenario: scenario, profile: profile,
           node: CacheFetcher(
             caches.edges[index], settings: CacheNodeSettings(scenario, prefetch: edge.prefetch),
-            upstream: upstream(ofSite: index)),
+            upstream: upstream(of: index)),
           demand: sessions(ofSite: index, share: share),
           earlier: earlierViewers(ofSite: index, share: share),
           sessionSetup: SessionSetup(
@@ -122,16 +122,30 @@ final class WorldPlan {
     }
   }
 
-  /// Where a site fetches what it does not have: its regional cache, or past that while it is lost; or the origin.
-  func upstream(ofSite site: Int) -> Upstream {
-    let beyond = topology.links[site].parent.flatMap { topology.links[$0].parent }
-    return Upstream(
-      parent(of: site), latency: scenario.backhaulLatency(ofSite: site),
-      beyond: beyond.map { (PartitionIndex($0), scenario.latencyPastRegional(ofSite: site)) })
+  /// Where a site, a provider or a cache fetches what it does not have, and where while that has failed.
+  func upstream(of link: Int) -> Upstream {
+    let parent = topology.links[link].parent ?? topology.origin
+    let beyond = topology.links[parent].parent
+    var upstream = Upstream(
+      PartitionIndex(parent), latency: latency(above: link),
+      beyond: beyond.map { (PartitionIndex($0), latency(above: link) + latency(above: parent)) })
+    if let beyond, beyond != topology.origin {
+      upstream.lastResort = (
+        directory.origin, scenario.outages(of: ShieldFailure.self, at: 0).map { $0.start..<$0.end }
+      )
+    }
+    return upstream
   }
 
-  /// The partition from which a site, a provider or a cache fetches.
-  func parent(of link: Int) -> PartitionIndex { PartitionIndex(topology.links[link].parent ?? topology.origin) }
+  /// One way from a site, a provider or a cache to the tier above it.
+  func latency(above link: Int) -> SimDuration {
+    if topology.sites.contains(link) { return scenario.backhaulLatency(ofSite: link) }
+    if topology.providers.contains(link) {
+      return scenario.providerPoints[link - topology.sites.count].provider.originLatency
+    }
+    return (topology.regionals.contains(link) ? scenario.cdn.regional?.tier : scenario.cdn.shield)?.originLatency
+      ?? .zero
+  }
 
   // MARK: - Tiers above the edge
 
@@ -161,7 +175,7 @@ final class WorldPlan {
       let shield = topology.regionals.contains(link) ? nil : scenario.cdn.shield
       let position = TierPosition(
         name: topology.links[link].name, address: PartitionIndex(link),
-        upstream: Upstream(parent(of: link), latency: (shield ?? regional).originLatency),
+        upstream: upstream(of: link),
         clients: shield == nil
           ? clientsOfServices
           : DownstreamClients(latency: regional.originLatency, sites: scenario.latenciesToOrigin(directory)),

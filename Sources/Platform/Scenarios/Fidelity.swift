@@ -37,7 +37,7 @@ extension Scenario {
     }
   }
 
-  /// Whether a simulated regional cache or the origin fails during the run.
+  /// Whether a simulated regional cache, the shield or the origin fails during the run.
   package var hasUpstreamOutage: Bool {
     let leftOut = failuresLeftOut
     return failures.indices.contains { number in

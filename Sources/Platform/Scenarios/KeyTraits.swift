@@ -5,6 +5,8 @@ extension SettingsTrait {
   static func called(_ words: String) -> SettingsTrait { SettingsTrait("words", value: words) }
   /// What stands for a group in the words of its keys, instead of its name.
   static func prefix(_ words: String) -> SettingsTrait { SettingsTrait("prefix", value: words) }
+  /// The words of a key leave out the first item of this list, which is usually the only one.
+  static var firstIsImplied: SettingsTrait { SettingsTrait("first", value: "implied") }
 }
 
 /// Whether a planner decides the value of a scenario key, or has to guess it.
@@ -31,10 +33,11 @@ package struct ScenarioKey: Sendable {
   /// The key for readers who do not know the scenario format: `edge cache policy`, `disk of site paris`.
   package var words: String {
     guard let last = steps.last else { return "" }
-    let owner = steps.dropLast().map(Self.name).filter { !$0.isEmpty }
+    let parents = steps.dropLast().filter { $0["first"] == nil || $0.item != "0" }
+    let owner = parents.map(Self.name).filter { !$0.isEmpty }
     if last.item == nil, let words = last["words"] { return words.replacing("{}", with: owner.last ?? "") }
     let own = last.item == nil ? last.key.replacing("_", with: " ") : Self.name(of: last)
-    if let parent = steps.dropLast().last, parent.item != nil { return "\(own) of \(Self.name(of: parent))" }
+    if let parent = parents.last, parent.item != nil { return "\(own) of \(Self.name(of: parent))" }
     return (owner + [own]).joined(separator: " ")
   }
 

@@ -82,7 +82,8 @@ package struct UnusedKeys {
       if: target?.share != nil && scenario.cdn.givenOverflow?.share == 0)
     add(["regions"], in: "cdn.overflow", reason, if: scenario.cdn.givenOverflow?.share == 0)
     add(["edge_server", "per_circuit", "by_site", "setup", "sites_month"], in: "cdn.prices.owned", reason)
-    add(["edge_link", "edge_link_factor"], in: "network", reason)
+    add(["edge_link", "edge_link_factor", "shared_links", "cross_traffic", "edge_trace"], in: "network", reason)
+    add(["cdn.regional"] + scenario.failuresLeftOut.map { "failures[\($0)]" }, reason)
   }
 
   private mutating func addSteering() {
@@ -91,10 +92,16 @@ package struct UnusedKeys {
     let points = scenario.providerPoints
     let used = Set(sites.flatMap(scenario.usedProviderPoints).map { points[$0].number })
     let measuresLoad = cdn.overflow != nil || !scenario.network.sharedLinks.isEmpty
-    let (isAlone, hasThreshold) = (scenario.simulatedEdgeSites < 2, cdn.steering?.above != nil)
-    add([group], "there is no second site to steer to", if: isAlone && !measuresLoad && (used.isEmpty || !hasDowntime))
+    let (isAlone, hasThreshold) = (scenario.simulatedEdgeSites < 2 || !cdn.edge.ownsSites, cdn.steering?.above != nil)
+    let relievesProviders = hasThreshold && scenario.limitsProviders
+    add(
+      [group], "there is no second site to steer to",
+      if: isAlone && !measuresLoad && !relievesProviders && (used.isEmpty || !hasDowntime))
     add([group], "no site fails, and 'above' is not set", if: !hasDowntime && !hasThreshold && !measuresLoad)
-    add(["above", "candidates", "extra_round_trip"], in: group, "there is no second site to steer to", if: isAlone)
+    add(["candidates", "extra_round_trip"], in: group, "there is no second site to steer to", if: isAlone)
+    add(
+      ["above"], in: group, "there is no second site, and no provider has a capacity", if: isAlone && !relievesProviders
+    )
     add(["candidates"], in: group, "there is only one other site", if: scenario.simulatedEdgeSites == 2)
     add(["detection"], in: group, "no site or third-party CDN fails", if: !hasDowntime)
     add(["interval"], in: group, "nothing is steered by load", if: !hasThreshold && !measuresLoad)
@@ -103,12 +110,19 @@ package struct UnusedKeys {
       ["extra_round_trip"], in: group, "the sites have coordinates", if: cdn.edge.listed.contains { $0.latitude != nil }
     )
     for (number, provider) in cdn.providers.enumerated() {
-      let isUsed = used.contains(number) || !cdn.edge.ownsSites && hasDowntime
+      let isUsed = used.contains(number) || !cdn.edge.ownsSites && (hasDowntime || relievesProviders)
+      let key = "cdn.providers[\(number)]"
       add(
-        ["hit_ratio", "extra_round_trip", "origin_latency"], in: "cdn.providers[\(number)]",
+        ["hit_ratio", "extra_round_trip", "origin_latency"], in: key,
         "it has no share, and cdn.overflow sends nobody there",
         if: !isUsed && cdn.hotTitles?.uses(provider.name) != true)
+      add(
+        ["extra_round_trip"], in: key, "a cache run counts it only for a provider with a share",
+        if: scenario.runsCachesOnly
+          && !sites.flatMap(scenario.providerShares).contains { points[$0.point].number == number })
+      add(["capacity_per_gbps"], in: key, "it has no 'capacity'", if: provider.capacityBitsPerSecond == nil)
     }
+    add(["cdn.shield.for_providers"], "there are no providers", if: cdn.shield != nil && cdn.providers.isEmpty)
   }
 
   private mutating func addPrices() {

@@ -6,10 +6,10 @@ import TextFormats
 /// `simrun headroom SCENARIO`: the ports, servers and disks that a platform needs for a failure.
 enum HeadroomVerb {
   static let verb = Verb(
-    "headroom", "Size ports, servers and disks for the failure of any one site or regional cache.",
+    "headroom", "Size ports, servers, disks and vendors for any single failure.",
     discussion: """
-      Simulates the caches of the scenario, without playing viewers. Then each site and each regional cache fails in turn \
-      at the peak of the week or record, its traffic moves as cdn.steering says, and a site returns with an empty disk. \
+      Simulates the caches of the scenario, without playing viewers. Then each site, cache and vendor fails in turn \
+      at the peak of the week or record, its traffic moves as cdn.steering and the vendors' shares say, and a site returns with an empty disk. \
       If several sites of the scenario fail at once, it also says what their neighbours would need. \
       Writes headroom.csv (links), failures.csv, \
       additions.txt (the advice as --set options), run.json and report.html.

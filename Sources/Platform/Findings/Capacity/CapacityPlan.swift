@@ -51,7 +51,7 @@ package struct PeakLoad: Sendable {
   }
 }
 
-/// The ports, servers and disks that bring some loads within `cdn.capacity.target`, in the sizes that can be bought.
+/// The ports, reservations at providers, servers and disks that bring some loads within `cdn.capacity.target`, in the sizes that can be bought.
 ///
 /// `headroom`, `--growth` and the limits of a comparison differ only in the loads that they give it.
 package struct CapacityPlan: Sendable {
@@ -88,6 +88,9 @@ package struct CapacityPlan: Sendable {
   package func amount(of resource: Resource) -> Double {
     orders.reduce(0) { $0 + ($1.resource == resource ? $1.amount * $1.copies : 0) }
   }
+
+  /// The part of the bit/s that is reserved at providers.
+  package var reserved: Double { orders.reduce(0) { $0 + ($1.link.kind == .provider ? $1.amount : 0) } }
 
   package func order(_ resource: Resource, at link: PlatformLink) -> Order? {
     orders.first { $0.resource == resource && $0.link.isSame(as: link) }
@@ -140,6 +143,14 @@ package struct CapacityPlan: Sendable {
     }
   }
 
+  /// The reservations that keep some peaks within the target, at providers that have none.
+  package init(reserving peaks: [(link: PlatformLink, rate: Double)], of scenario: Scenario) {
+    let target = scenario.cdn.capacity.target
+    self.init(
+      target: target,
+      orders: peaks.map { Self.order(.link, atLeast: $0.rate / target, at: $0.link, copies: 1, scenario) })
+  }
+
   /// The bit/s, servers or bytes that are missing.
   private static func shortfall(of resource: Resource, _ load: PeakLoad, target: Double) -> Double {
     guard let use = load.use(of: resource), use > target * (1 + 1e-9) else { return 0 }
@@ -169,6 +180,7 @@ package struct CapacityPlan: Sendable {
     let server = isEdge ? owned.edgeServer : owned.regionalServer
     let price: (once: Double, monthly: Double) =
       switch resource {
+      case .link where link.kind == .provider: (0, scenario.cdn.providers[link.number].capacityPerGbps / 1e9)
       case .link: (0, owned.portPerGbps / 1e9)
       case .server: (server, owned.monthlyCost(ofServer: server))
       case .disk: ((owned.diskPerTB ?? 0) / 1e12, scenario.cdn.prices.prices.storagePerGBMonth / 1e9)

@@ -4,19 +4,23 @@ package import Scenarios
 import SimEngine
 
 extension PlatformResults {
-  /// The load on each link of the platform's own: the busiest five minutes, and the writes of an average day.
+  /// The load on each link that has a capacity: the busiest five minutes, and the writes of an average day.
   ///
-  /// A site's link has to carry its own viewers too, where it was so busy that they were sent elsewhere.
+  /// A site's link has to carry its own viewers too, where it was so busy that they were sent elsewhere. A provider
+  /// that is not overloaded then needs only its own share.
   package var peakLoads: [PeakLoad] {
     let all = [peakAccounts, unmeasuredEvents, billingMonth.week]
     let shedsLoad = scenario.cdn.steering?.above != nil || scenario.cdn.overflow != nil
     return topology.links.enumerated().compactMap { number, link in
-      guard link.kind != .provider, link.kind != .edge || scenario.cdn.edge.ownsSites else { return nil }
+      guard link.capacity.isFinite, link.kind != .edge || scenario.cdn.edge.ownsSites else { return nil }
       func peak(_ value: (TrafficAccounts) -> Double) -> Double { all.reduce(0) { max($0, value($1)) } }
       let sent = peak { $0.peak(.sent, of: [number]) } / link.keptShare
       var load = PeakLoad(
         link: link, linkRate: peak { $0.peakUtilisation(of: [number]) } * link.capacity, serverRate: sent)
       load.writtenBytesPerDay = billingMonth.traffic(.written, of: [number]).gigabytes * 1e9 / 30 / link.keptShare
+      if link.kind == .provider, shedsLoad, load.linkRate <= link.capacity * 1.0001 {
+        load.linkRate = peak { fixedDemand(at: link, in: $0) } / link.keptShare
+      }
       guard link.kind == .edge else { return load }
       load.imbalance = observed.sites[number].serverImbalance
       // Visits do not spill over to the next server, whereas viewers do.
@@ -26,6 +30,21 @@ extension PlatformResults {
       let demand = peak { $0.peak(.demand, of: [number]) }
       load.linkRate = max(load.linkRate, own * demand / link.keptShare)
       return load
+    }
+  }
+
+  /// The peak of a provider's shares and titles, in bit/s.
+  private func fixedDemand(at link: PlatformLink, in accounts: TrafficAccounts) -> Double {
+    let shares = sites.map { site in
+      scenario.providerShares(ofSite: site).reduce(0) {
+        $0 + (link.members.contains(sites.count + $1.point) ? $1.share : 0)
+      }
+    }
+    return zip(accounts.rows, accounts.rates(.demand, of: link.members)).enumerated().reduce(0) { peak, period in
+      let (row, titles) = period.element
+      let bytes = zip(row, shares).reduce(0) { $0 + $1.0.demand * $1.1 }
+      let span = accounts.periods[period.offset]
+      return max(peak, titles + bytes * 8 / (span.upperBound - span.lowerBound).seconds)
     }
   }
 
@@ -109,7 +128,7 @@ extension PlatformResults {
     let peaks = NormalPeaks(
       originGbps: known.peak(.sent, of: [topology.origin]) / 1e9,
       upstreamGbps: known.peak(.upstream, of: Array(topology.sites)) / 1e9,
-      edgeUse: known.peakUtilisation(of: Array(topology.sites)))
+      edgeUse: ownSites.isEmpty ? .nan : known.peakUtilisation(of: Array(topology.sites)))
     return Metrics.normalPeaks.rows(of: peaks, in: .summary)
   }
 }

@@ -33,10 +33,11 @@ extension Billing {
         isPerCircuit: owned.perCircuit.contains("peering"))
       all += lines(.peering, ownedName("peering", entry: entry), peering(of: entry), usage)
     }
+    let belowTiers = edge + topology.shieldedProviders
     let backbone = Usage(
-      flow: .upstream, links: edge, keptShare: kept, payers: weights(.upstream, of: edge),
+      flow: .upstream, links: belowTiers, keptShare: kept, payers: weights(.upstream, of: belowTiers),
       isPerCircuit: owned.perCircuit.contains("backbone"))
-    let fills = run.regional == nil ? run.earlierFillBytes.reduce(0, +) : 0
+    let fills = topology.middle.isEmpty ? run.earlierFillBytes.reduce(0, +) : 0
     let toViewers = topology.pricedOriginDelivery.reduce(0) { $0 + run.counters(of: $1).cache[.fetchedBytes] }
     let transit = Usage(
       flow: .transit, links: [topology.origin], keptShare: kept, payers: topTier,
@@ -147,7 +148,8 @@ extension Billing {
   var unpriced: [(words: String, gigabytes: Double)] {
     let (prices, links) = (scenario.cdn.prices, topology.links)
     func paysUpstream(_ link: Int) -> Bool {
-      links[link].kind == .edge && prices.owned?.backbone?.hasPrice == true
+      (links[link].kind == .edge || topology.shieldedProviders.contains(link))
+        && prices.owned?.backbone?.hasPrice == true
         || links[link].parent == topology.origin && prices.owned?.transit?.hasPrice == true
     }
     let shared = run.sharedLinks.filter { $0.settings.contract?.hasPrice == true }.flatMap(\.members)
@@ -161,8 +163,10 @@ extension Billing {
     for (link, point) in points where !point.contract.hasPrice && !(point.isOrigin && paysUpstream(link)) {
       traffic.append(("delivery by \(point.isOrigin ? "the origin" : "provider \(point.name)")", .sent, [link]))
     }
-    let misses = topology.caches.filter { prices.midgressPerGB == 0 && !paysUpstream($0) }
-    let vendors = points.filter { !$1.isOrigin && !paysUpstream($0) }.map(\.0)
+    let misses = (topology.caches + topology.shieldedProviders).filter {
+      prices.midgressPerGB == 0 && !paysUpstream($0)
+    }
+    let vendors = points.filter { !$1.isOrigin && links[$0].parent == topology.origin && !paysUpstream($0) }.map(\.0)
     traffic += [
       ("traffic between the tiers", .fetched, misses.filter { links[$0].parent != topology.origin }),
       ("traffic from the origin", .fetched, vendors + misses.filter { links[$0].parent == topology.origin }),

@@ -9,7 +9,21 @@ extension Billing {
   /// How much of something a link and the cache behind it have.
   private typealias Amount = (_ capacity: Double, _ cache: CacheSettings?) -> Double
 
-  var equipmentLines: [BillLine] {
+  var equipmentLines: [BillLine] { ownEquipmentLines + reservationLines }
+
+  /// The capacity that is reserved at providers.
+  private var reservationLines: [BillLine] {
+    zip(topology.vendors.map { topology.links[$0] }, scenario.cdn.providers).compactMap { link, provider in
+      guard link.capacity.isFinite, provider.capacityPerGbps > 0 else { return nil }
+      var line = BillLine(
+        part: .overflow, name: PriceName("cdn.providers.\(link.number).capacity_per_gbps", of: link.name),
+        price: provider.capacityPerGbps, quantity: link.capacity / 1e9, contractLink: link.members[0])
+      line.shares = [(link.members[0], line.month * link.keptShare * months)]
+      return line
+    }
+  }
+
+  private var ownEquipmentLines: [BillLine] {
     let (prices, sites) = (scenario.cdn.prices, Array(0..<scenario.cdn.edge.sites))
     func disks(per unit: Double) -> Amount { { Double($1?.diskBytes ?? 0) / unit } }
     var storage = line(
@@ -56,9 +70,9 @@ extension Billing {
     var links = sites.filter(topology.sites.contains)
     if hasUpstream {
       quantity += ofTier(cdn.regional?.tier) * Double(scenario.regionalCount) + ofTier(cdn.shield)
-      let rates = network.sharedLinks.map(\.bitsPerSecond) + [network.originBitsPerSecond]
+      let rates = scenario.ownSharedLinks.map(\.bitsPerSecond) + [network.originBitsPerSecond]
       quantity += rates.reduce(0) { $0 + amount(Double($1), nil) }
-      links += topology.middle.lowerBound..<topology.links.count
+      links += topology.middle.lowerBound..<topology.shared.upperBound
     }
     var line = BillLine(part: part, name: name, price: price, quantity: quantity, lifetimeMonths: lifetime)
     line.shares = links.flatMap { number -> [BillLine.Share] in

@@ -69,7 +69,7 @@ struct Billing {
     }
     return [
       line(.egress, "egress_per_gb", \.egressPerGB, .sent, sites),
-      line(.midgress, "midgress_per_gb", \.midgressPerGB, .fetched, topology.caches),
+      line(.midgress, "midgress_per_gb", \.midgressPerGB, .fetched, topology.caches + topology.shieldedProviders),
       line(.fill, "fill_per_gb", \.fillPerGB, .filled, sites),
       line(.diskWrites, "disk_write_per_gb", \.diskWritePerGB, .written, topology.caches),
     ]

@@ -82,6 +82,15 @@ struct Delivery {
         scenario, scale, egress: egress, vendorMisses: downloading * sent * vendorMisses, slice: slice, pieces: pieces,
         edge: edge),
       at: rows.count - 1)
+    if !scenario.cdn.edge.ownsSites {
+      rows.removeAll {
+        ["segment_requests", "egress", "edge_links", "fullest_edge_link", "hit_ratio"].contains($0.quantity)
+      }
+    }
+    if scenario.cdn.shieldsProviders, let index = rows.firstIndex(where: { $0.quantity == "origin_traffic" }) {
+      rows[index].formula += "; at most, because the shield serves some of these"
+      rows[index].source = nil
+    }
     guard scenario.titleRouting != nil else { return }
     for index in rows.indices where !["bitrate", "storage"].contains(rows[index].quantity) {
       rows[index].formula += "; with every title on the edge, without cdn.hot_titles"

@@ -16,10 +16,22 @@ struct TierCourses {
   init(scenario: Scenario, scale: PlatformScale, pieces: FilePieces, edge: CheEstimate) {
     edgeHit = edge.byteHitRatio
     originShare = 1 - edge.byteHitRatio
-    guard let regional = scenario.cdn.regional?.tier.cache else { return }
-    let map = RegionalMap(scenario: scenario)
     let edgeBytes = Double(scenario.cdn.edge.typicalDiskBytes)
     let from = scenario.warmup.seconds
+    func shieldHit(_ clients: @autoclosure () -> CheEstimate.DownstreamClients, below: Double) -> Double {
+      guard let shield = scenario.cdn.shield?.cache, scenario.cdn.edge.ownsSites else { return 0 }
+      let disk = Double(shield.diskBytes)
+      return CheEstimate(
+        pieces, clients: clients(), capacity: disk,
+        start: shield.prefill == .popular ? pieces.filling(disk, skipping: below) : [], observedFrom: from
+      ).byteHitRatio
+    }
+    guard let regional = scenario.cdn.regional?.tier.cache else {
+      let sites = Double(scale.keptSites)
+      originShare *= 1 - shieldHit(.init(asked: edge.missed, count: sites, keepSince: edge.since), below: edgeBytes)
+      return
+    }
+    let map = RegionalMap(scenario: scenario)
     // Caches with as many simulated sites as each other run the same course.
     var kinds: [(sites: Int, caches: Int)] = []
     for index in 0..<map.kept {
@@ -49,14 +61,7 @@ struct TierCourses {
     }
     regionalHit = 1 - missed / asked
     originShare *= missed / asked
-    if let shield = scenario.cdn.shield?.cache {
-      let disk = Double(shield.diskBytes)
-      let below = edgeBytes + Double(regional.diskBytes)
-      let course = CheEstimate(
-        pieces, clients: Self.mean(of: courses), capacity: disk,
-        start: shield.prefill == .popular ? pieces.filling(disk, skipping: below) : [], observedFrom: from)
-      originShare *= 1 - course.byteHitRatio
-    }
+    originShare *= 1 - shieldHit(Self.mean(of: courses), below: edgeBytes + Double(regional.diskBytes))
   }
 
   /// Several kinds of caches as so many equal ones.

@@ -143,7 +143,7 @@ package struct OutageMetrics: MetricGroup {
     Double($0.totals.unanswered)
   }
   package let bypassedFetches = Measure<SiteSpan>(
-    "bypassed_fetches", "fetches that bypassed a failed regional cache", better: .less
+    "bypassed_fetches", "fetches that bypassed a failed regional cache or shield", better: .less
   ) {
     Double($0.totals.bypasses)
   }
@@ -170,12 +170,12 @@ package struct EdgeLinkMetrics: MetricGroup {
     "edge_utilisation", "edge link utilisation", in: [.summary, .series, .eachSummary, .eachSeries],
     .comparedOverTime, .line(.edgeLinks, "{} mean utilisation"), .chart(.utilisation, as: "all edge links"),
     .chart(.edgeUtilisation)
-  ) { $0.totals.linkUse }
+  ) { $0.hasLink ? $0.totals.linkUse : .nan }
   package let peakUse = Measure<SiteSpan>(
     "edge_utilisation_peak", "peak utilisation of the busiest edge link", better: .less, in: [.summary, .eachSummary],
     .line(.edgeLinks, "peak {} at {where}"),
     .use(of: "the edge link of {where}")
-  ) { $0.link.peak }
+  ) { $0.hasLink ? $0.link.peak : .nan }
   package let fullTime = Measure<SiteSpan>(
     "edge_full_s", "time with a full edge link", unit: "s", better: .less, in: [.summary, .eachSummary],
     .full("the edge link{s} of {where}")

@@ -9,6 +9,13 @@ package struct ProviderSpan: Sendable {
   /// Mean rates of five minutes each, in Mbit/s.
   var samples: [Double] = []
   var bill: [BillLine] = []
+  /// The most viewers at once; `nil` for one of several contracts.
+  var viewers: Double?
+  /// What a provider with a capacity could carry, and its peak; of all together, that of the fullest.
+  var possibleBytes: Double?
+  var link = ResourceUse()
+  /// What providers fetched past a shield although `for_providers` is not given.
+  var bypassedBytes: Double?
 
   init(_ totals: SiteCounters, seconds: Double) {
     self.totals = totals
@@ -23,8 +30,12 @@ package struct ProviderMetrics: MetricGroup {
   package let sessions = Measure<ProviderSpan>(
     "provider_sessions", "sessions sent to providers: third-party CDNs, and the origin where it serves viewers",
     in: [.summary, .eachSummary],
-    .line(.overflow, "{} viewers")
+    .line(.overflow, "{} sessions")
   ) { Double($0.totals.steeredHere - $0.totals.returnedHere) }
+  package let concurrencyPeak = Measure<ProviderSpan>(
+    "provider_concurrency_peak", "peak concurrent viewers at providers", in: [.summary, .eachSummary],
+    when: { $0.viewers != nil }
+  ) { $0.viewers ?? .nan }
   package let traffic = Measure<ProviderSpan>(
     "provider_gbps", "provider egress rate", unit: "Gbit/s", in: [.summary, .series, .eachSummary, .eachSeries],
     .chart(.edgeTraffic, as: "providers")
@@ -33,6 +44,25 @@ package struct ProviderMetrics: MetricGroup {
     "provider_peak_gbps", "peak provider egress rate", unit: "Gbit/s", in: [.summary, .eachSummary],
     .line(.overflow, "peak {}")
   ) { ($0.samples.max() ?? 0) / 1_000 }
+  package let use = Measure<ProviderSpan>(
+    "provider_utilisation", "utilisation of a provider's capacity", in: [.eachSummary, .eachSeries],
+    .chart(.providerUtilisation), when: { $0.possibleBytes != nil }
+  ) { Double($0.totals.carriedBytes) / ($0.possibleBytes ?? .nan) }
+  package let peakUse = Measure<ProviderSpan>(
+    "provider_utilisation_peak", "peak utilisation of the busiest provider", better: .less,
+    in: [.summary, .eachSummary], .use(of: "the capacity at {where}"), when: { $0.possibleBytes != nil }
+  ) { $0.link.peak }
+  package let fullTime = Measure<ProviderSpan>(
+    "provider_full_s", "time with a full provider", unit: "s", better: .less, in: [.summary, .eachSummary],
+    .full("the link{s} of {where}"), when: { $0.possibleBytes != nil }
+  ) { $0.link.fullSeconds }
+  package let bypassedBytes = Measure<ProviderSpan>(
+    "provider_past_shield_bytes", "traffic that providers fetched past the shield by default", unit: "bytes",
+    .line(
+      .warning,
+      "providers fetched {} from the origin past the shield (cdn.shield.for_providers=true sends that through it, and "
+        + "false keeps it so)"), .quietAtZero, when: { $0.bypassedBytes != nil }
+  ) { $0.bypassedBytes ?? 0 }
   package let bytes = Measure<ProviderSpan>(
     "provider_bytes", "provider traffic", unit: "bytes", better: .less, in: [.summary, .eachSummary],
     .comparison

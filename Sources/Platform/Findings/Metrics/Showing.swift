@@ -139,6 +139,7 @@ package enum ReportChart: String, CaseIterable, Sendable {
   case requests, utilisation
   case edgeUtilisation = "edge-utilisation"
   case sharedUtilisation = "shared-utilisation"
+  case providerUtilisation = "provider-utilisation"
 
   case serviceLatency = "service-latency"
   case serviceQuantiles = "service-quantiles"

@@ -11,6 +11,8 @@ package struct SiteSpan: Sendable {
   /// Whether the scenario has placement, and a store for resume positions.
   var placesFiles = false
   var storesPositions = false
+  /// Not on a platform without own sites.
+  var hasLink = true
   /// 0 if no title has separate audio.
   var requestsPerAudioObject = 0.0
   /// Sessions that had begun before.

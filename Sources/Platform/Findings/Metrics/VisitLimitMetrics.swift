@@ -25,7 +25,7 @@ package struct VisitLimits: Sendable {
       isLate
       && (scenario.cdn.steering != nil || scenario.cdn.providers.contains(where: \.takesShare)
         || scenario.cdn.overflow != nil || scenario.titleRouting != nil)
-    let lostS = scenario.failures.map(\.kind).reduce(0.0) { sum, failure in
+    let lostS = scenario.failureSpans.map { scenario.failures[$0.number].kind }.reduce(0.0) { sum, failure in
       let stalls =
         failure is OriginFailure || failure is OriginLinkFailure
         ? failure.loss.remaining < (failure is OriginFailure ? 0.5 : .ulpOfOne)

@@ -118,9 +118,10 @@ package struct FailureMeasure: Sendable {
     case _ where failure.cutsOffSites: [traffic, rebuffering, exits, abandonment]
     case is EdgeLinkFailure: [fullLink] + playback
     case is EdgeCacheFailure, is EdgeServerFailure: [byteHits] + playback
-    case is RegionalCacheFailure: [originShare, fullOriginLink] + playback
+    case is RegionalCacheFailure, is ShieldFailure: [originShare, fullOriginLink] + playback
     case is OriginLinkFailure: [fullOriginLink] + playback
-    case is OriginFailure, is ProviderFailure, is EncoderFailure: playback
+    case is ProviderFailure: [traffic, fullLink] + playback
+    case is OriginFailure, is EncoderFailure: playback
     default: [startup, exits]
     }
   }

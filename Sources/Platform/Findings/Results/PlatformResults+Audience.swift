@@ -36,7 +36,7 @@ extension PlatformResults {
   /// A viewer counts at the site that serves them, and the platform includes those at providers. Sites
   /// without `regions` are grouped by their regional cache.
   var audienceTables: [ComponentTable] {
-    guard sites.count > 1 else { return [] }
+    guard ownSites.count > 1 else { return [] }
     let map = RegionalMap(scenario: scenario)
     let regions = sites.indices.map { site in
       let name = scenario.region(ofSite: site)

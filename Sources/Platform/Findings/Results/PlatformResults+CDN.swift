@@ -99,7 +99,7 @@ extension PlatformResults {
     let costs = bill.periodByLink(count: topology.links.count)
     all.cost = costs[topology.sites].reduce(0, +)
     var rows = [all]
-    for (link, name) in siteNames.enumerated() {
+    for (link, name) in siteNames.enumerated() where ownSites.contains(link) || !sites.contains(link) {
       let isSite = topology.sites.contains(link)
       var row = row(
         name, counters(of: link), residentBytes: isSite ? resident[link] : 0,

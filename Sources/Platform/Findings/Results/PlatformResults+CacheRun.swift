@@ -8,9 +8,9 @@ import SimEngine
 extension PlatformResults {
   @_optimize(none)
   var cacheRunSummary: [MetricRow] {
-    var (edge, each) = (edgeSpan, sites.map(span(of:)))
+    var (edge, each) = (edgeSpan, ownSites.map(span(of:)))
     edge.upstreamPeakGbps = accounts.peak(.upstream, of: Array(sites)) / 1e9
-    for site in sites { each[site].upstreamPeakGbps = accounts.peak(.upstream, of: [site]) / 1e9 }
+    for site in ownSites { each[site].upstreamPeakGbps = accounts.peak(.upstream, of: [site]) / 1e9 }
     var rows = codecRows + Metrics.edge.rows(of: edge, in: .summary, isCacheRun: true)
     rows += linkRows(edge) + engineRows + recordRows
     for (name, span) in zip(siteNames, each) {
@@ -40,21 +40,21 @@ extension PlatformResults {
     var rows: [MetricRow] = []
     for window in windows where window.seconds > 0 {
       let (edge, origin, at) = (
-        SiteSpan(window.total, seconds: window.seconds), OriginSpan(window.origin, seconds: window.seconds), window.to
+        siteSpan(window.total, seconds: window.seconds), OriginSpan(window.origin, seconds: window.seconds), window.to
       )
       rows += Metrics.edge.rows(of: edge, in: .series, at: at) + Metrics.upstream.rows(of: edge, in: .series, at: at)
       rows +=
         Metrics.origin.rows(of: origin, in: .series, at: at) + Metrics.originLink.rows(of: origin, in: .series, at: at)
       rows += Metrics.edgeLinks.rows(of: edge, in: .series, at: at) + sharedLinkRows(window) + providerRows(window)
       guard window.from >= observed.from else { continue }
-      for (site, counters) in zip(siteNames, window.sites) {
+      for (site, counters) in zip(siteNames[ownSites], window.sites) {
         let span = SiteSpan(counters, seconds: window.seconds)
         rows += Metrics.edgeLinks.rows(of: span, entity: site, in: .eachSeries, at: at)
         rows += Metrics.upstream.rows(of: span, entity: site, in: .eachSeries, at: at)
       }
     }
     rows += components.flatMap(\.timeseries) + (regional?.linkSeries ?? [])
-    rows += dayRows(Metrics.edgeDays, of: sites)
+    if !ownSites.isEmpty { rows += dayRows(Metrics.edgeDays, of: sites) }
     for case (let metrics, let tier?) in [(Metrics.regionalDays, regional), (Metrics.shieldDays, shield)] {
       rows += dayRows(metrics, of: tier.links)
     }

@@ -30,7 +30,8 @@ extension PlatformResults {
         let each = members.map { window.sites[$0] }
         return FailureMeasure.Window(
           totals: (each + (withProviders ? window.providers : [])).reduce(SiteCounters(), +), origin: window.origin,
-          seconds: window.seconds, linkUse: each.map(\.linkUse).max() ?? 0, weight: weight)
+          seconds: window.seconds,
+          linkUse: each.reduce(withProviders ? providerUse(in: window) : 0) { max($0, $1.linkUse) }, weight: weight)
       }
     }
     func rows(

@@ -24,7 +24,8 @@ extension PlatformResults {
       let (start, end, length) = (span.lowerBound, span.upperBound, span.upperBound - span.lowerBound)
       let during = known.filter { $0.to > start && $0.from < end }
       // A run of the caches has no back end.
-      let isOfCaches = ["edge-", "regional-", "origin-link"].contains(where: type(of: kind).name.hasPrefix)
+      let isOfCaches = ["edge-", "regional-", "shield", "provider", "origin-link"].contains(
+        where: type(of: kind).name.hasPrefix)
       guard !sites.isEmpty, !during.isEmpty, isOfCaches || !isCachesOnly else { return nil }
       let hit = Set(sitesHit(by: kind))
       let receivers = Set(
@@ -45,7 +46,7 @@ extension PlatformResults {
       let phases = [("before", incident.before), ("during", incident.during), ("after", incident.after)]
       let groups = [("affected", incident.affected), ("receiving", incident.receiving), ("other", incident.others)]
       var rows: [[ComponentTable.Field]] = []
-      for (group, members) in groups where !members.isEmpty {
+      for (group, members) in groups where !members.isEmpty && !ownSites.isEmpty {
         let names = members.count == sites.count ? "all" : members.map { siteNames[$0] }.joined(separator: ";")
         for (phase, windows) in phases where !windows.isEmpty {
           let fields = Self.fields(windows) { window in members.map { window.sites[$0] } }

@@ -5,35 +5,73 @@ import SimEngine
 // What viewers at other providers got is among the figures of all viewers; this is what these providers carried and cost.
 
 extension PlatformResults {
-  /// The providers over the observed time, with their bills.
-  func providerSpans(_ bill: DeliveryBill) -> [ProviderSpan] {
-    topology.providers.map { link in
-      var span = ProviderSpan(counters(of: link), seconds: observed.seconds)
-      span.samples = accounts.rates(.sent, of: [link]).map { $0 / 1e6 }
-      span.bill = bill.lines(ofContract: link)
-      return span
-    }
+  /// The links that have rows: each contract, and each provider with several.
+  private var providerLinks: [Int] { topology.providers + topology.vendors.filter { !topology.providers.contains($0) } }
+
+  private func places(of link: Int) -> [Int] {
+    topology.providers.contains(link) ? [link] : topology.links[link].members
   }
 
+  /// Some places together in a window, with the capacity of a link.
+  private func span(of places: [Int], at link: Int? = nil, in window: ObservedWindow) -> ProviderSpan {
+    let totals = places.reduce(SiteCounters()) { $0 + window.providers[$1 - topology.sites.count] }
+    var span = ProviderSpan(totals, seconds: window.seconds)
+    span.possibleBytes = link.map { topology.possibleBytes(of: $0, seconds: window.seconds) }.flatMap {
+      $0.isFinite ? $0 : nil
+    }
+    return span
+  }
+
+  /// Some places together over the observed time, with their bills.
+  private func span(of places: [Int], at link: Int? = nil, _ bill: DeliveryBill) -> ProviderSpan {
+    var span = span(of: places, at: link, in: observed)
+    span.samples = accounts.rates(.sent, of: places).map { $0 / 1e6 }
+    span.bill = places.flatMap(bill.lines(ofContract:))
+    if link.map({ topology.links[$0].kind == .provider || topology.originDelivery.contains($0) }) ?? true {
+      span.viewers = cacheRun?.peakViewers(at: places) ?? Double(peakViewers(at: places))
+    }
+    guard let link, span.possibleBytes != nil else { return span }
+    for window in observedWindows {
+      let own = self.span(of: places, at: link, in: window)
+      span.link.add(Double(own.totals.carriedBytes) / (own.possibleBytes ?? .nan), seconds: window.seconds)
+    }
+    span.link.peak = accounts.peakUtilisation(of: [link])
+    return span
+  }
+
+  private func peakViewers(at places: [Int]) -> Int {
+    grid.steps.reduce(0) { peak, step in max(peak, places.reduce(0) { $0 + played[$1].snapshots[step.end].active }) }
+  }
+
+  /// Each contract over the observed time.
+  func providerSpans(_ bill: DeliveryBill) -> [ProviderSpan] { topology.providers.map { span(of: [$0], at: $0, bill) } }
+
   /// All providers together.
-  private func together(_ spans: [ProviderSpan]) -> ProviderSpan {
-    var all = ProviderSpan(observed.providers.reduce(SiteCounters(), +), seconds: observed.seconds)
-    let count = spans.first?.samples.count ?? 0
-    all.samples = (0..<count).map { place in spans.reduce(0) { $0 + $1.samples[place] } }
-    all.bill = spans.flatMap(\.bill)
+  private func together(_ each: [ProviderSpan], _ bill: DeliveryBill) -> ProviderSpan {
+    var all = span(of: Array(topology.providers), bill)
+    let limited = each.filter { $0.possibleBytes != nil }
+    if let fullest = limited.max(by: { ($0.link.fullSeconds, $0.link.peak) < ($1.link.fullSeconds, $1.link.peak) }) {
+      (all.possibleBytes, all.link) = (fullest.possibleBytes, fullest.link)
+      all.link.peak = accounts.peakUtilisation(of: topology.vendors)
+    }
+    if let shield = scenario.cdn.shield, shield.forProviders == nil, !scenario.cdn.shieldsProviders {
+      all.bypassedBytes = topology.vendors.flatMap(places).reduce(0) {
+        $0 + Double(counters(of: $1).cache[.fetchedBytes])
+      }
+    }
     return all
   }
 
   /// Rows of summary.csv.
   @_optimize(none)
   func providerRows(_ bill: DeliveryBill) -> [MetricRow] {
-    let spans = providerSpans(bill)
+    let spans = providerLinks.map { span(of: places(of: $0), at: $0, bill) }
     let links = topology.shared.map { (name: topology.links[$0].name, bill: bill.lines(ofContract: $0)) }
       .filter { !$0.bill.isEmpty }
     if spans.isEmpty && links.isEmpty { return [] }
-    var rows = spans.isEmpty ? [] : Metrics.providers.rows(of: together(spans), in: .summary)
-    for (name, span) in zip(providerNames, spans) {
-      rows += Metrics.providers.rows(of: span, entity: name, in: .eachSummary)
+    var rows = spans.isEmpty ? [] : Metrics.providers.rows(of: together(spans, bill), in: .summary)
+    for (link, span) in zip(providerLinks, spans) {
+      rows += Metrics.providers.rows(of: span, entity: topology.links[link].name, in: .eachSummary)
     }
     let own = bill.period.sum(
       of: CostPart.allCases.filter { ![.sharedLinks, .overflow, .originDelivery].contains($0) })
@@ -48,12 +86,20 @@ extension PlatformResults {
   /// Rows of timeseries.csv for one window.
   func providerRows(_ window: ObservedWindow) -> [MetricRow] {
     if providerNames.isEmpty { return [] }
-    let all = ProviderSpan(window.providers.reduce(SiteCounters(), +), seconds: window.seconds)
-    var rows = Metrics.providers.rows(of: all, in: .series, at: window.to)
-    for (name, totals) in zip(providerNames, window.providers) {
+    var rows = Metrics.providers.rows(of: span(of: Array(topology.providers), in: window), in: .series, at: window.to)
+    for link in providerLinks where topology.providers.contains(link) || topology.links[link].capacity.isFinite {
       rows += Metrics.providers.rows(
-        of: ProviderSpan(totals, seconds: window.seconds), entity: name, in: .eachSeries, at: window.to)
+        of: span(of: places(of: link), at: link, in: window), entity: topology.links[link].name, in: .eachSeries,
+        at: window.to)
     }
     return rows
+  }
+
+  /// The utilisation of the busiest provider in a window.
+  func providerUse(in window: ObservedWindow) -> Double {
+    topology.vendors.reduce(0) { highest, link in
+      let span = span(of: places(of: link), at: link, in: window)
+      return max(highest, Double(span.totals.carriedBytes) / (span.possibleBytes ?? .infinity))
+    }
   }
 }

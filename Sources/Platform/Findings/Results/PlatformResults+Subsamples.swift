@@ -21,7 +21,7 @@ extension PlatformResults {
       let span = ViewerSampleSpan(rate: provider.sampling.rate, sites: [], providers: [provider.sampling])
       rows += Metrics.viewerSample.rows(of: span, entity: provider.name, in: .eachSummary)
     }
-    for (site, found) in zip(playedSites, each) {
+    for (site, found) in zip(playedSites[ownSites], each) {
       rows += Metrics.viewerSample.rows(
         of: ViewerSampleSpan(rate: found.sampling.rate, sites: [found]), entity: site.name, in: .eachSummary)
     }

@@ -32,7 +32,7 @@ extension PlatformResults {
     rows += deviceRows + codecRows + frameRows
     rows += Metrics.edge.rows(of: edge, in: .summary) + Metrics.outages.rows(of: whole, in: .summary)
     rows += linkRows(edge) + engineRows + viewerSampleRows + recordRows
-    for site in sites {
+    for site in ownSites {
       var span = span(of: site)
       span.concurrencyPeak = played[site].snapshots[((grid.measured.start ?? -1) + 1)...].reduce(0) {
         max($0, $1.activePeak)
@@ -54,7 +54,7 @@ extension PlatformResults {
     var rows: [MetricRow] = []
     for window in windows where window.seconds > 0 && !sites.isEmpty {
       let whole = siteSpan(window.everyone, seconds: window.seconds)
-      let edge = SiteSpan(window.total, seconds: window.seconds)
+      let edge = siteSpan(window.total, seconds: window.seconds)
       let origin = OriginSpan(window.origin, seconds: window.seconds)
       let at = window.to
       rows += Metrics.viewers.rows(of: whole, in: .series, at: at)
@@ -67,7 +67,7 @@ extension PlatformResults {
       rows += Metrics.originLink.rows(of: origin, in: .series, at: at)
       if hasServices { rows += Metrics.serviceUse.rows(of: whole, in: .series, at: at) }
       rows += startupRows(window.everyone, in: .eachSeries, at: at)
-      for (site, counters) in window.sites.enumerated() {
+      for (site, counters) in zip(ownSites, window.sites) {
         rows += siteRows(SiteSpan(counters, seconds: window.seconds), of: site, in: .eachSeries, at: at)
       }
     }
@@ -171,9 +171,10 @@ extension PlatformResults {
   /// Windows after the warm-up.
   var observedWindows: [ObservedWindow] { windows.filter { $0.from >= observed.from && $0.seconds > 0 } }
 
-  private func siteSpan(_ totals: SiteCounters, seconds: Double) -> SiteSpan {
+  func siteSpan(_ totals: SiteCounters, seconds: Double) -> SiteSpan {
     var span = SiteSpan(totals, seconds: seconds)
     span.placesFiles = placesFiles
+    span.hasLink = !ownSites.isEmpty
     span.requestsPerAudioObject = requestsPerAudioObject
     span.storesPositions = hasServices || scenario.cluster != nil
     return span

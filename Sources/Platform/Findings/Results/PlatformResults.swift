@@ -150,7 +150,7 @@ public final class PlatformResults: Sendable {
     hotSetChanges = run.hotSetChanges
     sharedLinks = scenario.simulatedLinks
     siteTables = scenario.siteTables(simulated: sites.count)
-    siteNames = topology.links[..<placeCount].map(\.name)
+    siteNames = topology.links[..<placeCount].map { $0.kind == .edge && !scenario.cdn.edge.ownsSites ? "" : $0.name }
     let live = places.compactMap(\.live)
     isLikeTheRest =
       scenario.scale.fraction == 1
@@ -204,6 +204,9 @@ public final class PlatformResults: Sendable {
       throw BrokenInvariants(claims: ["more viewers came from other sites than went there"])
     }
   }
+
+  /// The sites that have rows in the tables; those of a platform without own sites only stand for its viewers.
+  var ownSites: Range<Int> { scenario.cdn.edge.ownsSites ? sites : 0..<0 }
 
   /// What players have found at the sites, and at the providers.
   var playedSites: ArraySlice<SiteResults> { played.prefix(sites.count) }

@@ -4,7 +4,7 @@ import Scenarios
 extension Scenario {
   /// The table; none where all sites are equal.
   func siteTables(simulated: Int) -> [ComponentTable] {
-    guard !cdn.edge.listed.isEmpty else { return [] }
+    guard !cdn.edge.listed.isEmpty, cdn.edge.ownsSites else { return [] }
     let shares = cdn.edge.siteShares
     var table = ComponentTable(
       name: "sites",

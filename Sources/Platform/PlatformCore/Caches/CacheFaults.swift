@@ -32,10 +32,16 @@ struct CacheFaults {
   }
 
   init(scenario: Scenario, regional number: Int) {
-    let all = Array(0..<(scenario.cdn.regional?.tier.cache.servers ?? 0))
-    outages = scenario.outages(of: RegionalCacheFailure.self, at: number).map {
-      ServerOutage(start: $0.start, end: $0.end, servers: all, losesContent: $0.losesContent)
-    }
+    self.init(scenario.outages(of: RegionalCacheFailure.self, at: number), of: scenario.cdn.regional?.tier)
+  }
+
+  init(shieldOf scenario: Scenario) {
+    self.init(scenario.outages(of: ShieldFailure.self, at: 0), of: scenario.cdn.shield)
+  }
+
+  private init(_ whole: [Outage], of tier: MidTierSettings?) {
+    let all = Array(0..<(tier?.cache.servers ?? 0))
+    outages = whole.map { ServerOutage(start: $0.start, end: $0.end, servers: all, losesContent: $0.losesContent) }
   }
 
   var isEmpty: Bool { shares.isEmpty && outages.isEmpty }

@@ -234,12 +234,12 @@ final class CacheFetcher {
         count(reply.request.key) { $0.staleOnError += Int64(concerned.count) }
         return .serves
       }
-      guard let retryAfter = settings.retryAfter, reply.outcome == .lost || !settings.passesErrors else {
+      if reply.outcome == .failed {
+        if let retryAfter = settings.retryAfter, !settings.passesErrors { return .asksAgain(after: retryAfter) }
         count(reply.request.key) { $0.refusalsPassedOn += 1 }
         takeConcerned(by: reply)
         return .refuses
       }
-      if reply.outcome == .failed { return .asksAgain(after: retryAfter) }
       upstream.parentIsLost(at: now)
       upstream.ask(reply.request, at: now, &outbox)
       return .waits

@@ -22,13 +22,19 @@ final class CacheHierarchy: @unchecked Sendable {
 
   var all: [CacheContent] { edges + middle }
 
+  /// The caches of the providers if they fetch from the shield; only then does a replay ask them.
+  var shieldedProviders: [CacheContent] {
+    let providers = Array(edges.dropFirst(sites.count))
+    return providers.contains { $0.parent != nil } ? providers : []
+  }
+
   /// The caches of some of the sites, with all that lie above them.
   func part(sites chosen: [Int]) -> CacheHierarchy {
     let places = Dictionary(uniqueKeysWithValues: zip(sites, edges))
     let edges = chosen.compactMap { places[$0] }
     let regionals = zip(regionalNumbers, middle).filter { _, cache in edges.contains { $0.parent === cache } }
     return CacheHierarchy(
-      sites: chosen, edges: edges, regionalNumbers: regionals.map(\.0),
+      sites: chosen, edges: edges + shieldedProviders, regionalNumbers: regionals.map(\.0),
       middle: regionals.map(\.1) + middle.dropFirst(regionalNumbers.count))
   }
 

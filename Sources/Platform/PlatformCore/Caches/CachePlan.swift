@@ -32,6 +32,8 @@ final class CachePlan: @unchecked Sendable {
   }
 
   /// The caches of some sites with all that lie above them, and optionally those of the providers.
+  ///
+  /// Providers that fetch from the shield are always included.
   func hierarchy(sites: [Int], includesProviders: Bool) throws(PolicyFailure) -> CacheHierarchy {
     let topology = world.topology
     let edgeBytes = scenario.cdn.edge.typicalDiskBytes
@@ -43,7 +45,8 @@ final class CachePlan: @unchecked Sendable {
       let number = topology.links[link].number
       if let shield = scenario.cdn.shield, !topology.regionals.contains(link) {
         middle[link] = try middleCache(
-          shield, streams: "shield", below: edgeBytes + regional.cache.diskBytes, parent: nil)
+          shield, streams: "shield", below: edgeBytes + (scenario.cdn.regional?.tier.cache.diskBytes ?? 0), parent: nil,
+          faults: CacheFaults(shieldOf: scenario), servesProviders: scenario.cdn.shieldsProviders)
       } else {
         middle[link] = try middleCache(
           regional, streams: "regional-\(number)", below: edgeBytes, parent: parent(of: link),
@@ -52,8 +55,9 @@ final class CachePlan: @unchecked Sendable {
     }
     var edges: [CacheContent] = []
     for site in sites { edges.append(try edgeCache(site, parent: parent(of: site))) }
-    for point in includesProviders ? scenario.providerPoints : [] {
-      edges.append(try providerCache(point))
+    for (link, point) in zip(topology.providers, scenario.providerPoints)
+    where includesProviders || scenario.cdn.shieldsProviders {
+      edges.append(try providerCache(point, parent: parent(of: link)))
     }
     return CacheHierarchy(
       sites: sites, edges: edges,
@@ -123,36 +127,57 @@ final class CachePlan: @unchecked Sendable {
     return known
   }
 
-  /// A provider holds the most popular titles that make its hit ratio, and stores nothing else.
+  /// `nil` for a provider without hits.
   ///
-  /// One that gets only some titles holds that share of the segments of every title instead.
-  private func providerCache(_ point: ProviderPoint) throws(PolicyFailure) -> CacheContent {
-    let provider = point.provider
-    let missesAtRandom = provider.hitRatio > 0 && scenario.titleRouting?.uses(provider.name) == true
-    let placed =
-      provider.hitRatio == 0 ? PlacedTitles() : placement.titles(serving: missesAtRandom ? 2 : provider.hitRatio)
-    var settings = CacheSettings(diskBytes: placed.storedBytes)
+  /// One that gets only some titles holds a share of the segments of every title.
+  private func content(of provider: ProviderSettings, history: SimDuration = .zero) -> ProviderContent? {
+    guard provider.hitRatio > 0 else { return nil }
+    return ProviderContent(
+      hitRatio: missesAtRandom(provider) ? 1 : provider.hitRatio, placement, in: world, history: history)
+  }
+
+  private func missesAtRandom(_ provider: ProviderSettings) -> Bool {
+    provider.hitRatio > 0 && scenario.titleRouting?.uses(provider.name) == true
+  }
+
+  /// A provider stores nothing beside its `ProviderContent`.
+  private func providerCache(_ point: ProviderPoint, parent: CacheContent?) throws(PolicyFailure) -> CacheContent {
+    let content = content(of: point.provider, history: parent == nil ? .zero : scenario.cdn.history)
+    var settings = CacheSettings(diskBytes: content?.catalogBytes ?? 0)
     (settings.policy, settings.diskLatency) = ("hot-title-placement", .zero)
     settings.coalesces = !point.isOrigin
     let seed = seed("provider-\(point.name)")
     let servers = try CacheServers(settings.equipment, seed: seed) { _ throws(PolicyFailure) in
-      var cache = try settings.makeCache(seed: seed)
-      cache.placed = placed
-      return cache
+      try settings.makeCache(seed: seed)
     }
-    let cache = cache(servers, settings, parent: nil, latency: provider.originLatency)
-    if missesAtRandom { cache.workingShare = provider.hitRatio }
+    let cache = cache(servers, settings, parent: parent, latency: point.provider.originLatency)
+    cache.planner = content
+    if let content { cache.fill(before: content.nextStep + .nanoseconds(1)) }
+    if missesAtRandom(point.provider) { cache.workingShare = point.provider.hitRatio }
     return cache
+  }
+
+  /// The files that a shield starts with: without own sites, only those that some provider misses.
+  private var placementBehindProviders: FileRanking {
+    let providers = scenario.cdn.providers
+    guard !scenario.cdn.edge.ownsSites, !providers.contains(where: missesAtRandom),
+      let isHeld = providers.min(by: { $0.hitRatio < $1.hitRatio }).flatMap({ content(of: $0) })?.heldTitles(
+        of: catalog)
+    else { return placement }
+    return placement.keeping { !isHeld[$0] }
   }
 
   /// - Parameter below: bytes of the best files that the tiers below hold already.
   private func middleCache(
-    _ tier: MidTierSettings, streams: String, below: Int64, parent: CacheContent?, faults: CacheFaults = CacheFaults()
+    _ tier: MidTierSettings, streams: String, below: Int64, parent: CacheContent?, faults: CacheFaults,
+    servesProviders: Bool = false
   ) throws(PolicyFailure) -> CacheContent {
     let placement =
-      tier.cache.needsPlacement(placesFiles: true) ? onEdge(placement, at: 0) : FileRanking(emptyFor: catalog)
+      !tier.cache.needsPlacement(placesFiles: true)
+      ? FileRanking(emptyFor: catalog) : servesProviders ? placementBehindProviders : onEdge(placement, at: 0)
+    // What own caches hold, providers may still miss.
     let servers = try placement.makeServers(
-      tier.cache, below: below, sample: sample, seed: seed(streams), pluginFailure: pluginFailure)
+      tier.cache, below: servesProviders ? 0 : below, sample: sample, seed: seed(streams), pluginFailure: pluginFailure)
     return cache(servers, tier.cache, parent: parent, latency: tier.originLatency, isBypassable: true, faults: faults)
   }
 

@@ -124,6 +124,8 @@ struct CacheTier: EgressTier, ~Copyable {
   ) {
     if live?.programme.holds(reply.request.key) == true { return answeredLive(reply, at: now, &egress, &outbox) }
     let consequence = node.answered(reply, at: now, &outbox)
+    // The request has gone past a failed shield.
+    if case .waits = consequence { return }
     requests.fetchEnded(reply, at: now, &outbox)
     switch consequence {
     case .serves:

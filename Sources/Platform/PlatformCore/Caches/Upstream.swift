@@ -7,6 +7,8 @@ struct Upstream {
   private let latency: SimDuration
   /// What stands above the parent, and one way to that; `nil` where nothing does that could be asked.
   private let beyond: (address: PartitionIndex, latency: SimDuration)?
+  /// Where requests go instead while that has failed too.
+  var lastResort: (address: PartitionIndex, during: [Range<SimTime>])?
   private var parentIsLostUntil = SimTime.zero
   /// Requests for segments that went past the parent.
   private(set) var bypasses: Int64 = 0
@@ -31,6 +33,10 @@ struct Upstream {
     if isSegment { bypasses += 1 }
     var request = request
     request.upstream = request.upstream.rest
+    if let lastResort, lastResort.during.contains(where: { $0.contains(now) }) {
+      request.upstream = request.upstream.rest
+      return outbox.send(.ask(request), to: lastResort.address, after: beyond.latency, at: now)
+    }
     outbox.send(.ask(request), to: beyond.address, after: beyond.latency, at: now)
   }
 

@@ -39,7 +39,10 @@ extension EdgeSiteState {
       of: plan.title, side: steering.titles?.hotSets[Int(name.home)].side(of: plan.title, at: now))
     audience.scheduleTimer(slot: ref.slot, at: now)
     // A viewer who was steered here goes on with the next episode directly.
-    guard Int(name.home) == index else { return audience.begin(slot: ref.slot, at: now) }
+    guard Int(name.home) == index else {
+      audience.profile.providerPaths.connect(&viewer.pointee, to: index)
+      return audience.begin(slot: ref.slot, at: now)
+    }
     sessionSetup.arrives(ref, positionKey: arrivals.positionKey(of: name, at: index), &audience, &outbox, at: now)
   }
 

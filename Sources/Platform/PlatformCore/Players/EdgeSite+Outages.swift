@@ -148,6 +148,7 @@ extension EdgeSiteState {
   @discardableResult
   mutating func comesOver(_ coming: Viewer, liveViewer: LiveViewer? = nil, at now: SimTime) -> UInt32 {
     var viewer = coming
+    audience.profile.providerPaths.connect(&viewer, to: index)
     viewer.held = HeldAnswer()
     viewer.patience.forgetLook()
     audience.observer.totals.steeredHere += 1

@@ -71,7 +71,8 @@ struct EdgeSiteState: PartitionState {
     jumps = SeekModel(scenario: scenario, site: index, run: run)
     audience = SiteAudience(
       profile: profile,
-      clock: LinkClock(capacitySchedule, caps: profile.lines.linkCaps, buffer: profile.edgeBuffer, backing: run.queue),
+      clock: LinkClock(
+        capacitySchedule, caps: profile.linkCaps(at: index), buffer: profile.edgeBuffer, backing: run.queue),
       observer: SiteObserver(
         site: index, profile: profile, servers: scenario.cdn.edge.cache(ofSite: index).servers, replays: replays,
         runsAhead: scenario.runsFast), mode: scenario.runsFast ? .predicted : .exact)

@@ -93,12 +93,18 @@ struct SiteAudience {
       viewer.pointee.patience.forgetLook()
       scheduleTimer(slot: slot, at: now)
     }
-    let steps = StartupSteps(of: viewer, profile)
+    // A viewer who is about to go to a provider loads the manifest from there.
+    var roundTrip = viewer.pointee.roundTrip
+    if viewer.pointee.goesTo != Viewer.stays {
+      let paths = profile.providerPaths
+      roundTrip += paths.extraRoundTrip(at: Int(viewer.pointee.goesTo)) - paths.extraRoundTrip(at: observer.site)
+    }
+    let steps = StartupSteps(of: viewer, roundTrip: roundTrip, profile)
     var ready = now + steps.total
     if isLive(slot), let live = profile.settings(of: viewer.pointee.choice).pointee.live {
       ready = ready + live.manifestWait(at: ready)
     }
-    viewer.pointee.startUp.hasManifest(after: ready - viewer.pointee.arrivedAt, roundTrip: viewer.pointee.roundTrip)
+    viewer.pointee.startUp.hasManifest(after: ready - viewer.pointee.arrivedAt, roundTrip: roundTrip)
     viewer.pointee.download.connect(at: now, roundTrip: viewer.pointee.roundTrip, profile: profile.tcp)
     if let failure = steps.failure {
       viewer.pointee.failsToStart = now + failure.after <= viewer.pointee.patience.startupEnds

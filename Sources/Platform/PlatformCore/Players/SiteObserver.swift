@@ -290,6 +290,10 @@ struct SiteObserver {
     }
     guard let transfer else { return }
     totals.abandonedDownloads += 1
+    if viewer.title >= profile.catalog.firstLiveTitle {
+      totals.live.abandoned += 1
+      totals.live.abandonedSegmentBytes += profile.catalog.bytes(of: viewer.key(profile.catalog))
+    }
     totals.abandonedBytes += transfer.payload
     totals.givenUpWireBytes += transfer.released
     totals.givenUpWindowBytes += transfer.windows

@@ -25,7 +25,7 @@ struct StartupSteps {
     self.init(of: viewer, roundTrip: viewer.pointee.startUp.setUpRoundTrip ?? viewer.pointee.roundTrip, profile)
   }
 
-  private init(of viewer: UnsafePointer<Viewer>, roundTrip: SimDuration, _ profile: PlayerProfile) {
+  init(of viewer: UnsafePointer<Viewer>, roundTrip: SimDuration, _ profile: PlayerProfile) {
     let player = profile.settings(of: viewer.pointee.choice)
     let roundTripNs = Double(roundTrip.nanoseconds)
     let network = SimDuration.nanoseconds(Int64((roundTripNs * player.pointee.setupRoundTrips).rounded()))

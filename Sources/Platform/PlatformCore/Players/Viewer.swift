@@ -267,6 +267,7 @@ final class PlayerProfile: Sendable {
   /// Round-trip time that each access class adds to the way to the site.
   let accessRoundTrips: [SimDuration]
   let lines: AccessLines
+  let providerPaths: ProviderPaths
   /// The nominal rate of each access class in kbit/s, and the mean rate of all lines in bit/s.
   private let accessKbps: [Double]
   let meanLineRate: Double
@@ -287,6 +288,7 @@ final class PlayerProfile: Sendable {
     edgeBuffer = StandingQueue(length: scenario.network.edgeBuffer, control: tcp.congestionControl)
     accessRoundTrips = scenario.viewers.accessClasses.map(\.roundTrip)
     lines = AccessLines(scenario)
+    providerPaths = ProviderPaths(scenario, atSites: lines)
     accessKbps = scenario.viewers.accessClasses.map { Double($0.bitsPerSecond) / 1e3 }
     meanLineRate = scenario.viewers.meanLineRate
     ceilingFactors = BitRateCeiling.factors(of: scenario.player)
@@ -301,6 +303,9 @@ final class PlayerProfile: Sendable {
     settings.deinitialize(count: players.count)
     settings.deallocate()
   }
+
+  /// The rate caps of the flows on the link of a site or a provider.
+  func linkCaps(at place: Int) -> [BitRate] { (providerPaths.lines(at: place) ?? lines).linkCaps }
 
   /// The settings of a viewer's player.
   @inline(__always)

@@ -7,6 +7,8 @@ import SimEngine
 final class SessionHandover {
   private let sites: [EdgeSite]
   private let providers: [EdgeSite]
+  /// Those whose load counts: the sites, and the providers if any has a capacity.
+  private let measured: [EdgeSite]
   private let steering: Steering
   private let links: SharedLinks
   /// What each site may carry because of links that it shares, in bit/s.
@@ -16,7 +18,8 @@ final class SessionHandover {
   init?(sites: [EdgeSite], providers: [EdgeSite], steering: Steering, links: SharedLinks) {
     guard steering.movesViewers else { return nil }
     self.links = links
-    limits = links.limits(capacities: sites.map { $0.state.audience.clock.link.capacity.bitsPerSecond })
+    measured = sites + (steering.idleProviders.isUnlimited ? [] : providers)
+    limits = links.limits(capacities: measured.map { $0.state.audience.clock.link.capacity.bitsPerSecond })
     self.sites = sites
     self.providers = providers
     self.steering = steering
@@ -25,16 +28,18 @@ final class SessionHandover {
 
   private func applyLimits(at time: SimTime) {
     guard !links.isEmpty else { return }
-    for (site, limit) in zip(sites, limits) { site.state.limit(to: limit, at: time) }
+    for (site, limit) in zip(measured, limits) where limit.isFinite || site.state.index < sites.count {
+      site.state.limit(to: limit, at: time)
+    }
   }
 
   /// Makes a new plan where one is due, from what all sites have carried by `border`.
   func weigh(at border: SimTime) {
     guard let board = steering.board, border >= board.nextUpdate else { return }
-    board.update(sites.map { $0.state.loadReport(at: border) }, at: border)
+    board.update(measured.map { $0.state.loadReport(at: border) }, at: border)
     limits = links.limits(board.loads, before: limits)
     applyLimits(at: border)
-    for (number, site) in sites.enumerated() {
+    for (number, site) in measured.enumerated() {
       if let course = board.course(ofSite: number, at: border) { site.state.follow(course, at: border) }
     }
   }

@@ -2,13 +2,12 @@ import NetModel
 import Scenarios
 import SimEngine
 
-/// Links that several sites share, divided among them anew at every weighing.
+/// Links that several sites share, and providers with several contracts, divided anew at every weighing.
 ///
 /// Sites run on their own between two weighings, so each has a part of the link for that long: what it asked for, max-min
 /// fair, and an equal part of what is left. The parts never add up to more than the link.
 struct SharedLinks: Sendable {
-  private let links: [SimulatedLink]
-  private let count: Int
+  private let links: [(members: [Int], capacity: Double)]
 
   /// More than what a site carried it may want by the next weighing.
   static let growth = 1.25
@@ -16,8 +15,10 @@ struct SharedLinks: Sendable {
   private static let full = 0.9
 
   init(scenario: Scenario) {
-    count = scenario.simulatedEdgeSites
-    links = scenario.simulatedLinks
+    let topology = Topology(scenario)
+    links = topology.links.dropFirst(topology.origin + 1).filter(\.capacity.isFinite).map {
+      ($0.members, $0.capacity * $0.keptShare)
+    }
   }
 
   var isEmpty: Bool { links.isEmpty }
@@ -28,7 +29,7 @@ struct SharedLinks: Sendable {
   ///   - loads: what sites carried since the last one, and what their own links could have.
   ///   - limits: what they were allowed.
   func limits(_ loads: [SiteLoad], before limits: [Double]) -> [Double] {
-    var next = [Double](repeating: .infinity, count: count)
+    var next = [Double](repeating: .infinity, count: loads.count)
     for link in links {
       let demands = link.members.map { site in
         let allowed = min(loads[site].capacity, limits[site])
@@ -43,7 +44,7 @@ struct SharedLinks: Sendable {
 
   /// Before anybody has carried anything, links are divided like those of the sites.
   func limits(capacities: [Double]) -> [Double] {
-    var next = [Double](repeating: .infinity, count: count)
+    var next = [Double](repeating: .infinity, count: capacities.count)
     for link in links {
       let sum = link.members.reduce(0) { $0 + capacities[$1] }
       for site in link.members { next[site] = min(next[site], link.capacity * capacities[site] / max(1, sum)) }

@@ -22,7 +22,8 @@ struct SiteGroups {
       SimTime.zero - scenario.cdn.history..<SimTime.zero + (scenario.runsCachesOnly ? scenario.duration : .zero)
     let failsOver =
       scenario.cdn.steering != nil && routing.nextChange(after: period.lowerBound - .day) < period.upperBound
-    let balances = scenario.cdn.steering?.above != nil || scenario.cdn.overflow?.of == .platform
+    let balances =
+      scenario.cdn.steering?.above != nil || scenario.cdn.overflow?.of == .platform || routing.followsProviderLoad
     guard all.count > 1, failsOver || balances, !period.isEmpty else { return }
     joinExchangingSites(world, routing, during: period, onlyInFailures: !balances)
     // The expected traffic has no live viewers, who may fill any site.
@@ -50,9 +51,13 @@ struct SiteGroups {
       for margin in lost.isEmpty ? Self.margins.suffix(1) : Self.margins[...] {
         let loads = sites.map { SiteLoad(rate: rates[$0] * margin, capacity: capacities[$0]) }
         if SiteLoad.use(ofWorking: loads) > couplesAll { join(Array(sites)) }
+        var providers = routing.providerRoom(unit: 1)
         for (site, route) in routing.routes(loads, without: lost).enumerated() {
           for (place, _) in route where place != site && sites.contains(place) { join([site, place]) }
+          for (place, share) in route { providers.add(share * loads[site].rate, at: place) }
         }
+        // All sites compete for the capacity of a provider.
+        if providers.isExceeded { join(Array(sites)) }
       }
     }
   }

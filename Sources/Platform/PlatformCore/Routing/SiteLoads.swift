@@ -14,6 +14,7 @@ final class SiteLoads: @unchecked Sendable {
   let rules: SteeringPlan.Rules
   private let neighbourhood: Neighbourhood
   private let providers: [Int?]
+  private let idleProviders: ProviderRoom
   let interval: SimDuration
   /// Plans with the moments from which on they hold.
   private var plans: [(from: SimTime, plan: SteeringPlan)] = []
@@ -21,7 +22,11 @@ final class SiteLoads: @unchecked Sendable {
   private(set) var loads: [SiteLoad] = []
   private var reportedAt = SimTime.zero
 
-  init(_ rules: SteeringPlan.Rules, _ neighbourhood: Neighbourhood, providers: [Int?], interval: SimDuration) {
+  init(
+    _ rules: SteeringPlan.Rules, _ neighbourhood: Neighbourhood, providers: [Int?],
+    idleProviders: ProviderRoom = .unlimited, interval: SimDuration
+  ) {
+    self.idleProviders = idleProviders
     self.rules = rules
     self.neighbourhood = neighbourhood
     self.providers = providers
@@ -32,6 +37,8 @@ final class SiteLoads: @unchecked Sendable {
   var nextUpdate: SimTime { .zero + interval * Int64(plans.count + 1) }
 
   /// Makes a plan from what the sites have carried by `now`; it holds from then on.
+  ///
+  /// - Parameter new: of the sites, and then of the providers if any has a capacity.
   func update(_ new: [Report], at now: SimTime) {
     let seconds = (now - reportedAt).seconds
     loads = new.indices.map { site in
@@ -52,15 +59,21 @@ final class SiteLoads: @unchecked Sendable {
   /// The viewers of a lost site soon count in the load of the others, and must not count twice. So a single lost site keeps
   /// the destinations that were planned before it failed. Those plans do not allow for several failures at once.
   private func nextPlan() -> SteeringPlan {
-    var loads = loads
-    let lost = loads.indices.filter { loads[$0].isLost }
-    guard lost.count == 1, let previous = plans.last?.plan else {
-      return SteeringPlan(loads, rules, neighbourhood, providers: providers)
-    }
-    loads[lost[0]].rate = 0
-    var plan = SteeringPlan(loads, rules, neighbourhood, providers: providers)
-    plan.courses[lost[0]].afterLoss = previous.courses[lost[0]].afterLoss
+    var (sites, providerLoads) = (Array(loads[providers.indices]), idleProviders)
+    for place in loads.indices.dropFirst(sites.count) { providerLoads.add(loads[place].rate, at: place) }
+    let lost = sites.indices.filter { sites[$0].isLost }
+    let previous = lost.count == 1 ? plans.last?.plan : nil
+    if previous != nil { sites[lost[0]].rate = 0 }
+    var plan = SteeringPlan(sites, rules, neighbourhood, providers: providers, providerLoads: providerLoads)
+    if let previous { plan.courses[lost[0]].afterLoss = previous.courses[lost[0]].afterLoss }
+    plan.addProviders(loads, providerLoads, rules)
     return plan
+  }
+
+  /// `SteeringPlan.busyPlaces` of the plan that held at a time.
+  func busyPlaces(at time: SimTime) -> Set<Int> {
+    let next = idleProviders.isUnlimited ? 0 : plans.partitioningIndex { $0.from > time }
+    return next == 0 ? [] : plans[next - 1].plan.busyPlaces
   }
 
   /// What becomes of a site's viewers by the plan that held at a time; `nil` before the first one.

@@ -39,6 +39,7 @@ struct Steering {
   let providers: [Int?]
   let shares: ProviderShares
   let titles: TitleRouting?
+  let idleProviders: ProviderRoom
   /// How much longer the round trip to each provider is.
   private let providerRoundTrips: [SimDuration]
 
@@ -56,10 +57,11 @@ struct Steering {
       + points.map { $0.isOrigin ? [] : scenario.downtimes(ofProvider: $0.number) }
     let overflow = scenario.cdn.overflow
     shares = ProviderShares(scenario, sites: sites)
+    idleProviders = ProviderRoom(scenario, sites: sites)
     let sitesFailOver = (settings != nil || overflow != nil || !shares.isEmpty) && outages.contains { !$0.isEmpty }
     let titlesFailOver = titles != nil && outages[sites...].contains { !$0.isEmpty }
     failsOver = sitesFailOver || titlesFailOver
-    guard settings?.above != nil || overflow != nil || !scenario.network.sharedLinks.isEmpty else {
+    guard settings?.above != nil || overflow != nil || !SharedLinks(scenario: scenario).isEmpty else {
       board = nil
       return
     }
@@ -70,7 +72,8 @@ struct Steering {
     rules.followsPlatform = overflow?.of == .platform
     if timing.prefer == .cost { rules.providerFirst = Set((0..<sites).filter(scenario.isOverflowCheaper(ofSite:))) }
     if timing.by == .manifest { rules.askingShare = min(1, timing.interval / timing.timeToLive) }
-    board = SiteLoads(rules, neighbourhood, providers: providers, interval: timing.interval)
+    board = SiteLoads(
+      rules, neighbourhood, providers: providers, idleProviders: idleProviders, interval: timing.interval)
   }
 
   /// How much longer the round trip of a site's viewers is at another place.
@@ -126,9 +129,10 @@ struct Steering {
   func route(newcomer viewer: inout some Steerable, at current: Int, _ now: SimTime, since start: SimTime? = nil) {
     let site = Int(viewer.name.home)
     let lookup = lastLookup(by: viewer, at: now)
+    let ofTitle = titles?.provider(ofTitle: viewer.title, site: site, at: start ?? now)
     var place = site
-    if let provider = titles?.provider(ofTitle: viewer.title, site: site, at: start ?? now) {
-      place = provider
+    if let ofTitle {
+      place = ofTitle
     } else if let provider = shares.provider(ofSite: site, draw: draw(viewer, .always)) {
       place = provider
     } else if let course = board?.course(ofSite: site, at: lookup) {
@@ -137,7 +141,18 @@ struct Steering {
     if isDropped(place, at: lookup), let other = failover(for: viewer, from: place, at: now) {
       (viewer.displacedFrom, place) = (UInt16(place), other)
     }
+    if place >= siteCount, ofTitle == nil, board?.busyPlaces(at: lookup).contains(place) == true {
+      place = relief(ofSite: site, draw: draw(viewer, .failoverTarget), at: lookup) ?? place
+    }
     if place != current { viewer.goesTo = UInt16(place) }
+  }
+
+  /// Where a site's viewer goes instead of a busy provider: to another one, or to that site; `nil` if neither has room.
+  private func relief(ofSite site: Int, draw: Double, at time: SimTime) -> Int? {
+    let busy = board?.busyPlaces(at: time) ?? []
+    func hasRoom(_ place: Int) -> Bool { !busy.contains(place) && !isDropped(place, at: time) }
+    return shares.provider(ofSite: site, draw: draw * shares.route(ofSite: site).total, where: hasRoom)
+      ?? (shares.ownsSites && hasRoom(site) ? site : nil)
   }
 
   /// Whether a next episode that begins away from home is routed anew, because its title or the last one has a provider.
@@ -155,7 +170,11 @@ struct Steering {
     func asked(by time: SimTime) -> Int64 { (time - viewer.arrivedAt).nanoseconds / settings.timeToLive.nanoseconds }
     let round = asked(by: now + board.interval)
     guard round > asked(by: now), draw(viewer, .moves, UInt64(round)) < course.movingShare else { return nil }
-    return course.newcomers.place(draw: draw(viewer, .failoverTarget, UInt64(round))) { !isDropped($0, at: now) }
+    let (home, target) = (Int(viewer.name.home), draw(viewer, .failoverTarget, UInt64(round)))
+    guard course.newcomers.isEmpty else { return course.newcomers.place(draw: target) { !isDropped($0, at: now) } }
+    // Only a provider moves viewers without naming their places, which depend on their homes.
+    guard titles?.provider(ofTitle: viewer.title, site: home, at: viewer.arrivedAt) == nil else { return nil }
+    return relief(ofSite: home, draw: target, at: now)
   }
 
   /// The sites to which viewers of a site may be sent between two borders.

@@ -1,6 +1,7 @@
 // Who goes where while sites are too full: worked out from what every site carried over the last interval.
 //
-//   site above its limit --> near sites with room --> another provider, if one may be had --> the rest stays
+//   site above its limit     --> near sites with room --> the overflow provider, if it has room --> the rest stays
+//   provider above its limit --> other providers with room --> the viewer's own site, if it has room --> the rest stays
 
 import SimEngine
 
@@ -42,8 +43,10 @@ struct SteeringPlan: Equatable, Sendable {
     var afterLoss: [FailoverTarget] = []
   }
 
-  /// By site.
+  /// By site, and then by provider if any has a capacity.
   var courses: [Course]
+  /// The places above `cdn.steering.above`; empty unless a provider is among them.
+  private(set) var busyPlaces: Set<Int> = []
 
   /// What decides about a plan.
   struct Rules: Sendable {
@@ -78,8 +81,12 @@ struct SteeringPlan: Equatable, Sendable {
 
   /// - Parameters:
   ///   - providers: the partition of the provider for each site's viewers; `nil` where they may not go there.
-  init(_ loads: [SiteLoad], _ rules: Rules, _ neighbourhood: Neighbourhood, providers: [Int?]) {
-    var room = loads.map(rules.room)
+  ///   - providerLoads: what the providers carry.
+  init(
+    _ loads: [SiteLoad], _ rules: Rules, _ neighbourhood: Neighbourhood, providers: [Int?],
+    providerLoads: ProviderRoom = .unlimited
+  ) {
+    var (room, providerRoom) = (loads.map(rules.room), providerLoads)
     /// Near sites take what they have room for.
     func spread(_ demand: Double, of site: Int) -> (taken: [(site: Int, share: Double)], left: Double) {
       guard demand > 0 else { return ([], 1) }
@@ -107,7 +114,7 @@ struct SteeringPlan: Equatable, Sendable {
       var course = Course()
       let load = loads[site]
       // A lost site, and one that may be lost before the next plan.
-      let before = room
+      let before = (room, providerRoom)
       let near = neighbourhood.nearest(to: site, rules.candidates) { !loads[$0].isLost }
       let evenly = near.enumerated().map { FailoverTarget(place: $1, upTo: Double($0 + 1) / Double(near.count)) }
       let part = load.rate / Double(max(1, near.count))
@@ -115,21 +122,29 @@ struct SteeringPlan: Equatable, Sendable {
       if hasRoom {
         for other in near { room[other] -= part }
       } else if rules.neighboursAbove != nil || providers[site] != nil {
-        let (taken, left) = spread(load.rate, of: site)
+        var (taken, left) = spread(load.rate, of: site)
         // Somebody has to take them.
+        if let provider = providers[site], case let wanted = left * load.rate,
+          case let rest = wanted - providerRoom.take(wanted, at: provider), rest > 0
+        {
+          taken += near.map { ($0, rest / load.rate / Double(near.count)) }
+        }
         course.afterLoss = providers[site] == nil && left > 0 ? evenly : failoverTargets(taken, then: providers[site])
       }
       if load.isLost { return course }
-      room = before
+      (room, providerRoom) = before
       guard load.capacity > 0 else {
         // A dead link serves nobody, so all go where they would if the site were lost.
         course.newcomers = hasRoom && rules.neighboursAbove != nil ? evenly : course.afterLoss
         course.movingShare = course.newcomers.isEmpty || rules.askingShare == 0 ? 0 : 1
         return course
       }
-      let (toNeighbours, toProvider) = rules.excess(
-        of: load, platformUse: platform, hasProvider: providers[site] != nil)
+      var (toNeighbours, toProvider) = rules.excess(
+        of: load, platformUse: platform, hasProvider: providers[site].map(providerLoads.isFull) == false)
       let provider = toProvider > 0 ? providers[site] : nil
+      if let provider, !providerRoom.isUnlimited {
+        toProvider = providerRoom.take(toProvider * load.capacity, at: provider) / load.capacity
+      }
       if toNeighbours > 0, provider == nil || !rules.providerFirst.contains(site) {
         course.newcomers = failoverTargets(spread(toNeighbours * load.capacity, of: site).taken, then: provider)
       } else if let provider {
@@ -140,6 +155,19 @@ struct SteeringPlan: Equatable, Sendable {
       }
       return course
     }
+  }
+
+  /// Adds the courses of the providers, whose viewers leave them only above the threshold of steering.
+  ///
+  /// - Parameter loads: those of all places.
+  mutating func addProviders(_ loads: [SiteLoad], _ providerLoads: ProviderRoom, _ rules: Rules) {
+    let sites = courses.indices
+    for place in loads.indices.dropFirst(sites.count) {
+      let excess = rules.neighboursAbove == nil ? 0 : providerLoads.excessShare(at: place)
+      courses.append(Course(movingShare: rules.askingShare > 0 ? min(1, excess / rules.askingShare) : 0))
+      if excess > 0 { busyPlaces.insert(place) }
+    }
+    if !busyPlaces.isEmpty { busyPlaces.formUnion(sites.filter { rules.room(at: loads[$0]) == 0 }) }
   }
 }
 

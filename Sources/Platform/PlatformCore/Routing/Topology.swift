@@ -5,20 +5,22 @@ package import Scenarios
 package struct PlatformLink: Sendable {
   package enum Kind: String, Sendable {
     case edge, provider, regional, shield, origin, shared
+    /// One of several contracts of a provider, or the origin where it serves viewers; it has no capacity of its own.
+    case contract
   }
 
   package let kind: Kind
   /// Its number among those of its kind in the scenario.
   package let number: Int
   package let name: String
-  /// In bit/s, on the whole platform.
+  /// In bit/s, on the whole platform; infinite if it is unlimited.
   package var capacity: Double
   /// The share of its viewers that is simulated.
   package let keptShare: Double
   /// The cache that sends over this link, and the link that carries its misses.
   package var cache: CacheSettings?
   package var parent: Int?
-  /// The simulated sites behind a shared link.
+  /// The simulated sites behind a shared link, or the places of a provider.
   package var members: [Int] = []
   /// The bytes that a provider fetches for each byte that it sends.
   var providerMissRatio: Double?
@@ -29,26 +31,31 @@ package struct PlatformLink: Sendable {
 
 /// The simulated sites, providers, tiers and links of a scenario, with the route from each to the origin.
 ///
-/// Links are numbered like the partitions that send over them, so each comes before its parent. Shared links come last.
+/// Links are numbered like the partitions that send over them, so each comes before its parent. Then come the links
+/// that are sums of others: shared links, and providers with several contracts.
 package final class Topology: Sendable {
   package let links: [PlatformLink]
   package let sites: Range<Int>
   package let providers: Range<Int>
   package let regionals: Range<Int>
   package let origin: Int
+  package let shared: Range<Int>
+  /// For each of `cdn.providers`, the link that has its capacity.
+  package let vendors: [Int]
   /// The viewers of each site, relative to those of one of equal sites.
   package let shares: [Double]
   /// The bytes on the wire for each byte that a viewer gets.
   let wireFactor: Double
   /// The providers that stand for the origin, where it serves viewers, and those of them whose contract has a price.
-  let originDelivery: [Int]
+  package let originDelivery: [Int]
   package let pricedOriginDelivery: [Int]
 
   /// Sites and providers: whatever serves viewers.
   package var places: Range<Int> { 0..<providers.upperBound }
   /// Regional caches and the shield.
   package var middle: Range<Int> { regionals.lowerBound..<origin }
-  package var shared: Range<Int> { origin + 1..<links.count }
+  /// The providers that fetch from the shield.
+  package var shieldedProviders: [Int] { providers.filter { links[$0].parent != origin } }
   /// The platform's own caches.
   package var caches: [Int] { Array(sites) + middle }
 
@@ -73,13 +80,23 @@ package final class Topology: Sendable {
           kind: .edge, number: site, name: scenario.cdn.edge.name(ofSite: site),
           capacity: Double(scenario.edgeBitsPerSecond(ofSite: site)), keptShare: scenario.scale.viewers,
           cache: scenario.cdn.edge.cache(ofSite: site),
-          parent: regionals.isEmpty ? origin : regionals.lowerBound + map.regional(of: site)))
+          parent: regionals.isEmpty ? regionals.upperBound : regionals.lowerBound + map.regional(of: site)))
+    }
+    let first = providers.lowerBound
+    let wholeProviders = scenario.cdn.providers.enumerated().map { number, provider in
+      PlatformLink(
+        kind: .provider, number: number, name: provider.name,
+        capacity: provider.capacityBitsPerSecond.map { Double($0) } ?? .infinity, keptShare: all,
+        members: points.indices.filter { points[$0].number == number }.map { first + $0 })
     }
     for (number, point) in points.enumerated() {
-      links.append(
-        PlatformLink(
-          kind: .provider, number: number, name: point.name, capacity: .infinity, keptShare: all, parent: origin,
-          providerMissRatio: (1 - point.provider.hitRatio) / wireFactor))
+      var link =
+        point.isOrigin || wholeProviders[point.number].members.count > 1
+        ? PlatformLink(kind: .contract, number: number, name: point.name, capacity: .infinity, keptShare: all)
+        : wholeProviders[point.number]
+      link.parent = scenario.cdn.shieldsProviders && !point.isOrigin ? regionals.upperBound : origin
+      link.providerMissRatio = (1 - point.provider.hitRatio) / wireFactor
+      links.append(link)
     }
     for number in 0..<map.kept {
       links.append(
@@ -106,8 +123,14 @@ package final class Topology: Sendable {
           name: link.settings.name, capacity: Double(link.settings.bitsPerSecond), keptShare: link.keptShare,
           members: link.members))
     }
+    shared = origin + 1..<links.count
+    links += wholeProviders.filter { $0.members.count > 1 }
+    vendors = wholeProviders.compactMap { provider in links.firstIndex(where: provider.isSame) }
     self.links = links
   }
+
+  /// The link whose capacity a provider's place uses; `nil` for the origin.
+  package func vendor(of place: Int) -> Int? { vendors.first { links[$0].members.contains(place) } }
 
   /// The caches between some links and the origin, in the order of their numbers.
   func caches(above lower: [Int]) -> [Int] {
@@ -119,7 +142,7 @@ package final class Topology: Sendable {
   }
 
   /// The bytes that a link can carry for the simulated viewers, if nothing fails.
-  func possibleBytes(of link: Int, seconds: Double) -> Double {
+  package func possibleBytes(of link: Int, seconds: Double) -> Double {
     links[link].capacity * links[link].keptShare / 8 * seconds
   }
 }

@@ -53,10 +53,20 @@ struct BitRateCeiling {
   ///
   /// If even the lowest renditions are too much, viewers stall, and a share of the runs is dropped.
   ///
-  /// - Parameter abandonedShare: the downloads that players give up, for each one that they complete. Caches fetch these
-  ///   segments too, so lowered runs request as many in the rendition above their own.
-  func lower(_ runs: inout [VisitRun], from wanted: Double, to target: Double, abandonedShare: Double = 0) {
+  /// - Parameters:
+  ///   - abandonedShare: the downloads that players give up on demand, for each one that they complete. Caches fetch
+  ///     these segments too, so lowered runs request as many in the rendition above their own.
+  ///   - played: the downloads of live players. Live runs give up as many, of the same mean size.
+  func lower(
+    _ runs: inout [VisitRun], from wanted: Double, to target: Double, abandonedShare: Double = 0,
+    live played: SampledLink.Downloads = .init()
+  ) {
     let (ceiling, keptShare, abandonChance) = fit(runs, to: target / wanted, abandonedShare: abandonedShare)
+    var live = (segments: 0.0, abandoned: 0.0)
+    for run in played.abandoned > 0 ? runs : [] where isLive(run) {
+      if run.isAbandoned { live.abandoned += Double(run.count) } else { live.segments += Double(run.count) }
+    }
+    let liveChance = min(1, played.abandonedShare - live.abandoned / max(1, live.segments))
     var abandoned: [VisitRun] = []
     for index in runs.indices.reversed() {
       let draw = draw(for: runs[index])
@@ -69,12 +79,19 @@ struct BitRateCeiling {
         above = runs[index].next
         stepDown(&runs[index])
       }
-      guard let above, !runs[index].isAbandoned,
-        Double(StreamKey.mixed(draw) >> 11) * 0x1p-53 < abandonChance * Double(runs[index].count)
-      else { continue }
+      guard !runs[index].isAbandoned else { continue }
+      let chance = Double(StreamKey.mixed(draw) >> 11) * 0x1p-53
       var attempt = runs[index]
-      (attempt.next, attempt.count, attempt.isAbandoned, attempt.entersFile) = (above, 1, true, false)
+      let count =
+        isLive(attempt)
+        ? Int(liveChance * Double(attempt.count) + chance)
+        : above != nil && chance < abandonChance * Double(attempt.count) ? 1 : 0
+      guard count > 0 else { continue }
+      (attempt.next, attempt.count, attempt.isAbandoned, attempt.entersFile) = (
+        above ?? attempt.next, count, true, false
+      )
       attempt.setSize(from: catalog)
+      if isLive(attempt) { attempt.segmentBytes = Int32(clamping: Int64(played.abandonedBytes / played.abandoned)) }
       abandoned.append(attempt)
     }
     runs += abandoned
@@ -91,10 +108,10 @@ struct BitRateCeiling {
     var (left, missingAbandons) = (0.0, 0.0)
     for index in stride(from: 0, to: runs.count, by: max(1, runs.count / Self.fittedRuns)) {
       var run = runs[index]
-      missingAbandons += Double(run.count) * (run.isAbandoned ? -1 : abandonedShare)
+      if !isLive(run) { missingAbandons += Double(run.count) * (run.isAbandoned ? -1 : abandonedShare) }
       guard !run.isAbandoned else { continue }
       left += Double(run.bytes)
-      var segments = Int64(run.count)
+      var segments = isLive(run) ? 0 : Int64(run.count)
       while let level = level(of: run, draw: draw(for: run)) {
         let before = run.bytes
         stepDown(&run)
@@ -111,6 +128,8 @@ struct BitRateCeiling {
     }
     return (ceiling, ceiling == 0 ? target / left : 1, missingAbandons / max(1, lowered))
   }
+
+  private func isLive(_ run: VisitRun) -> Bool { run.next.title >= catalog.firstLiveTitle }
 
   private func draw(for run: VisitRun) -> UInt64 { StreamKey.mixed(salt ^ run.session.bits) }
 

@@ -6,7 +6,7 @@ import ViewingData
 
 /// The played sessions that visits are modelled on: a group for each access class, device, player and class of titles.
 ///
-/// The lines and round-trip times of a group are a Latin hypercube sample (McKay, Beckman and Conover, 1979): each
+/// The lines, round-trip times and providers of a group are a Latin hypercube sample (McKay, Beckman and Conover, 1979): each
 /// comes from another of equally likely strata. The more viewers a group stands for, the more templates it has.
 ///
 /// A template is played when a visit first needs it. It depends on its number alone, so it does not matter which site or
@@ -219,10 +219,12 @@ final class PlaybackTemplates: @unchecked Sendable {
       stallPatience: Self.patience, draws: 0, samples: [], visit: ViewerStreams(key: visit))
     plan.player += players * max(0, plan.title - profile.catalog.firstLiveTitle + 1)
     plan.qualities = limit > 0 ? UInt8(limit) : nil
+    let path = Double((member * (count * 5 / 8 | 1) + shifts.below(count)) % count) + shifts.uniform()
+    let provider = profile.providerPaths.provider(draw: path / Double(count))
     // Aligned, a template takes two cache lines.
     let new = UnsafeMutableRawPointer.allocate(byteCount: MemoryLayout<PlaybackTemplate>.size, alignment: 64)
       .bindMemory(to: PlaybackTemplate.self, capacity: 1)
-    new.initialize(to: player.template(of: plan))
+    new.initialize(to: player.template(of: plan, at: provider))
     let (_, earlier) = slots[number].compareExchange(expected: nil, desired: new, ordering: .acquiringAndReleasing)
     guard let earlier else { return Template(new) }
     Self.release(new)

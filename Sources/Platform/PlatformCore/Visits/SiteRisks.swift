@@ -15,8 +15,8 @@ struct SiteRisks {
 
   /// By site.
   private(set) var sites: [Risk]
-  /// The fewest viewers whom the origin serves while they may fill its link.
-  private(set) var viewersAtOrigin = Double.infinity
+  /// The fewest viewers whom a provider or the origin serves while they may fill its link.
+  private(set) var viewersElsewhere = Double.infinity
 
   /// For the forecast's own error, and for replications that draw another catalog.
   private static let margin = 1.1
@@ -61,7 +61,7 @@ struct SiteRisks {
     sites = demand.indices.map { site in
       var risk = Risk()
       let total = demand[site].reduce(1, +)
-      for minute in minutes where demand[site][minute] > 0 {
+      for minute in minutes where demand[site][minute] > 0 && scenario.cdn.edge.ownsSites {
         let (own, available) = (demand[site][minute], capacity[site][minute])
         let bursts = forecast.liveViewers[site][minute] * lineRate
         if peak(own) + bursts > available || sharesFullLink[site][minute] {
@@ -75,13 +75,32 @@ struct SiteRisks {
       }
       return risk
     }
+    let topology = Topology(scenario)
+    // Failures, overflow and routing by title may send a provider more than its share.
+    let keepsShares =
+      scenario.failures.isEmpty && scenario.cdn.givenOverflow == nil && scenario.titleRouting == nil
+      && scenario.cdn.steering?.above == nil
+    for link in topology.vendors.map({ topology.links[$0] }) where link.capacity.isFinite {
+      let shares = demand.indices.map { site in
+        let own = scenario.providerShares(ofSite: site).filter { link.members.contains(demand.count + $0.point) }
+        return keepsShares ? own.reduce(0) { $0 + $1.share } : 1
+      }
+      func load(_ rates: [[Double]], _ minute: Int) -> Double {
+        zip(rates, shares).reduce(0) { $0 + $1.0[minute] * $1.1 }
+      }
+      let (available, highest) = (link.capacity * link.keptShare, minutes.map { load(demand, $0) }.max() ?? 0)
+      for minute in minutes where peak(load(demand, minute)) + load(forecast.liveViewers, minute) * lineRate > available
+      {
+        viewersElsewhere = min(viewersElsewhere, viewers(max(load(demand, minute), highest / 2), on: [available]))
+      }
+    }
     guard scenario.providerPoints.contains(where: \.isOrigin) else { return }
     let rate = Double(scenario.network.originBitsPerSecond) * PlatformScale(scenario: scenario).keptShare
     let origin = leastCapacities(
       CapacitySchedule(.constant(BitRate(bitsPerSecond: rate)), faults: scenario.faults(of: OriginLinkFailure.self)))
     for minute in minutes {
       let all = demand.reduce(0) { $0 + $1[minute] }
-      if peak(all) > origin[minute] { viewersAtOrigin = min(viewersAtOrigin, viewers(all, on: origin)) }
+      if peak(all) > origin[minute] { viewersElsewhere = min(viewersElsewhere, viewers(all, on: origin)) }
     }
   }
 }

@@ -59,12 +59,18 @@ final class TemplatePlayer: @unchecked Sendable {
   }
 
   /// Plays a title from its beginning, and then seeks back to it; a live channel from its edge.
-  func template(of plan: SessionPlan) -> PlaybackTemplate {
+  ///
+  /// - Parameter provider: the place that serves the viewer; `nil` for a site.
+  func template(of plan: SessionPlan, at provider: Int? = nil) -> PlaybackTemplate {
     let (profile, name) = (audience.profile, RequestRecord.Session(home: 0, process: 0, replication: 0, number: 0))
     let start = goLive(for: plan)
     let ref = audience.insert(Viewer(plan, named: name, at: start, profile: profile), at: start)
     defer { audience.viewers.remove(ref.slot) }
     let viewer = audience.viewers.at(ref.slot)
+    if let provider {
+      viewer.pointee.roundTrip += profile.providerPaths.extraRoundTrip(at: provider)
+      profile.providerPaths.connect(&viewer.pointee, to: provider)
+    }
     let (segment, segments) = (
       profile.catalog.segmentDuration(ofTitle: plan.title), profile.catalog.segments(ofTitle: plan.title)
     )

@@ -45,7 +45,7 @@ package struct ViewerSample: Sendable, Equatable {
       let affected = zip(shares, risks.sites).filter { movesViewers || $1.viewers.isFinite }.reduce(0) { $0 + $1.0 }
       let cheap = Self.workInSessions(scenario) * affected / shares.reduce(0, +) / Self.cheapSessions
       for (site, risk) in risks.sites.enumerated() {
-        let viewers = min(risk.viewers, risks.viewersAtOrigin)
+        let viewers = min(risk.viewers, risks.viewersElsewhere)
         let highest = min(viewers / Double(Self.leastPlayers), max(viewers / Self.amplePlayers, cheap))
         lower(site, to: Int(max(1, min(highest, Double(nominalRate)))), because: .edgeLink)
       }

@@ -5,10 +5,21 @@ public import TextFormats
 public struct CDNSettings: SettingsGroup, Equatable {
   /// Edge sites.
   public var edge = EdgeSettings()
-  /// Caches between edge and origin; `nil` where edges fetch from the origin.
-  public var regional: RegionalSettings?
-  /// One cache between regional caches and origin; `nil` where regional caches fetch from the origin.
+  /// Caches between edge and origin; `nil` where there are none, as on any platform without own sites.
+  public var regional: RegionalSettings? {
+    get { edge.ownsSites ? givenRegional : nil }
+    set { givenRegional = newValue }
+  }
+  /// The key `regional`, as it was written.
+  package var givenRegional: RegionalSettings?
+  /// One cache in front of the origin; `nil` where there is none.
   public var shield: MidTierSettings?
+  private var shieldKeys: ShieldKeys? {
+    get { shield.map { ShieldKeys(tier: $0) } }
+    set { shield = newValue?.tier }
+  }
+  /// Whether providers fetch their misses from the shield.
+  package var shieldsProviders: Bool { !providers.isEmpty && shield.map { $0.forProviders ?? !edge.ownsSites } == true }
   /// Where viewers go whose edge site is lost or too full; `nil` where they have no other site.
   public var steering: SteeringSettings?
   /// Networks of others that carry viewers for money.
@@ -48,12 +59,12 @@ public struct CDNSettings: SettingsGroup, Equatable {
     SettingsTable<CDNSettings>("The content delivery network.")
       .group("edge", \.edge, "Edge sites.")
       .optionalGroup(
-        "regional", \.regional, "Regional caches between edge and origin; if omitted, edges fetch from the origin."
+        "regional", \.givenRegional, "Regional caches between edge and origin; optional."
       )
       .marked(.called("regional caches"))
       .value(
-        "shield", \.shield, .optional(.group, initial: .shield),
-        "Origin shield: one cache between the regional caches and the origin; optional."
+        "shield", \.shieldKeys, .optional(.group, initial: ShieldKeys()),
+        "Origin shield: one cache in front of the origin, for own caches and for providers; optional."
       )
       .marked(.called("origin shield"))
       .optionalGroup(
@@ -90,15 +101,7 @@ public struct CDNSettings: SettingsGroup, Equatable {
       .group("capacity", \.capacity, "The target utilisation of capacity plans, and the sizes that can be bought.")
       .marked(.assumption)
       .check { cdn, places in
-        guard cdn.shield != nil, cdn.regional == nil else { return [] }
-        return [
-          places.finding(
-            "shield", "needs regional caches, and there are none",
-            suggestion: "a single cache between sites and origin is \"regional\": {\"count\": 1}")
-        ]
-      }
-      .check { cdn, places in
-        guard cdn.regional == nil, let site = cdn.edge.listed.firstIndex(where: { !$0.regional.isEmpty }) else {
+        guard cdn.givenRegional == nil, let site = cdn.edge.listed.firstIndex(where: { !$0.regional.isEmpty }) else {
           return []
         }
         return [

@@ -10,6 +10,9 @@ public struct MidTierSettings: SettingsGroup, Equatable {
   /// One-way latency to the tier above.
   public var originLatency = SimDuration.milliseconds(30)
 
+  /// The key `for_providers` of the shield; `nil` where it is not given.
+  package var forProviders: Bool?
+
   /// A regional cache of 100 TB.
   public init() {}
 
@@ -31,6 +34,20 @@ public struct MidTierSettings: SettingsGroup, Equatable {
         "origin_latency", \.originLatency.nanoseconds, 100_000...10_000_000_000,
         "One-way latency to the upstream tier: the shield if there is one, otherwise the origin."
       )
+  }
+}
+
+/// The keys of `cdn.shield`.
+struct ShieldKeys: SettingsGroup, Equatable {
+  var tier = MidTierSettings.shield
+
+  static var settings: SettingsTable<ShieldKeys> {
+    SettingsTable<ShieldKeys>("The origin shield: one cache in front of the origin.")
+      .including(\.tier)
+      .value(
+        "for_providers", \.tier.forProviders, .optional(.flag, initial: true),
+        "Whether providers fetch their misses from the shield, and not from the origin. If omitted, they do so only "
+          + "on a platform without own sites.")
   }
 }
 

@@ -17,6 +17,10 @@ public struct ProviderSettings: SettingsGroup, Equatable {
   /// Share of the viewers that it serves at all times; `nil` where none is given.
   package var share: Double?
   package var regionShares: [RegionShare] = []
+  /// The capacity that is reserved for the whole platform; `nil` if it is unlimited.
+  package var capacityBitsPerSecond: Int64?
+  /// Dollars a month for each Gbit/s of that capacity.
+  package var capacityPerGbps = 0.0
 
   /// Whether it serves some viewers at all times.
   package var takesShare: Bool { share ?? 0 > 0 || regionShares.contains { $0.share > 0 } }
@@ -26,11 +30,12 @@ public struct ProviderSettings: SettingsGroup, Equatable {
 
   /// The table of one of `cdn.providers`.
   public static var settings: SettingsTable<ProviderSettings> {
-    SettingsTable<ProviderSettings>("A third-party CDN with unlimited capacity.")
+    SettingsTable<ProviderSettings>("A third-party CDN, or vendor.")
       .text("name", \.name, "Name in the results.")
       .fraction(
         "hit_ratio", \.hitRatio, 0...1,
-        "Byte hit ratio of its caches, which hold the most popular titles; misses go to the origin."
+        "Byte hit ratio of its caches, which hold the most popular titles. Misses go to the origin, or to the shield "
+          + "with 'cdn.shield.for_providers'."
       )
       .marked(.assumption)
       .duration(
@@ -38,12 +43,20 @@ public struct ProviderSettings: SettingsGroup, Equatable {
         "Round-trip time added to that of the viewer's own site."
       )
       .duration(
-        "origin_latency", \.originLatency.nanoseconds, 100_000...10_000_000_000, "One-way latency to the origin."
+        "origin_latency", \.originLatency.nanoseconds, 100_000...10_000_000_000,
+        "One-way latency to the origin, or to the shield."
       )
+      .value(
+        "capacity", \.capacityBitsPerSecond,
+        .optional(.quantity(.bitRate, 1_000...1_000_000_000_000_000), initial: 100_000_000_000),
+        "Capacity towards viewers, for all of its contracts together; unlimited if omitted."
+      )
+      .number("capacity_per_gbps", \.capacityPerGbps, 0...1_000_000, "Monthly price per Gbit/s of 'capacity'.")
+      .marked(.assumption, .called("price of capacity at {}"))
       .list(
         "contracts", \.contracts, 0...100, "Contracts; regions without their own use the first."
       )
-      .marked(.assumption)
+      .marked(.prefix("contract"), .firstIsImplied)
       .value(
         "share", \.share, .optional(.fraction(0...1), initial: 0.5),
         "Share of the viewers that it serves at all times. Own sites serve the rest; without them, the first provider "
@@ -84,14 +97,17 @@ public struct ContractSettings: SettingsGroup, Equatable {
     SettingsTable<ContractSettings>("Monthly contract; all prices are in dollars.")
       .texts("regions", \.regions, 0...1_000, "Regions that it covers; if omitted, all that no other contract covers.")
       .list("per_gb", \.perGB, 0...100, "Tiered prices by volume: each GB is billed at the price of its tier.")
+      .marked(.prefix("tier"), .firstIsImplied)
       .bytes(
         "commitment", \.committedBytes, 0...Int64.max, "Committed monthly volume, billed even if unused."
       )
       .number("per_mbps", \.perMbps, 0...1_000_000, "Monthly price per Mbit/s of the billed rate.")
+      .marked(.assumption, .called("price per Mbit/s of {}"))
       .number(
         "per_million_requests", \.perMillionRequests, 0...1_000_000,
         "Price per million requests: video and audio segments, manifests and playlists."
       )
+      .marked(.assumption, .called("price per million requests of {}"))
       .bitRate(
         "committed_rate", \.committedBitsPerSecond, 0...1_000_000_000_000_000,
         "Committed rate, billed even if unused."
@@ -104,6 +120,7 @@ public struct ContractSettings: SettingsGroup, Equatable {
         "days", \.days, 1...30,
         "Days in a 30-day month that are like the run; the other days have no traffic."
       )
+      .marked(.assumption)
       .check { contract, places in
         for index in contract.perGB.indices.dropFirst()
         where contract.perGB[index].aboveBytes <= contract.perGB[index - 1].aboveBytes {
@@ -146,6 +163,7 @@ public struct PriceStepSettings: SettingsGroup, Equatable {
     SettingsTable<PriceStepSettings>("A price tier, which applies up to the volume of the next one.")
       .bytes("above", \.aboveBytes, 0...Int64.max, "Monthly volume at which the tier begins.")
       .number("price", \.price, 0...1_000, "Price per GB.")
+      .marked(.assumption, .called("price per GB of {}"))
       .required("price")
   }
 }

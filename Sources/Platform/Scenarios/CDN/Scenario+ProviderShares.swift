@@ -70,7 +70,7 @@ extension Scenario {
       let text = NumberText.shortest((sum * 1e6).rounded() / 1e6)
       let message = "the shares of the providers\(region.isEmpty ? "" : " in '\(region)'") add up to \(text)"
       if sum > 1 + 1e-6 { return report(key, message + ", which is more than all viewers", nil) }
-      if sum < 1 - 1e-6, !cdn.edge.ownsSites, !shares.contains(nil) {
+      if sum < 1 - 1e-6, !cdn.edge.hasSites, !shares.contains(nil) {
         return report(key, message + ", and no site serves the rest", "omit the share of the one that takes the rest")
       }
     }

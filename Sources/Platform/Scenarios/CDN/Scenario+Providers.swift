@@ -30,6 +30,9 @@ extension Scenario {
     }
   }
 
+  /// Whether any provider has a capacity.
+  package var limitsProviders: Bool { cdn.providers.contains { $0.capacityBitsPerSecond != nil } }
+
   /// The region of a site; empty where it has none.
   package func region(ofSite site: Int) -> String {
     cdn.edge.listed.indices.contains(site) ? cdn.edge.listed[site].region : ""
@@ -66,11 +69,13 @@ extension Scenario {
         : "must be at least 1, unless a provider serves the viewers"
       object("cdn.edge.sites", message, "add 'cdn.providers'")
     }
+    // With `owned` false, the scenario still describes the platform that could be built.
+    guard !cdn.edge.hasSites else { return }
     var keys = failures.indices.filter { failures[$0].kind.cutsOffSites || failures[$0].kind is EdgeLinkFailure }
       .map { "failures[\($0)]" }
-    if cdn.regional != nil { keys.append("cdn.regional") }
     if !network.sharedLinks.isEmpty { keys.append("network.shared_links") }
     for key in keys { object(key, needsSites, "remove it") }
+    if cdn.givenRegional != nil { object("cdn.regional", needsSites, "a cache behind the providers is 'cdn.shield'") }
   }
 
   /// The message for a key that has no meaning without own sites.

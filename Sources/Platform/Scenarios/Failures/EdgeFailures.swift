@@ -5,7 +5,7 @@ package import TextFormats
 extension FailureVictims {
   fileprivate static let edgeSites = FailureVictims(
     one: "edge site", key: "cdn.edge.sites", count: { $0.cdn.edge.sites }, name: { $0.cdn.edge.name(ofSite: $1) },
-    simulated: { $0.simulatedEdgeSites })
+    simulated: { $0.simulatedEdgeSites }, needOwnSites: true)
 }
 
 /// The link that the viewers of an edge site share.

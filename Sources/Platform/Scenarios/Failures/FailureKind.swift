@@ -51,6 +51,8 @@ package struct FailureVictims: Sendable {
   package var name: (@Sendable (Scenario, Int) -> String)?
   /// How many of them are simulated, the first ones; `nil` for all.
   package var simulated: (@Sendable (Scenario) -> Int)?
+  /// Whether a platform without own sites has none of them.
+  package var needOwnSites = false
 
   /// Whether the one with a number is meant.
   package func isMeant(_ number: Int, by one: NumberOrName, in scenario: Scenario) -> Bool {

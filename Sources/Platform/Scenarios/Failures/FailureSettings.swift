@@ -16,7 +16,7 @@ public struct FailureSettings: SettingsVariant, Equatable {
     EdgeLinkFailure.self, EdgeCacheFailure.self, EdgeServerFailure.self, EdgeSiteFailure.self,
     RegionalCacheFailure.self, OriginFailure.self, OriginLinkFailure.self, EncoderFailure.self, WorkersFailure.self,
     GatewayFailure.self, RelationalPrimaryFailure.self, StoreNodeFailure.self, SearchShardFailure.self,
-    ProviderFailure.self,
+    ProviderFailure.self, ShieldFailure.self,
   ]
 
   /// The kinds as forms of one value.
@@ -40,7 +40,8 @@ extension SettingsVariants<FailureSettings> {
 extension Scenario {
   /// The failures of one kind that concern the thing with a number, in the order of the scenario.
   package func failures<Kind: FailureKind>(of _: Kind.Type, at number: Int = 0) -> [Kind] {
-    failures.compactMap { $0.kind as? Kind }.filter { failure in
+    guard cdn.edge.ownsSites || !Kind.victims.needOwnSites else { return [] }
+    return failures.compactMap { $0.kind as? Kind }.filter { failure in
       failure.which.isEmpty || failure.which.contains { Kind.victims.isMeant(number, by: $0, in: self) }
     }
   }
@@ -53,8 +54,9 @@ extension Scenario {
   /// Failures that hit only what is not simulated, by their places.
   package var failuresLeftOut: [Int] {
     failures.indices.filter { index in
-      let kind = failures[index].kind
-      return !kind.which.isEmpty && !kind.which.contains { type(of: kind).victims.isSimulated($0, in: self) }
+      let (which, victims) = (failures[index].kind.which, type(of: failures[index].kind).victims)
+      return victims.needOwnSites && !cdn.edge.ownsSites
+        || !which.isEmpty && !which.contains { victims.isSimulated($0, in: self) }
     }
   }
 
@@ -69,6 +71,7 @@ extension Scenario {
       if kind.loss.ramp > kind.span.duration {
         object("failures[\(index)].ramp", "is longer than the failure, so the full loss is never reached", nil)
       }
+      if victims.needOwnSites, cdn.edge.hasSites, !cdn.edge.ownsSites { continue }
       let count = victims.count(self)
       if count == 0 {
         object(

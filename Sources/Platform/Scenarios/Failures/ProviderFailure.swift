@@ -1,7 +1,7 @@
 import SimEngine
 package import TextFormats
 
-/// A third-party CDN stops responding; its viewers go back to the platform's own sites.
+/// A third-party CDN stops responding; its viewers go to the other providers, or to the platform's own sites.
 package struct ProviderFailure: FailureKind {
   package static let name = "provider"
   package static let victims = FailureVictims(

@@ -9,7 +9,7 @@ package struct RegionalCacheFailure: OutageKind {
   package static let name = "regional-cache"
   package static let victims = FailureVictims(
     one: "regional cache", key: "cdn.regional", count: { $0.regionalCount }, name: { $0.name(ofRegional: $1) },
-    simulated: { RegionalMap(scenario: $0).kept })
+    simulated: { RegionalMap(scenario: $0).kept }, needOwnSites: true)
   package static let refusesRequests = true
   package var span = FailureSpan()
   package var which: [NumberOrName] = []
@@ -22,6 +22,21 @@ package struct RegionalCacheFailure: OutageKind {
     "Regional caches fail; edge sites bypass them."
   )
   .including(\.span).which(\.which).keepsContent(\.keepsContent)
+}
+
+/// The origin shield: the caches and providers behind it ask the origin instead.
+package struct ShieldFailure: OutageKind {
+  package static let name = "shield"
+  package static let victims = FailureVictims(
+    one: "origin shield", key: "cdn.shield", count: { $0.cdn.shield == nil ? 0 : 1 })
+  package static let refusesRequests = true
+  package var span = FailureSpan()
+  package var keepsContent = false
+
+  package init() {}
+
+  package static let settings = SettingsTable<ShieldFailure>("The origin shield fails; caches and providers bypass it.")
+    .including(\.span).keepsContent(\.keepsContent)
 }
 
 /// The origin: the share of requests that is not `remaining` fails and is asked again.

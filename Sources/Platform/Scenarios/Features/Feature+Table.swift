@@ -39,7 +39,9 @@ extension Feature {
       keys: ["player", "network.tcp"] + inGroup("viewers", "access", "round_trip", "patience", "seeks", "startup"),
       sampled: .approximate, omission: .viewers
     ) { _ in "player" },
-    Feature("Prices and the capacity plan", keys: ["cdn.prices", "cdn.capacity"], keepsRequests: true),
+    Feature(
+      "Prices and the capacity plan", keys: ["cdn.prices", "cdn.capacity", "cdn.providers[].capacity_per_gbps"],
+      keepsRequests: true),
   ]
 
   private static let live = [
@@ -73,7 +75,8 @@ extension Feature {
       "Links to viewers",
       keys: inGroup(
         "network", "edge_link", "edge_link_factor", "edge_buffer", "edge_trace", "edge_trace_units", "cross_traffic",
-        "shared_links") + ["cdn.edge.sites[].link"], sampled: .approximated(warnings: ["few-players"]),
+        "shared_links") + ["cdn.edge.sites[].link", "cdn.providers[].capacity"],
+      sampled: .approximated(warnings: ["few-players"]),
       cacheRun: .approximated(warnings: ["overloaded-link"])),
     Feature(
       "Upstream links", keys: ["network.origin_link", "cdn.regional.link", "cdn.shield.link"], fast: .approximate,
@@ -92,7 +95,8 @@ extension Feature {
   private static let caches = [
     Feature(
       "Sites and tiers",
-      keys: ["cdn.regional.count", "cdn.history", "cdn.last_fill"] + inGroup("cdn.edge", "owned", "content", "sites")
+      keys: ["cdn.regional.count", "cdn.shield.for_providers", "cdn.history", "cdn.last_fill"]
+        + inGroup("cdn.edge", "owned", "content", "sites")
         + inGroup("cdn.edge.sites[]", "name", "region", "share", "latitude", "longitude", "regional", "neighbours")),
     Feature(
       "The content of caches",
@@ -131,7 +135,8 @@ extension Feature {
       "Spill-over between servers", keys: inTiers("load_factor"), keepsRequests: true, fast: .approximate,
       omission: .serverLoads
     ) {
-      $0.cdn.edge.mostServers > 1 || $0.cdn.tiers.dropFirst().contains { $0.cache.servers > 1 } ? "servers" : nil
+      $0.cdn.edge.ownsSites && $0.cdn.edge.mostServers > 1 || $0.cdn.tiers.dropFirst().contains { $0.cache.servers > 1 }
+        ? "servers" : nil
     },
   ]
 
@@ -140,9 +145,10 @@ extension Feature {
       "Vendors, and routing by share or title",
       keys: ["cdn.hot_titles", "cdn.origin.contract"] + inGroup("cdn.overflow", "share", "regions", "to")
         + inGroup("cdn.providers[]", "name", "hit_ratio", "share", "region_shares", "contracts")),
+    Feature("The round trip to a vendor", keys: ["cdn.providers[].extra_round_trip"], sampled: .approximate),
     Feature(
-      "Latencies of vendors", keys: inGroup("cdn.providers[]", "extra_round_trip", "origin_latency"),
-      sampled: .approximate, cacheRun: .omitted("a cache run has no latencies")),
+      "The time that a vendor's miss takes", keys: ["cdn.providers[].origin_latency"], sampled: .approximate,
+      cacheRun: .omitted("a cache run has no latencies")),
     Feature(
       "Overflow and steering by load",
       keys: inGroup("cdn.overflow", "above", "of") + inGroup("cdn.steering", "above", "candidates", "prefer"),
@@ -154,15 +160,20 @@ extension Feature {
       "Failures", keys: ["failures"], sampled: .approximate,
       cacheRun: .approximated(warnings: ["viewers-would-leave", "long-failure"])),
     Feature(
-      "A regional cache or the origin that is down", sampled: .refused,
+      "A regional cache, the shield or the origin that is down", sampled: .refused,
       cacheRun: .approximated(warnings: ["viewers-would-leave"]), playReason: .upstreamFailure
     ) { $0.hasUpstreamOutage ? "failures" : nil },
     // Live segments are either fetched exactly or predicted, for the whole run.
     Feature("Live channels with failing caches or a failing origin", fast: .refused, cacheRun: .approximate) {
       scenario in
       guard scenario.hasLiveViewers else { return nil }
-      return scenario.failures.firstIndex { $0.kind.divertsFetches || $0.kind is EdgeCacheFailure }
-        .map { "failures[\($0)] together with live channels" }
+      let (kinds, leftOut) = (
+        scenario.failures.map(\.kind), scenario.cdn.edge.ownsSites ? [] : scenario.failuresLeftOut
+      )
+      return kinds.indices.first {
+        !leftOut.contains($0) && (kinds[$0].divertsFetches || kinds[$0] is EdgeCacheFailure)
+      }
+      .map { "failures[\($0)] together with live channels" }
     },
     Feature("Live channels without request coalescing", fast: .refused, cacheRun: notModelled) {
       $0.hasLiveViewers && $0.cdn.edge.live.coalescing == .none ? "cdn.edge.live.coalescing=none" : nil

@@ -158,12 +158,12 @@ extension Scenario {
   }
 
   /// The rate that one connection of each access class reaches at most.
-  package var accessCaps: [BitRate] {
+  package func accessCaps(pathRoundTrip: SimDuration) -> [BitRate] {
     viewers.accessClasses.map { access in
       AccessClass(
         name: "", share: access.share, cap: BitRate(bitsPerSecond: Double(access.bitsPerSecond)),
         roundTrip: access.roundTrip, lossRate: access.loss
-      ).connectionCap(pathRoundTrip: viewers.roundTrip.mean)
+      ).connectionCap(pathRoundTrip: pathRoundTrip)
     }
   }
 }

@@ -41,9 +41,12 @@ package struct SimulatedLink: Sendable {
 }
 
 extension Scenario {
+  /// The shared links; a platform without own sites has none.
+  package var ownSharedLinks: [SharedLinkSettings] { cdn.edge.ownsSites ? network.sharedLinks : [] }
+
   /// The shared links with simulated sites behind them.
   package var simulatedLinks: [SimulatedLink] {
-    network.sharedLinks.compactMap { link in
+    ownSharedLinks.compactMap { link in
       let members = (0..<cdn.edge.sites).filter {
         link.sites.contains(cdn.edge.name(ofSite: $0)) || link.regions.contains(region(ofSite: $0))
       }

@@ -60,6 +60,7 @@ struct OrdinaryPlatform {
     load = drawApart { $0.drawLoad() }
     channel = drawApart { $0.drawChannel(length: $0.pick([nil, "20min", "2h"])) }
     longEvent = drawApart { $0.drawLongEvent() }
+    drawVendors()
   }
 
   /// Returns the values that `draw` sets, and leaves `settings` as it was.
@@ -68,6 +69,40 @@ struct OrdinaryPlatform {
     defer { settings = ordinary }
     draw(&self)
     return Array(settings.dropFirst(ordinary.count))
+  }
+
+  /// Several vendors with capacities, with or without own sites, and a shield behind them.
+  private mutating func drawVendors() {
+    guard stream.chance(0.4) else { return }
+    let hasTitles = (settings + load).contains { $0.hasPrefix("cdn.hot_titles") }
+    let contract = #"{"per_gb":[{"price":0.01}]}"#
+    set(
+      "cdn.providers",
+      #"[{"name":"vendor","contracts":[\#(contract)]},{"name":"other","share":0.4,"contracts":[\#(contract)]}]"#)
+    load.removeAll { $0.hasPrefix("cdn.providers=") }
+    maybe("cdn.providers.0.hit_ratio", "0.7", "0.85", chance: 0.6)
+    maybe("cdn.providers.1.contracts", #"[\#(contract),{"regions":["x"],"per_mbps":0.5}]"#, chance: 0.3)
+    for number in 0...1 where maybe("cdn.providers.\(number).capacity", "40Gbit/s", "100Gbit/s", chance: 0.7) {
+      set("cdn.providers.\(number).capacity_per_gbps", "20")
+    }
+    if hasTitles || !maybe("cdn.edge.owned", "false", chance: 0.5) {
+      maybe("cdn.providers.0.share", "0.2", chance: 0.6)
+    }
+    var failures = [#""provider","which":["other"]"#]
+    if stream.chance(0.7) {
+      if !settings.contains(where: { $0.hasPrefix("cdn.shield=") }) {
+        set(
+          "cdn.shield", #"{"disk":"1TB","link":"40Gbit/s"}"#, #"{"disk":"200GB","link":"40Gbit/s","policy":"s3fifo"}"#)
+      }
+      maybe("cdn.shield.for_providers", "true", chance: 0.8)
+      failures.append(#""shield""#)
+    }
+    maybe("failures", #"[{"at":"20:12","duration":"6min","what":\#(pick(failures))}]"#, chance: 0.3)
+    // The second vendor wants about 3 Gbit/s.
+    load += drawApart {
+      $0.set("cdn.providers.1.capacity", "2Gbit/s", "2500Mbit/s")
+      $0.maybe("cdn.steering.above", "0.9", chance: 0.3)
+    }
   }
 
   private mutating func drawChannel(length: String?) {

@@ -50,7 +50,8 @@ struct ShortcutPair {
   /// The metrics that are compared, and whether they shrink with a slice.
   private static let metrics: [(name: String, bound: ComparedValue.Bound, shrinks: Bool)] = [
     ("byte_hit_ratio", .hitRatio, false), ("edge_gbps", .total, true), ("provider_gbps", .total, true),
-    ("origin_gbps", .total, true), ("edge_utilisation_peak", .peak, false), ("origin_peak_gbps", .peak, true),
+    ("provider_utilisation_peak", .peak, false), ("shield_gbps", .total, true), ("origin_gbps", .total, true),
+    ("edge_utilisation_peak", .peak, false), ("origin_peak_gbps", .peak, true),
     ("cost_per_month", .total, false), ("audio_requests", .total, true), ("mean_bitrate_kbps", .total, false),
   ]
 
@@ -92,6 +93,7 @@ struct ShortcutPair {
         "network.edge_link_factor=20", "network.cross_traffic=null", "cdn.steering.by=dns", "cdn.steering.ttl=5s",
         "failures=[]", "cdn.edge.refill=1h",
       ]
+      common.removeAll { $0.hasPrefix("cdn.providers.") && $0.contains(".capacity=") }
       // The played run starts at another time of day, and may not contain the premiere's upload.
       common.removeAll { $0.hasPrefix("ingest.planned=") }
     }
@@ -139,8 +141,10 @@ struct ShortcutPair {
       guard kind != .bill && kind != .longEvent || name == "cost_per_month", let wanted = row(of: expected) else {
         return nil
       }
-      if name == "mean_bitrate_kbps", !shortcut.contains("viewers.sample_rate=10") { return nil }
       let value = row(of: found)?.value ?? .nan
+      // Without own sites, neither side has a value for their metrics.
+      if value.isNaN, wanted.value.isNaN { return nil }
+      if name == "mean_bitrate_kbps", !shortcut.contains("viewers.sample_rate=10") { return nil }
       return ComparedValue(name: name, bound: bound, runs: [(shrinks ? value / share : value, wanted.value)])
     }
     return (values, found.warnings)
@@ -200,10 +204,10 @@ struct ShortcutPair {
     let lead = lead(to: need, in: study.simulated)
     let peakEnd = study.simulated.start + need.worstAt.sinceStart
     let failed = study.headroom.links.first { $0.link.name == need.cause }?.link
-    let failure: JSONValue = [
-      "what": failed?.kind == .edge ? "edge-site" : "regional-cache", "which": [.text(need.cause ?? "")],
-      "at": .text(clock(peakEnd - .seconds(need.isAtReturn ? 900 : 300))), "duration": "10min",
-    ]
+    let kinds: [PlatformLink.Kind: String] = [.edge: "edge-site", .regional: "regional-cache", .provider: "provider"]
+    let which: JSONValue = [.text(need.cause ?? "")]
+    let what = failed.flatMap { kinds[$0.kind] }.map { #""\#($0)","which":\#(which.text())"# } ?? #""shield""#
+    let start = clock(peakEnd - .seconds(need.isAtReturn ? 900 : 300))
     let period = need.worstAt - lead..<need.worstAt + .seconds(900)
     let premieres =
       [("viewers", study.simulated.viewers.premiere)]
@@ -214,7 +218,7 @@ struct ShortcutPair {
     return outside.map { "\($0.0).premiere=null" } + [
       "start=\(clock(peakEnd - lead))",
       "weekday=\(study.simulated.weekday.adding(days: Int((peakEnd - lead) / .day)).rawValue)",
-      "duration=\(Int(lead.seconds) + 900)s", "failures=[\(failure.text())]",
+      "duration=\(Int(lead.seconds) + 900)s", #"failures=[{"at":"\#(start)","duration":"10min","what":\#(what)}]"#,
     ]
   }
 

@@ -49,7 +49,12 @@ struct CommandResults {
       func sum(_ parts: String...) -> Double {
         lines.reduce(0) { $0 + (parts.contains($1["part"]) ? $1.number("cost_per_month") : 0) }
       }
-      let (hardware, upstream) = (sum("storage", "servers", "ports", "fixed"), sum("backbone", "origin_transit"))
+      let reserved = lines.reduce(0) {
+        $0 + ($1["price_key"].hasSuffix(".capacity_per_gbps") ? $1.number("cost_per_month") : 0)
+      }
+      let (hardware, upstream) = (
+        sum("storage", "servers", "ports", "fixed") + reserved, sum("backbone", "origin_transit")
+      )
       return (hardware, try cost - hardware - upstream, upstream)
     }
   }

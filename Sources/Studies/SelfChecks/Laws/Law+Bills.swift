@@ -6,6 +6,7 @@ extension Law {
     Law("days", check: sameBillForAnyDays), Law("shortcuts", check: sameBillWithShortcuts),
     Law("names", check: sameBillWithOtherNames), Law("prices", check: doubledPrices),
     Law("routing", when: { !$0.sites.isEmpty }, check: routingAtOnePrice),
+    Law("shield", when: { $0.shieldsVendors == true }, check: shieldOnlyTakesMisses),
     // A live viewer who gives up in a stall is not replaced, which shrinks an audience on mobile lines.
     Law("live-cost", when: { $0.event == .match && $0.line != "mobile" }, check: costOfLiveAudience),
   ]
@@ -26,7 +27,9 @@ extension Law {
     let scaled = try trial.simrun("run", set: ["scale.viewers=0.5"])
     try trial.expectBill("with scale.viewers", scaled, equals: reference, delivery: 0.15)
     // Viewers on full links get lower bit rates than a cache run gives them.
-    guard try reference.metric("edge_utilisation_peak") ?? 0 < 1 else { return }
+    guard try ["edge", "provider"].allSatisfy({ try reference.metric($0 + "_utilisation_peak") ?? 0 < 1 }) else {
+      return
+    }
     try trial.expectBill("of a played evening", trial.simrun("run", days: nil), equals: reference)
   }
 
@@ -42,12 +45,15 @@ extension Law {
     }
     try trial.expectBill("with other names and order", trial.simrun("run", renamed), equals: reference)
     guard let whole = platform.vendors.lastIndex(where: { $0.contract == .flat }),
-      let share = platform.vendors[whole].share
+      let share = platform.vendors[whole].share, platform.event != .vendorFailure,
+      platform.overflow == nil || !platform.limitsVendors
     else { return }
     let halved = platform.with {
       $0.vendors[whole].share = share / 2
-      $0.vendors.append(
-        LawPlatform.Vendor(name: "twin", contract: .flat, price: $0.vendors[whole].price, share: share / 2))
+      $0.vendors[whole].capacity = $0.vendors[whole].capacity.map { $0 / 2 }
+      var twin = $0.vendors[whole]
+      twin.name = "twin"
+      $0.vendors.append(twin)
     }
     try trial.expectBill("with a vendor in two halves", trial.simrun("run", halved), equals: reference, delivery: 0.04)
   }
@@ -81,6 +87,17 @@ extension Law {
     let routed = direct.with { $0.overflow = ["share": 0.3, "above": 0.08] }
     let costs = try [routed, direct].map { try trial.simrun("run", $0, set: ["cdn.prices.owned=null"]).bill.delivery }
     trial.expect("the cost of delivery with overflow at the same price", costs[0], equals: costs[1], within: 0.04)
+  }
+
+  private static func shieldOnlyTakesMisses(_ trial: LawTrial) throws {
+    let shielded = try trial.simrun("run")
+    let bypassed = try trial.simrun("run", trial.platform.with { $0.shieldsVendors = false })
+    try trial.expect(
+      "the origin's traffic with a shield behind the vendors", shielded.value("origin_bytes"),
+      atMost: 1.05 * bypassed.value("origin_bytes"))
+    try trial.expect(
+      "the vendors' traffic with a shield behind them", shielded.value("provider_bytes"),
+      equals: bypassed.value("provider_bytes"), within: 0.01)
   }
 
   private static func costOfLiveAudience(_ trial: LawTrial) throws {

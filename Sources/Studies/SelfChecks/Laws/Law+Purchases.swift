@@ -4,7 +4,8 @@ import TextFormats
 extension Law {
   /// What `headroom` advises is enough, is needed, and costs what it says.
   static let ofPurchases: [Law] = [
-    Law("additions", when: { !$0.sites.isEmpty }, check: additionsAreRight),
+    Law("additions", when: { !$0.sites.isEmpty || $0.limitsVendors }, check: additionsAreRight),
+    Law("vendor-peaks", when: { $0.sites.isEmpty }, check: vendorsTakeOverInProportion),
     Law("worst-failure", when: { $0.steering != nil }, check: worstFailureIsPredicted),
     Law("peaks", when: { !$0.sites.isEmpty }, check: samePeaksWithShortcuts),
     Law("slice", when: { $0.steering != nil }, check: samePeaksInSlice),
@@ -23,8 +24,13 @@ extension Law {
     // The additions are not sized for a link that loses capacity.
     let checked = platform.with { if $0.event == .linkFailure { $0.event = nil } }
     let after = try trial.simrun("run", checked, set: additions)
-    try trial.expect(
-      "the peak of a run with the additions", after.value("edge_utilisation_peak"), atMost: target * 1.12)
+    // Overflow fills a vendor before it fills the sites.
+    let peaks =
+      (platform.sites.isEmpty ? [] : ["edge"])
+      + (platform.limitsVendors && platform.overflow == nil ? ["provider"] : [])
+    for peak in peaks.map({ $0 + "_utilisation_peak" }) {
+      try trial.expect("\(peak) with the additions", after.value(peak), atMost: target * 1.12)
+    }
     // Equal sites all get what the busiest needs, and headroom.csv begins with that.
     for link in try before.edgeLinks.prefix(platform.hasEqualSites ? 1 : .max) where link.number("add_ports_gbps") > 0 {
       let port = link["add_ports"].split(separator: " ").last.flatMap { Double($0) } ?? 0
@@ -39,6 +45,21 @@ extension Law {
       within: 0.01, plus: 0.01)
   }
 
+  private static func vendorsTakeOverInProportion(_ trial: LawTrial) throws {
+    let platform = trial.platform.with {
+      $0.vendors.append(LawPlatform.Vendor(name: "third", contract: .flat, price: 0.01, share: 0.15))
+    }
+    let shares = platform.vendors.map { $0.share ?? 1 - platform.vendors.compactMap(\.share).reduce(0, +) }
+    let rows = try trial.simrun("headroom", platform, days: nil).rows("headroom").filter { $0["kind"] == "provider" }
+    let peak = rows.reduce(0) { $0 + $1.number("normal_peak_gbps") }
+    for (number, vendor) in platform.vendors.enumerated() {
+      let largestOther = shares.indices.filter { $0 != number }.reduce(0) { max($0, shares[$1]) }
+      trial.expect(
+        "the worst peak of \(vendor.name)", rows.first { $0["link"] == vendor.name }?.number("worst_peak_gbps") ?? 0,
+        equals: peak * shares[number] / (1 - largestOther), within: 0.05)
+    }
+  }
+
   private static func worstFailureIsPredicted(_ trial: LawTrial) throws {
     let platform = trial.platform.with {
       ($0.event, $0.overflow, $0.hasWeekend, $0.spare) = (nil, nil, false, 10)
@@ -47,7 +68,8 @@ extension Law {
     let predicted = try trial.simrun("headroom", platform, days: nil)
     let raised = try predicted.edgeLinks.filter { $0["worst_phase"] == "outage" && !$0["worst_failure"].isEmpty }
     guard let failed = raised.first?["worst_failure"] else { return trial.expect(false, "no failure raises a peak") }
-    let failure = #"failures=[{"at":"20:00","duration":"3h","what":"edge-site","which":["\#(failed)"]}]"#
+    let what = platform.vendors.contains { $0.name == failed } ? "provider" : "edge-site"
+    let failure = #"failures=[{"at":"20:00","duration":"3h","what":"\#(what)","which":["\#(failed)"]}]"#
     let run = try trial.simrun("run", platform, set: [failure])
     for link in raised where link["worst_failure"] == failed {
       try trial.expect(

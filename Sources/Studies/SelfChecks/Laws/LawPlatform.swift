@@ -22,10 +22,14 @@ struct LawPlatform {
     /// Dollars per GB, or for a percentile contract its equivalent.
     var price: Double
     var share: Double?
+    /// Its capacity relative to the normal peak of the platform; `nil` if it is unlimited.
+    var capacity: Double?
+    /// Whether a failure of a vendor hits this one.
+    var fails = false
   }
 
   enum Event: CaseIterable {
-    case match, premiere, siteFailure, linkFailure
+    case match, premiere, siteFailure, linkFailure, vendorFailure, shieldFailure
   }
 
   /// Empty for a platform that only buys delivery.
@@ -45,6 +49,8 @@ struct LawPlatform {
   var overflow: JSONValue?
   var crossTraffic: JSONValue?
   var regionalCaches = 0
+  /// The key `for_providers` of a shield; `nil` without one.
+  var shieldsVendors: Bool?
   var limitsServers = false
   /// Whether the weekend is half as busy again.
   var hasWeekend = false
@@ -79,9 +85,20 @@ struct LawPlatform {
       sites.isEmpty
       ? ["cdn.providers.1.share=0.1,0.5,0.9"]
       : ["cdn.edge.disk_factor=0.5,1,3", "network.edge_link_factor=0.5,1,2"]
-        + (vendors.isEmpty ? [] : ["cdn.providers.0.share=0,0.3,0.6"])
-        + (canOnlyBuy ? ["cdn.edge.owned=true,false"] : [])
+        + (vendors.isEmpty ? [] : ["cdn.providers.0.share=0,0.3,0.6", "cdn.edge.owned=true,false"])
     choice = pick(choices)
+    drawVendorOptions()
+  }
+
+  private mutating func drawVendorOptions() {
+    guard !vendors.isEmpty else { return }
+    if stream.chance(0.6) {
+      for vendor in vendors.indices { vendors[vendor].capacity = pick([0.9, 1.5, 3]) }
+    }
+    vendors[0].fails = true
+    shieldsVendors = pick([nil, nil, true, true, false])
+    guard event == nil || event == .premiere, stream.chance(0.7) else { return }
+    event = pick([.vendorFailure] + (shieldsVendors == nil ? [] : [.shieldFailure]))
   }
 
   private mutating func pick<Value>(_ values: [Value]) -> Value { values[stream.below(values.count)] }
@@ -131,14 +148,15 @@ struct LawPlatform {
       (!sites.isEmpty, "\(sites.count) \(hasEqualSites ? "equal " : "")\(sites.count == 1 ? "site" : "sites")"),
       (!vendors.isEmpty, vendors.count == 1 ? "a vendor" : "\(vendors.count) vendors"), (steering != nil, "steering"),
       (overflow != nil, "overflow"), (regionalCaches > 0, "regional caches"), (event == .match, "a match"),
-      (event == .premiere, "a premiere"), (hasFailure, "a failure"),
+      (event == .premiere, "a premiere"), (!failures.isEmpty, "a failure"), (limitsVendors, "reserved capacity"),
+      (shieldsVendors != nil, "a shield"),
     ]
     return features.filter(\.0).map(\.1).joined(separator: ", ")
   }
 
-  /// Whether the scenario stays valid without own sites.
-  private var canOnlyBuy: Bool { !vendors.isEmpty && vendors[0].share == nil && regionalCaches == 0 && !hasFailure }
+  var limitsVendors: Bool { vendors.contains { $0.capacity != nil } }
 
+  /// Whether a site or its link fails.
   var hasFailure: Bool { event == .siteFailure || event == .linkFailure }
 
   func with(_ change: (inout Self) -> Void) -> Self {
@@ -175,7 +193,7 @@ struct LawPlatform {
     let drawn: JSONValue = [
       "name": "laws", "fidelity": "fast", "start": "19:55", "weekday": .text(weekday), "duration": "20min",
       "warmup": "5min", "catalog": catalog, "viewers": viewers, "live": live, "network": network, "cdn": cdn,
-      "failures": failures,
+      "failures": .array(failures),
     ]
     guard let words = applied?.split(separator: "="), words.count == 2 else { return drawn }
     let value: JSONValue =
@@ -217,7 +235,11 @@ struct LawPlatform {
     return .array((event == .match ? [match] : []) + (hasChannel ? [channel] : []))
   }
 
-  private var failures: JSONValue {
+  private var failures: [JSONValue] {
+    if event == .shieldFailure, shieldsVendors != nil { return [["at": "20:05", "duration": "3h", "what": "shield"]] }
+    if event == .vendorFailure, let name = vendors.first(where: \.fails)?.name {
+      return [["at": "20:05", "duration": "3h", "what": "provider", "which": [.text(name)]]]
+    }
     guard hasFailure, let number = sites.firstIndex(where: { $0.name == failing }) else { return [] }
     return [
       Self.object([
@@ -248,6 +270,7 @@ struct LawPlatform {
     ]
     return Self.object([
       "history": "1d", "edge": edge, "regional": regionalCaches > 0 ? regional : nil, "steering": steering,
+      "shield": shieldsVendors.map { ["disk": "1TB", "link": "10Gbit/s", "for_providers": .flag($0)] },
       "providers": .array(vendors.map(provider)), "overflow": overflow, "prices": prices,
       "capacity": ["port_sizes": ["100Mbit/s", "1Gbit/s", "10Gbit/s"]],
     ])
@@ -262,6 +285,10 @@ struct LawPlatform {
       case .commitment: ["per_gb": [price], "commitment": "150TB"]
       case .percentile: ["per_mbps": dollars(vendor.price * 125)]
       }
-    return Self.object(["name": .text(vendor.name), "share": vendor.share.map { .number($0) }, "contracts": [contract]])
+    return Self.object([
+      "name": .text(vendor.name), "share": vendor.share.map { .number($0) }, "contracts": [contract],
+      "capacity": vendor.capacity.map { Self.rate(Self.normalPeak * (hasWeekend ? 1.5 : 1) * $0) },
+      "capacity_per_gbps": vendor.capacity.map { _ in dollars(30) },
+    ])
   }
 }

@@ -168,7 +168,10 @@ package struct SwarmStudy: Sendable {
       ]))
     if stream.below(2) == 0 {
       set("cdn.regional", #"{"count":2,"disk":"200MB","link":"300Mbit/s","origin_latency":"7ms","policy":"sieve"}"#)
-      if stream.chance(0.5) { set("cdn.shield", #"{"disk":"1GB","link":"300Mbit/s","ttl":"30s"}"#) }
+      if stream.chance(0.5) {
+        set("cdn.shield", #"{"disk":"1GB","link":"300Mbit/s","ttl":"30s","for_providers":\#(seed.isMultiple(of: 2))}"#)
+        if seed.isMultiple(of: 3) { failures.append(#"{"at":"20:00:30","what":"shield","duration":"30s"}"#) }
+      }
       if stream.below(3) == 0 {
         failures.append(#"{"at":"20:00:20","what":"regional-cache","which":[0],"duration":"25s"}"#)
       }

@@ -35,14 +35,18 @@ enum Equipment {
     return facts + others.compactMap { label, text in text.map { Fact(label, $0) } }
   }
 
-  /// The providers, each with its share of the viewers at the sites where it has one.
+  /// The providers, each with its share of the viewers at the sites where it has one, and its capacity.
   private static func providers(of scenario: Scenario) -> String? {
     let points = scenario.providerPoints
     let all = (0..<max(1, scenario.cdn.edge.listed.count)).flatMap(scenario.providerShares)
     let names = scenario.cdn.providers.enumerated().map { number, provider in
       let shares = all.filter { points[$0.point].number == number }.map(\.share)
       let ends = [shares.min(), shares.max()].compactMap { $0.map { Recommendation.percent($0) } }.withoutRepeats
-      return provider.name + (ends.isEmpty ? "" : " (\(ends.joined(separator: " to ")))")
+      let facts = [
+        ends.isEmpty ? nil : ends.joined(separator: " to "), provider.capacityBitsPerSecond.map { rate(Double($0)) },
+      ]
+      .compactMap(\.self)
+      return provider.name + (facts.isEmpty ? "" : " (\(facts.joined(separator: ", ")))")
     }
     return names.isEmpty ? nil : names.joined(separator: ", ")
   }

@@ -44,9 +44,18 @@ extension Recommendation {
         limit.flatMap { $0.distance <= Self.farthestFactor ? Money.text(price.value * $0.factor) : nil }
       }
       let side = ends[0] == nil ? "under " : ends[1] == nil ? "over " : ""
-      return "\(price.words.subject) costs \(side)\(ends.compactMap(\.self).joined(separator: " to ")) "
+      return "\(subject(of: price, among: ranges)) costs \(side)\(ends.compactMap(\.self).joined(separator: " to ")) "
         + "\(price.words.unit) (now \(Money.text(price.value, digits: 6)))"
     }.joined(separator: ", and ")
+  }
+
+  /// What a price is for; where designs pay different prices for the same thing, also whose price it is.
+  private func subject(of price: Price, among ranges: [BreakEven]) -> String {
+    guard let winner, ranges.contains(where: { $0.price.name == price.name && $0.price != price }) else {
+      return price.words.subject
+    }
+    let isOwn = decision.bills(winner, winner).0.prices.contains(price)
+    return price.words.subject + (isOwn ? " in this design" : " in another design")
   }
 
   /// Prices that are further from the present ones are not mentioned.
@@ -60,7 +69,7 @@ extension Recommendation {
     let firsts = nearest.indices.filter { named.insert(nearest[$0].limit.winner).inserted }
     return (firsts + nearest.indices).withoutRepeats.prefix(3).sorted().map { index in
       let (price, limit) = nearest[index]
-      return "if \(price.words.subject) costs \(limit.factor > 1 ? "more" : "less") than "
+      return "if \(subject(of: price, among: ranges)) costs \(limit.factor > 1 ? "more" : "less") than "
         + "\(Money.text(price.value * limit.factor)) \(price.words.unit) (now \(Money.text(price.value, digits: 6))), "
         + "\(decision.words(limit.winner)) wins"
     }
@@ -82,6 +91,7 @@ extension Recommendation {
     }
     if decision.settings.paths.contains("")
       || ["cdn.overflow", "cdn.providers", "cdn.edge.owned"].contains(where: varies),
+      decision.runs.contains(where: { $0.first?.value(Metrics.edgeLinks.use)?.isFinite == true }),
       lacks("fixed_month", "sites_month")
     {
       missing.append("staff and other fixed costs (sites_month, fixed_month)")

@@ -54,7 +54,7 @@ struct Recommendation {
     guard winner != reference else { return [Fact("Costs", "\(Money.text(new.total)) a month")] }
     guard abs(saving.mean) > 1e-8 * old.total else { return [Fact("Costs", "the same")] }
     var size = Money.text(abs(saving.mean)) + (saving.mean > 0 ? " a year" : " a year more")
-    if let half = saving.halfWidth { size += " +- \(Money.text(half, digits: 2))" }
+    if let half = saving.halfWidth, half >= 0.01 { size += " +- \(Money.text(half, digits: 2))" }
     if old.total > 0 { size += ", or \(Self.percent(abs(saving.mean) / 12 / old.total)) of the bill" }
     let investment = new.investment(from: old)
     let payback = new.paybackMonths(from: old).map { "paid back in \(Self.months($0))" } ?? "never paid back"
@@ -85,7 +85,9 @@ struct Recommendation {
   private func capacity(_ best: Int) -> String? {
     let costs = decision.figures(of: Metrics.monthlyCost.total)
     let own = Purchase(for: decision.runs[best])
-    let isFull = decision.runs[best].contains { $0.value(Metrics.edgeLinks.fullTime) ?? 0 > 0 }
+    let isFull = decision.runs[best].contains { run in
+      [Metrics.edgeLinks.fullTime, Metrics.providers.fullTime].contains { run.value($0) ?? 0 > 0 }
+    }
     let rival = cured.first.flatMap { decision.isByCost && $0.total < costs[best] ? $0 : nil }
     let clauses = [
       own.map { "to stay within \(Self.percent($0.target)), add \(isFull ? "at least " : "")\($0.text)" },
@@ -147,7 +149,8 @@ struct Recommendation {
   }
 
   private func effectOnViewers(_ best: Int) -> String? {
-    guard best != reference, results.contains(Metrics.edge.byteHitRatio) else { return nil }
+    guard best != reference, results.contains(Metrics.edge.byteHitRatio) || results.contains(Metrics.providers.bytes)
+    else { return nil }
     let metrics = [Metrics.playback.rebufferRatio, Metrics.startupDelays.mean]
     let changes = metrics.compactMap { metric in decision.change(metric, to: best).map { (metric, $0) } }
     // Without intervals, a change of under a per cent counts as none.
@@ -201,7 +204,7 @@ struct Recommendation {
         numbers[best] != 0
       else { return nil }
       return "\(SettingWords.value(texts[best])) is the \(numbers[best] == numbers.max() ? "largest" : "smallest") "
-        + ScenarioKey(settings.paths[key]).words
+        + ScenarioKey(decision.namedPath(key)).words
     }
     return ends.isEmpty ? nil : "\(ends.joined(separator: " and ")) tested, so the optimum may lie beyond it"
   }

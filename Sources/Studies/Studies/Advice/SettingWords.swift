@@ -23,7 +23,8 @@ enum SettingWords {
     guard !path.isEmpty else { return text }
     let key = ScenarioKey(path).words
     if text == "null" { return "no \(key)" }
-    return key + (key.last?.isNumber == true && text.first?.isNumber == true ? " at " : " ") + value(text)
+    let endsInItem = key.last?.isNumber == true || key.contains(" of provider ")
+    return key + (endsInItem && text.first?.isNumber == true ? " at " : " ") + value(text)
   }
 
   static func list(_ settings: [ExperimentDesign.Setting]) -> String {
@@ -32,18 +33,28 @@ enum SettingWords {
 }
 
 extension Decision {
+  /// The path of a varied key, with a provider's name in place of its index.
+  func namedPath(_ key: Int) -> String {
+    let path = settings.paths[key]
+    let names = candidates.configurations[reference].providerNames
+    guard let match = path.wholeMatch(of: #/cdn\.providers\.([0-9]+)(\..+)/#), let index = Int(match.1),
+      index < names.count, case let name = names[index], !name.contains("."), Int(name) == nil
+    else { return path }
+    return "cdn.providers.\(name)\(match.2)"
+  }
+
   /// A candidate, by what sets it apart from another one: from the winner by default.
   func words(_ candidate: Int, against other: Int? = nil) -> String {
     if candidate == reference, isAgainstScenario, !settings.paths.contains("") { return "today's design" }
     let keys = keys(thatDiffer: candidate, other ?? (candidate == winner ? reference : winner ?? reference))
     let shown = keys.isEmpty ? Array(settings.paths.indices) : keys
-    return SettingWords.list(shown.map { (settings.paths[$0], settings.values[candidate][$0]) })
+    return SettingWords.list(shown.map { (namedPath($0), settings.values[candidate][$0]) })
   }
 
   /// What changes from one candidate to another: `edge disk 32 TB (now 8 TB)`.
   func steps(from start: Int, to end: Int) -> String {
     keys(thatDiffer: start, end).map { key in
-      let (path, old, new) = (settings.paths[key], settings.values[start][key], settings.values[end][key])
+      let (path, old, new) = (namedPath(key), settings.values[start][key], settings.values[end][key])
       let words = SettingWords.setting(path, new)
       guard old != UnchangedScenario.placeholder, new != "null" else { return words }
       return "\(words) (\(isAgainstScenario ? "now" : "instead of") \(path.isEmpty ? old : SettingWords.value(old)))"

@@ -12,7 +12,8 @@ extension ResultFiles.Configuration {
   ) {
     self.init(
       name: name ?? (settings.isEmpty ? ResultFiles.baseName : ExperimentDesign.name(settings)),
-      replications: replications, settings: settings, equipment: Equipment.list(scenario))
+      replications: replications, settings: settings, equipment: Equipment.list(scenario),
+      providerNames: scenario.cdn.providers.map(\.name))
   }
 
   var json: JSONValue {

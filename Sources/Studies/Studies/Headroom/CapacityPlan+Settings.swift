@@ -45,7 +45,11 @@ extension CapacityPlan {
     case .shared: return "network.shared_links.\(link.number).capacity"
     case .regional: return "cdn.regional.\(key)"
     case .shield: return "cdn.shield.\(key)"
-    case .origin, .provider: return "network.origin_link"
+    case .provider:
+      var number = "\(link.number)"
+      while scenario.cdn.providers.contains(where: { $0.name == number }) { number = "0" + number }
+      return "cdn.providers.\(number).capacity"
+    case .origin, .contract: return "network.origin_link"
     }
   }
 }

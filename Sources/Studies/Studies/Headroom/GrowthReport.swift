@@ -61,13 +61,14 @@ struct GrowthReport {
     case (_, .shared): Metrics.sharedLinks.peakUse
     case (_, .regional): Metrics.regional.peakUse
     case (_, .shield): Metrics.shield.peakUse
-    case (_, .origin), (_, .provider): Metrics.originLink.peakUse
+    case (_, .provider), (_, .contract): Metrics.providers.peakUse
+    case (_, .origin): Metrics.originLink.peakUse
     }
   }
 
   private func name(_ order: CapacityPlan.Order) -> String {
     let kinds: [CapacityPlan.Resource: String] = [.server: "server throughput", .disk: "disk endurance"]
-    return "\(kinds[order.resource] ?? "link") at \(order.link.name)"
+    return "\(kinds[order.resource] ?? (order.link.kind == .provider ? "capacity" : "link")) at \(order.link.name)"
   }
 
   private var answer: String {

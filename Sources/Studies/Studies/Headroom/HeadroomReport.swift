@@ -22,16 +22,20 @@ package struct HeadroomReport {
   private static func gbps(_ rate: Double) -> String { "\(number(rate / 1e9)) Gbit/s" }
   private var target: String { "\(Self.number(100 * study.target)) %" }
   private var purchase: Purchase? { Purchase(study.plan) }
-  private var portCount: Int { study.plan.orders.count { $0.resource == .link } }
+  private var portCount: Int { study.plan.orders.count { $0.resource == .link && $0.link.kind != .provider } }
   private var assumed: String { scenario.cdn.prices.areAssumed ? ", at assumed prices" : "" }
 
   // MARK: - Words
 
   private var headline: String {
-    let when = scenario.cdn.edge.ownsSites ? " in any single failure" : ""
+    let when = study.failures.count > 1 ? " in any single failure" : ""
     if let purchase {
-      return
-        "Add \(purchase.items(ports: "to \(portCount) of \(study.links.count) links")), to keep each within \(target)\(when)"
+      let vendors = study.plan.orders.count { $0.link.kind == .provider }
+      let (place, isAll) = ("at \(vendors) vendor\(vendors == 1 ? "" : "s")", vendors == study.plan.orders.count)
+      let items = purchase.items(
+        ports: "to \(portCount) of \(study.links.count { $0.link.kind != .provider }) links",
+        reserved: isAll ? "more \(place)" : place)
+      return "\(isAll ? "Reserve" : "Add") \(items), to keep each within \(target)\(when)"
     }
     return study.failures.contains { $0.unserved > 0 }
       ? "Larger links would not help: they stay within \(target), but a failure leaves viewers unserved"
@@ -40,15 +44,27 @@ package struct HeadroomReport {
 
   private var subtitle: String {
     let peak = scenario.viewers.recording == nil ? "the week's peak" : "the record's peak"
-    return scenario.name + ": "
-      + (scenario.cdn.edge.ownsSites
-        ? "each site and each regional cache fails in turn, at \(peak)" : "no own sites, at \(peak)")
+    let words: [PlatformLink.Kind: String] = [
+      .edge: "each site", .regional: "each regional cache", .shield: "the shield", .provider: "each vendor",
+    ]
+    let failing = study.headroom.failures.compactMap { $0.failed.flatMap { words[$0.kind] } }.withoutRepeats
+    return
+      "\(scenario.name): \(failing.isEmpty ? "nothing fails" : Purchase.list(failing) + " fails in turn"), at \(peak)"
   }
 
   private var facts: [Fact] {
-    [("Today", effects), ("Incident", incident), ("Steering", noSteering)].compactMap { label, text in
-      text.map { Fact(label, $0) }
+    [("Today", effects), ("Vendors", unlimitedVendors), ("Incident", incident), ("Steering", noSteering)].compactMap {
+      label, text in text.map { Fact(label, $0) }
     }
+  }
+
+  /// What to reserve at the providers that have no capacity.
+  private var unlimitedVendors: String? {
+    let plan = study.firstReservations
+    guard let price = Purchase(plan).map(\.price) else { return nil }
+    let amounts = plan.orders.map { "\(DisplayNumber.significant($0.amount / 1e9)) Gbit/s at \($0.link.name)" }
+    return "without 'capacity' a vendor is unlimited; to stay within \(target), reserve \(Purchase.list(amounts))"
+      + (price.map { ", for \($0)" } ?? "")
   }
 
   /// What the worst failure does to the platform as it is.
@@ -61,7 +77,8 @@ package struct HeadroomReport {
       return parts.isEmpty ? nil : parts.joined(separator: " and ")
     }
     guard let lost = losses(worst) else {
-      return "the platform itself serves all traffic in every failure"
+      return scenario.cdn.edge.ownsSites
+        ? "the platform itself serves all traffic in every failure" : "all viewers are served in every failure"
     }
     return "if \(name) fails, \(lost)"
       + (losses(all[0]).map { "; without any failure, \($0)" } ?? "")
@@ -102,7 +119,6 @@ package struct HeadroomReport {
     let all: [(applies: Bool, words: String)] = [
       (cdn.edge.ownsSites && cdn.edge.prefetch > 0, "prefetching"),
       (caches.contains { $0.serverBitsPerSecond == nil }, "servers without server_throughput"),
-      (study.figures.mean(Metrics.providers.bytes) ?? 0 > 0, "the failure of a provider"),
       (overflows, "the overflow above cdn.overflow.above"),
     ]
     let words = all.filter(\.applies).map(\.words)
@@ -112,16 +128,17 @@ package struct HeadroomReport {
   /// The prices that the additions lack.
   private var missingPrices: String? {
     let owned = scenario.cdn.prices.owned ?? OwnedCDNSettings()
-    let keys = (study.growth?.study.plan ?? study.plan).orders.filter { $0.monthly == 0 }.compactMap {
-      order -> String? in
+    let unpriced = (study.growth?.study.plan ?? study.plan).orders.filter { $0.monthly == 0 }
+    let ofVendors = unpriced.contains { $0.link.kind == .provider } ? ["cdn.providers[].capacity_per_gbps"] : []
+    let keys = unpriced.filter { $0.link.kind != .provider }.compactMap { order -> String? in
       switch order.resource {
       case .link: owned.portPerGbps > 0 ? nil : "port_per_gbps"
       case .server: order.link.kind != .edge ? "regional_server" : owned.edgeServer > 0 ? nil : "edge_server"
       case .disk: "disk_per_tb"
       }
     }
-    return keys.isEmpty
-      ? nil : "Set cdn.prices.owned.\(keys.withoutRepeats.joined(separator: " and ")) to price the additions."
+    let all = (keys.isEmpty ? [] : ["cdn.prices.owned.\(keys.withoutRepeats.joined(separator: " and "))"]) + ofVendors
+    return all.isEmpty ? nil : "Set \(all.joined(separator: " and ")) to price the additions."
   }
 
   private var method: [String] {
@@ -164,10 +181,13 @@ package struct HeadroomReport {
     for need in links {
       let orders = study.orders(at: need.link)
       let monthly = orders.reduce(0) { $0 + $1.monthly }
-      let rates = [need.link.capacity, need.normalPeak, need.worstPeak].map { Self.number($0 / 1e9) }
+      let rates = [need.link.capacity, need.normalPeak, need.worstPeak].map {
+        $0.isFinite ? Self.number($0 / 1e9) : "unlimited"
+      }
       let texts: [String] =
         [need.link.name, need.link.kind.rawValue] + rates + [
-          DisplayNumber.fixed(100 * need.worstPeak / need.link.capacity, decimals: 0) + " %",
+          need.link.capacity.isFinite
+            ? DisplayNumber.fixed(100 * need.worstPeak / need.link.capacity, decimals: 0) + " %" : "",
           (need.cause ?? "") + (need.isAtReturn ? " (return)" : ""),
           orders.map { $0.resource == .link ? $0.ports : $0.text }.joined(separator: ", "),
           monthly > 0 ? Money.text(monthly) : "",
@@ -208,7 +228,8 @@ package struct HeadroomReport {
     screen.gap()
     let short = study.links.filter { !study.orders(at: $0.link).isEmpty }
     let links = short + study.links.filter { study.orders(at: $0.link).isEmpty }
-    let count = isVerbose ? links.count : study.growth == nil ? min(Self.terminalRows, max(3, short.count)) : 3
+    let least = scenario.cdn.edge.ownsSites ? 3 : links.count
+    let count = isVerbose ? links.count : study.growth == nil ? min(Self.terminalRows, max(least, short.count)) : 3
     screen.table(table(links.prefix(count)), continues: isVerbose)
     if links.count > count { screen.paragraph("... and \(links.count - count) more in \(HeadroomStudy.linksName)") }
     screen.gap()
@@ -223,7 +244,7 @@ package struct HeadroomReport {
   // MARK: - Page
 
   func write(to directory: OutputDirectory) throws {
-    let drawn = study.links.prefix(Self.chartBars)
+    let drawn = study.links.filter(\.link.capacity.isFinite).prefix(Self.chartBars)
     func series(_ name: String, _ rate: (Headroom.LinkNeed) -> Double) -> BarChart.Series {
       .init(name, drawn.map { .init(100 * rate($0) / $0.link.capacity) })
     }
@@ -235,10 +256,10 @@ package struct HeadroomReport {
     chart.target = 100 * study.target
     var figures = [(purchase?.items() ?? "nothing", "to add")]
     if let purchase, purchase.monthly > 0 { figures.append((Money.text(purchase.monthly), "a month for it" + assumed)) }
-    figures += [
-      (Self.gbps(study.failures.map(\.unserved).max() ?? 0), "unserved in the worst failure today"),
-      (Self.gbps(study.failures.map(\.overflow).max() ?? 0), "most overflow to a third-party CDN today"),
-    ]
+    figures.append((Self.gbps(study.failures.map(\.unserved).max() ?? 0), "unserved in the worst failure today"))
+    if scenario.cdn.edge.ownsSites {
+      figures.append((Self.gbps(study.failures.map(\.overflow).max() ?? 0), "most overflow to a third-party CDN today"))
+    }
     let files = [
       (HeadroomStudy.linksName, "every link"), (HeadroomStudy.failuresName, "every failure"),
       (HeadroomStudy.overridesName, "the additions as --set options, to try them in a run"),

@@ -5,7 +5,7 @@ package import Scenarios
 import SimEngine
 package import TextFormats
 
-/// `simrun headroom`: the ports, servers and disks that a platform needs to survive the failure of any one site or regional cache.
+/// `simrun headroom`: the capacity that a platform needs to survive the failure of any one site, cache or provider.
 package final class HeadroomStudy {
   let file: ScenarioFile
   let plan: CapacityPlan
@@ -70,9 +70,16 @@ package final class HeadroomStudy {
 
   /// The capacity that a link lacks, in Gbit/s: whole ones, or two digits of a smaller link.
   func addition(_ need: Headroom.LinkNeed) -> Double {
+    guard need.link.capacity.isFinite else { return 0 }
     var parts = 1.0
     while need.worstPeak / target / 1e9 * parts < 10, parts < 1e6 { parts *= 10 }
     return max(0, ((need.worstPeak / target - need.link.capacity) / 1e9 * parts).rounded(.up) / parts)
+  }
+
+  /// What it would take to reserve the whole need of each provider that has no capacity.
+  var firstReservations: CapacityPlan {
+    CapacityPlan(
+      reserving: headroom.links.filter(\.link.capacity.isInfinite).map { ($0.link, $0.worstPeak) }, of: file.scenario)
   }
 
   /// All that is bought for a link and the cache behind it.
@@ -104,24 +111,26 @@ package final class HeadroomStudy {
       [
         "link", "kind", "capacity_gbps", "normal_peak_gbps", "worst_peak_gbps", "worst_utilisation", "worst_failure",
         "worst_t_s", "add_gbps", "add_cost_per_month", "add_ports_gbps", "add_ports", "worst_phase", "add_servers",
-        "add_disk_bytes", "add_investment", "add_total_cost_per_month",
+        "add_disk_bytes", "add_investment", "add_total_cost_per_month", "needed_gbps",
       ], text: ["link", "kind", "worst_failure", "add_ports", "worst_phase"])
     let pricesPorts = file.scenario.cdn.prices.owned?.portPerGbps ?? 0 > 0
     for need in links {
       let (link, ports, all) = (need.link, plan.order(.link, at: need.link), orders(at: need.link))
-      let rates = [link.capacity / 1e9, need.normalPeak / 1e9, need.worstPeak / 1e9, need.worstPeak / link.capacity]
+      let rates = [need.normalPeak / 1e9, need.worstPeak / 1e9, need.worstPeak / link.capacity]
       let portCost = ports?.monthly ?? 0
       let others: [Double] = [
         plan.order(.server, at: link)?.amount ?? 0, plan.order(.disk, at: link)?.amount ?? 0,
-        all.reduce(0) { $0 + $1.investment }, all.reduce(0) { $0 + $1.monthly },
+        all.reduce(0) { $0 + $1.investment }, all.reduce(0) { $0 + $1.monthly }, need.worstPeak / target / 1e9,
       ]
       let cells: [Table.Cell] = [
         .text(need.cause ?? ""), .number(need.worstAt.seconds), .number(addition(need)),
-        .known(pricesPorts || portCost > 0 ? portCost : nil), .number((ports?.amount ?? 0) / 1e9),
+        .known(pricesPorts && link.kind != .provider || portCost > 0 ? portCost : nil),
+        .number((ports?.amount ?? 0) / 1e9),
         .text(ports?.ports ?? ""), .text(need.cause == nil ? "" : need.isAtReturn ? "return" : "outage"),
       ]
       table.append(
-        [.text(link.name), .text(link.kind.rawValue)] + rates.map { .number($0) } + cells + others.map { .number($0) })
+        [.text(link.name), .text(link.kind.rawValue), .known(link.capacity.isFinite ? link.capacity / 1e9 : nil)]
+          + rates.map { .number($0) } + cells + others.map { .number($0) })
     }
     return table
   }

@@ -4,7 +4,9 @@ import Reporting
 /// The totals of a capacity plan, and their words.
 struct Purchase {
   let target: Double
+  /// Own ports, and capacity at providers.
   let gbps: Double
+  let reservedGbps: Double
   let servers: Double
   let diskBytes: Double
   /// Dollars; the monthly cost includes the write-off of the investment.
@@ -15,7 +17,8 @@ struct Purchase {
   init?(_ plan: CapacityPlan) {
     guard !plan.orders.isEmpty else { return nil }
     target = plan.target
-    gbps = plan.amount(of: .link) / 1e9
+    gbps = (plan.amount(of: .link) - plan.reserved) / 1e9
+    reservedGbps = plan.reserved / 1e9
     servers = plan.amount(of: .server)
     diskBytes = plan.amount(of: .disk)
     monthly = plan.monthly
@@ -25,13 +28,17 @@ struct Purchase {
   /// The plan of the replication that needs most; `nil` if none needs anything.
   init?(for runs: [Replication]) {
     let metrics = Metrics.capacity
-    let order = [metrics.monthly, metrics.ports, metrics.servers, metrics.disks, metrics.investment, metrics.target]
+    let order = [
+      metrics.monthly, metrics.ports, metrics.servers, metrics.disks, metrics.investment, metrics.target,
+      metrics.reserved,
+    ]
     let plans = runs.map { run in order.map { run.value($0) ?? 0 } }
     guard let most = plans.max(by: { $0.lexicographicallyPrecedes($1) }), most[1...3].contains(where: { $0 > 0 }) else {
       return nil
     }
     monthly = most[0]
-    gbps = most[1]
+    gbps = most[1] - most[6]
+    reservedGbps = most[6]
     servers = most[2]
     diskBytes = most[3]
     investment = most[4]
@@ -39,12 +46,18 @@ struct Purchase {
   }
 
   /// `20 Gbit/s of ports and 2 servers`.
-  func items(ports: String = "of ports") -> String {
+  func items(ports: String = "of ports", reserved: String = "at vendors") -> String {
     let parts = [
-      gbps > 0 ? "\(DisplayNumber.significant(gbps)) Gbit/s \(ports)" : nil, servers > 0 ? Self.servers(servers) : nil,
-      diskBytes > 0 ? "\(Equipment.bytes(diskBytes)) of disk" : nil,
-    ].compactMap(\.self)
-    return parts.count < 3 ? parts.joined(separator: " and ") : "\(parts[0]), \(parts[1]) and \(parts[2])"
+      gbps > 1e-9 ? "\(DisplayNumber.significant(gbps)) Gbit/s \(ports)" : nil,
+      reservedGbps > 0 ? "\(DisplayNumber.significant(reservedGbps)) Gbit/s \(reserved)" : nil,
+      servers > 0 ? Self.servers(servers) : nil, diskBytes > 0 ? "\(Equipment.bytes(diskBytes)) of disk" : nil,
+    ]
+    return Self.list(parts.compactMap(\.self))
+  }
+
+  /// `a, b and c`.
+  static func list(_ parts: [String], last: String = "and") -> String {
+    parts.count < 2 ? parts.joined() : "\(parts.dropLast().joined(separator: ", ")) \(last) \(parts[parts.count - 1])"
   }
 
   /// `nil` if it has no price.

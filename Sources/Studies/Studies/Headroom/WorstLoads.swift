@@ -9,7 +9,7 @@ import TextFormats
 struct WorstLoads {
   let results: PlatformResults
   let headroom: Headroom
-  /// In the order of `headroom.links`.
+  /// Those of `headroom.links` that have a capacity.
   let loads: [PeakLoad]
 
   /// - Parameter progress: told the share of the work that is done.
@@ -25,7 +25,7 @@ struct WorstLoads {
     guard let found else { throw Interrupted() }
     self.results = results
     headroom = found
-    loads = zip(results.peakLoads, found.links).map { normal, need in
+    loads = zip(results.peakLoads, found.links.filter(\.link.capacity.isFinite)).map { normal, need in
       var load = normal
       load.linkRate = need.worstPeak
       load.serverRate = need.worstServerPeak

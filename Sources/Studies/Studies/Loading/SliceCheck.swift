@@ -119,7 +119,7 @@ extension Scenario {
 
   fileprivate var linksLeftOut: [SharedLinkSettings] {
     let simulated = simulatedLinks.map(\.settings.name)
-    return network.sharedLinks.filter { !simulated.contains($0.name) }
+    return ownSharedLinks.filter { !simulated.contains($0.name) }
   }
 
   /// The first part that is not simulated here, and has other settings in another scenario.

@@ -73,10 +73,16 @@ package struct EndSummary: Sendable {
       outcome.precision.map { "Precision: \($0.text)" },
       outcome.reused > 0 ? "Reused \(outcome.reused) of \(count) replications from the output folder" : nil,
       scenario.settingThatNeedsExactMode.map { "Mode: exact, because fast mode does not support \($0)" },
-      figures.line(.fidelity, of: fallbacks).map { "Mode: \($0)" }, figures.line(.played).map { "Played \($0)" },
+      figures.line(.fidelity, of: fallbacks).map { "Mode: \($0)" }, played(figures).map { "Played \($0)" },
       "The run took \(MetricSummary.duration(machine.wallSeconds))",
     ]
     return sentences.compactMap { $0.map { $0 + "." } }
+  }
+
+  /// Who was played; the sites of a platform that owns none only stand for its viewers.
+  private func played(_ figures: MetricSummary) -> String? {
+    let line = figures.line(.played)
+    return scenario.cdn.edge.ownsSites ? line : line?.replacing(#/,? at [0-9,]+ sites?| \(first [^)]*\)/#, with: "")
   }
 
   private var details: [Fact] {

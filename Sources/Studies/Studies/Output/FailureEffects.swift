@@ -15,12 +15,14 @@ struct FailureEffects {
 
   private let failures: [Failure]
   private let leftOut: [String]
+  private let hasSites: Bool
   private let hasViewers: Bool
 
   /// - Parameter table: the rows of one configuration in a table, by the table's name.
   init(_ timeline: ScenarioTimeline, figures: MetricSummary, table: (String) throws -> [TableRecord]) rethrows {
     let incidents = try table(PlatformResults.incidentTableName)
     leftOut = timeline.failuresLeftOut.map(\.name)
+    hasSites = figures.mean(Metrics.edgeLinks.use) != nil
     hasViewers = figures.mean(Metrics.cacheRuns.cachesOnly) == nil
     let groups = try table(PlatformResults.effectTableName).grouped(by: "failure")
     failures = groups.sorted { $0.mean("start_s") < $1.mean("start_s") }.map { rows in
@@ -89,7 +91,8 @@ struct FailureEffects {
     }
     let quiet = failures.filter(\.effects.isEmpty).map(\.name)
     if !quiet.isEmpty { facts.append(Fact("", "no effect beyond noise: \(list(quiet))")) }
-    if !leftOut.isEmpty { facts.append(Fact("", "not simulated, because of scale.fraction: \(list(leftOut))")) }
+    let cause = hasSites ? "because of scale.fraction" : "because there are no own sites"
+    if !leftOut.isEmpty { facts.append(Fact("", "not simulated, \(cause): \(list(leftOut))")) }
     return facts
   }
 

@@ -114,15 +114,17 @@ struct MetricSummary {
   }
 
   /// A figure to three digits with its unit, and half its 95 % interval over replications where it has one.
-  func text(_ metric: Metric, hasSamplingError: Bool = true) -> String? {
-    split(metric, hasSamplingError: hasSamplingError).map {
+  func text(_ metric: Metric, entity: String = "all", hasSamplingError: Bool = true) -> String? {
+    split(metric, entity: entity, hasSamplingError: hasSamplingError).map {
       $0.value + ($0.halfWidth.map { " \(style.plusMinus) \($0)" } ?? "") + $0.unit
     }
   }
 
   /// A figure, half its interval, and its unit with a space in front; rates have none, for their words say it.
-  func split(_ metric: Metric, hasSamplingError: Bool = true) -> (value: String, halfWidth: String?, unit: String)? {
-    let values = values(metric, "all")
+  func split(_ metric: Metric, entity: String = "all", hasSamplingError: Bool = true) -> (
+    value: String, halfWidth: String?, unit: String
+  )? {
+    let values = values(metric, entity)
     guard !values.isEmpty else { return nil }
     let estimate = Estimate(replications: values)
     let text = MetricText(metric.name, unit: metric.unit)

@@ -30,6 +30,7 @@ package struct ResultFiles {
     var settings: [ExperimentDesign.Setting] = []
     /// What its platform consists of; empty in the results of earlier releases.
     var equipment: [Fact] = []
+    var providerNames: [String] = []
   }
 
   /// The columns that say which run a row belongs to; every table begins with them.

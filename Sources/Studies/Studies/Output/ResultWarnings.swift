@@ -6,6 +6,7 @@ extension MetricSummary {
   /// The warnings that follow from metrics, by code; their texts are the metrics' lines of the summary.
   static let warningKinds: [(code: String, metrics: [Metric])] = [
     ("overloaded-link", [Metrics.cacheRuns.overloadedLinks, Metrics.cacheRuns.overload]),
+    ("shield-bypassed", [Metrics.providers.bypassedBytes]),
     ("few-players", [Metrics.viewerSample.fewPlayers]),
     ("viewers-would-leave", [Metrics.visitLimits.lostViewers]),
     ("instant-overflow", [Metrics.visitLimits.overflowSwing]),

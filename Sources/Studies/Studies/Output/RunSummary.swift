@@ -19,9 +19,11 @@ struct RunSummary {
       ("Demand", figures.line(.demand)), ("Viewers", playback), ("", losses),
       ("Live", figures.line(.live).map { "latency \($0)" }), ("CDN", delivery), ("Placement", figures.line(.placement)),
       ("Steering", figures.line(.steering)), ("Hot set", figures.line(.hotTitles)),
-      ("Providers", providers), ("Cluster", cluster), ("Ingest", ingest), ("Cost", cost),
     ]
-    return topics.compactMap { label, text in text.map { Fact(label, $0) } }
+    let vendors: [(String, String?)] = providers.enumerated().map { ($0 == 0 ? "Providers" : "", $1) }
+    return (topics + vendors + [("Cluster", cluster), ("Ingest", ingest), ("Cost", cost)]).compactMap { label, text in
+      text.map { Fact(label, $0) }
+    }
   }
 
   /// Every figure that a metric declares for the summary.
@@ -72,16 +74,41 @@ struct RunSummary {
   private var delivery: String? {
     // The peak is a five-minute mean, so it would contradict the limit of a link that was full for less.
     let wasFull = figures.mean(Metrics.edgeLinks.fullTime) ?? 0 > 0
+    let hasEdge = figures.mean(Metrics.edge.byteHitRatio) != nil
     return phrases(
-      [("{} of bytes hit at the edge", Metrics.edge.byteHitRatio)]
+      [
+        hasEdge
+          ? ("{} of bytes hit at the edge", Metrics.edge.byteHitRatio)
+          : ("{} of bytes hit at the shield", Metrics.shield.byteHitRatio)
+      ]
         + (wasFull ? [] : [("links at most {} full", Metrics.edgeLinks.peakUse)])
         + [("origin at most {}", Metrics.origin.peakTraffic)], separator: "; ")
   }
 
-  /// `nil` where no provider has carried or cost anything, and nothing could overflow to one.
-  private var providers: String? {
-    let isUsed = [Metrics.providers.bytes, Metrics.providers.monthlyBill].contains { figures.mean($0) ?? 0 > 0 }
-    return isUsed || figures.mean(Metrics.visitLimits.overflowSwing) != nil ? figures.line(.overflow) : nil
+  private static let mostProviders = 5
+
+  /// A line for each provider that has carried or cost anything, or that could take the overflow.
+  private var providers: [String] {
+    let metrics = Metrics.providers
+    func isUsed(_ name: String) -> Bool {
+      [metrics.bytes, metrics.monthlyBill].contains { figures.mean($0, entity: name) ?? 0 > 0 }
+    }
+    guard isUsed("all") || figures.mean(Metrics.visitLimits.overflowSwing) != nil else { return [] }
+    let lines = figures.parts(metrics.concurrencyPeak).map(\.entity).filter(isUsed).map { name in
+      let phrases = [
+        ("at most {} viewers", metrics.concurrencyPeak), ("peak {}", metrics.peakTraffic),
+        ("{} of its capacity", metrics.peakUse), ("{} a month", metrics.monthlyBill),
+      ]
+      return "\(name): "
+        + phrases.compactMap { words, metric in
+          figures.text(metric, entity: name).map { words.replacing("{}", with: $0) }
+        }
+        .joined(separator: ", ")
+    }
+    // Results of earlier releases do not count the viewers of each.
+    guard !lines.isEmpty else { return [figures.line(.overflow)].compactMap(\.self) }
+    guard lines.count > Self.mostProviders else { return lines }
+    return lines.prefix(Self.mostProviders - 1) + ["and \(lines.count - Self.mostProviders + 1) more in summary.csv"]
   }
 
   private var cluster: String? {

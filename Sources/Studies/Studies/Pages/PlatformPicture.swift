@@ -47,7 +47,10 @@ struct PlatformPicture {
         use.key.entity, use: value(use),
         gbps: parts(Metrics.sharedLinks.traffic).first { $0.key.entity == use.key.entity }.map(value) ?? 0)
     }
-    links += parts(Metrics.providers.traffic).map { .init($0.key.entity, use: nil, gbps: value($0)) }
+    links += parts(Metrics.providers.traffic).map { rate in
+      let use = parts(Metrics.providers.use).first { $0.key.entity == rate.key.entity }
+      return .init(rate.key.entity, use: use.map(value), gbps: value(rate))
+    }
     if let use = whole(Metrics.originLink.use), let rate = whole(Metrics.origin.traffic) {
       links.append(.init("origin", use: value(use), gbps: value(rate)))
     }

@@ -123,6 +123,7 @@ enum ReportSections {
       FigureLayout(
         .sharedUtilisation, "Shared link utilisation", axis: "share of link capacity",
         entities: .parts),
+      FigureLayout(.providerUtilisation, "Utilisation of the providers", axis: "share of capacity", entities: .parts),
     ])
 
   private static let services = SectionLayout(

@@ -31,7 +31,7 @@ struct ScenarioTimeline {
   /// Longer runs have days on their axis.
   private static let longestOnClock = 2 * daySeconds
   /// The failures that a run of the caches models.
-  private static let failuresOfCaches = ["edge-", "regional-cache", "origin-link"]
+  private static let failuresOfCaches = ["edge-", "regional-cache", "shield", "provider", "origin-link"]
   /// Keys of an event that say how long it lasts, added up; a `length` is that of a title.
   private static let lengths = ["duration", "for", "lasts", "rise", "fall", "time"]
   /// Keys of an event that say what happens.
@@ -62,7 +62,12 @@ struct ScenarioTimeline {
     self.clock = clock
     var (failed, leftOut): ([LineChart.Span], [LineChart.Span]) = ([], [])
     if case .array(let failures)? = scenario?["failures"] {
-      let missing = Self.settings(scenario)?.failuresLeftOut ?? []
+      // A scenario with a table of sites cannot be read back without that table.
+      let withoutSites = failures.indices.filter { index in
+        scenario?["cdn"]?["edge"]?["owned"] == .flag(false)
+          && ["edge-", "regional-"].contains(where: (failures[index]["what"]?.plainText ?? "").hasPrefix)
+      }
+      let missing = Self.settings(scenario)?.failuresLeftOut ?? withoutSites
       for (index, failure) in failures.enumerated() {
         let what = failure["what"]?.plainText ?? ""
         if isCachesOnly, !Self.failuresOfCaches.contains(where: what.hasPrefix) { continue }

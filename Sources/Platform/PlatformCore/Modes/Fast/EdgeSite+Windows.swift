@@ -128,7 +128,7 @@ extension EdgeSiteState {
     link.playersPart = visits?.link.playersPart ?? 1
     let shared = SiteClock(
       LinkClock(
-        link, caps: audience.profile.lines.linkCaps, buffer: audience.profile.edgeBuffer, backing: state.backing))
+        link, caps: audience.profile.linkCaps(at: index), buffer: audience.profile.edgeBuffer, backing: state.backing))
     shared.clock.followCourse(at: start, next: .linkChange)
     shared.clock.link.setQueuedBytes(state.queuedBytes, at: start)
     windows?.possibleBytesBefore = shared.clock.possibleBytes(at: start)

@@ -14,13 +14,30 @@ struct SampledLink {
     let possibleBytes: Double
   }
 
+  /// The downloads that players have completed, and those that they have given up for a lower quality.
+  struct Downloads {
+    var completed = 0.0
+    var abandoned = 0.0
+    /// The full size of the abandoned segments; counted for live players only.
+    var abandonedBytes = 0.0
+
+    var abandonedShare: Double { abandoned / max(1, completed) }
+
+    /// A share of these, and those between two running totals.
+    fileprivate func keeping(_ share: Double, adding later: Downloads, since earlier: Downloads) -> Downloads {
+      Downloads(
+        completed: completed * share + (later.completed - earlier.completed),
+        abandoned: abandoned * share + (later.abandoned - earlier.abandoned),
+        abandonedBytes: abandonedBytes * share + (later.abandonedBytes - earlier.abandonedBytes))
+    }
+  }
+
   /// The running totals of the players that the visits follow.
   struct Players {
     var carriedBytes: Int64 = 0
     var deliveredBytes: Int64 = 0
-    /// The downloads that they have completed, and those that they have given up for a lower quality.
-    var segments: Int64 = 0
-    var abandoned: Int64 = 0
+    var onDemand = Downloads()
+    var live = Downloads()
     var gaveUp: Int64 = 0
     var steeredAway: Int64 = 0
   }
@@ -33,8 +50,8 @@ struct SampledLink {
     var wanted = 0.0
     var possible = 0.0
     /// The players' own downloads.
-    var segments = 0.0
-    var abandoned = 0.0
+    var onDemand = Downloads()
+    var live = Downloads()
   }
 
   /// The players' part of the link in this window; `nil` while it cannot fill.
@@ -87,8 +104,8 @@ struct SampledLink {
     nearlyFull.seconds > 0 ? nearlyFull.viewerSeconds / nearlyFull.seconds / (rate - 1) : nil
   }
 
-  /// The downloads that the players have lately given up, for each one that they completed.
-  var abandonedShare: Double { recent.abandoned / max(1, recent.segments) }
+  /// The players' recent downloads; live players all ask at the same moment, and so give up far more of theirs.
+  var downloads: (onDemand: Downloads, live: Downloads) { (recent.onDemand, recent.live) }
 
   /// Begins a window; returns the bytes that the visits get, or `nil` if they get all that they want.
   ///
@@ -150,8 +167,8 @@ struct SampledLink {
         carried: recent.carried * kept + carried / wireFactor * toVisits,
         wanted: recent.wanted * kept + Double(demand.visits.wantedBytes),
         possible: recent.possible * kept + demand.possibleBytes * (1 - share) / wireFactor,
-        segments: recent.segments * kept + Double(totals.segments - players.segments),
-        abandoned: recent.abandoned * kept + Double(totals.abandoned - players.abandoned))
+        onDemand: recent.onDemand.keeping(kept, adding: totals.onDemand, since: players.onDemand),
+        live: recent.live.keeping(kept, adding: totals.live, since: players.live))
     }
     displacedPlayers = isLost ? displacedPlayers + totals.steeredAway - players.steeredAway : 0
     guard playersPart != nil || isLost else { return (leavingShare, excessDepartures) = (0, 0) }

@@ -71,9 +71,12 @@ final class SiteVisits {
     let demand = SampledLink.Demand(
       seconds: window.seconds, visits: batch.audience, leastCapacity: windows.leastCapacity.bitsPerSecond,
       possibleBytes: schedule.possibleBytes(in: window))
-    if let allowed = link.begin(demand, playersWeight: { site.audience.weight }) {
-      BitRateCeiling(profile, windowStart: window.lowerBound)
-        .lower(&batch.runs, from: Double(batch.audience.wantedBytes), to: allowed, abandonedShare: link.abandonedShare)
+    let allowed = link.begin(demand, playersWeight: { site.audience.weight })
+    if case let played = link.downloads, allowed != nil || played.live.abandoned > 0 {
+      let wanted = Double(max(1, batch.audience.wantedBytes))
+      BitRateCeiling(profile, windowStart: window.lowerBound).lower(
+        &batch.runs, from: wanted, to: allowed ?? wanted, abandonedShare: played.onDemand.abandonedShare,
+        live: played.live)
     }
     var logged = known ?? LoggedVisits(batch, in: window, for: predictor, live: live, fetched: &fetchedLive)
     if predictor.logsSessionStarts { predictor.log += logged.batch.sessionStarts }
@@ -104,8 +107,13 @@ final class SiteVisits {
     totals.carriedBytes = carriedBytes(besides: own.carriedBytes, abandonedBytes: own.abandonedBytes)
     link.end(
       SampledLink.Players(
-        carriedBytes: own.carriedBytes, deliveredBytes: own.segmentBytes, segments: own.segments,
-        abandoned: own.abandonedDownloads,
+        carriedBytes: own.carriedBytes, deliveredBytes: own.segmentBytes,
+        onDemand: .init(
+          completed: Double(own.segments - own.live.segments),
+          abandoned: Double(own.abandonedDownloads - own.live.abandoned)),
+        live: .init(
+          completed: Double(own.live.segments), abandoned: Double(own.live.abandoned),
+          abandonedBytes: Double(own.live.abandonedSegmentBytes)),
         gaveUp: own.lostAtStartup + own.lostInStall + own.lostAfterJump, steeredAway: own.steeredAway),
       present: players.viewers.count, isLost: isLost)
   }

@@ -71,6 +71,9 @@ final class CacheLedger: @unchecked Sendable {
     faults += [window, window + 1]
   }
 
+  /// The share of a window in which requests went past the cache.
+  func bypassedShare(in window: Int) -> Double { min(1, windows[window].bypassedS / schedule[window].seconds) }
+
   func snapshot(at now: SimTime) {
     var observation = cache.observe(at: now)
     observation.counted.subtract(first.counted)
@@ -100,7 +103,7 @@ final class CacheLedger: @unchecked Sendable {
   ///   - weights: the bytes of each window to which its misses are proportional; by default the requested ones.
   ///   - breaks: the `faults` that concern it.
   func settle(_ sent: [Transfers], weights: [Int64]?, breaks: [Int]) -> CacheFlow {
-    let bypassing = sent.indices.map { sent[$0] * min(1, windows[$0].bypassedS / schedule[$0].seconds) }
+    let bypassing = sent.indices.map { sent[$0] * bypassedShare(in: $0) }
     let requested = zip(sent, bypassing).map(-)
     let (traffic, totals) = spreadMisses(over: requested, weights: weights ?? requested.map(\.bytes), breaks: breaks)
     var flow = CacheFlow(traffic, in: schedule)

@@ -10,13 +10,14 @@ struct FailureTrial {
     case coldReturn
   }
 
-  /// The link of a site or of a regional cache.
+  /// The link of a site, a cache or a provider.
   let failed: Int
   let phase: Phase
   let period: Range<SimTime>
-  /// Where the viewers of a failed site go.
+  let isOfProvider: Bool
+  /// Where the viewers of a failed site go; for a provider, the share of its own viewers that each site then serves.
   let route: VisitRouting.Route
-  /// The caches whose requests or content change, the failed one first.
+  /// The caches whose requests or content change, a failed one first.
   let touched: [Int]
 
   init(_ phase: Phase, of failed: Int, in period: Range<SimTime>, route: VisitRouting.Route, _ topology: Topology) {
@@ -24,7 +25,9 @@ struct FailureTrial {
     self.phase = phase
     self.period = period
     self.route = route
-    let lowest = [failed] + route.map(\.place).filter { $0 != failed && topology.sites.contains($0) }
+    isOfProvider = topology.links[failed].kind == .provider
+    let lowest =
+      (isOfProvider ? [] : [failed]) + route.map(\.place).filter { $0 != failed && topology.sites.contains($0) }
     touched = lowest + topology.caches(above: lowest)
   }
 }
@@ -39,9 +42,9 @@ struct FailureTrials {
   ///
   /// - Parameter keepsGoing: told the share of the work that is done.
   func missRatios(of trials: [FailureTrial], keepsGoing: (Double) -> Bool) throws -> [[Double?]]? {
-    guard !trials.isEmpty else { return [] }
+    guard trials.contains(where: { !$0.touched.isEmpty }) else { return trials.map { _ in [] } }
     let originals = trials.indices.map { index in trials.firstIndex { areAlike($0, trials[index]) } ?? index }
-    let distinct = trials.indices.filter { originals[$0] == $0 }.sorted {
+    let distinct = trials.indices.filter { originals[$0] == $0 && !trials[$0].touched.isEmpty }.sorted {
       (trials[$0].period.lowerBound, $0) < (trials[$1].period.lowerBound, $1)
     }
     // Caches that cannot be copied need a replay of their history for each trial.
@@ -64,7 +67,8 @@ struct FailureTrials {
       (topology.sites.contains(link) ? [link] : topology.sites.filter { topology.links[$0].parent == link })
         .map { [topology.shares[$0], Double(scenario.regionNumber(ofSite: $0))] }
     }
-    return one.phase == other.phase && one.period == other.period && scenario.viewers.recording == nil
+    return one.phase == other.phase && one.period == other.period && one.isOfProvider == other.isOfProvider
+      && scenario.viewers.recording == nil
       && one.route.map(\.share) == other.route.map(\.share)
       && one.touched.elementsEqual(other.touched) {
         topology.links[$0].parent.map(one.touched.firstIndex) == topology.links[$1].parent.map(other.touched.firstIndex)
@@ -83,7 +87,7 @@ struct FailureTrials {
     guard world.history?.pass(through: [normal], jobs: jobs, keepsGoing: { keepsGoing(0) }) != false else { return nil }
     let visits = RoutedVisits(world.visitPlan, for: [normal], windows: CacheRunWindows(lastDays: 0), isHistory: false)
     let replay = run.replay(visits, through: [normal], jobs: jobs)
-    let links = sites + topology.caches(above: sites)
+    let links = sites + topology.providers.prefix(normal.shieldedProviders.count) + topology.caches(above: sites)
     var ratios: [[Double?]] = []
     while ratios.count < trials.count {
       let period = trials[ratios.count].period
@@ -108,7 +112,11 @@ struct FailureTrials {
   private func simulate(
     _ trial: FailureTrial, on copies: CacheHierarchy, from normal: CacheHierarchy, links: [Int], _ visits: RoutedVisits
   ) -> [Double?] {
-    var logs = Dictionary(uniqueKeysWithValues: zip(normal.sites, visits.served))
+    var logs = Dictionary(uniqueKeysWithValues: zip(links, visits.served))
+    for (site, share) in trial.route where trial.isOfProvider {
+      guard let requested = normal.sites.firstIndex(of: site).map({ visits.requested[$0] }) else { continue }
+      logs[site] = requested.divided(by: requested.totals.map { _ in [(site, share)] })[site]
+    }
     if trial.phase == .outage, let index = normal.sites.firstIndex(of: trial.failed) {
       let requested = visits.requested[index]
       let moved = requested.divided(by: requested.totals.map { _ in trial.route })

@@ -2,7 +2,7 @@ package import NetModel
 import Scenarios
 package import SimEngine
 
-/// The load on every link if any one site or regional cache fails at the worst time (N-1 analysis).
+/// The load on every link if any one site, cache or provider fails at the worst time (N-1 analysis).
 ///
 /// A failure moves the traffic of a cache run as steering would. The caches that it touches are simulated at the peak of the
 /// failed part, both when the outage begins and when a site returns with an empty disk.
@@ -15,7 +15,7 @@ package struct Headroom: Sendable {
     package var worstPeak = 0.0
     /// The same for its servers, which cross traffic does not load.
     package var worstServerPeak = 0.0
-    /// The site or regional cache whose failure causes it; `nil` if none raises the peak.
+    /// The site, cache or provider whose failure causes it; `nil` if none raises the peak.
     package var cause: String?
     /// Whether the peak comes when that site returns.
     package var isAtReturn = false
@@ -46,7 +46,7 @@ package struct Headroom: Sendable {
   ) throws {
     let topology = load.topology
     let periods = load.accounts.periods.indices
-    let normal = periods.map { load.outcome(in: $0, by: load.routes(in: $0, isAmple: true)) }
+    let normal = periods.map { load.outcome(in: $0, isAmple: true) }
     let trials = Self.trials(of: load)
     let run = try CacheRun([load.scenario.headroomRun], pattern: pattern, edgeTrace: edgeTrace, identity: identity)
     guard let ratios = try FailureTrials(run: run, jobs: jobs).missRatios(of: trials, keepsGoing: keepsGoing) else {
@@ -59,7 +59,7 @@ package struct Headroom: Sendable {
       for link in links.indices {
         links[link].note(normal[period], link, at: load.accounts.periods[period], in: nil, topology)
       }
-      failures[0].note(load.outcome(in: period, by: load.routes(in: period, isAmple: false)), normal: nil, topology)
+      failures[0].note(load.outcome(in: period, isAmple: false), normal: nil, topology)
     }
     for link in links.indices { links[link].normalPeak = links[link].worstPeak }
     for failed in load.fallible {
@@ -68,10 +68,13 @@ package struct Headroom: Sendable {
         add(trial, found, to: load, normal: normal)
       }
     }
-    links.removeAll { $0.link.kind == .provider || $0.link.kind == .edge && !load.scenario.cdn.edge.ownsSites }
+    links.removeAll {
+      $0.link.kind == .contract || $0.link.kind == .edge && !load.scenario.cdn.edge.ownsSites
+        || $0.link.capacity.isInfinite && $0.worstPeak == 0
+    }
   }
 
-  /// Each site fails at the peak of its region, and each regional cache at its own; also at the peak outside events.
+  /// Each site fails at the peak of its region, and each cache and provider at its own; also at the peak outside events.
   private static func trials(of load: NormalLoad) -> [FailureTrial] {
     let accounts = load.accounts
     let topology = load.topology
@@ -89,14 +92,22 @@ package struct Headroom: Sendable {
       let peers =
         isSite
         ? topology.sites.filter { regions[$0] == regions[failed] }
-        : load.scenario.cdn.edge.listed.isEmpty ? Array(topology.regionals) : [failed]
+        : load.scenario.cdn.edge.listed.isEmpty && topology.regionals.contains(failed)
+          ? Array(topology.regionals) : [failed]
       if peaks[peers] == nil {
         let rates = accounts.rates(.sent, of: peers)
         peaks[peers] = Set(candidates.compactMap { $0.max { rates[$0] < rates[$1] } }).sorted()
       }
       return peaks[peers, default: []].flatMap { number in
         let period = accounts.periods[number]
-        let route = isSite ? load.routes(in: number, without: [failed], isAmple: true)[failed] : []
+        var route = isSite ? load.routes(in: number, without: [failed], isAmple: true)[failed] : []
+        if topology.links[failed].kind == .provider {
+          let routes = [[], load.lost(with: failed)].map { load.routes(in: number, without: $0, isAmple: true) }
+          route = topology.sites.compactMap { site in
+            let own = routes.map { $0[site].filter { $0.place == site }.total }
+            return own[1] > own[0] + 1e-9 ? (site, own[1]) : nil
+          }
+        }
         // An empty regional cache asks for less than a bypassed one.
         return [FailureTrial(.outage, of: failed, in: period, route: route, topology)]
           + (isSite ? [FailureTrial(.coldReturn, of: failed, in: period, route: [], topology)] : [])
@@ -109,7 +120,7 @@ package struct Headroom: Sendable {
     _ trial: FailureTrial, _ ratios: [Double?], to load: NormalLoad, normal: [NormalLoad.Outcome]
   ) {
     let topology = load.topology
-    let lost: Set<Int> = trial.phase == .outage ? [trial.failed] : []
+    let lost: Set<Int> = trial.phase == .outage ? load.lost(with: trial.failed) : []
     var missRatios: [Int: Double] = [:]
     for (link, ratio) in zip(trial.touched, ratios) {
       missRatios[link] = ratio.map { topology.sites.contains(link) ? $0 / topology.wireFactor : $0 }
@@ -124,16 +135,15 @@ package struct Headroom: Sendable {
       let filled = sent.indices.map { sent[$0] * load.crossFactor(of: link, in: $0) }
       return [sent, filled].compactMap { rates in rates.indices.max { rates[$0] < rates[$1] } }
     }
-    for period in normal.indices where worst.contains(period) || load.accounts.periods[period] == trial.period {
+    for period in normal.indices
+    where trial.isOfProvider || worst.contains(period) || load.accounts.periods[period] == trial.period {
       let time = load.accounts.periods[period]
       let simulated = time == trial.period ? missRatios : [:]
-      let ample = load.outcome(
-        in: period, by: load.routes(in: period, without: lost, isAmple: true), missRatios: simulated)
+      let ample = load.outcome(in: period, without: lost, isAmple: true, missRatios: simulated)
       for link in links.indices where !lost.contains(link) {
         links[link].note(ample, link, at: time, in: trial, topology)
       }
-      var asBuilt = load.outcome(
-        in: period, by: load.routes(in: period, without: lost, isAmple: false), missRatios: simulated)
+      var asBuilt = load.outcome(in: period, without: lost, isAmple: false, missRatios: simulated)
       if trial.phase == .outage { asBuilt.rates[trial.failed] = 0 }
       failures[failures.count - 1].note(asBuilt, normal: normal[period].rates, topology)
     }
@@ -165,7 +175,8 @@ extension Headroom.FailureEffect {
     var excess: [PlatformLink.Kind: Double] = [:]
     for (number, (link, rate)) in zip(topology.links, outcome.rates).enumerated() where rate > 0 {
       let capacity = link.capacity * link.keptShare
-      excess[link.kind, default: 0] += max(0, rate - capacity) * (outcome.sent[number] / rate)
+      excess[link.kind == .provider ? .edge : link.kind, default: 0] +=
+        max(0, rate - capacity) * (outcome.sent[number] / rate)
       if rate > (normal?[number] ?? 0) + negligibleRate, rate / capacity > busiest?.use ?? 0 {
         busiest = (link.name, rate / capacity)
       }

@@ -23,7 +23,7 @@ package struct IncidentLoad: Sendable {
     }
     func highestRates(without lost: Set<Int>) -> [Double] {
       load.accounts.periods.indices.reduce(topology.links.map { _ in 0 }) { highest, period in
-        let rates = load.outcome(in: period, by: load.routes(in: period, without: lost, isAmple: true)).rates
+        let rates = load.outcome(in: period, without: lost, isAmple: true).rates
         return zip(highest, rates).map { max($0, $1) }
       }
     }
@@ -31,7 +31,9 @@ package struct IncidentLoad: Sendable {
     sites = largest.lost.count
     start = largest.start
     peaks = topology.links.enumerated().compactMap { number, link in
-      guard link.kind == .edge || link.kind == .shared, failed[number] > 1.001 * normal[number] else { return nil }
+      guard [.edge, .shared, .provider].contains(link.kind), link.capacity.isFinite,
+        failed[number] > 1.001 * normal[number]
+      else { return nil }
       return (link, failed[number] / link.keptShare)
     }
   }

@@ -10,15 +10,18 @@ package struct NormalLoad {
     var rates: [Double]
     /// What no place serves.
     var stranded: Double
-    /// What providers serve, besides the titles that are routed to them.
+    /// What providers serve in place of own sites, besides the titles that are routed to them.
     var overflow: Double
   }
 
   let scenario: Scenario
   let accounts: TrafficAccounts
   var topology: Topology { accounts.topology }
-  /// The links of the sites and regional caches that can fail.
-  var fallible: [Int] { scenario.cdn.edge.ownsSites ? Array(topology.sites) + topology.regionals : [] }
+  /// The links of the sites, caches and providers that can fail; a provider that serves nobody is not among them.
+  var fallible: [Int] {
+    (scenario.cdn.edge.ownsSites ? Array(topology.sites) : []) + topology.middle
+      + topology.vendors.filter { accounts.peak(.sent, of: [$0]) > 0 }
+  }
   private let routing: VisitRouting
 
   package init(_ accounts: TrafficAccounts, of scenario: Scenario) {
@@ -27,13 +30,27 @@ package struct NormalLoad {
     routing = VisitRouting(scenario)
   }
 
-  /// - Parameter isAmple: whether edge links count as unlimited.
-  func routes(in period: Int, without lost: Set<Int> = [], isAmple: Bool) -> [VisitRouting.Route] {
-    let row = accounts.rows[period]
-    let loads = topology.sites.map {
-      SiteLoad(rate: row[$0].demand, capacity: isAmple ? 1e30 : row[$0].possible)
+  /// The places and caches that are down if a link fails.
+  func lost(with link: Int) -> Set<Int> {
+    topology.links[link].kind == .provider ? Set(topology.links[link].members) : [link]
+  }
+
+  /// A period in which the titles of failed providers are wanted from the sites, as `cdn.hot_titles` then routes them.
+  private func row(_ period: Int, without lost: Set<Int>) -> [LinkTraffic] {
+    var row = accounts.rows[period]
+    for provider in topology.providers where lost.contains(provider) && row[provider].demand > 0 {
+      let perShare = row[provider].demand / topology.shares[topology.sites].reduce(0, +)
+      for site in topology.sites { row[site].demand += perShare * topology.shares[site] }
+      row[provider].demand = 0
     }
-    return routing.routes(loads, without: lost)
+    return row
+  }
+
+  /// - Parameter isAmple: whether edge links and providers count as unlimited.
+  func routes(in period: Int, without lost: Set<Int> = [], isAmple: Bool) -> [VisitRouting.Route] {
+    let row = row(period, without: lost)
+    guard isAmple else { return routing.routes(of: row, seconds: accounts.periods[period].seconds, without: lost) }
+    return routing.routes(topology.sites.map { SiteLoad(rate: row[$0].demand, capacity: 1e30) }, without: lost)
   }
 
   /// The capacity that a link needs for each bit/s of viewers, because cross traffic takes a share of any link.
@@ -42,14 +59,22 @@ package struct NormalLoad {
     return entry.possible > 0 ? 1 + entry.cross / entry.possible : 1
   }
 
-  func outcome(in period: Int, by routes: [VisitRouting.Route], missRatios: [Int: Double] = [:]) -> Outcome {
-    let row = accounts.rows[period]
+  func outcome(in period: Int, without lost: Set<Int> = [], isAmple: Bool, missRatios: [Int: Double] = [:]) -> Outcome {
+    let (row, routes) = (row(period, without: lost), routes(in: period, without: lost, isAmple: isAmple))
     let seconds = accounts.periods[period].seconds
     let served = topology.served(row, by: routes)
-    let sent = topology.traffic(like: row, serving: served, missRatios: missRatios).map { $0.sent * 8 / seconds }
+    // Own caches do not hold the titles of a failed provider.
+    var uncached: [Int: Double] = [:]
+    for site in topology.sites where row[site].demand > accounts.rows[period][site].demand {
+      for (place, share) in routes[site] where topology.sites.contains(place) {
+        uncached[place, default: 0] += share * (row[site].demand - accounts.rows[period][site].demand)
+      }
+    }
+    let sent = topology.traffic(like: row, serving: served, missRatios: missRatios, uncached: uncached, bypassed: lost)
+      .map { $0.sent * 8 / seconds }
     let rates = sent.indices.map { sent[$0] * crossFactor(of: $0, in: period) }
     let stranded = topology.sites.reduce(0) { $0 + row[$1].demand * routes[$1].unservedShare }
-    let overflow = topology.providers.reduce(0) { $0 + served[$1] - row[$1].demand }
+    let overflow = scenario.cdn.edge.ownsSites ? topology.providers.reduce(0) { $0 + served[$1] - row[$1].demand } : 0
     return Outcome(
       sent: sent, rates: rates, stranded: stranded * 8 / seconds, overflow: overflow * 8 / seconds)
   }

@@ -36,6 +36,8 @@ final class RoutedVisits: @unchecked Sendable {
 
   private(set) var totals: [Site]
   /// What each site's own viewers requested in the last step, and the logs that this was divided into.
+  ///
+  /// The logs of providers follow those of the sites if they fetch from the shield; these are not in time order.
   private(set) var requested: [VisitLog] = []
   private(set) var served: [[LoggedRequest]] = []
 
@@ -98,7 +100,8 @@ final class RoutedVisits: @unchecked Sendable {
       ends = step.ends(every: TrafficAccounts.interval)
     }
     let lost = plan.routing.lostPlaces(at: step.lowerBound)
-    served = sites.map { _ in [] }
+    let providers = plan.scenario.cdn.shieldsProviders ? plan.topology.providers : 0..<0
+    served = Array(repeating: [], count: sites.count + providers.count)
     draw(step, ends: ends, without: lost, jobs: jobs, beside: otherWork)
     var routes = sites.map { _ in [VisitRouting.Route]() }
     for (number, end) in ends.enumerated() {
@@ -115,7 +118,14 @@ final class RoutedVisits: @unchecked Sendable {
       totals[index].measuredNs += requested[index].measuredNs
       totals[index].measuredMediaS += requested[index].measuredMediaS
       totals[index].measuredScores += requested[index].measuredScores
+      for (side, entries) in zip(TitleSide.allCases, requested[index].entriesOffEdge) {
+        guard let place = plan.titleRouting?.provider(of: side, site: sites[index]),
+          !plan.topology.originDelivery.contains(place)
+        else { continue }
+        served[sites.count + place - providers.lowerBound] += entries
+      }
       for place in parts.keys.sorted() {
+        if providers.contains(place) { served[sites.count + place - providers.lowerBound] += parts[place] ?? [] }
         guard let position = positions[place], let part = parts[place] else { continue }
         let isFirst = served[position].isEmpty
         served[position] = isFirst ? part : served[position] + part
@@ -138,6 +148,7 @@ final class RoutedVisits: @unchecked Sendable {
     empty.firstPremiere = plan.model.profile.catalog.regularCount
     empty.live = isHistory ? nil : plan.model.live
     empty.measured = SimTime.zero + plan.scenario.warmup..<SimTime.zero + plan.scenario.duration
+    if plan.scenario.cdn.shieldsProviders { empty.entriesOffEdge = TitleSide.allCases.map { _ in [] } }
     if !isHistory {
       empty.titles = RankedPlays(plan.ranks)
       empty.catalog = plan.model.profile.catalog
@@ -183,7 +194,16 @@ final class RoutedVisits: @unchecked Sendable {
         rate: Double(requested[index].totals[number].deliveredBytes) * plan.topology.wireFactor,
         capacity: links[index].possibleBytes(in: period.lowerBound + offset..<period.upperBound + offset))
     }
-    let found = plan.routing.routes(loads, without: lost)
+    // The history has all viewers.
+    let unit = period.seconds / 8 / (isHistory ? plan.scenario.scale.viewers : 1)
+    let providers = plan.routing.providerRoom(unit: unit) { place in
+      group.reduce(0) { sum, index in
+        TitleSide.allCases.filter { plan.titleRouting?.provider(of: $0, site: sites[index]) == place }.reduce(sum) {
+          $0 + Double(requested[index].totals(of: $1, in: number).deliveredBytes) * plan.topology.wireFactor
+        }
+      }
+    }
+    let found = plan.routing.routes(loads, without: lost, providers: providers)
     for index in group { routes[index].append(found[sites[index]]) }
     guard let window = windows.index(at: period.lowerBound) else { return }
     for index in group {
@@ -199,15 +219,17 @@ final class RoutedVisits: @unchecked Sendable {
           totals[index].routedByTitle[provider, default: windows.ends.map { _ in VisitTotals() }][window].add(sent)
         }
       }
-      for (place, share) in found[sites[index]] {
+      for (step, (place, share)) in found[sites[index]].enumerated() {
+        // A route may name a place twice.
+        let fetches = found[sites[index]][..<step].contains { $0.place == place } ? Transfers() : own.liveFetches
         if let position = positions[place] {
           totals[position].served[window].add(own, times: share)
           // Viewers from elsewhere want the same live segments as the site's own.
-          if position == index { totals[index].served[window].liveFetches.add(own.liveFetches) }
+          if position == index { totals[index].served[window].liveFetches.add(fetches) }
         } else {
           totals[index].offloaded[place, default: windows.ends.map { _ in VisitTotals() }][window].add(
             own, times: share)
-          totals[index].offloaded[place]?[window].liveFetches.add(own.liveFetches)
+          totals[index].offloaded[place]?[window].liveFetches.add(fetches)
         }
       }
     }

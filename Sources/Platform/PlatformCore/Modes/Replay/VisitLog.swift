@@ -14,6 +14,8 @@ struct VisitTotals: Sendable {
   var live = Transfers()
   /// The manifests and playlists of live channels.
   var manifests = 0.0
+  /// The seconds of media that were delivered; not counted in the history.
+  var mediaS = 0.0
   /// What a cache fetches for those live requests; it does not grow with the viewers, and `add` leaves it out.
   var liveFetches = Transfers()
 
@@ -22,6 +24,7 @@ struct VisitTotals: Sendable {
     all.add(other.all * share)
     live.add(other.live * share)
     manifests += other.manifests * share
+    mediaS += other.mediaS * share
     regularBytes += Int64(Double(other.regularBytes) * share)
     deliveredBytes += Int64(Double(other.deliveredBytes) * share)
   }
@@ -48,6 +51,8 @@ struct VisitTotals: Sendable {
 /// The requests of one site's visits in a step of a replay or a window of a run: the log of the sampled ones, and the totals of all.
 struct VisitLog: VisitSink, Sendable {
   var entries: [LoggedRequest] = []
+  /// The same for the provider of each side; empty unless a shield sees its misses.
+  var entriesOffEdge: [[LoggedRequest]] = []
   /// For each period of the step: what goes to the edge.
   var totals: ArraySlice<VisitTotals> { allTotals[..<ends.count] }
   /// The sides whose provider has failed, so that their sessions go to the edge too.
@@ -161,6 +166,13 @@ struct VisitLog: VisitSink, Sendable {
   }
 
   @inline(never)
+  private mutating func logSamples(_ count: Int, of run: VisitRun, at side: TitleSide) {
+    swap(&entries, &entriesOffEdge[side.rawValue])
+    logSamples(count, of: run)
+    swap(&entries, &entriesOffEdge[side.rawValue])
+  }
+
+  @inline(never)
   private mutating func logPrefetches(_ count: Int, from first: SegmentKey, of run: VisitRun) {
     guard let (depth, catalog) = prefetch else { return }
     let reach = min(count + depth, catalog.segments(ofTitle: first.title) - first.segment)
@@ -176,10 +188,12 @@ struct VisitLog: VisitSink, Sendable {
     let offset = offset(of: run.sideOffEdge)
     let isLive = isLive(run)
     if offset == 0, !isLive { logSamples(count, of: run) }
+    if offset > 0, !entriesOffEdge.isEmpty, let side = run.sideOffEdge { logSamples(count, of: run, at: side) }
+    let segmentS = run.isAbandoned ? 0 : catalog?.segmentDuration(ofTitle: run.next.title).seconds ?? 0
     if let catalog, measured.contains(run.time(ofSegment: 0)), offset > 0 || !isStranded {
       titles.count(bytes: Int64(run.segmentBytes) * Int64(count), of: run.next.title)
       if !run.isAbandoned {
-        let seconds = Double(count) * catalog.segmentDuration(ofTitle: run.next.title).seconds
+        let seconds = Double(count) * segmentS
         measuredMediaS += seconds
         measuredScores += seconds * catalog.score(of: run.next)
       }
@@ -193,6 +207,7 @@ struct VisitLog: VisitSink, Sendable {
       } else {
         allTotals[offset + period].add(Int64(reached - counted), of: run, isRegular: run.next.title < firstPremiere)
       }
+      allTotals[offset + period].mediaS += Double(reached - counted) * segmentS
       counted = reached
       period += 1
     }

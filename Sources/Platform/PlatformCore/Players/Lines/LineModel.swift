@@ -46,9 +46,11 @@ struct AccessLines: Sendable {
   private static let grid =
     sequence(first: 500e3) { $0 * 2.0.squareRoot() }.prefix(25).map { BitRate(bitsPerSecond: $0) } + [.unlimited]
 
-  init(_ scenario: Scenario) {
-    models = scenario.viewers.accessClasses.map { LineModel($0, pathRoundTrip: scenario.viewers.roundTrip.mean) }
-    linkCaps = scenario.accessCaps + (models.contains { $0 != nil } ? Self.grid : [])
+  /// - Parameter extraRoundTrip: what a provider adds to the path, which lowers the limit that packet loss sets.
+  init(_ scenario: Scenario, extraRoundTrip: SimDuration = .zero) {
+    let path = scenario.viewers.roundTrip.mean + extraRoundTrip
+    models = scenario.viewers.accessClasses.map { LineModel($0, pathRoundTrip: path) }
+    linkCaps = scenario.accessCaps(pathRoundTrip: path) + (models.contains { $0 != nil } ? Self.grid : [])
   }
 
   /// The rate of a viewer's line from a time on.
@@ -56,6 +58,11 @@ struct AccessLines: Sendable {
   /// It borrows this value's models.
   func rate(ofClass access: Int, _ visit: ViewerStreams, from start: SimTime) -> LineRate {
     models[access].map { LineRate($0, visit, from: start) } ?? LineRate(constant: linkCaps[access])
+  }
+
+  /// Gives a line that was drawn for another path the limit of this one.
+  func adopt(_ rate: inout LineRate, ofClass access: Int) {
+    if let model = models[access] { rate.switchModel(to: model) } else { rate = LineRate(constant: linkCaps[access]) }
   }
 
   /// Whether the lines of an access class differ from each other, or over time.

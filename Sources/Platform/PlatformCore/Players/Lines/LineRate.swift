@@ -15,7 +15,7 @@ struct LineRate: BitwiseCopyable, @unchecked Sendable {
   /// The line's mean rate in bit/s.
   private(set) var mean: Double
 
-  private let model: Unmanaged<LineModel>?
+  private var model: Unmanaged<LineModel>?
   private var key: StreamKey?
   /// The Markov state, or the period of the trace.
   private var position: Int32 = 0
@@ -59,6 +59,17 @@ struct LineRate: BitwiseCopyable, @unchecked Sendable {
       if outages.perHour > 0 { planOutage(outages, after: start, &session) }
     }
     settle(at: start, model)
+  }
+
+  /// Goes on with a model that differs only in its ceiling.
+  mutating func switchModel(to model: LineModel) {
+    self.model = .passUnretained(model)
+    guard bitsPerSecond > 0 else { return }
+    bitsPerSecond = min(
+      model.ceiling,
+      trace < 0
+        ? mean * model.states[Int(position)].factor
+        : model.traces[Int(trace)].periods[Int(position)].capacity.bitsPerSecond)
   }
 
   /// Whether the rate can differ from that of the access class.

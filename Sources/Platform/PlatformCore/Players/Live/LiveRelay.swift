@@ -64,6 +64,12 @@ struct LiveRelay {
       outcome: last == stream.chunksPerSegment ? .segment : .chunks(UInt8(last)), to: asker, at: now)
   }
 
+  /// The tier above is lost, so a request goes past it.
+  mutating func bypassParent(_ request: SegmentRequest, at now: SimTime, _ outbox: inout Outbox) {
+    upstream.parentIsLost(at: now)
+    upstream.ask(request, at: now, &outbox)
+  }
+
   /// The tier above has refused a request; returns who has to be refused in turn.
   mutating func refused(_ key: SegmentKey, at now: SimTime) -> [PartitionIndex] {
     liveCache.isRefused(key, at: now)
@@ -139,7 +145,8 @@ extension CacheTier {
       let count = live?.programme.stream(ofTitle: key.title).chunksPerSegment ?? 0
       live?.arrived(key, chunks: count, at: now, &egress)
     case .chunks(let chunks): live?.arrived(key, chunks: Int(chunks), at: now, &egress)
-    case .lost, .failed, .missing:
+    case .lost: live?.bypassParent(reply.request, at: now, &outbox)
+    case .failed, .missing:
       for asker in live?.refused(key, at: now) ?? [] {
         if reply.outcome != .missing { refusals += 1 }
         egress.reply(reply.outcome, to: reply.request, from: asker, at: now, &outbox)
@@ -199,26 +206,14 @@ extension WorldPlan {
     guard let programme = LiveProgramme(scenario: scenario, catalog: catalog, identity: identity) else { return }
     let retryAfter = scenario.cdn.origin.onError == .retry ? scenario.cdn.origin.retryAfter : nil
     let service = scenario.cdn.origin.service
-    let regional = scenario.cdn.regional?.tier.originLatency ?? .zero
-    for (index, site) in sites.enumerated() {
-      site.state.audience.live = LiveEdge(
-        programme, settings: scenario.cdn.edge.live, controls: site.state.node.cache.controls,
-        upstream: upstream(ofSite: index), retryAfter: retryAfter,
-        fetchTime: scenario.backhaulLatency(ofSite: index) * 2 + service)
+    for (link, place) in (sites + providers).enumerated() {
+      place.state.audience.live = LiveEdge(
+        programme, settings: liveSettings(at: link), controls: place.state.node.cache.controls,
+        upstream: upstream(of: link), retryAfter: retryAfter, fetchTime: latency(above: link) * 2 + service)
     }
-    for (point, provider) in zip(scenario.providerPoints, providers) {
-      provider.state.audience.live = LiveEdge(
-        programme, settings: LiveEdgeSettings(), controls: provider.state.node.cache.controls,
-        upstream: Upstream(directory.origin, latency: point.provider.originLatency), retryAfter: retryAfter,
-        fetchTime: point.provider.originLatency * 2 + service)
-    }
-    for (index, cache) in middle.enumerated() {
-      let isRegional = index < directory.regionals.count
+    for (link, cache) in zip(topology.middle, middle) {
       cache.state.tier.live = LiveRelay(
-        programme, catalog: catalog,
-        upstream: isRegional
-          ? Upstream(directory.shield ?? directory.origin, latency: regional)
-          : Upstream(directory.origin, latency: scenario.cdn.shield?.originLatency ?? .zero),
+        programme, catalog: catalog, upstream: upstream(of: link),
         coalesces: cache.state.tier.node.cache.controls.coalesces)
     }
     origin.state.tier.live = programme
@@ -227,36 +222,28 @@ extension WorldPlan {
   /// Works out for every cache when it has live segments, so that nobody has to ask and wait.
   private func foreseeLive(sites: [EdgeSite], providers: [EdgeSite], middle: [MidTierPartition]) {
     guard let programme = LiveProgramme(scenario: scenario, catalog: catalog, identity: identity) else { return }
-    let fromOrigin = LiveFetchTimes.Source.origin(firstByteTimes)
-    func course(_ latency: SimDuration, _ holdings: SharedLiveCache?, asker: Int = 0) -> LiveFetchTimes {
-      LiveFetchTimes(
-        programme, catalog: catalog, latency: latency,
-        rate: holdings == nil
+    var shared: [Int: SharedLiveCache] = [:]
+    func course(of link: Int) -> LiveFetchTimes {
+      let parent = topology.links[link].parent
+      let above = parent.flatMap { shared[$0] }
+      return LiveFetchTimes(
+        programme, catalog: catalog, latency: latency(above: link),
+        rate: above == nil
           ? scenario.originFetchRate : BitRate(bitsPerSecond: Double(scenario.network.fetchBitsPerSecond)),
-        source: holdings.map { .cache($0) } ?? fromOrigin, asker: asker)
+        source: above.map { .cache($0) } ?? .origin(firstByteTimes),
+        asker: topology.links[..<link].count { $0.parent == parent })
     }
-    var shield: SharedLiveCache?
-    if let settings = scenario.cdn.shield {
-      shield = SharedLiveCache(course(settings.originLatency, nil))
-      middle.last?.state.tier.predictedLiveCache = shield
+    for (link, cache) in zip(topology.middle, middle).reversed() {
+      shared[link] = SharedLiveCache(course(of: link))
+      cache.state.tier.predictedLiveCache = shared[link]
     }
-    let regionals = directory.regionals.indices.map { number in
-      let holdings = SharedLiveCache(
-        course(scenario.cdn.regional?.tier.originLatency ?? .zero, shield, asker: number))
-      middle[number].state.tier.predictedLiveCache = holdings
-      return holdings
+    for (link, place) in (sites + providers).enumerated() {
+      place.state.audience.live?.predictedCache = PredictedLiveCache(
+        course(of: link), coalescing: liveSettings(at: link).coalescing)
     }
-    for (index, site) in sites.enumerated() {
-      let regional = regionals.isEmpty ? nil : map.regional(of: index)
-      site.state.audience.live?.predictedCache = PredictedLiveCache(
-        course(
-          scenario.backhaulLatency(ofSite: index), regional.map { regionals[$0] },
-          asker: (0..<index).count { map.regional(of: $0) == regional }),
-        coalescing: scenario.cdn.edge.live.coalescing)
-    }
-    for (point, provider) in zip(scenario.providerPoints, providers) {
-      provider.state.audience.live?.predictedCache = PredictedLiveCache(
-        course(point.provider.originLatency, nil), coalescing: LiveEdgeSettings().coalescing)
-    }
+  }
+
+  private func liveSettings(at place: Int) -> LiveEdgeSettings {
+    topology.sites.contains(place) ? scenario.cdn.edge.live : LiveEdgeSettings()
   }
 }

@@ -140,6 +140,11 @@ package struct LiveCounters: RunningTotals {
   package var requests: Int64 = 0
   package var fetches: Int64 = 0
   package var refusals: Int64 = 0
+  /// Downloads that players completed, and those that they gave up.
+  var segments: Int64 = 0
+  var abandoned: Int64 = 0
+  /// The full size of the segments whose downloads were given up.
+  var abandonedSegmentBytes: Int64 = 0
   /// Manifests and playlists that players loaded, and those of them for which the edge asked the tier above.
   package var manifests: Int64 = 0
   package var manifestFetches: Int64 = 0

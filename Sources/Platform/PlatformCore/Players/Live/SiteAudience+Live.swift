@@ -306,6 +306,7 @@ extension SiteAudience {
       viewer.pointee.download.isServed(
         bytes: liveViewer.pointee.sentBytes, isMiss: liveViewer.pointee.isMiss, from: liveViewer.pointee.firstByteAt)
       observer.sent(to: viewer, slot: slot, wireBytes: wireBytes, at: now)
+      observer.totals.live.segments += 1
       came = liveViewer.pointee.follower.completed(
         transfer, lastChunk: bytes, over: now - liveViewer.pointee.chunkBeganAt, player: &viewer.pointee.player,
         at: arrival, settings: settings.pointee, title: title)

@@ -143,7 +143,7 @@ extension TrafficAccounts {
         let regular = row[place].demand * (1 - liveShare)
         if level > 0 { row[place].demand += regular * (curves.level(of: place, in: week.periods[index]) / level - 1) }
       }
-      let routes = routing.routes(topology.sites.map { SiteLoad(rate: row[$0].demand, capacity: row[$0].possible) })
+      let routes = routing.routes(of: row, seconds: Self.interval.seconds)
       week.rows.append(topology.traffic(like: row, serving: topology.served(row, by: routes)))
     }
     return week

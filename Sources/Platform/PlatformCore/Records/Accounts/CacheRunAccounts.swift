@@ -52,6 +52,13 @@ package struct CacheRunAccounts: Sendable {
     snapshots(of: link).filter { $0.mark.at.nanoseconds % SimDuration.day.nanoseconds == 0 }
   }
 
+  /// The most viewers at some places together: the media time that they get in a window of the measured period.
+  package func peakViewers(at places: [Int]) -> Double {
+    windowNumbers(in: measuredPeriod).reduce(0) { peak, window in
+      max(peak, places.reduce(0) { $0 + visits[$1].served[window].mediaS } / windows[window].seconds)
+    }.rounded()
+  }
+
   /// What the sample of a site's segments has counted in the measured period.
   func sampled(at site: Int) -> CacheTally { inMeasuredPeriod(caches[site].observations.map(\.counted)) }
 

@@ -24,25 +24,37 @@ final class PlatformTraffic {
     groups = plan.groups
   }
 
-  /// - Parameter ledgers: they begin with those of the sites, and end with those of the caches above them.
+  /// - Parameter ledgers: those of the sites, of the providers if these fetch from the shield, and of the caches above.
   func add(sites numbers: [Int], _ totals: [RoutedVisits.Site], _ ledgers: [CacheLedger]) {
-    for (index, site) in numbers.enumerated() {
-      var own = totals[index]
-      for (window, share) in ledgers[index].failedShares.enumerated() where share > 0 {
-        own.served[window].add(totals[index].served[window], times: -min(1, share))
-        own.unservedBytes[window] += Double(totals[index].served[window].deliveredBytes) * min(1, share)
-      }
-      sites[site] = own
-      caches[site] = ledgers[index].settle(
-        own.served.map(\.all), weights: own.served.map(\.regularBytes), breaks: ledgers[index].faults)
-      caches[site]?.addLive(own.served.map { ($0.live, $0.liveFetches) }, in: windows)
+    for (index, site) in numbers.enumerated() { add(place: site, totals[index], ledgers[index]) }
+    for provider in topology.shieldedProviders {
+      add(place: provider, self.totals(ofProvider: provider), ledgers[numbers.count + provider - topology.sites.count])
     }
     let middle = topology.caches(above: numbers)
     for (link, ledger) in zip(middle, ledgers.suffix(middle.count)) {
       let requests = requests(at: link)
-      caches[link] = ledger.settle(requests.transfers, weights: nil, breaks: ledgers.flatMap(\.faults))
-      caches[link]?.addLive(requests.live.map { ($0.all, $0.distinct) }, in: windows)
+      var flow = ledger.settle(requests.transfers, weights: nil, breaks: ledgers.flatMap(\.faults))
+      let bypassing = requests.live.enumerated().map { window, live in
+        (all: live.all * ledger.bypassedShare(in: window), distinct: live.distinct * ledger.bypassedShare(in: window))
+      }
+      flow.addLive(zip(requests.live, bypassing).map { ($0.all - $1.all, $0.distinct - $1.distinct) }, in: windows)
+      for (window, live) in bypassing.enumerated() {
+        flow.upstream.live[window].all.add(live.all)
+        flow.upstream.live[window].distinct.add(live.distinct)
+      }
+      caches[link] = flow
     }
+  }
+
+  private func add(place: Int, _ totals: RoutedVisits.Site, _ ledger: CacheLedger) {
+    var own = totals
+    for (window, share) in ledger.failedShares.enumerated() where share > 0 {
+      own.served[window].add(totals.served[window], times: -min(1, share))
+      own.unservedBytes[window] += Double(totals.served[window].deliveredBytes) * min(1, share)
+    }
+    sites[place] = own
+    caches[place] = ledger.settle(own.served.map(\.all), weights: own.served.map(\.regularBytes), breaks: ledger.faults)
+    caches[place]?.addLive(own.served.map { ($0.live, $0.liveFetches) }, in: windows)
   }
 
   /// Gives the groups that were not replayed the traffic of an equal one, or none, and adds providers and the origin.
@@ -54,18 +66,17 @@ final class PlatformTraffic {
         caches[link] = caches[other] ?? CacheFlow(windows.ends.map { _ in CacheTraffic() }, in: windows)
       }
     }
-    for provider in topology.providers { add(provider: provider) }
+    for provider in topology.providers where caches[provider] == nil { add(provider: provider) }
     atOrigin = requests(at: topology.origin)
     for (window, live) in atOrigin.live.enumerated() { atOrigin.transfers[window].add(live.all) }
   }
 
-  /// A provider has its stated hit ratio.
-  ///
-  /// While the origin cannot be reached, it serves only its hits.
-  private func add(provider: Int) {
-    let missRatio = (topology.links[provider].providerMissRatio ?? 0) * topology.wireFactor
-    let downtimes = scenario.originDowntimes
+  /// What the sites send to a provider.
+  private func totals(ofProvider provider: Int) -> RoutedVisits.Site {
     var own = RoutedVisits.Site(windows: windows.ends.count)
+    if let vendor = topology.vendor(of: provider), topology.links[vendor].capacity.isFinite {
+      own.possibleBytes = possibleBytes(of: vendor)
+    }
     for site in topology.sites {
       for (window, totals) in (sites[site]?.offloaded[provider] ?? []).enumerated() {
         own.served[window].add(totals)
@@ -76,6 +87,16 @@ final class PlatformTraffic {
         own.demand[window].deliveredBytes += totals.deliveredBytes
       }
     }
+    return own
+  }
+
+  /// A provider that fetches from the origin needs no cache: it has its stated hit ratio.
+  ///
+  /// While the origin cannot be reached, it serves only its hits.
+  private func add(provider: Int) {
+    let missRatio = (topology.links[provider].providerMissRatio ?? 0) * topology.wireFactor
+    let downtimes = scenario.originDowntimes
+    var own = totals(ofProvider: provider)
     var traffic: [CacheTraffic] = []
     for (window, wanted) in own.served.enumerated() {
       let down = downtimes.reduce(0) { $0 + $1.clamped(to: windows[window]).seconds } / windows[window].seconds

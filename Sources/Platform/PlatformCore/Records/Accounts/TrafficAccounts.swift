@@ -24,7 +24,7 @@ package struct LinkTraffic: Sendable {
 
   /// Of the titles on demand.
   package var missRatio: Double { sent > live ? (fetched - liveFetched) / (sent - live) : 0 }
-  /// 0 while the link can carry nothing.
+  /// 0 while the link can carry nothing, and for a provider without a capacity.
   package var utilisation: Double { possible > 0 ? sent / possible : 0 }
 
   mutating func add(_ other: LinkTraffic, times factor: Double) {
@@ -145,7 +145,7 @@ package struct TrafficAccounts: Sendable {
 }
 
 extension TrafficAccounts {
-  /// - Parameter column: the traffic of a link in each period; shared links are the sums of their sites.
+  /// - Parameter column: the traffic of a link in each period; the links after the origin are sums of their members.
   init(_ topology: Topology, of scenario: Scenario, periods: [Range<SimTime>], column: (_ link: Int) -> [LinkTraffic]) {
     var rows = periods.map { _ in [LinkTraffic](repeating: LinkTraffic(), count: topology.links.count) }
     for link in 0...topology.origin {
@@ -158,8 +158,9 @@ extension TrafficAccounts {
       }
     }
     for (number, period) in periods.enumerated() {
-      for link in topology.shared {
-        rows[number][link].possible = topology.possibleBytes(of: link, seconds: period.seconds)
+      for link in [topology.providers, topology.origin + 1..<topology.links.count].joined() {
+        let bytes = topology.possibleBytes(of: link, seconds: period.seconds)
+        rows[number][link].possible = bytes.isFinite ? bytes : 0
       }
       topology.sumSharedLinks(in: &rows[number])
     }
@@ -219,7 +220,7 @@ extension TrafficAccounts {
 
 extension Topology {
   fileprivate func sumSharedLinks(in row: inout [LinkTraffic]) {
-    for link in shared { row[link].sent = links[link].members.reduce(0) { $0 + row[$1].sent } }
+    for link in origin + 1..<links.count { row[link].sent = links[link].members.reduce(0) { $0 + row[$1].sent } }
   }
 
   /// The bytes that each place serves if the demand of a period takes some routes.
@@ -239,22 +240,35 @@ extension Topology {
   /// A period in which the places serve other bytes.
   ///
   /// Caches keep their miss ratios, except those that are given.
-  func traffic(like row: [LinkTraffic], serving served: [Double], missRatios: [Int: Double] = [:]) -> [LinkTraffic] {
-    var result = row
+  ///
+  /// - Parameters:
+  ///   - uncached: by site, the part of its bytes that no own cache holds.
+  ///   - bypassed: the caches above the edge that have failed.
+  func traffic(
+    like row: [LinkTraffic], serving served: [Double], missRatios: [Int: Double] = [:], uncached: [Int: Double] = [:],
+    bypassed: Set<Int> = []
+  ) -> [LinkTraffic] {
+    var (result, uncached) = (row, uncached)
     let liveShare = liveShare(of: row)
     for link in 0...origin {
       result[link].sent = link < served.count ? served[link] : 0
-      result[link].live = result[link].sent * (row[link].sent > 0 ? min(1, row[link].live / row[link].sent) : liveShare)
+      let share = row[link].sent > 0 ? min(1, row[link].live / row[link].sent) : liveShare
+      result[link].live = (result[link].sent - uncached[link, default: 0]) * share
     }
     for link in 0..<origin {
+      let parent = links[link].parent ?? origin
       let ratio = missRatios[link] ?? links[link].providerMissRatio ?? row[link].missRatio
-      let (missed, before) = (
-        (result[link].sent - result[link].live) * ratio, row[link].fetched - row[link].liveFetched
-      )
+      var missed = (result[link].sent - result[link].live - uncached[link, default: 0]) * ratio
+      if let bytes = uncached[link].map({ sites.contains(link) ? $0 / wireFactor : $0 }) {
+        missed += bytes
+        uncached[parent, default: 0] += bytes
+      }
+      let before = row[link].fetched - row[link].liveFetched
+      if middle.contains(link), bypassed.contains(link) { result[link].liveFetched = result[link].live }
       result[link].stored *= before > 0 ? missed / before : 0
-      result[link].fetched = missed + row[link].liveFetched
-      result[links[link].parent ?? origin].sent += result[link].fetched + result[link].filled
-      result[links[link].parent ?? origin].live += row[link].liveFetched
+      result[link].fetched = missed + result[link].liveFetched
+      result[parent].sent += result[link].fetched + result[link].filled
+      result[parent].live += result[link].liveFetched
     }
     sumSharedLinks(in: &result)
     return result
