@@ -108,17 +108,25 @@ struct FullLinkTests {
     #expect(try run(rate: 20, []).value("sampled_links_few_players") == 0)
   }
 
-  @Test("visits give up as many live downloads as players do, and no more on demand")
+  @Test("live visits give up as many downloads as live players, of their size, and visits on demand give up none")
   func abandonedLiveDownloads() throws {
-    let settings =
-      Self.fullLink + [
-        "player.abr=bola",
-        #"live=[{"name": "match", "latency": "12s", "audience": {"viewers": 1200, "rise": "10s", "fall": "10s"}}]"#,
-      ]
-    let (everyone, sampled) = (try run(rate: 1, settings), try run(rate: 5, settings))
-    #expect(everyone.value("abandoned_downloads") > 0.05 * everyone.value("requests"))
-    #expect(abs(sampled.value("byte_hit_ratio") - everyone.value("byte_hit_ratio")) < 0.025)
-    #expect(abs(sampled.value("origin_bytes") / everyone.value("origin_bytes") - 1) < 0.06)
+    let scenario = try TestPlatform.scenario(Self.platform + [#"live=[{"name": "match", "audience": {"viewers": 9}}]"#])
+    let catalog = Catalog.shared(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
+    let pace = VisitRun.Pace(at: .zero, step: .seconds(4))
+    var runs = (0..<4_000).map { number in
+      let title = number.isMultiple(of: 2) ? catalog.firstLiveTitle : number % 400
+      var run = VisitRun(
+        next: SegmentKey(title: title, representation: 1, segment: 0), count: 10, download: pace, playback: pace)
+      run.session = VisitRef(slot: UInt32(number), serial: 1)
+      run.setSize(from: catalog)
+      return run
+    }
+    let wanted = runs.reduce(0) { $0 + Double($1.bytes) }
+    BitRateCeiling(PlayerProfile(scenario: scenario, catalog: catalog), windowStart: .zero).lower(
+      &runs, from: wanted, to: wanted, live: .init(completed: 100, abandoned: 25, abandonedBytes: 25e6))
+    let abandoned = runs.filter(\.isAbandoned)
+    #expect(abandoned.allSatisfy { $0.next.title == catalog.firstLiveTitle && $0.segmentBytes == 1_000_000 })
+    #expect(abs(abandoned.reduce(0) { $0 + $1.count } - 5_000) < 100)
   }
 
   @Test("the ceiling lowers demanding titles first, and meets its target")

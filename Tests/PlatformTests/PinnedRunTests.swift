@@ -69,7 +69,7 @@ struct PinnedRunTests {
   func live() throws {
     let results = try run(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#)
     #expect(results.observed.total.live.fetches > 0)
-    #expect(Self.fingerprint(results) == "19c2f2bc015a969e 861ef6661c42358b")
+    #expect(Self.fingerprint(results) == "19c2f2bc015a969e 468bc8efabcf7af1")
   }
 
   @Test("a cache run with placement and failed caches")

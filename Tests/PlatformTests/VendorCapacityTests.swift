@@ -29,6 +29,22 @@ struct VendorCapacityTests {
     #expect((bought.value("provider_full_s") > 0) == (link == "550Mbit/s"))
   }
 
+  @Test("their viewers also rebuffer as much; links of 2.8 Gbit/s are a third too small", arguments: [10_000, 2_800])
+  func rebuffersLikeSites(megabits: Int) throws {
+    let common = Self.steady + ["fidelity=fast", "viewers.access.1.line=mobile", "viewers.memberships=10000"]
+    let keys = #""capacity": "\#(megabits)Mbit/s", "extra_round_trip": "0s""#
+    // Stalls are rare, so one run has too few of them.
+    let ratios = try [
+      ["cdn.edge.sites=0", vendors(keys, keys)], ["network.edge_link=\(megabits)Mbit/s", "cdn.edge.disk=1TB"],
+    ]
+    .map { design in
+      try (1...4).reduce(0) { sum, seed in
+        try sum + TestPlatform.run(common + design, identity: RunIdentity(seed: UInt64(seed))).value("rebuffer_ratio")
+      }
+    }
+    #expect(abs(ratios[0] / ratios[1] - 1) < 0.25, "\(ratios)")
+  }
+
   @Test("all contracts of a vendor share its capacity", arguments: ["caches", "fast", "exact"])
   func contracts(fidelity: String) throws {
     let run = try TestPlatform.run(

@@ -43,6 +43,17 @@ struct VendorShieldTests {
     #expect(abs(direct.value("origin_requests") / Double(count) - 240) < 4)
   }
 
+  @Test("an idle vendor does not change what the shield starts with")
+  func idleVendor() throws {
+    let bytes = try [true, false].map { isOn in
+      try TestPlatform.run([
+        "fidelity=caches", #"cdn.providers=[{"name": "a"}]"#,
+        #"cdn.shield={"disk": "20GB", "for_providers": \#(isOn)}"#,
+      ]).value("origin_bytes")
+    }
+    #expect(bytes[0] == bytes[1] && bytes[0] > 0)
+  }
+
   @Test("vendors fetch from the origin while the shield is down", arguments: modes, [false, true])
   func failure(fidelity: String, isLive: Bool) throws {
     let live = [

@@ -57,8 +57,11 @@ struct WholePlatformTests {
 
   /// What viewers want, whatever becomes of it.
   private func wishes(_ results: PlatformResults) -> [String] {
-    results.sessions.map { "\($0.site) \($0.process) \($0.number) \($0.arrivedAt) \($0.title) \($0.accessClass)" }
-      .sorted()
+    // The replacements of live viewers who give up are numbered like later episodes.
+    results.sessions.filter { $0.number < 1_000_000_000 }.map {
+      "\($0.site) \($0.process) \($0.number) \($0.arrivedAt) \($0.title) \($0.accessClass)"
+    }
+    .sorted()
   }
 
   @Test(
@@ -84,9 +87,10 @@ struct WholePlatformTests {
   private func compare(_ failing: PlatformResults, _ sound: PlatformResults) throws {
     #expect(wishes(failing) == wishes(sound))
     func rows(_ results: PlatformResults, isEarly: Bool) -> [MetricRow] {
-      // A node that will serve slots one day has a row for it from the start.
+      // A node that will serve slots one day has a row for it from the start, and so have viewers who will be missing.
       results.timeseries.filter {
-        (($0.timeS ?? 0) < 300) == isEarly && $0.value.isFinite && ($0.metric != "cluster_slots" || $0.value > 0)
+        (($0.timeS ?? 0) < 300) == isEarly && $0.value.isFinite
+          && (!["cluster_slots", "missing_viewers"].contains($0.metric) || $0.value > 0)
       }
     }
     let before = rows(failing, isEarly: true)

@@ -195,7 +195,7 @@ struct ExportRowTests {
 
   @Test("the statement gives the totals, the most played titles, the busiest hour and the dropped rows")
   func statement() throws {
-    let rows = [(0, "a,Harbour,vod"), (3_700, "a,Harbour,vod"), (3_800, "b,River,vod"), (3_900, "n,News,live")]
+    let rows = [(0, "a,Harbour,vod"), (3_700, "a,Harbour,vod"), (3_800, "b,River,vod"), (1_900, "n,News,live")]
     let fitted = try fit(
       ["time,video_id,video_title,stream_type,watch_s"] + rows.map { "\(Self.evening + $0),\($1),1800" })
     let lines = [
@@ -203,7 +203,7 @@ struct ExportRowTests {
       "            River (b)    1 play   0.5 h", "busiest     the hour from 2026-03-02 21:00, with 2 plays",
     ]
     #expect(fitted.result.output.contains(lines.joined(separator: "\n")), fitted.said)
-    #expect(fitted.result.output.contains("1 row: live, 25 % of the plays and 25 % of the hours (at line 5)"))
+    #expect(fitted.result.output.contains("live        1 session, 0.5 h\n            News: an event with up to 1 "))
   }
 
   @Test(

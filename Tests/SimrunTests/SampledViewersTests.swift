@@ -104,12 +104,12 @@ struct SampledViewersTests {
     if sampledSites == 0 { #expect(try column("mean", of: "fully_played_upstream_link", in: table) == [2, 2]) }
   }
 
-  @Test("the expected time grows with the live audience")
+  @Test("at a fixed sampling rate, the expected time grows with the live audience")
   func liveCost() throws {
     let times = try [100_000, 400_000].map { viewers in
       let result = try Tool.call(
         "explain", Tool.path("scenarios/match.json"), "--set", "live[0].audience.viewers=\(viewers)",
-        "--set", "viewers.sample_rate=50")
+        "--set", "viewers.sample_rate=50", "--set", "viewers.live_weight=1")
       return try #require(result.output.firstMatch(of: /run_time,([\d.]+)/).flatMap { Double($0.1) })
     }
     #expect((3...4).contains(times[1] / times[0]))

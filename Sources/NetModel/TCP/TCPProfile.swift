@@ -35,7 +35,9 @@ public struct TCPProfile: Hashable, Sendable {
   @inlinable
   public func wireBytes(payload: Int64) -> Int64 {
     // Exact: both numbers are below 2^53, and a remainder is far above the rounding. Half the time of a whole division.
-    Int64(Double(payload * wireSegmentBytes + segmentBytes - 1) / Double(segmentBytes))
+    // The totals of a large audience are beyond that, and would overflow.
+    guard payload < 1 << 46 else { return Int64(Double(payload) * Double(wireSegmentBytes) / Double(segmentBytes)) }
+    return Int64(Double(payload * wireSegmentBytes + segmentBytes - 1) / Double(segmentBytes))
   }
 
   /// The same for many payloads, without a division each.

@@ -130,7 +130,9 @@ final class Assembly {
       options.phases.begin(.history)
       var wasInterrupted = false
       // Without these days the bill is labelled as a rough estimate.
-      record.billedDays = try? BilledDays.of([scenario], histories: [historyTraffic], in: plan, jobs: options.jobs) {
+      record.billedDays = try? BilledDays.of(
+        [scenario], histories: [historyTraffic], own: [nil], in: plan, jobs: options.jobs
+      ) {
         wasInterrupted = wasInterrupted || !goesOn(at: reached)
         return !wasInterrupted
       }[0]

@@ -81,6 +81,8 @@ public struct Scenario: SettingsGroup, Equatable {
   public var replications = 1
   /// Whether `--until` has shortened the run; it is not a key.
   package var isCutShort = false
+  /// Set for a run of which only the demand is used, so that no live event is played for its bill.
+  package var needsOnlyDemand = false
   /// The day of the events in a derived cache run, from 0, if it is not the last possible one; it is not a key.
   package var eventDay: Int64?
   /// Whether this cache run stands for a played run in `compare --shadow`; it is not a key.

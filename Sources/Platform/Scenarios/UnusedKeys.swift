@@ -47,7 +47,10 @@ package struct UnusedKeys {
 
   private mutating func addModes() {
     let servesViewers = scenario.originProvider != nil
-    for (key, reason) in scenario.omittedKeys { add([key], reason) }
+    // A live event may be played for the bill, with the delays of steering.
+    for (key, reason) in scenario.omittedKeys where !(scenario.playsLiveEvents && key.hasPrefix("cdn.steering.")) {
+      add([key], reason)
+    }
     add(
       ["extra_round_trip", "contract"], in: "cdn.origin", "cdn.hot_titles sends nobody to the origin",
       if: !servesViewers)
@@ -215,7 +218,7 @@ package struct UnusedKeys {
 
   private mutating func addLive() {
     let readsPlaylists = scenario.player.models.map { $0.abr == .hlsJs }
-    add(["cdn.edge.live"], "nobody watches a live channel", if: !hasLiveViewers)
+    add(["cdn.edge.live", "viewers.live_weight"], "nobody watches a live channel", if: !hasLiveViewers)
     add(["cdn.edge.live.coalescing"], "cdn.edge.coalescing is off", if: !scenario.cdn.edge.cache.coalesces)
     add(
       ["cdn.edge.live.not_found_ttl"], "no channel has \"too_early\": \"refused\"",
@@ -227,6 +230,10 @@ package struct UnusedKeys {
         "in a cache run, a channel without a length has its audience from the start",
         if: scenario.runsCachesOnly && !channel.isEvent)
       add([key], "the channel has no viewers", if: channel.audience.viewers == 0)
+      let hasCurve = !channel.audience.curve.isEmpty
+      add(
+        ["at", "rise", "fall", "drop_out", "half_time"], in: key + ".audience", "the curve replaces it", if: hasCurve)
+      add(["stay"], in: key + ".audience", "the audience has no curve", if: !hasCurve)
       add(
         ["parts"], in: key, "only hls.js requests parts, at low latency",
         if: !channel.isLowLatency || !readsPlaylists.contains(true))

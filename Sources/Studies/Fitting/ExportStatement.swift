@@ -28,7 +28,7 @@ struct ExportStatement {
         columns.prefix(2).flatMap(Self.wrapped) + (columns.count > 2 ? ["and \(columns.count - 2) more layouts"] : [])
       ),
       ("period", period), ("plays", [plays]), ("hours", [hours]), ("titles", [titles]), ("most played", mostPlayed),
-      ("busiest", busiest), ("sites", sites),
+      ("busiest", busiest), ("live", fitted.live?.findings ?? []), ("sites", sites),
       ("ladder", [fitted.ladder.kbps.map { NumberText.shortest($0) }.joined(separator: ", ") + " kbit/s"]),
       ("dropped", reasons.filter(\.dropsRow).map(line)), ("changed", reasons.filter { !$0.dropsRow }.map(line)),
       ("assumed", assumptions),
@@ -210,7 +210,7 @@ struct ExportStatement {
       ),
       (true, "segments of 4 s, a buffer of 20 s, ample links and prices (cdn.prices, cdn.providers)"),
     ]
-    return all.filter(\.applies).map(\.text)
+    return (record.isAllLive ? Array(all.suffix(1)) : all).filter(\.applies).map(\.text)
   }
 
   // MARK: - Text

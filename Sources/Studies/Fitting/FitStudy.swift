@@ -163,11 +163,22 @@ package struct FitStudy: Sendable {
     if hours != nil || from != nil || to != nil {
       log.requests.removeAll { $0.begin < start - Self.ragged || $0.begin >= end }
     }
-    let found = ViewingSessions(log)
+    var found = ViewingSessions(log)
     guard !found.sessions.isEmpty else {
       throw InputError(
         source, "the logs contain no viewing sessions",
         suggestion: "give the URL pattern: --url '/vod/{title}/{rendition}/seg-{segment}.m4s'")
+    }
+    let liveTitles = found.liveTitles(in: log)
+    let liveSessions = found.sessions.filter { liveTitles.contains($0.title) }
+    let live = fitLive(liveSessions, of: log, segmentSeconds: found.segmentSeconds, in: start..<end)
+    // Without other sessions, ladder and lines are those of the live ones.
+    let isAllLive = liveSessions.count == found.sessions.count
+    let leftOut = isAllLive ? [] : liveTitles
+    let segmentSeconds = found.segmentSeconds
+    if !leftOut.isEmpty {
+      log = log.without(titles: leftOut)
+      found = ViewingSessions(log)
     }
     let catalog = FittedCatalog(log, found)
     ViewingChecks.warn(log, found, catalog, source: source)
@@ -176,19 +187,51 @@ package struct FitStudy: Sendable {
     var all = sessions.all
     var (foretold, run) = ([ListedSession](), (length: fitted, warmup: 0.0))
     if let foretellUntil, foretellUntil > part.upperBound {
-      let later = ViewingSessions(whole)
-      all = FittedSessions(later, FittedCatalog(whole, later), from: start, to: last).all
+      let onDemand = whole.without(titles: leftOut)
+      let later = ViewingSessions(onDemand)
+      all = FittedSessions(later, FittedCatalog(onDemand, later), from: start, to: last).all
       run = (min(length, foretellUntil) - part.lowerBound, fitted)
       foretold = all.map(\.session).filter { $0.arrivedS >= fitted * 3600 && $0.arrivedS < run.length * 3600 }.map {
         ListedSession(arrivedS: $0.arrivedS, site: $0.site)
       }
     }
+    for session in isAllLive ? [] : liveSessions {
+      let listed = ListedSession(arrivedS: max(0, Double(session.begin - start) / 1e6), site: session.site)
+      all.append(.init(session: listed, lastsS: Double(session.end - session.begin) / 1e6))
+    }
     let measured = MeasuredFigures(
-      whole, found.segmentSeconds, all, from: start, hours: run.warmup...run.length)
+      whole, segmentSeconds, all, from: start, hours: run.warmup...run.length)
     return FittedScenario(
       name: name, log: log, catalog: catalog,
       sessions: sessions, content: FittedContent(log, catalog, from: start),
       measured: measured, disks: FittedDisks(log, given: disks), foretold: foretold, start: start, timeZone: timeZone,
-      hours: run)
+      hours: run, live: live, isAllLive: isAllLive)
+  }
+
+  /// The live sessions of a log as channels.
+  ///
+  /// - Parameter period: in microseconds since 1970.
+  private func fitLive(
+    _ sessions: [ViewingSession], of log: ViewingLog.Content, segmentSeconds: [Double], in period: Range<Int64>
+  ) -> FittedLive? {
+    let titles = Set(sessions.map(\.title))
+    guard let first = sessions.first else { return nil }
+    var (bytes, seconds) = (0.0, 0.0)
+    for request in log.requests where request.isViewer {
+      let entry = log.addresses.entries[Int(request.object)]
+      guard entry.kind == .video, entry.segment >= 0, titles.contains(Int(entry.title)) else { continue }
+      bytes += Double(request.bytes)
+      seconds += segmentSeconds[Int(entry.title)]
+    }
+    let views = sessions.map { session in
+      FittedLive.View(
+        title: session.title, startS: Double(session.begin - period.lowerBound) / 1e6,
+        watchS: Double(session.lastNewSegment - session.begin) / 1e6 + segmentSeconds[session.title],
+        kbps: seconds > 0 ? bytes / 125 / seconds : nil)
+    }
+    let start = period.lowerBound / 1_000_000
+    return FittedLive(
+      views, names: log.addresses.titles, startOfDayS: (start + timeZone.offset(atUnixSeconds: start)) % 86_400,
+      lengthS: Double(period.upperBound - period.lowerBound) / 1e6, segmentS: segmentSeconds[first.title])
   }
 }

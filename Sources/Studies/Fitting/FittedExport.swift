@@ -12,7 +12,22 @@ struct FittedExport {
   let options: ExportOptions
   let disks: [(site: String, bytes: Int64)]
 
+  let live: FittedLive?
+
   private static let segmentS = 4.0
+
+  init(
+    record: ExportRecord, ladder: ExportLadder, sessions: ExportSessions, options: ExportOptions,
+    disks: [(site: String, bytes: Int64)]
+  ) {
+    (self.record, self.ladder, self.sessions, self.options, self.disks) = (record, ladder, sessions, options, disks)
+    live = FittedLive(
+      record.liveViews.filter { $0.time >= record.period.start }.map {
+        .init(title: $0.title, startS: $0.time - record.period.start, watchS: $0.watchS, kbps: $0.kbps)
+      },
+      names: zip(record.titleLabels, record.titleNames).map { $0.isEmpty ? $1 : $0 },
+      startOfDayS: sessions.curves.secondOfDay, lengthS: record.period.lengthS, segmentS: Self.segmentS)
+  }
 
   private var period: ExportPeriod { record.period }
 
@@ -67,7 +82,7 @@ struct FittedExport {
         .number(ladder.rates[title]),
       ])
     }
-    try output.write(titles, to: "titles.csv")
+    if !record.isAllLive { try output.write(titles, to: "titles.csv") }
 
     let region = record.has(.country) ? ["region"] : []
     var table = Table(["name", "share", "disk"] + region, text: ["name", "disk", "region"])
@@ -86,6 +101,8 @@ struct FittedExport {
     ]
     try output.write(manifest.text() + "\n", to: "ladder.json")
 
+    try live?.writeTables(to: output)
+    guard !record.isAllLive else { return }
     let file = try output.file("sessions.csv")
     try sessions.writeTable { bytes, done in
       try file.write(bytes)
@@ -98,7 +115,9 @@ struct FittedExport {
   func scenario(named name: String) -> JSONValue {
     let lengthS = period.lengthS
     let kind = record.rowKind == .sessions ? "a session export" : "counts of plays"
-    let peaks = sessions.sites.map(\.peakMegabits)
+    // A live crowd needs room for its bursts.
+    let liveMegabits = 3.6 * (live?.peakViewers ?? 0) * (ladder.kbps.last ?? 0)
+    let peaks = sessions.sites.map { $0.peakMegabits + liveMegabits * Double($0.sessions) / Double(sessions.count) }
     var viewers: JSONValue = [
       "sessions": "sessions.csv",
       "memberships": .integer(
@@ -116,7 +135,7 @@ struct FittedExport {
         ["share": 1, "rate": "3Mbit/s"], ["share": 3, "rate": "6Mbit/s"], ["share": 16, "rate": "50Mbit/s"],
       ]
     }
-    return [
+    var scenario: JSONValue = [
       "format_version": .integer(FormatVersion.scenario.current), "name": .text(name),
       "description": .text("Fitted to \(kind) from \(period.dates)."), "fidelity": "caches", "start": keys.start,
       "weekday": keys.weekday, "duration": FittedRecord.duration(lengthS),
@@ -135,5 +154,8 @@ struct FittedExport {
         "disk": .text(disk), "policy": "lru", "prefill": "empty", "forecaster": "nightly",
       ]),
     ]
+    let rungs = ladder.isMeasured ? ladder.kbps.map { (kbps: $0, height: FittedScenario.usualHeight(kbps: $0)) } : []
+    live?.add(to: &scenario, ladder: rungs, isAlone: record.isAllLive)
+    return scenario
   }
 }

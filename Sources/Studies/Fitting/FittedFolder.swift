@@ -13,7 +13,7 @@ struct FittedFolder {
 
   private static let requiredTables = ["titles.csv", "sessions.csv", "sites.csv", "ladder.json"]
   private static let measured = ["measured/summary.csv", "measured/timeseries.csv", "measured/run.json"]
-  private static let tables = requiredTables + ["content.csv"] + measured
+  private static let tables = requiredTables + ["content.csv"] + measured + FittedLive.tables
 
   /// Locks the folder of a scenario, and refuses it before hours of logs are read if a file is in the way.
   init(forScenario path: String) throws {

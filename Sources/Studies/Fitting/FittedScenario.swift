@@ -23,6 +23,9 @@ struct FittedScenario {
   let timeZone: LocalTime
   /// Its length, and the part at its beginning that is not compared, in hours.
   let hours: (length: Double, warmup: Double)
+  let live: FittedLive?
+  /// Whether all sessions are live.
+  let isAllLive: Bool
 
   private func rounded(_ value: Double) -> Double { (value * 1000).rounded() / 1000 }
 
@@ -36,8 +39,11 @@ struct FittedScenario {
         .number(title.segmentS), .number(rounded(title.rate)),
       ])
     }
-    try output.write(titles, to: "titles.csv")
-    try writeSessions(to: output)
+    if !isAllLive {
+      try output.write(titles, to: "titles.csv")
+      try writeSessions(to: output)
+    }
+    try live?.writeTables(to: output)
     var sites = Table(["name", "share", "disk"], text: ["name", "disk"])
     for (site, name) in log.sites.enumerated() {
       sites.append([
@@ -46,7 +52,7 @@ struct FittedScenario {
       ])
     }
     try output.write(sites, to: "sites.csv")
-    if measured.tellsHits { try writeContent(to: output) }
+    if measured.tellsHits, !isAllLive { try writeContent(to: output) }
     let sizes: [JSONValue] = catalog.pattern.map { relative in
       .array(catalog.ladder.map { .integer(Int64((relative * $0.bitsPerSecond * catalog.segmentS).rounded())) })
     }
@@ -211,6 +217,8 @@ struct FittedScenario {
     scenario["network"] = ["tcp": ["//header_bytes": "logs count payload only", "header_bytes": 0]]
     scenario["cdn"] = FittedPrices.cdn(edge: edge, hasLinks: false)
     scenario["output"] = ["interval": seconds > 300 * 86_400 ? "600s" : "300s"]
+    let rungs = zip(catalog.ladder, heights).map { (kbps: $0.bitsPerSecond / 1_000, height: $1) }
+    live?.add(to: &scenario, ladder: rungs, isAlone: isAllLive)
     return scenario
   }
 
@@ -248,6 +256,8 @@ struct FittedScenario {
         + DisplayNumber.significant(popularity.exponent, digits: 3) + range(popularity.exponents),
       "ladder      " + catalog.ladderText,
     ]
+    if isAllLive { lines.removeAll { $0.hasPrefix("titles") } }
+    lines += (live?.findings ?? []).enumerated().map { ($0 == 0 ? "live        " : "            ") + $1 }
     if let audio = catalog.audio { lines.append("audio       " + audio.text) }
     if measured.tellsHits {
       lines.append(
@@ -256,7 +266,7 @@ struct FittedScenario {
     } else {
       lines.append("hits        not in the log")
     }
-    lines += ["recorded    \(record.days)"] + record.findings + disksInWords
+    lines += ["recorded    \(record.days)"] + (isAllLive ? [] : record.findings + disksInWords)
     lines.append(
       "assumed     latencies, ABR algorithm and patience; link capacities and prices, until you set "
         + "network.edge_link (or the column link of sites.csv) and cdn.prices")

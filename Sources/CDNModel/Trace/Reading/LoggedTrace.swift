@@ -10,6 +10,8 @@ struct LoggedTrace {
   private struct Waiting {
     var begin: Int64
     var object: Int32
+    /// The size of a response that was meant to be whole; 0 for any other.
+    var bytes: UInt32
     var answer: LoggedAnswer
     var missesIfCached: Bool
   }
@@ -17,6 +19,8 @@ struct LoggedTrace {
   private(set) var leftOut = LeftOutLines()
   /// The order of the lines.
   private(set) var order = RequestOrder.ascending
+  /// How often an address got new content.
+  private(set) var changes = 0
   private var trace: RequestTrace
   private let limit: Int
   private let keepsTimes: Bool
@@ -36,7 +40,9 @@ struct LoggedTrace {
     }
     waiting.append(
       Waiting(
-        begin: request.begin, object: request.object, answer: request.cache, missesIfCached: request.missesIfCached))
+        begin: request.begin, object: request.object,
+        bytes: request.status == 200 && request.rangeStart < 0 ? UInt32(clamping: request.bytes) : 0,
+        answer: request.cache, missesIfCached: request.missesIfCached))
     if waiting.count == 2 * limit + 1 << 16 { keepEarliest() }
   }
 
@@ -63,6 +69,13 @@ struct LoggedTrace {
     trace.ids = waiting.map(\.object)
     trace.answers = waiting.map(\.answer)
     if keepsTimes { trace.times = waiting.map { $0.begin - waiting[0].begin } }
+    let versions = ContentVersions(objects: objects.count, requests: waiting.count) {
+      let request = waiting[$0]
+      return .init(
+        object: Int(request.object), begin: request.begin, bytes: Int64(request.bytes), isMiss: request.answer == .miss)
+    }
+    var newContent = versions.starts[...]
+    changes = versions.changes
     waiting = []
     let wholes = objects.wholes()
     var sizes = [Int64](repeating: 0, count: objects.count)
@@ -72,9 +85,15 @@ struct LoggedTrace {
     let tells = trace.answers.contains { $0 != .unknown }
     if !tells { trace.answers = [] }
     var numbers = [Int32](repeating: -1, count: objects.count)
+    var generations: [Int: UInt64] = [:]
     var (kept, entries) = (0, [MediaAddresses.Entry]())
     for index in trace.ids.indices {
       let object = Int(wholes[Int(trace.ids[index])])
+      if let start = newContent.first, start.request == index {
+        (numbers[object], sizes[object]) = (-1, start.bytes)
+        generations[object, default: 0] += 1
+        newContent.removeFirst()
+      }
       if tells && trace.answers[index] == .unknown {
         leftOut.add(.notCached, example: objects.names.text(object).shortened(to: 80))
         continue
@@ -88,7 +107,7 @@ struct LoggedTrace {
       }
       if numbers[object] < 0 {
         numbers[object] = Int32(trace.keys.count)
-        trace.keys.append(objects.key(of: object))
+        trace.keys.append(objects.key(of: object) &+ (generations[object] ?? 0) &* 0x9E37_79B9_7F4A_7C15)
         if let addresses { entries.append(addresses.entries[Int(trace.ids[index])]) }
       }
       trace.ids[kept] = numbers[object]

@@ -295,3 +295,10 @@ private struct TitleFolders {
     }
   }
 }
+
+extension MediaAddresses {
+  /// Makes the objects of some titles unknown.
+  mutating func forget(titles: Set<Int>) {
+    for index in entries.indices where titles.contains(Int(entries[index].title)) { entries[index] = Entry() }
+  }
+}

@@ -39,6 +39,10 @@ package struct ExportRecord {
   package private(set) var plays = 0.0
   package private(set) var watchedS = 0.0
   package private(set) var hasPhones = false
+  /// The live sessions that have a watch time; their times are on the clock of the export.
+  package private(set) var liveViews: [(title: Int, time: Double, watchS: Double, kbps: Double?)] = []
+  /// Whether there are no others, so that period, sites and ladder are those of the live sessions.
+  package private(set) var isAllLive = false
   let options: ExportOptions
   private let columns: [ExportColumns]
   private var rows: PlayedRows
@@ -76,7 +80,16 @@ package struct ExportRecord {
       if hasEndTimes { store = try store.changed { $0.time -= min(4 * 3_600, $0.watchedS) } }
     }
     try progress(0.4)
-    try Self.tallyOmissions(store, ledger: &ledger, source: source)
+    if rowKind == .sessions {
+      var (views, hasOthers) = (liveViews, false)
+      store.forEach { row in
+        hasOthers = hasOthers || row.omission == nil
+        if row.isLiveView { views.append((Int(row.title), row.time, row.watchedS, row.kbps)) }
+      }
+      (liveViews, isAllLive) = (views, !hasOthers && !views.isEmpty)
+      if isAllLive { store = try store.changed { if $0.isLiveView { $0.omission = nil } } }
+    }
+    try Self.tallyOmissions(store, keepsLive: rowKind == .sessions, ledger: &ledger, source: source)
     period = try ExportPeriod(store, of: reader, zone: zone)
     rows = PlayedRows(store: store, period: period)
     lengths = TitleLengths(rows, titles: titleNames.count, hasSessions: !reader.hasCounts, given: options.lengthS)
@@ -145,14 +158,18 @@ package struct ExportRecord {
   }
 
   /// - Throws: `InputError` if no row is left.
-  private static func tallyOmissions(_ rows: RowStore, ledger: inout RowLedger, source: InputPlace) throws(InputError) {
+  private static func tallyOmissions(_ rows: RowStore, keepsLive: Bool, ledger: inout RowLedger, source: InputPlace)
+    throws(InputError)
+  {
     var hasPlays = false
     rows.forEach { row in
+      if keepsLive, row.isLiveView { return }
       if let reason = row.omission { ledger.add(reason, row) } else if row.plays > 0 { hasPlays = true }
     }
     guard !hasPlays else { return }
     let causes: [(RowLedger.Reason, String)] = [
-      (.live, "are live, which fit leaves out; --columns live=none keeps them"), (.neverPlayed, "never played"),
+      (.live, "are live, which needs sessions with watch times; --columns live=none keeps them"),
+      (.neverPlayed, "never played"),
       (.noTitle, "have no title"), (.noTime, "have no time"), (.noCount, "have no count"), (.total, "are totals"),
       (.firstTotal, "are the first reading of a running total"),
     ]
@@ -169,6 +186,7 @@ package struct ExportRecord {
     var playsBySite = sites.names.map { _ in 0.0 }
     var lacksPositions = false
     rows.store.forEach { row in
+      if rowKind == .sessions, row.isLiveView, !period.contains(row.time) { return ledger.add(.outsidePeriod, row) }
       guard row.omission == nil, row.plays > 0 else { return }
       guard period.contains(row.time) else {
         return ledger.add(period.plausible.contains(row.time) ? .outsidePeriod : .strayDate, row)

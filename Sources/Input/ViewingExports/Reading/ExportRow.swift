@@ -32,6 +32,9 @@ struct ExportRow: BitwiseCopyable {
   /// The watch time of all of its plays; 0 if it is unknown or impossible.
   var watchedS: Double { 0...86_400 ~= watch ? plays * Double(watch) : 0 }
 
+  /// Whether it is live, and says for how long it was watched.
+  var isLiveView: Bool { omission == .live && watchedS > 0 }
+
   /// The bit rate as a whole number; players report 0 or a few bit/s where they know none.
   var kbps: Double? { bitrate >= 10 ? min(500_000, Double(bitrate).rounded()) : nil }
 

@@ -18,7 +18,8 @@ struct CacheRunCost {
     let work = CacheRunWork(scenario: scenario, catalog: catalog, segmentsPerSession: segments.isFinite ? segments : 0)
     cacheSeconds = work.requests * 0.25e-6 + work.siteWindows * 100e-6 + work.rankedFiles * 20e-9
     seconds =
-      (work.sessions + ViewerSample.expectedLive(scenario).sessions) * RunTime.Cost.drawnVisit + cacheSeconds
+      (work.sessions + ViewerSample.expectedLive(scenario, asVisits: true).sessions) * RunTime.Cost.drawnVisit
+      + cacheSeconds
       + RunTime.ingest(in: scenario) + RunTime.Cost.run
     gigabytes = (35e6 + work.titles * 300 + work.placementBytes + work.cacheBytes + work.siteWindows * 2e3) / 1e9
   }

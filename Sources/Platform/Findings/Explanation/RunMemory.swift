@@ -40,9 +40,10 @@ package struct RunMemory {
     whole.warmup = .zero
     let (audience, scale) = (Audience(scenario: whole), PlatformScale(scenario: scenario))
     let stored = Self.storedSegments(scenario: scenario, demand: demand, audience: audience, scale: scale)
-    let (sessionBytes, concurrent) = (
-      MemoryLayout<Viewer>.stride, audience.concurrency * scale.keptShare + ViewerSample.expectedLive(scenario).sessions
-    )
+    let (sessionBytes, onDemand) = (MemoryLayout<Viewer>.stride, audience.concurrency * scale.keptShare)
+    let live = scenario.live.map { Double($0.audience.viewers) * scale.keptShare }
+    let concurrent = live.reduce(onDemand, +)
+    let visits = zip(live, scenario.live).reduce(onDemand) { $0 + $1.0 / Double(scenario.visitWeight(of: $1.1)) }
     let (rate, cdn) = (SegmentSample.rate(scenario: scenario, catalog: demand.catalog), scenario.cdn)
     let fixed = Self.programBytes + HistoryWork(scenario: scenario).bufferBytes(sampleRate: rate)
     if scenario.runsFast {
@@ -50,7 +51,7 @@ package struct RunMemory {
       let caches = stored.edge * perSample + stored.above * (cdn.regional?.tier.cache.bytesPerStoredSample ?? 0)
       let played = sample.playedShare(of: scenario)
       // The peak is about a third above the mean.
-      let viewers = concurrent * 1.3 * (played * Double(sessionBytes) + (1 - played) * Self.bytesPerVisit)
+      let viewers = 1.3 * (concurrent * played * Double(sessionBytes) + visits * (1 - played) * Self.bytesPerVisit)
       let perSite =
         Self.bytesPerFastSite.fixed + Self.bytesPerFastSite.snapshot * (scenario.duration / scenario.output.interval)
         + Double(demand.catalog.titleCount) * cdn.edge.cache.bytesPerCountedTitle

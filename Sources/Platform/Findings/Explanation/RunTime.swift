@@ -56,10 +56,11 @@ package struct RunTime {
     whole.warmup = .zero
     let (audience, scale) = (Audience(scenario: whole), PlatformScale(scenario: scenario))
     let sessions = ViewerSample.expectedSessions(scenario)
-    let segments = demand.segmentRequests(of: audience) * scenario.duration.seconds * scale.keptShare
+    let segments = sessions > 0 ? demand.segmentRequests(of: audience) * scenario.duration.seconds * scale.keptShare : 0
     let rate = Double(SegmentSample.rate(scenario: scenario, catalog: demand.catalog))
     let history = HistoryWork(scenario: scenario)
-    let perSession = audience.sessionS / demand.segmentS
+    // Without viewers on demand, a session has no length.
+    let perSession = sessions > 0 ? audience.sessionS / demand.segmentS : 0
     let historyRequests = history.replayedSessions * (perSession / rate + (rate > 1 ? 1 : 0))
     let played = sample.playedShare(of: scenario)
     let requests = scenario.runsFast ? segments / rate + sessions : 0
@@ -89,7 +90,8 @@ package struct RunTime {
   /// The time for the live viewers.
   private static func live(in scenario: Scenario, playedShare: Double) -> Double {
     let live = ViewerSample.expectedLive(scenario)
-    let visits = live.sessions * Cost.drawnVisit + live.segments * Cost.liveVisitSegment
+    let weighted = ViewerSample.expectedLive(scenario, asVisits: true)
+    let visits = weighted.sessions * Cost.drawnVisit + weighted.segments * Cost.liveVisitSegment
     return playedShare * (live.segments * Cost.liveSegment + live.pieces * Cost.livePiece) + (1 - playedShare) * visits
   }
 

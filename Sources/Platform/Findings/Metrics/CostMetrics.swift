@@ -28,6 +28,13 @@ package struct MonthlyCostMetrics: MetricGroup {
     "cost_month_repeats_events", "whether one-off events cover the whole run, and so count on every day",
     when: { $0.billingMonth.repeatsEvents }
   ) { _ in 1 }
+  package let playedProviderPeak = Measure<DeliveryBill>(
+    "cost_played_provider_peak_gbps", "peak traffic of the providers in a live event that was played for the bill",
+    unit: "Gbit/s", when: { !$0.billingMonth.playedPeriods.isEmpty }
+  ) { bill in
+    let played = bill.billingMonth.events.filter(bill.billingMonth.playedPeriods.contains)
+    return played.peak(.sent, of: Array(played.topology.providers)) / 1e9
+  }
   package let simulatedShare = Measure<DeliveryBill>(
     "cost_simulated_share", "share of the viewers from which the monthly cost is estimated"
   ) { $0.keptShare }

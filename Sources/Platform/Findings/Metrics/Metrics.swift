@@ -13,6 +13,7 @@ package enum Metrics {
   package static let playback = MetricList("player", PlaybackMetrics())
   package static let player = MetricList("player", PlayerMetrics())
   package static let live = MetricList("live", LiveMetrics())
+  package static let liveAudience = MetricList("live", LiveAudienceMetrics())
   package static let forecasts = MetricList("player", ForecastMetrics())
   package static let frames = MetricList("frames", FrameMetrics())
 
@@ -77,7 +78,7 @@ package enum Metrics {
   /// All of them, in the order of the tables.
   package static let all: [Metric] = [
     arrivals.all, viewers.all, serviceUse.all, startupParts.all, startupDelays.all, playback.all, player.all,
-    live.all, forecasts.all, frames.all, record.all,
+    live.all, liveAudience.all, forecasts.all, frames.all, record.all,
     edge.all, upstream.all, bounds.all, edgeDays.all, coldCaches.all, outages.all, codecs.all, regional.all,
     regionalDays.all,
     shield.all, shieldDays.all, origin.all, objectStore.all, edgeLinks.all,

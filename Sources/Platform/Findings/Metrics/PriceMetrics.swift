@@ -35,7 +35,7 @@ package struct UnpricedMetrics: MetricGroup {
 
   package let bytes = Measure<Double>(
     "unpriced_bytes_per_month", "monthly traffic of the whole platform that costs nothing, by kind", unit: "bytes",
-    in: .eachSummary
+    in: .eachSummary, .namesParts
   ) { $0 * 1e9 }
 }
 

@@ -28,7 +28,7 @@ extension PlatformResults {
   /// Rows of summary.csv on what visits cannot do; they concern a played run if its bill rests on visits.
   var visitLimitRows: [MetricRow] {
     let visited =
-      (isCachesOnly ? [accounts] : [])
+      (isCachesOnly ? [accounts.filter { !billingMonth.playedPeriods.contains($0) }] : [])
       + ([.history, .separateDay].contains(billingMonth.basis) ? [billingMonth.week] : [])
     let edgeUse = visited.reduce(0) { max($0, $1.peakUtilisation(of: Array(topology.sites))) }
     return Metrics.visitLimits.rows(

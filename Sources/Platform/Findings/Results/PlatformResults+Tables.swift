@@ -23,7 +23,7 @@ extension PlatformResults {
     rows += startupRows(total, in: .eachSummary)
     rows += Metrics.startupDelays.rows(of: whole, in: .summary)
     rows += Metrics.playback.rows(of: total.playback, in: .summary) + Metrics.player.rows(of: whole, in: .summary)
-    rows += liveRows(observed, found: liveFindings, in: .summary)
+    rows += liveRows(observed, found: liveFindings, in: .summary) + liveAudienceRows(of: [observed], in: .summary)
     for (name, channel) in zip(channelNames, liveFindings?.channels ?? []) {
       rows += Metrics.live.rows(of: LiveSpan(channel), entity: name, in: .eachSummary)
     }
@@ -46,7 +46,8 @@ extension PlatformResults {
 
   /// The time series: one value a window and metric, warm-up included, by time.
   public var timeseries: [MetricRow] {
-    let byTime = Dictionary(grouping: isCachesOnly ? cacheRunSeries : playedSeries) { $0.timeS ?? 0 }
+    let rows = (isCachesOnly ? cacheRunSeries : playedSeries) + liveAudienceRows(of: windows, in: .series)
+    let byTime = Dictionary(grouping: rows) { $0.timeS ?? 0 }
     return byTime.keys.sorted().flatMap { byTime[$0] ?? [] }
   }
 

@@ -41,7 +41,7 @@ package enum ResultMemory {
     let played =
       PlatformScale(scenario: scenario).keptShare / Double(scenario.runsFast ? ViewerSample.rate(of: scenario) : 1)
     let live =
-      scenario.live.reduce(0.0) { $0 + Double($1.audience.viewers) } * scenario.scale.fraction * scenario.scale.viewers
+      scenario.live.reduce(0.0) { $0 + Double($1.audience.viewers) } * played
     let sessions = audience.perSecond * scenario.duration.seconds * played + live
     let requests = (audience.concurrency * played + live) * scenario.duration.seconds / 4
     let records = sessions * scenario.output.sessionSample + requests * scenario.player.cmcdSample

@@ -184,6 +184,9 @@ final class ServiceCallers {
       SampledStartups.Course(
         arrivedAt: caller.arrivedAt, resumes: caller.resumes, length: time - caller.arrivedAt, isAdmitted: isAdmitted,
         patience: caller.plan.startupPatience, startUp: caller.startUp))
+    if !isAdmitted, let next = model.nextEpisode(after: caller.plan, .init(leavesAt: time, wasAdmitted: false)) {
+      add(episode: next.plan, at: next.at)
+    }
   }
 
   /// Schedules the writes of a session for as long as its visit lasts, and its next episode.
@@ -192,10 +195,11 @@ final class ServiceCallers {
     runs.removeAll(keepingCapacity: true)
     let outcome = model.visit(caller.plan, arrivedAt: caller.arrivedAt, admission: admission, &stream, into: &runs)
     let hasStarted = outcome.isWatched || outcome.leavesAt > caller.givesUpAt
-    guard hasStarted else { return }
-    queue.schedule(
-      .reports(member: caller.startUp.member, leavesAt: outcome.leavesAt),
-      at: max(queue.now, min(outcome.leavesAt, lastWrite + writeInterval)))
+    if hasStarted {
+      queue.schedule(
+        .reports(member: caller.startUp.member, leavesAt: outcome.leavesAt),
+        at: max(queue.now, min(outcome.leavesAt, lastWrite + writeInterval)))
+    }
     if let next = model.nextEpisode(after: caller.plan, outcome) { add(episode: next.plan, at: next.at) }
   }
 }

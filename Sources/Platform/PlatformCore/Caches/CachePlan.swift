@@ -46,7 +46,7 @@ final class CachePlan: @unchecked Sendable {
       if let shield = scenario.cdn.shield, !topology.regionals.contains(link) {
         middle[link] = try middleCache(
           shield, streams: "shield", below: edgeBytes + (scenario.cdn.regional?.tier.cache.diskBytes ?? 0), parent: nil,
-          faults: CacheFaults(shieldOf: scenario), servesProviders: scenario.cdn.shieldsProviders)
+          faults: CacheFaults(shieldOf: scenario), servesProviders: shieldStartsForProviders)
       } else {
         middle[link] = try middleCache(
           regional, streams: "regional-\(number)", below: edgeBytes, parent: parent(of: link),
@@ -165,6 +165,13 @@ final class CachePlan: @unchecked Sendable {
         of: catalog)
     else { return placement }
     return placement.keeping { !isHeld[$0] }
+  }
+
+  /// Whether the shield starts with what providers miss; it does not for those that only take overflow or failover.
+  private var shieldStartsForProviders: Bool {
+    scenario.cdn.shieldsProviders
+      && (scenario.titleRouting != nil
+        || world.topology.sites.contains { !scenario.providerShares(ofSite: $0).isEmpty })
   }
 
   /// - Parameter below: bytes of the best files that the tiers below hold already.

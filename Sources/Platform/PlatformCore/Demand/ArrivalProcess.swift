@@ -77,6 +77,9 @@ struct ArrivalProcess {
   /// The sessions of a table, which replace the drawn arrivals, and the one that arrived last.
   var recorded: SessionCursor?
   private(set) var session: RecordedSession?
+  /// If above 1, only one arrival in so many is drawn, at a random place among those that it stands for.
+  var stride = 1.0
+  private var lastPlace = 1.0
 
   /// A process that starts at the later of the first knot and time zero.
   init(rate: PiecewiseLinearRate, stream: RandomStream) {
@@ -88,6 +91,12 @@ struct ArrivalProcess {
   /// Draws of the process's stream, for the run digest.
   var draws: UInt64 { stream.draws }
 
+  private mutating func nextStride() -> Double {
+    let place = stream.uniform()
+    defer { lastPlace = place }
+    return stride * (1 - lastPlace + place)
+  }
+
   /// The next arrival, or `nil` when the process has no more.
   mutating func next() -> SimTime? {
     if let next = recorded?.next() {
@@ -96,7 +105,7 @@ struct ArrivalProcess {
       return .seconds(next.arrivedS)
     }
     guard recorded == nil else { return nil }
-    var remaining = stream.exponential(mean: 1)
+    var remaining = stride > 1 ? nextStride() : stream.exponential(mean: 1)
     while segment + 1 < rate.knots.count {
       let from = rate.knots[segment]
       let to = rate.knots[segment + 1]

@@ -34,6 +34,7 @@ struct Arrivals {
   mutating func play(oneIn rate: Int) {
     played = planners.map { PlayedArrivals(oneIn: rate, of: $0) }
     for process in processes.indices {
+      if planners[process].live?.weight ?? 1 > 1 { processes[process].stride = Double(rate) }
       planners[process].sessionSample *= Double(rate)
       planners[process].frameSample *= Double(rate)
       planners[process].cmcdSample *= Double(rate)
@@ -53,7 +54,7 @@ struct Arrivals {
     let before = processes[process].draws
     defer { draws &+= processes[process].draws &- before }
     while let time = processes[process].next() {
-      if isPlayed(processes[process].count, of: process) { return time }
+      if processes[process].stride > 1 || isPlayed(processes[process].count, of: process) { return time }
     }
     return nil
   }

@@ -1,11 +1,14 @@
+import PlayerModel
 import SimEngine
 
-/// The next episode of a viewer who has finished one.
+/// The next episode of a viewer who has finished one, or the replacement of a live viewer who has given up.
 struct NextEpisode {
   let plan: SessionPlan
   let name: RequestRecord.Session
-  let at: SimTime
+  var at: SimTime
   var displacedFrom = Viewer.stays
+  /// For a replacement that waits for a failure to end: when the viewer gave up, and when the wait is over.
+  var vacancy: Range<SimTime>?
 }
 
 extension EdgeSiteState {
@@ -23,11 +26,52 @@ extension EdgeSiteState {
     if audience.mode == .exact { scheduleEpisodes() }
   }
 
+  /// Plans the replacement of a live viewer who gives up.
+  mutating func planReplacement(of viewer: UnsafeMutablePointer<Viewer>, at now: SimTime) {
+    guard let live = audience.live, live.holds(viewer.pointee.choice) else { return }
+    var plan = SessionPlan(finishedBy: viewer.pointee)
+    plan.watch = viewer.pointee.patience.departsAt
+    let (old, left) = (viewer.pointee.name, viewer.pointee.displacedFrom)
+    let wasCutOff = left != Viewer.stays && viewer.pointee.timeouts > 0
+    let outage = steering.outage(of: index, at: now) ?? (wasCutOff ? steering.outage(of: Int(left), at: now) : nil)
+    guard
+      let next = live.programme.replacements.next(
+        after: plan, at: now, hasStarted: viewer.pointee.player.buffer.hasStarted, outageEnd: outage?.upperBound)
+    else { return }
+    let name = RequestRecord.Session(
+      home: old.home, process: old.process, replication: old.replication,
+      number: EpisodeChains.number(old.number, episode: next.plan.visit.episode))
+    unscheduledEpisodes.append(
+      NextEpisode(
+        plan: next.plan, name: name, at: now + Replacements.pause, displacedFrom: left,
+        vacancy: next.waits ? now..<next.at : nil))
+    if audience.mode == .exact { scheduleEpisodes() }
+  }
+
+  /// Whether a replacement begins now; otherwise it is put off, or dropped if nobody wants it any more.
+  private mutating func admits(_ replacement: NextEpisode, _ replacements: Replacements, at now: SimTime) -> Bool {
+    let isWanted = replacements.isWanted(replacement.plan, at: now)
+    let waitsUntil = replacement.vacancy?.upperBound ?? now
+    guard isWanted, now < waitsUntil || isLost || vacancies.isLinkFull else {
+      if replacement.vacancy != nil { vacancies.close(at: now) }
+      return isWanted
+    }
+    var later = replacement
+    if later.vacancy == nil {
+      later.vacancy = now..<now
+      vacancies.open(at: now)
+    }
+    later.at = min(now + Replacements.meanDelay, now < waitsUntil ? waitsUntil : .distantFuture)
+    audience.clock.queue.schedule(.nextEpisode(scheduledEpisodes.insert(later)), at: later.at)
+    return false
+  }
+
   /// Puts the planned episodes into the site's queue.
   ///
   /// Fast mode does so when the window can no longer be rolled back.
   mutating func scheduleEpisodes() {
     for episode in unscheduledEpisodes {
+      if let vacancy = episode.vacancy { vacancies.open(at: vacancy.lowerBound) }
       audience.clock.queue.schedule(
         .nextEpisode(scheduledEpisodes.insert(episode)), at: max(episode.at, windows?.boundary ?? .zero))
     }
@@ -36,6 +80,9 @@ extension EdgeSiteState {
 
   mutating func episodeBegins(_ number: UInt32, at now: SimTime) {
     let episode = scheduledEpisodes.remove(number)
+    if let programme = audience.live?.programme, episode.plan.title >= programme.firstTitle {
+      guard admits(episode, programme.replacements, at: now) else { return }
+    }
     arrivals.count(draws: episode.plan.draws)
     beginSession(episode.plan, named: episode.name, displacedFrom: episode.displacedFrom, at: now)
   }

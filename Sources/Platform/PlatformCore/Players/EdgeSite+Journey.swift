@@ -201,7 +201,7 @@ extension EdgeSiteState {
     let part =
       ending == .leftAtStartup && sessionSetup.delayedAfter != nil
       ? viewer.pointee.awaitedPart(at: now, StartupSteps(takenBy: viewer, audience.profile)) : nil
-    if ending == .watched { planNextEpisode(of: viewer, at: now) }
+    if ending == .watched { planNextEpisode(of: viewer, at: now) } else { planReplacement(of: viewer, at: now) }
     if ending != .watched, isLost || viewer.pointee.timeouts > 0, let end = endOfOutage(at: now) {
       audience.observer.leavesUnserved(viewer.pointee, at: now, until: end)
     }

@@ -42,6 +42,9 @@ struct EdgeSiteState: PartitionState {
   /// Next episodes that are not in the queue yet, and those that are.
   var unscheduledEpisodes: [NextEpisode] = []
   var scheduledEpisodes = Slab<NextEpisode>()
+  var vacancies = Vacancies()
+  /// The interval at which `vacancies` looks at the link.
+  private let observationStep: SimDuration
   /// The way in: services, cluster, and a title that is not there yet.
   var sessionSetup: SessionSetup
   /// How viewers jump; `nil` where nobody does.
@@ -78,6 +81,7 @@ struct EdgeSiteState: PartitionState {
         runsAhead: scenario.runsFast), mode: scenario.runsFast ? .predicted : .exact)
     if scenario.runsFast { windows = SiteWindows(capacitySchedule, backing: run.queue) }
     observation = ObservationSchedule(scenario: scenario)
+    observationStep = scenario.observationStep
     outbox = Outbox(of: PartitionIndex(index))
     record = EventRecord("edge", named: "site \(index)", at: outbox.address, run: run)
     audience.clock.followCourse(at: .zero, next: .linkChange)
@@ -97,7 +101,8 @@ struct EdgeSiteState: PartitionState {
     }
     if case let rate = sample.rate(ofSite: index), rate > 1 {
       let sessions = VisitSessions(
-        site: index, VisitStream(arrivals.demand, playedOneIn: rate, isPrefetched: node.prefetches, model: model),
+        site: index,
+        VisitStream(arrivals.demand, playedOneIn: rate, isPrefetched: node.prefetches, isWeighted: true, model: model),
         profile: model.profile, steering: steering, startups: sessionSetup.board,
         sample: node.prefetches ? nil : node.cache.sample, ranks: ranks, replication: arrivals.replication)
       visits = SiteVisits(sessions, playedOneIn: rate, model: model)
@@ -260,6 +265,10 @@ struct EdgeSiteState: PartitionState {
     audience.observer.totals.bypasses = node.upstream.bypasses + (audience.live?.upstream.bypasses ?? 0)
     audience.observer.totals.staleOnError = node.counters.staleOnError
     audience.observer.totals.fetchesGivenUp = node.counters.fetchesGivenUp
+    if audience.live != nil {
+      if now.nanoseconds.isMultiple(of: observationStep.nanoseconds) { vacancies.observe(loadReport(at: now)) }
+      vacancies.write(to: &audience.observer.totals.live, at: now)
+    }
     audience.snapshot(at: now)
     checkInvariants(at: now)
   }

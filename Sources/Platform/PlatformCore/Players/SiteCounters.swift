@@ -30,7 +30,7 @@ package struct SiteCounters: RunningTotals {
   /// Stalls that began.
   package var stalls: Int64 = 0
   /// Time that started sessions spent stalled, in nanoseconds.
-  package var stallNs: Int64 = 0
+  package var stallNs: Int128 = 0
   /// Media time that was played, in nanoseconds: a million viewers watch 2^63 of them in two and a half hours.
   package var playNs: Int128 = 0
   /// Changes of quality between successive played segments.
@@ -169,7 +169,7 @@ package struct DeviceCounters: RunningTotals {
   /// Media time that was played, in nanoseconds; wide for the reason above.
   package var playNs: Int128 = 0
   /// Time that started sessions spent stalled, in nanoseconds.
-  package var stallNs: Int64 = 0
+  package var stallNs: Int128 = 0
   /// Nominal video bit rate of what was played, integrated over its media time, in kbit.
   package var playedKbit: Double = 0
   /// Opinion score of the picture that was played, integrated over its media time, in seconds.
@@ -182,7 +182,7 @@ package struct DeviceCounters: RunningTotals {
   /// Playback went on.
   mutating func played(ns: Int64, stalledNs: Int64, kbit: Double, score: Double) {
     playNs += Int128(ns)
-    stallNs += stalledNs
+    stallNs += Int128(stalledNs)
     playedKbit += kbit
     playedScore += score
   }

@@ -112,7 +112,7 @@ struct SiteObserver {
     let score = now.playedScore - before.playedScore
     count(for: viewer.visit) { totals in
       totals.playNs += Int128(playNs)
-      totals.stallNs += stallNs
+      totals.stallNs += Int128(stallNs)
       totals.stalls += Int64(now.stalls - before.stalls)
       totals.switches += Int64(now.switches - before.switches)
       totals.playedKbit += now.playedKbit - before.playedKbit

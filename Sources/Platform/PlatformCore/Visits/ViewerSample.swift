@@ -92,14 +92,26 @@ package struct ViewerSample: Sendable, Equatable {
   }
 
   /// The live sessions at the simulated sites, and the segments and the chunks that they get during the run.
-  package static func expectedLive(_ scenario: Scenario) -> (sessions: Double, segments: Double, pieces: Double) {
-    let kept = PlatformScale(scenario: scenario).keptShare
+  ///
+  /// - Parameter asVisits: whether to count weighted visits instead of viewers.
+  package static func expectedLive(_ scenario: Scenario, asVisits: Bool = false) -> (
+    sessions: Double, segments: Double, pieces: Double
+  ) {
+    let end = SimTime.zero + scenario.duration
     return scenario.live.reduce((0, 0, 0)) { sum, channel in
       let onAir = scenario.timeOnAir(of: channel)
       let arrival = channel.audience.at.map { scenario.moment(.nanoseconds($0)) } ?? onAir.begins
-      let viewers = Double(channel.audience.viewers) * kept
-      let seconds = viewers * max(0, min(onAir.ends.seconds, scenario.duration.seconds) - arrival.seconds)
-      return (sum.0 + viewers, sum.1 + seconds / channel.segment.seconds, sum.2 + seconds / channel.piece.seconds)
+      var sessions = Double(channel.audience.viewers)
+      var seconds = sessions * max(0, min(onAir.ends.seconds, end.seconds) - arrival.seconds)
+      if let curve = AudienceCurve(of: channel, in: scenario) {
+        seconds = curve.watchedS(in: .zero..<end)
+        sessions = curve.rise(before: end) + (channel.audience.stay.map { seconds / Double($0) * 1e9 } ?? 0)
+      }
+      let kept = PlatformScale(scenario: scenario).keptShare / Double(asVisits ? scenario.visitWeight(of: channel) : 1)
+      return (
+        sum.0 + sessions * kept, sum.1 + seconds * kept / channel.segment.seconds,
+        sum.2 + seconds * kept / channel.piece.seconds
+      )
     }
   }
 

@@ -24,6 +24,8 @@ final class VisitModel: Sendable {
     var leavesAt: SimTime
     /// Whether the viewer saw all that they came for.
     var isWatched = false
+    /// Whether the services let the viewer in.
+    var wasAdmitted = true
     /// Set by `VisitStream`.
     var hasNextEpisode = false
   }
@@ -130,7 +132,8 @@ final class VisitModel: Sendable {
     let givesUpAt = admission.map { arrivedAt + $0.patience } ?? .distantFuture
     if admission != nil, start >= givesUpAt || stream.chance(startFailures[plan.device]) {
       return Outcome(
-        leavesAt: start >= givesUpAt ? givesUpAt : min(givesUpAt, start + template.pointee.start.firstRequest))
+        leavesAt: start >= givesUpAt ? givesUpAt : min(givesUpAt, start + template.pointee.start.firstRequest),
+        wasAdmitted: start < givesUpAt)
     }
     let first = admission?.startsFromBeginning == true ? 0 : plan.firstSegment
     let codec = codecs.isEmpty ? 0 : Int(codecs[plan.title * startFailures.count + plan.device])
@@ -178,12 +181,22 @@ final class VisitModel: Sendable {
     }
   }
 
-  /// The session that follows a visit, if its viewer goes on.
+  /// The session that follows a visit, if its viewer goes on, or gives up on a live channel and is replaced.
   @inline(__always)
   func nextEpisode(after plan: SessionPlan, _ outcome: Outcome) -> (plan: SessionPlan, at: SimTime)? {
+    if !outcome.isWatched, plan.title >= catalog.firstLiveTitle { return replacement(of: plan, outcome) }
     guard outcome.isWatched, plan.visit.seesEnd, let episodes = profile.episodes else { return nil }
     let at = outcome.leavesAt + episodes.pause
     return episodes.next(after: plan, at: at).map { ($0, at) }
+  }
+
+  @inline(never)
+  private func replacement(of plan: SessionPlan, _ outcome: Outcome) -> (plan: SessionPlan, at: SimTime)? {
+    guard let replacements = live?.programme.replacements,
+      let next = replacements.next(after: plan, at: outcome.leavesAt, hasStarted: outcome.wasAdmitted),
+      replacements.isWanted(plan, at: next.at)
+    else { return nil }
+    return (next.plan, next.at)
   }
 
   /// The time from the first frame to a stall that lasts longer than the viewer waits; `nil` if there is none.

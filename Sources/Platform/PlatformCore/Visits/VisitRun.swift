@@ -42,6 +42,8 @@ struct VisitRun: BitwiseCopyable {
   var audioFile: UInt8?
   /// The side of its session, if `cdn.hot_titles` sends that to a provider.
   var sideOffEdge: TitleSide?
+  /// The viewers that it stands for; above 1 only for a large live audience.
+  var weight: Int32 = 1
   /// When the line is free for the next request, and when the buffer has room for it.
   var download: Pace
   var playback: Pace
@@ -54,8 +56,8 @@ struct VisitRun: BitwiseCopyable {
   /// Its session, for sinks that keep a table of them.
   var session = VisitRef(slot: 0, serial: 0)
 
-  /// The bytes of all its segments.
-  @inline(__always) var bytes: Int64 { Int64(segmentBytes) * Int64(count) }
+  /// The bytes of all its segments, for all its viewers.
+  @inline(__always) var bytes: Int64 { Int64(segmentBytes) * Int64(count) * Int64(weight) }
 
   @inline(__always)
   mutating func setSize(from catalog: borrowing Catalog) {

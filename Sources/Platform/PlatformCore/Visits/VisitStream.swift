@@ -11,6 +11,8 @@ struct VisitArrival {
   let number: UInt64
   /// For a next episode, the session before it.
   var previous: VisitRef?
+  /// The viewers that it stands for.
+  var weight: Int32 = 1
 }
 
 /// What takes the visits of a `VisitStream`: the history, a site of a fast run, or the forecast of a site's traffic.
@@ -44,7 +46,8 @@ final class VisitStream: @unchecked Sendable {
   private struct Process {
     var demand: SiteDemand
     /// The arrivals that are left to the players.
-    let played: PlayedArrivals?
+    var played: PlayedArrivals?
+    var weight: Int32 = 1
     var nextArrival: SimTime?
   }
 
@@ -76,9 +79,10 @@ final class VisitStream: @unchecked Sendable {
   /// - Parameters:
   ///   - rate: the sampling rate of the viewers; `nil` if nobody is played.
   ///   - isPrefetched: whether the cache prefetches for these visits.
+  ///   - isWeighted: whether a live visit may stand for several viewers.
   init(
     _ demand: [SiteDemand], from start: SimDuration = .zero, playedOneIn rate: Int? = nil, isPrefetched: Bool = false,
-    hotSets: HotSets? = nil, model: VisitModel
+    isWeighted: Bool = false, hotSets: HotSets? = nil, model: VisitModel
   ) {
     self.hotSets = hotSets
     followsEverySwitch = isPrefetched
@@ -87,6 +91,11 @@ final class VisitStream: @unchecked Sendable {
     publications = demand.first?.planner.publications
     processes = demand.map { demand in
       var process = Process(demand: demand, played: rate.map { PlayedArrivals(oneIn: $0, of: demand.planner) })
+      if isWeighted, let weight = demand.planner.live?.weight, weight > 1 {
+        // The players are drawn apart, so the visits only have to leave their share to them.
+        process.demand.arrivals.stride = Double(weight) / (1 - 1 / (rate.map(Double.init) ?? .infinity))
+        (process.played, process.weight) = (nil, Int32(weight))
+      }
       process.demand.planner.cmcdSample = 0
       process.demand.planner.needsRoundTrip = false
       process.nextArrival = process.demand.arrivals.next().map { $0 + start }
@@ -131,6 +140,7 @@ final class VisitStream: @unchecked Sendable {
     if let side = hotSets?.sideOffEdge(of: arrival.plan.title, at: arrival.at) {
       for index in first..<runs.count { runs[index].sideOffEdge = side }
     }
+    if arrival.weight > 1 { for index in first..<runs.count { runs[index].weight = arrival.weight } }
     let next = model.nextEpisode(after: arrival.plan, outcome)
     var outcome = outcome
     outcome.hasNextEpisode = next != nil
@@ -141,7 +151,8 @@ final class VisitStream: @unchecked Sendable {
     episodes.add(
       VisitArrival(
         plan: next.plan, at: next.at, process: arrival.process,
-        number: EpisodeChains.number(arrival.number, episode: next.plan.visit.episode), previous: session),
+        number: EpisodeChains.number(arrival.number, episode: next.plan.visit.episode), previous: session,
+        weight: arrival.weight),
       at: next.at)
   }
 
@@ -187,7 +198,7 @@ final class VisitStream: @unchecked Sendable {
       process.nextArrival = process.demand.arrivals.next().map { $0 + start }
       if process.played?.contains(number) == true { continue }
       let plan = planner.plan(arrival: number, at: at, recorded: recorded)
-      arrived.append(VisitArrival(plan: plan, at: at, process: index, number: number))
+      arrived.append(VisitArrival(plan: plan, at: at, process: index, number: number, weight: process.weight))
       if arrived.count == Self.sessionBatch { beginArrived(before: end, &sink) }
     }
   }

@@ -94,3 +94,57 @@ extension Scenario {
     }
   }
 }
+
+extension Scenario {
+  /// A played live event begins no later than this after a failure or a premiere that overlaps it.
+  private static var longestLead: SimDuration { .seconds(6 * 3_600) }
+
+  /// Whether a live event is played for the bill if it overflows or fills a link.
+  package var playsLiveEvents: Bool {
+    kind == .platform && !isCutShort && !needsOnlyDemand && events.contains { $0.kind == .live }
+  }
+
+  /// The same platform with only those events that recur at an interval, as a cache run up to their end.
+  package func occurrence(every: Int64) -> Scenario {
+    var alone = self
+    alone.failures = []
+    alone.removePremieres()
+    alone.live.removeAll { $0.isEvent && $0.every != every }
+    alone.eventDay = events.map(day(of:)).min()
+    let end = alone.events.reduce(SimTime.zero) { max($0, alone.span(of: $1).upperBound) }
+    return alone.cacheRun(measuring: end.sinceStart, after: .zero, events: .unmoved(withFailures: false))
+  }
+
+  /// A period as a run in fast mode, of which only the traffic to viewers is used; its caches and upstream links are plain.
+  ///
+  /// - Returns: that run and the time of this one at which it starts; `nil` if its viewers cannot be sampled.
+  package func playedRun(of period: Range<SimTime>) -> (run: Scenario, start: SimTime)? {
+    let step = SimDuration.seconds(300)
+    let overlapping = events.filter { span(of: $0).overlaps(period) }
+    let first = overlapping.reduce(period.lowerBound) { min($0, span(of: $1).lowerBound) }
+    guard period.lowerBound - first <= Self.longestLead else { return nil }
+    let offset = step * max(0, first.nanoseconds / step.nanoseconds - 1)
+    var run = self
+    let keys = overlapping.map(\.key)
+    run.failures = failures.indices.filter { keys.contains("failures[\($0)]") }.map { failures[$0] }
+    run.live = live.indices.filter { !live[$0].isEvent || keys.contains("live[\($0)]") }.map { live[$0] }
+    run = run.withoutOmissions.withDefaultCaches.starting(earlierBy: .zero - offset)
+    run.mode = .fast
+    run.eventDay = nil
+    run.isCutShort = true
+    run.duration = period.upperBound.sinceStart - offset
+    run.warmup = .zero
+    run.output = OutputSettings()
+    run.output.interval = step
+    run.output.sessionSample = 0
+    run.player.frameSample = 0
+    run.viewers.earlier = min(.seconds(3 * 3_600), viewers.recording == nil ? .day : run.recordOffset)
+    run.cdn.history = .zero
+    run.cdn.prices = PriceSettings()
+    let ample: Int64 = 1_000_000_000_000_000
+    if originProvider == nil { run.network.originBitsPerSecond = ample }
+    run.cdn.regional?.tier.linkBitsPerSecond = ample
+    run.cdn.shield?.linkBitsPerSecond = ample
+    return run.reasonToPlayEveryone == nil ? (run, .zero + offset) : nil
+  }
+}

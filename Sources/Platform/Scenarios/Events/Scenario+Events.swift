@@ -54,7 +54,8 @@ extension Scenario {
       events.append(
         .init(
           kind: .live, key: "live[\(number)]", timeOfDay: channel.start.map { .nanoseconds($0) } ?? start,
-          length: .nanoseconds(length) + channel.latency, firstViewers: channel.audience.at.map { .nanoseconds($0) }))
+          length: .nanoseconds(length) + channel.latency,
+          firstViewers: channel.audience.curve.isEmpty ? channel.audience.at.map { .nanoseconds($0) } : nil))
     }
     return events
   }

@@ -27,6 +27,7 @@ extension Feature {
       "Slices", keys: ["scale"], exact: .approximated(warnings: ["unlike-sites", "partial-slice", "fewer-viewers"])),
     Feature(
       "Sampling of viewers", keys: ["viewers.sample_rate"], exact: notSampled, fast: .simulated, cacheRun: notModelled),
+    Feature("Weighted live visits", keys: ["viewers.live_weight"], exact: notSampled, fast: .simulated),
     Feature("Sampling of caches", keys: ["cdn.sample_rate"], exact: notSampled, fast: .simulated),
     Feature(
       "Titles and demand",
@@ -48,9 +49,12 @@ extension Feature {
     Feature(
       "Live channels and their audiences",
       keys: inGroup(
-        "live[]", "name", "start", "length", "segment", "chunk", "delay", "window", "latency", "delivery", "parts",
+        "live[]", "name", "start", "length", "every", "segment", "chunk", "delay", "window", "latency", "delivery",
+        "parts",
         "manifest_update")
-        + inGroup("live[].audience", "viewers", "at", "rise", "fall", "drop_out", "half_time", "from_beginning"),
+        + inGroup(
+          "live[].audience", "viewers", "curve", "table", "stay", "at", "rise", "fall", "drop_out", "half_time",
+          "from_beginning"),
       fast: .approximate),
     Feature(
       "Live manifests and early requests",

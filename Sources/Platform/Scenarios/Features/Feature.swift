@@ -158,9 +158,12 @@ extension Scenario {
     runsFast ? refusal(by: .sampledViewers, among: Self.needingEveryone)?.feature.playReason : .exactMode
   }
 
+  /// The setting that names a plug-in, if there is one.
+  package var pluginSetting: String? { refusal(by: .exact, among: Feature.all)?.setting }
+
   /// Why its viewers cannot be played, if that is so.
   package var objectionToPlugins: String? {
-    guard !runsCachesOnly, let plugin = refusal(by: .exact, among: Feature.all)?.setting else { return nil }
+    guard !runsCachesOnly, let plugin = pluginSetting else { return nil }
     return
       "\(plugin) cannot serve played viewers; use --days, or 'compare --shadow' with another policy as the baseline"
   }

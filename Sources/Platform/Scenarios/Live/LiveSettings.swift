@@ -39,6 +39,8 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
   public var start: Int64?
   /// How long it lasts, in nanoseconds; `nil` for longer than the run.
   public var length: Int64?
+  /// The time between the occurrences of an event, in nanoseconds; `nil` for once a month.
+  package var every: Int64?
   /// Playing time of a segment.
   public var segment = SimDuration.seconds(2)
   /// Playing time of a chunk, where chunks can be had.
@@ -81,7 +83,14 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
       .value(
         "length", \.length,
         .optional(.quantity(.duration, 1_000_000_000...2_592_000_000_000_000), initial: 7_200_000_000_000),
-        "Duration of an event, which is billed once; if omitted, the channel is on air and watched all month."
+        "Duration of an event; if omitted, the channel is on air and watched all month."
+      )
+      .marked(.assumption)
+      .value(
+        "every", \.every,
+        .optional(.quantity(.duration, 86_400_000_000_000...2_592_000_000_000_000), initial: 604_800_000_000_000),
+        "Time between the occurrences of an event, such as 7d. A run has one, and the monthly bill has all of 30 days; "
+          + "if omitted, the event is billed once."
       )
       .marked(.assumption)
       .duration("segment", \.segment.nanoseconds, 100_000_000...60_000_000_000, "Segment duration.")
@@ -149,6 +158,11 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
 
   private func contradictions(_ places: SettingsPlaces) -> [InputDiagnostic] {
     var findings: [InputDiagnostic] = []
+    if let every, every < length ?? .max {
+      findings.append(
+        places.finding(
+          "every", isEvent ? "is shorter than the event" : "only an event can recur", suggestion: "set 'length'"))
+    }
     if delivery != .segments, chunk > segment || segment.nanoseconds % chunk.nanoseconds != 0 {
       findings.append(places.finding("chunk", "a segment of \(segment) is not a whole number of chunks of \(chunk)"))
     }
@@ -178,8 +192,21 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
 
 /// Who watches a live channel or event: they come at kick-off, and some leave at half-time; a property a key of the file.
 public struct LiveAudienceSettings: SettingsGroup, Equatable {
-  /// Viewers of the whole platform who come at kick-off.
-  public var viewers = 0
+  /// Viewers of the whole platform who come at kick-off, or the peak of the curve.
+  public var viewers: Int {
+    get { size.viewers }
+    set { size.stated = newValue }
+  }
+  /// The simultaneous viewers over the day; if empty, the audience is one wave.
+  package var curve: [AudiencePoint] {
+    get { size.curve }
+    set { size.curve = newValue }
+  }
+  var size = AudienceSize()
+  /// A table with the curve; it is empty again once that has been read.
+  package var table = ""
+  /// The mean time for which a viewer of a curve stays while it does not fall, in nanoseconds; `nil` for ever.
+  package var stay: Int64?
   /// When the first of them comes; `nil` for the start of the stream, or of the run.
   public var at: Int64?
   /// From the first arrivals to the highest rate.
@@ -201,7 +228,25 @@ public struct LiveAudienceSettings: SettingsGroup, Equatable {
   /// The table of `live[].audience`.
   public static var settings: SettingsTable<LiveAudienceSettings> {
     SettingsTable<LiveAudienceSettings>("Arrivals and departures of the audience.")
-      .integer("viewers", \.viewers, 0...1_000_000_000, "Viewers of the whole platform who arrive at the start.")
+      .integer(
+        "viewers", \.viewers, 0...1_000_000_000,
+        "Viewers of the whole platform who arrive at the start. With a curve, it is the peak to which the curve is scaled."
+      )
+      .list(
+        "curve", \.curve, 0...AudiencePoint.mostPoints,
+        "Simultaneous viewers by time of day, in order and within 24 hours; it replaces the single wave. Without a "
+          + "'length', it repeats every day."
+      )
+      .text(
+        "table", \.table,
+        "CSV file with the curve, relative to the scenario file: a column of times and one of simultaneous viewers."
+      )
+      .value(
+        "stay", \.stay,
+        .optional(.quantity(.duration, 10_000_000_000...2_592_000_000_000_000), initial: 1_800_000_000_000),
+        "With a curve, the mean time after which a viewer leaves and another arrives; if omitted, viewers leave only "
+          + "when the curve falls."
+      )
       .value(
         "at", \.at, .optional(.quantity(.clockTime, 0...86_399_999_999_999), initial: 0),
         "Time of day of the first arrival; if omitted, the start of the stream or of the run."
@@ -220,7 +265,16 @@ public struct LiveAudienceSettings: SettingsGroup, Equatable {
         "Share of viewers who start over from the beginning of the window, and stay time-shifted."
       )
       .optionalGroup(
-        "rewinds", \.rewinds, "Rewinds within the time-shift window; if omitted, there are none.")
+        "rewinds", \.rewinds, "Rewinds within the time-shift window; if omitted, there are none."
+      )
+      .check { audience, places in
+        guard let late = audience.curve.offsets.firstIndex(where: { $0 >= .day }) else { return [] }
+        return [
+          places.finding(
+            "curve[\(late)].at", "is not after the point before it, or is a day or more after the first point",
+            suggestion: "list the points of one day in order")
+        ]
+      }
   }
 }
 
@@ -306,6 +360,12 @@ extension Scenario {
       contradictionsOfLength(of: channel) { object("\(key).\($0)", $1, $2) }
       contradictions(of: channel.advertising, from: begins, to: min(end, ends)) { object("\(key).\($0)", $1, $2) }
       guard channel.audience.viewers > 0 else { continue }
+      if let curve = AudienceCurve(of: channel, in: self) {
+        if curve.knots.allSatisfy({ $0.viewers == 0 }) {
+          object("\(key).audience.curve", "has no viewers while the channel is on air", nil)
+        }
+        continue
+      }
       let kickOff = channel.audience.at.map { moment(SimDuration(nanoseconds: $0)) } ?? begins
       if kickOff >= min(end, ends) {
         object("\(key).audience.at", "is after the end of the run or the event", nil)

@@ -50,7 +50,10 @@ public struct ViewerSettings: SettingsGroup, Equatable {
   /// In fast mode, one viewer in so many is played; `nil` for `"auto"`.
   package var sampleRate: Int? { if case .number(let rate) = chosenSampleRate { rate } else { nil } }
   package var chosenSampleRate = NumberOrName.number(1)
-  package static let highestSampleRate = 10_000
+  package static let highestSampleRate = 1_000_000
+  /// The live viewers that one visit stands for; `nil` for `"auto"`.
+  package var liveWeight: Int? { if case .number(let weight) = chosenLiveWeight { weight } else { nil } }
+  package var chosenLiveWeight = NumberOrName.name("auto")
   /// In points of 100.
   package var toleratedQualityLoss = 1.0
 
@@ -108,18 +111,23 @@ public struct ViewerSettings: SettingsGroup, Equatable {
           + "about 150,000 sessions of the whole platform, and at least 20,000 of a slice. "
           + "It plays more where a link may fill (docs/modes.md)."
       )
+      .value(
+        "live_weight", \.chosenLiveWeight, .numberOrName(1...highestSampleRate),
+        "Live viewers that one visit stands for. \"auto\" keeps about 100,000 visits of each channel, and 1,000 at each site."
+      )
       .number(
         "tolerated_quality_loss", \.toleratedQualityLoss, 0...100,
         "Points of video quality, of 100, that a design may lose and still be recommended for its cost."
       )
       .required("memberships", "access")
       .check { viewers, places in
-        guard case .name(let name) = viewers.chosenSampleRate, name != "auto" else { return [] }
-        return [
-          InputDiagnostic(
-            place: places["sample_rate"], message: "expected a whole number or \"auto\", found '\(name)'",
-            suggestion: "\"sample_rate\": \"auto\"")
-        ]
+        [("sample_rate", viewers.chosenSampleRate), ("live_weight", viewers.chosenLiveWeight)].compactMap {
+          key, value in
+          guard case .name(let name) = value, name != "auto" else { return nil }
+          return InputDiagnostic(
+            place: places[key], message: "expected a whole number or \"auto\", found '\(name)'",
+            suggestion: "\"\(key)\": \"auto\"")
+        }
       }
       .check { viewers, places in
         viewers.diurnal.contains { $0 > 0 }

@@ -114,6 +114,17 @@ struct OrdinaryPlatform {
     maybe("live.0.audience.from_beginning", "0.2")
     maybe("live.0.audience.drop_out", "0.4")
     if length != nil { maybe("live.0.audience.half_time", #"{"at":"20:14","length":"4min"}"#, chance: 0.3) }
+    let curves = [
+      #"[{"at":"20:04","viewers":0},{"at":"20:09","viewers":100},{"at":"20:16","viewers":100},"#
+        + #"{"at":"20:17","viewers":40},{"at":"20:25","viewers":90},{"at":"20:40","viewers":70}]"#,
+      #"[{"at":"04:00","viewers":10},{"at":"20:15","viewers":100},{"at":"21:00","viewers":60}]"#,
+    ]
+    if stream.chance(0.5) {
+      set("live.0.audience.curve", pick(curves))
+      maybe("live.0.audience.stay", "15min", chance: 0.5)
+    }
+    maybe("viewers.live_weight", "2")
+    if length != nil { maybe("live.0.every", "7d", "2d", chance: 0.4) }
     // Live channels beside failing caches need exact mode, and a cache run has no ad breaks.
     set("failures", "[]", "[]", #"[{"at":"20:12","duration":"6min","what":"edge-link","which":[2],"remaining":0.7}]"#)
   }

@@ -79,6 +79,10 @@ struct ShortcutPair {
       common += platform.channel + ["network.edge_link_factor=4", "network.shared_links=[]"]
       shortcut = ["fidelity=caches"]
     case .longEvent:
+      // The event may be a premiere of another length than the planned upload.
+      if platform.longEvent.contains(where: { $0.hasPrefix("viewers.premiere=") }) {
+        common.removeAll { $0.hasPrefix("ingest.planned=") }
+      }
       common += platform.longEvent + ["cdn.history=3d"]
       reference = ["fidelity=caches", "duration=10d", "warmup=0s"]
     case .cacheRun: shortcut = ["fidelity=caches"]

@@ -7,8 +7,7 @@ extension Law {
     Law("names", check: sameBillWithOtherNames), Law("prices", check: doubledPrices),
     Law("routing", when: { !$0.sites.isEmpty }, check: routingAtOnePrice),
     Law("shield", when: { $0.shieldsVendors == true }, check: shieldOnlyTakesMisses),
-    // A live viewer who gives up in a stall is not replaced, which shrinks an audience on mobile lines.
-    Law("live-cost", when: { $0.event == .match && $0.line != "mobile" }, check: costOfLiveAudience),
+    Law("live-cost", when: { $0.event == .match }, check: costOfLiveAudience),
   ]
 
   private static func sameBillForAnyDays(_ trial: LawTrial) throws {
@@ -111,6 +110,7 @@ extension Law {
     let settings = ["viewers.memberships=0", "viewers.access.0.rate=40Mbit/s", "live.0.audience=\(audience)"]
     try trial.expect(
       "the cost of a live audience", trial.simrun("run", platform, set: settings).bill.delivery,
-      equals: viewers * hours * 3_600 * LawPlatform.topRate / 8e9 * 0.01, within: platform.line == nil ? 0.05 : 0.2)
+      equals: viewers * hours * 30 / Double(platform.matchEveryDays ?? 30) * 3_600 * LawPlatform.topRate / 8e9 * 0.01,
+      within: platform.line == nil ? 0.05 : 0.2)
   }
 }

@@ -111,14 +111,16 @@ extension Law {
   private static func growthBuysWhenNeeded(_ trial: LawTrial) throws {
     let platform = trial.platform
     let months = try trial.simrun("headroom", days: nil, with: ["--growth", "30%"]).rows("growth_bill")
-    func price(inMonth month: Double) throws -> Double {
+    func price(inMonth month: Double, set settings: [String] = []) throws -> Double {
       let grown = platform.with { $0.audience = DeterministicMath.pow(1.3, month / 12) }
-      return try trial.simrun("headroom", grown, days: nil).priceOfAdditions
+      return try trial.simrun("headroom", grown, days: nil, set: settings).priceOfAdditions
     }
     // Half a year covers the chance differences between the peaks of two runs.
     let bought = months[11].number("upgrades_per_month")
     try trial.expect("the price of the upgrades by month 12", bought, atMost: price(inMonth: 18) + 0.01)
-    try trial.expect("the price of the needs of month 6", price(inMonth: 6), atMost: bought + 0.01)
+    // A single order may be rounded up to a large port, which small steps avoid.
+    let needs = try price(inMonth: 6, set: [#"cdn.capacity.port_sizes=["100Mbit/s"]"#])
+    trial.expect("the price of the needs of month 6", needs, atMost: bought + 0.01)
     // The first month has 2 % more viewers, and the upgrades of today.
     let today = try trial.simrun("run", set: trial.simrun("headroom", days: nil).additions).bill
     let hardware = try trial.simrun("run").bill.hardware + months[0].number("upgrades_per_month")

@@ -38,6 +38,9 @@ struct LawPlatform {
   var hasEqualSites = false
   var vendors: [Vendor] = []
   var event: Event?
+  /// Whether live audiences are curves, and how often the match recurs.
+  var hasCurves = false
+  var matchEveryDays: Int?
   /// The site that fails.
   var failing = ""
   /// Factors on the viewers and on all prices.
@@ -88,6 +91,8 @@ struct LawPlatform {
         + (vendors.isEmpty ? [] : ["cdn.providers.0.share=0,0.3,0.6", "cdn.edge.owned=true,false"])
     choice = pick(choices)
     drawVendorOptions()
+    hasCurves = self.stream.chance(0.5)
+    matchEveryDays = pick([nil, 7, 3])
   }
 
   private mutating func drawVendorOptions() {
@@ -227,11 +232,21 @@ struct LawPlatform {
   }
 
   private var live: JSONValue {
-    let match: JSONValue = [
+    var match: JSONValue = [
       "name": "match", "start": "20:05", "length": "2h",
       "audience": ["viewers": count(1_500), "rise": "20min", "fall": "20min"],
     ]
-    let channel: JSONValue = ["name": "news", "audience": ["viewers": count(300), "drop_out": 0]]
+    var channel: JSONValue = ["name": "news", "audience": ["viewers": count(300), "drop_out": 0]]
+    func curve(_ points: [(String, Double)]) -> JSONValue {
+      .array(points.map { ["at": .text($0), "viewers": .number($1)] })
+    }
+    if hasCurves {
+      let game = curve([("20:05", 0), ("20:40", 90), ("20:55", 90), ("20:57", 50), ("21:15", 100)])
+      match["audience"] = ["viewers": count(1_500), "curve": game]
+      let day = curve([("04:00", 10), ("20:30", 100), ("23:00", 40)])
+      channel["audience"] = ["viewers": count(300), "curve": day, "stay": "40min"]
+    }
+    if let matchEveryDays { match["every"] = .text("\(matchEveryDays)d") }
     return .array((event == .match ? [match] : []) + (hasChannel ? [channel] : []))
   }
 

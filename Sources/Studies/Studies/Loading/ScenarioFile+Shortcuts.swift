@@ -56,7 +56,8 @@ extension ScenarioFile {
   /// A channel with a time of day looks like an event, and costs hundreds of times as much without a length.
   private var warningOfEndlessEvent: RunWarning? {
     let number = scenario.live.firstIndex { channel in
-      channel.audience.viewers > 0 && !channel.isEvent && (channel.start != nil || channel.audience.at != nil)
+      channel.audience.viewers > 0 && !channel.isEvent && channel.audience.curve.isEmpty
+        && (channel.start != nil || channel.audience.at != nil)
     }
     guard scenario.kind == .platform, let number else { return nil }
     return RunWarning(

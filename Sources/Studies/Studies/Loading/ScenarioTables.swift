@@ -48,6 +48,24 @@ struct ScenarioTables {
       try counted.set(path: "catalog.lengths", to: "[{\"share\": 1, \"mean\": \"10min\"}]", origin: path)
     }
     for tier in ["edge", "regional", "shield"] { try inlineFormula(of: tier, in: document) }
+    try inlineAudiences(of: document)
+  }
+
+  /// Replaces the name of each table of live viewers by its points, so that the resolved scenario says what was run.
+  private mutating func inlineAudiences(of document: JSONText) throws {
+    guard case .array(let channels)? = document.root["live"]?.content else { return }
+    for (number, audience) in channels.map({ $0["audience"] }).enumerated() {
+      guard let node = audience?["table"], case .text(let name) = node.content, !name.isEmpty else { continue }
+      guard audience?["curve"]?.value ?? [] == [] else {
+        throw InputError(node.place, "the audience has both a table and a curve", suggestion: "remove one of them")
+      }
+      let source = try source(of: name, askedForBy: node.place)
+      let curve = try ScenarioFile.reading(askedForBy: node.place) {
+        try inputs.value(of: [source]) { try AudienceTable.curve(TextInput(path: source)) }
+      }
+      try counted.set(path: "live.\(number).audience.curve", to: curve.text(), origin: source)
+      try counted.set(path: "live.\(number).audience.table", to: "\"\"", origin: source)
+    }
   }
 
   /// With no sites of its own, a platform takes the places of its viewers from its table of sessions.

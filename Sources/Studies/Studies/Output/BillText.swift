@@ -43,6 +43,14 @@ enum BillText {
     return text
   }
 
+  /// Says that a live event was played for the bill; `nil` if none was.
+  static func playedEvent(_ figures: MetricSummary) -> String? {
+    let peak = Metrics.monthlyCost.playedProviderPeak
+    return figures.mean(peak).map { gbps in
+      "the live event was played for it" + (gbps > 0 ? ", and providers then peak at \(figures.text(peak) ?? "")" : "")
+    }
+  }
+
   /// What could make the monthly cost wrong, in sentences; `nil` if nothing.
   static func doubts(_ figures: MetricSummary) -> String? {
     let metrics = Metrics.monthlyCost

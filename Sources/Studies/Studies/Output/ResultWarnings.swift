@@ -27,7 +27,8 @@ extension MetricSummary {
   func warnings(of configuration: String) -> [RunWarning] {
     Self.warningKinds.compactMap { code, metrics in
       let affected = ofRuns(showing: metrics)
-      let advice = Self.advice[code].map { "; \($0)" } ?? ""
+      var advice = Self.advice[code].map { "; \($0)" } ?? ""
+      if mean(Metrics.monthlyCost.playedProviderPeak) != nil { advice.replace(" than the bill assumes", with: "") }
       return (affected.line(.warning, of: metrics) ?? affected.line(.coldCache, of: metrics)).map {
         RunWarning(code, configuration: configuration, $0 + advice)
       }

@@ -17,7 +17,8 @@ struct RunSummary {
   var topics: [Fact] {
     let topics: [(String, String?)] = [
       ("Demand", figures.line(.demand)), ("Viewers", playback), ("", losses),
-      ("Live", figures.line(.live).map { "latency \($0)" }), ("CDN", delivery), ("Placement", figures.line(.placement)),
+      ("Live", figures.line(.live).map { "latency \($0)" }), ("Missing", missingViewers), ("CDN", delivery),
+      ("Placement", figures.line(.placement)),
       ("Steering", figures.line(.steering)), ("Hot set", figures.line(.hotTitles)),
     ]
     let vendors: [(String, String?)] = providers.enumerated().map { ($0 == 0 ? "Providers" : "", $1) }
@@ -69,6 +70,13 @@ struct RunSummary {
     let all = new + (figures.mean(Metrics.viewers.earlierSessions) ?? 0)
     return "\(Recommendation.percent(unplayed / new, digits: 2)) never played, "
       + "\(Recommendation.percent(left / all, digits: 2)) left while waiting"
+  }
+
+  /// The live viewers whom failures and full links kept away.
+  private var missingViewers: String? {
+    let metrics = Metrics.liveAudience
+    guard figures.mean(metrics.mostMissing) ?? 0 > 0 else { return nil }
+    return phrases([("up to {} live viewers at once", metrics.mostMissing), ("{} viewing hours", metrics.missingHours)])
   }
 
   private var delivery: String? {
@@ -146,6 +154,7 @@ struct RunSummary {
     let isPart = figures.mean(Metrics.monthlyCost.simulatedShare) ?? 1 < 0.9999
     return phrases([("{} a month" + (isPart ? " for the whole platform" : ""), Metrics.monthlyCost.total)]).map {
       $0 + (BillText.split(figures, limit: 3).map { ": \($0)" } ?? "")
+        + (BillText.playedEvent(figures).map { "; \($0)" } ?? "")
     }
   }
 }

@@ -115,7 +115,10 @@ struct ScenarioTimeline {
       if let at = value["at"].flatMap({ moment($0, on: clock) }) {
         spans.append(span(members, name: name, at: at, on: clock))
       }
-      for member in members { collect(member.value, name: member.key, on: clock, into: &spans) }
+      // The points of an audience curve are no events.
+      for member in members where member.key != "curve" {
+        collect(member.value, name: member.key, on: clock, into: &spans)
+      }
     case .null, .flag, .integer, .number, .text: break
     }
   }

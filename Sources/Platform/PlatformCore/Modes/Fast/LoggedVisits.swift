@@ -38,7 +38,7 @@ struct LoggedVisits: Sendable {
         }
         titles.count(bytes: run.bytes, of: run.next.title)
         bytesByCodec[Int(run.codec)] += run.bytes
-        if !run.isAbandoned { delivered += run.count }
+        if !run.isAbandoned { delivered += run.count * Int(run.weight) }
       }
     }
     self.batch = batch

@@ -67,7 +67,8 @@ final class PlatformVisits {
     places = sites.indices.map { place in
       let course = steering.board?.course(ofSite: place, madeAt: now)
       return PlaceState(
-        isLost: steering.isLost(place, at: now), leavingShare: sites[place].state.visits?.link.leavingShare ?? 0,
+        isLost: steering.isLost(place, at: now), isLinkFull: sites[place].state.vacancies.isLinkFull,
+        leavingShare: sites[place].state.visits?.link.leavingShare ?? 0,
         course: course?.movingShare ?? 0 > 0 ? course : nil)
     }
     guard steering.movesViewers else { return }

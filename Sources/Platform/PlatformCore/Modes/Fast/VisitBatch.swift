@@ -69,11 +69,14 @@ struct VisitBatch {
 /// What the visits of all sites know of a site or a provider in a window.
 struct PlaceState {
   var isLost = false
+  var isLinkFull = false
   /// The share of its visits that gives up now, because its players did in the last window.
   var leavingShare = 0.0
   /// The steering plan that was just made, if it moves viewers who watch.
   var course: SteeringPlan.Course?
 
+  /// Whether live viewers who give up here are not replaced yet.
+  var keepsViewersAway: Bool { isLost || isLinkFull }
   /// Whether any of its viewers may have to move or give up.
   var disturbsViewers: Bool { isLost || leavingShare > 0 || course != nil }
 }

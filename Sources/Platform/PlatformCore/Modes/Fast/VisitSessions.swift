@@ -13,6 +13,8 @@ struct VisitSessions {
     let leavesAt: SimTime
     let titleNumber: Int32
     let weight: Float
+    /// The viewers that it stands for.
+    let viewers: Int32
     /// Distinguishes it from earlier sessions in its slot; 0 while the slot is free.
     var serial: UInt32
     var place: UInt16
@@ -21,6 +23,8 @@ struct VisitSessions {
     let givesUp: Bool
     /// Whether the slot is kept, so that the next episode finds the viewer's place.
     var awaitsEpisode: Bool
+    /// Whether its live viewer has given up in an outage or on a full link, and is not replaced yet.
+    var isVacant = false
 
     var title: Int { Int(titleNumber) }
     var returnsFromS: UInt16 { 0 }
@@ -44,6 +48,7 @@ struct VisitSessions {
   /// The places that served the sessions in the last window, and whether any session waits to return to a failed place.
   private var usedPlaces: [Int] = []
   private var hasDisplaced = false
+  private var hasVacancies = false
 
   private var window = SimTime.zero..<SimTime.zero
   private var places: [PlaceState] = []
@@ -82,7 +87,9 @@ struct VisitSessions {
   mutating func draw(_ window: Range<SimTime>, places: [PlaceState]) -> [VisitBatch] {
     self.window = window
     self.places = places
-    if hasDisplaced || (usedPlaces + batches.map(\.place)).contains(where: { places[$0].disturbsViewers }) {
+    if hasDisplaced || hasVacancies
+      || (usedPlaces + batches.map(\.place)).contains(where: { places[$0].disturbsViewers })
+    {
       followPlayers()
     }
     own.runs.reserveCapacity(lastRunCount + lastRunCount / 8)
@@ -126,9 +133,14 @@ struct VisitSessions {
   /// Ends the share of the sessions that gives up, and moves those that are steered.
   private mutating func followPlayers() {
     isUndisturbed = false
+    hasVacancies = false
     let now = window.lowerBound
     for slot in sessions.indices where sessions[slot].serial != 0 && sessions[slot].leavesAt >= now {
       var session = sessions[slot]
+      if session.isVacant {
+        replaceViewer(in: slot)
+        continue
+      }
       let leavingHere = places[Int(session.place)].leavingShare
       var leaving = leavingHere
       if session.displacedFrom != Viewer.stays, places[Int(session.displacedFrom)].isLost {
@@ -137,9 +149,18 @@ struct VisitSessions {
       if leaving > 0, case let draw = steering.draw(session, .givesUp, StreamKey.mixed(UInt64(now.nanoseconds))),
         draw < leaving
       {
-        if draw >= leavingHere { takeBackFailover(of: session) }
-        free(slot)
-        continue
+        let place = draw >= leavingHere ? session.displacedFrom : session.place
+        // A live viewer who gives up for another reason than an outage or a full link is replaced at once.
+        if !isLive(session) || places[Int(place)].keepsViewersAway {
+          if draw >= leavingHere { takeBackFailover(of: session) }
+          guard isLive(session) else {
+            free(slot)
+            continue
+          }
+          (sessions[slot].place, sessions[slot].displacedFrom) = (place, Viewer.stays)
+          (sessions[slot].isVacant, hasVacancies) = (true, true)
+          continue
+        }
       }
       if let course = places[Int(session.place)].course,
         let place = steering.destination(ofWatching: session, course, at: now)
@@ -151,11 +172,24 @@ struct VisitSessions {
     }
   }
 
+  private func isLive(_ session: Session) -> Bool { session.title >= profile.catalog.firstLiveTitle }
+
+  /// Lets another viewer take over a vacant session, some time after its place has recovered.
+  private mutating func replaceViewer(in slot: Int) {
+    let session = sessions[slot]
+    let draw = steering.draw(session, .givesUp, StreamKey.mixed(UInt64(window.lowerBound.nanoseconds)))
+    guard !places[Int(session.place)].keepsViewersAway, draw < window.seconds / Replacements.meanDelay.seconds else {
+      return hasVacancies = true
+    }
+    sessions[slot].isVacant = false
+    batches[batch(for: Int(session.place))].counters.arrivals += Int64(session.viewers)
+  }
+
   /// The players at a failed place show only a window later who has given up there, and so has never moved.
   private mutating func takeBackFailover(of session: Session) {
     let (from, to) = (batch(for: Int(session.displacedFrom)), batch(for: Int(session.place)))
-    batches[from].counters.steeredAway -= 1
-    batches[to].counters.steeredHere -= 1
+    batches[from].counters.steeredAway -= Int64(session.viewers)
+    batches[to].counters.steeredHere -= Int64(session.viewers)
   }
 
   /// A viewer who fails over within the window makes up for the wait, so all its requests go to the new place.
@@ -179,11 +213,11 @@ struct VisitSessions {
     guard place != Int(session.place) else { return }
     isUndisturbed = false
     let (from, to) = (batch(for: Int(session.place)), batch(for: place))
-    batches[from].counters.steeredAway += 1
-    batches[to].counters.steeredHere += 1
+    batches[from].counters.steeredAway += Int64(session.viewers)
+    batches[to].counters.steeredHere += Int64(session.viewers)
     if returns {
-      batches[from].counters.returnedAway += 1
-      batches[to].counters.returnedHere += 1
+      batches[from].counters.returnedAway += Int64(session.viewers)
+      batches[to].counters.returnedHere += Int64(session.viewers)
     }
     session.place = UInt16(place)
   }
@@ -193,11 +227,12 @@ struct VisitSessions {
     let (start, end) = (window.lowerBound, window.upperBound)
     let firstLiveTitle = profile.catalog.firstLiveTitle
     func count(_ session: Session, in audience: inout VisitAudience, _ sessionNs: inout Double) {
-      audience.present += 1
-      if session.title >= firstLiveTitle { audience.live += 1 }
-      audience.weight += Double(session.weight)
-      if session.leavesAt >= end { audience.active += 1 } else if session.givesUp { audience.gaveUp += 1 }
-      sessionNs += Double((min(end, session.leavesAt) - max(start, session.arrivedAt)).nanoseconds)
+      let viewers = Int(session.viewers)
+      audience.present += viewers
+      if session.title >= firstLiveTitle { audience.live += viewers }
+      audience.weight += Double(session.weight) * Double(viewers)
+      if session.leavesAt >= end { audience.active += viewers } else if session.givesUp { audience.gaveUp += viewers }
+      sessionNs += Double((min(end, session.leavesAt) - max(start, session.arrivedAt)).nanoseconds) * Double(viewers)
     }
     // Nearly all sessions are at home for the whole window, and need only be counted.
     var (steady, others) = (VisitAudience(), [Int]())
@@ -220,7 +255,7 @@ struct VisitSessions {
     for slot in others {
       let session = sessions[slot]
       if session.leavesAt < end, !session.awaitsEpisode { free(slot) }
-      guard session.leavesAt >= start else { continue }
+      guard session.leavesAt >= start, !session.isVacant else { continue }
       if session.place == home {
         count(session, in: &atHome.audience, &atHome.sessionNs)
       } else {
@@ -232,7 +267,7 @@ struct VisitSessions {
       guard session.displacedFrom != Viewer.stays else { continue }
       hasDisplaced = true
       if places[Int(session.displacedFrom)].isLost {
-        batches[batch(for: Int(session.displacedFrom))].audience.displaced += 1
+        batches[batch(for: Int(session.displacedFrom))].audience.displaced += Int(session.viewers)
       }
     }
     batches[0].audience.add(atHome.audience)
@@ -259,14 +294,19 @@ extension VisitSessions: VisitSink {
       name: RequestRecord.Session(
         home: UInt32(home), process: arrival.process, replication: replication, number: arrival.number),
       arrivedAt: arrival.at, leavesAt: outcome.leavesAt, titleNumber: Int32(plan.title), weight: Float(weight ?? 0),
+      viewers: arrival.weight,
       serial: lastSerial, place: UInt16(home), givesUp: !outcome.isWatched, awaitsEpisode: outcome.hasNextEpisode)
     var displacedFrom = Viewer.stays
     if let slot = arrival.previous.map({ Int($0.slot) }) {
       (session.place, displacedFrom) = (sessions[slot].place, sessions[slot].displacedFrom)
       sessions[slot].awaitsEpisode = false
+      if isLive(session), !places.isEmpty {
+        session.isVacant = sessions[slot].isVacant || places[Int(session.place)].keepsViewersAway
+        if session.isVacant { (isUndisturbed, hasVacancies) = (false, true) }
+      }
     }
-    count(arrival, at: Int(session.place))
-    if steering.movesViewers, firstRun != nil {
+    if !session.isVacant { count(arrival, at: Int(session.place)) }
+    if steering.movesViewers, firstRun != nil, !session.isVacant {
       steering.route(
         newSession: &session, at: Int(session.place), displacedFrom: displacedFrom, now,
         since: arrival.at < .zero ? arrival.at : nil)
@@ -286,8 +326,8 @@ extension VisitSessions: VisitSink {
   private mutating func count(_ arrival: VisitArrival, at place: Int) {
     let (index, title) = (batch(for: place), arrival.plan.title)
     guard arrival.at >= .zero else { return batches[index].counters.alreadyThere += 1 }
-    batches[index].counters.arrivals += 1
-    batches[index].counters.deviceArrivals[arrival.plan.device] += 1
+    batches[index].counters.arrivals += Int64(arrival.weight)
+    batches[index].counters.deviceArrivals[arrival.plan.device] += Int64(arrival.weight)
     batches[index].titles.countPlay(of: title, side: steering.titles?.hotSets[home].side(of: title, at: arrival.at))
   }
 
@@ -296,6 +336,7 @@ extension VisitSessions: VisitSink {
     var index = 0
     if !isUndisturbed {
       guard goesOn(run.session) else { return run.count = 0 }
+      if sessions[Int(run.session.slot)].isVacant { return run.advance(by: count) }
       let place = Int(sessions[Int(run.session.slot)].place)
       // The requests wait until the viewer fails over, or the place is back.
       if places[place].isLost { return }
@@ -323,6 +364,6 @@ extension VisitBatch {
     // A run that is changed before it is copied makes the copy wait for these stores.
     runs.append(run)
     runs.withUnsafeMutableBufferPointer { ($0[$0.count - 1].count, $0[$0.count - 1].nextSample) = (count, nextSample) }
-    if !run.isAbandoned { audience.wantedBytes += Int64(run.segmentBytes) * Int64(count) }
+    if !run.isAbandoned { audience.wantedBytes += Int64(run.segmentBytes) * Int64(count) * Int64(run.weight) }
   }
 }

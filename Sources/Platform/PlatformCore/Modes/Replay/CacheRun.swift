@@ -58,7 +58,8 @@ package struct CacheRun {
     var records = found.indices.map { record(of: $0, found[$0]) }
     do {
       let days = try BilledDays.of(
-        batches.plans.map(\.scenario), histories: batches.plans.map(\.historyTraffic), in: world, jobs: jobs
+        batches.plans.map(\.scenario), histories: batches.plans.map(\.historyTraffic),
+        own: records.map(\.cacheRun?.traffic), in: world, jobs: jobs
       ) { keepsGoing(1) }
       for index in records.indices { records[index].billedDays = days[index] }
     } catch {

@@ -28,6 +28,7 @@ extension Scenario {
     run.cdn.steering?.above = nil
     run.cdn.givenOverflow?.above = 1e12
     run.scale.viewers = 1
+    run.needsOnlyDemand = true
     return run
   }
 

@@ -5,6 +5,9 @@ import SimEngine
 /// What some visits have requested in a period.
 struct VisitTotals: Sendable {
   var arrivals = 0.0
+  /// The live part of `arrivals`, and the time for which live channels were watched.
+  var liveArrivals = 0.0
+  var liveS = 0.0
   /// On demand.
   var all = Transfers()
   /// Without premieres, which a cache misses only once however many viewers they have.
@@ -21,6 +24,8 @@ struct VisitTotals: Sendable {
 
   mutating func add(_ other: VisitTotals, times share: Double = 1) {
     arrivals += other.arrivals * share
+    liveArrivals += other.liveArrivals * share
+    liveS += other.liveS * share
     all.add(other.all * share)
     live.add(other.live * share)
     manifests += other.manifests * share
@@ -40,6 +45,7 @@ struct VisitTotals: Sendable {
 
   /// The same for a live channel.
   mutating func add(_ segments: Int64, ofLive run: VisitRun, _ model: LiveVisits) {
+    let segments = segments * Int64(run.weight)
     let bytes = Int64(run.segmentBytes) * segments
     live.add(Transfers(segments: segments * Int64(model.objects(of: run).perSegment), bytes: bytes))
     guard !run.isAbandoned else { return }
@@ -122,10 +128,21 @@ struct VisitLog: VisitSink, Sendable {
   mutating func session(_ session: VisitArrival, _ outcome: VisitModel.Outcome, firstRun: VisitRun?) -> VisitRef? {
     let (title, arrival, end) = (session.plan.title, session.at, outcome.leavesAt)
     let offset = offset(of: firstRun?.sideOffEdge)
-    if arrival >= .zero { allTotals[offset + period(at: arrival)].arrivals += 1 }
+    if arrival >= .zero {
+      allTotals[offset + period(at: arrival)].arrivals += Double(session.weight)
+      if title >= live?.programme.firstTitle ?? .max {
+        allTotals[offset + period(at: arrival)].liveArrivals += Double(session.weight)
+      }
+    }
     if measured.contains(arrival) { titles.countPlay(of: title, side: hotSets?.side(of: title, at: arrival)) }
+    if let firstRun, isLive(firstRun) {
+      // A player fills its buffer when it joins, which is traffic but no viewing time.
+      let aheadS = (arrival - firstRun.playback.at).seconds + firstRun.playback.step.seconds / 2
+      allTotals[period(at: arrival)].liveS -= aheadS * Double(session.weight)
+    }
     guard let firstRun, offset > 0 || !isStranded else { return nil }
-    measuredNs += Int128(max(0, (min(end, measured.upperBound) - max(arrival, measured.lowerBound)).nanoseconds))
+    let watched = min(end, measured.upperBound) - max(arrival, measured.lowerBound)
+    measuredNs += Int128(max(0, watched.nanoseconds)) * Int128(session.weight)
     if offset == 0, !isLive(firstRun) {
       starts?.append(LoggedRequest(firstRun.next, .sessionStart, at: max(start, arrival)))
     }
@@ -189,7 +206,8 @@ struct VisitLog: VisitSink, Sendable {
     let isLive = isLive(run)
     if offset == 0, !isLive { logSamples(count, of: run) }
     if offset > 0, !entriesOffEdge.isEmpty, let side = run.sideOffEdge { logSamples(count, of: run, at: side) }
-    let segmentS = run.isAbandoned ? 0 : catalog?.segmentDuration(ofTitle: run.next.title).seconds ?? 0
+    let segmentS =
+      run.isAbandoned ? 0 : (catalog?.segmentDuration(ofTitle: run.next.title).seconds ?? 0) * Double(run.weight)
     if let catalog, measured.contains(run.time(ofSegment: 0)), offset > 0 || !isStranded {
       titles.count(bytes: Int64(run.segmentBytes) * Int64(count), of: run.next.title)
       if !run.isAbandoned {
@@ -204,6 +222,7 @@ struct VisitLog: VisitSink, Sendable {
       let reached = period == ends.count - 1 ? count : min(count, run.count(before: ends[period]))
       if isLive {
         countLive(reached - counted, from: counted, of: run, in: period)
+        allTotals[period].liveS += Double(reached - counted) * segmentS
       } else {
         allTotals[offset + period].add(Int64(reached - counted), of: run, isRegular: run.next.title < firstPremiere)
       }

@@ -43,7 +43,7 @@ final class VisitPlan: @unchecked Sendable {
     let share = topology.shares[site] * scenario.scale.viewers
     let stream = VisitStream(
       demand.sessions(ofSite: site, share: share) + generator.liveSessions(ofSite: site, share: share),
-      hotSets: titleRouting?.hotSets[site], model: model)
+      isWeighted: true, hotSets: titleRouting?.hotSets[site], model: model)
     guard scenario.viewers.earlier > .zero else { return stream }
     var earlier = EarlierViewers(demand, site: site, share: share, length: scenario.viewers.earlier)
     while let visit = earlier.next() { stream.add(underway: visit, &log) }

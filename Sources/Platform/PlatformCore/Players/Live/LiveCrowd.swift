@@ -1,11 +1,11 @@
 import PlayerModel
-import Scenarios
+package import Scenarios
 import SimEngine
 
 /// The viewers of a live channel at one site: how many come when, and until when each of them stays.
 ///
-/// They come in a triangle around kick-off, as to a premiere. Some leave at any time, some at half-time; most of these come
-/// back as new sessions when it ends. Who is left sees the end.
+/// They follow a curve, or come in a triangle around kick-off, as to a premiere. Of that wave, some leave at any time and
+/// some at half-time; most of these come back as new sessions when it ends. Who is left sees the end.
 struct LiveCrowd: Sendable {
   private let stream: LiveStream
   /// When it is to be over.
@@ -15,6 +15,10 @@ struct LiveCrowd: Sendable {
   private let audience: LiveAudienceSettings
   /// The whistle at half-time; `nil` where there is none, or for who comes back after it.
   private let whistle: SimTime?
+  private let curve: CurveAudience?
+  private let latency: SimDuration
+  /// The viewers that one visit stands for.
+  let weight: Int
 
   /// Time within which those leave who leave at half-time.
   private static let leaving = SimDuration.seconds(120)
@@ -36,10 +40,16 @@ struct LiveCrowd: Sendable {
       let schedule = scenario.schedule(of: channel)
       let ends = schedule.begins + schedule.start(ofSegment: schedule.segmentCount)
       let firstPlayer = scenario.player.models.count * (number + 1)
-      func add(
-        _ name: String, viewers: Double, from start: SimTime, rise: SimDuration, fall: SimDuration,
-        whistle: SimTime?
-      ) {
+      let curve = AudienceCurve(of: channel, in: scenario).map { CurveAudience($0, stay: wishes.stay) }
+      let (part, weight) = (share / Double(scenario.cdn.edge.sites), scenario.visitWeight(of: channel))
+      func wave(of viewers: Double, from start: SimTime, rise: SimDuration, fall: SimDuration) -> PiecewiseLinearRate {
+        let peak = 2 * viewers * share / Double(scenario.cdn.edge.sites) / (rise + fall).seconds
+        return PiecewiseLinearRate(knots: [
+          .init(timeS: start.seconds, perSecond: 0), .init(timeS: (start + rise).seconds, perSecond: peak),
+          .init(timeS: (start + rise + fall).seconds, perSecond: 0),
+        ])
+      }
+      func add(_ name: String, _ rate: PiecewiseLinearRate, whistle: SimTime? = nil) {
         let entity = "edge-\(site)/viewers/\(name)"
         var planner = SessionPlanner(
           catalog: catalog, audience: audience, sessionSample: scenario.output.sessionSample, frameSample: 0,
@@ -47,26 +57,28 @@ struct LiveCrowd: Sendable {
           key: identity.key(entity: entity, purpose: "sessions"), cmcdKey: identity.key(entity: entity, purpose: "cmcd")
         )
         planner.live = LiveCrowd(
-          stream: stream, ends: ends, firstPlayer: firstPlayer, audience: wishes, whistle: whistle)
-        let peak = 2 * viewers * share / Double(scenario.cdn.edge.sites) / (rise + fall).seconds
-        let rate = PiecewiseLinearRate(knots: [
-          .init(timeS: start.seconds, perSecond: 0), .init(timeS: (start + rise).seconds, perSecond: peak),
-          .init(timeS: (start + rise + fall).seconds, perSecond: 0),
-        ])
+          stream: stream, ends: ends, firstPlayer: firstPlayer, audience: wishes, whistle: whistle, curve: curve,
+          latency: channel.latency, weight: weight)
         processes.append(
           SiteDemand(
             arrivals: ArrivalProcess(
               rate: rate, stream: RandomStream(identity.key(entity: entity, purpose: "arrivals"))), planner: planner))
       }
-      let whistle = wishes.halfTime.map { scenario.moment($0.at) }
+      if let curve {
+        add("live/\(channel.name)", curve.arrivals(share: part))
+        continue
+      }
+      let (viewers, whistle) = (Double(wishes.viewers), wishes.halfTime.map { scenario.moment($0.at) })
       add(
-        "live/\(channel.name)", viewers: Double(wishes.viewers), from: scenario.gathering(of: channel, stream),
-        rise: wishes.rise, fall: wishes.fall,
+        "live/\(channel.name)",
+        wave(of: viewers, from: scenario.gathering(of: channel, stream), rise: wishes.rise, fall: wishes.fall),
         whistle: whistle)
       guard let halfTime = wishes.halfTime, let whistle, halfTime.comeBack > 0 else { continue }
       add(
-        "live/\(channel.name)/back", viewers: Double(wishes.viewers) * halfTime.leave * halfTime.comeBack,
-        from: whistle + halfTime.length - comingBack.rise, rise: comingBack.rise, fall: comingBack.fall, whistle: nil)
+        "live/\(channel.name)/back",
+        wave(
+          of: viewers * halfTime.leave * halfTime.comeBack, from: whistle + halfTime.length - comingBack.rise,
+          rise: comingBack.rise, fall: comingBack.fall))
     }
     return processes
   }
@@ -79,7 +91,10 @@ struct LiveCrowd: Sendable {
     // They leave by the clock, whatever they miss.
     let comes = max(now, self.stream.begins)
     var leaves = ends
-    if let whistle, comes < whistle, leavesAtHalfTime < audience.halfTime?.leave ?? 0 {
+    if let curve {
+      // The curve counts viewers by the clock, and their picture is behind it.
+      leaves = curve.departure(after: now, &stream).map { $0 - latency } ?? ends
+    } else if let whistle, comes < whistle, leavesAtHalfTime < audience.halfTime?.leave ?? 0 {
       leaves = whistle + .seconds(Self.leaving.seconds * moment)
     } else if leavesEarly < audience.dropOut {
       leaves = comes + .seconds((ends - comes).seconds * moment)
@@ -95,6 +110,15 @@ struct LiveCrowd: Sendable {
 extension Scenario {
   /// When the first viewers of a channel come.
   func gathering(of channel: LiveChannelSettings, _ stream: LiveStream) -> SimTime {
-    channel.audience.at.map { moment(SimDuration(nanoseconds: $0)) } ?? max(.zero, stream.begins)
+    if let knots = AudienceCurve(of: channel, in: self)?.knots {
+      return .seconds(knots[max(1, knots.firstIndex { $0.viewers > 0 } ?? 1) - 1].timeS)
+    }
+    return channel.audience.at.map { moment(SimDuration(nanoseconds: $0)) } ?? max(.zero, stream.begins)
+  }
+
+  /// The viewers of a channel that one visit stands for; enough visits remain for smooth shares and peaks.
+  package func visitWeight(of channel: LiveChannelSettings) -> Int {
+    let simulated = Double(channel.audience.viewers) * PlatformScale(scenario: self).keptShare
+    return viewers.liveWeight ?? Int(max(1, simulated / max(100_000, 1_000 * Double(simulatedEdgeSites))))
   }
 }

@@ -24,6 +24,7 @@ struct LiveProgramme: Sendable {
   /// The advertising of each channel; empty where there is none at all.
   private let advertising: [LiveAdvertising?]
   let channels: [LiveChannelSettings]
+  let replacements: Replacements
   /// The root of what viewers do in the time-shift window.
   private let rewinds: StreamKey
 
@@ -41,6 +42,7 @@ struct LiveProgramme: Sendable {
     let advertising = scenario.liveAdvertising
     self.advertising = advertising.contains { $0 != nil } ? advertising : []
     channels = scenario.live
+    replacements = Replacements(scenario: scenario, firstTitle: firstTitle)
     channelOfTitle = Array(advertising.indices) + advertising.indices.filter { advertising[$0] != nil }
     rewinds = identity.key(entity: "live", purpose: "rewinds")
   }

@@ -11,6 +11,10 @@ struct BilledDays: Sendable {
   private(set) var growth = 0.0
   /// From the end of the run on; `nil` if all events end within it.
   private(set) var restOfEvents: TrafficAccounts?
+  /// Replaces the traffic of cache runs, in the run itself or in the rest of its events.
+  private(set) var played: PlayedEvents?
+  /// By the interval at which events recur: one occurrence without any other event, if the run has others.
+  private(set) var occurrences: [Int64: TrafficAccounts] = [:]
 
   /// A separate day samples about this many requests, unless the smallest disk then holds fewer samples than this.
   private static let sampledRequests = 500_000.0
@@ -23,10 +27,13 @@ struct BilledDays: Sendable {
 
   /// Gives records of the same viewers what their bills need; the days are those of the history, or a separate one.
   ///
-  /// - Parameter histories: the traffic of each record's history.
+  /// - Parameters:
+  ///   - histories: the traffic of each record's history.
+  ///   - own: the accounts of each record, if it is a cache run.
   /// - Returns: for each scenario as much as `keepsGoing` has not stopped.
   static func of(
-    _ scenarios: [Scenario], histories: [PlatformTraffic?], in world: WorldPlan, jobs: Int, keepsGoing: () -> Bool
+    _ scenarios: [Scenario], histories: [PlatformTraffic?], own: [TrafficAccounts?], in world: WorldPlan,
+    jobs: Int, keepsGoing: () -> Bool
   ) throws(PolicyFailure) -> [BilledDays?] {
     var billed = scenarios.map { _ in BilledDays() }
     var days = [Scenario?](repeating: nil, count: scenarios.count)
@@ -62,6 +69,24 @@ struct BilledDays: Sendable {
     try simulate(events) { index, traffic in
       billed[index].restOfEvents = traffic.accounts.filter { $0.lowerBound >= .zero + scenarios[index].duration }
     }
+    func play(_ scenario: Scenario, _ demand: [TrafficAccounts?]) -> PlayedEvents? {
+      PlayedEvents(of: scenario, demand: demand.compactMap(\.self), in: world, jobs: jobs, keepsGoing: keepsGoing)
+    }
+    for (index, scenario) in scenarios.enumerated() {
+      billed[index].played = play(scenario, [own[index], billed[index].restOfEvents])
+    }
+    for every in Set(scenarios.flatMap(\.recurrences)).sorted() {
+      let runs = scenarios.map { scenario -> Scenario? in
+        guard scenario.recurrences.contains(every), !scenario.isCutShort else { return nil }
+        let alone = scenario.occurrence(every: every)
+        return alone.events.count < scenario.events.count ? alone : nil
+      }
+      try simulate(runs) { index, traffic in
+        guard let run = runs[index] else { return }
+        let accounts = play(run, [traffic.accounts])?.applied(to: traffic.accounts) ?? traffic.accounts
+        billed[index].occurrences[every] = accounts.during(run.events.map(run.span))
+      }
+    }
     return billed
   }
 
@@ -84,7 +109,15 @@ struct BilledDays: Sendable {
   }
 }
 
+extension TrafficAccounts {
+  /// The periods that overlap any of some spans.
+  func during(_ spans: [Range<SimTime>]) -> TrafficAccounts { filter { spans.contains(where: $0.overlaps) } }
+}
+
 extension Scenario {
+  /// The intervals at which events recur, in nanoseconds.
+  var recurrences: [Int64] { Set(live.filter { $0.audience.viewers > 0 }.compactMap(\.every)).sorted() }
+
   /// The longer interval between the refills of a separately billed day; `nil` if the scenario's own takes little time.
   ///
   /// Each refill forecasts all titles at every site. The day has at most ten times the refills of the run, and 48 or more.

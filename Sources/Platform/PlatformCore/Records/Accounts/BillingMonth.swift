@@ -1,7 +1,7 @@
 import Scenarios
-import SimEngine
+package import SimEngine
 
-/// The traffic of a month of 30 days: normal days that repeat, and the run's events once (docs/costs.md).
+/// The traffic of a month of 30 days: normal days that repeat, and the run's events as often as they occur (docs/costs.md).
 package struct BillingMonth: Sendable {
   /// Where the normal days come from.
   package enum Basis: Sendable {
@@ -36,14 +36,24 @@ package struct BillingMonth: Sendable {
   private var normal: TrafficAccounts
   /// From the first event to the end of the last one.
   package private(set) var events: TrafficAccounts
+  /// The further occurrences of events that recur, with their number.
+  private var repeats: [(accounts: TrafficAccounts, count: Double)] = []
+  /// The periods of `events` that were played in place of a cache run.
+  package private(set) var playedPeriods: [Range<SimTime>] = []
 
   package init(_ record: RunRecord, accounts: TrafficAccounts) {
     let scenario = record.scenario
     let firstEvent = scenario.firstEvent
     events = accounts.filter { $0.upperBound > firstEvent }
+    let played = record.billedDays?.played
+    if let played, record.cacheRun != nil {
+      events = played.applied(to: events)
+      playedPeriods = events.periods.filter(played.contains)
+    }
     if let rest = record.billedDays?.restOfEvents {
       events.periods += rest.periods
-      events.rows += rest.rows
+      events.rows += (played?.applied(to: rest) ?? rest).rows
+      playedPeriods += rest.periods.filter { played?.contains($0) == true }
     }
     week = accounts.filter { _ in false }
     normal = week
@@ -67,6 +77,12 @@ package struct BillingMonth: Sendable {
     days = days.withShareOfLiveFetches(scenario)
     // Disks do not shrink with the simulated viewers, who therefore pay only their share of the fills.
     events.scale(fills: scenario.scale.viewers, misses: 1)
+    for every in scenario.recurrences {
+      var alone = record.billedDays?.occurrences[every]?.withShareOfLiveFetches(scenario)
+      alone?.scale(fills: scenario.scale.viewers, misses: 1)
+      let spans = scenario.events.filter { $0.kind == .live }.map(scenario.span)
+      repeats.append((alone ?? events.during(spans), Self.seconds / SimDuration.nanoseconds(every).seconds - 1))
+    }
     days.scale(fills: basis == .history ? 1 : scenario.scale.viewers, misses: basis == .run ? 1 : record.prefetchFactor)
     if basis == .dailyCurve {
       extend(measured.withShareOfLiveFetches(scenario), of: scenario, by: curves)
@@ -86,13 +102,15 @@ package struct BillingMonth: Sendable {
     let cycle = Double(normal.periods.count / perDay)
     var samples = normal.rates(flow, of: links).map { (mbps: $0 / 1e6, count: Double(days) / cycle) }
     // An event takes the place of the same time of one day.
-    for (period, rate) in zip(events.periods, events.rates(flow, of: links)) {
-      let count = period.seconds / TrafficAccounts.interval.seconds
-      let slot = Int(((period.lowerBound - start) / TrafficAccounts.interval).rounded(.down))
-      for index in stride(from: (slot % perDay + perDay) % perDay, to: normal.periods.count, by: perDay) {
-        samples[index].count = max(0, samples[index].count - count / cycle)
+    for (accounts, times) in [(events, 1)] + repeats {
+      for (period, rate) in zip(accounts.periods, accounts.rates(flow, of: links)) {
+        let count = times * period.seconds / TrafficAccounts.interval.seconds
+        let slot = Int(((period.lowerBound - start) / TrafficAccounts.interval).rounded(.down))
+        for index in stride(from: (slot % perDay + perDay) % perDay, to: normal.periods.count, by: perDay) {
+          samples[index].count = max(0, samples[index].count - count / cycle)
+        }
+        samples.append((rate / 1e6, count))
       }
-      samples.append((rate / 1e6, count))
     }
     return Traffic(samples: samples)
   }

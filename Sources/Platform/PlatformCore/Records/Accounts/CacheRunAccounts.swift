@@ -99,6 +99,7 @@ extension CacheRunAccounts: RunCounters {
       counters.carriedBytes += tcp.wireBytes(payload: served.deliveredBytes)
       counters.possibleBytes += possibleBytes[link][window]
       counters.live.manifests += Int64(served.manifests)
+      counters.live.watchedS += served.liveS
     }
     return counters
   }
@@ -141,8 +142,13 @@ extension CacheRunAccounts: RunCounters {
     counters.playNs = own.measuredNs
     counters.playedScore = Double(own.measuredNs) / 1e9 * own.measuredScores / max(1, own.measuredMediaS)
     if topology.providers.contains(link) {
-      counters.steeredHere = Int64(
-        own.served[windowNumbers(in: measuredPeriod)].reduce(0) { $0 + $1.arrivals }.rounded())
+      func total(at place: Int) -> VisitTotals {
+        visits[place].served[windowNumbers(in: measuredPeriod)].reduce(into: VisitTotals()) { $0.add($1) }
+      }
+      let (here, all) = (total(at: link), topology.places.reduce(into: VisitTotals()) { $0.add(total(at: $1)) })
+      // A crowd arrives before it overflows, so its sessions are divided like its viewing time.
+      let live = all.liveS > 0 ? all.liveArrivals * here.liveS / all.liveS : 0
+      counters.steeredHere = Int64((here.arrivals - here.liveArrivals + live).rounded())
     }
     return counters
   }

@@ -1,0 +1,123 @@
+package import SimEngine
+package import TextFormats
+
+/// The simultaneous viewers of a live channel at one time of day.
+package struct AudiencePoint: SettingsGroup, Equatable {
+  package var at = SimDuration.zero
+  package var viewers = 0.0
+
+  package static let mostPoints = 2_000
+
+  package init() {}
+
+  package init(at: SimDuration, viewers: Double) { (self.at, self.viewers) = (at, viewers) }
+
+  package static var settings: SettingsTable<AudiencePoint> {
+    SettingsTable<AudiencePoint>("One point of an audience curve.")
+      .clock("at", \.at.nanoseconds, "Time of day.")
+      .number("viewers", \.viewers, 0...1_000_000_000, "Simultaneous viewers on the whole platform.")
+      .required("at", "viewers")
+  }
+}
+
+/// The size of a live audience: a number, a curve, or a curve that is scaled to a number.
+struct AudienceSize: Equatable {
+  var stated: Int?
+  var curve: [AudiencePoint] = [] {
+    didSet { peak = Int(curve.reduce(0) { max($0, $1.viewers) }.rounded(.up)) }
+  }
+  private(set) var peak = 0
+
+  var viewers: Int { stated ?? peak }
+
+  static func == (left: Self, right: Self) -> Bool { left.viewers == right.viewers && left.curve == right.curve }
+}
+
+extension [AudiencePoint] {
+  /// The time from the first point to each one; a time of day that is not later belongs to the next day.
+  var offsets: [SimDuration] {
+    var offset = SimDuration.zero
+    return indices.map { index in
+      if index > 0, case let step = self[index].at - self[index - 1].at { offset += step > .zero ? step : step + .day }
+      return offset
+    }
+  }
+}
+
+/// The stated audience of a channel in simulated time: linear between its knots, and zero outside them.
+///
+/// The curve of an event keeps its last value to the end. That of a continuous channel repeats every day.
+package struct AudienceCurve: Sendable {
+  package typealias Knot = (timeS: Double, viewers: Double)
+
+  /// In increasing order of time; the first has no viewers.
+  package let knots: [Knot]
+
+  /// The time in which those arrive who are there from the start, if there is no warm-up to spread them over.
+  private static let shortestRampS = 4.0
+  private static let longestRampS = 120.0
+
+  /// `nil` if the channel has no curve.
+  package init?(of channel: LiveChannelSettings, in scenario: Scenario) {
+    let points = channel.audience.curve
+    guard let first = points.first else { return nil }
+    let onAir = scenario.timeOnAir(of: channel)
+    let begins = onAir.begins.seconds
+    let ends = channel.isEvent ? onAir.ends.seconds : max(begins, scenario.duration.seconds) + 3_600
+    let scale = Double(channel.audience.viewers) / Double(max(1, channel.audience.size.peak))
+    let day = SimDuration.day.seconds
+    let offsets = points.offsets.map(\.seconds)
+    // The first time of the first point from the start of the channel on, and the one before it.
+    let later = begins + (scenario.sinceStart(first.at).seconds - begins).remainder(ofDay: day)
+    let starts =
+      !channel.isEvent
+      ? Array(stride(from: later - day, to: ends + day, by: day))
+      : later - day + offsets[offsets.count - 1] > begins || later >= ends ? [later - day] : [later]
+    let stated: [Knot] = starts.flatMap { start in zip(offsets, points).map { (start + $0, $1.viewers * scale) } }
+    var from = max(begins, stated[0].timeS)
+    let warmupS = from == 0 ? scenario.warmup.seconds : 0
+    // A crowd that joined a stream without a backlog would keep a shorter buffer than its target for the whole event.
+    if channel.start != nil || channel.isEvent, Self.viewers(of: stated, at: from) > 0 {
+      from = max(from, min(begins + channel.latency.seconds, (begins + ends) / 2))
+    }
+    let ramped = min(ends, from + min(Self.longestRampS, max(Self.shortestRampS, warmupS / 2)))
+    let inner = Self.viewers(of: stated, at: from) > 0 ? ramped : from
+    var knots: [Knot] = [(from, 0)]
+    if inner > from, inner < ends { knots.append((inner, Self.viewers(of: stated, at: inner))) }
+    knots += stated.filter { $0.timeS > inner && $0.timeS < ends }
+    self.knots = knots + [(ends, Self.viewers(of: stated, at: ends))]
+  }
+
+  /// Beyond the knots, the value is that of the nearest one.
+  private static func viewers(of knots: [Knot], at timeS: Double) -> Double {
+    let next = knots.partitioningIndex { $0.timeS > timeS }
+    guard next > 0, next < knots.count else { return knots[max(0, next - 1)].viewers }
+    let (from, to) = (knots[next - 1], knots[next])
+    return from.viewers + (to.viewers - from.viewers) * (timeS - from.timeS) / (to.timeS - from.timeS)
+  }
+
+  /// The viewing time in a period, in seconds.
+  package func watchedS(in period: Range<SimTime>) -> Double {
+    let (start, end) = (period.lowerBound.seconds, period.upperBound.seconds)
+    var sum = 0.0
+    for index in max(1, knots.partitioningIndex { $0.timeS > start })..<knots.count {
+      let (from, to) = (max(start, knots[index - 1].timeS), min(end, knots[index].timeS))
+      guard to > from else { break }
+      sum += (to - from) * Self.viewers(of: knots, at: (from + to) / 2)
+    }
+    return sum
+  }
+
+  /// The viewers who arrive before a time because the curve rises.
+  package func rise(before end: SimTime) -> Double {
+    zip(knots, knots.dropFirst()).reduce(0) { sum, pair in
+      let to = Self.viewers(of: knots, at: min(end.seconds, pair.1.timeS))
+      return pair.0.timeS < end.seconds ? sum + max(0, to - pair.0.viewers) : sum
+    }
+  }
+}
+
+extension Double {
+  /// The remainder from 0 up to the length of a day.
+  fileprivate func remainder(ofDay day: Double) -> Double { self - (self / day).rounded(.down) * day }
+}
