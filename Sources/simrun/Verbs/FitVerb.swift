@@ -10,7 +10,8 @@ enum FitVerb {
     "fit", "Fit a scenario to access logs, a session export or daily plays.",
     discussion: """
       Recognises the kind of file, and writes the scenario with titles.csv, sessions.csv, sites.csv and ladder.json. \
-      Prints what was read, dropped and assumed. A run that is longer than the record extends it.
+      Prints what was read, dropped and assumed. A run that is longer than the record extends it. Live sessions become \
+      channels, with their audience curves in live-1.csv, live-2.csv and so on.
 
       A session export (CSV or JSON Lines) needs a time and a title; daily plays need a date, a title and a count. \
       Their roles for --columns are time, end_time, title, plays, watch, mean_watch, position, end_position, length, \
