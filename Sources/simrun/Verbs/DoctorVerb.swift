@@ -27,7 +27,7 @@ enum DoctorVerb {
   }
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
-    let findings = libraries() + machine() + tools()
+    let findings = libraries() + [examples()] + machine() + tools()
     var table = Table(["what", "status", "detail", "advice"], text: ["what", "status", "detail", "advice"])
     for finding in findings {
       table.append([
@@ -58,6 +58,14 @@ enum DoctorVerb {
         let file = loaded.first { $0.hasPrefix(prefix) }
         return Finding(name: name, status: .ok, detail: file ?? "part of the executable")
       }
+  }
+
+  private static func examples() -> Finding {
+    guard ExampleScenarios(near: SourceRevision.executablePath).installedFolder == nil else {
+      return Finding(name: "examples", status: .ok, detail: "simrun init lists them")
+    }
+    return Finding(
+      name: "examples", status: .optional, detail: "not found; only 'init service' works", advice: "make install")
   }
 
   private static func machine() -> [Finding] {

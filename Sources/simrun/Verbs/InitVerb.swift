@@ -12,11 +12,12 @@ enum InitVerb {
     operands: [Operand("NAME", "The example to copy.", count: 0...1)],
     options: [OutputFormat.option],
     examples: [
+      Example("simrun init service", "Write service.json, a commented starter for your own service."),
       Example("simrun init", "List the examples."), Example("simrun init peak", "Write peak.json and media/."),
     ])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
-    let examples = try ExampleScenarios(near: SourceRevision.executablePath)
+    let examples = ExampleScenarios(near: SourceRevision.executablePath)
     guard let given = invocation.operand("NAME") else {
       var table = Table(["name", "description"], text: ["name", "description"])
       for name in examples.names { table.append([.text(name), .text(try examples.description(of: name))]) }
@@ -24,6 +25,11 @@ enum InitVerb {
       return .success
     }
     guard let name = examples.names.first(where: { given == $0 || given == "\($0).json" }) else {
+      guard examples.installedFolder != nil else {
+        throw FileError(
+          .find, path: examples.expectedFolder,
+          reason: "the examples are not installed; only 'simrun init service' works without them")
+      }
       throw invocation.error(
         "there is no example '\(given)'",
         suggestion: NameSuggestion.phrase(for: given, in: examples.names)
@@ -35,11 +41,16 @@ enum InitVerb {
     print("\(file): \(count) file\(count == 1 ? "" : "s") written")
     if isExport {
       print("  fit a scenario:     simrun fit \(file) -o mine/service.json")
+    } else if name == StarterScenario.name {
+      print("  Put your own numbers into it, and then ask:")
+      print("  what does it cost?     simrun \(file)")
+      print("  what should I add?     simrun headroom \(file)")
+      print("  which design is best?  simrun compare \(file) --vary cdn.edge.disk_factor=1,2,4")
     } else {
       print("  estimate its size:  simrun explain \(file)")
       print("  run it:             simrun \(file)")
     }
-    print("  other examples:     \(examples.names.filter { $0 != name }.joined(separator: ", "))")
+    if name != StarterScenario.name { print("  other examples:     simrun init") }
     return .success
   }
 }

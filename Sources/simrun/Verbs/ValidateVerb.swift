@@ -6,10 +6,20 @@ import TextFormats
 enum ValidateVerb {
   static let verb = Verb(
     "validate", "Check a scenario and its media without running it.",
-    operands: [Operand("SCENARIO", "A scenario file.", completion: .file)], options: ScenarioOptions.options,
+    operands: [Operand("SCENARIO", "A scenario file.", completion: .file)],
+    options: ScenarioOptions.options + [
+      .flag("plain", "Only check the syntax, and print the file as plain JSON, without comments or defaults.")
+    ],
     examples: [Example("simrun validate scenarios/peak.json", "Prints 'ok', or every error with its location.")])
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
+    if invocation.flag("plain") {
+      if let other = ["seed", "set", "until", "days", "exact"].first(where: invocation.isGiven) {
+        throw invocation.error("plain", "cannot be combined with --\(other)")
+      }
+      print(try ScenarioFile.document(at: invocation.required("SCENARIO")).root.value.text(indented: true))
+      return .success
+    }
     let file = try ScenarioOptions.file(invocation)
     print("\(file.path): ok")
     return .success

@@ -42,9 +42,13 @@ class Scenario(dict[str, Any]):
 
 
 def load(path: Path | str) -> Scenario:
-    """Reads a scenario file."""
+    """Reads a scenario file, with comments or in any other form that simrun reads; raises ``BadInput`` if it cannot."""
     path = Path(path)
-    return Scenario(json.loads(path.read_text(encoding="utf-8")), path.parent)
+    try:
+        values = json.loads(path.read_text(encoding="utf-8"))
+    except ValueError:
+        values = json.loads(call(["validate", "--plain", str(path.absolute())]))
+    return Scenario(values, path.parent)
 
 
 def example(name: str) -> Scenario:

@@ -16,7 +16,7 @@ public enum Quantity {
     try baseUnits(text, .clockTime)
   }
 
-  /// A bit rate in bits per second: `25Mbit/s`.
+  /// A bit rate in bits per second: `25Mbit/s` or `25Mbps`.
   public static func bitsPerSecond(_ text: String) throws(QuantityError) -> Int64 {
     try baseUnits(text, .bitRate)
   }
@@ -157,7 +157,9 @@ struct QuantityTerm {
 
   /// The unit that the symbol names.
   func unit(of text: String, kind: QuantityKind) throws(QuantityError) -> QuantityUnit {
-    guard let unit = kind.units.first(where: { $0.symbol == symbol }) else { throw wrongUnit(of: text, kind: kind) }
+    guard let unit = kind.units.first(where: { $0.spellings.contains(symbol) }) else {
+      throw wrongUnit(of: text, kind: kind)
+    }
     return unit
   }
 
@@ -165,7 +167,8 @@ struct QuantityTerm {
   func wrongUnit(of text: String, kind: QuantityKind) -> QuantityError {
     let shown = text.shortened(to: 40)
     if symbol.isEmpty { return QuantityError("'\(shown)' has no unit", suggestion: kind.advice) }
-    for other in QuantityKind.allCases where other != kind && other.units.contains(where: { $0.symbol == symbol }) {
+    for other in QuantityKind.allCases
+    where other != kind && other.units.contains(where: { $0.spellings.contains(symbol) }) {
       return QuantityError("'\(shown)' is \(other.phrase), not \(kind.phrase)", suggestion: kind.advice)
     }
     if symbol == "%", kind != .fraction {
@@ -185,7 +188,7 @@ struct QuantityTerm {
     if let alias = kind.units.first(where: { $0.aliases.contains(symbol) }) { return alias }
     let lower = symbol.lowercased()
     return kind.units.first { unit in
-      unit.symbol.lowercased() == lower || unit.aliases.contains { $0.lowercased() == lower }
+      (unit.spellings + unit.aliases).contains { $0.lowercased() == lower }
     }
   }
 }

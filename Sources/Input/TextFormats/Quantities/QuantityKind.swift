@@ -68,11 +68,11 @@ public enum QuantityKind: String, Sendable, CaseIterable {
   ]
 
   private static let bitRateUnits: [QuantityUnit] = [
-    QuantityUnit("bit/s", 1, aliases: ["bps", "b/s", "bits/s"]),
-    QuantityUnit("kbit/s", 1000, aliases: ["kbps", "kb/s", "kbits/s", "kbit"]),
-    QuantityUnit("Mbit/s", 1_000_000, aliases: ["mbps", "Mb/s", "mbits/s", "mbit"]),
-    QuantityUnit("Gbit/s", 1_000_000_000, aliases: ["gbps", "Gb/s", "gbits/s", "gbit"]),
-    QuantityUnit("Tbit/s", 1_000_000_000_000, aliases: ["tbps", "Tb/s", "tbits/s", "tbit"]),
+    QuantityUnit("bit/s", 1, synonyms: ["bps"], aliases: ["b/s", "bits/s"]),
+    QuantityUnit("kbit/s", 1000, synonyms: ["kbps", "Kbps"], aliases: ["kb/s", "kbits/s", "kbit"]),
+    QuantityUnit("Mbit/s", 1_000_000, synonyms: ["Mbps", "mbps"], aliases: ["Mb/s", "mbits/s", "mbit"]),
+    QuantityUnit("Gbit/s", 1_000_000_000, synonyms: ["Gbps", "gbps"], aliases: ["Gb/s", "gbits/s", "gbit"]),
+    QuantityUnit("Tbit/s", 1_000_000_000_000, synonyms: ["Tbps", "tbps"], aliases: ["Tb/s", "tbits/s", "tbit"]),
   ]
 
   private static let byteSizeUnits: [QuantityUnit] = [
@@ -99,7 +99,7 @@ public enum QuantityKind: String, Sendable, CaseIterable {
   /// Regular expression (ECMA 262) of the texts of this kind, for JSON Schema.
   public var pattern: String {
     let number = #"[0-9]+(\.[0-9]+)?([eE][+-]?[0-9]+)?"#
-    let units = units.map { $0.symbol.replacing("/", with: #"\/"#) }.joined(separator: "|")
+    let units = units.flatMap(\.spellings).map { $0.replacing("/", with: #"\/"#) }.joined(separator: "|")
     switch self {
     case .duration: return "^(\(number) ?(\(units)))+$"
     case .bitRate, .byteSize, .rate: return "^\(number) ?(\(units))$"
@@ -116,11 +116,14 @@ struct QuantityUnit: Sendable {
   var factor: UInt64
   /// Spellings that are refused with this unit as the suggestion.
   var aliases: [String]
+  /// The symbol, and the other spellings that are accepted.
+  var spellings: [String]
 
-  init(_ symbol: String, _ factor: UInt64, aliases: [String]) {
+  init(_ symbol: String, _ factor: UInt64, synonyms: [String] = [], aliases: [String]) {
     self.symbol = symbol
     self.factor = factor
     self.aliases = aliases
+    spellings = [symbol] + synonyms
   }
 
   var isPowerOfTen: Bool {

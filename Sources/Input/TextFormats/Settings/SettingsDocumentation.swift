@@ -45,7 +45,7 @@ extension SettingsDescription {
 
 extension SettingsShape {
   /// The defaults of the group inside an optional or a list.
-  fileprivate func innerDefaults(_ defaults: JSONValue) -> JSONValue {
+  func innerDefaults(_ defaults: JSONValue) -> JSONValue {
     switch self {
     case .optional(let shape, let whenGiven): shape.innerDefaults(defaults == .null ? whenGiven : defaults)
     case .list(let shape, _, let item): shape.innerDefaults(item)

@@ -36,13 +36,16 @@ package struct SettingsGuide: Sendable {
     }
   }
 
-  /// The list or object that stands for a value which is `null`, or the short form of a group; `nil` for any other.
+  /// The list or object that stands for a value which is `null`, or a short form; `nil` for any other.
   func expansion(of node: JSONNode, origin: String) -> JSONNode? {
     let place = InputPlace(source: origin, path: node.place.path)
+    func written(_ value: JSONValue) -> JSONNode? {
+      (try? JSONText(parsing: value.text(), source: origin))?.root.relocated(to: place, under: place.path ?? "")
+    }
     switch (node.content, shape) {
-    case (.null, .list):
-      return (try? JSONText(parsing: standard.text(), source: origin))?.root.relocated(
-        to: place, under: place.path ?? "")
+    case (.null, .list), (.null, .namedList): return written(standard)
+    case (.text(let name), .namedList(let lists, _)):
+      return lists.first { $0.name == name }.flatMap { written($0.items) }
     case (.null, _): return nil
     case (_, .groupOrValue(_, let description)):
       // The short form is the value of the first key.

@@ -61,6 +61,9 @@ extension SettingsShape {
         range.upperBound == .max ? nil : .integer(range.upperBound))
     case .textOrList(let list):
       return ["anyOf": [["type": "string"], list.schema(defaults: .null, definitions: &definitions)]]
+    case .namedList(let lists, let list):
+      let forms = [SettingsShape.choice(lists.map(\.name)), list]
+      return ["anyOf": .array(forms.map { $0.schema(defaults: .null, definitions: &definitions) })]
     case .countOrTable(let range, let list):
       var forms = [
         SettingsShape.integer(range).schema(defaults: defaults, definitions: &definitions), ["type": "string"],

@@ -9,6 +9,8 @@ indirect enum SettingsShape: Sendable {
   case countOrTable(ClosedRange<Int64>, list: SettingsShape?)
   /// One text, or a list of them.
   case textOrList(SettingsShape)
+  /// A list, or the name of a predefined one.
+  case namedList([(name: String, items: JSONValue)], SettingsShape)
   /// One of several things.
   case numberOrName(ClosedRange<Int64>)
   case quantity(QuantityKind, ClosedRange<Int64>)
@@ -45,6 +47,7 @@ indirect enum SettingsShape: Sendable {
     case .countOrTable(_, nil): "a whole number, or the name of a table in quotes"
     case .countOrTable: "a whole number, a list, or the name of a table in quotes"
     case .textOrList: "a text in quotes, or a list of them"
+    case .namedList: "a name in quotes, or an array"
     case .numberOrName: "a number, or a name in quotes"
     case .number: "a number"
     case .quantity(let kind, _): "\(kind.phrase) in quotes"
@@ -67,6 +70,7 @@ indirect enum SettingsShape: Sendable {
     case .integer(let range): "\(range.contains(1) ? 1 : range.lowerBound)"
     case .countOrTable: "3 or \"table.csv\""
     case .textOrList(let list): list.example
+    case .namedList(let lists, _): "\"\(lists[0].name)\""
     case .numberOrName: "0 or \"paris\""
     case .number(let range): NumberText.shortest(range.contains(1) ? 1 : range.lowerBound)
     case .quantity(let kind, _): "\"\(kind.examples.first ?? "")\""
@@ -105,6 +109,7 @@ indirect enum SettingsShape: Sendable {
       Self.bounds(range, lowest: 0, highest: .greatestFiniteMagnitude) { NumberText.shortest($0) }
     case .choice(let names): "one of \(names.joined(separator: ", "))"
     case .textOrList: ""
+    case .namedList(let lists, let list): "\(lists.map(\.name).joined(separator: ", ")), or \(list.allowed)"
     case .optional(let shape, _), .groupOrValue(let shape, _): shape.allowed
     case .list(let shape, let count, _):
       [Self.countPhrase(count), shape.allowed].filter { !$0.isEmpty }.joined(separator: ", each ")

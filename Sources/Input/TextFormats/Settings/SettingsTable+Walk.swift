@@ -36,7 +36,8 @@ extension SettingsShape {
         key.shape.alternatives(to: value[key.name] ?? .null, at: path.isEmpty ? key.name : "\(path).\(key.name)")
       }
     case (.optional(let shape, let given), .null): return [(path, ([given] + shape.samples).map { $0.text() })]
-    case (.optional(let shape, _), _), (.groupOrValue(let shape, _), _): return shape.alternatives(to: value, at: path)
+    case (.optional(let shape, _), _), (.groupOrValue(let shape, _), _), (.namedList(_, let shape), _):
+      return shape.alternatives(to: value, at: path)
     case (.countOrTable(_, let list?), .array): return list.alternatives(to: value, at: path)
     case (.list(let shape, _, let first), .array(let items)):
       guard !items.isEmpty else { return [(path, [JSONValue.array([first]).text()])] }

@@ -199,20 +199,8 @@ public struct SettingsFindings: Sendable {
     diagnostics.append(InputDiagnostic(place: place, message: message, suggestion: suggestion))
   }
 
-  /// An unknown key: near misses among its siblings first, then the same name anywhere in the table.
   mutating func reportUnknown(_ member: JSONMember, among siblings: [String]) {
-    var suggestion = NameSuggestion.phrase(for: member.key, in: siblings)
-    if suggestion == nil {
-      let leaves = allPaths.map { String($0.split(separator: ".").last ?? "") }
-      if let leaf = NameSuggestion.closest(to: member.key, in: leaves), let index = leaves.firstIndex(of: leaf) {
-        let path = allPaths[index]
-        suggestion = "did you mean '\(path)'\(path.contains(".") ? "" : " at the top level")?"
-      }
-    }
-    if suggestion == nil {
-      let shown = siblings.prefix(12).joined(separator: ", ")
-      suggestion = siblings.isEmpty ? nil : "known keys: \(shown)\(siblings.count > 12 ? ", ..." : "")"
-    }
+    let suggestion = KeySuggestion(siblings: siblings, allPaths: allPaths).phrase(for: member)
     report(member.keyPlace, "unknown key '\(member.key.shortened(to: 40))'", suggestion: suggestion)
   }
 }
@@ -220,7 +208,7 @@ public struct SettingsFindings: Sendable {
 /// Decodes scenarios.
 public enum SettingsDecoder {
   /// The group that a JSON text describes.
-  /// - Throws: Every finding, in the order of the input.
+  /// - Throws: Every finding, in the order of the input; a repeated mistake is reported once, with its other lines.
   public static func decode<Group: SettingsGroup>(
     _: Group.Type, from text: JSONText
   ) throws(InputError) -> Group {
@@ -229,7 +217,7 @@ public enum SettingsDecoder {
     findings.allPaths = table.description.paths
     var group = Group()
     table.decode(text.root, into: &group, &findings, isRoot: true)
-    guard findings.diagnostics.isEmpty else { throw InputError(inOrder(findings.diagnostics)) }
+    guard findings.diagnostics.isEmpty else { throw InputError(inOrder(findings.diagnostics).mergingRepeats) }
     return group
   }
 

@@ -28,7 +28,9 @@ package struct SettingsStep: Sendable {
 
 extension SettingsTable {
   /// Gives traits to the key that was added last.
-  package func marked(_ traits: SettingsTrait...) -> SettingsTable {
+  package func marked(_ traits: SettingsTrait...) -> SettingsTable { marked(with: traits) }
+
+  package func marked(with traits: [SettingsTrait]) -> SettingsTable {
     var table = self
     table.entries[entries.count - 1].traits += traits
     return table
@@ -70,7 +72,7 @@ extension SettingsShape {
   fileprivate var content: (keys: [SettingsDescription.Key], isList: Bool) {
     switch self {
     case .group(let description), .groupOrValue(_, let description): (description().keys, false)
-    case .optional(let shape, _), .countOrTable(_, let shape?): shape.content
+    case .optional(let shape, _), .countOrTable(_, let shape?), .namedList(_, let shape): shape.content
     case .list(let item, _, _): (item.content.keys, true)
     default: ([], false)
     }

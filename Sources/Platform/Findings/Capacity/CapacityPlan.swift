@@ -130,25 +130,26 @@ package struct CapacityPlan: Sendable {
     // Each of equal links gets what the busiest needs.
     let equals = Self.equalLinks(of: scenario)
     let byKind = Dictionary(grouping: loads, by: \.link.kind)
+    let prices = scenario.ownedPricesBySite()
     for resource in Resource.allCases {
       func need(_ load: PeakLoad) -> Double { Self.shortfall(of: resource, load, target: scenario.cdn.capacity.target) }
       let largest = byKind.mapValues { $0.reduce(0) { max($0, need($1)) } }
-      for load in loads {
+      for load in loads where load.link.kind != .origin || scenario.network.statedOriginBitsPerSecond != nil {
         let kind = load.link.kind
         let needed = equals[kind] == nil ? need(load) : largest[kind, default: 0]
         guard needed > 0 else { continue }
         let copies = equals[kind].map { Double($0) / Double(byKind[kind, default: []].count) } ?? 1
-        orders.append(Self.order(resource, atLeast: needed, at: load.link, copies: copies, scenario))
+        orders.append(Self.order(resource, atLeast: needed, at: load.link, copies: copies, scenario, prices))
       }
     }
   }
 
   /// The reservations that keep some peaks within the target, at providers that have none.
   package init(reserving peaks: [(link: PlatformLink, rate: Double)], of scenario: Scenario) {
-    let target = scenario.cdn.capacity.target
+    let (target, prices) = (scenario.cdn.capacity.target, scenario.ownedPricesBySite())
     self.init(
       target: target,
-      orders: peaks.map { Self.order(.link, atLeast: $0.rate / target, at: $0.link, copies: 1, scenario) })
+      orders: peaks.map { Self.order(.link, atLeast: $0.rate / target, at: $0.link, copies: 1, scenario, prices) })
   }
 
   /// The bit/s, servers or bytes that are missing.
@@ -164,7 +165,8 @@ package struct CapacityPlan: Sendable {
   }
 
   private static func order(
-    _ resource: Resource, atLeast needed: Double, at link: PlatformLink, copies: Double, _ scenario: Scenario
+    _ resource: Resource, atLeast needed: Double, at link: PlatformLink, copies: Double, _ scenario: Scenario,
+    _ sitePrices: (Int) -> OwnedCDNSettings
   ) -> Order {
     let capacity = scenario.cdn.capacity
     let sizes = (resource == .link ? capacity.portSizes : resource == .disk ? [capacity.diskBytes] : [1]).map {
@@ -176,7 +178,7 @@ package struct CapacityPlan: Sendable {
       .min { ($0.count * $0.size, $0.count) < ($1.count * $1.size, $1.count) }
     let (count, size) = best ?? choices[0]
     let isEdge = link.kind == .edge
-    let owned = isEdge ? scenario.ownedPrices(ofSite: link.number) : scenario.cdn.prices.owned ?? OwnedCDNSettings()
+    let owned = isEdge ? sitePrices(link.number) : scenario.cdn.prices.owned ?? OwnedCDNSettings()
     let server = isEdge ? owned.edgeServer : owned.regionalServer
     let price: (once: Double, monthly: Double) =
       switch resource {

@@ -70,9 +70,11 @@ extension Billing {
     var links = sites.filter(topology.sites.contains)
     if hasUpstream {
       quantity += ofTier(cdn.regional?.tier) * Double(scenario.regionalCount) + ofTier(cdn.shield)
-      let rates = scenario.ownSharedLinks.map(\.bitsPerSecond) + [network.originBitsPerSecond]
+      let rates = scenario.ownSharedLinks.map(\.bitsPerSecond) + [network.statedOriginBitsPerSecond ?? 0]
       quantity += rates.reduce(0) { $0 + amount(Double($1), nil) }
-      links += topology.middle.lowerBound..<topology.shared.upperBound
+      links += (topology.middle.lowerBound..<topology.shared.upperBound).filter {
+        $0 != topology.origin || network.statedOriginBitsPerSecond != nil
+      }
     }
     var line = BillLine(part: part, name: name, price: price, quantity: quantity, lifetimeMonths: lifetime)
     line.shares = links.flatMap { number -> [BillLine.Share] in

@@ -102,7 +102,8 @@ struct Billing {
     guard scenario.cdn.edge.ownsSites, let entries = scenario.cdn.prices.owned?.bySite, !entries.isEmpty else {
       return [(nil, all)]
     }
-    let groups = Dictionary(grouping: all) { scenario.priceEntry(ofSite: $0, for: price) }
+    let ofSites = scenario.priceEntries(for: price)
+    let groups = Dictionary(grouping: all) { ofSites[$0] }
     return [(nil, groups[nil] ?? [])] + entries.indices.compactMap { entry in groups[entry].map { (entry, $0) } }
   }
 

@@ -83,6 +83,7 @@ public struct CacheSettings: SettingsGroup, Equatable {
   public static var settings: SettingsTable<CacheSettings> {
     SettingsTable<CacheSettings>("One cache of any tier.")
       .bytes("disk", \.diskBytes, 0...1_000_000_000_000_000_000, "Disk size of one cache, summed over its servers.")
+      .assumed("disks of {}", under: .any)
       .text(
         "policy", \.policy,
         "Eviction or placement policy: hot-title-placement, lru, s3fifo, video-aware, wtinylfu, ..., with "
@@ -98,6 +99,7 @@ public struct CacheSettings: SettingsGroup, Equatable {
       )
       .marked(.assumption)
       .integer("servers", \.servers, 1...250, "Servers of one cache, which share its disk and memory equally.")
+      .assumed("one server per cache", under: .serverCost)
       .number(
         "load_factor", \.loadFactor, 1...100,
         "Bounded-load limit: requests in flight at one server relative to the mean. Beyond it the next server takes "
@@ -150,6 +152,7 @@ public struct CacheSettings: SettingsGroup, Equatable {
         "Maximum throughput of one server. It slows nobody down: the run reports its utilisation, and a "
           + "configuration that exceeds it ranks last."
       )
+      .assumed("servers of unlimited throughput", under: .serverLoad)
       .value(
         "drive_writes_per_day", \.driveWritesPerDay, .optional(.number(0.001...1e6), initial: 1),
         "Endurance of the disks, in drive writes per day (DWPD). It is checked like server_throughput."

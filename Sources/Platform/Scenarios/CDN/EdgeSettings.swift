@@ -60,6 +60,7 @@ public struct EdgeSettings: SettingsGroup, Equatable {
           + "such a list as columns. With 0, providers serve all viewers."
       )
       .marked(.prefix("site"), .called("edge sites"))
+      .assumed("one own site", under: .any)
       .flag(
         "owned", \.isOwned,
         "Whether the sites are built. If not, they only say where the viewers are, and providers serve all of them."

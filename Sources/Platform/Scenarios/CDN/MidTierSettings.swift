@@ -30,6 +30,7 @@ public struct MidTierSettings: SettingsGroup, Equatable {
     SettingsTable<MidTierSettings>("A cache between edge sites and origin.")
       .including(\.cache)
       .bitRate("link", \.linkBitsPerSecond, 1_000...1_000_000_000_000_000, "Egress capacity of one cache.")
+      .assumed("links of {}", under: .any)
       .duration(
         "origin_latency", \.originLatency.nanoseconds, 100_000...10_000_000_000,
         "One-way latency to the upstream tier: the shield if there is one, otherwise the origin."
@@ -65,6 +66,7 @@ public struct RegionalSettings: SettingsGroup, Equatable {
   public static var settings: SettingsTable<RegionalSettings> {
     SettingsTable<RegionalSettings>("Regional caches between edge sites and origin: each serves neighbouring sites.")
       .integer("count", \.count, 1...100_000, "Regional caches of the whole platform.")
+      .assumed("{} regional caches", under: .any)
       .including(\.tier)
   }
 }

@@ -4,11 +4,23 @@ public import TextFormats
 /// What moving and keeping bytes costs, in dollars.
 public struct PriceSettings: SettingsGroup, Equatable {
   /// Edge to viewers, per GB.
-  public var egressPerGB = DeliveryPrices().egressPerGB
+  public var egressPerGB: Double {
+    get { statedEgress ?? standard(\.egressPerGB) }
+    set { statedEgress = newValue }
+  }
   /// Between tiers on misses, per GB.
-  public var midgressPerGB = DeliveryPrices().midgressPerGB
+  public var midgressPerGB: Double {
+    get { statedMidgress ?? standard(\.midgressPerGB) }
+    set { statedMidgress = newValue }
+  }
   /// Filling sites ahead of demand, per GB.
-  public var fillPerGB = DeliveryPrices().fillPerGB
+  public var fillPerGB: Double {
+    get { statedFill ?? standard(\.fillPerGB) }
+    set { statedFill = newValue }
+  }
+  private var statedEgress: Double?
+  private var statedMidgress: Double?
+  private var statedFill: Double?
   /// Keeping bytes on a disk of the CDN, per GB and month of 30 days.
   public var storagePerGBMonth = DeliveryPrices().storagePerGBMonth
   /// Wear of disks by writing, per GB.
@@ -19,17 +31,34 @@ public struct PriceSettings: SettingsGroup, Equatable {
   /// Public prices of large clouds, as `DeliveryPrices` lists them.
   public init() {}
 
+  /// The default of a price per GB of traffic.
+  private func standard(_ price: KeyPath<DeliveryPrices, Double>) -> Double {
+    owned?.pricesDelivery == true ? 0 : DeliveryPrices()[keyPath: price]
+  }
+
+  /// Compares the prices in force, whether they are stated or not.
+  public static func == (one: PriceSettings, other: PriceSettings) -> Bool {
+    let prices: [KeyPath<PriceSettings, Double>] = [
+      \.egressPerGB, \.midgressPerGB, \.fillPerGB, \.storagePerGBMonth, \.diskWritePerGB,
+    ]
+    return prices.allSatisfy { one[keyPath: $0] == other[keyPath: $0] } && one.owned == other.owned
+      && one.areAssumed == other.areAssumed
+  }
+
   /// The table of `cdn.prices`.
   public static var settings: SettingsTable<PriceSettings> {
-    SettingsTable<PriceSettings>("Prices of traffic and storage, in dollars.")
-      .number("egress_per_gb", \.egressPerGB, 0...1_000, "Edge to viewers, per GB.")
-      .number("midgress_per_gb", \.midgressPerGB, 0...1_000, "Between tiers on misses, per GB.")
-      .number("fill_per_gb", \.fillPerGB, 0...1_000, "Pre-positioning, per GB.")
-      .number("storage_per_gb_month", \.storagePerGBMonth, 0...1_000, "CDN disk storage, per GB and 30 days.")
-      .number("disk_write_per_gb", \.diskWritePerGB, 0...1_000, "Disk wear, per GB written.")
-      .optionalGroup("owned", \.owned, "Servers, disks and link contracts of a CDN that you own.")
-      .marked(.prefix(""))
-      .flag("assumed", \.areAssumed, "Marks all prices as assumptions; prices left at their defaults always are.")
+    SettingsTable<PriceSettings>(
+      "Prices of traffic and storage, in dollars. The three prices of traffic default to 0 if 'owned' has 'peering' or "
+        + "the price of a server."
+    )
+    .number("egress_per_gb", \.egressPerGB, 0...1_000, "Edge to viewers, per GB.")
+    .number("midgress_per_gb", \.midgressPerGB, 0...1_000, "Between tiers on misses, per GB.")
+    .number("fill_per_gb", \.fillPerGB, 0...1_000, "Pre-positioning, per GB.")
+    .number("storage_per_gb_month", \.storagePerGBMonth, 0...1_000, "CDN disk storage, per GB and 30 days.")
+    .number("disk_write_per_gb", \.diskWritePerGB, 0...1_000, "Disk wear, per GB written.")
+    .optionalGroup("owned", \.owned, "Servers, disks and link contracts of a CDN that you own.")
+    .marked(.prefix(""), .impliedIfOmitted)
+    .flag("assumed", \.areAssumed, "Marks all prices as assumptions; prices left at their defaults always are.")
   }
 
   /// The prices as the cost model takes them.

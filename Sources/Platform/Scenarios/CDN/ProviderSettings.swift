@@ -38,6 +38,7 @@ public struct ProviderSettings: SettingsGroup, Equatable {
           + "with 'cdn.shield.for_providers'."
       )
       .marked(.assumption)
+      .assumed("a hit ratio of {} at vendors", under: .vendorMisses)
       .duration(
         "extra_round_trip", \.extraRoundTrip.nanoseconds, 0...10_000_000_000,
         "Round-trip time added to that of the viewer's own site."
@@ -53,6 +54,7 @@ public struct ProviderSettings: SettingsGroup, Equatable {
       )
       .number("capacity_per_gbps", \.capacityPerGbps, 0...1_000_000, "Monthly price per Gbit/s of 'capacity'.")
       .marked(.assumption, .called("price of capacity at {}"))
+      .assumed("free capacity at vendors", under: .reservationCost)
       .list(
         "contracts", \.contracts, 0...100, "Contracts; regions without their own use the first."
       )

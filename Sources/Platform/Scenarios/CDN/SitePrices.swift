@@ -25,33 +25,44 @@ package struct SitePrices: SettingsGroup, Equatable {
 }
 
 extension Scenario {
-  /// The entry of `cdn.prices.owned.by_site` that gives a site a price: the first with its name, or else with its region.
-  package func priceEntry<Price>(ofSite site: Int, for price: KeyPath<SitePrices, Price?>) -> Int? {
-    let entries = cdn.prices.owned?.bySite ?? []
-    let given = entries.indices.filter { entries[$0][keyPath: price] != nil }
-    return given.first { entries[$0].sites.contains(cdn.edge.name(ofSite: site)) }
-      ?? given.first { entries[$0].regions.contains(region(ofSite: site)) }
+  /// For each site, the entry of `cdn.prices.owned.by_site` that gives it a price: the first with its name, or else with its
+  /// region.
+  package func priceEntries<Price>(for price: KeyPath<SitePrices, Price?>) -> [Int?] {
+    var (bySite, byRegion): ([String: Int], [String: Int]) = ([:], [:])
+    for (number, entry) in (cdn.prices.owned?.bySite ?? []).enumerated().reversed() where entry[keyPath: price] != nil {
+      for site in entry.sites { bySite[site] = number }
+      for region in entry.regions { byRegion[region] = number }
+    }
+    return (0..<cdn.edge.sites).map { site in
+      (bySite.isEmpty ? nil : bySite[cdn.edge.name(ofSite: site)])
+        ?? (byRegion.isEmpty ? nil : byRegion[region(ofSite: site)])
+    }
   }
 
-  /// The prices of an owned CDN, with the hardware prices of one site.
-  package func ownedPrices(ofSite site: Int) -> OwnedCDNSettings {
-    var prices = cdn.prices.owned ?? OwnedCDNSettings()
-    func own(_ price: KeyPath<SitePrices, Double?>) -> Double? {
-      priceEntry(ofSite: site, for: price).flatMap { cdn.prices.owned?.bySite[$0][keyPath: price] }
+  /// Returns a function that gives the prices of an owned CDN, with the hardware prices of one site.
+  package func ownedPricesBySite() -> (_ site: Int) -> OwnedCDNSettings {
+    let general = cdn.prices.owned ?? OwnedCDNSettings()
+    guard !general.bySite.isEmpty else { return { _ in general } }
+    let own = [\SitePrices.edgeServer, \.serverMonth, \.portPerGbps].map { price in
+      priceEntries(for: price).map { $0.flatMap { general.bySite[$0][keyPath: price] } }
     }
-    prices.edgeServer = own(\.edgeServer) ?? prices.edgeServer
-    prices.serverMonth = own(\.serverMonth) ?? prices.serverMonth
-    prices.portPerGbps = own(\.portPerGbps) ?? prices.portPerGbps
-    return prices
+    return { site in
+      var prices = general
+      prices.edgeServer = own[0][site] ?? prices.edgeServer
+      prices.serverMonth = own[1][site] ?? prices.serverMonth
+      prices.portPerGbps = own[2][site] ?? prices.portPerGbps
+      return prices
+    }
   }
 
   /// Checks the names in `cdn.prices.owned.by_site`.
   func checkSitePrices(_ report: (String, String, String?) -> Void) {
     guard let entries = cdn.prices.owned?.bySite, !entries.isEmpty, cdn.edge.ownsSites else { return }
     let sites = (0..<cdn.edge.sites).map(cdn.edge.name(ofSite:))
+    let known = Set(sites)
     for (number, entry) in entries.enumerated() {
       let key = "cdn.prices.owned.by_site[\(number)]"
-      for (place, site) in entry.sites.enumerated() where !sites.contains(site) {
+      for (place, site) in entry.sites.enumerated() where !known.contains(site) {
         report("\(key).sites[\(place)]", "there is no site '\(site)'", NameSuggestion.phrase(for: site, in: sites))
       }
       for (place, region) in entry.regions.enumerated() {

@@ -80,6 +80,7 @@ public struct CatalogSettings: SettingsGroup, Equatable {
         "Number of titles, excluding a premiere, or a table with the columns name, length_s, weight and optionally "
           + "segment_s, rate, manifest."
       )
+      .assumed("{} titles", under: .any, if: .drawnTitles)
       .group("popularity", \.popularity, "Popularity distribution of the titles.")
       .list(
         "lengths", \.lengths, 0...16, "Mixture of title lengths; required unless a table or packaged titles give them."
@@ -105,6 +106,7 @@ public struct CatalogSettings: SettingsGroup, Equatable {
         "Whether each replication draws its own titles, so that confidence intervals cover variation between catalogs."
       )
       .optionalGroup("releases", \.releases, "New titles, before and during the run; if omitted, there are none.")
+      .assumed("no new titles", under: .cacheChoice, if: .drawnViewers, unless: "drift")
       .fraction("drift", \.drift, "Share of the titles that swap their rank with a random other one each day.")
       .check { catalog, places in
         guard !catalog.hasManifest, catalog.rungs.isEmpty else { return [] }
@@ -166,6 +168,7 @@ public struct PopularitySettings: SettingsGroup, Equatable {
   public static var settings: SettingsTable<PopularitySettings> {
     SettingsTable<PopularitySettings>("Zipf-Mandelbrot: rank k has weight 1 / (k + shift)^exponent.")
       .number("exponent", \.exponent, 0...5, "Exponent of the power law.")
+      .assumed("a Zipf exponent of {}", under: .misses, .cacheChoice, if: .drawnTitles, unless: "curve")
       .number("shift", \.shift, 0...1_000_000, "Rank shift; larger flattens the head.")
       .list(
         "curve", \.curve, 0...1_000,

@@ -15,7 +15,13 @@ public struct NetworkSettings: SettingsGroup, Equatable {
   /// the round trip that CoDel assumes of the Internet (RFC 8289).
   public var edgeBuffer = SimDuration.milliseconds(100)
   /// Capacity of the origin's egress, of the whole platform.
-  public var originBitsPerSecond: Int64 = 1_000_000_000_000
+  public var originBitsPerSecond: Int64 {
+    get { statedOriginBitsPerSecond ?? Self.ampleOriginBitsPerSecond }
+    set { statedOriginBitsPerSecond = newValue }
+  }
+  /// `nil` if the scenario leaves the origin link out; it is then neither billed nor bought.
+  package var statedOriginBitsPerSecond: Int64?
+  private static let ampleOriginBitsPerSecond: Int64 = 1_000_000_000_000
   /// Rate that one fetch from the origin reaches at most.
   public var fetchBitsPerSecond: Int64 = 1_000_000_000
   /// One-way latency between an edge site and what stands above it; it is also the lookahead of the simulation.
@@ -41,6 +47,7 @@ public struct NetworkSettings: SettingsGroup, Equatable {
         "edge_link", \.edgeBitsPerSecond, 1_000...1_000_000_000_000_000,
         "Capacity of the link that the viewers of a site share."
       )
+      .assumed("links of {}", under: .any)
       .number(
         "edge_link_factor", \.edgeLinkFactor, 0.001...1_000,
         "Factor on the link capacity of every site, for sites that each have their own."
@@ -49,10 +56,12 @@ public struct NetworkSettings: SettingsGroup, Equatable {
         "edge_buffer", \.edgeBuffer.nanoseconds, 0...4_000_000_000,
         "Maximum queueing delay at a full edge link; it delays connection set-up and first bytes."
       )
-      .bitRate(
-        "origin_link", \.originBitsPerSecond, 1_000...1_000_000_000_000_000,
-        "Origin egress capacity of the whole platform."
+      .value(
+        "origin_link", \.statedOriginBitsPerSecond,
+        .optional(.quantity(.bitRate, 1_000...1_000_000_000_000_000), initial: Self.ampleOriginBitsPerSecond),
+        "Origin egress capacity of the whole platform. If omitted, it is 1 Tbit/s, and neither billed nor bought."
       )
+      .assumed("a free origin link of 1 Tbit/s", under: .originLink)
       .bitRate(
         "fetch_rate", \.fetchBitsPerSecond, 1_000...1_000_000_000_000, "Maximum rate of one upstream fetch."
       )

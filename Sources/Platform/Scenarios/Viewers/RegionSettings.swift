@@ -27,8 +27,9 @@ public struct RegionSettings: SettingsGroup, Equatable {
     SettingsTable<RegionSettings>("A region with its own viewing habits; omitted keys come from 'viewers'.")
       .text("name", \.name, "Name, as used by the sites in 'cdn.edge.sites'.")
       .number("time_zone", \.timeZone, -24...24, "Offset of its local time from the scenario's, in hours.")
-      .numbers(
-        "diurnal", \.diurnal, count: 0...24, 0...1_000, "Relative arrival rate at each full hour of local time."
+      .value(
+        "diurnal", \.diurnal, DailyCurve.codec(count: 0...24),
+        "Daily curve: a name, or the relative arrival rate at each full hour of local time."
       )
       .numbers("access", \.access, count: 0...16, 0...1_000_000, "Weights of the classes of 'viewers.access'.")
       .numbers("devices", \.devices, count: 0...32, 0...1_000_000, "Weights of the classes of 'viewers.devices'.")

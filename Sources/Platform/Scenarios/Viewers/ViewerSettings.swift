@@ -11,7 +11,7 @@ public struct ViewerSettings: SettingsGroup, Equatable {
   /// Sessions that a membership starts in a day, on average.
   public var sessionsPerDay = 1.5
   /// Relative arrival rate at each full hour, midnight first; only the ratios to the mean count.
-  public var diurnal = [Double](repeating: 1, count: 24)
+  public var diurnal: [Double] = DailyCurve.flat
   /// Share of the sessions that watch to the end of the title.
   public var completeShare = 0.2
   /// Shape parameters of the beta distribution of the watched share of what remains, for the other sessions.
@@ -67,15 +67,19 @@ public struct ViewerSettings: SettingsGroup, Equatable {
       .number(
         "sessions_per_day", \.sessionsPerDay, 0...1_000, "Mean sessions per membership and day."
       )
-      .numbers(
-        "diurnal", \.diurnal, count: 24...24, 0...1_000,
-        "Relative arrival rate at each full hour, midnight first, linear in between."
+      .assumed("{} sessions a day per member", under: .any, if: .drawnViewers)
+      .value(
+        "diurnal", \.diurnal, DailyCurve.codec(count: 24...24),
+        "Daily curve: a name, or the relative arrival rate at each full hour, midnight first, linear in between."
       )
+      .assumed("a flat day", under: .peak, if: .dailyCurve)
       .numbers(
         "weekly", \.weekly, count: 7...7, 0.001...1_000,
         "Relative number of sessions on each day of the week, Monday first; see 'weekday'."
       )
+      .assumed("equal weekdays", under: .week, if: .drawnViewers)
       .fraction("complete_share", \.completeShare, 0...1, "Share of the sessions that watch to the end.")
+      .assumed("views of about half a title", under: .any, if: .drawnViewers, unless: "partial")
       .group("partial", \.partial, "Watched share of what remains, for the other sessions (beta distribution).")
       .fraction("resume_share", \.resumeShare, 0...1, "Share of the sessions that resume inside the title.")
       .group("patience", \.patience, "When viewers abandon a session.")
@@ -225,6 +229,7 @@ public struct AccessSettings: SettingsGroup, Equatable {
         "line", \.line, .optional(LineSettings.codec, initial: LineSettings()),
         "How the rate varies: a preset (fixed, mobile) or a Markov model of your own; if omitted, it is constant."
       )
+      .assumed("lines of constant speed", under: .bitRate, unless: "traces")
       .text(
         "traces", \.traces,
         "Folder of throughput traces, relative to the scenario file. It replaces rate: each viewer draws one trace."

@@ -28,7 +28,8 @@ enum Equipment {
     }
     let others: [(String, String?)] = [
       ("regional caches", cdn.regional.map { "\(scenario.regionalCount), each with \(size($0.tier))" }),
-      ("origin shield", cdn.shield.map(size)), ("origin link", rate(Double(scenario.network.originBitsPerSecond))),
+      ("origin shield", cdn.shield.map(size)),
+      ("origin link", scenario.network.statedOriginBitsPerSecond.map { rate(Double($0)) }),
       ("providers", providers(of: scenario)),
       (members, scenario.viewers.recording == nil ? DisplayNumber.count(Double(scenario.viewers.memberships)) : nil),
     ]

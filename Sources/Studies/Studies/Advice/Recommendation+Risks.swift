@@ -75,31 +75,6 @@ extension Recommendation {
     }
   }
 
-  /// Costs that the choice affects, and that the scenario takes to be zero.
-  var unpriced: String? {
-    let keys = decision.runs.flatMap { PricedBill($0.prefix(1)).prices.map(\.key) }
-    guard !keys.isEmpty else { return nil }
-    func lacks(_ words: String...) -> Bool { !keys.contains { key in words.contains { key.contains($0) } } }
-    func varies(_ prefix: String) -> Bool { decision.settings.paths.contains { $0.hasPrefix(prefix) } }
-    var missing: [String] = []
-    if varies("catalog.codecs"), lacks("encoding") { missing.append("encoding (encoding_per_hour)") }
-    if varies("catalog.codecs") || varies("catalog.rungs"), lacks("origin_storage") {
-      missing.append("origin storage (origin_storage_per_gb_month)")
-    }
-    if decision.candidates.contains(Metrics.regional.byteHitRatio), lacks("backbone", "midgress") {
-      missing.append("traffic between the tiers (backbone)")
-    }
-    if decision.settings.paths.contains("")
-      || ["cdn.overflow", "cdn.providers", "cdn.edge.owned"].contains(where: varies),
-      decision.runs.contains(where: { $0.first?.value(Metrics.edgeLinks.use)?.isFinite == true }),
-      lacks("fixed_month", "sites_month")
-    {
-      missing.append("staff and other fixed costs (sites_month, fixed_month)")
-    }
-    return missing.isEmpty
-      ? nil : "Counted as free, without a price in cdn.prices.owned: \(missing.joined(separator: "; "))."
-  }
-
   var oracle: String? {
     guard decision.candidates.isOracle(decision.reference) else { return nil }
     return "The reference places files by an oracle, so its cost is a bound that cannot be built. "

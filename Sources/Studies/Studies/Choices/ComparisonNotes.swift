@@ -1,4 +1,6 @@
 import Platform
+import Reporting
+import Scenarios
 package import TextFormats
 
 extension ResultFiles.Configuration {
@@ -46,9 +48,26 @@ extension RankedChoices {
       figures.line(.notModelled).map { "Not modelled: \($0)." }, capacityDoubt,
       all.contains { !$0.decision.isAgainstScenario } ? "The unchanged scenario was not run, and may be better." : nil,
     ]
-    let prices = PriceDoubts(
-      designs: rows.map { (designs[$0.design].name, MetricSummary(designs[$0.design].replications)) }, subject: subject)
-    return (doubts + prices.sentences + all.flatMap { [$0.unpriced, $0.oracle] }).compactMap(\.self).withoutRepeats
+    return (doubts + all.map(\.oracle)).compactMap(\.self).withoutRepeats
+  }
+
+  /// The line `Assumed`, if any default matters to this comparison.
+  var assumed: [Fact] {
+    let keys = settings.paths
+    func varies(_ prefixes: String...) -> Bool { keys.contains { key in prefixes.contains(where: key.hasPrefix) } }
+    let cacheKeys = ["policy", "disk", "disk_factor", "admission", "forecaster", "regional", "shield", "hot_titles"]
+    let shown = rows.map { designs[$0.design] }
+    let owners = shown.filter { $0.replications.first?.value(Metrics.edgeLinks.use)?.isFinite == true }
+    let all: [(AnswerTopic, Bool)] = [
+      (.bitRate, varies("player", "catalog.rungs", "catalog.codecs", "catalog.manifest")),
+      (.cacheChoice, keys.contains { $0.split(separator: ".").contains { cacheKeys.contains(String($0)) } }),
+      (.codecChoice, varies("catalog.codecs")), (.ladderChoice, varies("catalog.rungs")),
+      (.ownOrVendor, !owners.isEmpty && owners.count < shown.count),
+    ]
+    return Assumptions(
+      designs: shown.map { .init(name: $0.name, figures: MetricSummary($0.replications), defaults: $0.defaults) },
+      topics: Set(all.filter(\.1).map(\.0)), subject: subject
+    ).facts
   }
 
   /// The peaks of a part of the viewers are higher by chance, and so is the capacity that they seem to need.

@@ -38,12 +38,15 @@ extension RankedChoices {
   private func addAnswer(to screen: inout Screen, isVerbose: Bool) {
     let all = recommendations
     if all.isEmpty, !decisions.isEmpty { screen.paragraph(Self.noChoice, hanging: 2) }
+    // With one decision, the assumptions are aligned with its other facts.
+    let assumed = assumed
+    defer { if all.count != 1 { screen.facts(assumed) } }
     for advice in all.prefix(isVerbose ? all.count : Self.mostDecisions) {
       let condition = decisions.count > 1 ? "With \(advice.assumptionWords). " : ""
       screen.paragraph(condition + advice.headline, hanging: 2)
       let isBrief = all.count > 1 && !isVerbose
       let facts = isBrief ? Array(advice.money.prefix(1)) : advice.money + advice.facts
-      screen.facts(facts + (isVerbose ? advice.details : []), indent: 2)
+      screen.facts(facts + (isVerbose ? advice.details : []) + (all.count == 1 ? assumed : []), indent: 2)
     }
     if !isVerbose, all.count > Self.mostDecisions {
       screen.paragraph("... and \(all.count - Self.mostDecisions) more in \(AdviceFiles.recommendation)")

@@ -30,7 +30,7 @@ package struct CompareStudy {
 
     /// Its entry in the results.
     func results(_ replications: [Replication] = []) -> ResultFiles.Configuration {
-      var results = ResultFiles.Configuration(file.scenario, settings: settings, name: name, replications: replications)
+      var results = ResultFiles.Configuration(file, settings: settings, name: name, replications: replications)
       results.seed = UInt64(file.scenario.seed)
       return results
     }

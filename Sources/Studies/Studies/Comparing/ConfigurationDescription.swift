@@ -2,18 +2,18 @@ import Reporting
 import Scenarios
 import TextFormats
 
-// A configuration's settings and equipment, as run.json stores them under `configurations`.
+// A configuration's settings, equipment and defaults, as run.json stores them under `configurations`.
 
 extension ResultFiles.Configuration {
   /// A configuration of a scenario; without settings it is called `base`, unless a name is given.
   init(
-    _ scenario: Scenario, settings: [ExperimentDesign.Setting] = [], name: String? = nil,
+    _ file: ScenarioFile, settings: [ExperimentDesign.Setting] = [], name: String? = nil,
     replications: [Replication] = []
   ) {
     self.init(
       name: name ?? (settings.isEmpty ? ResultFiles.baseName : ExperimentDesign.name(settings)),
-      replications: replications, settings: settings, equipment: Equipment.list(scenario),
-      providerNames: scenario.cdn.providers.map(\.name))
+      replications: replications, settings: settings, equipment: Equipment.list(file.scenario),
+      defaults: file.assumedDefaults, providerNames: file.scenario.cdn.providers.map(\.name))
   }
 
   var json: JSONValue {
@@ -21,6 +21,10 @@ extension ResultFiles.Configuration {
     return [
       "name": .text(name), "settings": object(settings.map { ($0.path, $0.value) }),
       "equipment": object(equipment.map { ($0.label, $0.text) }),
+      "defaults": .array(
+        defaults.map {
+          ["key": .text($0.key), "text": .text($0.words), "topics": .array($0.topics.map { .text($0.rawValue) })]
+        }),
     ]
   }
 
@@ -30,11 +34,16 @@ extension ResultFiles.Configuration {
       guard case .object(let members)? = value else { return [] }
       return members.map { ($0.key, $0.value.plainText) }
     }
-    var entry: JSONValue?
-    if case .array(let entries)? = manifest?["configurations"] { entry = entries.first { $0["name"] == .text(name) } }
+    func items(_ value: JSONValue?) -> [JSONValue] { if case .array(let items)? = value { items } else { [] } }
+    let entry = items(manifest?["configurations"]).first { $0["name"] == .text(name) }
+    let defaults = items(entry?["defaults"]).map {
+      AssumedDefault(
+        key: $0["key"]?.plainText ?? "", words: $0["text"]?.plainText ?? "",
+        topics: items($0["topics"]).compactMap { AnswerTopic(rawValue: $0.plainText) })
+    }
     self.init(
       name: name, replications: [], settings: entry.map { pairs($0["settings"]) } ?? Self.legacySettings(name),
-      equipment: pairs(entry?["equipment"]).map { Fact($0.path, $0.value) })
+      equipment: pairs(entry?["equipment"]).map { Fact($0.path, $0.value) }, defaults: defaults)
   }
 
   /// Releases up to 0.5.0 stored only the name; a piece that begins with no key belongs to the value before it.

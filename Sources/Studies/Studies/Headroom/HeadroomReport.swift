@@ -23,7 +23,6 @@ package struct HeadroomReport {
   private var target: String { "\(Self.number(100 * study.target)) %" }
   private var purchase: Purchase? { Purchase(study.plan) }
   private var portCount: Int { study.plan.orders.count { $0.resource == .link && $0.link.kind != .provider } }
-  private var assumed: String { scenario.cdn.prices.areAssumed ? ", at assumed prices" : "" }
 
   // MARK: - Words
 
@@ -43,19 +42,20 @@ package struct HeadroomReport {
   }
 
   private var subtitle: String {
-    let peak = scenario.viewers.recording == nil ? "the week's peak" : "the record's peak"
+    var peak = scenario.viewers.recording == nil ? "at the week's peak" : "at the record's peak"
+    if scenario.hasFlatDay { peak = study.simulated.events.isEmpty ? "on a flat day" : "at the peak of its events" }
     let words: [PlatformLink.Kind: String] = [
       .edge: "each site", .regional: "each regional cache", .shield: "the shield", .provider: "each vendor",
     ]
     let failing = study.headroom.failures.compactMap { $0.failed.flatMap { words[$0.kind] } }.withoutRepeats
     return
-      "\(scenario.name): \(failing.isEmpty ? "nothing fails" : Purchase.list(failing) + " fails in turn"), at \(peak)"
+      "\(scenario.name): \(failing.isEmpty ? "nothing fails" : Purchase.list(failing) + " fails in turn"), \(peak)"
   }
 
   private var facts: [Fact] {
     [("Today", effects), ("Vendors", unlimitedVendors), ("Incident", incident), ("Steering", noSteering)].compactMap {
       label, text in text.map { Fact(label, $0) }
-    }
+    } + assumptions.facts
   }
 
   /// What to reserve at the providers that have no capacity.
@@ -114,31 +114,27 @@ package struct HeadroomReport {
 
   /// What could need more capacity than the plan has.
   private var omissions: String? {
-    let (cdn, caches) = (scenario.cdn, study.links.compactMap(\.link.cache))
+    let cdn = scenario.cdn
     let overflows = cdn.edge.ownsSites && cdn.overflow?.above ?? 1 < study.target
     let all: [(applies: Bool, words: String)] = [
       (cdn.edge.ownsSites && cdn.edge.prefetch > 0, "prefetching"),
-      (caches.contains { $0.serverBitsPerSecond == nil }, "servers without server_throughput"),
       (overflows, "the overflow above cdn.overflow.above"),
     ]
     let words = all.filter(\.applies).map(\.words)
     return words.isEmpty ? nil : "Left out: \(words.joined(separator: ", "))."
   }
 
-  /// The prices that the additions lack.
-  private var missingPrices: String? {
-    let owned = scenario.cdn.prices.owned ?? OwnedCDNSettings()
-    let unpriced = (study.growth?.study.plan ?? study.plan).orders.filter { $0.monthly == 0 }
-    let ofVendors = unpriced.contains { $0.link.kind == .provider } ? ["cdn.providers[].capacity_per_gbps"] : []
-    let keys = unpriced.filter { $0.link.kind != .provider }.compactMap { order -> String? in
+  private var assumptions: Assumptions {
+    let costs = (study.growth?.study.plan ?? study.plan).orders.map { order -> AnswerTopic in
       switch order.resource {
-      case .link: owned.portPerGbps > 0 ? nil : "port_per_gbps"
-      case .server: order.link.kind != .edge ? "regional_server" : owned.edgeServer > 0 ? nil : "edge_server"
-      case .disk: "disk_per_tb"
+      case .link: order.link.kind == .provider ? .reservationCost : .portCost
+      case .server: .serverCost
+      case .disk: .diskCost
       }
     }
-    let all = (keys.isEmpty ? [] : ["cdn.prices.owned.\(keys.withoutRepeats.joined(separator: " and "))"]) + ofVendors
-    return all.isEmpty ? nil : "Set \(all.joined(separator: " and ")) to price the additions."
+    return Assumptions(
+      designs: [.init(figures: study.figures, defaults: study.defaults)],
+      topics: Set(costs + [.peak, .week, .serverLoad, .originLink]), hasBill: study.growth != nil)
   }
 
   private var method: [String] {
@@ -166,8 +162,8 @@ package struct HeadroomReport {
       kept < all
         ? "Only \(kept) of \(all) sites were analysed, because of scale.fraction"
           + (scenario.cdn.edge.listed.isEmpty ? "; totals are for all." : ".") : nil,
-      extensionNote, omissions, missingPrices, study.growth == nil ? nil : BillText.doubts(study.figures),
-    ].compactMap(\.self) + (study.growth == nil ? [] : PriceDoubts(designs: [("", study.figures)]).sentences)
+      extensionNote, omissions, study.growth == nil ? nil : BillText.doubts(study.figures),
+    ].compactMap(\.self)
   }
 
   // MARK: - Tables
@@ -224,7 +220,7 @@ package struct HeadroomReport {
     screen.gap()
     study.growth?.add(to: &screen, isVerbose: isVerbose)
     screen.paragraph(headline, hanging: 2)
-    screen.facts((purchase?.fullPrice.map { [Fact("Costs", $0 + assumed)] } ?? []) + facts, indent: 2)
+    screen.facts((purchase?.fullPrice.map { [Fact("Costs", $0)] } ?? []) + facts, indent: 2)
     screen.gap()
     let short = study.links.filter { !study.orders(at: $0.link).isEmpty }
     let links = short + study.links.filter { study.orders(at: $0.link).isEmpty }
@@ -255,7 +251,7 @@ package struct HeadroomReport {
       series: [series("normal peak", \.normalPeak), series("worst failure", \.worstPeak)])
     chart.target = 100 * study.target
     var figures = [(purchase?.items() ?? "nothing", "to add")]
-    if let purchase, purchase.monthly > 0 { figures.append((Money.text(purchase.monthly), "a month for it" + assumed)) }
+    if let purchase, purchase.monthly > 0 { figures.append((Money.text(purchase.monthly), "a month for it")) }
     figures.append((Self.gbps(study.failures.map(\.unserved).max() ?? 0), "unserved in the worst failure today"))
     if scenario.cdn.edge.ownsSites {
       figures.append((Self.gbps(study.failures.map(\.overflow).max() ?? 0), "most overflow to a third-party CDN today"))

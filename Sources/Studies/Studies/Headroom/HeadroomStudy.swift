@@ -44,7 +44,7 @@ package final class HeadroomStudy {
     input = caches.inputSHA256
     headroom = today.headroom
     plan = CapacityPlan(today.loads, of: file.scenario)
-    run = ResultFiles.Configuration(name: ResultFiles.baseName, replications: [Replication(today.results)])
+    run = ResultFiles.Configuration(file, replications: [Replication(today.results)])
     // Overloaded links are the result here, and the bills of growth come from runs with enlarged links.
     warnings = run.warnings.filter { $0.code != "overloaded-link" }
     guard let rate else { return }
@@ -67,10 +67,12 @@ package final class HeadroomStudy {
 
   var target: Double { plan.target }
   var figures: MetricSummary { MetricSummary(run.replications) }
+  var defaults: [AssumedDefault] { run.defaults }
 
   /// The capacity that a link lacks, in Gbit/s: whole ones, or two digits of a smaller link.
   func addition(_ need: Headroom.LinkNeed) -> Double {
-    guard need.link.capacity.isFinite else { return 0 }
+    let isStated = need.link.kind != .origin || file.scenario.network.statedOriginBitsPerSecond != nil
+    guard need.link.capacity.isFinite, isStated else { return 0 }
     var parts = 1.0
     while need.worstPeak / target / 1e9 * parts < 10, parts < 1e6 { parts *= 10 }
     return max(0, ((need.worstPeak / target - need.link.capacity) / 1e9 * parts).rounded(.up) / parts)

@@ -1,3 +1,4 @@
+import Glibc
 import Platform
 import Scenarios
 import SimEngine
@@ -24,6 +25,7 @@ struct CatalogMedia {
         InputWarnings.post(place(of: "manifest"), "has no effect, because every title of the table names its own")
       }
     } else if catalog.hasManifest {
+      try checkDefaultManifest(beside: path)
       for name in catalog.manifests.isEmpty ? [catalog.manifest] : catalog.manifests {
         try add(ScenarioFile.path(of: name, beside: path), isWholeTitle: arePackaged, askedForBy: place(of: "manifest"))
       }
@@ -69,6 +71,17 @@ struct CatalogMedia {
 
   func place(of key: String) -> InputPlace {
     document.place(of: "catalog.\(key)") ?? InputPlace(source: document.source, path: "catalog.\(key)")
+  }
+
+  /// The default manifest exists only beside the examples.
+  private func checkDefaultManifest(beside path: String) throws {
+    let file = ScenarioFile.path(of: settings.manifest, beside: path)
+    guard document.place(of: "catalog.manifest") == nil, access(file, F_OK) != 0 else { return }
+    let ladder = settings.rungs.isEmpty ? " and 'rungs' for constant bit rates" : " to use 'rungs' alone"
+    throw FileError(
+      .find, path: file,
+      reason: "it is the default of catalog.manifest, which \(document.source) leaves out "
+        + "(add \"manifest\": \"none\"\(ladder), or name your own manifest)")
   }
 
   private mutating func add(_ path: String, isWholeTitle: Bool, askedForBy place: InputPlace) throws {

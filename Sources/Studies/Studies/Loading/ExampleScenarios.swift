@@ -5,34 +5,39 @@ import TextFormats
 
 /// The scenarios that come with simrun.
 package struct ExampleScenarios {
-  private let folder: String
+  /// `nil` if they are not installed; only the starter is available then.
+  package let installedFolder: String?
+  /// Where an installation has them.
+  package let expectedFolder: String
+  private var folder: String { installedFolder ?? expectedFolder }
   /// The one example that is no scenario, but input for `simrun fit`.
   package static let export = (name: "views", file: "views.csv.gz")
 
   /// Finds the examples of an installation, a Python package or a checkout from the path of its executable.
-  package init(near executable: String) throws {
+  package init(near executable: String) {
     let folders = executable.indices.filter { executable[$0] == "/" }.reversed().map { String(executable[..<$0]) }
     let installed = folders.dropFirst().prefix(1).flatMap { ["\($0)/share/simrun/scenarios", "\($0)/scenarios"] }
     let checkouts = folders.filter { access("\($0)/Package.swift", F_OK) == 0 }.map { "\($0)/scenarios" }
-    guard let found = (installed + checkouts).first(where: { access("\($0)/peak.json", F_OK) == 0 }) else {
-      throw FileError(
-        .find, path: installed.first ?? "scenarios", reason: "the example scenarios are not installed with simrun")
-    }
-    folder = found
+    installedFolder = (installed + checkouts).first { access("\($0)/peak.json", F_OK) == 0 }
+    expectedFolder = installed.first ?? "scenarios"
   }
 
-  /// Their names, in alphabetical order.
+  /// Their names: the starter, and then the others in alphabetical order.
   package var names: [String] {
-    OutputDirectory.files(at: folder).filter { $0.hasSuffix(".json") }.map { String($0.dropLast(".json".count)) }
+    guard installedFolder != nil else { return [StarterScenario.name] }
+    let files = OutputDirectory.files(at: folder).filter { $0.hasSuffix(".json") }
+    return [StarterScenario.name]
+      + files.map { String($0.dropLast(".json".count)) }.filter { $0 != StarterScenario.name }
       + [Self.export.name]
   }
 
   /// What an example is about.
   package func description(of name: String) throws -> String {
-    if name == Self.export.name {
-      return "A made-up export of player analytics for 'simrun fit': two weeks in two countries."
+    switch name {
+    case StarterScenario.name: StarterScenario.description
+    case Self.export.name: "A made-up export of player analytics for 'simrun fit': two weeks in two countries."
+    default: try read(name)["description"]?.plainText ?? ""
     }
-    return try read(name)["description"]?.plainText ?? ""
   }
 
   /// Copies an example and the files that it needs into a folder; files that are already there unchanged are kept.
@@ -44,7 +49,7 @@ package struct ExampleScenarios {
       var status = stat()
       let path = "\(target)/\(file)"
       guard lstat(path, &status) == 0 else { return true }
-      let bytes = try InputFile.bytes("\(folder)/\(file)")
+      let bytes = try content(of: file)
       let isFile = stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
       if isFile, status.st_size == bytes.count, try InputFile.bytes(path) == bytes { return false }
       throw FileError(.write, path: file, reason: "it exists and differs from the example; nothing was written")
@@ -52,10 +57,14 @@ package struct ExampleScenarios {
     for file in missing {
       if let slash = file.lastIndex(of: "/") { try OutputDirectory.make("\(target)/\(file[..<slash])") }
       let copy = try AtomicFile("\(target)/\(file)")
-      try copy.write(try InputFile.bytes("\(folder)/\(file)"))
+      try copy.write(try content(of: file))
       try copy.commit()
     }
     return missing
+  }
+
+  private func content(of file: String) throws -> [UInt8] {
+    file == "\(StarterScenario.name).json" ? Array(StarterScenario.text.utf8) : try InputFile.bytes("\(folder)/\(file)")
   }
 
   private func read(_ name: String) throws -> JSONValue {
@@ -65,6 +74,7 @@ package struct ExampleScenarios {
   /// The files that a scenario names, each with the rest of its subfolder, and then the scenario itself.
   private func files(of name: String) throws -> [String] {
     if name == Self.export.name { return [Self.export.file, "mux-\(Self.export.file)"] }
+    if name == StarterScenario.name { return ["\(name).json"] }
     let scenario = try read(name)
     let usesDefaultMedia = scenario["kind"] != "cluster" && scenario["catalog"]?["manifest"] == nil
     // A file may also be a parameter, as in `neural:model=learned/abr.onnx`.

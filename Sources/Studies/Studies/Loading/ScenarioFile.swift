@@ -231,6 +231,8 @@ extension ScenarioFile {
     return hash.hexadecimal()
   }
 
+  var assumedDefaults: [AssumedDefault] { scenario.assumedDefaults(in: document.root) }
+
   /// The scenario with all its defaults, as JSON that decodes to the same scenario.
   package var resolvedText: String { Scenario.settings.resolved(scenario).text(indented: true) }
 }

@@ -37,9 +37,6 @@ enum BillText {
     if figures.mean(metrics.repeatsEvents) != nil {
       text += "; the run's events last throughout, so they count every day"
     }
-    if let assumed = figures.mean(metrics.assumedShare), assumed >= 0.005 {
-      text += assumed > 0.9995 ? "; prices are assumed" : "; \(percent(assumed)) of it has default prices"
-    }
     return text
   }
 
@@ -54,14 +51,8 @@ enum BillText {
   /// What could make the monthly cost wrong, in sentences; `nil` if nothing.
   static func doubts(_ figures: MetricSummary) -> String? {
     let metrics = Metrics.monthlyCost
-    if figures.mean(metrics.isExtrapolated) == 1 || figures.mean(metrics.repeatsEvents) != nil {
-      return basis(figures).map { "The monthly cost is \($0)." }
-    }
-    guard let assumed = figures.mean(metrics.assumedShare), assumed >= 0.005 else { return nil }
-    if assumed > 0.9995 { return "Prices are assumed." }
-    // `PriceDoubts` names the larger ones.
-    return PriceDoubts.defaults(in: figures).isEmpty
-      ? "\(Recommendation.percent(assumed)) of the bill has default prices." : nil
+    guard figures.mean(metrics.isExtrapolated) == 1 || figures.mean(metrics.repeatsEvents) != nil else { return nil }
+    return basis(figures).map { "The monthly cost is \($0)." }
   }
 
   /// The lines of a configuration's bill, as means over its replications; `nil` for results without them.

@@ -8,6 +8,7 @@ import TextFormats
 /// A finished run on a terminal: its main figures, what happened, and what to doubt.
 package struct EndSummary: Sendable {
   let scenario: Scenario
+  let defaults: [AssumedDefault]
   let outcome: ReplicationStudy.Outcome
   let warnings: [RunWarning]
   let interruption: String?
@@ -37,7 +38,8 @@ package struct EndSummary: Sendable {
     }
     // A failure that viewers noticed already says how many of them were lost.
     let limit = PlatformLimit(figures, namesLosses: isVerbose || !effects.isNoticed)
-    screen.facts(summary.topics + failures + (limit.summary.map { [Fact("Limit", $0)] } ?? []))
+    let assumed = Assumptions.ofRun(figures, defaults: defaults).facts
+    screen.facts(summary.topics + failures + (limit.summary.map { [Fact("Limit", $0)] } ?? []) + assumed)
     screen.gap()
     if isVerbose {
       screen.facts(summary.details + details, indent: 2)
@@ -89,19 +91,6 @@ package struct EndSummary: Sendable {
     let events = DisplayNumber.scaled(outcome.replications.reduce(0) { $0 + Double($1.events) })
     // A run of the caches has no events.
     let work = (scenario.runsCachesOnly ? "" : "\(events) events, ") + "\(machine.peakMemoryBytes / 1_000_000) MB"
-    return (simplifications.map { [Fact("assumes", $0)] } ?? []) + [Fact("run", work)]
-  }
-
-  /// What makes the viewers of a scenario luckier than real ones, with the keys that change it.
-  private var simplifications: String? {
-    guard scenario.kind == .platform else { return nil }
-    var found: [String] = []
-    if scenario.viewers.access.allSatisfy({ $0.line == nil && $0.traces.isEmpty }) {
-      found.append("access links of constant speed (see viewers.access[].line)")
-    }
-    if !scenario.catalog.isDynamic, scenario.viewers.recording == nil {
-      found.append("fixed popularity (see catalog.releases)")
-    }
-    return found.isEmpty ? nil : found.joined(separator: ", ")
+    return [Fact("run", work)]
   }
 }

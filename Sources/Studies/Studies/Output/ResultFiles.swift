@@ -30,6 +30,8 @@ package struct ResultFiles {
     var settings: [ExperimentDesign.Setting] = []
     /// What its platform consists of; empty in the results of earlier releases.
     var equipment: [Fact] = []
+    /// The defaults that its scenario uses; empty in the results of earlier releases.
+    var defaults: [AssumedDefault] = []
     var providerNames: [String] = []
   }
 

@@ -41,8 +41,7 @@ struct RunSummary {
 
   /// What could make the figures wrong, a short sentence each.
   var doubts: [String] {
-    [BillText.doubts(figures)].compactMap(\.self) + PriceDoubts(designs: [("", figures)]).sentences
-      + [figures.line(.notModelled).map { "Not modelled: \($0)." }].compactMap(\.self)
+    [BillText.doubts(figures), figures.line(.notModelled).map { "Not modelled: \($0)." }].compactMap(\.self)
   }
 
   /// The phrases whose metrics the run has, with `{}` replaced by the value.

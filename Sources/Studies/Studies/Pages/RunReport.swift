@@ -56,7 +56,9 @@ package struct RunReport {
     }
     let verdict = RunVerdict(figures: figures, effects: effects)
     var opening = (verdict.sentence.map { [ReportPage.Item.lead($0)] } ?? []) + [.keyFigures(verdict.keyFigures)]
-    opening += folder.warnings.pageItems()
+    let defaults = ResultFiles.Configuration(named: configuration, in: folder.manifest).defaults
+    let assumed = Assumptions.ofRun(figures, defaults: defaults).facts
+    opening += (assumed.isEmpty ? [] : [.facts(assumed)]) + folder.warnings.pageItems()
     if let chart = try timelineChart(&plotter) {
       charts.append(.init(name: "timeline", chart: chart))
       opening.append(.timeline(chart))

@@ -71,7 +71,7 @@ package struct RunStudy {
     let progressLine = SharedProgressLine(title: scenario.name, isQuiet: isQuiet)
     let outcome = try study.run(reusing: finished) { progressLine.update(fraction: $0, events: $1) }
     progressLine.finish()
-    var base = ResultFiles.Configuration(scenario, name: study.configuration, replications: outcome.replications)
+    var base = ResultFiles.Configuration(study.file, name: study.configuration, replications: outcome.replications)
     base.unfinished = outcome.unfinished
     let configurations = [base]
     let warnings = configurations[0].warnings
@@ -102,7 +102,8 @@ package struct RunStudy {
     let interruption = isComplete ? nil : "interrupted"
     return Outcome(
       summary: EndSummary(
-        scenario: scenario, outcome: outcome, warnings: warnings, interruption: interruption, machine: machine),
+        scenario: scenario, defaults: base.defaults, outcome: outcome, warnings: warnings, interruption: interruption,
+        machine: machine),
       eventProfile: outcome.eventProfile, interruption: interruption, isWritten: isWritten, savedRuns: savedRuns,
       warnings: warnings)
   }

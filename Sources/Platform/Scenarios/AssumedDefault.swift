@@ -1,0 +1,124 @@
+package import TextFormats
+
+/// A part of an answer that can depend on the default of a key.
+package enum AnswerTopic: String, Sendable {
+  /// Every answer about a platform.
+  case any
+  /// A peak or a percentile of the traffic; for `week`, one that a busier weekday would change.
+  case peak, week
+  /// The bit rate that viewers get.
+  case bitRate
+  /// The cost of the misses of own caches or of vendors, or a choice between cache configurations.
+  case misses, vendorMisses, cacheChoice
+  /// The cost of some equipment, in a bill or in a purchase.
+  case serverCost, portCost, diskCost, reservationCost, writeOff
+  /// The number of servers, or the origin link, that the load needs.
+  case serverLoad, originLink
+  /// A choice between own sites and vendors, between codecs, or between ladders.
+  case ownOrVendor, codecChoice, ladderChoice
+}
+
+/// What a scenario must have for a default to matter.
+package enum DefaultCondition: String, Sendable {
+  /// Viewers on demand that no table gives, and for `drawnTitles` no table of titles either.
+  case drawnViewers, drawnTitles
+  /// Viewers who follow `viewers.diurnal`.
+  case dailyCurve
+  /// Own caches in any tier, or above the edge.
+  case caches, upperTiers
+  /// Own caches at the default price of storage.
+  case rentedDisks
+}
+
+extension SettingsTable {
+  /// Declares that the line `Assumed` names the key that was added last, if it is omitted.
+  ///
+  /// - Parameters:
+  ///   - words: what the default means; `{}` stands for its value.
+  ///   - topics: the key is named if an answer has any of these.
+  ///   - condition: what the scenario must have besides.
+  ///   - sibling: a key of the same object that replaces this one.
+  func assumed(
+    _ words: String, under topics: AnswerTopic..., if condition: DefaultCondition? = nil, unless sibling: String = ""
+  ) -> SettingsTable {
+    marked(with: [
+      SettingsTrait("assumed", value: words), SettingsTrait("if", value: condition?.rawValue ?? ""),
+      SettingsTrait("under", value: topics.map(\.rawValue).joined(separator: " ")),
+      SettingsTrait("unless", value: sibling),
+    ])
+  }
+}
+
+/// A default that a scenario uses, and that can change an answer.
+package struct AssumedDefault: Sendable, Equatable {
+  package let key: String
+  package let words: String
+  package let topics: [AnswerTopic]
+
+  package init(key: String, words: String, topics: [AnswerTopic] = [.any]) {
+    self.key = key
+    self.words = words
+    self.topics = topics
+  }
+}
+
+extension Scenario {
+  private static let omittedDefaults = OmittedKeys(of: Scenario.self, withTrait: "assumed")
+
+  /// The defaults that this scenario uses, given the text that it was read from.
+  package func assumedDefaults(in text: JSONNode) -> [AssumedDefault] {
+    guard kind == .platform else { return [] }
+    let unused = UnusedKeys(self).all.map(\.key)
+    var defaults: [AssumedDefault] = []
+    for key in Self.omittedDefaults.find(in: text) {
+      let isUnused = unused.contains { group in [".", "["].contains { (key.path + ".").hasPrefix(group + $0) } }
+      guard !isUnused, !key.statedSiblings.contains(key.step["unless"] ?? ""),
+        key.step["if"].flatMap(DefaultCondition.init).map(has) ?? true, let (path, place) = reach(of: key.path),
+        !defaults.contains(where: { $0.key == path })
+      else { continue }
+      var value = key.value.text()
+      if case .text(let quantity) = key.value { value = quantity.replacing(/^[0-9.]+/) { $0.output + " " } }
+      defaults.append(
+        AssumedDefault(
+          key: path, words: (key.step["assumed"] ?? "").replacing("{}", with: value) + place,
+          topics: (key.step["under"] ?? "").split(separator: " ").compactMap { AnswerTopic(rawValue: String($0)) }))
+    }
+    return defaults
+  }
+
+  private func has(_ condition: DefaultCondition) -> Bool {
+    switch condition {
+    case .drawnViewers: viewers.memberships > 0 && viewers.recording == nil
+    case .drawnTitles: has(.drawnViewers) && catalog.titleTable.isEmpty
+    case .dailyCurve: has(.drawnViewers) && (regions.isEmpty || regions.contains(where: \.diurnal.isEmpty))
+    case .caches: cdn.edge.ownsSites || has(.upperTiers)
+    case .upperTiers: cdn.regional != nil || cdn.shield != nil
+    case .rentedDisks: has(.caches) && cdn.prices.storagePerGBMonth == PriceSettings().storagePerGBMonth
+    }
+  }
+
+  /// The key to name, and the sites that use its default if not all do; `nil` if every site has a value of its own.
+  private func reach(of path: String) -> (key: String, place: String)? {
+    func listed(_ key: String, _ lacks: (SiteSettings) -> Bool) -> ([Bool], String) {
+      (cdn.edge.listed.map(lacks), "cdn.edge.sites[].\(key)")
+    }
+    func priced(_ price: KeyPath<SitePrices, Double?>) -> ([Bool], String) {
+      (cdn.prices.owned?.bySite.isEmpty == false ? priceEntries(for: price).map { $0 == nil } : [], path)
+    }
+    let (lacks, siteKey): ([Bool], String) =
+      switch path {
+      case "cdn.edge.disk": listed("disk") { $0.diskBytes == nil }
+      case "cdn.edge.servers": listed("servers") { $0.servers == nil }
+      case "network.edge_link": listed("link") { $0.linkBitsPerSecond == nil }
+      case "cdn.prices.owned.edge_server": priced(\.edgeServer)
+      case "cdn.prices.owned.server_month": priced(\.serverMonth)
+      case "cdn.prices.owned.port_per_gbps": priced(\.portPerGbps)
+      default: ([], path)
+      }
+    let sites = lacks.indices.filter { lacks[$0] }
+    guard sites.count < lacks.count else { return (path.replacing(/\[[0-9]+\]/, with: "[]"), "") }
+    return sites.first.map {
+      (siteKey, " at " + (sites.count == 1 ? cdn.edge.name(ofSite: $0) : "\(sites.count) sites"))
+    }
+  }
+}

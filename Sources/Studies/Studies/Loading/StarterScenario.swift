@@ -1,0 +1,73 @@
+/// The commented scenario that `simrun init service` writes; it is part of the executable, and needs no other file.
+package enum StarterScenario {
+  package static let name = "service"
+  static let description = "A starter to edit: a subscription service with five sites, a vendor and its own prices."
+
+  package static let text = """
+    // A service to edit. All values are made up: replace them with yours, and delete what you do not have.
+    // Check the file with "simrun validate service.json". "simrun schema --markdown" lists every key.
+    {
+      "name": "service",
+      // Simulate traffic and caches for two weeks, and measure the second.
+      "fidelity": "caches", "duration": "14d", "warmup": "7d",
+      "catalog": {
+        "titles": 1500,
+        "lengths": [{ "share": 0.7, "mean": "40min" }, { "share": 0.3, "mean": "100min" }],
+        // The bit rate ladder. With "none", no media files are needed.
+        "manifest": "none", "rungs": ["600kbps", "1.5Mbps", "3Mbps", "6Mbps"],
+        // A larger exponent gives the most popular titles more of the views.
+        "popularity": { "exponent": 1.0 },
+        "releases": { "per_day": 2 }
+      },
+      "viewers": {
+        // A session is one play of one title.
+        "memberships": 60000, "sessions_per_day": 0.8,
+        // This share watches to the end, and the others about a third. Raise it for longer sessions.
+        "complete_share": 0.3,
+        // The daily curve is "evening", "daytime", "flat" or 24 numbers. The week starts on Monday.
+        "diurnal": "evening", "weekly": [0.9, 0.9, 0.9, 0.9, 1, 1.2, 1.2],
+        // Internet connections. They decide which rungs the viewers get.
+        "access": [
+          { "share": 0.7, "rate": "50Mbps", "line": "fixed" },
+          { "share": 0.3, "rate": "10Mbps", "line": "mobile" }
+        ]
+      },
+      "network": { "origin_link": "20Gbps" },
+      "cdn": {
+        "edge": {
+          "policy": "lru", "server_throughput": "40Gbps",
+          // "share" is a site's part of the viewers; "disk" and "link" are totals for the site.
+          // Write "sites": 0 if vendors serve all your viewers.
+          "sites": [
+            { "name": "north", "share": 0.35, "servers": 1, "disk": "3TB", "link": "10Gbps" },
+            { "name": "south", "share": 0.25, "servers": 1, "disk": "3TB", "link": "10Gbps" },
+            { "name": "east", "share": 0.20, "servers": 1, "disk": "2TB", "link": "5Gbps" },
+            { "name": "west", "share": 0.12, "servers": 1, "disk": "2TB", "link": "4Gbps" },
+            { "name": "coast", "share": 0.08, "servers": 1, "disk": "2TB", "link": "2Gbps" }
+          ]
+        },
+        // Viewers of a failed site may move to this many other sites.
+        "steering": { "candidates": 2 },
+        // A vendor, in dollars per GB. Add "share": 0.3 to give it that part of the viewers at all times.
+        "providers": [{
+          "name": "vendor",
+          "contracts": [{ "per_gb": [{ "price": 0.008 }, { "above": "1PB", "price": 0.005 }] }]
+        }],
+        // New viewers go to the vendor while their site's link is fuller than this.
+        "overflow": { "above": 0.9 },
+        "prices": {
+          "assumed": true, // Delete this line when the prices are yours.
+          "owned": {
+            // Purchase prices in dollars, and the months over which they are written off.
+            "edge_server": 10000, "disk_per_tb": 150, "lifetime_months": 60,
+            // Monthly: running one server, one Gbit/s of link capacity, and the staff of all sites.
+            "server_month": 300, "port_per_gbps": 15, "sites_month": 1000,
+            // Monthly, per Mbit/s of the 95th percentile: traffic to viewers, and from the origin.
+            "peering": { "per_mbps": 0.10 }, "transit": { "per_mbps": 0.30 }
+          }
+        }
+      }
+    }
+
+    """
+}

@@ -1,0 +1,137 @@
+import Findings
+import Reporting
+import Scenarios
+import SimEngine
+
+/// The line `Assumed`: the defaults on which an answer rests, each with its key.
+struct Assumptions {
+  struct Design {
+    var name = ""
+    let figures: MetricSummary
+    let defaults: [AssumedDefault]
+  }
+
+  let designs: [Design]
+  /// What the question adds to the topics that the figures show.
+  let topics: Set<AnswerTopic>
+  var hasBill = true
+  /// What the designs with some names are called.
+  var subject: ([String]) -> String = { _ in "" }
+
+  /// A part of the bill above this share is worth naming.
+  private static let notableShare = 0.05
+
+  /// Those of a run, whose summary shows peaks and a bit rate.
+  static func ofRun(_ figures: MetricSummary, defaults: [AssumedDefault]) -> Assumptions {
+    let isPlayed = figures.mean(Metrics.startupDelays.median) != nil
+    return Assumptions(
+      designs: [Design(figures: figures, defaults: defaults)], topics: isPlayed ? [.peak, .bitRate] : [.peak])
+  }
+
+  /// Empty if no default matters.
+  var facts: [Fact] {
+    let all = designs.flatMap { design in found(in: design).map { (design: design.name, assumed: $0) } }
+    let byKey = Dictionary(grouping: all, by: \.assumed.key)
+    let items = all.map(\.assumed.key).withoutRepeats.map { key in
+      let own = byKey[key] ?? []
+      let names = own.map(\.design).withoutRepeats
+      let words = own.map(\.assumed.words).withoutRepeats.prefix(3).joined(separator: " and ")
+      return (words: words + (names.count < designs.count ? " in \(subject(names))" : ""), key: key)
+    }
+    let texts = items.map(\.words).withoutRepeats.map { words in
+      "\(words) (\(Self.list(items.filter { $0.words == words }.map(\.key))))"
+    }
+    return texts.isEmpty ? [] : [Fact("Assumed", texts.joined(separator: ", "))]
+  }
+
+  /// Keys, without the group that one shares with the first.
+  private static func list(_ keys: [String]) -> String {
+    let group = String(keys[0].reversed().drop { $0 != "." }.reversed())
+    return ([keys[0]] + keys.dropFirst().map { $0.hasPrefix(group) ? String($0.dropFirst(group.count)) : $0 })
+      .joined(separator: ", ")
+  }
+
+  private func found(in design: Design) -> [AssumedDefault] {
+    let bill = PriceShares(design.figures)
+    let topics = topics.union([.any]).union(hasBill ? Self.topics(of: design.figures, bill) : [])
+    let keys = design.defaults.filter { !topics.isDisjoint(with: $0.topics) }
+    let isMarked = bill.prices.contains { $0.isAssumed && !$0.isDefault }
+    let marked = [AssumedDefault(key: "cdn.prices.assumed", words: "all prices")]
+    guard hasBill else { return keys + (isMarked && !topics.isDisjoint(with: Self.purchases) ? marked : []) }
+    // In a choice between caches, even a small price can decide.
+    let least = topics.contains(.cacheChoice) ? 0.001 : Self.notableShare
+    let namesDisks = keys.contains { $0.topics.contains(.diskCost) }
+    let listed = bill.prices.filter {
+      $0.isDefault && $0.share > least && !(namesDisks && $0.has("storage_per_gb_month", "disk_write_per_gb"))
+    }
+    return keys + design.figures.parts(Metrics.unpriced.bytes).map { Self.free($0.entity) }
+      + listed.map { AssumedDefault(key: $0.key, words: "a cloud's list prices") } + (isMarked ? marked : [])
+  }
+
+  private static let purchases: Set<AnswerTopic> = [.serverCost, .portCost, .diskCost, .reservationCost]
+
+  /// What a bill and the limits of its design depend on.
+  private static func topics(of figures: MetricSummary, _ bill: PriceShares) -> Set<AnswerTopic> {
+    let uses = [Metrics.edgeLinks.peakUse, Metrics.providers.peakUse, Metrics.hardware.serverUse]
+    let busiest = uses.compactMap { figures.mean($0) }.max() ?? 0
+    let hasPercentile = bill.share(of: "per_mbps") > notableShare
+    let isOwned = bill.share(of: "edge_server", "regional_server", "server_month", "port_per_gbps", "peering") > 0
+    let paysForMisses = bill.share(of: "midgress_per_gb", "backbone", "transit") > 2 * notableShare
+    let target = figures.mean(Metrics.capacity.target) ?? 1
+    let portPrice = bill.prices.first { $0.has("port_per_gbps") }?.price ?? 0
+    let originPorts = (figures.mean(Metrics.origin.peakTraffic) ?? 0) / target * portPrice
+    // The busiest hour of an ordinary day has over twice the mean traffic, and its busiest weekday a third more.
+    let all: [(AnswerTopic, Bool)] = [
+      (.peak, hasPercentile || busiest > target / 3),
+      (.week, hasPercentile || busiest > target / 1.4 && figures.mean(Metrics.cacheRuns.cachesOnly) != nil),
+      (.misses, paysForMisses), (.vendorMisses, paysForMisses && bill.share(of: "providers") > 2 * notableShare),
+      (.serverCost, isOwned), (.portCost, isOwned), (.diskCost, isOwned),
+      (.writeOff, figures.mean(Metrics.investment.writeOff) ?? 0 > 4 * notableShare * bill.total),
+      (.originLink, originPorts > notableShare * bill.total || figures.mean(Metrics.originLink.peakUse) ?? 0 > target),
+    ]
+    return Set(all.filter(\.1).map(\.0))
+  }
+
+  /// Traffic without a price, by its name in summary.csv.
+  private static func free(_ traffic: String) -> AssumedDefault {
+    let keys = [
+      ("delivery by provider ", "cdn.providers[].contracts[].per_gb"),
+      ("delivery by the origin", "cdn.origin.contract"),
+      ("delivery by ", "cdn.prices.owned.peering.per_mbps"),
+      ("traffic from the origin", "cdn.prices.owned.transit.per_mbps"),
+    ]
+    let key = keys.first { traffic.hasPrefix($0.0) }?.1 ?? "cdn.prices.owned.backbone.per_mbps"
+    return AssumedDefault(key: key, words: "free \(traffic)")
+  }
+}
+
+/// The prices of a bill, each with its share of the monthly cost.
+private struct PriceShares {
+  struct Item {
+    let key: String
+    let price: Double
+    let share: Double
+    let isAssumed: Bool
+    let isDefault: Bool
+
+    func has(_ names: String...) -> Bool { has(names) }
+    func has(_ names: [String]) -> Bool { key.split(separator: ".").contains { names.contains(String($0)) } }
+  }
+
+  let total: Double
+  let prices: [Item]
+
+  init(_ figures: MetricSummary) {
+    let (metrics, total) = (Metrics.prices, figures.mean(Metrics.monthlyCost.total) ?? 0)
+    self.total = total
+    prices = figures.parts(metrics.monthly).map { entity, dollars in
+      Item(
+        key: PriceName(entity: entity).key, price: figures.mean(metrics.price, entity: entity) ?? 0,
+        share: total > 0 ? dollars / total : 0, isAssumed: figures.mean(metrics.isAssumed, entity: entity) != nil,
+        isDefault: figures.mean(metrics.isDefault, entity: entity) != nil)
+    }
+  }
+
+  /// The share of the prices whose keys contain any of some names.
+  func share(of names: String...) -> Double { prices.reduce(0) { $0 + ($1.has(names) ? $1.share : 0) } }
+}
