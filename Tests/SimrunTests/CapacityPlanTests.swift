@@ -111,8 +111,8 @@ struct CapacityPlanTests {
     let vary = ["--vary", "cdn.edge.owned=true,false", "--replications", "1"]
     let changes = ["--set", "cdn.providers.0.contracts=[]", "--set", "cdn.prices.egress_per_gb=0.085"]
     let output = try call(["compare", own] + changes + vary, into: "c")
-    #expect(output.contains(#/No price applies to delivery by provider vendor \(.* a month\) in row 1\./#), "\(output)")
-    #expect(output.contains(#/default cdn.prices.egress_per_gb of \$0.085 makes \d+ % of the bill in row 2\./#))
+    #expect(output.contains("free delivery by provider vendor in row 1 (cdn.providers[].contracts[].per_gb)"), "\(output)")
+    #expect(output.contains("a cloud's list prices in row 2 (cdn.prices.egress_per_gb"))
   }
 
   @Test("a fitted scenario prices two vendors by region, and is sized for a peak in its warm-up")

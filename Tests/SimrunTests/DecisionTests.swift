@@ -19,7 +19,7 @@ struct DecisionTests {
     )
     #expect(output.contains("\nRecommended: edge disk 400 GB (now 40 GB)\n  Saves "), "\(output)")
     #expect(output.contains("400 GB is the largest edge disk tested") && output.contains(#/\n2  40GB .* today /#))
-    #expect(output.unwrapped.contains("a rough estimate from 2 min and the daily curve; prices are assumed"))
+    #expect(output.unwrapped.contains("a rough estimate from 2 min and the daily curve"))
     let files = try scratch.files("a")
     let ranking = try scratch.rows("a/ranking.csv")
     #expect(

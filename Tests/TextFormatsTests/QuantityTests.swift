@@ -41,7 +41,7 @@ import Testing
       (.duration, "200000d200000d", "'200000d200000d' is too large (at most 106751d)"),
       (.duration, "0.1ns", "'0.1ns' is less than 1ns"),
       (.duration, "20%", "'20%' is a fraction, not a duration (for example 4s, 250ms or 15min)"),
-      (.bitRate, "25Mbps", "'Mbps' in '25Mbps' is not a unit of a bit rate (did you mean 'Mbit/s'?)"),
+      (.bitRate, "25Mbits/s", "'Mbits/s' in '25Mbits/s' is not a unit of a bit rate (did you mean 'Mbit/s'?)"),
       (.bitRate, "3GB", "'3GB' is a byte size, not a bit rate (for example 25Mbit/s, 800kbit/s or 10Gbit/s)"),
       (.byteSize, "1gb", "'gb' in '1gb' is not a unit of a byte size (did you mean 'GB'?)"),
       (.byteSize, "", "'' is not a byte size (for example 20TB, 500MB or 1.5GiB)"),

@@ -26,6 +26,12 @@ def test_the_package_has_the_version_of_its_executable() -> None:
     assert simrun.version() == version("simrun")
 
 
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+def test_a_scenario_with_comments_is_loaded_without_its_defaults(encoding: str) -> None:
+    Path("mine.json").write_text('// A comment\n{"name": "a//b", "duration": "1h"}', encoding=encoding)
+    assert simrun.load("mine.json") == {"name": "a//b", "duration": "1h"}
+
+
 def test_a_run_gives_the_tables_of_its_folder() -> None:
     evening = simrun.run(simrun.example("smoke"), {"cdn.edge.disk": "80GB"}, until="7min", seed=3)
     assert evening.folder.parent == Path("reports").absolute() and evening.folder.name.startswith("smoke-")

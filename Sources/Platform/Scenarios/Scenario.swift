@@ -354,6 +354,11 @@ public struct OutputSettings: SettingsGroup, Equatable {
   public var interval = SimDuration.milliseconds(60_000)
   /// Share of the sessions that sessions.csv lists, chosen by a hash of the session.
   public var sessionSample = 1.0
+  /// Significant digits of the values of timeseries.csv; 0 chooses them by its length.
+  package var digits = 0
+
+  /// The digits that a time series with so many rows is rounded to; `nil` if it is not.
+  package func digits(forRows count: Int) -> Int? { digits > 0 ? digits : count > 100_000 ? 6 : nil }
 
   /// One-minute windows, every session.
   public init() {}
@@ -363,8 +368,12 @@ public struct OutputSettings: SettingsGroup, Equatable {
     SettingsTable<OutputSettings>("Output options.")
       .duration(
         "interval", \.interval.nanoseconds, 1_000_000_000...86_400_000_000_000,
-        "Width of the windows of timeseries.csv; rounded up to a multiple of five minutes with \"fidelity\": \"caches\"."
+        "Width of the windows of timeseries.csv; rounded up to a multiple of five minutes with \"fidelity\": \"caches\". "
+          + "A long comparison of cache runs widens an interval of under five minutes, unless --set gives it."
       )
       .fraction("session_sample", \.sessionSample, 0...1, "Share of the sessions that sessions.csv lists.")
+      .integer(
+        "digits", \.digits, 0...17,
+        "Significant digits of the values in timeseries.csv. 0 keeps all, or 6 in a run with over 100,000 rows.")
   }
 }

@@ -97,13 +97,6 @@ package struct RunTime {
 
   /// The time for the regular uploads.
   static func ingest(in scenario: Scenario) -> Double {
-    guard let ingest = scenario.ingest else { return 0 }
-    let lengths = ingest.source.lengths
-    let shares: Double = lengths.reduce(0) { $0 + $1.share }
-    let weightedS: Double = lengths.reduce(0) { $0 + $1.share * $1.mean.seconds }
-    let titleS = weightedS / shares
-    let taskS = (ingest.chunks.shortest + ingest.chunks.longest).seconds / 2 * Double(ingest.chunks.perTask)
-    let files = Double(ingest.encoding.renditions.count * ingest.encoding.codecs.count)
-    return ingest.uploadsPerSecond * scenario.duration.seconds * files * titleS / taskS * Cost.encodingTask
+    (scenario.ingest?.expectedTasks(in: scenario.duration) ?? 0) / Double(scenario.ingestTaskWeight) * Cost.encodingTask
   }
 }

@@ -7,8 +7,14 @@ package struct IngestSpan: Sendable {
   /// What was in the pipeline at the end of each window of the stretch; at least one.
   let levels: [IngestLevels]
   let seconds: Double
-  /// Cores of a worker.
+  /// Cores of a simulated worker.
   let cores: Int
+  let weights: (workers: Int, tasks: Double)
+
+  /// The real tasks behind some simulated ones.
+  func tasks(_ count: some BinaryInteger) -> Double { (Double(count) * weights.tasks).rounded() }
+  /// The mean number of real workers behind some time of simulated ones.
+  func workers(_ ns: Int128) -> Double { Double(ns) * 1e-9 / seconds * Double(weights.workers) }
 
   /// What is in the pipeline at the end.
   var last: IngestLevels { levels[levels.count - 1] }
@@ -88,11 +94,11 @@ package struct IngestMetrics: MetricGroup {
   ) { $0.mean(\.waitingInspectionsNs) }
   package let backlogTasksMean = Measure<IngestSpan>("backlog_tasks_mean", "mean queued encoding tasks", better: .less)
   {
-    $0.mean(\.readyTasksNs)
+    $0.mean(\.readyTasksNs) * $0.weights.tasks
   }
   package let backlogTasksPeak = Measure<IngestSpan>("backlog_tasks_peak", "peak queued encoding tasks", better: .less)
   {
-    Double($0.levels.map(\.readyTasks).max() ?? 0)
+    $0.tasks($0.levels.map(\.readyTasks).max() ?? 0)
   }
   package let backlogMean = Measure<IngestSpan>(
     "backlog_core_h_mean", "mean encoding backlog in core-hours", unit: "h", better: .less
@@ -101,11 +107,13 @@ package struct IngestMetrics: MetricGroup {
     "backlog_core_h_peak", "peak encoding backlog in core-hours", unit: "h", better: .less
   ) { $0.coreHours($0.levels.map(\.readyNs).max() ?? 0) }
 
-  package let tasksDone = Measure<IngestSpan>("tasks_done", "completed encoding tasks") { Double($0.totals.tasksDone) }
-  package let attempts = Measure<IngestSpan>("attempts", "encoding task attempts") { Double($0.totals.attempts) }
-  package let copies = Measure<IngestSpan>("copies", "speculative copies of slow tasks") { Double($0.totals.copies) }
+  package let tasksDone = Measure<IngestSpan>("tasks_done", "completed encoding tasks") {
+    $0.tasks($0.totals.tasksDone)
+  }
+  package let attempts = Measure<IngestSpan>("attempts", "encoding task attempts") { $0.tasks($0.totals.attempts) }
+  package let copies = Measure<IngestSpan>("copies", "speculative copies of slow tasks") { $0.tasks($0.totals.copies) }
   package let copiesFirst = Measure<IngestSpan>("copies_first", "speculative copies that finished first") {
-    Double($0.totals.copiesFirst)
+    $0.tasks($0.totals.copiesFirst)
   }
   package let chunks = Measure<IngestSpan>("chunks", "chunks cut") { Double($0.totals.chunks) }
   package let forcedCuts = Measure<IngestSpan>("forced_cuts", "cuts at a forced keyframe") {
@@ -151,17 +159,17 @@ package struct IngestMetrics: MetricGroup {
   ) { Double($0.last.titlesInProgress) }
   package let backlogTasks = Measure<IngestSpan>(
     "backlog_tasks", "queued encoding tasks", in: .series, .chart(.backlogTasks, as: "tasks")
-  ) { Double($0.last.readyTasks) }
+  ) { $0.tasks($0.last.readyTasks) }
   package let backlog = Measure<IngestSpan>(
     "backlog_core_h", "encoding backlog in core-hours", unit: "h", in: .series, .comparedOverTime,
     .chart(.backlog, as: "backlog")
   ) { $0.coreHours($0.last.readyNs) }
   package let busyWorkers = Measure<IngestSpan>(
     "busy_workers", "busy encoders", in: .series, .chart(.workers, as: "busy")
-  ) { Double($0.totals.busyNs) * 1e-9 / $0.seconds }
+  ) { $0.workers($0.totals.busyNs) }
   package let awayWorkers = Measure<IngestSpan>(
     "away_workers", "unavailable encoders", in: .series, .chart(.workers, as: "unavailable")
-  ) { Double($0.totals.awayNs) * 1e-9 / $0.seconds }
+  ) { $0.workers($0.totals.awayNs) }
 }
 
 /// What became of titles in a stretch of time, all of them or those of one priority.

@@ -8,6 +8,8 @@ package struct ViewerSampleSpan: Sendable {
   let sites: [(sampling: SiteSampling, reason: ViewerSample.Reason?)]
   var providers: [SiteSampling] = []
 
+  var denserRates: [Int] { sites.map(\.sampling.rate).filter { $0 > 1 && $0 < rate } }
+
   func count(where isCounted: (SiteSampling) -> Bool) -> Double { Double(sites.count { isCounted($0.sampling) }) }
   func count(_ reason: ViewerSample.Reason) -> Double { Double(sites.count { $0.reason == reason }) }
 }
@@ -23,6 +25,14 @@ package struct ViewerSampleMetrics: MetricGroup {
   package let sampledSites = Measure<ViewerSampleSpan>(
     "viewer_sampled_sites", "sites at which viewers were sampled", .line(.played, "at {} site{s}")
   ) { $0.count { $0.rate > 1 } }
+  package let denserSites = Measure<ViewerSampleSpan>(
+    "viewer_denser_sites", "sampled sites with a lower sampling rate than the others",
+    .line(.played, "more at {} site{s} near a busy link or with back-end calls"), when: { $0.denserRates.count > 0 }
+  ) { Double($0.denserRates.count) }
+  package let lowestRate = Measure<ViewerSampleSpan>(
+    "viewer_sample_rate_lowest", "lowest viewer sampling rate of those sites", .line(.played, "up to 1 in {}"),
+    when: { $0.denserRates.count > 0 }
+  ) { Double($0.denserRates.min() ?? $0.rate) }
   package let backEnd = Self.fullSites("back_end", .backEnd, "that the back end sees")
   package let edgeLink = Self.fullSites("edge_link", .edgeLink, "whose link may fill with few viewers", isNamed: true)
   package let steering = Self.fullSites("steering", .steering, "that may exchange viewers with those", isNamed: true)

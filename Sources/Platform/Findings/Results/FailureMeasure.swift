@@ -55,7 +55,8 @@ package struct FailureMeasure: Sendable {
   package var isCount: Bool { if case .count = kind { true } else { false } }
 
   package static let all = [
-    traffic, fullLink, fullOriginLink, byteHits, originShare, rebuffering, bitrate, startup, exits, abandonment,
+    traffic, fullLink, fullOriginLink, byteHits, originShare, rebuffering, bitrate, startup, backEndWait, exits,
+    abandonment,
   ]
 
   static let traffic = FailureMeasure(
@@ -89,12 +90,21 @@ package struct FailureMeasure: Sendable {
     name: "mean_bitrate_kbps", unit: "kbit/s", words: "bit rate", concernsViewers: true, better: .more,
     kind: .overViewers { 0.5 * $0 }, least: (0, 0.03)
   ) { Sample(sum: $0.totals.playedKbit, base: Double($0.totals.playNs) / 1e9, units: $0.playedViewers) }
-  static let startup = FailureMeasure(
+  package static let startup = FailureMeasure(
     name: "startup_mean_s", unit: "s", words: "start-up time", concernsViewers: true, better: .less,
     kind: .overSessions { $0 }, least: (0.05, 0.05)
   ) {
     let starts = Double($0.totals.starts)
     return Sample(sum: Double($0.totals.startupNs) / 1e9, base: starts, units: starts / $0.weight)
+  }
+  /// The part of the start-up that the back end causes; far fewer players show a change of it than of the whole.
+  package static let backEndWait = FailureMeasure(
+    name: "back_end_wait_mean_s", unit: "s", words: "the wait for the back end", concernsViewers: true, better: .less,
+    kind: .overSessions { 2 * $0 }, least: (0.05, 0.25)
+  ) {
+    let starts = Double($0.totals.starts)
+    let waitNs = $0.totals.startupPartNs.prefix(Int(StartupPart.resume.rawValue) + 1).reduce(0, +)
+    return Sample(sum: Double(waitNs) / 1e9, base: starts, units: starts / $0.weight)
   }
   static let exits = FailureMeasure(
     name: "left_at_startup", unit: "", words: "sessions never played", concernsViewers: true, better: .less,
@@ -122,7 +132,8 @@ package struct FailureMeasure: Sendable {
     case is OriginLinkFailure: [fullOriginLink] + playback
     case is ProviderFailure: [traffic, fullLink] + playback
     case is OriginFailure, is EncoderFailure: playback
-    default: [startup, exits]
+    case is WorkersFailure: [startup, exits]
+    default: [startup, backEndWait, exits]
     }
   }
 

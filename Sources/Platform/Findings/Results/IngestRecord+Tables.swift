@@ -20,7 +20,8 @@ extension IngestRecord {
     let levels = grid.steps.map { snapshots[$0.end].levels }
     let observed = IngestSpan(
       totals: last.totals - (cut.map { snapshots[$0].totals } ?? IngestTotals()),
-      levels: levels.isEmpty ? [last.levels] : levels, seconds: (last.at - since).seconds, cores: cores)
+      levels: levels.isEmpty ? [last.levels] : levels, seconds: (last.at - since).seconds, cores: cores,
+      weights: weights)
     var rows = Metrics.ingest.rows(of: observed, in: .summary)
     rows += Metrics.publication.rows(of: publication(of: titles, since: since), in: .summary)
     for priority in TitlePriority.allCases {
@@ -65,7 +66,7 @@ extension IngestRecord {
     for snapshot in snapshots where snapshot.at > since {
       let window = IngestSpan(
         totals: snapshot.totals - before, levels: [snapshot.levels], seconds: (snapshot.at - since).seconds,
-        cores: cores)
+        cores: cores, weights: weights)
       rows += Metrics.ingest.rows(of: window, in: .series, at: snapshot.at)
       before = snapshot.totals
       since = snapshot.at
@@ -75,7 +76,7 @@ extension IngestRecord {
 
   // MARK: - Titles
 
-  /// ingest.csv: a row a title, in order of arrival, warm-up included.
+  /// ingest.csv: a row a title, in order of arrival, warm-up included; with weighted tasks, only planned and released ones.
   private var table: ComponentTable {
     var table = ComponentTable(
       name: "ingest",
@@ -84,7 +85,7 @@ extension IngestRecord {
         "uploaded_s", "inspected_s", "cut_s", "chunks", "tasks", "first_chunk_s", "first_highlight_s", "highlights_s",
         "published_s", "deadline_s", "missed", "core_s", "catalog_title",
       ])
-    for title in titles {
+    for title in titles where weights.workers == 1 || title.planned != nil || title.catalogTitle != nil {
       func time(_ time: SimTime?) -> ComponentTable.Field { .number(time?.seconds) }
       func count(_ count: some BinaryInteger) -> ComponentTable.Field { .integer(Int64(count)) }
       let name: String = title.planned.map { names[$0] } ?? ""

@@ -38,7 +38,7 @@ extension PlatformResults {
   /// The time series: the platform in every window, each site in those of the measured period, and each cache by day.
   var cacheRunSeries: [MetricRow] {
     var rows: [MetricRow] = []
-    for window in windows where window.seconds > 0 {
+    for window in seriesWindows where window.seconds > 0 {
       let (edge, origin, at) = (
         siteSpan(window.total, seconds: window.seconds), OriginSpan(window.origin, seconds: window.seconds), window.to
       )

@@ -25,7 +25,11 @@ extension PlatformResults {
     let end = incident.span.upperBound
     let following = windows.filter { $0.seconds > 0 && $0.from >= end && $0.from < end + Self.patience }
     func sampled(_ windows: [ObservedWindow], _ members: [Int], withProviders: Bool) -> [FailureMeasure.Window] {
-      let weight = Double(playedSites.filter { members.contains($0.index) }.map(\.sampling.rate).max() ?? 1)
+      // The mean over the viewers gives the variance of a weighted sum.
+      let own = playedSites.filter { members.contains($0.index) }.map {
+        (rate: Double($0.sampling.rate), viewers: topology.shares[$0.index] + 1e-9)
+      }
+      let weight = own.isEmpty ? 1 : own.reduce(0) { $0 + $1.rate * $1.viewers } / own.reduce(0) { $0 + $1.viewers }
       return windows.map { window in
         let each = members.map { window.sites[$0] }
         return FailureMeasure.Window(

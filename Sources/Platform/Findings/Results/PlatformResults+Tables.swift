@@ -46,9 +46,21 @@ extension PlatformResults {
 
   /// The time series: one value a window and metric, warm-up included, by time.
   public var timeseries: [MetricRow] {
-    let rows = (isCachesOnly ? cacheRunSeries : playedSeries) + liveAudienceRows(of: windows, in: .series)
+    var rows = (isCachesOnly ? cacheRunSeries : playedSeries) + liveAudienceRows(of: seriesWindows, in: .series)
+    if let digits = scenario.output.digits(forRows: rows.count) {
+      for index in rows.indices { rows[index].value = Self.rounded(rows[index].value, digits: digits) }
+    }
     let byTime = Dictionary(grouping: rows) { $0.timeS ?? 0 }
     return byTime.keys.sorted().flatMap { byTime[$0] ?? [] }
+  }
+
+  /// A value with so many significant digits; those before the decimal point are all kept.
+  private static func rounded(_ value: Double, digits: Int) -> Double {
+    var (scale, limit) = (1.0, 1.0)
+    for _ in 1..<digits { limit *= 10 }
+    // Larger powers of ten are not exact.
+    while abs(value) * scale < limit, scale < 1e22 { scale *= 10 }
+    return digits < 16 && value != 0 && scale < 1e22 ? (value * scale).rounded() / scale : value
   }
 
   private var playedSeries: [MetricRow] {

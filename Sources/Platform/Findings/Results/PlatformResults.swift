@@ -84,6 +84,7 @@ public final class PlatformResults: Sendable {
   /// 0 if no title has separate audio.
   let requestsPerAudioObject: Double
   let windows: [ObservedWindow]
+  let seriesWindows: [ObservedWindow]
   let observed: ObservedWindow
   let counters: any RunCounters
   /// The accounts of a cache run.
@@ -195,9 +196,12 @@ public final class PlatformResults: Sendable {
     downloadTimes = downloads
     firstByteTimes = firstBytes
 
-    windows = grid.series.map { span in
+    func window(_ span: ObservationGrid.Span) -> ObservedWindow {
       ObservedWindow(span, of: counters, sites: sites, places: placeCount) { counters.place($0, in: span) }
     }
+    let windows = grid.windows.map(window)
+    self.windows = windows
+    seriesWindows = grid.series.count == windows.count ? windows : grid.series.map(window)
     let measured = (0..<placeCount).map(counters.measured(place:))
     observed = ObservedWindow(grid.measured, of: counters, sites: sites, places: placeCount) { measured[$0] }
     if !places.isEmpty, observed.everyone.steeredHere > observed.everyone.steeredAway, scenario.warmup == .zero {

@@ -39,12 +39,12 @@ struct RegionalTier: Sendable {
     let metrics = tier == "shield" ? Metrics.shield : Metrics.regional
     var whole = TierSpan(observed, seconds: seconds(grid.measured))
     var each = measured.map { TierSpan($0, seconds: whole.seconds) }
-    for span in grid.series where seconds(span) > 0 {
+    results.timeseries = grid.series.filter { seconds($0) > 0 }.flatMap { span in
+      let totals = links.reduce(RegionalCounters()) { $0 + counters.tier($1, in: span) }
+      return metrics.rows(of: TierSpan(totals, seconds: seconds(span)), in: .series, at: counters.moments[span.end])
+    }
+    for span in grid.windows where seconds(span) > 0 && isMeasured(span) {
       let (windows, length) = (links.map { counters.tier($0, in: span) }, seconds(span))
-      results.timeseries += metrics.rows(
-        of: TierSpan(windows.reduce(RegionalCounters(), +), seconds: length), in: .series,
-        at: counters.moments[span.end])
-      guard isMeasured(span) else { continue }
       for (place, window) in windows.enumerated() { each[place].link.add(window.link.linkUse, seconds: length) }
       whole.link.add(windows.reduce(0) { max($0, $1.link.linkUse) }, seconds: length)
     }

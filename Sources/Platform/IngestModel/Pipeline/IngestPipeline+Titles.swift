@@ -47,7 +47,10 @@ extension IngestPipeline {
     counted.forcedCuts += Int64(plan.forced)
     titles[title].cut = now
     titles[title].chunks = plan.ends.count
-    titles[title].tasks = graph.taskCount
+    let stretches = (plan.ends.count + chunksPerRealTask - 1) / chunksPerRealTask
+    titles[title].tasks = (stretches + 1) * costs.variants + 1
+    taskCounts.real += Double(titles[title].tasks)
+    taskCounts.simulated += Double(graph.taskCount)
     titles[title].stage = .encoding
     titlesEncoding += 1
     leaveInspection(at: now)
@@ -77,7 +80,8 @@ extension IngestPipeline {
     }
     titles[title].stage = .publishing
     let visit = visit(of: title)
-    schedule(.publicationEnds(title: visit.title, visit: visit.visit), at: now + settings.publishing.delay)
+    let delay = settings.publishing.delay + costs.gainOfTeam(media: titles[title].length)
+    schedule(.publicationEnds(title: visit.title, visit: visit.visit), at: now + delay)
   }
 
   mutating func publicationEnds(_ title: Int, at now: SimTime) {

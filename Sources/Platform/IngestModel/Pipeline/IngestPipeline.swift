@@ -25,6 +25,11 @@ public struct IngestPipeline: Sendable {
   /// Draws from random streams so far, for the run digest.
   public internal(set) var draws: UInt64 = 0
 
+  /// The real tasks that a simulated one has stood for, on average.
+  package var tasksPerSimulated: Double { taskCounts.simulated > 0 ? taskCounts.real / taskCounts.simulated : 1 }
+
+  var taskCounts = (real: 0.0, simulated: 0.0)
+  let chunksPerRealTask: Int
   var counted = IngestTotals()
   let keys: IngestKeys
   let keyframes: KeyframeSource
@@ -81,15 +86,20 @@ public struct IngestPipeline: Sendable {
   }
 
   /// The same with given times for the bursts and the known titles.
+  ///
+  /// With a weight above 1, teams of so many workers take the place of single ones, and encode as many tasks at once. The
+  /// load of the pool and the length of a task stay the same.
   package init(
     _ settings: IngestSettings, schedule: UploadSchedule, duration: SimDuration, keyframes: KeyframeSource?,
-    outages: [WorkerOutage], seed: UInt64, replication: UInt64
+    outages: [WorkerOutage], weight: Int = 1, seed: UInt64, replication: UInt64
   ) {
+    chunksPerRealTask = settings.chunks.perTask
+    let settings = settings.inTeams(of: weight)
     self.settings = settings
     keys = IngestKeys(seed: seed, replication: replication)
     self.keyframes =
       keyframes ?? .drawn(mean: settings.chunks.keyframeDistance, cv: settings.chunks.keyframeDistanceCV)
-    costs = TaskCosts(settings.encoding, cores: settings.workers.cores)
+    costs = TaskCosts(settings.encoding, cores: settings.workers.cores, weight: weight)
     cutter = ChunkCutter(shortest: settings.chunks.shortest, longest: settings.chunks.longest)
     spread = LognormalShape(mean: 1, cv: settings.scheduler.timeCV)
     retryPolicy = settings.frontEnd.retryPolicy

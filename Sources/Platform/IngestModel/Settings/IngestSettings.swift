@@ -33,6 +33,8 @@ public struct IngestSettings: SettingsGroup, Equatable {
   public var scheduler = SchedulerSettings()
   /// From the last task to the catalog.
   public var publishing = PublishingSettings()
+  /// In a cache run, the tasks and workers that one simulated task and worker stand for; 0 chooses a number.
+  package var taskWeight = 0
 
   /// 40 uploads an hour on 2000 workers.
   public init() {}
@@ -62,10 +64,19 @@ public struct IngestSettings: SettingsGroup, Equatable {
       .group("workers", \.workers, "The encoding workers.")
       .group("scheduler", \.scheduler, "Task order, retries and speculative execution.")
       .group("publishing", \.publishing, "Publication after the last task.")
+      .integer(
+        "task_weight", \.taskWeight, 0...1_000,
+        "In a cache run, one simulated task and worker stand for this many, and ingest.csv lists only planned and "
+          + "released titles. 1 simulates every task. 0 chooses a number if there are over a million tasks."
+      )
+      .marked(.assumption)
       .check { ingest, places in
         var findings: [InputDiagnostic] = []
         if !ingest.classes.contains(where: { $0.share > 0 }) {
           findings.append(places.finding("classes", "at least one class needs a share above 0"))
+        }
+        if ingest.taskWeight > ingest.workers.count {
+          findings.append(places.finding("task_weight", "must not exceed the number of workers"))
         }
         let premieres = ingest.planned.filter(\.isPremiere).count
         if premieres > 1 {

@@ -12,8 +12,11 @@ struct TaskCosts: Sendable {
   private let packagePerMedia: Double
   private let storeLatencyS: Double
   private let storeBitsPerSecond: Double
+  /// The workers of a team, which divide each task among them.
+  private let weight: Double
 
-  init(_ encoding: EncodingSettings, cores: Int) {
+  init(_ encoding: EncodingSettings, cores: Int, weight: Int = 1) {
+    self.weight = Double(weight)
     var times: [Double] = []
     var rates: [Double] = []
     for rendition in encoding.renditions {
@@ -39,16 +42,21 @@ struct TaskCosts: Sendable {
 
   /// Time of a worker to encode a stretch of media in one variant and to write it to the object store.
   func encode(media: SimDuration, variant: Int, complexity: Double) -> SimDuration {
-    let seconds = media.seconds * complexity
+    let seconds = media.seconds * complexity / weight
     return span(
       seconds * encodePerMedia[variant] + storeLatencyS + seconds * bitsPerMedia[variant] / storeBitsPerSecond)
   }
 
   /// Time of a worker to join the chunks of one variant.
-  func assemble(media: SimDuration) -> SimDuration { span(media.seconds * assemblePerMedia + storeLatencyS) }
+  func assemble(media: SimDuration) -> SimDuration { span((media.seconds * assemblePerMedia + storeLatencyS) / weight) }
 
   /// Time of a worker to package a title.
-  func package(media: SimDuration) -> SimDuration { span(media.seconds * packagePerMedia + storeLatencyS) }
+  func package(media: SimDuration) -> SimDuration { span((media.seconds * packagePerMedia + storeLatencyS) / weight) }
+
+  /// The time that a team gains in joining and packaging, which real workers cannot divide; the title waits for it instead.
+  func gainOfTeam(media: SimDuration) -> SimDuration {
+    (assemble(media: media) + package(media: media)).scaled(by: weight - 1)
+  }
 
   /// A task takes a millisecond at least, so that time passes, and at most longer than any run.
   private func span(_ seconds: Double) -> SimDuration { .seconds(max(0.001, min(1e7, seconds))) }

@@ -36,6 +36,7 @@ struct IngestCenterState: PartitionState, ~Copyable {
   private let premiere: Int?
   private let observation: ObservationSchedule
   private let cores: Int
+  private let weight: Int
   private let names: [String]
   var outbox: Outbox
   private var snapshots: [IngestSnapshot] = []
@@ -53,7 +54,7 @@ struct IngestCenterState: PartitionState, ~Copyable {
     self.earlyPlays = earlyPlays
     premiere = plan.settings.planned.firstIndex { $0.isPremiere }
     observation = plan.observation
-    cores = plan.settings.workers.cores
+    (cores, weight) = (plan.settings.workers.cores * plan.weight, plan.weight)
     names = plan.settings.planned.map(\.name)
     record = EventRecord("ingest", named: "ingest", at: address, run: run)
     queue.schedule(.snapshot, at: observation.next(after: .zero))
@@ -99,15 +100,18 @@ struct IngestCenterState: PartitionState, ~Copyable {
 
   private mutating func takeSnapshot(at now: SimTime) {
     snapshots.append(IngestSnapshot(at: now, totals: pipeline.totals(at: now), levels: pipeline.levels))
-    checkInvariants(at: now)
+    // A check reads every title so far, which would make a long run quadratic.
+    if pipeline.titles.count < 1_000 || snapshots.count.isMultiple(of: 128) { checkInvariants(at: now) }
   }
 
   mutating func finish(at end: SimTime) -> ComponentRecord { .ingest(results(at: end)) }
 
   mutating func results(at end: SimTime) -> IngestRecord {
     if snapshots.last?.at != end { takeSnapshot(at: end) }
+    if pipeline.titles.count >= 1_000 { checkInvariants(at: end) }
     return IngestRecord(
-      snapshots: snapshots, titles: pipeline.titles, cores: cores, names: names, premiere: premiere,
+      snapshots: snapshots, titles: pipeline.titles, cores: cores, weights: (weight, pipeline.tasksPerSimulated),
+      names: names, premiere: premiere,
       warmup: observation.warmup, end: end, violations: record.violations, earlyPlays: earlyPlays(end))
   }
 }
@@ -116,8 +120,10 @@ struct IngestCenterState: PartitionState, ~Copyable {
 package struct IngestRecord: Sendable {
   package let snapshots: [IngestSnapshot]
   package let titles: [TitleRecord]
-  /// Cores of a worker.
+  /// Cores of a simulated worker.
   package let cores: Int
+  /// The real workers and tasks that a simulated one stands for.
+  package let weights: (workers: Int, tasks: Double)
   /// Names of the planned titles.
   package let names: [String]
   /// Position of the planned title that viewers wait for.

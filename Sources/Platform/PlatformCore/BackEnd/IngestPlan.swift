@@ -10,6 +10,7 @@ struct IngestPlan: Equatable, Sendable {
   let settings: IngestSettings
   let observation: ObservationSchedule
   private(set) var schedule: UploadSchedule
+  let weight: Int
   private let duration: SimDuration
   private let keyframes: KeyframeSource?
   private let outages: [WorkerOutage]
@@ -25,6 +26,7 @@ struct IngestPlan: Equatable, Sendable {
     self.keyframes = keyframes
     observation = ObservationSchedule(scenario: observed)
     duration = scenario.duration
+    weight = scenario.ingestTaskWeight
     seed = run.seed
     replication = run.replication
     outages = scenario.failures(of: WorkersFailure.self).map {
@@ -47,7 +49,8 @@ struct IngestPlan: Equatable, Sendable {
   /// The pipeline at the start of the run.
   func makePipeline() -> IngestPipeline {
     IngestPipeline(
-      settings, schedule: schedule, duration: duration, keyframes: keyframes, outages: outages, seed: seed,
+      settings, schedule: schedule, duration: duration, keyframes: keyframes, outages: outages, weight: weight,
+      seed: seed,
       replication: replication)
   }
 

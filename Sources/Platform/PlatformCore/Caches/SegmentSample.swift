@@ -25,7 +25,7 @@ package struct SegmentSample: Sendable {
   /// Disjoint subsamples, whose spread gives the error estimate.
   package static let groups = 8
   /// The highest automatic rates; played viewers read the caches through the next sample, which must be near.
-  private static let highestRates = (fast: 61.0, withVisits: 251.0, cachesOnly: 997.0)
+  private static let highestRates = (fast: 61.0, withVisits: 499.0, cachesOnly: 997.0)
   /// Above the first of these, a run keeps so many sampled requests, and a typical file so many samples.
   private static let leastSamples = (ofRun: 1e6, ofFile: 2.0)
   private static let largestAudioFactor = 13

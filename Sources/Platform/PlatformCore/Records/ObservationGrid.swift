@@ -12,6 +12,8 @@ package struct ObservationGrid: Sendable {
   package let measured: Span
   /// The windows of the time series.
   package private(set) var series: [Span] = []
+  /// The windows in which full links and failures are judged: those of the series, but five minutes in a cache run.
+  package private(set) var windows: [Span] = []
   /// The measured period in the shortest windows that every output interval has: minutes, in a played run of up to a day.
   package private(set) var steps: [Span] = []
   /// The whole run in windows of five minutes; a shorter rest of the warm-up or of the run belongs to the window before.
@@ -29,6 +31,9 @@ package struct ObservationGrid: Sendable {
       func ends(_ length: SimDuration) -> Bool { index == last || time.nanoseconds % length.nanoseconds == 0 }
       if ends(isCacheRun && isWarmup ? max(length, .seconds(3_600)) : length) || isCacheRun && ends(.day) {
         series.append((series.last?.end, index))
+      }
+      if isCacheRun ? ends(isWarmup ? .seconds(3_600) : step) : series.last?.end == index {
+        windows.append((windows.last?.end, index))
       }
       guard ends(step) else { continue }
       if !isWarmup { steps.append((steps.last?.end ?? cut, index)) }

@@ -75,11 +75,11 @@ package struct RankedPlays: Sendable {
     bandOfTitle = kept
   }
 
-  package mutating func add(_ other: RankedPlays) {
+  package mutating func add(_ other: RankedPlays, times count: Int64 = 1) {
     for band in plays.indices {
-      plays[band] += other.plays[band]
-      hotPlays[band] += other.hotPlays[band]
-      bytes[band] += other.bytes[band]
+      plays[band] += other.plays[band] * count
+      hotPlays[band] += other.hotPlays[band] * count
+      bytes[band] += other.bytes[band] * count
     }
   }
 }

@@ -16,7 +16,7 @@ final class PlaybackTemplates: @unchecked Sendable {
 
   private struct Group {
     let firstSlot: Int32
-    /// A power of two, and at least `parts`.
+    /// A power of two; at least `parts`, unless there are very many groups.
     let count: Int16
     /// Whether a visit takes any of the templates, or the one whose title is most like its own.
     let isDrawn: Bool
@@ -26,6 +26,8 @@ final class PlaybackTemplates: @unchecked Sendable {
   private static let parts = 8
   /// The templates of a group that stands for all viewers, if their lines vary.
   private static let mostVariants = 256.0
+  /// With more groups than this, a rare one has fewer than `parts` templates: its share of the second number, or one.
+  private static let manyGroups = (count: 1_024, templates: 2_048.0)
   /// The most popular titles have a class each, because their own bit rates weigh on the total.
   private static let singleTitles = 8
 
@@ -78,14 +80,17 @@ final class PlaybackTemplates: @unchecked Sendable {
     let deviceWeights = [viewers.devices.map(\.share)] + scenario.regions.map(\.devices)
     var groups: [Group] = []
     var slotCount = 0
-    for kind in 0..<viewers.accessClasses.count * limits * devices * players {
+    let kinds = viewers.accessClasses.count * limits * devices * players
+    let hasManyGroups = kinds * classes.count > Self.manyGroups.count
+    for kind in 0..<kinds {
       let access = kind / players / devices / limits
       let varies = profile.lines.varies(access)
       let share =
         Self.largestShare(of: access, in: accessWeights)
         * Self.largestShare(of: kind / players % devices, in: deviceWeights) / Double(players)
       for (titles, titleShare) in zip(classes, titleShares) {
-        var count = Self.parts
+        var count = hasManyGroups ? 1 : Self.parts
+        while count < Self.parts, Double(count) < share * titleShare * Self.manyGroups.templates { count *= 2 }
         while varies, Double(count) < share * titleShare * Self.mostVariants { count *= 2 }
         groups.append(Group(firstSlot: Int32(slotCount), count: Int16(count), isDrawn: varies || titles.count == 1))
         slotCount += count
@@ -157,7 +162,7 @@ final class PlaybackTemplates: @unchecked Sendable {
     let number = ((line * devices + plan.device) * players + player) * classCount + titles
     let group = groups[number]
     let mask = group.isDrawn ? Int(group.count - 1) : 0
-    let member = group.isDrawn ? draw & mask : part
+    let member = group.isDrawn ? draw & mask : part * Int(group.count) / Self.parts
     prefetch_line(slots.baseAddress?.advanced(by: Int(group.firstSlot) + member))
     return Variants(group: number, firstSlot: Int(group.firstSlot), member: member, mask: mask)
   }
@@ -197,14 +202,17 @@ final class PlaybackTemplates: @unchecked Sendable {
   @inline(never)
   private func play(_ member: Int, ofGroup group: Int) -> Template {
     let (kind, titles) = group.quotientAndRemainder(dividingBy: classCount)
-    let place = titles * Self.parts + member % Self.parts
     let number = Int(groups[group].firstSlot) + member
     let count = Int(groups[group].count)
+    let groupKey = key.child(UInt64(group))
+    // A template that stands for several parts plays the title of a random one.
+    var choice = RandomStream(groupKey.child(2).child(UInt64(member)))
+    let span = max(1, Self.parts / count)
+    let place = titles * Self.parts + (member * span + choice.below(span)) % Self.parts
     let player =
       idlePlayers.withLock { $0.popLast() } ?? TemplatePlayer(scenario: scenario, profile: profile, identity: identity)
     defer { idlePlayers.withLock { $0.append(player) } }
     // Random shifts, and an odd stride, keep title, line and round-trip time independent of each other.
-    let groupKey = key.child(UInt64(group))
     var shifts = RandomStream(groupKey)
     let visit = Self.child(of: groupKey.child(0), inStratum: member + shifts.below(count), of: count) {
       ViewerStreams(key: $0).firstKey(.line)

@@ -15,6 +15,7 @@ struct SiteRisks {
 
   /// By site.
   private(set) var sites: [Risk]
+  let groups: ExchangeGroups
   /// The fewest viewers whom a provider or the origin serves while they may fill its link.
   private(set) var viewersElsewhere = Double.infinity
 
@@ -23,7 +24,8 @@ struct SiteRisks {
   /// The utilisation from which on a link may be full for moments.
   private static let busyFrom = 0.75
 
-  init(scenario: Scenario, forecast: TrafficForecast, edgeTrace: CapacityTrace?, movesViewers: Bool) {
+  init(scenario: Scenario, forecast: TrafficForecast, edgeTrace: CapacityTrace?, steering: Steering) {
+    let movesViewers = steering.movesViewers || scenario.titleRouting != nil
     let demand = forecast.rates.map { $0.map { $0 * Self.margin } }
     let minutes = demand[0].indices
     func leastCapacities(_ link: CapacitySchedule) -> [Double] {
@@ -43,24 +45,28 @@ struct SiteRisks {
       let most = movesViewers ? Self.busyFrom * (capacity.max() ?? 0) : .infinity
       return min(rate / Self.margin, most) / Self.margin / forecast.ratePerViewer
     }
-    // Any site may have to take all that the failed and the busy ones send away.
-    let steered = minutes.map { minute in
-      guard let steering = scenario.cdn.steering else { return 0.0 }
-      return demand.indices.reduce(0) { sum, site in
-        let limit = capacity[site][minute] > 0 ? (steering.above ?? .infinity) * capacity[site][minute] : 0
-        return sum + max(0, demand[site][minute] - limit)
-      }
+    func excess(at site: Int, _ minute: Int) -> Double {
+      guard let settings = steering.settings else { return 0 }
+      let limit = capacity[site][minute] > 0 ? (settings.above ?? .infinity) * capacity[site][minute] : 0
+      return max(0, demand[site][minute] - limit)
+    }
+    let groups = ExchangeGroups(scenario, steering: steering) { site in minutes.contains { excess(at: site, $0) > 0 } }
+    self.groups = groups
+    // Any site may have to take all that the failed and the busy ones of its group send away.
+    var sentAway = demand.map { $0.map { _ in 0.0 } }
+    for (site, leader) in groups.leaders.enumerated() {
+      for minute in minutes { sentAway[leader][minute] += excess(at: site, minute) }
     }
     var sharesFullLink = demand.map { $0.map { _ in false } }
     for link in scenario.simulatedLinks {
       for minute in minutes {
-        let need = link.members.reduce(steered[minute]) { $0 + peak(demand[$1][minute]) }
+        let need = link.members.reduce(sentAway[0][minute]) { $0 + peak(demand[$1][minute]) }
         for site in link.members where need * SharedLinks.growth > link.capacity { sharesFullLink[site][minute] = true }
       }
     }
     sites = demand.indices.map { site in
       var risk = Risk()
-      let total = demand[site].reduce(1, +)
+      let (total, steered) = (demand[site].reduce(1, +), sentAway[groups.leaders[site]])
       for minute in minutes where demand[site][minute] > 0 && scenario.cdn.edge.ownsSites {
         let (own, available) = (demand[site][minute], capacity[site][minute])
         let bursts = forecast.liveViewers[site][minute] * lineRate

@@ -4,7 +4,7 @@ import SimEngine
 
 /// Who is played in a run: one viewer in so many at each site.
 ///
-/// It is decided before the run, and is the same in all replications. Where viewers move, all places have one rate.
+/// It is decided before the run, and is the same in all replications. Sites that may exchange viewers have one rate.
 package struct ViewerSample: Sendable, Equatable {
   package typealias Reason = FullPlayReason
 
@@ -17,14 +17,18 @@ package struct ViewerSample: Sendable, Equatable {
   /// The share of the played segments that is expected on links which may be full.
   package private(set) var busyShare = 0.0
   private var movesViewers = false
+  private var groups: ExchangeGroups
 
   /// The simultaneous players that a link needs to behave like the whole one.
   package static let leastPlayers = 100
   /// `"auto"` keeps so many, as long as that takes no more than these sessions.
   private static let amplePlayers = 400.0
   private static let cheapSessions = 40_000.0
-  /// The sessions that `"auto"` plays at least: on the whole platform, and in a slice.
+  /// The sessions that `"auto"` would play if all sites had the rate of those that call the back end.
   private static let automaticSessions = 141_000.0
+  /// Beyond so many sessions, the other sites have a rate that tends to the second number of played ones.
+  private static let largePlatform = (from: 700_000.0, sessions: 40_000.0)
+  /// The sessions that `"auto"` plays at least in a slice.
   private static let leastSessions = 20_000.0
 
   /// Decides from the scenario's demand and failures.
@@ -32,14 +36,17 @@ package struct ViewerSample: Sendable, Equatable {
     nominalRate = Self.rate(of: scenario)
     rates = Array(repeating: nominalRate, count: scenario.kind == .platform ? scenario.simulatedEdgeSites : 0)
     reasons = rates.map { _ in nil }
+    groups = ExchangeGroups(sites: rates.count)
     guard nominalRate > 1, !rates.isEmpty else { return }
     if let reason = scenario.reasonToPlayEveryone {
       playEveryone(because: reason)
       return
     }
-    movesViewers = scenario.titleRouting != nil || Steering(scenario: scenario, sites: rates.count).movesViewers
+    let steering = Steering(scenario: scenario, sites: rates.count)
+    movesViewers = scenario.titleRouting != nil || steering.movesViewers
     let forecast = TrafficForecast.shared(scenario: scenario.withoutIdleChannels, pattern: pattern, seed: seed)
-    let risks = SiteRisks(scenario: scenario, forecast: forecast, edgeTrace: edgeTrace, movesViewers: movesViewers)
+    let risks = SiteRisks(scenario: scenario, forecast: forecast, edgeTrace: edgeTrace, steering: steering)
+    groups = risks.groups
     let shares = Array(scenario.cdn.edge.siteShares.prefix(rates.count))
     if scenario.viewers.sampleRate == nil {
       let affected = zip(shares, risks.sites).filter { movesViewers || $1.viewers.isFinite }.reduce(0) { $0 + $1.0 }
@@ -48,6 +55,11 @@ package struct ViewerSample: Sendable, Equatable {
         let viewers = min(risk.viewers, risks.viewersElsewhere)
         let highest = min(viewers / Double(Self.leastPlayers), max(viewers / Self.amplePlayers, cheap))
         lower(site, to: Int(max(1, min(highest, Double(nominalRate)))), because: .edgeLink)
+      }
+      if scenario.services != nil || scenario.cluster != nil {
+        let scale = PlatformScale(scenario: scenario)
+        let rate = Int(max(2, Self.workInSessions(scenario) / scale.keptShare / Self.automaticSessions))
+        for site in rates.indices where scale.asksServices(site) { lower(site, to: rate, because: .backEnd) }
       }
       equalise()
     }
@@ -62,8 +74,11 @@ package struct ViewerSample: Sendable, Equatable {
   }
 
   private mutating func equalise() {
-    guard movesViewers, let lowest = rates.min() else { return }
-    for site in rates.indices { lower(site, to: lowest, because: .steering) }
+    guard movesViewers else { return }
+    // A site that plays everyone has no visits, and could take none from another group.
+    let leaders = rates.contains(1) ? rates.map { _ in 0 } : groups.leaders
+    let lowest = Dictionary(zip(leaders, rates), uniquingKeysWith: min)
+    for (site, leader) in leaders.enumerated() { lower(site, to: lowest[leader] ?? 1, because: .steering) }
   }
 
   /// The highest rate of any site; the nominal one if everyone is played.
@@ -80,7 +95,8 @@ package struct ViewerSample: Sendable, Equatable {
 
   /// The rate that `"auto"` chooses for so many sessions.
   package static func automaticRate(sessions: Double) -> Int {
-    Int(max(1, min(Double(ViewerSettings.highestSampleRate), sessions / automaticSessions)))
+    let rate = max(sessions / automaticSessions, (sessions - largePlatform.from) / largePlatform.sessions)
+    return Int(max(1, min(Double(ViewerSettings.highestSampleRate), rate)))
   }
 
   /// The on-demand sessions that arrive at the simulated sites during the run.
@@ -147,6 +163,7 @@ package struct ViewerSample: Sendable, Equatable {
       lower(site, to: other.rates[site], because: reason)
     }
     movesViewers = movesViewers || other.movesViewers
+    if other.movesViewers { groups.formUnion(other.groups) }
     equalise()
   }
 }

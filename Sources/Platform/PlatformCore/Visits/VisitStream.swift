@@ -124,6 +124,10 @@ final class VisitStream: @unchecked Sendable {
       at: session.at)
   }
 
+  /// Takes back a run that a sink has kept for a while.
+  @inline(__always)
+  func resume(_ run: VisitRun) { runs.append(run) }
+
   /// Ends the visits that the edge serves.
   func endVisits() {
     runs.removeAll { $0.sideOffEdge == nil }

@@ -7,6 +7,9 @@ extension Scenario {
     kind == .platform && (ingestsPremiere || ingest?.releases != nil && hasReleases)
   }
 
+  /// The workers that one simulated worker stands for.
+  package var ingestTaskWeight: Int { runsCachesOnly ? ingest?.taskWeight(in: duration) ?? 1 : 1 }
+
   private var ingestsPremiere: Bool { viewers.premiere != nil && ingest?.planned.contains(where: \.isPremiere) == true }
 
   /// Whether new titles are drawn; a table of sessions has them only beyond its end, and only if it is short.

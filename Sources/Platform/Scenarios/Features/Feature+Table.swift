@@ -196,6 +196,9 @@ extension Feature {
       "Services and the session cluster", keys: ["services", "cluster", "viewers.services"], fast: .approximate,
       cacheRun: notModelled, omission: .backEnd
     ) { $0.services != nil || $0.cluster != nil ? "services" : nil },
+    Feature(
+      "Weighted encoding tasks", keys: ["ingest.task_weight"], exact: .omitted("it applies to cache runs only"),
+      cacheRun: .simulated),
     Feature("Ingest", keys: ["ingest"], cacheRun: .approximate, omission: .backEnd) {
       $0.ingest != nil && !$0.publishesIntoCatalog ? "ingest" : nil
     },

@@ -112,8 +112,8 @@ public struct ViewerSettings: SettingsGroup, Equatable {
       .value(
         "sample_rate", \.chosenSampleRate, .numberOrName(1...highestSampleRate),
         "In fast mode, one viewer in this many is played, and the others only load caches and links. \"auto\" plays "
-          + "about 150,000 sessions of the whole platform, and at least 20,000 of a slice. "
-          + "It plays more where a link may fill (docs/modes.md)."
+          + "45,000 to 280,000 sessions of a large platform, and at least 20,000 of a slice. "
+          + "It plays more at the sites whose links may fill, or that call the back end (docs/modes.md)."
       )
       .value(
         "live_weight", \.chosenLiveWeight, .numberOrName(1...highestSampleRate),

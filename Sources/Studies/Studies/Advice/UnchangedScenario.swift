@@ -60,12 +60,15 @@ extension ScenarioFile {
   /// The overrides that `--vary` has made.
   var varied: [ScenarioOverride] { overrides.filter { $0.origin.hasPrefix("--vary") } }
 
-  /// Whether it differs from an original in the comparison's sampling rates at most.
+  /// Whether it differs from an original in the comparison's sampling rates and output interval at most.
   func equals(_ file: ScenarioFile) -> Bool {
     let original = file.scenario
     var scenario = scenario
     if original.cdn.sampleRate == nil { scenario.cdn.chosenSampleRate = original.cdn.chosenSampleRate }
     if original.viewers.sampleRate == nil { scenario.viewers.chosenSampleRate = original.viewers.chosenSampleRate }
+    if overrides.contains(where: { $0.origin == CompareStudy.intervalOrigin }) {
+      scenario.output.interval = original.output.interval
+    }
     scenario.cdn.edge.siteTable = original.cdn.edge.siteTable
     return path == file.path && scenario == original
   }

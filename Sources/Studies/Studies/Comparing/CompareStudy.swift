@@ -118,7 +118,7 @@ package struct CompareStudy {
   /// One sampling rate for all, so that they meet the same segments and play the same viewers.
   static func sharingRates(_ configurations: [Configuration]) throws -> [Configuration] {
     let sameSegments = try sharingLowest(
-      "cdn.sample_rate", among: sharingDuration(configurations), automatic: \.automaticSampleRate)
+      "cdn.sample_rate", among: sharingInterval(sharingDuration(configurations)), automatic: \.automaticSampleRate)
     return try sharingLowest("viewers.sample_rate", among: sameSegments, automatic: \.automaticViewerSampleRate)
   }
 

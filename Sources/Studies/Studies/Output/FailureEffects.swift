@@ -33,7 +33,10 @@ struct FailureEffects {
             : Int(row["sites"]) ?? 0 > 3 ? "\(row["sites"]) \(counted)" : row["names"].replacing(";", with: ", ")
         }
       }
-      let significant = rows.grouped(by: "group", "phase", "metric").filter { $0.mean("is_significant") > 0.5 }
+      var significant = rows.grouped(by: "group", "phase", "metric").filter { $0.mean("is_significant") > 0.5 }
+      if significant.contains(where: { $0[0]["metric"] == FailureMeasure.startup.name }) {
+        significant.removeAll { $0[0]["metric"] == FailureMeasure.backEndWait.name }
+      }
       var effects: [String] = []
       for (group, phase) in [("affected", "during"), ("receiving", "during"), ("affected", "after")] {
         let texts = significant.filter { $0[0]["group"] == group && $0[0]["phase"] == phase }.compactMap(Self.words)

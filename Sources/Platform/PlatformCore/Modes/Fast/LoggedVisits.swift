@@ -22,8 +22,11 @@ struct LoggedVisits: Sendable {
     if predictor.prefetchDepth > 0 { log.prefetch = (predictor.prefetchDepth, predictor.catalog) }
     let (firstPremiere, firstLiveTitle) = (predictor.firstPremiere, predictor.catalog.firstLiveTitle)
     var newObjects: [SegmentKey] = []
-    var (totals, titles, premieres, delivered) = (VisitTotals(), batch.titles, VisitRequests(), 0)
-    var bytesByCodec = InlineArray<8, Int64>(repeating: 0)
+    let steady = batch.steady.transfers
+    var totals = VisitTotals(all: steady, regularBytes: steady.bytes, deliveredBytes: steady.bytes)
+    var (titles, premieres, delivered) = (batch.titles, VisitRequests(), Int(steady.segments))
+    var bytesByCodec = batch.steady.codecBytes
+    titles.add(batch.steady.titles)
     batch.runs.withUnsafeBufferPointer { runs in
       for index in runs.indices {
         var run: VisitRun { runs[index] }

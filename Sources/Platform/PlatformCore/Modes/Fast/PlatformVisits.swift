@@ -64,10 +64,14 @@ final class PlatformVisits {
   /// Where viewers move, the visits of all sites are drawn now; otherwise each site draws its own.
   func begin(_ window: Range<SimTime>) {
     let (steering, now) = (platform.steering, window.lowerBound)
+    let mayBeCalm = steering.board == nil && !sites.indices.contains { steering.isLost($0, at: now) }
     places = sites.indices.map { place in
+      var schedule = sites[place].state.windows?.capacitySchedule
+      let capacity = mayBeCalm ? schedule?.leastCapacity(in: window) ?? 0 : 0
       let course = steering.board?.course(ofSite: place, madeAt: now)
       return PlaceState(
         isLost: steering.isLost(place, at: now), isLinkFull: sites[place].state.vacancies.isLinkFull,
+        isCalm: sites[place].state.visits?.link.hasHeadroom(at: capacity) == true,
         leavingShare: sites[place].state.visits?.link.leavingShare ?? 0,
         course: course?.movingShare ?? 0 > 0 ? course : nil)
     }

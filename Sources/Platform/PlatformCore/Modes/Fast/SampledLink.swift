@@ -107,6 +107,11 @@ struct SampledLink {
   /// The players' recent downloads; live players all ask at the same moment, and so give up far more of theirs.
   var downloads: (onDemand: Downloads, live: Downloads) { (recent.onDemand, recent.live) }
 
+  /// Whether the link would not fill at some capacity, even if the demand of the last window grew by a tenth.
+  func hasHeadroom(at capacity: Double) -> Bool {
+    demand != nil && playersPart == nil && Self.peak(of: 1.1 * wantedRate, inFlowsOf: lineRate) < capacity
+  }
+
   /// Begins a window; returns the bytes that the visits get, or `nil` if they get all that they want.
   ///
   /// - Parameter playersWeight: the sum of their `PlayerProfile.weight`.

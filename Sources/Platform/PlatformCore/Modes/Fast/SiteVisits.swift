@@ -73,9 +73,12 @@ final class SiteVisits {
       possibleBytes: schedule.possibleBytes(in: window))
     let allowed = link.begin(demand, playersWeight: { site.audience.weight })
     if case let played = link.downloads, allowed != nil || played.live.abandoned > 0 {
-      let wanted = Double(max(1, batch.audience.wantedBytes))
+      // Runs still sleep in the first window of a link that fills unforeseen. Their excess counts for the next one.
+      let all = Double(max(1, batch.audience.wantedBytes))
+      let wanted = max(1, all - Double(batch.steady.transfers.bytes))
       BitRateCeiling(profile, windowStart: window.lowerBound).lower(
-        &batch.runs, from: wanted, to: allowed ?? wanted, abandonedShare: played.onDemand.abandonedShare,
+        &batch.runs, from: wanted, to: (allowed ?? all) * (wanted / all),
+        abandonedShare: played.onDemand.abandonedShare,
         live: played.live)
     }
     var logged = known ?? LoggedVisits(batch, in: window, for: predictor, live: live, fetched: &fetchedLive)

@@ -48,6 +48,8 @@ struct VisitBatch {
   let place: Int
   /// Each has the segments that are due in the window.
   var runs: [VisitRun] = []
+  /// What the place's own visits request besides.
+  var steady = SteadyRequests()
   var sessionStarts: [LoggedRequest] = []
   var counters = VisitCounters()
   var audience = VisitAudience()
@@ -70,6 +72,8 @@ struct VisitBatch {
 struct PlaceState {
   var isLost = false
   var isLinkFull = false
+  /// Whether its link is far from full, and no other place can suddenly send viewers.
+  var isCalm = false
   /// The share of its visits that gives up now, because its players did in the last window.
   var leavingShare = 0.0
   /// The steering plan that was just made, if it moves viewers who watch.

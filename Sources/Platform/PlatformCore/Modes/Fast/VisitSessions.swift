@@ -58,6 +58,9 @@ struct VisitSessions {
   /// The runs of the first batch, which gets nearly all, apart for speed.
   private var own: VisitBatch
   private var lastRunCount = 0
+  private var steady: SteadyRuns
+  /// Whether runs may sleep in the present window.
+  private var isCalm = false
 
   init(
     site: Int, _ stream: VisitStream, profile: PlayerProfile, steering: Steering, startups: SampledStartups?,
@@ -72,6 +75,7 @@ struct VisitSessions {
     self.replication = replication
     noPlays = RankedPlays(ranks)
     own = VisitBatch(place: site)
+    steady = SteadyRuns(profile.catalog, titles: noPlays)
     batchOfPlace = steering.outages.map { _ in nil }
     _ = batch(for: site)
   }
@@ -94,11 +98,13 @@ struct VisitSessions {
     }
     own.runs.reserveCapacity(lastRunCount + lastRunCount / 8)
     let stream = stream
+    isCalm = isUndisturbed && places[home].isCalm && sample != nil
+    batches[0].steady = steady.begin(window, wakesAll: !isCalm, stream.resume)
     stream.advance(to: window.upperBound, &self)
     countSessions()
     lastRunCount = own.runs.count
     batches[0].runs = own.runs
-    batches[0].audience.wantedBytes = own.audience.wantedBytes
+    batches[0].audience.wantedBytes = own.audience.wantedBytes + batches[0].steady.transfers.bytes
     own = VisitBatch(place: home)
     for index in batches.indices {
       let (place, bytes) = (batches[index].place, batches[index].audience.wantedBytes)
@@ -342,11 +348,7 @@ extension VisitSessions: VisitSink {
       if places[place].isLost { return }
       index = batch(for: place)
     }
-    var nextSample = run.nextSample
-    if run.entersFile || nextSample < run.next.segment, let sample {
-      let audio = run.audioFile.map { sample.next(from: run.next.inFile($0)) }
-      nextSample = Int32(min(sample.next(from: run.next), audio ?? .max))
-    }
+    let nextSample = run.entersFile || run.nextSample < run.next.segment ? nextSample(of: run) : run.nextSample
     if index == 0 {
       own.add(count, of: run, nextSample: nextSample)
     } else {
@@ -354,6 +356,17 @@ extension VisitSessions: VisitSink {
     }
     run.nextSample = nextSample
     run.advance(by: count)
+    guard isCalm, isUndisturbed, run.count > 0 else { return }
+    if nextSample < run.next.segment { run.nextSample = self.nextSample(of: run) }
+    if steady.take(run, at: window.upperBound) { run.count = 0 }
+  }
+
+  /// The next segment of a run that is sampled, in its file or its audio.
+  @inline(__always)
+  private func nextSample(of run: VisitRun) -> Int32 {
+    guard let sample else { return run.nextSample }
+    let audio = run.audioFile.map { sample.next(from: run.next.inFile($0)) }
+    return Int32(min(sample.next(from: run.next), audio ?? .max))
   }
 }
 

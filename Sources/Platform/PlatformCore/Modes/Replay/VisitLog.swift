@@ -206,8 +206,7 @@ struct VisitLog: VisitSink, Sendable {
     let isLive = isLive(run)
     if offset == 0, !isLive { logSamples(count, of: run) }
     if offset > 0, !entriesOffEdge.isEmpty, let side = run.sideOffEdge { logSamples(count, of: run, at: side) }
-    let segmentS =
-      run.isAbandoned ? 0 : (catalog?.segmentDuration(ofTitle: run.next.title).seconds ?? 0) * Double(run.weight)
+    let segmentS = run.isAbandoned || catalog == nil ? 0 : run.playback.step.seconds * Double(run.weight)
     if let catalog, measured.contains(run.time(ofSegment: 0)), offset > 0 || !isStranded {
       titles.count(bytes: Int64(run.segmentBytes) * Int64(count), of: run.next.title)
       if !run.isAbandoned {

@@ -4,6 +4,8 @@ import SimEngine
 
 /// The catalog in pieces, as caches see it: every file cut into equal stretches, each with its size, how often the
 /// viewers of one site will have asked for it by each moment of a grid, and its place in what caches are filled with.
+///
+/// In a large catalog, small files that are requested about equally often form a bundle, which counts as one file.
 package struct FilePieces {
   /// Stretches of a file.
   package static let stretches = 6
@@ -47,32 +49,64 @@ package struct FilePieces {
         }
       }
     }
-    var asked = [[Float]](repeating: [], count: moments.count)
-    var firstPieces = [Int](repeating: 0, count: placement.candidates.count)
-    for (number, candidate) in placement.candidates.enumerated() where catalog.isKnownAtStart(candidate.file.title) {
-      let title = candidate.file.title
-      let share = viewerShares.shares(ofTitle: title)[candidate.file.representation]
-      firstPieces[number] = bytes.count
-      // A premiere is in no cache before it is released.
-      guard share > 0 || candidate.expectedBytesServed > 0 else { continue }
-      let (requests, chance) =
-        catalog.isPremiere(title)
-        ? premieres[title - catalog.regularCount] : (regular, catalog.popularity.weights[title] / popularity)
-      for stretch in 0..<Self.stretches {
-        bytes.append(Double(candidate.storedBytes) / Double(Self.stretches))
-        segments.append(
-          Double(catalog.segments(ofTitle: title)) / Double(Self.stretches * sample.weight(of: candidate.file)))
-        for moment in moments.indices {
-          asked[moment].append(Float(share * chance * requests[moment][stretch]))
-        }
+    let (bundles, bundleOfFile) = Self.bundles(of: placement, viewerShares, scenario: scenario, sample: sample) {
+      catalog.isPremiere($0) ? premieres[$0 - catalog.regularCount].1 : catalog.popularity.weights[$0] / popularity
+    }
+    bytes = bundles.flatMap { repeatElement($0.bytes / Double(Self.stretches), count: Self.stretches) }
+    segments = bundles.flatMap { repeatElement($0.segments / Double(Self.stretches), count: Self.stretches) }
+    asked = moments.indices.map { moment in
+      bundles.flatMap { bundle in
+        let requests = bundle.premiere.map { premieres[$0 - catalog.regularCount].0 } ?? regular
+        return requests[moment].map { Float(bundle.wantedBytes / bundle.bytes * $0) }
       }
     }
-    self.asked = asked
-    prefill = placement.order.filter {
-      let title = placement.candidates[$0].file.title
-      return placement.candidates[$0].expectedBytesServed > 0 && !catalog.isPremiere(title)
-        && catalog.isKnownAtStart(title)
-    }.map { firstPieces[$0] }
+    var isListed = bundles.map { $0.premiere != nil }
+    for file in placement.order where placement.candidates[file].expectedBytesServed > 0 {
+      guard case let bundle = Int(bundleOfFile[file]), bundle >= 0, !isListed[bundle] else { continue }
+      isListed[bundle] = true
+      prefill.append(bundle * Self.stretches)
+    }
+  }
+
+  private struct Bundle {
+    let premiere: Int?
+    var bytes = 0.0
+    var segments = 0.0
+    /// The bytes of its files, each times the share of all sessions that wants it.
+    var wantedBytes = 0.0
+  }
+
+  /// The files that may be in a cache, and the bundle of each candidate; -1 for one that is in none.
+  ///
+  /// - Parameter chance: the share of its sessions that a title has.
+  private static func bundles(
+    of placement: FileRanking, _ viewerShares: RepresentationShares, scenario: Scenario, sample: SegmentSample,
+    chance: (Int) -> Double
+  ) -> (bundles: [Bundle], ofFile: [Int32]) {
+    let (catalog, files) = (placement.catalog, placement.candidates)
+    let total = files.reduce(0) { $0 + Double($1.storedBytes) }
+    let limit = files.count > 20_000 ? max(total / 10_000, Double(scenario.cdn.edge.typicalDiskBytes) / 500) : 0
+    var bundles: [Bundle] = []
+    var open: [UInt32: Int] = [:]
+    let ofFile = files.map { file -> Int32 in
+      let (title, bytes) = (file.file.title, Double(max(1, file.storedBytes)))
+      let share = viewerShares.shares(ofTitle: title)[file.file.representation]
+      guard catalog.isKnownAtStart(title), share > 0 || file.expectedBytesServed > 0 else { return -1 }
+      let (wanted, isPremiere) = (share * chance(title), catalog.isPremiere(title))
+      // Eight classes to an octave, of the requests and of the rank in the prefill.
+      let kind = (Float(wanted).bitPattern >> 20) << 16 | Float(file.expectedBytesServed / bytes).bitPattern >> 20
+      var number = isPremiere ? bundles.count : open[kind] ?? bundles.count
+      if number == bundles.count || bundles[number].bytes + bytes > limit {
+        number = bundles.count
+        bundles.append(Bundle(premiere: isPremiere ? title : nil))
+        if !isPremiere { open[kind] = number }
+      }
+      bundles[number].bytes += bytes
+      bundles[number].segments += Double(catalog.segments(ofTitle: title)) / Double(sample.weight(of: file.file))
+      bundles[number].wantedBytes += wanted * bytes
+      return Int32(number)
+    }
+    return (bundles, ofFile)
   }
 
   /// Expected requests for each stretch by each moment, of titles of a mean length: a stretch is asked for when the

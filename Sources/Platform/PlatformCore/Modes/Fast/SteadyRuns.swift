@@ -1,0 +1,81 @@
+import CDNModel
+import SimEngine
+
+/// The requests of some runs that include no sampled segment, as sums.
+struct SteadyRequests: Sendable {
+  private(set) var transfers = Transfers()
+  private(set) var codecBytes = InlineArray<8, Int64>(repeating: 0)
+  private(set) var titles = RankedPlays()
+
+  init(_ titles: RankedPlays = RankedPlays()) { self.titles = titles }
+
+  /// Adds so many segments of a run; a negative number takes them away.
+  @inline(__always)
+  fileprivate mutating func add(_ segments: Int64, of run: VisitRun) {
+    let bytes = Int64(run.segmentBytes) * segments
+    transfers.add(Transfers(segments: segments, bytes: bytes, audioSegments: run.audioFile == nil ? 0 : segments))
+    codecBytes[Int(run.codec)] += bytes
+    titles.count(bytes: bytes, of: run.next.title)
+  }
+
+  fileprivate func times(_ count: Int64) -> SteadyRequests {
+    var all = SteadyRequests()
+    all.transfers = Transfers(
+      segments: transfers.segments * count, bytes: transfers.bytes * count,
+      audioSegments: transfers.audioSegments * count)
+    for codec in codecBytes.indices { all.codecBytes[codec] = codecBytes[codec] * count }
+    all.titles.add(titles, times: count)
+    return all
+  }
+}
+
+/// The runs of a site that only request one unsampled segment after another, at the pace of playback.
+///
+/// Such a run sleeps until its next sampled segment or its end. Meanwhile it is part of a sum, which is counted once for
+/// each multiple of the segment duration that passes. It wakes up advanced by as many segments, so none is counted twice.
+struct SteadyRuns {
+  private var sleeping = WaitingList<(run: VisitRun, since: Int64)>()
+  /// One segment of each sleeping run.
+  private var perTick: SteadyRequests
+  private let tick: SimDuration
+  private let firstPremiere: Int
+  /// A shorter sleep would cost more than it saves.
+  private let leastSegments: Int
+
+  init(_ catalog: Catalog, titles: RankedPlays) {
+    perTick = SteadyRequests(titles)
+    tick = catalog.segmentDuration(ofTitle: 0)
+    firstPremiere = catalog.regularCount
+    leastSegments = Int(SimDuration.seconds(90) / tick) + 1
+  }
+
+  @inline(__always)
+  private func ticks(at time: SimTime) -> Int64 { time.nanoseconds / tick.nanoseconds }
+
+  /// Takes a run that has made its requests up to a time, if it can sleep; `run.nextSample` must be known.
+  @inline(__always)
+  mutating func take(_ run: VisitRun, at now: SimTime) -> Bool {
+    let segments = min(run.count, Int(run.nextSample) - run.next.segment)
+    guard segments >= leastSegments, run.playback.step == tick, run.download.step <= tick,
+      run.download.at <= run.playback.at, run.playback.at < now + tick, run.next.title < firstPremiere, !run.isAbandoned
+    else { return false }
+    let since = ticks(at: now)
+    sleeping.add((run, since), at: .zero + tick * (since + Int64(segments)))
+    perTick.add(1, of: run)
+    return true
+  }
+
+  /// Hands over the runs that wake up in a window, or all of them; returns what the others request in it.
+  mutating func begin(_ window: Range<SimTime>, wakesAll: Bool, _ wake: (VisitRun) -> Void) -> SteadyRequests {
+    let now = ticks(at: window.lowerBound)
+    var sum = perTick
+    sleeping.take(before: wakesAll ? .distantFuture : window.upperBound) { sleeper, _ in
+      var run = sleeper.run
+      sum.add(-1, of: run)
+      run.advance(by: Int(now - sleeper.since))
+      wake(run)
+    }
+    perTick = sum
+    return sum.times(ticks(at: window.upperBound) - now)
+  }
+}
