@@ -1,17 +1,40 @@
-// simbench platform [SCENARIO] [--set PATH=VALUE]... [--jobs N] [--out DIR]
+// simbench platform [SCENARIO] [--compare | --unlike] [--set PATH=VALUE]... [--jobs N] [--out DIR]
 //
 // Runs a scenario once, scenarios/peak.json by default, and prints where its CPU time goes.
+//   --compare  the README's comparison of three policies and four disks instead
+//   --unlike   250 sites of different sizes, none of which can copy the history of another
 import Reporting
 import Studies
 import TextFormats
 
+/// From half to one and a half times the mean audience, each with a link in proportion.
+private var unlikeSites: String {
+  let sizes = (0..<250).map { 500 + $0 * 101 % 250 * 4 }
+  return "[" + sizes.map { #"{"share": \#($0), "link": "\#(25 * $0)Mbit/s"}"# }.joined(separator: ",") + "]"
+}
+
 func runPlatformBenchmark(arguments: [String]) throws {
   struct Usage: Error, CustomStringConvertible {
-    let description = "usage: simbench platform [SCENARIO] [--set PATH=VALUE]... [--jobs N] [--out DIR]"
+    let description =
+      "usage: simbench platform [SCENARIO] [--compare | --unlike] [--set PATH=VALUE]... [--jobs N] [--out DIR]"
   }
   var (path, overrides, jobs, folder) = ("scenarios/peak.json", [ScenarioOverride](), 1, ".build/simbench-platform")
   var rest = arguments[...]
+  var compares = false
+  func preset(_ option: String, _ values: KeyValuePairs<String, String>) {
+    overrides += values.map { ScenarioOverride(path: $0, value: $1, origin: option) }
+  }
   while let argument = rest.popFirst() {
+    if argument == "--compare" {
+      compares = true
+      preset("--days 14", ["fidelity": "caches", "duration": "14d", "warmup": "7d", "cdn.history": "0s"])
+      preset(argument, ["scale.fraction": "0.02"])
+      continue
+    }
+    if argument == "--unlike" {
+      preset(argument, ["cdn.edge.sites": unlikeSites])
+      continue
+    }
     guard argument.hasPrefix("-") else {
       path = argument
       continue
@@ -28,7 +51,14 @@ func runPlatformBenchmark(arguments: [String]) throws {
       throw Usage()
     }
   }
-  let phases = try PhaseStudy.run(ScenarioFile(path: path, overrides: overrides), jobs: jobs, into: folder)
+  let file = try ScenarioFile(path: path, overrides: overrides)
+  let designs = [
+    ("cdn.edge.policy", ["lru", "s3fifo", "hot-title-placement"]), ("cdn.edge.disk", ["8TB", "16TB", "32TB", "64TB"]),
+  ]
+  let phases =
+    try compares
+    ? PhaseStudy.compare(file, varying: designs, jobs: jobs, into: folder + "-compare")
+    : PhaseStudy.run(file, jobs: jobs, into: folder)
   let total = phases.reduce(0) { $0 + $1.1 }
   var table = Table(["phase", "cpu_s", "share"], text: ["phase"])
   for (phase, seconds) in phases + [("total", total)] {

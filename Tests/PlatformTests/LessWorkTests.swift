@@ -16,7 +16,8 @@ struct LessWorkTests {
     let runs = (0..<100).map { number in
       var run = VisitRun(
         next: SegmentKey(title: number % 50, representation: 1, segment: 10), count: 100 + number, segmentBytes: 1_000,
-        download: .init(at: .zero, step: .seconds(1)), playback: .init(at: .seconds(0.04 * Double(number)), step: .seconds(4)))
+        download: .init(at: .zero, step: .seconds(1)),
+        playback: .init(at: .seconds(0.04 * Double(number)), step: .seconds(4)))
       run.nextSample = 160
       return run
     }
@@ -38,17 +39,22 @@ struct LessWorkTests {
 
   @Test("a run with sleeping visits has the traffic of one that steps them all")
   func sleepingVisits() throws {
-    let calm = ViewerSampleTests.platform + [
-      "viewers.sample_rate=10", "cdn.sample_rate=97", "network.edge_link=100Gbit/s", "network.origin_link=100Gbit/s",
-    ]
+    let calm =
+      ViewerSampleTests.platform + [
+        "viewers.sample_rate=10", "cdn.sample_rate=97", "network.edge_link=100Gbit/s", "network.origin_link=100Gbit/s",
+      ]
     // Steering by load keeps all visits awake, and this threshold moves none.
-    let (asleep, awake) = (try TestPlatform.run(calm), try TestPlatform.run(calm + [#"cdn.steering={"above": 1, "interval": "60s"}"#]))
+    let (asleep, awake) = (
+      try TestPlatform.run(calm), try TestPlatform.run(calm + [#"cdn.steering={"above": 1, "interval": "60s"}"#])
+    )
     for metric in ["requests", "edge_bytes", "origin_bytes", "byte_hit_ratio"] {
       #expect(abs(asleep.value(metric) / awake.value(metric) - 1) < 0.001, "\(metric)")
     }
   }
 
-  @Test("weighted encoding tasks load the pool, and delay releases, as single ones do", arguments: [(400, "priority"), (200, "fifo")])
+  @Test(
+    "weighted encoding tasks load the pool, and delay releases, as single ones do",
+    arguments: [(400, "priority"), (200, "fifo")])
   func taskWeight(workers: Int, order: String) throws {
     let platform = [
       "fidelity=caches", "duration=2d", "warmup=0s", "viewers.premiere=null", "viewers.memberships=20",
@@ -73,7 +79,8 @@ struct LessWorkTests {
   func interval() throws {
     let platform = [
       "fidelity=caches", "duration=2d", "warmup=1d", "viewers.memberships=300", "cdn.steering={}",
-      "network.edge_link=60Mbit/s", #"failures=[{"at": "20:20", "what": "edge-site", "which": [0], "duration": "20min"}]"#,
+      "network.edge_link=60Mbit/s",
+      #"failures=[{"at": "20:20", "what": "edge-site", "which": [0], "duration": "20min"}]"#,
     ]
     let runs = try ["5min", "6h"].map { try TestPlatform.run(platform + ["output.interval=\($0)"]) }
     #expect(runs[0].summary == runs[1].summary && runs[0].value("edge_full_s") > 0)

@@ -35,7 +35,8 @@ struct SamplingGroupTests {
   func automatic() throws {
     let ample = try rates()[0]
     let small = (0..<40).map { $0 < 5 ? #"{"share": 1, "link": "3Gbit/s"}"# : #"{"share": 50}"# }
-    let incident = try rates(Self.failure, "cdn.edge.sites=[\(small.joined(separator: ","))]", "network.edge_link=9Tbit/s")
+    let incident = try rates(
+      Self.failure, "cdn.edge.sites=[\(small.joined(separator: ","))]", "network.edge_link=9Tbit/s")
     #expect(Set(incident[..<5]).count == 1 && incident[0] < ample && Set(incident[5...]) == [ample], "\(incident)")
     #expect(try rates("services={}").count { $0 < ample } == 8)
   }
@@ -46,7 +47,8 @@ struct SamplingGroupTests {
     let platform =
       ViewerSampleTests.platform + [
         "cdn.edge.sites=[\(sites.joined(separator: ","))]", "viewers.memberships=24000", "network.edge_link=100Gbit/s",
-        "network.origin_link=100Gbit/s", #"regions=[{"name": "slow", "access": [3, 1]}, {"name": "fast", "access": [1, 3]}]"#,
+        "network.origin_link=100Gbit/s",
+        #"regions=[{"name": "slow", "access": [3, 1]}, {"name": "fast", "access": [1, 3]}]"#,
         #"viewers.access.0={"share": 1, "rate": "1500kbit/s", "rate_cv": 0.3, "line": "mobile"}"#,
       ]
     var covered = ["mean_bitrate_kbps": 0, "rebuffer_ratio": 0]
@@ -61,7 +63,8 @@ struct SamplingGroupTests {
       let sampled = try PlatformResults(
         World(scenario: scenario, pattern: TestPlatform.pattern, identity: identity).run(options))
       #expect(sampled.value("viewer_denser_sites") == 2 && sampled.value("viewer_sample_rate_lowest") == 4)
-      for metric in covered.keys where abs(sampled.value(metric) - everyone.value(metric)) <= 2.04 * sampled.value("\(metric)_se") {
+      for metric in covered.keys
+      where abs(sampled.value(metric) - everyone.value(metric)) <= 2.04 * sampled.value("\(metric)_se") {
         covered[metric]? += 1
       }
     }

@@ -77,8 +77,8 @@ struct ViewerSampleTests {
       return (rate, ViewerSample.expectedSessions(scenario) / Double(rate))
     }
     #expect(try played(members: 8_000).rate == 1)
-    #expect(try (40_000...50_000).contains(played(members: 40_000_000).sessions))
-    #expect(try played(members: 40_000_000, fraction: 0.6).rate == played(members: 40_000_000).rate)
+    #expect(try (32_000...40_000).contains(played(members: 40_000_000).sessions))
+    #expect(try played(members: 40_000_000, fraction: 0.7).rate == played(members: 40_000_000).rate)
     #expect(try (141_000...200_000).contains(played(members: 2_000_000).sessions))
     #expect(try (20_000...30_000).contains(played(members: 40_000_000, fraction: 0.02).sessions))
     #expect(throws: (any Error).self) { try TestPlatform.scenario("viewers.sample_rate=all") }

@@ -111,7 +111,8 @@ struct CapacityPlanTests {
     let vary = ["--vary", "cdn.edge.owned=true,false", "--replications", "1"]
     let changes = ["--set", "cdn.providers.0.contracts=[]", "--set", "cdn.prices.egress_per_gb=0.085"]
     let output = try call(["compare", own] + changes + vary, into: "c")
-    #expect(output.contains("free delivery by provider vendor in row 1 (cdn.providers[].contracts[].per_gb)"), "\(output)")
+    #expect(
+      output.contains("free delivery by provider vendor in row 1 (cdn.providers[].contracts[].per_gb)"), "\(output)")
     #expect(output.contains("a cloud's list prices in row 2 (cdn.prices.egress_per_gb"))
   }
 

@@ -44,7 +44,9 @@ struct DefaultsTests {
   }
 
   private func bill(_ folder: String = "out") throws -> [String: Double] {
-    Dictionary(try scratch.rows("\(folder)/bill.csv").map { ($0["price_key"] ?? "", Double($0["cost_per_month"] ?? "") ?? 0) }, uniquingKeysWith: +)
+    Dictionary(
+      try scratch.rows("\(folder)/bill.csv").map { ($0["price_key"] ?? "", Double($0["cost_per_month"] ?? "") ?? 0) },
+      uniquingKeysWith: +)
   }
 
   private let originLink = #""origin_link": "2Gbps""#
@@ -59,7 +61,8 @@ struct DefaultsTests {
     let huge = "--set scale.viewers=0.0001 --set viewers.memberships=200000000 --set cdn.edge.disk_factor=0.01"
     let output = try call("headroom", without: [originLink], huge, into: "h")
     let origin = try #require(try scratch.rows("h/headroom.csv").first { $0["kind"] == "origin" })
-    #expect(Double(origin["worst_utilisation"] ?? "") ?? 0 > 1 && origin["add_gbps"] == "0" && origin["add_ports"] == "")
+    #expect(
+      Double(origin["worst_utilisation"] ?? "") ?? 0 > 1 && origin["add_gbps"] == "0" && origin["add_ports"] == "")
     #expect(output.contains("a free origin link of 1 Tbit/s (network.origin_link)"))
   }
 
@@ -120,7 +123,7 @@ struct DefaultsTests {
   @Test(
     "an error leads to the key that was meant, once",
     arguments: [
-      (#""name": "a","#, #""lat": 5,"#, "did you mean 'latitude'?"),
+      (#""name": "a","#, #""lat": 5,"#, "did you mean 'latency' or 'latitude'?"),
       (#""name": "a","#, #""lng": 5,"#, "did you mean 'longitude'?"),
       (#""name": "a","#, #""capacity": 5,"#, "known keys: name, region, share"),
       (#""disk":"#, #""disk_size":"#, "likewise in 1 more place, on line 15 (did you mean 'disk'?)"),

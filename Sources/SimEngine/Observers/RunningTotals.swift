@@ -29,14 +29,22 @@ extension RunningTotals {
   /// Adds what another place counted, counter by counter.
   public mutating func add(_ other: Self) {
     Self.counters.forEach(&self, other) { counter, mine, theirs in
-      // Most counters are integers, which need no dynamic call.
-      if counter == Int64.self { Int64.add(theirs, to: mine) } else { counter.add(theirs, to: mine) }
+      // Most counters have these types, which need no dynamic call.
+      if counter == Int64.self { return Int64.add(theirs, to: mine) }
+      if counter == Double.self { return Double.add(theirs, to: mine) }
+      if counter == [Int64].self { return [Int64].add(theirs, to: mine) }
+      counter.add(theirs, to: mine)
     }
   }
 
   /// Takes away what had been counted at an earlier moment, counter by counter.
   public mutating func subtract(_ earlier: Self) {
-    Self.counters.forEach(&self, earlier) { counter, mine, theirs in counter.subtract(theirs, from: mine) }
+    Self.counters.forEach(&self, earlier) { counter, mine, theirs in
+      if counter == Int64.self { return Int64.subtract(theirs, from: mine) }
+      if counter == Double.self { return Double.subtract(theirs, from: mine) }
+      if counter == [Int64].self { return [Int64].subtract(theirs, from: mine) }
+      counter.subtract(theirs, from: mine)
+    }
   }
 
   /// Totals of two places together.

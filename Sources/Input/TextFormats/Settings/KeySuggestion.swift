@@ -8,13 +8,14 @@ struct KeySuggestion {
 
   func phrase(for member: JSONMember) -> String? {
     let key = member.key
-    if let sibling = NameSuggestion.closest(to: key, in: siblings) ?? abbreviated(key.lowercased()) {
-      return "did you mean '\(sibling)'?"
-    }
+    let near = NameSuggestion.closest(to: key, in: siblings).map { [$0] } ?? abbreviated(key.lowercased())
+    if !near.isEmpty { return "did you mean \(near.prefix(3).map { "'\($0)'" }.joined(separator: " or "))?" }
     let object = (member.keyPlace.path ?? "").replacing(/\[[0-9]+\]/, with: "").split(separator: ".").dropLast()
     let elsewhere = paths(named: key)
-    // A key is usually misplaced by being too high, or one level too deep.
-    let nearby = elsewhere.first { $0.starts(with: object) } ?? elsewhere.first { $0.dropLast() == object.dropLast() }
+    // A key is usually misplaced by being too high, one level too deep, or in the group beside its own.
+    let nearby =
+      elsewhere.first { $0.starts(with: object) }
+      ?? elsewhere.first { $0.starts(with: object.dropLast()) && $0.count <= object.count + 1 }
     if let path = nearby { return "did you mean \(Self.words(path))?" }
     let listed = siblings.prefix(Self.mostListed) + (siblings.count > Self.mostListed ? ["..."] : [])
     let parts = [
@@ -24,9 +25,9 @@ struct KeySuggestion {
     return parts.isEmpty ? nil : parts.joined(separator: "; ")
   }
 
-  /// The sibling of which a key is a short or a long form: `lat` or `lng`, `disk_size`, or `throughput`.
-  private func abbreviated(_ key: String) -> String? {
-    guard (3...64).contains(key.count) else { return nil }
+  /// The siblings of which a key is a short or a long form: `lat` or `lng`, `disk_size`, or `throughput`.
+  private func abbreviated(_ key: String) -> [String] {
+    guard (3...64).contains(key.count) else { return [] }
     let words = Set(key.split { "_- ".contains($0) })
     let tests: [(String) -> Bool] = [
       { $0.hasPrefix(key) },
@@ -40,7 +41,7 @@ struct KeySuggestion {
           }
       },
     ]
-    return tests.compactMap { siblings.first(where: $0) }.first
+    return tests.map { siblings.filter($0) }.first { !$0.isEmpty } ?? []
   }
 
   /// The paths that end in this name, or in a misspelling of it; short names are too alike for that.

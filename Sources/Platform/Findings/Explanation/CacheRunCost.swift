@@ -7,7 +7,7 @@ struct CacheRunCost {
   let seconds: Double
   /// The part of it that each further configuration of a comparison takes again.
   let cacheSeconds: Double
-  let gigabytes: Double
+  let bytes: Double
 
   init(scenario: Scenario, pattern: SegmentPattern) {
     let scenario = scenario.withoutOmissions
@@ -21,6 +21,6 @@ struct CacheRunCost {
       (work.sessions + ViewerSample.expectedLive(scenario, asVisits: true).sessions) * RunTime.Cost.drawnVisit
       + cacheSeconds
       + RunTime.ingest(in: scenario) + RunTime.Cost.run
-    gigabytes = (35e6 + work.titles * 300 + work.placementBytes + work.cacheBytes + work.siteWindows * 2e3) / 1e9
+    bytes = work.titles * 300 + work.placementBytes + work.cacheBytes + work.siteWindows * 2e3
   }
 }

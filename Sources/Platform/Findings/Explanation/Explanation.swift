@@ -37,7 +37,8 @@ public struct Explanation: Sendable {
     if let ingest = scenario.ingest { rows += IngestLoad(scenario: scenario, ingest: ingest).rows }
     if scenario.runsCachesOnly {
       let cost = CacheRunCost(scenario: scenario, pattern: pattern)
-      (self.rows, runMemory) = (rows + [RunMemory(cost).row, RunTime(cost).row], cost.gigabytes)
+      let memory = RunMemory(cost, of: scenario)
+      (self.rows, runMemory) = (rows + [memory.row, RunTime(cost).row], memory.gigabytes)
       return
     }
     let memory = RunMemory(scenario: scenario, demand: demand, sample: sample)

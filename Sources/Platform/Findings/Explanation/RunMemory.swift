@@ -16,22 +16,29 @@ package struct RunMemory {
   private static let bytesPerFastSite = (fixed: 1e6, snapshot: 4e3)
   /// The runs of a visit that is under way.
   private static let bytesPerVisit = 250.0
-  /// The program with its libraries.
-  private static let programBytes = 35e6
+  /// The program with its libraries and its page, and the queues, counters and result rows of a site without viewers.
+  private static let fixedBytes = (program: 60e6, site: 0.3e6)
+  /// A factor for spare capacity, huge pages and the results; with it, no shipped scenario takes more than its estimate.
+  private static let margin = (fastMode: 1.8, otherwise: 1.25)
+
+  private static func gigabytes(_ bytes: Double, of scenario: Scenario) -> Double {
+    let factor = scenario.runsFast ? margin.fastMode : margin.otherwise
+    return (fixedBytes.program + Double(scenario.simulatedEdgeSites) * fixedBytes.site + factor * bytes) / 1e9
+  }
 
   package init(scenario: Scenario, pattern: SegmentPattern, sample: ViewerSample) {
     if scenario.runsCachesOnly {
-      self.init(CacheRunCost(scenario: scenario, pattern: pattern))
+      self.init(CacheRunCost(scenario: scenario, pattern: pattern), of: scenario)
     } else {
       self.init(scenario: scenario, demand: MediaDemand(scenario: scenario, pattern: pattern), sample: sample)
     }
   }
 
-  init(_ cost: CacheRunCost) {
-    gigabytes = cost.gigabytes
+  init(_ cost: CacheRunCost, of scenario: Scenario) {
+    gigabytes = Self.gigabytes(cost.bytes, of: scenario)
     row = ExplanationRow(
       "run_memory", "GB", gigabytes,
-      "the catalog + the samples of one regional cache and its sites + the windows of all sites",
+      "the catalog + the samples of one regional cache and its sites + the windows of all sites, with a margin",
       caution: "full disks are assumed")
   }
 
@@ -45,7 +52,7 @@ package struct RunMemory {
     let concurrent = live.reduce(onDemand, +)
     let visits = zip(live, scenario.live).reduce(onDemand) { $0 + $1.0 / Double(scenario.visitWeight(of: $1.1)) }
     let (rate, cdn) = (SegmentSample.rate(scenario: scenario, catalog: demand.catalog), scenario.cdn)
-    let fixed = Self.programBytes + HistoryWork(scenario: scenario).bufferBytes(sampleRate: rate)
+    let history = HistoryWork(scenario: scenario).bufferBytes(sampleRate: rate)
     if scenario.runsFast {
       let perSample = cdn.edge.cache.bytesPerStoredSample
       let caches = stored.edge * perSample + stored.above * (cdn.regional?.tier.cache.bytesPerStoredSample ?? 0)
@@ -55,15 +62,18 @@ package struct RunMemory {
       let perSite =
         Self.bytesPerFastSite.fixed + Self.bytesPerFastSite.snapshot * (scenario.duration / scenario.output.interval)
         + Double(demand.catalog.titleCount) * cdn.edge.cache.bytesPerCountedTitle
-      gigabytes = (fixed + caches / Double(rate) + viewers + Double(scale.keptSites) * perSite) / 1e9
+      gigabytes = Self.gigabytes(
+        history + caches / Double(rate) + viewers + Double(scale.keptSites) * perSite, of: scenario)
       row = ExplanationRow(
         "run_memory", "GB", gigabytes,
         "segments stored / \(rate) x \(Int(perSample)) bytes + played viewers x \(sessionBytes) bytes + visits x "
-          + "\(Int(Self.bytesPerVisit)) bytes + sites x \(Int((perSite / 1e6).rounded())) MB + history",
+          + "\(Int(Self.bytesPerVisit)) bytes + sites x \(Int((perSite / 1e6).rounded())) MB + history, with a margin",
         caution: "full disks are assumed")
     } else {
       gigabytes =
-        (fixed + (stored.edge + stored.above) * Self.bytesPerSegment + concurrent * Double(sessionBytes)) / 1e9
+        Self.gigabytes(
+          history + (stored.edge + stored.above) * Self.bytesPerSegment + concurrent * Double(sessionBytes),
+          of: scenario)
       row = ExplanationRow(
         "run_memory", "GB", gigabytes,
         "segments stored x \(Int(Self.bytesPerSegment)) bytes + sessions x \(sessionBytes) bytes + history, in the slice",

@@ -78,7 +78,12 @@ package struct RunTime {
       ? played * playedSegment + (1 - played) * Cost.visitSegment : Cost.exactSegment * (isPlain ? 1 : 3)
     // Without days of history, the bill needs a day of visits.
     let billedDay = scenario.cdn.history < .day * 2 ? scenario.sessionsPerDay * scale.keptShare * Cost.drawnVisit : 0
-    let others = Self.live(in: scenario, playedShare: played) + Self.ingest(in: scenario) + Cost.run
+    var wholeEvents = scenario
+    wholeEvents.duration = scenario.endOfEvents.sinceStart
+    // A live event that outlasts the run on full links is played again, whole, for the bill.
+    let isReplayed = scenario.playsLiveEvents && wholeEvents.duration > scenario.duration && sample.busyShare > 0
+    let replay = isReplayed ? Self.live(in: wholeEvents, playedShare: played) : 0
+    let others = Self.live(in: scenario, playedShare: played) + replay + Self.ingest(in: scenario) + Cost.run
     seconds = segments * segment + cacheSeconds + backEnd + billedDay + others
     row = ExplanationRow(
       "run_time", "CPU s", seconds,

@@ -27,7 +27,7 @@ package struct ViewerSampleMetrics: MetricGroup {
   ) { $0.count { $0.rate > 1 } }
   package let denserSites = Measure<ViewerSampleSpan>(
     "viewer_denser_sites", "sampled sites with a lower sampling rate than the others",
-    .line(.played, "more at {} site{s} near a busy link or with back-end calls"), when: { $0.denserRates.count > 0 }
+    .line(.played, "more at {} site{s} near busy links or with back-end calls"), when: { $0.denserRates.count > 0 }
   ) { Double($0.denserRates.count) }
   package let lowestRate = Measure<ViewerSampleSpan>(
     "viewer_sample_rate_lowest", "lowest viewer sampling rate of those sites", .line(.played, "up to 1 in {}"),

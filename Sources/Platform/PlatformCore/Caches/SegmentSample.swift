@@ -65,6 +65,14 @@ package struct SegmentSample: Sendable {
     return prime(atMost: min(highestRate(scenario: scenario, catalog: catalog), room / leastResident))
   }
 
+  /// The rate of a large cache run that is only one of several repetitions, whose sampling errors average out.
+  package static func rateOfRepetition(_ scenario: Scenario, catalog: Catalog) -> Int {
+    let rate = rate(scenario: scenario, catalog: catalog)
+    let requests = ViewerSample.expectedSessions(scenario) * scenario.regularSessionS / catalog.meanSegmentSeconds
+    guard requests / Double(rate) > 2.5 * leastSamples.ofRun else { return rate }
+    return max(rate, prime(atMost: min(highestRates.cachesOnly, 2.5 * Double(rate))))
+  }
+
   private static func highestRate(scenario: Scenario, catalog: Catalog) -> Double {
     if scenario.runsCachesOnly { return highestRates.cachesOnly }
     guard ViewerSample.rate(of: scenario) > 1, scenario.reasonToPlayEveryone == nil else {

@@ -27,7 +27,7 @@ package struct ViewerSample: Sendable, Equatable {
   /// The sessions that `"auto"` would play if all sites had the rate of those that call the back end.
   private static let automaticSessions = 141_000.0
   /// Beyond so many sessions, the other sites have a rate that tends to the second number of played ones.
-  private static let largePlatform = (from: 700_000.0, sessions: 40_000.0)
+  private static let largePlatform = (from: 700_000.0, sessions: 32_000.0)
   /// The sessions that `"auto"` plays at least in a slice.
   private static let leastSessions = 20_000.0
 
@@ -67,7 +67,7 @@ package struct ViewerSample: Sendable, Equatable {
     busyShare = zip(played, risks.sites).reduce(0) { $0 + $1.0 * $1.1.trafficShare } / played.reduce(1e-30, +)
   }
 
-  private mutating func lower(_ site: Int, to rate: Int, because reason: Reason?) {
+  mutating func lower(_ site: Int, to rate: Int, because reason: Reason?) {
     guard rate < rates[site] else { return }
     rates[site] = rate
     if rate == 1 { reasons[site] = reason }

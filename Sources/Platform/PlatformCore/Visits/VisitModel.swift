@@ -102,6 +102,12 @@ final class VisitModel: Sendable {
     }
   }
 
+  func setMissingSizes(of runs: inout [VisitRun]) {
+    for index in runs.indices where runs[index].segmentBytes == 0 && runs[index].count > 0 {
+      runs[index].setSize(from: catalog)
+    }
+  }
+
   /// Appends the runs of a session without their sizes.
   @inline(__always)
   func play(

@@ -23,6 +23,8 @@ protocol VisitSink {
   ///
   /// - Returns: what its runs and its next episode refer to it by, if the sink needs that.
   mutating func session(_ arrival: VisitArrival, _ outcome: VisitModel.Outcome, firstRun: VisitRun?) -> VisitRef?
+  /// Whether it reads the sizes of runs in the present step; otherwise new runs get none.
+  var needsSizes: Bool { get }
   /// Whether the viewer of a session is still there for the next episode.
   func goesOn(_ session: VisitRef) -> Bool
   /// Requests the next segments of a run, and advances it; those that it leaves are due again in the next step.
@@ -36,6 +38,7 @@ extension VisitSink {
 
   func session(_ arrival: VisitArrival, _ outcome: VisitModel.Outcome, firstRun: VisitRun?) -> VisitRef? { nil }
   func goesOn(_ session: VisitRef) -> Bool { true }
+  var needsSizes: Bool { true }
 }
 
 /// The sessions of one site that are not played, as visits.
@@ -72,6 +75,7 @@ final class VisitStream: @unchecked Sendable {
   /// The runs that are under way, and those that begin in a later step, such as after a seek.
   @exclusivity(unchecked) private var runs: [VisitRun] = []
   @exclusivity(unchecked) private var laterRuns = WaitingList<VisitRun>()
+  private var lacksSizes = false
   /// Working memory.
   @exclusivity(unchecked) private var arrived: [VisitArrival] = []
   @exclusivity(unchecked) private var starts: [Start] = []
@@ -163,6 +167,8 @@ final class VisitStream: @unchecked Sendable {
   /// Hands over all sessions and requests from the last call up to `end`; they are not in time order.
   func advance(to end: SimTime, _ sink: inout some VisitSink) {
     laterRuns.take(before: end) { run, _ in runs.append(run) }
+    lacksSizes = lacksSizes || !sink.needsSizes
+    if lacksSizes, sink.needsSizes { model.setMissingSizes(of: &runs) }
     request(from: 0, before: end, &sink)
     for index in processes.indices { arrive(&processes[index], UInt8(index), before: end, &sink) }
     // An episode may lead to another within the same step.
@@ -212,7 +218,7 @@ final class VisitStream: @unchecked Sendable {
       for next in stride(from: 0, to: sessions.count, by: Self.sessionBatch) {
         let first = runs.count
         begin(UnsafeBufferPointer(rebasing: sessions[next...].prefix(Self.sessionBatch)), &sink)
-        model.setSizes(of: &runs, from: first)
+        if sink.needsSizes { model.setSizes(of: &runs, from: first) }
         request(from: first, before: end, &sink)
       }
     }

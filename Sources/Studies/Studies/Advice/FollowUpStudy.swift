@@ -78,11 +78,27 @@ struct FollowUpStudy {
       let names = decisions.filter { !$0.isRepeated && !$0.firstRanking.isSame }
         .flatMap { $0.finalists.map($0.name) }.filter { tried.insert($0).inserted }
       if names.isEmpty { return }
-      let redrawn = names.compactMap { name in
-        known[name].map { $0.with($0.file.changed { $0.catalog.isRedrawn = true }) }
+      let finalists = names.compactMap { known[$0] }
+      let rate = coarserRate(for: finalists.map(\.file))
+      let redrawn = finalists.map { finalist in
+        finalist.with(
+          finalist.file.changed {
+            $0.catalog.isRedrawn = true
+            $0.cdn.chosenSampleRate = rate ?? $0.cdn.chosenSampleRate
+          })
       }
       try simulate(redrawn, study.replications..<Self.replications, for: "other catalogs")
     }
+  }
+
+  /// A coarser sample for the repetitions of a large comparison; `nil` if the user has chosen one, or none is coarser.
+  private func coarserRate(for files: [ScenarioFile]) -> Int? {
+    guard let original = study.original, original.scenario.cdn.sampleRate == nil,
+      Set(files.map(\.sampleRate)).count == 1,
+      files.allSatisfy({ !$0.varied.contains { $0.path == "cdn.sample_rate" } })
+    else { return nil }
+    let rate = files.map { SegmentSample.rateOfRepetition($0.scenario, catalog: $0.catalog) }.min() ?? 1
+    return rate > files[0].sampleRate ? rate : nil
   }
 
   private mutating func stressFinalists() throws {

@@ -79,16 +79,12 @@ extension ScenarioFile {
       because: scenario.settingThatNeedsExactMode.map { "fast mode does not support \($0); " } ?? "")
   }
 
-  /// The queues, counters and result rows of a site without viewers.
-  private static let gigabytesPerSite = 0.000_3
-
   private func memory(for scenario: Scenario, playing sample: ViewerSample, because reason: String = "") throws
     -> Double
   {
     let (sites, budget) = (scenario.simulatedEdgeSites, MemoryBudget.machine)
     guard scenario.kind == .platform else { return 0 }
-    let need =
-      RunMemory(scenario: scenario, pattern: pattern, sample: sample).gigabytes + Double(sites) * Self.gigabytesPerSite
+    let need = RunMemory(scenario: scenario, pattern: pattern, sample: sample).gigabytes
     guard need > budget.gigabytes else { return need }
     func rounded(_ value: Double) -> String { DisplayNumber.significant(value, digits: 2) }
     throw InputError(
@@ -101,10 +97,10 @@ extension ScenarioFile {
   }
 
   /// The sampling rate of the caches in a run of this scenario by itself.
-  var sampleRate: Int {
-    guard scenario.samplesCaches else { return 1 }
-    let identity = RunIdentity(seed: UInt64(scenario.seed))
-    return SegmentSample.rate(
-      scenario: scenario, catalog: Catalog.shared(scenario: scenario, pattern: pattern, identity: identity))
+  var sampleRate: Int { scenario.samplesCaches ? SegmentSample.rate(scenario: scenario, catalog: catalog) : 1 }
+
+  /// The catalog of its first replication.
+  var catalog: Catalog {
+    Catalog.shared(scenario: scenario, pattern: pattern, identity: RunIdentity(seed: UInt64(scenario.seed)))
   }
 }

@@ -41,9 +41,9 @@ package enum StarterScenario {
           "sites": [
             { "name": "north", "share": 0.35, "servers": 1, "disk": "3TB", "link": "10Gbps" },
             { "name": "south", "share": 0.25, "servers": 1, "disk": "3TB", "link": "10Gbps" },
-            { "name": "east", "share": 0.20, "servers": 1, "disk": "2TB", "link": "5Gbps" },
+            { "name": "east", "share": 0.20, "servers": 1, "disk": "2TB", "link": "6Gbps" },
             { "name": "west", "share": 0.12, "servers": 1, "disk": "2TB", "link": "4Gbps" },
-            { "name": "coast", "share": 0.08, "servers": 1, "disk": "2TB", "link": "2Gbps" }
+            { "name": "coast", "share": 0.08, "servers": 1, "disk": "2TB", "link": "3Gbps" }
           ]
         },
         // Viewers of a failed site may move to this many other sites.

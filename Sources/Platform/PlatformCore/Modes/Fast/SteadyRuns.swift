@@ -31,10 +31,15 @@ struct SteadyRequests: Sendable {
 
 /// The runs of a site that only request one unsampled segment after another, at the pace of playback.
 ///
-/// Such a run sleeps until its next sampled segment or its end. Meanwhile it is part of a sum, which is counted once for
+/// Such a run sleeps until the minute of its next sampled segment or of its end. Meanwhile it is part of a sum, which is counted once for
 /// each multiple of the segment duration that passes. It wakes up advanced by as many segments, so none is counted twice.
 struct SteadyRuns {
-  private var sleeping = WaitingList<(run: VisitRun, since: Int64)>()
+  private static var minuteNs: Int64 { 60_000_000_000 }
+  private static var minutes: Int { 64 }
+
+  /// The runs by the minute in which they wake up, as a ring, and the first minute that has not been woken.
+  private var sleeping = [[(run: VisitRun, since: Int64)]](repeating: [], count: Self.minutes)
+  private var nextMinute = 0
   /// One segment of each sleeping run.
   private var perTick: SteadyRequests
   private let tick: SimDuration
@@ -60,7 +65,9 @@ struct SteadyRuns {
       run.download.at <= run.playback.at, run.playback.at < now + tick, run.next.title < firstPremiere, !run.isAbandoned
     else { return false }
     let since = ticks(at: now)
-    sleeping.add((run, since), at: .zero + tick * (since + Int64(segments)))
+    let minute = Int(tick.nanoseconds * (since + Int64(segments)) / Self.minuteNs)
+    guard minute >= nextMinute else { return false }
+    sleeping[min(minute, nextMinute + Self.minutes - 1) % Self.minutes].append((run, since))
     perTick.add(1, of: run)
     return true
   }
@@ -69,12 +76,16 @@ struct SteadyRuns {
   mutating func begin(_ window: Range<SimTime>, wakesAll: Bool, _ wake: (VisitRun) -> Void) -> SteadyRequests {
     let now = ticks(at: window.lowerBound)
     var sum = perTick
-    sleeping.take(before: wakesAll ? .distantFuture : window.upperBound) { sleeper, _ in
-      var run = sleeper.run
-      sum.add(-1, of: run)
-      run.advance(by: Int(now - sleeper.since))
-      wake(run)
+    let end = Int((window.upperBound.nanoseconds - 1) / Self.minuteNs) + 1
+    for minute in nextMinute..<(wakesAll ? nextMinute + Self.minutes : min(end, nextMinute + Self.minutes)) {
+      for sleeper in sleeping[minute % Self.minutes].takeAll() {
+        var run = sleeper.run
+        sum.add(-1, of: run)
+        run.advance(by: Int(now - sleeper.since))
+        wake(run)
+      }
     }
+    nextMinute = end
     perTick = sum
     return sum.times(ticks(at: window.upperBound) - now)
   }

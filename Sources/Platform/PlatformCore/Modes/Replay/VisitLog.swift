@@ -65,6 +65,8 @@ struct VisitLog: VisitSink, Sendable {
   var failedSides: [TitleSide] = []
   /// Whether the sessions that go to the edge are served nowhere.
   var isStranded = false
+  /// Whether the totals are counted; the early days of a history need only the log.
+  var needsSizes = true
   var titles = RankedPlays()
   /// The period in which watch time is counted, and that time.
   var measured = SimTime.zero..<SimTime.zero
@@ -206,6 +208,7 @@ struct VisitLog: VisitSink, Sendable {
     let isLive = isLive(run)
     if offset == 0, !isLive { logSamples(count, of: run) }
     if offset > 0, !entriesOffEdge.isEmpty, let side = run.sideOffEdge { logSamples(count, of: run, at: side) }
+    guard needsSizes else { return run.advance(by: count) }
     let segmentS = run.isAbandoned || catalog == nil ? 0 : run.playback.step.seconds * Double(run.weight)
     if let catalog, measured.contains(run.time(ofSegment: 0)), offset > 0 || !isStranded {
       titles.count(bytes: Int64(run.segmentBytes) * Int64(count), of: run.next.title)
