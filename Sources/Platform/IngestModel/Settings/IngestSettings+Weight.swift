@@ -4,7 +4,7 @@ extension IngestSettings {
   /// Up to so many tasks, each is simulated.
   private static let fewTasks = 1e6
   /// A weight leaves at least so many workers, and so many tasks for each variant of a typical title.
-  private static let least = (workers: 100, stretches: 4.0)
+  private static let least = (workers: 100, stretches: 2.5)
 
   /// The encoding tasks of one variant of a title of mean length.
   private var meanStretches: Double {

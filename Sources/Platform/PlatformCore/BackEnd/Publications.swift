@@ -47,6 +47,9 @@ final class Publications: Sendable {
     highlightViewers = plan.settings.publishing.watchHighlights
   }
 
+  @inline(__always)
+  func prefetch(title: Int) { times.prefetch(title) }
+
   /// When a whole title is published.
   func time(of title: Int) -> SimTime { times[title] }
 

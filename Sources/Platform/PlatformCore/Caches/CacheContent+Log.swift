@@ -10,9 +10,10 @@ extension CacheContent {
   ///   - log: in time order.
   ///   - end: the time up to which the log is complete; `nil` if fetches take no time, as in the history.
   ///   - passesAllOn: whether awaited fetches go into the returned log too, because the tiers above have no logs of their own.
-  func consume(_ log: [LoggedRequest], until end: SimTime?, passesAllOn: Bool = false) -> [LoggedRequest] {
+  ///   - sizes: those of the log's objects if the caller has them (`sizes(in:)`), else empty.
+  func consume(_ log: [LoggedRequest], until end: SimTime?, passesAllOn: Bool = false, sizes: [Int64] = []) -> [LoggedRequest] {
     guard isUp || !isBypassable else {
-      for entry in log where entry.kind == .arrival || entry.kind == .cancellation { _ = take(entry) }
+      for entry in log where entry.kind == .arrival || entry.kind == .cancellation { _ = take(entry, bytes: bytes(of: entry.key)) }
       return log.filter { $0.kind == .demand || $0.kind == .revalidation }
     }
     var upstream: [LoggedRequest] = []
@@ -23,13 +24,14 @@ extension CacheContent {
     for (index, entry) in log.enumerated() {
       if index >= announced { announced += max(1, announce(log[index...])) }
       if index.isMultiple(of: Self.batch) {
-        preload(log[index...].prefix(Self.batch), keys: &keys)
+        preload(log[index...].prefix(Self.batch), keys: &keys, withSizes: sizes.isEmpty)
         // The time of a fetch depends on what the next tier has.
         if end != nil { _ = parent?.servers.preload(keys) }
       }
       if pending.nextArrival <= entry.at { completeFetches(through: entry.at) }
       if tracksLoads { loads.release(through: entry.at, &servers) }
-      let (needed, answer) = take(entry)
+      let bytes = entry.kind == .sessionStart ? 0 : sizes.isEmpty ? bytes(of: entry.key) : sizes[index]
+      let (needed, answer) = take(entry, bytes: bytes)
       if tracksLoads, let answer { occupyServer(with: entry, answer) }
       guard let kind = needed else { continue }
       let (key, server) = (entry.key, answer?.server ?? CacheAnswer.noServer)
@@ -48,7 +50,7 @@ extension CacheContent {
             tally[.revalidations] += count
             tally[.revalidated] += count
           } else {
-            tally.countFetch(bytes: bytes(of: key), segments: count)
+            tally.countFetch(bytes: bytes, segments: count)
           }
         }
         continue
@@ -61,7 +63,7 @@ extension CacheContent {
       tally[kind == .revalidation ? .revalidations : .fetches] += count
       let fetch = PendingFetches.Fetch(key, isRevalidation: kind == .revalidation, on: server)
       if end == nil {
-        complete(fetch, at: entry.at)
+        complete(fetch, bytes: bytes, at: entry.at)
       } else {
         let source: CacheSource = fetch.isRevalidation ? .revalidation : .fetch
         pending.add(fetch, arrivingAt: entry.kind == .awaitedDemand ? .distantFuture : readyTime(of: entry, source))
@@ -71,21 +73,28 @@ extension CacheContent {
     return upstream
   }
 
+  /// The size of each entry's object, for a log that the caches of several designs consume.
+  func sizes(in log: [LoggedRequest]) -> [Int64] {
+    log.indices.map { index in
+      if index.isMultiple(of: Self.batch) {
+        for entry in log[index...].prefix(Self.batch) where entry.kind != .sessionStart { catalog.preloadSize(of: entry.key) }
+      }
+      return log[index].kind == .sessionStart ? 0 : bytes(of: log[index].key)
+    }
+  }
+
   /// Entries whose table rows are loaded together: so few that these stay in the first-level cache.
   private static var batch: Int { 64 }
 
   /// - Parameter keys: gets those that may miss.
-  private func preload(_ entries: ArraySlice<LoggedRequest>, keys: inout [SegmentKey]) {
+  private func preload(_ entries: ArraySlice<LoggedRequest>, keys: inout [SegmentKey], withSizes: Bool) {
     if readsVideo {
       for entry in entries { catalog.preload(title: entry.key.title) }
       servers.preloadTitles(of: entries.map(\.key))
     }
     keys.removeAll(keepingCapacity: true)
-    for entry in entries where entry.kind != .sessionStart {
-      keys.append(entry.key)
-
-    }
-    for key in keys { catalog.preloadSize(of: key) }
+    for entry in entries where entry.kind != .sessionStart { keys.append(entry.key) }
+    if withSizes { for key in keys { catalog.preloadSize(of: key) } }
     servers.preloadRequests(&keys)
   }
 
@@ -101,25 +110,25 @@ extension CacheContent {
 
   /// Applies an entry; returns the request that it makes necessary upstream, and the answer of the servers, if any.
   @inline(__always)
-  private func take(_ entry: LoggedRequest) -> (upstream: LoggedRequest.Kind?, answer: CacheAnswer?) {
+  private func take(_ entry: LoggedRequest, bytes: Int64) -> (upstream: LoggedRequest.Kind?, answer: CacheAnswer?) {
     let key = entry.key
     switch entry.kind {
     case .demand, .awaitedDemand, .revalidation:
       // The asker of a conditional request has the bytes, so a cache without a copy passes it on.
       if entry.kind == .revalidation, !servers.contains(key) { return (.revalidation, nil) }
-      let answer = lookup(key, bytes: bytes(of: key), at: entry.at)
+      let answer = lookup(key, bytes: bytes, at: entry.at)
       if entry.kind == .revalidation, !key.isWhole {
         if sample.isVideo(key) { tally[.unsent] += 1 }
-        tally[.unsentBytes] += bytes(of: key)
+        tally[.unsentBytes] += bytes
       }
-      if prefetched.count > 0 { prefetched.ask(key, isThere: answer.outcome.isHit || pending.arrival(of: key) != nil) }
+      if prefetched.fetchedBytes > 0, prefetched.count > 0 { prefetched.ask(key, isThere: answer.outcome.isHit || pending.arrival(of: key) != nil) }
       return (!answer.outcome.isHit ? .demand : answer.isStale ? .revalidation : nil, answer)
     case .prefetch:
       guard !servers.isStored(key), pending.arrival(of: key) == nil else { break }
-      prefetched.fetchAgain(key, bytes: bytes(of: key))
+      prefetched.fetchAgain(key, bytes: bytes)
       return (.demand, nil)
     case .arrival:
-      if let fetch = pending.removeAwaited(key) { complete(fetch, at: entry.at) }
+      if let fetch = pending.removeAwaited(key) { complete(fetch, bytes: bytes, at: entry.at) }
     case .cancellation: _ = pending.removeAwaited(key)
     case .sessionStart: sessionStarts(with: key, at: entry.at)
     }
@@ -146,12 +155,13 @@ extension CacheContent {
   private func completeFetches(through now: SimTime) {
     while pending.nextArrival <= now {
       let arrival = pending.nextArrival
-      complete(pending.removeNext(), at: arrival)
+      let fetch = pending.removeNext()
+      complete(fetch, bytes: bytes(of: fetch.key), at: arrival)
     }
   }
 
   @inline(__always)
-  private func complete(_ fetch: PendingFetches.Fetch, at now: SimTime) {
+  private func complete(_ fetch: PendingFetches.Fetch, bytes: Int64, at now: SimTime) {
     let key = fetch.key
     let expiry = originOutages.isEmpty ? nil : upstreamExpiry(of: key, at: now)
     if fetch.isRevalidation {
@@ -159,7 +169,6 @@ extension CacheContent {
       if sample.isVideo(key) { tally[.revalidated] += 1 }
       return
     }
-    let bytes = bytes(of: key)
     store(key, bytes: bytes, on: fetch.server == CacheAnswer.noServer ? nil : Int(fetch.server), at: now)
     if fetch.secondServer != CacheAnswer.noServer { store(key, bytes: bytes, on: Int(fetch.secondServer), at: now) }
     if let expiry { servers.expire(key, at: expiry) }

@@ -77,8 +77,10 @@ final class CacheHierarchy: @unchecked Sendable {
   }
 
   /// The same for the edge alone; returns the rest of the commit, which has to run before the caches are used again.
+  ///
+  /// - Parameter sizes: for each log, which has to be sorted then, as for `CacheContent.consume`; or empty.
   func commitEdges(
-    _ logs: [[LoggedRequest]], upstreamLogs: [[LoggedRequest]]? = nil, until end: SimTime?, jobs: Int,
+    _ logs: [[LoggedRequest]], sizes: [[Int64]] = [], upstreamLogs: [[LoggedRequest]]? = nil, until end: SimTime?, jobs: Int,
     observe: (@Sendable (Int, [LoggedRequest]) -> Void)?
   ) -> () -> Void {
     var senders: [(cache: CacheContent, log: [LoggedRequest])] = []
@@ -87,8 +89,9 @@ final class CacheHierarchy: @unchecked Sendable {
     )] {
       let misses = ReplicationPool.map(count: logs.count, jobs: jobs) { index in
         var log = logs[index]
-        log.sortByTime()
-        let upstream = caches[index].consume(log, until: end, passesAllOn: upstreamLogs == nil)
+        let known = first + index < sizes.count ? sizes[index] : []
+        if known.isEmpty { log.sortByTime() }
+        let upstream = caches[index].consume(log, until: end, passesAllOn: upstreamLogs == nil, sizes: known)
         observe?(first + index, upstream)
         return upstream + caches[index].takeFillLog()
       }

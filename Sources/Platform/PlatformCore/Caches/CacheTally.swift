@@ -75,7 +75,9 @@ package struct CacheTally: Summable {
   package var hitBytes: Int64 { values[Self.bytes(.pinnedHit)] + values[Self.bytes(.reactiveHit)] }
 
   mutating func add(_ other: CacheTally, times factor: Int64) {
-    for index in values.indices { values[index] += other.values[index] * factor }
+    // A subscript of `other.values` would copy the whole array each time.
+    let added = other.values.span
+    for index in added.indices { values[index] += added[index] * factor }
   }
 
   package mutating func add(_ other: CacheTally) { add(other, times: 1) }

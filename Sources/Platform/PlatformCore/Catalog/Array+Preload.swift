@@ -6,4 +6,8 @@ extension Array {
   func preload(_ index: Int) {
     withUnsafeBufferPointer { if $0.indices.contains(index) { load_line($0.baseAddress?.advanced(by: index)) } }
   }
+
+  /// Starts to load an element, without waiting for it.
+  @inline(__always)
+  func prefetch(_ index: Int) { withUnsafeBufferPointer { prefetch_line($0.baseAddress?.advanced(by: index)) } }
 }

@@ -1,4 +1,3 @@
-internal import CPrefetch
 import CDNModel
 import PlayerModel
 import SimEngine
@@ -83,7 +82,7 @@ extension Catalog {
   // The tables are larger than the processor's cache. Loops start the loads of a whole batch before they read any.
 
   @inline(__always)
-  func prefetch(title: Int) { titles.withUnsafeBufferPointer { prefetch_line($0.baseAddress?.advanced(by: title)) } }
+  func prefetch(title: Int) { titles.prefetch(title) }
 
   @inline(__always)
   func preload(title: Int) { titles.preload(title) }

@@ -51,7 +51,7 @@ package final class Catalog: Sendable {
   @inline(__always)
   func score(of key: SegmentKey) -> Double {
     let rendition = key.representation < renditionCount ? key.representation : key.representation % renditionCount
-    return tables[Int(titles[key.title].encode)].ladder.score(rendition)
+    return tables[encodes.count == 1 ? 0 : Int(titles[key.title].encode)].ladder.score(rendition)
   }
 
   /// The bit rate of each video file of a title with these rungs; 0 for the files that it lacks.

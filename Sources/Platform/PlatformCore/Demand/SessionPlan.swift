@@ -135,6 +135,7 @@ struct SessionPlanner {
       recorded.map { Int($0.title) } ?? fixedTitle ?? currentTitle(of: visit, at: time)
       ?? audience.titles.sample(&titleDraw)
     catalog.prefetch(title: title)
+    publications?.prefetch(title: title)
     let accessClass = accessSampler.sample(&stream)
     let roundTrip = needsRoundTrip ? Self.roundTrip(roundTrip, &stream) : .zero
     if !needsRoundTrip { _ = stream.next() }

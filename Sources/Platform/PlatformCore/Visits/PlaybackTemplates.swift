@@ -205,16 +205,18 @@ final class PlaybackTemplates: @unchecked Sendable {
     let number = Int(groups[group].firstSlot) + member
     let count = Int(groups[group].count)
     let groupKey = key.child(UInt64(group))
-    // A template that stands for several parts plays the title of a random one.
-    var choice = RandomStream(groupKey.child(2).child(UInt64(member)))
+    // Random shifts, and an odd stride, keep title, line and round-trip time independent of each other.
+    var shifts = RandomStream(groupKey)
+    // A small group shares its strata with the groups of the neighbouring classes of titles.
     let span = max(1, Self.parts / count)
-    let place = titles * Self.parts + (member * span + choice.below(span)) % Self.parts
+    var kindShifts = RandomStream(key.child(.max).child(UInt64(kind)))
+    let lineStratum = (member + shifts.below(count)) * span + (titles * 3 + kindShifts.below(span)) % span
+    let part = member * span + (titles + titles / span + kindShifts.below(span)) % span
+    let place = titles * Self.parts + part % Self.parts
     let player =
       idlePlayers.withLock { $0.popLast() } ?? TemplatePlayer(scenario: scenario, profile: profile, identity: identity)
     defer { idlePlayers.withLock { $0.append(player) } }
-    // Random shifts, and an odd stride, keep title, line and round-trip time independent of each other.
-    var shifts = RandomStream(groupKey)
-    let visit = Self.child(of: groupKey.child(0), inStratum: member + shifts.below(count), of: count) {
+    let visit = Self.child(of: groupKey.child(0), inStratum: lineStratum, of: count * span) {
       ViewerStreams(key: $0).firstKey(.line)
     }
     let stratum = member * (count * 3 / 8 | 1) + shifts.below(count)

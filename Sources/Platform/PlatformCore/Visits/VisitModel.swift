@@ -97,7 +97,11 @@ final class VisitModel: Sendable {
   /// Gives new runs the mean size of their segments.
   func setSizes(of runs: inout [VisitRun], from first: Int) {
     runs.withUnsafeMutableBufferPointer { runs in
-      for index in first..<runs.count { catalog.preloadSizes(from: runs[index].next, count: runs[index].count) }
+      for index in first..<runs.count {
+        let (next, count) = (runs[index].next, runs[index].count)
+        catalog.preloadSizes(from: next, count: count)
+        if let file = runs[index].audioFile { catalog.preloadSizes(from: next.inFile(file), count: count) }
+      }
       for index in first..<runs.count { runs[index].setSize(from: catalog) }
     }
   }

@@ -6,6 +6,8 @@ import SimEngine
 struct WaitingList<Value> {
   private var times: [SimTime] = []
   private var values: [Value] = []
+  /// Working memory.
+  private var due: [Int] = []
 
   @inline(__always)
   mutating func add(_ value: Value, at time: SimTime) {
@@ -17,9 +19,15 @@ struct WaitingList<Value> {
   @inline(__always)
   mutating func take(before end: SimTime, _ body: (Value, SimTime) -> Void) {
     for index in times.indices.reversed() where times[index] < end {
+      due.append(index)
+      values.prefetch(index)
+      values.prefetch(index + 1)
+    }
+    for index in due {
       body(values[index], times[index])
       remove(at: index)
     }
+    due.removeAll(keepingCapacity: true)
   }
 
   mutating func removeAll(where isRemoved: (Value, SimTime) -> Bool) {

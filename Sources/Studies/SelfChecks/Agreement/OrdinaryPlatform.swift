@@ -61,6 +61,8 @@ struct OrdinaryPlatform {
     channel = drawApart { $0.drawChannel(length: $0.pick([nil, "20min", "2h"])) }
     longEvent = drawApart { $0.drawLongEvent() }
     drawVendors()
+    maybe("viewers.diurnal", "evening")
+    maybe("network.origin_link", "null")
   }
 
   /// Returns the values that `draw` sets, and leaves `settings` as it was.

@@ -37,8 +37,9 @@ struct SteadyRuns {
   private static var minuteNs: Int64 { 60_000_000_000 }
   private static var minutes: Int { 64 }
 
-  /// The runs by the minute in which they wake up, as a ring, and the first minute that has not been woken.
-  private var sleeping = [[(run: VisitRun, since: Int64)]](repeating: [], count: Self.minutes)
+  private var sleepers = Slab<(run: VisitRun, since: Int64)>()
+  /// Their numbers by the minute in which they wake up, as a ring, and the first minute that has not been woken.
+  private var sleeping = [[UInt32]](repeating: [], count: Self.minutes)
   private var nextMinute = 0
   /// One segment of each sleeping run.
   private var perTick: SteadyRequests
@@ -67,7 +68,7 @@ struct SteadyRuns {
     let since = ticks(at: now)
     let minute = Int(tick.nanoseconds * (since + Int64(segments)) / Self.minuteNs)
     guard minute >= nextMinute else { return false }
-    sleeping[min(minute, nextMinute + Self.minutes - 1) % Self.minutes].append((run, since))
+    sleeping[min(minute, nextMinute + Self.minutes - 1) % Self.minutes].append(sleepers.insert((run, since)))
     perTick.add(1, of: run)
     return true
   }
@@ -78,12 +79,13 @@ struct SteadyRuns {
     var sum = perTick
     let end = Int((window.upperBound.nanoseconds - 1) / Self.minuteNs) + 1
     for minute in nextMinute..<(wakesAll ? nextMinute + Self.minutes : min(end, nextMinute + Self.minutes)) {
-      for sleeper in sleeping[minute % Self.minutes].takeAll() {
-        var run = sleeper.run
+      for number in sleeping[minute % Self.minutes] {
+        var (run, since) = sleepers.remove(number)
         sum.add(-1, of: run)
-        run.advance(by: Int(now - sleeper.since))
+        run.advance(by: Int(now - since))
         wake(run)
       }
+      sleeping[minute % Self.minutes].removeAll(keepingCapacity: true)
     }
     nextMinute = end
     perTick = sum

@@ -66,9 +66,10 @@ final class CacheReplay: @unchecked Sendable {
       }
       beforeCommit?()
       if hierarchies.count == 1, hierarchies[0].regionalNumbers.count <= 1 {
-        upperTiers = [commitEdges(logs, to: 0, in: step)]
+        upperTiers = [commitEdges(logs, sizes: [], to: 0, in: step)]
       } else {
-        Array(hierarchies.indices).each(jobs: jobs) { commitEdges(logs, to: $0, in: step)() }
+        let (logs, sizes) = hierarchies.count > 1 ? withSizes(logs) : (logs, [])
+        Array(hierarchies.indices).each(jobs: jobs) { commitEdges(logs, sizes: sizes, to: $0, in: step)() }
       }
       now = step.upperBound
       guard keepsGoing() else { return false }
@@ -76,19 +77,31 @@ final class CacheReplay: @unchecked Sendable {
     return true
   }
 
+  /// Sorts the logs and looks up their sizes, once for all hierarchies.
+  private func withSizes(_ logs: [[LoggedRequest]]) -> ([[LoggedRequest]], [[Int64]]) {
+    let edge = hierarchies[0].edges[0]
+    let prepared = ReplicationPool.map(count: logs.count, jobs: jobs) { index in
+      var log = logs[index]
+      log.sortByTime()
+      return (log: log, sizes: edge.sizes(in: log))
+    }
+    return (prepared.map(\.log), prepared.map(\.sizes))
+  }
+
   /// Returns the rest of the commit.
-  private func commitEdges(_ logs: [[LoggedRequest]], to number: Int, in step: Range<SimTime>) -> () -> Void {
+  private func commitEdges(_ logs: [[LoggedRequest]], sizes: [[Int64]], to number: Int, in step: Range<SimTime>) -> () -> Void {
     let hierarchy = hierarchies[number]
     let ledgers = ledgers.isEmpty ? [] : ledgers[number]
-    var logs = logs
+    var (logs, sizes) = (logs, sizes)
     if originDowntimes.contains(where: { $0.contains(step.lowerBound) }) {
+      sizes = []
       for (index, log) in logs.enumerated() {
         logs[index] = log.filter { $0.kind != .demand || hierarchy.edges[index].servesWithoutOrigin($0.key, at: $0.at) }
         if !ledgers.isEmpty { ledgers[index].note(serving: logs[index], of: log, in: step) }
       }
     }
     return hierarchy.commitEdges(
-      logs, until: nil, jobs: max(1, jobs / hierarchies.count)
+      logs, sizes: sizes, until: nil, jobs: max(1, jobs / hierarchies.count)
     ) {
       index, upstream in
       if !ledgers.isEmpty { ledgers[index].note(upstream, in: step) }
