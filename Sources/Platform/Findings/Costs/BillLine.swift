@@ -58,7 +58,7 @@ package struct PriceName: Hashable, Sendable {
     let subject =
       contract?.replacing("transit", with: "origin transit") ?? (owner.isEmpty ? "traffic at the origin" : "traffic")
     let unit = [
-      "per_mbps": "per Mbit/s a month", "per_gb": "per GB in the dearest tier",
+      "per_mbps": "per Mbit/s a month", "per_gb": "per GB in the dearest tier, with the others in proportion",
       "per_million_requests": "per million requests",
     ][parts.last ?? ""]
     return (subject + place, unit ?? "per GB")

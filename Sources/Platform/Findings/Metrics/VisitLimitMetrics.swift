@@ -74,8 +74,8 @@ package struct VisitLimitMetrics: MetricGroup {
     "overflow_swing_share", "share of a site's load that changes before overflow reacts",
     .line(
       .warning,
-      "visits overflow exactly at cdn.overflow.above, whereas the load of viewers swings by about {} before steering "
-        + "reacts, so the provider may get more than the monthly bill says (check by playing a whole day)"),
+      "the monthly bill assumes overflow exactly at cdn.overflow.above, but real load swings by about {} before steering "
+        + "reacts, so the provider may get more (check with --set fidelity=fast --set duration=1d --set warmup=0s)"),
     .quiet(upTo: 0.03),
     when: { $0.scenario.cdn.overflow != nil }
   ) { $0.overflowSwing }

@@ -32,6 +32,7 @@ package enum StarterScenario {
           { "share": 0.3, "rate": "10Mbps", "line": "mobile" }
         ]
       },
+      // The origin's link is billed as ports, like those of the sites. Delete the next line if you do not pay for it.
       "network": { "origin_link": "20Gbps" },
       "cdn": {
         "edge": {
@@ -49,6 +50,7 @@ package enum StarterScenario {
         // Viewers of a failed site may move to this many other sites.
         "steering": { "candidates": 2 },
         // A vendor, in dollars per GB. Add "share": 0.3 to give it that part of the viewers at all times.
+        // A monthly minimum is a volume: add "commitment": "50TB" to the contract.
         "providers": [{
           "name": "vendor",
           "contracts": [{ "per_gb": [{ "price": 0.008 }, { "above": "1PB", "price": 0.005 }] }]
@@ -63,6 +65,7 @@ package enum StarterScenario {
             // Monthly: running one server, one Gbit/s of link capacity, and the staff of all sites.
             "server_month": 300, "port_per_gbps": 15, "sites_month": 1000,
             // Monthly, per Mbit/s of the 95th percentile: traffic to viewers, and from the origin.
+            // For a price by volume, write { "per_gb": [{ "price": 0.02 }] }.
             "peering": { "per_mbps": 0.10 }, "transit": { "per_mbps": 0.30 }
           }
         }
