@@ -59,6 +59,9 @@ package struct UnusedKeys {
     }
     add(["on_error", "retry_after"], in: "cdn.origin", "the origin does not fail", if: !hasOriginFailure)
     add(
+      ["cdn.origin.timeout"], "the origin's link does not fail",
+      if: !scenario.failures.contains { $0.kind is OriginLinkFailure })
+    add(
       ["cdn.origin.retry_after"], "the edge passes errors on, unless cdn.origin.on_error is retry",
       if: scenario.cdn.origin.onError == .pass && !scenario.cdn.edge.placesFiles)
     add(

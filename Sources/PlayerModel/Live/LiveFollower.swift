@@ -292,6 +292,11 @@ public struct LiveFollower: BitwiseCopyable, Sendable {
     return player.abandoned(transfer, target: target, at: now, settings: settings, title: title.view)
   }
 
+  /// The player gives up on its next segment, and jumps to the one after it.
+  package mutating func skipSegment(of player: inout SegmentPlayer, at now: SimTime, title: LiveTitle) {
+    jump(&player, to: title.stream.start(ofSegment: player.segment + 1), at: now, title)
+  }
+
   /// The viewer jumps, and the player keeps to the distance that this leaves; answers whether a running request has become
   /// useless.
   public mutating func seek(

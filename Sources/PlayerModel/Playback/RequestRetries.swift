@@ -1,6 +1,6 @@
 package import SimEngine
 
-/// What a player does about a segment request that gets no response.
+/// What a player does about a segment request that gets no response; `errors` has its handling of HTTP errors.
 package struct RequestRetries: Sendable, Equatable {
   /// What follows the last retry.
   package enum Exhaustion: Sendable {
@@ -37,6 +37,9 @@ package struct RequestRetries: Sendable, Equatable {
   package private(set) var pathwayPenalty = SimDuration.zero
   /// Whether the scenario has set the limit.
   private(set) var isLimitFixed = false
+  package private(set) var errors = HTTPErrorPolicy()
+  /// Replaces `errors` while the playlists of a live stream fail too, for a player that depends on them.
+  package private(set) var playlistErrors: HTTPErrorPolicy?
 
   private static let longestDelay = SimDuration.seconds(5)
   /// Shaka Player waits `baseDelay` before it reports the failure (streaming_engine.js), and 0.1 s more until it retries.
@@ -54,6 +57,7 @@ package struct RequestRetries: Sendable, Equatable {
     self.limit = limit
     exhaustion = .fails
     isLimitFixed = true
+    errors = HTTPErrorPolicy(retries: limit, backoff: errors.backoff)
   }
 
   /// Whether so many failures in a row have used up the player's attempts.
@@ -75,26 +79,41 @@ package struct RequestRetries: Sendable, Equatable {
   func live(for abr: AbrName, isLowLatency: Bool) -> RequestRetries {
     var live = self
     // Shaka Player: `defaultStreamingFailureCallback_` in player.js.
-    if abr == .shaka, !isLimitFixed { live.exhaustion = .startsOver }
+    if abr == .shaka, !isLimitFixed {
+      live.exhaustion = .startsOver
+      live.errors.lastResort = .retry
+    }
+    // hls.js: `onFragmentOrKeyLoadError` in base-stream-controller.ts treats the segment as a gap.
+    if abr == .hlsJs, !isLimitFixed {
+      live.errors.lastResort = .skipSegment
+      live.playlistErrors = .hlsJsPlaylists
+    }
+    guard [.dashJs, .lolPlus, .l2a].contains(abr) else { return live }
+    // dash.js reports the error, but seeks and plays on once the window has passed its position.
+    if !isLimitFixed { live.errors.lastResort = .awaitWindow }
     // dash.js: `lowLatencyMultiplyFactor` and `lowLatencyReductionFactor` in core/Settings.js.
-    if [.dashJs, .lolPlus, .l2a].contains(abr), isLowLatency {
+    if isLowLatency {
       if !isLimitFixed { live.limit = limit.map { $0 * 5 } }
       live.delay = SimDuration(nanoseconds: delay.nanoseconds / 10)
+      live.errors.retries = live.limit
+      live.errors.backoff = .constant(live.delay)
     }
     return live
   }
 
   /// dash.js: `fragmentRequestTimeout`, `retryAttempts` and `retryIntervals` in core/Settings.js, and net/HTTPLoader.js.
   static let dashJs = RequestRetries(
-    timeout: .seconds(20), limit: 3, delay: .seconds(1), pathwayChange: .afterLastAttempt, repeatsURL: true)
+    timeout: .seconds(20), limit: 3, delay: .seconds(1), pathwayChange: .afterLastAttempt, repeatsURL: true,
+    errors: .dashJs)
   /// hls.js: `fragLoadPolicy` in config.ts, error-controller.ts and content-steering-controller.ts.
   static let hlsJs = RequestRetries(
     timeout: .seconds(10), loadTimeout: .seconds(120), limit: 4, exhaustion: .triesOtherRenditions,
-    pathwayChange: .afterLastAttempt, pathwayPenalty: .seconds(300))
+    pathwayChange: .afterLastAttempt, pathwayPenalty: .seconds(300), errors: .hlsJs)
   /// Shaka Player: `connectionTimeout`, `stallTimeout`, `maxAttempts` and `baseDelay` in net/backoff.js.
-  static let shaka = RequestRetries(timeout: .seconds(10), stallTimeout: .seconds(5), limit: 1, delay: .seconds(1))
+  static let shaka = RequestRetries(
+    timeout: .seconds(10), stallTimeout: .seconds(5), limit: 1, delay: .seconds(1), errors: .shaka)
   /// Media3: the timeouts of DefaultHttpDataSource, Loader, and DefaultLoadErrorHandlingPolicy.
   static let media3 = RequestRetries(
     timeout: .seconds(8), limit: 3, delayStep: .seconds(1), exhaustion: .failsWhenStarved, pathwayChange: .never,
-    repeatsURL: true)
+    repeatsURL: true, errors: .media3)
 }

@@ -30,6 +30,7 @@ final class CacheContent: @unchecked Sendable {
   let controls: CacheControls
   /// The periods in which the origin answers nothing.
   @exclusivity(unchecked) var originOutages: [Range<SimTime>] = []
+  @exclusivity(unchecked) var originSilence = OriginSilence()
   /// The requests of the present log that a middle tier has answered with a stale copy, and when that expired.
   var servedStale: [StaleRequest: Int64] = [:]
   /// How its placement follows the viewers, if it does.

@@ -31,6 +31,14 @@ extension CacheContent {
     return servers.isStored(standIn) && age(pastExpiryOf: standIn, at: now) < controls.staleIfError
   }
 
+  /// Whether that copy also comes soon enough to sustain playback: behind a dead link each waits for the timeout.
+  func sustainsPlaybackOnError(_ key: SegmentKey, at now: SimTime) -> Bool {
+    servesOnError(key, at: now) && originSilence.wait(at: now) <= catalog.segmentDuration(ofTitle: key.title)
+  }
+
+  /// Whether this cache or one above it may serve expired copies when the origin fails.
+  var hasStaleIfError: Bool { controls.staleIfError > .zero || parent?.hasStaleIfError == true }
+
   private func age(pastExpiryOf key: SegmentKey, at now: SimTime) -> SimDuration {
     .nanoseconds(now.nanoseconds - min(now.nanoseconds, servers.expiry(of: key)))
   }

@@ -32,8 +32,8 @@ final class CacheFetcher {
   enum Consequence {
     /// `nextServed` names those who can be served now.
     case serves
-    /// `nextServed` names those who have to be refused in turn.
-    case refuses
+    /// `nextServed` names the waiter who gets the error, if any; for the others the cache fetches again.
+    case refuses(fetchesAgain: Bool)
     /// The request is to be made again after a while, with `askAgain`.
     case asksAgain(after: SimDuration)
     /// Nothing: the request goes another way.
@@ -236,14 +236,26 @@ final class CacheFetcher {
       }
       if reply.outcome == .failed {
         if let retryAfter = settings.retryAfter, !settings.passesErrors { return .asksAgain(after: retryAfter) }
-        count(reply.request.key) { $0.refusalsPassedOn += 1 }
-        takeConcerned(by: reply)
-        return .refuses
+        return .refuses(fetchesAgain: failFirstWaiter(reply, at: now, &outbox))
       }
       upstream.parentIsLost(at: now)
       upstream.ask(reply.request, at: now, &outbox)
       return .waits
     }
+  }
+
+  /// Gives an error to the oldest waiter only, as nginx and Varnish do; returns whether others wait for a new fetch.
+  private func failFirstWaiter(_ reply: SegmentReply, at now: SimTime, _ outbox: inout Outbox) -> Bool {
+    let key = reply.request.key
+    takeConcerned(by: reply)
+    guard concerned.count > 1 else {
+      count(key) { $0.refusalsPassedOn += 1 }
+      return false
+    }
+    for waiter in concerned.dropFirst() { _ = fetches.join(key, waiter: waiter.raw) }
+    concerned.removeLast(concerned.count - 1)
+    upstream.ask(reply.request, at: now, &outbox)
+    return true
   }
 
   /// Stores the segment of the last answer, or renews its copy; before the waiters are served.

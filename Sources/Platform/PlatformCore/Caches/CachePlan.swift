@@ -201,6 +201,7 @@ final class CachePlan: @unchecked Sendable {
       servers, settings: settings, catalog: catalog, sample: sample, parent: parent, path: path,
       isBypassable: isBypassable, faults: faults)
     cache.originOutages = scenario.originDowntimes
+    cache.originSilence = OriginSilence(scenario)
     return cache
   }
 

@@ -123,20 +123,20 @@ struct CacheTier: EgressTier, ~Copyable {
     _ reply: SegmentReply, at now: SimTime, _ egress: inout SegmentEgress, _ outbox: inout Outbox
   ) {
     if live?.programme.holds(reply.request.key) == true { return answeredLive(reply, at: now, &egress, &outbox) }
-    let consequence = node.answered(reply, at: now, &outbox)
-    // The request has gone past a failed shield.
-    if case .waits = consequence { return }
-    requests.fetchEnded(reply, at: now, &outbox)
-    switch consequence {
+    switch node.answered(reply, at: now, &outbox) {
     case .serves:
+      requests.fetchEnded(reply, at: now, &outbox)
       while let number = node.nextServed() { serve(number, received: reply.staleness, at: now, &egress, &outbox) }
-    case .refuses:
+    case .refuses(let fetchesAgain):
+      if !fetchesAgain { requests.fetchEnded(reply, at: now, &outbox) }
       while let number = node.nextServed() {
         refuse(number, reply.outcome, at: now, &egress, &outbox)
         node.finish(waiter: number)
         open.remove(number)
       }
-    case .asksAgain, .waits: preconditionFailure("a cache of the middle tiers passes refusals on")
+    // The request has gone past a failed shield.
+    case .waits: break
+    case .asksAgain: preconditionFailure("a cache of the middle tiers passes refusals on")
     }
   }
 

@@ -82,9 +82,6 @@ struct SegmentEgress: ~Copyable {
     clock.followCourse(at: now, next: .linkChange)
   }
 
-  /// Whether the link has lost all its capacity.
-  var isDead: Bool { clock.link.capacity == .zero }
-
   /// Plans something that happens at this tier.
   mutating func schedule(_ event: EgressEvent, at time: SimTime) { clock.queue.schedule(event, at: time) }
 

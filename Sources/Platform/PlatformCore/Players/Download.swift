@@ -20,6 +20,7 @@ struct Download: BitwiseCopyable {
   }
 
   private(set) var phase = Phase.idle
+  var errors = HTTPErrorState()
   /// Number of the request within the session; events that name an earlier one are void.
   private(set) var number: UInt32 = 0
   var quality: Int8 = 0

@@ -129,8 +129,8 @@ extension EdgeSiteState {
       while let slot = node.nextServed() { audience.answer(slot: slot, at: now) }
     case .asksAgain(let wait): audience.clock.queue.schedule(.askAgain(reply.request), at: now + wait)
     case .waits: break
-    case .refuses:
-      requests.fetchFailed(reply.request, at: now)
+    case .refuses(let fetchesAgain):
+      if !fetchesAgain { requests.fetchFailed(reply.request, at: now) }
       while let slot = node.nextServed() { requestFails(slot: slot, at: now) }
     }
   }
@@ -202,7 +202,7 @@ extension EdgeSiteState {
       ending == .leftAtStartup && sessionSetup.delayedAfter != nil
       ? viewer.pointee.awaitedPart(at: now, StartupSteps(takenBy: viewer, audience.profile)) : nil
     if ending == .watched { planNextEpisode(of: viewer, at: now) } else { planReplacement(of: viewer, at: now) }
-    if ending != .watched, isLost || viewer.pointee.timeouts > 0, let end = endOfOutage(at: now) {
+    if ending != .watched, isLost || viewer.pointee.isRetrying, let end = endOfOutage(at: now) {
       audience.observer.leavesUnserved(viewer.pointee, at: now, until: end)
     }
     sessionSetup.conclude(viewer.pointee, isAdmitted: false, at: now)

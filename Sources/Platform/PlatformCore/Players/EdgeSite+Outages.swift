@@ -68,10 +68,11 @@ extension EdgeSiteState {
     (steering.outage(of: index, at: now) ?? node.cache.originOutages.first { $0.contains(now) })?.upperBound
   }
 
-  /// Whether a viewer's next requests may fail, end a failover, or lead back to a recovered place.
+  /// Whether a viewer's next requests may fail, avoid renditions, end a failover, or lead back to a recovered place.
   func failoverConcerns(_ viewer: UnsafeMutablePointer<Viewer>, at now: SimTime) -> Bool {
     let left = viewer.pointee.displacedFrom
-    return isLost || viewer.pointee.timeouts > 0 || left != Viewer.stays && !steering.isLost(Int(left), at: now)
+    return isLost || viewer.pointee.isRetrying || viewer.pointee.download.errors.hasExclusions
+      || left != Viewer.stays && !steering.isLost(Int(left), at: now)
   }
 
   /// Handles a request that the site does not serve, because it has failed or the viewer goes elsewhere.
@@ -150,6 +151,7 @@ extension EdgeSiteState {
     var viewer = coming
     audience.profile.providerPaths.connect(&viewer, to: index)
     viewer.held = HeldAnswer()
+    viewer.download.errors = HTTPErrorState()
     viewer.patience.forgetLook()
     audience.observer.totals.steeredHere += 1
     if Int(viewer.displacedFrom) == index {

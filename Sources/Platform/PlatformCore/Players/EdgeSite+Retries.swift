@@ -15,7 +15,7 @@ extension EdgeSiteState {
   }
 
   /// How much longer a player can go on without another segment; `nil` while it is paused.
-  private func timeToStarve(_ viewer: UnsafeMutablePointer<Viewer>, at now: SimTime) -> SimDuration? {
+  func timeToStarve(_ viewer: UnsafeMutablePointer<Viewer>, at now: SimTime) -> SimDuration? {
     let buffer = viewer.pointee.player.buffer
     guard buffer.hasStarted, buffer.waitingSince == nil else { return .zero }
     return buffer.dryTime.map { max(.zero, $0 - now) }
@@ -52,6 +52,7 @@ extension EdgeSiteState {
     audience.observer.turnedAway(&viewer.pointee, slot: slot, .unanswered, at: now)
     let recovery = (steering.outage(of: index, at: now)?.upperBound ?? now) - now
     let earliestError = hasUsedAllAttempts(viewer) ? .zero : timeout
+    viewer.pointee.download.errors.action = nil
     var wait = SimDuration.seconds(1)
     while wait < min(recovery, timeout) { wait = wait * 2 + .seconds(1) }
     if wait >= timeout {
@@ -61,42 +62,52 @@ extension EdgeSiteState {
     if retries.exhaustion == .failsWhenStarved, hasUsedAllAttempts(viewer), let left = timeToStarve(viewer, at: now) {
       wait = min(wait, max(earliestError, left))
     }
-    audience.plan(
-      .retry(audience.viewers.ref(slot), number: viewer.pointee.download.number), slot: slot, at: now + wait)
+    scheduleRetry(slot: slot, at: now + wait)
   }
 
-  /// The default of nginx's `proxy_read_timeout`.
-  private static let upstreamTimeout = SimDuration.seconds(60)
+  mutating func scheduleRetry(slot: UInt32, at time: SimTime) {
+    let number = audience.viewers.at(slot).pointee.download.number
+    audience.plan(.retry(audience.viewers.ref(slot), number: number), slot: slot, at: time)
+  }
 
   /// Limits the wait of a request for the tier above, if the origin may be silent in that time.
   mutating func scheduleTimeout(slot: UInt32, at now: SimTime) {
     guard !node.cache.originOutages.isEmpty, node.passesErrors else { return }
     let viewer = audience.viewers.at(slot)
-    let end = now + min(retries(of: viewer).timeout, Self.upstreamTimeout)
+    let end = now + retries(of: viewer).timeout
     guard node.cache.originOutages.contains(where: { $0.overlaps(now..<end) }) else { return }
     expect(.timesOut(audience.viewers.ref(slot), number: viewer.pointee.download.number), at: end)
   }
 
-  /// A request that waits at the cache gets an error from upstream, or times out.
-  mutating func requestFails(slot: UInt32, at now: SimTime) {
+  /// The player's timeout ends a request that waits at the cache.
+  mutating func requestTimesOut(slot: UInt32, at now: SimTime) {
     let viewer = audience.viewers.at(slot)
     giveUpRequest(slot: slot, at: now)
     viewer.pointee.download.awaitsRetry()
+    viewer.pointee.download.errors.action = nil
     viewer.pointee.timeouts = UInt8(clamping: Int(viewer.pointee.timeouts) + 1)
-    let retries = retries(of: viewer)
-    // A plain algorithm has no delay of its own, and would ask again with every round trip.
-    let delay = retries.delay(afterFailures: Int(viewer.pointee.timeouts))
-    let wait = viewer.pointee.halfRoundTrip + (retries.delay(afterFailures: 2) > .zero ? delay : .seconds(1))
-    audience.plan(
-      .retry(audience.viewers.ref(slot), number: viewer.pointee.download.number), slot: slot, at: now + wait)
+    let delay = retries(of: viewer).delay(afterFailures: Int(viewer.pointee.timeouts))
+    scheduleRetry(slot: slot, at: now + viewer.pointee.halfRoundTrip + delay)
   }
 
-  /// The player opens a new connection, to another place if it knows one, or gives up.
+  /// Whether the player reports a fatal error instead of making another attempt.
+  private func givesUp(_ viewer: UnsafeMutablePointer<Viewer>, at now: SimTime) -> Bool {
+    switch viewer.pointee.download.errors.action {
+    case .retry, .skipSegment, .awaitWindow: false
+    case .fail: true
+    case .failIfStarved: timeToStarve(viewer, at: now) == .zero
+    case nil:
+      hasUsedAllAttempts(viewer)
+        && (retries(of: viewer).exhaustion != .failsWhenStarved || timeToStarve(viewer, at: now) == .zero)
+    }
+  }
+
+  /// The player asks again, at another place if it knows one, or gives up.
   mutating func retry(slot: UInt32, at now: SimTime) {
     let viewer = audience.viewers.at(slot)
-    let givesUp =
-      hasUsedAllAttempts(viewer)
-      && (retries(of: viewer).exhaustion != .failsWhenStarved || timeToStarve(viewer, at: now) == .zero)
+    let givesUp = givesUp(viewer, at: now)
+    let afterError = viewer.pointee.download.errors.action
+    if afterError == .skipSegment { audience.skipLiveSegment(slot: slot, at: now) }
     // The request log lists a move as a request of its own.
     audience.observer.sends(viewer, slot: slot, at: now)
     if steering.playersFailOver {
@@ -104,7 +115,10 @@ extension EdgeSiteState {
     } else if isLost, !givesUp, failOver(slot: slot, at: now) {
       return
     }
-    guard givesUp else { return audience.reconnect(slot: slot, at: now) }
+    guard givesUp else {
+      // An error leaves the connection open.
+      return afterError == nil ? audience.reconnect(slot: slot, at: now) : audience.resend(slot: slot, at: now)
+    }
     // The viewer watches what is buffered, and then has no reason to wait.
     audience.observer.totals.fatalErrors += 1
     viewer.pointee.download.rest()

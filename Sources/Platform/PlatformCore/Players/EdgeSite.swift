@@ -180,7 +180,7 @@ struct EdgeSiteState: PartitionState {
     case .lockExpires(let viewer, let number):
       if isCurrent(viewer, request: number, .atCache) { lockExpires(slot: viewer.slot, at: now) }
     case .timesOut(let viewer, let number):
-      if isCurrent(viewer, request: number, .atCache) { requestFails(slot: viewer.slot, at: now) }
+      if isCurrent(viewer, request: number, .atCache) { requestTimesOut(slot: viewer.slot, at: now) }
     case .jump(let viewer): if audience.viewers.isPresent(viewer) { viewerJumps(viewer, at: now) }
 
     case .answered(let reply): answered(reply, at: now)

@@ -36,6 +36,10 @@ struct SiteAudience {
   /// never were, because their download was given up.
   var unsentBytes: Int64 = 0
   var droppedBytes: Int64 = 0
+  /// The renditions that viewers avoid, by slot; an entry is valid while its viewer `hasExclusions`.
+  ///
+  /// Few viewers need one, so it is not part of `Viewer`. Errors arrive only in exact windows, which are not rolled back.
+  var exclusions: [UInt32: ExcludedRenditions] = [:]
 
   init(profile: PlayerProfile, clock: consuming LinkClock<SiteEvent>, observer: SiteObserver, mode: SiteMode) {
     (self.profile, current, self.observer, self.mode) = (profile, SiteClock(clock), observer, mode)
@@ -150,6 +154,11 @@ struct SiteAudience {
   /// Asks for the segment again over a new connection.
   mutating func reconnect(slot: UInt32, at time: SimTime) {
     viewers.at(slot).pointee.download.breakOff()
+    resend(slot: slot, at: time)
+  }
+
+  /// Asks for the segment again.
+  mutating func resend(slot: UInt32, at time: SimTime) {
     if let live, live.holds(viewers.at(slot).pointee.choice) { return planLive(slot: slot, from: time, live) }
     send(quality: Int(viewers.at(slot).pointee.download.quality), slot: slot, at: time)
   }
@@ -157,7 +166,8 @@ struct SiteAudience {
   /// Sends a request, in place of any earlier one.
   mutating func send(quality: Int, slot: UInt32, at time: SimTime) {
     let viewer = viewers.at(slot)
-    viewer.pointee.download.quality = Int8(quality)
+    viewer.pointee.download.quality = Int8(
+      viewer.pointee.download.errors.hasExclusions ? allowedQuality(for: quality, slot: slot, at: time) : quality)
     observer.sends(viewer, slot: slot, at: time)
     let atEdge = viewer.pointee.download.ask(at: time, roundTrip: viewer.pointee.roundTrip, profile: profile.tcp)
     plan(.request(viewers.ref(slot), number: viewer.pointee.download.number), slot: slot, at: atEdge)
@@ -169,6 +179,8 @@ struct SiteAudience {
   mutating func serve(slot: UInt32, at now: SimTime) {
     let viewer = viewers.at(slot)
     viewer.pointee.timeouts = 0
+    viewer.pointee.download.errors.count = 0
+    viewer.pointee.download.errors.action = nil
     if let live, live.holds(viewer.pointee.choice) { return serveLive(slot: slot, at: now, live) }
     viewer.pointee.download.serve(
       route: linkClass(of: viewer, at: now), owner: slot, roundTrip: viewer.pointee.roundTrip, profile: profile.tcp,
@@ -276,7 +288,9 @@ struct SiteAudience {
     // What the edge has sent by now is with the player half a round trip later.
     let time = now + viewer.pointee.halfRoundTrip
     keepUp(slot: slot, to: time)
-    guard let target = viewer.pointee.player.considerAbandon(seen, at: time, title: title) else {
+    guard let target = viewer.pointee.player.considerAbandon(seen, at: time, title: title),
+      !viewer.pointee.download.errors.hasExclusions || allowedQuality(for: target, slot: slot, at: time) < seen.quality
+    else {
       watch(slot: slot, received: received, from: now)
       return false
     }

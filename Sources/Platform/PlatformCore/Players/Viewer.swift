@@ -72,7 +72,7 @@ package struct Viewer: BitwiseCopyable {
   var goesTo = Viewer.stays
   /// The failed place that the viewer has left, and returns to when it recovers; `stays` if there is none.
   var displacedFrom = Viewer.stays
-  /// Requests in a row that have timed out or failed.
+  /// Requests in a row that have timed out.
   var timeouts: UInt8 = 0
   /// Seconds for which the player waits for a download in the middle of which the site fell silent; 0 for its usual timeout.
   var cutOffWaitS: UInt8 = 0

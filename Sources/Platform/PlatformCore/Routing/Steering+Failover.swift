@@ -93,6 +93,9 @@ extension Scenario {
     Self.merged(faults(of: OriginFailure.self) + faults(of: OriginLinkFailure.self))
   }
 
+  /// When the origin's link has no capacity left.
+  var originLinkDowntimes: [Range<SimTime>] { Self.merged(faults(of: OriginLinkFailure.self)) }
+
   private static func merged(_ faults: [FaultCourse]) -> [Range<SimTime>] {
     faults.compactMap(\.totalLoss).sorted { $0.lowerBound < $1.lowerBound }.reduce(into: []) { merged, outage in
       guard let last = merged.last, outage.lowerBound <= last.upperBound else { return merged.append(outage) }

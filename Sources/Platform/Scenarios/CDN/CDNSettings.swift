@@ -140,6 +140,8 @@ public struct OriginSettings: SettingsGroup, Equatable {
   public var serviceCV = 1.0
   /// How long an edge site waits before it asks again for what the origin failed to give.
   public var retryAfter = SimDuration.seconds(1)
+  /// How long a cache waits for an origin that does not respond; the default of nginx's `proxy_read_timeout`.
+  package var timeout = SimDuration.seconds(60)
   /// These two apply to the viewers whom `cdn.hot_titles` sends to the origin.
   package var extraRoundTrip = SimDuration.milliseconds(40)
   package var contract: ContractSettings?
@@ -163,6 +165,10 @@ public struct OriginSettings: SettingsGroup, Equatable {
       .duration(
         "retry_after", \.retryAfter.nanoseconds, 1_000_000...600_000_000_000,
         "Delay before the edge retries a failed fill, or any failed request with on_error=retry."
+      )
+      .duration(
+        "timeout", \.timeout.nanoseconds, 0...3_600_000_000_000,
+        "How long a cache waits for an origin whose link is dead, before it fails the request or serves a stale copy."
       )
       .duration(
         "extra_round_trip", \.extraRoundTrip.nanoseconds, 0...10_000_000_000,

@@ -92,7 +92,7 @@ extension Feature {
       ], sampled: slowMisses),
     Feature(
       "The origin's service and errors",
-      keys: inGroup("cdn.origin", "service", "service_cv", "on_error", "retry_after", "extra_round_trip"),
+      keys: inGroup("cdn.origin", "service", "service_cv", "on_error", "retry_after", "timeout", "extra_round_trip"),
       sampled: slowMisses, cacheRun: notModelled),
   ]
 

@@ -259,7 +259,7 @@ struct OrdinaryPlatform {
     set("cdn", #"{"history":"1d","sample_rate":61}"#)
     maybe(
       "cdn.origin", #"{"service":"5ms"}"#, #"{"service":"60ms","service_cv":0.5}"#,
-      #"{"on_error":"retry","retry_after":"3s"}"#)
+      #"{"on_error":"retry","retry_after":"3s","timeout":"5s"}"#)
     maybe("cdn.origin.service", "1500ms", chance: 0.03)
     set("cdn.edge.disk", "300GB", "600GB")
     drawCache("cdn.edge")

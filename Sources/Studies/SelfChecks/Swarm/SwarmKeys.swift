@@ -10,7 +10,7 @@ enum SwarmKeys {
   /// the handling of errors, which `swarm --agree` draws.
   private static let fixed: Set = [
     "kind", "seed", "start", "duration", "warmup", "fidelity", "vary", "replications", "format_version",
-    "output.interval", "catalog.audio.channels", "cdn.origin.on_error",
+    "output.interval", "catalog.audio.channels", "cdn.origin.on_error", "cdn.origin.timeout",
   ]
   /// The beginnings of keys for vendors, site prices and capacity plans, whose random values other tests draw.
   private static let fixedPrefixes =

@@ -24,7 +24,8 @@ extension EgressPartition where Tier == OriginTier {
         sites: scenario.latenciesToOrigin(directory)), backing: run.queue)
     self.init(
       OriginTier(
-        OriginService(scenario: scenario, times: times, scale: scale, run: run), catalog: catalog),
+        OriginService(scenario: scenario, times: times, scale: scale, run: run), catalog: catalog,
+        silence: OriginSilence(scenario)),
       behind: egress, "origin", named: "origin", at: directory.origin, scenario: scenario, run: run)
   }
 }
@@ -33,6 +34,7 @@ extension EgressPartition where Tier == OriginTier {
 struct OriginTier: EgressTier, ~Copyable {
   private var service: OriginService
   let catalog: Catalog
+  private let silence: OriginSilence
   /// What is live; `nil` where nothing is.
   var live: LiveProgramme?
   /// Live segments that somebody has asked for.
@@ -47,8 +49,9 @@ struct OriginTier: EgressTier, ~Copyable {
   var storeReads: ArraySlice<PredictedFetch> = []
   private var totals = OriginCounters()
 
-  init(_ service: consuming OriginService, catalog: Catalog) {
+  init(_ service: consuming OriginService, catalog: Catalog, silence: OriginSilence) {
     self.service = service
+    self.silence = silence
     self.catalog = catalog
   }
 
@@ -74,18 +77,19 @@ struct OriginTier: EgressTier, ~Copyable {
     _ outbox: inout Outbox
   ) {
     let isAudio = catalog.isAudio(request.key)
-    // Segments wait for a dead link. An answer without a body takes no capacity, so it has to fail here.
-    if service.fails(at: now) || egress.isDead && hasNoBody(request, at: now) {
+    // Segments wait on a dead link by themselves. An answer without a body takes no capacity, so it is delayed here.
+    let silentFor = silence.remaining(at: now)
+    if service.fails(at: now) || silentFor > silence.timeout {
       if !isAudio { totals.failures += 1 }
-      egress.reply(.failed, to: request, from: asker, at: now, &outbox)
+      egress.reply(.failed, to: request, from: asker, after: min(silentFor, silence.timeout), at: now, &outbox)
     } else if request.isConditional {
       // Segments never change once they are published.
       if !isAudio { totals.revalidations += 1 }
-      egress.reply(.unchanged, to: request, from: asker, after: service.headerTime, at: now, &outbox)
+      egress.reply(.unchanged, to: request, from: asker, after: silentFor + service.headerTime, at: now, &outbox)
     } else {
       if let live, live.holds(request.key) {
         countLive(request.key, live)
-        if refusesEarly(request.key, at: now) {
+        if silentFor == .zero, refusesEarly(request.key, at: now) {
           totals.notFound += 1
           egress.reply(.missing, to: request, from: asker, after: service.headerTime, at: now, &outbox)
           return
@@ -95,10 +99,6 @@ struct OriginTier: EgressTier, ~Copyable {
       fetchesWaiting += 1
       find(request.key, for: asker, askedAt: now, at: now, &egress)
     }
-  }
-
-  private func hasNoBody(_ request: SegmentRequest, at now: SimTime) -> Bool {
-    request.isConditional || live?.holds(request.key) == true && refusesEarly(request.key, at: now)
   }
 
   private mutating func countLive(_ key: SegmentKey, _ live: LiveProgramme) {

@@ -112,7 +112,8 @@ final class CacheReplay: @unchecked Sendable {
 extension CacheContent {
   /// Whether this cache or one above it has a copy that it may serve while the origin cannot be reached.
   fileprivate func servesWithoutOrigin(_ key: SegmentKey, at now: SimTime) -> Bool {
-    isUp(serverOf: key) && (CacheSource(peek(key, standIn: key, at: now)).isLocal || servesOnError(key, at: now))
+    isUp(serverOf: key)
+      && (CacheSource(peek(key, standIn: key, at: now)).isLocal || sustainsPlaybackOnError(key, at: now))
       || parent?.servesWithoutOrigin(key, at: now) == true
   }
 

@@ -127,6 +127,16 @@ extension EdgeSiteState {
     audience.planLive(slot: slot, from: now + viewer.pointee.halfRoundTrip + wait, live)
   }
 
+  /// One waiting request gets the error of a failed fetch, and the next one fetches again.
+  private mutating func liveFetchFailed(_ request: SegmentRequest, of chunks: Int, at now: SimTime, _ live: LiveEdge) {
+    if let failed = live.liveCache.takeFailed(request.key, isWaiting: { isWaiting($0) }), isWaiting(failed) {
+      requestFails(slot: failed.viewer.slot, at: now)
+    }
+    guard let next = live.liveCache.nextToFetch(request.key, of: chunks, isWaiting: { isWaiting($0) }) else { return }
+    if isAtLock(next.viewer.slot, live) { return liveLockExpires(slot: next.viewer.slot, at: now, live) }
+    live.upstream.ask(request, at: now, &outbox)
+  }
+
   /// The tier above answers about a live segment.
   mutating func answeredLive(_ reply: SegmentReply, at now: SimTime, _ live: LiveEdge) {
     let key = reply.request.key
@@ -142,13 +152,9 @@ extension EdgeSiteState {
       return
     case .failed:
       if let delay = live.retryAfter { return audience.clock.queue.schedule(.askAgain(reply.request), at: now + delay) }
-      live.liveCache.isRefused(key, isMissing: false, at: now)
-      while let waiter = live.liveCache.nextToServe() {
-        if isWaiting(waiter) { requestFails(slot: waiter.viewer.slot, at: now) }
-      }
-      return
+      return liveFetchFailed(reply.request, of: count, at: now, live)
     case .missing:
-      live.liveCache.isRefused(key, at: now)
+      live.liveCache.isMissing(key, at: now)
       while let waiter = live.liveCache.nextToServe() {
         if isWaiting(waiter) { refuseEarly(slot: waiter.viewer.slot, at: now, live) }
       }

@@ -43,6 +43,9 @@ struct LiveCache<Waiter> {
     var own: [Waiter] = []
     var ownReached: [Int32] = []
 
+    /// The number of those requests whose answers have begun to arrive.
+    var ownAnswered: Int { Int(ownReached.max() ?? 0) }
+
     /// An answer has come as far as `chunks`; returns whose it is, where it belongs to one viewer.
     mutating func reached(_ chunks: Int, of count: Int) -> Waiter? {
       self.chunks = max(self.chunks, UInt8(chunks))
@@ -138,11 +141,11 @@ struct LiveCache<Waiter> {
     return asker
   }
 
-  /// The tier above refuses a request; `nextToServe` names those who get that answer too.
-  mutating func isRefused(_ key: SegmentKey, isMissing: Bool = true, at now: SimTime) {
+  /// The tier above says that a segment does not exist yet; `nextToServe` names those who get that answer too.
+  mutating func isMissing(_ key: SegmentKey, at now: SimTime) {
     served.removeAll(keepingCapacity: true)
     handedOut = 0
-    if isMissing, settings.notFoundLife > .zero { missing[key] = now + settings.notFoundLife }
+    if settings.notFoundLife > .zero { missing[key] = now + settings.notFoundLife }
     guard var entry = entries.removeValue(forKey: key) else { return }
     served = entry.waiting + entry.locked
     guard !entry.own.isEmpty else { return }
@@ -150,6 +153,27 @@ struct LiveCache<Waiter> {
     served.append(entry.own.removeFirst())
     (entry.waiting, entry.locked) = ([], [])
     if !entry.own.isEmpty { entries[key] = entry }
+  }
+
+  /// A fetch has failed; returns the one waiter who gets the error. Call `nextToFetch` after it.
+  mutating func takeFailed(_ key: SegmentKey, isWaiting: (Waiter) -> Bool) -> Waiter? {
+    guard var entry = entries.removeValue(forKey: key) else { return nil }
+    defer { entries[key] = entry }
+    if entry.own.count > entry.ownAnswered { return entry.own.remove(at: entry.ownAnswered) }
+    entry.waiting.removeAll { !isWaiting($0) }
+    return entry.waiting.isEmpty ? nil : entry.waiting.removeFirst()
+  }
+
+  /// The waiter who needs a new fetch after a failed one; `nil` if another answer will do, or nobody waits.
+  ///
+  /// - Parameter count: the chunks of the whole segment.
+  mutating func nextToFetch(_ key: SegmentKey, of count: Int, isWaiting: (Waiter) -> Bool) -> Waiter? {
+    guard let entry = entries[key], entry.own.count <= entry.ownAnswered,
+      entry.isRefetched || entry.ownAnswered == 0 && Int(entry.chunks) < count
+    else { return nil }
+    let next = entry.waiting.first(where: isWaiting) ?? entry.locked.first(where: isWaiting)
+    if next == nil { entries[key] = nil }
+    return next
   }
 
   /// The next of those whom the last arrival concerns.

@@ -70,9 +70,19 @@ struct LiveRelay {
     upstream.ask(request, at: now, &outbox)
   }
 
-  /// The tier above has refused a request; returns who has to be refused in turn.
-  mutating func refused(_ key: SegmentKey, at now: SimTime) -> [PartitionIndex] {
-    liveCache.isRefused(key, at: now)
+  /// A fetch has failed; returns the one client who gets the error, and fetches again for the others.
+  mutating func failed(_ request: SegmentRequest, at now: SimTime, _ outbox: inout Outbox) -> PartitionIndex? {
+    let client = liveCache.takeFailed(request.key) { _ in true }
+    let chunks = programme.stream(ofTitle: request.key.title).chunksPerSegment
+    let next = liveCache.nextToFetch(request.key, of: chunks) { _ in true }
+    // Without coalescing each of the others has a fetch in flight.
+    if next != nil, coalesces { upstream.ask(request, at: now, &outbox) }
+    return client
+  }
+
+  /// The tier above says that a segment does not exist yet; returns who has to be told in turn.
+  mutating func missing(_ key: SegmentKey, at now: SimTime) -> [PartitionIndex] {
+    liveCache.isMissing(key, at: now)
     var clients: [PartitionIndex] = []
     while let asker = liveCache.nextToServe() { clients.append(asker) }
     return clients
@@ -146,10 +156,13 @@ extension CacheTier {
       live?.arrived(key, chunks: count, at: now, &egress)
     case .chunks(let chunks): live?.arrived(key, chunks: Int(chunks), at: now, &egress)
     case .lost: live?.bypassParent(reply.request, at: now, &outbox)
-    case .failed, .missing:
-      for asker in live?.refused(key, at: now) ?? [] {
-        if reply.outcome != .missing { refusals += 1 }
-        egress.reply(reply.outcome, to: reply.request, from: asker, at: now, &outbox)
+    case .failed:
+      guard let asker = live?.failed(reply.request, at: now, &outbox) else { return }
+      refusals += 1
+      egress.reply(.failed, to: reply.request, from: asker, at: now, &outbox)
+    case .missing:
+      for asker in live?.missing(key, at: now) ?? [] {
+        egress.reply(.missing, to: reply.request, from: asker, at: now, &outbox)
       }
     case .unchanged: preconditionFailure("nobody asks whether a live segment has changed")
     }

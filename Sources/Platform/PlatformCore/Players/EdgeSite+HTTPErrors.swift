@@ -1,0 +1,90 @@
+// Requests that the edge answers with an HTTP error, because the origin has failed.
+
+import PlayerModel
+import SimEngine
+
+/// A viewer's progress through its `HTTPErrorPolicy`.
+struct HTTPErrorState: BitwiseCopyable {
+  /// Consecutive errors that count against the retries.
+  var count: UInt8 = 0
+  /// What the player has decided after the last attempt; `nil` unless that ended in an error.
+  var action: HTTPErrorPolicy.Action?
+  /// Whether `SiteAudience.exclusions` has renditions that this viewer avoids.
+  var hasExclusions = false
+}
+
+extension Viewer {
+  /// Whether the last attempt to load a segment has timed out or failed.
+  var isRetrying: Bool { timeouts > 0 || download.errors.action != nil }
+}
+
+extension SiteAudience {
+  /// The rendition that a viewer with exclusions requests at a time, if the ABR algorithm wants `quality`.
+  @inline(never)
+  mutating func allowedQuality(for quality: Int, slot: UInt32, at time: SimTime) -> Int {
+    guard let excluded = exclusions[slot] else { return quality }
+    viewers.at(slot).pointee.download.errors.hasExclusions = excluded.isActive(at: time)
+    return excluded.allowed(for: quality, at: time)
+  }
+
+  /// A live player jumps over the segment that it cannot load.
+  mutating func skipLiveSegment(slot: UInt32, at now: SimTime) {
+    guard let live else { return }
+    let viewer = viewers.at(slot)
+    let time = viewer.pointee.clock(now)
+    countLive(slot: slot, to: time)
+    live.liveViewers.at(slot).pointee.follower.skipSegment(
+      of: &viewer.pointee.player, at: time, title: live.title(of: viewer.pointee.choice, profile))
+    scheduleTimer(slot: slot, at: time)
+  }
+}
+
+extension EdgeSiteState {
+  /// The edge answers a waiting request with an error; schedules what the player does next.
+  mutating func requestFails(slot: UInt32, at now: SimTime) {
+    let viewer = audience.viewers.at(slot)
+    giveUpRequest(slot: slot, at: now)
+    viewer.pointee.download.awaitsRetry()
+    let receivedAt = now + viewer.pointee.halfRoundTrip
+    var state = viewer.pointee.download.errors
+    let renditions = audience.profile.title(of: viewer.pointee.choice).ladder.count
+    var excluded = (state.hasExclusions ? audience.exclusions[slot] : nil) ?? ExcludedRenditions(renditions: renditions)
+    let errors = Int(state.count) + 1
+    var reaction = errorPolicy(of: viewer, at: now).react(
+      toErrors: errors, rendition: Int(viewer.pointee.download.quality), excluded: &excluded, at: receivedAt)
+    resolve(&reaction, for: viewer, at: receivedAt)
+
+    state.count = reaction.resetsRetries ? 0 : UInt8(clamping: errors)
+    state.action = reaction.action
+    state.hasExclusions = excluded.isActive(at: receivedAt)
+    viewer.pointee.download.errors = state
+    if state.hasExclusions { audience.exclusions[slot] = excluded }
+    scheduleRetry(slot: slot, at: receivedAt + reaction.delay)
+  }
+
+  /// Requests for live playlists are not simulated; they fail during an outage, unless a cache may serve them stale.
+  private func errorPolicy(of viewer: UnsafeMutablePointer<Viewer>, at now: SimTime) -> HTTPErrorPolicy {
+    let retries = retries(of: viewer)
+    let playlistsFail = node.cache.originOutages.contains { $0.contains(now) } && !node.cache.hasStaleIfError
+    return (playlistsFail ? retries.playlistErrors : nil) ?? retries.errors
+  }
+
+  /// Applies what a reaction depends on besides the errors: the buffer, and the live stream.
+  private func resolve(
+    _ reaction: inout HTTPErrorPolicy.Reaction, for viewer: UnsafeMutablePointer<Viewer>, at now: SimTime
+  ) {
+    let segment = viewer.pointee.player.segment
+    let stream = { audience.live?.programme.stream(ofTitle: Int(viewer.pointee.choice.title)) }
+    switch reaction.action {
+    case .retry, .fail: break
+    case .failIfStarved: reaction.delay = min(reaction.delay, timeToStarve(viewer, at: now) ?? reaction.delay)
+    case .skipSegment:
+      guard let stream = stream(), segment + 1 < stream.segmentCount else { return reaction.action = .fail }
+      // The buffer cannot hold a gap, so it is played out first.
+      reaction.delay = max(reaction.delay, timeToStarve(viewer, at: now) ?? .zero)
+    case .awaitWindow:
+      guard let stream = stream(), viewer.pointee.player.buffer.hasStarted else { return reaction.action = .fail }
+      reaction.delay = max(reaction.delay, stream.ready(segment: segment) + stream.window - now)
+    }
+  }
+}
