@@ -135,10 +135,12 @@ struct ExportStatement {
     switch reason {
     case .repeated: return "repeats or snapshots of a view, which counts once"
     case .overlap: return "also in an overlapping file"
+    case .repeatedCount: return "repeats of a title and time, which count once"
     case .total: return "totals of other rows"
     case .firstTotal: return "first readings of running totals, with earlier plays"
     case .otherEvent: return "other events than the start of a play"
     case .neverPlayed: return "views that never played"
+    case .otherMedia: return "music and other media without video"
     case .live:
       return "live\(plays)"
         + (entry.watchedS > 0 ? " and \(share(entry.watchedS, besides: record.watchedS)) of the hours" : "")
@@ -156,6 +158,8 @@ struct ExportStatement {
     case .wrongLength: return "another length than most rows of the title have"
     case .startFromEnd: return "resumed, at the end position less the watch time"
     case .startFromEarlierView: return "resumed where the viewer's earlier view ended"
+    case .roundedID: return "rounded ids of views or viewers, which are left out"
+    case .roundedTitle: return "rounded ids of titles, which are taken as they are"
     }
   }
 

@@ -15,7 +15,7 @@ enum FitVerb {
 
       A session export (CSV or JSON Lines) needs a time and a title; daily plays need a date, a title and a count. \
       Their roles for --columns are time, end_time, title, plays, watch, mean_watch, position, end_position, length, \
-      bitrate, device, view, viewer, live, event, site and country. A suffix gives the unit, as in watch_ms.
+      bitrate, device, view, viewer, live, media, event, site and country. A suffix gives the unit, as in watch_ms.
 
       Access logs also give content.csv, and their metrics in measured/. For logs of up to a day, a run draws similar \
       sessions; --set viewers.sessions=sessions.csv replays the logged ones.

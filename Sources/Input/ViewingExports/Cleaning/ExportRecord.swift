@@ -44,7 +44,7 @@ package struct ExportRecord {
   /// Whether there are no others, so that period, sites and ladder are those of the live sessions.
   package private(set) var isAllLive = false
   let options: ExportOptions
-  private let columns: [ExportColumns]
+  private var columns: [ExportColumns]
   private var rows: PlayedRows
 
   /// Takes the rows out of a reader.
@@ -63,6 +63,7 @@ package struct ExportRecord {
     titleLabels = reader.parser.labels
     sumsWatchTime = reader.hasCounts && !reader.has(.plays)
     try progress(0.1)
+    if reader.hasCounts { store = try RepeatedCounts.merged(store, ledger: &ledger) }
     if ledger.sources.count > 1 {
       store = try OverlappingFiles.merged(store, hasCounts: reader.hasCounts, ledger: &ledger)
     }
@@ -72,8 +73,10 @@ package struct ExportRecord {
       if sumsWatchTime { store = try Self.estimatingPlays(store, givenLengthS: options.lengthS) }
     } else {
       rowKind = .sessions
-      if reader.has(.view) || reader.has(.viewer) { store = try RepeatedViews.merged(store, ledger: &ledger) }
-      if !reader.has(.view), !reader.has(.viewer), columns.allSatisfy({ $0.timeStep == 0 }) {
+      let hasSamples = try Self.identifySamples(&store, columns: &columns)
+      if hasSamples || reader.has(.view) || reader.has(.viewer) {
+        store = try RepeatedViews.merged(store, ledger: &ledger)
+      } else if columns.allSatisfy({ $0.timeStep == 0 }) {
         store = try RepeatedRows.merged(store, ledger: &ledger)
       }
       hasEndTimes = !reader.has(.time) || columns.allSatisfy(\.mayHaveEndTimes) && EndTimes.areShown(by: store)
@@ -136,6 +139,25 @@ package struct ExportRecord {
     }
   }
 
+  /// Gives the samples of a view one identity, and their id its role; returns `false` if the rows are no samples.
+  private static func identifySamples(_ rows: inout RowStore, columns: inout [ExportColumns]) throws -> Bool {
+    let ids = columns.map(\.possibleViewIDs)
+    var keys = (0..<(ids.map(\.count).max() ?? 0)).map(ViewSamples.Key.otherID)
+    if columns.allSatisfy({ $0[.view] == nil || $0.hasVisitIDs }),
+      columns.allSatisfy({ $0[.viewer] != nil && !$0.isGiven(.view) && $0.timeStep == 0 })
+    {
+      keys.append(.viewer)
+    }
+    guard let found = try ViewSamples.identified(rows, by: keys) else { return false }
+    rows = found.rows
+    guard case .otherID(let number) = found.key else { return true }
+    for index in columns.indices where number < ids[index].count {
+      let id = columns[index].column(ids[index][number], isGuess: true)
+      columns[index][.view] = id
+    }
+    return true
+  }
+
   private static func resolveRunningTotals(_ rows: inout RowStore, of reader: ExportReader, ledger: inout RowLedger)
     throws -> ExportOptions.RowKind
   {
@@ -146,13 +168,14 @@ package struct ExportRecord {
     return .totals
   }
 
-  /// Divides the watch time of each row among plays that watch the usual share of their title.
+  /// Divides the watch time of each row among plays that watch its mean, or else the usual share of their title.
   private static func estimatingPlays(_ rows: RowStore, givenLengthS: Double?) throws -> RowStore {
     try rows.changed { row in
       guard row.plays > 0 else { return }
       let seconds = row.plays
       let lengthS = row.length > 0 ? Double(row.length) : givenLengthS ?? TitleLengths.usualS
       row.plays = max((seconds / lengthS).rounded(.up), (seconds / lengthS / TitleLengths.assumedShare).rounded())
+      if row.watch > 0 { row.plays = max(1, (seconds / Double(row.watch)).rounded()) }
       row.watch = Float(seconds / row.plays)
     }
   }
@@ -169,7 +192,7 @@ package struct ExportRecord {
     guard !hasPlays else { return }
     let causes: [(RowLedger.Reason, String)] = [
       (.live, "are live, which needs sessions with watch times; --columns live=none keeps them"),
-      (.neverPlayed, "never played"),
+      (.neverPlayed, "never played"), (.otherMedia, "are no video; --columns media=none keeps them"),
       (.noTitle, "have no title"), (.noTime, "have no time"), (.noCount, "have no count"), (.total, "are totals"),
       (.firstTotal, "are the first reading of a running total"),
     ]

@@ -39,6 +39,10 @@ enum RepeatedViews {
   private static func joined(_ view: ExportRow, _ later: ExportRow, areParts: Bool) -> ExportRow {
     var joined = later.watchedS >= view.watchedS ? later : view
     if areParts, view.watchedS + later.watchedS > 0 { joined.watch = Float(view.watchedS + later.watchedS) }
+    if areParts, view.bitrate > 0, later.bitrate > 0, joined.watchedS > 0 {
+      let kbit = Double(view.bitrate) * view.watchedS + Double(later.bitrate) * later.watchedS
+      joined.bitrate = Float(kbit / joined.watchedS)
+    }
     joined.time = view.time
     joined.position = view.position
     if later.endPosition > 0 { joined.endPosition = later.endPosition }

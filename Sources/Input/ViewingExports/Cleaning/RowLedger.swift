@@ -4,9 +4,10 @@ package import TextFormats
 package struct RowLedger {
   /// In the order in which they are listed.
   package enum Reason: UInt8, CaseIterable, BitwiseCopyable {
-    case repeated, overlap, total, firstTotal, otherEvent, neverPlayed, live, noTitle, noTime, noCount, strayDate,
+    case repeated, overlap, repeatedCount, total, firstTotal, otherEvent, neverPlayed, otherMedia, live, noTitle, noTime, noCount, strayDate,
       outsidePeriod
     case impossibleWatch, stuckWatch, longerThanTitle, wrongLength, startFromEnd, startFromEarlierView
+    case roundedID, roundedTitle
 
     package var dropsRow: Bool { rawValue <= Self.outsidePeriod.rawValue }
   }
@@ -19,6 +20,7 @@ package struct RowLedger {
     /// The file, line and title of the first row.
     fileprivate var first = (file: UInt16.max, line: UInt32.max, title: Int32(0))
 
+    var firstFile: Int { Int(first.file) }
     var firstTitle: Int { Int(first.title) }
   }
 

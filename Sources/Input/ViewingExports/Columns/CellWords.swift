@@ -61,6 +61,22 @@ enum CellWords {
     return ["vod", "demand", "replay", "record", "catchup", "archive"].contains { key.contains($0) }
   }
 
+  /// Whether a media type is one without video, like Plex's `track`, Jellyfin's `Audio` and `audio/mpeg`.
+  static func isOtherMedia(_ text: String) -> Bool {
+    let kinds = [
+      "audio", "audioonly", "track", "musictrack", "song", "radio", "audiobook", "book", "ebook", "photo", "image",
+      "picture",
+    ]
+    return kinds.contains(TableLayout.key(text)) || ["audio/", "image/"].contains(where: text.lowercased().hasPrefix)
+  }
+
+  /// Whether a word is a kind of audio in a list of media types, but a kind of video in a list of genres.
+  static func isAudioOrGenre(_ text: String) -> Bool { ["music", "podcast"].contains(TableLayout.key(text)) }
+
+  static func isVideo(_ text: String) -> Bool {
+    ["video", "movie", "film", "episode", "clip", "trailer", "musicvideo"].contains(TableLayout.key(text))
+  }
+
   /// The event that begins a play; `play` also follows a pause, so it comes last.
   static func startEvent(among events: [String]) -> String? {
     let starts = [

@@ -6,7 +6,7 @@ package enum ColumnRole: String, CaseIterable, Sendable {
   case meanWatch = "mean_watch"
   case position
   case endPosition = "end_position"
-  case length, bitrate, device, view, viewer, live, event, site, country
+  case length, bitrate, device, view, viewer, live, media, event, site, country
 
   /// What the name of a column says; a lower rank is preferred.
   typealias Meaning = (role: ColumnRole, unit: ColumnUnit?, rank: Int)
@@ -37,11 +37,12 @@ package enum ColumnRole: String, CaseIterable, Sendable {
       viewduration played playduration totalwatchtime sessionduration
       """
     case .meanWatch: "averageviewduration avgviewduration averagewatchtime avgwatchtime meanwatchtime meanwatch"
-    case .position: "startposition resumeposition initialposition startplayhead startoffset from position offset"
+    case .position:
+      "startposition resumeposition initialposition startplayhead startoffset videotimestart from position offset"
     case .endPosition:
       """
       viewmaxplayheadposition endposition maxplayheadposition maxplayhead maxposition lastposition stopposition \
-      finalposition endplayhead lastplayhead playheadposition playhead bookmark
+      finalposition endplayhead lastplayhead videotimeend playheadposition playhead bookmark
       """
     case .length:
       """
@@ -51,9 +52,11 @@ package enum ColumnRole: String, CaseIterable, Sendable {
     case .bitrate: "weightedaveragebitrate averagebitrate avgbitrate meanbitrate videobitrate bitrate"
     case .device:
       "viewerdevicecategory devicecategory devicetype devicehardwaretype deviceclass device deviceos platform"
-    case .view: "viewid convivasessionid playsessionid playbacksessionid playid sessionid id"
+    case .view: "viewid convivasessionid playsessionid playbacksessionid playid impressionid sessionid id"
     case .live:
       "streamtype videostreamtype liveorondemand islive live playersourceislive playbacktype contenttype mediatype itemtype"
+    // Its names are mostly those of `live`; see `mediaTypes`.
+    case .media: ""
     case .event: "eventname eventtype event eventaction action"
     case .viewer: "vieweruserid viewerid userid muxviewerid subscriberid accountid customerid viewer user"
     case .site: "site siteid sitename viewcdnedgepop edgepop pop edge edgesite"
@@ -82,11 +85,32 @@ package enum ColumnRole: String, CaseIterable, Sendable {
     "series", "seriesname", "seriestitle", "videoseries", "show", "showname", "showtitle", "grandparenttitle", "season",
     "seasonnumber", "parenttitle", "episode", "episodenumber",
   ]
+  /// The ids and numbers that place an episode in its series.
+  static let episodeNumbers = [
+    "seriesid", "showid", "seasonid", "season", "seasonnumber", "episodeid", "episode", "episodenumber", "episodeno",
+    "episodenr",
+  ]
+  /// The columns that say what kind of media a row is about, and those that may also hold a genre.
+  static let mediaTypes = ["mediatype", "itemtype", "mediakind", "mimetype", "librarytype", "sectiontype"]
+  static let contentTypes = ["contenttype", "assettype", "streamtype", "type", "kind", "format"]
   /// The flags of views that never played.
   static let failureFlags = [
     "exitbeforevideostart", "exitbeforevideostarts", "ebvs", "videostartupfailure", "videostartfailure", "vsf",
     "startuperror",
   ]
+
+  /// The meaning of a name, also with a prefix as in `weekly_views` and `avg_minutes_watched`.
+  static func meaning(of key: String) -> Meaning? {
+    if let known = meanings[key] { return known }
+    func rest(after prefixes: [String]) -> Meaning? {
+      prefixes.first(where: key.hasPrefix).flatMap { meanings[String(key.dropFirst($0.count))] }
+    }
+    if let sum = rest(after: ["hourly", "daily", "weekly", "monthly"]), sum.role == .plays || sum.role == .watch {
+      return (sum.role, sum.unit, 100 + sum.rank)
+    }
+    guard let mean = rest(after: ["average", "avg", "mean"]), mean.role == .watch else { return nil }
+    return (.meanWatch, mean.unit, 100 + mean.rank)
+  }
 
   /// The meaning of every known column name.
   static let meanings: [String: Meaning] = {

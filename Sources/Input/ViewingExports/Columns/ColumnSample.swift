@@ -51,7 +51,7 @@ struct ColumnSample {
     numbers = self.content == .number ? values.map { number($0) ?? .nan } : []
   }
 
-  var meaning: ColumnRole.Meaning? { ColumnRole.meanings[key] }
+  var meaning: ColumnRole.Meaning? { ColumnRole.meaning(of: key) }
   var filledShare: Double { Double(filled.count) / Double(max(1, values.count)) }
   var isNamedAsID: Bool { ["id", "key", "guid", "uuid"].contains(where: key.hasSuffix) }
   var hasWholeNumbers: Bool { content == .number && numbers.allSatisfy { $0.isNaN || $0 >= 0 && $0 == $0.rounded() } }
@@ -67,6 +67,20 @@ struct ColumnSample {
   var hasTimes: Bool {
     guard content == .number else { return content == .date }
     return !isNamedAsID && numbers.allSatisfy { $0.isNaN || $0 > 1e7 && ExportTimes.seconds(number: $0) ?? 0 > 1.1e9 }
+  }
+
+  /// A spreadsheet keeps 15 digits of a number, and writes zeros for the rest.
+  var hasTruncatedIDs: Bool {
+    distinct >= 5 && content == .number
+      && filled.allSatisfy { $0.utf8.count >= 17 && $0.utf8.dropFirst(15).allSatisfy { $0 == UInt8(ascii: "0") } }
+  }
+
+  /// Whether it lists kinds of media and not genres, so that `music` means audio.
+  var listsMediaTypes: Bool { ColumnRole.mediaTypes.contains(key) || filled.contains { $0.lowercased() == "video" } }
+  var showsOtherMedia: Bool { Set(filled).contains(where: isOtherMedia) }
+
+  func isOtherMedia(_ value: String) -> Bool {
+    CellWords.isOtherMedia(value) || CellWords.isAudioOrGenre(value) && listsMediaTypes
   }
 
   /// Whether the rows that agree in another column agree in this one too.

@@ -32,6 +32,7 @@ extension ExportColumns {
   /// The columns that may split the plays of a title and a time, such as the country and the device.
   var dimensions: [ColumnSample] {
     let named = [ColumnRole.site, .country, .device, .live, .event].compactMap(sample)
+      + [sample(.media)].compactMap(\.self).filter { $0.index != self[.live]?.index }
     return named
       + unassigned.filter {
         [.text, .flag, .empty].contains($0.content) && $0.meaning?.role != .title
@@ -39,7 +40,35 @@ extension ExportColumns {
       }
   }
 
-  private var namesViewers: Bool { [ColumnRole.view, .viewer].contains { sample($0)?.filled.isEmpty == false } }
+  /// The columns besides the dimensions that may tell two rows of a title and a time apart, such as a city.
+  var otherLabels: [ColumnSample] {
+    let split = dimensions.map(\.index)
+    return unassigned.filter { label in
+      !split.contains(label.index) && sample(.title).map(label.isAttribute) != true
+        && (label.content == .text || label.isNamedAsID && label.distinct < label.filled.count)
+    }
+  }
+
+  /// Up to two columns that may be the id of a view with several rows; `ViewSamples` tests them on all rows.
+  var possibleViewIDs: [ColumnSample] {
+    guard !hasCounts, !isGiven(.view), timeStep == 0, self[.view] == nil || hasVisitIDs, let title = sample(.title)
+    else { return [] }
+    let ids = ([sample(.view)].compactMap(\.self) + unassigned).filter { id in
+      (id.meaning == nil || id.meaning?.role == .view) && id.filledShare >= 0.9 && !id.hasTimes
+        && (id.content == .text || id.hasWholeNumbers && (id.isNamedAsID || id.distinct * 2 <= id.filled.count))
+        && id.distinct > title.distinct && title.isDetermined(by: id) && sample(.viewer)?.isDetermined(by: id) != false
+    }
+    // The id of a view repeats, and that of a row does not.
+    return Array(ids.sorted { ($0.distinct, $0.isNamedAsID ? 0 : 1) < ($1.distinct, $1.isNamedAsID ? 0 : 1) }.prefix(2))
+  }
+
+  /// Whether the view's id may be that of a visit or of a file's row, so that each start is another view.
+  var hasVisitIDs: Bool {
+    !isGiven(.view)
+      && (sample(.view)?.key == "id" || sample(.view)?.key == "sessionid" && sample(.time)?.key.contains("start") == true)
+  }
+
+  var namesViewers: Bool { [ColumnRole.view, .viewer].contains { sample($0)?.filled.isEmpty == false } }
 
   /// Whether the count stands beside single sessions, as a title's counter does, or as a 1 in every row.
   private var countDescribesSessions: Bool {
@@ -61,7 +90,12 @@ extension ExportColumns {
     let parts =
       [time] + dimensions.filter { !$0.isAttribute(of: title) }
       + [timeOfDay].compactMap { $0.map { samples[$0.index] } }
-    let rows = title.values.indices.filter { !title.values[$0].isEmpty }
+    // A row that joined downloads repeat has the same amounts again, which two sessions seldom have.
+    let amounts = samples.filter { [.number, .clock].contains($0.content) && !$0.hasTimes && !$0.isAttribute(of: title) }
+    var seen: Set<[String]> = []
+    let rows = title.values.indices.filter { row in
+      !title.values[row].isEmpty && (amounts.isEmpty || seen.insert(samples.map { $0.values[row] }).inserted)
+    }
     let cells = rows.map { row in parts.map { $0.values[row] } }
     let keys = zip(rows, cells).map { row, cell in
       cell + ([title.index] + titlePrefixes).map { samples[$0].values[row] }
@@ -83,28 +117,35 @@ extension ExportColumns {
     guard let title = sample(.title), !title.values.isEmpty else { return }
     let maySum = options.rows != nil || timeStep > 0 && !namesViewers
     let areSums = options.rows != nil || maySum && lacksRepeats
-    let amounts = unassigned.filter {
-      !isGiven(.plays) && $0.content == .number && $0.meaning == nil && !$0.isNamedAsID && !$0.hasTimes
-    }
-    let named = amounts.filter { $0.hasWholeNumbers && ColumnRole.countEndings.contains(where: $0.key.hasSuffix) }
+    let time = sample(.time) ?? sample(.endTime)
+    let amounts = unassigned.filter { !isGiven(.plays) && $0.content == .number && $0.mayBeAmount(time: time) }
+    let named = amounts.filter { $0.hasWholeNumbers && $0.isNamedAsCount }
     let varying = amounts.filter { !$0.isAttribute(of: title) }
-    let counts = named.isEmpty ? varying.filter(\.hasWholeNumbers) : named
+    let counts = named.isEmpty ? varying.filter(\.mayBeCount) : named
     let isCount =
       named.isEmpty ? areSums && self[.watch] == nil : maySum
+    let summary = sample(.meanWatch) ?? unassigned.first { $0.content == .number && $0.isRank(by: time) }
+      ?? unassigned.first { areSums && [.number, .clock].contains($0.content) && $0.isNamedAsMean }
     if isCount, counts.count == 1 {
       self[.plays] = column(counts[0], isGuess: true)
-    } else if areSums, named.isEmpty, self[.watch] != nil {
+    } else if areSums || maySum && meanBesideSum != nil, named.isEmpty, self[.watch] != nil {
       hasCounts = !isGiven(.plays) || options.rows != nil
     } else if isCount && !counts.isEmpty || maySum && self[.watch] == nil && !varying.isEmpty {
       let shown = (counts.isEmpty ? varying : counts).prefix(4)
-      let choices = shown.map { "--columns \($0.hasWholeNumbers ? "plays" : "watch_h")=\($0.option)" }
+      let choices = shown.map { advice([$0.mayBeCount ? (.plays, nil, $0.option) : (.watch, $0.namedUnit, $0.option)]) }
       throw InputError(
         place,
         "a row may be one session, or sum up several in \(shown.map { "'\($0.name)'" }.joined(separator: " or "))",
         suggestion: (choices + ["--rows sessions"]).joined(separator: " or "))
     } else if options.rows != nil {
       throw InputError(
-        place, "no column has a count or a watch time; \(columnList)", suggestion: "--columns plays=COLUMN")
+        place, "no column has a count or a watch time; \(columnList)", suggestion: advice([(.plays, nil, "COLUMN")]))
+    } else if maySum, self[.watch] == nil, let summary {
+      throw InputError(
+        place,
+        "'\(summary.name)' is \(summary.isRank(by: time) && self[.meanWatch] == nil ? "a rank" : "an average"), "
+          + "and no column has the number of plays",
+        suggestion: "export the plays too, or name them with \(advice([(.plays, nil, "COLUMN")]))")
     }
   }
 

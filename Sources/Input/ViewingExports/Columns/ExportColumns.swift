@@ -18,6 +18,8 @@ struct ExportColumns {
   /// The header.
   let place: InputPlace
   private var columns: [ColumnRole: Column] = [:]
+  /// The columns that the user has given, as `--columns` names them.
+  private var givenOptions: [ColumnRole: String] = [:]
   /// The column with the time of day or the hour, where the time column has only the date.
   var timeOfDay: Column?
   /// The columns of the series and the season, where the title is only the name of an episode.
@@ -28,6 +30,8 @@ struct ExportColumns {
   private(set) var startEvent: String?
   /// Whether a row sums up several plays.
   var hasCounts = false
+  /// The mean watch time, where it and their sum give the number of plays.
+  private(set) var meanBesideSum: Column?
 
   subscript(role: ColumnRole) -> Column? {
     get { columns[role] }
@@ -46,12 +50,17 @@ struct ExportColumns {
     chooseDuration()
     choosePosition()
     chooseStreamType()
-    if self[.watch] != nil { self[.meanWatch] = nil }
+    chooseMediaType()
+    if self[.watch] != nil {
+      if self[.plays] == nil, self[.meanWatch]?.unit != nil { meanBesideSum = self[.meanWatch] }
+      self[.meanWatch] = nil
+    }
     chooseViewID()
     try chooseRowKind()
     chooseMeanOrSum()
     try chooseEvent()
-    try refuseTruncatedIDs()
+    try refuseTruncatedTitles()
+    warnOfGivenColumns()
   }
 
   func sample(_ role: ColumnRole) -> ColumnSample? { self[role].map { samples[$0.index] } }
@@ -73,7 +82,7 @@ struct ExportColumns {
 
   /// The columns whose names suit a role and whose values do not contradict it, the best first.
   func candidates(_ role: ColumnRole) -> [ColumnSample] {
-    let given = ColumnRole.allCases.filter { $0 != role && isGiven($0) }.map { self[$0]?.index }
+    let given = ColumnRole.allCases.filter { $0 != role && $0 != .media && isGiven($0) }.map { self[$0]?.index }
     // Vendors export every column, including those that a customer leaves empty.
     func rank(_ sample: ColumnSample) -> Int {
       (sample.meaning?.rank ?? 0) + (sample.content == .empty ? 2_000 : sample.filledShare < 0.5 ? 1_000 : 0)
@@ -97,6 +106,7 @@ struct ExportColumns {
       if !chosen.isClock { chosen.unit = given.unit ?? chosen.unit }
       chosen.unit = chosen.unit.flatMap { role.units.contains($0) ? $0 : nil }
       self[role] = chosen
+      givenOptions[role] = samples[index].option
     }
   }
 
@@ -105,7 +115,7 @@ struct ExportColumns {
       guard let best = candidates(role).first else { continue }
       guard samples.count(where: { $0.key == best.key }) == 1 else {
         throw InputError(
-          place, "the column '\(best.name)' appears twice", suggestion: "--columns \(role.rawValue)=\(best.index + 1)")
+          place, "the column '\(best.name)' appears twice", suggestion: advice([(role, nil, "\(best.index + 1)")]))
       }
       self[role] = column(best)
     }
@@ -143,8 +153,9 @@ struct ExportColumns {
     self[.length] = column(duration, isGuess: vendor != .youTube)
   }
 
-  /// A column called position is where the view ended if it is never less than the watch time.
+  /// A column called position may be a rank, and is where the view ended if it is never less than the watch time.
   private mutating func choosePosition() {
+    if !isGiven(.position), sample(.position)?.hasRanks(by: sample(.time)) == true { self[.position] = nil }
     guard let position = sample(.position), let watch = sample(.watch), !isGiven(.position), !isGiven(.endPosition),
       self[.endPosition] == nil, ["position", "offset"].contains(where: position.key.hasPrefix)
     else { return }
@@ -167,6 +178,20 @@ struct ExportColumns {
     }
     if let shown = (named + unnamed).first(where: showsLive) {
       self[.live] = column(shown, isGuess: shown.meaning == nil)
+    }
+  }
+
+  /// Takes a column that shows music or other media without video, or else one whose name says that it might.
+  private mutating func chooseMediaType() {
+    guard !isGiven(.media) else { return }
+    let named = (ColumnRole.mediaTypes + ColumnRole.contentTypes).compactMap { key in samples.first { $0.key == key } }
+    let unnamed = unassigned.filter { sample in
+      sample.meaning == nil && sample.distinct <= 8 && sample.filled.contains(where: CellWords.isVideo)
+        && Set(sample.filled).count { CellWords.isVideo($0) || sample.isOtherMedia($0) } * 3 >= sample.distinct * 2
+    }
+    let shown = (named + unnamed).first(where: \.showsOtherMedia)
+    self[.media] = (shown ?? named.first).map { chosen in
+      column(chosen, isGuess: !named.contains { $0.index == chosen.index })
     }
   }
 
@@ -204,21 +229,43 @@ struct ExportColumns {
     }
   }
 
-  /// A spreadsheet keeps 15 digits of a number, and writes zeros for the rest.
-  private func refuseTruncatedIDs() throws(InputError) {
-    for role in [ColumnRole.title, .view] {
-      guard let ids = sample(role), ids.distinct >= 5, ids.content == .number,
-        ids.filled.allSatisfy({ $0.utf8.count >= 17 && $0.utf8.dropFirst(15).allSatisfy { $0 == UInt8(ascii: "0") } })
-      else { continue }
-      throw Self.roundedID(ids.filled[0], in: ids.name, role: role, at: place)
+  private func refuseTruncatedTitles() throws(InputError) {
+    guard let ids = sample(.title), ids.hasTruncatedIDs else { return }
+    throw roundedTitles(as: ids.filled[0], at: place)
+  }
+
+  func roundedTitles(as id: String, at place: InputPlace) -> InputError {
+    InputError(
+      place,
+      "a spreadsheet has rounded the ids in the column '\(self[.title]?.name ?? "")', as in '\(id.shortened(to: 40))'",
+      suggestion: "use the file as it was exported, or \(advice([(.title, nil, "COLUMN")]))")
+  }
+
+  /// Warns where the values contradict `--columns`.
+  private func warnOfGivenColumns() {
+    if isGiven(.plays), let plays = sample(.plays), plays.hasRanks(by: sample(.time)) {
+      InputWarnings.post(place, "the column '\(plays.name)' is read as the plays, but its values look like ranks")
+    }
+    guard !hasCounts, self[.view] == nil, let title = sample(.title), let time = sample(.time) ?? sample(.endTime)
+    else { return }
+    for role in [ColumnRole.view, .viewer] where isGiven(role) && self[role] == nil {
+      guard let ids = candidates(role).first, role == .view || timeStep == 0 else { continue }
+      let views = ids.values.indices.filter { !ids.values[$0].isEmpty }.map {
+        [ids.values[$0], title.values[$0], role == .view ? "" : time.values[$0]]
+      }
+      guard (views.count - Set(views).count) * 100 > views.count else { continue }
+      InputWarnings.post(
+        place, "the column '\(ids.name)' shows repeated views, which may count twice with \(role.rawValue)=none")
     }
   }
 
-  static func roundedID(_ id: String, in name: String, role: ColumnRole, at place: InputPlace) -> InputError {
-    InputError(
-      place, "a spreadsheet has rounded the ids in the column '\(name)', as in '\(id.shortened(to: 40))'",
-      suggestion: "use the file as it was exported, or --columns \(role.rawValue)=\(role == .title ? "COLUMN" : "none")"
-    )
+  /// A `--columns` option with some choices, and with what the user has already given for the other roles.
+  func advice(_ choices: [(role: ColumnRole, unit: ColumnUnit?, column: String)]) -> String {
+    let given = ColumnRole.allCases.filter { role in isGiven(role) && !choices.contains { $0.role == role } }.map {
+      (role: $0, unit: options.columns[$0]?.unit, column: givenOptions[$0] ?? "none")
+    }
+    let pairs = (given + choices).map { "\($0.role.rawValue)\($0.unit.map { "_" + $0.rawValue } ?? "")=\($0.column)" }
+    return "--columns \(pairs.joined(separator: ","))"
   }
 
   /// Whether times without a zone are UTC and not local times.
@@ -233,6 +280,7 @@ struct ExportColumns {
     ColumnRole.allCases.compactMap { role in
       guard let column = self[role], samples[column.index].content != .empty else { return nil }
       if role == .endTime, self[.time] != nil, !watchesUntilEnd { return nil }
+      if role == .media, !isGiven(.media), !samples[column.index].showsOtherMedia { return nil }
       var names = [column.name]
       if role == .time, let timeOfDay { names.append(timeOfDay.name) }
       if role == .title { names.insert(contentsOf: titlePrefixes.map { samples[$0].name }, at: 0) }

@@ -48,8 +48,10 @@ struct UnitInference {
       throw InputError(
         InputPlace(source: source, path: "column \(sum.index + 1)"),
         "'\(sum.name)' seems to sum up the watch time of several sessions, and has no unit",
-        suggestion: Self.options(.watch, ColumnRole.watch.units, sum) + ", or --rows sessions")
+        suggestion: Self.options(columns, .watch, ColumnRole.watch.units, sum) + ", or --rows sessions")
     }
+    // Without a count, the rows hold a mean whose unit is known.
+    let watch = columns.hasCounts && columns[.plays] == nil ? Histogram() : self.watch
     let watchRole: ColumnRole = columns[.watch] == nil ? .meanWatch : .watch
     func units(_ role: ColumnRole, _ value: Double?, in plausible: ClosedRange<Double>) -> [ColumnUnit] {
       guard let value, let column = columns[role] else { return [] }
@@ -58,7 +60,7 @@ struct UnitInference {
         InputWarnings.post(
           InputPlace(source: source),
           "the column '\(column.name)' is read as \(unit.words[0]), but its values of about \(Self.text(value)) are unlikely",
-          suggestion: Self.options(role, role.units.filter { $0 != unit }, column))
+          suggestion: Self.options(columns, role, role.units.filter { $0 != unit }, column))
       }
       return [unit]
     }
@@ -69,7 +71,7 @@ struct UnitInference {
         throw InputError(
           InputPlace(source: source, path: "column \(column.index + 1)"),
           "the unit of '\(column.name)' is ambiguous: its values of about \(Self.text(value)) \(cause)",
-          suggestion: Self.options(role, units.isEmpty ? role.units : units, column))
+          suggestion: Self.options(columns, role, units.isEmpty ? role.units : units, column))
       }
       column.unit = units[0]
       column.isGuess = true
@@ -79,8 +81,11 @@ struct UnitInference {
     var watchUnits = units(watchRole, watch.typical, in: 10...14_400)
     var lengthUnits = units(.length, length.typical, in: 10...21_600)
     if let watched = watch.typical, let whole = length.typical, !watchUnits.isEmpty, !lengthUnits.isEmpty {
+      // The samples of a view are a tiny share of the title, which matters only if it decides between units.
+      let isSettled =
+        lengthUnits.count == 1 && (watchUnits == [.milliseconds] || columns[watchRole]?.unit != nil && columns.isGiven(watchRole))
       func fit(_ watch: ColumnUnit, _ length: ColumnUnit) -> Bool {
-        0.03...1.5 ~= watched * watch.factor / (whole * length.factor)
+        (isSettled ? 0 : 0.03)...1.5 ~= watched * watch.factor / (whole * length.factor)
       }
       watchUnits = watchUnits.filter { unit in columns[watchRole]?.unit != nil || lengthUnits.contains { fit(unit, $0) }
       }
@@ -109,7 +114,9 @@ struct UnitInference {
     NumberText.shortest(value < 10 ? (value * 1_000).rounded() / 1_000 : value.rounded())
   }
 
-  private static func options(_ role: ColumnRole, _ units: [ColumnUnit], _ column: ExportColumns.Column) -> String {
-    units.map { "--columns \(role.rawValue)_\($0.rawValue)=\(column.index + 1)" }.joined(separator: " or ")
+  private static func options(
+    _ columns: ExportColumns, _ role: ColumnRole, _ units: [ColumnUnit], _ column: ExportColumns.Column
+  ) -> String {
+    units.map { columns.advice([(role, $0, "\(column.index + 1)")]) }.joined(separator: " or ")
   }
 }

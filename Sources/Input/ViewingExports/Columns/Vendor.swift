@@ -3,6 +3,7 @@ enum Vendor: String {
   case mux = "Mux Data"
   case conviva = "Conviva"
   case npaw = "NPAW"
+  case bitmovin = "Bitmovin Analytics"
   case youTube = "YouTube"
   case jellyfin = "Jellyfin"
   case tautulli = "Tautulli"
@@ -17,6 +18,8 @@ enum Vendor: String {
       self = .conviva
     } else if has("effectiveplaytime") {
       self = .npaw
+    } else if has("impressionid") && has("played") && has("videotimestart", "videotimeend", "sequencenumber") {
+      self = .bitmovin
     } else if has("videopublishtime", "liveorondemand", "estimatedminuteswatched", "engagedviews")
       || has("content") && has("videotitle") && has("duration")
     {
@@ -35,9 +38,10 @@ enum Vendor: String {
     switch (self, key) {
     case (.mux, "watchtime"), (.mux, "viewplayingtime"), (.mux, "viewcontentwatchtime"),
       (.mux, "viewtotalcontentplaybacktime"), (.mux, "videoduration"), (.mux, "playersourceduration"),
-      (.mux, "viewmaxplayheadposition"), (.conviva, "playingtime"):
+      (.mux, "viewmaxplayheadposition"), (.conviva, "playingtime"), (.bitmovin, "played"),
+      (.bitmovin, "videoduration"), (.bitmovin, "videotimestart"), (.bitmovin, "videotimeend"):
       .milliseconds
-    case (.mux, "weightedaveragebitrate"): .bps
+    case (.mux, "weightedaveragebitrate"), (.bitmovin, "videobitrate"): .bps
     case (.conviva, "averagebitrate"): .kbps
     case (.npaw, "effectiveplaytime"), (.youTube, "duration"), (.jellyfin, "playduration"), (.tautulli, "playduration"),
       (.tautulli, "duration"):

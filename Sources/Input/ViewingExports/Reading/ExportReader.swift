@@ -56,6 +56,8 @@ package struct ExportReader {
         ledger.add(row.omission ?? .noTime, row)
         continue
       }
+      if row.hasRoundedID { ledger.add(.roundedID, row) }
+      if parser.roundedTitles[Int(row.title)] { ledger.add(.roundedTitle, row) }
       if row.omission == nil { formats[number].units.add(row) }
       try rows.append(row)
     }
@@ -82,10 +84,31 @@ package struct ExportReader {
     return formats.count - 1
   }
 
+  /// A few rounded ids do no harm. More get a warning, and many rounded titles an error.
+  private func checkRoundedIDs() throws(InputError) {
+    let advice = "use the file as it was exported"
+    let titles = ledger[.roundedTitle]
+    if let place = ledger.firstPlace(.roundedTitle), titles.rows * 20 > rowCount {
+      if titles.rows * 4 > rowCount, let number = formatNumbers[titles.firstFile] {
+        throw formats[number].columns.roundedTitles(as: parser.titles.names[titles.firstTitle], at: place)
+      }
+      InputWarnings.post(
+        place,
+        "a spreadsheet has rounded the title's id in \(titles.rows * 100 / rowCount) % of the rows, which may merge titles",
+        suggestion: advice)
+    }
+    guard let place = ledger.firstPlace(.roundedID), ledger[.roundedID].rows * 20 > rowCount else { return }
+    InputWarnings.post(
+      place,
+      "a spreadsheet has rounded the id of the view or viewer in \(ledger[.roundedID].rows * 100 / rowCount) % of the "
+        + "rows, so viewers may be missed and repeated views may count twice", suggestion: advice)
+  }
+
   /// Hands over the rows, with their values in seconds and kbit/s, and their start positions.
   ///
   /// - Throws: `InputError` if a unit or the order of day and month is ambiguous.
   mutating func takeRows() throws -> RowStore {
+    try checkRoundedIDs()
     let isMonthFirst = try parser.times.isMonthFirst()
     for number in formats.indices {
       let units = formats[number].units
@@ -104,7 +127,7 @@ package struct ExportReader {
       let factor = factors[Int(row.file)]
       if isMonthFirst { row.time += Double(row.daysIfMonthFirst) * 86_400 }
       if sumsWatchTime { row.plays = (row.plays * factor.watch).rounded() }
-      row.watch = Float(Double(row.watch) * factor.watch)
+      if !sumsWatchTime { row.watch = Float(Double(row.watch) * factor.watch) }
       row.position = Float(Double(row.position) * factor.position)
       row.endPosition = Float(Double(row.endPosition) * factor.endPosition)
       row.length = Float(Double(row.length) * factor.length)

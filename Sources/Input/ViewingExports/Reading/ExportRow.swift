@@ -6,6 +6,8 @@ struct ExportRow: BitwiseCopyable {
   var plays = 1.0
   /// A hash of the view's id, or 0; in a table of counts, a hash of the dimensions.
   var identity: UInt64 = 0
+  /// Hashes of cells without a role, or 0: the possible ids of the view, or in a table of counts the other labels.
+  var otherIDs = SIMD2<UInt32>.zero
   /// A hash of the viewer's id, or 0.
   var viewer: UInt32 = 0
   var title: Int32 = 0
@@ -25,6 +27,8 @@ struct ExportRow: BitwiseCopyable {
   /// Why it is no play of a title.
   var omission: RowLedger.Reason?
   var isPhone = false
+  /// Whether a spreadsheet has rounded the id of its view or viewer.
+  var hasRoundedID = false
 
   /// The watch time of all of its plays in whole seconds, or their number if that is unknown.
   var weight: Double { max(1, (plays * Double(watch > 0 ? min(86_400, watch) : 1)).rounded()) }

@@ -75,11 +75,15 @@ struct ExportTimes {
 
   /// A day if a column has only dates, an hour if it has only whole hours, and else 0.
   static func step(of column: ColumnSample) -> Double {
-    let times =
-      column.content == .number ? column.numbers.compactMap(seconds(number:)) : column.filled.compactMap(seconds(text:))
+    let times = seconds(of: column).compactMap(\.self)
     return [86_400.0, 3_600].first { step in
       !times.isEmpty && times.allSatisfy { $0.truncatingRemainder(dividingBy: step) == 0 }
     } ?? 0
+  }
+
+  /// The time in each of the first rows.
+  static func seconds(of column: ColumnSample) -> [Double?] {
+    column.content == .number ? column.numbers.map(seconds(number:)) : column.values.map(seconds(text:))
   }
 
   /// Reads a date in either order of day and month.

@@ -14,6 +14,10 @@ struct RowLayout {
   let watch: Duration
   /// Columns in the unit of `watch` that stand in for an empty cell.
   let otherWatches: [Int]
+  /// The column that stands in for a watch time of 0: Mux counts content time only while it knows the picture's size.
+  let playingTime: Int?
+  /// The mean watch time beside their sum, and the seconds of its unit.
+  let meanWatch: (duration: Duration, seconds: Float)
   let isWatchMean: Bool
   /// Whether an empty watch time means that nothing was played.
   let isEmptyUnplayed: Bool
@@ -26,12 +30,18 @@ struct RowLayout {
   let device: Int?
   let viewer: Int?
   let view: Int?
+  let hasTruncatedViewIDs: Bool
+  /// The columns of `ExportRow.otherIDs`.
+  let otherIDs: [Int]
   /// Whether a viewer and a time identify a view.
   let hasExactTimes: Bool
   /// Whether the id may be that of a visit or of a file's row, so that each start is another view.
   let isVisitID: Bool
   let live: Int?
   let isLiveFlag: Bool
+  let media: Int?
+  /// Whether `music` there means audio, and no genre.
+  let listsMediaTypes: Bool
   let event: Int?
   let startEvent: [UInt8]
   let site: Int?
@@ -54,6 +64,9 @@ struct RowLayout {
     // Mux's watch_time includes the wait for a video that never starts.
     otherWatches = columns.candidates(.watch).filter { isMux && $0.key.hasPrefix("view") && $0.meaning?.unit == nil }
       .map(\.index)
+    playingTime = otherWatches.first { columns.samples[$0].key == "viewplayingtime" }
+    let mean = columns.meanBesideSum
+    meanWatch = ((mean?.index, mean?.isClock ?? false), Float(mean?.unit?.factor ?? 1))
     isEmptyUnplayed =
       isMux && !columns.samples.contains { $0.key == "watched" } && columns.sample(.watch)?.content != .empty
     failures = columns.unassigned.compactMap { sample in
@@ -69,10 +82,11 @@ struct RowLayout {
     viewer = columns[.viewer]?.index
     view = columns[.view]?.index
     hasExactTimes = columns.timeStep == 0
-    isVisitID =
-      !columns.isGiven(.view)
-      && (columns.sample(.view)?.key == "id"
-        || columns.sample(.view)?.key == "sessionid" && columns.sample(.time)?.key.contains("start") == true)
+    isVisitID = columns.hasVisitIDs
+    hasTruncatedViewIDs = columns.sample(.view)?.hasTruncatedIDs ?? false
+    otherIDs = (columns.hasCounts ? columns.otherLabels : columns.possibleViewIDs).map(\.index)
+    media = columns[.media]?.index
+    listsMediaTypes = columns.isGiven(.media) || columns.sample(.media)?.listsMediaTypes == true
     event = columns[.event]?.index
     startEvent = Array((columns.startEvent ?? "").utf8)
     live = columns[.live]?.index

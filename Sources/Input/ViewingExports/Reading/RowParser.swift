@@ -11,12 +11,16 @@ struct RowParser {
     var isAll = false
     var isLive = false
     var isPhone = false
+    var isOtherMedia = false
+    var isAudioOrGenre = false
     var truth: Bool?
   }
 
   private(set) var titles = ColumnNames(ignoresCase: false)
   /// By title: its name for people, or an empty text.
   private(set) var labels: [String] = []
+  /// By title: whether a spreadsheet has rounded its id.
+  private(set) var roundedTitles: [Bool] = []
   private(set) var sites = ColumnNames(ignoresCase: true)
   private(set) var times: ExportTimes
   /// By the hash of a cell, so that most rows need no strings.
@@ -47,6 +51,9 @@ struct RowParser {
     row.site = try self.site(cells, layout.site, given: site)
     row.watch = try cells.watchTime(layout.watch.index, isClock: layout.watch.isClock)
     for column in layout.otherWatches where row.watch.isNaN { row.watch = try cells.watchTime(column, isClock: false) }
+    if row.watch == 0, let column = layout.playingTime, case let other = try cells.quantity(column), other > 0 {
+      row.watch = other
+    }
     if let column = layout.endTime, let end = try time(cells, column, timeOfDay: nil) {
       let seconds = abs(end[0] - start[0]) <= abs(end[1] - start[1]) ? end[0] - start[0] : end[1] - start[1]
       row.watch = seconds < 0 ? .infinity : Float(seconds)
@@ -56,22 +63,21 @@ struct RowParser {
     row.length = try cells.quantity(layout.length.index, isClock: layout.length.isClock)
     row.bitrate = try cells.quantity(layout.bitrate)
     row.isPhone = words(cells[layout.device]).isPhone
-    let viewer = try id(cells, layout.viewer, role: .viewer)
-    row.viewer = viewer == 0 ? 0 : max(1, UInt32(truncatingIfNeeded: viewer))
+    let viewer = id(cells[layout.viewer])
+    row.viewer = viewer.isRounded ? 0 : Self.shortened(viewer.hash)
     row.omission = titleOmissions[Int(row.title)]
     if case let type = words(cells[layout.live]), type.isLive || layout.isLiveFlag && type.truth == true {
       row.omission = .live
+    }
+    if case let type = words(cells[layout.media]), type.isOtherMedia || layout.listsMediaTypes && type.isAudioOrGenre {
+      row.omission = .otherMedia
     }
     if layout.event != nil, cells[layout.event]?.elementsEqual(layout.startEvent) != true { row.omission = .otherEvent }
     if layout.hasCounts {
       try addCounts(to: &row, cells, layout)
       return row
     }
-    row.identity = try id(cells, layout.view, role: .view)
-    if row.identity != 0, layout.isVisitID { row.identity = StreamKey.mixed(row.identity ^ row.time.bitPattern) }
-    if row.identity == 0, viewer != 0, layout.hasExactTimes {
-      row.identity = StreamKey.mixed(viewer ^ row.time.bitPattern)
-    }
+    identify(&row, viewer: viewer, cells, layout)
     if row.watch == 0
       || !(row.watch > 0 && row.watch.isFinite)
         && (layout.isEmptyUnplayed && row.watch.isNaN
@@ -82,18 +88,38 @@ struct RowParser {
     return row
   }
 
+  /// Gives the rows of one view the same identity: by its id, or else by the viewer and the exact time.
+  private func identify(_ row: inout ExportRow, viewer: ID, _ cells: ExportCells, _ layout: RowLayout) {
+    var view = id(cells[layout.view])
+    view.isRounded = view.isRounded || view.hash != 0 && layout.hasTruncatedViewIDs
+    row.hasRoundedID = view.isRounded || viewer.isRounded
+    if view.hash != 0, !view.isRounded {
+      row.identity = layout.isVisitID ? StreamKey.mixed(view.hash ^ row.time.bitPattern) : view.hash
+    } else if viewer.hash != 0, !viewer.isRounded, layout.hasExactTimes {
+      row.identity = StreamKey.mixed(viewer.hash ^ row.time.bitPattern)
+    } else if row.hasRoundedID, layout.hasExactTimes {
+      // Several ids round to one, so only equal rows are taken for repeats.
+      row.identity = RowGroups.key(view.hash &+ viewer.hash, row.time.bitPattern, UInt64(row.watch.bitPattern))
+    }
+    for (number, column) in layout.otherIDs.enumerated() {
+      if case let other = id(cells[column]), !other.isRounded { row.otherIDs[number] = Self.shortened(other.hash) }
+    }
+  }
+
   private mutating func addCounts(to row: inout ExportRow, _ cells: ExportCells, _ layout: RowLayout) throws {
     if let column = layout.plays {
       row.plays = try cells.count(column)
       if !layout.isWatchMean, row.plays > 0 { row.watch = Float(Double(row.watch) / row.plays) }
     } else {
       row.plays = row.watch.isFinite ? Double(row.watch) : .nan
-      row.watch = .nan
+      let (mean, seconds) = layout.meanWatch
+      row.watch = try cells.quantity(mean.index, isClock: mean.isClock) * seconds
     }
     if row.plays.isNaN {
       row.plays = 0
       row.omission = .noCount
     }
+    for column in layout.otherIDs { row.otherIDs[0] &+= Self.shortened(cells[column].map { NameTable.hash($0) } ?? 0) }
     for (number, column) in layout.dimensions.enumerated() {
       let words = words(cells[column])
       row.identity &+= cells[column].map { NameTable.hash($0) } ?? 0
@@ -132,18 +158,18 @@ struct RowParser {
     var hash = cell.map { NameTable.hash($0) } ?? 0
     for column in layout.titlePrefixes { hash = cells[column].map { NameTable.hash($0, seed: hash) } ?? hash }
     if let known = titleNumbers[hash] { return known }
-    try refuseRounded(cells, layout.title, role: .title)
     var name = cells.text(layout.title) ?? ""
     // A data frame turns the ids of a column with gaps into floating-point numbers.
     if layout.isTitleID, name.hasSuffix(".0"), name.dropLast(2).allSatisfy(\.isNumber) { name.removeLast(2) }
     let isPlaceholder = CellWords.isPlaceholder(name)
-    let prefixes = isPlaceholder ? [] : layout.titlePrefixes.compactMap(cells.text)
+    let prefixes = isPlaceholder ? [] : layout.titlePrefixes.compactMap(cells.text).filter { !CellWords.isPlaceholder($0) }
     let number = titles.number(of: (prefixes + [name]).joined(separator: " - "))
     guard number < Self.titleLimit else {
       throw InputError(cells.place(layout.title), "more than \(Self.titleLimit) titles, which is the limit")
     }
     if number == labels.count {
       labels.append(cells.text(layout.titleLabel) ?? "")
+      roundedTitles.append(cell.map(CellWords.isRounded) ?? false)
       titleOmissions.append(isPlaceholder ? .noTitle : CellWords.isTotal(name) ? .total : nil)
     }
     titleNumbers[hash] = number
@@ -166,22 +192,20 @@ struct RowParser {
     return number
   }
 
-  /// The hash of an id; 0 if it is missing.
-  private func id(_ cells: ExportCells, _ column: Int?, role: ColumnRole) throws(InputError) -> UInt64 {
-    guard let column, let cell = cells[column] else { return 0 }
-    try refuseRounded(cells, column, role: role)
+  /// The hash of an id, or 0 if it is missing, and whether a spreadsheet has rounded it.
+  private typealias ID = (hash: UInt64, isRounded: Bool)
+
+  private func id(_ cell: UnsafeRawBufferPointer?) -> ID {
+    guard let cell else { return (0, false) }
     let isMissing =
       cell.contains { $0 &- UInt8(ascii: "1") < 9 }
       ? cell.elementsEqual("-1".utf8)
       : cell.allSatisfy { "0-".utf8.contains($0) } || CellWords.isPlaceholder(String(decoding: cell, as: UTF8.self))
-    return isMissing ? 0 : NameTable.hash(cell)
+    return isMissing ? (0, false) : (NameTable.hash(cell), CellWords.isRounded(cell))
   }
 
-  private func refuseRounded(_ cells: ExportCells, _ column: Int, role: ColumnRole) throws(InputError) {
-    guard let cell = cells[column], CellWords.isRounded(cell) else { return }
-    throw ExportColumns.roundedID(
-      cells.text(column) ?? "", in: cells.rows.names[column].shortened(to: 60), role: role, at: cells.place(column))
-  }
+  /// Half of a hash, which is 0 only for 0.
+  private static func shortened(_ hash: UInt64) -> UInt32 { hash == 0 ? 0 : max(1, UInt32(truncatingIfNeeded: hash)) }
 
   private mutating func words(_ cell: UnsafeRawBufferPointer?) -> Words {
     guard let cell else { return Words() }
@@ -194,6 +218,7 @@ struct RowParser {
       isTotal: CellWords.isTotal(text) || CellWords.subject(ofSubtotal: text) != nil, isAll: CellWords.isAll(text),
       isLive: CellWords.isLive(text),
       isPhone: ["phone", "mobile", "handheld"].contains { name.contains($0) } || ["ios", "android"].contains(name),
+      isOtherMedia: CellWords.isOtherMedia(text), isAudioOrGenre: CellWords.isAudioOrGenre(text),
       truth: CellWords.truth(text))
     if knownWords.count < 100_000 { knownWords[hash] = words }
     return words
