@@ -10,6 +10,8 @@ package struct StoredFormat: Sendable {
   /// Stored bit width of each tensor that was converted to a wider type.
   private var narrowBits: [String: Int] = [:]
   private var hasLinearQuantizer = false
+  /// The integer layers whose sums can saturate in onnxruntime on x86 processors without VNNI.
+  package private(set) var saturatingLayers = 0
 
   /// Whether anything is stored or computed in integers or 16-bit floats.
   package var isQuantized: Bool { !kinds.isEmpty || hasLinearQuantizer }
@@ -31,6 +33,16 @@ package struct StoredFormat: Sendable {
     counts.filter { $0.key < 32 }.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key ?? 32
   }
 
+  /// Without VNNI, two products of uint8 inputs and int8 weights are added in 16 bits, which holds weights up to 64.
+  private static func maySaturate(_ node: OnnxNode, _ reader: OnnxReader) -> Bool {
+    guard ["QLinearConv", "QLinearMatMul", "QGemm", "MatMulInteger"].contains(node.type) else { return false }
+    let name = node.input(node.type == "MatMulInteger" ? 1 : 3)
+    guard reader.type(of: node.input(0)) == .uint8, reader.type(of: name) == .int8, let weights = reader.known(name)
+    else { return false }
+    let isDepthwise = node.integer("group", 1) > 1 && weights.shape.dropFirst().first == 1
+    return !isDepthwise && weights.values.contains { $0.magnitude > 64 }
+  }
+
   /// Takes note of a node that has been read.
   mutating func record(_ node: OnnxNode, _ reader: OnnxReader) {
     func bits(_ input: Int) -> Int {
@@ -42,6 +54,7 @@ package struct StoredFormat: Sendable {
       weightCounts[widths.weight, default: 0] += count
       inputCounts[widths.input, default: 0] += count
     }
+    if Self.maySaturate(node, reader) { saturatingLayers += 1 }
     let output = node.outputs.first ?? ""
     if let precision = HalfPrecision(reader.type(of: output)) ?? HalfPrecision(reader.type(of: node.input(0))) {
       kinds.insert(precision.rawValue)

@@ -154,8 +154,10 @@ extension Resizing: OnnxOperator {
     guard targets.allSatisfy({ !$0.contains { $0 < 1 } }) else {
       throw reader.error(node, "nothing is left of the shape \(shapes[0])")
     }
+    // onnxruntime copies a tensor whose whole shape stays. Otherwise it resamples every axis whose scale is not 1.
+    let isCopy = targets == shapes
     let extents = targets[0].indices.map { axis in
-      zip(targets, shapes).allSatisfy { $0[axis] == $1[axis] } ? 0 : targets[0][axis]
+      isCopy || scales[axis] == 1 && zip(targets, shapes).allSatisfy { $0[axis] == $1[axis] } ? 0 : targets[0][axis]
     }
     let isFixed = extents.indices.allSatisfy { axis in
       extents[axis] == 0 || targets.allSatisfy { $0[axis] == extents[axis] }

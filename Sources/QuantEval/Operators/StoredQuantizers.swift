@@ -107,12 +107,12 @@ extension Quantizing: OnnxOperator {
 
   static func read(_ node: OnnxNode, _ reader: inout OnnxReader) throws(InputError) {
     let hasBlocks = node.integer("block_size", 0) != 0
+    let declared = try outputType(of: node, reader)
     if !hasBlocks, node.type == "DequantizeLinear", !node.input(1).isEmpty, reader.values(node.input(1)) == nil {
       return try DynamicQuantizationForm.readDequantization(node, &reader)
     }
     // Without a zero point the type is uint8, or since opset 21 what output_dtype says.
     let isQuantizing = node.type == "QuantizeLinear"
-    let declared = OnnxTensor.ElementType(rawValue: Int64(node.integer("output_dtype", 0)))
     let type =
       isQuantizing
       ? reader.type(of: node.inputs.count > 2 ? node.inputs[2] : "") ?? declared ?? .uint8
@@ -124,6 +124,27 @@ extension Quantizing: OnnxOperator {
     } else {
       try reader.append(node, Dequantizing(stored: own), inputs: [node.inputs[0]], type: .float)
     }
+  }
+
+  /// The type that `output_dtype` asks for; `nil` if the node has none.
+  ///
+  /// - Throws: `InputError` for a type that is not computed, such as float8, or that contradicts the zero point.
+  private static func outputType(of node: OnnxNode, _ reader: OnnxReader) throws(InputError) -> OnnxTensor.ElementType?
+  {
+    let code = node.integer("output_dtype", 0)
+    guard code != 0 else { return nil }
+    let isQuantizing = node.type == "QuantizeLinear"
+    guard let type = OnnxTensor.ElementType(rawValue: Int64(code)),
+      isQuantizing ? type.range != nil : [.float, .float16, .bfloat16].contains(type)
+    else {
+      throw reader.error(
+        node, "the output_dtype \(code)\(17...20 ~= code ? ", a float8 type," : "") is not supported",
+        suggestion: isQuantizing ? "integers of 4, 8 or 16 bits" : "float, float16 or bfloat16")
+    }
+    if isQuantizing, let zeroType = reader.type(of: node.input(2)), zeroType != type {
+      throw reader.error(node, "the output_dtype is \(type), but the zero point is \(zeroType)")
+    }
+    return type
   }
 
   func write(_ draft: inout OnnxDraft) { draft.add(stored) }

@@ -67,6 +67,9 @@ enum QuantData {
       settings.roundsActivations = runsAsStored
       let network = try OnnxReader.network(file: path, settings: settings)
       if !runsAsStored, let warning = quantizedWarning(network, path: path) { complain("warning: \(warning)") }
+      if runsAsStored, let warning = saturationWarning(network.storedFormat, path: path) {
+        complain("warning: \(warning)")
+      }
       return network
     }
     let shape = invocation.list("input-shape").compactMap { Int($0) }
@@ -83,6 +86,15 @@ enum QuantData {
     return "\(path) is already quantized (\(network.storedFormat.name)). These results take it as the reference "
       + "and do not show its own loss. To measure that, run: simrun quant compare ORIGINAL.onnx "
       + ArgumentLine.text([path]) + " --data ..."
+  }
+
+  /// Says that a stored model may do worse in onnxruntime than here; `nil` if its sums cannot saturate.
+  static func saturationWarning(_ format: StoredFormat, path: String) -> String? {
+    let count = format.saturatingLayers
+    guard count > 0 else { return nil }
+    return "\(path) has \(count) layer\(count == 1 ? "" : "s") with uint8 inputs and 8-bit signed weights, whose sums "
+      + "saturate in onnxruntime on x86 processors without VNNI. These results do not show that loss. To avoid it, "
+      + "quantize with reduce_range=True (7-bit weights) or with uint8 weights"
   }
 
   static func settings(_ invocation: Invocation) throws -> ModelSettings {

@@ -102,6 +102,7 @@ enum QuantCompareVerb {
     }
     for model in models {
       if let warning = PartColumns.warning(model.score, of: model.path) { warnings.append(warning) }
+      if let warning = QuantData.saturationWarning(model.format, path: model.path) { warnings.append(warning) }
       let overflow = model.layers.first { !$0.graphwise.isFinite }
       if model.nonFinite > 0 {
         warnings.append(
