@@ -34,12 +34,14 @@ struct FolderContents {
   }
 
   /// Refuses to go on if a result of this kind may not replace one of these files, unless `--force` is given.
-  func checkReplaceable(_ names: [String], by kind: ResultKind) throws(FileError) {
+  ///
+  /// - Parameter losesNothing: whether a file would be replaced by the same bytes.
+  func checkReplaceable(_ names: [String], by kind: ResultKind, losesNothing: (String) -> Bool) throws(FileError) {
     guard !Overwriting.isForced else { return }
     var seen: Set<String> = []
     let refused = names.filter { seen.insert($0).inserted }.compactMap { name in
       objection(toReplacing: name, by: kind).map { (name: name, reason: $0) }
-    }
+    }.filter { self.kind(of: $0.name) ?? kind != kind || !losesNothing($0.name) }
     guard let first = refused.first else { return }
     let others = refused.dropFirst().map(\.name).joined(separator: ", ").shortened(to: 100)
     throw FileError(
@@ -58,5 +60,5 @@ struct FolderContents {
     }
   }
 
-  private func checksum(of name: String) -> String? { OutputChecksums.checksum(of: "\(folder)/\(name)") }
+  func checksum(of name: String) -> String? { OutputChecksums.checksum(of: "\(folder)/\(name)") }
 }

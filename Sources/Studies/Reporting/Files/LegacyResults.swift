@@ -3,7 +3,7 @@ import TextFormats
 /// The results of releases up to 0.5.0, which wrote no checksums.
 ///
 /// Their run.json names the command. A file belongs to them only if it has a name and a beginning that one of those
-/// releases wrote. These lists are closed: newer output is known by its checksum.
+/// releases wrote, and lies beside the other files of its result. These lists are closed: newer output is known by its checksum.
 struct LegacyResults {
   let kind: ResultKind
   /// The files of the result, beginning with the one that identifies it.
@@ -44,7 +44,9 @@ struct LegacyResults {
     let design = start(of: "\(folder)/design.txt")
     let hasDesign = design.contains(" --replication ") || design.contains(" --set ")
     let designs = hasDesign ? [Self(kind: .sweepDesign, names: ["design.txt", "unvaried.txt", ".warnings.json"])] : []
-    let found = simulation(in: folder, presuming: hasDesign ? .sweep : presumed) ?? otherResult(in: folder)
+    let found =
+      simulation(in: folder) ?? tablesWithoutManifest(in: folder, of: hasDesign ? .sweep : presumed)
+      ?? otherResult(in: folder)
     guard var result = found, checksums.entries[result.names[0]] == nil else { return designs }
     let charts = OutputDirectory.files(at: "\(folder)/charts").map { "charts/\($0)" }.filter {
       start(of: "\(folder)/\($0)").contains("<svg class=\"chart\" role=\"img\"")
@@ -62,26 +64,36 @@ struct LegacyResults {
       Self(kind: .quantCompare, names: matches(ofQuantCompare, in: folder)),
       Self(kind: .headroom, names: matches(ofHeadroom, in: folder)),
     ]
-    return candidates.first { !$0.names.isEmpty }
+    return candidates.first { $0.names.count >= 2 }
+  }
+
+  /// `fingerprint` writes no run.json, nor did the sweeps of the first releases, and a killed run could lose it.
+  private static func tablesWithoutManifest(in folder: String, of kind: ResultKind) -> Self? {
+    let tables = ["summary.csv", "timeseries.csv", "cdn.csv", "sessions.csv"].filter { isTable($0, in: folder) }
+    let others = matches(ofSimulations, in: folder)
+    let isWhole =
+      kind == .sweep ? tables.first == "summary.csv" : tables.starts(with: ["summary.csv", "timeseries.csv"])
+    // Only releases with checksums write a bill.
+    guard isWhole, OutputChecksums.json(at: "\(folder)/run.json") == nil, !isTable("bill.csv", in: folder) else {
+      return nil
+    }
+    return Self(kind: kind, names: tables + others)
   }
 
   /// The tables of a run, a comparison, a sweep or `headroom`.
+  ///
+  /// With `--force`, a later release's result counts too, so that none of it stays in a folder that lost its checksums.
   @_optimize(none)
-  private static func simulation(in folder: String, presuming presumed: ResultKind) -> Self? {
-    guard let manifest = OutputChecksums.json(at: "\(folder)/run.json") else {
-      // `fingerprint` writes no run.json, nor did the sweeps of the first releases, and a killed run could lose it.
-      guard isTable("summary.csv", in: folder) else { return nil }
-      let tables = ["summary.csv", "timeseries.csv", "cdn.csv", "sessions.csv"].filter { isTable($0, in: folder) }
-      return Self(kind: presumed, names: tables + matches(ofSimulations, in: folder))
-    }
-    guard ["0.1.0", "0.4.0", "0.5.0"].contains(manifest["tool_version"]?.plainText),
-      case .array(let arguments)? = manifest["argv"]
+  private static func simulation(in folder: String) -> Self? {
+    guard let manifest = OutputChecksums.json(at: "\(folder)/run.json"), let kind = kind(of: manifest),
+      Overwriting.isForced || ["0.1.0", "0.4.0", "0.5.0"].contains(manifest["tool_version"]?.plainText)
     else { return nil }
-    let kind = kind(of: arguments.map(\.plainText))
     let others = matches(kind == .headroom ? ofHeadroom : ofSimulations, in: folder)
     var tables: [String] = []
     if case .array(let names)? = manifest["tables"] {
-      tables = names.map(\.plainText).filter { !$0.contains("/") && isTable($0, in: folder) }
+      tables = names.map(\.plainText).filter {
+        !$0.contains("/") && (Overwriting.isForced && $0.hasSuffix(".csv") || isTable($0, in: folder))
+      }
     }
     return Self(kind: kind, names: ["run.json"] + tables + others)
   }
@@ -90,8 +102,11 @@ struct LegacyResults {
     start(of: "\(folder)/\(name)").hasPrefix(table)
   }
 
-  private static func kind(of arguments: [String]) -> ResultKind {
-    switch arguments.first {
+  /// The command that a run.json names; `nil` if simrun did not write it.
+  static func kind(of manifest: JSONValue) -> ResultKind? {
+    guard manifest["tool_version"] != nil, case .array(let argv)? = manifest["argv"] else { return nil }
+    let arguments = argv.map(\.plainText)
+    return switch arguments.first {
     case "compare": .compare
     case "headroom": .headroom
     case "sweep": .sweep

@@ -1,5 +1,5 @@
 // How a command's result gets into a folder. It replaces only files that the same command wrote, and that nobody has
-// changed since; `OutputChecksums` lists them.
+// changed since; `OutputChecksums` lists them. A file that gets the same bytes again needs no entry there.
 
 package import TextFormats
 
@@ -9,11 +9,15 @@ extension OutputDirectory {
   /// - Parameters:
   ///   - names: the files that the result will certainly have.
   ///   - supersedes: as for `store`.
+  ///   - isRepeat: whether the result in the folder has the same inputs, so that files without a checksum may stay the same.
   package func checkReplaceable(
-    _ names: [String], by kind: ResultKind, supersedes: (String) -> Bool = { _ in true }, backedUp: [String] = []
+    _ names: [String], by kind: ResultKind, supersedes: (String) -> Bool = { _ in true }, backedUp: [String] = [],
+    isRepeat: Bool = false
   ) throws(FileError) {
-    try check(
-      names, by: kind, supersedes: supersedes, backedUp: backedUp, in: FolderContents(of: path, presuming: kind))
+    let contents = FolderContents(of: path, presuming: kind)
+    try check(names, by: kind, supersedes: supersedes, backedUp: backedUp, in: contents) {
+      isRepeat && contents.kind(of: $0) == nil
+    }
   }
 
   /// Stores a result in place of the earlier one of its kind: all of its files, or none.
@@ -33,7 +37,9 @@ extension OutputDirectory {
     try replace(last: last ?? OutputChecksums.fileName, write) { stage, staged in
       let contents = FolderContents(of: path, presuming: kind)
       let backedUp = backup?.names ?? []
-      try check(staged, by: kind, supersedes: supersedes, backedUp: backedUp, in: contents)
+      try check(staged, by: kind, supersedes: supersedes, backedUp: backedUp, in: contents) { name in
+        staged.contains(name) && contents.checksum(of: name) == OutputChecksums.checksum(of: stage.path(of: name))
+      }
       var earlier = contents.names(of: kind).filter(supersedes)
       // After --force, no tables of another command may stay beside the new run.json.
       if staged.contains("run.json"), let other = contents.kind(of: "run.json"), other != kind, other != .singleFile {
@@ -48,7 +54,8 @@ extension OutputDirectory {
       }
       try stage.write(checksums.text, to: OutputChecksums.fileName)
       if let backup { try make(backup) }
-      return earlier.filter { !staged.contains($0) && contents.isUnchanged($0) } + backedUp + temporary
+      let outdated = earlier.filter { !staged.contains($0) && (Overwriting.isForced || contents.isUnchanged($0)) }
+      return outdated + backedUp + temporary
     }
   }
 
@@ -56,7 +63,9 @@ extension OutputDirectory {
   package func addToResult(
     supersedes: (String) -> Bool = { _ in false }, _ write: (OutputDirectory) throws -> Void
   ) throws {
-    let kind = FolderContents(of: path).kind(of: "summary.csv")
+    let kind =
+      FolderContents(of: path).kind(of: "summary.csv")
+      ?? OutputChecksums.json(at: path(of: "run.json")).flatMap(LegacyResults.kind)
     try store(kind == .singleFile ? .run : kind ?? .run, supersedes: supersedes, write)
   }
 
@@ -96,10 +105,10 @@ extension OutputDirectory {
 
   private func check(
     _ names: [String], by kind: ResultKind, supersedes: (String) -> Bool, backedUp: [String],
-    in contents: FolderContents
+    in contents: FolderContents, losesNothing: (String) -> Bool
   ) throws(FileError) {
     for name in names { try OpenedFiles.checkWritable(path(of: name)) }
     let affected = names + contents.names(of: kind).filter(supersedes)
-    try contents.checkReplaceable(affected.filter { !backedUp.contains($0) }, by: kind)
+    try contents.checkReplaceable(affected.filter { !backedUp.contains($0) }, by: kind, losesNothing: losesNothing)
   }
 }

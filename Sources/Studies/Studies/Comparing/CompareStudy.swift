@@ -208,8 +208,8 @@ package struct CompareStudy {
   ) throws -> ComparisonResults {
     let start = ProcessMeasure.start()
     let scenario = configurations[baseline].file.scenario
-    try ResultFiles.checkReplaceable(directory, by: kind, for: scenario)
     let inputs = inputs
+    try ResultFiles.checkReplaceable(directory, by: kind, for: scenario, source: (inputs, UInt64(scenario.seed)))
     let earlier = FinishedReplications(
       in: directory, configurations: zip(configurations.map(\.name), inputs).map { ($0, $1) },
       seed: UInt64(scenario.seed))

@@ -79,16 +79,22 @@ package struct ResultFiles {
   /// another kind of result.
   ///
   /// Every file is checked again when it is replaced.
+  /// - Parameter source: the input hashes and the seed of the new result.
   /// - Throws: `FileError`; `InputError` for results in a newer format.
   static func checkReplaceable(
-    _ output: OutputDirectory, by kind: ResultKind, for scenario: Scenario? = nil, hasPage: Bool = false
+    _ output: OutputDirectory, by kind: ResultKind, for scenario: Scenario? = nil, hasPage: Bool = false,
+    source: (inputs: [String], seed: UInt64)? = nil
   ) throws {
-    _ = try RunManifest.readIfIntact(in: output.path)
+    let manifest = try RunManifest.readIfIntact(in: output.path)?.root.value
+    var isRepeat = false
+    if let source, case .array(let runs)? = manifest?["runs"], manifest?["seed"]?.plainText == "\(source.seed)" {
+      isRepeat = Set(runs.map { $0["input_sha256"]?.plainText ?? "" }) == Set(source.inputs)
+    }
     var names = ["summary.csv", "timeseries.csv", "cdn.csv", "sessions.csv", manifestName]
     if scenario?.kind == .platform { names.append("bill.csv") }
     if scenario?.cdn.edge.listed.isEmpty == false { names.append("sites.csv") }
     if hasPage { names.append(ReportFiles.pageName) }
-    try output.checkReplaceable(names, by: kind)
+    try output.checkReplaceable(names, by: kind, isRepeat: isRepeat)
   }
 
   /// Stores the tables of one run without a run.json, as `simrun fingerprint` does.

@@ -57,8 +57,9 @@ package struct RunStudy {
     let start = ProcessMeasure.start()
     let scenario = study.file.scenario
     let output = try OutputDirectory(directory)
-    try ResultFiles.checkReplaceable(output, by: .run, for: scenario, hasPage: writesPage)
     let input = study.file.inputSHA256
+    try ResultFiles.checkReplaceable(
+      output, by: .run, for: scenario, hasPage: writesPage, source: ([input], study.seed))
     let finished = FinishedReplications(
       in: output, configurations: [(study.configuration, input)], seed: study.seed)
     if !isQuiet {
