@@ -14,9 +14,9 @@ enum FittedPrices {
         "assumed; each serves its share, and with cdn.edge.sites=0 the first serves the rest",
       "providers": [
         vendor(
-          "first", share: nil,
+          "first", share: nil, perMillionRequests: 1,
           [(0, 0.085), (10, 0.08), (50, 0.06), (150, 0.04), (500, 0.03), (1_024, 0.025), (5_120, 0.02)]),
-        vendor("second", share: 0, [(0, 0.08), (10, 0.055), (150, 0.03), (500, 0.02)]),
+        vendor("second", share: 0, perMillionRequests: 0.75, [(0, 0.08), (10, 0.055), (150, 0.03), (500, 0.02)]),
       ],
       "//prices": "assumed, for sites of your own; put in yours, and remove 'assumed'",
       "prices": [
@@ -31,11 +31,15 @@ enum FittedPrices {
     ]
   }
 
-  private static func vendor(_ name: String, share: Double?, _ tiers: [(aboveTB: Int, price: Double)]) -> JSONValue {
+  private static func vendor(
+    _ name: String, share: Double?, perMillionRequests: Double, _ tiers: [(aboveTB: Int, price: Double)]
+  ) -> JSONValue {
     let steps = tiers.map { tier -> JSONValue in ["above": .text("\(tier.aboveTB)TB"), "price": .number(tier.price)] }
     var vendor: JSONValue = ["name": .text(name)]
     if let share { vendor["share"] = .number(share) }
-    vendor["contracts"] = [["per_gb": .array(steps), "commitment": "0TB", "per_million_requests": 0]]
+    vendor["contracts"] = [
+      ["per_gb": .array(steps), "commitment": "0TB", "per_million_requests": .number(perMillionRequests)]
+    ]
     return vendor
   }
 }
