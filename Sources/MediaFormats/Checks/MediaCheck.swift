@@ -83,7 +83,7 @@ public struct MediaCheck {
     let isLast = { (index: Int) in index == representation.segments.count - 1 }
     for result in measured { compareTimes(result, representation, isLast: isLast(result.index)) }
     compareNeighbours(measured, representation)
-    compareBandwidth(measured, representation, presentation.format)
+    compareBandwidth(measured, representation, presentation)
   }
 
   // MARK: Initialisation

@@ -89,20 +89,20 @@ extension MediaCheck {
 
   /// Real mean and peak against the declared bits a second; a tenth is tolerated.
   mutating func compareBandwidth(
-    _ measured: [MeasuredSegment], _ representation: Representation, _ format: Presentation.Format
+    _ measured: [MeasuredSegment], _ representation: Representation, _ presentation: Presentation
   ) {
-    guard representation.bandwidth > 0, !measured.isEmpty else { return }
-    let bytes = measured.reduce(0) { $0 + $1.bytes }
-    let seconds = measured.reduce(0.0) { $0 + $1.duration.seconds }
-    guard seconds > 0 else { return }
-    let mean = Double(bytes) * 8 / seconds
-    // A tail of a few frames says nothing about the rate; segments of half the longest and more do.
-    let longest = measured.map(\.duration.seconds).max() ?? 0
-    let peak =
-      measured.filter { $0.duration.seconds >= longest / 2 && longest > 0 }
-      .map { Double($0.bytes) * 8 / $0.duration.seconds }.max() ?? mean
+    guard representation.bandwidth > 0, let own = BitRates(measured.map { ($0.bytes, $0.duration.seconds) }) else {
+      return
+    }
+    let format = presentation.format
+    // The declarations of an HLS variant include the largest rendition of its audio group (RFC 8216 section 4.3.4.2).
+    let audio = audioRates(ofVariant: representation, in: presentation)
+    let mean = own.mean + (audio.compactMap { $0?.mean }.max() ?? 0)
+    let peak = own.peak + (audio.compactMap { $0?.peak }.max() ?? 0)
     let declared = Double(representation.bandwidth)
-    let numbers = "declared \(representation.bandwidth) bit/s, mean \(Int(mean.rounded())), peak \(Int(peak.rounded()))"
+    let included = mean > own.mean ? " with its audio" : ""
+    let numbers =
+      "declared \(representation.bandwidth) bit/s, mean \(Int(mean.rounded())), peak \(Int(peak.rounded()))\(included)"
     if mean > declared * 1.1 {
       // Beyond half more, a rule that trusts the declaration cannot keep the buffer filled.
       report(
@@ -114,11 +114,52 @@ extension MediaCheck {
         format == .hls ? .warning : .note, .bandwidth, representation, nil, representation.id,
         "the peak exceeds the declaration: \(numbers)")
     }
-    if let average = representation.averageBandwidth, abs(mean - Double(average)) > Double(average) * 0.1 {
+    guard let average = representation.averageBandwidth.map({ Double($0) }) else { return }
+    // Audio of unknown size may account for any excess.
+    if mean > average * 1.1 || mean < average * 0.9 && !audio.contains(where: { $0 == nil }) {
       report(
         .warning, .bandwidth, representation, nil, representation.id,
-        "declared AVERAGE-BANDWIDTH \(average) bit/s, mean \(Int(mean.rounded()))")
+        "declared AVERAGE-BANDWIDTH \(representation.averageBandwidth ?? 0) bit/s, mean \(Int(mean.rounded()))\(included)"
+      )
     }
+  }
+
+  /// The rates of the separate renditions in a variant's audio group; `nil` for one whose sizes are unknown.
+  private func audioRates(ofVariant variant: Representation, in presentation: Presentation) -> [BitRates?] {
+    guard let group = variant.playlist?.soundGroup, !group.isEmpty, !variant.isListedAsAudio(in: presentation) else {
+      return []
+    }
+    return presentation.tracks.filter { $0.kind == .audio && $0.name == group }.flatMap(\.representations).map {
+      audio in
+      BitRates(
+        audio.segments.filter { !$0.isGap }.compactMap { segment in
+          (try? folder.size(of: segment.resource)).map { ($0, segment.duration.seconds) }
+        })
+    }
+  }
+}
+
+/// The mean and the peak of some segments, in bit/s.
+private struct BitRates {
+  let mean: Double
+  let peak: Double
+
+  /// `nil` if they have no duration.
+  init?(_ segments: [(bytes: Int, seconds: Double)]) {
+    let seconds = segments.reduce(0) { $0 + $1.seconds }
+    guard seconds > 0 else { return nil }
+    mean = min(1e18, segments.reduce(0) { $0 + Double($1.bytes) } * 8 / seconds)
+    // A tail of a few frames says nothing about the rate; segments of half the longest and more do.
+    let longest = segments.map(\.seconds).max() ?? 0
+    peak = min(
+      1e18, segments.filter { $0.seconds >= longest / 2 }.map { Double($0.bytes) * 8 / $0.seconds }.max() ?? mean)
+  }
+}
+
+extension Representation {
+  /// Whether it is a variant without video, which plays its own audio or that of its group, but not both.
+  fileprivate func isListedAsAudio(in presentation: Presentation) -> Bool {
+    presentation.tracks.contains { $0.kind == .audio && $0.representations.contains { $0.id == id } }
   }
 }
 

@@ -8,6 +8,8 @@ struct LadderBuilder {
     var audio: [MediaLadder.Representation] = []
     /// The audio in each of the further languages; `audio` where the period lacks one, and none if the video holds it.
     var languages: [[MediaLadder.Representation]] = []
+    /// HLS: the bit/s of the audio beside each variant, by its id; empty if all variants have one audio group.
+    var variantAudioRates: [String: Int] = [:]
   }
 
   private let presentation: Presentation
@@ -76,15 +78,16 @@ struct LadderBuilder {
       return other.track(of: .audio).flatMap { wanted.isMet(by: $0) ? $0 : nil }
     }
     playedLanguages += ([played] + dubs).compactMap { $0.map { LanguageTag($0.language) } }
-    let dubbed = Set(dubs.flatMap { $0?.representations.map(\.id) ?? [] })
-    for (id, reason) in choice.leftOut where !dubbed.contains(id) {
+    let groups = audioGroups(of: main, in: tracks)
+    let alsoPlayed = Set((dubs + groups.map(\.track)).flatMap { $0?.representations.map(\.id) ?? [] })
+    for (id, reason) in choice.leftOut where !alsoPlayed.contains(id) {
       omissions.add(id, because: reason)
     }
     for index in main.indices { try load(&main[index], isOnlyPeriod: isOnly) }
     for index in audio.indices { try load(&audio[index], isOnlyPeriod: isOnly) }
 
     var period = Period()
-    period.audio = try rungs(audio, kind: .audio, beside: main, audioRate: 0)
+    period.audio = try rungs(audio, kind: .audio, beside: main)
     for dub in dubs {
       var list = dub?.representations ?? []
       if dub == nil || list.map(\.place) == audio.map(\.place) && list.map(\.id) == audio.map(\.id) {
@@ -92,15 +95,36 @@ struct LadderBuilder {
         continue
       }
       for index in list.indices { try load(&list[index], isOnlyPeriod: isOnly) }
-      let own = try self.rungs(list, kind: .audio, beside: main, audioRate: 0)
+      let own = try self.rungs(list, kind: .audio, beside: main)
       period.languages.append(own.isEmpty && !list.isEmpty ? period.audio : own)
+    }
+    for (name, track) in groups {
+      var list = track?.representations ?? []
+      for index in list.indices { try load(&list[index], isOnlyPeriod: isOnly) }
+      let own = list.map(\.id) == audio.map(\.id) ? period.audio : try self.rungs(list, kind: .audio, beside: main)
+      for variant in main where variant.playlist?.soundGroup == name {
+        period.variantAudioRates[variant.id] = own.first?.measuredBandwidth ?? 0
+      }
     }
     // The BANDWIDTH of an HLS variant includes its audio rendition.
     let audioRate = presentation.format == .hls ? period.audio.first?.measuredBandwidth ?? 0 : 0
-    let rungs = try rungs(main, kind: kind, beside: audio, audioRate: audioRate)
+    let rungs = try rungs(main, kind: kind, beside: audio) { period.variantAudioRates[$0.id] ?? audioRate }
     period.video = rungs.filter { $0.kind == .video }
     period.audio += rungs.filter { $0.kind == .audio }
     return period
+  }
+
+  /// The audio track that is played in each group of HLS variants; empty unless they name several groups.
+  private func audioGroups(of variants: [Representation], in tracks: [PresentationTrack])
+    -> [(name: String, track: PresentationTrack?)]
+  {
+    let names = Set(variants.compactMap { $0.playlist?.soundGroup }).sorted()
+    guard names.count > 1 else { return [] }
+    return names.map { name in
+      var choice = PlayerChoice(tracks, format: presentation.format, audio: preference)
+      choice.variantGroup = name
+      return (name, choice.track(of: .audio))
+    }
   }
 
   private mutating func load(_ representation: inout Representation, isOnlyPeriod: Bool) throws {
@@ -118,14 +142,16 @@ struct LadderBuilder {
   }
 
   private mutating func rungs(
-    _ list: [Representation], kind: MediaKind, beside others: [Representation], audioRate: Int
+    _ list: [Representation], kind: MediaKind, beside others: [Representation],
+    audioRate: (Representation) -> Int = { _ in 0 }
   ) throws -> [MediaLadder.Representation] {
     var rungs: [MediaLadder.Representation] = []
     for declared in list {
       let isSized = declared.bandwidth > 0 || declared.unlisted == nil
       let durations = isSized ? try assumedDurations(of: declared, like: list, beside: others) : []
       try budget.spend(declared.segments.count + durations.count, at: place(of: declared))
-      let rung = isSized ? try reader.rung(declared, kind: kind, assuming: durations, audioRate: audioRate) : nil
+      let rung =
+        isSized ? try reader.rung(declared, kind: kind, assuming: durations, audioRate: audioRate(declared)) : nil
       if let rung, !rung.segments.isEmpty {
         rungs.append(rung)
       } else if rung != nil {

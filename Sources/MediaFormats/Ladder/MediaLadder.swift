@@ -79,6 +79,8 @@ public struct MediaLadder: Sendable {
   package let languages: [LanguageTag]
   /// The best audio in each further language that the title has; `nil` where the video segments hold it.
   package private(set) var audioByLanguage: [String: Representation?] = [:]
+  /// HLS: the bit/s of the audio that each of `video` plays; empty if that is `playedAudio` for all.
+  package private(set) var variantAudioRates: [Int] = []
   /// What was left out and why, and what had to be assumed; one line each.
   package let notes: [String]
   /// Where the sizes come from, as one line.
@@ -99,7 +101,7 @@ public struct MediaLadder: Sendable {
   /// Audio representations, lowest declared bandwidth first.
   public var audio: [Representation] { sorted(.audio) }
 
-  /// The audio that players take: the best of the chosen track.
+  /// The audio that players take: the best of the chosen track, which in HLS is that of the best variant.
   package var playedAudio: Representation? { audio.last }
 
   /// The bit rates that players see of ascending representations, in bit/s.
@@ -153,6 +155,13 @@ public struct MediaLadder: Sendable {
     representations =
       try Self.joined(periods.map(\.video), starts: starts, source: path, notes: &notes)
       + Self.joined(periods.map(\.audio), starts: starts, source: path, notes: &notes)
+    let variants = periods[0].video
+    let rates = Self.order(variants).compactMap { periods[0].variantAudioRates[variants[$0].id] }
+    if Set(rates).count > 1 {
+      variantAudioRates = rates
+      let kbps = rates.map { "\(($0 + 500) / 1_000)" }.joined(separator: ", ")
+      notes.append("each variant plays its own audio group, with \(kbps) kbit/s")
+    }
     self.notes = notes
     sizeNote = Self.sizeNote(representations, firstMissing: builder.firstMissing)
     for (index, language) in wanted.enumerated() where isPlayed(LanguageTag(language)) {

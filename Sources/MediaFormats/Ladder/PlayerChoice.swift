@@ -31,6 +31,8 @@ struct PlayerChoice {
   private let period: [PresentationTrack]
   private let format: Presentation.Format
   private let audio: AudioPreference
+  /// HLS: the audio group of the variant that is played; `nil` for that of the best variant.
+  var variantGroup: String?
   private(set) var leftOut: [(id: String, reason: String)] = []
 
   init(_ period: [PresentationTrack], format: Presentation.Format, audio: AudioPreference = AudioPreference()) {
@@ -92,12 +94,13 @@ struct PlayerChoice {
     return playable
   }
 
-  /// HLS: the group of the best variant, or another one if only that has the language; `nil` without video.
+  /// HLS: the group of the variant, or another one if only that has the language; `nil` without video.
   ///
   /// It is empty if the audio comes in the same segments as the video.
   private var audioGroup: String? {
     var other = self
-    let own = other.track(of: .video)?.representations.max { $0.bandwidth < $1.bandwidth }?.playlist?.soundGroup
+    let own =
+      variantGroup ?? other.track(of: .video)?.representations.max { $0.bandwidth < $1.bandwidth }?.playlist?.soundGroup
     let groups = period.filter { $0.kind == .audio && audio.isMet(by: $0) }.map(\.name)
     guard let own, !own.isEmpty, !groups.contains(own) else { return own }
     return groups.first ?? own

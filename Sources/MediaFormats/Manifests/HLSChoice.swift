@@ -1,7 +1,7 @@
 /// Which variants of a master playlist one player uses (RFC 8216 section 4.3.4.1.1).
 ///
 /// A master playlist repeats each video playlist for every audio group. A player stays with one audio codec and one video
-/// range, and takes the group whose channels it prefers.
+/// range, and takes the best of the groups whose channels it prefers. A variant that is listed once keeps its own group.
 struct HLSChoice {
   private let playlist: HLSMasterPlaylist
   /// For each variant the reason why it is not used; `nil` if it is.
@@ -37,24 +37,41 @@ struct HLSChoice {
     var groups: [String: [Int]] = [:]
     for index in candidates { groups[variants[index].audioGroup, default: []].append(variants[index].height ?? 0) }
     let heights = groups.mapValues { $0.sorted() }
-    var used: Set<String> = []
-    let own = candidates.filter { variants[$0].audioGroup == lead.audioGroup }
-    for index in own + candidates.filter({ variants[$0].audioGroup != lead.audioGroup }) {
+    // The bit rate decides only between groups that hold the same audio as the first.
+    func rank(_ index: Int) -> (Int, Int, Int, Int) {
+      (fits[index], hasSameAudio(variants[index], as: lead) ? 1 : 0, variants[index].bandwidth, -index)
+    }
+    let ranked = candidates.sorted { rank($0) > rank($1) }
+    // Some origins give the same video another address in each group.
+    func isParallel(_ variant: HLSMasterPlaylist.Variant) -> Bool {
+      let ladder = heights[variant.audioGroup] ?? []
+      return ladder.count > 1 && ladder[0] > 0 && ladder == heights[lead.audioGroup]
+    }
+    let bestParallel = ranked.first { isParallel(variants[$0]) }.map { variants[$0].audioGroup }
+    var used: [String: String] = [:]
+    for index in ranked {
       let variant = variants[index]
       let codecs = [lead, variant].map { CodecNames.soundFamily($0.codecs) }
-      // Some origins give the same video another address in each group.
-      let ladder = heights[variant.audioGroup] ?? []
-      let isParallel = ladder.count > 1 && ladder[0] > 0 && ladder == heights[lead.audioGroup]
-      if variant.audioGroup != lead.audioGroup, isParallel || used.contains(variant.uri) {
+      if isParallel(variant) && variant.audioGroup != bestParallel
+        || used[variant.uri] ?? variant.audioGroup != variant.audioGroup
+      {
         exclusions[index] = "repeated for the audio group \(variant.audioGroup)"
       } else if !codecs.contains(""), codecs[0] != codecs[1] {
         exclusions[index] = "another audio codec than \(codecs[0])"
       } else if variant.videoRange != lead.videoRange {
         exclusions[index] = "another VIDEO-RANGE than \(lead.videoRange)"
-      } else if !used.insert(variant.uri).inserted {
+      } else if used.updateValue(variant.audioGroup, forKey: variant.uri) != nil {
         exclusions[index] = "listed twice"
       }
     }
+  }
+
+  /// Whether the audio of two variants differs at most in its bit rate.
+  private func hasSameAudio(_ variant: HLSMasterPlaylist.Variant, as other: HLSMasterPlaylist.Variant) -> Bool {
+    let tracks = [variant, other].map { defaults[$0.audioGroup].map { playlist.renditions[$0] } }
+    return CodecNames.soundFamily(variant.codecs) == CodecNames.soundFamily(other.codecs)
+      && variant.videoRange == other.videoRange && tracks[0]?.isAccessibility == tracks[1]?.isAccessibility
+      && tracks[0].map { LanguageTag($0.language) } == tracks[1].map { LanguageTag($0.language) }
   }
 
   private func channels(of variant: HLSMasterPlaylist.Variant) -> Int {

@@ -69,6 +69,7 @@ extension PlayTitle {
       let share = audio.duration.seconds / lowest.duration.seconds
       audioKbps = Double(audio.measuredBandwidth) / 1000 * (share < 0.95 ? share : 1)
     }
+    variantAudioKbps = ladder.variantAudioRates.map { Double($0) / 1000 }
     notes = [ladder.sizeNote] + ladder.notes + [P1203Session.codecNote(for: ladder)].compactMap(\.self)
     if let other = representations.first(where: { !$0.isCut(at: boundaries) }) {
       notes.append(

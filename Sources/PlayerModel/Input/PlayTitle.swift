@@ -16,6 +16,8 @@ public struct PlayTitle: Sendable {
   public var starts: [SimDuration]
   /// Bitrate of the sound that is fetched beside the picture, in kbit/s; 0 without any.
   public var audioKbps = 0.0
+  /// The audio of each quality in kbit/s, where HLS variants have different audio groups; else empty.
+  var variantAudioKbps: [Double] = []
   /// Pixels of a picture of each quality; empty where nothing is known of them.
   public var pixels: [Double] = []
   /// Bit rate of the variant that an HLS master playlist lists first, in kbit/s.
@@ -93,7 +95,13 @@ public struct PlayTitle: Sendable {
       bitratesKbps: bitratesKbps, audioKbps: ratesIncludeAudio ? 0 : audioKbps ?? self.audioKbps,
       segmentDuration: .seconds(segmentMs / 1000))
     let starts = starts(count: max(count, segmentCount) + 1)
-    let audio = (0..<segmentCount).map { (starts[$0 + 1] - starts[$0]).milliseconds * (audioKbps ?? self.audioKbps) }
+    let durationsMs = (0..<segmentCount).map { (starts[$0 + 1] - starts[$0]).milliseconds }
+    // Audio that differs by quality is added to the size table, and audio that does not lies beside it.
+    let isByVariant = audioKbps == nil && variantAudioKbps.count == bitratesKbps.count
+    let audio = durationsMs.map { isByVariant ? 0 : $0 * (audioKbps ?? self.audioKbps) }
+    let sizesBits =
+      isByVariant
+      ? zip(sizesBits, durationsMs.flatMap { ms in variantAudioKbps.map { $0 * ms } }).map(+) : sizesBits
     return withExtendedLifetime(ladder) {
       starts.withUnsafeBufferPointer { starts in
         audio.withUnsafeBufferPointer { audio in

@@ -60,6 +60,7 @@ extension PlayTitle {
     }
     var cut = PlayTitle(source: source, segmentMs: length.milliseconds, bitratesKbps: bitratesKbps, sizesBits: sizes)
     cut.audioKbps = audioKbps
+    cut.variantAudioKbps = variantAudioKbps
     cut.ratesIncludeAudio = ratesIncludeAudio
     return cut
   }

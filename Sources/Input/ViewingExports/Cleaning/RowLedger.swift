@@ -4,7 +4,8 @@ package import TextFormats
 package struct RowLedger {
   /// In the order in which they are listed.
   package enum Reason: UInt8, CaseIterable, BitwiseCopyable {
-    case repeated, overlap, repeatedCount, total, firstTotal, otherEvent, neverPlayed, otherMedia, live, noTitle, noTime, noCount, strayDate,
+    case repeated, overlap, repeatedCount, total, firstTotal, otherEvent, neverPlayed, otherMedia, live, noTitle,
+      noTime, noCount, strayDate,
       outsidePeriod
     case impossibleWatch, stuckWatch, longerThanTitle, wrongLength, startFromEnd, startFromEarlierView
     case roundedID, roundedTitle

@@ -31,7 +31,8 @@ extension ExportColumns {
 
   /// The columns that may split the plays of a title and a time, such as the country and the device.
   var dimensions: [ColumnSample] {
-    let named = [ColumnRole.site, .country, .device, .live, .event].compactMap(sample)
+    let named =
+      [ColumnRole.site, .country, .device, .live, .event].compactMap(sample)
       + [sample(.media)].compactMap(\.self).filter { $0.index != self[.live]?.index }
     return named
       + unassigned.filter {
@@ -65,7 +66,8 @@ extension ExportColumns {
   /// Whether the view's id may be that of a visit or of a file's row, so that each start is another view.
   var hasVisitIDs: Bool {
     !isGiven(.view)
-      && (sample(.view)?.key == "id" || sample(.view)?.key == "sessionid" && sample(.time)?.key.contains("start") == true)
+      && (sample(.view)?.key == "id"
+        || sample(.view)?.key == "sessionid" && sample(.time)?.key.contains("start") == true)
   }
 
   var namesViewers: Bool { [ColumnRole.view, .viewer].contains { sample($0)?.filled.isEmpty == false } }
@@ -91,7 +93,9 @@ extension ExportColumns {
       [time] + dimensions.filter { !$0.isAttribute(of: title) }
       + [timeOfDay].compactMap { $0.map { samples[$0.index] } }
     // A row that joined downloads repeat has the same amounts again, which two sessions seldom have.
-    let amounts = samples.filter { [.number, .clock].contains($0.content) && !$0.hasTimes && !$0.isAttribute(of: title) }
+    let amounts = samples.filter {
+      [.number, .clock].contains($0.content) && !$0.hasTimes && !$0.isAttribute(of: title)
+    }
     var seen: Set<[String]> = []
     let rows = title.values.indices.filter { row in
       !title.values[row].isEmpty && (amounts.isEmpty || seen.insert(samples.map { $0.values[row] }).inserted)
@@ -124,7 +128,8 @@ extension ExportColumns {
     let counts = named.isEmpty ? varying.filter(\.mayBeCount) : named
     let isCount =
       named.isEmpty ? areSums && self[.watch] == nil : maySum
-    let summary = sample(.meanWatch) ?? unassigned.first { $0.content == .number && $0.isRank(by: time) }
+    let summary =
+      sample(.meanWatch) ?? unassigned.first { $0.content == .number && $0.isRank(by: time) }
       ?? unassigned.first { areSums && [.number, .clock].contains($0.content) && $0.isNamedAsMean }
     if isCount, counts.count == 1 {
       self[.plays] = column(counts[0], isGuess: true)

@@ -26,7 +26,9 @@ extension ExportColumns {
   private mutating func refineTitle() {
     guard var title = sample(.title) else { return }
     let named = candidates(.title).filter { $0.filledShare >= 0.5 }
-    let ids = unassigned.filter { $0.meaning == nil && $0.isNamedAsID && $0.filledShare >= 0.9 && !belongsToOneView($0) }
+    let ids = unassigned.filter {
+      $0.meaning == nil && $0.isNamedAsID && $0.filledShare >= 0.9 && !belongsToOneView($0)
+    }
     for other in named + ids where other.distinct > title.distinct {
       let repeats = other.distinct * 2 <= other.filled.count
       // An id stays, because its name may be translated or changed.
@@ -49,12 +51,14 @@ extension ExportColumns {
     titlePrefixes = unassigned.filter { part in
       guard [.text, .number].contains(part.content) else { return false }
       if !isID, ColumnRole.episodeParts.contains(part.key) {
-        return !(part.isDetermined(by: title)
+        return
+          !(part.isDetermined(by: title)
           && zip(title.values, part.values).allSatisfy { $1.isEmpty || $0.contains($1) })
       }
       // Films have no episode, and the episodes of each series may be numbered from 1.
       return !part.isDetermined(by: title)
-        && (ColumnRole.episodeNumbers.contains(part.key) || namesEpisodes(part, of: title) && title.isDetermined(by: part))
+        && (ColumnRole.episodeNumbers.contains(part.key)
+          || namesEpisodes(part, of: title) && title.isDetermined(by: part))
     }.map(\.index)
   }
 
@@ -163,7 +167,8 @@ extension ExportColumns {
     // Daily sums of watch time may be long or sorted too, but there a title has one row a day.
     let rows = zip(self.sample(.time)?.values ?? [], self.sample(.title)?.values ?? []).map { [$0, $1] }
     return Set(rows).count * 10 < rows.count * 9 && (isLong || min(falls, rises) * 10 <= max(falls, rises))
-      || sample.meaning == nil && ["clock", "tod", "timeofday", "uhrzeit", "zeit", "heure", "hora"].contains(sample.key)
+      || sample.meaning == nil
+        && ["clock", "tod", "timeofday", "uhrzeit", "zeit", "heure", "hora"].contains(sample.key)
   }
 
   // MARK: - Tables that are not recognised
@@ -177,7 +182,9 @@ extension ExportColumns {
     }
     let time = sample(.time) ?? unnamedTimes.first
     let title = sample(.title) ?? unnamedTitles.first
-    let choices = missing.map { (role: $0, unit: ColumnUnit?.none, column: ($0 == .time ? time : title)?.option ?? "COLUMN") }
+    let choices = missing.map {
+      (role: $0, unit: ColumnUnit?.none, column: ($0 == .time ? time : title)?.option ?? "COLUMN")
+    }
     return InputError(
       place,
       "no column is recognised as the \(missing.map(\.rawValue).joined(separator: " or the ")); \(columnList)",

@@ -83,7 +83,8 @@ struct UnitInference {
     if let watched = watch.typical, let whole = length.typical, !watchUnits.isEmpty, !lengthUnits.isEmpty {
       // The samples of a view are a tiny share of the title, which matters only if it decides between units.
       let isSettled =
-        lengthUnits.count == 1 && (watchUnits == [.milliseconds] || columns[watchRole]?.unit != nil && columns.isGiven(watchRole))
+        lengthUnits.count == 1
+        && (watchUnits == [.milliseconds] || columns[watchRole]?.unit != nil && columns.isGiven(watchRole))
       func fit(_ watch: ColumnUnit, _ length: ColumnUnit) -> Bool {
         (isSettled ? 0 : 0.03)...1.5 ~= watched * watch.factor / (whole * length.factor)
       }

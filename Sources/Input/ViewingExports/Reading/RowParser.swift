@@ -162,7 +162,8 @@ struct RowParser {
     // A data frame turns the ids of a column with gaps into floating-point numbers.
     if layout.isTitleID, name.hasSuffix(".0"), name.dropLast(2).allSatisfy(\.isNumber) { name.removeLast(2) }
     let isPlaceholder = CellWords.isPlaceholder(name)
-    let prefixes = isPlaceholder ? [] : layout.titlePrefixes.compactMap(cells.text).filter { !CellWords.isPlaceholder($0) }
+    let prefixes =
+      isPlaceholder ? [] : layout.titlePrefixes.compactMap(cells.text).filter { !CellWords.isPlaceholder($0) }
     let number = titles.number(of: (prefixes + [name]).joined(separator: " - "))
     guard number < Self.titleLimit else {
       throw InputError(cells.place(layout.title), "more than \(Self.titleLimit) titles, which is the limit")

@@ -93,12 +93,17 @@ package final class Encode: Sendable {
       if let scenes { return scenes.map { $0 * means[rung] * seconds / 8 } }
       return media.videoBytes[rung].map { Double($0) * (means[rung] / ownRates[rung]) }
     }
+    let groups = AudioGroups(media, settings.audio)
     let video = settings.allCodecs.flatMap { codec in
-      (0..<columns).map { rung in bytes[min(rung, bytes.count - 1)].map { $0 * codec.rate * 8 } }
+      (0..<columns).map { min($0, bytes.count - 1) }.map { rung in
+        bytes[rung].map { groups.bits(ofVideo: $0 * codec.rate * 8, rung: rung) }
+      }
     }
     let audio = tracks.map { track in
       let least: Int64 = isMuxed || track.isMuxed ? 0 : 1
-      return bytes[0].indices.map { Double(max(least, track.bytes[$0 % track.bytes.count])) * 8 }
+      return bytes[0].indices.map {
+        max(Double(least), Double(track.bytes[$0 % track.bytes.count]) * groups.sharedPart) * 8
+      }
     }
     table = SizeTable(ladder: ladder.view(), video: video, audio: audio, isMuxed: isMuxed, trackInVideo: trackInVideo)
   }

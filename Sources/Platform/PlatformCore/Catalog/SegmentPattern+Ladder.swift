@@ -63,6 +63,7 @@ extension SegmentPattern {
       audioBytes: audio?.standard.bytes ?? Array(repeating: 0, count: count),
       pictures: order.map { PictureSize(width: video[$0].width, height: video[$0].height) })
     separateAudio = audio
+    if !ladder.variantAudioRates.isEmpty { variantAudioRates = order.map { Double(ladder.variantAudioRates[$0]) } }
     languages = ladder.languages
     foundLanguages = Set(ladder.audioByLanguage.keys)
     let declared = MediaLadder.declaredRates(of: video).map { Double($0) }

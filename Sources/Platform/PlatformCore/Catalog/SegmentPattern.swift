@@ -25,6 +25,8 @@ public struct SegmentPattern: Sendable, Equatable {
   package var declaredRates: [Double] = []
   /// `nil` if `audioBytes` come within the video segments.
   package var separateAudio: SeparateAudio?
+  /// The bit/s of each rendition's audio, where HLS variants have different audio groups; else empty.
+  package var variantAudioRates: [Double] = []
   /// The tags of the manifest's audio tracks.
   package var languages: [LanguageTag] = []
   /// The languages that were asked for and that the title has, in files of their own or within the video.

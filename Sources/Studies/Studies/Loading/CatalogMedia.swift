@@ -13,6 +13,10 @@ struct CatalogMedia {
   let settings: CatalogSettings
   let document: JSONText
   private let inputs: InputCache
+  /// The error of each manifest that cannot be read, so that all are reported at once.
+  private var failures: [any Error] = []
+
+  private static let mostListedFailures = 50
 
   /// Also lists the packaged titles, and fills in the lengths that were left to them.
   init(_ catalog: inout CatalogSettings, in document: JSONText, beside path: String, inputs: InputCache) throws {
@@ -29,6 +33,7 @@ struct CatalogMedia {
       for name in catalog.manifests.isEmpty ? [catalog.manifest] : catalog.manifests {
         try add(ScenarioFile.path(of: name, beside: path), isWholeTitle: arePackaged, askedForBy: place(of: "manifest"))
       }
+      try throwFailures()
       sharedCount = titles.count
     } else {
       let sizes = catalog.rungsBitsPerSecond.map { [$0 * 4 / 8] }
@@ -46,10 +51,11 @@ struct CatalogMedia {
         numbers[title.manifest] = titles.count
         try add(ScenarioFile.path(of: title.manifest, beside: cell.source), isWholeTitle: true, askedForBy: cell)
       }
-      guard let encode = title.encode ?? numbers[title.manifest] else { continue }
+      guard failures.isEmpty, let encode = title.encode ?? numbers[title.manifest] else { continue }
       catalog.listed[index].encode = encode
       if title.lengthS == 0 { catalog.listed[index].lengthS = titles[encode].pattern.length.seconds }
     }
+    try throwFailures()
   }
 
   /// The first encode, with the others.
@@ -87,9 +93,28 @@ struct CatalogMedia {
   private mutating func add(_ path: String, isWholeTitle: Bool, askedForBy place: InputPlace) throws {
     let audio = settings.audio
     let name = [path, "\(isWholeTitle)", "\(audio.channels)"] + audio.languages.map(\.name).sorted()
-    let title = try ScenarioFile.reading(askedForBy: place) {
-      try inputs.value(of: name) { try MeasuredTitle(reading: path, audio: audio, isWholeTitle: isWholeTitle) }
+    do {
+      let title = try ScenarioFile.reading(askedForBy: place) {
+        try inputs.value(of: name) { try MeasuredTitle(reading: path, audio: audio, isWholeTitle: isWholeTitle) }
+      }
+      titles.append(title)
+    } catch let error where error is InputError || error is FileError {
+      failures.append(error)
     }
-    titles.append(title)
+  }
+
+  /// Throws the error of one broken manifest as it is, and those of several as one list.
+  private func throwFailures() throws {
+    guard let first = failures.first else { return }
+    guard failures.count > 1 else { throw first }
+    var diagnostics = failures.prefix(Self.mostListedFailures).flatMap { failure -> [InputDiagnostic] in
+      guard let file = failure as? FileError else { return (failure as? InputError)?.diagnostics ?? [] }
+      return [InputDiagnostic(place: InputPlace(source: file.path), message: file.reason)]
+    }
+    if case let more = failures.count - Self.mostListedFailures, more > 0 {
+      diagnostics.append(
+        InputDiagnostic(place: place(of: "manifest"), message: "\(more) more manifests cannot be read"))
+    }
+    throw InputError(diagnostics)
   }
 }

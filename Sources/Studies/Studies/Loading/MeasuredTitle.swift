@@ -23,6 +23,7 @@ struct MeasuredTitle: Sendable {
     var hash = SHA256()
     hash.update("\(pattern.segmentDuration.nanoseconds) \(pattern.patternLength)".utf8)
     for sizes in pattern.videoBytes + [pattern.audioBytes] + dubs { hash.update(sizes.withUnsafeBytes { [UInt8]($0) }) }
+    hash.update(pattern.variantAudioRates.withUnsafeBytes { [UInt8]($0) })
     sizesSHA256 = hash.hexadecimal()
   }
 
