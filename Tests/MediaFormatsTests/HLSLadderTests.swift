@@ -117,4 +117,57 @@ struct HLSLadderTests {
     let start = "#EXTM3U\n#EXT-X-DEFINE:NAME=\"v0\",VALUE=\"\(String(repeating: "x", count: 300))\"\n"
     #expect(failure { try Presentation(text: Array((start + chain.joined()).utf8), source: "p") }.contains("64 MiB"))
   }
+
+  /// Audio groups a32, a64 and a128 of these rates, and variants as pairs of a video rate and a group.
+  private func ladder(_ variants: [(video: Int, audio: Int)]) throws -> MediaLadder {
+    var files: [String: String] = [:]
+    var master = "#EXTM3U\n"
+    for kbps in [32, 64, 128] {
+      files["a\(kbps).m3u8"] = media("a\(kbps)", head: "#EXT-X-BITRATE:\(kbps)\n")
+      master += audio("a\(kbps).m3u8", group: "a\(kbps)", ",DEFAULT=YES")
+    }
+    for (video, audio) in variants {
+      files["v\(video).m3u8"] = media("v\(video)")
+      master += variant("v\(video).m3u8", (video + audio) * 1_000, video, ",AUDIO=\"a\(audio)\"")
+    }
+    files["m.m3u8"] = master
+    return try ScratchFolder(files).ladder("m.m3u8")
+  }
+
+  @Test("each variant plays its own audio group, whose rate is taken off its bandwidth")
+  func pairedGroups() throws {
+    let ladder = try ladder([(700, 64), (200, 32), (2_000, 128)])
+    #expect(ladder.variantAudioRates == [32_000, 64_000, 128_000])
+    #expect(ladder.video.map(\.measuredBandwidth) == [200_000, 700_000, 2_000_000])
+    #expect(!ladder.notes.contains { $0.contains("left out") }, "\(ladder.notes)")
+  }
+
+  @Test("a video that is listed with several groups plays the best, in any order", arguments: [false, true])
+  func crossedGroups(isReversed: Bool) throws {
+    let all = [32, 64, 128].flatMap { [(200, $0), (700, $0)] }
+    let crossed = try ladder(isReversed ? all.reversed() : all)
+    #expect(crossed.audio.map(\.id) == ["a128.m3u8"] && crossed.variantAudioRates.isEmpty)
+    let some = [(200, 32), (700, 32), (700, 64), (2_000, 64), (2_000, 128)]
+    #expect(try ladder(isReversed ? some.reversed() : some).variantAudioRates == [32_000, 64_000, 128_000])
+  }
+
+  @Test(
+    "media check counts a variant's audio in both declared bandwidths",
+    arguments: [(1.0, 3.0, ""), (0.5, 3, "AVERAGE-BANDWIDTH"), (1, 0.8, "the mean exceeds")])
+  func declaredBandwidth(average: Double, peak: Double, finding: String) throws {
+    let folder = try ScratchFolder()
+    try folder.copy("init-0.mp4", "seg-0-001.m4s")
+    let head = "#EXTM3U\n#EXT-X-VERSION:7\n#EXT-X-TARGETDURATION:4\n"
+    try folder.write("v.m3u8", Array((head + "#EXT-X-MAP:URI=\"init-0.mp4\"\n#EXTINF:4,\nseg-0-001.m4s\n#EXT-X-ENDLIST\n").utf8))
+    let video = try folder.ladder("v.m3u8").video[0].bytes
+    try folder.write("a.aac", [0xFF, 0xF1] + [UInt8](repeating: 0, count: video - 2))
+    try folder.write("a.m3u8", Array((head + "#EXTINF:4,\na.aac\n#EXT-X-ENDLIST\n").utf8))
+    let sum = Double(video) * 4
+    let master =
+      "#EXTM3U\n" + audio("a.m3u8", group: "a")
+      + "#EXT-X-STREAM-INF:BANDWIDTH=\(Int(sum * peak)),AVERAGE-BANDWIDTH=\(Int(sum * average)),AUDIO=\"a\"\nv.m3u8\n"
+    try folder.write("m.m3u8", Array(master.utf8))
+    let found = try MediaCheck(manifest: folder.path + "m.m3u8").findings.filter { $0.check == .bandwidth }.map(\.message)
+    #expect(finding.isEmpty ? found.isEmpty : found.count == 1 && found[0].contains(finding), "\(found)")
+  }
 }

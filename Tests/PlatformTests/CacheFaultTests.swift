@@ -47,13 +47,27 @@ struct CacheFaultTests {
     func outage(_ staleIfError: String) throws -> PlatformResults {
       try run(
         mode, [failure("origin-link", at: "20:03", for: "1h")],
-        ["warmup=4min", "cdn.edge.ttl=10s", "cdn.edge.stale_if_error=\(staleIfError)", "player.abr=fixed:q=0"]
+        ["warmup=4min", "cdn.edge.ttl=10s", "cdn.edge.stale_if_error=\(staleIfError)", "player.abr=fixed:q=0", "cdn.origin.timeout=1s"]
           + (hasRegional ? [#"cdn.regional={"count": 1, "ttl": "10s"}"#] : []))
     }
     let strict = try outage("0s")
     let lenient = try outage("1h")
     #expect(strict.value("origin_revalidations") == 0 && lenient.value("origin_revalidations") == 0)
     #expect(strict.value("edge_bytes") < 0.05 * lenient.value("edge_bytes"))
+  }
+
+  @Test("behind a dead origin link, stale copies wait for the cache's timeout", arguments: modes)
+  func silentOrigin(mode: String) throws {
+    func bytes(timeout: String) throws -> Double {
+      try run(
+        mode, [failure("origin-link", at: "20:03", for: "1h")],
+        [
+          "warmup=4min", "cdn.edge.ttl=10s", "cdn.edge.stale_if_error=1h", "player.abr=fixed:q=0",
+          "cdn.origin.timeout=\(timeout)",
+        ]
+      ).value("edge_bytes")
+    }
+    #expect(try bytes(timeout: "60s") < 0.1 * bytes(timeout: "1s"))
   }
 
   @Test("fills go on after an outage", arguments: modes, ["20:01", "20:02:10"])

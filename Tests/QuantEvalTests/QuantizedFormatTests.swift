@@ -132,4 +132,45 @@ struct QuantizedFormatTests {
     #expect(sources("a") == ["MatMul", "LayerNormalization"] && sources("q") == ["DequantizeLinear"])
     #expect(SignalComparison(deployed.outputs(rows), Forward(written).outputs(rows)).signalToNoise_dB > 80)
   }
+
+  @Test(
+    "an axis that keeps its extent is resampled as in onnxruntime 1.32, unless the whole shape stays",
+    arguments: [
+      ("linear", 1, [0, 1, 4, 9]), ("linear", 2, [0, 0.864, 3.318, 7.409]), ("nearest", 2, [0, 0, 1, 4]),
+    ] as [(String, Float, [Float])])
+  func resizeToSameExtent(mode: String, heightScale: Float, expected: [Float]) throws {
+    let model = OnnxText(
+      opset: 21, input: [1, 1, 1, 9],
+      steps: [Step("Resize", ["x", "", "s"], "y", [("mode", .text(mode)), ("nearest_mode", .text("floor"))])],
+      floats: [("s", [4], [1, 1, heightScale, 1.1])])
+    let output = try model.output(Tensor(shape: [1, 1, 1, 9], values: (0..<9).map { Float($0 * $0) })).values
+    #expect(output.count == 9 * Int(heightScale) && zip(output, expected).allSatisfy { abs($0 - $1) < 1e-3 })
+  }
+
+  @Test("every output_dtype has the results of onnxruntime 1.32, or is refused", arguments: Int64(1)...26, [0, 2] as [Int64])
+  func outputTypes(type: Int64, blockSize: Int64) throws {
+    let expected: [Int64: [Float]] = [
+      2: [0, 0, 0.5, 127.5], 3: [-64, -1.5, 0.5, 63.5], 4: [0, 0, 0.5, 700], 5: [-300, -1.5, 0.5, 700],
+      21: [0, 0, 0.5, 7.5], 22: [-4, -1.5, 0.5, 3.5],
+    ]
+    func output(quantized: Int64, dequantized: Int64) -> [Float]? {
+      let blocks: (String, OnnxText.Attribute) = ("block_size", .integer(blockSize))
+      let model = OnnxText(
+        opset: 23, input: [1, 4],
+        steps: [
+          Step("QuantizeLinear", ["x", "s"], "q", [blocks, ("output_dtype", .integer(quantized))]),
+          Step("DequantizeLinear", ["q", "s"], "y", [blocks, ("output_dtype", .integer(dequantized))]),
+        ], floats: [blockSize > 0 ? ("s", [1, 2], [0.5, 0.5]) : ("s", [], [0.5])])
+      return try? model.output(Tensor(shape: [1, 4], values: [-300, -1.3, 0.26, 700])).values
+    }
+    #expect(output(quantized: type, dequantized: 0) == expected[type])
+    #expect(output(quantized: 3, dequantized: type) == ([1, 10, 16].contains(type) ? expected[3] : nil))
+  }
+
+  @Test(
+    "only integer kernels with uint8 inputs and large int8 weights may saturate",
+    arguments: [("image-qoperator", true), ("text-dynamic", true), ("image-qdq", false), ("text-blocks-8", false)])
+  func saturation(name: String, saturates: Bool) throws {
+    #expect(try (FormatFixtures.model(name).storedFormat.saturatingLayers > 0) == saturates)
+  }
 }

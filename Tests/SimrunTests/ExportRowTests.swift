@@ -224,4 +224,119 @@ struct ExportRowTests {
     #expect(result.status == 0, "\(result.errors)")
     #expect(warning.isEmpty ? result.errors.isEmpty : result.errors.contains(warning), "\(result.errors)")
   }
+
+  @Test(
+    "a rank, an id or an average is not taken for the plays",
+    arguments: ["weekly_rank", "n", "avg_viewers", "average view duration"])
+  func noCount(name: String) throws {
+    let fitted = try fit(
+      Self.daily("date,title,\(name)") { day, title in ["\((day + title) % 5 + 1)\(name.hasPrefix("av") ? "00" : "")"] })
+    #expect(fitted.result.status == 65 && fitted.result.errors.contains("plays=COLUMN"), fitted.said)
+  }
+
+  @Test("the count is found beside a rank and a long number, and a rank that is given as the count gets a warning")
+  func countBesideRank() throws {
+    let rows = Self.daily("date,title,n,ref,m") { day, title in
+      ["\((day + title) % 5 + 1),\(7_100_000 + 97 * day + title),\(day % 2 * 10 + 5)"]
+    }
+    let fitted = try fit(rows)
+    #expect(fitted.sessions.count == 500 && fitted.result.errors.isEmpty, fitted.said)
+    #expect(try fit(rows, options: "--columns plays=n").result.errors.contains("look like ranks"))
+  }
+
+  @Test("the sum and the mean of the watch time give the number of plays")
+  func sumAndMean() throws {
+    let fitted = try fit(
+      Self.daily("date,title,watch time (hours),average view duration") { day, _ in ["\(day % 2 + 1),0:05:00"] })
+    #expect(fitted.sessions.count == 900 && abs(fitted.column("watch_s").reduce(0, +) - 75 * 3_600) < 900, fitted.said)
+  }
+
+  @Test("a date is joined with its time of day", arguments: ["dt,time", "date,clock", "view_date,view_time", "tag,wann"])
+  func dateAndTime(names: String) throws {
+    let rows = (0..<120).map { "2026-03-0\(2 + $0 / 60),\(10 + $0 % 60 / 6):\(10 + $0 % 6 * 7):00,t\($0 % 7),600" }
+    let fitted = try fit(["\(names),title,played_s"] + rows)
+    let times = fitted.column("arrived_s")
+    #expect(times.count == 120 && times[1] - times[0] == 420 && times[60] - times[0] == 86_400, fitted.said)
+    #expect(Set(fitted.column("watch_s")) == [600], fitted.said)
+  }
+
+  @Test("advice repeats the columns that were given")
+  func cumulativeAdvice() throws {
+    let rows = (0..<30).map { "\(Self.evening + 61 * $0),film \($0 % 4),\(30 + $0)" }
+    let fitted = try fit(["a,b,c"] + rows, options: "--columns time=a,title=b,watch=c")
+    #expect(fitted.result.errors.contains("--columns time=a,title=b,watch_s=3 or"), fitted.said)
+  }
+
+  @Test("rounded ids neither refuse a file nor lose the merging of repeats", arguments: ["user_id", "view_id"], [100, 2])
+  func roundedIDs(name: String, oneIn: Int) throws {
+    let rows = (0..<200).flatMap { view in
+      let row = "\(Self.evening + 61 * view),t\(view % 10),\(view % oneIn == 1 ? "6.31235E+12" : "x\(view)")"
+      return view % 4 == 1 ? [row, row] : [row]
+    }
+    let fitted = try fit(["start_time,title,\(name)"] + rows)
+    #expect(fitted.sessions.count == 200 && fitted.result.errors.contains("rounded") == (oneIn == 2), fitted.said)
+    let without = try fit(["start_time,title,\(name)"] + rows, options: "--columns view=none,viewer=none")
+    #expect(without.result.errors.contains("may count twice"), without.said)
+  }
+
+  @Test("a few rounded titles are kept, and many refuse the file", arguments: [50, 10, 2])
+  func roundedTitles(oneIn: Int) throws {
+    let rows = (0..<200).map { "\(Self.evening + 61 * $0),\($0 % oneIn == 1 ? "6.31235E+12" : "t\($0 % 7)")" }
+    let fitted = try fit(["start_time,video_id"] + rows)
+    #expect(fitted.sessions.count == (oneIn == 2 ? 0 : 200), fitted.said)
+    #expect(fitted.result.errors.contains("has rounded") == (oneIn < 50), fitted.said)
+  }
+
+  @Test(
+    "samples are one view, whatever ties them together", arguments: ["token", "trace_id", "user_id"], [true, false])
+  func samples(name: String, areTotals: Bool) throws {
+    let rows = (0..<40).flatMap { view in
+      (1...10).map { "\(Self.evening + 450 * view + 30 * $0),x\(view),film \(view % 20),\(areTotals ? 30 * $0 : 30)" }
+    }
+    let fitted = try fit(["timestamp,\(name),title,watch_s"] + rows)
+    #expect(fitted.column("watch_s") == Array(repeating: 300, count: 40) && fitted.distinct("title") == 20, fitted.said)
+  }
+
+  @Test("views that share a file are no samples of one view")
+  func noSamples() throws {
+    let rows = (0..<600).map { "\(Self.evening + 7 * $0),f\($0 % 12),t\($0 % 3),\(20 + $0 * 37 % 900)" }
+    let fitted = try fit(["timestamp,file,video_id,watch_s"] + rows)
+    #expect(fitted.sessions.count == 600, fitted.said)
+  }
+
+  @Test(
+    "music and pictures are left out, but not videos about music",
+    arguments: [
+      ("media_type", "track", 30), ("ItemType", "Audio", 30), ("mime_type", "audio/mpeg", 30), ("art", "photo", 30),
+      ("media_type", "music", 30), ("ItemType", "MusicVideo", 60), ("content_type", "Music", 60),
+    ])
+  func otherMedia(name: String, value: String, plays: Int) throws {
+    let rows = ["time,title,\(name)"] + (0..<60).map { "\(Self.evening + 61 * $0),t\($0 % 6),\($0 % 2 == 0 ? "movie" : value)" }
+    let fitted = try fit(rows)
+    #expect(fitted.sessions.count == plays && fitted.result.output.contains("music") == (plays == 30), fitted.said)
+    #expect(try fit(rows, options: "--columns media=none").sessions.count == 60)
+  }
+
+  @Test("joined downloads of daily plays count once, and rows that a missing column would tell apart add up")
+  func joinedCounts() throws {
+    func download(days: Int, last: Int = 0) -> [String] {
+      Self.daily("date,title,plays", days: days) { day, title in ["\(10 + day % 3 * 2 + title - (day == days ? last : 0))"] }
+    }
+    let whole = try fit(download(days: 8)).sessions.count
+    let joined = try fit(download(days: 3, last: 4) + download(days: 8))
+    #expect(joined.sessions.count == whole && joined.result.errors.isEmpty, joined.said)
+    let split = try fit(Self.daily("date,title,plays") { day, title in ["\(2 + day % 3)", "\(2 + (day + title) % 4)"] })
+    #expect(split.sessions.count == 325 && split.result.errors.isEmpty, split.said)
+    let constant = try fit(Self.daily("date,title,plays") { day, _ in day == 4 ? ["6", "6"] : ["6"] })
+    #expect(constant.sessions.count == 330 && constant.result.errors.contains("may be repeats"), constant.said)
+  }
+
+  @Test(
+    "where one id names the series and another the episodes, the episodes are the titles",
+    arguments: [("content_id,episode_id", 12), ("title_id,asset_id", 12), ("series_id,episode_id", 4), ("title_id,episode", 4)])
+  func seriesAndEpisodes(names: String, numbers: Int) throws {
+    let rows = (0..<120).map { "\(Self.evening + 61 * $0),s\($0 % 3),e\($0 % numbers)" }
+    let fitted = try fit(["start_time,\(names)"] + rows)
+    #expect(fitted.sessions.count == 120 && fitted.distinct("title") == 12, fitted.said)
+  }
 }

@@ -110,7 +110,7 @@ struct OverwriteTests {
     arguments: ["simrun headroom tiny.json -q -o o", "simrun fingerprint tiny.json --until 80s --out o", run])
   func withoutManifest(command: String) throws {
     let result = try scratch().shell(
-      "set -e; \(command) > log; rm -f o/.simrun-checksums o/run.json o/report.html; \(command) > log")
+      "set -e; \(command) > log; rm -f o/.simrun-checksums o/run.json o/report.html o/bill.csv; \(command) > log")
     #expect(result.status == 0, "\(result.errors)")
   }
 
@@ -130,5 +130,37 @@ struct OverwriteTests {
       """)
     #expect(result.status == 0 && result.output == "mine\nedited\n", "\(result.output) \(result.errors)")
     #expect(result.errors.contains("moved to t.csv.backup-2"))
+  }
+
+  @Test(
+    "a forced run leaves no table of the old one, even if it was edited or has no checksum",
+    arguments: [#"sed -i 's/^/"/' o/incidents.csv"#, "rm o/.simrun-checksums"])
+  func forced(change: String) throws {
+    let result = try scratch().shell(
+      """
+      set -e; \(Self.run) --set 'failures=[{"at": "30s", "what": "origin", "duration": "10s"}]'; test -e o/incidents.csv
+      \(change); echo mine > o/notes.csv; \(Self.run) --force; simrun run tiny.json --until 80s -q -o fresh
+      mv o/notes.csv .; (cd o; find . | sort) > forced; (cd fresh; find . | sort) | diff - forced
+      """)
+    #expect(result.status == 0, "\(result.output) \(result.errors)")
+  }
+
+  @Test("the same bytes are written again without checksums", arguments: ["simrun report o", run])
+  func sameBytes(command: String) throws {
+    let result = try scratch().shell("set -e; \(Self.run); rm o/.simrun-checksums; \(command) > log")
+    #expect(result.status == 0, "\(result.errors)")
+  }
+
+  @Test("without checksums, an edited page and the result of another seed stay")
+  func otherBytes() throws {
+    let copy = "\(Self.run); rm o/.simrun-checksums"
+    try expectRefusal(of: "simrun report o", after: "\(copy); echo mine >> o/report.html", naming: "report.html: it exists")
+    try expectRefusal(of: "\(Self.run) --seed 2", after: copy, naming: "summary.csv: it exists")
+  }
+
+  @Test("copies of tables are not taken for the result of an earlier release", arguments: ["summary.csv", "*.csv"])
+  func copiedTables(files: String) throws {
+    try expectRefusal(
+      of: "\(Self.run) --seed 2", after: "\(Self.run); mv o p; mkdir o; cp p/\(files) o", naming: "summary.csv: it exists")
   }
 }

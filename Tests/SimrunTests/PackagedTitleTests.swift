@@ -235,4 +235,36 @@ struct PackagedTitleTests {
       #expect(try abs(value(metric) / Double(logged) - 1) < 0.05)
     }
   }
+
+  @Test("each HLS variant has the bytes of its own audio group, in play and in a run", arguments: [0, 1])
+  func audioGroups(rung: Int) throws {
+    try shell(
+      """
+      mkdir titles; cd titles
+      playlist() {
+        printf '#EXTM3U\\n#EXT-X-TARGETDURATION:4\\n'
+        for n in 1 2 3 4 5; do printf '#EXTINF:4,\\n#EXT-X-BYTERANGE:%s@0\\n%s.ts\\n' $1 $n; done
+        echo '#EXT-X-ENDLIST'
+      }
+      playlist 100000 > v0.m3u8; playlist 300000 > v1.m3u8; playlist 16000 > a0.m3u8; playlist 64000 > a1.m3u8
+      echo '#EXTM3U' > master.m3u8
+      for n in 0 1; do
+        echo "#EXT-X-MEDIA:TYPE=AUDIO,GROUP-ID=\\"a$n\\",NAME=\\"en\\",DEFAULT=YES,URI=\\"a$n.m3u8\\""
+        echo "#EXT-X-STREAM-INF:BANDWIDTH=$((232000 + 496000 * n)),AUDIO=\\"a$n\\""; echo v$n.m3u8
+      done >> master.m3u8
+      cd ..; mkdir played; printf 'duration_s,bandwidth_mbps\\n100,20\\n' > line.csv
+      simrun play --title titles/master.m3u8 --network line.csv --abr fixed:q=\(rung) -f csv > played/play.csv
+      simrun run own.json -o out --no-html --set player.abr=fixed:q=\(rung)
+      """)
+    let bytes = [580_000, 1_820_000][rung]
+    #expect(try scratch.rows("played/play.csv").last?["received_bytes"] == "\(bytes)")
+    #expect(try value("origin_bytes") == Double(bytes))
+  }
+
+  @Test("a folder of titles names all of its broken manifests at once")
+  func brokenManifests() throws {
+    let result = try scratch.shell(
+      "mkdir -p titles/a titles/b titles/c; for t in a b c; do echo '<MPD' > titles/$t/m.mpd; done; simrun validate own.json")
+    #expect(result.status == 65 && ["a", "b", "c"].allSatisfy { result.errors.contains("titles/\($0)/m.mpd:") }, "\(result.errors)")
+  }
 }

@@ -3,18 +3,31 @@ import TextFormats
 /// One known demand, written in the layout of a vendor, with the defects that a seed chooses.
 struct RandomExport {
   enum Vendor: CaseIterable {
-    case mux, conviva, npaw, youTube, jellyfin, tautulli
+    case mux, conviva, npaw, youTube, jellyfin, tautulli, bitmovin
+    /// Sessions and a daily chart under names that `fit` does not know.
+    case inHouse, chart
 
     /// The defects that its exports can have.
     var defects: [Defect] {
-      let common: [Defect] = [.overlap, .placeholders, .live, .roundedIDs]
-      let ofSessions: [Defect] = [.repeats, .neverPlayed, .stuck, .negative]
-      return common + (self == .youTube ? [.subtotals, .runningTotals] : ofSessions)
+      let common: [Defect] = [.overlap, .joined, .placeholders, .roundedIDs]
+      let ofSessions: [Defect] = [.repeats, .neverPlayed, .stuck, .negative, .roundedViewers, .live]
+      return switch self {
+      case .youTube: common + [.live, .subtotals, .runningTotals]
+      case .chart: [.overlap, .joined]
+      case .bitmovin: common + [.live, .neverPlayed, .roundedViewers, .unknownViewID]
+      case .jellyfin, .tautulli, .npaw: common + ofSessions + [.music]
+      case .inHouse: [.overlap, .joined, .repeats, .neverPlayed, .roundedViewers, .music]
+      case .mux: common + ofSessions + [.seriesIDs, .noContentTime]
+      case .conviva: common + ofSessions
+      }
     }
   }
 
   enum Defect {
     case repeats, overlap, neverPlayed, placeholders, live, stuck, negative, subtotals, runningTotals, roundedIDs
+    /// Overlapping downloads in one file.
+    case joined
+    case roundedViewers, music, unknownViewID, seriesIDs, noContentTime
   }
 
   struct View {
@@ -25,6 +38,7 @@ struct RandomExport {
     var watched: Int
     var viewer: Int
     var isLive = false
+    var isMusic = false
 
     var length: Int { [600, 1_320, 2_580, 5_400][(title ?? 0) % 4] }
     var country: String { viewer.isMultiple(of: 3) ? "FR" : "DE" }
@@ -62,12 +76,16 @@ struct RandomExport {
   /// The texts of its files.
   mutating func files() -> [String] {
     let views: [View] = Self.demand.flatMap { rows(of: $0) }
-    let lines = vendor == .youTube ? counts(of: views) : views.map { (time: $0.start, text: line($0)) }
-    let periods = defects.contains(.overlap) ? [-1..<5, 3..<Self.days] : [-1..<Self.days]
-    return periods.map { days in
+    let lines =
+      vendor == .youTube
+      ? counts(of: views) : vendor == .chart ? chart(of: views) : views.map { (time: $0.start, text: line($0)) }
+    let isJoined = defects.contains(.joined)
+    let periods = isJoined || defects.contains(.overlap) ? [-1..<5, 3..<Self.days] : [-1..<Self.days]
+    let files = periods.map { days in
       let times = Self.firstDay + days.lowerBound * 86_400..<Self.firstDay + days.upperBound * 86_400
       return ([header] + lines.filter { times ~= $0.time }.map(\.text)).joined(separator: "\n") + "\n"
     }
+    return isJoined ? [files.joined()] : files
   }
 
   private mutating func suffers(_ defect: Defect, percent: Int) -> Bool {
@@ -99,18 +117,31 @@ struct RandomExport {
           $0.title = 100
         })
     }
+    if suffers(.music, percent: 50) {
+      rows.append(
+        other(4) {
+          $0.isMusic = true
+          $0.title = 200 + view.id % 90
+          $0.watched = 200
+        })
+    }
     return rows
   }
 
   private var header: String {
     switch vendor {
     case .mux:
-      "view_id,view_start,viewer_user_id,country,stream_type,video_id,video_duration,watched,view_playing_time,watch_time"
+      "view_id,view_start,viewer_user_id,country,stream_type,\(defects.contains(.seriesIDs) ? "video_id,episode_id" : "part,video_id"),"
+        + "video_duration,watched,view_playing_time,watch_time,view_total_content_playback_time"
     case .conviva: "ViewerID,AssetName,Country,StartTimeUnix,PlayingTime,AverageBitRate,ConvivaSessionID,streamType"
     case .npaw: "Init Time;User ID;Title;Content Type;Effective Playtime;Media Duration;Country;Plays"
     case .youTube: "date,video_id,live_or_on_demand,country_code,views,watch_time_minutes"
     case .jellyfin: "DateCreated,UserId,ItemId,ItemType,ItemName,PlaybackMethod,PlayDuration"
     case .tautulli: "date,started,user_id,rating_key,full_title,title,media_type,live,play_duration"
+    case .bitmovin:
+      "\(defects.contains(.unknownViewID) ? "token" : "impression_id"),user_id,time,state,played,video_id,video_duration,is_live"
+    case .inHouse: "dt,time,user_id,season_year,work,shelf,seen_sec,media_type"
+    case .chart: "day,chart_place,work,genre,avg_completion,tally,minutes_total"
     }
   }
 
@@ -124,24 +155,53 @@ struct RandomExport {
   private func line(_ view: View) -> String {
     let title = name(view.title)
     let local = Self.text(view.start).prefix(19).replacing("T", with: " ")
-    let type = view.isLive ? "LIVE" : "VOD"
+    let type = view.isMusic ? "Audio" : view.isLive ? "LIVE" : "VOD"
+    let isRounded = defects.contains(.roundedViewers) && view.id % 700 == 350
+    let viewer = isRounded ? "6.31235E+12" : "\(vendor == .tautulli ? "" : "u")\(view.viewer)"
     switch vendor {
     case .mux:
       let played = view.watched == 0 ? "false," : "true,\(view.watched)000"
+      let series = view.title == nil || defects.contains(.roundedIDs) ? title : "s\((view.title ?? 0) / 5)"
+      let contentMs = defects.contains(.noContentTime) && view.id.isMultiple(of: 5) ? 0 : view.watched * 1_000
       return
-        "v\(view.id),\(Self.text(view.start)),u\(view.viewer),\(view.country),\(view.isLive ? "live" : "on-demand"),"
-        + "\(title),\(view.length)000,\(played),\(view.watched * 1_000 + 1_500)"
+        "v\(view.id),\(Self.text(view.start)),\(viewer),\(view.country),\(view.isLive ? "live" : "on-demand"),"
+        + "\(series),\(title),\(view.length)000,\(played),\(view.watched * 1_000 + 1_500),\(contentMs)"
     case .conviva:
-      return
-        "u\(view.viewer),\(title),\(view.country),\(view.start),\(view.watched * 1_000),3000,1:2:\(view.id):3,\(type)"
-    case .npaw: return "\(local);u\(view.viewer);\(title);\(type);\(view.watched);\(view.length);\(view.country);1"
+      return "\(viewer),\(title),\(view.country),\(view.start),\(view.watched * 1_000),3000,1:2:\(view.id):3,\(type)"
+    case .npaw: return "\(local);\(viewer);\(title);\(type);\(view.watched);\(view.length);\(view.country);1"
     case .jellyfin:
-      return
-        "\(local).1234567,u\(view.viewer),\(title),\(view.isLive ? "TvChannel" : "Movie"),Film \(title),DirectPlay,"
-        + "\(view.watched)"
-    case .tautulli, .youTube:
-      return "\(view.start),\(view.start),\(view.viewer),\(title),Series \(title) - Pilot,Pilot,episode,"
-        + "\(view.isLive ? 1 : 0),\(view.watched)"
+      let item = view.isMusic ? "Audio" : view.isLive ? "TvChannel" : "Movie"
+      return "\(local).1234567,\(viewer),\(title),\(item),Film \(title),DirectPlay,\(view.watched)"
+    case .bitmovin:
+      // A row for the start-up, and one at the end of each minute.
+      return ([0] + stride(from: 60, to: view.watched + 60, by: 60)).map { end in
+        let played = end == 0 ? 0 : min(60, view.watched - end + 60)
+        return "i\(view.id),\(viewer),\(view.start + min(end, view.watched))000,\(end == 0 ? "startup" : "playing"),"
+          + "\(played * 1_000),\(title),\(view.length)000,\(view.isLive)"
+      }.joined(separator: "\n")
+    case .inHouse:
+      return "\(local.replacing(" ", with: ",")),\(viewer),\(2_020 + view.viewer % 5),work \(title),row \(view.id % 3),"
+        + "\(view.watched),\(view.isMusic ? "music" : "film")"
+    case .tautulli, .youTube, .chart:
+      return "\(view.start),\(view.start),\(viewer),\(title),Series \(title) - Pilot,Pilot,"
+        + "\(view.isMusic ? "track" : "episode"),\(view.isLive ? 1 : 0),\(view.watched)"
+    }
+  }
+
+  /// The titles of each day in the order of their plays, with a rank and an average before the count.
+  private func chart(of views: [View]) -> [(time: Int, text: String)] {
+    let byDay = Dictionary(grouping: views) { $0.start / 86_400 * 86_400 }.sorted { $0.key < $1.key }
+    return byDay.flatMap { time, views in
+      let byTitle = Dictionary(grouping: views) { $0.title ?? 0 }.sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }
+      return byTitle.enumerated().map { place, entry in
+        let seconds = entry.value.reduce(0) { $0 + $1.watched }
+        let completion = 100 * seconds / (entry.value.count * entry.value[0].length)
+        let cells = [
+          String(Self.text(time).prefix(10)), "\(place + 1)", "work \(entry.key)", "genre \(entry.key % 4)",
+          "\(completion)", "\(entry.value.count)", "\(Double(seconds) / 60)",
+        ]
+        return (time: time, text: cells.joined(separator: ","))
+      }
     }
   }
 

@@ -1,13 +1,17 @@
 import Foundation
 import Testing
 
-@Suite("simrun fit on one demand in the layouts of six vendors")
+@Suite("simrun fit on one demand in the layouts of seven vendors and two unknown ones")
 struct RandomExportTests {
   private func check(_ vendor: RandomExport.Vendor, seed: UInt64?) throws {
     var export = RandomExport(vendor, seed: seed)
     let scratch = try Scratch()
     let paths = try export.files().enumerated().map { try scratch.write($1, to: "part\($0).csv") }
-    let result = try Tool.call(["fit"] + paths + ["-o", "f/s.json"], in: scratch.path)
+    var result = try Tool.call(["fit"] + paths + ["-o", "f/s.json"], in: scratch.path)
+    if [.inHouse, .chart].contains(vendor) {
+      let proposal = try #require(result.errors.firstMatch(of: /--columns ([\w=,]+)/), "\(result.errors)")
+      result = try Tool.call(["fit"] + paths + ["-o", "f/s.json", "--columns", String(proposal.1)], in: scratch.path)
+    }
     let context: Comment = "\(vendor), seed \(seed ?? 0), \(export.defects):\n\(result.output)\(result.errors)"
     guard !export.defects.contains(.roundedIDs) else {
       #expect(result.status == 65 && result.errors.contains("spreadsheet has rounded"), context)
@@ -20,9 +24,11 @@ struct RandomExportTests {
     let tolerance = seed == nil ? 0.001 : 0.03
     #expect(found.count == 2 && zip(found, truth).allSatisfy { abs($0 / $1 - 1) <= tolerance }, context)
     #expect(result.errors.isEmpty, context)
+    #expect(result.output.contains("titles      \(Set(RandomExport.demand.map(\.title)).count)\n"), context)
     let lines = result.output.split(separator: "\n")
     #expect(lines.count <= 36 && lines.allSatisfy { $0.count <= 100 }, context)
-    if seed == nil { #expect(!result.output.contains("dropped") && !result.output.contains("stuck"), context) }
+    guard seed == nil else { return }
+    #expect(result.output.contains("dropped") == (vendor == .bitmovin) && !result.output.contains("stuck"), context)
   }
 
   @Test("a clean export gives its plays and hours without a warning", arguments: RandomExport.Vendor.allCases)
