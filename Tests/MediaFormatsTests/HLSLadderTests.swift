@@ -158,7 +158,8 @@ struct HLSLadderTests {
     let folder = try ScratchFolder()
     try folder.copy("init-0.mp4", "seg-0-001.m4s")
     let head = "#EXTM3U\n#EXT-X-VERSION:7\n#EXT-X-TARGETDURATION:4\n"
-    try folder.write("v.m3u8", Array((head + "#EXT-X-MAP:URI=\"init-0.mp4\"\n#EXTINF:4,\nseg-0-001.m4s\n#EXT-X-ENDLIST\n").utf8))
+    try folder.write(
+      "v.m3u8", Array((head + "#EXT-X-MAP:URI=\"init-0.mp4\"\n#EXTINF:4,\nseg-0-001.m4s\n#EXT-X-ENDLIST\n").utf8))
     let video = try folder.ladder("v.m3u8").video[0].bytes
     try folder.write("a.aac", [0xFF, 0xF1] + [UInt8](repeating: 0, count: video - 2))
     try folder.write("a.m3u8", Array((head + "#EXTINF:4,\na.aac\n#EXT-X-ENDLIST\n").utf8))
@@ -167,7 +168,8 @@ struct HLSLadderTests {
       "#EXTM3U\n" + audio("a.m3u8", group: "a")
       + "#EXT-X-STREAM-INF:BANDWIDTH=\(Int(sum * peak)),AVERAGE-BANDWIDTH=\(Int(sum * average)),AUDIO=\"a\"\nv.m3u8\n"
     try folder.write("m.m3u8", Array(master.utf8))
-    let found = try MediaCheck(manifest: folder.path + "m.m3u8").findings.filter { $0.check == .bandwidth }.map(\.message)
+    let found = try MediaCheck(manifest: folder.path + "m.m3u8").findings.filter { $0.check == .bandwidth }.map(
+      \.message)
     #expect(finding.isEmpty ? found.isEmpty : found.count == 1 && found[0].contains(finding), "\(found)")
   }
 }

@@ -47,7 +47,10 @@ struct CacheFaultTests {
     func outage(_ staleIfError: String) throws -> PlatformResults {
       try run(
         mode, [failure("origin-link", at: "20:03", for: "1h")],
-        ["warmup=4min", "cdn.edge.ttl=10s", "cdn.edge.stale_if_error=\(staleIfError)", "player.abr=fixed:q=0", "cdn.origin.timeout=1s"]
+        [
+          "warmup=4min", "cdn.edge.ttl=10s", "cdn.edge.stale_if_error=\(staleIfError)", "player.abr=fixed:q=0",
+          "cdn.origin.timeout=1s",
+        ]
           + (hasRegional ? [#"cdn.regional={"count": 1, "ttl": "10s"}"#] : []))
     }
     let strict = try outage("0s")

@@ -68,6 +68,18 @@ struct CacheFetcherTests {
     #expect(node.contradiction == nil && sent(&outbox).isEmpty)
   }
 
+  @Test("a failed fetch fails one of six waiting requests, and the next fetch serves five, as in nginx and Varnish")
+  func failedFetch() throws {
+    let node = try node(retryAfter: nil)
+    var outbox = Outbox(of: PartitionIndex(0))
+    let request = SegmentRequest(key: key)
+    for waiter in UInt32(1)...6 { _ = node.ask(request, waiter: waiter, at: .zero, &outbox) }
+    _ = node.answered(SegmentReply(request: request, outcome: .failed), at: .zero, &outbox)
+    #expect(served(node) == [1] && sent(&outbox).count == 2 && node.contradiction == nil)
+    _ = node.receive(SegmentReply(request: request, outcome: .segment), at: .zero, &outbox)
+    #expect(served(node) == [2, 3, 4, 5, 6] && node.fetchesInFlight == 0 && node.contradiction == nil)
+  }
+
   @Test("a question about a segment that is not here is passed on, and answered to who asked it")
   func questions() throws {
     let node = try node(retryAfter: nil)
@@ -158,17 +170,5 @@ extension CacheFetcher {
     let consequence = answered(reply, at: now, &outbox)
     keep(reply, at: now, &outbox)
     return consequence
-  }
-
-  @Test("a failed fetch fails one of six waiting requests, and the next fetch serves five, as in nginx and Varnish")
-  func failedFetch() throws {
-    let node = try node(retryAfter: nil)
-    var outbox = Outbox(of: PartitionIndex(0))
-    let request = SegmentRequest(key: key)
-    for waiter in UInt32(1)...6 { _ = node.ask(request, waiter: waiter, at: .zero, &outbox) }
-    _ = node.answered(SegmentReply(request: request, outcome: .failed), at: .zero, &outbox)
-    #expect(served(node) == [1] && sent(&outbox).count == 2 && node.contradiction == nil)
-    _ = node.receive(SegmentReply(request: request, outcome: .segment), at: .zero, &outbox)
-    #expect(served(node) == [2, 3, 4, 5, 6] && node.fetchesInFlight == 0 && node.contradiction == nil)
   }
 }

@@ -1,3 +1,4 @@
+import CDNModel
 import Scenarios
 import SimEngine
 import Testing
@@ -52,7 +53,7 @@ struct UpstreamErrorTests {
 
   /// For each session that was playing and then only got errors, the times of its failed requests.
   private static func failedAttempts(_ results: PlatformResults) -> [[Double]] {
-    Dictionary(grouping: results.requests ?? [], by: \.session).values.compactMap { requests in
+    Dictionary(grouping: results.requests ?? [], by: \.session.identifier).values.compactMap { requests in
       let failed = requests.sorted { $0.at < $1.at }.drop { $0.ending == .completed }
       guard failed.count > 1, failed.count < requests.count, failed.allSatisfy({ $0.ending == .givenUp }) else {
         return nil
@@ -66,7 +67,9 @@ struct UpstreamErrorTests {
     return values.sorted()[values.count / 2]
   }
 
-  /// The real players ran in Chromium against a server that answered 503. Shaka reports its error a second later.
+  /// The real players ran in Chromium against a server that answered 503.
+  ///
+  /// Shaka reports its error a second later.
   @Test(
     "on demand, players give up when the real ones did, within 20 %",
     arguments: [("dash.js@5.1", 3.0, 0.0), ("shaka@5.2", 11, 1), ("hls.js@1.6", 32, 0)])
@@ -88,8 +91,9 @@ struct UpstreamErrorTests {
     arguments: [("hls.js@1.6", true), ("shaka@5.2", false), ("dash.js@5.1", true)])
   func liveRecovery(player: String, jumps: Bool) throws {
     let results = try Self.run(player, outage: "36s", Self.live + ["cdn.edge.stale_if_error=1h"])
-    let resumed = Set((results.requests ?? []).filter { $0.at.seconds > 300 && $0.ending == .completed }.map(\.session))
-    let playing = (results.requests ?? []).filter { (170..<180).contains($0.at.seconds) }.map(\.session)
+    let resumed = Set(
+      (results.requests ?? []).filter { $0.at.seconds > 300 && $0.ending == .completed }.map(\.session.identifier))
+    let playing = (results.requests ?? []).filter { (170..<180).contains($0.at.seconds) }.map(\.session.identifier)
     #expect(playing.count(where: resumed.contains) * 10 > playing.count * 7)
     #expect((results.value("jumps_per_hour") > 0) == jumps)
   }

@@ -147,7 +147,9 @@ struct QuantizedFormatTests {
     #expect(output.count == 9 * Int(heightScale) && zip(output, expected).allSatisfy { abs($0 - $1) < 1e-3 })
   }
 
-  @Test("every output_dtype has the results of onnxruntime 1.32, or is refused", arguments: Int64(1)...26, [0, 2] as [Int64])
+  @Test(
+    "every output_dtype has the results of onnxruntime 1.32, or is refused", arguments: Int64(1)...26,
+    [0, 2] as [Int64])
   func outputTypes(type: Int64, blockSize: Int64) throws {
     let expected: [Int64: [Float]] = [
       2: [0, 0, 0.5, 127.5], 3: [-64, -1.5, 0.5, 63.5], 4: [0, 0, 0.5, 700], 5: [-300, -1.5, 0.5, 700],

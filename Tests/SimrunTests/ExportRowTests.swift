@@ -230,7 +230,8 @@ struct ExportRowTests {
     arguments: ["weekly_rank", "n", "avg_viewers", "average view duration"])
   func noCount(name: String) throws {
     let fitted = try fit(
-      Self.daily("date,title,\(name)") { day, title in ["\((day + title) % 5 + 1)\(name.hasPrefix("av") ? "00" : "")"] })
+      Self.daily("date,title,\(name)") { day, title in ["\((day + title) % 5 + 1)\(name.hasPrefix("av") ? "00" : "")"] }
+    )
     #expect(fitted.result.status == 65 && fitted.result.errors.contains("plays=COLUMN"), fitted.said)
   }
 
@@ -251,7 +252,8 @@ struct ExportRowTests {
     #expect(fitted.sessions.count == 900 && abs(fitted.column("watch_s").reduce(0, +) - 75 * 3_600) < 900, fitted.said)
   }
 
-  @Test("a date is joined with its time of day", arguments: ["dt,time", "date,clock", "view_date,view_time", "tag,wann"])
+  @Test(
+    "a date is joined with its time of day", arguments: ["dt,time", "date,clock", "view_date,view_time", "tag,wann"])
   func dateAndTime(names: String) throws {
     let rows = (0..<120).map { "2026-03-0\(2 + $0 / 60),\(10 + $0 % 60 / 6):\(10 + $0 % 6 * 7):00,t\($0 % 7),600" }
     let fitted = try fit(["\(names),title,played_s"] + rows)
@@ -267,7 +269,8 @@ struct ExportRowTests {
     #expect(fitted.result.errors.contains("--columns time=a,title=b,watch_s=3 or"), fitted.said)
   }
 
-  @Test("rounded ids neither refuse a file nor lose the merging of repeats", arguments: ["user_id", "view_id"], [100, 2])
+  @Test(
+    "rounded ids neither refuse a file nor lose the merging of repeats", arguments: ["user_id", "view_id"], [100, 2])
   func roundedIDs(name: String, oneIn: Int) throws {
     let rows = (0..<200).flatMap { view in
       let row = "\(Self.evening + 61 * view),t\(view % 10),\(view % oneIn == 1 ? "6.31235E+12" : "x\(view)")"
@@ -311,7 +314,8 @@ struct ExportRowTests {
       ("media_type", "music", 30), ("ItemType", "MusicVideo", 60), ("content_type", "Music", 60),
     ])
   func otherMedia(name: String, value: String, plays: Int) throws {
-    let rows = ["time,title,\(name)"] + (0..<60).map { "\(Self.evening + 61 * $0),t\($0 % 6),\($0 % 2 == 0 ? "movie" : value)" }
+    let rows =
+      ["time,title,\(name)"] + (0..<60).map { "\(Self.evening + 61 * $0),t\($0 % 6),\($0 % 2 == 0 ? "movie" : value)" }
     let fitted = try fit(rows)
     #expect(fitted.sessions.count == plays && fitted.result.output.contains("music") == (plays == 30), fitted.said)
     #expect(try fit(rows, options: "--columns media=none").sessions.count == 60)
@@ -320,12 +324,15 @@ struct ExportRowTests {
   @Test("joined downloads of daily plays count once, and rows that a missing column would tell apart add up")
   func joinedCounts() throws {
     func download(days: Int, last: Int = 0) -> [String] {
-      Self.daily("date,title,plays", days: days) { day, title in ["\(10 + day % 3 * 2 + title - (day == days ? last : 0))"] }
+      Self.daily("date,title,plays", days: days) { day, title in
+        ["\(10 + day % 3 * 2 + title - (day == days ? last : 0))"]
+      }
     }
     let whole = try fit(download(days: 8)).sessions.count
     let joined = try fit(download(days: 3, last: 4) + download(days: 8))
     #expect(joined.sessions.count == whole && joined.result.errors.isEmpty, joined.said)
-    let split = try fit(Self.daily("date,title,plays") { day, title in ["\(2 + day % 3)", "\(2 + (day + title) % 4)"] })
+    let split = try fit(
+      Self.daily("date,title,plays") { day, title in ["\(2 + day % 3)", "\(2 + (day + title) % 4)"] })
     #expect(split.sessions.count == 325 && split.result.errors.isEmpty, split.said)
     let constant = try fit(Self.daily("date,title,plays") { day, _ in day == 4 ? ["6", "6"] : ["6"] })
     #expect(constant.sessions.count == 330 && constant.result.errors.contains("may be repeats"), constant.said)
@@ -333,7 +340,9 @@ struct ExportRowTests {
 
   @Test(
     "where one id names the series and another the episodes, the episodes are the titles",
-    arguments: [("content_id,episode_id", 12), ("title_id,asset_id", 12), ("series_id,episode_id", 4), ("title_id,episode", 4)])
+    arguments: [
+      ("content_id,episode_id", 12), ("title_id,asset_id", 12), ("series_id,episode_id", 4), ("title_id,episode", 4),
+    ])
   func seriesAndEpisodes(names: String, numbers: Int) throws {
     let rows = (0..<120).map { "\(Self.evening + 61 * $0),s\($0 % 3),e\($0 % numbers)" }
     let fitted = try fit(["start_time,\(names)"] + rows)

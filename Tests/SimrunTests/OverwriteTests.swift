@@ -154,13 +154,25 @@ struct OverwriteTests {
   @Test("without checksums, an edited page and the result of another seed stay")
   func otherBytes() throws {
     let copy = "\(Self.run); rm o/.simrun-checksums"
-    try expectRefusal(of: "simrun report o", after: "\(copy); echo mine >> o/report.html", naming: "report.html: it exists")
+    try expectRefusal(
+      of: "simrun report o", after: "\(copy); echo mine >> o/report.html", naming: "report.html: it exists")
     try expectRefusal(of: "\(Self.run) --seed 2", after: copy, naming: "summary.csv: it exists")
   }
 
   @Test("copies of tables are not taken for the result of an earlier release", arguments: ["summary.csv", "*.csv"])
   func copiedTables(files: String) throws {
     try expectRefusal(
-      of: "\(Self.run) --seed 2", after: "\(Self.run); mv o p; mkdir o; cp p/\(files) o", naming: "summary.csv: it exists")
+      of: "\(Self.run) --seed 2", after: "\(Self.run); mv o p; mkdir o; cp p/\(files) o",
+      naming: "summary.csv: it exists")
+  }
+
+  @Test("a forced run does not reuse edited tables that have no checksums")
+  func forcedRepeat() throws {
+    let result = try scratch().shell(
+      """
+      set -e; \(Self.run); rm o/.simrun-checksums; cp o/summary.csv before; sed -i '2s/[0-9.]*$/77/' o/summary.csv
+      \(Self.run) --force; cmp before o/summary.csv
+      """)
+    #expect(result.status == 0, "\(result.output) \(result.errors)")
   }
 }

@@ -264,7 +264,10 @@ struct PackagedTitleTests {
   @Test("a folder of titles names all of its broken manifests at once")
   func brokenManifests() throws {
     let result = try scratch.shell(
-      "mkdir -p titles/a titles/b titles/c; for t in a b c; do echo '<MPD' > titles/$t/m.mpd; done; simrun validate own.json")
-    #expect(result.status == 65 && ["a", "b", "c"].allSatisfy { result.errors.contains("titles/\($0)/m.mpd:") }, "\(result.errors)")
+      "mkdir -p titles/a titles/b titles/c; for t in a b c; do echo '<MPD' > titles/$t/m.mpd; done; simrun validate own.json"
+    )
+    #expect(
+      result.status == 65 && ["a", "b", "c"].allSatisfy { result.errors.contains("titles/\($0)/m.mpd:") },
+      "\(result.errors)")
   }
 }

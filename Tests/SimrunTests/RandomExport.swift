@@ -192,7 +192,9 @@ struct RandomExport {
   private func chart(of views: [View]) -> [(time: Int, text: String)] {
     let byDay = Dictionary(grouping: views) { $0.start / 86_400 * 86_400 }.sorted { $0.key < $1.key }
     return byDay.flatMap { time, views in
-      let byTitle = Dictionary(grouping: views) { $0.title ?? 0 }.sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }
+      let byTitle = Dictionary(grouping: views) { $0.title ?? 0 }.sorted {
+        ($1.value.count, $0.key) < ($0.value.count, $1.key)
+      }
       return byTitle.enumerated().map { place, entry in
         let seconds = entry.value.reduce(0) { $0 + $1.watched }
         let completion = 100 * seconds / (entry.value.count * entry.value[0].length)

@@ -85,8 +85,9 @@ package struct HTTPErrorPolicy: Sendable, Equatable {
 
   /// dash.js: `retryAttempts` and `retryIntervals` in core/Settings.js.
   static let dashJs = HTTPErrorPolicy(retries: 3)
-  /// hls.js: `fragLoadPolicy.errorRetry` in config.ts. The error controller adds up the errors of all levels, and the
-  /// ABR controller never returns to a level that has had one.
+  /// hls.js: `fragLoadPolicy.errorRetry` in config.ts.
+  ///
+  /// The error controller adds up the errors of all levels, and the ABR controller never returns to a level that had one.
   static let hlsJs = HTTPErrorPolicy(
     retries: 6, backoff: .exponential(limit: .seconds(8)), exclusion: Exclusion(resetsRetries: false))
   /// hls.js: `playlistLoadPolicy.errorRetry` in config.ts.

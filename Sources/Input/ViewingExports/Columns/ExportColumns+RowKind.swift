@@ -128,9 +128,6 @@ extension ExportColumns {
     let counts = named.isEmpty ? varying.filter(\.mayBeCount) : named
     let isCount =
       named.isEmpty ? areSums && self[.watch] == nil : maySum
-    let summary =
-      sample(.meanWatch) ?? unassigned.first { $0.content == .number && $0.isRank(by: time) }
-      ?? unassigned.first { areSums && [.number, .clock].contains($0.content) && $0.isNamedAsMean }
     if isCount, counts.count == 1 {
       self[.plays] = column(counts[0], isGuess: true)
     } else if areSums || maySum && meanBesideSum != nil, named.isEmpty, self[.watch] != nil {
@@ -145,13 +142,24 @@ extension ExportColumns {
     } else if options.rows != nil {
       throw InputError(
         place, "no column has a count or a watch time; \(columnList)", suggestion: advice([(.plays, nil, "COLUMN")]))
-    } else if maySum, self[.watch] == nil, let summary {
-      throw InputError(
-        place,
-        "'\(summary.name)' is \(summary.isRank(by: time) && self[.meanWatch] == nil ? "a rank" : "an average"), "
-          + "and no column has the number of plays",
-        suggestion: "export the plays too, or name them with \(advice([(.plays, nil, "COLUMN")]))")
+    } else if maySum, self[.watch] == nil {
+      try refuseOtherNumbers(time: time, title: title)
     }
+  }
+
+  /// Dates with a rank, an average or another number that is no count may sum up any number of plays.
+  private func refuseOtherNumbers(time: ColumnSample?, title: ColumnSample) throws(InputError) {
+    let others = unassigned.filter {
+      $0.content == .number && !$0.isNamedAsID && !$0.hasTimes && !$0.isAttribute(of: title)
+        && ($0.meaning == nil && !isGiven(.plays) || $0.hasRanks(by: time))
+    }
+    guard let number = sample(.meanWatch) ?? others.first else { return }
+    let isMean = self[.meanWatch] != nil || number.isNamedAsMean
+    let kind = isMean ? "is an average" : number.isRank(by: time) ? "is a rank" : "does not look like a count"
+    throw InputError(
+      place, "'\(number.name)' \(kind), and no column is recognised as the number of plays",
+      suggestion: "export the plays too, or give \(advice([(.plays, nil, "COLUMN")]))"
+        + (isMean ? "" : " or --rows sessions"))
   }
 
   /// A list of titles with their dates of release would put all plays of a title on one day.

@@ -84,7 +84,7 @@ package struct ExportReader {
     return formats.count - 1
   }
 
-  /// A few rounded ids do no harm. More get a warning, and many rounded titles an error.
+  /// Accepts a few rounded ids, warns of more, and refuses many rounded titles.
   private func checkRoundedIDs() throws(InputError) {
     let advice = "use the file as it was exported"
     let titles = ledger[.roundedTitle]

@@ -69,8 +69,11 @@ extension OutputDirectory {
     try store(kind == .singleFile ? .run : kind ?? .run, supersedes: supersedes, write)
   }
 
-  /// Whether all of these files are as simrun wrote them.
-  package func areUnchanged(_ names: [String]) -> Bool { names.allSatisfy(FolderContents(of: path).isUnchanged) }
+  /// Whether the checksums of the folder show that all of these files are as simrun wrote them.
+  package func areUnchanged(_ names: [String]) -> Bool {
+    let contents = FolderContents(of: path)
+    return names.allSatisfy { contents.checksums.entries[$0] != nil && contents.isUnchanged($0) }
+  }
 
   /// Whether the checksums of the folder list a file.
   package func hasChecksum(of name: String) -> Bool { OutputChecksums(in: path).entries[name] != nil }

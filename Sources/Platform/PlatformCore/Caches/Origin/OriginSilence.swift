@@ -1,7 +1,7 @@
 import Scenarios
 import SimEngine
 
-/// The periods in which the origin's link is dead. A cache notices them only by its timeout.
+/// The periods in which the origin's link is dead, which a cache notices only by its timeout.
 struct OriginSilence {
   private var periods: [Range<SimTime>] = []
   /// How long a cache waits for a response.

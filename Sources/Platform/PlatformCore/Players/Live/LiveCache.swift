@@ -155,7 +155,9 @@ struct LiveCache<Waiter> {
     if !entry.own.isEmpty { entries[key] = entry }
   }
 
-  /// A fetch has failed; returns the one waiter who gets the error. Call `nextToFetch` after it.
+  /// A fetch has failed; returns the one waiter who gets the error.
+  ///
+  /// Call `nextToFetch` after it.
   mutating func takeFailed(_ key: SegmentKey, isWaiting: (Waiter) -> Bool) -> Waiter? {
     guard var entry = entries.removeValue(forKey: key) else { return nil }
     defer { entries[key] = entry }
