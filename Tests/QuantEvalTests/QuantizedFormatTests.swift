@@ -169,10 +169,19 @@ struct QuantizedFormatTests {
     #expect(output(quantized: 3, dequantized: type) == ([1, 10, 16].contains(type) ? expected[3] : nil))
   }
 
+  /// The types are 2 for uint8 and 3 for int8. onnxruntime 1.32 saturated only in the first case, on a processor with AVX2.
   @Test(
-    "only integer kernels with uint8 inputs and large int8 weights may saturate",
-    arguments: [("image-qoperator", true), ("text-dynamic", true), ("image-qdq", false), ("text-blocks-8", false)])
-  func saturation(name: String, saturates: Bool) throws {
-    #expect(try (FormatFixtures.model(name).storedFormat.saturatingLayers > 0) == saturates)
+    "only integer kernels with uint8 inputs and int8 weights beyond 64 may saturate",
+    arguments: [(2, 3, 65, 1), (2, 3, 64, 0), (2, 2, 255, 0), (3, 3, 127, 0)] as [(Int64, Int64, Float, Int)])
+  func saturation(inputType: Int64, weightType: Int64, weight: Float, layers: Int) throws {
+    let model = OnnxText(
+      opset: 21, input: [1, 2],
+      steps: [
+        Step("QuantizeLinear", ["x", "one"], "q", [("output_dtype", .integer(inputType))]),
+        Step("QuantizeLinear", ["w", "one"], "qw", [("output_dtype", .integer(weightType))]),
+        Step("MatMulInteger", ["q", "qw"], "sums"), Step("Cast", ["sums"], "y", [("to", .integer(1))]),
+      ], floats: [("one", [], [1]), ("w", [2, 1], [weight, weight])])
+    #expect(try OnnxReader.network(bytes: model.bytes, source: "model").storedFormat.saturatingLayers == layers)
+    #expect(try FormatFixtures.model("image-qoperator").storedFormat.saturatingLayers == 0)
   }
 }

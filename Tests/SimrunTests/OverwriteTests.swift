@@ -138,7 +138,7 @@ struct OverwriteTests {
   func forced(change: String) throws {
     let result = try scratch().shell(
       """
-      set -e; \(Self.run) --set 'failures=[{"at": "30s", "what": "origin", "duration": "10s"}]'; test -e o/incidents.csv
+      set -e; \(Self.run) --set 'failures=[{"at": "20:01", "what": "origin", "duration": "10s"}]'; test -e o/incidents.csv
       \(change); echo mine > o/notes.csv; \(Self.run) --force; simrun run tiny.json --until 80s -q -o fresh
       mv o/notes.csv .; (cd o; find . | sort) > forced; (cd fresh; find . | sort) | diff - forced
       """)

@@ -120,6 +120,7 @@ struct LadderBuilder {
   {
     let names = Set(variants.compactMap { $0.playlist?.soundGroup }).sorted()
     guard names.count > 1 else { return [] }
+    // determinism: the names are sorted.
     return names.map { name in
       var choice = PlayerChoice(tracks, format: presentation.format, audio: preference)
       choice.variantGroup = name

@@ -32,7 +32,12 @@ enum ViewSamples {
   private static func showsSamples(_ rows: RowStore, by key: Key) throws -> Bool {
     var pairs = 0
     var continued = 0
-    try RowGroups(rows, by: key.hash).forEach { group in
+    // Some 200,000 rows decide as well as all of them.
+    let rate = 1 + rows.count / 200_000
+    let groups = try RowGroups(rows) { row in
+      key.hash(of: row).flatMap { Int($0 >> 16 & 0xFFFF) % rate == 0 ? $0 : nil }
+    }
+    groups.forEach { group in
       var lastGap = Double.nan
       for (earlier, later) in zip(group, group.dropFirst()) where later.time > earlier.time && later.watch != 0 {
         let gap = later.time - earlier.time
@@ -49,6 +54,6 @@ enum ViewSamples {
         if steps.contains(where: { 0.8...1.25 ~= gap / $0 }) { continued += 1 }
       }
     }
-    return continued >= max(10, rows.count / 10) && continued * 10 >= pairs * 6
+    return continued >= max(10, rows.count / rate / 10) && continued * 10 >= pairs * 6
   }
 }

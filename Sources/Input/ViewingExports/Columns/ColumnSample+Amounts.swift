@@ -40,6 +40,7 @@ extension ColumnSample {
     let rows = zip(time.values, numbers).filter { !$1.isNaN }
     let lists = Dictionary(grouping: rows, by: \.0).values.map { $0.map(\.1) }
     // One date may have several charts, such as one for each country.
+    // determinism: only the number of rows is used.
     let ranked = lists.filter { list in
       let counts = Dictionary(grouping: list) { $0 }.mapValues(\.count)
       return counts.count >= 3 && list.min() == 1 && list.max() == Double(counts.count)
