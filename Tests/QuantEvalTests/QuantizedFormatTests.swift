@@ -169,7 +169,7 @@ struct QuantizedFormatTests {
     #expect(output(quantized: 3, dequantized: type) == ([1, 10, 16].contains(type) ? expected[3] : nil))
   }
 
-  /// The types are 2 for uint8 and 3 for int8. onnxruntime 1.32 saturated only in the first case, on a processor with AVX2.
+  /// onnxruntime 1.32 saturated only in the first case, on a processor with AVX2; type 2 is uint8, and 3 is int8.
   @Test(
     "only integer kernels with uint8 inputs and int8 weights beyond 64 may saturate",
     arguments: [(2, 3, 65, 1), (2, 3, 64, 0), (2, 2, 255, 0), (3, 3, 127, 0)] as [(Int64, Int64, Float, Int)])
