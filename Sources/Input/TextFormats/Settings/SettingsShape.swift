@@ -83,7 +83,8 @@ indirect enum SettingsShape: Sendable {
     case .groupOrValue(let value, _): value.example
     case .optional(let shape, _): shape.example
     case .list(.group(let description), _, _):
-      description().keys.first(where: \.isRequired).map { "[{ \"\($0.name)\": \($0.shape.example), ... }]" } ?? "[{ ... }]"
+      description().keys.first(where: \.isRequired).map { "[{ \"\($0.name)\": \($0.shape.example), ... }]" }
+        ?? "[{ ... }]"
     case .list(let shape, _, _): "[\(shape.example)]"
     case .variant(_, let tag, let variants):
       tag.map { "{\"\($0)\": \"\(variants().forms.first?.name ?? "")\", ...}" }

@@ -11,9 +11,13 @@ extension CacheContent {
   ///   - end: the time up to which the log is complete; `nil` if fetches take no time, as in the history.
   ///   - passesAllOn: whether awaited fetches go into the returned log too, because the tiers above have no logs of their own.
   ///   - sizes: those of the log's objects if the caller has them (`sizes(in:)`), else empty.
-  func consume(_ log: [LoggedRequest], until end: SimTime?, passesAllOn: Bool = false, sizes: [Int64] = []) -> [LoggedRequest] {
+  func consume(_ log: [LoggedRequest], until end: SimTime?, passesAllOn: Bool = false, sizes: [Int64] = [])
+    -> [LoggedRequest]
+  {
     guard isUp || !isBypassable else {
-      for entry in log where entry.kind == .arrival || entry.kind == .cancellation { _ = take(entry, bytes: bytes(of: entry.key)) }
+      for entry in log where entry.kind == .arrival || entry.kind == .cancellation {
+        _ = take(entry, bytes: bytes(of: entry.key))
+      }
       return log.filter { $0.kind == .demand || $0.kind == .revalidation }
     }
     var upstream: [LoggedRequest] = []
@@ -77,7 +81,9 @@ extension CacheContent {
   func sizes(in log: [LoggedRequest]) -> [Int64] {
     log.indices.map { index in
       if index.isMultiple(of: Self.batch) {
-        for entry in log[index...].prefix(Self.batch) where entry.kind != .sessionStart { catalog.preloadSize(of: entry.key) }
+        for entry in log[index...].prefix(Self.batch) where entry.kind != .sessionStart {
+          catalog.preloadSize(of: entry.key)
+        }
       }
       return log[index].kind == .sessionStart ? 0 : bytes(of: log[index].key)
     }
@@ -121,7 +127,9 @@ extension CacheContent {
         if sample.isVideo(key) { tally[.unsent] += 1 }
         tally[.unsentBytes] += bytes
       }
-      if prefetched.fetchedBytes > 0, prefetched.count > 0 { prefetched.ask(key, isThere: answer.outcome.isHit || pending.arrival(of: key) != nil) }
+      if prefetched.fetchedBytes > 0, prefetched.count > 0 {
+        prefetched.ask(key, isThere: answer.outcome.isHit || pending.arrival(of: key) != nil)
+      }
       return (!answer.outcome.isHit ? .demand : answer.isStale ? .revalidation : nil, answer)
     case .prefetch:
       guard !servers.isStored(key), pending.arrival(of: key) == nil else { break }

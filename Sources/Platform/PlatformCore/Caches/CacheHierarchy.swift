@@ -80,7 +80,8 @@ final class CacheHierarchy: @unchecked Sendable {
   ///
   /// - Parameter sizes: for each log, which has to be sorted then, as for `CacheContent.consume`; or empty.
   func commitEdges(
-    _ logs: [[LoggedRequest]], sizes: [[Int64]] = [], upstreamLogs: [[LoggedRequest]]? = nil, until end: SimTime?, jobs: Int,
+    _ logs: [[LoggedRequest]], sizes: [[Int64]] = [], upstreamLogs: [[LoggedRequest]]? = nil, until end: SimTime?,
+    jobs: Int,
     observe: (@Sendable (Int, [LoggedRequest]) -> Void)?
   ) -> () -> Void {
     var senders: [(cache: CacheContent, log: [LoggedRequest])] = []

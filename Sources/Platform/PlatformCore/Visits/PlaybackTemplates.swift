@@ -27,7 +27,7 @@ final class PlaybackTemplates: @unchecked Sendable {
   /// The templates of a group that stands for all viewers, if their lines vary.
   private static let mostVariants = 256.0
   /// With more groups than this, a rare one has fewer than `parts` templates: its share of the second number, or one.
-  private static let manyGroups = (count: 1_024, templates: 2_048.0)
+  private static let manyGroups = (count: 1_024, templates: 8_192.0)
   /// The most popular titles have a class each, because their own bit rates weigh on the total.
   private static let singleTitles = 8
 

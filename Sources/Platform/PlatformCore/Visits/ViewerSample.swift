@@ -27,7 +27,7 @@ package struct ViewerSample: Sendable, Equatable {
   /// The sessions that `"auto"` would play if all sites had the rate of those that call the back end.
   private static let automaticSessions = 141_000.0
   /// Beyond so many sessions, the other sites have a rate that tends to the second number of played ones.
-  private static let largePlatform = (from: 700_000.0, sessions: 32_000.0)
+  private static let largePlatform = (from: 700_000.0, sessions: 24_000.0)
   /// The sessions that `"auto"` plays at least in a slice.
   private static let leastSessions = 20_000.0
 

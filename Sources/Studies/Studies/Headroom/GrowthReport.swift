@@ -98,7 +98,8 @@ struct GrowthReport {
   private func billTable(step: Int) -> MarkedTable {
     let headings =
       step == 1
-      ? ["month", "audience", "upgrades", "bill"] : ["months", "audience then", "upgrades a month", "last month", "total"]
+      ? ["month", "audience", "upgrades", "bill"]
+      : ["months", "audience then", "upgrades a month", "last month", "total"]
     var table = MarkedTable(headings.map { .init($0) })
     for first in stride(from: 1, through: months, by: step) {
       let last = min(months, first + step - 1)

@@ -37,7 +37,8 @@ struct SteadyRuns {
   private static var minuteNs: Int64 { 60_000_000_000 }
   private static var minutes: Int { 64 }
 
-  private var sleepers = Slab<(run: VisitRun, since: Int64)>()
+  private var sleepers: [(run: VisitRun, since: Int64)] = []
+  private var freeNumbers: [UInt32] = []
   /// Their numbers by the minute in which they wake up, as a ring, and the first minute that has not been woken.
   private var sleeping = [[UInt32]](repeating: [], count: Self.minutes)
   private var nextMinute = 0
@@ -68,7 +69,9 @@ struct SteadyRuns {
     let since = ticks(at: now)
     let minute = Int(tick.nanoseconds * (since + Int64(segments)) / Self.minuteNs)
     guard minute >= nextMinute else { return false }
-    sleeping[min(minute, nextMinute + Self.minutes - 1) % Self.minutes].append(sleepers.insert((run, since)))
+    let number = freeNumbers.popLast() ?? UInt32(sleepers.count)
+    if Int(number) == sleepers.count { sleepers.append((run, since)) } else { sleepers[Int(number)] = (run, since) }
+    sleeping[min(minute, nextMinute + Self.minutes - 1) % Self.minutes].append(number)
     perTick.add(1, of: run)
     return true
   }
@@ -80,7 +83,12 @@ struct SteadyRuns {
     let end = Int((window.upperBound.nanoseconds - 1) / Self.minuteNs) + 1
     for minute in nextMinute..<(wakesAll ? nextMinute + Self.minutes : min(end, nextMinute + Self.minutes)) {
       for number in sleeping[minute % Self.minutes] {
-        var (run, since) = sleepers.remove(number)
+        sleepers.preload(Int(number))
+        sleepers.preload(Int(number) + 1)
+      }
+      freeNumbers += sleeping[minute % Self.minutes]
+      for number in sleeping[minute % Self.minutes] {
+        var (run, since) = sleepers[Int(number)]
         sum.add(-1, of: run)
         run.advance(by: Int(now - since))
         wake(run)

@@ -25,6 +25,8 @@ struct VisitSessions {
     var awaitsEpisode: Bool
     /// Whether its live viewer has given up in an outage or on a full link, and is not replaced yet.
     var isVacant = false
+    /// Whether it is part of `settled`.
+    var isSettled = false
 
     var title: Int { Int(titleNumber) }
     var returnsFromS: UInt16 { 0 }
@@ -41,6 +43,10 @@ struct VisitSessions {
   private let noPlays: RankedPlays
 
   private var sessions: [Session] = []
+  /// The sessions that stay at home for whole windows, which nearly all do.
+  private var settled = VisitAudience()
+  /// For each slot, the time up to which `countSessions` need not look at it.
+  private var settledUntil: [SimTime] = []
   private var freeSlots: [UInt32] = []
   private var lastSerial: UInt32 = 0
   /// Whether every session so far is served at home to its end, so that requests need not look theirs up.
@@ -131,6 +137,7 @@ struct VisitSessions {
 
   private mutating func free(_ slot: Int) {
     sessions[slot].serial = 0
+    settledUntil[slot] = .distantFuture
     freeSlots.append(UInt32(slot))
   }
 
@@ -140,6 +147,10 @@ struct VisitSessions {
   private mutating func followPlayers() {
     isUndisturbed = false
     hasVacancies = false
+    settled = VisitAudience()
+    for slot in sessions.indices where sessions[slot].isSettled {
+      (sessions[slot].isSettled, settledUntil[slot]) = (false, .zero)
+    }
     let now = window.lowerBound
     for slot in sessions.indices where sessions[slot].serial != 0 && sessions[slot].leavesAt >= now {
       var session = sessions[slot]
@@ -240,23 +251,26 @@ struct VisitSessions {
       if session.leavesAt >= end { audience.active += viewers } else if session.givesUp { audience.gaveUp += viewers }
       sessionNs += Double((min(end, session.leavesAt) - max(start, session.arrivedAt)).nanoseconds) * Double(viewers)
     }
-    // Nearly all sessions are at home for the whole window, and need only be counted.
-    var (steady, others) = (VisitAudience(), [Int]())
-    let home = UInt16(home)
-    sessions.withUnsafeBufferPointer { sessions in
-      for slot in sessions.indices where sessions[slot].serial != 0 {
-        guard sessions[slot].leavesAt >= end, sessions[slot].arrivedAt <= start, sessions[slot].place == home,
-          sessions[slot].displacedFrom == Viewer.stays, sessions[slot].title < firstLiveTitle
-        else {
-          others.append(slot)
-          continue
-        }
-        steady.present += 1
-        steady.weight += Double(sessions[slot].weight)
-      }
+    var (due, others) = ([Int](), [Int]())
+    for (slot, until) in settledUntil.enumerated() where until < end {
+      due.append(slot)
+      sessions.prefetch(slot)
     }
-    steady.active = steady.present
-    var atHome = (audience: steady, sessionNs: Double(steady.present) * Double((end - start).nanoseconds))
+    let home = UInt16(home)
+    for slot in due {
+      let session = sessions[slot]
+      let isSettled =
+        session.leavesAt >= end && session.arrivedAt <= start && session.place == home
+        && session.displacedFrom == Viewer.stays && session.title < firstLiveTitle
+      if isSettled { settledUntil[slot] = session.leavesAt } else { others.append(slot) }
+      guard isSettled != session.isSettled else { continue }
+      sessions[slot].isSettled = isSettled
+      settled.present += isSettled ? 1 : -1
+      settled.weight += Double(isSettled ? session.weight : -session.weight)
+    }
+    if settled.present == 0 { settled.weight = 0 }
+    settled.active = settled.present
+    var atHome = (audience: settled, sessionNs: Double(settled.present) * Double((end - start).nanoseconds))
     hasDisplaced = false
     for slot in others {
       let session = sessions[slot]
@@ -325,7 +339,12 @@ extension VisitSessions: VisitSink {
         LoggedRequest(firstRun.next, .sessionStart, at: max(now, window.lowerBound)))
     }
     let slot = freeSlots.popLast() ?? UInt32(sessions.count)
-    if Int(slot) == sessions.count { sessions.append(session) } else { sessions[Int(slot)] = session }
+    if Int(slot) == sessions.count {
+      sessions.append(session)
+      settledUntil.append(.zero)
+    } else {
+      (sessions[Int(slot)], settledUntil[Int(slot)]) = (session, .zero)
+    }
     return VisitRef(slot: slot, serial: lastSerial)
   }
 

@@ -89,7 +89,9 @@ final class CacheReplay: @unchecked Sendable {
   }
 
   /// Returns the rest of the commit.
-  private func commitEdges(_ logs: [[LoggedRequest]], sizes: [[Int64]], to number: Int, in step: Range<SimTime>) -> () -> Void {
+  private func commitEdges(_ logs: [[LoggedRequest]], sizes: [[Int64]], to number: Int, in step: Range<SimTime>) -> ()
+    -> Void
+  {
     let hierarchy = hierarchies[number]
     let ledgers = ledgers.isEmpty ? [] : ledgers[number]
     var (logs, sizes) = (logs, sizes)
