@@ -59,7 +59,8 @@ struct LessWorkTests {
     let platform = [
       "fidelity=caches", "duration=2d", "warmup=0s", "viewers.premiere=null", "viewers.memberships=20",
       #"catalog.releases={"per_day": 24}"#, "ingest.releases.lead=2h", "ingest.uploads=60/h",
-      "ingest.encoding.renditions.0.cpu=20", "ingest.workers.count=\(workers)", "ingest.scheduler.order=\(order)",
+      #"ingest.encoding.renditions=[{"rate": "5Mbit/s", "cpu": 20}]"#, "ingest.workers.count=\(workers)",
+      "ingest.scheduler.order=\(order)",
     ]
     let runs = try [1, 4].map { try TestPlatform.run(platform + ["ingest.task_weight=\($0)"]) }
     let bounds = [

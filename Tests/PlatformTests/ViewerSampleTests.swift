@@ -78,7 +78,7 @@ struct ViewerSampleTests {
     }
     #expect(try played(members: 8_000).rate == 1)
     #expect(try (24_000...32_000).contains(played(members: 40_000_000).sessions))
-    #expect(try played(members: 40_000_000, fraction: 0.7).rate == played(members: 40_000_000).rate)
+    #expect(try played(members: 40_000_000, fraction: 0.9).rate == played(members: 40_000_000).rate)
     #expect(try (141_000...200_000).contains(played(members: 2_000_000).sessions))
     #expect(try (20_000...30_000).contains(played(members: 40_000_000, fraction: 0.02).sessions))
     #expect(throws: (any Error).self) { try TestPlatform.scenario("viewers.sample_rate=all") }

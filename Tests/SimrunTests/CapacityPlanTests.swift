@@ -134,7 +134,7 @@ struct CapacityPlanTests {
     let regional = #"cdn.providers.1.region_shares=[{"region":"FR","share":1}]"#
     try call(["run", "s.json", "--set", "cdn.edge.sites=0", "--set", regional], into: "buy")
     #expect(try abs(metric("provider_bytes", in: "buy") / metric("edge_bytes", in: "own") - 1) < 0.01)
-    let vendors = try scratch.rows("buy/bill.csv").filter { $0["part"] == "overflow" }
+    let vendors = try scratch.rows("buy/bill.csv").filter { $0["part"] == "overflow" && $0["price_unit"] == "$ per GB" }
     let volumes = vendors.compactMap { $0["quantity"].flatMap(Double.init) }
     #expect(vendors.map { $0["item"] } == ["traffic at first", "traffic at second"])
     #expect(abs(volumes[0] / volumes[1] - 1) < 0.02)

@@ -58,7 +58,7 @@ struct DefaultsTests {
     #expect(try bill()["cdn.prices.owned.port_per_gbps"] == 40)
     try call("run", without: [originLink])
     #expect(try bill()["cdn.prices.owned.port_per_gbps"] == 20)
-    let huge = "--set scale.viewers=0.0001 --set viewers.memberships=200000000 --set cdn.edge.disk_factor=0.01"
+    let huge = #"--set 'catalog.rungs=["1Gbps"]' --set viewers.access.0.rate=10Gbps --set viewers.memberships=45000"#
     let output = try call("headroom", without: [originLink], huge, into: "h")
     let origin = try #require(try scratch.rows("h/headroom.csv").first { $0["kind"] == "origin" })
     #expect(

@@ -34,8 +34,8 @@ struct ProductionTests {
     #expect(
       abs((outages["per_hour"] as? Double ?? 0) / 3 - 1) < 0.12 && abs((outages["sigma"] as? Double ?? 0) - 0.5) < 0.06)
     let run = try Tool.call(Self.smoke + ["--set", "viewers.access=[\(fitted.output)]", "-v"], in: scratch.path)
-    #expect(
-      run.status == 0 && !run.output.contains("constant speed") && run.output.unwrapped.contains("fixed popularity"))
+    let output = run.output.unwrapped
+    #expect(run.status == 0 && !output.contains("constant speed") && output.contains("Assumed a flat day"))
   }
 
   @Test("draw-line names the presets for an unknown line")

@@ -171,6 +171,9 @@ public struct Gateway: Sendable {
   /// Random draws so far.
   public var draws: UInt64 { service.stream.draws &+ backoff.draws }
 
+  /// The same; mutating, so that a caller in another module does not copy the whole value for it.
+  package mutating func countDraws() -> UInt64 { draws }
+
   /// Forgets the distributions at the end of the warm-up; totals go on.
   public mutating func resetLatencies() {
     front.resetLatencies()

@@ -279,4 +279,7 @@ public struct HistoryStore: Sendable {
 
   /// Random draws so far.
   public var draws: UInt64 { readTime.stream.draws &+ writeTime.stream.draws }
+
+  /// The same; mutating, so that a caller in another module does not copy the whole value for it.
+  package mutating func countDraws() -> UInt64 { draws }
 }

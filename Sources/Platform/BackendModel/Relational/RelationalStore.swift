@@ -235,4 +235,7 @@ public struct RelationalStore: Sendable {
   public var draws: UInt64 {
     cache.draws &+ cachedRead.stream.draws &+ read.stream.draws &+ write.stream.draws &+ log.draws
   }
+
+  /// The same; mutating, so that a caller in another module does not copy the whole value for it.
+  package mutating func countDraws() -> UInt64 { draws }
 }

@@ -212,4 +212,7 @@ public struct SearchCluster: Sendable {
 
   /// Random draws so far.
   public var draws: UInt64 { service.stream.draws &+ merge.stream.draws }
+
+  /// The same; mutating, so that a caller in another module does not copy the whole value for it.
+  package mutating func countDraws() -> UInt64 { draws }
 }

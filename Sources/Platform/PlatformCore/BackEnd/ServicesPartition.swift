@@ -206,7 +206,7 @@ struct ServicesState: PartitionState, ~Copyable {
   }
 
   private mutating func note(_ mark: EventMark, at now: SimTime) {
-    let draws = gateway.draws &+ relational.draws &+ history.draws &+ search.draws
+    let draws = gateway.countDraws() &+ relational.countDraws() &+ history.countDraws() &+ search.countDraws()
     if record.note(mark, draws: draws, at: now) { checkInvariants(at: now) }
   }
 }

@@ -26,8 +26,9 @@ final class PlaybackTemplates: @unchecked Sendable {
   private static let parts = 8
   /// The templates of a group that stands for all viewers, if their lines vary.
   private static let mostVariants = 256.0
-  /// With more groups than this, a rare one has fewer than `parts` templates: its share of the second number, or one.
-  private static let manyGroups = (count: 1_024, templates: 8_192.0)
+  /// In a cache run with more groups than this, a rare one has fewer than `parts` templates: its share of the second
+  /// number, or one. That adds noise of 1 to 2 % to the origin's traffic, which the repetitions of a comparison average out.
+  private static let manyGroups = (count: 1_024, templates: 2_048.0)
   /// The most popular titles have a class each, because their own bit rates weigh on the total.
   private static let singleTitles = 8
 
@@ -81,7 +82,7 @@ final class PlaybackTemplates: @unchecked Sendable {
     var groups: [Group] = []
     var slotCount = 0
     let kinds = viewers.accessClasses.count * limits * devices * players
-    let hasManyGroups = kinds * classes.count > Self.manyGroups.count
+    let hasManyGroups = scenario.runsCachesOnly && kinds * classes.count > Self.manyGroups.count
     for kind in 0..<kinds {
       let access = kind / players / devices / limits
       let varies = profile.lines.varies(access)

@@ -20,6 +20,7 @@ extension SiteAudience {
   func isLive(_ slot: UInt32) -> Bool { live?.holds(viewers.at(slot).pointee.choice) ?? false }
 
   /// Whether a viewer asks for a further part of a segment.
+  @inline(__always)  // Else the whole audience is copied for it.
   func isWithinSegment(_ slot: UInt32) -> Bool {
     // A viewer who still waits for the services has no `LiveViewer` yet.
     isLive(slot) && viewers.at(slot).pointee.stage == .watching && live?.liveViewers.at(slot).pointee.goesOn == true
