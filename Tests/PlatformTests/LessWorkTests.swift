@@ -54,7 +54,7 @@ struct LessWorkTests {
 
   @Test(
     "weighted encoding tasks load the pool, and delay releases, as single ones do",
-    arguments: [(400, "priority"), (200, "fifo")])
+    arguments: [(1_000, "priority"), (200, "fifo")])
   func taskWeight(workers: Int, order: String) throws {
     let platform = [
       "fidelity=caches", "duration=2d", "warmup=0s", "viewers.premiere=null", "viewers.memberships=20",

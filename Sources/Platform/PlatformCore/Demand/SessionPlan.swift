@@ -18,8 +18,6 @@ struct SessionPlan {
   var player: Int
   /// Round-trip time between viewer and edge site.
   var roundTrip: SimDuration
-  /// The quality that the player begins with, where it is known.
-  var firstQuality: Int?
   /// Segment at which the stream starts: 0, or where the viewer left off.
   var firstSegment: Int
   /// Media time that the viewer wants to watch.
@@ -30,6 +28,9 @@ struct SessionPlan {
   var stallPatience: SimDuration
   /// Draws that the plan took, for the run digest.
   var draws: UInt64
+  // Beside the small fields, this keeps a plan at 128 bytes, which are copied without a call of memcpy.
+  /// The quality that the player begins with, where it is known.
+  var firstQuality: Int?
   /// What tables list of the session.
   var samples: Viewer.Samples
   var visit: ViewerStreams
@@ -145,7 +146,7 @@ struct SessionPlanner {
     let startupDraw = stream.uniform()
     let stallPatienceS = stream.exponential(mean: audience.viewers.patience.stallMean.seconds)
     let isSampled = stream.uniform() < sessionSample
-    let partial = recorded == nil ? stream.beta(audience.viewers.partial.alpha, audience.viewers.partial.beta) : 1
+    let partial = recorded == nil ? watchedShare(&stream) : 1
     // Last, so that a platform of one device has the same viewers.
     let drawnDevice = deviceSampler?.sample(&stream) ?? 0
     let device = recorded.flatMap { listed?.device(of: $0) } ?? drawnDevice
@@ -173,6 +174,16 @@ struct SessionPlanner {
     if let recorded { listed?.complete(&plan, with: recorded) }
     publications?.offerHighlights(to: &plan, at: time)
     return plan
+  }
+
+  /// `RandomStream.beta` for `viewers.partial`, without the slow exact power that it uses for a shape below 1.
+  @inline(__always)
+  private func watchedShare(_ stream: inout RandomStream) -> Double {
+    let (alpha, beta) = (audience.viewers.partial.alpha, audience.viewers.partial.beta)
+    guard alpha < 1, beta >= 1 else { return stream.beta(alpha, beta) }
+    let boosted = stream.gamma(shape: alpha + 1, scale: 1)
+    let x = boosted * DeterministicMath.exp(DeterministicMath.log(stream.uniformOpen()) / alpha)
+    return x / (x + stream.gamma(shape: beta, scale: 1))
   }
 
   /// Draws a round-trip time from its distribution in nanoseconds.

@@ -26,9 +26,10 @@ final class PlaybackTemplates: @unchecked Sendable {
   private static let parts = 8
   /// The templates of a group that stands for all viewers, if their lines vary.
   private static let mostVariants = 256.0
-  /// In a cache run with more groups than this, a rare one has fewer than `parts` templates: its share of the second
-  /// number, or one. That adds noise of 1 to 2 % to the origin's traffic, which the repetitions of a comparison average out.
-  private static let manyGroups = (count: 1_024, templates: 2_048.0)
+  /// With more groups than this, a rare one has fewer than `parts` templates: its share of `templates`, or one.
+  private static let manyGroups = 1_024
+  /// Fewer add noise to the origin's traffic, 1 to 2 % in a cache run, which the repetitions of a comparison average out.
+  private static let templates = (cacheRun: 2_048.0, playedRun: 32_768.0)
   /// The most popular titles have a class each, because their own bit rates weigh on the total.
   private static let singleTitles = 8
 
@@ -82,7 +83,8 @@ final class PlaybackTemplates: @unchecked Sendable {
     var groups: [Group] = []
     var slotCount = 0
     let kinds = viewers.accessClasses.count * limits * devices * players
-    let hasManyGroups = scenario.runsCachesOnly && kinds * classes.count > Self.manyGroups.count
+    let hasManyGroups = kinds * classes.count > Self.manyGroups
+    let templates = scenario.runsCachesOnly ? Self.templates.cacheRun : Self.templates.playedRun
     for kind in 0..<kinds {
       let access = kind / players / devices / limits
       let varies = profile.lines.varies(access)
@@ -91,7 +93,7 @@ final class PlaybackTemplates: @unchecked Sendable {
         * Self.largestShare(of: kind / players % devices, in: deviceWeights) / Double(players)
       for (titles, titleShare) in zip(classes, titleShares) {
         var count = hasManyGroups ? 1 : Self.parts
-        while count < Self.parts, Double(count) < share * titleShare * Self.manyGroups.templates { count *= 2 }
+        while count < Self.parts, Double(count) < share * titleShare * templates { count *= 2 }
         while varies, Double(count) < share * titleShare * Self.mostVariants { count *= 2 }
         groups.append(Group(firstSlot: Int32(slotCount), count: Int16(count), isDrawn: varies || titles.count == 1))
         slotCount += count
