@@ -10,6 +10,9 @@ struct StarterTests {
     var amounts: [Double] = []
     var winner = ""
 
+    /// The keys that the line `Assumed` gives in parentheses.
+    var keys: [Substring] { assumed.matches(of: #/\(([^)]+)\)/#).flatMap { $0.1.split(separator: ", ") } }
+
     func differs(from other: Answer) -> Bool {
       winner != other.winner || zip(amounts, other.amounts).contains { abs($0 - $1) > 0.2 * $1 }
     }
@@ -78,7 +81,7 @@ struct StarterTests {
     let starter = try JSONSerialization.jsonObject(with: Data(text.utf8))
     let whole = try answers(starter)
     #expect(whole[0].amounts[0] > 0 && whole[1].amounts[1] > 0 && !whole[2].winner.isEmpty)
-    let features = ["cdn.providers", "cdn.steering", "cdn.overflow"]
+    let features = ["cdn.providers", "cdn.steering", "cdn.overflow", "cdn.prices.owned"]
     var (tried, named) = (0, 0)
     for (path, rest) in omissions(starter) where !features.contains(path.joined(separator: ".")) {
       tried += 1
@@ -86,8 +89,9 @@ struct StarterTests {
         guard answer.amounts.count != reference.amounts.count || answer.differs(from: reference) else { continue }
         named += 1
         // A group is named by a key inside it.
-        let name = try Regex("\\b\(path[path.count - 1])\\b")
-        let isNamed = answer.assumed.matches(of: name).count > reference.assumed.matches(of: name).count
+        let isNamed = answer.keys.contains { key in
+          !reference.keys.contains(key) && key.split { ".[".contains($0) }.contains { $0 == path[path.count - 1] }
+        }
         #expect(isNamed, "\(path.joined(separator: ".")): \(answer) instead of \(reference)")
       }
     }

@@ -1,3 +1,4 @@
+import SimEngine
 package import TextFormats
 
 /// A part of an answer that can depend on the default of a key.
@@ -12,6 +13,8 @@ package enum AnswerTopic: String, Sendable {
   case misses, vendorMisses, cacheChoice
   /// The cost of some equipment, in a bill or in a purchase.
   case serverCost, portCost, diskCost, reservationCost, writeOff
+  /// An addition of capacity, which a small change of the peak can double.
+  case purchase
   /// The number of servers, or the origin link, that the load needs.
   case serverLoad, originLink
   /// A choice between own sites and vendors, between codecs, or between ladders.
@@ -26,6 +29,8 @@ package enum DefaultCondition: String, Sendable {
   case dailyCurve
   /// Own caches in any tier, or above the edge.
   case caches, upperTiers
+  /// A cache run of drawn viewers without a history.
+  case coldStart
   /// Own caches at the default price of storage.
   case rentedDisks
 }
@@ -93,6 +98,7 @@ extension Scenario {
     case .dailyCurve: has(.drawnViewers) && (regions.isEmpty || regions.contains(where: \.diurnal.isEmpty))
     case .caches: cdn.edge.ownsSites || has(.upperTiers)
     case .upperTiers: cdn.regional != nil || cdn.shield != nil
+    case .coldStart: runsCachesOnly && has(.drawnViewers) && cdn.history == .zero
     case .rentedDisks: has(.caches) && cdn.prices.storagePerGBMonth == PriceSettings().storagePerGBMonth
     }
   }

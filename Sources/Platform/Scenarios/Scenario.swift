@@ -133,6 +133,7 @@ public struct Scenario: SettingsGroup, Equatable {
         "Warm-up period, which is simulated but excluded from the summary."
       )
       .marked(.assumption)
+      .assumed("no warm-up", under: .purchase, if: .coldStart)
       .group("scale", \.scale, "How much of the platform is simulated.")
       .marked(.assumption)
       .choice(

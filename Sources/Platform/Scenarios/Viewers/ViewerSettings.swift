@@ -229,7 +229,7 @@ public struct AccessSettings: SettingsGroup, Equatable {
         "line", \.line, .optional(LineSettings.codec, initial: LineSettings()),
         "How the rate varies: a preset (fixed, mobile) or a Markov model of your own; if omitted, it is constant."
       )
-      .assumed("lines of constant speed", under: .bitRate, unless: "traces")
+      .assumed("lines of constant speed", under: .bitRate, .purchase, unless: "traces")
       .text(
         "traces", \.traces,
         "Folder of throughput traces, relative to the scenario file. It replaces rate: each viewer draws one trace."

@@ -125,11 +125,11 @@ package struct HeadroomReport {
   }
 
   private var assumptions: Assumptions {
-    let costs = (study.growth?.study.plan ?? study.plan).orders.map { order -> AnswerTopic in
+    let costs = (study.growth?.study.plan ?? study.plan).orders.flatMap { order -> [AnswerTopic] in
       switch order.resource {
-      case .link: order.link.kind == .provider ? .reservationCost : .portCost
-      case .server: .serverCost
-      case .disk: .diskCost
+      case .link: [.purchase, order.link.kind == .provider ? .reservationCost : .portCost]
+      case .server: [.purchase, .serverCost]
+      case .disk: [.purchase, .diskCost]
       }
     }
     return Assumptions(
