@@ -41,7 +41,7 @@ enum RepeatedCounts {
       InputWarnings.post(
         InputPlace(source: ledger.sources[Int(row.file)], line: Int(row.line)),
         "equal rows for one title and time are added up, but \(equal) of them may be repeats",
-        suggestion: "give overlapping downloads as separate files, or export the column that tells the rows apart")
+        suggestion: "give overlapping downloads as separate files, or export the column that identifies each row")
     }
     return rows
   }
