@@ -52,7 +52,7 @@ $(foreach name,PARALLEL WERROR,$(if $(filter 0 1,$($(name))),,$(error $(name) is
 
 # Debug information takes a quarter of the compiler's time. For a debugger or a profiler: make build DEBUG_INFO=dwarf
 DEBUG_INFO ?= none
-JOBS ?= $(shell scripts/build-jobs)
+JOBS ?= $(shell scripts/build/build-jobs)
 # One build serves the executable, the tests and the packages: -enable-testing changes neither results nor speed.
 BUILD_FLAGS = $(strip -c release -debug-info-format $(DEBUG_INFO) -Xswiftc -enable-testing \
   $(if $(filter 1,$(PARALLEL)),$(PARALLEL_FLAGS)) $(if $(filter 1,$(WERROR)),-Xswiftc -warnings-as-errors))
@@ -80,7 +80,7 @@ run: build
 	@echo
 	@echo "The report is reports/peak/report.html, with the CSV files beside it."
 	@echo "One region of ten:       .build/release/simrun scenarios/peak.json --set scale.fraction=0.1"
-	@echo "Compare cache policies:  .build/release/simrun compare scenarios/library.json \\"
+	@echo "Compare cache policies:  .build/release/simrun compare scenarios/national.json \\"
 	@echo "                           --vary cdn.edge.policy=lru,s3fifo,hot-title-placement"
 
 build: dependencies
@@ -96,24 +96,24 @@ test-build: dependencies
 
 # A filter selects from all tiers.
 test: test-build
-	@scripts/run-tests $(SWIFT) test $(BUILD_FLAGS) --skip-build $(if $(FILTER),--filter '$(FILTER)',--skip '$(SLOW_TESTS)|$(RELEASE_TESTS)')
+	@scripts/check/run-tests $(SWIFT) test $(BUILD_FLAGS) --skip-build $(if $(FILTER),--filter '$(FILTER)',--skip '$(SLOW_TESTS)|$(RELEASE_TESTS)')
 
 test-slow: test-build
-	@scripts/run-tests $(SWIFT) test $(BUILD_FLAGS) --skip-build --filter '$(SLOW_TESTS)'
+	@scripts/check/run-tests $(SWIFT) test $(BUILD_FLAGS) --skip-build --filter '$(SLOW_TESTS)'
 
 test-release: test-build
-	@scripts/run-tests $(SWIFT) test $(BUILD_FLAGS) --skip-build --filter '$(RELEASE_TESTS)'
+	@scripts/check/run-tests $(SWIFT) test $(BUILD_FLAGS) --skip-build --filter '$(RELEASE_TESTS)'
 
 api-check: build
-	scripts/api-check
-	scripts/test-clients
+	scripts/check/api-check
+	scripts/check/test-clients
 
 release-check: test-release static
-	scripts/release-check
+	scripts/check/release-check
 
 lint:
 	$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests Benchmarks
-	scripts/lint-scripts
+	scripts/check/lint-scripts
 
 format:
 	$(SWIFT) format format --in-place --recursive --parallel Package.swift Sources Tests Benchmarks
@@ -123,30 +123,30 @@ bench: dependencies
 	.build/release/simbench engine
 
 static: build
-	SWIFT=$(SWIFT) scripts/link-static
+	SWIFT=$(SWIFT) scripts/build/link-static
 
 install: static
-	scripts/install-files .build/static/simrun $(DESTDIR)$(PREFIX)
+	scripts/build/install-files .build/static/simrun $(DESTDIR)$(PREFIX)
 
 deb: static
-	scripts/package-deb
+	scripts/build/package-deb
 
 wheel: static
 	SIMRUN=$(CURDIR)/.build/static/simrun pip wheel --quiet --no-deps --wheel-dir .build/python ./python
 	@ls .build/python/simrun-*.whl
 
 image: static
-	scripts/package-image
+	scripts/build/package-image
 
 example: build
-	scripts/remake-example
+	scripts/generate/remake-example
 
 # SIMRUN=PATH uses that executable instead of building one.
 reference: $(if $(SIMRUN),,build)
-	scripts/make-reference $(SIMRUN)
+	scripts/generate/make-reference $(SIMRUN)
 
 pictures: $(if $(SIMRUN),,build)
-	scripts/make-pictures $(SIMRUN)
+	scripts/generate/make-pictures $(SIMRUN)
 
 dependencies:
 	@scripts/install-dependencies

@@ -59,7 +59,7 @@ class ExecutableHook(BuildHookInterface):  # type: ignore[type-arg]
             shutil.copytree(installed, self.licenses, dirs_exist_ok=True)
             return
         options = ["--partial"] if os.environ.get("SIMRUN") else []
-        subprocess.run(["bash", repository / "scripts/collect-licenses", *options, self.licenses], check=True)
+        subprocess.run(["bash", repository / "scripts/build/collect-licenses", *options, self.licenses], check=True)
 
     @staticmethod
     def build(repository: Path) -> Path:

@@ -1,4 +1,4 @@
-// The libFuzzer entry point for the readers of text, tables, logs and traces; scripts/fuzz-input builds and runs it.
+// The libFuzzer entry point for the readers of text, tables, logs and traces; scripts/check/fuzz-input builds and runs it.
 
 import AccessLogs
 import CDNModel

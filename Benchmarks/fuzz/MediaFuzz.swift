@@ -1,4 +1,4 @@
-// The libFuzzer entry point for the media parsers; scripts/fuzz-media.sh builds and runs it.
+// The libFuzzer entry point for the media parsers; scripts/check/fuzz-media.sh builds and runs it.
 
 /// Called by libFuzzer for every input.
 @_cdecl("LLVMFuzzerTestOneInput")

@@ -1,7 +1,7 @@
 // simbench platform [SCENARIO] [--compare | --unlike] [--set PATH=VALUE]... [--jobs N] [--out DIR]
 //
 // Runs a scenario once, scenarios/peak.json by default, and prints where its CPU time goes.
-//   --compare  the README's comparison of three policies and four disks instead
+//   --compare  the README's comparison of three policies and three disks on scenarios/national.json instead
 //   --unlike   250 sites of different sizes, none of which can copy the history of another
 import Reporting
 import Studies
@@ -18,21 +18,16 @@ func runPlatformBenchmark(arguments: [String]) throws {
     let description =
       "usage: simbench platform [SCENARIO] [--compare | --unlike] [--set PATH=VALUE]... [--jobs N] [--out DIR]"
   }
-  var (path, overrides, jobs, folder) = ("scenarios/peak.json", [ScenarioOverride](), 1, ".build/simbench-platform")
+  var (path, overrides, jobs, folder) = (String?.none, [ScenarioOverride](), 1, ".build/simbench-platform")
   var rest = arguments[...]
   var compares = false
-  func preset(_ option: String, _ values: KeyValuePairs<String, String>) {
-    overrides += values.map { ScenarioOverride(path: $0, value: $1, origin: option) }
-  }
   while let argument = rest.popFirst() {
     if argument == "--compare" {
       compares = true
-      preset("--days 14", ["fidelity": "caches", "duration": "14d", "warmup": "7d", "cdn.history": "0s"])
-      preset(argument, ["scale.fraction": "0.02"])
       continue
     }
     if argument == "--unlike" {
-      preset(argument, ["cdn.edge.sites": unlikeSites])
+      overrides.append(ScenarioOverride(path: "cdn.edge.sites", value: unlikeSites, origin: argument))
       continue
     }
     guard argument.hasPrefix("-") else {
@@ -51,9 +46,9 @@ func runPlatformBenchmark(arguments: [String]) throws {
       throw Usage()
     }
   }
-  let file = try ScenarioFile(path: path, overrides: overrides)
+  let file = try ScenarioFile(path: path ?? "scenarios/\(compares ? "national" : "peak").json", overrides: overrides)
   let designs = [
-    ("cdn.edge.policy", ["lru", "s3fifo", "hot-title-placement"]), ("cdn.edge.disk", ["8TB", "16TB", "32TB", "64TB"]),
+    ("cdn.edge.policy", ["lru", "s3fifo", "hot-title-placement"]), ("cdn.edge.disk", ["16TB", "32TB", "64TB"]),
   ]
   let phases =
     try compares

@@ -3,7 +3,7 @@
 //
 //   simbench quant [rounds]
 //
-// For the same figures of onnxruntime see scripts/validate-onnxruntime --benchmark.
+// For the same figures of onnxruntime see scripts/validate/onnxruntime --benchmark.
 import Glibc
 import QuantEval
 import SimEngine

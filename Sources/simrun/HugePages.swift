@@ -3,9 +3,12 @@ import Glibc
 /// Puts the heap of a simulation on transparent huge pages, which makes a large run up to a tenth faster.
 ///
 /// glibc offers this only as a tunable that it reads when a process starts, so the process replaces itself once. Any
-/// value of GLIBC_TUNABLES, even an empty one, prevents that.
+/// value of GLIBC_TUNABLES, even an empty one, prevents that. The two thresholds keep freed memory for reuse, because
+/// the kernel clears a whole huge page each time it hands one out.
 enum HugePages {
-  private static let (variable, tunable) = ("GLIBC_TUNABLES", "glibc.malloc.hugetlb=1")
+  private static let variable = "GLIBC_TUNABLES"
+  private static let tunable =
+    "glibc.malloc.hugetlb=1:glibc.malloc.trim_threshold=\(256 << 20):glibc.malloc.mmap_threshold=\(32 << 20)"
   private static let verbs = ["run", "compare", "headroom"]
 
   /// Starts the process again if that helps; otherwise, and in the new process, it returns.

@@ -98,10 +98,7 @@ enum Simrun {
         return status
       }
     } catch {
-      let lines = "simrun: \(error)".split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
-      // In a pipe an error stays on one line, for scripts that search it. Indented lines quote the input.
-      let wraps = isatty(STDERR_FILENO) == 1
-      complain(lines.map { wraps && !$0.hasPrefix(" ") ? SummaryOption.wrapped($0) : $0 }.joined(separator: "\n"))
+      complain("simrun: \(error)")
       return ExitStatus(for: error)
     }
   }

@@ -99,7 +99,7 @@ struct FailoverTests {
       var settings = ClusterSettings()
       settings.masters = try #require(Int(row[0]))
       settings.nodeTimeoutMs = try #require(Int64(row[1]))
-      // Twenty processes on two cores: scripts/validate-gossip finds their timers 1.4 ms late.
+      // Twenty processes on two cores: scripts/validate/gossip finds their timers 1.4 ms late.
       if settings.nodes == 20 { settings.timing = .wakingLate(by: .microseconds(1400)) }
       var experiment = GossipExperiment(settings: settings)
       experiment.duration = .seconds(300)

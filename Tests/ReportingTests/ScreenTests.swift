@@ -57,6 +57,6 @@ struct ScreenTests {
       [7, 4_096, 139_021, 999_800, 6_380_123].map(DisplayNumber.count) == [
         "7", "4,096", "139,000", "1 million", "6.38 million",
       ])
-    #expect([8e12, 999.9e9, 2e15, 0].map { DisplayNumber.scaled($0, unit: "B") } == ["8 TB", "1 TB", "2 PB", "0 B"])
+    #expect([8e12, 999.9e9, 2e15, 0].map { DisplayNumber.amount($0, "B") } == ["8 TB", "1 TB", "2 PB", "0 B"])
   }
 }

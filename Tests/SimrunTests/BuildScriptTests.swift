@@ -109,6 +109,6 @@ struct BuildScriptTests {
     _ = try scratch.write("MemTotal: 99000000 kB\nMemAvailable:   \(gigabytes)000000 kB\n", to: "proc/meminfo")
     _ = try scratch.write("0::/job/step\n", to: "proc/self/cgroup")
     _ = try scratch.write(limit + "\n", to: "sys/fs/cgroup/job/memory.max")
-    #expect(try call("scripts/build-jobs \"$PWD\"").output == "\(expected)\n")
+    #expect(try call("scripts/build/build-jobs \"$PWD\"").output == "\(expected)\n")
   }
 }

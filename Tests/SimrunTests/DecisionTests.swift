@@ -82,7 +82,7 @@ struct DecisionTests {
     #expect((site["rebuffer_ratio_se"].flatMap(Double.init) ?? 0) > 0)
     let page = try #require(try scratch.files("a")["report.html"])
     #expect(page.contains("Edge link failure, 20:06 to 20:08") && page.contains("the edge link of edge-1 was full"))
-    #expect(page.contains("Viewers noticed the failure of edge link of edge-1 at 20:06"))
+    #expect(page.contains("At 20:06, edge link of edge-1 dropped to 0.6 % for 2 min: "))
     #expect(page.contains(#"<td class="number marked" data-label="rebuffering [%]">"#))
   }
 

@@ -47,7 +47,7 @@ struct DocumentationTests {
 
   @Test("docs/reference is current; `make reference` regenerates it", arguments: ["cli", "scenario-keys", "metrics"])
   func reference(name: String) throws {
-    let made = try Tool.shell("scripts/make-reference '\(Tool.executable.path)' \(name)", in: Tool.root.path)
+    let made = try Tool.shell("scripts/generate/make-reference '\(Tool.executable.path)' \(name)", in: Tool.root.path)
     #expect(made.status == 0, "\(made.errors)")
     // Compared outside the expectation, which would print both pages.
     let isCurrent = try made.output == text(Tool.path("docs/reference/\(name).md"))

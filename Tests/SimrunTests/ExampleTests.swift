@@ -19,7 +19,7 @@ struct ExampleTests {
   func slowTierRerun() throws {
     let scratch = try Scratch()
     let made = try Tool.shell(
-      "scripts/remake-example '\(Tool.executable.path)' '\(scratch.path)/example'", in: Tool.root.path)
+      "scripts/generate/remake-example '\(Tool.executable.path)' '\(scratch.path)/example'", in: Tool.root.path)
     #expect(made.status == 0, "\(made.errors)")
     let here = try scratch.files("example")
     for (name, text) in here where name.hasSuffix(".csv") {

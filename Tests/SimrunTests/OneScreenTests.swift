@@ -46,7 +46,7 @@ struct OneScreenTests {
     let peak =
       "\(Tool.path("scenarios/peak.json")) --set scale.fraction=0.012 --set scale.viewers=0.02 --set cdn.history=1h"
     let run = Self.check(try scratch.shell("COLUMNS=\(width) simrun run \(peak) --no-html 2>&1").output, width: width)
-    for label in ["Viewers", "CDN", "Cluster", "Ingest", "Cost", "Failures", "Limit"] {
+    for label in ["Viewers", "CDN", "Cluster", "Ingest", "Cost", "At 21:05,", "Limit"] {
       #expect(run.contains { $0.hasPrefix(label + " ") }, "\(label)")
     }
     let headroom = "simrun headroom \(Self.own) \(Self.small) --growth 50% --set cdn.steering={}"

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// The README, the tutorial and the guides are run by scripts/check-guides, which also compares their output.
+/// The README, the tutorial and the guides are run by scripts/check/check-guides, which also compares their output.
 @Suite("Commands in the manual")
 struct TutorialTests {
   @Test("every command of the page on studies succeeds, and they lead to a comparison with its page and CSV file")

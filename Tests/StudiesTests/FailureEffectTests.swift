@@ -33,7 +33,8 @@ struct FailureEffectTests {
     let effects = FailureEffects(ScenarioTimeline(scenario: nil), figures: MetricSummary([run])) { name in
       run.tables.filter { $0.name == name }.flatMap(\.rows.records)
     }
-    return effects.facts().map(\.text).joined(separator: "\n")
+    let worst = effects.worst.map { ([$0.event] + $0.changes.map(\.words)).joined(separator: ": ") }
+    return ([worst].compactMap(\.self) + effects.others()).joined(separator: "\n")
   }
 
   @Test("a link that is cut but stays large enough has an effect in at most 2 of 20 seeds", arguments: modes)
@@ -42,7 +43,7 @@ struct FailureEffectTests {
     let reports = try (1...20).map {
       report(try run(mode + [cut(to: 0.9, which: $0 % 2 == 0 ? "[]" : "[1]")], seed: $0))
     }
-    #expect(reports.count { $0.hasPrefix("no effect beyond noise") } >= 18, "\(reports)")
+    #expect(reports.count { $0.hasPrefix("No effect beyond noise") } >= 18, "\(reports)")
   }
 
   @Test("a link that is cut to half of its peak traffic has an effect in all 20 seeds")
@@ -62,7 +63,7 @@ struct FailureEffectTests {
     ]
     let run = try run(Self.modes[0] + crowd + [cut(to: 0.999)], seed: 1)
     #expect(try #require(run.value(Metrics.edgeLinks.fullTime)) > 60)
-    #expect(report(run) == "no effect beyond noise: edge link of edge-1")
+    #expect(report(run) == "No effect beyond noise: edge link of edge-1.")
   }
 
   @Test("a cache run reports the hits that a site loses with its disks, and nothing about viewers")
@@ -70,6 +71,6 @@ struct FailureEffectTests {
     let failure =
       #"failures=[{"at": "21:00", "what": "edge-cache", "which": [0], "remaining": 0.25, "duration": "1h"}]"#
     let text = report(try run(["fidelity=caches", "duration=3h", "warmup=10min", failure], seed: 1))
-    #expect(text.contains(#/^edge cache of edge-0 .* for 60 min: byte hits fell from \d+ to \d+ %$/#), "\(text)")
+    #expect(text.contains(#/^edge cache of edge-0 .* for 60 min: byte hits fell from \d+ % to \d+ %$/#), "\(text)")
   }
 }

@@ -84,10 +84,9 @@ struct ReportTests {
       Self.header + "failure,what,start_s,end_s,group,phase,metric,unit,expected,observed,noise,is_significant\n"
         + rows.map { "s,base,\($0)\n" }.joined(), to: "effects.csv")
     let html = try RunReport(failures(scratch)).page().page.html
-    #expect(html.contains("Viewers noticed the failure of origin link at 120 s"))
-    #expect(
-      html.contains("origin link down for 60 s: rebuffering rose from 0.1 to 4 %, 120 more viewers left while waiting"))
-    #expect(html.contains("no effect beyond noise: edge site south"))
+    #expect(html.contains("At 120 s, origin link failed for 60 s: 120 viewers were lost."))
+    #expect(html.contains(#/rebuffering</td><td[^>]*>0.1 %</td><td[^>]*>4 %</td>/#))
+    #expect(html.contains("No effect beyond noise: edge site south"))
   }
 
   @Test("the drawing of the platform marks the sites that are lost at that moment, and no others")

@@ -172,5 +172,6 @@ extension Cluster {
   var longestExtraDelay: SimDuration { .nanoseconds(network.extraDelays.sorted().suffix(2).reduce(0, +)) }
 
   /// Whether a node's process runs.
+  @inline(__always)
   public func isRunning(_ node: Int) -> Bool { nodes[node].process == .running }
 }

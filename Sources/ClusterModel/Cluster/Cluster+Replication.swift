@@ -134,6 +134,7 @@ extension Cluster {
   mutating func countWrite() { writes.acknowledged += 1 }
 
   /// Whether clients' writes are held back: a handover is under way.
+  @inline(__always)
   func holdsWrites(_ node: Int) -> Bool { nodes[node].writesPausedUntil > nowMs }
 
   /// Sends what replicas do not have yet; one delivery is under way at a time and carries all up to its departure.

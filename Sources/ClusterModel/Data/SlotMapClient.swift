@@ -106,6 +106,7 @@ public struct SlotMapClient: Sendable {
   public var draws: UInt64 { random.draws }
 
   /// Whether a node answers this client.
+  @inline(__always)
   public func reaches(_ node: Int, of cluster: borrowing Cluster) -> Bool {
     cluster.isRunning(node) && (unreachable.isEmpty || !unreachable.contains(node))
   }

@@ -354,6 +354,9 @@ public struct SessionStore: ~Copyable {
   /// Commands that wait for their replies.
   public var commandsInFlight: Int { pending.count }
 
+  /// The random draws of the cluster; reading them through `cluster` from another module would copy it.
+  package var clusterDraws: UInt64 { cluster.draws }
+
   /// Random draws so far, of the cluster, the clients and the operations.
   public var draws: UInt64 {
     clients.reduce(cluster.draws &+ operationStream.draws) { $0 &+ $1.draws }

@@ -6,7 +6,11 @@ package struct ArrivalCurves: Sendable {
     0.66, 0.70, 0.74, 0.80, 0.90, 1.10, 1.42, 1.75, 1.98, 2.00, 1.70, 1.10,
   ]
 
+  /// The start of the record, in seconds since 1970 on the local clock.
+  package let localStart: Double
   package let lengthS: Double
+  /// The arrivals in each hour of the clock, from the one in which the record starts.
+  package private(set) var hourly: [Int]
   /// The time from midnight before a Monday to the start of the record.
   private let startS: Double
   /// By the nearest full hour.
@@ -21,7 +25,9 @@ package struct ArrivalCurves: Sendable {
     // 1 January 1970 was a Thursday.
     let sinceMonday = localStart + 3 * 86_400
     startS = sinceMonday - (sinceMonday / Self.weekS).rounded(.down) * Self.weekS
+    self.localStart = localStart
     self.lengthS = lengthS
+    hourly = Array(repeating: 0, count: max(1, Int(((Double(Int(startS) % 3_600) + lengthS) / 3_600).rounded(.up))))
   }
 
   /// Of the start of the record; Monday is 0.
@@ -32,6 +38,7 @@ package struct ArrivalCurves: Sendable {
 
   package mutating func add(arrivalS: Double) {
     byHour[hour(at: arrivalS)] += 1
+    hourly[min(hourly.count - 1, Int((startS + arrivalS) / 3_600) - Int(startS / 3_600))] += 1
     if arrivalS < (lengthS / Self.weekS).rounded(.down) * Self.weekS {
       byWeekday[Int((startS + arrivalS) / 86_400) % 7] += 1
     }

@@ -144,10 +144,12 @@ package final class SessionRecording: Sendable, Equatable {
     }
   }
 
-  /// A copy with every session changed.
-  package func changed(_ change: (inout RecordedSession) -> Void) throws -> SessionRecording {
+  /// A copy of the sessions that arrive before a time, each of them changed.
+  package func changed(before timeS: Double = .infinity, _ change: (inout RecordedSession) -> Void = { _ in }) throws
+    -> SessionRecording
+  {
     var builder = Builder()
-    try byTime.forEachBatch { batch in
+    try byTime.forEachBatch(in: 0..<count(before: timeS)) { batch in
       for var session in batch {
         change(&session)
         try builder.add(session, actions: actions(session.actions))

@@ -9,7 +9,7 @@ struct ExportStatement {
   private let sessions: ExportSessions
 
   private static let width = 100
-  private static let labelWidth = 12
+  private static let labelWidth = FitPage.labelWidth
 
   init(_ fitted: FittedExport) {
     self.fitted = fitted

@@ -38,6 +38,9 @@ package struct FitStudy: Sendable {
   /// Up to which hour viewers come of whom only the arrival is taken from the log; `nil` for a fit that foretells nothing.
   package var foretellUntil: Double?
   package var timeZone = LocalTime.utc
+  package var writesPage = true
+  /// The width of the labels in the lines that `run` returns.
+  package static var labelWidth: Int { FitPage.labelWidth }
   /// Told the work that is done, and all of it.
   package var progress: (@Sendable (Int64, Int64) -> Void)?
 
@@ -95,17 +98,22 @@ package struct FitStudy: Sendable {
     let first = try openFirst()
     if let first, first.isViewingData {
       let fitted = try fitExports(first: first.input)
-      let notes = try output.store(scenario: fitted.scenario(named: output.name)) { folder in
-        try fitted.writeTables(to: folder) { try report(0.8 + 0.2 * $0) }
-      }
-      return ExportStatement(fitted).lines + notes
+      let lines = ExportStatement(fitted).lines
+      let page = writesPage ? FitPage(name: output.name, record: fitted.keys, titles: fitted.plays, lines: lines) : nil
+      return try lines
+        + output.store(scenario: fitted.scenario(named: output.name), page: page) { folder in
+          try fitted.writeTables(to: folder) { try report(0.8 + 0.2 * $0) }
+        }
     }
     let scenario = try fitLogs(first: first?.input, name: output.name)
-    let notes = try output.store(scenario: scenario.json) { folder in
+    let lines = scenario.findings
+    let page =
+      writesPage ? FitPage(name: output.name, record: scenario.record, titles: scenario.plays, lines: lines) : nil
+    let notes = try output.store(scenario: scenario.json, page: page) { folder in
       try scenario.writeTables(to: folder)
       try scenario.measured.write(to: folder, name: scenario.name, version: version, arguments: arguments)
     }
-    return scenario.findings + notes
+    return lines + notes
   }
 
   @_optimize(none)

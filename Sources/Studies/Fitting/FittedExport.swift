@@ -53,6 +53,14 @@ struct FittedExport {
     }
   }
 
+  /// The same titles with their plays; none if all viewing is live.
+  var plays: [(name: String, plays: Double)] {
+    (record.isAllLive ? [] : titles).map { title in
+      let (label, id) = (record.titleLabels[title], record.titleNames[title])
+      return (label.isEmpty ? id : "\(label) (\(id))", Double(sessions.titles[title].sessions) * sessions.audience)
+    }
+  }
+
   var assumesDisk: Bool { sites.contains { site in !disks.contains { $0.site == record.sites.names[site] } } }
 
   private static func twoDigits(_ value: Double) -> Int64 {

@@ -13,7 +13,7 @@ struct FittedFolder {
 
   private static let requiredTables = ["titles.csv", "sessions.csv", "sites.csv", "ladder.json"]
   private static let measured = ["measured/summary.csv", "measured/timeseries.csv", "measured/run.json"]
-  private static let tables = requiredTables + ["content.csv"] + measured + FittedLive.tables
+  private static let tables = requiredTables + ["content.csv", FitPage.fileName] + measured + FittedLive.tables
 
   /// Locks the folder of a scenario, and refuses it before hours of logs are read if a file is in the way.
   init(forScenario path: String) throws {
@@ -35,14 +35,18 @@ struct FittedFolder {
 
   /// Replaces the earlier fit.
   ///
-  /// - Returns: the line that names the backup, if one was made.
-  func store(scenario: JSONValue, writeTables: (OutputDirectory) throws -> Void) throws -> [String] {
+  /// - Returns: the lines that name the backup and the page, where there are any.
+  func store(scenario: JSONValue, page: FitPage?, writeTables: (OutputDirectory) throws -> Void) throws -> [String] {
     try output.store(.fit, supersedes: Self.tables.contains, backup: backup, last: file) { folder in
       try writeTables(folder)
+      if let page { try folder.write(page.html, to: FitPage.fileName) }
       try folder.write(scenario.editableText() + "\n", to: file)
     }
-    guard let backup else { return [] }
-    return ["backup: the earlier fit had no checksums, and was moved to \(output.path(of: backup.folder))"]
+    let lines = [
+      backup.map { "backup: the earlier fit had no checksums, and was moved to \(output.path(of: $0.folder))" },
+      page.map { _ in "page        \(output.path(of: FitPage.fileName))" },
+    ]
+    return lines.compactMap(\.self)
   }
 
   /// The tables have the same names for every scenario, so a folder holds only one.

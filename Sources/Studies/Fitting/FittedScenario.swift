@@ -129,7 +129,15 @@ struct FittedScenario {
 
   static func usualHeight(kbps: Double) -> Int64 { (usualHeights.last { $0.kbps <= kbps } ?? usualHeights[0]).lines }
 
-  private var record: FittedRecord {
+  /// The titles that were played, the most played first.
+  var plays: [(name: String, plays: Double)] {
+    var counts = catalog.titles.map { _ in 0.0 }
+    for case let title? in sessions.all.map(\.session.title) where !isAllLive { counts[title] += 1 }
+    return counts.indices.filter { counts[$0] > 0 }.sorted { (counts[$1], $0) < (counts[$0], $1) }
+      .map { (catalog.titles[$0].name, counts[$0]) }
+  }
+
+  var record: FittedRecord {
     let seconds = start / 1_000_000
     var curves = ArrivalCurves(
       localStart: Double(seconds + timeZone.offset(atUnixSeconds: seconds)),

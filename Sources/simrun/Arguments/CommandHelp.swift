@@ -1,11 +1,13 @@
 // Help texts from the table.
 
+import Reporting
+
 extension CommandTable {
-  static let lineWidth = 100
+  private static var lineWidth: Int { min(Screen.defaultWidth, Screen.terminalWidth() ?? .max) }
 
   /// What the tool is, its verbs, and commands to try.
   var overview: String {
-    var text = "\(name) \(version)\n\(summary)\n"
+    var text = "\(name) \(version)\n" + Self.wrapped(summary, indent: 0)
     let grouped = groups.flatMap(\.names)
     text += "\nVerbs:\n" + Self.columns(verbs.filter { !grouped.contains($0.name) }.map { ($0.name, $0.summary) })
     if !examples.isEmpty { text += "\nTry:\n" + Self.list(examples) }
@@ -25,7 +27,7 @@ extension CommandTable {
   }
 
   func help(on verb: Verb, path: [String]) -> String {
-    var text = "\(verb.summary)\n\nUsage: \(usage(of: verb, path: path))\n"
+    var text = Self.wrapped(verb.summary, indent: 0) + "\nUsage: \(usage(of: verb, path: path))\n"
     if !verb.discussion.isEmpty { text += "\n" + Self.wrapped(verb.discussion, indent: 0) }
     if !verb.verbs.isEmpty {
       text += "\nVerbs:\n" + Self.columns(verb.verbs.map { ($0.name, $0.summary) })
@@ -74,6 +76,7 @@ extension CommandTable {
   /// Paragraphs broken into lines, each with an indent.
   static func wrapped(_ text: String, indent: Int) -> String {
     let margin = String(repeating: " ", count: indent)
+    let lineWidth = lineWidth
     var lines: [String] = []
     for paragraph in text.split(separator: "\n", omittingEmptySubsequences: false) {
       var line = ""

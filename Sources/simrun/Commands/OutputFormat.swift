@@ -20,7 +20,13 @@ enum OutputFormat {
 
   /// Prints a table the way the command line asks for.
   static func show(_ table: Table, _ invocation: Invocation, option: String = "format") throws {
-    try write(table.columns, invocation, option: option) { writer throws(FileError) in try writer.rows(of: table) }
+    try show(table, as: chosen(invocation, option))
+  }
+
+  static func show(_ table: Table, as format: TableFormat) throws {
+    var writer = TableWriter(table.columns, as: format, to: StandardOutput())
+    try writer.rows(of: table)
+    try writer.end()
   }
 
   /// Prints the rows of a table as they come.

@@ -18,9 +18,9 @@ enum SummaryOption {
     isActive.store(others.isEmpty, ordering: .relaxed)
   }
 
-  /// A warning or notice for the standard error, wrapped at words on a terminal and beside a summary.
+  /// A warning or notice for the standard error, wrapped like a summary if one follows.
   static func wrapped(_ message: String) -> String {
-    guard isatty(STDERR_FILENO) == 1 || isActive.load(ordering: .relaxed) else { return message }
+    guard isActive.load(ordering: .relaxed) else { return message }
     var screen = Screen(width: Screen.width(of: STDERR_FILENO))
     screen.paragraph(message, hanging: 2)
     return String(screen.text.dropLast())

@@ -1,6 +1,7 @@
 // Between the table of the command line and the libraries: what every verb of the tool shares.
 
 import Glibc
+import Reporting
 import TextFormats
 
 /// A verb with what it does.
@@ -21,13 +22,24 @@ struct VerbAction: Sendable {
 func complain(_ text: String) {
   // What was printed before comes before it, also where both go to one file.
   fflush(nil)
-  let line = Array((text.safeForTerminal + "\n").utf8)
+  let line = Array((fitted(text.safeForTerminal, to: STDERR_FILENO) + "\n").utf8)
   _ = write(STDERR_FILENO, line, line.count)
 }
 
-/// Prints a line like Swift's `print`, which it hides in every command, with control characters made visible.
-func print(_ text: String, terminator: String = "\n") {
-  Swift.print(text.safeForTerminal, terminator: terminator)
+/// Prints text for people like Swift's `print`, which it hides in every command, with control characters made visible.
+func print(_ text: String, terminator: String = "\n", labelWidth: Int? = nil) {
+  Swift.print(fitted(text.safeForTerminal, to: STDOUT_FILENO, labelWidth: labelWidth), terminator: terminator)
+}
+
+/// Prints JSON, a script or other text that must keep its lines.
+func printData(_ text: String, terminator: String = "\n") { Swift.print(text.safeForTerminal, terminator: terminator) }
+
+/// Wraps lines to a terminal; in a pipe they stay whole, for scripts that search them.
+private func fitted(_ text: String, to descriptor: Int32, labelWidth: Int? = nil) -> String {
+  guard let width = Screen.terminalWidth(of: descriptor) else { return text }
+  var screen = Screen(width: width)
+  screen.lines(text, labelWidth: labelWidth)
+  return String(screen.text.dropLast())
 }
 
 /// Runs `body` and shows each warning once, however often it is raised.

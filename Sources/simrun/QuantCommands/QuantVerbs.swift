@@ -50,7 +50,7 @@ enum QuantCalibrateVerb {
     let network = try QuantData.network(invocation)
     if let warning = network.floatLayerWarning { complain("warning: \(warning)") }
     let rows = try QuantData.rows(invocation, for: network)
-    print(try CalibrationReport.json(network, rows: rows.inputs).text(indented: true))
+    printData(try CalibrationReport.json(network, rows: rows.inputs).text(indented: true))
     return .success
   }
 }

@@ -160,7 +160,7 @@ enum CompareVerb {
     let warnings = results.warnings.filter { $0.code != RunWarning.failedPlugin }
     let metrics = shown.isEmpty ? results.firstMetrics : shown
     if let format {
-      print(results.table(metrics: metrics).text(format), terminator: "")
+      try OutputFormat.show(results.table(metrics: metrics), as: format)
     } else if !isQuiet {
       let choices = RankedChoices(results, metrics: shown, rankedBy: rank)
       let screen = choices.screen(name: file.scenario.name, isVerbose: invocation.flag("verbose"))

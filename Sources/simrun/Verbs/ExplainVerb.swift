@@ -1,4 +1,5 @@
 import Reporting
+import Scenarios
 import Studies
 import TextFormats
 
@@ -7,8 +8,9 @@ enum ExplainVerb {
   static let verb = Verb(
     "explain", "Estimate a scenario's load analytically, and compare it with a run.",
     discussion: """
-      Prints concurrency, request rates, egress, storage and service load, each with its formula, for the whole \
-      platform and without failures. --against adds the results of a run, and the ratio of the two.
+      Prints concurrency, request rates, egress, storage and service load, for the whole platform and without \
+      failures. In a pipe or with --print, each comes with its formula. --against adds the results of a run, and the \
+      ratio of the two.
       """,
     operands: [Operand("SCENARIO", "A scenario file.", completion: .file)],
     options: ScenarioOptions.options + [
@@ -22,11 +24,16 @@ enum ExplainVerb {
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let folder = invocation.text("against")
-    let study = try ExplainStudy(try ScenarioOptions.file(invocation), against: folder)
+    let file = try ScenarioOptions.file(invocation)
+    let study = try ExplainStudy(file, against: folder)
     if let folder, study.hasOtherViewers {
       complain("simrun: warning: the run in \(folder) had other viewers than this scenario")
     }
-    try OutputFormat.show(study.table(withRun: folder != nil), invocation, option: "print")
+    if !invocation.isGiven("print"), let width = Screen.terminalWidth() {
+      print(study.screen(name: file.scenario.name, width: width).text, terminator: "")
+    } else {
+      try OutputFormat.show(study.table(withRun: folder != nil), invocation, option: "print")
+    }
     return .success
   }
 }

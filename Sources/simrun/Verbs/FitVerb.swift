@@ -10,8 +10,8 @@ enum FitVerb {
     "fit", "Fit a scenario to access logs, a session export or daily plays.",
     discussion: """
       Recognises the kind of file, and writes the scenario with titles.csv, sessions.csv, sites.csv and ladder.json. \
-      Prints what was read, dropped and assumed. A run that is longer than the record extends it. Live sessions become \
-      channels, with their audience curves in live-1.csv, live-2.csv and so on.
+      Prints what was read, dropped and assumed, and charts it in fit.html. A run that is longer than the record \
+      extends it. Live sessions become channels, with their audience curves in live-1.csv, live-2.csv and so on.
 
       A session export (CSV or JSON Lines) needs a time and a title; daily plays need a date, a title and a count. \
       Their roles for --columns are time, end_time, title, plays, watch, mean_watch, position, end_position, length, \
@@ -29,7 +29,7 @@ enum FitVerb {
     ],
     options: [
       .value("output", "SCENARIO.json", short: "o", completion: .file, "The scenario to write."),
-      ForceOption.folder,
+      ForceOption.folder, .flag("no-html", "No fit.html."),
     ] + LogsVerb.options + [
       LogsVerb.urlOption,
       .repeated("site", "NAME=LOG", "A log with the name of its site; several logs may share a site."),
@@ -78,6 +78,7 @@ enum FitVerb {
     var study = FitStudy(logs: logs)
     study.logOptions = try LogsVerb.logOptions(invocation, hasColumns: false)
     study.columns = invocation.text("columns")
+    study.writesPage = !invocation.flag("no-html")
     do { study.logOptions = try LogsVerb.logOptions(invocation) } catch { study.logColumnsError = error }
     study.exportOptions.dateOrder = ["dmy": .dayFirst, "mdy": .monthFirst][invocation.text("date-order") ?? ""]
     study.exportOptions.rows = invocation.text("rows").flatMap(ExportOptions.RowKind.init)
@@ -127,7 +128,7 @@ enum FitVerb {
     let findings = try study.run(
       writing: output, version: Simrun.version, arguments: Array(CommandLine.arguments.dropFirst()))
     reading.end()
-    for line in findings { print(line) }
+    for line in findings { print(line, labelWidth: line.hasPrefix("backup: ") ? nil : FitStudy.labelWidth) }
     return .success
   }
 

@@ -56,7 +56,7 @@ enum HeadroomVerb {
       to: output, hasPage: !invocation.flag("no-html"), arguments: Array(CommandLine.arguments.dropFirst()),
       version: Simrun.version)
     if let format = invocation.text("format").flatMap(TableFormat.init(rawValue:)) {
-      print(study.linkTable.text(format), terminator: "")
+      try OutputFormat.show(study.linkTable, as: format)
     } else if !isQuiet {
       let screen = HeadroomReport(study).screen(isVerbose: invocation.flag("verbose"))
       SummaryOption.show(screen, folder: output.path, invocation)

@@ -43,9 +43,9 @@ enum InitVerb {
       print("  fit a scenario:     simrun fit \(file) -o mine/service.json")
     } else if name == StarterScenario.name {
       print("  Put your own numbers into it, and then ask:")
-      print("  what does it cost?     simrun \(file)")
-      print("  what should I add?     simrun headroom \(file)")
-      print("  which design is best?  simrun compare \(file) --vary cdn.edge.disk_factor=1,2,4")
+      print("  the cost?     simrun \(file)")
+      print("  what to add?  simrun headroom \(file)")
+      print("  which disks?  simrun compare \(file) --vary cdn.edge.disk_factor=1,2,4")
     } else {
       print("  estimate its size:  simrun explain \(file)")
       print("  run it:             simrun \(file)")

@@ -42,7 +42,7 @@ enum LineVerbs {
         InputPlace(source: folder), "no trace has 24 s outside outages, which is the least that a fit needs",
         suggestion: "longer traces, or a lower --outage-below")
     }
-    print(AccessSettings.settings.resolved(access).text(indented: true))
+    printData(AccessSettings.settings.resolved(access).text(indented: true))
     return .success
   }
 
@@ -84,7 +84,7 @@ enum LineVerbs {
     }
     writer.space("\n")
     writer.close("]")
-    print(writer.text)
+    printData(writer.text)
     return .success
   }
 }

@@ -62,7 +62,7 @@ enum MediaVerbs {
     let inspection = try MediaInspection(
       path: invocation.required("FILE"), initialization: invocation.text("init"),
       mode: invocation.flag("strict") ? .strict : .lenient)
-    print(inspection.json, terminator: "")
+    printData(inspection.json, terminator: "")
     return .success
   }
 

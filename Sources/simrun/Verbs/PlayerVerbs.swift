@@ -215,7 +215,7 @@ enum QoEVerb {
     options.fast = invocation.flag("fast")
     let report = try QoEReport(scoring: try JSONText(readingFile: invocation.required("FILE")), options: options)
     if invocation.text("format") == TableFormat.json.rawValue {
-      print(report.json.text(indented: true))
+      printData(report.json.text(indented: true))
     } else {
       try OutputFormat.show(Table(report.columns, texts: report.rows), invocation)
     }

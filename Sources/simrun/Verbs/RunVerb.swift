@@ -119,7 +119,7 @@ enum RunVerb {
     _ file: ScenarioFile, _ invocation: Invocation, arguments: [String]
   ) throws -> ExitStatus {
     if invocation.flag("dry-run") {
-      print(file.resolvedText)
+      printData(file.resolvedText)
       return .success
     }
     if let path = invocation.text("find") {
@@ -170,6 +170,7 @@ enum RunVerb {
       arguments: arguments, version: Simrun.version, isQuiet: isQuiet)
     run.appendsToDatabase = invocation.flag("sqlite")
     run.writesPage = !invocation.flag("no-html")
+    run.testsRecord = !invocation.isGiven("replication")
     Interruption.startPolling()
     let outcome: RunStudy.Outcome
     do {
@@ -184,13 +185,17 @@ enum RunVerb {
       return .interrupted
     }
     if !isQuiet {
-      SummaryOption.show(
-        outcome.summary.screen(isVerbose: invocation.flag("verbose")), folder: run.directory, invocation)
+      let screen = outcome.summary.screen(isVerbose: invocation.flag("verbose"))
+      if measured == nil || outcome.interruption != nil {
+        SummaryOption.show(screen, folder: run.directory, invocation)
+      } else {
+        print(screen.text)
+      }
     } else if !invocation.isGiven("replication") {
       // Those of a sweep's lines are shown when they are collected.
       outcome.warnings.show()
     }
-    if !outcome.eventProfile.isEmpty { showProfile(outcome.eventProfile) }
+    if !outcome.eventProfile.isEmpty { try showProfile(outcome.eventProfile) }
     if let interruption = outcome.interruption {
       complain("simrun: \(interruption); the results are partial, as run.json records")
       return .interrupted
@@ -199,8 +204,10 @@ enum RunVerb {
       let comparison = MeasuredComparison(try ResultFolder(run.directory), measured: measured)
       try comparison.write(redrawingPage: run.writesPage)
       if !isQuiet {
-        let advice = comparison.hasDifferences ? comparison.explanation : ""
-        print(comparison.verdict + comparison.table.text(.table) + advice, terminator: "")
+        let verdict = comparison.verdict
+        print(verdict.screen().text, terminator: "")
+        if invocation.flag("verbose") { try OutputFormat.show(comparison.table, as: .table) }
+        if verdict.hasDifferences { print(comparison.explanation, terminator: "") }
         let gap: GapExplanation?
         do { gap = try GapExplanation(study, comparison) } catch is Interrupted {
           complain("simrun: interrupted; the results are complete, but the differences were not analysed")
@@ -208,8 +215,9 @@ enum RunVerb {
         }
         if let gap {
           try OutputDirectory(run.directory).addToResult { try $0.write(gap.table, to: GapExplanation.tableName) }
-          if comparison.hasDifferences { print(gap.text, terminator: "") }
+          if verdict.hasDifferences { print(gap.text, terminator: "") }
         }
+        SummaryOption.show(Screen(), folder: run.directory, invocation)
       }
       return try judge(thresholds, invocation) { list throws(Threshold.Malformed) in try comparison.met(list) }
     }
@@ -264,7 +272,7 @@ enum RunVerb {
     return metrics.map { PrecisionTarget(rule: rule, metrics: $0) } ?? PrecisionTarget(rule: rule)
   }
 
-  private static func showProfile(_ profile: [EventKindProfile]) {
+  private static func showProfile(_ profile: [EventKindProfile]) throws {
     let total = profile.reduce(0) { $0 + $1.cpuSeconds }
     var table = Table(
       ["component", "kind", "events", "cpu_s", "cpu_share", "ns_per_event"], text: ["component", "kind"])
@@ -275,6 +283,6 @@ enum RunVerb {
         row.events > 0 ? .number(row.cpuSeconds * 1e9 / Double(row.events)) : .empty,
       ])
     }
-    print(table.text(.forStandardOutput), terminator: "")
+    try OutputFormat.show(table, as: .forStandardOutput)
   }
 }

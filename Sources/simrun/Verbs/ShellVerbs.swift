@@ -22,13 +22,13 @@ enum ShellVerbs {
         "'\(name)' is not a supported shell",
         suggestion: "one of \(CompletionShell.allCases.map(\.rawValue).joined(separator: ", "))")
     }
-    print(Simrun.table.completions(for: shell), terminator: "")
+    printData(Simrun.table.completions(for: shell), terminator: "")
     return .success
   }
 
   @Sendable static func printManual(_ invocation: Invocation) throws -> ExitStatus {
     // The page is part of a version, so it bears no date of its own.
-    print(Simrun.table.manual(date: ""), terminator: "")
+    printData(Simrun.table.manual(date: ""), terminator: "")
     return .success
   }
 }

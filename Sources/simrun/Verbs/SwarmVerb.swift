@@ -99,7 +99,7 @@ enum SwarmVerb {
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     let swarm = try swarm(invocation)
     func list(_ seeds: Range<Int>) throws -> ExitStatus {
-      for seed in seeds { print(try swarm.commands(seed)) }
+      for seed in seeds { printData(try swarm.commands(seed)) }
       return .success
     }
     let seeds: ClosedRange<Int64> = 1...1_000_000_000

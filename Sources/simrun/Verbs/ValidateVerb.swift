@@ -17,7 +17,7 @@ enum ValidateVerb {
       if let other = ["seed", "set", "until", "days", "exact"].first(where: invocation.isGiven) {
         throw invocation.error("plain", "cannot be combined with --\(other)")
       }
-      print(try ScenarioFile.document(at: invocation.required("SCENARIO")).root.value.text(indented: true))
+      printData(try ScenarioFile.document(at: invocation.required("SCENARIO")).root.value.text(indented: true))
       return .success
     }
     let file = try ScenarioOptions.file(invocation)
@@ -35,9 +35,9 @@ enum SchemaVerb {
 
   @Sendable static func run(_ invocation: Invocation) throws -> ExitStatus {
     if invocation.flag("markdown") {
-      print(Scenario.settings.markdown(title: "Scenario keys") + "\n" + Feature.markdown, terminator: "")
+      printData(Scenario.settings.markdown(title: "Scenario keys") + "\n" + Feature.markdown, terminator: "")
     } else {
-      print(Scenario.settings.schema(title: "simrun scenario").text(indented: true))
+      printData(Scenario.settings.schema(title: "simrun scenario").text(indented: true))
     }
     return .success
   }

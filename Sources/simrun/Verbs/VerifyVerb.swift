@@ -74,7 +74,7 @@ enum FingerprintVerb {
       queue: invocation.text("queue").flatMap(QueueBacking.init(rawValue:)) ?? .radix, tracing: tracing,
       checksRollback: invocation.flag("check-rollback"),
       tables: try OutputDirectory(invocation.text("out") ?? "reports/fingerprint"))
-    print(fingerprint.json.text(indented: true))
+    printData(fingerprint.json.text(indented: true))
     return .success
   }
 }

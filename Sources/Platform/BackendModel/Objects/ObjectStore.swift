@@ -102,6 +102,7 @@ public struct ObjectStore: Sendable {
     .seconds(Double(bytes) * 8 / Double(settings.transferBitsPerSecond))
   }
 
+  @inline(__always)
   private func prefixTime(bytes: Int64) -> SimDuration {
     .seconds(min(1e6, Double(bytes) * 8 / Double(settings.prefixBitsPerSecond)))
   }

@@ -66,7 +66,7 @@ package struct VisitLimitMetrics: MetricGroup {
     "outage_exposed_share", "share of the watch time that viewers who leave in an outage could take with them",
     .line(
       .warning,
-      "visits outlast the outages in 'failures', whereas viewers leave, so up to {} of the traffic may not occur "
+      "in a cache run nobody leaves during the outages in 'failures', so up to {} of the traffic may not occur "
         + "(check with fidelity=fast)"), .quiet(upTo: 0.03),
     when: { $0.scenario.runsCachesOnly && !$0.scenario.failures.isEmpty }
   ) { $0.lostShare }

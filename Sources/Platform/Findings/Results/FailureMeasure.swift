@@ -54,20 +54,23 @@ package struct FailureMeasure: Sendable {
 
   package var isCount: Bool { if case .count = kind { true } else { false } }
 
+  /// Whether only the sessions that begin can notice it.
+  var concernsStart: Bool { [Self.startup, Self.backEndWait, Self.exits].contains { $0.name == name } }
+
   package static let all = [
     traffic, fullLink, fullOriginLink, byteHits, originShare, rebuffering, bitrate, startup, backEndWait, exits,
     abandonment,
   ]
 
-  static let traffic = FailureMeasure(
+  package static let traffic = FailureMeasure(
     name: "edge_gbps", unit: "Gbit/s", words: "traffic", concernsViewers: false, better: .more,
     kind: .overViewers { $0 }, least: (0, 0.3)
   ) { Sample(sum: Double($0.totals.carriedBytes) * 8e-9, base: $0.seconds, units: $0.viewers) }
-  static let fullLink = FailureMeasure(
+  package static let fullLink = FailureMeasure(
     name: "edge_full_share", unit: "", words: "time with a full link", concernsViewers: false, better: .less,
     kind: .shareOfWindows, least: (0.2, 0)
   ) { Sample(sum: $0.linkUse >= ResourceUse.full ? $0.seconds : 0, base: $0.seconds) }
-  static let fullOriginLink = FailureMeasure(
+  package static let fullOriginLink = FailureMeasure(
     name: "origin_full_share", unit: "", words: "time with a full origin link", concernsViewers: false, better: .less,
     kind: .shareOfWindows, least: (0.2, 0)
   ) { Sample(sum: $0.origin.link.linkUse >= ResourceUse.full ? $0.seconds : 0, base: $0.seconds) }

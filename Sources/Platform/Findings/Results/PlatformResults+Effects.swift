@@ -14,7 +14,7 @@ extension PlatformResults {
   func effectTable(_ incidents: [Incident]) -> ComponentTable {
     let columns = [
       "failure", "what", "start_s", "end_s", "group", "phase", "metric", "unit", "expected", "observed", "noise",
-      "is_significant",
+      "is_significant", "viewers",
     ]
     let rows = incidents.flatMap { effectRows(of: $0, among: incidents) }
     return ComponentTable(name: Self.effectTableName, columns: columns, rows: rows)
@@ -46,6 +46,8 @@ extension PlatformResults {
       let phases = [reference, phaseWindows, following]
       let own = phases.map { sampled($0, members, withProviders: withProviders) }
       let others = phases.map { sampled($0, incident.others, withProviders: false) }
+      let watching = viewers(at: members, withProviders: withProviders, before: incident)
+      let arrivals = own[1].reduce(0) { $0 + Double($1.totals.arrivals) }
       return measures.filter { !isCachesOnly || !$0.concernsViewers }.compactMap { measure in
         func windows(_ parts: [[FailureMeasure.Window]]) -> FailureEffect.Windows {
           .init(before: parts[0], during: parts[1] + (measure.isCount ? parts[2] : []))
@@ -55,6 +57,7 @@ extension PlatformResults {
           incident.fields + [group, phase, measure.name, measure.unit].map { .text($0) }
             + [effect.expected, effect.observed, effect.noise].map { .number($0) }
             + [.integer(effect.isSignificant ? 1 : 0)]
+            + [.number(measure.concernsViewers ? (measure.concernsStart ? arrivals : watching).rounded() : nil)]
         }
       }
     }
@@ -62,6 +65,17 @@ extension PlatformResults {
     return rows("affected", incident.affected, "during", incident.during, FailureMeasure.of(incident.kind))
       + rows("receiving", incident.receiving, "during", incident.during, FailureMeasure.ofReceivers)
       + rows("affected", incident.affected, "after", coldReturn, [.byteHits])
+  }
+
+  /// The viewers at some sites when a failure began; where providers fail, the viewers of these.
+  private func viewers(at members: [Int], withProviders: Bool, before incident: Incident) -> Double {
+    let window = incident.before.last ?? incident.during[0]
+    var places = members.map { window.sites[$0] } + (withProviders ? window.providers : [])
+    if incident.kind is ProviderFailure, members == incident.affected {
+      places = zip(scenario.providerPoints, window.providers)
+        .filter { !$0.0.isOrigin && hits(incident.kind, number: $0.0.number) }.map(\.1)
+    }
+    return places.reduce(0) { $0 + $1.sessionNs } / 1e9 / window.seconds
   }
 
   /// The last windows before a failure, or those after it where the run begins with it.

@@ -74,11 +74,14 @@ extension PlatformResults {
     ]
   }
 
+  /// Whether a failure hits the site, cache or provider with a number.
+  func hits(_ kind: any FailureKind, number: Int) -> Bool {
+    kind.which.isEmpty || kind.which.contains { type(of: kind).victims.isMeant(number, by: $0, in: scenario) }
+  }
+
   /// The sites that fail, or that lie behind what fails.
   private func sitesHit(by kind: any FailureKind) -> [Int] {
-    func isMeant(_ number: Int) -> Bool {
-      kind.which.isEmpty || kind.which.contains { type(of: kind).victims.isMeant(number, by: $0, in: scenario) }
-    }
+    func isMeant(_ number: Int) -> Bool { hits(kind, number: number) }
     if type(of: kind).name.hasPrefix("edge-") { return sites.indices.filter(isMeant) }
     if kind is ProviderFailure {
       let points = scenario.providerPoints

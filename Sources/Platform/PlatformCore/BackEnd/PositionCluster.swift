@@ -163,7 +163,7 @@ struct PositionClusterState: PartitionState, ~Copyable {
   // MARK: Observation
 
   private mutating func note(_ mark: EventMark, at now: SimTime) {
-    if record.note(mark, draws: store.cluster.draws, at: now) { checkInvariants(at: now) }
+    if record.note(mark, draws: store.clusterDraws, at: now) { checkInvariants(at: now) }
   }
 
   private mutating func checkInvariants(at now: SimTime) {

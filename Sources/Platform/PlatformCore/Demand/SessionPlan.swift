@@ -146,7 +146,7 @@ struct SessionPlanner {
     let startupDraw = stream.uniform()
     let stallPatienceS = stream.exponential(mean: audience.viewers.patience.stallMean.seconds)
     let isSampled = stream.uniform() < sessionSample
-    let partial = recorded == nil ? watchedShare(&stream) : 1
+    let partial = recorded == nil ? watchedShare(isUsed: !completes, &stream) : 1
     // Last, so that a platform of one device has the same viewers.
     let drawnDevice = deviceSampler?.sample(&stream) ?? 0
     let device = recorded.flatMap { listed?.device(of: $0) } ?? drawnDevice
@@ -177,13 +177,18 @@ struct SessionPlanner {
   }
 
   /// `RandomStream.beta` for `viewers.partial`, without the slow exact power that it uses for a shape below 1.
+  ///
+  /// A share that is not used takes the same draws.
   @inline(__always)
-  private func watchedShare(_ stream: inout RandomStream) -> Double {
+  private func watchedShare(isUsed: Bool, _ stream: inout RandomStream) -> Double {
     let (alpha, beta) = (audience.viewers.partial.alpha, audience.viewers.partial.beta)
     guard alpha < 1, beta >= 1 else { return stream.beta(alpha, beta) }
     let boosted = stream.gamma(shape: alpha + 1, scale: 1)
-    let x = boosted * DeterministicMath.exp(DeterministicMath.log(stream.uniformOpen()) / alpha)
-    return x / (x + stream.gamma(shape: beta, scale: 1))
+    let uniform = stream.uniformOpen()
+    let rest = stream.gamma(shape: beta, scale: 1)
+    guard isUsed else { return 1 }
+    let x = boosted * DeterministicMath.exp(DeterministicMath.log(uniform) / alpha)
+    return x / (x + rest)
   }
 
   /// Draws a round-trip time from its distribution in nanoseconds.

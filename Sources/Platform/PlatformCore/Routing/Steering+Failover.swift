@@ -70,6 +70,15 @@ extension Steering {
     return settings == nil ? [] : (0..<siteCount).first(where: isListed).map { [$0] } ?? []
   }
 
+  /// The places that have failed at a time, and those to which their viewers may move.
+  func placesInFailover(at time: SimTime) -> Set<Int> {
+    let lost = outages.indices.filter { isLost($0, at: time) }
+    guard let last = lost.last else { return [] }
+    // The viewers of a provider may come from any site.
+    guard last < siteCount else { return Set(outages.indices) }
+    return Set(lost + lost.flatMap { fallbacks(of: $0) { !isLost($0, at: time) } } + (siteCount..<outages.count))
+  }
+
   /// Whether a viewer has learnt that a place works again.
   func hasRecovered(_ place: Int, for viewer: some Steerable, at now: SimTime) -> Bool {
     let lookup = lastLookup(by: viewer, at: now)

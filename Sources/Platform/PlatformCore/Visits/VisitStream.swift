@@ -119,6 +119,13 @@ final class VisitStream: @unchecked Sendable {
     let arrival = VisitArrival(
       plan: visit.plan, at: .zero - visit.ago, process: UInt8(processes.count), number: visit.number)
     announce(arrival, outcome, runsFrom: first, &sink)
+    // Most of these runs are over, or follow a later seek. Keeping them all would set the run's peak memory.
+    for index in (first..<runs.count).reversed() {
+      let run = runs[index]
+      if run.count > 0, !run.entersFile { continue }
+      if run.count > 0 { laterRuns.add(run, at: run.time(ofSegment: 0)) }
+      runs.replaceWithLast(at: index)
+    }
   }
 
   /// Adds the next episode of a viewer who is between two when the run starts.

@@ -104,7 +104,7 @@ struct ChartFrame {
   func background(xTicks: Bool = true, yTicks: Bool = true) -> String {
     var text = SVGText.text("title", 12, 24, title)
     // The title of the vertical axis lies flat above it, where it can be read without turning one's head.
-    text += SVGText.text("axis-title", 12, top - headroom - 14, yAxis.label)
+    text += SVGText.text("axis-title", 12, title.isEmpty ? 16 : top - headroom - 14, yAxis.label)
     text += SVGText.text("axis-title middle", (left + right) / 2, size.height - 8, xAxis.label)
     text += legendText
     if yTicks {
@@ -133,7 +133,7 @@ struct ChartFrame {
     var text = ""
     for (row, entries) in Self.rows(of: legend, width: size.width).enumerated() {
       var across = 12.0
-      let height = (title.isEmpty ? 14 : 46) + Double(row) * 20
+      let height = (title.isEmpty ? 36 : 46) + Double(row) * 20
       for entry in entries {
         switch entry.mark {
         case .line:

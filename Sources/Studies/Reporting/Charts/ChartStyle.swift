@@ -51,6 +51,7 @@ enum ChartStyle {
       .chart .span{fill:var(--span)}
       .chart .event{fill:#56b4e926}
       .chart .failure{fill:#d1242f26}
+      .chart .harmless{fill:var(--span);fill-opacity:.45}
       .chart .begin{stroke:var(--axis);stroke-width:1}
       .chart .beyond{fill:var(--ink)}
       .chart .beaten{fill:var(--paper);stroke:var(--soft);stroke-width:1.5}

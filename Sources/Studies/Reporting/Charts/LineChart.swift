@@ -9,6 +9,8 @@ package struct LineChart: Chart {
     package var points: [ChartPoint]
     /// The interval around each point, `nil` where none is known; as many as points, or none.
     package var intervals: [ClosedRange<Double>?]
+    /// The number of its colour and dashes; by default its place among the series.
+    package var style: Int?
 
     /// A series.
     package init(_ name: String, _ points: [ChartPoint], intervals: [ClosedRange<Double>?] = []) {
@@ -29,6 +31,8 @@ package struct LineChart: Chart {
 
     package enum Kind: String, Sendable {
       case warmup, event, failure
+      /// A failure or an event that viewers did not notice.
+      case harmless
     }
 
     /// A span.
@@ -50,8 +54,11 @@ package struct LineChart: Chart {
   package var isStacked: Bool
   /// Height in pixels at full width.
   package var height: Double
-  /// Whether the spans have their names above the plot.
-  var namesSpans = true
+  /// The kinds of span that have their names above the plot.
+  var namedKinds: [Span.Kind] = [.failure, .event, .warmup, .harmless]
+  var hasLegend = true
+  /// Whether a script draws the lines and the vertical axis.
+  var isBlank = false
 
   /// A chart of lines or stacked areas.
   package init(
@@ -91,22 +98,26 @@ package struct LineChart: Chart {
     func frame(headroom: Double) -> ChartFrame {
       ChartFrame(
         title: title, width: width, height: height, xAxis: xAxis, yAxis: yAxis, x: x, y: y,
-        legend: series.enumerated().map { (name: $1.name, index: $0, mark: isStacked ? .box : .line) },
+        legend: (hasLegend ? series : []).enumerated().map { ($1.name, $1.style ?? $0, isStacked ? .box : .line) },
         headroom: headroom)
     }
     // Names of spans stand above the plot, where no line runs through them; how many rows they need follows from the
     // width of the plot alone.
     let rowCount = spanNames(frame(headroom: 0)).map { $0.row + 1 }.max() ?? 0
     let frame = frame(headroom: rowCount == 0 ? 0 : Double(rowCount) * Self.nameHeight + 2)
-    var text = frame.background()
+    var text = frame.background(yTicks: !isBlank)
     text += spanText(frame)
+    if isBlank {
+      let box = [frame.left, frame.right, frame.top, frame.bottom].map(SVGText.coordinate).joined(separator: " ")
+      return text + "<g class=\"plot\" data-box=\"\(box)\"></g>\n"
+    }
     if isStacked {
       for (index, area) in shown.enumerated() {
         text += areaText(area, below: index == 0 ? nil : shown[index - 1], index, frame)
       }
     } else {
-      for (index, line) in shown.enumerated() { text += ribbonText(line, index, frame) }
-      for (index, line) in shown.enumerated() { text += lineText(line, index, frame) }
+      for (index, line) in shown.enumerated() { text += ribbonText(line, line.style ?? index, frame) }
+      for (index, line) in shown.enumerated() { text += lineText(line, line.style ?? index, frame) }
     }
     return text + hitText(frame)
   }
@@ -183,31 +194,34 @@ package struct LineChart: Chart {
   }
 
   private static let nameHeight = 15.0
-  /// Charts that are narrower or lower than this have fewer words and ticks.
-  private static let (leastWidth, leastHeight) = (500.0, 240.0)
+  /// Charts that are lower than this have fewer ticks.
+  private static let leastHeight = 240.0
 
-  /// A span's name: where it begins or ends, and in which row above the plot.
   private struct SpanName {
-    var span: Span
-    var x: Double
-    var isLate: Bool
-    var row: Int
+    let text: String
+    /// In pixels.
+    let extent: ClosedRange<Double>
+    /// Whether it ends where its span begins, because there is no room to the right.
+    let isLate: Bool
+    let row: Int
   }
 
-  /// Where names of spans stand; names that would run into each other stand in different rows, and what finds no place
-  /// in four of them is told by the tooltip alone.
+  /// Puts the names of spans into rows above the plot, the most important kind first.
+  ///
+  /// A name that finds no room is only in its tooltip.
   private func spanNames(_ frame: ChartFrame) -> [SpanName] {
     var names: [SpanName] = []
-    if !namesSpans || frame.right < Self.leastWidth { return [] }
-    var ends = [Double](repeating: -.infinity, count: 4)
-    for span in shownSpans(frame) {
+    let rows = 0..<(title.isEmpty ? 3 : 4)
+    for span in namedKinds.flatMap({ kind in shownSpans(frame).filter { $0.kind == kind } }) {
       let start = frame.across(span.range.lowerBound)
-      let wide = SVGText.width(span.name, size: ChartFrame.tickSize)
-      let isLate = start + wide + 4 > frame.right
-      let (first, last) = isLate ? (start - wide - 4, start - 4) : (start + 4, start + 4 + wide)
-      guard let row = ends.firstIndex(where: { $0 < first }) else { continue }
-      ends[row] = last + 6
-      names.append(SpanName(span: span, x: isLate ? start - 4 : start + 4, isLate: isLate, row: row))
+      let text = BarChart.fitted(span.name, width: max(start, frame.right - start) - 8)
+      let wide = SVGText.width(text, size: ChartFrame.tickSize)
+      let isLate = start + wide + 4 > frame.right && start > frame.right - start
+      let extent = isLate ? start - wide - 4...start - 4 : start + 4...start + 4 + wide
+      let free = rows.first { row in
+        !names.contains { $0.row == row && $0.extent.overlaps(extent.lowerBound - 6...extent.upperBound + 6) }
+      }
+      if let free { names.append(SpanName(text: text, extent: extent, isLate: isLate, row: free)) }
     }
     return names
   }
@@ -230,11 +244,13 @@ package struct LineChart: Chart {
         frame.bottom - frame.top + frame.headroom,
         tooltip: from == to ? "\(span.name), \(from)" : "\(span.name), \(from) to \(to)")
       // Spans that touch or overlap are told apart by their beginnings.
+      guard span.kind != .harmless else { continue }
       text += SVGText.line("begin", start, frame.top - frame.headroom, start, frame.bottom)
     }
     for name in spanNames(frame) {
       let height = frame.top - frame.headroom + 11 + Double(name.row) * Self.nameHeight
-      text += SVGText.text(name.isLate ? "note end" : "note", name.x, height, name.span.name)
+      let x = name.isLate ? name.extent.upperBound : name.extent.lowerBound
+      text += SVGText.text(name.isLate ? "note end" : "note", x, height, name.text)
     }
     return text
   }

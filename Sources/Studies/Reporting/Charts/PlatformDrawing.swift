@@ -79,7 +79,7 @@ package struct PlatformDrawing: Chart {
     return text + (failed.isEmpty ? "." : "; failed: \(failed.joined(separator: ", ")).")
   }
 
-  private static func gbps(_ value: Double) -> String { "\(DisplayNumber.significant(value, digits: 3)) Gbit/s" }
+  private static func gbps(_ value: Double) -> String { DisplayNumber.amount(value, "Gbit/s") }
   private static func percent(_ use: Double) -> String { "\(DisplayNumber.significant(use * 100, digits: 3)) %" }
 
   // MARK: - Layout

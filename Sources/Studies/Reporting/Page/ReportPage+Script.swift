@@ -1,7 +1,7 @@
 extension ReportPage {
-  /// Sorts a table by a column whose heading is clicked, and filters its rows.
+  /// Sorts a table by a column whose heading is clicked, filters its rows, and draws the choice of a `PlaceMenu`.
   ///
-  /// It is the same on every page, and reads the cells as text only.
+  /// It is the same on every page, and reads cells and names as text only.
   static let script = """
     for (const box of document.querySelectorAll(".sortable")) {
       const body = box.querySelector("tbody"), heads = [...box.querySelectorAll("th")];
@@ -26,6 +26,35 @@ extension ReportPage {
         head.replaceChildren(button);
       });
       box.classList.add("live");
+    }
+    function draw(plot, curve) {
+      const [left, right, top, bottom] = plot.dataset.box.split(" ").map(Number), [most, code] = curve.split(":");
+      const add = (tag, attributes, text = "") => {
+        const element = plot.appendChild(document.createElementNS(plot.namespaceURI, tag));
+        for (const name in attributes) element.setAttribute(name, attributes[name]);
+        element.textContent = text;
+      };
+      const up = share => bottom - share * (bottom - top), steps = code.match(/../g);
+      const format = {notation: "compact", maximumSignificantDigits: 3};
+      plot.replaceChildren();
+      for (const share of [0, 0.5, 1]) {
+        if (share) add("line", {class: "grid", x1: left, x2: right, y1: up(share), y2: up(share)});
+        add("text", {class: "tick end", x: left - 7, y: up(share) + 4}, (share * most).toLocaleString("en", format));
+      }
+      const path = steps.map((step, index) => step == "--" ? "" : (index && steps[index - 1] != "--" ? "L" : "M")
+        + (left + index / (steps.length - 1) * (right - left)) + " " + up(parseInt(step, 36) / 1000));
+      add("path", {class: "line s0", d: path.join("")});
+    }
+    for (const box of document.querySelectorAll(".places")) {
+      const menu = box.querySelector("select"), [first, chosen] = box.querySelectorAll(":scope > div");
+      menu.onchange = () => {
+        const curves = menu.selectedOptions[0].dataset.curves?.split(";");
+        first.hidden = !!curves;
+        chosen.hidden = !curves;
+        for (const chart of curves ? chosen.querySelectorAll("svg") : [])
+          chart.querySelectorAll(".plot").forEach((plot, index) => draw(plot, curves[index]));
+      };
+      menu.parentNode.hidden = false;
     }
 
     """

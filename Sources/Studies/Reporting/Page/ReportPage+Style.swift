@@ -33,7 +33,7 @@ extension ReportPage {
       .sortable button{all:unset;cursor:pointer;color:var(--c0)}
       .sortable button:focus-visible{outline:2px solid}
       [aria-sort=ascending] button::after{content:" ▲"}[aria-sort=descending] button::after{content:" ▼"}
-      input{font:inherit;padding:3px 8px;max-width:80%}
+      input,select{font:inherit;padding:3px 8px;max-width:80%}
       .section>summary{margin:20px 0 0;padding-top:12px;border-top:1px solid var(--grid);color:var(--soft)}
       .section>summary h2{display:inline;margin:0;padding:0;border:0;font-size:17px;color:var(--ink)}
       .section>div{scroll-margin-top:64px}

@@ -18,8 +18,8 @@ package struct ReportPage: Sendable {
     case keyFigures([(value: String, meaning: String)])
     /// A chart, with an optional remark below it and links to its data and to the chart as a file.
     case figure(any Chart, remark: String = "", dataFile: String? = nil, chartFile: String? = nil)
-    /// A timeline as wide as the page.
-    case timeline(TimelineChart)
+    /// A chart as wide as the page, drawn once more for narrow screens; a menu may replace it with other places.
+    case wide(any Chart, menu: PlaceMenu? = nil)
     /// The answer in a sentence, large.
     case lead(String)
     /// Something that could make the answer wrong.
@@ -90,10 +90,14 @@ package struct ReportPage: Sendable {
       }
       text += "</dl></footer>\n"
     }
-    let isSortable = sections.flatMap(\.items).contains {
-      if case .markedTable(let table) = $0 { table.isSortable } else { false }
+    let needsScript = sections.flatMap(\.items).contains {
+      switch $0 {
+      case .markedTable(let table): table.isSortable
+      case .wide(_, let menu): menu != nil
+      default: false
+      }
     }
-    if isSortable { text += "<script>\n\(Self.script)</script>\n" }
+    if needsScript { text += "<script>\n\(Self.script)</script>\n" }
     return text + "</body>\n</html>\n"
   }
 
@@ -128,8 +132,9 @@ package struct ReportPage: Sendable {
     case .sentences(let sentences):
       return "<ul class=\"sentences\">\n\(sentences.map { "<li>\(SVGText.escaped($0))</li>\n" }.joined())</ul>\n"
     case .keyFigures(let figures):
-      let parts = figures.map {
-        "<div><b>\(SVGText.escaped($0.value))</b><span>\(SVGText.escaped($0.meaning))</span></div>"
+      let parts = figures.map { value, meaning in
+        let words = SVGText.escaped(meaning).replacing("± ", with: "±\u{A0}")
+        return "<div><b>\(SVGText.escaped(value))</b><span>\(words)</span></div>"
       }
       return "<div class=\"key-figures\">\(parts.joined(separator: "\n"))</div>\n"
     case .figure(let chart, let remark, let dataFile, let chartFile):
@@ -137,7 +142,10 @@ package struct ReportPage: Sendable {
       let caption = parts.compactMap { $0 }.filter { !$0.isEmpty }.joined(separator: " ")
       let foot = caption.isEmpty ? "" : "<figcaption>\(caption)</figcaption>\n"
       return "<figure>\n\(chart.svg(standalone: false))\(foot)</figure>\n"
-    case .timeline(let chart):
+    case .wide(let chart, let menu?):
+      return "<div class=\"places\">\n\(menu.html)<div>\n\(text(.wide(chart)))</div>\n"
+        + "<div hidden>\n\(text(.wide(menu.blank)))</div>\n</div>\n"
+    case .wide(let chart, nil):
       return [("wide", timelineWidths.wide), ("narrow", timelineWidths.narrow)].map { name, width in
         "<figure class=\"timeline \(name)\">\n\(chart.svg(standalone: false, width: width))</figure>\n"
       }.joined()

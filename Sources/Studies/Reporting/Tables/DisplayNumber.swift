@@ -7,7 +7,7 @@ import TextFormats
 package enum DisplayNumber {
   /// A number rounded to significant digits, without zeros at its end: `0.3333`, `1.5e+09`.
   package static func significant(_ number: Double, digits: Int = 5) -> String {
-    guard number.isFinite, number != 0 else { return NumberText.shortest(number) }
+    guard number.isFinite, number != 0 else { return number == 0 ? "0" : NumberText.shortest(number) }
     let text = formatted("%.\(digits - 1)e", number)
     guard let rounded = Double(text) else { return text }
     let magnitude = abs(rounded)
@@ -29,13 +29,6 @@ package enum DisplayNumber {
       return "\(significant(number / limit, digits: 3))\(letter)"
     }
     return significant(number, digits: 3)
-  }
-
-  /// A quantity with a decimal prefix: `1.3 TB`.
-  package static func scaled(_ number: Double, unit: String) -> String {
-    let prefixes = [(1e15, "P"), (1e12, "T"), (1e9, "G"), (1e6, "M"), (1e3, "k")]
-    let (size, letter) = prefixes.first { abs(number) >= $0.0 * 0.9995 } ?? (1, "")
-    return "\(significant(number / size, digits: 3)) \(letter)\(unit)"
   }
 
   /// A number of things: exact below ten thousand, and with three digits beyond: `4,096`, `139,000`, `6.38 million`.

@@ -51,6 +51,9 @@ package struct TableWriter {
   /// Rows that wait until printing them pays.
   private var waiting: Table
   private var text: [UInt8] = []
+  /// The width of the terminal that shows an aligned table, and whether a part has been wrapped to it.
+  private let terminalWidth: Int?
+  private var hasWrapped = false
   private static let enoughBytes = 1 << 16
 
   /// Nothing is written yet.
@@ -58,6 +61,7 @@ package struct TableWriter {
     self.output = output
     printer = TableText(columns, format)
     waiting = Table(columns)
+    terminalWidth = format == .table && output is StandardOutput ? Screen.terminalWidth() : nil
   }
 
   /// Writes a row.
@@ -72,20 +76,29 @@ package struct TableWriter {
   /// - Parameter leading: what every row begins with; its cells and the columns of the table fill the columns.
   package mutating func rows(of table: Table, after leading: [Table.Cell] = []) throws(FileError) {
     try flush()
-    printer.append(table, after: leading, to: &text)
+    append(table, after: leading)
     try writeText()
   }
 
   /// Writes what is left; a file still has to be committed.
   package mutating func end() throws(FileError) {
     try flush()
-    printer.end(&text)
+    if printer.rowCount == 0, !hasWrapped, terminalWidth != nil { append(waiting) }
+    if !hasWrapped { printer.end(&text) }
     try writeText()
+  }
+
+  private mutating func append(_ rows: Table, after leading: [Table.Cell] = []) {
+    guard leading.isEmpty, let wrapped = terminalWidth.flatMap({ WrappedTable(rows, width: $0) }) else {
+      return printer.append(rows, after: leading, to: &text)
+    }
+    text += ((hasWrapped ? "\n" : "") + wrapped.text).utf8
+    hasWrapped = true
   }
 
   private mutating func flush() throws(FileError) {
     guard !waiting.isEmpty else { return }
-    printer.append(waiting, to: &text)
+    append(waiting)
     waiting.removeRows()
     try writeText()
   }

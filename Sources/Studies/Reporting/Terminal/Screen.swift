@@ -28,7 +28,43 @@ package struct Screen: Sendable {
       ?? defaultWidth
   }
 
+  /// `nil` unless the file descriptor is a terminal.
+  package static func terminalWidth(of descriptor: Int32 = STDOUT_FILENO) -> Int? {
+    isatty(descriptor) == 1 ? max(leastWidth, width(of: descriptor)) : nil
+  }
+
   package init(width: Int = Screen.width()) { self.width = max(Self.leastWidth, width) }
+
+  package var lineCount: Int { text.utf8.count { $0 == UInt8(ascii: "\n") } }
+
+  /// The lines that a result may still add to fit one screen.
+  ///
+  /// The screen also has the warnings so far, the expected time, and the location of the results.
+  package var room: Int {
+    var earlier = Screen(width: width)
+    for warning in WarningLog.all { earlier.paragraph("simrun: warning: \(warning.text)", hanging: 2) }
+    return (width < Self.defaultWidth ? 36 : 32) - 2 - earlier.lineCount - lineCount
+  }
+
+  package mutating func append(_ other: Screen) { text += other.text }
+
+  /// Adds lines as they are, unless they are too wide.
+  ///
+  /// Such a line continues below its text: after its label, which two spaces end, or else indented. A command stays
+  /// whole, so that it can be copied.
+  /// - Parameter labelWidth: the width of the labels, where they are known.
+  package mutating func lines(_ lines: String, labelWidth: Int? = nil) {
+    for line in lines.split(separator: "\n", omittingEmptySubsequences: false).map(String.init) {
+      guard line.displayWidth > width, !line.drop(while: { $0 == " " }).hasPrefix("simrun ") else {
+        text += line + "\n"
+        continue
+      }
+      let label = labelWidth.map { line.prefix($0) } ?? line.prefix(30).prefixMatch(of: #/ *\S.*?  +/#)?.output
+      let start = String(label ?? line.prefix(30).prefix { $0 == " " })
+      let hanging = start.displayWidth + (label == nil && start.count < 4 ? 2 : 0)
+      add(String(line.dropFirst(start.count)), after: start, hanging: hanging)
+    }
+  }
 
   /// Adds an empty line, unless there is one.
   package mutating func gap() { if !text.isEmpty, !text.hasSuffix("\n\n") { text += "\n" } }
@@ -59,9 +95,10 @@ package struct Screen: Sendable {
     var isEmpty = true
     for word in Self.words(words) {
       // A word that is wider than the screen, such as a path, stays whole so that it can be copied.
-      if !isEmpty, line.displayWidth + 1 + word.displayWidth > width {
+      if line.displayWidth + (isEmpty ? 0 : 1) + word.displayWidth > width, line.contains(where: { $0 != " " }) {
+        while line.last == " " { line.removeLast() }
         text += line + "\n"
-        line = String(repeating: " ", count: hanging)
+        line = String(repeating: " ", count: min(hanging, max(0, width - word.displayWidth)))
         isEmpty = true
       }
       line += (isEmpty ? "" : " ") + word
@@ -71,7 +108,8 @@ package struct Screen: Sendable {
   }
 
   private static let units: Set<Substring> = [
-    "%", "ms", "s", "min", "h", "d", "kB", "MB", "GB", "TB", "PB", "Mbit/s", "Gbit/s", "million", "billion",
+    "%", "ms", "s", "min", "h", "d", "kB", "MB", "GB", "TB", "PB", "kbit/s", "Mbit/s", "Gbit/s", "Tbit/s", "million",
+    "billion",
   ]
 
   /// The pieces between which a line may break: an amount stays with its unit and its interval.

@@ -52,6 +52,6 @@ enum Equipment {
     return names.isEmpty ? nil : names.joined(separator: ", ")
   }
 
-  static func bytes(_ count: Double) -> String { DisplayNumber.scaled(count, unit: "B") }
-  private static func rate(_ bitsPerSecond: Double) -> String { DisplayNumber.scaled(bitsPerSecond, unit: "bit/s") }
+  static func bytes(_ count: Double) -> String { DisplayNumber.amount(count, "B") }
+  private static func rate(_ bitsPerSecond: Double) -> String { DisplayNumber.amount(bitsPerSecond, "bit/s") }
 }

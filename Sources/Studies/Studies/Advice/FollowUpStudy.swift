@@ -46,6 +46,7 @@ struct FollowUpStudy {
     if study.repeatsFinalists { try repeatFinalists() }
     if study.stresses { try stressFinalists() }
     try runRecord()
+    try testRecord()
   }
 
   /// Gives a reference the samples of the comparison, unless it needs finer ones.
@@ -131,6 +132,17 @@ struct FollowUpStudy {
       try run(
         decision, in: .otherAudience, measuring: first.lowerBound..<last.upperBound, audience: min(4, max(0.01, factor))
       )
+    }
+  }
+
+  /// Tests the recommended design, since that is the forecast which the user acts on.
+  private mutating func testRecord() throws {
+    let name = decisions.first.flatMap { $0.winner.map($0.name) } ?? results.configurations[results.baseline].name
+    guard let file = known[name]?.file else { return }
+    do {
+      results.backTest = try RecordBackTest(file, configuration: name, jobs: study.jobs)
+    } catch let error where error is InputError || error is PolicyFailure {
+      warn(of: error, in: "the back-test")
     }
   }
 

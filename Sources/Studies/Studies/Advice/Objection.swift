@@ -29,7 +29,7 @@ struct Objection {
   }
 
   /// Its kinds, and the price of the cure.
-  var brief: String { Self.kinds(of: [self], separator: ", ") + (cure?.price.map { "; cure \($0)" } ?? "") }
+  var brief: String { Self.kinds(of: [self], separator: ", ") + (cure?.price.map { "; upgrade \($0)" } ?? "") }
 
   /// What some objections are about: `over a limit or worse for viewers`.
   static func kinds(of objections: some Collection<Objection>, separator: String = " or ") -> String {

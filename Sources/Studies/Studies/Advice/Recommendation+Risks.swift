@@ -106,8 +106,13 @@ extension Recommendation {
     var clauses = ["wins in \(outcomes.count { $0.result == .wins }) of \(outcomes.count)"]
     let savings = outcomes.compactMap(\.saving?.mean)
     if decision.winner != decision.reference, let low = savings.min(), let high = savings.max() {
-      let ends = [low, high].map { Money.text($0, digits: 2) }.withoutRepeats
-      clauses.append("saves \(ends.joined(separator: " to ")) a year")
+      let ends = [low, high].map { Money.text(abs($0), digits: 2) }
+      if low < 0, high > 0 {
+        clauses.append("ranges from a loss of \(ends[0]) to a saving of \(ends[1]) a year")
+      } else {
+        let range = (low < 0 ? ends.reversed() : ends).withoutRepeats.joined(separator: " to ")
+        clauses.append(low < 0 ? "costs \(range) a year more" : "saves \(range) a year")
+      }
     }
     let cases: [(String, [Stress])] = [
       ("ties if", outcomes.filter { $0.result == .ties }.map(\.stress)),
@@ -124,7 +129,7 @@ extension Recommendation {
         "needs more capacity if \(overloaded.map(\.stress.words.condition).joined(separator: " or ")) (\(price))")
     }
     if let regret = outcomes.filter({ $0.result != .wins }).compactMap(\.regret).max(), regret > 0 {
-      clauses.append("costs at most \(Money.text(regret, digits: 2)) a year more than the best finalist")
+      clauses.append("costs at most \(Money.text(regret, digits: 2)) a year more than the best design tested")
     }
     let skipped = Stress.allCases.filter { !outcomes.map(\.stress).contains($0) }.map(\.rawValue)
     if !skipped.isEmpty { clauses.append("not tested for this demand: \(skipped.joined(separator: ", "))") }

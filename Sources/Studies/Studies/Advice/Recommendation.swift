@@ -54,7 +54,9 @@ struct Recommendation {
     guard winner != reference else { return [Fact("Costs", "\(Money.text(new.total)) a month")] }
     guard abs(saving.mean) > 1e-8 * old.total else { return [Fact("Costs", "the same")] }
     var size = Money.text(abs(saving.mean)) + (saving.mean > 0 ? " a year" : " a year more")
-    if let half = saving.halfWidth, half >= 0.01 { size += " +- \(Money.text(half, digits: 2))" }
+    if let half = saving.halfWidth, half >= 0.01 {
+      size += " +- \(Money.text(half, digits: 2))" + (decision.runs[winner].count == 1 ? " (sampling only)" : "")
+    }
     if old.total > 0 { size += ", or \(Self.percent(abs(saving.mean) / 12 / old.total)) of the bill" }
     let investment = new.investment(from: old)
     let payback = new.paybackMonths(from: old).map { "paid back in \(Self.months($0))" } ?? "never paid back"

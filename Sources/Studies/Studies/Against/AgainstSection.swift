@@ -3,6 +3,9 @@ import TextFormats
 
 /// The part of a run's report that lays measured curves over the simulated ones.
 enum AgainstSection {
+  /// The colour and dashes of measured curves, which no simulated one of these charts has.
+  static let measuredStyle = 6
+
   /// The measured curves of the whole platform, by component and metric.
   static func measured(in folder: ResultFolder) throws -> [String: LineChart.Series] {
     guard let table = try folder.table(MeasuredComparison.seriesName) else { return [:] }
@@ -39,9 +42,11 @@ enum AgainstSection {
         LineChart.Series(
           name, rows.map { ChartPoint(Double($0[0]) ?? .nan, (Double($0[column]) ?? .nan) * text.factor) })
       }
+      var measured = line("measured", 5)
+      measured.style = measuredStyle
       let chart = LineChart(
         "\(text.name.capitalisedFirst), measured and simulated", x: timeAxis,
-        y: ChartAxis(text.name, unit: text.unit), series: [line("measured", 5), line("simulated", 6)])
+        y: ChartAxis(text.name, unit: text.unit), series: [line("simulated", 6), measured])
       let file = "against-\(metric.replacing("_", with: "-"))"
       charts.append(.init(name: file, chart: chart))
       items.append(

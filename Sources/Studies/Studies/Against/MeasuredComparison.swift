@@ -153,53 +153,7 @@ package struct MeasuredComparison: Sendable {
     return met
   }
 
-  // MARK: - Verdict
-
-  /// The metrics of the whole platform that differ beyond chance.
-  ///
-  /// The intervals allow for the number of metrics (Bonferroni). Without replications, 10 % count as a difference.
-  private var differing: [Row] {
-    let whole = rows.filter { $0.key.entity == "all" }
-    return whole.filter { row in
-      let half = row.simulated.halfWidth(confidence: 1 - 0.05 / Double(whole.count))
-      let limit = half.map { $0 * Double(row.simulated.count + 1).squareRoot() } ?? 0.1 * abs(row.measured)
-      return abs(row.difference) > max(limit, 0.01 * abs(row.measured))
-    }
-  }
-
-  /// The metrics that are over 10 % off, which only a wide interval keeps from differing.
-  private var undecided: [Row] {
-    rows.filter { $0.key.entity == "all" && abs($0.relativeDifference ?? 0) > 0.1 }
-  }
-
-  /// Whether any metric differs beyond its interval, so that advice is due.
-  package var hasDifferences: Bool { !differing.isEmpty }
-
-  /// One sentence: whether the run matches the measurement.
-  package var verdict: String {
-    let whole = rows.filter { $0.key.entity == "all" }
-    guard !whole.isEmpty else { return "Verdict: none; the run and the measurement have no metric in common.\n" }
-    let limit = runs.count > 1 ? "their 95 % intervals" : "10 %"
-    let caution = runs.count < 4 ? " Use --replications 10 for \(runs.count > 1 ? "narrower " : "")intervals." : ""
-    guard hasDifferences || !undecided.isEmpty else {
-      return
-        "Verdict: the run matches the measurement; all \(whole.count) metrics of the platform agree within \(limit)."
-        + caution + "\n"
-    }
-    let names = (hasDifferences ? differing : undecided).map { row in
-      let share = row.relativeDifference.map {
-        " \($0 < 0 ? "" : "+")\(DisplayNumber.significant(100 * $0, digits: 2)) %"
-      }
-      return row.key.metric + (share ?? "")
-    }
-    guard hasDifferences else {
-      return "Verdict: undecided; \(runs.count) replications cannot tell these differences from chance: "
-        + names.joined(separator: ", ")
-        + (runs.count < 10 ? ". Use --replications 10.\n" : ". Measure a longer period.\n")
-    }
-    return "Verdict: \(names.count) of \(whole.count) metrics of the platform differ beyond \(limit): "
-      + names.joined(separator: ", ") + "." + caution + "\n"
-  }
+  package var verdict: MeasuredVerdict { MeasuredVerdict(rows, replications: runs.count) }
 
   // MARK: - What explains the difference
 

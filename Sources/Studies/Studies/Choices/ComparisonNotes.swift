@@ -20,7 +20,8 @@ extension ComparisonResults {
       "shadow-link-full",
       "a link was full, so viewers would request less than in the cache runs that rank the designs. Compare without "
         + "--shadow")
-    return failures + (hasShadows && wasLinkFull ? [fullLink] : []) + configurations.flatMap(\.warnings)
+    return failures + (hasShadows && wasLinkFull ? [fullLink] : []) + (backTest?.warnings ?? [])
+      + configurations.flatMap(\.warnings)
   }
 
   static func list(_ names: [String]) -> String {
@@ -52,7 +53,7 @@ extension RankedChoices {
   }
 
   /// The line `Assumed`, if any default matters to this comparison.
-  var assumed: [Fact] {
+  func assumed(isBrief: Bool = false) -> [Fact] {
     let keys = settings.paths
     func varies(_ prefixes: String...) -> Bool { keys.contains { key in prefixes.contains(where: key.hasPrefix) } }
     let cacheKeys = ["policy", "disk", "disk_factor", "admission", "forecaster", "regional", "shield", "hot_titles"]
@@ -67,7 +68,7 @@ extension RankedChoices {
     return Assumptions(
       designs: shown.map { .init(name: $0.name, figures: MetricSummary($0.replications), defaults: $0.defaults) },
       topics: Set(all.filter(\.1).map(\.0)), subject: subject
-    ).facts
+    ).facts(isBrief: isBrief)
   }
 
   /// The peaks of a part of the viewers are higher by chance, and so is the capacity that they seem to need.
@@ -103,6 +104,9 @@ extension RankedChoices {
       decision.runs.indices.filter { decision.runs[$0].count > results.replications }.map(decision.name)
     }
     if !finalists.isEmpty {
+      if subject(finalists) == "all designs" {
+        return "Each design ran with \(FollowUpStudy.replications) catalogs. Significance is at 95 %."
+      }
       return "Each design ran once, and \(subject(finalists)) ran with \(FollowUpStudy.replications) catalogs. The "
         + "cost and the ranked figure of the others are placed between theirs, as in the first run. Significance is at 95 %."
     }

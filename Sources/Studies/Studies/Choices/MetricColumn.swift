@@ -16,11 +16,9 @@ struct MetricColumn {
     let text = MetricText(name, unit: unit)
     let largest = values.filter(\.isFinite).map(\.magnitude).max() ?? 0
     var (unit, factor) = (text.unit, text.factor)
-    if unit == "bytes" {
-      for (size, letter) in [(1e12, "T"), (1e9, "G"), (1e6, "M"), (1e3, "k")] where largest >= size {
-        (unit, factor) = ("\(letter)B", 1 / size)
-        break
-      }
+    if unit == "bytes" || unit == "Gbit/s" && largest >= 1_000 {
+      let display = DisplayUnit(for: largest, in: unit)
+      (unit, factor) = (display.name, display.factor)
     } else if unit == "s", largest < Self.longestInMilliseconds {
       (unit, factor) = ("ms", 1_000)
     }

@@ -4,7 +4,7 @@ import Reporting
 enum Money {
   static func text(_ dollars: Double, digits: Int = 3) -> String {
     let size = abs(dollars).rounded(toDigits: digits)
-    let sign = dollars < 0 ? "-$" : "$"
+    let sign = dollars < 0 && size > 0 ? "-$" : "$"
     for (unit, word) in [(1e9, "billion"), (1e6, "million")] where size >= unit {
       return "\(sign)\(DisplayNumber.significant(size / unit, digits: digits)) \(word)"
     }

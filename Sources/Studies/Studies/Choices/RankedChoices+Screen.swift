@@ -39,7 +39,7 @@ extension RankedChoices {
     let all = recommendations
     if all.isEmpty, !decisions.isEmpty { screen.paragraph(Self.noChoice, hanging: 2) }
     // With one decision, the assumptions are aligned with its other facts.
-    let assumed = assumed
+    let assumed = (results.backTest.map { [$0.fact] } ?? []) + assumed(isBrief: !isVerbose)
     defer { if all.count != 1 { screen.facts(assumed) } }
     for advice in all.prefix(isVerbose ? all.count : Self.mostDecisions) {
       let condition = decisions.count > 1 ? "With \(advice.assumptionWords). " : ""
@@ -64,7 +64,7 @@ extension RankedChoices {
     let worse = marked.filter { $0.objection?.harm != nil }
     let prices = over.compactMap { $0.objection?.cure?.monthly }.filter { $0 > 0 }
     let range = [prices.min(), prices.max()].compactMap { $0.map { Money.text($0) } }.withoutRepeats
-    let cure = range.isEmpty ? "" : " (cure \(range.joined(separator: " to ")) a month)"
+    let cure = range.isEmpty ? "" : " (an upgrade costs \(range.joined(separator: " to ")) a month)"
     return [
       over.isEmpty ? nil : "Over a limit: \(subject(of: over))\(cure).",
       worse.isEmpty ? nil : "Worse for viewers: \(subject(of: worse)).",

@@ -88,12 +88,14 @@ extension RankedChoices {
       Metrics.origin.bytes: "origin", Metrics.upstream.bytes: "upstream", Metrics.playback.opinion: "MOS",
       Metrics.playback.rebufferRatio: "rebuffering", Metrics.playback.pictureQuality: "quality",
     ]
-    if let name = names[metric] { return name }
+    let measured = results.values(of: Metrics.cost.hours).joined().first(where: \.isFinite).map {
+      MetricSummary.duration($0 * 3_600)
+    }
+    if let name = names[metric] { return name + (measured.flatMap { metric.unit == "bytes" ? ", \($0)" : nil } ?? "") }
     guard !metric.name.hasPrefix(Metrics.monthlyCost.total.name), metric.component == Metrics.cost.total.component,
-      metric.unit == "$", metric != Metrics.cost.perViewerHour,
-      let hours = results.values(of: Metrics.cost.hours).joined().first(where: \.isFinite)
+      metric.unit == "$", metric != Metrics.cost.perViewerHour, let measured
     else { return metric.columnName }
-    return "\(metric.columnName) of \(MetricSummary.duration(hours * 3_600))"
+    return "\(metric.columnName) of \(measured)"
   }
 
   private func change(_ row: Row, _ text: (Double) -> String) -> String {
@@ -107,7 +109,8 @@ extension RankedChoices {
     }
     guard row.reference != 0 else { return sign + text(abs(difference)) }
     let percent = 100 * abs(difference / row.reference)
-    return "\(sign)\(DisplayNumber.fixed(percent, decimals: percent < 0.1 ? 3 : percent < 100 ? 1 : 0)) %"
+    guard percent >= 0.1 else { return "\(sign)\(DisplayNumber.significant(percent, digits: 1)) %" }
+    return "\(sign)\(DisplayNumber.fixed(percent, decimals: percent < 100 ? 1 : 0)) %"
   }
 
   private func remark(_ row: Row, _ detail: ObjectionDetail) -> String {

@@ -86,6 +86,7 @@ extension ComparisonResults {
     results.unchanged = try folder.records(AdviceFiles.recommendation).filter { $0["reference_is_scenario"] == "1" }
       .map { ResultFiles.Configuration(named: $0["reference"], in: folder.manifest) }
     results.extra = try ExtraRuns(folder)
+    results.backTest = try RecordBackTest(storedIn: folder)
     results.takeScope(
       scenario: folder.manifest?["scenario"], warnings: RunWarning.list(folder.manifest?["warnings"]) ?? [])
     let metric = Metrics.all.first { $0.fullName == ranking.first?["ranked_by"] }

@@ -241,6 +241,7 @@ package struct CompareStudy {
       let files = ResultFiles(directory: folder, scenario: scenario, seed: UInt64(scenario.seed))
       let tables = try files.writeTables(results.configurations)
       try folder.write(results.table(), to: "compare.csv")
+      try results.backTest?.write(to: folder)
       if !results.extra.runs.isEmpty {
         try folder.write(results.extra.table(scenario: scenario.name), to: ExtraRuns.fileName)
       }

@@ -14,6 +14,7 @@ package struct ComparisonResults: Sendable {
   /// its name, or among the extra runs.
   var unchanged: [ResultFiles.Configuration] = []
   var extra = ExtraRuns()
+  var backTest: RecordBackTest?
   /// Whether each replication has its own catalog.
   var redrawsTitles = false
   /// Whether a slice leaves out sites that are unlike the simulated ones, so that no interval holds for the platform.

@@ -152,13 +152,31 @@ struct GrowthReport {
     screen.gap()
   }
 
+  /// The bill of each month, with the upgrades on top of the rest.
+  var chart: LineChart {
+    func series(_ name: String, _ dollars: [Double]) -> LineChart.Series {
+      .init(name, (1...months).map { ChartPoint(Double($0), dollars[$0]) })
+    }
+    let first = study.steps.first.map { step in
+      let month = Double(max(1, step.month))
+      return LineChart.Span("first upgrade: \(name(step.order))", month...month)
+    }
+    return LineChart(
+      "The bill of each month", x: ChartAxis("month", includesZero: false), y: ChartAxis("cost", unit: "$"),
+      series: [series("traffic and today's equipment", study.bills)]
+        + (upgrades[months] > 0 ? [series("upgrades", upgrades)] : []),
+      spans: [first].compactMap(\.self), isStacked: true, height: 320)
+  }
+
   var sections: [ReportPage.Section] {
     let rows: [ReportPage.Item] = study.steps.isEmpty ? [] : [.markedTable(table(study.steps.prefix(Self.pageRows)))]
     let links = ReportPage.Item.links([(Self.fileName, "the upgrades"), (Self.billName, "the bill of each month")])
     return [
       .init(
         "Growth",
-        [.lead(answer), .markedTable(billTable(step: 12)), .paragraph(purchases)] + rows + [.remark(note), links]),
+        [.lead(answer), .wide(chart), .markedTable(billTable(step: 12)), .paragraph(purchases)] + rows + [
+          .remark(note), links,
+        ]),
       .init("The bill of each month", [.markedTable(billTable(step: 1))], isFolded: true),
     ]
   }

@@ -19,7 +19,7 @@ package struct HeadroomReport {
   }
 
   private static func number(_ value: Double) -> String { DisplayNumber.significant(value, digits: 3) }
-  private static func gbps(_ rate: Double) -> String { "\(number(rate / 1e9)) Gbit/s" }
+  private static func gbps(_ rate: Double) -> String { DisplayNumber.amount(rate / 1e9, "Gbit/s") }
   private var target: String { "\(Self.number(100 * study.target)) %" }
   private var purchase: Purchase? { Purchase(study.plan) }
   private var portCount: Int { study.plan.orders.count { $0.resource == .link && $0.link.kind != .provider } }
@@ -31,12 +31,19 @@ package struct HeadroomReport {
     if let purchase {
       let vendors = study.plan.orders.count { $0.link.kind == .provider }
       let (place, isAll) = ("at \(vendors) vendor\(vendors == 1 ? "" : "s")", vendors == study.plan.orders.count)
+      let isSlice = scenario.simulatedEdgeSites < scenario.cdn.edge.sites && scenario.cdn.edge.listed.isEmpty
       let items = purchase.items(
-        ports: "to \(portCount) of \(study.links.count { $0.link.kind != .provider }) links",
+        ports: isSlice ? "of ports" : "to \(portCount) of \(study.links.count { $0.link.kind != .provider }) links",
         reserved: isAll ? "more \(place)" : place)
-      return "\(isAll ? "Reserve" : "Add") \(items), to keep each within \(target)\(when)"
+      return "\(isAll ? "Reserve" : "Add") \(items)\(isSlice ? " on the whole platform" : ""), to keep each within "
+        + target + when
     }
-    return study.failures.contains { $0.unserved > 0 }
+    let strands = study.failures.contains { $0.unserved > 0 }
+    guard study.growth == nil else {
+      return "With today's audience, all links stay within \(target)"
+        + (strands ? ", but a failure leaves viewers unserved" : when)
+    }
+    return strands
       ? "Larger links would not help: they stay within \(target), but a failure leaves viewers unserved"
       : "No link needs more capacity: all stay within \(target)\(when)"
   }
@@ -52,17 +59,17 @@ package struct HeadroomReport {
       "\(scenario.name): \(failing.isEmpty ? "nothing fails" : Purchase.list(failing) + " fails in turn"), \(peak)"
   }
 
-  private var facts: [Fact] {
+  private func facts(isBrief: Bool = false) -> [Fact] {
     [("Today", effects), ("Vendors", unlimitedVendors), ("Incident", incident), ("Steering", noSteering)].compactMap {
       label, text in text.map { Fact(label, $0) }
-    } + assumptions.facts
+    } + assumptions.facts(isBrief: isBrief)
   }
 
   /// What to reserve at the providers that have no capacity.
   private var unlimitedVendors: String? {
     let plan = study.firstReservations
     guard let price = Purchase(plan).map(\.price) else { return nil }
-    let amounts = plan.orders.map { "\(DisplayNumber.significant($0.amount / 1e9)) Gbit/s at \($0.link.name)" }
+    let amounts = plan.orders.map { "\(Self.gbps($0.amount)) at \($0.link.name)" }
     return "without 'capacity' a vendor is unlimited; to stay within \(target), reserve \(Purchase.list(amounts))"
       + (price.map { ", for \($0)" } ?? "")
   }
@@ -220,7 +227,7 @@ package struct HeadroomReport {
     screen.gap()
     study.growth?.add(to: &screen, isVerbose: isVerbose)
     screen.paragraph(headline, hanging: 2)
-    screen.facts((purchase?.fullPrice.map { [Fact("Costs", $0)] } ?? []) + facts, indent: 2)
+    screen.facts((purchase?.fullPrice.map { [Fact("Costs", $0)] } ?? []) + facts(isBrief: !isVerbose), indent: 2)
     screen.gap()
     let short = study.links.filter { !study.orders(at: $0.link).isEmpty }
     let links = short + study.links.filter { study.orders(at: $0.link).isEmpty }
@@ -245,7 +252,7 @@ package struct HeadroomReport {
       .init(name, drawn.map { .init(100 * rate($0) / $0.link.capacity) })
     }
     var chart = BarChart(
-      "The busiest links; the dashed line is the target of \(target)", x: "link",
+      "The busiest links", x: "link",
       y: ChartAxis("demand, of today's capacity", unit: "%"),
       categories: drawn.map(\.link.name),
       series: [series("normal peak", \.normalPeak), series("worst failure", \.worstPeak)])
@@ -266,21 +273,23 @@ package struct HeadroomReport {
       sections: [
         .init(
           "",
-          [.keyFigures(figures), .facts(facts)] + (WarningLog.all + study.warnings).pageItems() + [
-            .figure(chart, dataFile: HeadroomStudy.linksName, chartFile: "charts/headroom.svg"),
-            .remark((doubts + method).joined(separator: " ")),
+          [.keyFigures(figures), .facts(facts())] + (WarningLog.all + study.warnings).pageItems() + [
+            .wide(chart),
+            .remark((["The dashed line is the target of \(target)."] + doubts + method).joined(separator: " ")),
           ]),
         .init("Links", [.remark(Self.units), .markedTable(table(study.links.prefix(Self.pageRows)))]),
         .init("Failures, with today's links", [.markedTable(failureTable)], isFolded: true),
         .init("Files", [.links(files)], isFolded: true),
       ])
+    var charts = [ReportFiles.NamedChart(name: "headroom", chart: chart)]
     if let growth = study.growth {
+      charts.append(.init(name: "growth", chart: growth.chart))
       page.title = "\(scenario.name): headroom for growth and failures"
       page.subtitle = ""
       page.sections[0].title = "Failures, with today's audience"
       page.sections[0].items.insert(.lead(headline + "."), at: 0)
       page.sections.insert(contentsOf: growth.sections, at: 0)
     }
-    try ReportFiles.write(page, [.init(name: "headroom", chart: chart)], to: directory)
+    try ReportFiles.write(page, charts, to: directory)
   }
 }

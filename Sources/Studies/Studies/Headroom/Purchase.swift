@@ -48,8 +48,8 @@ struct Purchase {
   /// `20 Gbit/s of ports and 2 servers`.
   func items(ports: String = "of ports", reserved: String = "at vendors") -> String {
     let parts = [
-      gbps > 1e-9 ? "\(DisplayNumber.significant(gbps)) Gbit/s \(ports)" : nil,
-      reservedGbps > 0 ? "\(DisplayNumber.significant(reservedGbps)) Gbit/s \(reserved)" : nil,
+      gbps > 1e-9 ? "\(DisplayNumber.amount(gbps, "Gbit/s")) \(ports)" : nil,
+      reservedGbps > 0 ? "\(DisplayNumber.amount(reservedGbps, "Gbit/s")) \(reserved)" : nil,
       servers > 0 ? Self.servers(servers) : nil, diskBytes > 0 ? "\(Equipment.bytes(diskBytes)) of disk" : nil,
     ]
     return Self.list(parts.compactMap(\.self))
@@ -81,7 +81,7 @@ extension CapacityPlan.Order {
     switch resource {
     case .link: "\(ports) Gbit/s"
     case .server: Purchase.servers(count)
-    case .disk: "\(DisplayNumber.significant(amount / 1e12)) TB"
+    case .disk: Equipment.bytes(amount)
     }
   }
 }

@@ -28,26 +28,36 @@ struct Assumptions {
       designs: [Design(figures: figures, defaults: defaults)], topics: isPlayed ? [.peak, .bitRate] : [.peak])
   }
 
+  /// One screen gives the words of up to so many defaults; of more, it gives those of the first two and only the keys of the rest.
+  private static let mostDescribed = 4
+
   /// Empty if no default matters.
-  var facts: [Fact] {
+  func facts(isBrief: Bool = false) -> [Fact] {
     let all = designs.flatMap { design in found(in: design).map { (design: design.name, assumed: $0) } }
     let byKey = Dictionary(grouping: all, by: \.assumed.key)
     let items = all.map(\.assumed.key).withoutRepeats.map { key in
       let own = byKey[key] ?? []
       let names = own.map(\.design).withoutRepeats
       let words = own.map(\.assumed.words).withoutRepeats.prefix(3).joined(separator: " and ")
-      return (words: words + (names.count < designs.count ? " in \(subject(names))" : ""), key: key)
+      // A default that all designs have is not named with those in which it matters.
+      let isCommon = designs.allSatisfy { $0.defaults.contains { $0.key == key } } || names.count == designs.count
+      return (words: words + (isCommon ? "" : " in \(subject(names))"), key: key)
     }
-    let texts = items.map(\.words).withoutRepeats.map { words in
-      "\(words) (\(Self.list(items.filter { $0.words == words }.map(\.key))))"
+    let groups = items.map(\.words).withoutRepeats.map { words in
+      (words: words, keys: items.filter { $0.words == words }.map(\.key))
+    }
+    let described = isBrief && groups.count > Self.mostDescribed ? 2 : groups.count
+    var texts = groups.prefix(described).map { "\($0.words) (\(Self.list($0.keys)))" }
+    if described < groups.count {
+      texts.append("more defaults (\(Self.list(groups.dropFirst(described).flatMap(\.keys))))")
     }
     return texts.isEmpty ? [] : [Fact("Assumed", texts.joined(separator: ", "))]
   }
 
-  /// Keys, without the group that one shares with the first.
+  /// Keys, without the group that one shares with the key before it.
   private static func list(_ keys: [String]) -> String {
-    let group = String(keys[0].reversed().drop { $0 != "." }.reversed())
-    return ([keys[0]] + keys.dropFirst().map { $0.hasPrefix(group) ? String($0.dropFirst(group.count)) : $0 })
+    func group(_ key: String) -> String { String(key.reversed().drop { $0 != "." }.reversed()) }
+    return zip([""] + keys, keys).map { group($0) == group($1) ? String($1.dropFirst(group($1).count)) : $1 }
       .joined(separator: ", ")
   }
 

@@ -75,14 +75,21 @@ enum BillText {
         + (line["price_source"] == "default" ? " (default)" : "")
       let quantity = mean(same, "quantity")
       let texts = [
-        line["item"] + tier,
-        quantity < 100 ? DisplayNumber.significant(quantity, digits: 3) : DisplayNumber.count(quantity),
+        line["item"] + tier, Self.quantity(quantity, pricedIn: line["price_unit"]),
         line["price_source"] == "missing" ? "none per GB" : price, Money.text(mean(same, "cost_per_month")),
       ]
       table.append(texts.map { .init($0) })
     }
     table.append(["total", "", "", Money.text(mean(rows, "cost_per_month"))].map { .init($0, isMarked: true) })
     return table
+  }
+
+  /// A quantity of the bill, with the unit that its price is for: `$ per TB` makes 2,300 `2.3 PB`.
+  private static func quantity(_ amount: Double, pricedIn priceUnit: String) -> String {
+    let words = priceUnit.split(separator: " ")
+    guard words.count > 2, words[1] == "per" else { return DisplayNumber.amount(amount, "") }
+    return words[2] == "million"
+      ? DisplayNumber.count(amount * 1e6) : DisplayNumber.amount(amount, words[2] == "hour" ? "hours" : "\(words[2])")
   }
 
   /// The share of each part, the largest first; `nil` without a bill.

@@ -10,12 +10,18 @@ package struct EndSummary: Sendable {
   let scenario: Scenario
   let defaults: [AssumedDefault]
   let outcome: ReplicationStudy.Outcome
+  let backTest: RecordBackTest?
   let warnings: [RunWarning]
   let interruption: String?
   let machine: ProcessMeasure
 
-  /// The failures that one screen describes.
-  private static let mostFailures = 3
+  /// How much is said about failures: the rows of the table, the other failures with a sentence, and the advice.
+  private typealias Detail = (rows: Int, others: Int, hasAdvice: Bool)
+
+  /// One screen takes the first of these that leaves room for the warnings.
+  private static let failureDetails: [Detail] = [
+    (7, 2, true), (5, 1, true), (4, 0, true), (4, 0, false), (2, 0, false),
+  ]
 
   /// - Parameter isVerbose: whether everything is shown that one screen leaves out.
   package func screen(isVerbose: Bool = false, width: Int = Screen.width()) -> Screen {
@@ -26,29 +32,48 @@ package struct EndSummary: Sendable {
       return screen
     }
     let figures = MetricSummary(replications)
-    let summary = RunSummary(figures: figures)
+    let summary = RunSummary(figures: figures, backTest: backTest)
     let timeline = ScenarioTimeline(scenario: Scenario.settings.resolved(scenario))
     screen.paragraph(heading(summary, timeline), hanging: 2)
     screen.gap()
     let effects = FailureEffects(timeline, figures: figures) { name in
       replications.flatMap(\.tables).filter { $0.name == name }.flatMap(\.rows.records)
     }
-    let failures = effects.facts(limit: isVerbose ? .max : Self.mostFailures).enumerated().map { index, fact in
-      Fact(index == 0 ? "Failures" : "", fact.label.isEmpty ? fact.text : "\(fact.label), \(fact.text)")
-    }
+    let harmless = effects.worst == nil ? effects.others(limit: isVerbose ? .max : 0).joined(separator: " ") : ""
     // A failure that viewers noticed already says how many of them were lost.
-    let limit = PlatformLimit(figures, namesLosses: isVerbose || !effects.isNoticed)
-    let assumed = Assumptions.ofRun(figures, defaults: defaults).facts
-    screen.facts(summary.topics + failures + (limit.summary.map { [Fact("Limit", $0)] } ?? []) + assumed)
+    let limit = PlatformLimit(figures, namesLosses: isVerbose || !effects.isNoticed).summary
+    let facts = [Fact("Failures", harmless), Fact("Limit", limit ?? "")].filter { !$0.text.isEmpty }
+    screen.facts(summary.topics + facts + Assumptions.ofRun(figures, defaults: defaults).facts(isBrief: !isVerbose))
     screen.gap()
+
+    var end = Screen(width: width)
     if isVerbose {
-      screen.facts(summary.details + details, indent: 2)
-      if figures.hasSamplingErrors { screen.paragraph("Intervals are 95 % sampling errors.") }
-      screen.gap()
+      end.facts(summary.details + details, indent: 2)
+      if figures.hasSamplingErrors { end.paragraph("Intervals are 95 % sampling errors.") }
+      end.gap()
     }
-    screen.paragraph((summary.doubts + method(figures)).joined(separator: " "))
-    screen.facts([Fact("digest", RunManifest.text(digest: ResultFiles.digest(of: replications)))], indent: 2)
-    for line in warnings.lines() { screen.paragraph(line, hanging: 2) }
+    end.paragraph((summary.doubts + method(figures)).joined(separator: " "))
+    end.facts([Fact("digest", RunManifest.text(digest: ResultFiles.digest(of: replications)))], indent: 2)
+    for line in warnings.lines() { end.paragraph(line, hanging: 2) }
+
+    let room = screen.room - end.lineCount
+    let choices = (isVerbose ? [(.max, .max, true)] : Self.failureDetails).map {
+      Self.screen(effects, $0, width: width)
+    }
+    screen.append(choices.first { $0.lineCount <= room } ?? choices[choices.count - 1])
+    screen.append(end)
+    return screen
+  }
+
+  /// The worst failure with its table, and then the others; empty if none had an effect.
+  private static func screen(_ effects: FailureEffects, _ detail: Detail, width: Int) -> Screen {
+    var screen = Screen(width: width)
+    guard let worst = effects.worst else { return screen }
+    screen.paragraph(effects.headline(of: worst), hanging: 2)
+    if !worst.changes.isEmpty { screen.table(worst.table(limit: detail.rows, indent: "  ")) }
+    let sentences = (detail.hasAdvice ? worst.advice : []) + effects.others(limit: detail.others)
+    if !sentences.isEmpty { screen.paragraph(sentences.joined(separator: " ")) }
+    if detail.hasAdvice { screen.gap() }
     return screen
   }
 

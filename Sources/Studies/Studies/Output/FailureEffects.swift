@@ -2,18 +2,10 @@ import Findings
 import Reporting
 import TextFormats
 
-/// What the failures of a run did, from effects.csv: only the effects that exceed their noise in most replications.
+/// The failures of a run: the worst one in detail, and the others in short.
 struct FailureEffects {
-  private struct Failure {
-    let start: String
-    let name: String
-    /// `cut to 25 % for 10 min`.
-    let extent: String
-    let effects: [String]
-    let isNoticed: Bool
-  }
-
-  private let failures: [Failure]
+  /// By time.
+  let failures: [FailureOutcome]
   private let leftOut: [String]
   private let hasSites: Bool
   private let hasViewers: Bool
@@ -24,92 +16,73 @@ struct FailureEffects {
     leftOut = timeline.failuresLeftOut.map(\.name)
     hasSites = figures.mean(Metrics.edgeLinks.use) != nil
     hasViewers = figures.mean(Metrics.cacheRuns.cachesOnly) == nil
-    let groups = try table(PlatformResults.effectTableName).grouped(by: "failure")
-    failures = groups.sorted { $0.mean("start_s") < $1.mean("start_s") }.map { rows in
-      func sites(_ group: String, counted: String = "sites") -> String? {
-        incidents.first { $0["failure"] == rows[0]["failure"] && $0["group"] == group }.map { row in
-          row["names"] == "all"
-            ? "all sites"
-            : Int(row["sites"]) ?? 0 > 3 ? "\(row["sites"]) \(counted)" : row["names"].replacing(";", with: ", ")
-        }
-      }
-      var significant = rows.grouped(by: "group", "phase", "metric").filter { $0.mean("is_significant") > 0.5 }
-      if significant.contains(where: { $0[0]["metric"] == FailureMeasure.startup.name }) {
-        significant.removeAll { $0[0]["metric"] == FailureMeasure.backEndWait.name }
-      }
-      var effects: [String] = []
-      for (group, phase) in [("affected", "during"), ("receiving", "during"), ("affected", "after")] {
-        let texts = significant.filter { $0[0]["group"] == group && $0[0]["phase"] == phase }.compactMap(Self.words)
-        let receivers = sites(group, counted: "sites that took the viewers") ?? ""
-        let place = phase == "after" ? "afterwards, " : group == "receiving" ? "at \(receivers), " : ""
-        if !texts.isEmpty { effects.append(place + texts.joined(separator: ", ")) }
-      }
-      var isNoticed = significant.contains { Self.measure(of: $0)?.concernsViewers == true }
-      // An outage of the workers loses viewers when a title is due, which may be long after its end.
-      if rows[0]["what"] == "workers", let late = figures.mean(Metrics.earlyPlays.lost), late > 0 {
-        effects.append("late publication lost \(DisplayNumber.count(late)) of the run's plays")
-        isNoticed = true
-      }
-      let what = rows[0]["what"].replacing("-", with: " ")
-      let declared = Int(rows[0]["failure"]).flatMap { timeline.declaredFailures[$0] }
-      let place = what.hasPrefix("edge ") ? sites("affected") : nil
-      let remaining = declared?.remaining.flatMap { $0 > 0 ? "cut to \(Recommendation.percent($0))" : nil }
-      return Failure(
-        start: timeline.text(rows.mean("start_s")),
-        name: place.map { what == "edge site" ? $0 : "\(what) of \($0)" } ?? declared?.name ?? what,
-        extent: "\(remaining ?? "down") for \(MetricSummary.duration(rows.mean("end_s") - rows.mean("start_s")))",
-        effects: effects, isNoticed: isNoticed)
+    failures = try table(PlatformResults.effectTableName).grouped(by: "failure")
+      .map { FailureOutcome($0, incidents: incidents, timeline, figures: figures) }
+      .sorted { $0.period.lowerBound < $1.period.lowerBound }
+  }
+
+  /// The failures with an effect, the worst first.
+  private var ranked: [FailureOutcome] {
+    func size(_ failure: FailureOutcome) -> (Int, Double, Double, Double) {
+      (failure.isNoticed ? 1 : 0, failure.lost, failure.affected ?? 0, -failure.period.lowerBound)
     }
+    return failures.filter(\.hasEffect).sorted { size($0) > size($1) }
   }
 
-  private static func measure(of rows: [TableRecord]) -> FailureMeasure? {
-    FailureMeasure.all.first { $0.name == rows[0]["metric"] }
+  /// `nil` if no failure had an effect.
+  var worst: FailureOutcome? { ranked.first }
+  var isNoticed: Bool { failures.contains(where: \.isNoticed) }
+
+  /// When and what, and what it meant for viewers.
+  func headline(of failure: FailureOutcome) -> String {
+    let size = failure.size ?? (hasViewers ? "viewers did not notice" : nil)
+    return "At \(failure.start), \(failure.event)" + (size.map { ": \($0)" } ?? "")
   }
 
-  /// `byte hits fell from 84 to 21 %`.
-  private static func words(_ rows: [TableRecord]) -> String? {
-    guard let measure = measure(of: rows) else { return nil }
-    let (expected, observed) = (rows.mean("expected"), rows.mean("observed"))
-    if measure.isCount { return "\(DisplayNumber.count(observed - expected)) more \(measure.words)" }
-    let text = MetricText(measure.name, unit: measure.unit)
-    let numbers = [expected, observed].map { abs($0 * text.factor) < 0.001 ? 0 : $0 * text.factor }
-      .map { DisplayNumber.significant($0, digits: $0 < 100 && text.unit == "%" ? 2 : 3) }
-    return "\(measure.words) \(observed > expected ? "rose" : "fell") from \(numbers[0]) to \(numbers[1]) \(text.unit)"
-  }
-
-  /// A fact for each failure with an effect, labelled with its time; those that viewers noticed have priority.
-  func facts(limit: Int = .max) -> [Fact] {
-    let effective = failures.indices.filter { !failures[$0].effects.isEmpty }
-    let shown = (effective.filter { failures[$0].isNoticed } + effective).withoutRepeats.prefix(limit).sorted()
-    var facts = shown.map { failures[$0] }.map { failure in
-      Fact(
-        failure.start,
-        "\(failure.name) \(failure.extent): \(failure.effects.joined(separator: "; "))"
-          + (hasViewers && !failure.isNoticed ? "; viewers did not notice" : ""))
+  /// Sentences on all failures but the worst.
+  ///
+  /// - Parameter limit: the failures with an effect that get a sentence; the rest are counted.
+  func others(limit: Int = .max) -> [String] {
+    let effective = ranked.dropFirst()
+    let shown = effective.prefix(limit).sorted { $0.period.lowerBound < $1.period.lowerBound }
+    var sentences = shown.map { failure in
+      let changes = failure.changes.filter { $0.measure.concernsViewers == failure.isNoticed }
+      let words = (limit == .max ? failure.changes : Array(changes.prefix(failure.lost > 0 ? 0 : 1))).map(\.words)
+      return headline(of: failure) + (words.isEmpty ? "" : " (\(words.joined(separator: ", ")))")
     }
-    if shown.count < effective.count { facts.append(Fact("", "\(effective.count - shown.count) more with an effect")) }
+    if case let more = effective.count - shown.count, more > 0 {
+      sentences.append("\(more) more \(more == 1 ? "failure" : "failures") had a smaller effect")
+    }
     func list(_ names: [String]) -> String {
       let shown = names.prefix(max(3, limit))
       return shown.joined(separator: ", ") + (shown.count < names.count ? " and \(names.count - shown.count) more" : "")
     }
-    let quiet = failures.filter(\.effects.isEmpty).map(\.name)
-    if !quiet.isEmpty { facts.append(Fact("", "no effect beyond noise: \(list(quiet))")) }
+    let harmless = failures.filter { !$0.hasEffect }.map(\.name)
+    if !harmless.isEmpty { sentences.append("No effect beyond noise: \(list(harmless))") }
     let cause = hasSites ? "because of scale.fraction" : "because there are no own sites"
-    if !leftOut.isEmpty { facts.append(Fact("", "not simulated, \(cause): \(list(leftOut))")) }
-    return facts
+    if !leftOut.isEmpty { sentences.append("Not simulated, \(cause): \(list(leftOut))") }
+    return sentences.map { $0 + "." }
   }
 
-  var isNoticed: Bool { failures.contains(where: \.isNoticed) }
+  /// That viewers noticed nothing, as a clause; `nil` if they did, and without failures or viewers.
+  var harmlessClause: String? {
+    guard hasViewers, !failures.isEmpty, !isNoticed else { return nil }
+    return failures.count == 1
+      ? "viewers did not notice the failure" : "viewers noticed none of the \(failures.count) failures"
+  }
 
-  /// Whether viewers noticed, as a clause; `nil` without failures or without viewers.
-  var verdict: String? {
-    guard hasViewers, !failures.isEmpty else { return nil }
-    let noticed = failures.filter(\.isNoticed)
-    guard let first = noticed.first else {
-      return failures.count == 1
-        ? "viewers did not notice the failure" : "viewers noticed none of the \(failures.count) failures"
+  /// The events of a timeline, in which only failures with an effect stand out, under their names here.
+  func marking(_ spans: [LineChart.Span]) -> [LineChart.Span] {
+    spans.map { span in
+      var marked = span
+      if span.kind == .failure {
+        let same = failures.filter { abs($0.period.lowerBound - span.range.lowerBound) < 1 }
+        if same.count == 1, same[0].kind == "edge-site" { marked.name = "\(same[0].name) down" }
+        if !same.isEmpty, !same.contains(where: { hasViewers ? $0.isNoticed : $0.hasEffect }) {
+          marked.kind = .harmless
+        }
+      }
+      return marked
     }
-    return "viewers noticed the failure of \(first.name) at \(first.start)"
-      + (noticed.count > 1 ? ", and \(noticed.count - 1) more" : "")
   }
 }

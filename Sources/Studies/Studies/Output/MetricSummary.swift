@@ -129,52 +129,29 @@ struct MetricSummary {
     let estimate = Estimate(replications: values)
     let text = MetricText(metric.name, unit: metric.unit)
     if text.unit.hasPrefix("bytes") {
-      let scaled = DisplayNumber.scaled(estimate.mean)
-      let letter = scaled.last.flatMap { $0.isLetter ? String($0) : nil } ?? ""
-      return (String(scaled.dropLast(letter.count)), nil, " \(letter)B\(text.unit.dropFirst("bytes".count))")
+      let size = DisplayUnit(for: estimate.mean, in: "B")
+      return (size.number(estimate.mean), nil, " \(size.name)\(text.unit.dropFirst("bytes".count))")
     }
     if text.unit == "$", estimate.mean == 0 || estimate.mean >= 0.0001 {
       let halfWidth = estimate.halfWidth.flatMap { $0 > 1e-5 * estimate.mean ? Money.text($0, digits: 2) : nil }
       return (Money.text(estimate.mean), halfWidth, "")
     }
-    let (factor, scaledUnit) = Self.scale(estimate.mean, of: text)
-    let unit = ["", "1/s", "1/h"].contains(scaledUnit) ? "" : " \(scaledUnit)"
-    let shown = estimate.mean * factor
-    if shown > 0, shown < 0.0001 { return ("less than 0.0001", nil, unit) }
+    let shown = estimate.mean * text.factor
+    let display = DisplayUnit(for: shown, in: text.unit)
+    let unit = ["", "1/s", "1/h"].contains(display.name) ? "" : " \(display.name)"
+    if shown > 0, shown * display.factor < 0.0001 { return ("less than 0.0001", nil, unit) }
     // The same value in every replication has no interval worth telling.
     let error = SamplingErrorMetrics.error(of: metric).flatMap { mean($0) }.map { $0 * Self.studentOfSubsamples }
     let halfWidth = (estimate.halfWidth ?? (hasSamplingError ? error : nil)).flatMap {
-      $0 > 1e-5 * abs(estimate.mean) ? $0 * factor : nil
+      $0 > 1e-5 * abs(estimate.mean) ? $0 * text.factor : nil
     }
-    return (
-      abs(shown) >= 1000 ? DisplayNumber.count(shown) : DisplayNumber.significant(shown, digits: 3),
-      halfWidth.map {
-        $0 >= 1_000 ? DisplayNumber.count($0.rounded(toDigits: 2)) : DisplayNumber.significant($0, digits: 2)
-      }, unit
-    )
+    return (display.number(shown), halfWidth.map { display.number($0, digits: 2) }, unit)
   }
 
-  /// The unit in which a figure needs the fewest digits, and what the figure is multiplied by to be in it.
-  private static func scale(_ value: Double, of text: MetricText) -> (factor: Double, unit: String) {
-    switch text.unit {
-    case "s" where value >= longInHours: (1 / 3_600, "h")
-    case "s" where value >= longInMinutes: (1 / 60, "min")
-    case "Gbit/s" where 0..<1 ~= value: (1_000, "Mbit/s")
-    default: (text.factor, text.unit)
-    }
-  }
-
-  /// Times from here on are told in minutes, and in hours.
-  private static let (longInMinutes, longInHours) = (120.0, 7_200.0)
-
-  /// A stretch of time: `40 s`, `5 min`, `2.5 h`.
+  /// A length of time: `40 s`, `5 min`, `2.5 h`.
   static func duration(_ seconds: Double) -> String {
-    if seconds < longInMinutes { return "\(DisplayNumber.significant(seconds, digits: 3)) s" }
-    if seconds < longInHours {
-      return "\(DisplayNumber.significant(seconds / 60, digits: seconds < 6_000 ? 2 : 3)) min"
-    }
-    if seconds >= 2 * 86_400 { return "\(DisplayNumber.significant(seconds / 86_400, digits: 3)) d" }
-    return "\(DisplayNumber.significant(seconds / 3_600, digits: 3)) h"
+    let unit = DisplayUnit(for: seconds, in: "s")
+    return "\(unit.number(seconds, digits: unit.name == "min" && seconds < 6_000 ? 2 : 3)) \(unit.name)"
   }
 }
 

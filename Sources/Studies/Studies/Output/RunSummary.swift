@@ -4,6 +4,7 @@ import Reporting
 /// The figures of a run by topic, for the terminal and the page.
 struct RunSummary {
   let figures: MetricSummary
+  var backTest: RecordBackTest?
 
   /// The sessions and their peak; `nil` without viewers.
   var audience: String? {
@@ -18,6 +19,7 @@ struct RunSummary {
     let topics: [(String, String?)] = [
       ("Demand", figures.line(.demand)), ("Viewers", playback), ("", losses),
       ("Live", figures.line(.live).map { "latency \($0)" }), ("Missing", missingViewers), ("CDN", delivery),
+      (RecordBackTest.label, backTest?.fact.text),
       ("Placement", figures.line(.placement)),
       ("Steering", figures.line(.steering)), ("Hot set", figures.line(.hotTitles)),
     ]

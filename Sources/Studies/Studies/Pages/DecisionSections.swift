@@ -105,7 +105,7 @@ struct DecisionSections {
     return BarChart(
       "Saving under other assumptions", x: "audience, catalog, and change of popularity",
       y: ChartAxis("saving a year", unit: "$"), categories: outcomes.map(\.stress.words.label),
-      series: [.init("recommendation", own.map { .init($0) }), .init("best finalist", best.map { .init($0) })])
+      series: [.init("recommendation", own.map { .init($0) }), .init("best design tested", best.map { .init($0) })])
   }
 
   private var sources: [ReportPage.Item] {

@@ -54,20 +54,8 @@ struct MetricText {
     name = Self.displayNames[metric] ?? words.joined(separator: " ")
   }
 
-  /// A value with its unit: `5.6 Mbit/s`, `84.3 %`, `1.12M`.
-  func text(_ value: Double, digits: Int = 4) -> String {
-    guard value.isFinite else { return "unknown" }
-    let shown = value * factor
-    if unit == "bytes" {
-      let scaled = DisplayNumber.scaled(shown)
-      let letter = scaled.last.flatMap { $0.isLetter ? String($0) : nil } ?? ""
-      return "\(scaled.dropLast(letter.count)) \(letter)B"
-    }
-    let number =
-      unit.isEmpty && abs(shown) >= 1e6
-      ? DisplayNumber.scaled(shown) : DisplayNumber.significant(shown, digits: digits)
-    return unit.isEmpty ? number : "\(number) \(unit)"
-  }
+  /// A value with its unit: `5.6 Mbit/s`, `84.3 %`, `1.12 million`.
+  func text(_ value: Double) -> String { value.isFinite ? DisplayNumber.amount(value * factor, unit) : "unknown" }
 }
 
 extension String {

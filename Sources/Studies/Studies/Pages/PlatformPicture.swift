@@ -89,7 +89,7 @@ struct PlatformPicture {
     return worst?.x
   }
 
-  /// Regions and coordinates by site, from sites.csv.
+  /// Regions and coordinates by site, from sites.csv; audience.csv groups sites without a region by their regional cache.
   private func listedSites() throws -> [String: (region: String, place: (latitude: Double, longitude: Double)?)] {
     let sites = try folder.records("sites.csv").map { row in
       (
@@ -97,7 +97,11 @@ struct PlatformPicture {
         (row["region"], row.number("latitude").flatMap { north in row.number("longitude").map { (north, $0) } })
       )
     }
-    return Dictionary(sites) { first, _ in first }
+    var listed = Dictionary(sites) { first, _ in first }
+    for row in try folder.records(PlatformResults.audienceTableName + ".csv") where row["level"] == "site" {
+      listed[row["entity"]] = (row["region"], listed[row["entity"]]?.1)
+    }
+    return listed
   }
 
   /// Sites that the scenario had fail in the window that ends at a moment.

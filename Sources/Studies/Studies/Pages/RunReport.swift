@@ -45,31 +45,19 @@ package struct RunReport {
 
   /// The page, and its charts by file name.
   func page() throws -> (page: ReportPage, charts: [ReportFiles.NamedChart]) {
-    var plotter = ReportPlotter(
-      folder: folder, groups: [group] + others, timeAxis: timeline.axis, spans: timeline.spans)
     var charts: [ReportFiles.NamedChart] = []
     let configuration = folder.configurations.first ?? ""
     let figures = MetricSummary(folder: folder, runs: group.runs)
-    let summary = RunSummary(figures: figures)
+    let summary = RunSummary(figures: figures, backTest: try RecordBackTest(storedIn: folder))
     let effects = try FailureEffects(timeline, figures: figures) { name in
       try folder.records("\(name).csv").filter { $0["configuration"] == configuration }
     }
-    let verdict = RunVerdict(figures: figures, effects: effects)
-    var opening = (verdict.sentence.map { [ReportPage.Item.lead($0)] } ?? []) + [.keyFigures(verdict.keyFigures)]
-    let defaults = ResultFiles.Configuration(named: configuration, in: folder.manifest).defaults
-    let assumed = Assumptions.ofRun(figures, defaults: defaults).facts
-    opening += (assumed.isEmpty ? [] : [.facts(assumed)]) + folder.warnings.pageItems()
-    if let chart = try timelineChart(&plotter) {
-      charts.append(.init(name: "timeline", chart: chart))
-      opening.append(.timeline(chart))
-    }
-    let limit = PlatformLimit(figures).bottlenecks.map { [Fact("Bottleneck", $0)] } ?? []
-    let others = summary.topics.filter { !["", "Viewers", "CDN", "Cost"].contains($0.label) }
-    let failures = effects.facts()
-    let rest = failures.contains { !$0.label.isEmpty } ? "Other failures" : "Failures"
-    let events = failures.map { Fact($0.label.isEmpty ? rest : $0.label, $0.text) } + limit + others
-    var sections = [ReportPage.Section("", opening)]
-    if !events.isEmpty { sections.append(.init("What happened", [.facts(events)])) }
+    var plotter = ReportPlotter(
+      folder: folder, groups: [group] + others, timeAxis: timeline.axis, spans: effects.marking(timeline.spans))
+    let opening = RunOpening(
+      folder: folder, configuration: configuration, runs: group.runs, timeline: timeline, summary: summary,
+      effects: effects, isOverlay: !others.isEmpty)
+    var sections = try opening.sections(&plotter, &charts)
     if let against = try AgainstSection.section(of: folder, timeAxis: timeline.axis) {
       sections.append(against.section)
       charts += against.charts
@@ -77,7 +65,9 @@ package struct RunReport {
     let popularity = PopularitySections(folder: folder, configuration: configuration)
     let ranks = try popularity.ranks(addingTo: &charts)
     var bytesAndCost = [ReportPage.Item]()
-    if let chart = verdict.sources { bytesAndCost.append(Self.figure(chart, "sources", "summary.csv", &charts)) }
+    if let chart = RunVerdict(figures: figures, effects: effects).sources {
+      bytesAndCost.append(Self.figure(chart, "sources", "summary.csv", &charts))
+    }
     bytesAndCost += ranks.map { [$0.figure] } ?? []
     if case .chart(let chart, _)? = try plotter.drawing(ReportSections.monthlyCost) {
       bytesAndCost.append(Self.figure(chart, ReportSections.monthlyCost.file, "summary.csv", &charts))
@@ -113,26 +103,12 @@ package struct RunReport {
     return .figure(chart, remark: remark, dataFile: data, chartFile: "charts/\(name).svg")
   }
 
-  /// The first three metrics over time that the run has, with what was measured where there is that.
-  private func timelineChart(_ plotter: inout ReportPlotter) throws -> TimelineChart? {
-    let measured = try AgainstSection.measured(in: folder)
-    var curves: [LineChart] = []
-    for layout in ReportSections.atAGlance where curves.count < 3 {
-      guard case .chart(let chart, _)? = try plotter.drawing(layout), var curve = chart as? LineChart else { continue }
-      if layout.metrics.count == 1, let line = measured[layout.metrics[0].fullName] {
-        // Short times are drawn in milliseconds.
-        curve.series.append(curve.yAxis.unit == "ms" ? line.scaled(by: 1_000) : line)
-      }
-      curves.append(curve)
-    }
-    return curves.isEmpty ? nil : TimelineChart("The run over time", charts: curves)
-  }
-
   private func section(
     _ layout: SectionLayout, _ plotter: inout ReportPlotter, _ charts: inout [ReportFiles.NamedChart]
   ) throws -> ReportPage.Section? {
-    plotter.spans = timeline.spans + (try layout.marks.map { try spans($0) } ?? [])
-    defer { plotter.spans = timeline.spans }
+    let common = plotter.spans
+    plotter.spans += try layout.marks.map { try spans($0) } ?? []
+    defer { plotter.spans = common }
     var figures: [ReportPage.Item] = []
     var sentences: [String] = []
     var tablesShown: [ReportPage.Item] = []
@@ -335,6 +311,7 @@ package struct RunReport {
       ("summary.csv", "metrics of the platform and its parts, excluding the warm-up"),
       ("timeseries.csv", "metrics of every time window"),
       ("against.csv", "measured and simulated values"),
+      (RecordBackTest.fileName, "the hit ratio of the record's second part, and what its first part predicts"),
       ("bill.csv", "the lines of the bill: quantity, price and cost"),
       ("sites.csv", "one row per edge site: location and capacity"),
       ("audience.csv", "viewer metrics by region and site, with their standard errors"),

@@ -22,9 +22,10 @@ struct RunVerdict {
     (Metrics.publication.publishLate, "p95 time to publish"),
   ]
 
-  /// Whether anything reached its limit, and whether viewers noticed the failures.
+  /// The worst failure that viewers noticed; without one, whether anything reached its limit.
   var sentence: String? {
-    let clauses = [effects.verdict, PlatformLimit(figures).clause].compactMap(\.self)
+    if let worst = effects.worst, worst.isNoticed { return effects.headline(of: worst) + "." }
+    let clauses = [effects.harmlessClause, PlatformLimit(figures).clause].compactMap(\.self)
     return clauses.isEmpty ? nil : clauses.joined(separator: "; ").capitalisedFirst + "."
   }
 

@@ -36,6 +36,7 @@ struct ScenarioTimeline {
   private static let lengths = ["duration", "for", "lasts", "rise", "fall", "time"]
   /// Keys of an event that say what happens.
   private static let kinds = ["event", "what", "kind", "fault", "action", "type"]
+  private static let (clusterWords, uploadWords) = ("session cluster: ", "upload")
   private static let daySeconds = 86_400.0
 
   /// The events of a resolved scenario: every object with a key `at` that is a time of day or a span since the start.
@@ -89,6 +90,11 @@ struct ScenarioTimeline {
     failuresLeftOut = inOrder(leftOut)
   }
 
+  /// Whether an event is one of the session cluster or an upload.
+  func isOfBackEnd(_ span: LineChart.Span) -> Bool {
+    span.kind == .event && [Self.clusterWords, Self.uploadWords].contains(where: span.name.hasPrefix)
+  }
+
   /// A time in a sentence: as the axis labels it, or `21:10 on day 28`.
   func text(_ seconds: Double) -> String {
     guard axis.unit == "d" else { return axis.text(seconds) }
@@ -136,7 +142,7 @@ struct ScenarioTimeline {
         length += duration(member.value) ?? 0
       } else if member.key == "deadline" {
         // What has a deadline is a title on its way to publication.
-        words = "upload"
+        words = uploadWords
       } else if member.key == "name", case .text(let text) = member.value {
         targets.append(text)
       } else if kinds.contains(member.key), case .text(let text) = member.value {
@@ -152,7 +158,7 @@ struct ScenarioTimeline {
         }
       }
     }
-    if members.contains(where: { $0.key == "action" }) { words = "session cluster: \(words)" }
+    if members.contains(where: { $0.key == "action" }) { words = clusterWords + words }
     let title = words.isEmpty ? (name.hasSuffix("s") ? String(name.dropLast()) : name) : words
     let text = ([title.replacing("_", with: " ").replacing("-", with: " ")] + targets).joined(separator: " ")
     return LineChart.Span(text, at...(at + length)).of(kind: members.contains { $0.key == "what" } ? .failure : .event)

@@ -1,6 +1,6 @@
 package import Findings
 import Platform
-import Reporting
+package import Reporting
 import Scenarios
 import SimEngine
 package import TextFormats
@@ -110,6 +110,27 @@ package struct ExplainStudy {
       table.append(cells)
     }
     return table
+  }
+
+  /// The estimates without their formulas.
+  package func screen(name: String, width: Int = Screen.width()) -> Screen {
+    var table = MarkedTable([.init("", .text), .init("estimate"), .init("simulated"), .init("ratio")])
+    for line in lines {
+      let text = MetricText(line.row.quantity, unit: line.row.unit)
+      let rates = ["1/s": " a second", "1/h": " an hour"]
+      func amount(_ value: Double) -> String {
+        if let words = rates[text.unit] { return DisplayNumber.amount(value, "") + words }
+        return text.unit == "CPU s" ? DisplayNumber.amount(value, "s") + " of CPU" : text.text(value)
+      }
+      let ratio = line.ratio.flatMap { $0.isFinite ? DisplayNumber.fixed($0, decimals: 2) : nil }
+      table.append(
+        [text.name, amount(line.row.value), line.simulated.map(amount) ?? "", ratio ?? ""].map { .init($0) })
+    }
+    var screen = Screen(width: width)
+    screen.paragraph("\(name): the whole platform, estimated without failures")
+    screen.table(table)
+    screen.paragraph("--print table adds each formula, and why a run may differ.")
+    return screen
   }
 
   private static let texts = ["quantity", "unit", "formula", "may_differ_because"]

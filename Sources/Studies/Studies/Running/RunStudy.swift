@@ -21,6 +21,8 @@ package struct RunStudy {
   package var appendsToDatabase = false
   /// Whether report.html and its charts are written.
   package var writesPage = true
+  /// Whether a run that extends its record makes a `RecordBackTest`; the lines of a sweep do not.
+  package var testsRecord = true
 
   /// A run of a study into a folder.
   package init(
@@ -75,12 +77,15 @@ package struct RunStudy {
     var base = ResultFiles.Configuration(study.file, name: study.configuration, replications: outcome.replications)
     base.unfinished = outcome.unfinished
     let configurations = [base]
-    let warnings = configurations[0].warnings
-    let machine = ProcessMeasure(since: start)
     let replications = outcome.replications
     let isComplete =
       replications.allSatisfy(\.isComplete)
       && (replications.count == study.replications || outcome.precision != nil)
+    let backTest =
+      isComplete && testsRecord
+      ? try RecordBackTest(study.file, configuration: study.configuration, jobs: study.jobs) : nil
+    let warnings = base.warnings + (backTest?.warnings ?? [])
+    let machine = ProcessMeasure(since: start)
     let savedRuns = finished.count(
       of: [study.configuration], study.first..<study.first + (isComplete ? 0 : study.replications))
     let isWritten = try isComplete || ResultFiles.admits(partial: configurations, in: output)
@@ -88,6 +93,7 @@ package struct RunStudy {
       let manifest = try ResultFiles.replace(.run, in: output, isComplete: isComplete) { folder in
         let files = ResultFiles(directory: folder, scenario: scenario, seed: study.seed)
         let tables = try files.writeTables(configurations)
+        try backTest?.write(to: folder)
         let manifest = try files.writeManifest(
           configurations, inputs: [input], files: study.file.inputs, warnings: warnings, tables: tables,
           version: version, arguments: arguments, machine: machine,
@@ -103,7 +109,8 @@ package struct RunStudy {
     let interruption = isComplete ? nil : "interrupted"
     return Outcome(
       summary: EndSummary(
-        scenario: scenario, defaults: base.defaults, outcome: outcome, warnings: warnings, interruption: interruption,
+        scenario: scenario, defaults: base.defaults, outcome: outcome, backTest: backTest, warnings: warnings,
+        interruption: interruption,
         machine: machine),
       eventProfile: outcome.eventProfile, interruption: interruption, isWritten: isWritten, savedRuns: savedRuns,
       warnings: warnings)

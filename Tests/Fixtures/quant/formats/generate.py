@@ -10,7 +10,7 @@ import numpy as np
 import onnx
 from onnxruntime.quantization import QuantFormat, QuantType, quantize_dynamic, quantize_static
 
-tools = SimpleNamespace(**runpy.run_path(str(Path(__file__).resolve().parents[4] / "scripts/validate-quant-compare")))
+tools = SimpleNamespace(**runpy.run_path(str(Path(__file__).resolve().parents[4] / "scripts/validate/quant-compare")))
 random = np.random.default_rng(1)
 logging.disable(logging.WARNING)
 

@@ -64,9 +64,10 @@ final class PlatformVisits {
   /// Where viewers move, the visits of all sites are drawn now; otherwise each site draws its own.
   func begin(_ window: Range<SimTime>) {
     let (steering, now) = (platform.steering, window.lowerBound)
-    let mayBeCalm = steering.board == nil && !sites.indices.contains { steering.isLost($0, at: now) }
+    let failingOver = steering.placesInFailover(at: now)
     places = sites.indices.map { place in
       var schedule = sites[place].state.windows?.capacitySchedule
+      let mayBeCalm = steering.board == nil && !failingOver.contains(place)
       let capacity = mayBeCalm ? schedule?.leastCapacity(in: window) ?? 0 : 0
       let course = steering.board?.course(ofSite: place, madeAt: now)
       return PlaceState(

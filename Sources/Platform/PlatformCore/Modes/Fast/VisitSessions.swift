@@ -45,8 +45,8 @@ struct VisitSessions {
   private var sessions: [Session] = []
   /// The sessions that stay at home for whole windows, which nearly all do.
   private var settled = VisitAudience()
-  /// For each slot, the time up to which `countSessions` need not look at it.
-  private var settledUntil: [SimTime] = []
+  /// When `countSessions` has to look at each slot again.
+  private var checks = DueSlots()
   private var freeSlots: [UInt32] = []
   private var lastSerial: UInt32 = 0
   /// Whether every session so far is served at home to its end, so that requests need not look theirs up.
@@ -137,7 +137,7 @@ struct VisitSessions {
 
   private mutating func free(_ slot: Int) {
     sessions[slot].serial = 0
-    settledUntil[slot] = .distantFuture
+    checks.set(slot, dueAt: .distantFuture)
     freeSlots.append(UInt32(slot))
   }
 
@@ -149,7 +149,8 @@ struct VisitSessions {
     hasVacancies = false
     settled = VisitAudience()
     for slot in sessions.indices where sessions[slot].isSettled {
-      (sessions[slot].isSettled, settledUntil[slot]) = (false, .zero)
+      sessions[slot].isSettled = false
+      checks.set(slot, dueAt: .zero)
     }
     let now = window.lowerBound
     for slot in sessions.indices where sessions[slot].serial != 0 && sessions[slot].leavesAt >= now {
@@ -251,18 +252,17 @@ struct VisitSessions {
       if session.leavesAt >= end { audience.active += viewers } else if session.givesUp { audience.gaveUp += viewers }
       sessionNs += Double((min(end, session.leavesAt) - max(start, session.arrivedAt)).nanoseconds) * Double(viewers)
     }
-    var (due, others) = ([Int](), [Int]())
-    for (slot, until) in settledUntil.enumerated() where until < end {
-      due.append(slot)
-      sessions.prefetch(slot)
-    }
+    let due = checks.slots(dueBefore: end)
+    for slot in due { sessions.prefetch(slot) }
+    var others: [Int] = []
+    others.reserveCapacity(due.count)
     let home = UInt16(home)
     for slot in due {
       let session = sessions[slot]
       let isSettled =
         session.leavesAt >= end && session.arrivedAt <= start && session.place == home
         && session.displacedFrom == Viewer.stays && session.title < firstLiveTitle
-      if isSettled { settledUntil[slot] = session.leavesAt } else { others.append(slot) }
+      if isSettled { checks.set(slot, dueAt: session.leavesAt) } else { others.append(slot) }
       guard isSettled != session.isSettled else { continue }
       sessions[slot].isSettled = isSettled
       settled.present += isSettled ? 1 : -1
@@ -339,12 +339,8 @@ extension VisitSessions: VisitSink {
         LoggedRequest(firstRun.next, .sessionStart, at: max(now, window.lowerBound)))
     }
     let slot = freeSlots.popLast() ?? UInt32(sessions.count)
-    if Int(slot) == sessions.count {
-      sessions.append(session)
-      settledUntil.append(.zero)
-    } else {
-      (sessions[Int(slot)], settledUntil[Int(slot)]) = (session, .zero)
-    }
+    if Int(slot) == sessions.count { sessions.append(session) } else { sessions[Int(slot)] = session }
+    checks.set(Int(slot), dueAt: .zero)
     return VisitRef(slot: slot, serial: lastSerial)
   }
 

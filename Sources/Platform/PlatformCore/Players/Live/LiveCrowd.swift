@@ -6,7 +6,7 @@ import SimEngine
 ///
 /// They follow a curve, or come in a triangle around kick-off, as to a premiere. Of that wave, some leave at any time and
 /// some at half-time; most of these come back as new sessions when it ends. Who is left sees the end.
-struct LiveCrowd: Sendable {
+final class LiveCrowd: Sendable {
   private let stream: LiveStream
   /// When it is to be over.
   private let ends: SimTime
@@ -24,6 +24,20 @@ struct LiveCrowd: Sendable {
   private static let leaving = SimDuration.seconds(120)
   /// From the end of the break to the highest rate of those who come back, and from there to none.
   private static let comingBack = (rise: SimDuration.seconds(60), fall: SimDuration.seconds(120))
+
+  private init(
+    stream: LiveStream, ends: SimTime, firstPlayer: Int, audience: LiveAudienceSettings, whistle: SimTime?,
+    curve: CurveAudience?, latency: SimDuration, weight: Int
+  ) {
+    self.stream = stream
+    self.ends = ends
+    self.firstPlayer = firstPlayer
+    self.audience = audience
+    self.whistle = whistle
+    self.curve = curve
+    self.latency = latency
+    self.weight = weight
+  }
 
   /// The arrival processes of one site for all channels.
   ///

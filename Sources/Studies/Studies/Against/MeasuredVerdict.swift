@@ -1,0 +1,86 @@
+package import Reporting
+import SimEngine
+import TextFormats
+
+/// Whether a run matches what was measured, by the metrics of the whole platform.
+package struct MeasuredVerdict: Sendable {
+  private typealias Row = MeasuredComparison.Row
+
+  private let rows: [Row]
+  private let replications: Int
+
+  init(_ rows: [MeasuredComparison.Row], replications: Int) {
+    self.rows = rows.filter { $0.key.entity == "all" }
+    self.replications = replications
+  }
+
+  /// `nil` for a folder that was not compared with a measurement.
+  init?(storedIn folder: ResultFolder, runs: [Int]) throws {
+    guard folder.contains(MeasuredComparison.tableName) else { return nil }
+    let rows = try folder.records(MeasuredComparison.tableName).compactMap { record -> Row? in
+      let key = ResultFolder.Key(component: record["component"], entity: record["entity"], metric: record["metric"])
+      let values = runs.compactMap { folder.figures[key]?.values[$0] }.filter(\.isFinite)
+      guard let measured = record.number("measured"), !values.isEmpty else { return nil }
+      return Row(key: key, unit: record["unit"], measured: measured, simulated: Estimate(replications: values))
+    }
+    self.init(rows, replications: runs.count)
+  }
+
+  /// Whether a metric differs beyond chance.
+  ///
+  /// The intervals allow for the number of metrics (Bonferroni). Without replications, 10 % count as a difference.
+  private func differs(_ row: Row) -> Bool {
+    let half = row.simulated.halfWidth(confidence: 1 - 0.05 / Double(rows.count))
+    let limit = half.map { $0 * Double(row.simulated.count + 1).squareRoot() } ?? 0.1 * abs(row.measured)
+    return abs(row.difference) > max(limit, 0.01 * abs(row.measured))
+  }
+
+  /// Whether any metric differs beyond its interval, so that advice is due.
+  package var hasDifferences: Bool { rows.contains(where: differs) }
+
+  private static func difference(_ row: Row) -> String {
+    row.relativeDifference.map { "\($0 > 0 ? "+" : "")\(DisplayNumber.significant(100 * $0, digits: 2)) %" } ?? ""
+  }
+
+  private static func list(_ rows: [Row]) -> String {
+    rows.map { [MetricText($0.key.metric, unit: $0.unit).name, difference($0)].filter { !$0.isEmpty } }
+      .map { $0.joined(separator: " ") }.joined(separator: ", ")
+  }
+
+  var sentence: String {
+    guard !rows.isEmpty else { return "Verdict: none; the run and the measurement have no metric in common." }
+    let limit = replications > 1 ? "their 95 % intervals" : "10 %"
+    let caution = replications < 4 ? " Use --replications 10 for \(replications > 1 ? "narrower " : "")intervals." : ""
+    if case let differing = rows.filter(differs), !differing.isEmpty {
+      return "Verdict: \(differing.count) of \(rows.count) metrics of the platform differ from the measurement beyond "
+        + "\(limit): \(Self.list(differing))." + caution
+    }
+    // Only a wide interval keeps these from differing.
+    let undecided = rows.filter { abs($0.relativeDifference ?? 0) > 0.1 }
+    guard !undecided.isEmpty else {
+      return
+        "Verdict: the run matches the measurement; all \(rows.count) metrics of the platform agree within \(limit)."
+        + caution
+    }
+    return "Verdict: undecided; \(replications) replications cannot tell these differences from chance: "
+      + Self.list(undecided) + (replications < 10 ? ". Use --replications 10." : ". Measure a longer period.")
+  }
+
+  /// The metrics that differ are marked.
+  var table: MarkedTable {
+    var table = MarkedTable([.init("", .text), .init("measured"), .init("simulated"), .init("difference")])
+    for row in rows {
+      let text = MetricText(row.key.metric, unit: row.unit)
+      let cells = [text.name, text.text(row.measured), text.text(row.simulated.mean)].map { MarkedTable.Cell($0) }
+      table.append(cells + [.init(Self.difference(row), isMarked: differs(row))])
+    }
+    return table
+  }
+
+  package func screen(width: Int = Screen.width()) -> Screen {
+    var screen = Screen(width: width)
+    screen.paragraph(sentence, hanging: 2)
+    if !rows.isEmpty { screen.table(table) }
+    return screen
+  }
+}

@@ -1,0 +1,37 @@
+import Findings
+
+extension FailureOutcome {
+  /// What would have lessened it, as far as its effects show a cause; a sentence each.
+  var advice: [String] {
+    guard isNoticed else { return [] }
+    return [capacityAdvice, failoverAdvice].compactMap(\.self)
+  }
+
+  private func has(_ measure: FailureMeasure, atReceivers: Bool = false) -> Bool {
+    effects.contains { $0.measure.name == measure.name && $0.isAtReceivers == atReceivers }
+  }
+
+  private var capacityAdvice: String? {
+    if has(.fullLink, atReceivers: true), let receivers {
+      return "Add link capacity at \(receivers.names.count > 3 ? "the " : "")\(receivers.text()), which took the "
+        + "viewers and ran full (simrun headroom sizes it)."
+    }
+    if has(.fullLink), kind == "provider" {
+      return "Add capacity where the viewers moved to, which ran full (simrun headroom sizes it)."
+    }
+    guard has(.fullOriginLink), kind != "origin-link" else { return nil }
+    return "Add capacity to the origin's link, which ran full (simrun headroom sizes it)."
+  }
+
+  private var failoverAdvice: String? {
+    guard kind == "edge-site" || kind == "provider",
+      effects.contains(where: { $0.measure.isCount && !$0.isAtReceivers })
+    else { return nil }
+    if receivers == nil, !hasProviders {
+      return "Give the viewers another place to go to (cdn.steering or cdn.overflow)."
+    }
+    // With a full link, the wait for the failover need not be why the viewers of a provider left.
+    guard kind == "edge-site" || receivers != nil && !has(.fullLink) else { return nil }
+    return "Shorten the failover, during which viewers left (cdn.steering.detection and ttl)."
+  }
+}

@@ -1,0 +1,167 @@
+import Findings
+import Reporting
+import TextFormats
+
+/// What one failure did, from its rows of effects.csv: the effects that exceed their noise in most replications.
+struct FailureOutcome {
+  struct Effect {
+    let measure: FailureMeasure
+    let isAtReceivers: Bool
+    /// Whether it was measured after the failure.
+    let isAfter: Bool
+    let expected: Double
+    let observed: Double
+    /// The viewers whom it concerns; 0 in the results of earlier releases.
+    let viewers: Double
+  }
+
+  /// Sites of incidents.csv.
+  struct Sites {
+    /// Empty for all sites.
+    let names: [String]
+
+    /// `paris, lyon`, or `12 sites`.
+    func text(counted: String = "sites") -> String {
+      names.isEmpty ? "all sites" : names.count > 3 ? "\(names.count) \(counted)" : names.joined(separator: ", ")
+    }
+  }
+
+  /// The key `what` of the failure.
+  let kind: String
+  let name: String
+  /// In seconds since the start of the run.
+  let period: ClosedRange<Double>
+  /// The start as a time of day.
+  let start: String
+  let effects: [Effect]
+  /// The sites that it hit, and those that took their viewers.
+  let sites: Sites?
+  let receivers: Sites?
+  /// Whether providers carried viewers meanwhile.
+  let hasProviders: Bool
+  /// The share of the capacity that it left; `nil` for none.
+  private let remaining: Double?
+  /// An outage of the workers loses plays when a title is due, which may be long after its end.
+  private let lostToLatePublication: Double
+
+  /// - Parameter incidents: the rows of incidents.csv.
+  init(_ rows: [TableRecord], incidents: [TableRecord], _ timeline: ScenarioTimeline, figures: MetricSummary) {
+    let groups = incidents.filter { $0["failure"] == rows[0]["failure"] }
+    func sites(_ group: String) -> Sites? {
+      groups.first { $0["group"] == group }.map {
+        Sites(names: $0["names"] == "all" ? [] : $0["names"].split(separator: ";").map(String.init))
+      }
+    }
+    let declared = Int(rows[0]["failure"]).flatMap { timeline.declaredFailures[$0] }
+    let what = rows[0]["what"].replacing("-", with: " ")
+    let place = what.hasPrefix("edge ") ? sites("affected")?.text() : nil
+    let ends = ["start_s", "end_s"].map(rows.mean).map { $0.isFinite ? $0 : 0 }
+    kind = rows[0]["what"]
+    name = place.map { what == "edge site" ? $0 : "\(what) of \($0)" } ?? declared?.name ?? what
+    period = ends[0]...max(ends[0], ends[1])
+    start = timeline.text(ends[0])
+    effects = Self.significantEffects(in: rows)
+    self.sites = sites("affected")
+    receivers = sites("receiving")
+    hasProviders = sites("third-party") != nil
+    remaining = declared?.remaining.flatMap { $0 > 0 ? $0 : nil }
+    lostToLatePublication = kind == "workers" ? figures.mean(Metrics.earlyPlays.lost) ?? 0 : 0
+  }
+
+  private static func significantEffects(in rows: [TableRecord]) -> [Effect] {
+    let significant = rows.grouped(by: "group", "phase", "metric").filter { $0.mean("is_significant") > 0.5 }
+    let effects = significant.compactMap { rows in
+      FailureMeasure.all.first { $0.name == rows[0]["metric"] }.map {
+        Effect(
+          measure: $0, isAtReceivers: rows[0]["group"] == "receiving", isAfter: rows[0]["phase"] == "after",
+          expected: rows.mean("expected"), observed: rows.mean("observed"),
+          viewers: Double.maximum(0, rows.mean("viewers")))
+      }
+    }
+    // The wait for the back end is a part of the start-up time.
+    guard effects.contains(where: { $0.measure.name == FailureMeasure.startup.name }) else { return effects }
+    return effects.filter { $0.measure.name != FailureMeasure.backEndWait.name }
+  }
+
+  var hasEffect: Bool { !effects.isEmpty || isNoticed }
+  var isNoticed: Bool { effects.contains(where: \.measure.concernsViewers) || lostToLatePublication > 0 }
+
+  /// The viewers who left or never played, beyond the usual ones.
+  var lost: Double {
+    effects.filter(\.measure.isCount).reduce(lostToLatePublication) { $0 + $1.observed - $1.expected }
+  }
+
+  /// The viewers at the places where playback got worse; `nil` where the results do not say.
+  var affected: Double? {
+    let sum = [false, true].reduce(0) { sum, group in
+      sum + (effects.filter { $0.isAtReceivers == group }.map(\.viewers).max() ?? 0)
+    }
+    return sum > 0 ? max(sum, lost) : nil
+  }
+
+  // MARK: - Words
+
+  /// `12 sites failed for 20 min`.
+  var event: String {
+    "\(name) \(remaining.map { "dropped to \(Recommendation.percent($0))" } ?? "failed") for "
+      + MetricSummary.duration(period.upperBound - period.lowerBound)
+  }
+
+  /// `6,650 viewers were lost, and 104,000 were affected`; `nil` if viewers did not notice it.
+  var size: String? {
+    guard isNoticed else { return nil }
+    func count(_ number: Double, _ noun: String = "") -> String {
+      let text = DisplayNumber.count(number.rounded(toDigits: 3))
+      return text + (noun.isEmpty ? "" : " \(noun)\(text == "1" ? "" : "s")") + (text == "1" ? " was" : " were")
+    }
+    if effects.isEmpty { return "\(count(lost, "play")) lost to late publication" }
+    guard lost >= 0.5 else { return affected.map { "\(count($0, "viewer")) affected" } ?? "viewers noticed it" }
+    return "\(count(lost, "viewer")) lost" + (affected.map { ", and \(count($0)) affected" } ?? "")
+  }
+
+  /// The effects that `size` does not give.
+  var changes: [Effect] { effects.filter { !$0.measure.isCount } }
+
+  /// Before and during; where there are too many rows, it keeps those that viewers noticed.
+  func table(limit: Int = .max, indent: String = "") -> MarkedTable {
+    let all = changes
+    func rank(_ index: Int) -> (Int, Int) {
+      (all[index].measure.concernsViewers ? 0 : all[index].measure.name == FailureMeasure.traffic.name ? 2 : 1, index)
+    }
+    let kept = all.indices.sorted { rank($0) < rank($1) }.prefix(limit).sorted().map { all[$0] }
+    var table = MarkedTable([.init("", .text), .init("", .text), .init("before"), .init("during")])
+    var last: String?
+    for effect in kept.filter({ !$0.isAtReceivers }) + kept.filter(\.isAtReceivers) {
+      let place = place(of: effect)
+      let words = effect.measure.words + (effect.isAfter ? ", after the return" : "")
+      let names = place == nil ? ["", indent + words] : [place == last ? "" : indent + (place ?? ""), words]
+      table.append((names + effect.values).map { .init($0) })
+      last = place
+    }
+    return table
+  }
+
+  /// `nil` where the effect is that on all viewers.
+  private func place(of effect: Effect) -> String? {
+    if effect.isAtReceivers { return receivers.map { "at \($0.text(counted: "other sites"))" } }
+    guard let sites, receivers != nil || !sites.names.isEmpty else { return nil }
+    return "at \(sites.names.count > 3 ? "the " : "")\(sites.text())"
+  }
+}
+
+extension FailureOutcome.Effect {
+  /// The expected and the observed value, each with its unit.
+  var values: [String] {
+    let text = MetricText(measure.name, unit: measure.unit)
+    return [expected, observed].map { value in
+      let shown = abs(value * text.factor) < 0.001 ? 0 : value * text.factor
+      return DisplayNumber.amount(text.unit == "%" && shown < 100 ? shown.rounded(toDigits: 2) : shown, text.unit)
+    }
+  }
+
+  /// `byte hits fell from 84 % to 21 %`.
+  var words: String {
+    "\(measure.words) \(observed > expected ? "rose" : "fell") from \(values[0]) to \(values[1])"
+      + (isAfter ? " afterwards" : isAtReceivers ? " at other sites" : "")
+  }
+}

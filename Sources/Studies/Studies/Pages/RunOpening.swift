@@ -1,0 +1,86 @@
+import Findings
+import Reporting
+import TextFormats
+
+/// The first sections of a run's page: the answer, its timeline, and what happened.
+struct RunOpening {
+  let folder: ResultFolder
+  let configuration: String
+  let runs: [Int]
+  let timeline: ScenarioTimeline
+  let summary: RunSummary
+  let effects: FailureEffects
+  /// Whether the curves of other folders are drawn too.
+  let isOverlay: Bool
+
+  func sections(_ plotter: inout ReportPlotter, _ charts: inout [ReportFiles.NamedChart]) throws -> [ReportPage.Section]
+  {
+    let verdict = RunVerdict(figures: summary.figures, effects: effects)
+    let measured = try MeasuredVerdict(storedIn: folder, runs: runs)
+    let incident = effects.worst.flatMap { $0.isNoticed && measured == nil ? $0 : nil }
+    let spans = effects.marking(timeline.spans).map { span in
+      var shown = span
+      // Beside an incident, what the back end does by plan is of no concern.
+      if incident != nil, timeline.isOfBackEnd(span) { shown.kind = .harmless }
+      return shown
+    }
+    let sites = isOverlay ? nil : SiteTimelines(folder, runs: runs, axis: timeline.axis, spans: spans)
+    let audience = try folder.records(PlatformResults.audienceTableName + ".csv")
+    var menu = sites?.menu(audience: audience.filter { $0["configuration"] == configuration })
+    let whole = try wholeTimeline(&plotter, spans: spans)
+    if let whole { charts.append(.init(name: "timeline", chart: whole)) }
+
+    let defaults = ResultFiles.Configuration(named: configuration, in: folder.manifest).defaults
+    let assumed = Assumptions.ofRun(summary.figures, defaults: defaults).facts()
+    let advice = incident.flatMap { $0.advice.isEmpty ? nil : Fact("What to do", $0.advice.joined(separator: " ")) }
+    var opening: [ReportPage.Item] = (measured?.sentence ?? verdict.sentence).map { [.lead($0)] } ?? []
+    var platform: [ReportPage.Item] = []
+    if let incident, let chart = sites?.chart(of: incident) {
+      charts.append(.init(name: "incident", chart: chart))
+      menu?.firstName = "the affected sites and the rest"
+      opening += [.facts([advice].compactMap(\.self))] + folder.warnings.pageItems() + [.wide(chart, menu: menu)]
+      platform = [.keyFigures(verdict.keyFigures), .facts(assumed)] + (whole.map { [.wide($0)] } ?? [])
+    } else {
+      menu?.firstName = "the whole platform"
+      opening += [.facts([advice].compactMap(\.self))]
+      opening += [measured.map { .markedTable($0.table) } ?? .keyFigures(verdict.keyFigures)]
+      opening += [.facts([summary.backTest?.fact].compactMap(\.self) + assumed)] + folder.warnings.pageItems()
+      opening += whole.map { [.wide($0, menu: menu)] } ?? []
+    }
+    let events = events(repeatsHeadline: incident == nil)
+    return [.init("", opening)]
+      + [("What happened", events), ("The whole platform", platform)].filter { !$0.1.isEmpty }.map { .init($0, $1) }
+  }
+
+  private func events(repeatsHeadline: Bool) -> [ReportPage.Item] {
+    var items: [ReportPage.Item] = []
+    if let worst = effects.worst {
+      if repeatsHeadline { items.append(.paragraph(effects.headline(of: worst) + ".")) }
+      if !worst.changes.isEmpty { items.append(.markedTable(worst.table())) }
+    }
+    let label = effects.worst == nil ? "Failures" : "Other failures"
+    let facts =
+      effects.others().enumerated().map { Fact($0 == 0 ? label : "", $1) }
+      + (PlatformLimit(summary.figures).bottlenecks.map { [Fact("Bottleneck", $0)] } ?? [])
+      + summary.topics.filter { !["", "Viewers", "CDN", "Cost", RecordBackTest.label].contains($0.label) }
+    return items + (facts.isEmpty ? [] : [.facts(facts)])
+  }
+
+  /// The first three metrics over time that the run has, with what was measured where there is that.
+  private func wholeTimeline(_ plotter: inout ReportPlotter, spans: [LineChart.Span]) throws -> TimelineChart? {
+    let measured = try AgainstSection.measured(in: folder)
+    var curves: [LineChart] = []
+    for layout in ReportSections.atAGlance where curves.count < 3 {
+      guard case .chart(let chart, _)? = try plotter.drawing(layout), var curve = chart as? LineChart else { continue }
+      curve.spans = spans
+      curve.series.removeAll { !isOverlay && !$0.points.contains { $0.y > 0 } }
+      if let line = layout.metrics.lazy.compactMap({ measured[$0.fullName] }).first {
+        // Short times are drawn in milliseconds.
+        curve.series.append(curve.yAxis.unit == "ms" ? line.scaled(by: 1_000) : line)
+        curve.series[curve.series.count - 1].style = AgainstSection.measuredStyle
+      }
+      curves.append(curve)
+    }
+    return curves.isEmpty ? nil : TimelineChart("The run over time", charts: curves)
+  }
+}

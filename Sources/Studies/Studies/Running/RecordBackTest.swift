@@ -1,0 +1,109 @@
+import Findings
+import Platform
+import Reporting
+import Scenarios
+import SimEngine
+import TextFormats
+import ViewingData
+
+/// How well a record predicts itself: the hit ratio of its second part, and what extending its first part gives instead.
+///
+/// A run that goes beyond its record rests on the same extension, so it may be off by as much.
+struct RecordBackTest: Sendable, Equatable {
+  static let (fileName, label) = ("back_test.csv", "Back-test")
+
+  let configuration: String
+  let knownDays: Double
+  let predictedDays: Double
+  /// Byte hit ratios of the edge.
+  let recorded: Double
+  let predicted: Double
+
+  private static let weekS = 7 * 86_400.0
+  /// In points of the hit ratio.
+  private static let toleratedError = 3.0
+
+  /// The whole weeks of the first half, and the length of the record; `nil` unless a run extends two weeks or more.
+  static func periods(of scenario: Scenario) -> (knownS: Double, lengthS: Double)? {
+    guard let period = RecordedPeriod(scenario), period.isExtended, period.lengthS >= 2 * weekS,
+      scenario.cdn.edge.ownsSites
+    else { return nil }
+    let lengthS = min(period.lengthS, 52 * weekS)
+    return ((lengthS / weekS / 2).rounded(.down) * weekS, lengthS)
+  }
+
+  /// Makes two cache runs without events; `nil` where `periods` is, or where a part has no sessions.
+  ///
+  /// - Throws: `Interrupted`, `BrokenInvariants`.
+  init?(_ file: ScenarioFile, configuration: String, jobs: Int) throws {
+    guard let (knownS, lengthS) = Self.periods(of: file.scenario), let recording = file.scenario.viewers.recording,
+      recording.count(before: knownS) > 0
+    else { return nil }
+    let whole = file.changed {
+      $0.start = $0.recordStart
+      $0.viewers.record.skipDays = 0
+      $0.viewers.earlier = .zero
+      $0.cdn.history = .zero
+      $0 = $0.cacheRun(measuring: .seconds(lengthS - knownS), after: .seconds(knownS), events: .none)
+    }
+    // The later sessions are removed, because the extension also draws on the totals of its table.
+    let known = try recording.changed(before: knownS)
+    let extended = whole.changed {
+      $0.viewers.recording = known
+      $0.viewers.record.length = Int64(knownS * 1e9)
+    }
+    let ratios = try [whole, extended].compactMap { part in
+      let results = try part.run(RunIdentity(seed: UInt64(file.scenario.seed)), jobs: jobs) { _ in
+        !Interruption.requested
+      }
+      try Interruption.check()
+      return Replication(results).value(Metrics.edge.byteHitRatio).flatMap { $0.isFinite ? $0 : nil }
+    }
+    guard ratios.count == 2 else { return nil }
+    self.configuration = configuration
+    knownDays = knownS / 86_400
+    predictedDays = (lengthS - knownS) / 86_400
+    recorded = ratios[0]
+    predicted = ratios[1]
+  }
+
+  init?(storedIn folder: ResultFolder) throws {
+    guard let row = try folder.records(Self.fileName).first, let known = row.number("known_days"),
+      let later = row.number("predicted_days"), let recorded = row.number("recorded_byte_hit_ratio"),
+      let predicted = row.number("predicted_byte_hit_ratio")
+    else { return nil }
+    configuration = row["configuration"]
+    knownDays = known
+    predictedDays = later
+    self.recorded = recorded
+    self.predicted = predicted
+  }
+
+  func write(to folder: OutputDirectory) throws {
+    let columns: [RecordColumn<RecordBackTest>] = [
+      .text("configuration", \.configuration), .number("known_days") { $0.knownDays },
+      .number("predicted_days") { $0.predictedDays }, .number("recorded_byte_hit_ratio") { $0.recorded },
+      .number("predicted_byte_hit_ratio") { $0.predicted }, .number("error_points") { $0.error },
+    ]
+    try folder.write(Table([self], columns), to: Self.fileName)
+  }
+
+  /// In points.
+  var error: Double { 100 * (predicted - recorded) }
+  private var errorText: String { "\(DisplayNumber.fixed(abs(error), decimals: 1)) points" }
+
+  var fact: Fact {
+    let days = [knownDays, predictedDays].map { DisplayNumber.amount($0, "d") }
+    return Fact(
+      Self.label,
+      "the record's first \(days[0]) predict the byte hits of its next \(days[1]) \(errorText) too "
+        + (error > 0 ? "high" : "low"))
+  }
+
+  var warnings: [RunWarning] {
+    guard abs(error) > Self.toleratedError else { return [] }
+    let text =
+      "the record predicts its own hit ratio poorly, so this forecast may be off by \(errorText) or more (fit more weeks)"
+    return [RunWarning("unsteady-record", text)]
+  }
+}

@@ -1,0 +1,67 @@
+import Foundation
+import Testing
+
+@Suite("Pages open with the answer")
+struct OpeningTests {
+  private func lead(_ page: String?) throws -> String {
+    String(try #require(page?.firstMatch(of: #/<p class="lead">(.*?)</p>/#)).1)
+  }
+
+  private func number(_ text: Substring) -> Double { Double(text.replacing(",", with: "")) ?? .nan }
+
+  @Test("the headline of an incident has its size, and the first chart sets its sites against the rest")
+  func slowTierIncident() throws {
+    let scratch = try Scratch()
+    let failures =
+      #"[{"at": "20:08", "what": "edge-site", "which": [0], "duration": "3min"}, "#
+      + #"{"at": "20:12", "what": "edge-link", "which": [3], "remaining": 0.99, "duration": "1min"}]"#
+    let result = try scratch.shell(
+      "simrun run \(Tool.path("scenarios/smoke.json")) --until 14min --set viewers.premiere=null --set cdn.edge.sites=4 "
+        + #"--set 'cdn.steering={"candidates": 1, "ttl": "90s"}' --set 'failures=\#(failures)' -o a"#)
+    let page = try scratch.files("a")["report.html"]
+    let headline = try lead(page)
+    let size = try #require(
+      headline.wholeMatch(
+        of: #/At 20:08, edge-0 failed for 3 min: ([\d,]+) viewers were lost, and ([\d,]+) were affected\./#))
+    let effects = try scratch.rows("a/effects.csv").filter { $0["failure"] == "0" && $0["is_significant"] == "1" }
+    let lost = effects.filter { $0["metric"]?.hasPrefix("left_") == true }
+      .reduce(0) { $0 + number($1["observed"]?[...] ?? "") - number($1["expected"]?[...] ?? "") }
+    let before = try scratch.rows("a/timeseries.csv")
+      .first { $0["t_s"] == "480" && $0["entity"] == "edge-0" && $0["metric"] == "concurrency" }
+    #expect(abs(number(size.1) - lost) <= max(1, 0.005 * lost))
+    #expect(abs(number(size.2) / number(before?["value"]?[...] ?? "") - 1) < 0.1)
+    #expect(result.output.unwrapped.contains(headline.dropLast()) && result.output.contains(#/before +during/#))
+
+    let chart = try String(contentsOfFile: "\(scratch.path)/a/charts/incident.svg", encoding: .utf8)
+    for legend in ["failed: edge-0", "took the viewers: edge-1", "the rest: edge-2, edge-3"] {
+      #expect(chart.contains(">\(legend)</text>"))
+    }
+    #expect(chart.contains(">edge-0 down</text>") && chart.contains("span harmless"))
+    #expect(!chart.contains(">edge link 3</text>") && page?.contains("Shorten the failover") == true)
+    #expect(page?.matches(of: #/<option data-curves/#).count == 4)
+  }
+
+  @Test("fit writes a page with the plays of each day, the titles as text, and what it dropped")
+  func fit() throws {
+    let scratch = try Scratch()
+    let rows = (1...4).flatMap { day in (0..<10 * day).map { "2026-03-0\(day)T20:\(10 + $0):00Z,<b>t\($0 % 2)\n" } }
+    _ = try scratch.write("time,title\n" + rows.joined() + "2026-03-02T20:00:00Z,\n", to: "views.csv")
+    #expect(try scratch.shell("simrun fit views.csv -o f/s.json").output.contains("f/fit.html"))
+    let page = try #require(try scratch.files("f")["fit.html"])
+    #expect(try lead(page) == "100 plays of 2 titles, from 2026-03-01 to 2026-03-04.")
+    for day in 1...4 { #expect(page.contains("<title>2026-03-0\(day): \(10 * day)</title>")) }
+    #expect(page.contains("&lt;b&gt;t0") && !page.contains("<b>") && page.contains("1 row: no title"))
+    _ = try scratch.shell("simrun fit views.csv -o f/s.json --no-html")
+    #expect(try scratch.files("f")["fit.html"] == nil)
+  }
+
+  @Test("the page of --against opens with the verdict, also when it is made again")
+  func slowTierAgainst() throws {
+    let scratch = try Scratch()
+    let result = try scratch.shell(
+      "simrun fit \(Tool.path("Tests/Fixtures/logs/muc1.log.gz")) -o e.json > /dev/null && "
+        + "simrun run e.json --set player.abr=fixed:q=0 --against measured -o a && simrun report a")
+    let verdict = try lead(scratch.files("a")["report.html"])
+    #expect(verdict.contains("differ from the measurement") && result.output.unwrapped.contains(verdict))
+  }
+}
