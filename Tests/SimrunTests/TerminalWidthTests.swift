@@ -8,9 +8,10 @@ struct TerminalWidthTests {
   private static let short = "smoke.json --until 7min"
   private static let digits = "--data q/digits.csv --features p0:p63 --scale 1/16"
   private static let labelled = "q/mlp.onnx \(digits) --label label --calibration-rows calib"
-  private static let failure = #"--set 'failures=[{"at": "20:06", "what": "edge-site", "which": [1]}]'"#
+  private static let failure =
+    #"--set 'failures=[{"at": "20:06", "what": "edge-site", "which": [1], "duration": "30s"}]'"#
 
-  /// A use of each command, in an order in which each finds its input. Data such as JSON is not shown.
+  /// A use of each command, in an order in which each finds its input; data such as JSON is not shown.
   private static let uses = [
     "init", "init service", "init smoke", "init views", "validate smoke.json", "schema > /dev/null",
     "run \(short) \(failure) -o run", "run \(short) -v --baseline-dir run --profile-events -o again",
@@ -18,7 +19,8 @@ struct TerminalWidthTests {
     "explain smoke.json", "explain \(short) --against run", "explain smoke.json --print table", "report run",
     "compare \(short) --vary cdn.edge.policy=lru,s3fifo --replications 2",
     "compare \(short) --vary cdn.edge.policy=lru,s3fifo --replications 2 --format table",
-    "headroom \(short)", "headroom \(short) --format table", "fit mux-views.csv.gz -o mine/service.json",
+    "headroom \(short) --set viewers.memberships=500", "headroom \(short) --set viewers.memberships=500 --format table",
+    "fit mux-views.csv.gz -o mine/service.json",
     "fit logs/muc1.log.gz -o log/evening.json", "logs logs/muc1.log.gz",
     "run log/evening.json --set cdn.edge.sites.muc1.disk=1GB --against log/measured",
     "sweep plan \(short) --vary cdn.edge.policy=lru,fifo --replications 1 --out sweep",
@@ -40,7 +42,8 @@ struct TerminalWidthTests {
     "quant eval \(labelled) --rows test --bits 8,4", "quant run q/detector/float.onnx --data q/detector/images.npy",
     "quant calibrate q/mlp.onnx \(digits) --rows calib > /dev/null", "quant prune q/cnn.onnx --method fpgm --rate 0.25",
     "quant qat \(labelled) --rows calib --test-rows test --bits 4,4 --epochs 1",
-    "quant train --task popularity --epochs 1 --out popularity.onnx", "verify \(short)", "swarm --seeds 1",
+    "quant train --task popularity --scenario smoke.json --epochs 1 --out popularity.onnx", "verify \(short)",
+    "swarm smoke.json --seeds 1",
     "fingerprint \(short) > /dev/null", "doctor", "completions bash > /dev/null", "man > /dev/null",
   ]
 
@@ -49,7 +52,8 @@ struct TerminalWidthTests {
       + #""flows": [{"id": "f", "path": ["a"], "start_s": 0, "size_kbit": 5}]}"#,
     "state.json": #"{"nodes": [{"id": "a", "slots": [[0, 16383]]}, {"id": "b", "slots": []}]}"#,
     "steps.csv": "step,node,prefix_commands,command\n0,src,,GET {t}a\n",
-    "session.json": "SESSION",
+    "session.json": #"{"I13": {"segments": [{"codec": "h264", "bitrate": 1500, "duration": 60, "fps": 25, "#
+      + #""resolution": "1920x1080"}]}}"#,
   ]
 
   /// What some commands show on a terminal; a command that fails adds a line with its status.
@@ -97,7 +101,8 @@ struct TerminalWidthTests {
     let scratch = try Scratch()
     for (name, text) in Self.inputs { _ = try scratch.write(text, to: name) }
     _ = try scratch.shell(
-      "mkdir lines && ln -s '\(Tool.path("Tests/Fixtures/quant"))' q && ln -s '\(Tool.path("Tests/Fixtures/logs"))' logs")
+      "mkdir lines && ln -s '\(Tool.path("Tests/Fixtures/quant"))' q && ln -s '\(Tool.path("Tests/Fixtures/logs"))' logs"
+    )
     for use in Self.uses {
       let lines = try shown([use], width: width, in: scratch)
       #expect(!lines.contains { $0.hasPrefix("status ") }, "\(use): \(lines)")

@@ -118,7 +118,9 @@ struct ChoiceTests {
     let text = RankedChoices(compared).screen(name: "x", width: width).text
     #expect(!text.contains("...") && text.contains(#/\n2  14Gbit/s .* 79\.0* +ruled out\n/#), "\(text)")
     let words = text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
-    #expect(words.contains("Over a limit: rows 2-3 (an upgrade costs $25,000 to $50,000 a month). Worse for viewers: rows 2-3."))
+    #expect(
+      words.contains(
+        "Over a limit: rows 2-3 (an upgrade costs $25,000 to $50,000 a month). Worse for viewers: rows 2-3."))
     let verbose = RankedChoices(compared).screen(name: "x", isVerbose: true, width: width).text
     #expect(!verbose.contains("...") && verbose.contains("\nRuled out, row 2: link at 150"), "\(verbose)")
   }

@@ -15,7 +15,7 @@ CUT_OFF = """() => {
   for (const section of document.querySelectorAll("details.section")) section.open = true;
   const found = [], root = document.documentElement;
   if (root.scrollWidth > root.clientWidth) found.push("the page scrolls sideways");
-  for (const box of document.querySelectorAll(".choices, .choices td, .key-figures div, .facts dd"))
+  for (const box of document.querySelectorAll(".choices, .choices td, .brief, .key-figures div, .facts dd"))
     if (box.scrollWidth > box.clientWidth + 1) found.push("cut off: " + box.textContent.slice(0, 60));
   for (const chart of document.querySelectorAll("svg")) {
     const frame = chart.getBoundingClientRect();

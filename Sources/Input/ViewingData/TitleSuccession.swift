@@ -9,7 +9,7 @@ package import SimEngine
 ///   (Good, Biometrika 40, 1953). Otherwise a large disk would hit everything.
 ///
 /// Sessions stay with titles of a similar length, and those of a site's local titles with its other local titles.
-/// The thresholds were chosen by back-tests (`scripts/validate-demand`).
+/// The thresholds were chosen by back-tests (`scripts/validate/demand`).
 package struct TitleSuccession: Sendable {
   /// The titles of one class of lengths that rare titles are redrawn from.
   private struct RareTitles {

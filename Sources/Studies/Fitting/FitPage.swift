@@ -23,10 +23,16 @@ struct FitPage {
   private var curves: ArrivalCurves { record.curves }
   private var plays: Double { titles.reduce(0) { $0 + $1.plays } }
 
+  /// Joins the lines of a list that was wrapped to 100 columns.
+  static func unwrapped(_ lines: [String]) -> [String] {
+    lines.joined(separator: "\n").replacing(",\n" + String(repeating: " ", count: labelWidth), with: ", ")
+      .split(separator: "\n").map(String.init)
+  }
+
   /// The lines with their labels; one without a label continues the one before it.
   private var facts: [(topic: String, fact: Fact)] {
     var topic = ""
-    return lines.map { line in
+    return Self.unwrapped(lines).map { line in
       let label = line.prefix(Self.labelWidth).split(separator: " ").joined(separator: " ")
       if !label.isEmpty { topic = label }
       return (topic, Fact(label, String(line.dropFirst(Self.labelWidth))))
@@ -92,6 +98,7 @@ struct FitPage {
   private var mostPlayed: MarkedTable {
     let plays = plays
     var table = MarkedTable([.init("rank"), .init("title", .text), .init("plays"), .init("share")])
+    table.isNarrow = true
     for (rank, title) in titles.prefix(Self.shownTitles).enumerated() {
       let share = DisplayNumber.fixed(100 * title.plays / plays, decimals: 1) + " %"
       table.append(

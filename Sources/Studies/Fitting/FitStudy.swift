@@ -39,8 +39,6 @@ package struct FitStudy: Sendable {
   package var foretellUntil: Double?
   package var timeZone = LocalTime.utc
   package var writesPage = true
-  /// The width of the labels in the lines that `run` returns.
-  package static var labelWidth: Int { FitPage.labelWidth }
   /// Told the work that is done, and all of it.
   package var progress: (@Sendable (Int64, Int64) -> Void)?
 
@@ -114,6 +112,15 @@ package struct FitStudy: Sendable {
       try scenario.measured.write(to: folder, name: scenario.name, version: version, arguments: arguments)
     }
     return lines + notes
+  }
+
+  /// The lines that `run` returns, for a terminal of some width.
+  package static func text(of lines: [String], width: Int) -> String {
+    var screen = Screen(width: width)
+    for line in width < Screen.defaultWidth ? FitPage.unwrapped(lines) : lines {
+      screen.lines(line, labelWidth: line.hasPrefix("backup: ") ? nil : FitPage.labelWidth)
+    }
+    return screen.text
   }
 
   @_optimize(none)

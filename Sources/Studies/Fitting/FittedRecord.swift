@@ -36,7 +36,11 @@ struct FittedRecord {
     return "measured, with a peak at \(daily.firstIndex(of: daily.max() ?? 0) ?? 0):00"
   }
 
-  var days: String { "\(DisplayNumber.significant(curves.lengthS / 86_400, digits: 3)) days" }
+  var days: String {
+    curves.lengthS < 86_400
+      ? DisplayNumber.amount(curves.lengthS, "s")
+      : "\(DisplayNumber.significant(curves.lengthS / 86_400, digits: 3)) days"
+  }
 
   var findings: [String] {
     let weekly = curves.weekly.map {

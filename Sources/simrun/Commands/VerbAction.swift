@@ -27,18 +27,18 @@ func complain(_ text: String) {
 }
 
 /// Prints text for people like Swift's `print`, which it hides in every command, with control characters made visible.
-func print(_ text: String, terminator: String = "\n", labelWidth: Int? = nil) {
-  Swift.print(fitted(text.safeForTerminal, to: STDOUT_FILENO, labelWidth: labelWidth), terminator: terminator)
+func print(_ text: String, terminator: String = "\n") {
+  Swift.print(fitted(text.safeForTerminal, to: STDOUT_FILENO), terminator: terminator)
 }
 
 /// Prints JSON, a script or other text that must keep its lines.
 func printData(_ text: String, terminator: String = "\n") { Swift.print(text.safeForTerminal, terminator: terminator) }
 
 /// Wraps lines to a terminal; in a pipe they stay whole, for scripts that search them.
-private func fitted(_ text: String, to descriptor: Int32, labelWidth: Int? = nil) -> String {
+private func fitted(_ text: String, to descriptor: Int32) -> String {
   guard let width = Screen.terminalWidth(of: descriptor) else { return text }
   var screen = Screen(width: width)
-  screen.lines(text, labelWidth: labelWidth)
+  screen.lines(text)
   return String(screen.text.dropLast())
 }
 

@@ -96,7 +96,7 @@ enum DoctorVerb {
   private static func tools() -> [Finding] {
     [
       ("git", "git", "the source revision in run.json"), ("sqlite3", "sqlite3", "queries on results.sqlite"),
-      ("ffmpeg", "ffmpeg", "custom ladders: scripts/make-ladder.sh"),
+      ("ffmpeg", "ffmpeg", "custom ladders: scripts/generate/make-ladder.sh"),
       ("parallel", "parallel", "sweeps on one machine"), ("sbatch", "slurm-client", "sweeps on a cluster"),
     ].map { tool, package, purpose in
       if let path = path(of: tool) { return Finding(name: tool, status: .ok, detail: path) }

@@ -1,5 +1,6 @@
 import AccessLogs
 import Fitting
+import Reporting
 import Studies
 import TextFormats
 import ViewingExports
@@ -128,7 +129,8 @@ enum FitVerb {
     let findings = try study.run(
       writing: output, version: Simrun.version, arguments: Array(CommandLine.arguments.dropFirst()))
     reading.end()
-    for line in findings { print(line, labelWidth: line.hasPrefix("backup: ") ? nil : FitStudy.labelWidth) }
+    let fitted = Screen.terminalWidth().map { FitStudy.text(of: findings, width: $0) }
+    print(fitted ?? findings.map { $0 + "\n" }.joined(), terminator: "")
     return .success
   }
 

@@ -4,7 +4,7 @@ package struct TimelineChart: Chart {
   private var strips: [LineChart]
 
   /// The height of a strip's plot with its axis.
-  private static let stripHeight = 118.0
+  private static let stripHeight = 134.0
   /// What the first strip has for a row of event names, and the last one for the title of the time axis.
   private static let (nameHeight, axisHeight) = (16.0, 20.0)
 

@@ -26,7 +26,8 @@ extension ReportPage {
       .beside{display:grid;grid-template-columns:repeat(auto-fit,minmax(min(100%,520px),1fr));gap:4px 28px;align-items:start}
       .choices table{font-size:14px}
       .choices td,.choices th{padding:3px 18px 3px 0}
-      .choices .marked{font-weight:700}
+      .marked{font-weight:700}
+      .brief table{font-size:14px}.brief td:not(.number){white-space:normal;overflow-wrap:anywhere}
       .choices th,.choices td:not(.number){white-space:normal;overflow-wrap:break-word}
       .choices th{vertical-align:bottom}
       .choices td:last-child:not(.number){color:var(--soft)}

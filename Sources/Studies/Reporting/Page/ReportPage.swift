@@ -183,7 +183,7 @@ package struct ReportPage: Sendable {
     }
     let head = row("th", table.columns.map { .init($0.name) })
     let rows = table.rows.map { row("td", $0) }.joined()
-    return "<div class=\"table choices\(table.isSortable ? " sortable" : "")\">"
+    return "<div class=\"table \(table.isNarrow ? "brief" : "choices")\(table.isSortable ? " sortable" : "")\">"
       + "<table>\n<thead>\n\(head)</thead>\n<tbody>\n\(rows)</tbody>\n</table></div>\n"
   }
 

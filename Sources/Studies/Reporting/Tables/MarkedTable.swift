@@ -29,6 +29,9 @@ package struct MarkedTable: Sendable {
   /// Whether a page lets its reader sort and filter the rows.
   package var isSortable = false
 
+  /// Whether it is narrow enough to stay a table on a phone, where each row of other tables becomes a card.
+  package var isNarrow = false
+
   /// The columns that a narrow terminal may drop, the least important first.
   package var optionalColumns: [Int] = []
 

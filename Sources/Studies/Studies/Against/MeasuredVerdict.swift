@@ -1,3 +1,4 @@
+import Findings
 package import Reporting
 import SimEngine
 import TextFormats
@@ -38,12 +39,16 @@ package struct MeasuredVerdict: Sendable {
   /// Whether any metric differs beyond its interval, so that advice is due.
   package var hasDifferences: Bool { rows.contains(where: differs) }
 
+  private static func name(_ row: Row) -> String {
+    Metrics.metric(row.key.component, row.key.metric)?.phrase ?? MetricText(row.key.metric, unit: row.unit).name
+  }
+
   private static func difference(_ row: Row) -> String {
     row.relativeDifference.map { "\($0 > 0 ? "+" : "")\(DisplayNumber.significant(100 * $0, digits: 2)) %" } ?? ""
   }
 
   private static func list(_ rows: [Row]) -> String {
-    rows.map { [MetricText($0.key.metric, unit: $0.unit).name, difference($0)].filter { !$0.isEmpty } }
+    rows.map { [name($0), difference($0)].filter { !$0.isEmpty } }
       .map { $0.joined(separator: " ") }.joined(separator: ", ")
   }
 
@@ -69,9 +74,10 @@ package struct MeasuredVerdict: Sendable {
   /// The metrics that differ are marked.
   var table: MarkedTable {
     var table = MarkedTable([.init("", .text), .init("measured"), .init("simulated"), .init("difference")])
+    table.isNarrow = true
     for row in rows {
       let text = MetricText(row.key.metric, unit: row.unit)
-      let cells = [text.name, text.text(row.measured), text.text(row.simulated.mean)].map { MarkedTable.Cell($0) }
+      let cells = [Self.name(row), text.text(row.measured), text.text(row.simulated.mean)].map { MarkedTable.Cell($0) }
       table.append(cells + [.init(Self.difference(row), isMarked: differs(row))])
     }
     return table

@@ -125,7 +125,7 @@ struct GrowthReport {
       let order = step.order
       let texts = [
         (step.simulated == nil ? "about " : "") + "\(step.month)", name(order),
-        Recommendation.percent(step.today.worst, digits: 2), study.audience(step.factor).first?.value ?? "",
+        DisplayNumber.fixed(100 * step.today.worst, decimals: 0) + " %", study.audience(step.factor).first?.value ?? "",
         order.text, order.investment > 0 ? Money.text(order.investment) : "",
         order.monthly > 0 ? Money.text(order.monthly) : "no price",
       ]

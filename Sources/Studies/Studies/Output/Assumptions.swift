@@ -28,8 +28,8 @@ struct Assumptions {
       designs: [Design(figures: figures, defaults: defaults)], topics: isPlayed ? [.peak, .bitRate] : [.peak])
   }
 
-  /// One screen gives the words of up to so many defaults; of more, it gives those of the first two and only the keys of the rest.
-  private static let mostDescribed = 4
+  /// Beyond so many characters, one screen describes two defaults and lists only the keys of the rest.
+  private static let longestBrief = 260
 
   /// Empty if no default matters.
   func facts(isBrief: Bool = false) -> [Fact] {
@@ -46,10 +46,9 @@ struct Assumptions {
     let groups = items.map(\.words).withoutRepeats.map { words in
       (words: words, keys: items.filter { $0.words == words }.map(\.key))
     }
-    let described = isBrief && groups.count > Self.mostDescribed ? 2 : groups.count
-    var texts = groups.prefix(described).map { "\($0.words) (\(Self.list($0.keys)))" }
-    if described < groups.count {
-      texts.append("more defaults (\(Self.list(groups.dropFirst(described).flatMap(\.keys))))")
+    var texts = groups.map { "\($0.words) (\(Self.list($0.keys)))" }
+    if isBrief, groups.count > 3, texts.joined(separator: ", ").count > Self.longestBrief {
+      texts = texts.prefix(2) + ["more defaults (\(Self.list(groups.dropFirst(2).flatMap(\.keys))))"]
     }
     return texts.isEmpty ? [] : [Fact("Assumed", texts.joined(separator: ", "))]
   }

@@ -20,7 +20,7 @@ package struct EndSummary: Sendable {
 
   /// One screen takes the first of these that leaves room for the warnings.
   private static let failureDetails: [Detail] = [
-    (7, 2, true), (5, 1, true), (4, 0, true), (4, 0, false), (2, 0, false),
+    (6, 2, true), (5, 1, true), (4, 0, true), (4, 0, false), (2, 0, false),
   ]
 
   /// - Parameter isVerbose: whether everything is shown that one screen leaves out.
@@ -71,8 +71,10 @@ package struct EndSummary: Sendable {
     guard let worst = effects.worst else { return screen }
     screen.paragraph(effects.headline(of: worst), hanging: 2)
     if !worst.changes.isEmpty { screen.table(worst.table(limit: detail.rows, indent: "  ")) }
-    let sentences = (detail.hasAdvice ? worst.advice : []) + effects.others(limit: detail.others)
-    if !sentences.isEmpty { screen.paragraph(sentences.joined(separator: " ")) }
+    for sentences in [detail.hasAdvice ? worst.advice : [], effects.others(limit: detail.others)]
+    where !sentences.isEmpty {
+      screen.paragraph(sentences.joined(separator: " "))
+    }
     if detail.hasAdvice { screen.gap() }
     return screen
   }

@@ -46,9 +46,13 @@ struct FailureEffects {
     let effective = ranked.dropFirst()
     let shown = effective.prefix(limit).sorted { $0.period.lowerBound < $1.period.lowerBound }
     var sentences = shown.map { failure in
-      let changes = failure.changes.filter { $0.measure.concernsViewers == failure.isNoticed }
-      let words = (limit == .max ? failure.changes : Array(changes.prefix(failure.lost > 0 ? 0 : 1))).map(\.words)
-      return headline(of: failure) + (words.isEmpty ? "" : " (\(words.joined(separator: ", ")))")
+      let changes = failure.changes.filter { limit == .max || $0.measure.concernsViewers == failure.isNoticed }
+      let words = changes.prefix(limit == .max ? .max : 1).map(\.words).joined(separator: ", ")
+      // Where nobody was lost, what got worse says more than how many it concerned.
+      if failure.isNoticed, failure.lost < 0.5, !words.isEmpty {
+        return "At \(failure.start), \(failure.event): \(words)"
+      }
+      return headline(of: failure) + (words.isEmpty || failure.isNoticed && limit < .max ? "" : " (\(words))")
     }
     if case let more = effective.count - shown.count, more > 0 {
       sentences.append("\(more) more \(more == 1 ? "failure" : "failures") had a smaller effect")

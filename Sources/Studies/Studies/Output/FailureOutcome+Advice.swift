@@ -13,14 +13,14 @@ extension FailureOutcome {
 
   private var capacityAdvice: String? {
     if has(.fullLink, atReceivers: true), let receivers {
-      return "Add link capacity at \(receivers.names.count > 3 ? "the " : "")\(receivers.text()), which took the "
-        + "viewers and ran full (simrun headroom sizes it)."
+      return "Enlarge the links that filled with the moved viewers, at \(receivers.text(counted: "other sites")) "
+        + "(simrun headroom sizes them)."
     }
     if has(.fullLink), kind == "provider" {
-      return "Add capacity where the viewers moved to, which ran full (simrun headroom sizes it)."
+      return "Add to the capacity that filled with the moved viewers (simrun headroom sizes it)."
     }
     guard has(.fullOriginLink), kind != "origin-link" else { return nil }
-    return "Add capacity to the origin's link, which ran full (simrun headroom sizes it)."
+    return "Enlarge the origin's link, which filled (simrun headroom sizes it)."
   }
 
   private var failoverAdvice: String? {

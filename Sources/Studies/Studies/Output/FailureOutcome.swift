@@ -130,6 +130,7 @@ struct FailureOutcome {
     }
     let kept = all.indices.sorted { rank($0) < rank($1) }.prefix(limit).sorted().map { all[$0] }
     var table = MarkedTable([.init("", .text), .init("", .text), .init("before"), .init("during")])
+    table.isNarrow = true
     var last: String?
     for effect in kept.filter({ !$0.isAtReceivers }) + kept.filter(\.isAtReceivers) {
       let place = place(of: effect)

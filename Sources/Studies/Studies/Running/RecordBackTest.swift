@@ -96,8 +96,8 @@ struct RecordBackTest: Sendable, Equatable {
     let days = [knownDays, predictedDays].map { DisplayNumber.amount($0, "d") }
     return Fact(
       Self.label,
-      "the record's first \(days[0]) predict the byte hits of its next \(days[1]) \(errorText) too "
-        + (error > 0 ? "high" : "low"))
+      "byte hits are \(errorText) too \(error > 0 ? "high" : "low") when the record's first \(days[0]) predict its next "
+        + days[1])
   }
 
   var warnings: [RunWarning] {

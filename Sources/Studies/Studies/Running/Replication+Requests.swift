@@ -1,4 +1,5 @@
 import CDNModel
+import Findings
 import Platform
 import PlayerModel
 import SimEngine
@@ -18,7 +19,8 @@ extension Replication {
 
   /// The rows of cmcd.csv: times are the edge's, keys the player's.
   static func rows(_ requests: [RequestRecord], sites: [String]) -> Table {
-    Table(requests, seen(sites) + [.texts(keyColumns.map(\.1) + ["cmcd"]) { told($0.cmcd) }])
+    let keys = keyColumns.map(\.0)
+    return Table(requests, seen(sites) + [.texts(keyColumns.map(\.1) + ["cmcd"]) { $0.cmcd.cells(of: keys) }])
   }
 
   /// What the edge saw.
@@ -40,19 +42,4 @@ extension Replication {
     ]
   }
 
-  /// The keys with columns of their own, then all of them.
-  private static func told(_ cmcd: CMCD) -> [String] {
-    let pairs = cmcd.pairs
-    return keyColumns.map { key, _ in
-      guard let pair = pairs.first(where: { $0.key == key }) else {
-        // A flag that is not told is false; any other key is not known.
-        return key == "bs" || key == "su" ? "0" : ""
-      }
-      return pair.value.map(unquoted) ?? "1"
-    } + [cmcd.text]
-  }
-
-  private static func unquoted(_ value: String) -> String {
-    value.hasPrefix("\"") ? String(value.dropFirst().dropLast()) : value
-  }
 }

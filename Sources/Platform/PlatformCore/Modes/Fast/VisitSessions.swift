@@ -252,7 +252,7 @@ struct VisitSessions {
       if session.leavesAt >= end { audience.active += viewers } else if session.givesUp { audience.gaveUp += viewers }
       sessionNs += Double((min(end, session.leavesAt) - max(start, session.arrivedAt)).nanoseconds) * Double(viewers)
     }
-    let due = checks.slots(dueBefore: end)
+    let due = checks.slots(dueBefore: end).map(Int.init)
     for slot in due { sessions.prefetch(slot) }
     var others: [Int] = []
     others.reserveCapacity(due.count)
