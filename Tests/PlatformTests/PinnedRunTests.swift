@@ -69,7 +69,7 @@ struct PinnedRunTests {
   func live() throws {
     let results = try run(#"live=[{"name": "news", "audience": {"viewers": 100}}]"#)
     #expect(results.observed.total.live.fetches > 0)
-    #expect(Self.fingerprint(results) == "19c2f2bc015a969e 468bc8efabcf7af1")
+    #expect(Self.fingerprint(results) == "19c2f2bc015a969e 1980fd6cbbe9b348")
   }
 
   @Test("a cache run with placement and failed caches")
@@ -86,6 +86,6 @@ struct PinnedRunTests {
     ]
     let results = try TestPlatform.run(TestPlatform.scenario(base + placement + ["fidelity=caches"]))
     #expect(results.value("fill_bytes") > 0)
-    #expect(Self.fingerprint(results) == "119c0d4f9bed3600 542259756e541b3b")
+    #expect(Self.fingerprint(results) == "119c0d4f9bed3600 955ec4e82952f368")
   }
 }

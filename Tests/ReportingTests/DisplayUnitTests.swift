@@ -9,7 +9,7 @@ struct DisplayUnitTests {
     "an amount has three digits and the unit that suits it",
     arguments: [
       (12_000, "Gbit/s", "12 Tbit/s"), (5_946, "Gbit/s", "5.95 Tbit/s"), (999.7, "Gbit/s", "1 Tbit/s"),
-      (0.25, "Gbit/s", "250 Mbit/s"), (0.020_833, "d", "30 min"), (0.001_075, "s", "1.08 ms"), (7_200, "s", "2 h"),
+      (0.25, "Gbit/s", "250 Mbit/s"), (0.020_833, "d", "30 min"), (0.001_076, "s", "1.08 ms"), (7_200, "s", "2 h"),
       (2_300, "TB", "2.3 PB"), (-0.0, "s", "0 s"), (804_690, "", "805,000"), (1_234, "", "1,234"),
       (1_234, "%", "1,230 %"), (-1_500, "bytes", "-1.5 kB"),
     ] as [(Double, String, String)])

@@ -33,7 +33,7 @@ struct OpeningTests {
     #expect(result.output.unwrapped.contains(headline.dropLast()) && result.output.contains(#/before +during/#))
 
     let chart = try String(contentsOfFile: "\(scratch.path)/a/charts/incident.svg", encoding: .utf8)
-    for legend in ["failed: edge-0", "took the viewers: edge-1", "the rest: edge-2, edge-3"] {
+    for legend in ["failed: edge-0", "took over: edge-1", "the rest: edge-2, edge-3"] {
       #expect(chart.contains(">\(legend)</text>"))
     }
     #expect(chart.contains(">edge-0 down</text>") && chart.contains("span harmless"))

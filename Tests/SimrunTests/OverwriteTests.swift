@@ -79,7 +79,9 @@ struct OverwriteTests {
     let result = try scratch().shell(
       "simrun fit views.csv -o a/service.json > log; cp -R a o; \(Self.fit) --columns country=none > log; ls o; wc -l < o/sites.csv"
     )
-    #expect(result.output == "ladder.json\nservice.json\nsessions.csv\nsites.csv\ntitles.csv\n2\n", "\(result.errors)")
+    #expect(
+      result.output == "fit.html\nladder.json\nservice.json\nsessions.csv\nsites.csv\ntitles.csv\n2\n",
+      "\(result.errors)")
   }
 
   @Test("a fit without checksums is moved to a backup once, and the output names it")
@@ -87,7 +89,7 @@ struct OverwriteTests {
     let result = try scratch().shell(
       """
       set -e; \(Self.fit) > log; rm o/.simrun-checksums; echo mine,0.1,,DE >> o/sites.csv; cp -R o before
-      \(Self.fit) | grep -c o/fit.backup; diff -r before o/fit.backup; \(Self.fit) > log; ls -d o/fit*; ! grep mine o/sites.csv
+      \(Self.fit) | grep -c o/fit.backup; diff -r before o/fit.backup; \(Self.fit) > log; ls -d o/fit.b*; ! grep mine o/sites.csv
       """)
     #expect(result.status == 0 && result.output == "1\no/fit.backup\n", "\(result.output) \(result.errors)")
   }

@@ -39,8 +39,8 @@ struct ReportPageTests {
     #expect(links.contains("summary.csv") && links.contains("charts/concurrency.svg"))
     for link in links { #expect(FileManager.default.fileExists(atPath: "\(scratch.path)/a/\(link)"), "\(link)") }
     let charts = try FileManager.default.contentsOfDirectory(atPath: "\(scratch.path)/a/charts")
-    // The timeline is on the page a second time, for narrow screens.
-    #expect(charts.count + 1 == html.matches(of: #/<svg /#).count)
+    // The timeline is on the page a second time, for narrow screens, and so is the blank one of the menu.
+    #expect(charts.count + 3 == html.matches(of: #/<svg /#).count)
     #expect(charts.count >= 8)
     for chart in charts {
       let (isWellFormed, names) = try Elements.read("\(scratch.path)/a/charts/\(chart)")

@@ -77,7 +77,7 @@ struct StudyVerbTests {
     let lines = OneScreenTests.check(result.output)
     #expect(lines[0].contains("9 designs ranked by origin traffic, best first"))
     #expect(lines[2].hasPrefix("Best so far: ") && result.output.contains("2 replications are too few"))
-    let heading = try #require(lines.firstIndex { $0.contains(#/edge.disk +edge.policy +origin /#) })
+    let heading = try #require(lines.firstIndex { $0.contains(#/edge.disk +edge.policy +origin, /#) })
     let traffic = lines[heading + 1...heading + 9].compactMap { line in
       line.firstMatch(of: #/(?:lru|s3fifo|placement) +([0-9.]+)/#).flatMap { Double($0.1) }
     }

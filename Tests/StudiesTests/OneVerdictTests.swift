@@ -101,7 +101,7 @@ struct OneVerdictTests {
       #expect(headline.hasPrefix(isSignificant ? "Recommended: " : "Best so far: "), "seed \(seed): \(text)")
       #expect((reference[3] == "*") == !isSignificant)
       #expect(text.contains("\(Money.text(saving)) a year +- \(Money.text(half, digits: 2))"))
-      #expect(html.contains("<b>\(Money.text(saving))</b><span>saved a year ± \(Money.text(half, digits: 2))"))
+      #expect(html.contains("<b>\(Money.text(saving))</b><span>saved a year ±\u{A0}\(Money.text(half, digits: 2))"))
 
       func changes(_ row: [String]) -> Int { zip(row, reference).prefix(2).count { $0 != $1 } }
       let hasSimpler = terminal.contains { $0[3] == "*" && changes($0) < changes(terminal[0]) }

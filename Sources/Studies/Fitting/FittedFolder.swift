@@ -66,7 +66,7 @@ struct FittedFolder {
     // What every release wrote into a fitted scenario; the user may have removed either.
     let hasComment = ["//like", "//record"].contains { scenario["viewers"]?[$0] != nil }
     guard hasComment || scenario["description"]?.plainText.hasPrefix("Fitted to ") == true else { return nil }
-    var names = [file] + requiredTables
+    var names = [file, FitPage.fileName] + requiredTables
     if scenario["cdn"]?["edge"]?["content"] == "content.csv" { names.append("content.csv") }
     if json("measured/run.json", in: output)?["source"] == "access logs" { names += measured }
     let folder = Overwriting.backupPath(for: output.path(of: "fit")).dropFirst(output.path(of: "").count)

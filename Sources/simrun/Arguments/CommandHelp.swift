@@ -64,7 +64,7 @@ extension CommandTable {
     for row in rows {
       let summary = wrapped(row.summary, indent: widest + 4)
       if row.title.count > widest {
-        text += "  \(row.title)\n\(summary)"
+        text += brokenInLists("  " + row.title) + "\n" + summary
       } else {
         let padding = String(repeating: " ", count: widest - row.title.count + 2)
         text += "  \(row.title)\(padding)\(summary.drop { $0 == " " })"
@@ -89,6 +89,13 @@ extension CommandTable {
       }
       lines.append(line.isEmpty ? "" : margin + line)
     }
-    return lines.joined(separator: "\n") + "\n"
+    return lines.map(brokenInLists).joined(separator: "\n") + "\n"
+  }
+
+  /// Breaks a line that is too wide inside a list such as `a|b|c` or `1,2,3`.
+  private static func brokenInLists(_ line: String) -> String {
+    guard line.count > lineWidth, let end = line.prefix(lineWidth).lastIndex(where: "|,".contains) else { return line }
+    let rest = line.prefix { $0 == " " } + line[end...].dropFirst()
+    return line[...end] + "\n" + brokenInLists(String(rest))
   }
 }

@@ -55,7 +55,7 @@ package struct FailureMeasure: Sendable {
   package var isCount: Bool { if case .count = kind { true } else { false } }
 
   /// Whether only the sessions that begin can notice it.
-  var concernsStart: Bool { [Self.startup, Self.backEndWait, Self.exits].contains { $0.name == name } }
+  package var concernsStart: Bool { [Self.startup, Self.backEndWait, Self.exits].contains { $0.name == name } }
 
   package static let all = [
     traffic, fullLink, fullOriginLink, byteHits, originShare, rebuffering, bitrate, startup, backEndWait, exits,

@@ -99,10 +99,10 @@ extension Recommendation {
       : "covers other sessions; it leaves out other titles and releases (--set catalog.redrawn=true adds them)"
   }
 
-  /// The stress test in a few clauses; `nil` without one.
-  var stress: String? {
+  /// The result of the stress test, and then its exceptions; empty without one.
+  var stress: [Fact] {
     let outcomes = StressOutcome.all(of: decision)
-    guard !outcomes.isEmpty else { return nil }
+    guard !outcomes.isEmpty else { return [] }
     var clauses = ["wins in \(outcomes.count { $0.result == .wins }) of \(outcomes.count)"]
     let savings = outcomes.compactMap(\.saving?.mean)
     if decision.winner != decision.reference, let low = savings.min(), let high = savings.max() {
@@ -114,6 +114,8 @@ extension Recommendation {
         clauses.append(low < 0 ? "costs \(range) a year more" : "saves \(range) a year")
       }
     }
+    var lines = [clauses.joined(separator: ", and ")]
+    clauses = []
     let cases: [(String, [Stress])] = [
       ("ties if", outcomes.filter { $0.result == .ties }.map(\.stress)),
       ("loses if", outcomes.filter { $0.result == .loses }.map(\.stress)),
@@ -121,6 +123,11 @@ extension Recommendation {
     for (verb, stresses) in cases where !stresses.isEmpty {
       clauses.append("\(verb) \(stresses.map(\.words.condition).joined(separator: " or "))")
     }
+    if let regret = outcomes.filter({ $0.result != .wins }).compactMap(\.regret).max(), regret > 0 {
+      clauses.append("another design then saves up to \(Money.text(regret, digits: 2)) a year more")
+    }
+    lines.append(clauses.joined(separator: "; "))
+    clauses = []
     let overloaded = outcomes.filter { $0.objection?.limit != nil }
     if !overloaded.isEmpty {
       let dearest = overloaded.compactMap(\.objection?.cure).max { $0.monthly < $1.monthly }
@@ -128,11 +135,9 @@ extension Recommendation {
       clauses.append(
         "needs more capacity if \(overloaded.map(\.stress.words.condition).joined(separator: " or ")) (\(price))")
     }
-    if let regret = outcomes.filter({ $0.result != .wins }).compactMap(\.regret).max(), regret > 0 {
-      clauses.append("costs at most \(Money.text(regret, digits: 2)) a year more than the best design tested")
-    }
     let skipped = Stress.allCases.filter { !outcomes.map(\.stress).contains($0) }.map(\.rawValue)
     if !skipped.isEmpty { clauses.append("not tested for this demand: \(skipped.joined(separator: ", "))") }
-    return clauses.joined(separator: "; ")
+    lines.append(clauses.joined(separator: "; "))
+    return lines.filter { !$0.isEmpty }.enumerated().map { Fact($0 == 0 ? "Stress test" : "", $1) }
   }
 }

@@ -78,9 +78,9 @@ struct Recommendation {
       ("Certainty", certainty),
       (decision.isAgainstScenario ? "Today" : "Baseline", decision.objections[reference]?.text),
       ("Capacity", capacity(winner)), ("Holds while", priceRanges), ("Range", endOfRange(winner)),
-      ("Stress test", stress),
     ]
     return (decision.recordedSaving?.facts ?? []) + facts.compactMap { label, text in text.map { Fact(label, $0) } }
+      + stress
   }
 
   /// What the winner lacks to stay within the target, and the design over a limit that would beat it once cured.

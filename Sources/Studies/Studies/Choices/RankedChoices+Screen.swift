@@ -12,10 +12,14 @@ extension RankedChoices {
 
   /// - Parameter isVerbose: whether everything is shown that one screen leaves out.
   package func screen(name: String, isVerbose: Bool = false, width: Int = Screen.width()) -> Screen {
+    .fitting(isVerbose: isVerbose) { screen(name: name, isVerbose: isVerbose, isBrief: $0, width: width) }
+  }
+
+  private func screen(name: String, isVerbose: Bool, isBrief: Bool, width: Int) -> Screen {
     var screen = Screen(width: width)
     screen.paragraph("\(name): \(title)" + (extent.map { "; \($0)" } ?? ""))
     screen.gap()
-    addAnswer(to: &screen, isVerbose: isVerbose)
+    addAnswer(to: &screen, isVerbose: isVerbose, assumed: assumed(isBrief: isBrief))
     screen.gap()
     let shown = isVerbose ? Array(rows.indices) : shownRows
     let preferred: [ObjectionDetail] = isVerbose ? [.figures] : [.figures, .kinds]
@@ -35,11 +39,11 @@ extension RankedChoices {
     return screen
   }
 
-  private func addAnswer(to screen: inout Screen, isVerbose: Bool) {
+  private func addAnswer(to screen: inout Screen, isVerbose: Bool, assumed: [Fact]) {
     let all = recommendations
     if all.isEmpty, !decisions.isEmpty { screen.paragraph(Self.noChoice, hanging: 2) }
     // With one decision, the assumptions are aligned with its other facts.
-    let assumed = (results.backTest.map { [$0.fact] } ?? []) + assumed(isBrief: !isVerbose)
+    let assumed = (results.backTest.map { [$0.fact] } ?? []) + assumed
     defer { if all.count != 1 { screen.facts(assumed) } }
     for advice in all.prefix(isVerbose ? all.count : Self.mostDecisions) {
       let condition = decisions.count > 1 ? "With \(advice.assumptionWords). " : ""

@@ -28,10 +28,9 @@ struct Assumptions {
       designs: [Design(figures: figures, defaults: defaults)], topics: isPlayed ? [.peak, .bitRate] : [.peak])
   }
 
-  /// Beyond so many characters, one screen describes two defaults and lists only the keys of the rest.
-  private static let longestBrief = 260
-
   /// Empty if no default matters.
+  ///
+  /// - Parameter isBrief: whether it describes only two defaults, and lists the keys of the rest.
   func facts(isBrief: Bool = false) -> [Fact] {
     let all = designs.flatMap { design in found(in: design).map { (design: design.name, assumed: $0) } }
     let byKey = Dictionary(grouping: all, by: \.assumed.key)
@@ -47,8 +46,11 @@ struct Assumptions {
       (words: words, keys: items.filter { $0.words == words }.map(\.key))
     }
     var texts = groups.map { "\($0.words) (\(Self.list($0.keys)))" }
-    if isBrief, groups.count > 3, texts.joined(separator: ", ").count > Self.longestBrief {
-      texts = texts.prefix(2) + ["more defaults (\(Self.list(groups.dropFirst(2).flatMap(\.keys))))"]
+    if isBrief, groups.count > 3 {
+      // What costs nothing can decide a comparison by itself, so it keeps its words first.
+      let order = (groups.indices.filter { groups[$0].words.hasPrefix("free ") } + groups.indices).withoutRepeats
+      let rest = order.dropFirst(2).sorted().flatMap { groups[$0].keys }
+      texts = order.prefix(2).map { texts[$0] } + ["more defaults (\(Self.list(rest)))"]
     }
     return texts.isEmpty ? [] : [Fact("Assumed", texts.joined(separator: ", "))]
   }

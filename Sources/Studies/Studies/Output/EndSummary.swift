@@ -20,11 +20,15 @@ package struct EndSummary: Sendable {
 
   /// One screen takes the first of these that leaves room for the warnings.
   private static let failureDetails: [Detail] = [
-    (6, 2, true), (5, 1, true), (4, 0, true), (4, 0, false), (2, 0, false),
+    (6, 2, true), (5, 1, true), (4, 0, true), (4, 0, false), (2, 0, false), (0, 0, false),
   ]
 
   /// - Parameter isVerbose: whether everything is shown that one screen leaves out.
   package func screen(isVerbose: Bool = false, width: Int = Screen.width()) -> Screen {
+    .fitting(isVerbose: isVerbose) { screen(isVerbose: isVerbose, isBrief: $0, width: width) }
+  }
+
+  private func screen(isVerbose: Bool, isBrief: Bool, width: Int) -> Screen {
     var screen = Screen(width: width)
     let replications = outcome.replications
     guard !replications.isEmpty else {
@@ -43,7 +47,7 @@ package struct EndSummary: Sendable {
     // A failure that viewers noticed already says how many of them were lost.
     let limit = PlatformLimit(figures, namesLosses: isVerbose || !effects.isNoticed).summary
     let facts = [Fact("Failures", harmless), Fact("Limit", limit ?? "")].filter { !$0.text.isEmpty }
-    screen.facts(summary.topics + facts + Assumptions.ofRun(figures, defaults: defaults).facts(isBrief: !isVerbose))
+    screen.facts(summary.topics + facts + Assumptions.ofRun(figures, defaults: defaults).facts(isBrief: isBrief))
     screen.gap()
 
     var end = Screen(width: width)
@@ -70,7 +74,7 @@ package struct EndSummary: Sendable {
     var screen = Screen(width: width)
     guard let worst = effects.worst else { return screen }
     screen.paragraph(effects.headline(of: worst), hanging: 2)
-    if !worst.changes.isEmpty { screen.table(worst.table(limit: detail.rows, indent: "  ")) }
+    if !worst.changes.isEmpty, detail.rows > 0 { screen.table(worst.table(limit: detail.rows, indent: "  ")) }
     for sentences in [detail.hasAdvice ? worst.advice : [], effects.others(limit: detail.others)]
     where !sentences.isEmpty {
       screen.paragraph(sentences.joined(separator: " "))

@@ -14,13 +14,13 @@ extension FailureOutcome {
   private var capacityAdvice: String? {
     if has(.fullLink, atReceivers: true), let receivers {
       return "Enlarge the links that filled with the moved viewers, at \(receivers.text(counted: "other sites")) "
-        + "(simrun headroom sizes them)."
+        + "('simrun headroom' gives the sizes)."
     }
     if has(.fullLink), kind == "provider" {
-      return "Add to the capacity that filled with the moved viewers (simrun headroom sizes it)."
+      return "Add to the capacity that filled with the moved viewers ('simrun headroom' gives the size)."
     }
     guard has(.fullOriginLink), kind != "origin-link" else { return nil }
-    return "Enlarge the origin's link, which filled (simrun headroom sizes it)."
+    return "Enlarge the origin's link, which filled ('simrun headroom' gives the size)."
   }
 
   private var failoverAdvice: String? {
@@ -32,6 +32,6 @@ extension FailureOutcome {
     }
     // With a full link, the wait for the failover need not be why the viewers of a provider left.
     guard kind == "edge-site" || receivers != nil && !has(.fullLink) else { return nil }
-    return "Shorten the failover, during which viewers left (cdn.steering.detection and ttl)."
+    return "Shorten the failover, during which viewers quit (cdn.steering.detection and ttl)."
   }
 }

@@ -93,8 +93,12 @@ struct FailureOutcome {
 
   /// The viewers at the places where playback got worse; `nil` where the results do not say.
   var affected: Double? {
-    let sum = [false, true].reduce(0) { sum, group in
-      sum + (effects.filter { $0.isAtReceivers == group }.map(\.viewers).max() ?? 0)
+    let sum = [false, true].reduce(0) { sum, isAtReceivers in
+      let own = effects.filter { $0.isAtReceivers == isAtReceivers }
+      let (starts, others) = (own.filter(\.measure.concernsStart), own.filter { !$0.measure.concernsStart })
+      let watching = others.map(\.viewers).max() ?? 0
+      let turnedAway = starts.filter(\.measure.isCount).reduce(0) { $0 + $1.observed - $1.expected }
+      return sum + (watching > 0 ? watching + turnedAway : starts.map(\.viewers).max() ?? 0)
     }
     return sum > 0 ? max(sum, lost) : nil
   }

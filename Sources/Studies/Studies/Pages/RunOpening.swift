@@ -13,6 +13,10 @@ struct RunOpening {
   /// Whether the curves of other folders are drawn too.
   let isOverlay: Bool
 
+  private static let incidentKey =
+    "Lost viewers quit or never played, and are among the affected. The charts show the simulated time around the "
+    + "failure. Red bands are failures that viewers noticed, and grey bands are events that they did not."
+
   func sections(_ plotter: inout ReportPlotter, _ charts: inout [ReportFiles.NamedChart]) throws -> [ReportPage.Section]
   {
     let verdict = RunVerdict(figures: summary.figures, effects: effects)
@@ -39,6 +43,7 @@ struct RunOpening {
       charts.append(.init(name: "incident", chart: chart))
       menu?.firstName = "the affected sites and the rest"
       opening += [.facts([advice].compactMap(\.self))] + folder.warnings.pageItems() + [.wide(chart, menu: menu)]
+      opening.append(.remark(Self.incidentKey))
       platform = [.keyFigures(verdict.keyFigures), .facts(assumed)] + (whole.map { [.wide($0)] } ?? [])
     } else {
       menu?.firstName = "the whole platform"

@@ -57,7 +57,7 @@ struct SiteTimelines {
     let taken = Set(hit.names + (failure.receivers?.names ?? []))
     let rest = FailureOutcome.Sites(names: sites.filter { !taken.contains($0) })
     let groups = [
-      (hit, failure.kind == "edge-site" ? "failed" : "affected", 1), (failure.receivers, "took the viewers", 2),
+      (hit, failure.kind == "edge-site" ? "failed" : "affected", 1), (failure.receivers, "took over", 2),
       (rest, "the rest", 0),
     ].compactMap { sites, role, style in
       sites.flatMap { $0.names.isEmpty ? nil : (name: "\(role): \($0.text().shortened(to: 28))", $0.names, style) }
