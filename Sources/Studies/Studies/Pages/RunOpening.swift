@@ -35,7 +35,8 @@ struct RunOpening {
     if let whole { charts.append(.init(name: "timeline", chart: whole)) }
 
     let defaults = ResultFiles.Configuration(named: configuration, in: folder.manifest).defaults
-    let assumed = Assumptions.ofRun(summary.figures, defaults: defaults).facts()
+    let caveats =
+      [summary.backTest?.fact].compactMap(\.self) + Assumptions.ofRun(summary.figures, defaults: defaults).facts()
     let advice = incident.flatMap { $0.advice.isEmpty ? nil : Fact("What to do", $0.advice.joined(separator: " ")) }
     var opening: [ReportPage.Item] = (measured?.sentence ?? verdict.sentence).map { [.lead($0)] } ?? []
     var platform: [ReportPage.Item] = []
@@ -44,12 +45,12 @@ struct RunOpening {
       menu?.firstName = "the affected sites and the rest"
       opening += [.facts([advice].compactMap(\.self))] + folder.warnings.pageItems() + [.wide(chart, menu: menu)]
       opening.append(.remark(Self.incidentKey))
-      platform = [.keyFigures(verdict.keyFigures), .facts(assumed)] + (whole.map { [.wide($0)] } ?? [])
+      platform = [.keyFigures(verdict.keyFigures), .facts(caveats)] + (whole.map { [.wide($0)] } ?? [])
     } else {
       menu?.firstName = "the whole platform"
       opening += [.facts([advice].compactMap(\.self))]
       opening += [measured.map { .markedTable($0.table) } ?? .keyFigures(verdict.keyFigures)]
-      opening += [.facts([summary.backTest?.fact].compactMap(\.self) + assumed)] + folder.warnings.pageItems()
+      opening += [.facts(caveats)] + folder.warnings.pageItems()
       opening += whole.map { [.wide($0, menu: menu)] } ?? []
     }
     let events = events(repeatsHeadline: incident == nil)
