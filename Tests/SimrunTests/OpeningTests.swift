@@ -29,7 +29,9 @@ struct OpeningTests {
     let before = try scratch.rows("a/timeseries.csv")
       .first { $0["t_s"] == "480" && $0["entity"] == "edge-0" && $0["metric"] == "concurrency" }
     #expect(abs(number(size.1) - lost) <= max(1, 0.005 * lost))
-    #expect(abs(number(size.2) / number(before?["value"]?[...] ?? "") - 1) < 0.1)
+    let starts = try #require(effects.first { $0["metric"] == "left_at_startup" })
+    let turnedAway = number(starts["observed"]?[...] ?? "") - number(starts["expected"]?[...] ?? "")
+    #expect(abs(number(size.2) - number(before?["value"]?[...] ?? "") - turnedAway) <= 1)
     #expect(result.output.unwrapped.contains(headline.dropLast()) && result.output.contains(#/before +during/#))
 
     let chart = try String(contentsOfFile: "\(scratch.path)/a/charts/incident.svg", encoding: .utf8)
