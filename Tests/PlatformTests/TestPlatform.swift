@@ -65,7 +65,7 @@ enum TestPlatform {
     _ scenario: Scenario, jobs: Int = 1, identity: RunIdentity = RunIdentity(seed: 1),
     tolerance: Double = RunOptions(jobs: 1).tolerance
   ) throws -> PlatformResults {
-    try runWithBill(scenario.withoutBilledDay, jobs: jobs, identity: identity, tolerance: tolerance)
+    try run(scenario, .cutShort(jobs: jobs), identity: identity, tolerance: tolerance)
   }
 
   /// Runs the scenario with overrides, and with the day that its monthly bill needs.
@@ -80,21 +80,27 @@ enum TestPlatform {
     _ scenario: Scenario, jobs: Int = 1, identity: RunIdentity = RunIdentity(seed: 1),
     tolerance: Double = RunOptions(jobs: 1).tolerance
   ) throws -> PlatformResults {
+    try run(scenario, RunOptions(jobs: jobs), identity: identity, tolerance: tolerance)
+  }
+
+  private static func run(_ scenario: Scenario, _ options: RunOptions, identity: RunIdentity, tolerance: Double) throws
+    -> PlatformResults
+  {
     // A run in fast mode ends at an obstacle, so that no test of it runs in exact mode unnoticed.
-    var options = RunOptions(jobs: jobs)
+    var options = options
     (options.tolerance, options.restarts) = (tolerance, false)
     return try PlatformResults(World(scenario: scenario, pattern: pattern, identity: identity).run(options))
   }
 }
 
-extension Scenario {
-  /// The scenario as `--until` leaves it.
+extension RunOptions {
+  /// The options of a run that `--until` has shortened.
   ///
   /// The billed day of a short run would take longer than the run itself.
-  var withoutBilledDay: Scenario {
-    var scenario = self
-    scenario.isCutShort = true
-    return scenario
+  static func cutShort(jobs: Int = 1) -> RunOptions {
+    var options = RunOptions(jobs: jobs)
+    options.purpose.isCutShort = true
+    return options
   }
 }
 

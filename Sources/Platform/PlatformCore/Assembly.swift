@@ -26,8 +26,8 @@ final class Assembly {
   /// The visits that it shares with other runs of a comparison.
   var sharedVisits: SharedVisits?
   private let catalog: Catalog
-  private let plan: WorldPlan
-  private let historyTraffic: PlatformTraffic?
+  let plan: WorldPlan
+  let historyTraffic: PlatformTraffic?
   private var history: CacheHistory? { plan.history }
   /// The links of the middle tiers, then that of the origin.
   var upstreamLinks: [CapacitySchedule] { (plan.topology.middle + [plan.topology.origin]).map(plan.upstreamLink) }
@@ -126,19 +126,6 @@ final class Assembly {
     record.ranks = ranks
     record.hotSetChanges = plan.titleRouting?.changes ?? []
     record.settleCaches()
-    if obstacle == nil, reached == .zero + scenario.duration {
-      options.phases.begin(.history)
-      var wasInterrupted = false
-      // Without these days the bill is labelled as a rough estimate.
-      record.billedDays = try? BilledDays.of(
-        [scenario], histories: [historyTraffic], own: [nil], in: plan, jobs: options.jobs
-      ) {
-        wasInterrupted = wasInterrupted || !goesOn(at: reached)
-        return !wasInterrupted
-      }[0]
-      record.wasInterrupted = wasInterrupted
-      options.phases.begin(.output)
-    }
     return record
   }
 

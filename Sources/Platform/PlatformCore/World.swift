@@ -76,7 +76,7 @@ public final class World {
       cacheRun.phases = options.phases
       options.phases.begin(.caches)
       defer { options.phases.begin(.output) }
-      let records = cacheRun.run(jobs: options.jobs) { done in
+      let records = cacheRun.run(for: options.purpose, jobs: options.jobs) { done in
         cacheRun.pluginFailure == nil
           && keepsGoing(
             RunProgress(time: .seconds(done * scenario.duration.seconds), end: .zero + scenario.duration, events: { 0 })
@@ -130,18 +130,30 @@ public final class World {
     let platform =
       assembly.take()
       ?? (try? Assembly(scenario, catalog: catalog, pattern: pattern, edgeTrace: edgeTrace, identity: identity))
-    return platform?.run(options, playing: sample, keepsGoing: keepsGoing)
+    guard let platform else { return nil }
+    var records = [platform.run(options, playing: sample, keepsGoing: keepsGoing)]
+    records[0].purpose = options.purpose
+    let (end, events) = (SimTime.zero + scenario.duration, records[0].logs.reduce(0) { $0 + $1.digest.eventCount })
+    if records[0].obstacle == nil, records[0].reached == end {
+      options.phases.begin(.history)
+      MonthRunner(world: platform.plan, jobs: options.jobs).complete(&records, histories: [platform.historyTraffic]) {
+        keepsGoing(RunProgress(time: end, end: end, events: { events }))
+      }
+      options.phases.begin(.output)
+    }
+    return records[0]
   }
 }
 
 /// How a world is run.
 ///
-/// Nothing in here but `tolerance`, `viewerSample` and the known full links changes a result.
+/// Nothing in here but `purpose`, `tolerance`, `viewerSample` and the known full links changes a result.
 package struct RunOptions {
   /// Sites from which on a platform is too large to fall back to exact mode lightly.
   package static let manySites = 9
 
   package var jobs: Int
+  package var purpose = RunPurpose()
   /// Starts of the windows in which an upstream link is known to be full.
   package var fullLinks: [SimTime] = []
   /// The exact time in a fast run beyond which the whole run becomes exact.

@@ -65,7 +65,7 @@ final class WorldPlan {
     players = PlayerMix(scenario.player.mix, devices: profile.devices.map(\.name))
     self.visits = visits ?? VisitModel(scenario: scenario, profile: profile, identity: identity)
     ingest = IngestPlan(scenario, catalog: catalog, keyframes: pattern.keyframes, run: identity)
-    let premiere = scenario.viewers.premiere.map { scenario.moment($0.at) }
+    let premiere = scenario.viewers.premiere.map { scenario.moment(of: $0) }
     publications =
       scenario.publishesIntoCatalog ? ingest.map { Publications($0, catalog: catalog, premiere: premiere) } : nil
     let generator = GeneratedDemand(

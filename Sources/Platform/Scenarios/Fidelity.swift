@@ -33,7 +33,7 @@ extension Scenario {
     let leftOut = failuresLeftOut
     return failures.indices.filter { failures[$0].kind.divertsFetches && !leftOut.contains($0) }.map { number in
       let (span, ramp) = (failures[number].kind.span, failures[number].kind.loss.ramp)
-      return moment(span.at)..<moment(span.at) + span.duration + ramp
+      return moment(of: span)..<moment(of: span) + span.duration + ramp
     }
   }
 
@@ -43,7 +43,7 @@ extension Scenario {
     return failures.indices.contains { number in
       let kind = failures[number].kind
       return kind.divertsFetches && !(kind is EdgeServerFailure) && !leftOut.contains(number)
-        && moment(kind.span.at) < .zero + duration
+        && moment(of: kind.span) < .zero + duration
     }
   }
 }

@@ -79,14 +79,6 @@ public struct Scenario: SettingsGroup, Equatable {
   public var vary: [VariationSettings] = []
   /// Replications that a run makes unless it is told otherwise.
   public var replications = 1
-  /// Whether `--until` has shortened the run; it is not a key.
-  package var isCutShort = false
-  /// Set for a run of which only the demand is used, so that no live event is played for its bill.
-  package var needsOnlyDemand = false
-  /// The day of the events in a derived cache run, from 0, if it is not the last possible one; it is not a key.
-  package var eventDay: Int64?
-  /// Whether this cache run stands for a played run in `compare --shadow`; it is not a key.
-  package var isShadow = false
   /// Version of the file format.
   package var formatVersion = FormatVersion.scenario.current
 
@@ -226,7 +218,7 @@ public struct Scenario: SettingsGroup, Equatable {
         "output.interval", "cuts the run into more than 100000 windows", suggestion: "a longer interval, like \"60s\"")
     }
     if kind == .platform, let premiere = viewers.premiere {
-      if moment(premiere.at) >= .zero + duration {
+      if premiere.day == nil, moment(of: premiere) >= .zero + duration {
         object("viewers.premiere.at", "is outside the run, which starts at 'start' and lasts 'duration'")
       }
     }
@@ -248,6 +240,7 @@ public struct Scenario: SettingsGroup, Equatable {
     }
     if !player.mix.isEmpty, player.mix.allSatisfy({ $0.share == 0 }) { object("player.mix", "no player has a share") }
     contradictionsOfSize { object($0, $1, suggestion: $2) }
+    contradictionsOfDays { object($0, $1, suggestion: $2) }
     contradictionsOfFailures { object($0, $1, suggestion: $2) }
     contradictionsOfLive { object($0, $1, suggestion: $2) }
     contradictionsOfRegions { object($0, $1, suggestion: $2) }

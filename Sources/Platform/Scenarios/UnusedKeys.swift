@@ -48,7 +48,7 @@ package struct UnusedKeys {
   private mutating func addModes() {
     let servesViewers = scenario.originProvider != nil
     // A live event may be played for the bill, with the delays of steering.
-    for (key, reason) in scenario.omittedKeys where !(scenario.playsLiveEvents && key.hasPrefix("cdn.steering.")) {
+    for (key, reason) in scenario.omittedKeys where !(scenario.hasLiveEvent && key.hasPrefix("cdn.steering.")) {
       add([key], reason)
     }
     add(

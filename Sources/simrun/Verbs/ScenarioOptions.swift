@@ -107,7 +107,7 @@ enum ScenarioOptions {
       return try ScenarioFile(document, overrides: overrides, inputs: inputs)
     } catch {
       let first = variations.map { key, values in
-        var override = ScenarioOverride(path: key, value: values[0], origin: "--vary \(key)=\(values[0])")
+        var override = ScenarioOverride(path: key, value: values[0], origin: "--vary \(key)=\(values[0])", cause: .vary)
         override.isDefault = true
         return override
       }
@@ -122,6 +122,7 @@ enum ScenarioOptions {
     if let note = ScenarioFile.noteOfExtension(in: configurations) {
       complain(SummaryOption.wrapped("simrun: \(note)"))
     }
+    if let note = configurations.first?.noteOfLaterEvents { complain(SummaryOption.wrapped("simrun: \(note)")) }
     for warning in ScenarioFile.warningsOfUnusedOverrides(in: configurations)
     where !used.contains(where: { warning.hasPrefix($0 + " ") }) {
       WarningLog.post(RunWarning("unused-key", warning))
@@ -142,7 +143,7 @@ enum ScenarioOptions {
     let warmupHours = days * 24 - min(7 * 24, days * 12)
     return [("fidelity", "caches"), ("duration", "\(days)d"), ("warmup", "\(warmupHours)h"), ("cdn.history", "0s")].map
     {
-      var override = ScenarioOverride(path: $0, value: $1, origin: "--days \(days)")
+      var override = ScenarioOverride(path: $0, value: $1, origin: "--days \(days)", cause: .days)
       override.isDefault = !["fidelity", "duration"].contains($0)
       return override
     }

@@ -134,8 +134,8 @@ struct CacheControlTests {
         "services={\"object_store\": {\(store)}}", "network.fetch_rate=\(fetchRate)")
       scenario.fidelity = fidelity
       let world = try World(
-        scenario: scenario.withoutBilledDay, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
-      return try PlatformResults(world.run(jobs: 1)).value("mean_bitrate_kbps")
+        scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
+      return try PlatformResults(world.run(.cutShort())).value("mean_bitrate_kbps")
     }
     let (free, limited) = (try bitrate(""), try bitrate(#""transfer_rate": "1Mbit/s""#))
     #expect(limited == (try bitrate("", "1Mbit/s")) && limited < 0.6 * free)

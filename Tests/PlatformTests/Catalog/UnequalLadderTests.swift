@@ -30,11 +30,11 @@ struct UnequalLadderTests {
         "network.edge_link=20Gbit/s", "network.origin_link=20Gbit/s", "viewers.premiere=null",
         #"catalog.codecs=[{"name": "h264"}, {"name": "hevc", "rate": 0.5, "titles": 0.5}]"#,
       ] + overrides
-    ).withoutBilledDay
+    )
   }
 
   private func run(_ overrides: String...) throws -> PlatformResults {
-    var options = RunOptions(jobs: 1)
+    var options = RunOptions.cutShort()
     options.restarts = false
     let world = try World(scenario: scenario(overrides), pattern: Self.pattern, identity: RunIdentity(seed: 1))
     return try PlatformResults(world.run(options))

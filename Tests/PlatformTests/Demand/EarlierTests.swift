@@ -113,7 +113,7 @@ struct EarlierTests {
   func stopped(fidelity: String) throws {
     let scenario = try TestPlatform.scenario(Self.steady + Self.sixSites + ["cdn.history=30d", "fidelity=\(fidelity)"])
     let record = try World(
-      scenario: scenario.withoutBilledDay, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1)
+      scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1)
     )
     .run(jobs: 1) { _ in false }
     let results = try PlatformResults(record)

@@ -35,8 +35,10 @@ struct AheadTests {
   private func bothPastFullLinks(_ overrides: [String]) throws -> (exact: PlatformResults, fast: PlatformResults) {
     let scenario = try TestPlatform.scenario(Self.ample + overrides + ["fidelity=fast"])
     let world = try World(
-      scenario: scenario.withoutBilledDay, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
-    let fast = try PlatformResults(world.run(atMost: scenario.duration, tolerance: 1, jobs: 2))
+      scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
+    var options = RunOptions.cutShort(jobs: 2)
+    (options.mostExactTime, options.tolerance) = (scenario.duration, 1)
+    let fast = try PlatformResults(world.run(options))
     #expect(fast.isComplete && fast.value("turns_from_s") >= 0 && fast.beganAgain == nil)
     return (try TestPlatform.run(Self.ample + overrides), fast)
   }

@@ -140,8 +140,7 @@ struct FastModeTests {
     let overrides = ["fidelity=fast", "network.origin_link=50Mbit/s", "duration=5min"]
     let scenario = try TestPlatform.scenario(overrides)
     let results = try PlatformResults(
-      World(scenario: scenario.withoutBilledDay, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1)).run(
-        jobs: 1))
+      World(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1)).run(.cutShort()))
     #expect(results.isComplete && results.obstacle == nil && results.beganAgain != nil)
     #expect(results.digest == (try TestPlatform.run(overrides + ["fidelity=exact"])).digest)
   }

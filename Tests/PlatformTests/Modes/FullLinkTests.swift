@@ -24,7 +24,7 @@ struct FullLinkTests {
 
   private func run(rate: Int, _ overrides: [String], jobs: Int = 1) throws -> PlatformResults {
     try TestPlatform.run(
-      TestPlatform.scenario(Self.platform + ["viewers.sample_rate=\(rate)"] + overrides).withoutBilledDay, jobs: jobs)
+      TestPlatform.scenario(Self.platform + ["viewers.sample_rate=\(rate)"] + overrides), jobs: jobs)
   }
 
   @Test(
@@ -195,14 +195,14 @@ struct FullLinkTests {
     let scenarios = try ["lru", "s3fifo"].map {
       try TestPlatform.scenario(
         Self.platform + ["viewers.sample_rate=20", sites, "cdn.history=20min", "cdn.edge.policy=\($0)"]
-      ).withoutBilledDay
+      )
     }
     let batch = WorldBatch(
       scenarios, pattern: TestPlatform.pattern, edgeTrace: nil, identity: RunIdentity(seed: 1), jobs: 1)
-    _ = try batch.take(0) { true }.run(RunOptions(jobs: 1))
+    _ = try batch.take(0) { true }.run(.cutShort())
     let world = try batch.take(1) { true }
     let second = try #require(world.assembly)
-    let (shared, alone) = (try PlatformResults(world.run(RunOptions(jobs: 1))), try TestPlatform.run(scenarios[1]))
+    let (shared, alone) = (try PlatformResults(world.run(.cutShort())), try TestPlatform.run(scenarios[1]))
     #expect(second.sites.map { $0.state.visits?.replayed != nil } == [true, false])
     #expect(
       (shared.summary + shared.timeseries).map(\.value.bitPattern)

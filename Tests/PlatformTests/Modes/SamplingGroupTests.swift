@@ -55,10 +55,10 @@ struct SamplingGroupTests {
     for seed in 1...UInt64(20) {
       let identity = RunIdentity(seed: seed)
       let everyone = try TestPlatform.run(platform, identity: identity)
-      let scenario = try TestPlatform.scenario(platform + ["viewers.sample_rate=12"]).withoutBilledDay
+      let scenario = try TestPlatform.scenario(platform + ["viewers.sample_rate=12"])
       var sample = ViewerSample(scenario: scenario, pattern: TestPlatform.pattern, edgeTrace: nil, seed: seed)
       for site in 0...1 { sample.lower(site, to: 4, because: nil) }
-      var options = RunOptions(jobs: 1)
+      var options = RunOptions.cutShort()
       options.viewerSample = sample
       let sampled = try PlatformResults(
         World(scenario: scenario, pattern: TestPlatform.pattern, identity: identity).run(options))

@@ -26,11 +26,11 @@ struct ViewerSampleTests {
   private func run(
     rate: Int, _ overrides: [String] = [], jobs: Int = 1, change: (inout RunOptions) throws -> Void = { _ in }
   ) throws -> PlatformResults {
-    var options = RunOptions(jobs: jobs)
+    var options = RunOptions.cutShort(jobs: jobs)
     try change(&options)
     let scenario = try TestPlatform.scenario(Self.platform + ["viewers.sample_rate=\(rate)"] + overrides)
     return try PlatformResults(
-      World(scenario: scenario.withoutBilledDay, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1)).run(
+      World(scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1)).run(
         options))
   }
 

@@ -25,7 +25,7 @@ struct FrameTests {
     var pattern = TestPlatform.pattern
     pattern.frames = try FramePattern(manifest: manifest, segmentDuration: pattern.segmentDuration)
     return try PlatformResults(
-      World(scenario: scenario.withoutBilledDay, pattern: pattern, identity: RunIdentity(seed: 1)).run(jobs: 1))
+      World(scenario: scenario, pattern: pattern, identity: RunIdentity(seed: 1)).run(.cutShort()))
   }
 
   @Test("a segment has the pictures of the real one")

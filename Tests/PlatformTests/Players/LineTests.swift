@@ -75,9 +75,9 @@ struct LineTests {
       #"viewers.access=[{"share": 1, "traces": "given below", "trace_start": "beginning"}]"#)
     scenario.viewers.access[0].recorded = [Self.trace]
     let world = try World(
-      scenario: scenario.withoutBilledDay, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 3))
+      scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 3))
     // The first viewers fill the cache.
-    let sessions = try PlatformResults(world.run(jobs: 1)).sessions.filter {
+    let sessions = try PlatformResults(world.run(.cutShort())).sessions.filter {
       $0.ending == .watched && $0.arrivedAt > .seconds(420)
     }
 

@@ -68,9 +68,9 @@ struct OnePlayerTests {
       "cdn.edge.disk=1TB", "duration=15min",
       #"viewers.access=[{ "share": 1, "rate": "1300kbit/s" }, { "share": 2, "rate": "3Mbit/s" }]"#)
     let world = try World(
-      scenario: scenario.withoutBilledDay, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 3))
+      scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 3))
     let catalog = world.catalog
-    let results = try PlatformResults(world.run(jobs: 1))
+    let results = try PlatformResults(world.run(.cutShort()))
     let requests = try #require(results.requests)
     let profile = PlayerProfile(scenario: scenario, catalog: catalog)
     var compared = 0

@@ -53,8 +53,8 @@ struct QualityTests {
       "player.abr=bola", "player.cmcd_sample=1", "output.session_sample=1", "viewers.resume_share=0", "warmup=0s",
       "viewers.memberships=800")
     let world = try World(
-      scenario: scenario.withoutBilledDay, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
-    let results = try PlatformResults(world.run(jobs: 1))
+      scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
+    let results = try PlatformResults(world.run(.cutShort()))
     let requests = Dictionary(grouping: try #require(results.requests)) {
       "\($0.session.home) \($0.session.number) \($0.key.title)"
     }

@@ -47,8 +47,8 @@ struct UpstreamErrorTests {
         #"failures=[{"at": "20:03", "what": "origin", "duration": "\#(outage)", "remaining": \#(remaining)}]"#,
       ] + more)
     let pattern = SegmentPattern(segmentDuration: .seconds(4), videoBytes: sizes, audioBytes: [0])
-    let world = try World(scenario: scenario.withoutBilledDay, pattern: pattern, identity: RunIdentity(seed: 1))
-    return try PlatformResults(world.run(RunOptions(jobs: 1)))
+    let world = try World(scenario: scenario, pattern: pattern, identity: RunIdentity(seed: 1))
+    return try PlatformResults(world.run(.cutShort()))
   }
 
   /// For each session that was playing and then only got errors, the times of its failed requests.

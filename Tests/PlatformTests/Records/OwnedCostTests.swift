@@ -24,7 +24,7 @@ struct OwnedCostTests {
     expect("cost_servers", 4 * (150 + 50) / 8_640)
     expect("cost_ports", 2.5 * 8 / 8_640)
     expect("cost_storage", 0.01 * 3_000 / 8_640)
-    expect("cost_peering", results.billingMonth.week.rates(.sent, of: [0, 1]).sorted(by: >)[14] / 1e6 * 0.5 / 8_640)
+    expect("cost_peering", results.month.ordinary.week.rates(.sent, of: [0, 1]).sorted(by: >)[14] / 1e6 * 0.5 / 8_640)
     expect("cost_backbone", 10_000 / 8_640)
     expect("cost_origin_transit", results.value("origin_bytes") / 1e9 * 0.01)
     #expect(results.value("cost_disk_writes") == 0)

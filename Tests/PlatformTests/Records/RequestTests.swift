@@ -74,9 +74,9 @@ struct RequestTests {
   func catalog() throws {
     let scenario = try TestPlatform.scenario("player.cmcd_sample=1")
     let world = try World(
-      scenario: scenario.withoutBilledDay, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
+      scenario: scenario, pattern: TestPlatform.pattern, identity: RunIdentity(seed: 1))
     let catalog = world.catalog
-    let requests = try #require(PlatformResults(world.run(jobs: 1)).requests)
+    let requests = try #require(PlatformResults(world.run(.cutShort())).requests)
     for request in requests {
       let title = request.key.title
       let keys = request.cmcd
@@ -104,8 +104,8 @@ struct RequestTests {
       pattern.packaging = packaging
       let scenario = try TestPlatform.scenario(
         "duration=3min", "viewers.premiere=null", "player.cmcd_sample=1", "player.abr=\(player)")
-      let world = try World(scenario: scenario.withoutBilledDay, pattern: pattern, identity: RunIdentity(seed: 1))
-      let requests = try #require(PlatformResults(world.run(jobs: 1)).requests)
+      let world = try World(scenario: scenario, pattern: pattern, identity: RunIdentity(seed: 1))
+      let requests = try #require(PlatformResults(world.run(.cutShort())).requests)
       return Set(requests.compactMap { $0.cmcd.format?.rawValue })
     }
     #expect(try formats("hls.js@1.6", .dash) == ["h"])

@@ -9,7 +9,7 @@ extension PlatformResults {
   /// A site's link has to carry its own viewers too, where it was so busy that they were sent elsewhere. A provider
   /// that is not overloaded then needs only its own share.
   package var peakLoads: [PeakLoad] {
-    let all = [peakAccounts, unmeasuredEvents, billingMonth.week]
+    let all = [month.loads.measured, month.loads.firstEvents, month.loads.laterEvents, month.ordinary.week]
     let shedsLoad = scenario.cdn.steering?.above != nil || scenario.cdn.overflow != nil
     return topology.links.enumerated().compactMap { number, link in
       guard link.capacity.isFinite, link.kind != .edge || scenario.cdn.edge.ownsSites else { return nil }
@@ -17,7 +17,7 @@ extension PlatformResults {
       let sent = peak { $0.peak(.sent, of: [number]) } / link.keptShare
       var load = PeakLoad(
         link: link, linkRate: peak { $0.peakUtilisation(of: [number]) } * link.capacity, serverRate: sent)
-      load.writtenBytesPerDay = billingMonth.traffic(.written, of: [number]).gigabytes * 1e9 / 30 / link.keptShare
+      load.writtenBytesPerDay = month.traffic(.written, of: [number]).gigabytes * 1e9 / 30 / link.keptShare
       if link.kind == .provider, shedsLoad, load.linkRate <= link.capacity * 1.0001 {
         load.linkRate = peak { fixedDemand(at: link, in: $0) } / link.keptShare
       }
@@ -49,7 +49,7 @@ extension PlatformResults {
   }
 
   /// The input of `Headroom`, if these are the results of the `headroomRun` of a scenario.
-  package func normalLoad(of scenario: Scenario) -> NormalLoad { NormalLoad(peakAccounts, of: scenario) }
+  package func normalLoad(of scenario: Scenario) -> NormalLoad { NormalLoad(month, of: scenario) }
 
   /// Rows of summary.csv: the load on servers and disks, and the capacity that would bring all loads within the target.
   var hardwareRows: [MetricRow] {
@@ -69,18 +69,21 @@ extension PlatformResults {
 
   /// Rows of summary.csv: the links whose demand exceeds their capacity.
   ///
-  /// Played viewers slow down instead.
+  /// The viewers of a played measured period slow down instead.
   var overloadRows: [MetricRow] {
-    let week = [billingMonth.week].filter { _ in billingMonth.basis != .run || isCachesOnly }
-    let own = (isCachesOnly ? [peakAccounts] : []) + [unmeasuredEvents]
+    let loads = month.loads
+    let week = [month.ordinary.week].filter { _ in month.ordinary.basis != .run || isCachesOnly } + [loads.laterEvents]
+    let own = (isCachesOnly ? [loads.measured] : []) + [loads.firstEvents]
     func overloaded(in demands: [TrafficAccounts]) -> [(name: String, use: Double)] {
       topology.links.enumerated().map { number, link in
         (name: link.name, use: demands.reduce(0) { max($0, $1.peakUtilisation(of: [number])) })
       }.filter { $0.use > 1.0001 }
     }
-    let overloads = overloaded(in: week + own)
+    let overloads = overloaded(in: week + own + [loads.throttled])
     var extent = CacheRunExtent(overloads: overloads.map(\.use))
-    if !scenario.failureSpans.isEmpty { extent.normalOverloads = overloaded(in: week + own.map(outsideFailures)).count }
+    if !scenario.failureSpans.isEmpty || !loads.throttled.periods.isEmpty {
+      extent.normalOverloads = overloaded(in: week + own.map(outsideFailures)).count
+    }
     return Metrics.cacheRuns.rows(of: extent, in: .summary)
       + overloads.flatMap {
         Metrics.cacheRuns.rows(of: CacheRunExtent(overloads: [$0.use]), entity: $0.name, in: .eachSummary)
@@ -92,13 +95,14 @@ extension PlatformResults {
     func share(_ sum: (TrafficAccounts.Flow) -> Double) -> Double { sum(.unserved) / max(1, sum(.demand)) }
     let places = Array(topology.places)
     var demand = UnservedDemand(toleratedQualityLoss: scenario.viewers.toleratedQualityLoss)
+    demand.throttledShare = month.throttledShare
     let failures = scenario.failureSpans
-    if !failures.isEmpty { demand.share = share { billingMonth.traffic($0, of: places).gigabytes * 1e9 } }
+    if !failures.isEmpty { demand.share = share { month.traffic($0, of: places).gigabytes * 1e9 } }
     let outages = failures.filter {
       scenario.failures[$0.number].kind.cutsOffSites || scenario.failures[$0.number].kind is ProviderFailure
     }
     if !outages.isEmpty {
-      let during = billingMonth.events.filter { period in outages.contains { $0.during.overlaps(period) } }
+      let during = month.events.filter { period in outages.contains { $0.during.overlaps(period) } }
       demand.shareInOutages = share { flow in
         zip(during.rates(flow, of: places), during.periods).reduce(0) {
           $0 + $1.0 * ($1.1.upperBound - $1.1.lowerBound).seconds
@@ -123,7 +127,7 @@ extension PlatformResults {
     guard !scenario.failureSpans.isEmpty else { return [] }
     let normal = outsideFailures(accounts)
     // If the failures cover the run, the billed days are all that is known of normal traffic.
-    let known = normal.periods.isEmpty ? billingMonth.week : normal
+    let known = normal.periods.isEmpty ? month.ordinary.week : normal
     guard !known.periods.isEmpty else { return [] }
     let peaks = NormalPeaks(
       originGbps: known.peak(.sent, of: [topology.origin]) / 1e9,

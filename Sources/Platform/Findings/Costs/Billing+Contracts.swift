@@ -83,7 +83,7 @@ extension Billing {
   ) -> [BillLine] {
     guard let contract else { return [] }
     let circuits = (usage.isPerCircuit ? usage.links.map { [$0] } : [usage.links]).map {
-      run.billingMonth.traffic(usage.flow, of: $0, days: contract.days)
+      run.month.traffic(usage.flow, of: $0, days: contract.days)
     }
     let bill = ContractBill(contract, circuits: circuits, keptShare: usage.keptShare / audience)
     let measuredGB = (usage.bytes ?? usage.payers.reduce(0) { $0 + $1.bytes }) / 1e9
@@ -101,47 +101,10 @@ extension Billing {
       own.tier = charge.tier
       return own
     }
-    let (perGB, playlists) = requests(usage.flow, of: usage.links)
-    // A cache fetches each playlist once for any audience.
-    let viewers = usage.flow == .sent ? audience : scenario.scale.viewers
-    let monthlyPlaylists = playlists > 0 ? playlists * liveFactor * viewers / usage.keptShare : 0
-    let fees = line(
-      "per_million_requests", contract.perMillionRequests, month: (bill.gigabytes * perGB + monthlyPlaylists) / 1e6,
-      period: (measuredGB * perGB + playlists) / 1e6)
+    let monthly = run.month.requests(usage.flow, of: usage.links, days: contract.days) * audience / usage.keptShare
+    let measured = run.accounts.requests(usage.flow, of: usage.links).reduce(0, +)
+    let fees = line("per_million_requests", contract.perMillionRequests, month: monthly / 1e6, period: measured / 1e6)
     return charges + [fees]
-  }
-
-  /// The live traffic of the month, relative to that of the measured period.
-  private var liveFactor: Double {
-    let places = Array(topology.places)
-    let measured = run.accounts.rows.reduce(0) { sum, row in places.reduce(sum) { $0 + row[$1].live } }
-    return run.billingMonth.traffic(.live, of: places).gigabytes * 1e9 / max(1, measured)
-  }
-
-  /// The requests on some links in the measured period: the live manifests and playlists, and the others for each GB.
-  ///
-  /// Each session also loads one manifest. Links that were idle have as many requests per GB as all viewers.
-  private func requests(_ flow: TrafficAccounts.Flow, of links: [Int]) -> (perGB: Double, playlists: Double) {
-    let everyone = run.observed.everyone
-    func ratio(video: Int64, audio: Int64, bytes: Int64) -> Double? {
-      bytes > 0 && video > 0 ? (Double(video) + Double(audio) * run.requestsPerAudioObject) / Double(bytes) * 1e9 : nil
-    }
-    func served(_ totals: SiteCounters) -> Double? {
-      ratio(video: totals.requests, audio: totals.cache[.audioRequests], bytes: totals.carriedBytes)
-        .map { $0 + Double(everyone.arrivals) / Double(everyone.carriedBytes) * 1e9 }
-    }
-    func missed(_ cache: CacheTally) -> Double {
-      ratio(
-        video: cache.requests - cache.hits, audio: cache[.audioMisses], bytes: cache.requestedBytes - cache.hitBytes)
-        ?? served(everyone) ?? 0
-    }
-    guard links != [topology.origin] else {
-      let cache = (run.shield ?? run.regional)?.observed.cache ?? run.observed.total.cache
-      return (missed(cache), Double(run.observed.origin.manifestRequests))
-    }
-    let totals = links.reduce(into: SiteCounters()) { $0.add(run.counters(of: $1)) }
-    guard flow == .sent else { return (missed(totals.cache), Double(totals.live.manifestFetches)) }
-    return (served(totals) ?? served(everyone) ?? 0, Double(totals.live.manifests))
   }
 
   /// The traffic that no price applies to.

@@ -15,13 +15,13 @@ struct Billing {
   var scenario: Scenario { run.scenario }
   var topology: Topology { run.topology }
   /// The measured period.
-  var months: Double { run.observed.seconds / BillingMonth.seconds }
+  var months: Double { run.observed.seconds / MonthAccounts.seconds }
 
   var lines: [BillLine] { volumeLines + equipmentLines + overheadLines + ownedContractLines + otherContractLines }
 
   /// A month of the whole platform on some links.
   func gigabytes(_ flow: TrafficAccounts.Flow, of links: [Int]) -> Double {
-    run.billingMonth.traffic(flow, of: links).gigabytes / run.scale.keptShare * audience
+    run.month.traffic(flow, of: links).gigabytes / run.scale.keptShare * audience
   }
 
   func weights(_ flow: TrafficAccounts.Flow, of links: some Sequence<Int>) -> Weights {

@@ -21,7 +21,7 @@ struct ContractBill: Sendable {
   /// - Parameters:
   ///   - circuits: the simulated traffic, in the parts of which each has its own percentile.
   ///   - keptShare: the share of all traffic that this is.
-  init(_ settings: ContractSettings, circuits: [BillingMonth.Traffic], keptShare: Double) {
+  init(_ settings: ContractSettings, circuits: [MonthAccounts.Traffic], keptShare: Double) {
     var contract = settings.contract
     gigabytes = circuits.reduce(0) { $0 + $1.gigabytes } / keptShare
     let steps = contract.steps

@@ -57,7 +57,7 @@ package struct DeliveryBill: Sendable {
   let earlierFillBytes: Int64
 
   /// How the month was arrived at.
-  let billingMonth: BillingMonth
+  let accounts: MonthAccounts
   let keptShare: Double
 
   var period: Costs { Costs(lines, \.period) }

@@ -11,7 +11,7 @@ extension PlatformResults {
     let billing = Billing(run: self)
     return DeliveryBill(
       lines: billing.lines, unpriced: billing.unpriced, isAssumed: scenario.cdn.prices.areAssumed, volume: periodVolume,
-      hours: observed.seconds / 3_600, earlierFillBytes: earlierFillBytes.reduce(0, +), billingMonth: billingMonth,
+      hours: observed.seconds / 3_600, earlierFillBytes: earlierFillBytes.reduce(0, +), accounts: month,
       keptShare: scale.keptShare)
   }
 

@@ -81,7 +81,7 @@ package struct RunTime {
     var wholeEvents = scenario
     wholeEvents.duration = scenario.endOfEvents.sinceStart
     // A live event that outlasts the run on full links is played again, whole, for the bill.
-    let isReplayed = scenario.playsLiveEvents && wholeEvents.duration > scenario.duration && sample.busyShare > 0
+    let isReplayed = scenario.hasLiveEvent && wholeEvents.duration > scenario.duration && sample.busyShare > 0
     let replay = isReplayed ? Self.live(in: wholeEvents, playedShare: played) : 0
     let others = Self.live(in: scenario, playedShare: played) + replay + Self.ingest(in: scenario) + Cost.run
     seconds = segments * segment + cacheSeconds + backEnd + billedDay + others

@@ -5,7 +5,7 @@ package struct CacheRunExtent: Sendable {
   var omissions: [Omission] = []
   /// The peak utilisation of each such link.
   var overloads: [Double]?
-  /// How many of them are also overloaded while nothing fails; `nil` without failures.
+  /// How many of them are also overloaded while nothing fails and steering keeps up; `nil` if that is always so.
   var normalOverloads: Int?
 }
 
@@ -37,7 +37,7 @@ package struct CacheRunMetrics: MetricGroup {
   ) { $0.overloads?.max() ?? .nan }
   package let normallyOverloadedLinks = Measure<CacheRunExtent>(
     "overloaded_links_normal",
-    "links whose demand exceeds their capacity outside the failures and the recovery from them",
+    "links whose demand exceeds their capacity outside the failures, the recovery from them, and slowly steered crowds",
     when: { $0.normalOverloads != nil }
   ) { Double($0.normalOverloads ?? 0) }
 

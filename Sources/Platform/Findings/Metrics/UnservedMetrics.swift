@@ -5,6 +5,7 @@ package struct UnservedDemand: Sendable {
   let toleratedQualityLoss: Double
   var share: Double?
   var shareInOutages: Double?
+  var throttledShare: Double?
 }
 
 /// What keeps a cheaper design from being recommended.
@@ -19,6 +20,10 @@ package struct UnservedMetrics: MetricGroup {
     "unserved_outage_share", "share of the demand that nobody delivers while a site or a provider is down",
     better: .less, when: { $0.shareInOutages != nil }
   ) { $0.shareInOutages ?? 0 }
+  package let throttledShare = Measure<UnservedDemand>(
+    "throttled_event_share", "largest share of the demand during an event that full links hold back", better: .less,
+    when: { $0.throttledShare != nil }
+  ) { $0.throttledShare ?? 0 }
   package let toleratedQualityLoss = Measure<UnservedDemand>(
     "tolerated_quality_loss", "points of video quality that a recommended design may lose, if that is not the default",
     when: { $0.toleratedQualityLoss != ViewerSettings().toleratedQualityLoss }

@@ -8,6 +8,7 @@ package struct VisitLimits: Sendable {
   let scenario: Scenario
   /// The peak utilisation of the busiest edge link.
   let edgeUse: Double
+  let isShadow: Bool
 
   /// Viewers sit out an outage that is shorter than a typical buffer.
   private static let bridged = SimDuration.seconds(20)
@@ -31,7 +32,7 @@ package struct VisitLimits: Sendable {
         ? failure.loss.remaining < (failure is OriginFailure ? 0.5 : .ulpOfOne)
         : failsOverSlowly && (failure.cutsOffSites || failure is ProviderFailure)
       guard stalls, failure.span.duration > Self.bridged else { return sum }
-      let start = scenario.moment(failure.span.at)
+      let start = scenario.moment(of: failure.span)
       let missing = (start..<start + failure.span.duration + .seconds(scenario.regularSessionS)).clamped(to: measured)
       let share =
         failure.which.isEmpty ? 1 : Double(failure.which.count) / Double(type(of: failure).victims.count(scenario))
@@ -84,6 +85,6 @@ package struct VisitLimitMetrics: MetricGroup {
     .line(
       .warning,
       "the origin is down for {} ('failures'), and a cache run does not show which viewers stall and leave; "
-        + "compare without --shadow"), when: { $0.scenario.isShadow && $0.originOutageS > 0 }
+        + "compare without --shadow"), when: { $0.isShadow && $0.originOutageS > 0 }
   ) { $0.originOutageS }
 }

@@ -54,7 +54,7 @@ struct CacheLives: Sendable {
 
   /// The rows of summary.csv that warn of cold caches.
   ///
-  /// - Parameter billedGrowth: see `BillingMonth.cacheGrowth`.
+  /// - Parameter billedGrowth: see `OrdinaryDays.cacheGrowth`.
   func warningRows(billedGrowth: Double) -> [MetricRow] {
     var (all, rows) = (ColdCaches(), [MetricRow]())
     let reactive = caches.filter { $0.settings.reactiveBytes > 0 }

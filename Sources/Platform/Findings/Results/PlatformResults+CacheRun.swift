@@ -28,11 +28,11 @@ extension PlatformResults {
   /// Rows of summary.csv on what visits cannot do; they concern a played run if its bill rests on visits.
   var visitLimitRows: [MetricRow] {
     let visited =
-      (isCachesOnly ? [accounts.filter { !billingMonth.playedPeriods.contains($0) }] : [])
-      + ([.history, .separateDay].contains(billingMonth.basis) ? [billingMonth.week] : [])
+      (isCachesOnly ? [accounts.filter { !month.played.periods.contains($0) }] : [])
+      + ([.history, .separateDay].contains(month.ordinary.basis) ? [month.ordinary.week] : [])
     let edgeUse = visited.reduce(0) { max($0, $1.peakUtilisation(of: Array(topology.sites))) }
     return Metrics.visitLimits.rows(
-      of: VisitLimits(scenario: scenario, edgeUse: edgeUse), in: .summary)
+      of: VisitLimits(scenario: scenario, edgeUse: edgeUse, isShadow: purpose.isShadow), in: .summary)
   }
 
   /// The time series: the platform in every window, each site in those of the measured period, and each cache by day.

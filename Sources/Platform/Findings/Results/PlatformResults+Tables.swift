@@ -101,7 +101,7 @@ extension PlatformResults {
   var engineRows: [MetricRow] {
     let extent = RunExtent(
       events: events, sites: sites.isEmpty ? nil : scale.keptSites, keptShare: scale.keptShare, ahead: ahead,
-      beganAgain: beganAgain, isKeptExact: isKeptExact, isShadow: scenario.isShadow, hasOracle: hasOracle)
+      beganAgain: beganAgain, isKeptExact: isKeptExact, isShadow: purpose.isShadow, hasOracle: hasOracle)
     return Metrics.engine.rows(of: extent, in: .summary, isCacheRun: isCachesOnly)
   }
 
@@ -129,7 +129,7 @@ extension PlatformResults {
 
   /// The middle tiers, the back end and cold caches.
   var componentRows: [MetricRow] {
-    components.flatMap(\.summary) + (isComplete ? lives.warningRows(billedGrowth: billingMonth.cacheGrowth) : [])
+    components.flatMap(\.summary) + (isComplete ? lives.warningRows(billedGrowth: month.ordinary.cacheGrowth) : [])
   }
 
   /// Viewers of live channels, where there are any.

@@ -45,13 +45,10 @@ public final class PlatformResults: Sendable {
   public let downloadTimes: LogLinearHistogram
 
   let scenario: Scenario
-  let billingMonth: BillingMonth
-  /// The accounts of the measured period.
+  let purpose: RunPurpose
+  /// The accounts of the measured period, and those of the month.
   package let accounts: TrafficAccounts
-  /// Those that limits and capacity rest on: a cache run of a record also has the demand of its warm-up.
-  let peakAccounts: TrafficAccounts
-  /// The demand of the events outside the measured period, which counts for limits and capacity too.
-  let unmeasuredEvents: TrafficAccounts
+  let month: MonthAccounts
   var topology: Topology { accounts.topology }
   let grid: ObservationGrid
   let ranks: PopularityRanks?
@@ -162,8 +159,8 @@ public final class PlatformResults: Sendable {
     let measuredFrom = grid.measured.start.map { moments[$0] } ?? .zero
     let accounts = wholeRun.filter { $0.lowerBound >= measuredFrom }
     self.accounts = accounts
-    (peakAccounts, unmeasuredEvents) = run.accountsForLimits(wholeRun, measuredFrom: measuredFrom)
-    billingMonth = BillingMonth(run, accounts: wholeRun)
+    month = run.month ?? MonthAccounts(roughly: run)
+    purpose = run.purpose
     func tier(_ links: Range<Int>, _ played: [RegionalResults]) -> RegionalTier? {
       guard hasSites, !links.isEmpty else { return nil }
       return RegionalTier(links, of: topology, counters, grid: grid, firstByteTimes: played.map(\.firstByteTimes))

@@ -30,13 +30,15 @@ struct IngestPlan: Equatable, Sendable {
     seed = run.seed
     replication = run.replication
     outages = scenario.failures(of: WorkersFailure.self).map {
-      WorkerOutage(at: scenario.moment($0.span.at), share: $0.share, duration: $0.span.duration, ramp: $0.ramp)
+      WorkerOutage(at: scenario.moment(of: $0.span), share: $0.share, duration: $0.span.duration, ramp: $0.ramp)
     }
     schedule = UploadSchedule(settings, start: scenario.start)
     schedule.bursts = settings.bursts.map { scenario.moment($0.at) }
     for (index, planned) in settings.planned.enumerated() {
       // A cache run has its events on the last day. An upload must stay before its deadline, even across that day's start.
-      let beforeDeadline = scenario.moment(planned.deadline) - schedule.uploads[index].lead
+      let deadline =
+        planned.isPremiere ? scenario.momentNearPremiere(planned.deadline) : scenario.moment(planned.deadline)
+      let beforeDeadline = deadline - schedule.uploads[index].lead
       schedule.uploads[index].at = max(schedule.uploads[index].at, beforeDeadline)
       if planned.isPremiere { schedule.uploads[index].catalogTitle = catalog.premiereTitle }
     }

@@ -105,7 +105,7 @@ struct ServicesState: PartitionState, ~Copyable {
     record = EventRecord("services", named: "services", at: address, run: run)
     steps.schedule(.snapshot, at: observation.next(after: .zero))
     for (index, failure) in failures.enumerated() {
-      let start = scenario.moment(failure.span.at)
+      let start = scenario.moment(of: failure.span)
       steps.schedule(.fails(Int32(index)), at: start)
       steps.schedule(.recovers(Int32(index)), at: start + failure.span.duration)
     }

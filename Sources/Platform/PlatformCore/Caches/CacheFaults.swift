@@ -64,7 +64,7 @@ extension Scenario {
   /// Times for which one of the components that are lost whole is lost.
   func outages(of kind: (some OutageKind).Type, at number: Int) -> [Outage] {
     failures(of: kind, at: number).map { failure in
-      let start = moment(failure.span.at)
+      let start = moment(of: failure.span)
       return Outage(start: start, end: start + failure.span.duration, losesContent: !failure.keepsContent)
     }
   }
@@ -73,7 +73,7 @@ extension Scenario {
   func serverOutages(site: Int) -> [ServerOutage] {
     let all = Array(0..<cdn.edge.cache(ofSite: site).servers)
     let named = failures(of: EdgeServerFailure.self, at: site).map { failure in
-      let start = moment(failure.span.at)
+      let start = moment(of: failure.span)
       return ServerOutage(
         start: start, end: start + failure.span.duration,
         servers: failure.servers.isEmpty ? all : all.filter { failure.servers.contains($0) },

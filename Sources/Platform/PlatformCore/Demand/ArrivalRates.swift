@@ -98,7 +98,7 @@ extension Scenario {
 
   /// Extra sessions of a premiere at one of so many equal sites.
   fileprivate func rate(of premiere: PremiereSettings, among sites: Double, ahead: Double = 0) -> PiecewiseLinearRate {
-    let releaseS = moment(premiere.timeOfDay(inTimeZone: ahead)).seconds
+    let releaseS = moment(of: premiere, inTimeZone: ahead).seconds
     let riseS = premiere.rise.seconds
     let fallS = premiere.fall.seconds
     let peakPerSecond = 2 * Double(premiere.sessions) / sites / (riseS + fallS)

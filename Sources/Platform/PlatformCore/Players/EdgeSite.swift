@@ -78,7 +78,7 @@ struct EdgeSiteState: PartitionState {
         capacitySchedule, caps: profile.linkCaps(at: index), buffer: profile.edgeBuffer, backing: run.queue),
       observer: SiteObserver(
         site: index, profile: profile, servers: scenario.cdn.edge.cache(ofSite: index).servers, replays: replays,
-        runsAhead: scenario.runsFast), mode: scenario.runsFast ? .predicted : .exact)
+        runsAhead: scenario.runsFast, titleRouting: steering.titles), mode: scenario.runsFast ? .predicted : .exact)
     if scenario.runsFast { windows = SiteWindows(capacitySchedule, backing: run.queue) }
     observation = ObservationSchedule(scenario: scenario)
     observationStep = scenario.observationStep

@@ -10,6 +10,7 @@ struct SiteObserver {
   private let profile: PlayerProfile
   var totals: SiteCounters
   var delivered = HomeBytes()
+  private let titleRouting: TitleRouting?
   private(set) var unserved: [UnservedViewer] = []
   var titles = RankedPlays()
   private(set) var startupDelays = LogLinearHistogram()
@@ -32,7 +33,11 @@ struct SiteObserver {
   /// Whether viewers run ahead: their number is known at borders then, not in between.
   private let runsAhead: Bool
 
-  init(site: Int, profile: PlayerProfile, servers: Int, replays: FrameReplays, runsAhead: Bool) {
+  init(
+    site: Int, profile: PlayerProfile, servers: Int, replays: FrameReplays, runsAhead: Bool,
+    titleRouting: TitleRouting? = nil
+  ) {
+    self.titleRouting = titleRouting
     self.runsAhead = runsAhead
     self.site = site
     self.profile = profile
@@ -299,6 +304,15 @@ struct SiteObserver {
     totals.givenUpWindowBytes += transfer.windows
   }
 
+  /// The place whose demand a viewer counts for: the home site, or this provider if it has the viewer's title.
+  @inline(always)
+  func owner(of viewer: UnsafeMutablePointer<Viewer>) -> Int {
+    let home = Int(viewer.pointee.name.home)
+    guard home != site, let titleRouting else { return home }
+    let title = Int(viewer.pointee.choice.title)
+    return titleRouting.provider(ofTitle: title, site: home, at: viewer.pointee.arrivedAt) == site ? site : home
+  }
+
   /// A segment has arrived whole at its player.
   mutating func segmentArrived(
     at viewer: UnsafeMutablePointer<Viewer>, slot: UInt32, _ transition: PlaybackBuffer.Transition, isReplacement: Bool,
@@ -307,7 +321,7 @@ struct SiteObserver {
     let took = now - viewer.pointee.download.sentAt
     totals.segments += 1
     totals.segmentBytes += viewer.pointee.download.bytes
-    delivered.add(viewer.pointee.download.bytes, home: Int(viewer.pointee.name.home), at: site)
+    delivered.add(viewer.pointee.download.bytes, home: owner(of: viewer), at: site)
     downloadTimes.counts.add(took)
     if case .sought(let began) = transition {
       count(for: viewer.pointee.visit) { totals in

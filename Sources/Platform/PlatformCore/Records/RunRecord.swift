@@ -39,9 +39,10 @@ public struct RunRecord: Sendable {
   package var pluginFailure: PolicyFailure?
   /// The accounts of a cache run; those of a played run follow from its snapshots.
   package var cacheRun: CacheRunAccounts?
-  /// The days that the bill of a short run rests on.
-  var billedDays: BilledDays?
-  /// Whether the run reached its end, but was interrupted while those days were simulated.
+  package var purpose = RunPurpose()
+  /// `nil` unless the run has finished, and `MonthRunner` after it.
+  package var month: MonthAccounts?
+  /// Whether the run reached its end, but was interrupted while its month was simulated.
   package var wasInterrupted = false
   /// What the tables by popularity need to know of the titles.
   package var ranks: PopularityRanks?

@@ -116,7 +116,7 @@ package struct ViewerSample: Sendable, Equatable {
     let end = SimTime.zero + scenario.duration
     return scenario.live.reduce((0, 0, 0)) { sum, channel in
       let onAir = scenario.timeOnAir(of: channel)
-      let arrival = channel.audience.at.map { scenario.moment(.nanoseconds($0)) } ?? onAir.begins
+      let arrival = channel.audience.at.map { scenario.moment(.nanoseconds($0), of: channel) } ?? onAir.begins
       var sessions = Double(channel.audience.viewers)
       var seconds = sessions * max(0, min(onAir.ends.seconds, end.seconds) - arrival.seconds)
       if let curve = AudienceCurve(of: channel, in: scenario) {

@@ -11,7 +11,7 @@ package protocol FailureKind: SettingsGroup, Equatable {
   /// The things that fail this way.
   static var victims: FailureVictims { get }
   /// When it happens.
-  var span: FailureSpan { get }
+  var span: FailureSpan { get set }
   /// How much fails.
   var loss: CapacityLoss { get }
   /// Those that fail; all if empty.
@@ -97,6 +97,7 @@ package struct FailureContradiction {
 package struct FailureSpan: SettingsGroup, Equatable {
   /// Time of day at which it begins.
   package var at = SimDuration.zero
+  package var day: NumberOrName?
   /// From the beginning to the moment at which the repair sets in.
   package var duration = SimDuration.seconds(60)
 
@@ -106,6 +107,7 @@ package struct FailureSpan: SettingsGroup, Equatable {
   /// The keys that every failure has.
   package static let settings = SettingsTable<FailureSpan>("When a failure happens.")
     .clock("at", \.at.nanoseconds, "Time of day at which it begins.")
+    .eventDay(\.day)
     .duration(
       "duration", \.duration.nanoseconds, 1_000_000...2_592_000_000_000_000,
       "Time until recovery begins."

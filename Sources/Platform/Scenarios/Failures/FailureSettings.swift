@@ -48,7 +48,7 @@ extension Scenario {
 
   /// How much these failures leave of the thing with a number, over the run.
   package func faults(of kind: (some FailureKind).Type, at number: Int = 0) -> [FaultCourse] {
-    failures(of: kind, at: number).map { FaultCourse($0.loss, from: moment($0.span.at), for: $0.span.duration) }
+    failures(of: kind, at: number).map { FaultCourse($0.loss, from: moment(of: $0.span), for: $0.span.duration) }
   }
 
   /// Failures that hit only what is not simulated, by their places.
@@ -65,8 +65,12 @@ extension Scenario {
     for (index, failure) in failures.enumerated() {
       let kind = failure.kind
       let (name, victims) = (type(of: kind).name, type(of: kind).victims)
-      if moment(kind.span.at) >= .zero + duration {
-        object("failures[\(index)].at", "is outside the run, which starts at 'start' and lasts 'duration'", nil)
+      // The month has a failure of the delivery that states its day, and a cache run leaves out the others.
+      let mayLieOutside = kind.span.day != nil && (kind.changesDelivery || runsCachesOnly)
+      if !mayLieOutside, moment(of: kind.span) >= .zero + duration {
+        object(
+          "failures[\(index)].\(kind.span.day == nil ? "at" : "day")",
+          "is outside the run, which starts at 'start' and lasts 'duration'", nil)
       }
       if kind.loss.ramp > kind.span.duration {
         object("failures[\(index)].ramp", "is longer than the failure, so the full loss is never reached", nil)

@@ -28,9 +28,9 @@ extension FailureKind {
 extension FailureKind {
   /// One thing cannot be dead or slow twice at once.
   fileprivate func overlaps(in scenario: Scenario) -> [FailureContradiction] {
-    let start = scenario.moment(span.at)
+    let start = scenario.moment(of: span)
     let other = scenario.failures(of: Self.self).first { other in
-      let begins = scenario.moment(other.span.at)
+      let begins = scenario.moment(of: other.span)
       return other != self && begins <= start && start < begins + other.span.duration
         && (which.isEmpty || other.which.isEmpty || which.contains(where: other.which.contains))
     }
@@ -39,7 +39,7 @@ extension FailureKind {
       FailureContradiction(
         key: "at",
         message: "another failure of the same \(Self.victims.one) lasts until "
-          + "\(Int((scenario.moment(other.span.at) + other.span.duration - start).seconds.rounded(.up))) s later",
+          + "\(Int((scenario.moment(of: other.span) + other.span.duration - start).seconds.rounded(.up))) s later",
         suggestion: "merge the two failures into one")
     ]
   }

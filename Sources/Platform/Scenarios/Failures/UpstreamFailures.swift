@@ -89,7 +89,7 @@ package struct EncoderFailure: FailureKind {
   .including(\.span).which(\.which)
 
   package func contradictions(in scenario: Scenario) -> [FailureContradiction] {
-    let (start, end) = (scenario.moment(span.at), scenario.moment(span.at) + span.duration)
+    let (start, end) = (scenario.moment(of: span), scenario.moment(of: span) + span.duration)
     func isOn(_ number: Int) -> Bool {
       let onAir = scenario.timeOnAir(of: scenario.live[number])
       return onAir.begins < end && onAir.ends > start

@@ -49,7 +49,8 @@ extension Feature {
     Feature(
       "Live channels and their audiences",
       keys: inGroup(
-        "live[]", "name", "start", "length", "every", "segment", "chunk", "delay", "window", "latency", "delivery",
+        "live[]", "name", "start", "day", "length", "every", "segment", "chunk", "delay", "window", "latency",
+        "delivery",
         "parts",
         "manifest_update")
         + inGroup(

@@ -37,6 +37,7 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
   public var name = ""
   /// When the first picture is taken; `nil` for a channel that has been on for long when the run starts.
   public var start: Int64?
+  package var day: NumberOrName?
   /// How long it lasts, in nanoseconds; `nil` for longer than the run.
   public var length: Int64?
   /// The time between the occurrences of an event, in nanoseconds; `nil` for once a month.
@@ -80,6 +81,8 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
         "Time of day of the first frame; if omitted, the channel is already on air."
       )
       .marked(.assumption)
+      .eventDay(\.day)
+      .marked(.assumption)
       .value(
         "length", \.length,
         .optional(.quantity(.duration, 1_000_000_000...2_592_000_000_000_000), initial: 7_200_000_000_000),
@@ -89,8 +92,8 @@ public struct LiveChannelSettings: SettingsGroup, Equatable {
       .value(
         "every", \.every,
         .optional(.quantity(.duration, 86_400_000_000_000...2_592_000_000_000_000), initial: 604_800_000_000_000),
-        "Time between the occurrences of an event, such as 7d. A run has one, and the monthly bill has all of 30 days; "
-          + "if omitted, the event is billed once."
+        "Time between the occurrences of an event, such as 7d. A run has the first. The monthly bill and the limits have "
+          + "all of 30 days, each on its own weekday; if omitted, the event happens once."
       )
       .marked(.assumption)
       .duration("segment", \.segment.nanoseconds, 100_000_000...60_000_000_000, "Segment duration.")
@@ -348,7 +351,8 @@ extension Scenario {
       if names.firstIndex(of: channel.name) != number {
         object("\(key).name", "two channels are called '\(channel.name)'", nil)
       }
-      let end = SimTime.zero + duration
+      // An event with a day of its own may lie beyond the run.
+      let end = channel.day == nil ? SimTime.zero + duration : .distantFuture
       let (begins, ends) = timeOnAir(of: channel)
       let failures = failures(of: EncoderFailure.self, at: number).count
       if failures > TimelineGaps.most {
@@ -358,7 +362,7 @@ extension Scenario {
         object("\(key).start", "is outside the run, which starts at 'start' and lasts 'duration'", nil)
       }
       contradictionsOfLength(of: channel) { object("\(key).\($0)", $1, $2) }
-      contradictions(of: channel.advertising, from: begins, to: min(end, ends)) { object("\(key).\($0)", $1, $2) }
+      contradictionsOfBreaks(of: channel, from: begins, to: min(end, ends)) { object("\(key).\($0)", $1, $2) }
       guard channel.audience.viewers > 0 else { continue }
       if let curve = AudienceCurve(of: channel, in: self) {
         if curve.knots.allSatisfy({ $0.viewers == 0 }) {
@@ -366,13 +370,15 @@ extension Scenario {
         }
         continue
       }
-      let kickOff = channel.audience.at.map { moment(SimDuration(nanoseconds: $0)) } ?? begins
+      let kickOff = channel.audience.at.map { moment(SimDuration(nanoseconds: $0), of: channel) } ?? begins
       if kickOff >= min(end, ends) {
         object("\(key).audience.at", "is after the end of the run or the event", nil)
       } else if kickOff < begins {
         object("\(key).audience.at", "the channel is not on air yet", "set an earlier 'start', or none")
       }
-      if let halfTime = channel.audience.halfTime, moment(halfTime.at) < kickOff || moment(halfTime.at) >= ends {
+      if let whistle = channel.audience.halfTime.map({ moment($0.at, of: channel) }),
+        whistle < kickOff || whistle >= ends
+      {
         object("\(key).audience.half_time.at", "no viewers are present at that time", nil)
       }
     }
@@ -414,18 +420,19 @@ extension Scenario {
 
   /// When a channel begins, or the run if it has been on before, and when it is over.
   package func timeOnAir(of channel: LiveChannelSettings) -> (begins: SimTime, ends: SimTime) {
-    let begins = moment(channel.start.map { SimDuration(nanoseconds: $0) } ?? start)
+    let begins = moment(channel.start.map { SimDuration(nanoseconds: $0) } ?? start, of: channel)
     if channel.start == nil, !channel.isEvent { return (.zero, .distantFuture) }
     return (begins, channel.length.map { begins + SimDuration(nanoseconds: $0) } ?? .distantFuture)
   }
 
   /// What speaks against the breaks of a channel that can be seen from `begins` to `ends`.
-  private func contradictions(
-    of advertising: LiveAdvertisingSettings?, from begins: SimTime, to ends: SimTime,
+  private func contradictionsOfBreaks(
+    of channel: LiveChannelSettings, from begins: SimTime, to ends: SimTime,
     _ object: (String, String, String?) -> Void
   ) {
-    let breaks = (advertising?.breaks ?? []).enumerated().map { number, pause in
-      (key: "advertising.breaks[\(number)].at", from: moment(pause.at), to: moment(pause.at) + pause.length)
+    let breaks = (channel.advertising?.breaks ?? []).enumerated().map { number, pause in
+      let from = moment(pause.at, of: channel)
+      return (key: "advertising.breaks[\(number)].at", from: from, to: from + pause.length)
     }
     for (number, pause) in breaks.enumerated() {
       if pause.from < begins || pause.from >= ends {

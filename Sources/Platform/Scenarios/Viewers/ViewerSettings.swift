@@ -297,6 +297,7 @@ public struct RoundTripSettings: SettingsGroup, Equatable {
 public struct PremiereSettings: SettingsGroup, Equatable {
   /// Time of day of the release.
   public var at = SimDuration.zero
+  package var day: NumberOrName?
   /// Extra sessions of the whole platform.
   public var sessions = 0
   /// From the first arrivals to the highest rate; the rate is highest one `rise` after the release.
@@ -313,6 +314,7 @@ public struct PremiereSettings: SettingsGroup, Equatable {
   public static var settings: SettingsTable<PremiereSettings> {
     SettingsTable<PremiereSettings>("Extra sessions of one new title, rising to a peak and falling again.")
       .clock("at", \.at.nanoseconds, "Time of day of the release.")
+      .eventDay(\.day)
       .integer("sessions", \.sessions, 0...1_000_000_000, "Extra sessions of the whole platform.")
       .duration(
         "rise", \.rise.nanoseconds, 1_000_000_000...86_400_000_000_000,

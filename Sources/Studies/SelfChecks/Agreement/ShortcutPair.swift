@@ -217,7 +217,7 @@ struct ShortcutPair {
       [("viewers", study.simulated.viewers.premiere)]
       + study.simulated.regions.enumerated().map { ("regions.\($0)", $1.premiere) }
     let outside = premieres.filter { _, premiere in
-      premiere.map { !period.contains(study.simulated.moment($0.at)) } ?? false
+      premiere.map { !period.contains(study.simulated.moment(of: $0)) } ?? false
     }
     return outside.map { "\($0.0).premiere=null" } + [
       "start=\(clock(peakEnd - lead))",

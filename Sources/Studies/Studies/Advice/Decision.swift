@@ -104,11 +104,17 @@ struct Decision {
     let choosesOracle = !runs.indices.allSatisfy(candidates.isOracle)
     // Nor is it the overload in a failure, where no candidate stays within all limits.
     let toleratesFailures = runs.allSatisfy { Objection.exceededLimit(in: $0) != nil }
+    func objection(to index: Int, harm: String?) -> Objection? {
+      Objection(
+        runs: checksLimits ? runs[index] : [], harm: harm, isOracle: choosesOracle && candidates.isOracle(index),
+        toleratesFailures: toleratesFailures)
+    }
     var objections: [Int: Objection] = [:]
-    for index in runs.indices {
-      objections[index] = Objection(
-        runs: checksLimits ? runs[index] : [], harm: harm[index],
-        isOracle: choosesOracle && candidates.isOracle(index), toleratesFailures: toleratesFailures)
+    for index in runs.indices { objections[index] = objection(to: index, harm: harm[index]) }
+    // The least throttling counts only among those that are left, so that this never rules out the last one.
+    let throttled = candidates.throttledViewers(comparedWith: runs.indices.filter { objections[$0] == nil })
+    for index in runs.indices where harm[index] == nil && throttled[index] != nil {
+      objections[index] = objection(to: index, harm: throttled[index])
     }
     let repeated = runs.indices.filter { runs[$0].count > candidates.replications }
     self.runs = runs

@@ -149,9 +149,9 @@ struct FollowUpStudy {
   private func recordParts(of decision: Decision) -> [(part: RecordPart, measured: Range<Double>)] {
     guard let winner = decision.winner, winner != decision.reference, !decision.firstRanking.isSame,
       let new = known[decision.name(winner)]?.file, let old = known[decision.name(decision.reference)]?.file,
-      !RecordPart.all(of: new.scenario).isEmpty
+      !RecordPart.all(of: new).isEmpty
     else { return [] }
-    return RecordPart.all(of: old.scenario)
+    return RecordPart.all(of: old)
   }
 
   private mutating func run(

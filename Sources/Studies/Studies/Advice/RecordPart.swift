@@ -19,12 +19,13 @@ enum RecordPart: String {
   /// The parts to run, with their measured periods in seconds of the run; none unless caches replay a record.
   ///
   /// Together they are the first repetition that begins with warm caches and does not end before the run does.
-  static func all(of scenario: Scenario) -> [(part: RecordPart, measured: Range<Double>)] {
+  static func all(of file: ScenarioFile) -> [(part: RecordPart, measured: Range<Double>)] {
+    let scenario = file.scenario
     guard scenario.runsCachesOnly, let period = RecordedPeriod(scenario) else { return [] }
     let own = scenario.warmup.seconds..<scenario.duration.seconds
     // A bill covers only the days before the first event, so a longer run would not change it.
     let hasEvents = !scenario.failures.isEmpty || !scenario.events.isEmpty
-    guard !period.repeated.isEmpty, !scenario.isCutShort, !hasEvents else { return [(.whole, own)] }
+    guard !period.repeated.isEmpty, !file.purpose.isCutShort, !hasEvents else { return [(.whole, own)] }
     let cycleS = period.lengthS - period.repeated.lowerBound
     var lengthS = cycleS * (weekS / cycleS).rounded(.up)
     let earliestEnd = max(own.upperBound, lengthS + weekS - scenario.cdn.history.seconds, lengthS)

@@ -58,7 +58,7 @@ package struct UnchangedScenario {
 
 extension ScenarioFile {
   /// The overrides that `--vary` has made.
-  var varied: [ScenarioOverride] { overrides.filter { $0.origin.hasPrefix("--vary") } }
+  var varied: [ScenarioOverride] { overrides.filter { $0.cause == .vary } }
 
   /// Whether it differs from an original in the comparison's sampling rates and output interval at most.
   func equals(_ file: ScenarioFile) -> Bool {
@@ -66,7 +66,7 @@ extension ScenarioFile {
     var scenario = scenario
     if original.cdn.sampleRate == nil { scenario.cdn.chosenSampleRate = original.cdn.chosenSampleRate }
     if original.viewers.sampleRate == nil { scenario.viewers.chosenSampleRate = original.viewers.chosenSampleRate }
-    if overrides.contains(where: { $0.origin == CompareStudy.intervalOrigin }) {
+    if overrides.contains(where: { $0.cause == .interval }) {
       scenario.output.interval = original.output.interval
     }
     scenario.cdn.edge.siteTable = original.cdn.edge.siteTable

@@ -64,12 +64,30 @@ extension ComparisonResults {
     }
     return reasons
   }
+
+  /// The configurations whose full links hold back more of an event than those of an eligible one, each with the reason.
+  ///
+  /// A cache run has no video quality that would show this, and throttled viewers cost less.
+  func throttledViewers(comparedWith eligible: [Int]) -> [Int: String] {
+    let shares = values(of: Metrics.unserved.throttledShare)
+    let means = shares.map { Estimate(known: $0).mean }
+    guard let best = eligible.filter({ means[$0].isFinite }).min(by: { means[$0] < means[$1] }) else { return [:] }
+    var reasons: [Int: String] = [:]
+    for index in shares.indices
+    where ViewerHarm.isHigher((shares[best], shares[index]), byMoreThan: ViewerHarm.toleratedThrottling) {
+      reasons[index] = "\(Recommendation.percent(means[index], digits: 2)) of an event's traffic throttled"
+    }
+    return reasons
+  }
 }
 
 /// When a configuration is worse for viewers than another.
 enum ViewerHarm {
   /// The values of the best and of the other configuration, by replication.
   typealias Pair = (best: [Double], other: [Double])
+
+  /// The share of an event's traffic that a design may hold back beyond the best one; it costs about a point of quality.
+  static let toleratedThrottling = 0.03
 
   /// Whether some video qualities are far enough apart to be shown.
   static func differ(_ qualities: [Double]) -> Bool {

@@ -62,7 +62,7 @@ struct CacheRunBatches {
     let run = try CacheRun(
       all.scenarios, pattern: files[0].pattern, edgeTrace: files[0].edgeTrace, identity: identity,
       addsBounds: addsBounds)
-    let records = run.run(jobs: jobs) { done in
+    let records = run.run(for: files[0].purpose, jobs: jobs) { done in
       progress(done)
       return !Interruption.requested
     }

@@ -3,7 +3,6 @@ import SimEngine
 import TextFormats
 
 extension CompareStudy {
-  static let intervalOrigin = "the comparison's interval"
   /// The rows of timeseries.csv that stay within about 17 MB.
   private static let mostSeriesRows = 150_000.0
   private static let seriesMinutes: [Int64] = [5, 15, 30, 60, 180, 360, 1_440]
@@ -28,7 +27,8 @@ extension CompareStudy {
     }
     let minutes = seriesMinutes.first { rows(minutes: $0) <= mostSeriesRows } ?? 1_440
     guard minutes > 5 else { return configurations }
-    let wider = ScenarioOverride(path: "output.interval", value: "\(minutes)min", origin: intervalOrigin)
+    let wider = ScenarioOverride(
+      path: "output.interval", value: "\(minutes)min", origin: "the comparison's interval", cause: .interval)
     return try configurations.map { $0.with(try $0.file.with([wider])) }
   }
 }

@@ -108,7 +108,7 @@ package struct CompareStudy {
         settings,
         file: try file.with(
           settings.map { path, value in
-            ScenarioOverride(path: path, value: value, origin: "--vary \(path)=\(value)")
+            ScenarioOverride(path: path, value: value, origin: "--vary \(path)=\(value)", cause: .vary)
           }))
     }
     try SliceCheck.refuseVaryingWhatIsLeftOut(configurations.map(\.file.scenario))
@@ -288,7 +288,7 @@ package struct CompareStudy {
       total += runs
       // Which configurations become finalists is not known yet, so the first ones stand for them.
       guard index < Decision.mostFinalists else { continue }
-      let parts = index < 2 ? RecordPart.all(of: configuration.file.scenario).count : 0
+      let parts = index < 2 ? RecordPart.all(of: configuration.file).count : 0
       let extra =
         runs
         * ((repeatsFinalists ? FollowUpStudy.replications - 1 : 0) + (stresses ? Stress.allCases.count : 0) + parts)

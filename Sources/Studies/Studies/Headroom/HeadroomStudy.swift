@@ -37,7 +37,7 @@ package final class HeadroomStudy {
     }
     // The runs of larger audiences take most of the time.
     let share = rate == nil ? 1 : 0.2
-    let caches = file.changed { $0 = $0.headroomRun }
+    let caches = file.headroomRun
     let today = try WorstLoads(file, jobs: jobs) { progress($0 * share) }
     self.file = file
     simulated = caches.scenario

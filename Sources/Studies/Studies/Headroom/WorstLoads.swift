@@ -37,7 +37,7 @@ struct WorstLoads {
   static func normalRun(of file: ScenarioFile, jobs: Int, progress: (Double) -> Void = { _ in }) throws
     -> PlatformResults
   {
-    let results = try file.changed { $0 = $0.headroomRun }.run(
+    let results = try file.headroomRun.run(
       RunIdentity(seed: UInt64(file.scenario.seed)), jobs: jobs
     ) {
       progress($0.time.sinceStart / $0.end.sinceStart)

@@ -45,7 +45,9 @@ struct RecordedTableChecks {
     guard let site = gaps.indices.max(by: { gaps[$0] < gaps[$1] }), gaps[site] > rounding,
       isEdited(scenario.cdn.edge.siteTable) ?? (gaps[site] > 0.02), let place = place(ofSite: site, "share"),
       // `UnusedKeys` reports those of the command line.
-      shares.indices.allSatisfy({ self.place(ofSite: $0, "share")?.source.hasPrefix("--") != true })
+      shares.indices.allSatisfy({
+        [nil, document.source, source(scenario.cdn.edge.siteTable)].contains(self.place(ofSite: $0, "share")?.source)
+      })
     else { return }
     InputWarnings.post(
       place,

@@ -1,3 +1,4 @@
+import Platform
 import Reporting
 import Scenarios
 import SimEngine
@@ -12,8 +13,8 @@ struct WrittenPeriod: Sendable {
 
   /// `nil` unless the overrides are those of `--days` or `--shadow`.
   init?(of text: JSONText, replacedBy overrides: [ScenarioOverride]) {
-    isShadow = overrides.contains { $0.origin == ScenarioOverride.shadow.origin }
-    guard isShadow || overrides.contains(where: { $0.origin.hasPrefix("--days") }) else { return nil }
+    isShadow = overrides.contains { $0.cause == .shadow }
+    guard isShadow || overrides.contains(where: { $0.cause == .days }) else { return nil }
     mode = text.root["fidelity"].flatMap { SimulationMode(rawValue: $0.value.plainText) } ?? .exact
     duration = text.root["duration"].flatMap { try? Quantity.nanoseconds($0.value.plainText) }.map { .nanoseconds($0) }
   }
@@ -21,7 +22,7 @@ struct WrittenPeriod: Sendable {
 
 extension ScenarioOverride {
   /// Makes a played scenario the cache run of the same period.
-  static let shadow = ScenarioOverride(path: "fidelity", value: "caches", origin: "--shadow")
+  static let shadow = ScenarioOverride(path: "fidelity", value: "caches", origin: "--shadow", cause: .shadow)
 }
 
 extension ScenarioFile {
@@ -33,10 +34,9 @@ extension ScenarioFile {
     var written = scenario
     written.mode = writtenPeriod?.mode ?? .caches
     if writtenPeriod?.isShadow == true {
-      return changed {
-        $0 = written.asCacheRun
-        $0.isShadow = true
-      }
+      var shadow = changed { $0 = written.asCacheRun }
+      shadow.purpose.isShadow = true
+      return shadow
     }
     written.duration = writtenPeriod?.duration ?? scenario.duration
     let (events, warmup) = (scenario.events, scenario.warmup)
@@ -58,6 +58,22 @@ extension ScenarioFile {
     let purpose = scenario.partlyMeasuredEvents.first.map { "it measures all of \($0.key)" }
     file.extended = (scenario.duration, "\(change), so that \(purpose ?? "\(events[0].key) keeps its weekday")")
     return file
+  }
+
+  /// The `headroomRun` of its scenario.
+  var headroomRun: ScenarioFile {
+    var file = changed { $0 = $0.headroomRun }
+    file.purpose = RunPurpose(needsOnlyDemand: true)
+    return file
+  }
+
+  /// The message for the user if the run ends before some events begin that have their own day.
+  package var noteOfLaterEvents: String? {
+    let end = SimTime.zero + scenario.duration
+    let later = scenario.occurrences.filter { $0.span.lowerBound >= end }.map(\.event.key)
+    guard let first = later.first, !purpose.isCutShort else { return nil }
+    let subject = later.count == 1 ? "\(first) comes" : "\(first) and \(later.count - 1) more come"
+    return "\(subject) after the run, and so only the monthly bill and the limits include that traffic"
   }
 
   /// Returns the message for the user if the run of any configuration was extended.

@@ -48,6 +48,7 @@ extension ScenarioFile {
     var (options, exact) = (options, scenario)
     exact.fidelity = .exact
     options.viewerSample = viewerSample
+    options.purpose = purpose
     options.reserveMemory = { restarted, sample in
       guard let need = try? memory(for: restarted, playing: sample) else { return false }
       reservation.change(to: max(need, reservation.gigabytes))

@@ -45,7 +45,7 @@ extension ScenarioFile {
   }
 
   private var warningOfLongFailure: RunWarning? {
-    guard scenario.kind == .platform, !scenario.isCutShort, scenario.hasUnbilledFailureTime else { return nil }
+    guard scenario.kind == .platform, !purpose.isCutShort, scenario.hasUnbilledFailureTime else { return nil }
     let days = Int(Scenario.longestBilledFailure / .day)
     return RunWarning(
       "long-failure",

@@ -33,6 +33,7 @@ package struct ScenarioFile: Sendable {
   private var cutoff: SimDuration?
   /// The period of the file that `--days` or `--shadow` has replaced, for it and all its variants.
   var writtenPeriod: WrittenPeriod?
+  var purpose = RunPurpose()
   /// The requested `duration`, and the message for the user if the run was extended.
   var extended: (from: SimDuration, note: String)?
   /// What it has read, for its variants.
@@ -101,7 +102,7 @@ package struct ScenarioFile: Sendable {
     var file = self
     file.cutoff = min(duration, cutoff ?? duration)
     file.scenario.duration = min(duration, scenario.duration)
-    if duration < scenario.duration { file.scenario.isCutShort = true }
+    if duration < scenario.duration { file.purpose.isCutShort = true }
     return file
   }
 

@@ -4,6 +4,14 @@ import TextFormats
 
 /// A value of a scenario replaced from outside.
 package struct ScenarioOverride: Sendable, Equatable {
+  /// What has asked for it, where that changes how it is applied.
+  package enum Cause: Sendable {
+    case days, shadow, vary
+    /// A long comparison has widened the output interval.
+    case interval
+    case other
+  }
+
   /// Where, for example `cdn.edge.policy`.
   package var path: String
   /// The new value, as JSON or bare text.
@@ -12,8 +20,10 @@ package struct ScenarioOverride: Sendable, Equatable {
   package var origin: String
   /// Whether the user has not asked for this very value, so that the key may still be varied.
   package var isDefault = false
+  package var cause = Cause.other
 
-  package init(path: String, value: String, origin: String) {
+  package init(path: String, value: String, origin: String, cause: Cause = .other) {
+    self.cause = cause
     self.path = path
     self.value = value
     self.origin = origin

@@ -35,7 +35,7 @@ package enum SliceCheck {
       let failure = scenario.failures[number].kind
       let victims = type(of: failure).victims
       guard !failure.which.isEmpty, let kept = victims.simulated?(scenario),
-        scenario.moment(failure.span.at) < .zero + scenario.duration
+        scenario.moment(of: failure.span) < .zero + scenario.duration
       else { return false }
       let hit = (0..<kept).count { one in failure.which.contains { victims.isMeant(one, by: $0, in: scenario) } }
       return hit * victims.count(scenario) != failure.which.count * kept

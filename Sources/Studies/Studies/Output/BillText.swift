@@ -43,8 +43,11 @@ enum BillText {
   /// Says that a live event was played for the bill; `nil` if none was.
   static func playedEvent(_ figures: MetricSummary) -> String? {
     let peak = Metrics.monthlyCost.playedProviderPeak
+    let held = figures.mean(Metrics.unserved.throttledShare) ?? 0
+    let throttled = held >= 0.01 ? "; full links hold back \(Recommendation.percent(held, digits: 2)) of it" : ""
     return figures.mean(peak).map { gbps in
       "the live event was played for it" + (gbps > 0 ? ", and providers then peak at \(figures.text(peak) ?? "")" : "")
+        + throttled
     }
   }
 

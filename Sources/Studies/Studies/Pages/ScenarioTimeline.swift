@@ -3,6 +3,7 @@
 
 import Reporting
 import Scenarios
+import SimEngine
 import TextFormats
 
 /// Events of a scenario on the axis of simulated time.
@@ -23,9 +24,23 @@ struct ScenarioTimeline {
   /// Turns times of day into seconds since the start.
   private struct Clock {
     /// The time of day at the start.
-    var start = 0.0
-    /// The end of a run of the caches, whose events happen on its last day.
-    var lastDayEnds: Double?
+    let start: Double
+    let calendar: EventCalendar
+    /// The `day` of the event that is being read.
+    var day: NumberOrName?
+
+    /// - Parameter cacheRunEnd: `nil` for a played run.
+    init(of scenario: JSONValue?, start: Double, cacheRunEnd: Double?) {
+      let viewers = scenario?["viewers"]
+      let hasTable = ["sessions", "like"].contains { viewers?[$0].map { $0 != .text("") && $0 != .null } == true }
+      let recordStart = viewers?["record"]?["start"].flatMap(timeOfDay) ?? start
+      let skipped = Int(viewers?["record"]?["skip_days"]?.plainText ?? "") ?? 0
+      self.start = start
+      calendar = EventCalendar(
+        start: .seconds(start), weekday: Weekday(rawValue: scenario?["weekday"]?.plainText ?? "") ?? .monday,
+        firstDay: 1 + (hasTable ? skipped + (start < recordStart ? 1 : 0) : 0),
+        cacheRunDuration: cacheRunEnd.map { .seconds($0) })
+    }
   }
 
   /// Longer runs have days on their axis.
@@ -48,7 +63,7 @@ struct ScenarioTimeline {
       if let duration = scenario["duration"].flatMap(Self.duration) { end = duration }
     }
     let isCachesOnly = scenario?["fidelity"]?.plainText == SimulationMode.caches.rawValue
-    let clock = Clock(start: start ?? 0, lastDayEnds: isCachesOnly ? end : nil)
+    let clock = Clock(of: scenario, start: start ?? 0, cacheRunEnd: isCachesOnly && end.isFinite ? end : nil)
     axis =
       end.isFinite && end > Self.longestOnClock
       ? ChartAxis("simulated time", unit: "d", scale: .elapsed)
@@ -118,6 +133,12 @@ struct ScenarioTimeline {
     switch value {
     case .array(let items): for item in items { collect(item, name: name, on: clock, into: &spans) }
     case .object(let members):
+      var clock = clock
+      switch value["day"] {
+      case .text(let name)?: clock.day = .name(name)
+      case .integer(let number)?: clock.day = .number(Int(number))
+      default: break
+      }
       if let at = value["at"].flatMap({ moment($0, on: clock) }) {
         spans.append(span(members, name: name, at: at, on: clock))
       }
@@ -166,11 +187,7 @@ struct ScenarioTimeline {
 
   /// Seconds since the start of a time of day (the next one after the start) or of a span.
   private static func moment(_ value: JSONValue, on clock: Clock) -> Double? {
-    if let time = timeOfDay(value) {
-      let first = time < clock.start ? time - clock.start + daySeconds : time - clock.start
-      return first + (clock.lastDayEnds.map { max(0, (($0 - first) / daySeconds).rounded(.up) - 1) * daySeconds } ?? 0)
-    }
-    return duration(value)
+    timeOfDay(value).map { clock.calendar.moment(.seconds($0), on: clock.day).seconds } ?? duration(value)
   }
 
   private static func timeOfDay(_ value: JSONValue) -> Double? {

@@ -103,9 +103,10 @@ extension SiteAudience {
     }
     guard run.requests > 0 else { return 0 }
 
+    let home = observer.owner(of: viewer)
     observer.count(
       &run, title: Int(viewer.pointee.choice.title), codec: Int(viewer.pointee.choice.codec),
-      home: Int(viewer.pointee.name.home))
+      home: home)
     viewer.pointee.viewerEvents.requestIsOver()
     if run.segments > 0 {
       viewer.pointee.download.rest()

@@ -114,7 +114,9 @@ struct VisitSessions {
     own = VisitBatch(place: home)
     for index in batches.indices {
       let (place, bytes) = (batches[index].place, batches[index].audience.wantedBytes)
-      batches[index].wanted.add(bytes, home: home, at: place)
+      let byTitle = bytesRoutedByTitle(in: batches[index])
+      batches[index].wanted.add(bytes - byTitle, home: home, at: place)
+      batches[index].wanted.add(byTitle, home: place, at: place)
     }
     let drawn = batches
     usedPlaces = drawn.map(\.place)
@@ -122,6 +124,16 @@ struct VisitSessions {
     batches = []
     _ = batch(for: home)
     return drawn
+  }
+
+  /// The bytes of a batch that its place serves because `cdn.hot_titles` gives it their titles.
+  private func bytesRoutedByTitle(in batch: VisitBatch) -> Int64 {
+    guard let titles = steering.titles, titles.isProvider(batch.place, ofSite: home) else { return 0 }
+    return batch.runs.reduce(0) { sum, run in
+      guard !run.isAbandoned, titles.provider(ofTitle: run.next.title, site: home, at: window.lowerBound) == batch.place
+      else { return sum }
+      return sum + Int64(run.segmentBytes) * Int64(run.count) * Int64(run.weight)
+    }
   }
 
   /// The index of a place's batch, which is begun if there is none.

@@ -50,22 +50,11 @@ package struct CacheRun {
   /// The failure of a plug-in in the first scenario.
   var pluginFailure: PolicyFailure? { batches.plans[0].pluginFailure.value }
 
-  /// The record of each scenario; `nil` if the run was stopped.
+  /// The record of each scenario, without its month; `nil` if the run was stopped.
   ///
   /// - Parameter keepsGoing: told the share of the work that is done.
-  package func run(jobs: Int, keepsGoing: (Double) -> Bool) -> [RunRecord]? {
-    guard let found = traffic(jobs: jobs, keepsGoing: keepsGoing) else { return nil }
-    var records = found.indices.map { record(of: $0, found[$0]) }
-    do {
-      let days = try BilledDays.of(
-        batches.plans.map(\.scenario), histories: batches.plans.map(\.historyTraffic),
-        own: records.map(\.cacheRun?.traffic), in: world, jobs: jobs
-      ) { keepsGoing(1) }
-      for index in records.indices { records[index].billedDays = days[index] }
-    } catch {
-      for index in records.indices { records[index].pluginFailure = records[index].pluginFailure ?? error }
-    }
-    return keepsGoing(1) ? records : nil
+  func records(jobs: Int, keepsGoing: (Double) -> Bool) -> [RunRecord]? {
+    traffic(jobs: jobs, keepsGoing: keepsGoing).map { found in found.indices.map { record(of: $0, found[$0]) } }
   }
 
   /// The record of a run that was stopped; some of its sites have not begun, so nothing is observed.

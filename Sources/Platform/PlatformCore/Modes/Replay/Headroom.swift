@@ -78,11 +78,10 @@ package struct Headroom: Sendable {
   private static func trials(of load: NormalLoad) -> [FailureTrial] {
     let accounts = load.accounts
     let topology = load.topology
-    let run = load.scenario.headroomRun
-    let events = run.events.map(run.span)
     // The warm-up of a very large record has periods of an hour, which are too long for a trial.
-    let short = accounts.periods.indices.filter { accounts.periods[$0].seconds < 1_800 }
-    let candidates = [short, short.filter { !events.contains(where: accounts.periods[$0].overlaps) }]
+    let candidates = [Array(accounts.periods.indices), load.ordinaryPeriods].map { periods in
+      periods.filter { accounts.periods[$0].seconds < 1_800 }
+    }
     let regions = topology.sites.map {
       load.scenario.viewers.recording == nil ? load.scenario.regionNumber(ofSite: $0) : $0
     }

@@ -16,6 +16,8 @@ package struct NormalLoad {
 
   let scenario: Scenario
   let accounts: TrafficAccounts
+  /// The numbers of the periods without events.
+  let ordinaryPeriods: [Int]
   var topology: Topology { accounts.topology }
   /// The links of the sites, caches and providers that can fail; a provider that serves nobody is not among them.
   var fallible: [Int] {
@@ -24,8 +26,19 @@ package struct NormalLoad {
   }
   private let routing: VisitRouting
 
-  package init(_ accounts: TrafficAccounts, of scenario: Scenario) {
+  /// - Parameter month: that of the scenario's `headroomRun`.
+  package init(_ month: MonthAccounts, of scenario: Scenario) {
     self.scenario = scenario
+    // A failure can only be tried at a time that the run has.
+    let (run, loads) = (scenario.headroomRun, month.loads)
+    let occurrences = run.occurrences
+    var accounts = loads.measured
+    ordinaryPeriods = accounts.periods.indices.filter { index in
+      !occurrences.contains { $0.span.overlaps(loads.measured.periods[index]) }
+    }
+    for events in [loads.firstEvents, loads.laterEvents] {
+      accounts.append(events.filter { $0.lowerBound >= .zero && $0.upperBound <= .zero + run.duration })
+    }
     self.accounts = accounts
     routing = VisitRouting(scenario)
   }

@@ -19,16 +19,22 @@ extension Scenario {
     } else {
       // A short run becomes the warm-up, so that its events recur whole a day later.
       let zones = regions.map(\.timeZone)
-      let days: Int64 = hasUnlikeWeekdays && (zones.max() ?? 0) - (zones.min() ?? 0) > 2 ? 2 : 1
+      var days: Int64 = hasUnlikeWeekdays && (zones.max() ?? 0) - (zones.min() ?? 0) > 2 ? 2 : 1
+      // Events on several weekdays need a whole week of ordinary days, besides the day of their first occurrence.
+      let changesWeekday = calm.events.contains { ($0.every ?? .week).remainder(of: .week) > .zero }
+      if hasUnlikeWeekdays, changesWeekday || calm.hasDatedEvents { days = 8 }
+      let short = calm.hasDatedEvents ? duration : calm.endOfEvents.sinceStart
       run = cacheRun(
-        measuring: max(measured, .day * days), after: measured < .day ? calm.endOfEvents.sinceStart : warmup,
+        measuring: max(measured, .day * days), after: measured < .day ? short : warmup,
         events: .measured(withFailures: false))
       if hasUnlikeWeekdays, run.duration - run.warmup < .day * 7 { run = run.includingPeakOfWeek }
+      if case let end = run.endOfEvents.sinceStart, end > run.duration {
+        run = run.cacheRun(measuring: end - run.warmup, after: run.warmup, events: .unmoved(withFailures: false))
+      }
     }
     run.cdn.steering?.above = nil
     run.cdn.givenOverflow?.above = 1e12
     run.scale.viewers = 1
-    run.needsOnlyDemand = true
     return run
   }
 

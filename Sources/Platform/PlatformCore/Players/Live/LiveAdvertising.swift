@@ -17,8 +17,10 @@ struct LiveAdvertising: Sendable {
   /// Segments of the channel that give way.
   private let breaks: [Range<Int>]
 
-  /// - Parameter channel: the stream that the films interrupt.
-  init(_ settings: LiveAdvertisingSettings, place: Int, in channel: LiveStream, _ scenario: Scenario) {
+  /// - Parameters:
+  ///   - channel: the stream that the films interrupt.
+  ///   - moment: returns the simulated time of a time of day.
+  init(_ settings: LiveAdvertisingSettings, place: Int, in channel: LiveStream, moment: (SimDuration) -> SimTime) {
     self.place = place
     let segment = channel.segmentDuration
     segmentsPerFilm = max(1, Int((settings.film.seconds / segment.seconds).rounded()))
@@ -29,7 +31,7 @@ struct LiveAdvertising: Sendable {
       begins: .zero - length, segmentDuration: segment, chunkDuration: channel.chunkDuration, window: length,
       segmentCount: segmentsPerFilm * filmCount)
     breaks = settings.breaks.map { pause in
-      let first = Int(max(.zero, channel.media(at: scenario.moment(pause.at))).nanoseconds / segment.nanoseconds)
+      let first = Int(max(.zero, channel.media(at: moment(pause.at))).nanoseconds / segment.nanoseconds)
       return first..<first + max(1, Int((pause.length.seconds / segment.seconds).rounded()))
     }
   }

@@ -82,7 +82,7 @@ final class LiveCrowd: Sendable {
         add("live/\(channel.name)", curve.arrivals(share: part))
         continue
       }
-      let (viewers, whistle) = (Double(wishes.viewers), wishes.halfTime.map { scenario.moment($0.at) })
+      let (viewers, whistle) = (Double(wishes.viewers), wishes.halfTime.map { scenario.moment($0.at, of: channel) })
       add(
         "live/\(channel.name)",
         wave(of: viewers, from: scenario.gathering(of: channel, stream), rise: wishes.rise, fall: wishes.fall),
@@ -127,7 +127,7 @@ extension Scenario {
     if let knots = AudienceCurve(of: channel, in: self)?.knots {
       return .seconds(knots[max(1, knots.firstIndex { $0.viewers > 0 } ?? 1) - 1].timeS)
     }
-    return channel.audience.at.map { moment(SimDuration(nanoseconds: $0)) } ?? max(.zero, stream.begins)
+    return channel.audience.at.map { moment(SimDuration(nanoseconds: $0), of: channel) } ?? max(.zero, stream.begins)
   }
 
   /// The viewers of a channel that one visit stands for; enough visits remain for smooth shares and peaks.

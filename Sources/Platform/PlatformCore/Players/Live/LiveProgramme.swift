@@ -168,7 +168,7 @@ extension Scenario {
   func schedule(of channel: LiveChannelSettings) -> LiveStream {
     // Whoever comes first finds a full time-shift window on a channel that has been on for long.
     let begins =
-      channel.start.map { moment(SimDuration(nanoseconds: $0)) }
+      channel.start.map { moment(SimDuration(nanoseconds: $0), of: channel) }
       ?? SimTime.zero - channel.segment * (channel.window.nanoseconds / channel.segment.nanoseconds + 10)
     // Nobody gets to the end of a channel that lasts longer than the run.
     let length =
@@ -186,7 +186,7 @@ extension Scenario {
     return live.indices.map { number in
       guard let settings = live[number].advertising else { return nil }
       defer { place += 1 }
-      return LiveAdvertising(settings, place: place, in: streams[number], self)
+      return LiveAdvertising(settings, place: place, in: streams[number]) { moment($0, of: live[number]) }
     }
   }
 

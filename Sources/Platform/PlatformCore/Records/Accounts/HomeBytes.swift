@@ -3,6 +3,8 @@ import SimEngine
 /// The bytes that a site or a provider has delivered, by the home site of the viewers.
 struct HomeBytes: Sendable {
   /// To the site's own viewers, and to those of each other site.
+  ///
+  /// What `cdn.hot_titles` sends to a provider is that provider's own, because no site could take it.
   private(set) var own = 0.0
   private(set) var guests: [Int: Double] = [:]
 

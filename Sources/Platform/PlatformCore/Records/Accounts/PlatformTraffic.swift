@@ -15,6 +15,7 @@ final class PlatformTraffic {
   private(set) var caches: [Int: CacheFlow] = [:]
   private(set) var atOrigin = UpstreamRequests(windows: 0)
   private let groups: SiteGroups
+  private let requestsPerAudioObject: Double
 
   /// - Parameter scenario: it differs from that of the plan in cache settings at most.
   init(_ scenario: Scenario, _ plan: VisitPlan, windows: CacheRunWindows) {
@@ -22,6 +23,7 @@ final class PlatformTraffic {
     self.windows = windows
     topology = Topology(scenario)
     groups = plan.groups
+    requestsPerAudioObject = plan.model.profile.catalog.requestsPerAudioObject
   }
 
   /// - Parameter ledgers: those of the sites, of the providers if these fetch from the shield, and of the caches above.
@@ -136,6 +138,14 @@ final class PlatformTraffic {
     // The history has all viewers, and accounts have the simulated ones.
     let factor = windows.start < .zero ? scenario.scale.viewers : 1
     let wire = topology.wireFactor * factor
+    func requests(_ transfers: Transfers) -> Double {
+      (Double(transfers.segments) + Double(transfers.audioSegments) * requestsPerAudioObject) * factor
+    }
+    var all = VisitTotals()
+    for place in topology.places where scenario.hasLiveViewers {
+      for totals in sites[place]?.served ?? [] { all.add(totals) }
+    }
+    let playlists = all.manifests / Double(1 + all.live.segments)
     return TrafficAccounts(topology, of: scenario, periods: detailed.map { windows[$0] }) { link in
       let site = sites[link]
       let flow = caches[link]
@@ -152,6 +162,15 @@ final class PlatformTraffic {
         entry.filled = Double(traffic.filled.bytes) * factor
         entry.live = min(entry.sent, Double(traffic.live.requested.bytes) * (site == nil ? factor : wire))
         entry.liveFetched = Double(traffic.live.fetched.bytes) * factor
+        if let served = site?.served[window] {
+          // Each session loads a manifest first.
+          entry.requests = RequestCounts(
+            onDemand: requests(served.all) + (served.arrivals - served.liveArrivals) * factor,
+            live: requests(served.live) + (served.manifests + served.liveArrivals) * factor)
+        }
+        entry.upstreamRequests = RequestCounts(
+          onDemand: requests(traffic.fetched - traffic.live.fetched) + requests(traffic.filled),
+          live: requests(traffic.live.fetched) * (1 + playlists))
         entry.stored = flow == nil ? 0 : (entry.fetched - entry.liveFetched) * storedShares[window]
         return entry
       }

@@ -12,23 +12,24 @@ extension RunRecord {
     }
     let topology = Topology(scenario)
     guard !sites.isEmpty else { return TrafficAccounts(topology: topology, periods: [], rows: []) }
+    let perAudio = catalog.requestsPerAudioObject
+    let live = (sites + providers).compactMap { $0.snapshots.last?.totals.live }
+    let playlists = live.reduce(0) { $0 + Double($1.manifests) } / live.reduce(1) { $0 + Double($1.requests) }
+    func totals(of link: Int, at index: Int) -> LinkTraffic {
+      self.totals(of: link, at: index, topology, perAudio: perAudio, playlists: playlists)
+    }
     var accounts = TrafficAccounts(topology, of: scenario, periods: periods) { link in
       grid.accounts.map { span in
-        var entry = totals(of: link, at: span.end, topology)
-        if let start = span.start { entry.add(totals(of: link, at: start, topology), times: -1) }
+        var entry = totals(of: link, at: span.end)
+        if let start = span.start { entry.add(totals(of: link, at: start), times: -1) }
         return entry
       }
     }
-    // What `cdn.hot_titles` sends to a provider is the demand of that provider, because no site could take it.
-    let takesTitles =
-      sites.map { _ in false }
-      + scenario.providerPoints.map {
-        scenario.titleRouting?.uses($0.provider.name) == true
-      }
+    for (period, span) in grid.accounts.enumerated() { addManifests(of: span, to: &accounts.rows[period], topology) }
     for (link, place) in (sites + providers).enumerated() {
       for (period, span) in grid.accounts.enumerated() {
-        var delivered = takesTitles[link] ? HomeBytes() : place.snapshots[span.end].delivered
-        if let start = span.start, !takesTitles[link] { delivered.add(place.snapshots[start].delivered, times: -1) }
+        var delivered = place.snapshots[span.end].delivered
+        if let start = span.start { delivered.add(place.snapshots[start].delivered, times: -1) }
         // The link also carries headers and abandoned downloads, which are divided like the whole segments.
         let (sent, total) = (accounts.rows[period][link].sent, delivered.total)
         accounts.rows[period][link].demand += total >= 1 ? sent * delivered.own / total : sent
@@ -49,31 +50,7 @@ extension RunRecord {
     return accounts
   }
 
-  /// The accounts that limits rest on: the measured period, with the warm-up of a record, and the rest of all events.
-  ///
-  /// A played warm-up is left out, because its viewers slow down on a full link.
-  package func accountsForLimits(_ wholeRun: TrafficAccounts, measuredFrom: SimTime) -> (
-    measured: TrafficAccounts, events: TrafficAccounts
-  ) {
-    var measured = wholeRun.filter { $0.lowerBound >= measuredFrom }
-    var events = wholeRun.filter { _ in false }
-    if cacheRun != nil {
-      let early = scenario.events.map(scenario.span).filter { $0.lowerBound < measuredFrom }
-      if scenario.viewers.recording != nil {
-        measured = wholeRun.warmed(before: measuredFrom)
-      } else if !early.isEmpty {
-        events = wholeRun.warmed(before: measuredFrom).filter {
-          $0.lowerBound < measuredFrom && early.contains(where: $0.overlaps)
-        }
-      }
-      measured = measured.withShareOfLiveFetches(scenario)
-    }
-    events.periods += billedDays?.restOfEvents?.periods ?? []
-    events.rows += billedDays?.restOfEvents?.rows ?? []
-    return (measured, events.withShareOfLiveFetches(scenario))
-  }
-
-  /// What does not balance in the run's own accounts, in its counts by home site, or in the runs for its bill.
+  /// What does not balance in the run's own accounts, in its counts by home site, or in its month.
   package func violations(of accounts: TrafficAccounts) -> [String] {
     let miscounted = (sites + providers).filter { place in
       place.snapshots.contains {
@@ -81,11 +58,32 @@ extension RunRecord {
       }
     }
     return miscounted.map { "the bytes of \($0.name) by home site do not add up to those that it delivered" }
-      + [accounts, billedDays?.days, billedDays?.restOfEvents].flatMap { $0?.violations(in: scenario) ?? [] }
+      + accounts.violations(in: scenario) + (month?.violations(in: scenario) ?? [])
+  }
+
+  /// Adds the manifest that each session of a period loads first; the places answer these in proportion to their bytes.
+  private func addManifests(of span: ObservationGrid.Span, to row: inout [LinkTraffic], _ topology: Topology) {
+    var sessions: Int64 = 0
+    for place in topology.places {
+      let snapshots = place < sites.count ? sites[place].snapshots : providers[place - sites.count].snapshots
+      sessions += snapshots[span.end].totals.arrivals - (span.start.map { snapshots[$0].totals.arrivals } ?? 0)
+    }
+    let sent = topology.total(of: row).sent
+    for place in topology.places where sent > 0 {
+      let live = min(row[place].live, row[place].sent)
+      row[place].requests.onDemand += Double(sessions) * (row[place].sent - live) / sent
+      row[place].requests.live += Double(sessions) * live / sent
+    }
   }
 
   /// The running totals of a link at a snapshot.
-  private func totals(of link: Int, at index: Int, _ topology: Topology) -> LinkTraffic {
+  ///
+  /// - Parameters:
+  ///   - perAudio: the requests for each counted audio object.
+  ///   - playlists: the manifests and playlists that are loaded for each live segment.
+  private func totals(of link: Int, at index: Int, _ topology: Topology, perAudio: Double, playlists: Double)
+    -> LinkTraffic
+  {
     var entry = LinkTraffic()
     var cache = CacheTally()
     var live: CacheTally?
@@ -98,6 +96,10 @@ extension RunRecord {
       entry.possible = totals.possibleBytes
       entry.filled = Double(totals.fills.bytes)
       cache = totals.cache
+      entry.requests = RequestCounts(
+        onDemand: Double(totals.requests - totals.live.requests) + Double(cache[.audioRequests]) * perAudio,
+        live: Double(totals.live.requests) + Double(totals.live.manifests))
+      entry.upstreamRequests.onDemand = Double(totals.fills.segments)
     } else {
       let results = number < regionals.count ? regionals[number] : number == regionals.count ? shield : nil
       let tier = results?.snapshots
@@ -111,6 +113,9 @@ extension RunRecord {
     entry.stored = Double(cache[.writtenBytes])
     entry.live = Double(live?.requestedBytes ?? 0) * (number < 0 ? topology.wireFactor : 1)
     entry.liveFetched = Double(live?[.fetchedBytes] ?? 0)
+    let liveFetches = Double(live?[.fetched] ?? 0)
+    entry.upstreamRequests.onDemand += Double(cache[.fetched]) - liveFetches + Double(cache[.audioMisses]) * perAudio
+    entry.upstreamRequests.live = liveFetches * (1 + playlists)
     return entry
   }
 

@@ -1,47 +1,7 @@
 package import Scenarios
 package import SimEngine
 
-/// The bytes of one link, and of the cache behind it, in one period.
-package struct LinkTraffic: Sendable {
-  /// What the viewers who belong here request, wherever they are served.
-  package var demand = 0.0
-  /// The demand that nobody delivers.
-  ///
-  /// All demand is either that, or sent by some place.
-  package var unserved = 0.0
-  /// What the link carries, with headers if it goes to viewers, and what it could carry.
-  package var sent = 0.0
-  package var possible = 0.0
-  /// What cross traffic or a trace takes of the link besides `possible`; negative where a trace exceeds its mean.
-  package var cross = 0.0
-  /// Misses, the part of them that is written to disk, and fills.
-  package var fetched = 0.0
-  package var stored = 0.0
-  package var filled = 0.0
-  /// The live part of what it carries, and of the misses; a cache fetches each live segment once.
-  package var live = 0.0
-  package var liveFetched = 0.0
-
-  /// Of the titles on demand.
-  package var missRatio: Double { sent > live ? (fetched - liveFetched) / (sent - live) : 0 }
-  /// 0 while the link can carry nothing, and for a provider without a capacity.
-  package var utilisation: Double { possible > 0 ? sent / possible : 0 }
-
-  mutating func add(_ other: LinkTraffic, times factor: Double) {
-    demand += other.demand * factor
-    unserved += other.unserved * factor
-    sent += other.sent * factor
-    possible += other.possible * factor
-    cross += other.cross * factor
-    fetched += other.fetched * factor
-    stored += other.stored * factor
-    filled += other.filled * factor
-    live += other.live * factor
-    liveFetched += other.liveFetched * factor
-  }
-}
-
-/// The traffic of the simulated viewers by link and five minutes; bills, limits, peaks and headroom read nothing else.
+/// The traffic of the simulated viewers by link and five minutes.
 package struct TrafficAccounts: Sendable {
   package enum Flow: Sendable {
     case demand, unserved, sent, fetched, filled
@@ -59,7 +19,7 @@ package struct TrafficAccounts: Sendable {
   static let periodsPerDay = 288
 
   package let topology: Topology
-  /// In time order.
+  /// Those of one run are in time order.
   package var periods: [Range<SimTime>]
   /// By period and link.
   package var rows: [[LinkTraffic]]
@@ -84,7 +44,17 @@ package struct TrafficAccounts: Sendable {
     }
   }
 
-  /// The highest of these rates; 0 without periods.
+  /// The requests of some links together in each period; the flow is `sent`, `upstream` or `transit`.
+  package func requests(_ flow: Flow, of links: [Int]) -> [Double] {
+    guard flow != .sent else { return rows.map { row in links.reduce(0) { $0 + row[$1].requests.total } } }
+    let belowOrigin = (0..<topology.origin).filter {
+      topology.links[$0].parent == topology.origin && !topology.pricedOriginDelivery.contains($0)
+    }
+    let askers = flow == .transit ? belowOrigin : links
+    return rows.map { row in askers.reduce(0) { $0 + row[$1].upstreamRequests.total } }
+  }
+
+  /// The highest of the rates; 0 without periods.
   package func peak(_ flow: Flow, of links: [Int]) -> Double { rates(flow, of: links).max() ?? 0 }
 
   /// The highest utilisation of any of some links.
@@ -94,8 +64,16 @@ package struct TrafficAccounts: Sendable {
 
   /// The accounts of some of the periods.
   package func filter(_ isIncluded: (Range<SimTime>) -> Bool) -> TrafficAccounts {
-    let kept = periods.indices.filter { isIncluded(periods[$0]) }
-    return TrafficAccounts(topology: topology, periods: kept.map { periods[$0] }, rows: kept.map { rows[$0] })
+    self[periods.indices.filter { isIncluded(periods[$0]) }]
+  }
+
+  subscript(indices: [Int]) -> TrafficAccounts {
+    TrafficAccounts(topology: topology, periods: indices.map { periods[$0] }, rows: indices.map { rows[$0] })
+  }
+
+  package mutating func append(_ other: TrafficAccounts) {
+    periods += other.periods
+    rows += other.rows
   }
 
   /// The same demand, as if the caches had been warm before a time too.
@@ -114,7 +92,7 @@ package struct TrafficAccounts: Sendable {
       var (row, ratios) = (rows[period], [Int: Double]())
       for link in topology.caches {
         let mean = means[hour(period)][link]
-        row[link].filled = min(row[link].filled, mean.filled * periods[period].seconds / seconds[hour(period)])
+        row[link].setFilled(min(row[link].filled, mean.filled * periods[period].seconds / seconds[hour(period)]))
         if mean.sent > 0 { ratios[link] = min(row[link].missRatio, mean.missRatio) }
       }
       result.rows[period] = topology.traffic(
@@ -173,12 +151,11 @@ extension TrafficAccounts {
     // Shares of whole bytes are rounded down.
     let rounding = 1e4 * Double(topology.places.count)
     for (row, period) in zip(rows, periods) {
-      var all = LinkTraffic()
-      for place in topology.places { all.add(row[place], times: 1) }
-      guard abs(all.demand - all.sent - all.unserved) <= 1e-6 * all.demand + rounding else {
+      let all = topology.total(of: row)
+      guard abs(all.demand - all.sent - all.unserved - all.throttled) <= 1e-6 * all.demand + rounding else {
         return [
-          "before \(period.upperBound), a demand of \(all.demand) bytes is not the sum of \(all.sent) sent and "
-            + "\(all.unserved) unserved ones"
+          "before \(period.upperBound), a demand of \(all.demand) bytes is not the sum of \(all.sent) sent, "
+            + "\(all.unserved) unserved and \(all.throttled) throttled ones"
         ]
       }
       for site in topology.sites
@@ -209,68 +186,12 @@ extension TrafficAccounts {
         guard !topology.originDelivery.contains(link) else { continue }
         row[link].fetched -= excess
         row[link].liveFetched -= excess
+        row[link].upstreamRequests.live *= kept * copies
         row[parent].sent = max(0, row[parent].sent - excess)
         row[parent].live = max(0, row[parent].live - excess)
       }
       result.rows[period] = row
     }
-    return result
-  }
-}
-
-extension Topology {
-  fileprivate func sumSharedLinks(in row: inout [LinkTraffic]) {
-    for link in origin + 1..<links.count { row[link].sent = links[link].members.reduce(0) { $0 + row[$1].sent } }
-  }
-
-  /// The bytes that each place serves if the demand of a period takes some routes.
-  func served(_ row: [LinkTraffic], by routes: [VisitRouting.Route]) -> [Double] {
-    var served = places.map { sites.contains($0) ? 0 : row[$0].demand }
-    for site in sites {
-      for (place, share) in routes[site] { served[place] += row[site].demand * share }
-    }
-    return served
-  }
-
-  /// The live share of what viewers get in a period.
-  func liveShare(of row: [LinkTraffic]) -> Double {
-    min(1, places.reduce(0) { $0 + row[$1].live } / places.reduce(1) { $0 + row[$1].sent })
-  }
-
-  /// A period in which the places serve other bytes.
-  ///
-  /// Caches keep their miss ratios, except those that are given.
-  ///
-  /// - Parameters:
-  ///   - uncached: by site, the part of its bytes that no own cache holds.
-  ///   - bypassed: the caches above the edge that have failed.
-  func traffic(
-    like row: [LinkTraffic], serving served: [Double], missRatios: [Int: Double] = [:], uncached: [Int: Double] = [:],
-    bypassed: Set<Int> = []
-  ) -> [LinkTraffic] {
-    var (result, uncached) = (row, uncached)
-    let liveShare = liveShare(of: row)
-    for link in 0...origin {
-      result[link].sent = link < served.count ? served[link] : 0
-      let share = row[link].sent > 0 ? min(1, row[link].live / row[link].sent) : liveShare
-      result[link].live = (result[link].sent - uncached[link, default: 0]) * share
-    }
-    for link in 0..<origin {
-      let parent = links[link].parent ?? origin
-      let ratio = missRatios[link] ?? links[link].providerMissRatio ?? row[link].missRatio
-      var missed = (result[link].sent - result[link].live - uncached[link, default: 0]) * ratio
-      if let bytes = uncached[link].map({ sites.contains(link) ? $0 / wireFactor : $0 }) {
-        missed += bytes
-        uncached[parent, default: 0] += bytes
-      }
-      let before = row[link].fetched - row[link].liveFetched
-      if middle.contains(link), bypassed.contains(link) { result[link].liveFetched = result[link].live }
-      result[link].stored *= before > 0 ? missed / before : 0
-      result[link].fetched = missed + result[link].liveFetched
-      result[parent].sent += result[link].fetched + result[link].filled
-      result[parent].live += result[link].liveFetched
-    }
-    sumSharedLinks(in: &result)
     return result
   }
 }

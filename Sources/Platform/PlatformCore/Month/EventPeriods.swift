@@ -1,0 +1,159 @@
+import Scenarios
+import SimEngine
+
+/// Periods with events, each of which replaces the same time of an ordinary day some number of times.
+struct EventPeriods {
+  /// Returns the accounts of a period with played viewers, if it can be played.
+  typealias Player = (_ period: Range<SimTime>, _ occurrences: [Occurrence]) -> TrafficAccounts?
+
+  /// What is delivered, and what visits would get on ample links; the latter is `nil` if only players were simulated.
+  var billed: TrafficAccounts
+  var demand: TrafficAccounts?
+  var weights: [Double]
+  /// For each period, the time of the run that has its viewers on demand.
+  var simulatedIn: [Range<SimTime>]
+  var occurrences: [Occurrence]
+  /// The end of the periods that the run itself has played.
+  var playedUntil = SimTime(nanoseconds: .min)
+  /// The periods that were played for the month, and those of events that the links are clearly too small for.
+  private(set) var played: [Int] = []
+  private(set) var overloaded: [Int] = []
+
+  /// A smaller live event does not change how the other viewers are steered.
+  private static let leastPlayedShare = 0.1
+  /// Links that hold back more of an event count as overloaded; a crowd's first minute may cost this much.
+  private static let toleratedThrottling = 0.05
+
+  private var topology: Topology { billed.topology }
+
+  /// Periods of a cache run that count once.
+  init(_ accounts: TrafficAccounts, occurrences: [Occurrence]) {
+    (billed, demand, simulatedIn, self.occurrences) = (accounts, accounts, accounts.periods, occurrences)
+    weights = accounts.periods.map { _ in 1 }
+  }
+
+  /// Replaces the visits of the live events that overflow or fill a link by players, and notes what these do not get.
+  mutating func playCrowds(of scenario: Scenario, ordinary: OrdinaryDays, with play: Player) {
+    guard let demand else { return }
+    let limit = 0.99 * min(1, scenario.cdn.overflow?.above ?? 1, scenario.cdn.steering?.above ?? 1)
+    let links = Array(topology.places) + topology.shared + topology.vendors
+    let crowded = demand.rows.indices.filter { index in
+      let row = demand.rows[index]
+      guard links.contains(where: { row[$0].utilisation >= limit }) else { return false }
+      let (all, period) = (topology.total(of: row), demand.periods[index])
+      let usual = ordinary.periods(in: ordinary.slot(of: period.lowerBound)).first.map {
+        topology.total(of: ordinary.cycle.rows[$0.index]).live * period.seconds / TrafficAccounts.interval.seconds
+      }
+      return all.live - (usual ?? 0) >= Self.leastPlayedShare * all.sent
+    }.map { demand.periods[$0] }
+    for period in crowds(in: crowded) {
+      let indices = billed.periods.indices.filter { billed.periods[$0].overlaps(period) }
+      var members: [Occurrence] = []
+      // A run has each event once, so of two that meet the period it has the one that is on for longer.
+      for occurrence in occurrences.sorted(by: {
+        $0.span.clamped(to: period).seconds > $1.span.clamped(to: period).seconds
+      })
+      where occurrence.span.overlaps(period) && !members.contains(where: { $0.event.isSame(as: occurrence.event) }) {
+        members.append(occurrence)
+      }
+      let needsPlayers = crowded.contains { $0.overlaps(period) && $0.upperBound > playedUntil }
+      let end = period.upperBound.next(TrafficAccounts.interval)
+      let players = needsPlayers ? play(period.lowerBound..<end, members) : nil
+      if let players { deliver(as: players, in: indices.filter { billed.periods[$0].upperBound > playedUntil }) }
+      let viewers = members.reduce(0) { sum, member in
+        sum + (member.event.kind == .live ? member.event.number.map { scenario.live[$0].audience.viewers } ?? 0 : 0)
+      }
+      noteThrottling(
+        in: indices.filter { players != nil || billed.periods[$0].upperBound <= playedUntil }, of: demand,
+        viewers: Double(viewers) * PlatformScale(scenario: scenario).keptShare)
+    }
+  }
+
+  /// The times of the live events that have crowded periods; different events that overlap are played together.
+  private func crowds(in crowded: [Range<SimTime>]) -> [Range<SimTime>] {
+    let events = occurrences.filter { $0.event.kind == .live && crowded.contains(where: $0.span.overlaps) }
+    var groups: [(period: Range<SimTime>, members: [ScenarioEvent])] = []
+    for next in events.sorted(by: { $0.span.lowerBound < $1.span.lowerBound }) {
+      if let last = groups.last, last.period.overlaps(next.span), !last.members.contains(where: next.event.isSame) {
+        let end = max(last.period.upperBound, next.span.upperBound)
+        groups[groups.count - 1] = (last.period.lowerBound..<end, last.members + [next.event])
+      } else {
+        groups.append((next.span, [next.event]))
+      }
+    }
+    return groups.map(\.period)
+  }
+
+  /// Lets each place send what it did when played; the caches keep their miss ratios.
+  private mutating func deliver(as players: TrafficAccounts, in indices: [Int]) {
+    let topology = topology
+    for (index, row) in zip(indices, players.resampled(to: indices.map { billed.periods[$0] }).rows) {
+      let places = row[topology.places]
+      billed.rows[index] = topology.traffic(
+        like: billed.rows[index], serving: places.map(\.sent), live: places.map(\.live))
+      for place in topology.places { billed.rows[index][place].requests = row[place].requests }
+    }
+    played += indices
+  }
+
+  /// Counts the live bytes that players got less than visits as throttled, if that exceeds the sampling error.
+  private mutating func noteThrottling(in indices: [Int], of demand: TrafficAccounts, viewers: Double) {
+    let topology = topology
+    var (missing, wanted) = ([Double](), LinkTraffic())
+    for index in indices {
+      let (visits, players) = (topology.total(of: demand.rows[index]), topology.total(of: billed.rows[index]))
+      missing.append(visits.live + visits.unserved - players.live - players.unserved)
+      wanted.add(visits, times: 1)
+    }
+    let net = missing.reduce(0, +)
+    let isThrottled = net > (0.02 + 1 / max(1, viewers).squareRoot()) * wanted.live
+    for (index, bytes) in zip(indices, missing) {
+      topology.hold(back: isThrottled ? max(0, bytes) : 0, in: &billed.rows[index])
+    }
+    if isThrottled, net > Self.toleratedThrottling * wanted.demand { overloaded += indices }
+  }
+
+  /// The largest share of the demand during an event that full links hold back; `nil` if the demand is unknown.
+  ///
+  /// Where nobody was played, that is the traffic beyond the capacity of the links.
+  var throttledShare: Double? {
+    guard demand != nil else { return nil }
+    let amounts = billed.rows.map { row in
+      let all = topology.total(of: row)
+      return (held: all.throttled + topology.excess(in: row), demand: all.demand)
+    }
+    return occurrences.compactMap { occurrence -> Double? in
+      let during = amounts.indices.filter { billed.periods[$0].overlaps(occurrence.span) }
+      let wanted = during.reduce(0) { $0 + amounts[$1].demand * weights[$1] }
+      return wanted > 0 ? min(1, during.reduce(0) { $0 + amounts[$1].held * weights[$1] } / wanted) : nil
+    }.max()
+  }
+}
+
+extension Topology {
+  /// Divides throttled bytes among the places behind the fullest links, and makes the demand match what became of it.
+  fileprivate func hold(back bytes: Double, in row: inout [LinkTraffic]) {
+    let uses = places.map { place in
+      (Array(shared) + vendors).reduce(row[place].utilisation) {
+        links[$1].members.contains(place) ? max($0, row[$1].utilisation) : $0
+      }
+    }
+    let threshold = 0.9 * (uses.max() ?? 0)
+    let full = places.filter { uses[$0] >= threshold }
+    let sent = full.reduce(0) { $0 + row[$1].sent }
+    for place in full { row[place].throttled = sent > 0 ? bytes * row[place].sent / sent : bytes / Double(full.count) }
+    let all = total(of: row)
+    let outcome = all.sent + all.unserved + all.throttled
+    for place in places {
+      row[place].demand = all.demand > 0 ? row[place].demand * outcome / all.demand : outcome / Double(places.count)
+    }
+  }
+
+  /// The bytes beyond the capacity of the links; one viewer may be behind links of several kinds, so those do not add up.
+  fileprivate func excess(in row: [LinkTraffic]) -> Double {
+    [Array(sites) + vendors, Array(shared), Array(regionals), Array(regionals.upperBound..<origin), [origin]].map {
+      tier in
+      tier.reduce(0) { $0 + (row[$1].possible > 0 ? max(0, row[$1].sent - row[$1].possible) : 0) }
+    }.max() ?? 0
+  }
+}

@@ -1,0 +1,85 @@
+import NetModel
+import Scenarios
+import SimEngine
+import TextFormats
+
+/// The traffic of the viewers of one live event alone, at its first occurrence.
+struct EventAudience: Sendable {
+  let first: Occurrence
+  let accounts: TrafficAccounts
+}
+
+/// Makes the short runs of live events: the audience of a recurring one as visits, and a crowd with sampled players.
+///
+/// A cache run moves visits at once and never lowers their bit rates. A crowd arrives faster than steering reacts, and
+/// then stays where it is, so only players show what each place sends.
+struct EventRunner {
+  let world: WorldPlan
+  let jobs: Int
+
+  private struct Inputs: Equatable {
+    let scenario: Scenario
+    let pattern: SegmentPattern
+    let seed: UInt64
+    let replication: UInt64
+  }
+
+  /// Equal weekdays share a run, and so do designs that differ only in their caches or prices.
+  private static let recent = RecentValues<Inputs, TrafficAccounts?>(maxCount: 64)
+  /// More players than these are taken only to give each place its least number.
+  private static let mostPlayers = 2_000.0
+
+  /// `nil` if the run was stopped.
+  func audience(of first: Occurrence, in scenario: Scenario, keepsGoing: () -> Bool) -> EventAudience? {
+    let accounts = shared(scenario.audienceRun(of: first)) { run in
+      let visits = try? CacheRun([run], pattern: world.pattern, edgeTrace: world.edgeTrace, identity: identity)
+      return visits?.traffic(jobs: jobs) { _ in keepsGoing() }?.first?.traffic.accounts.withShareOfLiveFetches(run)
+    }
+    return accounts.map { EventAudience(first: first, accounts: $0) }
+  }
+
+  /// The accounts of a period with played viewers; `nil` if they cannot be sampled, or the run was stopped.
+  func play(_ period: Range<SimTime>, with occurrences: [Occurrence], in scenario: Scenario, keepsGoing: () -> Bool)
+    -> TrafficAccounts?
+  {
+    guard let played = scenario.playedRun(of: period, with: occurrences) else { return nil }
+    return shared(played) { run in
+      var sampled = run
+      sampled.viewers.chosenSampleRate = .number(sampleRate(of: run))
+      var options = RunOptions(jobs: jobs)
+      (options.restarts, options.tolerance) = (false, .infinity)
+      options.purpose.isCutShort = true
+      let platform = try? World(
+        scenario: sampled, pattern: world.pattern, edgeTrace: world.edgeTrace, identity: identity)
+      guard let record = platform?.run(options, keepsGoing: { _ in keepsGoing() }),
+        record.reached == .zero + run.duration
+      else { return nil }
+      return record.accounts(in: ObservationGrid(record.counters.moments, of: sampled))
+    }
+  }
+
+  private var identity: RunIdentity { RunIdentity(seed: world.identity.seed, replication: world.identity.replication) }
+
+  /// The accounts of a short run, in the time of the run that is billed.
+  private func shared(_ run: EventRun, simulate: (Scenario) -> TrafficAccounts?) -> TrafficAccounts? {
+    let inputs = Inputs(
+      scenario: run.scenario, pattern: world.pattern, seed: world.identity.seed, replication: world.identity.replication
+    )
+    guard var accounts = Self.recent.value(for: inputs, compute: { simulate(run.scenario) }) else { return nil }
+    accounts.periods = accounts.periods.map { $0.later(by: run.start.sinceStart) }
+    return accounts
+  }
+
+  private func sampleRate(of scenario: Scenario) -> Int {
+    let forecast = TrafficForecast.shared(scenario: scenario, pattern: world.pattern, seed: world.identity.seed)
+    let viewers = forecast.rates.map { ($0.max() ?? 0) / forecast.ratePerViewer }
+    let (all, least) = (viewers.reduce(0, +), Double(ViewerSample.leastPlayers))
+    let everyPlace = least * Double(Topology(scenario).places.count)
+    let rate = max(min((viewers.min() ?? 0) / least, all / everyPlace), all / max(Self.mostPlayers, everyPlace))
+    return Int(rate >= 1 ? min(rate, Double(ViewerSettings.highestSampleRate)) : 1)
+  }
+}
+
+extension Range<SimTime> {
+  func later(by time: SimDuration) -> Range<SimTime> { lowerBound + time..<upperBound + time }
+}

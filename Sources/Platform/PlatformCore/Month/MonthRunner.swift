@@ -1,0 +1,107 @@
+import CDNModel
+import NetModel
+package import Scenarios
+import SimEngine
+
+/// Simulates the parts of a `MonthPlan` that a finished run does not contain.
+struct MonthRunner {
+  let world: WorldPlan
+  let jobs: Int
+
+  /// A separate day samples about this many requests, unless the smallest disk then holds fewer samples than this.
+  private static let sampledRequests = 500_000.0
+  private static let leastResident = 100.0
+
+  /// Gives finished records of the same viewers their months, or marks them as interrupted.
+  ///
+  /// - Parameter histories: the traffic of each record's history.
+  func complete(_ records: inout [RunRecord], histories: [PlatformTraffic?], keepsGoing: () -> Bool) {
+    guard world.scenario.kind == .platform else { return }
+    var isStopped = false
+    func goesOn() -> Bool {
+      isStopped = isStopped || !keepsGoing()
+      return !isStopped
+    }
+    let plans = records.map { MonthPlan($0.scenario, purpose: $0.purpose) }
+    let separate = plans.map { plan -> Scenario? in if case .separate(let run, _) = plan.days { run } else { nil } }
+    let days = simulate(separate, beside: &records, keepsGoing: goesOn)
+    let events = simulate(plans.map(\.eventRun), beside: &records, keepsGoing: goesOn)
+    let runner = EventRunner(world: world, jobs: jobs)
+    for (index, plan) in plans.enumerated() where !isStopped {
+      let record = records[index]
+      var ordinary = days[index]
+      if case .history = plan.days {
+        histories[index]?.finish()
+        ordinary = histories[index]
+      }
+      var parts = MonthParts(record, plan: plan, days: ordinary, events: events[index]?.accounts)
+      for first in plan.firstOccurrences where first.event.every != nil {
+        parts.audiences += [runner.audience(of: first, in: record.scenario, keepsGoing: goesOn)].compactMap(\.self)
+      }
+      records[index].month = MonthAccounts(parts) { period, occurrences in
+        runner.play(period, with: occurrences, in: record.scenario, keepsGoing: goesOn)
+      }
+    }
+    for index in records.indices where isStopped {
+      records[index].month = nil
+      records[index].wasInterrupted = true
+    }
+  }
+
+  /// The traffic of a cache run for each record that needs one; runs with the same sampling rate share their visits.
+  private func simulate(_ runs: [Scenario?], beside records: inout [RunRecord], keepsGoing: () -> Bool)
+    -> [PlatformTraffic?]
+  {
+    var found = [PlatformTraffic?](repeating: nil, count: runs.count)
+    var batches: [Int: [(index: Int, run: Scenario)]] = [:]
+    for case (let index, var run?) in runs.enumerated() {
+      let scenario = records[index].scenario
+      run.cdn.edge.refillInterval = scenario.refillIntervalOfBilledDay ?? run.cdn.edge.refillInterval
+      run.cdn.chosenSampleRate = sampleRate(of: run, beside: scenario)
+      batches[run.cdn.chosenSampleRate, default: []].append((index, run))
+    }
+    for batch in batches.keys.sorted().compactMap({ batches[$0] }) {
+      do throws(PolicyFailure) {
+        let run = try CacheRun(
+          batch.map(\.run), pattern: world.pattern, edgeTrace: world.edgeTrace, identity: world.identity)
+        let traffic = run.traffic(skipsEqualGroups: batch[0].run.failures.isEmpty, jobs: jobs) { _ in keepsGoing() }
+        for (member, own) in zip(batch, traffic ?? []) { found[member.index] = own.traffic }
+        for (member, plan) in zip(batch, run.batches.plans) {
+          records[member.index].pluginFailure = records[member.index].pluginFailure ?? plan.pluginFailure.value
+        }
+      } catch {
+        // A played run then has a bill that is labelled as a rough estimate.
+        for member in batch where records[member.index].cacheRun != nil {
+          records[member.index].pluginFailure = records[member.index].pluginFailure ?? error
+        }
+      }
+    }
+    return found
+  }
+
+  private func sampleRate(of run: Scenario, beside scenario: Scenario) -> Int {
+    let catalog = world.catalog
+    // The events of a few minutes are sampled as coarsely as the day, and take that much less time.
+    var day = run
+    day.duration = max(run.duration, scenario.warmup + .day)
+    let sessions = ViewerSample.expectedSessions(day) * (1 + run.cdn.history / .day)
+    let requests = sessions * scenario.regularSessionS / catalog.meanSegmentSeconds
+    let coarsest = SegmentSample.residentSegments(scenario: run, catalog: catalog) / Self.leastResident
+    let rate = SegmentSample.prime(atMost: min(997, requests / Self.sampledRequests, coarsest))
+    return max(rate, SegmentSample.rate(scenario: scenario, catalog: catalog))
+  }
+}
+
+extension CacheRun {
+  /// The record of each scenario with its month; `nil` if the run was stopped.
+  ///
+  /// - Parameter keepsGoing: receives the share of the work that is done.
+  package func run(for purpose: RunPurpose = RunPurpose(), jobs: Int, keepsGoing: (Double) -> Bool) -> [RunRecord]? {
+    guard var records = records(jobs: jobs, keepsGoing: keepsGoing) else { return nil }
+    for index in records.indices { records[index].purpose = purpose }
+    MonthRunner(world: world, jobs: jobs).complete(&records, histories: batches.plans.map(\.historyTraffic)) {
+      keepsGoing(1)
+    }
+    return keepsGoing(1) && !records[0].wasInterrupted ? records : nil
+  }
+}

@@ -1,0 +1,38 @@
+package import Scenarios
+package import SimEngine
+
+extension Scenario {
+  /// Whether a run of several days has events before its last two, and so too few ordinary days of its own.
+  var hasEventsAmongItsDays: Bool { duration - warmup >= .day * 2 && firstEvent < .zero + duration - .day * 2 }
+
+  /// The whole days before the first event that the bill of a long run rests on; whole weeks if the weekdays differ.
+  ///
+  /// They are as many as are measured, and so may begin in the last day of the warm-up.
+  var billedDaysOfRun: Range<SimTime>? {
+    guard duration >= .day, !hasEventsAmongItsDays else { return nil }
+    let end = firstEvent.next(TrafficAccounts.interval) - TrafficAccounts.interval
+    var days = Int64(min(max(1, (duration - warmup) / .day), end.sinceStart / .day))
+    if days > 7, hasUnlikeWeekdays { days -= days % 7 }
+    return days > 0 ? end - .day * days..<end : nil
+  }
+
+  /// The last days of the history that the bill of a shorter run rests on: a third of them, and never the first.
+  var billedDaysOfHistory: Int {
+    guard cdn.history >= .day * 2, billedDaysOfRun == nil, !hasEventsAmongItsDays else { return 0 }
+    return max(1, min(7, Int(cdn.history / .day) / 3))
+  }
+
+  /// The longer interval between the refills of a separately billed day; `nil` if the scenario's own takes little time.
+  ///
+  /// Each refill forecasts all titles at every site. The day has at most ten times the refills of the run, and 48 or more.
+  package var refillIntervalOfBilledDay: SimDuration? {
+    let edge = cdn.edge
+    guard kind == .platform, edge.placesFiles, edge.forecasterKind == .periodic, billedDaysOfRun == nil else {
+      return nil
+    }
+    let forecasts = Double(catalog.titles * simulatedEdgeSites) * (edge.forecaster.hasPrefix("learned") ? 10 : 1)
+    let refills = max(48, 10 * (duration / edge.refillInterval), 500_000 / max(1, forecasts))
+    let interval = SimDuration.seconds(60 * (1_440 / refills).rounded(.down))
+    return interval > edge.refillInterval ? interval : nil
+  }
+}

@@ -1,0 +1,64 @@
+/// The requests for titles on demand and for live channels, with their manifests and playlists.
+package struct RequestCounts: Sendable {
+  package var onDemand = 0.0
+  package var live = 0.0
+
+  package var total: Double { onDemand + live }
+}
+
+/// The bytes and requests of one link, and of the cache behind it, in one period.
+package struct LinkTraffic: Sendable {
+  /// What the viewers who belong here request, wherever they are served.
+  ///
+  /// All demand is sent by some place, unserved or throttled.
+  package var demand = 0.0
+  /// The demand that nobody delivers.
+  package var unserved = 0.0
+  /// What a played crowd would also have got from this place, if no link had been full.
+  package var throttled = 0.0
+  /// What the link carries, with headers if it goes to viewers, and what it could carry.
+  package var sent = 0.0
+  package var possible = 0.0
+  /// What cross traffic or a trace takes of the link besides `possible`; negative where a trace exceeds its mean.
+  package var cross = 0.0
+  /// Misses, the part of them that is written to disk, and fills.
+  package var fetched = 0.0
+  package var stored = 0.0
+  package var filled = 0.0
+  /// The live part of what it carries, and of the misses; a cache fetches each live segment once.
+  package var live = 0.0
+  package var liveFetched = 0.0
+  /// The requests of viewers that a place answers, and those that a cache makes for its misses and fills.
+  package var requests = RequestCounts()
+  package var upstreamRequests = RequestCounts()
+
+  /// Of the titles on demand.
+  package var missRatio: Double { sent > live ? (fetched - liveFetched) / (sent - live) : 0 }
+  /// 0 while the link can carry nothing, and for a provider without a capacity.
+  package var utilisation: Double { possible > 0 ? sent / possible : 0 }
+
+  mutating func add(_ other: LinkTraffic, times factor: Double) {
+    demand += other.demand * factor
+    unserved += other.unserved * factor
+    throttled += other.throttled * factor
+    sent += other.sent * factor
+    possible += other.possible * factor
+    cross += other.cross * factor
+    fetched += other.fetched * factor
+    stored += other.stored * factor
+    filled += other.filled * factor
+    live += other.live * factor
+    liveFetched += other.liveFetched * factor
+    requests.onDemand += other.requests.onDemand * factor
+    requests.live += other.requests.live * factor
+    upstreamRequests.onDemand += other.upstreamRequests.onDemand * factor
+    upstreamRequests.live += other.upstreamRequests.live * factor
+  }
+
+  /// Changes the fills, and their requests in proportion.
+  mutating func setFilled(_ bytes: Double) {
+    let misses = fetched - liveFetched
+    if misses + filled > 0 { upstreamRequests.onDemand *= (misses + bytes) / (misses + filled) }
+    filled = bytes
+  }
+}

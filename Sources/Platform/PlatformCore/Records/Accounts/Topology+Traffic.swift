@@ -1,0 +1,96 @@
+// What one period of the accounts becomes with other routes or miss ratios.
+
+extension Topology {
+  func sumSharedLinks(in row: inout [LinkTraffic]) {
+    for link in origin + 1..<links.count { row[link].sent = links[link].members.reduce(0) { $0 + row[$1].sent } }
+  }
+
+  /// The sum of all places.
+  func total(of row: [LinkTraffic]) -> LinkTraffic {
+    places.reduce(into: LinkTraffic()) { $0.add(row[$1], times: 1) }
+  }
+
+  /// The bytes that each place serves if the demand of a period takes some routes.
+  func served(_ row: [LinkTraffic], by routes: [VisitRouting.Route]) -> [Double] {
+    served(row[places].map(\.demand), by: routes)
+  }
+
+  /// The same for the demand of each place.
+  func served(_ demand: [Double], by routes: [VisitRouting.Route]) -> [Double] {
+    var served = places.map { sites.contains($0) ? 0 : demand[$0] }
+    for site in sites {
+      for (place, share) in routes[site] { served[place] += demand[site] * share }
+    }
+    return served
+  }
+
+  /// The live part of each place's demand; the demand of a provider is for titles, and so has none.
+  func liveDemand(in row: [LinkTraffic]) -> [Double] {
+    let (live, wanted) = (places.reduce(0) { $0 + row[$1].live }, sites.reduce(0) { $0 + row[$1].demand })
+    return places.map { sites.contains($0) && wanted > 0 ? row[$0].demand * min(1, live / wanted) : 0 }
+  }
+
+  /// A period in which the places serve other bytes.
+  ///
+  /// Caches keep their miss ratios, except those that are given, and requests keep their sizes.
+  ///
+  /// - Parameters:
+  ///   - live: by place, the live part of its bytes; if omitted, each keeps its live share.
+  ///   - uncached: by site, the part of its bytes that no own cache holds.
+  ///   - bypassed: the caches above the edge that have failed.
+  func traffic(
+    like row: [LinkTraffic], serving served: [Double], live: [Double]? = nil, missRatios: [Int: Double] = [:],
+    uncached: [Int: Double] = [:], bypassed: Set<Int> = []
+  ) -> [LinkTraffic] {
+    var (result, uncached) = (row, uncached)
+    let all = total(of: row)
+    let liveShare = min(1, all.live / (1 + all.sent))
+    // A link that had no such bytes has the requests per byte of all viewers.
+    let perByte = RequestCounts(
+      onDemand: all.requests.onDemand / max(1, all.sent - all.live), live: all.requests.live / max(1, all.live))
+    func requests(_ count: Double, for bytes: Double, were earlier: Double, else usual: Double) -> Double {
+      bytes * (earlier >= 1 ? count / earlier : usual)
+    }
+    for link in 0...origin {
+      result[link].sent = link < served.count ? served[link] : 0
+      let share = row[link].sent > 0 ? min(1, row[link].live / row[link].sent) : liveShare
+      result[link].live = (result[link].sent - uncached[link, default: 0]) * share
+    }
+    let busiest = places.max { row[$0].liveFetched < row[$1].liveFetched }.map { row[$0] } ?? LinkTraffic()
+    for place in places {
+      if let live {
+        result[place].live = min(live[place], served[place])
+        // A place that had no live viewers fetches what the others do.
+        let like = row[place].liveFetched > 0 ? row[place] : busiest
+        let share = like.liveFetched > 0 ? min(1, result[place].live / like.liveFetched) : 0
+        result[place].liveFetched = like.liveFetched * share
+        result[place].upstreamRequests.live = like.upstreamRequests.live * share
+      }
+      let (old, new) = (row[place], result[place])
+      result[place].requests = RequestCounts(
+        onDemand: requests(
+          old.requests.onDemand, for: new.sent - new.live, were: old.sent - old.live, else: perByte.onDemand),
+        live: requests(old.requests.live, for: new.live, were: old.live, else: perByte.live))
+    }
+    for link in 0..<origin {
+      let parent = links[link].parent ?? origin
+      let ratio = missRatios[link] ?? links[link].providerMissRatio ?? row[link].missRatio
+      var missed = (result[link].sent - result[link].live - uncached[link, default: 0]) * ratio
+      if let bytes = uncached[link].map({ sites.contains(link) ? $0 / wireFactor : $0 }) {
+        missed += bytes
+        uncached[parent, default: 0] += bytes
+      }
+      let (before, filled) = (row[link].fetched - row[link].liveFetched, row[link].filled)
+      if middle.contains(link), bypassed.contains(link) { result[link].liveFetched = result[link].live }
+      result[link].stored *= before > 0 ? missed / before : 0
+      result[link].fetched = missed + result[link].liveFetched
+      result[link].upstreamRequests.onDemand = requests(
+        row[link].upstreamRequests.onDemand, for: missed + filled, were: before + filled,
+        else: perByte.onDemand * wireFactor)
+      result[parent].sent += result[link].fetched + filled
+      result[parent].live += result[link].liveFetched
+    }
+    sumSharedLinks(in: &result)
+    return result
+  }
+}

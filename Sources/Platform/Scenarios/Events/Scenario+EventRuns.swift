@@ -1,0 +1,90 @@
+package import SimEngine
+
+/// A short run that stands for one period of a longer one.
+package struct EventRun: Sendable {
+  package var scenario: Scenario
+  /// The time of the longer run at which it starts.
+  package let start: SimTime
+}
+
+extension Scenario {
+  /// A played live event begins no later than this after a failure or a premiere that overlaps it.
+  private static var longestLead: SimDuration { .seconds(6 * 3_600) }
+  private static var step: SimDuration { .seconds(300) }
+
+  /// The viewers of one live event and nobody else, as a cache run.
+  package func audienceRun(of occurrence: Occurrence) -> EventRun {
+    var alone = self
+    alone.viewers.removeRecording()
+    var run = alone.eventRun(until: occurrence.span.upperBound + Self.step, with: [occurrence])
+    run.scenario.mode = .caches
+    run.scenario.live.removeAll { !$0.isEvent }
+    run.scenario.viewers.memberships = 0
+    run.scenario.viewers.earlier = .zero
+    run.scenario.ingest = nil
+    run.scenario.cdn.edge.cache.prefill = .empty
+    run.scenario.cdn.regional?.tier.cache.prefill = .empty
+    run.scenario.cdn.shield?.cache.prefill = .empty
+    run.scenario.cdn.chosenSampleRate = 997
+    return run
+  }
+
+  /// A period in fast mode, of which only the traffic to viewers is used; its upstream links are ample.
+  ///
+  /// - Parameter occurrences: those that overlap the period, at most one of each event.
+  /// - Returns: `nil` if its viewers cannot be sampled.
+  package func playedRun(of period: Range<SimTime>, with occurrences: [Occurrence]) -> EventRun? {
+    guard occurrences.allSatisfy({ period.lowerBound - $0.span.lowerBound <= Self.longestLead }) else { return nil }
+    var played = eventRun(until: period.upperBound, with: occurrences)
+    var run = played.scenario
+    run.viewers.earlier = min(.seconds(3 * 3_600), viewers.recording == nil ? .day : run.recordOffset)
+    let ample: Int64 = 1_000_000_000_000_000
+    if originProvider == nil { run.network.originBitsPerSecond = ample }
+    run.cdn.regional?.tier.linkBitsPerSecond = ample
+    run.cdn.shield?.linkBitsPerSecond = ample
+    if viewers.recording == nil { run.weekday = run.firstEqualWeekday }
+    played.scenario = run
+    return run.reasonToPlayEveryone == nil ? played : nil
+  }
+
+  /// A run in fast mode with only some events, from shortly before the first; no price or cache setting changes it.
+  private func eventRun(until end: SimTime, with occurrences: [Occurrence]) -> EventRun {
+    let first = occurrences.reduce(end) { min($0, $1.span.lowerBound) }
+    // An occurrence before the start has the traffic of a later week.
+    let weeks = first < .zero ? first.sinceStart.remainder(of: .week) - first.sinceStart : .zero
+    let offset = Self.step * max(0, (first + weeks).nanoseconds / Self.step.nanoseconds - 1)
+    let start = SimTime.zero + offset - weeks
+    var run = starting(earlierBy: .zero - offset)
+    run.mode = .fast
+    for occurrence in occurrences { run.place(occurrence.later(by: .zero - start.sinceStart)) }
+    func has(_ kind: ScenarioEvent.Kind, _ number: Int?) -> Bool {
+      occurrences.contains { $0.event.kind == kind && $0.event.number == number }
+    }
+    run.failures = failures.indices.filter { has(.failure, $0) }.map { run.failures[$0] }
+    run.live = live.indices.filter { !live[$0].isEvent || has(.live, $0) }.map { run.live[$0] }
+    for number in run.live.indices { run.live[number].every = nil }
+    if !has(.premiere, nil) { run.viewers.premiere = nil }
+    for region in regions.indices where !has(.premiere, region) { run.regions[region].premiere = nil }
+    run = run.withoutOmissions.withDefaultCaches
+    run.duration = end - start
+    run.warmup = .zero
+    run.output = OutputSettings()
+    run.output.interval = Self.step
+    run.output.sessionSample = 0
+    run.player.frameSample = 0
+    run.cdn.history = .zero
+    run.cdn.prices = PriceSettings()
+    return EventRun(scenario: run, start: start)
+  }
+
+  /// The first weekday on which this short run has the same demand, so that equal weekdays give equal scenarios.
+  private var firstEqualWeekday: Weekday {
+    let zones = [0] + regions.map { $0.timeZone * 3_600 }
+    // Arrival rates are interpolated between full hours.
+    let from = (start - viewers.earlier).seconds + (zones.min() ?? 0) - 3_600
+    let to = (start + duration).seconds + (zones.max() ?? 0) + 3_600
+    let days = Int((from / 86_400).rounded(.down))...Int(to / 86_400)
+    func levels(_ first: Weekday) -> [Double] { days.map { viewers.weekly[first.adding(days: $0).number] } }
+    return Weekday.allCases.first { levels($0) == levels(weekday) } ?? weekday
+  }
+}
