@@ -17,7 +17,7 @@ package struct MonthAccounts: Sendable {
 
   /// What the links have to carry, for limits and capacity; these periods have no weights.
   package struct Loads: Sendable {
-    /// The measured period. If it was played, its viewers have slowed down on full links.
+    /// The measured period; if it was played, its viewers have slowed down on full links.
     package let measured: TrafficAccounts
     /// The demand of visits in the first occurrences of events, apart from those in a played measured period.
     package var firstEvents: TrafficAccounts

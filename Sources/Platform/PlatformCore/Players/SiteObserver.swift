@@ -308,7 +308,7 @@ struct SiteObserver {
   @inline(always)
   func owner(of viewer: UnsafeMutablePointer<Viewer>) -> Int {
     let home = Int(viewer.pointee.name.home)
-    guard home != site, let titleRouting else { return home }
+    guard home != site, let titleRouting, home < titleRouting.hotSets.count else { return home }
     let title = Int(viewer.pointee.choice.title)
     return titleRouting.provider(ofTitle: title, site: home, at: viewer.pointee.arrivedAt) == site ? site : home
   }

@@ -128,7 +128,9 @@ struct VisitSessions {
 
   /// The bytes of a batch that its place serves because `cdn.hot_titles` gives it their titles.
   private func bytesRoutedByTitle(in batch: VisitBatch) -> Int64 {
-    guard let titles = steering.titles, titles.isProvider(batch.place, ofSite: home) else { return 0 }
+    guard batch.place != home, let titles = steering.titles, titles.isProvider(batch.place, ofSite: home) else {
+      return 0
+    }
     return batch.runs.reduce(0) { sum, run in
       guard !run.isAbandoned, titles.provider(ofTitle: run.next.title, site: home, at: window.lowerBound) == batch.place
       else { return sum }

@@ -1,6 +1,6 @@
 import CDNModel
 import Scenarios
-package import SimEngine
+import SimEngine
 
 extension RunRecord {
   /// The accounts of the run itself.
